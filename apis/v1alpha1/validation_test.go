@@ -90,6 +90,7 @@ func crossplaneCRDs() (string, error) {
 // fromYAML returns an object of the given kind with a spec in YAML.
 func fromYAML(t *testing.T, kind, spec string) *unstructured.Unstructured {
 	t.Helper()
+	testenv.NeedsServer(t) // TestMain has started the server.
 	u := &unstructured.Unstructured{Object: map[string]any{}}
 	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(kind))
 	u.SetGenerateName("test-")

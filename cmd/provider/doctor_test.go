@@ -400,9 +400,9 @@ func TestDoctorDHCPv6(t *testing.T) {
 	expectFinding(t, found["dhcp6 connection"], findings.Error, "the server is kea-dhcp4")
 }
 
-func TestDoctorCluster(t *testing.T) {
-	t.Parallel()
-	plane, server := testenv.StartControlPlane(t), startServing(t, testenv.KeaOptions{})
+// testDoctorCluster needs a cluster without the provider's CRDs.
+func testDoctorCluster(t *testing.T, plane *testenv.ControlPlane) {
+	server := startServing(t, testenv.KeaOptions{})
 	addUser := func(user envtest.User) (*envtest.AuthenticatedUser, []string) {
 		added, err := plane.Env.AddUser(user, nil)
 		if err != nil {

@@ -21,6 +21,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli"
@@ -90,17 +91,19 @@ const readOnlyManifests = `
 {apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation6, metadata: {name: vm}, spec: {forProvider: {subnetId: 1, hwAddress: "02:00:00:00:00:02", ipAddresses: ["2001:db8:123::12"]}}}
 `
 
-// TestCommandsSendNoWrites runs the commands against servers to which the controllers would send a
+// testCommandsSendNoWrites runs the commands against servers to which the controllers would send a
 // write before any resource exists: network4-del to dissolve a leftover temporary network, and
 // reservation-del to find out whether there is a hosts-database. Each case has a kea-dhcp4 and a
 // kea-dhcp6.
-func TestCommandsSendNoWrites(t *testing.T) {
+func testCommandsSendNoWrites(t *testing.T, plane *testenv.ControlPlane) {
 	dir := t.TempDir()
 	program, err := testenv.BuildProvider(dir, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	plane := testenv.StartControlPlane(t, filepath.Join(testenv.Root(), "package", "crds"))
+	if _, err := envtest.InstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: []string{filepath.Join(testenv.Root(), "package", "crds")}, MaxTime: testenv.Patience}); err != nil {
+		t.Fatal(err)
+	}
 	for name, content := range map[string][]byte{"kubeconfig": plane.Kubeconfig, "kea.yaml": []byte(readOnlyManifests)} {
 		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
 			t.Fatal(err)

@@ -15,10 +15,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestStandaloneRoles checks the permissions that cluster/standalone grants to the provider and to
+// testStandaloneRoles checks the permissions that cluster/standalone grants to the provider and to
 // namespace users, even after cluster/rbac has been applied on top.
-func TestStandaloneRoles(t *testing.T) {
-	plane := testenv.StartControlPlane(t)
+func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 	admin, err := plane.Env.AddUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}}, nil)
 	if err != nil {
 		t.Fatal(err)

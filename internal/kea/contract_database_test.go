@@ -146,6 +146,7 @@ func contractProbe(t *testing.T, st stand) {
 // TestSeveralDatabases checks that Kea writes to its hosts-databases in turn until one refuses. If
 // the second is read-only, Kea reports an error although the first was written.
 func TestSeveralDatabases(t *testing.T) {
+	t.Parallel()
 	postgres, mariadb := testenv.StartPostgres(t), testenv.StartMariaDB(t)
 	writable, readOnly := postgres.HostsDatabase(nil), mariadb.HostsDatabase(map[string]any{"readonly": true})
 	for name, tc := range map[string]struct {

@@ -18,6 +18,7 @@ import (
 // The HA status of two servers once they are connected, and of the first after the second exits.
 // keatest simulates it with SetHA.
 func TestHighAvailabilityStatus(t *testing.T) {
+	t.Parallel()
 	for mode, roles := range map[string][2]string{
 		testenv.HotStandby:    {"primary", "standby"},
 		testenv.LoadBalancing: {"primary", "secondary"},
@@ -56,6 +57,7 @@ func awaitHA(t *testing.T, k *testenv.Kea, want kea.HAStatus) {
 // The HA status, and the HA listener's response to non-HA commands. keatest simulates them with
 // SetHA and Forbidden.
 func TestHighAvailability(t *testing.T) {
+	t.Parallel()
 	listener := freePort(t)
 	peer := func(name, role string, port int) map[string]any {
 		return map[string]any{"name": name, "role": role, "url": fmt.Sprintf("http://127.0.0.1:%d/", port)}

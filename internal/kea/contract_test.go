@@ -96,6 +96,7 @@ func stands(t *testing.T) []stand {
 }
 
 func TestContract(t *testing.T) {
+	t.Parallel()
 	// These cases do not depend on where hosts are stored.
 	server := []string{
 		"Server", "Instance", "LeasesChanged", "MissingHooks", "BasicAuth", "LoginInUTF8", "TLS", "Expired", "ClientCertificate",
@@ -171,7 +172,12 @@ func TestContract(t *testing.T) {
 			t.Parallel() // Mostly, they wait for servers to start.
 			for _, p := range parts {
 				if s.target == kea.TargetMemory || !slices.Contains(server, p.name) {
-					t.Run(p.name, func(t *testing.T) { p.run(t, s) })
+					t.Run(p.name, func(t *testing.T) {
+						if s.mySQL && p.name == "Reread" { // The case tries every standard option.
+							testenv.SkipUnlessAllTests(t)
+						}
+						p.run(t, s)
+					})
 				}
 			}
 		})

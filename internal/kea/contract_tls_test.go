@@ -4,7 +4,7 @@ package kea_test
 
 import (
 	"errors"
-	"net"
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -89,12 +89,11 @@ func contractClientCertificate(t *testing.T, st stand) {
 
 func freePort(t *testing.T) int {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := testenv.FreeAddress()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().(*net.TCPAddr).Port
+	return int(netip.MustParseAddrPort(address).Port())
 }
 
 // contractExpired checks that the error names the certificate that has expired.

@@ -29,7 +29,7 @@ type ControlPlane struct {
 // with the CRDs in the given files and folders.
 func StartControlPlane(tb testing.TB, crdPaths ...string) *ControlPlane {
 	tb.Helper()
-	SkipInUnitTests(tb)
+	NeedsServer(tb)
 	c, stop, err := NewControlPlane(crdPaths...)
 	if err != nil {
 		tb.Fatal(err)
@@ -78,6 +78,7 @@ func startAPIServer(bin, dir string, crdPaths []string) (*envtest.Environment, e
 	env := &envtest.Environment{
 		BinaryAssetsDirectory:    assets,
 		CRDDirectoryPaths:        crdPaths,
+		CRDInstallOptions:        envtest.CRDInstallOptions{MaxTime: Patience},
 		ErrorIfCRDPathMissing:    true,
 		ControlPlaneStartTimeout: Patience,
 		ControlPlaneStopTimeout:  stopLimit,

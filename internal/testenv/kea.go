@@ -32,7 +32,7 @@ type Kea struct {
 // StartKea starts a Kea that is stopped when the test ends.
 func StartKea(tb testing.TB, o KeaOptions) *Kea {
 	tb.Helper()
-	SkipInUnitTests(tb)
+	NeedsServer(tb)
 	k, stop, err := NewKea(tb.TempDir(), o)
 	if err != nil {
 		tb.Fatal(err)

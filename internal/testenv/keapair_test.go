@@ -36,6 +36,7 @@ func awaitState(t *testing.T, k *Kea, want string) {
 // Both servers reach the state of their mode. If one hangs or is killed, the other takes over until
 // it returns.
 func TestKeaPair(t *testing.T) {
+	SkipUnlessAllTests(t)
 	t.Parallel()
 	for _, mode := range []string{HotStandby, LoadBalancing} {
 		t.Run(mode, func(t *testing.T) {

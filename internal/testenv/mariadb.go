@@ -25,7 +25,7 @@ type MariaDB struct {
 // StartMariaDB starts a MariaDB that is stopped when the test ends. Its database is empty.
 func StartMariaDB(tb testing.TB) *MariaDB {
 	tb.Helper()
-	SkipInUnitTests(tb)
+	NeedsServer(tb)
 	if _, err := hackBin("kea"); err != nil { // it has MariaDB too
 		tb.Fatal(err)
 	}

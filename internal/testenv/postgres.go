@@ -32,7 +32,7 @@ type postgresServer struct {
 // StartPostgres starts a PostgreSQL that is stopped when the test ends.
 func StartPostgres(tb testing.TB) *Postgres {
 	tb.Helper()
-	SkipInUnitTests(tb)
+	NeedsServer(tb)
 	p, stop, err := NewPostgres(tb.TempDir())
 	if err != nil {
 		tb.Fatal(err)

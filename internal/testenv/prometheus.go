@@ -15,7 +15,7 @@ import (
 // Promtool runs promtool in dir, and fails the test with its output if it reports an error.
 func Promtool(tb testing.TB, dir string, args ...string) {
 	tb.Helper()
-	SkipInUnitTests(tb)
+	NeedsServer(tb)
 	bin, err := hackBin("prometheus")
 	if err != nil {
 		tb.Fatal(err)
@@ -31,7 +31,7 @@ func Promtool(tb testing.TB, dir string, args ...string) {
 // stopped when the test ends.
 func StartPrometheus(tb testing.TB, config string) string {
 	tb.Helper()
-	SkipInUnitTests(tb)
+	NeedsServer(tb)
 	bin, err := hackBin("prometheus")
 	if err != nil {
 		tb.Fatal(err)

@@ -48,11 +48,24 @@ func Root() string {
 	}
 }
 
-// SkipInUnitTests skips a test that needs a server or a build of the provider, if make test-unit runs it.
-func SkipInUnitTests(tb testing.TB) {
+// NeedsServer marks a test that uses a server. The Start functions call it. make test-unit skips such a test,
+// and make test never takes its result from Go's test cache, which does not track other programs.
+func NeedsServer(tb testing.TB) {
 	tb.Helper()
+	_ = os.Getenv("TEST_RUN") // Reading the variable makes it part of the cache key, and make changes it for each run.
 	if os.Getenv("UNIT_TESTS_ONLY") != "" {
 		tb.Skip("make test-unit starts no servers: run make test")
+	}
+}
+
+// AllTests reports whether ALL_TESTS is set, as it is in .ci/run.
+func AllTests() bool { return os.Getenv("ALL_TESTS") != "" }
+
+// SkipUnlessAllTests marks a slow test of a tool, or a test that repeats a feature at scale or in another variant.
+func SkipUnlessAllTests(tb testing.TB) {
+	tb.Helper()
+	if !AllTests() {
+		tb.Skip("set ALL_TESTS=1 to run this test")
 	}
 }
 
@@ -92,14 +105,22 @@ func until(ctx context.Context, check func(context.Context) error) error {
 // hackBin returns the directory that `hack/<script> bin` prints. The script's progress is passed to
 // stderr, because the first call on a machine takes minutes.
 func hackBin(script string) (string, error) {
+	if dir, known := binDirs.Load(script); known {
+		return dir.(string), nil
+	}
 	var out bytes.Buffer
 	cmd := exec.Command(hack(script), "bin")
 	cmd.Stdout, cmd.Stderr = &out, os.Stderr
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("cannot get the programs: run hack/%s bin to see the cause: %w", script, err)
 	}
-	return strings.TrimSpace(out.String()), nil
+	dir := strings.TrimSpace(out.String())
+	binDirs.Store(script, dir)
+	return dir, nil
 }
+
+// binDirs caches the result of hackBin for each script.
+var binDirs sync.Map
 
 func hack(script string) string {
 	return filepath.Join(Root(), "hack", script)

@@ -93,6 +93,7 @@ func TestKeaRestartLosesMemoryHosts(t *testing.T) {
 }
 
 func TestKeaWithPostgres(t *testing.T) {
+	SkipUnlessAllTests(t)
 	p := StartPostgres(t)
 	k := StartKea(t, KeaOptions{Postgres: p, PersistLeases: true})
 	addHost(t, k, http.DefaultClient, "10.123.0.50", "database")
@@ -185,7 +186,7 @@ func TestKeaSecurityChecks(t *testing.T) {
 
 // A Kea that cannot start has to say why.
 func TestKeaWithABadConfiguration(t *testing.T) {
-	SkipInUnitTests(t)
+	NeedsServer(t)
 	_, _, err := NewKea(t.TempDir(), KeaOptions{Extra: map[string]any{"nonsense": true}})
 	if err == nil || !strings.Contains(err.Error(), "nonsense") || !errors.Is(err, errGone) {
 		t.Errorf("want an error with Kea's own words, got: %v", err)
@@ -193,6 +194,7 @@ func TestKeaWithABadConfiguration(t *testing.T) {
 }
 
 func TestControlPlaneCollectsGarbage(t *testing.T) {
+	SkipUnlessAllTests(t)
 	cp := StartControlPlane(t)
 	c, err := client.New(cp.Config, client.Options{})
 	if err != nil {
@@ -221,7 +223,8 @@ func TestControlPlaneCollectsGarbage(t *testing.T) {
 
 // TestServersDieWithTheTest kills a test that runs Kea and PostgreSQL, and expects both to exit.
 func TestServersDieWithTheTest(t *testing.T) {
-	SkipInUnitTests(t)
+	SkipUnlessAllTests(t)
+	NeedsServer(t)
 	if os.Getenv("TESTENV_VICTIM") != "" {
 		p := StartPostgres(t)
 		fmt.Println(StartKea(t, KeaOptions{}).PID(), p.server.process.cmd.Process.Pid, "started")

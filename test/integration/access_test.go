@@ -56,14 +56,14 @@ func TestTenantHosts(t *testing.T) {
 	fx := bareFixture(t, server.URL)
 	tenants := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"}, Spec: fx.config().Spec.ProviderConfigSpec}
 	fx.create(tenants)
-	t.Cleanup(func() { fx.abandon(tenants) })
+	fx.cleanUpAfterTest(tenants)
 	fx.await(tenants, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonHostNotAllowed, Message: "a ProviderConfig may not connect to the host "})
 	if asked.Load() {
 		t.Error("it was connected to")
 	}
 	platforms := fx.config()
 	fx.create(platforms)
-	t.Cleanup(func() { fx.abandon(platforms) })
+	fx.cleanUpAfterTest(platforms)
 	fx.await(platforms, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonUnexpectedAnswer})
 	if !asked.Load() {
 		t.Error("it was not connected to: this test would see nothing")

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	rbacv1 "k8s.io/api/rbac/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -22,9 +21,7 @@ import (
 // They share one cluster.
 func TestAllocationWithOwnProvider(t *testing.T) {
 	t.Parallel()
-	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status"}, Verbs: []string{"*"}})
+	c := borrowCluster(t)
 	c.start()
 	t.Run("TwoProviders", func(t *testing.T) { testTwoProviders(t, &shared.environment, c.environment) })
 	t.Run("KeaRestartsEmpty", func(t *testing.T) { testKeaRestartsEmpty(t, c) })

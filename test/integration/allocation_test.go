@@ -116,6 +116,7 @@ func awaitLease(t *testing.T, relay *testenv.Relay, hw string, sends ...testenv.
 
 // 200 machines that are switched off get 200 of the 250 addresses of a pool, and later lease them.
 func TestAllocationForFleet(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	pool := kea.Pool{First: addr("10.123.0.3"), Last: addr("10.123.0.252")}
 	relay := testenv.NewRelay(t, 1)

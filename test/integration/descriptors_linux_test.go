@@ -25,8 +25,9 @@ var configurations = flag.Int("configurations", 300, "number of provider configu
 // configuration must restore its reservation, and Kea must stay far below its limit of file descriptors.
 // The test is not parallel, because its load could make a provider lose its Lease.
 func TestManyConfigurations(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	const prefix, restarts, maxDescriptors = "10.123.0.0/16", 5, 500
-	c := newLifecycleCluster(t)
+	c := borrowCluster(t)
 	c.start()
 	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}, MaxFiles: 1024}
 	relay.Configure(0, &options)

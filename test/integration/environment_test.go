@@ -15,7 +15,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -34,10 +33,7 @@ func TestEnvironment(t *testing.T) {
 	keaTLS.RequireClientCertificate = false
 	server := testenv.StartKea(t, testenv.KeaOptions{Username: user, Password: password, TLS: keaTLS})
 
-	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
-	c.allow("provider-kea", append(clusterRole(t).Rules, rbacv1.PolicyRule{
-		APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status"}, Verbs: []string{"list", "watch", "create", "patch", "update"},
-	})...)
+	c := borrowCluster(t)
 	fx := c.newFixture(t, &testenv.Kea{URL: strings.Replace(server.URL, "://", "://"+user+":"+password+"@", 1)})
 	fx.http = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
 	restart := func(env ...string) {

@@ -23,7 +23,7 @@ func TestFairness(t *testing.T) {
 		pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "tenant"}, Spec: fx.config().Spec.ProviderConfigSpec}
 		pc.Spec.Timeout = metav1.Duration{Duration: 5 * time.Minute}
 		fx.create(pc)
-		t.Cleanup(func() { fx.abandon(pc) })
+		fx.cleanUpAfterTest(pc)
 		fx.await(pc, isReady)
 		return fx, func(n int) *v1alpha1.KeaReservation {
 			r := fx.numbered(n)

@@ -68,11 +68,17 @@ func bareFixture(t testing.TB, url string) *fixture {
 func (env *environment) newFixture(t testing.TB, k *testenv.Kea) *fixture {
 	t.Helper()
 	fx := &fixture{environment: env, t: t, kea: k}
+	fx.createNamespace()
+	return fx
+}
+
+// createNamespace must follow the start of Kea, so that Kea still runs when a failed test prints its resources.
+func (fx *fixture) createNamespace() {
+	fx.t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "t-"}}
 	fx.create(ns)
 	fx.namespace = ns.Name
-	t.Cleanup(func() { fx.abandon(fx.clusterConfig()) })
-	return fx
+	fx.cleanUpAfterTest(fx.clusterConfig())
 }
 
 // look connects at to a Kea.
@@ -84,24 +90,6 @@ func (fx *fixture) look(k *testenv.Kea, username, password string) {
 	}
 	fx.at = at
 	fx.t.Cleanup(at.Close)
-}
-
-// abandon makes the provider forget the fixture while its Kea still runs, because another Kea may
-// get the same port.
-func (fx *fixture) abandon(config client.Object) {
-	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
-	defer cancel()
-	_ = fx.client.Delete(ctx, config)
-	for _, kind := range []string{v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind, v1alpha1.KeaSubnetKind, v1alpha1.KeaSubnet6Kind} {
-		all := &metav1.PartialObjectMetadataList{}
-		all.SetGroupVersionKind(v1alpha1.KeaSubnetGroupVersionKind.GroupVersion().WithKind(kind + "List"))
-		_ = fx.client.List(ctx, all, client.InNamespace(fx.namespace))
-		for i := range all.Items {
-			r := &all.Items[i]
-			_ = fx.client.Delete(ctx, r)
-			_ = fx.client.Patch(ctx, r, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
-		}
-	}
 }
 
 // config returns the fixture's initial ClusterProviderConfig. The snapshots are as frequent as the

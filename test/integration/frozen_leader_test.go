@@ -27,10 +27,12 @@ func (fx *fixture) keaWrites() int { return len(keaWrite.FindAllString(fx.kea.Lo
 // done that work and more. It begins nothing, writes to no KeaReservation, and ends. Commands to Kea that it was
 // about to send may still arrive, and its successor undoes them.
 func TestFrozenLeader(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	const fleet = 60
-	c := newTenants(t)
-	fx := c.configuredFixture(t, "machines", nil)
+	c := borrowCluster(t)
+	c.start()
+	fx := c.configuredFixture(t, nil)
 	all := make([]*v1alpha1.KeaReservation, fleet)
 	for i := range all {
 		all[i] = fx.numbered(i + 1)

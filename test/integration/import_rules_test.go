@@ -21,6 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // edgeTexts returns texts on both sides of each limit of the CRDs' text fields.
@@ -184,6 +185,7 @@ func literalOptions(options []kea.OptionData) (out []v1alpha1.OptionData) {
 // directions: the API server accepts every imported spec, and the import omits a value only if the
 // API server rejects the value or JSON cannot represent it.
 func TestImportRules(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	fx := bareFixture(t, "")
 	prefix := netip.MustParsePrefix(subnet)

@@ -112,7 +112,7 @@ func inOtherNamespace(s *suite, r lifecycle.Resource) {
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "u-"}}
 	s.create(ns)
 	r.SetNamespace(ns.Name)
-	s.t.Cleanup(func() { (&fixture{environment: s.environment, namespace: ns.Name}).abandon(s.clusterConfig()) })
+	(&fixture{environment: s.environment, t: s.t, namespace: ns.Name}).cleanUpAfterTest(s.clusterConfig())
 }
 
 // add creates a resource for the suite's object, with firstFile as its boot file.

@@ -69,6 +69,9 @@ type lifecycleKind struct {
 	objectsInEmptyKea                              int
 }
 
+// sharesCode reports whether another entry of lifecycleKinds tests the same external client.
+func (k lifecycleKind) sharesCode() bool { return k.family == kea.DHCPv6 || k.variant != "" }
+
 // lifecycleKinds lists every kind of managed resource.
 var lifecycleKinds = []lifecycleKind{
 	reservationKind("", kea.HWAddress(mac), params{HWAddress: mac, IPAddress: "10.123.0.50"}),

@@ -7,33 +7,27 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // A restartCase prepares a life-cycle case. It returns the steps to take while the provider is
 // stopped, and after it has started again.
 type restartCase func(*suite) (whileStopped, afterStart func())
 
-// newLifecycleCluster starts a cluster with all kinds, but no provider.
-func newLifecycleCluster(t *testing.T) *cluster {
-	t.Helper()
-	c := newEmptyCluster(t, allCRDs...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
-	return c
-}
-
 // TestLifecyclePoliciesDisabled checks that an empty list of management policies allows everything
 // while management policies are disabled.
 func TestLifecyclePoliciesDisabled(t *testing.T) {
 	t.Parallel()
-	c := newLifecycleCluster(t)
+	c := borrowCluster(t)
 	c.start("--no-enable-management-policies")
 	for _, kind := range lifecycleKinds {
 		t.Run(kind.name+kind.variant, func(t *testing.T) {
+			if kind.sharesCode() {
+				testenv.SkipUnlessAllTests(t)
+			}
 			s := newSuite(t, c.environment, kind)
 			s.putInKea(handMade(handMadeFile))
 			before := s.addReady("before")
@@ -57,7 +51,7 @@ func TestLifecyclePoliciesDisabled(t *testing.T) {
 // They share one cluster and one restart.
 func TestLifecycleProviderRestart(t *testing.T) {
 	t.Parallel()
-	c := newLifecycleCluster(t)
+	c := borrowCluster(t)
 	c.start()
 	type prepared struct {
 		name                     string
@@ -73,6 +67,9 @@ func TestLifecycleProviderRestart(t *testing.T) {
 			"DeletedMeanwhile": prepareDeletedMeanwhile,
 			"RenamedMeanwhile": prepareRenamedMeanwhile,
 		} {
+			if kind.sharesCode() && name != "LastGoodState" && !testenv.AllTests() {
+				continue
+			}
 			p := prepared{name: kind.name + kind.variant + "/" + name, suite: newSuite(t, c.environment, kind)}
 			p.whileStopped, p.afterStart = prepare(p.suite)
 			all = append(all, p)

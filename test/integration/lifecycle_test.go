@@ -4,6 +4,7 @@ package integration
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,9 +47,14 @@ func TestLifecycle(t *testing.T) {
 		"AbandonAllServers": testAbandonAllServers,
 		"Metrics":           testMetrics,
 	}
+	// These cases create, adopt, update, restore, report and delete an object.
+	forEveryKind := []string{"Adoption", "Drift", "WithoutDelete", "Metrics"}
 	for _, kind := range lifecycleKinds {
 		for name, run := range cases {
 			t.Run(kind.name+kind.variant+"/"+name, func(t *testing.T) {
+				if kind.sharesCode() && !slices.Contains(forEveryKind, name) {
+					testenv.SkipUnlessAllTests(t)
+				}
 				t.Parallel()
 				run(newSuite(t, &shared.environment, kind))
 			})

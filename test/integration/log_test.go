@@ -23,9 +23,8 @@ import (
 // awaitLogLine waits for an info or warn line about the fixture that contains all parts.
 func (fx *fixture) awaitLogLine(parts ...string) {
 	fx.t.Helper()
-	parts = append(parts, fx.namespace)
 	testenv.Eventually(fx.t, fmt.Sprintf("a log line with %q", parts), func(context.Context) error {
-		for line := range strings.Lines(fx.provider.log()) {
+		for _, line := range fx.provider.linesAbout(fx.namespace) {
 			if !strings.Contains(line, `"level":"debug"`) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
 				return nil
 			}

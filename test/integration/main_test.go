@@ -3,22 +3,29 @@
 package integration
 
 import (
+	"bufio"
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
+	goruntime "runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	"golang.org/x/time/rate"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -50,7 +57,7 @@ var shared struct {
 }
 
 // raceProvider is off by default, because the race detector makes the provider several times slower.
-// make test sets it for the tests with the most concurrency.
+// make test-race sets it for the tests with the most concurrency.
 var raceProvider = flag.Bool("race-provider", false, "build the provider with the race detector")
 
 func TestMain(m *testing.M) {
@@ -64,11 +71,15 @@ func TestMain(m *testing.M) {
 }
 
 func run(m *testing.M) (int, error) {
-	// Tests wait far more than they compute.
-	if err := flag.Set("test.parallel", "16"); err != nil {
+	// Tests mostly wait. More than four per core only add heartbeats and polling to a busy machine.
+	if err := flag.Set("test.parallel", strconv.Itoa(min(4*goruntime.GOMAXPROCS(0), 16))); err != nil {
 		return 1, err
 	}
 	flag.Parse()
+	// The servers inherit GOGC, which trades memory for CPU time.
+	if err := os.Setenv("GOGC", cmp.Or(os.Getenv("GOGC"), "400")); err != nil {
+		return 1, err
+	}
 	theirs, err := vitiStackCRDs()
 	if err != nil {
 		return 1, err
@@ -110,12 +121,13 @@ func run(m *testing.M) (int, error) {
 	}
 	defer shared.provider.stop()
 	defer stopPostgres()
+	defer stopIdleClusters()
 	code := m.Run()
 	if races := strings.Count(shared.provider.log(), "WARNING: DATA RACE"); races > 0 {
 		return 1, fmt.Errorf("the provider has %d data races:\n%s", races, shared.provider.log())
 	}
-	if code != 0 {
-		fmt.Fprintf(os.Stderr, "the provider's log ends:\n%s\n", tail(shared.provider.log(), 60))
+	if _, err := shared.provider.scrape(context.Background()); err != nil {
+		return 1, fmt.Errorf("the shared provider no longer responds: %w; its log ends:\n%s", err, tail(shared.provider.log(), 200))
 	}
 	return code, nil
 }
@@ -170,7 +182,7 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	if err != nil {
 		return nil, err
 	}
-	p := &provider{logFile: filepath.Join(dir, "provider.log"), metrics: metrics}
+	p := &provider{logFile: filepath.Join(dir, "provider.log"), metrics: metrics, lastScrape: lastScrape{limit: rate.NewLimiter(4, 4)}}
 	log, err := os.Create(p.logFile)
 	if err != nil {
 		return nil, err
@@ -213,6 +225,23 @@ func (p *provider) stop() {
 func (p *provider) log() string {
 	b, _ := os.ReadFile(p.logFile)
 	return string(b)
+}
+
+// linesAbout returns the lines of the log that contain a text.
+func (p *provider) linesAbout(text string) (lines []string) {
+	log, err := os.Open(p.logFile)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = log.Close() }()
+	scanner := bufio.NewScanner(log)
+	scanner.Buffer(make([]byte, bufio.MaxScanTokenSize), math.MaxInt)
+	for wanted := []byte(text); scanner.Scan(); {
+		if bytes.Contains(scanner.Bytes(), wanted) {
+			lines = append(lines, scanner.Text()+"\n")
+		}
+	}
+	return lines
 }
 
 // get reads a URL; another status than 200 is an error.

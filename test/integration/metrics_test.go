@@ -5,27 +5,33 @@ package integration
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // lastScrape is the most recent response of a provider's metrics endpoint.
 type lastScrape struct {
 	mu      sync.Mutex // guards the fields, and is held during a request
+	limit   *rate.Limiter
 	started time.Time
 	text    string
 }
 
-// scrape returns metrics that were collected after the call began. Concurrent calls share a request,
-// because collecting the metrics of all tests is expensive.
+// scrape returns metrics that were collected after the call began. Requests are rate limited and
+// shared by concurrent calls, because collecting the metrics of all tests is expensive.
 func (p *provider) scrape(ctx context.Context) (string, error) {
 	called, last := time.Now(), &p.lastScrape
 	last.mu.Lock()
 	defer last.mu.Unlock()
 	if last.started.After(called) {
 		return last.text, nil
+	}
+	if err := last.limit.Wait(ctx); err != nil {
+		return "", err
 	}
 	started := time.Now()
 	text, err := get(ctx, "http://"+p.metrics+"/metrics")
@@ -35,32 +41,26 @@ func (p *provider) scrape(ctx context.Context) (string, error) {
 	return text, err
 }
 
-// sentCommand is a command to a server of a provider configuration.
-type sentCommand struct{ config, server, command string }
-
-// commandMetric matches the number of commands of a kind with one outcome.
-var commandMetric = regexp.MustCompile(`(?m)^provider_kea_command_duration_seconds_count\{(.*)\} (\d+)$`)
-
-// label matches a label of a metric.
-var label = regexp.MustCompile(`(\w+)="([^"]*)"`)
-
-// commands counts the commands that the provider has sent, as its metrics tell.
-func (p *provider) commands(ctx context.Context) (map[sentCommand]int, error) {
+// commands counts the commands that the provider has sent to the servers of a provider configuration,
+// according to its metrics.
+func (p *provider) commands(ctx context.Context, config string) (map[string]int, error) {
 	text, err := p.scrape(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the provider's metrics: %w", err)
 	}
-	out := map[sentCommand]int{}
-	for _, m := range commandMetric.FindAllStringSubmatch(text, -1) {
-		labels := map[string]string{}
-		for _, l := range label.FindAllStringSubmatch(m[1], -1) {
-			labels[l[1]] = l[2]
+	out := map[string]int{}
+	for line := range strings.Lines(text) {
+		sample, isCount := strings.CutPrefix(line, `provider_kea_command_duration_seconds_count{command="`)
+		if !isCount || !strings.Contains(sample, `,config="`+config+`"`) {
+			continue
 		}
-		n, err := strconv.Atoi(m[2])
+		command, _, _ := strings.Cut(sample, `"`)
+		_, value, _ := strings.Cut(sample, "} ")
+		n, err := strconv.Atoi(strings.TrimSpace(value))
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the provider's metrics: %w", err)
 		}
-		out[sentCommand{labels["config"], labels["server"], labels["command"]}] += n
+		out[command] += n
 	}
 	return out, nil
 }

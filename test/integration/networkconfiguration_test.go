@@ -197,7 +197,7 @@ func TestMachineOff(t *testing.T) {
 	renamed := fx.config()
 	renamed.Name += "-renamed"
 	fx.create(renamed)
-	t.Cleanup(func() { fx.abandon(renamed) })
+	fx.cleanUpAfterTest(renamed)
 	edit(fx, nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations[v1alpha1.Group+"/provider-config"] = v1alpha1.ClusterProviderConfigKind + "/" + renamed.Name
 	})

@@ -58,7 +58,7 @@ func pairOf(t *testing.T, env *environment, mode string, first, second testenv.K
 	p.namespace = ns.Name
 	c := p.config()
 	p.create(c)
-	t.Cleanup(func() { p.abandon(c) })
+	p.cleanUpAfterTest(c)
 	p.await(c, someServe, allServe)
 	return p
 }

@@ -164,7 +164,8 @@ func (m *member) addDatabase(db *testenv.Postgres) {
 // hangs, and when it has deleted them on the one. Its successor does the same on the other.
 func TestPairProviderKilled(t *testing.T) {
 	t.Parallel()
-	c := newTenants(t)
+	c := borrowCluster(t)
+	c.start()
 	p := newPair(t, c.environment)
 	replaceProvider := func() {
 		t.Helper()

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -17,11 +16,7 @@ import (
 // subnet, and the provider after that must not touch the KeaSubnet's status.
 func TestPersistSetLater(t *testing.T) {
 	t.Parallel()
-	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
-	c.allow("provider-kea", append(clusterRole(t).Rules, rbacv1.PolicyRule{
-		APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status"},
-		Verbs: []string{"get", "list", "watch", "create", "patch", "update"},
-	})...)
+	c := borrowCluster(t)
 	c.start()
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.look(fx.kea, "", "")

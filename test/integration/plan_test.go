@@ -127,7 +127,7 @@ func TestPlanThenApply(t *testing.T) {
 // plans the stored resources with spec.access. No provider runs in the cluster.
 func TestPlanCluster(t *testing.T) {
 	t.Parallel()
-	c := newEmptyCluster(t)
+	c := newCluster(t)
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.look(fx.kea, "", "")
 	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(1)), IPAddress: addr("10.123.0.11")})

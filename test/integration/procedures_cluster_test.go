@@ -19,7 +19,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -29,8 +28,6 @@ import (
 )
 
 // The procedures in this file stop the provider, or replace the cluster or its content.
-
-var allCRDs = append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml", "kea.crossplane.io_keasubnet6s.yaml"}, packaged...)
 
 // siteKinds are the kinds of a site's objects, in the alphabetical order in which a backup is restored.
 var siteKinds = []schema.GroupVersionKind{
@@ -52,17 +49,6 @@ func (c *cluster) objects() (out []unstructured.Unstructured) {
 	return out
 }
 
-// deleteAll deletes the cluster's objects while no provider runs, and so leaves Kea unchanged.
-func (c *cluster) deleteAll() {
-	c.t.Helper()
-	for _, o := range c.objects() {
-		err := c.client.Patch(context.Background(), &o, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
-		if err := errors.Join(client.IgnoreNotFound(err), client.IgnoreNotFound(c.client.Delete(context.Background(), &o))); err != nil {
-			c.t.Fatal(err)
-		}
-	}
-}
-
 func (s *site) startProvider(flags ...string) {
 	s.t.Helper()
 	s.own.start(flags...)
@@ -76,7 +62,7 @@ func (s *site) enterNewCluster() (old *site) {
 	moved.environment = &shared.environment
 	s.fixture, s.plane, s.own = moved, shared.plane, nil
 	s.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}})
-	s.t.Cleanup(func() { moved.abandon(moved.clusterConfig()) })
+	moved.cleanUpAfterTest(moved.clusterConfig())
 	return old
 }
 

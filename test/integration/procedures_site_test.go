@@ -67,8 +67,9 @@ func newSite(t *testing.T, own *cluster) *site {
 	if own != nil {
 		s.plane, env = own.plane, own.environment
 	}
-	s.fixture = env.newFixture(t, nil)
+	s.fixture = &fixture{environment: env, t: t}
 	s.startKea(testenv.KeaOptions{})
+	s.createNamespace()
 	s.applyManifests()
 	s.boot(sitePrefix)
 	s.awaitManaged()

@@ -5,6 +5,7 @@ package integration
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,8 +29,6 @@ type procedure struct {
 
 var noNetwork = siteState{siteSubnet: removed, vm1: removed, vm2: removed, printer: removed, guest: removed}
 
-// procedures are in the order in which the disruptive ones run. Those that delete CRDs come last, because
-// the garbage collector needs up to 30 seconds to find a recreated CRD.
 var procedures = []procedure{
 	{name: "AdoptReservation", page: "reservations.md", heading: "Adopting existing reservations", steps: adoptCamera},
 	{name: "PreventAdoption", page: compositionPage, heading: "Networks", steps: preventAdoption},
@@ -88,9 +87,20 @@ var procedures = []procedure{
 	{name: "UndoSubnetDeletionAfterRestart", page: "subnets.md", heading: "Deletion", steps: undoSubnetDeletionAfterRestart, disruptive: true},
 	{name: "ReinstallAndRestart", page: "backup.md", heading: "Rebuilding a cluster", steps: reinstallAndRestart, disruptive: true},
 	{name: "RemoveHelmRelease", page: "upgrade.md", heading: "Removing only the Helm release", steps: removeHelmRelease, disruptive: true},
-	{name: "RollBackAndInstall", page: "kea-operator.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall, disruptive: true},
-	{name: "ProviderDeletedByMistake", page: "backup.md", heading: "The Provider was deleted by mistake", steps: providerDeletedByMistake, disruptive: true},
-	{name: "Uninstall", page: "upgrade.md", heading: "Uninstalling", steps: uninstall, changes: noNetwork, disruptive: true, unmanaged: true},
+}
+
+// crdProcedures delete the CRDs, so they cannot use borrowCluster. Only the last leaves the CRDs deleted.
+var crdProcedures = []procedure{
+	{name: "RollBackAndInstall", page: "kea-operator.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall},
+	{name: "ProviderDeletedByMistake", page: "backup.md", heading: "The Provider was deleted by mistake", steps: providerDeletedByMistake},
+	{name: "Uninstall", page: "upgrade.md", heading: "Uninstalling", steps: uninstall, changes: noNetwork, unmanaged: true},
+}
+
+// mainProcedures run without ALL_TESTS. The other procedures are variants of these, or use features that
+// other tests cover.
+var mainProcedures = []string{
+	"FirstExample", "SwapAddresses", "DeleteSubnetAfterLeases", "DeleteGeneratedSubnet", "DeleteGeneratedReservations", "MoveMachines",
+	"RestoreBackup", "Rebuild", "MigrateFromKeaOperator",
 }
 
 // TestProcedures follows each procedure of the manual on a new site, and compares Kea's subnets,
@@ -99,33 +109,40 @@ var procedures = []procedure{
 func TestProcedures(t *testing.T) {
 	t.Parallel()
 	for _, p := range procedures {
-		if !p.disruptive {
-			t.Run(p.name, func(t *testing.T) {
-				t.Parallel()
-				p.check(t, nil)
-			})
-		}
-	}
-	t.Run("Disruptive", func(t *testing.T) {
-		t.Parallel()
-		own := newEmptyCluster(t, allCRDs...)
-		own.kubeconfig = own.plane.Kubeconfig
-		for _, p := range procedures {
-			if p.disruptive {
-				t.Run(p.name, func(t *testing.T) {
-					own.t = t
-					t.Cleanup(own.deleteAll) // The provider is stopped first.
-					own.start()
-					p.check(t, own)
-				})
+		t.Run(p.name, func(t *testing.T) {
+			if !slices.Contains(mainProcedures, p.name) {
+				testenv.SkipUnlessAllTests(t)
 			}
-		}
-	})
+			t.Parallel()
+			var own *cluster
+			if p.disruptive {
+				own = borrowCluster(t)
+			}
+			p.check(t, own)
+		})
+	}
+}
+
+func TestCRDProcedures(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	own := newCluster(t, allCRDs...)
+	for _, p := range crdProcedures {
+		t.Run(p.name, func(t *testing.T) {
+			own.t = t
+			t.Cleanup(own.deleteAll) // The provider is stopped first.
+			p.check(t, own)
+		})
+	}
 }
 
 func (p procedure) check(t *testing.T, own *cluster) {
 	if !regexp.MustCompile(`(?m)^#+ ` + regexp.QuoteMeta(p.heading) + `$`).MatchString(manualPage(t, p.page)) {
 		t.Errorf("docs/%s has no section %q: update the procedure", p.page, p.heading)
+	}
+	if own != nil {
+		own.kubeconfig = own.plane.Kubeconfig
+		own.start()
 	}
 	s := newSite(t, own)
 	var before siteState

@@ -37,8 +37,8 @@ var keaError = regexp.MustCompile(`(?m)^.* (ERROR|FATAL) +\[.*$`)
 // has no errors from any of it.
 func TestProviderRestart(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
+	c := borrowCluster(t)
+	c.start()
 	names := slices.Sorted(maps.Keys(rewritten))
 	fixtures, fleets := map[string]*fixture{}, map[string][]*v1alpha1.KeaReservation{}
 	for target, o := range map[string]testenv.KeaOptions{inMemory: {}, inDatabase: {Postgres: postgres(t)}} {

@@ -31,10 +31,10 @@ func (fx *fixture) count(ctx context.Context, commands ...string) (int, error) {
 
 // countWhere counts the commands that a function picks.
 func (fx *fixture) countWhere(ctx context.Context, pick func(command string) bool) (int, error) {
-	counts, err := fx.provider.commands(ctx)
+	counts, err := fx.provider.commands(ctx, fx.namespace)
 	sum := 0
-	for c, n := range counts {
-		if c.config == fx.namespace && pick(c.command) {
+	for command, n := range counts {
+		if pick(command) {
 			sum += n
 		}
 	}

@@ -14,12 +14,12 @@ import (
 func (fx *fixture) reconciles(name string) int {
 	fx.t.Helper()
 	n := 0
-	for line := range strings.Lines(fx.provider.log()) {
+	for _, line := range fx.provider.linesAbout(fx.namespace) {
 		var told struct {
 			Controller string
 			Request    types.NamespacedName
 		}
-		if strings.Contains(line, `"Reconciling"`) && strings.Contains(line, fx.namespace) && json.Unmarshal([]byte(line), &told) == nil &&
+		if strings.Contains(line, `"Reconciling"`) && json.Unmarshal([]byte(line), &told) == nil &&
 			strings.HasPrefix(told.Controller, "managed/") && told.Request == fx.key(name) {
 			n++
 		}

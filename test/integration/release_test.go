@@ -92,8 +92,8 @@ func isLeased(t testing.TB, at *kea.Client, address string) bool {
 // restart meanwhile, one after the other.
 func TestUndoPrune(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
+	c := borrowCluster(t)
+	c.start()
 	s := c.relayedSite(testenv.KeaOptions{})
 	relay, config := s.relay, s.config()
 	releasing(time.Hour, true)(config)
@@ -148,9 +148,11 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 
 // Deleting the CRD deletes every KeaReservation. That can be undone like a prune.
 func TestUndoCRDDeletion(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.start()
 	s := c.relayedSite(testenv.KeaOptions{})
 	config := s.config()
 	releasing(time.Hour, true)(config)
@@ -174,8 +176,7 @@ func TestUndoCRDDeletion(t *testing.T) {
 // A provider that is killed during a release leaves the rest of it to its successor.
 func TestProviderDiesDuringRelease(t *testing.T) {
 	t.Parallel()
-	c := newEmptyCluster(t, append([]string{keaReservations}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
+	c := borrowCluster(t)
 	c.start()
 	s := c.relayedSite(poolOfThree())
 	proxy, config := newInterceptor(t, s.kea), s.config()

@@ -10,7 +10,6 @@ import (
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -33,9 +32,8 @@ func awaitOffer(t *testing.T, relay *testenv.Relay, hw, ip string, code byte, va
 func TestRefusedReservationIsRestored(t *testing.T) {
 	t.Parallel()
 	const prefix, domainName = "10.124.0.0/24", 15
-	c := newCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Verbs: []string{"*"}, Resources: []string{"keasubnets", "keasubnets/status"}})
+	c := borrowCluster(t)
+	c.start()
 	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := c.newFixture(t, testenv.StartKea(t, options))

@@ -6,13 +6,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
-	"io"
-	"log"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"strings"
 	"sync"
@@ -21,51 +14,14 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// An apiProxy forwards the provider's requests to the API server.
-type apiProxy struct {
-	*httptest.Server
-
-	// stalled is locked while the proxy forwards only the requests for leader election.
-	stalled sync.RWMutex
-}
-
-// useProxy makes the cluster's next provider connect through a proxy.
-func (c *cluster) useProxy() *apiProxy {
-	c.t.Helper()
-	config, err := clientcmd.RESTConfigFromKubeConfig(c.kubeconfig)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	target, err := url.Parse(config.Host)
-	transport, transportErr := rest.TransportFor(config)
-	if err := errors.Join(err, transportErr); err != nil {
-		c.t.Fatal(err)
-	}
-	p, forward := &apiProxy{}, httputil.NewSingleHostReverseProxy(target)
-	forward.Transport, forward.ErrorLog = transport, log.New(io.Discard, "", 0)
-	p.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.HasPrefix(r.URL.Path, "/apis/coordination.k8s.io/") {
-			p.stalled.RLock()
-			p.stalled.RUnlock() //nolint:staticcheck // Taking the lock is the wait.
-		}
-		forward.ServeHTTP(w, r)
-	}))
-	c.t.Cleanup(p.Close)
-	c.kubeconfig = fmt.Appendf(nil, `{"current-context": "proxy", "contexts": [{"name": "proxy", "context": {"cluster": "proxy"}}],
-		"clusters": [{"name": "proxy", "cluster": {"server": %q}}]}`, p.URL)
-	return p
-}
-
 func TestRestoreAndAPIServer(t *testing.T) {
 	t.Parallel()
-	c := newLifecycleCluster(t)
+	c := borrowCluster(t)
 	proxy := c.useProxy()
 	c.start()
 	t.Run("StalledWrites", func(t *testing.T) { testRestoreWithStalledWrites(t, c, proxy) })

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
@@ -16,22 +15,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// newTenants starts a cluster with all CRDs and permissions.
-func newTenants(t *testing.T) *cluster {
-	t.Helper()
-	c := newCluster(t, append([]string{"kea.crossplane.io_keareservations.yaml"}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
-	return c
-}
-
 // configuredFixture creates a fixture in its own cluster, with labels on its provider configuration.
 // Its provider is the one that was started last, also when another one is started later.
-func (c *cluster) configuredFixture(t *testing.T, namespace string, labels map[string]string) *fixture {
+func (c *cluster) configuredFixture(t *testing.T, labels map[string]string) *fixture {
 	t.Helper()
-	fx := &fixture{t: t, environment: &environment{client: c.client, provider: c.provider}, namespace: namespace}
-	fx.kea = testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}})
+	fx := new(*c.environment).newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.look(fx.kea, "", "")
-	fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
 	config := fx.config()
 	config.Labels = labels
 	fx.create(config)
@@ -42,15 +31,13 @@ func (c *cluster) configuredFixture(t *testing.T, namespace string, labels map[s
 // sentTo counts the commands that a provider has sent to the Kea of a fixture.
 func (p *provider) sentTo(t *testing.T, fx *fixture) int {
 	t.Helper()
-	all, err := p.commands(t.Context())
+	all, err := p.commands(t.Context(), fx.namespace)
 	if err != nil {
 		t.Fatal(err)
 	}
 	n := 0
-	for k, sent := range all {
-		if k.config == fx.namespace {
-			n += sent
-		}
+	for _, sent := range all {
+		n += sent
 	}
 	return n
 }
@@ -59,12 +46,11 @@ func (p *provider) sentTo(t *testing.T, fx *fixture) int {
 // the rest. Each leads its shard, serves it alone, and takes over a configuration whose label changes.
 func TestShards(t *testing.T) {
 	t.Parallel()
-	c := newTenants(t)
-	c.provider.stop()
+	c := borrowCluster(t)
 	c.start("--provider-config-selector=shard=a")
-	a := c.configuredFixture(t, "site-a", map[string]string{"shard": "a"})
+	a := c.configuredFixture(t, map[string]string{"shard": "a"})
 	c.start("--provider-config-selector=shard notin (a)")
-	rest := c.configuredFixture(t, "site-rest", nil)
+	rest := c.configuredFixture(t, nil)
 	for _, fx := range []*fixture{a, rest} {
 		r := fx.numbered(1)
 		fx.create(r)

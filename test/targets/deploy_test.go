@@ -35,6 +35,8 @@ var (
 
 // TestCluster runs the targets in sequence on one control plane. Each step starts where the previous step ended.
 func TestCluster(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
 	sh := newCluster(t)
 	for _, step := range []struct {
 		name string
@@ -225,6 +227,7 @@ func foreignCRDs(t *testing.T, sh shell) {
 
 // TestBrokenCluster checks that no target mistakes an error for an empty cluster.
 func TestBrokenCluster(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
 	dir := t.TempDir()

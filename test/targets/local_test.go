@@ -7,9 +7,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 func TestHelp(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	shell{}.succeeds(t, "make", "\nRun locally\n", "\n  kea-up ", "\n  deploy ", "\n  e2e ", "\n  go-security-scan ")
 	shell{}.succeeds(t, "make -n gosec", "--enable-only gosec")
 	shell{}.succeeds(t, "make -n run", "go build")
@@ -18,6 +21,7 @@ func TestHelp(t *testing.T) {
 // TestKubernetesSources checks the order of hack/kubernetes' sources, with stubs in place of micromamba and of the
 // compiled programs.
 func TestKubernetesSources(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	const installs = `while [ "$1" != --prefix ]; do shift; done
 		mkdir -p "$2/bin"
 		for name in kube-apiserver kube-controller-manager kubectl; do printf '#!/bin/sh\necho conda-forge\n' >"$2/bin/$name"; done

@@ -32,6 +32,7 @@ const stopServers = `trap 'cat "$STATE_DIR/provider.log" || true; kill $(jobs -p
 // page. Before the last step stops the servers, it also runs the README's example. If micromamba is
 // available, the API server and kubectl have the oldest supported version.
 func TestTutorial(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	steps, outputs := blocks(t, "docs/tutorial.md", "sh"), blocks(t, "docs/tutorial.md", "text")
 	last := len(steps) - 1
@@ -60,6 +61,7 @@ func TestTutorial(t *testing.T) {
 
 // TestDemo checks that the demo prints the lines that the README shows.
 func TestDemo(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	dir := t.TempDir()
 	program, err := testenv.BuildProvider(dir, false)

@@ -18,6 +18,9 @@ func TestServing(t *testing.T) {
 	plane := testenv.StartControlPlane(t, ownCRDs()...)
 	for _, r := range releases {
 		t.Run(r.name, func(t *testing.T) {
+			if r.name != v1.name {
+				testenv.SkipUnlessAllTests(t) // TestStarting also serves a machine with the older releases.
+			}
 			r.install(t, plane)
 			kube := newClient(t, plane.Config, r.networkNamespaces)
 			t.Run("Strict", func(t *testing.T) { strict(t, r, plane.Config, kube) })

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+)
+
+// An apiProxy forwards the provider's requests to the API server.
+type apiProxy struct {
+	*httptest.Server
+
+	// stalled is locked while the proxy forwards only the requests for leader election.
+	stalled sync.RWMutex
+	// delayed is locked while the proxy holds back the watch events of VitiStack's kinds.
+	delayed sync.RWMutex
+	// creations counts the requests that create a resource of the provider.
+	creations atomic.Int64
+}
+
+// A delayedBody returns its data only while a lock is free.
+type delayedBody struct {
+	io.ReadCloser
+
+	lock *sync.RWMutex
+}
+
+// Read implements io.Reader.
+func (b delayedBody) Read(into []byte) (int, error) {
+	n, err := b.ReadCloser.Read(into)
+	b.lock.RLock()
+	defer b.lock.RUnlock()
+	return n, err
+}
+
+// useProxy makes the cluster's next provider connect through a proxy.
+func (c *cluster) useProxy() *apiProxy {
+	c.t.Helper()
+	config, err := clientcmd.RESTConfigFromKubeConfig(c.kubeconfig)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	target, err := url.Parse(config.Host)
+	transport, transportErr := rest.TransportFor(config)
+	if err := errors.Join(err, transportErr); err != nil {
+		c.t.Fatal(err)
+	}
+	p, forward := &apiProxy{}, httputil.NewSingleHostReverseProxy(target)
+	forward.Transport, forward.ErrorLog = transport, log.New(io.Discard, "", 0)
+	forward.ModifyResponse = func(r *http.Response) error {
+		if u := r.Request.URL; u.Query().Has("watch") && strings.HasPrefix(u.Path, "/apis/vitistack.io/") {
+			r.Body = delayedBody{r.Body, &p.delayed}
+		}
+		return nil
+	}
+	p.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasPrefix(r.URL.Path, "/apis/coordination.k8s.io/") {
+			p.stalled.RLock()
+			p.stalled.RUnlock() //nolint:staticcheck // Taking the lock is the wait.
+		}
+		if r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, "/apis/"+v1alpha1.Group+"/") {
+			p.creations.Add(1)
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	c.t.Cleanup(p.Close)
+	c.kubeconfig = fmt.Appendf(nil, `{"current-context": "proxy", "contexts": [{"name": "proxy", "context": {"cluster": "proxy"}}],
+		"clusters": [{"name": "proxy", "cluster": {"server": %q}}]}`, p.URL)
+	return p
+}

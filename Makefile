@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
-# The targets need Go and a C compiler (for the race detector), and examples and e2e also need micromamba or
-# Helm. They download or build everything else once, and cache it outside the repository.
+# The targets need Go. test-race and chaos also need a C compiler, and examples and e2e need micromamba or
+# Helm. The targets download or build everything else once, and cache it outside the repository.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -96,44 +96,52 @@ undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources 
 
 ##@ Test
 
-# Packages that start goroutines are tested with the race detector, which is several times slower. -short
-# skips the exhaustive tests in BOTH, which test-others runs without the race detector. The other packages
-# use the provider's build flags to share Go's build cache. The slowest packages come first.
-CONTROLLERS := $(addprefix ./internal/,controller/keareservation controller/keasubnet controller/providerconfig composition/networkconfiguration composition/networknamespace)
-BOTH := ./internal/controller/keareservation/apply ./internal/servers ./internal/controller/keasubnet/apply
-CONCURRENT := $(CONTROLLERS) $(BOTH) ./internal/lifecycle ./internal/kube/cached ./internal/connection ./internal/kube/gate ./internal/kea/keatest ./internal/servers/mirror
-SLOW := ./test/integration ./internal/kea ./cmd/provider ./test/targets
-
-# These integration tests run a second time, in parallel against one provider with the race detector.
-# Together they use every controller, both daemons, a pair, an outage and a change of credentials.
+# These packages take longest, so they start first.
+SLOW := ./test/targets ./internal/kea ./internal/composition/networkconfiguration ./cmd/provider
+# These packages start goroutines.
+CONCURRENT := $(addprefix ./internal/,composition/networkconfiguration composition/networknamespace connection \
+  controller/keareservation controller/keareservation/apply controller/keasubnet controller/keasubnet/apply \
+  controller/providerconfig kea/keatest kube/cached kube/gate lifecycle servers servers/mirror)
+# Together, these integration tests use every controller, both daemons, a pair, an outage and a change of credentials.
 RACE_TESTS := AllocationForFleet|DualStack|ManagedNetworks|Outage|PairReplicates|Secrets
 
-# Go's test cache does not track the programs that tests start, so -count=1 disables it. make lint runs go vet.
-# The timeout includes the race build of the provider, which is slow on a cold machine with two cores.
-TEST := test -count=1 -vet=off -timeout 45m
+# make lint runs go vet. The timeout includes builds, which are slow on a new machine with two cores.
+TEST_FLAGS := -vet=off -timeout 45m
+TEST := test -count=1 $(TEST_FLAGS)
+# $(call gotestsum,FORMAT) is go test with the provider's build flags. It prints each result at once, and the failures last.
+gotestsum = $(TOOLS) gotest.tools/gotestsum --format=$(1) --format-hide-empty-pkg --hide-summary=skipped -- $(TEST_FLAGS)
+# Tests that wait for servers leave cores idle, so more of them run at once than there are cores.
+PARALLEL = $$(($$(getconf _NPROCESSORS_ONLN) + 2))
+WAITING = -p $(PARALLEL) -parallel $(PARALLEL)
 
-# GOGC trades memory for less garbage collection in the tests and in the servers that they start.
+# GOGC trades memory for CPU time in the compiler, the tests and the servers.
+test test-race: export GOGC ?= 400
+# Tests that use a server read TEST_RUN, so Go reuses only the results of the other packages. See testenv.NeedsServer.
+test test-race: export TEST_RUN := $(shell date +%s)
+
 .PHONY: test
-test: export GOGC ?= 200
-test: servers ## Run all tests against real servers.
-	@$(MAKE) --no-print-directory -j2 test-others test-concurrent
+test: servers ## Test every feature against real servers; ALL_TESTS=1 adds all variants, large fleets and the tools' tests.
+	@echo '==> Packages (the first results can take minutes to compile)'
+	@$(call gotestsum,pkgname) $(WAITING) $$(go list $(SLOW) ./... | grep -v /test/integration)
+	@$(if $(ALL_TESTS),CGO_ENABLED=0 go -C hack/xpkg $(TEST) -trimpath ./...)
+	@echo '==> Integration tests'
+	@$(call gotestsum,testname) ./test/integration
 
 .PHONY: test-unit
-test-unit: ## Run the tests that need no server, without the race detector.
+test-unit: ## Run only the tests that need no server.
 	UNIT_TESTS_ONLY=true CGO_ENABLED=0 go test -short -vet=off -trimpath ./internal/...
 
-.PHONY: test-concurrent
-test-concurrent:
-	CGO_ENABLED=0 go $(TEST) -trimpath ./test/integration -run '^Test($(RACE_TESTS))$$' -race-provider
-	CGO_ENABLED=1 go $(TEST) -race -short $(CONCURRENT)
-	CGO_ENABLED=1 go $(TEST) -race ./internal/kea -run '^TestBudget'
+# -short skips the exhaustive tests, which the race detector makes several times slower.
+.PHONY: test-race
+test-race: servers ## Run the concurrent code with the race detector, which needs a C compiler.
+	CGO_ENABLED=1 go test $(TEST_FLAGS) $(WAITING) -race -short $(CONCURRENT)
+	CGO_ENABLED=1 go test $(TEST_FLAGS) -race ./internal/kea -run '^TestBudget'
+	CGO_ENABLED=0 ALL_TESTS=1 go $(TEST) -trimpath ./test/integration -run '^Test($(RACE_TESTS))$$' -race-provider
 
-# Many of these packages wait for servers, so more of them run at once than there are cores.
-.PHONY: test-others
-test-others: export CGO_ENABLED = 0
-test-others:
-	go $(TEST) -p $$(($$(getconf _NPROCESSORS_ONLN) + 2)) -trimpath $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))") $(BOTH)
-	go -C hack/xpkg $(TEST) -trimpath ./...
+# Earlier names of the targets.
+.PHONY: test-others test-concurrent
+test-others: test
+test-concurrent: test-race
 
 .PHONY: e2e
 ifneq ($(REGISTRY),)

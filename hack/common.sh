@@ -5,7 +5,7 @@
 # credentials and background processes. Source this file; do not run it. It is limited to bash 3.2
 # for macOS.
 
-# absolute PATH
+# absolute PATH: prints PATH as an absolute path.
 absolute() {
   case $1 in
     /*) echo "$1" ;;
@@ -30,7 +30,7 @@ usage() {
   exit 2
 }
 
-# alive PID: also checks /proc, because kill fails for another user's process.
+# alive PID: reports whether a process exists. It also checks /proc, because kill fails for another user's process.
 alive() { kill -0 "$1" 2>/dev/null || [ -d "/proc/$1" ]; }
 
 # lock FILE: waits for the lock FILE and takes it. The lock is a symbolic link to the holder's PID,
@@ -118,7 +118,7 @@ start() {
   echo $! >"$dir/$name.pid"
 }
 
-# running DIR NAME
+# running DIR NAME: reports whether the process that `start` started is running.
 running() { [ -f "$1/$2.pid" ] && alive "$(cat "$1/$2.pid")"; }
 
 # stop DIR NAME: sends SIGTERM, then SIGKILL after ten seconds.

@@ -18,7 +18,7 @@ conda_install() {
   rm -rf "$folder/env"
   mkdir -p "$folder"
   {
-    # shellcheck disable=SC2086 # The program and its arguments are several words.
+    # shellcheck disable=SC2086 # Split the command into the program and its arguments.
     "$MICROMAMBA" create --yes --root-prefix "$folder/root" --prefix "$folder/env" --override-channels -c conda-forge "$@" &&
       "$folder/env/bin/"$check && touch "$folder/done"
   } >"$folder/log" 2>&1 </dev/null || status=$?

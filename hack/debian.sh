@@ -46,7 +46,7 @@ unpack_packages() {
   mkdir -p "$WORK"/{lists,none,archives,state,cache}/partial "$WORK/root"
   : >"$WORK/status"
   for mirror in $(mirrors); do
-    # shellcheck disable=SC2086 # Several suites are several words.
+    # shellcheck disable=SC2086 # Split the list into one argument per suite.
     use_mirror "$mirror" $suites && found=yes && break
   done
   [ -n "${found:-}" ] || { say "none of the configured apt mirrors provides Debian $suites; see $WORK/log"; return 1; }

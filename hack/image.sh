@@ -3,7 +3,7 @@
 #
 # Builds container images without Docker. Source this file; do not run it.
 
-# digest FILE: macOS has no sha256sum.
+# digest FILE: prints the SHA-256 digest. macOS has no sha256sum.
 digest() { (sha256sum "$1" 2>/dev/null || shasum -a 256 "$1") | cut -d' ' -f1; }
 
 # save_image FILE REF ENTRYPOINT FOLDER ARCHITECTURE: writes a single-layer image with the contents

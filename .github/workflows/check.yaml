@@ -10,7 +10,7 @@ jobs:
   check:
     runs-on: ubuntu-latest
     timeout-minutes: 120
-    # Debian has Kea and what hack/cluster is made of. That runs a kubelet, which makes control groups.
+    # Debian provides Kea and containerd. The container is privileged, because hack/cluster's kubelet creates cgroups.
     # --init reaps exited background servers; as zombies they would look alive to the scripts in hack/.
     container: {image: "golang:1.26-trixie", options: --init --privileged --cgroupns=host}
     steps:

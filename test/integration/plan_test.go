@@ -17,7 +17,6 @@ import (
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -69,7 +68,8 @@ func actionsOf(report *plan.Report) (lines []string) {
 // random scenario. Package plan runs more scenarios against keatest.
 func TestPlanThenApply(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{})
+	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	fx.look(fx.kea, "", "")
 	var system corev1.Namespace
 	if err := fx.client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system); err != nil {
 		t.Fatal(err)
@@ -83,6 +83,8 @@ func TestPlanThenApply(t *testing.T) {
 		}
 		fx.command("lease4-add", lease)
 	}
+	// The first snapshot must contain the scenario, because the provider relies on a recent snapshot of the leases.
+	fx.create(fx.config())
 	before, manifests := plantest.Read(t, fx.at), string(scenario.Manifests(t))
 	args := []string{kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace, "-f", "-"}
 	report := planReport(t, 1, manifests, args...)
@@ -92,17 +94,7 @@ func TestPlanThenApply(t *testing.T) {
 		}
 	}
 
-	// The provider's mirror must contain the scenario before its first decision.
-	testenv.Eventually(t, "a snapshot with the scenario", func(ctx context.Context) error {
-		probe := fx.clusterConfig()
-		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(probe), probe); err != nil {
-			return err
-		}
-		if servers := probe.Status.Servers; len(servers) == 0 || ptr.Deref(servers[0].Reservations, 0) != int64(len(scenario.Hosts)) {
-			return fmt.Errorf("the servers are %+v", servers)
-		}
-		return nil
-	})
+	fx.awaitUsable()
 	for _, r := range scenario.Resources {
 		fx.create(r)
 	}

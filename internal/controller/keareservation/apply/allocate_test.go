@@ -10,25 +10,26 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// An allocator reconciles one allocating resource as the controller does, and injects one fault into
-// the commands of the reconciles.
+// An allocator injects one fault into the commands of an allocating resource.
 type allocator struct {
 	*fixture
 
-	desired decide.Desired
-	place   kea.OperationTarget
+	place kea.OperationTarget
 	// rival gives the first added address to another device. It is nil if there is no race.
 	rival func(a *allocator, address netip.Addr)
 	// fault applies to the commands from the number first to the number last, counted from 1.
@@ -36,8 +37,8 @@ type allocator struct {
 	first, last int
 
 	sent []string
-	// added is the first address that Kea has accepted.
-	added netip.Addr
+	// added is the first address that Kea has accepted, and published is the address in the resource.
+	added, published netip.Addr
 }
 
 type reconcileKey struct{}
@@ -65,42 +66,23 @@ func (a *allocator) RoundTrip(r *http.Request) (*http.Response, error) {
 // ownAddress returns the address that Kea has reserved for the device, or the zero Addr.
 func (a *allocator) ownAddress() netip.Addr {
 	for _, r := range a.kea.Reservations(a.place) {
-		if r.Identifier == a.desired.Device {
+		if r.Identifier == kea.HWAddress(mac) {
 			return r.IPAddress
 		}
 	}
 	return netip.Addr{}
 }
 
-// reconcile reports whether the address is reserved.
-func (a *allocator) reconcile() bool {
-	ctx := context.WithValue(a.ctx, reconcileKey{}, true)
-	if apply.Refresh(ctx, a.set, a.desired, true) != nil {
-		return false
+// watch checks each address that is stored in the spec or the status.
+func (a *allocator) watch(before, now lifecycle.Resource) {
+	a.fixture.watch(before, now)
+	r := keareservation.Parse(now)
+	for _, address := range slices.Concat(r.Addresses, r.Status.Addresses) {
+		if a.published.IsValid() && a.published != address || (address == a.added) != (a.rival == nil) {
+			a.t.Errorf("%s is published after %v, and the first add was for %s; the commands were %v", address, a.published, a.added, a.sent)
+		}
+		a.published = address
 	}
-	o := a.publish()
-	if len(o.Steps) == 0 {
-		return o.State == decide.Reserved
-	}
-	a.desired.MayWithdraw = true
-	if result, _ := apply.Apply(ctx, a.set, a.desired); !result.Unconfirmed {
-		a.publish()
-	}
-	return false
-}
-
-// publish observes the reservation and checks the address that the status would show.
-func (a *allocator) publish() apply.Observation {
-	o, err := apply.Observe(a.set, a.desired)
-	if err != nil || o.Observed == nil {
-		return o
-	}
-	address := o.Observed.IPAddress
-	if before := a.desired.Published; before.IsValid() && before != address || (address == a.added) != (a.rival == nil) {
-		a.t.Errorf("%s is published after %v, and the first add was for %s; the commands were %v", address, before, a.added, a.sent)
-	}
-	a.desired.Published, a.desired.LastObserved = address, o.Observed
-	return o
 }
 
 // run allocates an address, and returns the commands that this took.
@@ -108,10 +90,7 @@ func (a allocator) run(t *testing.T) (sent []string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		a.fixture = newFixture(t)
-		a.desired = decide.Desired{
-			Resource: "ns/vm01", Subnet: kea.SubnetRef{Prefix: a.options.Subnets[0].Prefix}, Device: kea.HWAddress("02:00:00:00:00:01"),
-			Allocation: &decide.Allocation{},
-		}
+		a.api.watch = a.watch
 		a.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr("10.64.0.10"), Last: netip.MustParseAddr("10.64.0.11")}}
 		if a.place == kea.TargetDatabase {
 			a.options.Database = keatest.NewDatabase()
@@ -120,15 +99,16 @@ func (a allocator) run(t *testing.T) (sent []string) {
 		a.config.Servers[0].Kea.Transport = &a
 		a.start()
 		defer a.stop()
-		for attempt := 0; !a.reconcile(); attempt++ {
+		a.ctx = context.WithValue(a.ctx, reconcileKey{}, true)
+		a.step("want vm01 " + mac + " allocate")
+		for attempt := 0; !strings.HasPrefix(a.state("vm01"), "Reserved"); attempt++ {
 			if attempt == 10 {
-				o, err := apply.Observe(a.set, a.desired)
-				t.Fatalf("the state stays %s %q (error: %v); the commands were %v", o.State, o.Message, err, a.sent)
+				t.Fatalf("the state stays %q; the commands were %v", a.state("vm01"), a.sent)
 			}
 			a.tick(10 * time.Second)
 		}
-		if got := a.ownAddress(); !got.IsValid() || got != a.desired.Published {
-			t.Errorf("Kea has %v, but %v is published", got, a.desired.Published)
+		if got := a.ownAddress(); !got.IsValid() || got != a.published {
+			t.Errorf("Kea has %v, but %v is published", got, a.published)
 		}
 		sent = a.sent
 	})
@@ -176,7 +156,7 @@ func TestAllocationWithoutHook(t *testing.T) {
 				Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &decide.Allocation{},
 			})
 			if blocked, ok := errors.AsType[*servers.BlockedError](err); !ok || blocked.State != string(decide.HookMissing) || !strings.Contains(blocked.Message, hook) {
-				t.Errorf("Reserve(...) = %v, want HookMissing for %s", err, hook)
+				t.Errorf("Apply(...) = %v, want HookMissing for %s", err, hook)
 			}
 		})
 	}
@@ -221,7 +201,7 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 				}
 				blocked := err != nil && strings.Contains(err.Error(), "its address "+global+" is in use by another device")
 				if got != c.want || blocked != c.leased {
-					t.Errorf("Reserve(...) = %v and reserved %q, want %q", err, got, c.want)
+					t.Errorf("Apply(...) = %v and reserved %q, want %q", err, got, c.want)
 				}
 			})
 		})

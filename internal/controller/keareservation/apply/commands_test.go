@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -134,9 +135,10 @@ func checkReserved(t *testing.T, fx *fixture, batch int) {
 	}
 	for i := range batch {
 		hw, ip := machine(i)
-		r := fx.resources["m"+strconv.Itoa(i)]
-		if observed[hw].String() != ip || !r.reserved || r.desired.Address.String() != ip {
-			t.Fatalf("machine %d: Kea holds %s, the resource has %s and is %q, want %s", i, observed[hw], r.desired.Address, r.state, ip)
+		name := "m" + strconv.Itoa(i)
+		pinned, state := fx.resource(name).Addresses, fx.state(name)
+		if observed[hw].String() != ip || state != "Reserved "+ip || !slices.Equal(pinned, []netip.Addr{observed[hw]}) {
+			t.Fatalf("machine %d: Kea has %s, the spec has %s and the state is %q, want %s", i, observed[hw], pinned, state, ip)
 		}
 	}
 }
@@ -186,8 +188,9 @@ func TestAddWithoutReading(t *testing.T) {
 			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
 		},
 		"NewerOthers": {
-			reason: "Another resource's reservation is not changed, and the leased address is not kept in the spec.", put: mac + " 10.64.0.60 owner=b", want: mac,
-			state: "OwnedBySibling 10.64.0.60: the reservation of " + mac + " in 10.64.0.0/16 belongs to KeaReservation ns/b", observed: []string{mac + " 10.64.0.60 owner ns/b"},
+			reason: "Another resource's reservation is not changed, and the leased address is not kept in the spec.", put: mac + " 10.64.0.60 owner=other/b", want: mac,
+			state:    "OwnedByAnother: the reservation of " + mac + " in 10.64.0.0/16 belongs to KeaReservation other/b: " + decide.InfoOf(decide.OwnedByAnother).Remedy,
+			observed: []string{mac + " 10.64.0.60 owner other/b"},
 		},
 		"NewerSame": {
 			reason: "A reservation created after the snapshot with the leased address is adopted.", put: mac + " 10.64.0.50 hostname=by-hand", want: mac,
@@ -203,12 +206,12 @@ func TestAddWithoutReading(t *testing.T) {
 		},
 		"Taken": {
 			reason: "An address that another host has is not reserved twice.", put: "02:00:00:01:00:09 10.64.0.50", want: mac,
-			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"TakenNotUnique": {
 			reason: "An address is not reserved twice even if Kea allows duplicate addresses.", config: "not-unique", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"NotUnique": {
@@ -225,17 +228,17 @@ func TestAddWithoutReading(t *testing.T) {
 		},
 		"Global": {
 			reason: "The provider detects a conflict with a global reservation, which Kea does not check.", config: "global=true", put: "02:00:00:01:00:09 10.64.0.50 subnet=0", want: mac + " 10.64.0.50",
-			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50 in subnet 0"},
 		},
 		"OtherStore": {
 			reason: "The provider detects a conflict in the server's other store, which Kea does not check.", config: "database", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Pair": {
 			reason: "A conflict on one server prevents the add on both servers.", config: "servers=2", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict 10.64.0.50: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 	}
@@ -258,7 +261,7 @@ func TestAddWithoutReading(t *testing.T) {
 				}
 				fx.kea.ResetLog()
 				out := fx.step("want vm01 " + tc.want)
-				if got := fx.resources["vm01"].state; got != tc.state {
+				if got := fx.state("vm01"); got != tc.state {
 					t.Errorf("%s The resource is %q, want %q\n%s", tc.reason, got, tc.state, out)
 				}
 				if got := fx.hosts(0, kea.TargetMemory); !slices.Equal(got, tc.observed) {
@@ -278,8 +281,8 @@ func TestAddWithoutReading(t *testing.T) {
 					t.Errorf("%s Before the add it sent %q, want %q", tc.reason, read, tc.before)
 				}
 				// An address that is not reserved is not kept: the next lease may have another.
-				if p := fx.resources["vm01"]; !p.reserved && p.desired.Address != p.spec.Address {
-					t.Errorf("%s The address %s stays in the spec", tc.reason, p.desired.Address)
+				if pinned := fx.resource("vm01").Addresses; !strings.HasPrefix(tc.state, "Reserved") && tc.want == mac && len(pinned) > 0 {
+					t.Errorf("%s The address %s stays in the spec", tc.reason, pinned)
 				}
 			})
 		})

@@ -29,7 +29,7 @@ func TestOneServerTwice(t *testing.T) {
 		fx.step("want vm01 " + mac + " 10.64.0.50")
 		fx.tick(2 * fx.config.Interval)
 		// Whether the second one was read before depends on which of them was faster.
-		if got := fx.resources["vm01"].state; !strings.HasPrefix(got, "Reserved 10.64.0.50 (again is ") {
+		if got := fx.state("vm01"); !strings.HasPrefix(got, "Reserved 10.64.0.50 (again is ") {
 			t.Errorf("the resource is %q, want it Reserved and without the second name", got)
 		}
 		if got := fx.kea.Commands()["reservation-add"]; got != 1 {

@@ -18,16 +18,16 @@ func TestEnded(t *testing.T) {
 		fx.start()
 		fx.step("want a 02:00:00:00:00:01 10.64.0.10")
 		fx.tick(time.Second)
-		desired := fx.resources["a"].desired
+		desired := fx.desired("a", "02:00:00:00:00:01")
 		ended := fx.set
 		fx.stop()
 		fx.kea.ResetCommands()
 		if err := apply.Delete(t.Context(), ended, desired, false); err == nil {
-			t.Error("Release: want an error")
+			t.Error("Delete: want an error")
 		}
-		desired.Texts["hostname"] = new("other")
+		desired.Texts = map[string]*string{"hostname": new("other")}
 		if _, err := apply.Apply(t.Context(), ended, desired); err == nil {
-			t.Error("Reserve: want an error")
+			t.Error("Apply: want an error")
 		}
 		if got := fx.kea.Commands(); len(got) > 0 {
 			t.Errorf("Kea was sent %v, want nothing", got)

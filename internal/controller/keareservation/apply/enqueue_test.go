@@ -58,7 +58,7 @@ func TestHealthEnqueues(t *testing.T) {
 					k.ClearFaults()
 				}
 				fx.tick(2 * fx.config.Interval)
-				if state := fx.resources["late"].state; state != "Reserved "+ip {
+				if state := fx.state("late"); state != "Reserved "+ip {
 					t.Errorf("%s The resource that came meanwhile is %q", tc.reason, state)
 				}
 				fx.mu.Lock()

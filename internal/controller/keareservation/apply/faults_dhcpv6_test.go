@@ -6,8 +6,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
@@ -33,7 +32,7 @@ func (s setup) translate(lines ...string) []string {
 
 // useDHCPv6 makes the fixture start kea-dhcp6 servers.
 func (fx *fixture) useDHCPv6() {
-	fx.family, fx.options.DHCPv6 = kea.DHCPv6, true
+	fx.family, fx.kind, fx.options.DHCPv6 = kea.DHCPv6, keareservation.V6, true
 	fx.options.Subnets = []keatest.SubnetConfig{keatest.SubnetWithPool(1, fx.prefix().String())}
 }
 
@@ -54,34 +53,16 @@ func inDHCPv6(h kea.Reservation) (kea.Reservation, bool) {
 	return h, h.Identifier.Type != kea.TypeClientID && h.Identifier.Type != kea.TypeCircuitID
 }
 
-// publish records an observation as the controller records it in the status. Only the DHCPv6 setups
-// use this, because kea-dhcp6 can keep a refused host that the resource must withdraw.
-func (r *resource) publish(o apply.Observation) {
-	if r.desired.Family == kea.DHCPv6 && o.Observed != nil && !decide.InfoOf(o.State).Foreign {
-		r.status = new(o.Observed.Clone())
-		r.status.UserContext = nil
-	}
-	r.readStatus()
-}
-
-// readStatus sets the fields of the desired reservation that come from the status and annotations.
-func (r *resource) readStatus() {
-	r.desired.MayWithdraw = r.desired.Family == kea.DHCPv6 && r.begun
-	if r.desired.LastObserved = r.status; r.status != nil {
-		r.desired.SetPublished(r.status.Addresses())
-	}
-}
-
 func onOneDHCPv6Server(s setup) bool { return s.dhcpv6 && s.servers() == 1 }
 
-const conflict51 = "vm01 AddressConflict 10.64.0.50: 10.64.0.51 is reserved for " + mac3 + ": choose another address in spec.forProvider.ipAddresses, or remove that reservation"
+const conflict51 = ": 10.64.0.51 is reserved for " + mac3 + ": choose another address in spec.forProvider.ipAddresses, or remove that reservation"
 
 // dhcpv6Scripts cover the behavior that only kea-dhcp6 has.
 var dhcpv6Scripts = []script{
 	{
 		name: "RefusedAdd", what: "DHCPv6 only: another client reserves the second address just before the add.", on: onOneDHCPv6Server,
 		act:   []string{"meanwhile reservation-add kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51"},
-		hosts: []string{mac3 + " 10.64.0.51"}, resources: []string{conflict51},
+		hosts: []string{mac3 + " 10.64.0.51"}, resources: []string{"vm01 AddressConflict" + conflict51},
 	},
 	{
 		name: "RefusedUpdate", what: "DHCPv6 only: another client reserves a new address just before the update of a host with a delegated prefix.", on: onOneDHCPv6Server,
@@ -89,7 +70,7 @@ var dhcpv6Scripts = []script{
 		before: []string{"want vm01 " + mac + " 10.64.0.50 10.64.0.60 adopt", "kea save"},
 		// If the lookup before an update fails, the provider deletes and adds the host instead.
 		act:   []string{"meanwhile reservation-update|reservation-del kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51 adopt"},
-		hosts: []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"}, resources: []string{conflict51},
+		hosts: []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"}, resources: []string{"vm01 AddressConflict 10.64.0.50" + conflict51},
 	},
 	{
 		name: "DeleteWithPrefix", what: "DHCPv6 only: the resource of an adopted host with a delegated prefix is deleted.", on: func(s setup) bool { return s.dhcpv6 },

@@ -76,7 +76,7 @@ func (s script) play(fx *fixture, on setup, f *fault, at place, want *result) (o
 	fx.pass(rest)
 	out.met, out.counts, out.total, out.took = in.met, in.counts, in.total, time.Since(began)
 	out.wrong = append(append(out.wrong, in.stray...), fx.writesAtRest()...)
-	out.kea, out.resources, out.ours = fx.holdings(), fx.stands(), fx.ours(on, theirs)
+	out.kea, out.resources, out.ours = fx.allHosts(), fx.states(), fx.ours(on, theirs)
 	for _, line := range theirs {
 		if !slices.Contains(out.kea, line) {
 			out.wrong = append(out.wrong, "of others, and no longer as it was: "+line)
@@ -114,7 +114,7 @@ func (fx *fixture) pass(d time.Duration) {
 
 // is reports whether everything is as it is wanted.
 func (fx *fixture) is(want *result) bool {
-	return slices.Equal(fx.stands(), want.resources) && slices.Equal(fx.holdings(), want.kea)
+	return slices.Equal(fx.states(), want.resources) && slices.Equal(fx.allHosts(), want.kea)
 }
 
 func (fx *fixture) writesAtRest() []string {
@@ -129,8 +129,8 @@ func (fx *fixture) writesAtRest() []string {
 	return out
 }
 
-// holdings returns everything that is in Kea.
-func (fx *fixture) holdings() []string {
+// allHosts describes every reservation of every server.
+func (fx *fixture) allHosts() []string {
 	var out []string
 	for i := range fx.keas {
 		for _, h := range fx.hostsOf(i) {
@@ -164,11 +164,11 @@ func (s stored) full(server int) string {
 	return fmt.Sprintf("%s@kea%d %s", s.store, server+1, raw)
 }
 
-// stands returns how the resources stand.
-func (fx *fixture) stands() []string {
+// states returns the state of each resource.
+func (fx *fixture) states() []string {
 	var out []string
 	for _, name := range fx.names() {
-		out = append(out, name+" "+fx.resources[name].state)
+		out = append(out, name+" "+fx.state(name))
 	}
 	return out
 }

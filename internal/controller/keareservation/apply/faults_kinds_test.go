@@ -79,7 +79,7 @@ var faults = []fault{
 	{name: "read-only", what: "A reload makes the database read-only for 45 s.", lasts: outageTime, database: true, begin: readOnly(true), end: readOnly(false)},
 	{name: "provider killed", what: "Kea executes the command, and the provider restarts before it receives the response.", answer: func(m *met) (*http.Response, error) {
 		_, _ = m.pass()
-		m.at.fx.killed.Store(true)
+		m.at.fx.api.killed.Store(true)
 		m.at.fx.kill()
 		return nil, context.Canceled
 	}},

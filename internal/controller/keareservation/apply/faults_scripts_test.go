@@ -168,7 +168,7 @@ func (s script) begin(fx *fixture, on setup) (theirs []string) {
 			}
 		}
 	}
-	theirs = fx.holdings()
+	theirs = fx.allHosts()
 	for i, k := range fx.keas {
 		for _, text := range on.translate(s.file...) {
 			if i == 0 || !on.shared() {

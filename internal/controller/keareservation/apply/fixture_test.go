@@ -4,12 +4,9 @@ package apply_test
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -17,13 +14,15 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -38,101 +37,72 @@ func skipIfShort(t *testing.T) {
 	}
 }
 
-// cluster is the UID in this cluster's marks.
+// cluster is the UID in this cluster's ownership markers.
 const cluster = "c1"
 
-// fixture is a Kea, the set of servers that it is in, and resources that are reconciled as the controller does:
-// when they are new or edited, when Notify concerns them, and once a tick after an error.
+// fixture contains fake Kea servers, an API server, and a provider with the reconciler of one kind.
 type fixture struct {
 	t testing.TB
-	// fail reports what must not be; it does not end the test.
+	// fail reports a violated invariant without stopping the test.
 	fail    func(format string, args ...any)
 	family  kea.Family
 	options keatest.Options
 	config  servers.Config
 
-	// servers is how many there are; kea is the first, keas all of them.
-	servers int
-	// ids has the second server give its subnet another id.
-	ids bool
-	// databases is how many the servers have, where they have any.
-	databases int
-	// memory2 has the second server keep reservations in memory; balanced has one name lead to both
-	// servers in turn.
-	memory2, balanced bool
-	keas              []*keatest.Server
-	kea               *keatest.Server
-	set               *servers.Set
-	stopServers       func()
-	resources         map[string]*resource
+	// servers and databases are the numbers of Kea servers and of their hosts databases.
+	servers, databases int
+	// With ids, the second server uses another subnet ID. With memory2, it has no database. With balanced,
+	// one URL connects to both servers in turn.
+	ids, memory2, balanced bool
+	// kea is the first of keas.
+	keas []*keatest.Server
+	kea  *keatest.Server
+	// injection is nil if no fault is injected.
+	injection *injection
+
+	api    apiServer
+	kind   lifecycle.Kind
+	lister *lifecycle.Lister
+	grants map[string]ownership.Grant
+
+	// These fields belong to the running provider. kill cancels ctx.
+	ctx              context.Context
+	kill             func()
+	sets             *connection.Sets
+	set              *servers.Set
+	fingerprint      string
+	reconciler       reconcile.Reconciler
+	enqueued, failed map[string]bool
 
 	mu      sync.Mutex // guards changes and meanwhile
 	changes mirror.Changes
-	// meanwhile are the steps to take just before Kea gets a command, by its name.
+	// meanwhile contains the steps that run just before Kea receives a command, by the command's name.
 	meanwhile map[string][]string
 
-	// ctx is that of the provider, which kill ends at once, and stopServers in good order.
-	ctx  context.Context
-	kill func()
-	// injection has faults meet commands; nil for none. killed is set when one has ended the provider.
-	injection *injection
-	killed    atomic.Bool
-
+	// These fields record the output of the earlier steps.
 	observed     map[kea.Store][]string
 	reported     map[string]string
 	serverStatus map[string]string
 	printed      []string
 }
 
-// resource is a KeaReservation, as far as Kea is concerned.
-type resource struct {
-	desired  decide.Desired
-	spec     decide.Desired // as it was given, without the pinned address
-	deleted  bool
-	reserved bool
-	// begun is the annotation that a create was begun.
-	begun bool
-	// status is the reservation that was last published; see publish.
-	status *kea.Reservation
-	// address that it has or would have, and subnetIDs those that its subnet had on each server when it was
-	// last there.
-	address   netip.Addr
-	subnetIDs map[string]uint32
-	state     string
-	failed    bool
-}
-
 func newFixture(t testing.TB) *fixture {
 	fx := &fixture{
-		t: t, resources: map[string]*resource{}, meanwhile: map[string][]string{}, observed: map[kea.Store][]string{}, serverStatus: map[string]string{}, servers: 1, databases: 1, reported: map[string]string{},
+		t: t, fail: t.Errorf, kind: keareservation.V4, servers: 1, databases: 1,
 		options: keatest.Options{Subnets: []keatest.SubnetConfig{keatest.SubnetWithPool(1, "10.64.0.0/16")}},
 		config:  servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster},
+		grants:  map[string]ownership.Grant{}, enqueued: map[string]bool{}, failed: map[string]bool{}, meanwhile: map[string][]string{},
+		observed: map[kea.Store][]string{}, serverStatus: map[string]string{}, reported: map[string]string{},
 	}
-	fx.config.Notify, fx.config.Restorers = fx.notify, []servers.NewRestorer{apply.NewRestorer}
-	fx.fail = t.Errorf
+	fx.config.Notify, fx.api.watch = fx.notify, fx.watch
 	return fx
 }
 
-func (fx *fixture) notify(c mirror.Changes) {
-	fx.mu.Lock()
-	defer fx.mu.Unlock()
-	fx.changes.Merge(c)
-}
-
-// start starts Kea, if it is not there yet, and the provider.
-func (fx *fixture) start() {
-	if fx.kea == nil {
-		fx.startKeas()
-	}
-	set, err := servers.New(fx.config)
+func (fx *fixture) must(err error) {
+	fx.t.Helper()
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var done sync.WaitGroup
-	done.Go(func() { set.Run(ctx) })
-	fx.set, fx.ctx, fx.kill, fx.stopServers = set, ctx, cancel, func() { cancel(); done.Wait() }
-	fx.settle()
 }
 
 // startKeas starts the servers.
@@ -149,7 +119,7 @@ func (fx *fixture) startKeas() {
 			o.Database = nil
 		}
 		if i > 0 && fx.balanced {
-			time.Sleep(10 * time.Second) // It is the time of the start that tells two apart.
+			time.Sleep(10 * time.Second) // The provider distinguishes two processes by their start times.
 		}
 		fx.addKea(o)
 	}
@@ -170,244 +140,6 @@ func (fx *fixture) addKea(o keatest.Options) {
 	fx.config.Servers = append(fx.config.Servers, servers.ServerConfig{Name: fmt.Sprintf("kea%d", len(fx.keas)), Kea: client})
 }
 
-func (fx *fixture) stop() {
-	if fx.stopServers != nil {
-		fx.stopServers()
-		fx.stopServers = nil
-	}
-}
-
-// tick lets time pass.
-func (fx *fixture) tick(d time.Duration) {
-	time.Sleep(d)
-	synctest.Wait() // What the servers do at this moment comes first.
-	fx.revive()
-	for _, name := range fx.names() {
-		r := fx.resources[name]
-		if !r.failed {
-			continue
-		}
-		// The controller skips the resource while no server can be used. The resource is enqueued
-		// when that changes.
-		if _, all := fx.set.TrackUnavailable(mirror.DeviceTopic(r.desired.Device)); !all {
-			fx.reconcile(name)
-		}
-	}
-	fx.settle()
-}
-
-// settle lets everything happen that happens at this moment: what the servers do, and what the
-// resources do about it.
-func (fx *fixture) settle() {
-	const rounds = 20
-	for range rounds {
-		synctest.Wait()
-		fx.revive()
-		due := fx.due()
-		if len(due) == 0 {
-			return
-		}
-		for _, name := range due {
-			fx.reconcile(name)
-		}
-	}
-	fx.fail("the resources do not come to rest: each reconcile calls for another one")
-}
-
-// due returns the resources that the changes concern, as the controller's enqueuer does.
-func (fx *fixture) due() []string {
-	fx.mu.Lock()
-	c := fx.changes
-	fx.changes = mirror.Changes{}
-	fx.mu.Unlock()
-	if c.Restarted {
-		fx.restoreAll()
-		synctest.Wait()
-		fx.revive()
-		c.Restarted = false
-		fx.notify(c)
-		return fx.due()
-	}
-	var out []string
-	for _, name := range fx.names() {
-		r := fx.resources[name]
-		if c.Everything || slices.ContainsFunc(r.topics(), func(t mirror.Topic) bool {
-			cause, changed := c.Topics[t]
-			return changed && cause != r.desired.Resource
-		}) {
-			out = append(out, name)
-		}
-	}
-	return out
-}
-
-// restoreAll restores the lost reservations ahead of the reconciles, as the controller's restorer does.
-func (fx *fixture) restoreAll() {
-	for _, name := range fx.names() {
-		if r := *fx.resources[name]; !r.deleted {
-			r.readDesired()
-			r.desired.LastObserved = cmp.Or(r.status, r.desired.Accepted)
-			if sent, _ := apply.Restore(fx.ctx, fx.set, r.desired); sent { // The reconcile reports any error.
-				seen, _ := apply.Observe(fx.set, r.desired)
-				fx.printLost(name, seen)
-			}
-		}
-	}
-}
-
-// readDesired completes the desired state with the resource's history.
-func (r *resource) readDesired() {
-	r.desired.WasReserved, r.desired.Begun = r.reserved, r.begun
-	r.readStatus()
-	if r.desired.Subnet.Prefix.IsValid() {
-		r.desired.SubnetIDs, r.desired.Subnet.Address = maps.Clone(r.subnetIDs), r.address
-	}
-}
-
-// topics returns what a resource depends on, as the controller's index has it.
-func (r *resource) topics() []mirror.Topic {
-	out := []mirror.Topic{mirror.DeviceTopic(r.desired.Device), mirror.AddressTopic(r.address), mirror.SubnetIDTopic(r.desired.Subnet.ID)}
-	if prefix := r.desired.Subnet.Prefix; prefix.IsValid() {
-		out[2] = mirror.PrefixTopic(prefix)
-	}
-	for _, a := range r.desired.MoreAddresses {
-		out = append(out, mirror.AddressTopic(a))
-	}
-	for _, id := range r.subnetIDs {
-		out = append(out, mirror.SubnetIDTopic(id))
-	}
-	if strings.HasPrefix(r.state, string(decide.SubnetNotFound)) {
-		out = append(out, mirror.AnySubnet)
-	}
-	return out
-}
-
-func (fx *fixture) names() []string {
-	var out []string
-	for name := range fx.resources {
-		out = append(out, name)
-	}
-	slices.Sort(out)
-	return out
-}
-
-// revive starts the provider again after it was killed.
-func (fx *fixture) revive() {
-	if fx.killed.Swap(false) {
-		fx.stepProvider(nil)
-	}
-}
-
-// reconcile does what the controller does for one resource. Of one in which the provider was killed,
-// nothing got to the API server.
-func (fx *fixture) reconcile(name string) {
-	r := fx.resources[name]
-	before := *r
-	err := fx.reconcileOnce(name, r)
-	if fx.killed.Load() {
-		before.begun = before.begun || r.begun && fx.family == kea.DHCPv6 // The annotation precedes the write.
-		*r = before
-		return
-	}
-	r.failed = err != nil
-	if err != nil {
-		r.state = "error: " + err.Error()
-	}
-}
-
-func (fx *fixture) reconcileOnce(name string, r *resource) error {
-	ctx := fx.ctx
-	fx.set.AwaitTried(ctx)
-	if r.deleted {
-		return fx.release(ctx, name, r)
-	}
-	r.readDesired()
-	if err := apply.Refresh(ctx, fx.set, r.desired, true); err != nil {
-		return err
-	}
-	o, err := apply.Observe(fx.set, r.desired)
-	if err != nil {
-		return err
-	}
-	unpinned, accepted := !r.desired.Address.IsValid(), r.desired.Accepted
-	r.see(o)
-	if len(o.Steps) == 0 {
-		return nil
-	}
-	r.desired.Accepted = accepted // As the status had it before this reconcile.
-	r.desired.LateInitialized = unpinned && r.desired.Address.IsValid()
-	r.begun = true // As crossplane-runtime notes before a create.
-	r.readStatus()
-	result, err := apply.Apply(ctx, fx.set, r.desired)
-	for _, warning := range result.Warnings {
-		fx.printf("%s warning: %s", name, warning)
-	}
-	again := false
-	if refused, blocked := errors.AsType[*servers.BlockedError](err); err != nil && r.desired.LateInitialized && (!blocked || refused.State != string(decide.Refused)) {
-		// The controller takes the address out of the spec, which calls for another reconcile.
-		r.desired.Address, again = netip.Addr{}, blocked
-	}
-	r.desired.LateInitialized = false
-	if seen, serr := apply.Observe(fx.set, r.desired); serr == nil && !result.Unconfirmed {
-		r.see(seen)
-		fx.printLost(name, seen)
-	}
-	if again {
-		return fx.reconcileOnce(name, r)
-	}
-	if _, blocked := errors.AsType[*servers.BlockedError](err); blocked {
-		return nil
-	}
-	return err
-}
-
-func (fx *fixture) printLost(name string, o apply.Observation) {
-	for _, option := range o.LostOptions {
-		fx.printf("%s lost %s", name, option)
-	}
-}
-
-// observedWhileUnavailable describes the servers that cannot be reached or lack a hook library.
-func observedWhileUnavailable(o apply.Observation) string {
-	var out []string
-	for _, s := range o.Servers {
-		if !decide.InfoOf(s.State).UpToDate && (s.Unavailable || s.State == decide.Unknown || s.State == decide.HookMissing && o.State != s.State) {
-			out = append(out, fmt.Sprintf("%s is %s", s.Name, s.State))
-		}
-	}
-	return strings.Join(out, ", ")
-}
-
-// see puts an observation into the resource, as the controller puts it into spec and status.
-func (r *resource) see(o apply.Observation) {
-	r.publish(o)
-	info := decide.InfoOf(o.State)
-	if r.desired.Address == (netip.Addr{}) && (info.UpToDate || o.State == decide.Pending) {
-		r.desired.Address = o.Address
-	}
-	r.desired.Accepted = nil
-	if info.UpToDate && o.Observed != nil {
-		observed := o.Observed.Clone()
-		r.desired.Accepted = &observed
-	}
-	r.reserved, r.address = info.UpToDate, o.Address
-	for _, s := range o.Servers {
-		if r.subnetIDs == nil {
-			r.subnetIDs = map[string]uint32{}
-		}
-		if s.SubnetID != 0 {
-			r.subnetIDs[s.Name] = s.SubnetID
-		}
-	}
-	r.state = strings.TrimSpace(fmt.Sprintf("%s %s", o.State, address(o.Address)))
-	if o.Message != "" {
-		r.state += ": " + o.Message
-	}
-	if unavailable := observedWhileUnavailable(o); unavailable != "" {
-		r.state += " (" + unavailable + ")"
-	}
-}
-
 func address(a netip.Addr) string {
 	if !a.IsValid() {
 		return ""
@@ -415,30 +147,11 @@ func address(a netip.Addr) string {
 	return a.String()
 }
 
-func (fx *fixture) release(ctx context.Context, name string, r *resource) error {
-	r.desired.Begun = r.begun
-	var err error
-	if apply.Remains(ctx, fx.set, r.desired, r.reserved) {
-		err = apply.Delete(ctx, fx.set, r.desired, r.reserved)
-	}
-	if waiting, ok := errors.AsType[*apply.WaitingError](err); ok {
-		r.state = "is gone from every server but " + strings.Join(waiting.Servers, ", ")
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	apply.Forget(fx.set, r.desired)
-	delete(fx.resources, name)
-	fx.printf("%s is gone", name)
-	return nil
-}
-
 func (fx *fixture) printf(format string, args ...any) {
 	fx.printed = append(fx.printed, fmt.Sprintf(format, args...))
 }
 
-// hosts returns what a store holds, a line each.
+// hosts describes each reservation of a store in one line.
 func (fx *fixture) hosts(server int, place kea.OperationTarget) []string {
 	if place == kea.TargetDatabase && (fx.options.Database == nil || server > 0 && fx.memory2) {
 		return nil
@@ -497,14 +210,14 @@ func optionLine(o kea.OptionData) string {
 	return text
 }
 
-// pipe leads to one of the servers, the n-th.
+// pipe connects to the n-th server.
 type pipe struct {
 	fx  *fixture
 	kea *keatest.Server
 	n   int
 }
 
-// balancer leads to the servers in turn.
+// balancer connects to the servers in turn.
 type balancer struct {
 	fx *fixture
 	n  atomic.Int64
@@ -515,7 +228,7 @@ func (b *balancer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return b.fx.keas[int(b.n.Add(1))%len(b.fx.keas)].RoundTrip(r)
 }
 
-// RoundTrip passes a request to Kea, after what is to happen just before it.
+// RoundTrip runs the pending meanwhile step, and passes the request to Kea.
 func (p *pipe) RoundTrip(r *http.Request) (*http.Response, error) {
 	fx := p.fx
 	body, err := io.ReadAll(r.Body)

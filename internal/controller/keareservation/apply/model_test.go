@@ -12,11 +12,16 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"pgregory.net/rapid"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -143,11 +148,11 @@ func (m *model) take(line string) {
 	}
 	switch verb {
 	case "delete":
-		if m.resources[words[1]] == nil || m.resources[words[1]].deleted {
+		if r := m.api.get(words[1]); r == nil || meta.WasDeleted(r) {
 			return
 		}
 	case "want":
-		if r := m.resources[words[1]]; r != nil && r.deleted {
+		if r := m.api.get(words[1]); r != nil && meta.WasDeleted(r) {
 			return
 		}
 	case "kea put":
@@ -220,7 +225,8 @@ func (m *model) check() {
 	for server := range m.keas {
 		m.checkServer(server)
 	}
-	for name, r := range m.resources {
+	for _, name := range m.names() {
+		r, state := m.resource(name), m.state(name)
 		want, ok := decide.Reserved, true
 		for server := range m.keas {
 			state, right := m.reference(r, m.promised(r), m.keas[server].Reservations(m.store))
@@ -230,9 +236,8 @@ func (m *model) check() {
 			}
 			ok = ok && right
 		}
-		state, _, _ := strings.Cut(strings.TrimSuffix(strings.Fields(r.state + " ")[0], ":"), " ")
-		if state != string(want) || !ok || strings.Contains(r.state, "(kea") {
-			m.errorf("%s is %q, want %s; Kea holds %q", name, r.state, want, m.line(0, r.desired.Device.Value))
+		if !strings.HasPrefix(state, string(want)) || !ok || strings.Contains(state, "(kea") {
+			m.errorf("%s is %q, want %s; Kea has %q", name, state, want, m.line(0, r.Device.Value))
 		}
 	}
 }
@@ -246,7 +251,7 @@ func (m *model) checkServer(server int) {
 	}
 	for _, h := range hosts {
 		owner, marked := ownership.OwnerOf(&h)
-		if name := strings.TrimPrefix(owner.Resource, "ns/"); marked && owner.Cluster == cluster && m.resources[name] == nil {
+		if name := strings.TrimPrefix(owner.Resource, "ns/"); marked && owner.Cluster == cluster && m.api.get(name) == nil {
 			m.errorf("the resource of %s is gone", hostLine(h))
 		}
 		same := slices.IndexFunc(hosts, func(o kea.Reservation) bool { return o.IPAddress == h.IPAddress && o.Identifier != h.Identifier })
@@ -258,10 +263,10 @@ func (m *model) checkServer(server int) {
 
 // reference says how a resource must stand, given what Kea holds at rest, and whether Kea holds
 // what it must for that.
-func (m *model) reference(r *resource, a netip.Addr, hosts []kea.Reservation) (decide.State, bool) {
+func (m *model) reference(r *keareservation.Reservation, a netip.Addr, hosts []kea.Reservation) (decide.State, bool) {
 	var observed *kea.Reservation
 	for i, h := range hosts {
-		if h.Identifier == r.desired.Device {
+		if h.Identifier == r.Device {
 			observed = &hosts[i]
 		}
 	}
@@ -269,7 +274,7 @@ func (m *model) reference(r *resource, a netip.Addr, hosts []kea.Reservation) (d
 		return decide.AwaitingLease, observed == nil || !observed.IPAddress.IsValid()
 	}
 	for _, h := range hosts {
-		if h.IPAddress == a && h.Identifier != r.desired.Device {
+		if h.IPAddress == a && h.Identifier != r.Device {
 			return decide.AddressConflict, true
 		}
 	}
@@ -277,26 +282,27 @@ func (m *model) reference(r *resource, a netip.Addr, hosts []kea.Reservation) (d
 		return decide.Reserved, false
 	}
 	owner, _ := ownership.OwnerOf(observed)
-	right := observed.IPAddress == a && owner.Resource == r.desired.Resource && (r.desired.Texts["hostname"] == nil || observed.Hostname == *r.desired.Texts["hostname"])
-	for _, w := range r.desired.OptionData {
+	spec := r.Resource.(*v1alpha1.KeaReservation).Spec.ForProvider
+	right := observed.IPAddress == a && owner.Resource == lifecycle.Name(r) && (spec.Hostname == nil || observed.Hostname == *spec.Hostname)
+	for _, w := range convert.Each(spec.OptionData, convert.OptionOf) {
 		right = right && slices.ContainsFunc(observed.OptionData, func(o kea.OptionData) bool { return o.Code == w.Code && o.Data == w.Data })
 	}
 	return decide.Reserved, right
 }
 
 // promised returns the address that a resource is to have.
-func (m *model) promised(r *resource) netip.Addr {
-	if r.desired.Address.IsValid() {
-		return r.desired.Address
+func (m *model) promised(r *keareservation.Reservation) netip.Addr {
+	if len(r.Addresses) > 0 {
+		return r.Addresses[0]
 	}
 	for _, k := range m.keas {
 		for _, h := range k.Reservations(m.store) {
-			if h.Identifier == r.desired.Device && h.IPAddress.IsValid() {
+			if h.Identifier == r.Device && h.IPAddress.IsValid() {
 				return h.IPAddress
 			}
 		}
 	}
-	if lease := m.newestLease(r.desired.Device); lease != nil {
+	if lease := m.newestLease(r.Device); lease != nil {
 		return lease.IPAddress
 	}
 	return netip.Addr{}

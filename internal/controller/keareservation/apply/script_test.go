@@ -16,17 +16,16 @@ import (
 
 var update = flag.Bool("update", false, "write what the scripts print into them")
 
-// TestScripts runs the scripts in testdata. Each is a txtar archive: prose first, then steps. The
-// name of a section is a step, its content is what the step must print: the commands that Kea got,
-// what has changed in Kea, and how the resources stand where that has changed.
+// TestScripts runs the scripts in testdata through the provider's reconciler. Each script is a txtar archive
+// with a description and steps. The name of a section is a step, and its content is the expected output: the
+// commands that Kea received, and the changes in Kea and in the status of the resources.
 //
 //	> reservation-add memory 1 02:00:00:01:00:01 10.64.0.50 -> 0      a command and its result code
-//	memory + 02:00:00:01:00:01 10.64.0.50 owner ns/vm01               what Kea holds now, - what no longer
-//	vm01 Reserved 10.64.0.50                                          how a resource stands
+//	memory + 02:00:00:01:00:01 10.64.0.50 owner ns/vm01               an added (+) or removed (-) host
+//	vm01 Reserved 10.64.0.50                                          the status of a resource
 //
-// The routine of reading (status-get, pages, …) is left out; the step `routine` counts it. The
-// steps are in steps_test.go. A script runs in a bubble with a clock of its own: `tick 30s` takes
-// no time. To write what is printed into the scripts, for a review of the diff, run
+// The output omits periodic reads such as status-get; the step `routine` counts them. steps_test.go lists
+// the steps. The clock is simulated, so `tick 30s` takes no time. To update the expected output, run
 //
 //	go test ./internal/controller/keareservation/apply -update
 func TestScripts(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -25,11 +24,11 @@ func (fx *fixture) step(line string) string {
 	words := strings.Fields(line)
 	verb, rest := words[0], words[1:]
 	if verb == "kea" && fx.kea == nil {
-		fx.startKeas() // It is something before the provider comes.
+		fx.startKeas() // The script sets Kea up before the provider starts.
 	}
 	steps := map[string]func([]string){
 		"config": fx.stepConfig, "start": func([]string) { fx.start() }, "provider": fx.stepProvider, "kea": func(words []string) { fx.stepKea(fx.kea, words) }, "kea2": func(words []string) { fx.stepKea(fx.keas[1], words) },
-		"want": fx.stepWant, "expect": fx.stepExpect, "delete": fx.stepDelete, "tick": fx.stepTick, "look": fx.stepLook, "status": func([]string) { clear(fx.serverStatus) },
+		"want": fx.stepWant, "expect": fx.stepExpect, "delete": fx.stepDelete, "tick": fx.stepTick, "status": func([]string) { clear(fx.serverStatus) },
 		"routine": fx.stepRoutine, "meanwhile": fx.stepMeanwhile,
 		"configure": fx.stepConfigure, "add": func([]string) { fx.addServer() }, "remove": fx.stepRemove, "set": fx.stepSet,
 	}
@@ -52,7 +51,7 @@ func (fx *fixture) report() string {
 		out = append(out, fx.reportServer(i, server)...)
 	}
 	for _, name := range fx.names() {
-		if state := fx.resources[name].state; state != fx.reported[name] {
+		if state := fx.state(name); state != fx.reported[name] {
 			out = append(out, name+" "+state)
 			fx.reported[name] = state
 		}
@@ -206,30 +205,19 @@ func (fx *fixture) stepConfig(words []string) {
 func (fx *fixture) addServer() {
 	fx.servers++
 	fx.addKea(fx.options)
-	fx.reconfigure()
+	fx.configure()
 }
 
 // stepRemove: `remove kea2` takes a server out of the configuration.
 func (fx *fixture) stepRemove(words []string) {
 	fx.config.Servers = slices.DeleteFunc(slices.Clone(fx.config.Servers), func(s servers.ServerConfig) bool { return s.Name == words[0] })
-	fx.reconfigure()
+	fx.configure()
 }
 
 // stepSet: `set dhcp4-only` changes the provider configuration.
 func (fx *fixture) stepSet(words []string) {
 	fx.stepConfig(words)
-	fx.reconfigure()
-}
-
-func (fx *fixture) reconfigure() {
-	departed, err := fx.set.Reconfigure(fx.config)
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	for _, d := range departed {
-		fx.printf("%s is no longer used; %d reservations stay there", d.Server, d.Reservations)
-	}
-	fx.settle()
+	fx.configure()
 }
 
 func number(s string) uint32 {
@@ -251,73 +239,15 @@ func (fx *fixture) stepConfigure([]string) {
 	fx.kea.Configure(func(o *keatest.Options) { o.Global.OptionData = nil })
 }
 
-// stepProvider: `provider restart` makes a new set of servers, with the same resources.
+// stepProvider: `provider restart` restarts the provider.
 func (fx *fixture) stepProvider([]string) {
 	fx.stop()
 	fx.start()
-	for _, name := range fx.names() {
-		fx.reconcile(name)
-	}
-	fx.settle()
-}
-
-// stepWant: `want NAME MAC [IP] [hostname=…] [class=…] [option=CODE:DATA[,always][,never][,hex]]
-// [subnet=PREFIX|subnet-id=ID] [adopt] [inherits=NAME] [may=PREFIX|all|none[:never|unmarked|any]]` creates a
-// resource, or edits it.
-func (fx *fixture) stepWant(words []string) {
-	name := words[0]
-	desired := decide.Desired{
-		Family: fx.family, Resource: "ns/" + name, Device: kea.HWAddress(words[1]), Subnet: kea.SubnetRef{Prefix: fx.prefix()},
-		Texts: map[string]*string{},
-	}
-	for _, word := range words[2:] {
-		fx.setDesired(&desired, word)
-	}
-	r := fx.resources[name]
-	if r == nil {
-		r = &resource{}
-		fx.resources[name] = r
-		apply.Expect(fx.set, desired)
-	} else if !desired.Address.IsValid() {
-		desired.Address = r.desired.Address
-	}
-	r.spec, r.desired = desired, desired
-	fx.reconcile(name)
-	fx.settle()
 }
 
 // stepExpect: `expect NAME MAC` prints the address that a new resource would get.
 func (fx *fixture) stepExpect(words []string) {
-	address := apply.ExpectedAddress(fx.set, decide.Desired{
-		Resource: "ns/" + words[0], Device: kea.HWAddress(words[1]), Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
-	})
-	fx.printed = append(fx.printed, fmt.Sprintf("%s would get %s", words[0], address))
-}
-
-func (fx *fixture) setDesired(desired *decide.Desired, word string) {
-	name, value, _ := strings.Cut(word, "=")
-	switch name {
-	case "hostname":
-		desired.Texts["hostname"] = &value
-	case "boot":
-		desired.Texts["boot-file-name"] = &value
-	case "class":
-		desired.ClientClasses = append(desired.ClientClasses, value)
-	case "subnet":
-		desired.Subnet = kea.SubnetRef{Prefix: netip.MustParsePrefix(value)}
-	case "subnet-id":
-		desired.Subnet = kea.SubnetRef{ID: number(value)}
-	case "adopt":
-		desired.Adopt = true
-	case "inherits":
-		desired.Grant.Inherits = append(desired.Grant.Inherits, "ns/"+value)
-	case "may":
-		desired.Grant = fx.grant(value)
-	case "option":
-		desired.OptionData = append(desired.OptionData, fx.option(value))
-	default:
-		desired.SetAddresses(append(desired.Addresses(), netip.MustParseAddr(word)))
-	}
+	fx.printf("%s would get %s", words[0], apply.ExpectedAddress(fx.set, fx.desired(words[0], words[1])))
 }
 
 // grant reads PREFIX|all|none[:never|unmarked|any].
@@ -363,25 +293,8 @@ func (fx *fixture) option(s string) kea.OptionData {
 	return o
 }
 
-// stepDelete: `delete NAME` deletes a resource.
-func (fx *fixture) stepDelete(words []string) {
-	fx.resources[words[0]].deleted = true
-	fx.reconcile(words[0])
-	fx.settle()
-}
-
 // stepTick: `tick 30s` lets time pass.
 func (fx *fixture) stepTick(words []string) { fx.tick(fx.duration(words[0])) }
-
-// stepLook: `look NAME` observes a resource and prints how Kea differs.
-func (fx *fixture) stepLook(words []string) {
-	o, err := apply.Observe(fx.set, fx.resources[words[0]].desired)
-	if err != nil {
-		fx.printf("error: %v", err)
-		return
-	}
-	fx.printf("%s %s, Kea differs: %q", words[0], o.State, o.Difference())
-}
 
 // stepKea: `kea …` is what others do to Kea.
 func (fx *fixture) stepKea(k *keatest.Server, words []string) {

@@ -75,7 +75,7 @@ func TestSubnetOptions(t *testing.T) {
 					}
 					taken()
 					fx.tick(30 * time.Second)
-					o, err := apply.Observe(fx.set, fx.resources["vm01"].desired)
+					o, err := apply.Observe(fx.set, fx.desired("vm01", mac))
 					if diff := cmp.Diff(kea.SubnetOptions{Routers: step.routers, DNSServers: tc.dnsServers}, o.Options); err != nil || diff != "" {
 						t.Errorf("%s\nObserve(...).Options: %v, -want, +got:\n%s", step.reason, err, diff)
 					}

@@ -53,7 +53,7 @@ var toyInfo = lifecycle.Info{
 	New:        func() lifecycle.Resource { return &KeaToy{} },
 	NewList:    func() client.ObjectList { return &KeaToyList{} },
 
-	Family: kea.DHCPv4, Object: lifecycle.Reservation, IsBlocked: func(string) bool { return false },
+	Family: kea.DHCPv4, Object: lifecycle.Reservation,
 }
 
 type toyKind struct{ lifecycle.NoHooks }
@@ -69,8 +69,8 @@ func (k toyKind) ExternalKey(r lifecycle.Resource) mirror.Topic {
 
 func (k toyKind) Topics(r lifecycle.Resource) []mirror.Topic { return []mirror.Topic{k.ExternalKey(r)} }
 
-func (toyKind) CreationState(lifecycle.Resource) lifecycle.CreationState {
-	return lifecycle.CreationStarted
+func (toyKind) Past(lifecycle.Resource) lifecycle.Past {
+	return lifecycle.Past{WriteStarted: true}
 }
 
 func (toyKind) Describe(r lifecycle.Resource) lifecycle.Object {

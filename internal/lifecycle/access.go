@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -179,11 +178,6 @@ func formerClusters(o client.Object) []string {
 		return pc.Spec.FormerClusterUIDs
 	}
 	return nil
-}
-
-// isDenied reports whether a resource was not allowed to use its subnet when it was last observed.
-func isDenied(r Resource) bool {
-	return r.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonNotAllowed
 }
 
 // namespaceChanged enqueues the resources of a namespace whose provider configuration has

@@ -25,12 +25,13 @@ import (
 // isUser reports whether a resource needs its provider configuration to delete its object from Kea.
 // A resource that is not allowed counts only if its object was created.
 func isUser(k Kind, r Resource) bool {
-	return meta.FinalizerExists(r, managed.FinalizerName) && (k.CreationState(r) == Created || !isDenied(r))
+	past := k.Past(r)
+	return meta.FinalizerExists(r, managed.FinalizerName) && (past.Existed || !past.Denied)
 }
 
 // isNew reports whether a resource has yet to start using its provider configuration. A terminating
 // configuration accepts no new users.
-func isNew(k Kind, r Resource) bool { return !isUser(k, r) || k.CreationState(r) < CreationStarted }
+func isNew(k Kind, r Resource) bool { return !isUser(k, r) || k.Past(r).IsNew() }
 
 // UsageTracker counts the resources that use each provider configuration, from the events of the
 // shared cache. Its methods are safe for concurrent use.

@@ -107,7 +107,7 @@ func (s usageList) anyOf(ctx context.Context, k Kind, opts []client.ListOption) 
 		if connection.RefOf(r) != s.ref || !isUser(k, r) || s.refused(k, r) {
 			continue
 		}
-		if k.CreationState(r) == Created {
+		if k.Past(r).Existed {
 			return true, nil
 		}
 		if barred, err := s.isBarred(ctx, r.GetNamespace()); !barred || err != nil {

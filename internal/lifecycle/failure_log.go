@@ -56,7 +56,7 @@ func failureOf(r Resource) failure {
 func (l failureLog) reconciled(before, after Resource) {
 	previous, current := failureOf(before), failureOf(after)
 	switch {
-	case after.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused:
+	case wasPaused(after):
 	case current == failure{}:
 		l.recovered(after, previous)
 	case current == previous:

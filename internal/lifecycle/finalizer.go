@@ -19,7 +19,7 @@ type finalizer struct{ kube *patchingClient }
 // finalizer, so that it cannot block the deletion of the ProviderConfig.
 func (f finalizer) AddFinalizer(ctx context.Context, o resource.Object) error {
 	mg := o.(Resource)
-	if !isDenied(mg) {
+	if !f.kube.kind.Past(mg).Denied {
 		meta.AddFinalizer(mg, managed.FinalizerName)
 	}
 	return f.kube.save(ctx, mg)

@@ -126,9 +126,8 @@ type thingKind struct {
 func things(l *fakeExternal) *thingKind {
 	return &thingKind{external: l, info: Info{
 		Name: v1alpha1.KeaReservationKind, CRD: gate.Managed(v1alpha1.KeaReservationGroupResource),
-		New:       func() Resource { return &thing{} },
-		NewList:   func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
-		IsBlocked: func(reason string) bool { return reason == string(v1alpha1.ReasonAddressConflict) },
+		New:     func() Resource { return &thing{} },
+		NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
 	}}
 }
 
@@ -144,19 +143,16 @@ func (*thingKind) Pause(Resource, *servers.Set)           {}
 
 func (k *thingKind) Restore(_ context.Context, _ Env, r Resource) (bool, error) { return k.restore(r) }
 
-func (*thingKind) CreationState(r Resource) CreationState {
-	switch {
-	case r.(*thing).Status.AtProvider.IPAddress != "":
-		return Created
-	case !meta.GetExternalCreatePending(r).IsZero():
-		return CreationStarted
-	default:
-		return NotCreated
+func (*thingKind) Past(r Resource) Past {
+	reason := r.GetCondition(xpv2.TypeReady).Reason
+	return Past{
+		Existed: r.(*thing).Status.AtProvider.IPAddress != "", WriteStarted: !meta.GetExternalCreatePending(r).IsZero(),
+		Blocked: reason == v1alpha1.ReasonAddressConflict, Denied: reason == v1alpha1.ReasonNotAllowed,
 	}
 }
 
 func (k *thingKind) Connect(ctx context.Context, env Env, r Resource) (_ ExternalClient, err error) {
-	if meta.WasDeleted(r) && k.CreationState(r) == NotCreated {
+	if meta.WasDeleted(r) && k.Past(r).IsNew() {
 		return NothingToDelete(), nil
 	}
 	k.external.scope, err = env.OpenScope(ctx, r)

@@ -119,7 +119,8 @@ func (h *eventHandler) enqueueSharing(r Resource, topics ...mirror.Topic) {
 // resource that was never allowed to use its subnet, but may remember something for another resource
 // with the same external key.
 func (h *eventHandler) forget(r Resource) {
-	if set, ok := h.sets.Running(connection.RefOf(r)); ok && (!isDenied(r) || h.kind.CreationState(r) == Created) {
+	past := h.kind.Past(r)
+	if set, ok := h.sets.Running(connection.RefOf(r)); ok && (past.Existed || !past.Denied) {
 		h.kind.Forget(r, set)
 	}
 }

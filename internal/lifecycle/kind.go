@@ -35,8 +35,8 @@ type Kind interface {
 	Topics(Resource) []mirror.Topic
 	// Subnet returns the subnet that spec.access must allow.
 	Subnet(Resource) (kea.SubnetRef, error)
-	// CreationState returns how far the creation of the object in Kea has progressed.
-	CreationState(Resource) CreationState
+	// Past returns what the stored resource shows about its earlier reconciles.
+	Past(Resource) Past
 
 	// Connect returns the external client of a resource.
 	//
@@ -142,9 +142,6 @@ type Info struct {
 	Object ObjectType
 	// Conditions are the types of condition that the kind has in addition to those of all kinds.
 	Conditions []xpv2.ConditionType
-	// IsBlocked reports whether a reason of the Ready condition is an obstacle that the provider
-	// cannot remove.
-	IsBlocked func(reason string) bool
 	// Allows reports whether an entry of spec.access applies to the kind. If it is nil, all entries do.
 	Allows func(v1alpha1.Access) bool
 

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"golang.org/x/time/rate"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -73,7 +72,7 @@ func (r quietRecorder) allows(mg Resource, reason event.Reason) bool {
 	case reasonAdopted:
 		return r.adoptions.allow(mg)
 	case "ReconciliationPaused":
-		return mg.GetCondition(xpv2.TypeSynced).Reason != xpv2.ReasonReconcilePaused
+		return !wasPaused(mg)
 	default:
 		return true
 	}

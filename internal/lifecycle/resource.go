@@ -42,7 +42,7 @@ func Allows(r resource.Manageable, a xpv2.ManagementAction) bool {
 // isPaused reports whether a resource is paused. An empty list of management policies pauses a
 // resource only if management policies are enabled, which the Synced condition then shows.
 func isPaused(r Resource) bool {
-	return meta.IsPaused(r) || len(r.GetManagementPolicies()) == 0 && r.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused
+	return meta.IsPaused(r) || len(r.GetManagementPolicies()) == 0 && wasPaused(r)
 }
 
 // ObserveOnly reports whether the management policies of a resource allow no change in Kea.

@@ -76,7 +76,7 @@ func (r Rivals) successors(scope Scope) []Resource {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(r.All), func(other Resource) bool {
-		if other.GetNamespace() != r.Self.GetNamespace() || !mayWrite(other) || !Allows(other, xpv2.ManagementActionUpdate) || isDenied(other) {
+		if other.GetNamespace() != r.Self.GetNamespace() || !mayWrite(other) || !Allows(other, xpv2.ManagementActionUpdate) || r.Kind.Past(other).Denied {
 			return true
 		}
 		set, running := r.Sets.Running(connection.RefOf(other))
@@ -116,11 +116,11 @@ const (
 )
 
 func precedenceOf(k Kind, r Resource) precedence {
-	ready, synced := r.GetCondition(xpv2.TypeReady), r.GetCondition(xpv2.TypeSynced)
+	past, synced := k.Past(r), r.GetCondition(xpv2.TypeSynced)
 	switch {
-	case !Adopts(r) || !mayWrite(r) || isDenied(r):
+	case !Adopts(r) || !mayWrite(r) || past.Denied:
 		return noPrecedence
-	case synced.Status == corev1.ConditionFalse, ready.Status == corev1.ConditionFalse && k.Info().IsBlocked(string(ready.Reason)):
+	case synced.Status == corev1.ConditionFalse, past.Blocked:
 		return blockedAdopter
 	default:
 		return activeAdopter

@@ -101,7 +101,7 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 		result, err = s.runOnce(ctx, req, state)
 	}
 	// An event handler could not do this, because a running reconcile would undo it.
-	if state.stored.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused {
+	if wasPaused(state.stored) {
 		if set, ok := s.sets.Running(connection.RefOf(state.stored)); ok {
 			s.kind.Pause(state.stored, set)
 		}

@@ -60,8 +60,7 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 // state to the current generation while Kea is down or refuses a change.
 func (w statusWriter) setObservedGeneration(mg Resource) {
 	ready, synced := mg.GetCondition(xpv2.TypeReady), mg.GetCondition(xpv2.TypeSynced)
-	blocked := ready.Status != corev1.ConditionTrue && w.kind.Info().IsBlocked(string(ready.Reason))
-	if ready.ObservedGeneration == mg.GetGeneration() && (blocked || synced.Status == corev1.ConditionTrue) {
+	if ready.ObservedGeneration == mg.GetGeneration() && (synced.Status == corev1.ConditionTrue || w.kind.Past(mg).Blocked) {
 		mg.SetObservedGeneration(mg.GetGeneration())
 	}
 }

@@ -91,11 +91,11 @@ func nextWrite(o managed.ExternalObservation, policy managed.ManagementPoliciesC
 // Update needs the record as much as a Create does, because adoption starts with an Update.
 func (c *trackedClient) prepareWrite(mg Resource) {
 	// The stored object decides: the status that was just observed is lost if the provider is killed.
-	if c.kind.CreationState(c.state.stored) < CreationStarted && meta.GetExternalCreatePending(mg).IsZero() {
+	if c.kind.Past(c.state.stored).IsNew() && meta.GetExternalCreatePending(mg).IsZero() {
 		meta.SetExternalCreatePending(mg, time.Now())
 	}
 	// A NotAllowed condition from before access was granted would suppress the finalizer.
-	if isDenied(mg) {
+	if c.kind.Past(mg).Denied {
 		mg.SetConditions(xpv2.Creating().WithObservedGeneration(mg.GetGeneration()))
 	}
 }

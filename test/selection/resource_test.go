@@ -35,15 +35,17 @@ func newResource(d selectiontest.Dice, s *selectiontest.Server, m selectiontest.
 		sub = s.Subnet(current)
 	}
 	spec := reservation.Desired{
-		Family: s.Family, Subnet: kea.SubnetRef{Prefix: sub.Prefix}, Device: m.MAC,
-		Resource: "default/machine", Adopt: d.Percent(30), History: ownership.History{New: true},
+		Spec:     reservation.Spec{Family: s.Family, Subnet: kea.SubnetRef{Prefix: sub.Prefix}, Device: m.MAC},
+		Rights:   reservation.Rights{Adopt: d.Percent(30)},
+		Past:     reservation.Past{History: ownership.History{New: true}},
+		Resource: "default/machine",
 	}
 	if !s.Simple {
 		spec.Device = selectiontest.Pick(d, m.Identifiers...)
 	}
 	switch n := d.IntN(10); {
 	case n < 2:
-		spec.Address = freeAddress(s, sub.Address(selectiontest.Pick[byte](d, 11, 60)))
+		spec.Addresses = []netip.Addr{freeAddress(s, sub.Address(selectiontest.Pick[byte](d, 11, 60)))}
 	case n < 5 && s.Family == kea.DHCPv4:
 		spec.Allocation = &reservation.Allocation{}
 	}
@@ -71,7 +73,7 @@ func (r *resource) setsOption() bool   { return r.spec.OptionData != nil }
 
 func (r *resource) String() string {
 	return fmt.Sprintf("spec: %s in %s, addresses %v, allocate: %t, adopt: %t, hostname: %t, option: %t",
-		r.spec.Device, r.spec.Subnet.Prefix, r.spec.Addresses(), r.spec.Allocation != nil, r.spec.Adopt, r.setsHostname(), r.setsOption())
+		r.spec.Device, r.spec.Subnet.Prefix, r.spec.Addresses, r.spec.Allocation != nil, r.spec.Adopt, r.setsHostname(), r.setsOption())
 }
 
 // reconcile takes a new snapshot of Kea, and then follows the controller until the plan has no steps.
@@ -110,12 +112,12 @@ func (r *resource) reconcile(ctx context.Context, config kea.Config) (apply.Obse
 // reserve writes the reservation. pinned means that the address has just been late-initialized.
 func (r *resource) reserve(ctx context.Context, set *servers.Set, pinned bool) error {
 	desired := r.desired
-	desired.LateInitialized, desired.MayWithdraw = pinned, true
+	desired.LateInitialized, desired.Past.MayWithdraw = pinned, true
 	_, err := apply.Apply(ctx, set, desired)
-	r.desired.Begun, r.desired.MayWithdraw, r.desired.History = true, true, ownership.History{}
+	r.desired.Past.WriteStarted, r.desired.Past.MayWithdraw, r.desired.Past.History = true, true, ownership.History{}
 	if blocked, ok := errors.AsType[*servers.BlockedError](err); ok {
 		if pinned && blocked.State != string(reservation.Refused) {
-			r.desired.SetAddresses(nil)
+			r.desired.Addresses = nil
 		}
 		return nil
 	}
@@ -125,21 +127,21 @@ func (r *resource) reserve(ctx context.Context, set *servers.Set, pinned bool) e
 // setStatus records what the controller reads back from the status.
 func (r *resource) setStatus(o apply.Observation) {
 	info := reservation.InfoOf(o.State)
-	r.desired.WasReserved, r.desired.Accepted = info.UpToDate, nil
-	r.desired.SetPublished(nil)
+	r.desired.Past.Managed, r.desired.Past.Accepted = info.UpToDate, nil
+	r.desired.Past.Published = nil
 	if o.Observed != nil && !info.Foreign {
-		r.desired.SetPublished(o.Observed.Addresses())
+		r.desired.Past.Published = o.Observed.Addresses()
 		if info.UpToDate {
-			r.desired.Accepted = new(o.Observed.Clone())
+			r.desired.Past.Accepted = new(o.Observed.Clone())
 		}
 	}
 }
 
 // pin late-initializes the address, and reports whether it did.
 func (r *resource) pin(o apply.Observation) bool {
-	if r.desired.Address.IsValid() || o.Provisional || !reservation.InfoOf(o.State).UpToDate && o.State != reservation.Pending {
+	if len(r.desired.Addresses) > 0 || o.Provisional || !reservation.InfoOf(o.State).UpToDate && o.State != reservation.Pending {
 		return false
 	}
-	r.desired.SetAddresses(o.Addresses())
-	return o.Address.IsValid()
+	r.desired.Addresses = o.Addresses
+	return o.Address().IsValid()
 }

@@ -58,7 +58,7 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 	r := newResource(dice, s, m)
 	first := playRound(t, s, r, target)
 	// The lease can link the identifiers of an exempt machine, but it cannot undo a write.
-	if first.observed.State != reservation.AwaitingLease || first.exemption == "" && len(first.violations) > 0 || first.exemption != "" && r.desired.Begun {
+	if first.observed.State != reservation.AwaitingLease || first.exemption == "" && len(first.violations) > 0 || first.exemption != "" && r.desired.Past.WriteStarted {
 		return []*round{first}
 	}
 	leased := s.Lease(m)
@@ -85,7 +85,7 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 	}) {
 		return []*round{first, second}
 	}
-	if o := second.observed; o.State == reservation.AwaitingLease || mustPin && (o.State != reservation.Reserved || o.Address != leased) {
+	if o := second.observed; o.State == reservation.AwaitingLease || mustPin && (o.State != reservation.Reserved || o.Address() != leased) {
 		second.violate("(d) the lease of %s is not pinned", leased)
 	}
 	return []*round{first, second}
@@ -239,7 +239,7 @@ func (r *round) checkKept() {
 	}
 	if !after.Address.IsValid() {
 		// Allowance: a reservation that Kea ignores can take the last free address.
-		if r.observed.State != reservation.IgnoredByKea || r.claim(r.target) != noClaim || before.Address != spec.Address {
+		if r.observed.State != reservation.IgnoredByKea || r.claim(r.target) != noClaim || !slices.Contains(spec.Addresses, before.Address) {
 			r.violate("(b) the machine lost its answer")
 		}
 		return
@@ -249,7 +249,7 @@ func (r *round) checkKept() {
 		lost(before.Hostname, after.Hostname) && (!r.resource.setsHostname() || after.Hostname != specText)) {
 		r.violate("(b) the machine lost a setting")
 	}
-	if after.Address == before.Address || after.Address == spec.Address || r.claim(r.target) == noClaim {
+	if after.Address == before.Address || slices.Contains(spec.Addresses, after.Address) || r.claim(r.target) == noClaim {
 		return
 	}
 	// Allowance: an allocation cannot return the address of an expired lease in another subnet, in a guarded
@@ -281,11 +281,11 @@ func (r *round) checkReserved() {
 	// Allowance: a reservation is Ready while another client's lease occupies the address. In DHCPv6, even
 	// an expired lease occupies it.
 	occupied := slices.ContainsFunc(r.leases, func(l kea.Lease) bool {
-		return l.IPAddress == o.Address && !m.Holds(l) && (r.Family == kea.DHCPv6 || !selectiontest.Expired(l))
+		return l.IPAddress == o.Address() && !m.Holds(l) && (r.Family == kea.DHCPv6 || !selectiontest.Expired(l))
 	})
 	switch {
 	case o.State != reservation.Reserved || occupied || r.mayBeIgnored():
-	case got.Address != o.Address:
+	case got.Address != o.Address():
 		r.violate("(c) the machine does not get the published address")
 	case r.resource.setsHostname() && got.Hostname != specText, r.resource.setsOption() && got.Spare != specText:
 		r.violate("(c) the machine does not get a setting of the spec")
@@ -295,9 +295,9 @@ func (r *round) checkReserved() {
 // checkQuiet checks (f).
 func (r *round) checkQuiet() {
 	m, o, spec := r.Machines[r.target], r.observed, r.resource.spec
-	contradictsHost := spec.Address.IsValid() && !spec.Adopt &&
+	contradictsHost := len(spec.Addresses) > 0 && !spec.Adopt &&
 		slices.ContainsFunc(r.Hosts, func(h kea.Reservation) bool { return m.Sends(h.Identifier) && h.IPAddress.IsValid() })
-	mayWait := !spec.Address.IsValid() && spec.Allocation == nil && r.claim(r.target) != activeLeaseOrHost
+	mayWait := len(spec.Addresses) == 0 && spec.Allocation == nil && r.claim(r.target) != activeLeaseOrHost
 	quiet := len(o.Cautions) == 0 && (o.State == reservation.Reserved || o.State == reservation.AwaitingLease && mayWait)
 	if r.Simple && !contradictsHost && !quiet {
 		r.violate("(f) the reservation is blocked or has a warning, although nothing is wrong")
@@ -308,7 +308,7 @@ func describe(rounds []*round) string {
 	var lines []string
 	for n, r := range rounds {
 		o := r.observed
-		lines = append(lines, fmt.Sprintf("round %d: %s %v %q, warnings %v %s", n+1, o.State, o.Addresses(), o.Message, o.Cautions, r.exemption))
+		lines = append(lines, fmt.Sprintf("round %d: %s %v %q, warnings %v %s", n+1, o.State, o.Addresses, o.Message, o.Cautions, r.exemption))
 		if o.Observed != nil {
 			lines = append(lines, "observed "+selectiontest.DescribeHost(*o.Observed))
 		}

@@ -148,7 +148,7 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 	if _, invalid := errors.AsType[*lifecycle.SpecError](err); invalid {
 		mg.SetConditions(xpv2.ReconcileError(err))
 	}
-	result := reconciled{resource: mg, object: p.kind.Describe(mg), observed: p.kind.CreationState(mg) == lifecycle.Created, write: run.Write, outcome: outcome, err: err}
+	result := reconciled{resource: mg, object: p.kind.Describe(mg), observed: p.kind.Past(mg).Existed, write: run.Write, outcome: outcome, err: err}
 	entry := result.entry(it.entry.Reference)
 	reasonChanged := entry.Reason != it.entry.Reason
 	it.entry.update(entry)

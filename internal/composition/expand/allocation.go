@@ -63,7 +63,7 @@ func (s *Situation) mayAllocate(mac kea.Identifier, at *Target) bool {
 // a network causes no writes for the machines that are already served.
 func (out *AttachmentPlan) followAllocation(child Child, allocate bool) {
 	r, ok := child.(*v1alpha1.KeaReservation)
-	if !ok || r.Spec.ForProvider.IPAddress != "" || Holds(r) {
+	if !ok || r.Spec.ForProvider.IPAddress != "" || PastOf(r).HasAddress {
 		return
 	}
 	current := r.Spec.ForProvider.Allocate

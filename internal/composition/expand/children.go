@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -103,7 +103,7 @@ func copiesOf(s *Situation, mac kea.Identifier, at *Target) Copies {
 		switch {
 		case i == 0:
 			out.Current = r
-		case Controls(s.Machine, r) && !Holds(r):
+		case Controls(s.Machine, r) && !PastOf(r).HasAddress:
 			out.Duplicates = append(out.Duplicates, r)
 		}
 	}
@@ -129,8 +129,8 @@ func (s *Situation) predecessors(mac kea.Identifier, at *Target) []Child {
 func ByPrecedence(rs []Child) {
 	slices.SortFunc(rs, func(a, b Child) int {
 		switch {
-		case Holds(a) != Holds(b):
-			if Holds(a) {
+		case PastOf(a).HasAddress != PastOf(b).HasAddress:
+			if PastOf(a).HasAddress {
 				return -1
 			}
 			return 1
@@ -175,13 +175,8 @@ func isHostAddress(text string, subnet netip.Prefix) bool {
 	return address.Is6() || subnet.Bits() > 30 || address != subnet.Addr() && address != kea.LastAddress(subnet)
 }
 
-// Holds reports whether Kea has reserved an address for a KeaReservation, according to its status.
-// The status is kept while Kea is unreachable. While the subnet is missing, an address in the status
-// is only a record for a later restore.
-func Holds(r Child) bool {
-	reason := r.GetCondition(xpv2.TypeReady).Reason
-	return IsReady(r) || len(AddressesOf(r).Reserved) > 0 && reason != v1alpha1.ReasonOwnedByAnother && reason != v1alpha1.ReasonSubnetNotFound
-}
+// PastOf returns the past of a KeaReservation.
+func PastOf(r Child) keareservation.Past { return keareservation.Parse(r).Past() }
 
 // IsReady reports whether the device has its address reserved.
 func IsReady(r Child) bool {

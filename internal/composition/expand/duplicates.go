@@ -40,11 +40,11 @@ type OtherChild struct {
 // KeaReservation, then to the oldest. A running machine therefore never loses its address, and the
 // outcome is predictable.
 func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text string, yield bool) {
-	if keeper != nil && Holds(keeper) {
+	if keeper != nil && PastOf(keeper).HasAddress {
 		return "", false
 	}
 	first := s.FirstOther(at, mac)
-	if first != nil && (keeper == nil || Holds(first.Child)) {
+	if first != nil && (keeper == nil || PastOf(first.Child).HasAddress) {
 		wanted := s.wants(first.Owner, at, mac)
 		return first.text(mac, wanted), wanted && keeper != nil
 	}
@@ -62,7 +62,7 @@ func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text
 func (s *Situation) FirstOther(at *Target, mac kea.Identifier) *OtherChild {
 	var first *OtherChild
 	for i, r := range s.Others {
-		if HWAddressOf(r.Child) == mac && InTarget(r.Child, at) && (first == nil || Holds(r.Child) && !Holds(first.Child)) {
+		if HWAddressOf(r.Child) == mac && InTarget(r.Child, at) && (first == nil || PastOf(r.Child).HasAddress && !PastOf(first.Child).HasAddress) {
 			first = &s.Others[i]
 		}
 	}
@@ -76,7 +76,7 @@ func (c *OtherChild) text(mac kea.Identifier, wanted bool) string {
 	switch {
 	case !wanted:
 		return fmt.Sprintf("%s is still used by %s %s of NetworkConfiguration %s: waiting for that %s to be deleted", mac, kind, lifecycle.Name(c), c.Owner.Name, kind)
-	case Holds(c.Child):
+	case PastOf(c.Child).HasAddress:
 		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: give each machine a unique MAC address", mac, c.GetNamespace(), c.Owner.Name)
 	}
 	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a %s for it: give each machine a unique MAC address", mac, c.GetNamespace(), c.Owner.Name, kind)

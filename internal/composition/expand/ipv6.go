@@ -9,6 +9,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -141,7 +142,7 @@ func (s *Situation) CanMove(r Child) bool {
 	hasSettings := observed.Hostname != "" || len(observed.ClientClasses)+len(observed.OptionData)+len(observed.DelegatedPrefixes) > 0
 	_, other := s.LeaseOf(r)
 	return other.Type == kea.TypeDUID && other == s.newIdentifier(HWAddressOf(r)) &&
-		Holds(r) && !hasSettings && Controls(s.Machine, r) && !meta.WasDeleted(r) && lifecycle.Allows(r, xpv2.ManagementActionDelete)
+		PastOf(r).HasAddress && !hasSettings && Controls(s.Machine, r) && !meta.WasDeleted(r) && lifecycle.Allows(r, xpv2.ManagementActionDelete)
 }
 
 // movesNow reports whether a KeaReservation6 is to be replaced by one for its interface's new DUID.
@@ -177,13 +178,13 @@ func (s *Situation) initialAddresses(mac kea.Identifier, at *Target) []string {
 // awaitsAddressesOf reports whether next, which may be nil, is blocked only by the reservation of old,
 // whose addresses it has in its spec.
 func awaitsAddressesOf(next, old Child) bool {
-	return next != nil && next.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonAddressConflict &&
+	return next != nil && PastOf(next).Obstacle == decide.AddressTaken &&
 		slices.Equal(AddressesOf(next).Pinned, AddressesOf(old).Reserved)
 }
 
 // ownsAddress reports whether a KeaReservation has an address that no other resource has reserved.
 func ownsAddress(r Child) bool {
-	return Holds(r) || len(AddressesOf(r).Pinned) > 0 && r.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonOwnedByAnother
+	return PastOf(r).HasAddress || len(AddressesOf(r).Pinned) > 0 && PastOf(r).Obstacle != decide.OtherOwner
 }
 
 // dropWithoutSuccessor plans the removal of the KeaReservation6s of a machine that is now in a

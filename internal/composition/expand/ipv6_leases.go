@@ -6,9 +6,8 @@ import (
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -63,7 +62,7 @@ func (s *Situation) newIdentifier(mac kea.Identifier) kea.Identifier {
 	}
 	duid := leases[0].Identifier(kea.TypeDUID)
 	namesDUID := func(r Child) bool {
-		return HWAddressOf(r) == mac && IdentifierOf(r) == duid && !meta.WasDeleted(r) && r.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonOwnedByAnother
+		return HWAddressOf(r) == mac && IdentifierOf(r) == duid && !meta.WasDeleted(r) && PastOf(r).Obstacle != decide.OtherOwner
 	}
 	if s.IPv6.reservedByDUID[mac] || slices.ContainsFunc(slices.Concat(s.Owned, s.Orphans), namesDUID) {
 		return duid

@@ -12,6 +12,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -21,9 +22,6 @@ const (
 	LabelNetworkConfiguration = v1alpha1.Group + "/network-configuration"
 	LabelNetworkNamespace     = v1alpha1.Group + "/network-namespace"
 )
-
-// AnnotationInitialAddresses marks a KeaReservation6 that was created with Application.Addresses.
-const AnnotationInitialAddresses = v1alpha1.Group + "/initial-addresses"
 
 // LabelsOf returns the labels of the KeaReservations that a NetworkConfiguration has in a target.
 func LabelsOf(nc *vitistack.NetworkConfiguration, at *Target) map[string]string {
@@ -59,7 +57,7 @@ func (a Application) Manifest(nc *vitistack.NetworkConfiguration, at *Target) *u
 	}}
 	if len(a.Addresses) > 0 {
 		_ = unstructured.SetNestedStringSlice(forProvider, a.Addresses, "ipAddresses") // A top-level field cannot fail.
-		annotations[AnnotationInitialAddresses] = "true"
+		annotations[keareservation.AnnotationInitialAddresses] = "true"
 	}
 	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(KindOf(at.Family)))
 	u.SetNamespace(nc.Namespace)

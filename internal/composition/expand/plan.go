@@ -7,9 +7,8 @@ import (
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -144,7 +143,7 @@ func (out *AttachmentPlan) create(mac kea.Identifier, s *Situation) {
 // is kept until the KeaReservation in the new target is ready.
 func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 	at, owner := out.Assignment.Target, ""
-	if c.Current != nil && len(c.Old) > 0 && c.Current.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonOwnedByAnother {
+	if c.Current != nil && len(c.Old) > 0 && PastOf(c.Current).Obstacle == decide.OtherOwner {
 		owner = s.MarkedBy[mac]
 		out.Unsure = out.Unsure || owner == ""
 	}
@@ -157,7 +156,7 @@ func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 		// configurations may point to one server, or a subnet may have a new prefix under the same
 		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so
 		// waiting for it would never end.
-		isGone := r.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonSubnetNotFound
+		isGone := PastOf(r).Obstacle == decide.NoSubnet
 		isSame := owner == r.GetNamespace()+"/"+r.GetName() && (fits(r, at) || isGone)
 		if isSame || !MayHaveAddress(r) || c.Current != nil && IsReady(c.Current) {
 			out.drop(r, !chosenByUser(s.Machine, r, at))
@@ -177,7 +176,7 @@ func (out *AttachmentPlan) prune(s *Situation, macs []kea.Identifier) {
 // drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that holds
 // no address, because nothing is lost with it.
 func (out *AttachmentPlan) drop(r Child, read bool) {
-	read = read && Holds(r)
+	read = read && PastOf(r).HasAddress
 	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.Remove, func(observed Removal) bool { return observed.Child == r }) {
 		out.Remove = append(out.Remove, Removal{r, read})
 	}

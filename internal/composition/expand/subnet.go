@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -95,7 +94,7 @@ func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all 
 	for _, s := range all {
 		prefix := SubnetPrefix(s)
 		switch {
-		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, isDenied(s) && !controlsSubnet(nn, s):
+		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, SubnetKind(kea.FamilyOf(prefix.Addr())).Past(s).Denied && !controlsSubnet(nn, s):
 		case prefix != at.Prefix:
 			others = append(others, s)
 		case !meta.WasDeleted(s):
@@ -131,11 +130,6 @@ func PrefixOf(text string) netip.Prefix {
 		return netip.Prefix{}
 	}
 	return p.Masked()
-}
-
-// isDenied reports whether spec.access denies the KeaSubnet's namespace this subnet.
-func isDenied(s lifecycle.Resource) bool {
-	return s.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonNotAllowed
 }
 
 // controlsSubnet reports whether a NetworkNamespace controls a KeaSubnet, or adopts it because it was

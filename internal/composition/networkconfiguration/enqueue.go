@@ -136,7 +136,7 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 func sameAssignment(a, b client.Object) bool {
 	x, okX := a.(expand.Child)
 	y, okY := b.(expand.Child)
-	return okX && okY && expand.Holds(x) == expand.Holds(y) && equality.Semantic.DeepEqual(x.GetOwnerReferences(), y.GetOwnerReferences())
+	return okX && okY && expand.PastOf(x).HasAddress == expand.PastOf(y).HasAddress && equality.Semantic.DeepEqual(x.GetOwnerReferences(), y.GetOwnerReferences())
 }
 
 // gainedAddress reports whether a KeaReservation has gone from no reserved address to having one.

@@ -12,7 +12,6 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
@@ -96,14 +95,9 @@ func (r *reconciler) recreates(ctx context.Context, gone expand.Child) bool {
 
 // awaitsOwner reports whether a KeaReservation was recently restored from a backup and its
 // NetworkConfiguration was not yet. Backups are restored one kind at a time.
-//
-// A restored KeaReservation has an address from the moment of its creation, so its generation is at
-// most 2 (deletion adds one). This controller creates a KeaReservation with an address only if it
-// also sets the expected-address or the initial-addresses annotation.
 func (r *reconciler) awaitsOwner(ctx context.Context, gone expand.Child) bool {
 	name, ok := expand.ControllerOf(gone)
-	createdWithAddress := gone.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != "" || gone.GetAnnotations()[expand.AnnotationInitialAddresses] != ""
-	if !ok || len(expand.AddressesOf(gone).Pinned) == 0 || gone.GetGeneration() > 2 || createdWithAddress && !lifecycle.IsRestored(gone) || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
+	if !ok || !expand.PastOf(gone).CreatedWithAddress || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
 		return false
 	}
 	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: gone.GetNamespace(), Name: name}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)

@@ -20,6 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -344,25 +345,10 @@ func ownReservations(s *expand.Situation, at *expand.Target, mac kea.Identifier)
 	return here, old
 }
 
-// notReserved lists the Ready reasons that mean that Kea has reserved no address for the device.
-var notReserved = []xpv2.ConditionReason{
-	v1alpha1.ReasonAddressConflict,
-	v1alpha1.ReasonAddressNotInSubnet,
-	v1alpha1.ReasonNoLeaseToPin,
-	v1alpha1.ReasonOtherReservation,
-}
-
-// reservedNotReady lists the Ready reasons that mean that Kea honours the reservation although it
-// does not fully match the spec.
-var reservedNotReady = []xpv2.ConditionReason{
-	v1alpha1.ReasonOpaqueOption,
-	v1alpha1.ReasonRefused,
-}
-
 // reservationReport returns the report for a device that has a KeaReservation. Other components
 // copy the addresses into the Machine's status, so an address that may be in use is never dropped.
 func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) deviceReport {
-	in, ready := expand.AddressesOf(r), r.GetCondition(xpv2.TypeReady)
+	in, past, ready := expand.AddressesOf(r), expand.PastOf(r), r.GetCondition(xpv2.TypeReady)
 	unsynced := r.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
 	// The lease's expiry is ignored because it can be stale: renewals are not written to the status.
 	out := deviceReport{lease: in.Lease, reason: ready.Reason, waiting: conditionText(r, mac, ready)}
@@ -374,16 +360,16 @@ func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) 
 		out.waiting = awaitingIPv6Lease(s.Machine, r, mac)
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
 		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
-	case ready.Reason == v1alpha1.ReasonOwnedByAnother && expand.IdentifierOf(r) != mac:
+	case past.Obstacle == decide.OtherOwner && expand.IdentifierOf(r) != mac:
 		// Cloned machines can share a DUID, so the lease may belong to the other machine.
 		out.lease = ""
 	case !unsynced && (ready.Reason == v1alpha1.ReasonNoFreeAddress || ready.Reason == v1alpha1.ReasonAwaitingServer):
 		// The message refers to fields of the KeaReservation, so name that resource.
 		out.keep = ready.Reason == v1alpha1.ReasonAwaitingServer
 		out.waiting = fmt.Sprintf("%s is waiting for KeaReservation %s to allocate an address: %s", mac, r.GetName(), ready.Message)
-	case slices.Contains(notReserved, ready.Reason):
+	case past.Service == decide.NotServed:
 		out.keep = in.Lease != ""
-	case slices.Contains(reservedNotReady, ready.Reason) && !unsynced:
+	case past.Service == decide.Served && !unsynced:
 		// If Kea has no address, this clears the previously reported one.
 		out.allReserved = in.Reserved
 	case unsynced:

@@ -23,9 +23,8 @@ func (s environment) desiredWithPrecedence(mg *Reservation, scope lifecycle.Scop
 	if err != nil {
 		return desired, err
 	}
-	desired.WasReserved = lastKnownOf(mg).drifts
 	if desired.Adopt && !desired.Grant.Denies(desired.Subnet) {
-		desired.Adopt, desired.Protected = s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) }).Adoption()
+		desired.Adopt, desired.Others.Protected = s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) }).Adoption()
 	}
 	return desired, nil
 }
@@ -53,7 +52,7 @@ func sameSubnet(a, b *Reservation) bool {
 func (e *external) reportUnmarkedAdoption(mg *Reservation, o apply.Observation) {
 	previous := xpv2.ConditionedStatus{Conditions: e.conditions}
 	updates := len(o.Steps) > 0 && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
-	if updates || !lastKnownOf(mg).reserved || !lifecycle.AnnouncesAdoption(mg.Resource, e.last.reserved, previous.GetCondition(xpv2.TypeReady)) {
+	if updates || !mg.Past().DeletesUnmarked || !lifecycle.AnnouncesAdoption(mg.Resource, e.past.DeletesUnmarked, previous.GetCondition(xpv2.TypeReady)) {
 		return
 	}
 	if apply.LogUnmarkedAdoption(e.scope.Servers, e.desired) {

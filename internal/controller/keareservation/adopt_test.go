@@ -62,8 +62,8 @@ func TestAdoptsFirst(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			mg := adopting("a", someTime, func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.SubnetID = new(int64(1)) })
 			desired, err := environmentOf(connection.NewSets(), cacheOf(t, mg, tc.rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
-			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Protected, tc.protected) {
-				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Protected is %q, %v", tc.reason, desired.Adopt, desired.Protected, err)
+			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Others.Protected, tc.protected) {
+				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Protected is %q, %v", tc.reason, desired.Adopt, desired.Others.Protected, err)
 			}
 		})
 	}
@@ -92,8 +92,8 @@ func TestAdoptsAcrossConfigurations(t *testing.T) {
 	set, _ := sets.Running(connection.RefOf(rival))
 	set.AwaitTried(ctx)
 	desired, err := environmentOf(sets, cacheOf(t, mg, rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
-	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Protected, want) {
-		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Protected is %q, %v, want it to take over, and %q protected", desired.Adopt, desired.Protected, err, want)
+	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Others.Protected, want) {
+		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Protected is %q, %v, want it to take over, and %q protected", desired.Adopt, desired.Others.Protected, err, want)
 	}
 	cancel()
 	sets.Wait()

@@ -6,8 +6,6 @@ import (
 	"net/netip"
 	"slices"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -17,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// namedByAnother returns reservation.Allocation.Named for a KeaReservation. It considers the resources
+// namedByAnother returns [decide.Others.NamesAddress] for a KeaReservation. It considers the resources
 // that use the same Kea servers. The spec of a resource counts only if the resource may use the
 // subnet; otherwise a tenant could exhaust the pools of another tenant.
 func (s environment) namedByAnother(mg *Reservation, scope lifecycle.Scope) func(netip.Prefix, netip.Addr) bool {
@@ -29,7 +27,7 @@ func (s environment) namedByAnother(mg *Reservation, scope lifecycle.Scope) func
 	}
 }
 
-// publishedByAnother returns reservation.Desired.PublishedBy for a resource. It considers the resources
+// publishedByAnother returns [decide.Others.PublishedBy] for a resource. It considers the resources
 // that use the same Kea servers and may use the subnet. The ownership rules apply to resources of the
 // same device instead.
 func (s environment) publishedByAnother(mg *Reservation, scope lifecycle.Scope) func(kea.Subnet, netip.Addr) string {
@@ -55,7 +53,7 @@ func (s environment) publishedByAnother(mg *Reservation, scope lifecycle.Scope) 
 // only observes the reservation or has not adopted it.
 func publishedBy(mg *Reservation) []mirror.Topic {
 	var out []mirror.Topic
-	if last := lastObservedOf(mg); last != nil {
+	if last := mg.Past().LastObserved; last != nil {
 		for _, a := range last.Addresses() {
 			out = append(out, mirror.AddressTopic(a))
 		}
@@ -71,10 +69,9 @@ func shortageStatus(u allocation.Usage) *v1alpha1.AddressShortage {
 	return &v1alpha1.AddressShortage{Reserved: int64(u.Reserved), Leased: int64(u.Leased)} //nolint:gosec // An IPv4 subnet has at most 2^32 addresses.
 }
 
-// lastShortage returns the shortage that the status reports for the current spec, or the zero value.
-func lastShortage(mg *Reservation) allocation.Usage {
-	s := mg.Status.AddressShortage
-	if s == nil || mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() {
+// shortageOf is the inverse of shortageStatus.
+func shortageOf(s *v1alpha1.AddressShortage) allocation.Usage {
+	if s == nil {
 		return allocation.Usage{}
 	}
 	reserved, leased := uint64(s.Reserved), uint64(s.Leased) //nolint:gosec // The counts come from shortageStatus.

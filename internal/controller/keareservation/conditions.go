@@ -27,7 +27,7 @@ func setWarnings(mg *Reservation, o apply.Observation) {
 	}
 	if reservesRouter(mg, o) {
 		add(v1alpha1.ReasonRouterAddress, fmt.Sprintf(
-			"%s is the address of the subnet's router: choose another spec.forProvider.ipAddress, unless this device is the router", o.Address))
+			"%s is the address of the subnet's router: choose another spec.forProvider.ipAddress, unless this device is the router", o.Address()))
 	}
 	if lost := mg.Status.LostOptions; len(lost) > 0 {
 		add(v1alpha1.ReasonOptionProblem, lifecycle.LossMessage(lifecycle.Reservation, lost))
@@ -41,7 +41,7 @@ func setWarnings(mg *Reservation, o apply.Observation) {
 // reservesRouter reports whether the address is one of the subnet's routers. The gateway in the
 // status covers the time after a start in which the subnet's options have not been read.
 func reservesRouter(mg *Reservation, o apply.Observation) bool {
-	return o.Address.Is4() && (slices.Contains(o.Options.Routers, o.Address.As4()) || mg.Status.Gateway == o.Address.String())
+	return o.Address().Is4() && (slices.Contains(o.Options.Routers, o.Address().As4()) || mg.Status.Gateway == o.Address().String())
 }
 
 // keepTransitions keeps the last transition time of conditions that are the same as before the

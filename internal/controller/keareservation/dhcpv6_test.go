@@ -30,7 +30,7 @@ func reserved6(n int) (o apply.Observation) {
 	for a := ip("2001:db8::1"); len(addresses) < n; a = a.Next() {
 		addresses = append(addresses, a)
 	}
-	o.State, o.Address, o.MoreAddresses = decide.Reserved, addresses[0], addresses[1:]
+	o.State, o.Addresses = decide.Reserved, addresses
 	o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved}}
 	o.Observed = &kea.Reservation{Identifier: kea.HWAddress(apiMAC)}
 	o.Observed.SetAddresses(addresses...)
@@ -65,7 +65,7 @@ func TestPrefixesOutlastMissingSubnet(t *testing.T) {
 	missing.State = decide.SubnetNotFound
 	setStatus(Parse(mg), missing, time.Now(), beforeWrite)
 	setStatus(Parse(mg), missing, time.Now(), beforeWrite)
-	if last := lastObservedOf(Parse(mg)); last == nil || len(last.DelegatedPrefixes()) != 1 {
+	if last := Parse(mg).Past().LastObserved; last == nil || len(last.DelegatedPrefixes()) != 1 {
 		t.Errorf("the status is %+v, want the delegated prefix", mg.Status.AtProvider)
 	}
 }
@@ -73,7 +73,7 @@ func TestPrefixesOutlastMissingSubnet(t *testing.T) {
 // TestTwoReservedLeases checks a client that leases both of its addresses, with one IAID for each.
 func TestTwoReservedLeases(t *testing.T) {
 	o := reserved6(2)
-	for i, a := range o.Addresses() {
+	for i, a := range o.Addresses {
 		o.Leases = append(o.Leases, decide.ServerLease{Lease: kea.Lease{IPAddress: a, DUID: "00:01:02", IAID: uint32(i)}})
 	}
 	o.Lease, o.LeasesKnown = &o.Leases[1].Lease, true

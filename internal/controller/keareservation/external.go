@@ -37,14 +37,15 @@ func (s environment) with(topic mirror.Topic) []*Reservation {
 // Connect implements lifecycle.Kind.
 func (k *kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) (lifecycle.ExternalClient, error) {
 	c, mg := environment{env, k}, Parse(r)
-	if meta.WasDeleted(mg) && creationStateOf(mg) == lifecycle.NotCreated && !c.inherits(mg) {
+	past := mg.Past()
+	if meta.WasDeleted(mg) && !past.MayExist && !c.inherits(mg) {
 		return lifecycle.NothingToDelete(), nil
 	}
 	scope, err := c.OpenScope(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	if hasExpectedAddress(mg) {
+	if past.ExpectsAddress {
 		mg.SetAddresses(nil) // The lease may have changed. Observe fills in the address again.
 	}
 	desired, err := c.desiredAmongOthers(mg, scope)
@@ -52,7 +53,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resou
 		scope.Close()
 		return nil, err
 	}
-	return &external{environment: c, mg: mg, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(lifecycle.ConditionsOf(mg.Resource).Conditions)}, nil
+	return &external{environment: c, mg: mg, scope: scope, desired: desired, past: past, conditions: slices.Clone(lifecycle.ConditionsOf(mg.Resource).Conditions)}, nil
 }
 
 // desiredAmongOthers is desiredWithPrecedence with all that other resources contribute to the plan.
@@ -62,10 +63,10 @@ func (s environment) desiredAmongOthers(mg *Reservation, scope lifecycle.Scope) 
 		return desired, err
 	}
 	desired.Grant.Inherits = s.inherited(mg, scope.Servers, desired)
-	desired.HasHeir, desired.IsNamed = s.hasHeir(connection.RefOf(mg.Resource), scope.Servers), s.isNamed
-	desired.PublishedBy = s.publishedByAnother(mg, scope)
+	desired.Others.HasHeir, desired.Others.NamesDevice = s.hasHeir(connection.RefOf(mg.Resource), scope.Servers), s.isNamed
+	desired.Others.PublishedBy = s.publishedByAnother(mg, scope)
 	if desired.Allocation != nil {
-		desired.Allocation.Named = s.namedByAnother(mg, scope)
+		desired.Others.NamesAddress = s.namedByAnother(mg, scope)
 	}
 	return desired, nil
 }
@@ -78,8 +79,8 @@ type external struct {
 	mg      *Reservation
 	scope   lifecycle.Scope
 	desired decide.Desired
-	// last and conditions describe the resource before this reconcile.
-	last       lastKnown
+	// past and conditions describe the resource before this reconcile.
+	past       Past
 	conditions []xpv2.Condition
 	// pinned is set if Observe late-initialized the address.
 	pinned bool
@@ -98,10 +99,10 @@ func (e *external) Observe(ctx context.Context, _ lifecycle.Resource) (managed.E
 		return managed.ExternalObservation{}, err
 	}
 	if o.State == decide.NotAllowed {
-		e.stopWaiting(mg)
+		e.stopWaiting()
 	}
 	lifecycle.SetRetained(mg, o.Retained)
-	found := exists(mg, o, e.last)
+	found := exists(mg, o, e.past)
 	if !found && !lifecycle.ObserveOnly(mg) {
 		if err := e.scope.CheckNew(); err != nil {
 			return managed.ExternalObservation{}, err
@@ -140,8 +141,7 @@ func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 	case e.awaitsSuccessor(mg):
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor()
 	}
-	e.desired.Deleted, e.desired.KeepsLease = mg.GetDeletionTimestamp().Time, e.machineRemains(mg)
-	err := apply.Delete(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg))
+	err := apply.Delete(ctx, e.scope.Servers, e.desired, e.deletion(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
 		err = &lifecycle.WaitError{Err: err}
 	}
@@ -154,6 +154,14 @@ func (e *external) Disconnect(context.Context) error {
 	return nil
 }
 
+// deletion describes the deletion of a resource.
+func (e *external) deletion(mg *Reservation) apply.Deletion {
+	return apply.Deletion{
+		Time: mg.GetDeletionTimestamp().Time, Abandon: lifecycle.Abandoned(mg), KeepsLease: e.machineRemains(mg),
+		Unmarked: e.past.DeletesUnmarked && !e.rivalsInSubnet(mg).HeldByAnother(),
+	}
+}
+
 // remains reports whether Delete has work to do or an error to report.
 func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
 	switch {
@@ -162,7 +170,7 @@ func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
 	case e.awaitsSuccessor(mg):
 		return true, lifecycle.WaitQuietly(mg.Resource, e.errAwaitingSuccessor())
 	default:
-		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg)), nil
+		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletion(mg)), nil
 	}
 }
 
@@ -188,11 +196,11 @@ func (e *external) read(ctx context.Context, adds bool) (apply.Observation, erro
 // applySpec writes the reservation and reads it back into the status, even if the write fails.
 func (e *external) applySpec(ctx context.Context, mg *Reservation, creating bool) error {
 	desired := e.desired
-	desired.SetAddresses(mg.Addresses)
+	desired.Addresses = mg.Addresses
 	desired.LateInitialized = e.pinned
 	// Observe has put any address that Kea already had into the status. Every other address is new.
-	desired.SetPublished(mg.Status.Addresses)
-	desired.MayWithdraw = true
+	desired.Past.Published = mg.Status.Addresses
+	desired.Past.MayWithdraw = true
 	result, err := apply.Apply(ctx, e.scope.Servers, desired)
 	if result.Adopted {
 		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation, result.Changes...))
@@ -202,10 +210,10 @@ func (e *external) applySpec(ctx context.Context, mg *Reservation, creating bool
 	}
 	if e.unpins(err, creating) {
 		mg.SetAddresses(nil)
-		desired.SetAddresses(nil)
+		desired.Addresses = nil
 	}
 
-	desired.LateInitialized, desired.Begun = false, hasBegun(mg)
+	desired.LateInitialized = false
 	if o, readErr := apply.Observe(e.scope.Servers, desired); readErr == nil && !result.Unconfirmed {
 		o.Servers = lastSeen(mg, o.Servers)
 		e.setStatus(mg, o, afterWrite)
@@ -229,15 +237,15 @@ func (e *external) setStatus(mg *Reservation, o apply.Observation, m moment) {
 
 // stopWaiting ends the lease polling for a resource that lost access to its subnet. A resource that
 // never had access must not end the polling for another resource with the same device.
-func (e *external) stopWaiting(mg *Reservation) {
-	if e.scope.Servers != nil && lacksLease(mg) {
+func (e *external) stopWaiting() {
+	if e.scope.Servers != nil && e.past.Obstacle == decide.NoLease {
 		apply.StopWaiting(e.scope.Servers, e.desired)
 	}
 }
 
 // exists reports whether there is something to observe, update or leave alone. A reservation that
 // waits or is blocked is no reason to create one.
-func exists(mg *Reservation, o apply.Observation, last lastKnown) bool {
+func exists(mg *Reservation, o apply.Observation, past Past) bool {
 	switch {
 	case o.State == decide.NotAllowed:
 		return true
@@ -250,7 +258,7 @@ func exists(mg *Reservation, o apply.Observation, last lastKnown) bool {
 		return true
 	case o.Observed != nil:
 		return true
-	case (last.reserved || last.noAddress || lastObservedOf(mg) != nil) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
+	case (past.LastObserved != nil || past.Existed && past.Obstacle == decide.NoLease) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
 		// A lost reservation is restored like any other difference: the resource was created long
 		// ago, and stays Ready meanwhile.
 		return true

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // FuzzDesired: any spec and annotations yield either a desired state in canonical form, or a
@@ -37,13 +38,13 @@ func FuzzDesired(f *testing.F) {
 		if parsed, err := kea.ParseHWAddress(desired.Device.Value); err != nil || parsed != desired.Device {
 			t.Errorf("the hardware address is %q", desired.Device)
 		}
-		if p := desired.Subnet.Prefix; p.IsValid() == (desired.Subnet.ID != 0) || p.IsValid() && (p != p.Masked() || !p.Addr().Is4()) || desired.Address.IsValid() && !desired.Address.Is4() {
+		if p := desired.Subnet.Prefix; p.IsValid() == (desired.Subnet.ID != 0) || p.IsValid() && (p != p.Masked() || !p.Addr().Is4()) || len(desired.Addresses) > 0 && !desired.Addresses[0].Is4() {
 			t.Errorf("got %+v", desired)
 		}
-		if slices.ContainsFunc(desired.Abandon, func(name string) bool {
+		if slices.ContainsFunc(lifecycle.Abandoned(mg), func(name string) bool {
 			return name == "" || strings.Contains(name, ",") || strings.TrimSpace(name) != name
 		}) {
-			t.Errorf("servers are called %q", desired.Abandon)
+			t.Errorf("servers are called %q", lifecycle.Abandoned(mg))
 		}
 		meta.SetExternalName(mg, external)
 		if err := V4.SetExternalName(mg); err == nil && meta.GetExternalName(mg) != desired.Device.Value {

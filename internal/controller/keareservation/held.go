@@ -46,7 +46,7 @@ func (k *kind) Maintain(ctx context.Context, env lifecycle.Env, log logging.Logg
 			running.Go(func() {
 				defer busy.Delete(ref)
 				apply.EnqueueStarved(set)
-				if err := apply.MaintainHeld(ctx, set, apply.Resources{HasHeir: s.hasHeir(ref, set), Name: s.isNamed}); err != nil && ctx.Err() == nil {
+				if err := apply.MaintainHeld(ctx, set, decide.Others{HasHeir: s.hasHeir(ref, set), NamesDevice: s.isNamed}); err != nil && ctx.Err() == nil {
 					log.Info("Cannot release or restore a held reservation", "config", ref.String(), "error", err)
 					pause(ctx, heldRetry)
 				}
@@ -69,7 +69,7 @@ func pause(ctx context.Context, d time.Duration) bool {
 func (s environment) hasHeir(ref connection.Ref, set *servers.Set) decide.HasHeir {
 	return func(resource string, subnetID uint32, device kea.Identifier) bool {
 		return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool {
-			if meta.WasDeleted(mg) || lifecycle.ObserveOnly(mg) || !lastKnownOf(mg).allowed || !strings.HasPrefix(resource, mg.GetNamespace()+"/") {
+			if meta.WasDeleted(mg) || lifecycle.ObserveOnly(mg) || mg.Past().Obstacle == decide.NoAccess || !strings.HasPrefix(resource, mg.GetNamespace()+"/") {
 				return false
 			}
 			desired, err := desiredOf(mg)

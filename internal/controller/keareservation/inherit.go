@@ -24,11 +24,6 @@ func (e *external) hasSuccessor(mg *Reservation) bool {
 	return e.subnetID(mg) != 0 && e.rivalsInSubnet(mg).HasSuccessor(e.scope)
 }
 
-// deletesUnmarked reports whether deleting the resource deletes a reservation that has no marker.
-func (e *external) deletesUnmarked(mg *Reservation) bool {
-	return e.last.reserved && !e.rivalsInSubnet(mg).HeldByAnother()
-}
-
 // rivalsInSubnet returns the rivals whose subnet the servers resolve to the subnet of mg.
 func (e *external) rivalsInSubnet(mg *Reservation) lifecycle.Rivals {
 	subnet := e.subnetID(mg)
@@ -41,7 +36,7 @@ const longestWait = 10 * time.Minute
 // awaitsSuccessor reports whether the deletion waits for a successor that is about to be created.
 // Leaving the reservation before the successor exists could orphan it.
 func (e *external) awaitsSuccessor(mg *Reservation) bool {
-	return e.Composer != nil && len(e.desired.Abandon) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && e.Composer.Recreates(mg.Resource)
+	return e.Composer != nil && len(lifecycle.Abandoned(mg)) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && e.Composer.Recreates(mg.Resource)
 }
 
 // errAwaitingSuccessor explains why a deleted resource stays.
@@ -67,7 +62,7 @@ func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
 		Rivals: e.rivalsInSubnet(mg), Scope: e.scope,
 		IsMissing: func(ctx context.Context) (bool, error) {
 			o, err := e.read(ctx, false)
-			return err == nil && e.desired.Address.IsValid() && o.Observed == nil && o.State == decide.Pending, err
+			return err == nil && len(e.desired.Addresses) > 0 && o.Observed == nil && o.State == decide.Pending, err
 		},
 		Restore: func(ctx context.Context) error {
 			_, err := apply.Apply(ctx, e.scope.Servers, e.desired)

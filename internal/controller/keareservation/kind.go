@@ -46,7 +46,6 @@ func newKind(family kea.Family, resource schema.GroupResource, emptyList client.
 
 		Family: family, Object: lifecycle.Reservation,
 		Conditions: []xpv2.ConditionType{v1alpha1.TypeLeaseConfirmed},
-		IsBlocked:  decide.Blocks,
 	}}
 	if family == kea.DHCPv6 {
 		k.info.CRD.Optional = true
@@ -125,14 +124,12 @@ func (*kind) Topics(r lifecycle.Resource) []mirror.Topic {
 		add(mirror.SubnetIDTopic(id), id != 0 && (i == 0 || id != ids[0]))
 	}
 	// The SubnetNotFound message lists the existing subnets.
-	add(mirror.AnySubnet, mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonSubnetNotFound)
+	add(mirror.AnySubnet, mg.Past().Obstacle == decide.NoSubnet)
 	return out
 }
 
-// CreationState implements lifecycle.Kind.
-func (*kind) CreationState(r lifecycle.Resource) lifecycle.CreationState {
-	return creationStateOf(Parse(r))
-}
+// Past implements lifecycle.Kind.
+func (*kind) Past(r lifecycle.Resource) lifecycle.Past { return Parse(r).Past().common() }
 
 // Describe implements lifecycle.Kind.
 func (*kind) Describe(r lifecycle.Resource) lifecycle.Object {

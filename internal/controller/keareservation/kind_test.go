@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -50,31 +49,6 @@ func TestTopicsOf(t *testing.T) {
 	}
 }
 
-// TestCreationStateOf: what the API server has of a KeaReservation says whether Kea may have something.
-func TestCreationStateOf(t *testing.T) {
-	cases := map[string]struct {
-		reason string
-		mg     *v1alpha1.KeaReservation
-		want   lifecycle.CreationState
-	}{
-		"New":       {reason: "A resource that was never reconciled is NotCreated.", mg: made(), want: lifecycle.NotCreated},
-		"Waits":     {reason: "A resource that waits for a lease is NotCreated.", mg: made(isNotReady(v1alpha1.ReasonAwaitingLease)), want: lifecycle.NotCreated},
-		"Asks":      {reason: "A resource with an address in its spec is MaybeCreated, because an earlier version may have adopted a reservation.", mg: made(address("10.123.0.50")), want: lifecycle.MaybeCreated},
-		"Started":   {reason: "A resource with the external-create-pending annotation is CreationStarted.", mg: made(pending), want: lifecycle.CreationStarted},
-		"Expecting": {reason: "A resource created with an expected address is only MaybeCreated, despite the external-create-pending annotation.", mg: made(pending, expecting), want: lifecycle.MaybeCreated},
-		"Reserved":  {reason: "A resource with an address in its status is Created.", mg: made(withAddress), want: lifecycle.Created},
-		"Marked":    {reason: "A resource with only a hardware address in its status is Created.", mg: made(func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.HWAddress = apiMAC }), want: lifecycle.Created},
-		"Expected":  {reason: "A resource created with an expected address is Created once its status has the address.", mg: made(pending, expecting, withAddress), want: lifecycle.Created},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			if got := creationStateOf(Parse(tc.mg)); got != tc.want {
-				t.Errorf("%s\ncreationStateOf(...): %d, want %d", tc.reason, got, tc.want)
-			}
-		})
-	}
-}
-
 // made is a KeaReservation without an address, unless it is changed.
 func made(changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	return wanted(func(mg *v1alpha1.KeaReservation) {
@@ -93,8 +67,7 @@ func expecting(r *v1alpha1.KeaReservation) {
 	r.CreationTimestamp = metav1.Now()
 }
 
-// TestHasExpectedAddress: the address of a lease is nobody's wish before it is reserved, and the machine's from then on.
-func TestHasExpectedAddress(t *testing.T) {
+func TestExpectsAddress(t *testing.T) {
 	t.Parallel()
 	ready := func(status corev1.ConditionStatus, reason xpv2.ConditionReason) func(*v1alpha1.KeaReservation) {
 		return func(r *v1alpha1.KeaReservation) {
@@ -119,8 +92,8 @@ func TestHasExpectedAddress(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := hasExpectedAddress(Parse(tc.mg)); got != tc.want {
-				t.Errorf("%s\nhasExpectedAddress(...): %t", tc.reason, got)
+			if got := Parse(tc.mg).Past().ExpectsAddress; got != tc.want {
+				t.Errorf("%s\nExpectsAddress: %t", tc.reason, got)
 			}
 		})
 	}

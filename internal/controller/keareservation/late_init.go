@@ -28,24 +28,24 @@ func pin(mg *Reservation, o apply.Observation) bool {
 	if len(mg.Addresses) > 0 || o.Provisional || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
 		return false
 	}
-	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && slices.Equal(o.Observed.Addresses(), o.Addresses())
+	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && slices.Equal(o.Observed.Addresses(), o.Addresses)
 	switch {
 	case decide.InfoOf(o.State).UpToDate:
 	case o.State == decide.Pending && (reserved || toBeReserved(mg, o)):
 	default:
 		return false
 	}
-	if !o.Address.IsValid() || len(o.Addresses()) > maxAddresses {
+	if len(o.Addresses) == 0 || len(o.Addresses) > maxAddresses {
 		return false
 	}
-	mg.SetAddresses(o.Addresses())
+	mg.SetAddresses(o.Addresses)
 	return true
 }
 
 // toBeReserved reports whether the management policies let the address be reserved now.
 func toBeReserved(mg *Reservation, o apply.Observation) bool {
 	if o.Observed == nil {
-		return lifecycle.Allows(mg, xpv2.ManagementActionCreate) && !lastKnownOf(mg).createFailed
+		return lifecycle.Allows(mg, xpv2.ManagementActionCreate) && !mg.Past().CreateFailed
 	}
 	return lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
 }

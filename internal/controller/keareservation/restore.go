@@ -21,7 +21,7 @@ func (k *kind) Restore(ctx context.Context, env lifecycle.Env, r lifecycle.Resou
 	if !running || !apply.MayBeLost(set, mirror.Key{SubnetID: convert.SubnetID(mg.Status.SubnetID), ID: mg.Device}) {
 		return false, nil
 	}
-	if lastObservedOf(mg) == nil || meta.GetExternalName(r) != mg.Device.ExternalName() {
+	if mg.Past().LastObserved == nil || meta.GetExternalName(r) != mg.Device.ExternalName() {
 		return false, nil
 	}
 	scope, err := env.OpenScope(ctx, r)

@@ -34,7 +34,7 @@ func setStatus(mg *Reservation, o apply.Observation, now time.Time, m moment) {
 	conditions := []xpv2.Condition{leaseConfirmed(o), replicated(mg, o)}
 	if c, ok := ready(mg, o, m); ok {
 		conditions = append(conditions, c)
-	} else if !lastKnownOf(mg).allowed {
+	} else if mg.Past().Obstacle == decide.NoAccess {
 		// The reconciler adds the finalizer next, and then calls Create.
 		conditions = append(conditions, xpv2.Creating())
 	}
@@ -48,7 +48,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	var out Status
 	last := &mg.Status
 	if o.State == decide.NotAllowed {
-		if wasInKea(mg) {
+		if mg.Past().Existed {
 			out.SubnetID, out.Subnet, out.HWAddress, out.Identifier = last.SubnetID, last.Subnet, last.HWAddress, last.Identifier
 			out.Addresses = last.Addresses
 		}
@@ -71,7 +71,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 		found := out
 		out = *last
 		out.SubnetID, out.Subnet, out.Servers = found.SubnetID, found.Subnet, nil
-		if acceptedOf(mg) != nil {
+		if mg.Past().Accepted != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}
 	case o.Observed != nil && (!decide.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
@@ -95,7 +95,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 // awaitsRestore reports whether the status must keep a reservation that Kea has lost, because the
 // reservation may have to be restored from the status.
 func awaitsRestore(mg *Reservation, o apply.Observation) bool {
-	if mg.settings.Allocate != nil && lastObservedOf(mg) != nil {
+	if mg.settings.Allocate != nil && mg.Past().LastObserved != nil {
 		// Other resources use an allocated address. Without late initialization, the status is also
 		// its only record.
 		return true
@@ -103,7 +103,7 @@ func awaitsRestore(mg *Reservation, o apply.Observation) bool {
 	if o.State == decide.SubnetNotFound {
 		// After a restart of Kea, the subnet may be restored a moment later. Only the status keeps other
 		// resources from taking the address then.
-		return lastObservedOf(mg) != nil
+		return mg.Past().LastObserved != nil
 	}
 	return o.State == decide.Pending || len(o.Steps) > 0
 }
@@ -111,21 +111,21 @@ func awaitsRestore(mg *Reservation, o apply.Observation) bool {
 // wasReloaded reports whether the status must keep the last good reservation, because Kea has an
 // unmarked reservation again and may not accept the spec.
 func wasReloaded(mg *Reservation, o apply.Observation) bool {
-	if o.Observed == nil || len(o.Steps) == 0 || !lastKnownOf(mg).drifts || !lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
+	if o.Observed == nil || len(o.Steps) == 0 || !mg.Past().Managed || !lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
 		return false
 	}
 	_, marked := ownership.OwnerOf(o.Observed)
 	inKea := o.Observed.Addresses()
 	// A resource that becomes Ready must show the addresses that Kea has.
 	readyWithOthers := o.State == decide.Pending && acceptsAddresses(mg, inKea) && !slices.Equal(inKea, mg.Status.Addresses)
-	return !marked && !readyWithOthers && acceptedOf(mg) == nil
+	return !marked && !readyWithOthers && mg.Past().Accepted == nil
 }
 
 // lastSeen returns the states of the servers. For a server that has been down since the provider
 // started, it uses the state in the status: a server that had the desired reservation most likely
 // still has it. The provider reads the server when it returns.
 func lastSeen(mg *Reservation, servers []decide.ServerPlan) []decide.ServerPlan {
-	if mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() {
+	if !mg.Past().Current {
 		return servers
 	}
 	out := slices.Clone(servers)

@@ -400,7 +400,7 @@ func TestExists(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := want{exists(Parse(tc.mg), tc.o, lastKnownOf(Parse(tc.mg))), upToDate(Parse(tc.mg), tc.o)}
+			got := want{exists(Parse(tc.mg), tc.o, Parse(tc.mg).Past()), upToDate(Parse(tc.mg), tc.o)}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
@@ -476,12 +476,12 @@ func TestStatusKeepsUnmanagedFields(t *testing.T) {
 	for range 2 {
 		setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 	}
-	if r := acceptedOf(Parse(mg)); r == nil || r.BootFileName != "hand-made.0" {
+	if r := Parse(mg).Past().Accepted; r == nil || r.BootFileName != "hand-made.0" {
 		t.Errorf("the reservation to restore is %+v, want the hand-made boot file", r)
 	}
 	mg.Generation++
 	setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
-	if r := acceptedOf(Parse(mg)); r != nil {
+	if r := Parse(mg).Past().Accepted; r != nil {
 		t.Errorf("after a change of the spec, the accepted reservation is %+v, want none", r)
 	}
 }

@@ -40,8 +40,8 @@ func TestMayWithdraw(t *testing.T) {
 				mg.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve})
 			}
 		})))
-		if err != nil || desired.MayWithdraw != c.want {
-			t.Errorf("%s: MayWithdraw is %t (error: %v), want %t", name, desired.MayWithdraw, err, c.want)
+		if err != nil || desired.Past.MayWithdraw != c.want {
+			t.Errorf("%s: MayWithdraw is %t (error: %v), want %t", name, desired.Past.MayWithdraw, err, c.want)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	rivals := env.RivalsOf(k, mg)
 	desired, err := desiredOf(mg)
 	desired.IsGone = rivals.InheritsFrom
-	if meta.WasDeleted(mg) && k.CreationState(mg) == lifecycle.NotCreated {
+	if meta.WasDeleted(mg) && k.Past(mg).IsNew() {
 		if set, running := env.Sets.Running(connection.RefOf(mg)); err != nil || !running || !apply.Inherits(set, desired) {
 			return lifecycle.NothingToDelete(), nil
 		}
@@ -35,7 +35,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	if err != nil {
 		return nil, err
 	}
-	desired.Grant, desired.Held, desired.Abandon = scope.Grant, isHeld(mg), lifecycle.Abandoned(mg)
+	desired.Grant, desired.Abandon = scope.Grant, lifecycle.Abandoned(mg)
 	desired.Adopt, desired.Protected = rivals.Adoption()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
@@ -76,11 +76,11 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 	if mayWrite && (len(p.Steps) > 0 || decide.InfoOf(p.State).Retried) {
 		// Restoring a lost subnet is an update, so that the resource does not report Creating again.
 		// Create or Update sets the status.
-		restores := e.desired.Last.ID != 0 && mayUpdate
+		restores := e.desired.Past.Subnet.ID != 0 && mayUpdate
 		return managed.ExternalObservation{ResourceExists: p.Observed != nil || restores, Diff: p.Difference()}, nil
 	}
 	e.setStatus(mg, p)
-	if isHeld(mg) && lifecycle.AnnouncesAdoption(mg, e.desired.Held, e.wasReady) && apply.LogUnmarkedAdoption(e.scope.Servers, e.desired, p) {
+	if pastOf(mg).Managed && lifecycle.AnnouncesAdoption(mg, e.desired.Past.Managed, e.wasReady) && apply.LogUnmarkedAdoption(e.scope.Servers, e.desired, p) {
 		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
 	}
 	return managed.ExternalObservation{ResourceExists: !missing, ResourceUpToDate: true}, nil
@@ -130,7 +130,7 @@ func (e *external) remains(ctx context.Context, mg lifecycle.Resource) (bool, er
 // resource also holds, so that the subnet stays in Kea.
 func (e *external) toRelease() decide.Desired {
 	desired := e.desired
-	desired.Held = desired.Held && !e.rivals.HeldByAnother()
+	desired.Past.Managed = desired.Past.Managed && !e.rivals.HeldByAnother()
 	return desired
 }
 
@@ -160,7 +160,7 @@ func (e *external) handOver() lifecycle.HandOver {
 // leases block the deletion. The servers restore such a subnet by themselves, unless the provider has
 // restarted too.
 func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource) bool {
-	if !e.desired.Held || lifecycle.ConfirmsRemovals(mg) || !apply.InUse(e.scope.Servers, e.desired.Last.ID) {
+	if !e.desired.Past.Managed || lifecycle.ConfirmsRemovals(mg) || !apply.InUse(e.scope.Servers, e.desired.Past.Subnet.ID) {
 		return false
 	}
 	p, err := e.plan(ctx)
@@ -169,7 +169,7 @@ func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource)
 
 // restores reports whether a plan restores the subnet from the status.
 func (e *external) restores(p decide.Plan) bool {
-	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Last.ID != 0 && !e.desired.NoCreate
+	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Past.Subnet.ID != 0 && !e.desired.NoCreate
 }
 
 // plan reads the subnet from Kea, unless the resource may not use the prefix.
@@ -193,6 +193,6 @@ func (e *external) applySpec(ctx context.Context, mg lifecycle.Resource) error {
 }
 
 func (e *external) setStatus(mg lifecycle.Resource, p decide.Plan) {
-	lifecycle.ReportLosses(e.recorder, mg, lifecycle.Subnet, e.desired.LostOptions, p.LostOptions)
+	lifecycle.ReportLosses(e.recorder, mg, lifecycle.Subnet, e.desired.Past.LostOptions, p.LostOptions)
 	setStatus(mg, p, p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID))
 }

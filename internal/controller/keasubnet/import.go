@@ -175,7 +175,7 @@ func allOptions(views []decide.View) (out []kea.OptionData) {
 // checkServed returns an error unless a spec changes nothing and leaves its resource Ready.
 func checkServed(views []decide.View, spec Spec) error {
 	r, _ := newResource(kea.FamilyOf(views[0].Config.Prefix.Addr()), spec)
-	desired, err := DesiredSubnet(r)
+	desired, err := desiredOf(r)
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ package keasubnet
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -48,7 +47,6 @@ func newKind(family kea.Family, name string, resource schema.GroupResource, empt
 		Family: family, Object: lifecycle.Subnet,
 
 		Conditions: []xpv2.ConditionType{v1alpha1.TypePersisted},
-		IsBlocked:  decide.Blocks,
 		Allows:     func(a v1alpha1.Access) bool { return a.ManageSubnets },
 	}}
 	if family == kea.DHCPv6 {
@@ -94,33 +92,21 @@ func (*kind) Topics(mg lifecycle.Resource) []mirror.Topic {
 		return nil
 	}
 	out := []mirror.Topic{mirror.ConfigTopic(prefix), mirror.PrefixTopic(prefix)}
-	last := statusOf(mg)
-	if id := convert.SubnetID(last.SubnetID); id != 0 {
-		out = append(out, mirror.SubnetIDTopic(id))
+	past := pastOf(mg)
+	if past.Subnet.ID != 0 {
+		out = append(out, mirror.SubnetIDTopic(past.Subnet.ID))
 	}
-	if former, err := netip.ParsePrefix(last.Subnet); err == nil && former != prefix {
+	if former := past.Subnet.Prefix; former.IsValid() && former != prefix {
 		out = append(out, mirror.ConfigTopic(former), mirror.PrefixTopic(former))
 	}
-	switch mg.GetCondition(xpv2.TypeReady).Reason {
-	case v1alpha1.ReasonSubnetOverlaps, v1alpha1.ReasonSubnetIDInUse, v1alpha1.ReasonSubnetIDsDiffer:
-		out = append(out, mirror.AnySubnet) // The obstacle is another subnet.
+	if past.obstacle == decide.OtherSubnet {
+		out = append(out, mirror.AnySubnet)
 	}
 	return out
 }
 
-// CreationState implements lifecycle.Kind.
-func (*kind) CreationState(r lifecycle.Resource) lifecycle.CreationState { return creationStateOf(r) }
-
-func creationStateOf(mg lifecycle.Resource) lifecycle.CreationState {
-	switch {
-	case statusOf(mg).SubnetID != nil:
-		return lifecycle.Created
-	case !meta.GetExternalCreatePending(mg).IsZero():
-		return lifecycle.CreationStarted
-	default:
-		return lifecycle.NotCreated
-	}
-}
+// Past implements lifecycle.Kind.
+func (*kind) Past(r lifecycle.Resource) lifecycle.Past { return pastOf(r).common }
 
 // Describe implements lifecycle.Kind.
 func (k *kind) Describe(r lifecycle.Resource) lifecycle.Object {

@@ -29,12 +29,6 @@ func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
 	setWarnings(mg, p)
 }
 
-// isHeld reports whether the resource managed its subnet at the last observation. Replicated is
-// Unknown while the subnet is blocked or belongs to someone else.
-func isHeld(mg lifecycle.Resource) bool {
-	return statusOf(mg).SubnetID != nil && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown
-}
-
 // atProvider returns the subnet as Kea has it. The last observation is kept if Kea has lost the subnet
 // or the subnet belongs to another resource.
 func atProvider(last Status, p decide.Plan) Status {

@@ -141,8 +141,8 @@ func TestNotSaved(t *testing.T) {
 		reserve := func(n byte) {
 			t.Helper()
 			desired := reservations.Desired{
-				Resource: fmt.Sprintf("ns/vm%d", n), Device: kea.HWAddress(fmt.Sprintf("00:02:12:00:00:%02x", n)),
-				Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")}, Address: netip.AddrFrom4([4]byte{10, 123, 0, n}),
+				Spec:     reservations.Spec{Device: kea.HWAddress(fmt.Sprintf("00:02:12:00:00:%02x", n)), Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")}, Addresses: []netip.Addr{netip.AddrFrom4([4]byte{10, 123, 0, n})}},
+				Resource: fmt.Sprintf("ns/vm%d", n),
 			}
 			if _, err := apply.Apply(ctx, set, desired); err != nil {
 				t.Errorf("cannot reserve an address: %v", err)

@@ -115,8 +115,8 @@ func TestSecretLost(t *testing.T) {
 			set.AwaitTried(ctx)
 			reconcile("", "", 0)
 			desired := reservations.Desired{
-				Resource: "ns/vm", Device: kea.HWAddress("00:02:12:00:00:01"), Address: netip.MustParseAddr("10.123.0.1"),
-				Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")},
+				Spec:     reservations.Spec{Device: kea.HWAddress("00:02:12:00:00:01"), Addresses: []netip.Addr{netip.MustParseAddr("10.123.0.1")}, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")}},
+				Resource: "ns/vm",
 			}
 			if _, err := apply.Apply(ctx, set, desired); err != nil {
 				t.Fatal(err)
@@ -148,7 +148,7 @@ func TestSecretLost(t *testing.T) {
 			if err := r.sets.CheckNew(own, mirror.DeviceTopic(desired.Device)); !hasText(err, strings.Split(tc.message, ";")[0]) {
 				t.Errorf("%s\nCheckNew(...): %v", tc.reason, err)
 			}
-			if err := apply.Delete(ctx, set, desired, true); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
+			if err := apply.Delete(ctx, set, desired, apply.Deletion{Unmarked: true}); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
 				t.Errorf("%s\nits reservation is not removed: %v", tc.reason, err)
 			}
 

@@ -38,6 +38,8 @@ type View struct {
 	// Subnet is the query's subnet if SubnetFound is true. Otherwise the remaining fields are empty.
 	Subnet      kea.Subnet
 	SubnetFound bool
+	// Policy contains the subnet's settings, including inherited values. It is nil if they are unknown.
+	Policy *kea.SubnetPolicy
 
 	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no longer
 	// read the reservation, and Host is its last known form.
@@ -100,6 +102,9 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 	ref := q.Subnet(name)
 	base.Subnet, base.SubnetFound = s.resolve(ref)
 	if base.SubnetFound {
+		if p, known := s.settings.Policies[base.Subnet.ID]; known {
+			base.Policy = &p
+		}
 		base.Leases = s.leases.in(base.Subnet, q.Device, now)
 		base.Anonymous = !s.settings.leasesShow(q.Device.Type, base.Subnet.ID)
 	}

@@ -45,7 +45,7 @@ func (e *executor) allocate(ctx context.Context) error {
 		v = e.views((*servers.Server).CheckAnswers)
 		if decide.AddressComesFromLease(v.stores, e.desired) {
 			// As with an offer, the write must stop if it finds a reservation with another address.
-			e.desired.Address, e.desired.LateInitialized = decide.Address(v.stores, e.desired), true
+			e.desired.Addresses, e.desired.LateInitialized = decide.Addresses(v.stores, e.desired), true
 		}
 		if e.setOffer(v); !e.desired.Offer.Address.IsValid() {
 			return nil
@@ -60,7 +60,7 @@ func (e *executor) allocate(ctx context.Context) error {
 // refreshLeases reads the device's leases unless they were read recently.
 func (e *executor) refreshLeases(ctx context.Context, v views) error {
 	return e.onEach(v, func(s server, v decide.View) error {
-		if !v.LeasesKnown || v.Anonymous {
+		if !v.Settings.LeasesKnown || v.Anonymous {
 			return nil
 		}
 		return s.RefreshLeases(ctx, e.desired.Device)
@@ -72,7 +72,7 @@ func (e *executor) refreshLeases(ctx context.Context, v views) error {
 func (e *executor) readLeaseOfAddress(ctx context.Context, v views, a netip.Addr) (bool, error) {
 	var leased atomic.Bool
 	err := e.onEach(v, func(s server, v decide.View) error {
-		if !v.LeasesKnown {
+		if !v.Settings.LeasesKnown {
 			return nil
 		}
 		inUse, err := s.ReadLeaseOfAddress(ctx, a)
@@ -116,9 +116,9 @@ func (e *executor) offer(v views, prefix netip.Prefix) decide.Offer {
 		layout, known := e.mirror.Layout(store.Server, store.Subnet.ID)
 		switch {
 		case store.Unavailable: // Its last known content still counts.
-		case !store.LeasesKnown:
+		case !store.Settings.LeasesKnown:
 			return hookMissing(store.Server, kea.HookLeaseCmds, "leases")
-		case !known && store.SubnetsKnown:
+		case !known && store.Settings.SubnetsKnown:
 			return refusal(decide.AwaitingServer, "the pools of %s on server %s have not been read yet", e.desired.Subnet, store.Server)
 		case !known:
 			return hookMissing(store.Server, kea.HookSubnetCmds, "pools")

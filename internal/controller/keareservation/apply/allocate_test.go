@@ -153,7 +153,8 @@ func TestAllocationWithoutHook(t *testing.T) {
 			fx.start()
 			defer fx.stop()
 			_, err := apply.Apply(fx.ctx, fx.set, decide.Desired{
-				Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &decide.Allocation{},
+				Spec:     decide.Spec{Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &decide.Allocation{}},
+				Resource: "ns/vm01",
 			})
 			if blocked, ok := errors.AsType[*servers.BlockedError](err); !ok || blocked.State != string(decide.HookMissing) || !strings.Contains(blocked.Message, hook) {
 				t.Errorf("Apply(...) = %v, want HookMissing for %s", err, hook)
@@ -188,7 +189,7 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 						SubnetID: 1, HWAddress: kea.HWAddress("02:00:00:00:00:02"), IPAddress: netip.MustParseAddr(global), CLTT: time.Now(), ValidLifetime: time.Hour,
 					})
 				}
-				desired := decide.Desired{Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &decide.Allocation{}}
+				desired := decide.Desired{Spec: decide.Spec{Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &decide.Allocation{}}, Resource: "ns/vm01"}
 				if err := apply.Refresh(fx.ctx, fx.set, desired, true); err != nil {
 					t.Fatal(err)
 				}

@@ -80,7 +80,7 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 			e.accepted.steps = nil // The resource's net change is what follows.
 			continue
 		}
-		if plan.State == decide.AddressConflict && plan.Address == e.desired.Offer.Address {
+		if plan.State == decide.AddressConflict && plan.Address() == e.desired.Offer.Address {
 			continue
 		}
 		read, failed := e.confirm(ctx)

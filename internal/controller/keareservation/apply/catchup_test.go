@@ -58,8 +58,8 @@ func (f *fleet) want(i, address int) {
 	hw := kea.HWAddress(fmt.Sprintf("02:00:00:01:00:%02x", i))
 	f.mu.Lock()
 	f.desiredStates[mirror.DeviceTopic(hw)] = decide.Desired{
-		Resource: fmt.Sprintf("ns/vm%d", i), Device: hw, Address: netip.AddrFrom4([4]byte{10, 64, 0, byte(address)}),
-		Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
+		Spec:     decide.Spec{Device: hw, Addresses: []netip.Addr{netip.AddrFrom4([4]byte{10, 64, 0, byte(address)})}, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")}},
+		Resource: fmt.Sprintf("ns/vm%d", i),
 	}
 	f.mu.Unlock()
 	f.apply(mirror.DeviceTopic(hw))

@@ -13,7 +13,7 @@ import (
 // confirm reads who else has a tentative address, so that the next plan withdraws the address if it
 // is contested. It reports whether it had anything to read.
 func (e *executor) confirm(ctx context.Context) (read bool, _ error) {
-	if !e.desired.MayWithdraw {
+	if !e.desired.Past.MayWithdraw {
 		return false, nil
 	}
 	v := e.views((*servers.Server).CheckUsable)

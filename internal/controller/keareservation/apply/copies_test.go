@@ -51,7 +51,7 @@ func TestCopies(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := server{set.All()[0], newExecutor(set, decide.Desired{Subnet: kea.SubnetRef{Prefix: tc.subnet}, Device: device, Resource: "ns/a"})}
+			s := server{set.All()[0], newExecutor(set, decide.Desired{Spec: decide.Spec{Subnet: kea.SubnetRef{Prefix: tc.subnet}, Device: device}, Resource: "ns/a"})}
 			var got []string
 			for _, c := range s.copies() {
 				got = append(got, c.Store.String()+" "+c.Host.Hostname)

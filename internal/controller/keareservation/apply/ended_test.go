@@ -22,7 +22,7 @@ func TestEnded(t *testing.T) {
 		ended := fx.set
 		fx.stop()
 		fx.kea.ResetCommands()
-		if err := apply.Delete(t.Context(), ended, desired, false); err == nil {
+		if err := apply.Delete(t.Context(), ended, desired, apply.Deletion{}); err == nil {
 			t.Error("Delete: want an error")
 		}
 		desired.Texts = map[string]*string{"hostname": new("other")}

@@ -16,16 +16,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// Resources tells MaintainHeld about the resources that exist.
-type Resources struct {
-	HasHeir decide.HasHeir
-	// Name reports whether any resource names a device, whose leases must then stay.
-	Name func(kea.Identifier) bool
-}
-
 // MaintainHeld releases the held reservations whose time has passed, and restores the others on the
 // servers that have lost them. It skips unavailable servers, and sends no command if nothing is due.
-func MaintainHeld(ctx context.Context, set *servers.Set, existing Resources) error {
+// existing must have HasHeir and NamesDevice.
+func MaintainHeld(ctx context.Context, set *servers.Set, existing decide.Others) error {
 	var errs []error
 	for _, h := range set.Mirror.Held() {
 		i := slices.IndexFunc(set.All(), func(s *servers.Server) bool { return s.Name == h.Server })
@@ -37,7 +31,7 @@ func MaintainHeld(ctx context.Context, set *servers.Set, existing Resources) err
 		case due && h.Lost:
 			set.Mirror.ForgetHeld(h)
 		case due && set.Mirror.Holds(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}): // It may have been released with another copy.
-			err = releaseHeld(ctx, set, h, existing.Name(h.Identifier))
+			err = releaseHeld(ctx, set, h, existing.NamesDevice(h.Identifier))
 		case h.Lost:
 			err = server{set.All()[i], executorOf(set, h)}.restoreHeld(ctx, h)
 		}
@@ -50,7 +44,7 @@ func MaintainHeld(ctx context.Context, set *servers.Set, existing Resources) err
 
 // executorOf returns an executor that stands in for the deleted resource of a held reservation.
 func executorOf(set *servers.Set, h mirror.Held) *executor {
-	e := newExecutor(set, decide.Desired{Family: set.Family(), Subnet: kea.SubnetRef{ID: h.SubnetID}, Device: h.Identifier, Resource: h.Resource})
+	e := newExecutor(set, decide.Desired{Spec: decide.Spec{Family: set.Family(), Subnet: kea.SubnetRef{ID: h.SubnetID}, Device: h.Identifier}, Resource: h.Resource})
 	e.held = &h
 	return e
 }
@@ -58,8 +52,8 @@ func executorOf(set *servers.Set, h mirror.Held) *executor {
 // releaseHeld deletes a held reservation from all servers, unless a resource has inherited it meanwhile.
 func releaseHeld(ctx context.Context, set *servers.Set, h mirror.Held, keepsLease bool) error {
 	e := executorOf(set, h)
-	e.desired.Deleted, e.desired.KeepsLease = h.Since, keepsLease
-	return e.release(ctx, false)
+	e.deletion = Deletion{Time: h.Since, KeepsLease: keepsLease}
+	return e.release(ctx)
 }
 
 // restoreHeld adds a held reservation that a server has lost, as soon as the server has its subnet. It

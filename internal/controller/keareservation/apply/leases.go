@@ -19,9 +19,9 @@ import (
 // expiresLease reports whether the device's leases end when its reservation is deleted.
 func (e *executor) expiresLease() bool {
 	if e.held != nil {
-		return e.held.ExpireLease && !e.desired.KeepsLease
+		return e.held.ExpireLease && !e.deletion.KeepsLease
 	}
-	return e.set.Release().ExpireLease && !e.desired.KeepsLease
+	return e.set.Release().ExpireLease && !e.deletion.KeepsLease
 }
 
 // endLeases ends the device's leases in the subnet of each reservation that has the resource's marker.
@@ -54,7 +54,7 @@ func (s server) endLeases(ctx context.Context, left []decide.Copy) error {
 
 func (s server) endLease(ctx context.Context, subnetID uint32, a netip.Addr) error {
 	l, err := s.Client().LeaseOfAddress(ctx, a)
-	if errors.Is(err, kea.ErrNotFound) || err == nil && !decide.EndsLease(l, subnetID, s.desired.Device, s.desired.Deleted, time.Now()) {
+	if errors.Is(err, kea.ErrNotFound) || err == nil && !decide.EndsLease(l, subnetID, s.desired.Device, s.deletion.Time, time.Now()) {
 		return nil
 	}
 	if err == nil {

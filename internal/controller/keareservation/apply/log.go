@@ -51,7 +51,7 @@ func (e *executor) logChange(op servers.Operation) {
 // operation classifies steps of Apply.
 func (e *executor) operation(steps []decide.Step) servers.Operation {
 	op := servers.OperationCreate
-	if e.desired.WasReserved || e.desired.Accepted != nil || e.desired.LastObserved != nil {
+	if e.desired.Past.Managed || e.desired.Past.Accepted != nil || e.desired.Past.LastObserved != nil {
 		op = servers.OperationRestore
 	}
 	for _, step := range steps {
@@ -64,7 +64,7 @@ func (e *executor) operation(steps []decide.Step) servers.Operation {
 		case replaced == nil:
 		case owner == e.owner:
 			op = servers.OperationUpdate
-		case !marked && e.desired.Accepted != nil && step.Store.Place == kea.TargetMemory:
+		case !marked && e.desired.Past.Accepted != nil && step.Store.Place == kea.TargetMemory:
 			// Kea reloaded an adopted reservation from its configuration file, which has no marker.
 		default:
 			return servers.OperationAdopt

@@ -136,7 +136,7 @@ func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 				return err
 			}
 		}
-		if fromLease && v.LeasesKnown {
+		if fromLease && v.Settings.LeasesKnown {
 			return s.RefreshLeases(ctx, desired.Device)
 		}
 		return nil
@@ -159,7 +159,7 @@ func (s server) refreshHost(ctx context.Context, k mirror.Key) error {
 // adoptsAddress reports whether the address comes from a reservation that the resource does not own
 // yet. Anyone may have changed that reservation since the last snapshot.
 func (e *executor) adoptsAddress(v views) bool {
-	return !e.desired.Address.IsValid() && slices.ContainsFunc(v.stores, func(v decide.View) bool {
+	return len(e.desired.Addresses) == 0 && slices.ContainsFunc(v.stores, func(v decide.View) bool {
 		o, _ := ownership.OwnerOf(v.Host)
 		return v.Host != nil && o != e.owner
 	})
@@ -174,7 +174,7 @@ func Expect(set *servers.Set, desired decide.Desired) bool {
 		return false
 	}
 	_ = e.onEach(v, func(s server, v decide.View) error {
-		if v.LeasesKnown {
+		if v.Settings.LeasesKnown {
 			s.AwaitLease(e.key(v), true)
 		}
 		return nil
@@ -200,7 +200,7 @@ func Forget(set *servers.Set, desired decide.Desired) {
 	e := newExecutor(set, desired)
 	e.mirror.Forget(e.query(), e.owner)
 	StopWaiting(set, desired)
-	set.AddressesReleased(desired.Address, desired.Published)
+	set.AddressesReleased(slices.Concat(desired.Addresses, desired.Past.Published)...)
 }
 
 // StopWaiting stops asking the servers for the lease that a desired reservation was waiting for.

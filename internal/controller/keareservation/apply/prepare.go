@@ -118,7 +118,7 @@ func (e *executor) readHolders(ctx context.Context) error {
 	v := e.views((*servers.Server).CheckAnswers)
 	addresses := decide.Addresses(v.stores, e.desired)
 	return e.onEach(v, func(s server, v decide.View) error {
-		return s.readHoldersIn(ctx, v, addressesToCheck(v, addresses, e.desired.LastObserved))
+		return s.readHoldersIn(ctx, v, addressesToCheck(v, addresses, e.desired.Past.LastObserved))
 	})
 }
 

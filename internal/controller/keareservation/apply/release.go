@@ -19,6 +19,26 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
+// A Deletion contains the input that only the deletion of a resource needs.
+type Deletion struct {
+	// Time is when the resource was deleted.
+	Time time.Time
+	// Unmarked means that a reservation without an ownership marker is deleted too, if the resource may use
+	// the subnet.
+	Unmarked bool
+	// KeepsLease means that the machine remains in use, so that spec.release.expireLease does not apply.
+	KeepsLease bool
+	// Abandon names the servers that the deletion does not wait for.
+	Abandon []string
+}
+
+func (d Deletion) executor(set *servers.Set, desired decide.Desired) *executor {
+	e := newExecutor(set, desired)
+	e.deletion = d
+	e.deletion.Unmarked = d.Unmarked && set.Allows(desired.Subnet, desired.Grant)
+	return e
+}
+
 // WaitingError reports that a reservation has been removed from every reachable server, but
 // unreachable servers may still have it.
 type WaitingError struct {
@@ -38,21 +58,20 @@ func (e *WaitingError) Error() string {
 // Remains reports whether Delete has work to do. It is true until every server has confirmed that
 // the reservation is gone, so it is also true after an error, which Delete then reports. Remains
 // sends no command if the mirror contains the reservation.
-func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, wasReserved bool) bool {
-	e := newExecutor(set, desired)
-	wasReserved = wasReserved && set.Allows(desired.Subnet, desired.Grant)
+func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, d Deletion) bool {
+	e := d.executor(set, desired)
 	for _, s := range set.All() {
-		known := decide.Remains(server{s, e}.copies(), e.owner, desired.Grant, wasReserved)
-		if len(known) > 0 && !slices.Contains(desired.Abandon, s.Name) {
+		known := decide.Remains(server{s, e}.copies(), e.owner, desired.Grant, e.deletion.Unmarked)
+		if len(known) > 0 && !slices.Contains(d.Abandon, s.Name) {
 			return true
 		}
 	}
 	var remains atomic.Bool
 	servers.Each(set.All(), func(one *servers.Server) error {
 		s := server{one, e}
-		left, err := s.leftovers(ctx, wasReserved)
+		left, err := s.leftovers(ctx)
 		if servers.IsUnavailable(err) {
-			left, err = s.lastKnownLeftovers(wasReserved), nil
+			left, err = s.lastKnownLeftovers(), nil
 		}
 		if len(left) > 0 || err != nil {
 			remains.Store(true)
@@ -63,27 +82,26 @@ func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, wasR
 }
 
 // Delete deletes the reservations that carry the resource's ownership marker from all servers, or holds
-// them if the set has a release delay. If wasReserved is true and the resource may use the subnet, it also
-// deletes an unmarked reservation. A reservation with delegated prefixes is only reduced to
-// reservation.Unreserved.
+// them if the set has a release delay. A reservation with delegated prefixes is only reduced to
+// [decide.Unreserved].
 //
 // Delete returns nil once every server has confirmed that nothing remains. It returns a
 // *WaitingError if only unavailable servers may still store the reservation; the resource is
 // enqueued when they return.
-func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, wasReserved bool) error {
-	return newExecutor(set, desired).release(ctx, wasReserved && set.Allows(desired.Subnet, desired.Grant))
+func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, d Deletion) error {
+	return d.executor(set, desired).release(ctx)
 }
 
-func (e *executor) release(ctx context.Context, wasReserved bool) error {
+func (e *executor) release(ctx context.Context) error {
 	hold, holds := e.newHold()
 	leaseErrs := map[*servers.Server]error{}
 	if !holds && e.expiresLease() {
 		// The leases end first: once a shared database has lost the reservation, nothing would repeat this.
 		for _, r := range servers.Each(e.set.All(), func(one *servers.Server) error {
-			left, err := server{one, e}.leftovers(ctx, wasReserved)
+			left, err := server{one, e}.leftovers(ctx)
 			return cmp.Or(err, server{one, e}.endLeases(ctx, left))
 		}) {
-			if r.Err != nil && e.set.IsShared() && !slices.Contains(e.desired.Abandon, r.Server.Name) {
+			if r.Err != nil && e.set.IsShared() && !slices.Contains(e.deletion.Abandon, r.Server.Name) {
 				r.Server.EnqueueOnReturn(e.topic())
 				return r.Err
 			}
@@ -95,7 +113,7 @@ func (e *executor) release(ctx context.Context, wasReserved bool) error {
 			return err
 		}
 		s := server{one, e}
-		left, err := s.leftovers(ctx, wasReserved)
+		left, err := s.leftovers(ctx)
 		for _, c := range left {
 			if err := s.releaseCopy(ctx, c, hold); err != nil {
 				return err
@@ -117,7 +135,7 @@ func (e *executor) release(ctx context.Context, wasReserved bool) error {
 	for _, r := range results {
 		if !servers.IsUnavailable(r.Err) {
 			errs = append(errs, r.Err)
-		} else if len((server{r.Server, e}).lastKnownLeftovers(wasReserved)) > 0 {
+		} else if len((server{r.Server, e}).lastKnownLeftovers()) > 0 {
 			r.Server.EnqueueOnReturn(e.topic())
 			waiting.Servers = append(waiting.Servers, r.Server.Name)
 		}
@@ -161,8 +179,8 @@ func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.H
 // lastKnownLeftovers returns the reservations that may have to be removed from an unreachable
 // server. If the server's content is unknown, it returns one empty placeholder. It returns nothing
 // for an abandoned server, or for a database from which another server removes them.
-func (s server) lastKnownLeftovers(wasReserved bool) []decide.Copy {
-	if slices.Contains(s.desired.Abandon, s.Name) {
+func (s server) lastKnownLeftovers() []decide.Copy {
+	if slices.Contains(s.deletion.Abandon, s.Name) {
 		return nil
 	}
 	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
@@ -171,7 +189,7 @@ func (s server) lastKnownLeftovers(wasReserved bool) []decide.Copy {
 	if s.mirror.LastSnapshot(s.Name).IsZero() || unconfirmed || s.DatabaseLost() && !s.isServedElsewhere() {
 		return []decide.Copy{{}}
 	}
-	return decide.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
+	return decide.Remains(s.copies(), s.owner, s.desired.Grant, s.deletion.Unmarked)
 }
 
 // isServedElsewhere reports whether another server that answers has the same hosts-database.
@@ -206,7 +224,7 @@ func (s server) copies() []decide.Copy {
 }
 
 // leftovers reads the reservations that the server has to release.
-func (s server) leftovers(ctx context.Context, wasReserved bool) ([]decide.Copy, error) {
+func (s server) leftovers(ctx context.Context) ([]decide.Copy, error) {
 	if err := s.CheckAnswers(); err != nil {
 		return nil, err
 	}
@@ -230,9 +248,9 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]decide.Copy,
 			err = s.readHostEverywhere(ctx, k)
 		}
 		switch {
-		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == ownHost:
+		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.deletion.Unmarked) == ownHost:
 			unreadable = append(unreadable, k)
-		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == unknownOwner && !slices.Contains(s.desired.Abandon, s.Name):
+		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.deletion.Unmarked) == unknownOwner && !slices.Contains(s.deletion.Abandon, s.Name):
 			return nil, fmt.Errorf("cannot determine the owner of the reservation on server %[1]s for %[2]s: %[3]w; to leave the reservation in Kea, set the annotation kea.crossplane.io/abandon: %[1]s",
 				s.Name, s.desired.Device, err)
 		case kea.IsUnreadable(err):
@@ -240,7 +258,7 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]decide.Copy,
 			return nil, fmt.Errorf("cannot read the reservation on server %s for %s: %w", s.Name, s.desired.Device, err)
 		}
 	}
-	left := decide.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
+	left := decide.Remains(s.copies(), s.owner, s.desired.Grant, s.deletion.Unmarked)
 	for _, k := range unreadable {
 		at := kea.Store{Server: s.Name, Place: kea.TargetDatabase}
 		if i := slices.IndexFunc(left, func(c decide.Copy) bool { return c.Store.Place == at.Place && keyOf(c.Host) == k }); i >= 0 {

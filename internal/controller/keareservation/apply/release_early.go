@@ -58,7 +58,8 @@ func (e *executor) oldestHeld(v views) []kea.Reservation {
 		}
 		l, now := e.mirror.LeaseOf(h.Server, h.IPAddress), time.Now()
 		staysLeased := l.State == kea.LeaseStateDeclined || l.Active(now) && (!h.ExpireLease || e.isNamed(h.Identifier) || !decide.EndsLease(l, h.SubnetID, h.Identifier, h.Since, now))
-		needed := e.desired.HasHeir != nil && e.desired.HasHeir(h.Resource, h.SubnetID, h.Identifier) || wanted.Named != nil && wanted.Named(at.Subnet.Prefix, h.IPAddress)
+		others := e.desired.Others
+		needed := others.HasHeir != nil && others.HasHeir(h.Resource, h.SubnetID, h.Identifier) || others.NamesAddress != nil && others.NamesAddress(at.Subnet.Prefix, h.IPAddress)
 		if !staysLeased && !needed && (takeover == ownership.TakeAny || e.desired.Grant.SameNamespace(ownership.Owner{Cluster: e.owner.Cluster, Resource: h.Resource}, e.owner)) {
 			return []kea.Reservation{h.Reservation()}
 		}
@@ -67,7 +68,7 @@ func (e *executor) oldestHeld(v views) []kea.Reservation {
 }
 
 func (e *executor) isNamed(device kea.Identifier) bool {
-	return e.desired.IsNamed != nil && e.desired.IsNamed(device)
+	return e.desired.Others.NamesDevice != nil && e.desired.Others.NamesDevice(device)
 }
 
 // spaceOf returns the IPv4 addresses of a range, or of the pools for the zero range, and whether a server

@@ -44,10 +44,10 @@ func Restore(ctx context.Context, set *servers.Set, desired decide.Desired) (boo
 
 // restoringSteps returns the steps of the plan, or nil if any step does more than restore the reservation.
 func (e *executor) restoringSteps(v views) []decide.Step {
-	if v.check() != nil || e.desired.LastObserved == nil {
+	if v.check() != nil || e.desired.Past.LastObserved == nil {
 		return nil
 	}
-	steps, published := e.decide(v).Steps, e.desired.LastObserved.Addresses()
+	steps, published := e.decide(v).Steps, e.desired.Past.LastObserved.Addresses()
 	for _, step := range steps {
 		if step.Action != decide.Add || step.Store.Place != kea.TargetMemory || !slices.Equal(step.Want.Addresses(), published) {
 			return nil

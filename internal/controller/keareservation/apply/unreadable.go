@@ -29,16 +29,16 @@ const (
 
 // ownerOfUnreadable determines the owner of a host from its last known marker, or else from the
 // resource's status and annotations.
-func (s server) ownerOfUnreadable(k mirror.Key, wasReserved bool) ownerKind {
+func (s server) ownerOfUnreadable(k mirror.Key, ownsUnmarked bool) ownerKind {
 	copies := slices.DeleteFunc(s.copies(), func(c decide.Copy) bool {
 		return c.Store.Place != kea.TargetDatabase || keyOf(c.Host) != k
 	})
 	switch {
-	case len(decide.Remains(copies, s.owner, s.desired.Grant, wasReserved)) > 0:
+	case len(decide.Remains(copies, s.owner, s.desired.Grant, ownsUnmarked)) > 0:
 		return ownHost
 	case len(copies) > 0:
 		return anotherOwner
-	case s.desired.Begun || wasReserved && !s.mirror.Settings(s.Name).MayServeDHCPv6:
+	case s.desired.Past.WriteStarted || ownsUnmarked && !s.mirror.Settings(s.Name).MayServeDHCPv6:
 		return ownHost
 	default:
 		return unknownOwner
@@ -49,7 +49,7 @@ func (s server) ownerOfUnreadable(k mirror.Key, wasReserved bool) ownerKind {
 // unreadable, because Kea can replace a host without reading it.
 func (s server) readOwn(ctx context.Context, k mirror.Key) error {
 	err := s.readHostEverywhere(ctx, k)
-	if kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.desired.WasReserved) == ownHost {
+	if kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.desired.Past.Managed) == ownHost {
 		return nil
 	}
 	return err
@@ -59,7 +59,7 @@ func (s server) readOwn(ctx context.Context, k mirror.Key) error {
 // new reservation is unreadable too, it stays in Kea so that no other device gets its address.
 func (s server) replaceUnreadable(ctx context.Context, step decide.Step) error {
 	k := keyOf(step.Want)
-	if s.ownerOfUnreadable(k, s.desired.WasReserved) != ownHost {
+	if s.ownerOfUnreadable(k, s.desired.Past.Managed) != ownHost {
 		return errors.New("another client added a reservation for the device, and Kea cannot read that reservation")
 	}
 	if err := s.Client().UpdateReservation(ctx, step.Store.Place, step.Want); err != nil {

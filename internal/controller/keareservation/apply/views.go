@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -23,6 +22,8 @@ type executor struct {
 	// owner is the owner in the ownership marker of the desired reservation.
 	owner ownership.Owner
 
+	// deletion is set if the executor releases the reservation.
+	deletion Deletion
 	// held is set if the executor stands in for the deleted resource of a held reservation.
 	held *mirror.Held
 
@@ -47,11 +48,11 @@ func (e *executor) topic() mirror.Topic { return mirror.DeviceTopic(e.desired.De
 
 // query selects the content of the mirror that concerns the desired reservation.
 func (e *executor) query() mirror.Query {
-	q := mirror.Query{Device: e.desired.Device, Subnet: e.desired.SubnetOn, Addresses: e.desired.Addresses()}
+	q := mirror.Query{Device: e.desired.Device, Subnet: e.desired.SubnetOn, Addresses: slices.Clone(e.desired.Addresses)}
 	if a := e.desired.Offer.Address; a.IsValid() {
 		q.Addresses = append(q.Addresses, a)
 	}
-	if r := cmp.Or(e.desired.Accepted, e.desired.LastObserved); r != nil {
+	if r := cmp.Or(e.desired.Past.Accepted, e.desired.Past.LastObserved); r != nil {
 		q.Addresses = append(q.Addresses, r.Addresses()...)
 	}
 	return q
@@ -97,28 +98,14 @@ func (e *executor) views(check func(*servers.Server) error) views {
 
 // view returns the mirror's content of a store, as far as it concerns the desired reservation.
 func (e *executor) view(v mirror.View, unavailable bool) decide.View {
-	out := decide.View{
-		Server: v.Server, Store: v.Store, Primary: v.Primary, Unavailable: unavailable, MayServeDHCPv6: v.Store.Place == kea.TargetDatabase && v.Settings.MayServeDHCPv6,
-		Subnet: v.Subnet, SubnetFound: v.SubnetFound, SubnetsKnown: v.Settings.SubnetsKnown, Subnets: v.Subnets,
-		Identifiers: v.Settings.Identifiers, Machine: v.Machine, Host: v.Host, Unreadable: v.Unreadable,
-		NormalizedForm: v.NormalizedForm, Refusal: v.Refusal, Holders: v.Holders,
-		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Anonymous: v.Anonymous, Occupants: v.Occupants, Unattributed: v.Unattributed,
+	out := decide.View{View: v, Unavailable: unavailable}
+	if o, _ := ownership.OwnerOf(v.Former); o.Cluster != e.owner.Cluster || !e.isOwn(o) {
+		out.Former = nil
 	}
-	if c := v.Settings.Configuration; c != nil {
-		out.Configuration, out.OptionDefinitions = c, c.Globals.OptionDefinitions
-	}
-	if p, known := v.Settings.Policies[v.Subnet.ID]; known && v.SubnetFound {
-		out.Policy = &p
-	}
-	if o, _ := ownership.OwnerOf(v.Former); o.Cluster == e.owner.Cluster && e.isOwn(o) {
-		out.Former = v.Former
-	}
-	// A tombstone with another resource's mark is not restored for this desired reservation: the
-	// other resource may have been deleted as well.
-	if o, marked := ownership.OwnerOf(v.Tombstone); !marked || e.isOwn(o) || e.desired.Adopt {
-		out.Tombstone = v.Tombstone
-	} else {
-		out.ForeignTombstone = true
+	// A tombstone with another resource's marker is not restored, because that resource may have been
+	// deleted as well.
+	if o, marked := ownership.OwnerOf(v.Tombstone); marked && !e.isOwn(o) && !e.desired.Adopt {
+		out.Tombstone, out.ForeignTombstone = nil, true
 	}
 	return decide.WithoutWithdrawn(out, e.desired)
 }

@@ -37,30 +37,26 @@ func unusable(subnet netip.Prefix, address netip.Addr) string {
 	return ""
 }
 
-// listOf joins a first address and the following ones. It returns nil for the zero Addr.
-func listOf(first netip.Addr, rest []netip.Addr) []netip.Addr {
-	if !first.IsValid() {
+// listOf returns a list of one address, or nil for the zero Addr.
+func listOf(a netip.Addr) []netip.Addr {
+	if !a.IsValid() {
 		return nil
 	}
-	return append([]netip.Addr{first}, rest...)
+	return []netip.Addr{a}
 }
 
-// firstAndRest is the inverse of listOf.
-func firstAndRest(all []netip.Addr) (first netip.Addr, rest []netip.Addr) {
-	if len(all) > 0 {
-		first = all[0]
+// firstOf returns the first address, or the zero Addr.
+func firstOf(all []netip.Addr) netip.Addr {
+	if len(all) == 0 {
+		return netip.Addr{}
 	}
-	if len(all) > 1 {
-		rest = all[1:]
-	}
-	return first, rest
+	return all[0]
 }
 
 // hasExactly reports whether a reservation has these addresses in this order. The order determines
 // which address a DHCPv6 client gets first.
 func hasExactly(r *kea.Reservation, addresses []netip.Addr) bool {
-	first, rest := firstAndRest(addresses)
-	return r.IPAddress == first && slices.Equal(r.MoreAddresses, rest)
+	return slices.Equal(r.Addresses(), addresses)
 }
 
 // listText joins addresses or prefixes for a message.

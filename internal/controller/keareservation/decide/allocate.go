@@ -15,13 +15,6 @@ import (
 type Allocation struct {
 	// Range contains the addresses to choose from. The zero value selects the subnet's pools.
 	Range kea.Pool
-	// Named reports whether another resource names an address of a subnet. Kea may lack that
-	// resource's reservation, for example after a restart. Named may be nil.
-	Named func(subnet netip.Prefix, address netip.Addr) bool
-	// LastShortage is the Offer.Shortage that the resource has reported. An offer repeats it while the
-	// number of addresses stays the same. Otherwise every change in a full subnet would cause a status
-	// write for each resource that waits.
-	LastShortage allocation.Usage
 }
 
 // An Offer is a free address, or the reason why none can be allocated.
@@ -44,7 +37,7 @@ func NeedsAllocation(views []View, desired Desired) bool {
 // OfferFrom returns a free address of a subnet. layouts and uses describe the subnet on each server.
 // It prefers the device's previous address, which may be the zero Addr.
 func OfferFrom(subnet netip.Prefix, previous netip.Addr, layouts []kea.Layout, uses []func(netip.Addr) allocation.Use, desired Desired) Offer {
-	wanted, named := desired.Allocation.Range, desired.Allocation.Named
+	wanted, named := desired.Allocation.Range, desired.Others.NamesAddress
 	where, remedy := "the pools of "+subnet.String(), "free an address, add a pool, or set a range outside the pools in "
 	if wanted != (kea.Pool{}) {
 		where, remedy = fmt.Sprintf("the range %s-%s", wanted.First, wanted.Last), "free an address, or set a larger range in "
@@ -72,7 +65,7 @@ func OfferFrom(subnet netip.Prefix, previous netip.Addr, layouts []kea.Layout, u
 	if address.IsValid() {
 		return Offer{Address: address}
 	}
-	if last := desired.Allocation.LastShortage; last.Total == usage.Total {
+	if last := desired.Past.Shortage; last.Total == usage.Total {
 		usage = last
 	}
 	return Offer{State: NoFreeAddress, Shortage: usage, Message: fmt.Sprintf(
@@ -130,7 +123,7 @@ func checkOffer(s *situation) *finding {
 // WithoutWithdrawn removes a withdrawn address from the tombstone in a view. A withdrawal whose
 // response was lost leaves a tombstone, and restoring its address would cause the conflict again.
 func WithoutWithdrawn(v View, desired Desired) View {
-	if v.Tombstone == nil || desired.Allocation == nil || !desired.MayWithdraw || desired.Published.IsValid() {
+	if v.Tombstone == nil || desired.Allocation == nil || !desired.Past.MayWithdraw || len(desired.Past.Published) > 0 {
 		return v
 	}
 	address := v.Tombstone.IPAddress

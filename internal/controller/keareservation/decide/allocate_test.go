@@ -44,7 +44,8 @@ func TestOfferFrom(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			desired := in(none)
-			desired.Allocation = &decide.Allocation{Range: c.wanted, Named: func(_ netip.Prefix, a netip.Addr) bool { return a == c.named }}
+			desired.Allocation = &decide.Allocation{Range: c.wanted}
+			desired.Others.NamesAddress = func(_ netip.Prefix, a netip.Addr) bool { return a == c.named }
 			layouts := []kea.Layout{{Pools: []kea.PoolOutline{{Range: kea.Pool{First: ip(10), Last: ip(11)}}}}}
 			layouts[0].Pools = append(layouts[0].Pools, kea.PoolOutline{Range: kea.Pool{First: ip(20), Last: ip(21)}})
 			layouts[0].Pools[1].Admitted = []string{"phones"}
@@ -63,9 +64,9 @@ func TestDecideAllocation(t *testing.T) {
 	t.Parallel()
 	const store = "memory@kea1"
 	offer := offered(decide.Offer{Address: ip(50)})
-	mayWithdraw := func(d *decide.Desired) { d.MayWithdraw = true }
+	mayWithdraw := func(d *decide.Desired) { d.Past.MayWithdraw = true }
 	published := func(a netip.Addr) func(*decide.Desired) {
-		return func(d *decide.Desired) { d.MayWithdraw, d.Published = true, a }
+		return func(d *decide.Desired) { d.Past.MayWithdraw, d.Past.Published = true, []netip.Addr{a} }
 	}
 	own := has(host(ip(50), ownedBy(me)))
 	duplicate := observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})
@@ -115,8 +116,8 @@ func TestDecideAllocation(t *testing.T) {
 			if o.State != c.state || step != c.step || shown != c.shown {
 				t.Errorf("got %s %q with the step %q and the address %v, want %s, %q and %v", o.State, o.Message, step, shown, c.state, c.step, c.shown)
 			}
-			if want := o.Address.IsValid() && o.Address != shown; o.Provisional != want {
-				t.Errorf("Provisional is %t for %v, want %t", o.Provisional, o.Address, want)
+			if want := o.Address().IsValid() && o.Address() != shown; o.Provisional != want {
+				t.Errorf("Provisional is %t for %v, want %t", o.Provisional, o.Address(), want)
 			}
 			if slices.ContainsFunc(o.Steps, func(s decide.Step) bool { return s.Old != nil && len(s.Want.OptionData) < len(s.Old.OptionData) }) {
 				t.Errorf("the step %q loses an option", step)

@@ -55,9 +55,9 @@ func TestDecideAllocations(t *testing.T) {
 			for n := range 200 {
 				views[i].Subnets = append(views[i].Subnets, subnet)
 				views[i].Leases = append(views[i].Leases, lease(ip(50), noon.Add(-time.Duration(n)*time.Minute)))
-				views[i].Identifiers = append(views[i].Identifiers, fmt.Sprintf("identifier%d", n))
+				views[i].Settings.Identifiers = append(views[i].Settings.Identifiers, fmt.Sprintf("identifier%d", n))
 			}
-			views[i].Identifiers = append(views[i].Identifiers, "hw-address")
+			views[i].Settings.Identifiers = append(views[i].Settings.Identifiers, "hw-address")
 		}
 		if got := testing.AllocsPerRun(100, func() { decide.Decide(views, tc.desired, me) }); got > tc.most {
 			t.Errorf("%s: Decide(...) allocates %.0f times, want %.0f at most", tc.name, got, tc.most)

@@ -43,7 +43,7 @@ func (s *situation) changeOf(server serverViews) change {
 		if lost = s.lost(server); lost != nil {
 			c.base = withoutOpaque(*lost, s.desired)
 			omits = omitted(*lost, s.desired)
-		} else if last := s.desired.LastObserved; last != nil {
+		} else if last := s.desired.Past.LastObserved; last != nil {
 			// The spec has changed since, but no spec can restore the delegated prefixes.
 			c.base.SetDelegatedPrefixes(last.DelegatedPrefixes())
 			omits = omitted(*last, s.desired)
@@ -69,12 +69,12 @@ func (s *situation) addWrite(c *change) {
 		}
 		return
 	}
-	accepted := s.desired.Accepted
+	accepted := s.desired.Past.Accepted
 	if v.NormalizedForm != nil && len(differences(v.NormalizedForm.Want, c.want)) == 0 {
 		accepted = &v.NormalizedForm.Got
 	}
 	c.differences = differences(c.base, withAcceptedSpelling(c.want, c.base, accepted, s.desired))
-	if v.MayServeDHCPv6 && unmarked(v.Host) && !s.desired.Adopt {
+	if v.Store.Place == kea.TargetDatabase && v.Settings.MayServeDHCPv6 && unmarked(v.Host) && !s.desired.Adopt {
 		c.sharesRow = true
 		c.differences = slices.DeleteFunc(c.differences, func(d kea.Difference) bool { return d.Field == fieldMark })
 	}
@@ -142,7 +142,7 @@ func (s *situation) lost(server serverViews) *kea.Reservation {
 			return r
 		}
 	}
-	return s.desired.Accepted
+	return s.desired.Past.Accepted
 }
 
 // what describes the purpose of the steps.

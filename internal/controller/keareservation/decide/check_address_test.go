@@ -12,7 +12,7 @@ import (
 
 func TestDecideAwaitingLease(t *testing.T) {
 	t.Parallel()
-	noHook := func(v *decide.View) { v.LeasesKnown = false }
+	noHook := func(v *decide.View) { v.Settings.LeasesKnown = false }
 	const message = "00:02:12:34:56:78 has no active lease in 10.123.0.0/24"
 	waiting := func(steps, servers []string) plan {
 		return plan{State: decide.AwaitingLease, Message: message, Address: "none", Steps: steps, Servers: servers}

@@ -21,7 +21,7 @@ func TestDecideHonored(t *testing.T) {
 		}
 	}
 	identifiers := func(names ...string) func(*decide.View) {
-		return func(v *decide.View) { v.Identifiers = names }
+		return func(v *decide.View) { v.Settings.Identifiers = names }
 	}
 	ignored := func(message string) plan {
 		return plan{

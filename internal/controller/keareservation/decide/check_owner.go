@@ -14,7 +14,7 @@ import (
 func (s *situation) verdict(r *kea.Reservation) ownership.Verdict {
 	d := &s.desired
 	return ownership.Claimant{
-		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Protected: d.Protected, Held: d.WasReserved,
+		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Protected: d.Others.Protected, Held: d.Past.Managed,
 	}.Decide(r.UserContext)
 }
 
@@ -69,7 +69,7 @@ func (s *situation) annotationIgnored(why string) string {
 // checkUnmarked finds an unmarked reservation that the resource never held and may not adopt as it
 // is. If the resource held the reservation, the missing marker is drift and is restored.
 func checkUnmarked(s *situation) *finding {
-	if s.desired.WasReserved || s.holdsOne() {
+	if s.desired.Past.Managed || s.holdsOne() {
 		return nil
 	}
 	denied := func(r *kea.Reservation) bool { return unmarked(r) && !s.verdict(r).Allowed() }
@@ -138,11 +138,11 @@ func (s *situation) withoutOthersLosses(views []View) []View {
 func (s *situation) othersLoss(r *kea.Reservation) bool {
 	_, marked := ownership.OwnerOf(r)
 	other := ownedByOther(r, s.owner, s.desired.Grant)
-	differs := r.IPAddress.IsValid() && s.desired.Address.IsValid() && !hasExactly(r, s.desired.Addresses())
+	differs := r.IPAddress.IsValid() && len(s.desired.Addresses) > 0 && !hasExactly(r, s.desired.Addresses)
 	switch {
 	case other:
 		return s.desired.Adopt && !s.takes(r)
-	case marked || s.desired.WasReserved:
+	case marked || s.desired.Past.Managed:
 		return false
 	default:
 		return !s.verdict(r).Allowed() || differs && !s.desired.Adopt

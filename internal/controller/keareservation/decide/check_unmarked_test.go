@@ -13,9 +13,9 @@ import (
 // TestDecideTakeover is about reservations that are there already, and whose they are.
 func TestDecideTakeover(t *testing.T) {
 	t.Parallel()
-	wasReserved := func(i *decide.Desired) { i.WasReserved = true }
+	wasReserved := func(i *decide.Desired) { i.Past.Managed = true }
 	lateInitialized := func(i *decide.Desired) { i.LateInitialized = true }
-	protected := func(i *decide.Desired) { i.Protected = []string{vm02.Resource} }
+	protected := func(i *decide.Desired) { i.Others.Protected = []string{vm02.Resource} }
 	never, unmarked := limit(inside(ownership.TakeNothing)), limit(inside(ownership.TakeUnmarked))
 	one := func(r *kea.Reservation) []decide.View { return []decide.View{view("memory@kea1", has(r))} }
 	blocked := func(state decide.State, message string) plan {

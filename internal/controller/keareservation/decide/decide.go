@@ -118,7 +118,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 
 func (s *situation) setAddresses(all []netip.Addr) {
 	s.addresses = all
-	s.address, _ = firstAndRest(all)
+	s.address = firstOf(all)
 }
 
 // checkSubnet finds that no server has the subnet, or that it cannot be looked up.
@@ -127,7 +127,7 @@ func checkSubnet(s *situation) *finding {
 		return nil
 	}
 	for _, v := range s.views {
-		if v.Primary && v.SubnetsKnown {
+		if v.Primary && v.Settings.SubnetsKnown {
 			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; its subnets are: %s",
 				ServerLabel(s.desired.Family, v.Server), s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant))}
 		}
@@ -187,7 +187,7 @@ func checkAwaitingLease(s *situation) *finding {
 	}
 	known := false
 	for _, c := range s.changes {
-		known = known || c.server.primary.LeasesKnown
+		known = known || c.server.primary.Settings.LeasesKnown
 		if len(lostOpaque(c.want, s.desired)) == 0 && !c.updatesSharedRow() && !c.refused() {
 			f.steps = append(f.steps, c.steps...)
 		}
@@ -230,12 +230,12 @@ func checkConflict(s *situation) *finding {
 // published. Otherwise two resources could wait for each other.
 func checkPublished(s *situation) *finding {
 	for _, a := range s.addresses {
-		if s.desired.PublishedBy == nil || s.hasAddress(a) {
+		if s.desired.Others.PublishedBy == nil || s.hasAddress(a) {
 			continue
 		}
 		for _, server := range s.servers {
 			other := s.owner
-			if other.Resource = s.desired.PublishedBy(server.primary.Subnet, a); other.Resource != "" {
+			if other.Resource = s.desired.Others.PublishedBy(server.primary.Subnet, a); other.Resource != "" {
 				return &finding{state: AddressConflict, steps: s.restoreLastGood(), message: fmt.Sprintf("%s is in the status of %s: %s",
 					a, other.NameFor(s.owner, "KeaReservation"), moveRemedy(s.desired.names()))}
 			}
@@ -246,7 +246,7 @@ func checkPublished(s *situation) *finding {
 
 // hasAddress reports whether the device has an address on a reachable server or in the resource's status.
 func (s *situation) hasAddress(a netip.Addr) bool {
-	last := s.desired.LastObserved
+	last := s.desired.Past.LastObserved
 	return last != nil && last.HasAddress(a) || slices.ContainsFunc(s.views, func(v View) bool { return v.Host != nil && v.Host.HasAddress(a) })
 }
 

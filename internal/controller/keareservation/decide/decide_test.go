@@ -22,7 +22,7 @@ func TestDecidePrecedence(t *testing.T) {
 	v := view("memory@kea1", noSubnet(),
 		has(host(none, ownedBy(vm02), withOptions(opaque()))),
 		observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}),
-		func(v *decide.View) { v.Identifiers = []string{"client-id"} },
+		func(v *decide.View) { v.Settings.Identifiers = []string{"client-id"} },
 	)
 	i := in(none, limit())
 	steps := []struct {
@@ -33,8 +33,8 @@ func TestDecidePrecedence(t *testing.T) {
 		{decide.NotAllowed, "NotAllowed takes precedence over every other state.", func() { i.Grant = ownership.Grant{} }},
 		{decide.SubnetNotFound, "SubnetNotFound takes precedence over OwnedByAnother.", func() { v.SubnetFound, v.Subnet = true, subnet }},
 		{decide.OwnedByAnother, "OwnedByAnother takes precedence over AwaitingLease.", func() { i.Adopt = true }},
-		{decide.AwaitingLease, "AwaitingLease takes precedence over the address checks.", func() { i.Address = ip(255) }},
-		{decide.AddressNotInSubnet, "AddressNotInSubnet takes precedence over the checks for conflicts and writes.", func() { i.Address = ip(50) }},
+		{decide.AwaitingLease, "AwaitingLease takes precedence over the address checks.", func() { i.Addresses = []netip.Addr{ip(255)} }},
+		{decide.AddressNotInSubnet, "AddressNotInSubnet takes precedence over the checks for conflicts and writes.", func() { i.Addresses = []netip.Addr{ip(50)} }},
 		{decide.AddressConflict, "AddressConflict takes precedence over OpaqueOption.", func() { v.Holders = nil }},
 		{decide.OpaqueOption, "OpaqueOption takes precedence over Refused and Pending.", func() {
 			v.Host = host(none, ownedBy(vm02))
@@ -42,7 +42,7 @@ func TestDecidePrecedence(t *testing.T) {
 		}},
 		{decide.Refused, "Refused takes precedence over Pending.", func() { v.Refusal = nil }},
 		{decide.Pending, "Pending takes precedence over IgnoredByKea.", func() { v.Host = host(ip(50), ownedBy(me)) }},
-		{decide.IgnoredByKea, "IgnoredByKea takes precedence over Reserved.", func() { v.Identifiers = nil }},
+		{decide.IgnoredByKea, "IgnoredByKea takes precedence over Reserved.", func() { v.Settings.Identifiers = nil }},
 		{decide.Reserved, "The state is Reserved once every problem is fixed.", func() {}},
 	}
 	for _, step := range steps {

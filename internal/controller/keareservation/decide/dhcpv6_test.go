@@ -70,10 +70,12 @@ func TestDecideDHCPv6(t *testing.T) {
 			v := view("memory@kea1", has(tc.host), lost(tc.tombstone), observedOn(*holder))
 			v.Subnet = kea.Subnet{ID: 1, Prefix: prefix}
 			desired := decide.Desired{
-				Family: kea.DHCPv6, Subnet: kea.SubnetRef{Prefix: prefix}, Device: device, Resource: owner.Resource, MayWithdraw: true, LastObserved: tc.last,
+				Spec:     decide.Spec{Family: kea.DHCPv6, Subnet: kea.SubnetRef{Prefix: prefix}, Device: device},
+				Past:     decide.Past{MayWithdraw: true, LastObserved: tc.last},
+				Resource: owner.Resource,
 			}
-			desired.SetAddresses(addresses6(tc.spec))
-			desired.SetPublished(addresses6(tc.published))
+			desired.Addresses = addresses6(tc.spec)
+			desired.Past.Published = addresses6(tc.published)
 			p := decide.Decide([]decide.View{v}, desired, owner)
 			var steps []string
 			for _, step := range p.Steps {
@@ -88,8 +90,8 @@ func TestDecideDHCPv6(t *testing.T) {
 
 func TestMissingSubnetNamesTheDaemon(t *testing.T) {
 	t.Parallel()
-	desired := decide.Desired{Family: kea.DHCPv6, Subnet: kea.SubnetRef{ID: 7}, Device: otherMAC}
-	views := []decide.View{{Server: "kea1", Primary: true, SubnetsKnown: true}}
+	desired := decide.Desired{Spec: decide.Spec{Family: kea.DHCPv6, Subnet: kea.SubnetRef{ID: 7}, Device: otherMAC}}
+	views := []decide.View{view("memory@kea1", noSubnet())}
 	p := decide.Decide(views, desired, ownership.Owner{})
 	if want := "server kea1 (kea-dhcp6) has no subnet-id 7"; !strings.Contains(p.Message, want) {
 		t.Errorf("got %s (%s), want %q", p.State, p.Message, want)

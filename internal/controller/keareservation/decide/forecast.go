@@ -211,10 +211,10 @@ func addressesOfOther(servers []serverViews, device kea.Identifier) []netip.Addr
 // InheritedAddress returns the address to reserve if only another reservation of the device determines
 // it, and otherwise the zero Addr.
 func InheritedAddress(views []View, desired Desired) netip.Addr {
-	if desired.Address.IsValid() {
+	if len(desired.Addresses) > 0 {
 		return netip.Addr{}
 	}
-	if a, _ := firstAndRest(addressesOfOther(byServer(views), desired.Device)); a == Address(views, desired) {
+	if a := firstOf(addressesOfOther(byServer(views), desired.Device)); a == Address(views, desired) {
 		return a
 	}
 	return netip.Addr{}

@@ -13,13 +13,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // fuzzView is a server that has a host for the device.
 func fuzzView(h *kea.Reservation) decide.View {
 	return decide.View{
-		Server: "kea1", Store: kea.Store{Server: "kea1", Place: kea.TargetMemory}, Primary: true,
-		Subnet: subnet, SubnetFound: true, SubnetsKnown: true, Subnets: []kea.Subnet{subnet}, LeasesKnown: true, Host: h,
+		View: mirror.View{Server: "kea1", Store: kea.Store{Server: "kea1", Place: kea.TargetMemory}, Primary: true, Subnet: subnet, SubnetFound: true, Subnets: []kea.Subnet{subnet}, Host: h, Settings: mirror.Settings{SubnetsKnown: true, LeasesKnown: true}},
 	}
 }
 
@@ -40,7 +40,10 @@ func FuzzMark(f *testing.F) {
 		}
 		before := h.Clone()
 		me := ownership.Owner{Cluster: "c1", Resource: "ns/vm01"}
-		desired := decide.Desired{Resource: me.Resource, Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Address: netip.MustParseAddr("10.123.0.51"), Texts: map[string]*string{"hostname": new("vm01")}}
+		desired := decide.Desired{
+			Spec:     decide.Spec{Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Addresses: []netip.Addr{netip.MustParseAddr("10.123.0.51")}, Texts: map[string]*string{"hostname": new("vm01")}},
+			Resource: me.Resource,
+		}
 		p := decide.Decide([]decide.View{fuzzView(&h)}, desired, me)
 		owner, marked := ownership.OwnerOf(&h)
 		if marked && owner != me && len(p.Steps) > 0 {

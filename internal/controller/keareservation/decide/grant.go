@@ -64,7 +64,7 @@ func (s *situation) showsExisting(v View) bool {
 		if owner, marked := ownership.OwnerOf(r); marked {
 			return s.desired.Grant.IsOwn(owner, s.owner)
 		}
-		return r != nil && s.desired.WasReserved
+		return r != nil && s.desired.Past.Managed
 	})
 }
 

@@ -57,11 +57,11 @@ func TestIdentifierAccess(t *testing.T) {
 		"Existing":      {func(v *View, _ *Desired) { v.Host = hostOf(ownedBy(me)) }, warned},
 		"LostInRestart": {func(v *View, _ *Desired) { v.Tombstone = hostOf(ownedBy(me)) }, warned},
 		"Renumbered":    {func(v *View, _ *Desired) { v.Former = hostOf(ownedBy(me)) }, warned},
-		"LostItsMarker": {func(v *View, d *Desired) { v.Host, d.WasReserved = hostOf(), true }, warned},
+		"LostItsMarker": {func(v *View, d *Desired) { v.Host, d.Past.Managed = hostOf(), true }, warned},
 		"NewAdoption":   {func(v *View, d *Desired) { v.Host, d.Adopt = hostOf(), true }, refused},
-		"NewTakeover":   {func(v *View, d *Desired) { v.Host, d.Adopt, d.WasReserved = hostOf(ownedBy(vm02)), true, true }, refused},
+		"NewTakeover":   {func(v *View, d *Desired) { v.Host, d.Adopt, d.Past.Managed = hostOf(ownedBy(vm02)), true, true }, refused},
 		"OnlyInTheStatus": {func(_ *View, d *Desired) {
-			d.WasReserved, d.Begun, d.LastObserved, d.Accepted = true, true, hostOf(), hostOf()
+			d.Past.Managed, d.Past.WriteStarted, d.Past.LastObserved, d.Past.Accepted = true, true, hostOf(), hostOf()
 		}, refused},
 	} {
 		t.Run(name, func(t *testing.T) {

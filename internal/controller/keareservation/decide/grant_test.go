@@ -44,7 +44,7 @@ func TestDecideNotAllowed(t *testing.T) {
 	add := plan{State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50", Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"}}
 	elsewhere := func(v *decide.View) { v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24") }
 	unlisted := func(v *decide.View) {
-		v.SubnetsKnown, v.Subnet, v.Subnets = false, kea.Subnet{ID: 1}, nil
+		v.Settings.SubnetsKnown, v.Subnet, v.Subnets = false, kea.Subnet{ID: 1}, nil
 	}
 	all := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(51), noon)), observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}))}
 	runDecide(t, map[string]decideCase{

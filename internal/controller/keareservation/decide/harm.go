@@ -64,7 +64,7 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 	after := f.with(c.want)
 	// In a shared network, the address of another reservation may never have reached the device.
 	unpromised := s.promised == nil || slices.Equal(s.promised, addressesOfOther(s.servers, s.desired.Device))
-	chosen := unpromised && (!s.desired.Address.IsValid() || s.desired.LateInitialized)
+	chosen := unpromised && (len(s.desired.Addresses) == 0 || s.desired.LateInitialized)
 	switch has := f.runsAt(); {
 	case chosen && has.IsValid() && !slices.Contains(after.addresses(), has) && after.gets(s.addresses):
 		return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: set %s to the address that the device should have",
@@ -78,7 +78,7 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 			return nil
 		}
 		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + cmp.Or(s.ignored(c.server), skipped, f.whyHarmful())}
-	case f.predict().Served() && !after.predict().Served() && !slices.Equal(s.addresses, s.desired.AllPublished()):
+	case f.predict().Served() && !after.predict().Served() && !slices.Equal(s.addresses, s.desired.Past.Published):
 		return &finding{steps: s.restoreLastGood(), message: fmt.Sprintf(
 			"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...))}
 	default:
@@ -132,7 +132,7 @@ func (s *situation) leaseObstacle(server serverViews, f forecast) string {
 		return fmt.Sprintf("%s has no pool, so the device cannot get a lease there: add a pool, or %s", sub.Prefix, set)
 	case f.canLease():
 		pinned := *s
-		pinned.setAddresses(listOf(sub.Pools[0].Range.First, nil))
+		pinned.setAddresses(listOf(sub.Pools[0].Range.First))
 		if ignored := pinned.ignored(server); ignored != "" {
 			return "Kea would ignore the reservation of a leased address: " + ignored
 		}

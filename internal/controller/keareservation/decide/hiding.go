@@ -70,7 +70,7 @@ func (s *situation) restores(server serverViews) bool {
 	if server.inForce() != nil {
 		return slices.ContainsFunc(server.forecasts(s.desired.Device), forecast.silenced)
 	}
-	return s.lost(server) != nil || s.desired.LastObserved != nil
+	return s.lost(server) != nil || s.desired.Past.LastObserved != nil
 }
 
 // checkHiding finds another reservation of the device that the desired one must not hide.
@@ -142,7 +142,7 @@ func (s *situation) losesReserved(c change) *finding {
 		if denied := s.mayNotHide(c.server, h); denied != nil {
 			return denied
 		}
-		switch named := s.desired.Address.IsValid() && !s.desired.LateInitialized; {
+		switch named := len(s.desired.Addresses) > 0 && !s.desired.LateInitialized; {
 		case h.SubnetID == c.want.SubnetID && slices.ContainsFunc(s.addresses, h.HasAddress):
 			return s.otherReservation(c.server, h, "its address cannot be copied, because Kea reserves an address only once in a subnet")
 		case slices.Contains(s.addresses, a), named && s.desired.Adopt:

@@ -45,13 +45,13 @@ func HeldInTheWay(views []View, desired Desired, owner ownership.Owner) (out []k
 	}
 	add := func(r *kea.Reservation, released bool) {
 		marked, _ := ownership.OwnerOf(r)
-		if IsHeld(r) && marked.Cluster == owner.Cluster && (released || desired.Grant.SameNamespace(marked, owner)) && !desired.HasHeir.of(r) {
+		if IsHeld(r) && marked.Cluster == owner.Cluster && (released || desired.Grant.SameNamespace(marked, owner)) && !desired.Others.HasHeir.of(r) {
 			out = append(out, *r)
 		}
 	}
 	for _, v := range views {
 		for i := range v.Holders {
-			if r := &v.Holders[i]; slices.ContainsFunc(desired.Addresses(), r.HasAddress) {
+			if r := &v.Holders[i]; slices.ContainsFunc(desired.Addresses, r.HasAddress) {
 				add(r, hasElsewhere(r))
 			}
 		}

@@ -53,7 +53,7 @@ func (s *situation) ignored(server serverViews) string {
 	if v.Unreadable {
 		return "the row in the hosts-database can no longer be parsed: correct the option whose type has changed, either in Kea's option-def or in this " + s.desired.names().Kind
 	}
-	if t := s.desired.Device.Type.String(); v.Identifiers != nil && !slices.Contains(v.Identifiers, t) {
+	if t := s.desired.Device.Type.String(); v.Settings.Identifiers != nil && !slices.Contains(v.Settings.Identifiers, t) {
 		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)
 	}
 	p := v.Policy

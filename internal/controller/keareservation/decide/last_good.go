@@ -41,8 +41,8 @@ func (s *situation) restoreLastGood() []Step {
 // undoReload returns the step that replaces the unmarked reservation from Kea's configuration file,
 // if a reload has brought it back after its adoption. Unmanaged fields keep the values from the file.
 func (s *situation) undoReload(server serverViews) []Step {
-	v, last, reloaded := server.primary, s.desired.LastObserved, server.inForce()
-	if !s.desired.WasReserved || last == nil || !unmarked(reloaded) || len(lostOpaque(*reloaded, Desired{})) > 0 {
+	v, last, reloaded := server.primary, s.desired.Past.LastObserved, server.inForce()
+	if !s.desired.Past.Managed || last == nil || !unmarked(reloaded) || len(lostOpaque(*reloaded, Desired{})) > 0 {
 		return nil
 	}
 	if reloaded == server.hidingCopy() && v.Host != nil && !unmarked(v.Host) && !v.Unreadable {
@@ -61,7 +61,7 @@ func (s *situation) undoReload(server serverViews) []Step {
 // lastGood returns the reservation that a store had before it lost it; nil if none is known. A
 // tombstone is complete, but does not outlive the provider's process.
 func (s *situation) lastGood(v *View) *kea.Reservation {
-	last := s.desired.LastObserved
+	last := s.desired.Past.LastObserved
 	isUnusable := func(a netip.Addr) bool { return unusable(v.Subnet.Prefix, a) != "" }
 	if v.Tombstone != nil || v.ForeignTombstone || last == nil || slices.ContainsFunc(last.Addresses(), isUnusable) {
 		return v.Tombstone
@@ -73,7 +73,7 @@ func (s *situation) lastGood(v *View) *kea.Reservation {
 
 // managedIn returns a desired state with the values that last has in the managed fields.
 func (s *situation) managedIn(last *kea.Reservation) Desired {
-	managed := Desired{Device: s.desired.Device, Texts: map[string]*string{}}
+	managed := Desired{Spec: Spec{Device: s.desired.Device, Texts: map[string]*string{}}}
 	for _, f := range last.TextFields() {
 		if s.desired.Texts[f.Name] != nil {
 			managed.Texts[f.Name] = f.Text

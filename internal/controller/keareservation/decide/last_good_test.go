@@ -49,7 +49,7 @@ func TestRestoreLastGood(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			desired := in(ip(51), options(append(tc.options, twoDomains)...))
-			desired.LastObserved = tc.last
+			desired.Past.LastObserved = tc.last
 			p := decide.Decide([]decide.View{tc.view}, desired, me)
 			if p.State != decide.InvalidOption {
 				t.Errorf("state %s, want InvalidOption", p.State)

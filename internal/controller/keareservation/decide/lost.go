@@ -16,7 +16,7 @@ import (
 // omitted names the options of a lost reservation that cannot be restored, and those that it already
 // lacked according to the resource's status.
 func omitted(lost kea.Reservation, desired Desired) []string {
-	names := slices.Clone(desired.LostOptions)
+	names := slices.Clone(desired.Past.LostOptions)
 	for _, o := range lost.OptionData {
 		if o.Opaque() && !slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) }) {
 			names = append(names, kea.OptionName(o))
@@ -42,7 +42,7 @@ func withLost(r kea.Reservation, names []string) kea.Reservation {
 // While no server has a reservation, the resource's status is the only record of them.
 func lostOptions(views []View, desired Desired, owner ownership.Owner) []string {
 	if !slices.ContainsFunc(views, func(v View) bool { return v.Host != nil }) {
-		return desired.LostOptions
+		return desired.Past.LostOptions
 	}
 	var names []string
 	for _, v := range views {

@@ -28,7 +28,7 @@ func merged(base kea.Reservation, subnetID uint32, addresses []netip.Addr, desir
 	r.SubnetID, r.Identifier = subnetID, desired.Device
 	r.SetAddresses(addresses...)
 
-	before := desired.History.Managed(base.UserContext, owner)
+	before := desired.Past.History.Managed(base.UserContext, owner)
 	var manages []string
 	for _, f := range r.TextFields() {
 		switch want := desired.Texts[f.Name]; {
@@ -65,7 +65,7 @@ func (desired Desired) Omits(r kea.Reservation) bool {
 // retained returns the fields that only a predecessor has managed, according to all copies of the
 // reservation that a plan can start from.
 func retained(views []View, desired Desired, owner ownership.Owner) []string {
-	history, base := desired.History, kea.Reservation{}
+	history, base := desired.Past.History, kea.Reservation{}
 	for _, v := range views {
 		for _, r := range []*kea.Reservation{v.Former, v.Tombstone, v.Host} {
 			if r != nil {

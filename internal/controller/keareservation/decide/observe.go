@@ -65,7 +65,7 @@ type ServerLease struct {
 func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o := Observation{Plan: Decide(views, desired, owner)}
 	if o.State == NotAllowed {
-		o.Retained = desired.History.Retained
+		o.Retained = desired.Past.History.Retained
 		return o
 	}
 	o.Retained = retained(views, desired, owner)
@@ -77,13 +77,13 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		o.Subnet, o.Anonymous = all[0].primary.Subnet, all[0].primary.Anonymous
 		// Unreachable servers count too. Otherwise every outage would change the status.
 		lastKnown := situation{desired: desired, owner: owner, allViews: views, servers: all}
-		lastKnown.setAddresses(o.Addresses())
+		lastKnown.setAddresses(o.Addresses)
 		o.Cautions = lastKnown.warnings()
 	}
 	available, unavailable := split(views)
 	for _, s := range append(byServer(available), byServer(unavailable)...) {
 		if !s.primary.Unavailable {
-			o.LeasesKnown = o.LeasesKnown || s.primary.LeasesKnown
+			o.LeasesKnown = o.LeasesKnown || s.primary.Settings.LeasesKnown
 			for _, l := range s.primary.Leases {
 				o.Leases = append(o.Leases, ServerLease{Lease: l, Server: s.name()})
 			}
@@ -100,8 +100,8 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		o.Observed = withoutContested(o.Observed, desired)
 		o.Exists = o.Observed != nil
 	}
-	s := situation{desired: Desired{Family: desired.Family, Device: desired.Device, Grant: desired.Grant}, owner: owner, views: available, servers: byServer(available)}
-	s.setAddresses(o.Addresses())
+	s := situation{desired: Desired{Spec: Spec{Family: desired.Family, Device: desired.Device}, Rights: Rights{Grant: desired.Grant}}, owner: owner, views: available, servers: byServer(available)}
+	s.setAddresses(o.Addresses)
 	o.Occupant, o.Unattributed = s.occupant(), s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
 	if o.Observed != nil {
 		s.setAddresses(o.Observed.Addresses())

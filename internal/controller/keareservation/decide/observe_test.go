@@ -68,7 +68,7 @@ func TestObserve(t *testing.T) {
 		},
 		"Identifiers": {
 			reason:  "A reservation is not ignored if host-reservation-identifiers includes hw-address.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Identifiers = []string{"hw-address"} })},
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Settings.Identifiers = []string{"hw-address"} })},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
@@ -109,7 +109,7 @@ func TestObserve(t *testing.T) {
 		},
 		"LeasesUnknown": {
 			reason:  "Leases are unknown if the server cannot list them.",
-			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false })},
+			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.Settings.LeasesKnown = false })},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Pending, SubnetID: 1},
 		},
@@ -223,13 +223,13 @@ func TestAddress(t *testing.T) {
 		},
 		"WaitingOnOne": {
 			reason:  "The resource waits for a lease if at least one server can list leases.",
-			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false }), view("memory@kea2")},
+			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.Settings.LeasesKnown = false }), view("memory@kea2")},
 			desired: in(none),
 			want:    found{Address: "none", NeedLease: true},
 		},
 		"CannotWait": {
 			reason:  "The resource does not wait for a lease if no server can list leases.",
-			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false })},
+			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.Settings.LeasesKnown = false })},
 			desired: in(none),
 			want:    found{Address: "none"},
 		},

@@ -13,7 +13,11 @@ func optionProblems(server serverViews, desired Desired) option.Problems {
 	if r := server.inForce(); r != nil {
 		observed = r.OptionData
 	}
-	return option.Check(desired.OptionData, observed, server.primary.OptionDefinitions)
+	var definitions []kea.OptionDefinition
+	if c := server.primary.Settings.Configuration; c != nil {
+		definitions = c.Globals.OptionDefinitions
+	}
+	return option.Check(desired.OptionData, observed, definitions)
 }
 
 // checkOptions finds an option that must not be written. A reservation that already has the option

@@ -42,11 +42,9 @@ type Plan struct {
 	// Message explains a State other than Reserved. With Reserved, it is an optional remark for
 	// users.
 	Message string
-	// Address is the address that is or will be reserved; the zero Addr if there is none.
-	Address netip.Addr
-	// MoreAddresses follow Address.
-	MoreAddresses []netip.Addr
-	// Provisional means that Address must not be published, because it is an offer that Kea has not
+	// Addresses are the addresses that are or will be reserved.
+	Addresses []netip.Addr
+	// Provisional means that the address must not be published, because it is an offer that Kea has not
 	// confirmed, or because it is contested.
 	Provisional bool
 	// Steps bring Kea to the desired state, in order for each server. If any store objects, there
@@ -61,8 +59,8 @@ type Plan struct {
 	Warnings []string
 }
 
-// Addresses returns Address and MoreAddresses, or nil if there is no address.
-func (p Plan) Addresses() []netip.Addr { return listOf(p.Address, p.MoreAddresses) }
+// Address returns the first address, or the zero Addr.
+func (p Plan) Address() netip.Addr { return firstOf(p.Addresses) }
 
 // Withdraws reports whether the steps give up a tentative address.
 func (p Plan) Withdraws() bool { return len(p.Steps) > 0 && p.Steps[0].Withdraw }
@@ -99,8 +97,7 @@ func (s *situation) plan(f *finding) Plan {
 	if f.state == NotAllowed {
 		return Plan{State: f.state, Message: f.message} // Nothing else is the resource's to know.
 	}
-	p := Plan{State: f.state, Message: f.message, Steps: onceForStore(f.steps)}
-	p.Address, p.MoreAddresses = firstAndRest(s.addresses)
+	p := Plan{State: f.state, Message: f.message, Addresses: s.addresses, Steps: onceForStore(f.steps)}
 	p.Provisional = s.contested.IsValid() || s.address.IsValid() && NeedsAllocation(s.allViews, s.desired)
 	if f.state == Reserved {
 		p.Message = s.note()
@@ -142,7 +139,7 @@ func onceForStore(steps []Step) []Step {
 }
 
 func stateWithoutSubnet(v View) State {
-	if v.SubnetsKnown {
+	if v.Settings.SubnetsKnown {
 		return SubnetNotFound
 	}
 	return HookMissing

@@ -94,10 +94,10 @@ func leftAlone(r *kea.Reservation, hidden bool, i decide.Desired) bool {
 		return true
 	case marked:
 		return ownedByOther(r) && (!i.Adopt || take != ownership.TakeAny)
-	case i.WasReserved:
+	case i.Past.Managed:
 		return false
 	}
-	differs := !hidden && r.IPAddress.IsValid() && i.Address.IsValid() && r.IPAddress != i.Address
+	differs := !hidden && r.IPAddress.IsValid() && len(i.Addresses) > 0 && r.IPAddress != i.Addresses[0]
 	return take == ownership.TakeNothing || differs && !i.Adopt
 }
 
@@ -217,8 +217,8 @@ func checkReserved(t *rapid.T, m *model, i decide.Desired, p decide.Plan) {
 			continue
 		}
 		r := st.hosts[hostKey{subnet.ID, mac}]
-		if r == nil || r.IPAddress != p.Address {
-			t.Fatalf("%s: %+v, want %s", at, r, p.Address)
+		if r == nil || r.IPAddress != p.Address() {
+			t.Fatalf("%s: %+v, want %s", at, r, p.Address())
 		}
 		if i.Texts["hostname"] != nil && r.Hostname != strings.TrimSuffix(*i.Texts["hostname"], ".") {
 			t.Fatalf("%s: hostname %q, want %q", at, r.Hostname, *i.Texts["hostname"])
@@ -246,7 +246,7 @@ func isTrue(b *bool) bool { return b != nil && *b }
 func drawDesired(t *rapid.T) decide.Desired {
 	i := in(none)
 	if rapid.Bool().Draw(t, "address given") {
-		i.Address = drawAddress(t, "wanted address")
+		i.Addresses = []netip.Addr{drawAddress(t, "wanted address")}
 	}
 	if rapid.Bool().Draw(t, "hostname set") {
 		// Kea drops the last dot of a name in this model: it stands for all that Kea spells
@@ -279,7 +279,7 @@ func drawDesired(t *rapid.T) decide.Desired {
 		}
 	}
 	i.Adopt = rapid.IntRange(0, 3).Draw(t, "adopt") == 0
-	i.WasReserved = rapid.Bool().Draw(t, "was reserved")
+	i.Past.Managed = rapid.Bool().Draw(t, "was reserved")
 	if rapid.Bool().Draw(t, "limited") {
 		i.Grant.Limited = true
 		for range rapid.IntRange(0, 2).Draw(t, "rules") {

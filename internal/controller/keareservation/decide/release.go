@@ -25,16 +25,16 @@ type Copy struct {
 
 // Remains returns the copies of a device's reservation that an owner still has to remove. These are
 // the copies with the owner's marker, including markers with a former cluster UID. If the owner had
-// the reservation (wasReserved), unmarked copies count too, except in a database that the provider
+// the reservation (ownsUnmarked), unmarked copies count too, except in a database that the provider
 // does not write to: such a copy belongs to an inventory system. An unmarked copy with delegated
 // prefixes and no address does not count either; see Unreserved.
-func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, wasReserved bool) []Copy {
+func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, ownsUnmarked bool) []Copy {
 	var out []Copy
 	for _, c := range copies {
 		marked, ok := ownership.OwnerOf(&c.Host)
 		written := c.Primary || c.Store.Place == kea.TargetMemory
 		onlyPrefixes := !c.Host.IPAddress.IsValid() && len(c.Host.DelegatedPrefixes()) > 0
-		if (ok && g.IsOwn(marked, owner)) || (!ok && wasReserved && written && !c.MayHaveOtherFamily && !onlyPrefixes) {
+		if (ok && g.IsOwn(marked, owner)) || (!ok && ownsUnmarked && written && !c.MayHaveOtherFamily && !onlyPrefixes) {
 			out = append(out, c)
 		}
 	}

@@ -4,6 +4,7 @@ package decide_test
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -38,7 +39,7 @@ func TestSettingWarnings(t *testing.T) {
 		"NoOption":          {func(*input) {}, ""},
 		"Subnet":            {func(i *input) { i.policy.BootFileOption = true }, fromSubnet},
 		"NoBootFileName":    {func(i *input) { i.policy.BootFileOption, i.Texts = true, nil }, ""},
-		"InsidePool":        {func(i *input) { i.policy.BootFilePools, i.Address = []kea.Pool{pool}, ip(100) }, "from the pool"},
+		"InsidePool":        {func(i *input) { i.policy.BootFilePools, i.Addresses = []kea.Pool{pool}, []netip.Addr{ip(100)} }, "from the pool"},
 		"OutsidePool":       {func(i *input) { i.policy.BootFilePools = []kea.Pool{pool} }, ""},
 		"TestedClass":       {func(i *input) { i.class = kea.Class{BootFileOption: true, Tested: true} }, fromClass},
 		"ClassOfOtherHosts": {func(i *input) { i.class.BootFileOption = true }, ""},
@@ -68,7 +69,7 @@ func TestSettingWarnings(t *testing.T) {
 			i.Texts["boot-file-name"] = new("a.efi")
 			tc.edit(&i)
 			configured := func(v *decide.View) {
-				v.Host, v.Configuration = i.host, &kea.Configuration{
+				v.Host, v.Settings.Configuration = i.host, &kea.Configuration{
 					Subnets: map[uint32]kea.SubnetPolicy{1: i.policy}, Outlines: map[uint32]kea.Outline{1: i.outline},
 					Globals: kea.Globals{Classes: map[string]kea.Class{"ipxe": i.class}},
 				}

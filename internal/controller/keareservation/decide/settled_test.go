@@ -22,7 +22,7 @@ func TestDecideSpelling(t *testing.T) {
 		return func(v *decide.View) { v.NormalizedForm = &mirror.NormalizedForm{Want: *want, Got: *got} }
 	}
 	accepted := func(r *kea.Reservation) func(*decide.Desired) {
-		return func(i *decide.Desired) { i.Accepted = r }
+		return func(i *decide.Desired) { i.Past.Accepted = r }
 	}
 	fine := plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
 	update := func(message string) plan {

@@ -204,16 +204,6 @@ func InfoOf(s State) Info { return states[kea.DHCPv4][s] }
 // Remedy returns Info.Remedy for a family.
 func Remedy(s State, f kea.Family) string { return states[f][s].Remedy }
 
-// Blocks reports whether a reason of the Ready condition belongs to a blocked state.
-func Blocks(reason string) bool {
-	for _, info := range states[kea.DHCPv4] {
-		if info.Blocked && info.Reason == reason {
-			return true
-		}
-	}
-	return false
-}
-
 // States returns all states, for tests of the tables that must cover them.
 func States() []State {
 	out := make([]State, 0, len(states[kea.DHCPv4]))
@@ -221,4 +211,89 @@ func States() []State {
 		out = append(out, s)
 	}
 	return out
+}
+
+// Evidence is what a stored reason of the Ready condition implies about a resource's past.
+type Evidence struct {
+	Obstacle Obstacle
+	Claim    Claim
+	Service  Service
+	// PrecedesWrite means that the resource has written nothing to Kea, unless its status has a reservation.
+	PrecedesWrite bool
+}
+
+// An Obstacle keeps the provider from writing a reservation.
+type Obstacle int
+
+// Obstacles that other code reacts to. OtherObstacle stands for all the others.
+const (
+	NoObstacle Obstacle = iota
+	NoAccess
+	NoLease
+	NoSubnet
+	OtherOwner
+	AddressTaken
+	OtherObstacle
+)
+
+// A Claim is a resource's right to the reservation in its status.
+type Claim int
+
+// Each claim includes the earlier ones.
+const (
+	// NoClaim means that the resource has not adopted the reservation.
+	NoClaim Claim = iota
+	// Restores means that the resource restores the reservation if Kea loses it.
+	Restores
+	// Overwrites means that the resource corrects the reservation even if it has no ownership marker.
+	Overwrites
+	// Deletes means that the resource's deletion deletes the reservation even if it has no ownership marker.
+	Deletes
+)
+
+// Service states whether Kea gives the device the addresses in the status.
+type Service int
+
+// Values of Service.
+const (
+	MayBeServed Service = iota
+	Served
+	NotServed
+)
+
+// reasons has a row for each reason of the Ready condition. The rows have no keys, so that the compiler
+// requires a decision for each column. Stored resources keep their reasons, so a row is never removed.
+var reasons = map[string]Evidence{
+	"":                   {NoObstacle, Restores, MayBeServed, true},
+	"Creating":           {NoObstacle, Restores, MayBeServed, true},
+	"Unavailable":        {NoObstacle, Overwrites, MayBeServed, false},
+	"Deleting":           {NoObstacle, Deletes, MayBeServed, false},
+	"Reserved":           {NoObstacle, Deletes, Served, false},
+	"IgnoredByKea":       {NoObstacle, Overwrites, MayBeServed, false},
+	"NotAllowed":         {NoAccess, NoClaim, MayBeServed, false},
+	"AwaitingLease":      {NoLease, Restores, MayBeServed, true},
+	"NoLeaseToPin":       {NoLease, Restores, NotServed, true},
+	"SubnetNotFound":     {NoSubnet, Restores, MayBeServed, false},
+	"OwnedByAnother":     {OtherOwner, Restores, MayBeServed, false},
+	"AddressConflict":    {AddressTaken, Overwrites, NotServed, false},
+	"AddressDiffers":     {OtherObstacle, NoClaim, MayBeServed, false},
+	"AddressNotInSubnet": {OtherObstacle, Restores, NotServed, false},
+	"AwaitingServer":     {OtherObstacle, Restores, MayBeServed, true},
+	"HookMissing":        {OtherObstacle, Restores, MayBeServed, false},
+	"MayServeDHCPv4":     {OtherObstacle, NoClaim, MayBeServed, false},
+	"MayServeDHCPv6":     {OtherObstacle, NoClaim, MayBeServed, false},
+	"NoFreeAddress":      {OtherObstacle, Restores, MayBeServed, true},
+	"OpaqueOption":       {OtherObstacle, Restores, Served, false},
+	"OtherReservation":   {OtherObstacle, Restores, NotServed, true},
+	"Refused":            {OtherObstacle, Overwrites, Served, false},
+	"WouldLoseAddress":   {OtherObstacle, Overwrites, MayBeServed, true},
+}
+
+// EvidenceOf returns the row of a reason, and whether there is one. After a rollback, a resource can have a
+// reason of a newer version. That resource keeps its address, but takes no unmarked reservation.
+func EvidenceOf(reason string) (_ Evidence, known bool) {
+	if e, known := reasons[reason]; known {
+		return e, true
+	}
+	return Evidence{Claim: Restores}, false
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 var (
@@ -83,7 +84,11 @@ func lease(address netip.Addr, cltt time.Time) kea.Lease {
 // valid.
 func in(address netip.Addr, change ...func(*decide.Desired)) decide.Desired {
 	i := decide.Desired{
-		Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Address: address, Resource: me.Resource, Texts: map[string]*string{},
+		Spec:     decide.Spec{Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Texts: map[string]*string{}},
+		Resource: me.Resource,
+	}
+	if address.IsValid() {
+		i.Addresses = []netip.Addr{address}
 	}
 	for _, c := range change {
 		c(&i)
@@ -115,8 +120,7 @@ func store(name string) kea.Store {
 // view returns the view of a primary store that has the subnet and no host.
 func view(name string, change ...func(*decide.View)) decide.View {
 	v := decide.View{
-		Server: store(name).Server, Store: store(name), Primary: true, Subnet: subnet, SubnetFound: true, SubnetsKnown: true,
-		Subnets: []kea.Subnet{subnet}, LeasesKnown: true,
+		View: mirror.View{Server: store(name).Server, Store: store(name), Primary: true, Subnet: subnet, SubnetFound: true, Subnets: []kea.Subnet{subnet}, Settings: mirror.Settings{SubnetsKnown: true, LeasesKnown: true}},
 	}
 	for _, c := range change {
 		c(&v)
@@ -159,7 +163,7 @@ type plan struct {
 }
 
 func planOf(p decide.Plan) plan {
-	out := plan{State: p.State, Message: p.Message, Address: text(p.Address)}
+	out := plan{State: p.State, Message: p.Message, Address: text(p.Address())}
 	for _, s := range p.Steps {
 		out.Steps = append(out.Steps, fmt.Sprintf("%s %s %s", s.Action, s.Store, text(s.Want.IPAddress)))
 	}

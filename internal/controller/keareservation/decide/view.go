@@ -8,79 +8,20 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/kea/selection"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// View is the part of one store's last known content that concerns a desired reservation, as seen
-// by one server. The fields that describe the server (subnets, leases, configuration) are the same
-// in all Views of that server.
+// View is the mirror's view of one store for one resource. Its Former and Tombstone are nil if they belong to
+// another resource.
 type View struct {
-	Server string
-	// Store identifies the store. Servers that share a hosts-database have the same Store.
-	Store kea.Store
-	// Primary reports whether the provider writes the server's reservations to this store. Each
-	// server has one primary store; its other store may contain copies.
-	Primary bool
+	mirror.View
+
 	// Unavailable means that the server is unreachable and the view shows its last known state.
 	// Such a view gets no steps and blocks nothing.
 	Unavailable bool
-
-	// MayServeDHCPv6 means that the daemon of the other family may use the same hosts. Each daemon
-	// returns only its own part of a host, but replaces or removes the whole row.
-	MayServeDHCPv6 bool
-
-	// Subnet is the subnet that the desired reservation names, if SubnetFound.
-	Subnet      kea.Subnet
-	SubnetFound bool
-	// SubnetsKnown is false where the server cannot list its Subnets (hook library missing).
-	SubnetsKnown bool
-	Subnets      []kea.Subnet
-
-	// Policy contains the subnet's settings, including inherited values. Identifiers are Kea's
-	// host-reservation-identifiers. Both are nil if unknown.
-	Policy      *kea.SubnetPolicy
-	Identifiers []string
-	// OptionDefinitions are the entries of option-def; nil if they are unknown.
-	OptionDefinitions []kea.OptionDefinition
-	// Configuration is the server's whole configuration; nil if it is unknown.
-	Configuration *kea.Configuration
-	// Machine contains all that Kea consults for the device. It is nil if the subnet's configuration is
-	// unknown, and in a view that is not Primary.
-	Machine *selection.Machine
-
-	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no
-	// longer read the reservation; Host is then its last known content.
-	Host       *kea.Reservation
-	Unreadable bool
-	// Former is the resource's reservation under the network's previous subnet-id, or nil.
-	Former *kea.Reservation
 	// ForeignTombstone means that another resource's reservation of the device has disappeared from
 	// Kea and may be about to be restored.
 	ForeignTombstone bool
-	// Tombstone is the last known content of a reservation that disappeared without the provider
-	// deleting it. It is nil if Host is set or if another resource owned the reservation.
-	Tombstone *kea.Reservation
-	// NormalizedForm records the last write and its result if Kea normalized a value; nil
-	// otherwise.
-	NormalizedForm *mirror.NormalizedForm
-	// Refusal is a change that Kea did not accept.
-	Refusal *mirror.Refusal
-
-	// Holders are the other hosts that have an address which the desired reservation might use.
-	Holders []kea.Reservation
-
-	// Leases are the device's active leases in the subnet, the newest first.
-	Leases      []kea.Lease
-	LeasesKnown bool
-	// Anonymous means that the subnet's leases do not show the device's kind of identifier.
-	Anonymous bool
-	// Occupants are the declined leases, and the active leases of other devices, of the addresses
-	// which the desired reservation might use.
-	Occupants []kea.Lease
-	// Unattributed are the active DHCPv6 leases of those addresses that do not show the device's kind
-	// of identifier, and may therefore belong to the device.
-	Unattributed []kea.Lease
 }
 
 // wasRefused reports whether Kea did not accept a reservation. r may be nil.
@@ -203,13 +144,12 @@ func Addresses(views []View, desired Desired) []netip.Addr {
 	if lease := newestLease(views); lease != nil {
 		return []netip.Addr{lease.IPAddress}
 	}
-	return listOf(desired.Offer.Address, nil)
+	return listOf(desired.Offer.Address)
 }
 
 // Address returns the first of Addresses, or the zero Addr.
 func Address(views []View, desired Desired) netip.Addr {
-	first, _ := firstAndRest(Addresses(views, desired))
-	return first
+	return firstOf(Addresses(views, desired))
 }
 
 // AddressComesFromLease reports whether only a lease determines the address to reserve.
@@ -222,7 +162,7 @@ func AddressComesFromLease(views []View, desired Desired) bool {
 func NeedsLease(views []View, desired Desired) bool {
 	available, _ := split(views)
 	for _, s := range byServer(available) {
-		if s.primary.LeasesKnown && !s.primary.Anonymous {
+		if s.primary.Settings.LeasesKnown && !s.primary.Anonymous {
 			return desired.Allocation == nil && !Address(views, desired).IsValid()
 		}
 	}
@@ -232,19 +172,18 @@ func NeedsLease(views []View, desired Desired) bool {
 // promisedBy returns the addresses of the present or former reservation of the device; nil if there
 // is none.
 func (desired Desired) promisedBy(views []View) []netip.Addr {
-	desired.SetAddresses(nil)
+	desired.Addresses = nil
 	return promisedAddresses(views, desired)
 }
 
 // promisedAddress returns the first of promisedAddresses, or the zero Addr.
 func promisedAddress(views []View, desired Desired) netip.Addr {
-	first, _ := firstAndRest(promisedAddresses(views, desired))
-	return first
+	return firstOf(promisedAddresses(views, desired))
 }
 
 func promisedAddresses(views []View, desired Desired) []netip.Addr {
-	if desired.Address.IsValid() {
-		return desired.Addresses()
+	if len(desired.Addresses) > 0 {
+		return desired.Addresses
 	}
 	available, unavailable := split(views)
 	servers := append(byServer(available), byServer(unavailable)...)
@@ -261,7 +200,7 @@ func promisedAddresses(views []View, desired Desired) []netip.Addr {
 			return r.Addresses()
 		}
 	}
-	if r := cmp.Or(desired.Accepted, desired.LastObserved); r != nil && r.IPAddress.IsValid() {
+	if r := cmp.Or(desired.Past.Accepted, desired.Past.LastObserved); r != nil && r.IPAddress.IsValid() {
 		return r.Addresses()
 	}
 	return addressesOfOther(servers, desired.Device)

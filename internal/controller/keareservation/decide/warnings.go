@@ -49,14 +49,14 @@ func settingWarnings(s *situation) []Warning {
 	warn("IdentifierProblem", clientIDAsDUID(s.desired))
 	warn("OptionProblem", optionProblems(s.servers[0], s.desired).Messages(option.Warning)...)
 	for _, server := range s.servers {
-		if v := server.primary; v.Configuration != nil {
+		if v := server.primary; v.Settings.Configuration != nil {
 			var base kea.Reservation
 			if r := server.inForce(); r != nil {
 				base = *r
 			}
 			want := merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner)
-			warn("OptionProblem", s.competingBootFile(v.Configuration, want))
-			warn("UndefinedClass", option.UndefinedClasses(s.desired.OptionData, v.Configuration.Globals, want.ClientClasses)...)
+			warn("OptionProblem", s.competingBootFile(v.Settings.Configuration, want))
+			warn("UndefinedClass", option.UndefinedClasses(s.desired.OptionData, v.Settings.Configuration.Globals, want.ClientClasses)...)
 		}
 	}
 	return out

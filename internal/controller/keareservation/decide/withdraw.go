@@ -19,13 +19,13 @@ import (
 
 // tentativeIn returns the addresses of a host that the resource wrote but has not published.
 func tentativeIn(r *kea.Reservation, desired Desired, owner ownership.Owner) []netip.Addr {
-	if r == nil || !desired.MayWithdraw || r.IPAddress == desired.Published && slices.Equal(r.MoreAddresses, desired.MorePublished) {
+	if r == nil || !desired.Past.MayWithdraw || hasExactly(r, desired.Past.Published) {
 		return nil
 	}
 	if marker, _ := ownership.OwnerOf(r); marker != owner {
 		return nil
 	}
-	published := desired.AllPublished()
+	published := desired.Past.Published
 	return slices.DeleteFunc(r.Addresses(), func(a netip.Addr) bool { return slices.Contains(published, a) })
 }
 
@@ -48,7 +48,7 @@ func TentativeAddresses(views []View, desired Desired, owner ownership.Owner) []
 // IsAllocated reports whether the provider chose an address, so that another free address would do.
 func IsAllocated(views []View, desired Desired, address netip.Addr) bool {
 	lease := newestLease(views)
-	return desired.Allocation != nil && !desired.Address.IsValid() && (lease == nil || lease.IPAddress != address)
+	return desired.Allocation != nil && len(desired.Addresses) == 0 && (lease == nil || lease.IPAddress != address)
 }
 
 // contestedAddress returns a tentative address that the resource must give up, or the zero Addr. A
@@ -87,22 +87,22 @@ func checkContested(s *situation) *finding {
 func (s *situation) withdrawal(c change) Step {
 	v := c.server.primary
 	step := Step{Server: v.Server, Store: v.Store, Action: Remove, Want: *v.Host, Withdraw: true}
-	if !s.desired.Published.IsValid() && s.managesAll(c) {
+	if len(s.desired.Past.Published) == 0 && s.managesAll(c) {
 		return step
 	}
 	step.Action, step.Want, step.Old = Update, c.want, new(v.Host.Clone())
-	step.Want.SetAddresses(slices.DeleteFunc(s.desired.AllPublished(), func(a netip.Addr) bool { return c.server.isTaken(a) })...)
+	step.Want.SetAddresses(slices.DeleteFunc(slices.Clone(s.desired.Past.Published), func(a netip.Addr) bool { return c.server.isTaken(a) })...)
 	return step
 }
 
 // withoutContested returns a reservation as it will be after the withdrawal, so that a contested
 // address is never published.
 func withoutContested(r *kea.Reservation, desired Desired) *kea.Reservation {
-	if !desired.Published.IsValid() {
+	if len(desired.Past.Published) == 0 {
 		return nil
 	}
 	out := r.Clone()
-	out.SetAddresses(desired.AllPublished()...)
+	out.SetAddresses(desired.Past.Published...)
 	return &out
 }
 

@@ -183,7 +183,7 @@ func (e *executor) server(name string) *servers.Server {
 // take executes one step.
 func (e *executor) take(ctx context.Context, s *servers.Server, step decide.Step) (err error) {
 	opens := (step.Old == nil || decide.IsClosed(*step.Old)) && !decide.IsClosed(step.Want)
-	if opens && e.desired.Last.ID != 0 {
+	if opens && e.desired.Past.Subnet.ID != 0 {
 		err = restoreWithLeases(ctx, s, []managedSubnet{{step.Want, step.To}}, true, func(subnets []managedSubnet) error {
 			return e.writeStep(ctx, s, step, subnets[0].Config)
 		})

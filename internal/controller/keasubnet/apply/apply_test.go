@@ -456,7 +456,7 @@ func TestForget(t *testing.T) {
 				p.boots("a")
 				p.reconcile()
 				gone := p.desired
-				gone.Resource, gone.Last.ID = of, id
+				gone.Resource, gone.Past.Subnet.ID = of, id
 				apply.Forget(p.set, gone)
 				p.plan = decide.Plan{} // Nobody reconciles it any more.
 				p.keas[0].Restart()

@@ -36,8 +36,8 @@ func (e *executor) keep(views []decide.View, p decide.Plan) {
 // covers a subnet whose change or deletion has been blocked since the provider started.
 func (e *executor) keepObserved(s *servers.Server, observed kea.SubnetConfig, network string) {
 	if _, kept := keptSubnet(s, observed.ID); !kept {
-		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, e.desired.History.Managed(observed.UserContext, e.owner))
-		if slices.Contains(e.desired.LastInherited, decide.FieldRelay) {
+		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, e.desired.Past.History.Managed(observed.UserContext, e.owner))
+		if slices.Contains(e.desired.Past.Inherited, decide.FieldRelay) {
 			observed.RelayAddresses = nil
 		}
 		keepSubnet(s, managedSubnet{Config: decide.Restorable(observed, e.desired), SharedNetwork: network}, false)
@@ -47,7 +47,7 @@ func (e *executor) keepObserved(s *servers.Server, observed kea.SubnetConfig, ne
 // Forget stops the servers from restoring the desired subnet, unless the subnet now belongs to
 // another resource. It also drops the subnet's refusals.
 func Forget(set *servers.Set, desired decide.Desired) {
-	newExecutor(set, desired).forget(desired.Last.ID)
+	newExecutor(set, desired).forget(desired.Past.Subnet.ID)
 	set.Mirror.ForgetSubnetRefusals(desired.Prefix)
 }
 

@@ -50,7 +50,7 @@ func TestRestoreOpensWithoutSync(t *testing.T) {
 				}
 				_, err := apply.Apply(t.Context(), p.set, p.desired)
 				must(err)
-				p.desired.Last = kea.Subnet{ID: id, Prefix: prefix}
+				p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
 				admin, err := kea.NewClient(p.keas[0].ClientConfig())
 				must(err)
 				defer admin.Close()

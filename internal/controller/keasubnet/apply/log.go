@@ -20,7 +20,7 @@ func (e *executor) operation(steps []decide.Step) servers.Operation {
 	op := servers.OperationUpdate
 	for _, step := range steps {
 		if step.Old == nil {
-			if op = servers.OperationCreate; e.desired.Last.ID != 0 {
+			if op = servers.OperationCreate; e.desired.Past.Subnet.ID != 0 {
 				op = servers.OperationRestore
 			}
 			continue

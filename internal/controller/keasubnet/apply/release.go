@@ -184,7 +184,7 @@ func (e *executor) hasOwnMarker(s kea.SubnetConfig) bool {
 func (e *executor) isOwn(s kea.SubnetConfig) bool {
 	_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
 	verdict := e.desired.Verdict(e.owner, s)
-	return verdict == ownership.Own || verdict == ownership.Unowned && e.desired.Held && allowed
+	return verdict == ownership.Own || verdict == ownership.Unowned && e.desired.Past.Managed && allowed
 }
 
 // waitingFor returns the error for a deletion that waits for unavailable servers.

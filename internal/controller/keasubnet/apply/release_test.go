@@ -37,7 +37,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 				if tc.leased {
 					p.keas[0].AddLease(kea.Lease{IPAddress: prefix.Addr().Next(), SubnetID: id, HWAddress: kea.HWAddress("02:00:00:00:00:01"), ValidLifetime: time.Hour, CLTT: time.Now()})
 					if tc.provider {
-						p.desired.Last.ID = id
+						p.desired.Past.Subnet.ID = id
 						apply.Forget(p.set, p.desired) // A new provider knows nothing.
 					}
 					if err := apply.Delete(t.Context(), p.set, p.desired, false); err == nil {

@@ -96,7 +96,7 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 	}
 	own, _ := decide.Find(v.Subnets, e.desired)
 	v.Networks = map[string]kea.SharedNetwork{}
-	networks := []string{own.SharedNetwork, network, e.desired.Last.SharedNetwork}
+	networks := []string{own.SharedNetwork, network, e.desired.Past.Subnet.SharedNetwork}
 	other := slices.IndexFunc(v.All(), func(sub kea.Subnet) bool { return sub.ID != own.ID })
 	sampled := other >= 0 && v.InOnePair() && (fresh || v.Configuration == nil)
 	if sampled {

@@ -23,10 +23,10 @@ func TestRestartAfterWidening(t *testing.T) {
 			k.SetSubnets(keatest.Subnet(1, "10.123.0.0/24"), keatest.Subnet(id, narrow.String()))
 		}
 		p.pass(2 * interval)
-		p.desired.Last = kea.Subnet{ID: id, Prefix: narrow}
+		p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: narrow}
 		p.boots("a")
 		p.reconcile()
-		p.desired.Last.Prefix = prefix // The status has it now.
+		p.desired.Past.Subnet.Prefix = prefix // The status has it now.
 		before := p.plan.State
 		for _, k := range p.keas {
 			k.Restart()

@@ -54,7 +54,7 @@ func (s *situation) before(v *View) (config kea.SubnetConfig, network string, ex
 	if v = s.source(v); v.Config != nil {
 		return *v.Config, v.network(s.desired), true
 	}
-	return s.desired.LastConfig, s.desired.Last.SharedNetwork, s.desired.Last.ID != 0
+	return s.desired.Past.Config, s.desired.Past.Subnet.SharedNetwork, s.desired.Past.Subnet.ID != 0
 }
 
 // source returns the server whose configuration of the subnet is the basis for the given server.
@@ -147,7 +147,7 @@ func (s *situation) overlaps() []netip.Prefix {
 		}
 	}
 	if !exists {
-		return s.desired.LastOverlaps
+		return s.desired.Past.Overlaps
 	}
 	slices.SortFunc(out, netip.Prefix.Compare)
 	return slices.Compact(out)
@@ -170,7 +170,7 @@ func checkIDInUse(s *situation) *finding {
 // already had are its own.
 func checkLeft(s *situation) *finding {
 	for _, v := range s.available {
-		if v.Config == nil && v.Left != "" && s.desired.Last.ID != s.id {
+		if v.Config == nil && v.Left != "" && s.desired.Past.Subnet.ID != s.id {
 			return &finding{IDInUse, fmt.Sprintf("server %s still has %s under subnet-id %d, left by a deleted subnet: remove them, or set another spec.forProvider.subnetId", v.Server, v.Left, s.id)}
 		}
 	}

@@ -93,9 +93,9 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	p := Plan{State: Served, ID: s.id, Serves: !slices.ContainsFunc(views, s.lacksIt)}
 	if f := checkAllowed(s); f != nil {
-		return Plan{State: f.state, Message: f.message, Retained: desired.History.Retained}
+		return Plan{State: f.state, Message: f.message, Retained: desired.Past.History.Retained}
 	}
-	template := desired.LastConfig
+	template := desired.Past.Config
 	if v := s.firstWithSubnet(); v != nil {
 		p.Observed, template, p.Inherited = v.Config, Reopened(*v.Config), s.inherited(v)
 		marked, _ := ownership.MarkOf(v.Config.UserContext)

@@ -75,7 +75,7 @@ func TestDecide(t *testing.T) {
 	t.Parallel()
 	theirs := ownership.Owner{Cluster: "c1", Resource: "db/web"}
 	network := "floor-1"
-	settingsInKea := func(d *decide.Desired) { d.SettingsInKea = "pools, relay" }
+	settingsInKea := func(d *decide.Desired) { d.Past.SettingsInKea = "pools, relay" }
 	cases := map[string]struct {
 		reason  string
 		desired decide.Desired
@@ -95,7 +95,7 @@ func TestDecide(t *testing.T) {
 		},
 		"SettingsInStatus": {
 			reason:  "A lost subnet is restored from the status.",
-			desired: newDesired(settingsInKea, func(d *decide.Desired) { d.Last = kea.Subnet{ID: 7, Prefix: prefix} }),
+			desired: newDesired(settingsInKea, func(d *decide.Desired) { d.Past.Subnet = kea.Subnet{ID: 7, Prefix: prefix} }),
 			views:   []decide.View{on("kea1", nil)}, want: decide.Pending, steps: []string{"kea1"},
 		},
 		"SettingsOnOtherServer": {
@@ -186,7 +186,7 @@ func TestDecide(t *testing.T) {
 		},
 		"Restored": {
 			reason:  "Reservations left under the resource's own subnet ID do not block restoring the subnet.",
-			desired: newDesired(func(desired *decide.Desired) { desired.Last = kea.Subnet{ID: id, Prefix: prefix} }), want: decide.Pending, steps: []string{"kea1"},
+			desired: newDesired(func(desired *decide.Desired) { desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix} }), want: decide.Pending, steps: []string{"kea1"},
 			views: []decide.View{func() decide.View { v := on("kea1", nil); v.Left = "2 reservations"; return v }()},
 		},
 		"Owned": {
@@ -241,7 +241,7 @@ func TestDecide(t *testing.T) {
 		"Wider": {
 			reason: "A wider prefix updates the existing subnet.",
 			desired: newDesired(func(desired *decide.Desired) {
-				desired.Last, desired.Prefix = kea.Subnet{ID: id, Prefix: prefix}, netip.MustParsePrefix("10.64.2.0/23")
+				desired.Past.Subnet, desired.Prefix = kea.Subnet{ID: id, Prefix: prefix}, netip.MustParsePrefix("10.64.2.0/23")
 			}),
 			want: decide.Pending, steps: []string{"kea1"}, views: []decide.View{on("kea1", has(id, &me))},
 		},
@@ -286,7 +286,7 @@ func TestDecideSharedNetwork(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := decide.Decide(tc.views, newDesired(func(desired *decide.Desired) { desired.Last.SharedNetwork = tc.last }), me)
+			got := decide.Decide(tc.views, newDesired(func(desired *decide.Desired) { desired.Past.Subnet.SharedNetwork = tc.last }), me)
 			var joins []string
 			for _, s := range got.Steps {
 				joins = append(joins, s.To)

@@ -27,33 +27,16 @@ type Desired struct {
 	// SharedNetwork is the shared network to join, "" for none, or nil if membership is not managed.
 	SharedNetwork *string
 
-	// Last identifies the subnet at the last observation. It is the zero value before the first one.
-	Last kea.Subnet
-	// LastConfig is the configuration at the last observation, without opaque options. If no server
-	// has the subnet, it is the only source of the fields that Want does not manage.
-	LastConfig kea.SubnetConfig
-	// LastOpaque contains only the opaque options of the last observation, in the subnet and its pools.
-	LastOpaque kea.SubnetConfig
-	// LastInherited, LastOverlaps and LostOptions are the results of the last observation's Plan.
-	LastInherited []string
-	LastOverlaps  []netip.Prefix
-	LostOptions   []string
-	// LastMarked is Plan.Marked of the last observation.
-	LastMarked bool
-	// SettingsInKea describes the settings that the subnet had and Want lacks, or is "" if there are none.
-	SettingsInKea string
-	// History selects the fields in the marker that are reset if Manages does not name them.
-	History ownership.History
+	Past Past
 	// Refusals are the configurations that the servers have rejected.
 	Refusals []Refusal
 
 	// Resource is the resource's "namespace/name".
 	Resource string
-	// Grant, Adopt, Protected and Held are described in ownership.Claimant.
+	// Grant, Adopt and Protected are described in [ownership.Claimant].
 	Grant     ownership.Grant
 	Adopt     bool
 	Protected []string
-	Held      bool
 	// IsGone reports whether another resource of the namespace, given as "namespace/name", has given up
 	// the subnet, so that this resource inherits it. nil means that none has.
 	IsGone func(resource string) bool
@@ -63,6 +46,31 @@ type Desired struct {
 	ObserveOnly bool
 	// NoCreate means that the management policies do not allow creating or restoring the subnet.
 	NoCreate bool
+}
+
+// Past contains the part of a resource's past that a plan depends on.
+type Past struct {
+	// Managed means that the resource managed its subnet at the last observation. A missing marker is then
+	// drift, and needs no permission to adopt.
+	Managed bool
+	// History selects the fields in the marker that are reset if Desired.Manages does not name them.
+	History ownership.History
+
+	// Subnet identifies the subnet at the last observation. It is the zero value before the first one.
+	Subnet kea.Subnet
+	// Config is the configuration at the last observation, without opaque options. If no server
+	// has the subnet, it is the only source of the fields that the spec does not manage.
+	Config kea.SubnetConfig
+	// Opaque contains only the opaque options of the last observation, in the subnet and its pools.
+	Opaque kea.SubnetConfig
+	// SettingsInKea describes the settings that the subnet had and the spec lacks, or is "" if there are none.
+	SettingsInKea string
+
+	// These fields are the results of the last observation's Plan.
+	Inherited   []string
+	Overlaps    []netip.Prefix
+	LostOptions []string
+	Marked      bool
 }
 
 // Cause identifies the resource as the cause of a change in Kea, so that the change does not enqueue it.
@@ -100,7 +108,7 @@ func Find(subnets []kea.Subnet, desired Desired) (kea.Subnet, bool) {
 			return s, true
 		}
 		isPart := s.Prefix.Bits() > desired.Prefix.Bits()
-		if s.ID == desired.Last.ID && (isPart || s.Prefix == desired.Last.Prefix) && desired.Prefix.Overlaps(s.Prefix) {
+		if s.ID == desired.Past.Subnet.ID && (isPart || s.Prefix == desired.Past.Subnet.Prefix) && desired.Prefix.Overlaps(s.Prefix) {
 			former = s
 		}
 	}
@@ -117,8 +125,8 @@ func ID(views []View, desired Desired) uint32 {
 	switch {
 	case desired.ID != 0:
 		return desired.ID
-	case desired.Last.ID != 0:
-		return desired.Last.ID
+	case desired.Past.Subnet.ID != 0:
+		return desired.Past.Subnet.ID
 	default:
 		return IDOf(desired.Prefix)
 	}
@@ -135,5 +143,5 @@ func SharedNetwork(views []View, desired Desired) string {
 			return own.SharedNetwork
 		}
 	}
-	return desired.Last.SharedNetwork
+	return desired.Past.Subnet.SharedNetwork
 }

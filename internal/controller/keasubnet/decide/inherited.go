@@ -35,8 +35,8 @@ func (v *View) parentOf(network string) kea.Defaults {
 // come from a hand-written file, where a value that happened to equal the parent's is its own.
 func (s *situation) inherited(v *View) []string {
 	v = s.source(v)
-	last := s.desired.LastConfig.Defaults()
-	values, network, created := last, s.desired.Last.SharedNetwork, true
+	last := s.desired.Past.Config.Defaults()
+	values, network, created := last, s.desired.Past.Subnet.SharedNetwork, true
 	if v.Config != nil {
 		values, network = v.Config.Defaults(), v.network(s.desired)
 		created = ownership.IsCreated(v.Config.UserContext)
@@ -44,7 +44,7 @@ func (s *situation) inherited(v *View) []string {
 	parent := v.parentOf(network)
 	var names []string
 	for name, value := range values {
-		unchanged := created && value == last[name] && slices.Contains(s.desired.LastInherited, name)
+		unchanged := created && value == last[name] && slices.Contains(s.desired.Past.Inherited, name)
 		if !slices.Contains(s.desired.Manages, name) && (value == parent[name] || unchanged) {
 			names = append(names, name)
 		}
@@ -64,7 +64,7 @@ func (s *situation) inheritsRelays(v *View) bool {
 	v = s.source(v)
 	config, network, _ := s.before(v)
 	equal := len(config.RelayAddresses) > 0 && slices.Equal(config.RelayAddresses, v.Networks[network].Selector.Relays)
-	return !slices.Contains(s.desired.Manages, FieldRelay) && (equal || v.Config == nil && slices.Contains(s.desired.LastInherited, FieldRelay))
+	return !slices.Contains(s.desired.Manages, FieldRelay) && (equal || v.Config == nil && slices.Contains(s.desired.Past.Inherited, FieldRelay))
 }
 
 // withoutOwnBounds removes the bounds of a lifetime unless the lifetime itself is listed. Kea

@@ -19,7 +19,7 @@ var lastGoodChecks = []func(*situation) *finding{checkAllowed, checkHook, checkO
 // the next restart.
 func (s *situation) lastGoodSteps() []Step {
 	last := *s
-	last.id, last.desired.ID, last.desired.Prefix = s.desired.Last.ID, s.desired.Last.ID, s.desired.Last.Prefix
+	last.id, last.desired.ID, last.desired.Prefix = s.desired.Past.Subnet.ID, s.desired.Past.Subnet.ID, s.desired.Past.Subnet.Prefix
 	last.desired.SharedNetwork = nil
 	if last.id == 0 || !last.desired.Prefix.IsValid() || s.desired.NoCreate {
 		return nil
@@ -43,12 +43,12 @@ func (s *situation) lastGoodSteps() []Step {
 // the administrator may have changed the others in the file.
 func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 	d := s.desired
-	good := Desired{Prefix: d.Prefix, Want: d.LastConfig.Clone(), Manages: slices.DeleteFunc(slices.Clone(d.Manages), func(name string) bool { return name == fieldPools })}
+	good := Desired{Prefix: d.Prefix, Want: d.Past.Config.Clone(), Manages: slices.DeleteFunc(slices.Clone(d.Manages), func(name string) bool { return name == fieldPools })}
 	good.Want.OptionData = slices.DeleteFunc(good.Want.OptionData, func(o kea.OptionData) bool {
 		return !slices.ContainsFunc(d.Want.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) })
 	})
-	for _, v := range inOrder(s.available, haServerOf(s.views, d.LastConfig, good)) {
-		if v.Config == nil || !d.LastMarked || len(opaque(*v.Config, Desired{})) > 0 {
+	for _, v := range inOrder(s.available, haServerOf(s.views, d.Past.Config, good)) {
+		if v.Config == nil || !d.Past.Marked || len(opaque(*v.Config, Desired{})) > 0 {
 			continue
 		}
 		if _, marked := ownership.MarkOf(v.Config.UserContext); marked {
@@ -59,8 +59,8 @@ func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 			// The pools stay out of the marker, or their hand-made settings would count as managed.
 			step.Want.Pools = good.Want.Pools
 		}
-		if _, found := v.Networks[d.Last.SharedNetwork]; managesNetwork && (found || d.Last.SharedNetwork == "") {
-			step.To = d.Last.SharedNetwork
+		if _, found := v.Networks[d.Past.Subnet.SharedNetwork]; managesNetwork && (found || d.Past.Subnet.SharedNetwork == "") {
+			step.To = d.Past.Subnet.SharedNetwork
 		}
 		if step.To != step.From {
 			step.Want.RelayAddresses = good.Want.RelayAddresses
@@ -78,17 +78,17 @@ func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 	d := s.desired
 	var config kea.SubnetConfig
 	if v := s.firstWithSubnet(); v == nil {
-		config = d.LastConfig.Clone()
-		config.ID, config.Prefix = d.Last.ID, cmp.Or(config.Prefix, d.Last.Prefix)
-		config.OptionData = append(config.OptionData, d.LastOpaque.OptionData...)
-		for _, p := range d.LastOpaque.Pools {
+		config = d.Past.Config.Clone()
+		config.ID, config.Prefix = d.Past.Subnet.ID, cmp.Or(config.Prefix, d.Past.Subnet.Prefix)
+		config.OptionData = append(config.OptionData, d.Past.Opaque.OptionData...)
+		for _, p := range d.Past.Opaque.Pools {
 			if i := indexOfRange(config.Pools, p.Range); i >= 0 {
 				config.Pools[i].OptionData = append(config.Pools[i].OptionData, p.OptionData...)
 			}
 		}
 		// The previous marker is lost. The fields that the spec names now are the closest match.
 		config.UserContext = ownership.WithMark(config.UserContext, s.owner, slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData)))
-		config = withLost(config, d.LostOptions...)
+		config = withLost(config, d.Past.LostOptions...)
 	} else if config = Reopened(*v.Config); d.Verdict(s.owner, config) != ownership.Own {
 		return nil // The resource has not adopted the subnet yet.
 	}

@@ -31,7 +31,7 @@ func TestReopen(t *testing.T) {
 	t.Parallel()
 	classes := []string{"phones", "known"}
 	lost := newDesired(func(d *decide.Desired) {
-		d.Last, d.LastConfig.ClientClasses = kea.Subnet{ID: id, Prefix: prefix}, classes
+		d.Past.Subnet, d.Past.Config.ClientClasses = kea.Subnet{ID: id, Prefix: prefix}, classes
 	})
 	configs := map[string]*kea.SubnetConfig{}
 	plan := func(d decide.Desired) decide.Plan {
@@ -81,8 +81,8 @@ func TestLostOptions(t *testing.T) {
 	handMade.OptionData = opaqueVendor()
 	inPool := has(id, &me)
 	inPool.Pools = []kea.PoolConfig{{Range: kea.Pool{First: prefix.Addr().Next(), Last: prefix.Addr().Next()}, OptionData: opaqueVendor()}}
-	held := func(d *decide.Desired) { d.Held, d.Last = true, kea.Subnet{ID: id, Prefix: prefix} }
-	inStatus := func(d *decide.Desired) { d.LastOpaque.OptionData = opaqueVendor() }
+	held := func(d *decide.Desired) { d.Past.Managed, d.Past.Subnet = true, kea.Subnet{ID: id, Prefix: prefix} }
+	inStatus := func(d *decide.Desired) { d.Past.Opaque.OptionData = opaqueVendor() }
 	inSpec := func(d *decide.Desired) {
 		d.Want.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCCDD"}}
 	}
@@ -98,7 +98,7 @@ func TestLostOptions(t *testing.T) {
 		"FromStatus":  {newDesired(held, inStatus), []decide.View{on("kea1", nil)}, decide.Pending, []string{vendorOption}},
 		"InSpec":      {newDesired(held, inStatus, inSpec), []decide.View{on("kea1", nil)}, decide.Pending, nil},
 		"LostAgain": {
-			newDesired(held, func(d *decide.Desired) { d.LostOptions = []string{vendorOption} }),
+			newDesired(held, func(d *decide.Desired) { d.Past.LostOptions = []string{vendorOption} }),
 			[]decide.View{on("kea1", nil)}, decide.Pending, []string{vendorOption},
 		},
 	}
@@ -118,7 +118,7 @@ func TestLostOptions(t *testing.T) {
 func TestLastGood(t *testing.T) {
 	t.Parallel()
 	served := func(d *decide.Desired) {
-		d.Last, d.LastConfig.BootFileName = kea.Subnet{ID: id, Prefix: prefix}, "good"
+		d.Past.Subnet, d.Past.Config.BootFileName = kea.Subnet{ID: id, Prefix: prefix}, "good"
 		d.Want.BootFileName, d.Manages = "new", []string{"boot-file-name"}
 	}
 	missingNetwork := func(d *decide.Desired) { d.SharedNetwork = new("floor-1") }

@@ -59,7 +59,7 @@ func (s *situation) withLosses(v *View, want kea.SubnetConfig) kea.SubnetConfig 
 	switch {
 	case v.Config == nil && s.firstWithSubnet() == nil:
 		return s.withLastLosses(want)
-	case v.Config == nil && s.desired.Held:
+	case v.Config == nil && s.desired.Past.Managed:
 		return without(want, opaque(want, s.desired))
 	default:
 		return withLost(want)
@@ -77,8 +77,8 @@ func (s *situation) withLastLosses(want kea.SubnetConfig) kea.SubnetConfig {
 	for _, p := range want.Pools {
 		inPools = append(inPools, p.OptionData...)
 	}
-	last := s.desired.LastOpaque
-	return withLost(want, slices.Concat(s.desired.LostOptions,
+	last := s.desired.Past.Opaque
+	return withLost(want, slices.Concat(s.desired.Past.LostOptions,
 		optionNames(kea.SubnetConfig{OptionData: last.OptionData}, notIn(want.OptionData)),
 		optionNames(kea.SubnetConfig{Pools: last.Pools}, notIn(inPools)))...)
 }
@@ -86,7 +86,7 @@ func (s *situation) withLastLosses(want kea.SubnetConfig) kea.SubnetConfig {
 // lostOptions returns the options that the subnet was restored without, on any available server.
 func (s *situation) lostOptions() []string {
 	if s.firstWithSubnet() == nil {
-		return s.desired.LostOptions
+		return s.desired.Past.LostOptions
 	}
 	var names []string
 	for _, v := range s.available {

@@ -34,7 +34,7 @@ const (
 // about the subnet. Managed fields get their desired values, fields that are no longer managed are
 // removed, and all other fields are unchanged. Pools are divided between load-balancing peers.
 func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.Owner, peers []string) kea.SubnetConfig {
-	before := desired.History.Managed(base.UserContext, owner)
+	before := desired.Past.History.Managed(base.UserContext, owner)
 	out := withMembers(base, desired.Want, desired.Manages, before)
 	out.ID, out.Prefix = id, desired.Prefix
 	if base.Prefix.Masked() == desired.Prefix {

@@ -12,7 +12,7 @@ import (
 
 // Verdict decides whether the resource, whose marker is owner, may manage an existing subnet.
 func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig) ownership.Verdict {
-	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Protected: desired.Protected, Held: desired.Held}
+	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Protected: desired.Protected, Held: desired.Past.Managed}
 	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
 	marked, _ := ownership.MarkOf(existing.UserContext)
 	if desired.Grant.SameNamespace(marked, owner) && desired.IsGone != nil && desired.IsGone(marked.Resource) {
@@ -57,7 +57,7 @@ func checkOwner(s *situation) *finding {
 
 // retained returns the fields that only a predecessor has managed. base is the observed subnet.
 func (s *situation) retained(base kea.SubnetConfig) []string {
-	history := s.desired.History
+	history := s.desired.Past.History
 	for _, v := range s.available {
 		if v.Config != nil {
 			history = history.Observing(v.Config.UserContext, s.owner)

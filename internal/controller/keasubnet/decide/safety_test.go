@@ -43,7 +43,7 @@ func (s *site) has(network string, c kea.SubnetConfig) {
 
 // had records the subnet in the resource's status.
 func (s *site) had(c kea.SubnetConfig, inherited ...string) {
-	s.desired.Last, s.desired.LastConfig, s.desired.LastInherited = kea.Subnet{ID: id, Prefix: prefix}, c, inherited
+	s.desired.Past.Subnet, s.desired.Past.Config, s.desired.Past.Inherited = kea.Subnet{ID: id, Prefix: prefix}, c, inherited
 }
 
 func (s *site) wants(field string, c kea.SubnetConfig) {
@@ -131,7 +131,7 @@ func TestSafetyChecks(t *testing.T) {
 		"NestedRestored": {func(s *site) {
 			s.had(kea.SubnetConfig{})
 			s.view.Subnets[0] = other(1, "10.64.3.0/25")
-			s.desired.LastOverlaps = []netip.Prefix{s.view.Subnets[0].Prefix}
+			s.desired.Past.Overlaps = []netip.Prefix{s.view.Subnets[0].Prefix}
 		}, decide.Pending, ""},
 		"NestedWhileLost": {func(s *site) { s.had(kea.SubnetConfig{}); s.view.Subnets[0] = other(1, "10.64.3.0/25") }, decide.Overlaps, "10.64.3.0/25"},
 		"WidenedOverOther": {func(s *site) {

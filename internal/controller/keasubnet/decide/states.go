@@ -70,16 +70,6 @@ var states = map[State]Info{
 // InfoOf returns the Info of a state, or the zero Info for an unknown state.
 func InfoOf(s State) Info { return states[s] }
 
-// Blocks reports whether a reason of the Ready condition persists until a user acts.
-func Blocks(reason string) bool {
-	for s, info := range states {
-		if info.Reason == reason && s != Served && s != Pending && s != AwaitingServer {
-			return true
-		}
-	}
-	return false
-}
-
 // States returns all states, for tests of the tables that must cover them.
 func States() []State {
 	out := make([]State, 0, len(states))
@@ -87,4 +77,44 @@ func States() []State {
 		out = append(out, s)
 	}
 	return out
+}
+
+// An Obstacle keeps the provider from writing a subnet until a user acts.
+type Obstacle int
+
+// Obstacles that other code reacts to. OtherObstacle stands for all the others.
+const (
+	NoObstacle Obstacle = iota
+	NoAccess
+	OtherSubnet
+	OtherObstacle
+)
+
+// reasons has a row for each reason of the Ready condition. Stored resources keep their reasons, so a row is
+// never removed.
+var reasons = map[string]Obstacle{
+	"":                      NoObstacle,
+	"Creating":              NoObstacle,
+	"Unavailable":           NoObstacle,
+	"Deleting":              NoObstacle,
+	"Available":             NoObstacle,
+	"AwaitingServer":        NoObstacle,
+	"IgnoredByKea":          NoObstacle,
+	"NotAllowed":            NoAccess,
+	"SubnetIDInUse":         OtherSubnet,
+	"SubnetIDsDiffer":       OtherSubnet,
+	"SubnetOverlaps":        OtherSubnet,
+	"HookMissing":           OtherObstacle,
+	"OpaqueOption":          OtherObstacle,
+	"OwnedByAnother":        OtherObstacle,
+	"Refused":               OtherObstacle,
+	"SettingsUnknown":       OtherObstacle,
+	"SharedNetworkNotFound": OtherObstacle,
+}
+
+// ObstacleOf returns the obstacle that a stored reason of the Ready condition implies, and whether the reason
+// has a row.
+func ObstacleOf(reason string) (_ Obstacle, known bool) {
+	o, known := reasons[reason]
+	return o, known
 }

@@ -50,8 +50,8 @@ func (s *situation) unmanagedSettings(config kea.SubnetConfig) []string {
 // checkSettingsKnown finds a lost subnet whose resource has lost its status too, as in a restore from a
 // backup. Creating the subnet from the spec could give its clients no pool and no router.
 func checkSettingsKnown(s *situation) *finding {
-	if s.desired.SettingsInKea == "" || s.desired.Last.ID != 0 || s.desired.ObserveOnly || s.firstWithSubnet() != nil {
+	if s.desired.Past.SettingsInKea == "" || s.desired.Past.Subnet.ID != 0 || s.desired.ObserveOnly || s.firstWithSubnet() != nil {
 		return nil
 	}
-	return &finding{SettingsUnknown, fmt.Sprintf("Kea has lost the subnet, and neither the spec nor the status contains these settings (%s)", s.desired.SettingsInKea)}
+	return &finding{SettingsUnknown, fmt.Sprintf("Kea has lost the subnet, and neither the spec nor the status contains these settings (%s)", s.desired.Past.SettingsInKea)}
 }

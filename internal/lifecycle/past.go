@@ -7,26 +7,31 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// CreationState records how far creation has progressed, according to the stored object.
-type CreationState int
+// Past is the part of a resource's past that all kinds have. Each kind derives it from the stored object.
+type Past struct {
+	// Existed means that Kea had the object at the last observation.
+	Existed bool
+	// WriteStarted means that a write to Kea is known to have started for the resource.
+	WriteStarted bool
+	// Blocked means that the last observation found an obstacle that the provider cannot remove. Denied means
+	// that spec.access was that obstacle.
+	Blocked, Denied bool
+}
 
-// Creation states, in order of progress.
-const (
-	// NotCreated means that the resource has no object in Kea.
-	NotCreated CreationState = iota
-	// MaybeCreated means that the object may exist, although no write is known to have started.
-	MaybeCreated
-	// CreationStarted means that the external-create-pending annotation has been saved.
-	CreationStarted
-	// Created means that the object existed when it was last observed.
-	Created
-)
+// IsNew reports whether the resource is not known to have observed or written an object.
+func (p Past) IsNew() bool { return !p.Existed && !p.WriteStarted }
+
+// wasPaused reports whether crossplane-runtime skipped the last reconcile because the resource was paused.
+func wasPaused(r Resource) bool {
+	return r.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused
+}
 
 // restoreTime is the minimum time between creating a resource and restoring it from a backup.
 const restoreTime = 10 * time.Minute
@@ -38,11 +43,11 @@ func IsRestored(r metav1.Object) bool {
 	return !begun.IsZero() && r.GetCreationTimestamp().Sub(begun) >= restoreTime
 }
 
-// HistoryOf returns the history of a resource in the given creation state.
-func HistoryOf(r metav1.Object, state CreationState) ownership.History {
+// HistoryOf returns the history of a resource's fields.
+func HistoryOf(r metav1.Object, past Past) ownership.History {
 	// A resource from a backup has the external-create-pending annotation of its original.
-	copied := state == CreationStarted && meta.GetExternalCreatePending(r).Before(r.GetCreationTimestamp().Time)
-	h := ownership.History{New: state < CreationStarted || copied}
+	copied := !past.Existed && meta.GetExternalCreatePending(r).Before(r.GetCreationTimestamp().Time)
+	h := ownership.History{New: past.IsNew() || copied}
 	if list, annotated := r.GetAnnotations()[v1alpha1.AnnotationKeyRetainedFields]; list != "" {
 		h.Retained = strings.Split(list, ",")
 	} else if annotated {

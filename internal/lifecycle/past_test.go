@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"testing"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+func TestHistoryOf(t *testing.T) {
+	restored := func(r *thing) { meta.SetExternalCreatePending(r, r.CreationTimestamp.Add(-time.Second)) }
+	retains := func(r *thing) { SetRetained(r, []string{"hostname", "pools"}) }
+	fields := []string{"hostname", "pools"}
+	for name, tc := range map[string]struct {
+		reason   string
+		resource *thing
+		past     Past
+		want     ownership.History
+	}{
+		"New":       {"The resource has written nothing.", newThing(), Past{}, ownership.History{New: true}},
+		"Blocked":   {"A resource whose creation has not started is still new, even if it has retained fields.", newThing(retains), Past{}, ownership.History{New: true, Retained: fields}},
+		"Started":   {"The marker can be the resource's own although the status was not saved.", newThing(begun, retains), Past{WriteStarted: true}, ownership.History{Retained: fields}},
+		"Restored":  {"A resource from a backup has not written the marker.", newThing(restored), Past{WriteStarted: true}, ownership.History{New: true}},
+		"Reclaimed": {"A resource from a backup has observed its object.", newThing(restored), Past{Existed: true}, ownership.History{}},
+		"Assumed":   {"A plan without a cluster treats the marker as the resource's own.", newThing(func(r *thing) { AssumeOwnMarker(r) }), Past{}, ownership.History{}},
+	} {
+		if diff := cmp.Diff(tc.want, HistoryOf(tc.resource, tc.past)); diff != "" {
+			t.Errorf("%s: %s\n-want, +got:\n%s", name, tc.reason, diff)
+		}
+	}
+}

@@ -32,6 +32,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/kube/leadership"
@@ -199,8 +200,9 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	if err != nil {
 		return err
 	}
-	o.Families, o.Shard, o.Usage = families, shard, lifecycle.NewUsageTracker()
-	providerconfig.Setup(ctx, mgr, g, log, families, shard, network, o.Usage)
+	usage := users.NewTracker(g.Lacks)
+	o.Families, o.Shard, o.Usage = families, shard, usage
+	providerconfig.Setup(ctx, mgr, g, log, families, shard, network, usage)
 	providerconfig.SetupOldUsages(mgr, g)
 	if err := providerconfig.SetupDefault(mgr, g, log, shard, c.settings); err != nil {
 		return err

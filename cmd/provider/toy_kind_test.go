@@ -56,12 +56,18 @@ var toyInfo = lifecycle.Info{
 	Family: kea.DHCPv4, Object: lifecycle.Reservation,
 }
 
-type toyKind struct{ lifecycle.NoHooks }
+type toyKind struct{}
 
 func (toyKind) Info() *lifecycle.Info                            { return &toyInfo }
 func (toyKind) SetExternalName(lifecycle.Resource) error         { return nil }
 func (toyKind) Subnet(lifecycle.Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
 func (toyKind) NewRestorer(*servers.Server) servers.Restorer     { return toyRestorer{} }
+func (toyKind) Forget(lifecycle.Resource, *servers.Set)          {}
+func (toyKind) Assume(lifecycle.Resource, lifecycle.Marked)      {}
+
+func (toyKind) PlanDeletion(*servers.Set, lifecycle.Resource, []lifecycle.Marked) error { return nil }
+
+func (toyKind) Check(context.Context, *imports.Source) ([]imports.Problem, error) { return nil, nil }
 
 func (k toyKind) ExternalKey(r lifecycle.Resource) mirror.Topic {
 	return mirror.DeviceTopic(k.Describe(r).Device)

@@ -74,7 +74,7 @@ func (n *Namespaces) fillIfAllowed(ctx context.Context) error {
 	return n.fill(ctx)
 }
 
-// fill fills the cache unless it is already filled. It blocks for up to syncLimit, and may be
+// fill fills the cache unless it is already filled. It blocks for up to SyncLimit, and may be
 // called again after an error.
 func (n *Namespaces) fill(ctx context.Context) error {
 	n.filling.Lock()
@@ -82,7 +82,7 @@ func (n *Namespaces) fill(ctx context.Context) error {
 	if n.filled.Load() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, syncLimit)
+	ctx, cancel := context.WithTimeout(ctx, SyncLimit)
 	defer cancel()
 	informer, err := n.cache.GetInformer(ctx, namespaceMetadata())
 	if err != nil {

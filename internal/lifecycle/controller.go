@@ -15,12 +15,12 @@ import (
 
 // kindController contains the state that the parts of a kind's controller share.
 type kindController struct {
-	kind   Kind
+	kind   ControllerKind
 	lister *Lister
 	// reader reads from caches.
 	reader   client.Reader
 	sets     *connection.Sets
-	usage    *UsageTracker
+	usage    Usage
 	labels   labeler
 	shard    connection.Shard
 	enqueuer *enqueuer
@@ -30,7 +30,7 @@ type kindController struct {
 	locks    resourceLocks
 }
 
-func newKindController(reader client.Reader, o Options, lister *Lister, k Kind) *kindController {
+func newKindController(reader client.Reader, o Options, lister *Lister, k ControllerKind) *kindController {
 	return &kindController{
 		kind: k, lister: lister, reader: reader, sets: o.Families.Of(k.Info().Family), usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
 		enqueuer: newEnqueuer(k.Info().Name, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond), started: time.Now(),

@@ -113,9 +113,9 @@ func (e *fakeExternal) Disconnect(context.Context) error {
 	return nil
 }
 
-// thingKind is the kind, with the external client of a test. It lacks the methods that only commands call.
+// thingKind is the kind, with the external client of a test. It lacks the methods that this package does not call.
 type thingKind struct {
-	Kind
+	ControllerKind
 
 	info     Info
 	external *fakeExternal
@@ -136,10 +136,8 @@ func (*thingKind) SetExternalName(Resource) error         { return nil }
 func (*thingKind) Subnet(Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
 func (*thingKind) ExternalKey(r Resource) mirror.Topic    { return externalKeyOf(r.(*thing)) }
 func (k *thingKind) Topics(r Resource) []mirror.Topic     { return []mirror.Topic{k.ExternalKey(r)} }
-func (*thingKind) Published(Resource) []mirror.Topic      { return nil }
 func (k *thingKind) Expect(Resource, Scope) bool          { return k.expects }
 func (*thingKind) Forget(Resource, *servers.Set)          {}
-func (*thingKind) Pause(Resource, *servers.Set)           {}
 
 func (k *thingKind) Restore(_ context.Context, _ Env, r Resource) (bool, error) { return k.restore(r) }
 
@@ -230,7 +228,7 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	o := Options{Logger: &p.log, Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Families: connection.Families{DHCP4: p.sets}, Usage: NewUsageTracker()}
+	o := Options{Logger: &p.log, Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Families: connection.Families{DHCP4: p.sets}, Usage: fakeUsage{}}
 	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t), things(l)), p, p)
 	p.metrics = o.Metrics
 	return p

@@ -19,6 +19,26 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
+// A Publisher is a kind whose status has values that other resources must not take.
+type Publisher interface {
+	// Published returns the topics of those values. The resources that depend on a topic are enqueued when
+	// the value is released.
+	Published(Resource) []mirror.Topic
+}
+
+func published(k ControllerKind, r Resource) []mirror.Topic {
+	if p, ok := k.(Publisher); ok {
+		return p.Published(r)
+	}
+	return nil
+}
+
+// An Expecter is a kind that prepares the first reconcile of a new resource.
+type Expecter interface {
+	// Expect reports whether it started a lookup in Kea whose result enqueues the resource.
+	Expect(Resource, Scope) bool
+}
+
 // headStart is how long a new resource waits for a lookup in Kea, such as its device's lease. Most
 // resources then become Ready in their first reconcile, without an intermediate status write.
 // Resources that are created together share one lookup.
@@ -50,8 +70,8 @@ func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqu
 	if ok && !h.mayServe(ctx, connection.RefOf(r)) {
 		return // At startup, other shards' resources would use up the queue's rate limit.
 	}
-	if ok && !e.IsInInitialList {
-		if s, ok := h.scopeNow(ctx, r); ok && h.kind.Expect(r, s) {
+	if k, expects := h.kind.(Expecter); ok && expects && !e.IsInInitialList {
+		if s, ok := h.scopeNow(ctx, r); ok && k.Expect(r, s) {
 			// The result of the lookup enqueues the resource. This is the fallback if no result arrives.
 			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, headStart)
 			return
@@ -66,7 +86,7 @@ func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqu
 	if r, ok := e.Object.(Resource); ok {
 		h.forget(r)
 		h.enqueueRivals(r)
-		h.enqueueSharing(r, h.kind.Published(r)...)
+		h.enqueueSharing(r, published(h.kind, r)...)
 	}
 	h.EnqueueRequestForObject.Delete(ctx, e, q)
 }
@@ -89,12 +109,12 @@ func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqu
 }
 
 // released returns the topics that a resource no longer publishes for its former servers after an update.
-func released(k Kind, before, now Resource) []mirror.Topic {
+func released(k ControllerKind, before, now Resource) []mirror.Topic {
 	if connection.RefOf(before) != connection.RefOf(now) {
-		return k.Published(before)
+		return published(k, before)
 	}
-	kept := k.Published(now)
-	return slices.DeleteFunc(k.Published(before), func(t mirror.Topic) bool { return slices.Contains(kept, t) })
+	kept := published(k, now)
+	return slices.DeleteFunc(published(k, before), func(t mirror.Topic) bool { return slices.Contains(kept, t) })
 }
 
 // enqueueRivals enqueues all resources that have the same external key as the given resource.

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,6 +23,13 @@ import (
 // A Kind is a kind of managed resource. Its methods accept only resources of that kind, and do not
 // modify them unless their comment says so.
 type Kind interface {
+	ControllerKind
+	CommandKind
+}
+
+// ControllerKind contains the methods of a kind that the controllers call. A kind may also implement
+// [Publisher], [Expecter], [Pauser], [LossRestorer] and [Maintainer].
+type ControllerKind interface {
 	Info() *Info
 
 	// SetExternalName modifies a resource: it derives the external name from the spec.
@@ -46,86 +52,34 @@ type Kind interface {
 	Connect(context.Context, Env, Resource) (ExternalClient, error)
 	// NewRestorer returns what repairs the kind's objects on a server after a restart of Kea.
 	NewRestorer(*servers.Server) servers.Restorer
+	// Forget drops what the servers remember about a resource that no longer uses them.
+	Forget(Resource, *servers.Set)
 
 	// Describe returns the object in Kea that a resource has or asks for.
 	Describe(Resource) Object
 	// Orphans returns the objects whose ownership marker names a resource of this cluster that does not
 	// exist. After an error, the result is incomplete.
 	Orphans(context.Context, *servers.Set, Exists) ([]Orphan, error)
+}
+
+// CommandKind contains the methods of a kind that only the commands plan, import and doctor call.
+type CommandKind interface {
 	// Marked returns the objects with an ownership marker of any cluster, once for each store.
 	Marked(context.Context, *servers.Set) ([]Marked, error)
 	// Stored returns a resource as the cluster must have stored it, if the resource owns a marked object. The result
 	// has only a spec. It is nil if the given resource, which may be empty, already identifies the object.
 	Stored(Resource, Marked) Resource
-	// Import returns the specs that describe the objects on some servers.
-	Import(context.Context, *imports.Source) (imports.Result, error)
-
-	Hooks
-}
-
-// Hooks are the methods that a Kind need not have. Embed NoHooks to omit them.
-type Hooks interface {
-	// Published returns the topics of the values in a resource's status that other resources must not
-	// take. The resources that depend on such a topic are enqueued when the value is released.
-	Published(Resource) []mirror.Topic
-	// Expect prepares the first reconcile of a new resource. It reports whether it started a lookup
-	// in Kea whose result enqueues the resource.
-	Expect(Resource, Scope) bool
-	// Forget drops what the servers remember about a resource that no longer uses them.
-	Forget(Resource, *servers.Set)
-	// Pause stops any work that the servers do in the background for a paused resource.
-	Pause(Resource, *servers.Set)
-	// Restore creates the object of a resource again on the servers that have lost it, if a reconcile
-	// would do nothing else first. It reports whether it has sent a write. The management policies allow
-	// Create and Update, and no method of the resource's external client is running.
-	Restore(context.Context, Env, Resource) (bool, error)
-	// KeepLateInitialized modifies a manifest as kubectl apply would: it copies the fields of the spec
-	// that the provider has set in the stored resource.
-	KeepLateInitialized(manifest, stored Resource)
 	// Assume modifies a manifest where the cluster cannot be read: it adds the status that a marked object implies.
 	Assume(Resource, Marked)
 	// PlanDeletion removes a resource's objects from the mirror of a dry run, or returns why they would stay.
 	PlanDeletion(*servers.Set, Resource, []Marked) error
+
+	// Import returns the specs that describe the objects on some servers.
+	Import(context.Context, *imports.Source) (imports.Result, error)
 	// Check returns what resources would report about the objects on some servers, except for the problems that
 	// package findings reports.
 	Check(context.Context, *imports.Source) ([]imports.Problem, error)
-	// Maintain does the work that belongs to no resource, until the context ends. The leader calls it once
-	// the cache is filled.
-	Maintain(context.Context, Env, logging.Logger)
 }
-
-// NoHooks implements Hooks with methods that do nothing.
-type NoHooks struct{}
-
-// Published implements Hooks.
-func (NoHooks) Published(Resource) []mirror.Topic { return nil }
-
-// Expect implements Hooks.
-func (NoHooks) Expect(Resource, Scope) bool { return false }
-
-// Forget implements Hooks.
-func (NoHooks) Forget(Resource, *servers.Set) {}
-
-// Pause implements Hooks.
-func (NoHooks) Pause(Resource, *servers.Set) {}
-
-// Restore implements Hooks.
-func (NoHooks) Restore(context.Context, Env, Resource) (bool, error) { return false, nil }
-
-// KeepLateInitialized implements Hooks.
-func (NoHooks) KeepLateInitialized(_, _ Resource) {}
-
-// Assume implements Hooks.
-func (NoHooks) Assume(Resource, Marked) {}
-
-// PlanDeletion implements Hooks.
-func (NoHooks) PlanDeletion(*servers.Set, Resource, []Marked) error { return nil }
-
-// Check implements Hooks.
-func (NoHooks) Check(context.Context, *imports.Source) ([]imports.Problem, error) { return nil, nil }
-
-// Maintain implements Hooks.
-func (NoHooks) Maintain(context.Context, Env, logging.Logger) {}
 
 // Info contains the constant properties of a Kind.
 type Info struct {

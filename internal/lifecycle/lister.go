@@ -21,8 +21,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// syncLimit is the timeout for filling a cache. The caller then tries again.
-const syncLimit = 2 * time.Minute
+// SyncLimit is the timeout for filling a cache. The caller then tries again.
+const SyncLimit = 2 * time.Minute
 
 // A Finder looks up resources by their external key. The results must not be modified.
 type Finder interface {
@@ -44,7 +44,7 @@ type Lister struct {
 }
 
 // NewLister returns the lister of a kind.
-func NewLister(informers cache.Informers, k Kind) *Lister {
+func NewLister(informers cache.Informers, k ControllerKind) *Lister {
 	return &Lister{
 		informers: informers, empty: k.Info().New(),
 		byConfig: cached.NewIndex("config", func(r Resource) []string { return []string{connection.RefOf(r).Key()} }),
@@ -58,14 +58,14 @@ func NewLister(informers cache.Informers, k Kind) *Lister {
 	}
 }
 
-// Fill waits for up to syncLimit until the cache is filled. It may be called again.
+// Fill waits for up to SyncLimit until the cache is filled. It may be called again.
 func (l *Lister) Fill(ctx context.Context) error {
 	l.filling.Lock()
 	defer l.filling.Unlock()
 	if l.store.Load() != nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, syncLimit)
+	ctx, cancel := context.WithTimeout(ctx, SyncLimit)
 	defer cancel()
 	store, err := cached.AddIndexers(ctx, l.informers, l.empty, l.indexers()...)
 	if err != nil {

@@ -41,7 +41,7 @@ type Outcome struct {
 // ReconcileOnce calls a kind's external client in the same order as the managed reconciler, but
 // without an API server: the results stay in mg, which must not be deleted. It writes to Kea unless
 // the set has a DryRun. policiesEnabled is Options.ManagementPolicies.
-func ReconcileOnce(ctx context.Context, k Kind, all Finder, mg Resource, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
+func ReconcileOnce(ctx context.Context, k ControllerKind, all Finder, mg Resource, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
 	policy := policyOf(mg, policiesEnabled)
 	if meta.IsPaused(mg) || policy.IsPaused() {
 		return out, ErrPaused

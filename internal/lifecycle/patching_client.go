@@ -27,7 +27,7 @@ import (
 type patchingClient struct {
 	client.Client
 
-	kind    Kind
+	kind    ControllerKind
 	written *cached.Writes
 }
 

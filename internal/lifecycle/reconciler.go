@@ -24,7 +24,7 @@ import (
 const keaTimeout = 5 * time.Minute
 
 // NewReconciler returns the reconciler of a kind without watches or a queue, for the kind's tests.
-func NewReconciler(kube client.Client, o Options, lister *Lister, k Kind, recorder event.Recorder) reconcile.Reconciler {
+func NewReconciler(kube client.Client, o Options, lister *Lister, k ControllerKind, recorder event.Recorder) reconcile.Reconciler {
 	return newReconciler(kube, o, newKindController(kube, o, lister, k), recorder, recorder)
 }
 
@@ -55,7 +55,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		managed.WithCreationGracePeriod(0),
 		managed.WithCriticalAnnotationUpdater(managed.CriticalAnnotationUpdateFn(func(context.Context, client.Object) error { return nil })),
 
-		// The UsageTracker counts usage without ProviderConfigUsage objects.
+		// Options.Usage counts the users without ProviderConfigUsage objects.
 		managed.WithProviderConfigUsageCleaner(resource.NewNopProviderConfigUsageCleaner()),
 	}
 	if o.ManagementPolicies {
@@ -71,7 +71,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 }
 
 // externalNameInitializer sets the external name in memory. The finalizer's patch saves the name.
-func externalNameInitializer(k Kind) managed.InitializerFn {
+func externalNameInitializer(k ControllerKind) managed.InitializerFn {
 	return func(ctx context.Context, mg resource.Managed) error {
 		if meta.WasDeleted(mg) {
 			return nil // A wrong external name must not block the deletion.

@@ -23,6 +23,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
+// A LossRestorer is a kind that restores its lost objects from the caches after a restart of Kea.
+type LossRestorer interface {
+	// Restore creates the object of a resource again on the servers that have lost it, if a reconcile
+	// would do nothing else first. It reports whether it has sent a write. The management policies allow
+	// Create and Update, and no method of the resource's external client is running.
+	Restore(context.Context, Env, Resource) (bool, error)
+}
+
 // triedPoll is how often a restore checks whether the servers of a new set have been read.
 const triedPoll = 20 * time.Millisecond
 
@@ -121,12 +129,16 @@ func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
 // restore restores the object of one resource. The lock keeps a deletion from finding nothing in Kea
 // and removing the finalizer just before the object returns.
 func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
+	k, restores := r.kind.(LossRestorer)
+	if !restores {
+		return
+	}
 	defer r.locks.lock(name)()
 	mg := r.kind.Info().New()
 	if err := r.reader.Get(ctx, name, mg, client.UnsafeDisableDeepCopy); err != nil || !r.mayRestore(mg) {
 		return
 	}
-	sent, err := r.kind.Restore(ctx, r.env, mg)
+	sent, err := k.Restore(ctx, r.env, mg)
 	if !sent || r.changeLogger == nil {
 		return
 	}

@@ -18,7 +18,7 @@ import (
 // A rename in Git creates one resource and deletes another, in either order. The deleted resource
 // leaves its object in Kea, with its marker, and the successor in the same namespace inherits it.
 type Rivals struct {
-	Kind Kind
+	Kind ControllerKind
 	// Self is the resource that is being reconciled.
 	Self Resource
 	// All contains the resources with the same external key. It may include Self.
@@ -29,7 +29,7 @@ type Rivals struct {
 }
 
 // RivalsOf returns the rivals of a resource. By default, they all name the same object.
-func (e Env) RivalsOf(k Kind, r Resource) Rivals {
+func (e Env) RivalsOf(k ControllerKind, r Resource) Rivals {
 	key := k.ExternalKey(r)
 	return Rivals{Kind: k, Self: r, All: e.All.With(key), Sets: e.Sets, SameObject: func(other Resource) bool { return k.ExternalKey(other) == key }}
 }
@@ -115,7 +115,7 @@ const (
 	activeAdopter
 )
 
-func precedenceOf(k Kind, r Resource) precedence {
+func precedenceOf(k ControllerKind, r Resource) precedence {
 	past, synced := k.Past(r), r.GetCondition(xpv2.TypeSynced)
 	switch {
 	case !Adopts(r) || !mayWrite(r) || past.Denied:
@@ -128,7 +128,7 @@ func precedenceOf(k Kind, r Resource) precedence {
 }
 
 // yields reports whether an update of a resource lets a younger rival take its object over.
-func yields(k Kind, before, now Resource) bool {
+func yields(k ControllerKind, before, now Resource) bool {
 	moved := connection.RefOf(before) != connection.RefOf(now)
 	return Adopts(before) && (moved || precedenceOf(k, before) > precedenceOf(k, now))
 }

@@ -17,7 +17,14 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
+
+// A Pauser is a kind for which the servers work in the background.
+type Pauser interface {
+	// Pause stops that work for a paused resource.
+	Pause(Resource, *servers.Set)
+}
 
 // scheduler decides whether the managed reconciler runs for a request, and when it runs next.
 type scheduler struct {
@@ -101,9 +108,9 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 		result, err = s.runOnce(ctx, req, state)
 	}
 	// An event handler could not do this, because a running reconcile would undo it.
-	if wasPaused(state.stored) {
+	if k, ok := s.kind.(Pauser); ok && wasPaused(state.stored) {
 		if set, ok := s.sets.Running(connection.RefOf(state.stored)); ok {
-			s.kind.Pause(state.stored, set)
+			k.Pause(state.stored, set)
 		}
 	}
 	switch {

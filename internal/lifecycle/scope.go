@@ -77,7 +77,7 @@ func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, erro
 	}
 	// Only a resource that may use its subnet protects the ProviderConfig. If the resource names the
 	// subnet by its ID, the servers must resolve the ID first.
-	isNew := !deleted && isNew(c.kind, r)
+	isNew := !deleted && IsNewUser(c.kind, r)
 	if isNew && !grant.NeedsPrefix(subnet) {
 		if s.endUsage, err = c.usage.Begin(ref, pc); err != nil {
 			return Scope{}, err
@@ -126,7 +126,7 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 	return Scope{
 		Servers: servers, Grant: grant,
 		CheckNew: func() error {
-			if !isNew(c.kind, r) {
+			if !IsNewUser(c.kind, r) {
 				return nil
 			}
 			if err := c.sets.CheckNew(connection.RefOf(r), c.kind.ExternalKey(r)); err != nil {
@@ -144,7 +144,7 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 			return err == nil && allowed
 		},
 		Admits: func(other Resource) bool {
-			if !isNew(c.kind, other) {
+			if !IsNewUser(c.kind, other) {
 				return true
 			}
 			pc, err := configOf(ctx, c.reader, connection.RefOf(other))

@@ -40,7 +40,7 @@ type Options struct {
 	CountInterval time.Duration
 
 	Families   connection.Families
-	Usage      *UsageTracker
+	Usage      Usage
 	Namespaces *Namespaces
 	// Shard selects the provider configurations whose resources are reconciled.
 	Shard connection.Shard
@@ -70,7 +70,6 @@ func (c *Controller) ScopeNow(ctx context.Context, r Resource) (s Scope, ok bool
 // Call Setup before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k Kind) *Controller {
 	out, trackUsage := &Controller{Kind: k, Lister: NewLister(mgr.GetCache(), k)}, o.Usage.Register(k)
-	o.Usage.lacks = g.Lacks
 	g.AddOnce(gate.Part{
 		Name: k.Info().Name + "s",
 		Need: gate.ToManage(k.Info().CRD),
@@ -95,6 +94,12 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k Kind) *Controller {
 	return out
 }
 
+// A Maintainer is a kind with work that belongs to no resource.
+type Maintainer interface {
+	// Maintain runs until the context ends. The leader calls it once the cache is filled.
+	Maintain(context.Context, Env, logging.Logger)
+}
+
 // add adds a controller to the running manager.
 func add(mgr ctrl.Manager, o Options, c *kindController) error {
 	o.Namespaces.listen(c.namespaceChanged)
@@ -107,12 +112,14 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 	if err != nil {
 		return err
 	}
-	err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-		c.kind.Maintain(ctx, c.env(oneTime), o.Logger)
-		return nil
-	}))
-	if err != nil {
-		return fmt.Errorf("cannot start the maintenance of %ss: %w", c.kind.Info().Name, err)
+	if k, ok := c.kind.(Maintainer); ok {
+		maintain := func(ctx context.Context) error {
+			k.Maintain(ctx, c.env(oneTime), o.Logger)
+			return nil
+		}
+		if err := mgr.Add(manager.RunnableFunc(maintain)); err != nil {
+			return fmt.Errorf("cannot start the maintenance of %ss: %w", c.kind.Info().Name, err)
+		}
 	}
 	events := &eventHandler{kindController: c}
 	err = ctrl.NewControllerManagedBy(mgr).

@@ -18,7 +18,7 @@ import (
 type statusWriter struct {
 	client.SubResourceWriter
 
-	kind    Kind
+	kind    ControllerKind
 	written *cached.Writes
 }
 

@@ -20,7 +20,7 @@ const saveTimeout = 5 * time.Second
 // trackedConnector wraps a kind's external clients in trackedClients.
 type trackedConnector struct {
 	env             Env
-	kind            Kind
+	kind            ControllerKind
 	kube            *patchingClient
 	locks           *resourceLocks
 	policiesEnabled bool
@@ -33,7 +33,7 @@ func (c *trackedConnector) Connect(ctx context.Context, mg Resource) (ExternalCl
 		return NothingToDelete(), nil // Every server confirmed the deletion in the first run.
 	}
 	external, err := c.kind.Connect(ctx, c.env, mg)
-	if isConfigMissing(err) && meta.WasDeleted(mg) && !isUser(c.kind, mg) {
+	if isConfigMissing(err) && meta.WasDeleted(mg) && !IsUser(c.kind, mg) {
 		return NothingToDelete(), nil // The ProviderConfig did not have to wait for this resource.
 	}
 	if err != nil {

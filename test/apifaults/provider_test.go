@@ -18,6 +18,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	managed "github.com/vitistack/provider-kea/internal/controller"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -70,7 +71,7 @@ func (fx *fixture) startProvider() {
 	var err error
 	p.controller, err = fx.kind.newController(intercepted, fx, lifecycle.Options{
 		Logger: logging.NewNopLogger(), Poll: 10 * time.Minute, ManagementPolicies: true,
-		Metrics: lifecycle.NewMetrics(), Families: families, Usage: lifecycle.NewUsageTracker(),
+		Metrics: lifecycle.NewMetrics(), Families: families, Usage: users.NewTracker(nil),
 	})
 	if err != nil {
 		fx.t.Fatal(err)

@@ -44,10 +44,18 @@ func asCreated(r lifecycle.Resource, now time.Time) {
 	r.SetGeneration(1)
 }
 
+// A lateInitializer is a kind whose controller sets fields of the spec.
+type lateInitializer interface {
+	// KeepLateInitialized copies those fields from the stored resource to a manifest that omits them.
+	KeepLateInitialized(manifest, stored lifecycle.Resource)
+}
+
 // asApplied turns a manifest into the result of applying it to a stored resource. Like kubectl
 // apply, it keeps what the provider has added: the status, annotations and the address.
 func asApplied(k lifecycle.Kind, r, stored lifecycle.Resource) {
-	k.KeepLateInitialized(r, stored)
+	if l, ok := k.(lateInitializer); ok {
+		l.KeepLateInitialized(r, stored)
+	}
 	lifecycle.ShareStatus(r, stored)
 	r.SetGeneration(stored.GetGeneration())
 	if !sameSpec(r, stored) {

@@ -22,7 +22,7 @@ var findingReasons = []string{
 	string(v1alpha1.ReasonMayServeDHCPv4), string(v1alpha1.ReasonMayServeDHCPv6),
 }
 
-// Check implements lifecycle.Hooks.
+// Check implements lifecycle.Kind.
 func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Problem, _ error) {
 	for _, part := range eachHost(ctx, from, (*importer).check) {
 		out = append(out, part.problems...)

@@ -28,7 +28,7 @@ const (
 	heldRetry = time.Minute
 )
 
-// Maintain implements lifecycle.Hooks. It releases and restores held reservations, which have no resource
+// Maintain implements lifecycle.Maintainer. It releases and restores held reservations, which have no resource
 // that could be reconciled.
 func (k *kind) Maintain(ctx context.Context, env lifecycle.Env, log logging.Logger) {
 	s := environment{env, k}

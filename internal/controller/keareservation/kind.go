@@ -29,11 +29,14 @@ var (
 	V6 lifecycle.Kind = newKind(kea.DHCPv6, v1alpha1.KeaReservation6GroupResource, &v1alpha1.KeaReservation6List{})
 )
 
-type kind struct {
-	lifecycle.NoHooks
+type kind struct{ info lifecycle.Info }
 
-	info lifecycle.Info
-}
+var _ interface {
+	lifecycle.Publisher
+	lifecycle.Expecter
+	lifecycle.LossRestorer
+	lifecycle.Maintainer
+} = (*kind)(nil)
 
 func newKind(family kea.Family, resource schema.GroupResource, emptyList client.ObjectList) *kind {
 	k := &kind{info: lifecycle.Info{
@@ -149,17 +152,17 @@ func (*kind) Describe(r lifecycle.Resource) lifecycle.Object {
 // NewRestorer implements lifecycle.Kind.
 func (*kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewRestorer(s) }
 
-// Published implements lifecycle.Hooks.
+// Published implements lifecycle.Publisher.
 func (*kind) Published(r lifecycle.Resource) []mirror.Topic { return publishedBy(Parse(r)) }
 
-// Expect implements lifecycle.Hooks. It looks up the lease of a device whose spec has no address.
+// Expect implements lifecycle.Expecter. It looks up the lease of a device whose spec has no address.
 func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) bool {
 	mg := Parse(r)
 	desired, err := desiredInScope(mg, scope)
 	return err == nil && len(mg.Addresses) == 0 && apply.Expect(scope.Servers, desired)
 }
 
-// Forget implements lifecycle.Hooks.
+// Forget implements lifecycle.Kind.
 func (*kind) Forget(r lifecycle.Resource, set *servers.Set) {
 	if desired, err := desiredOf(Parse(r)); err == nil {
 		apply.Forget(set, desired)

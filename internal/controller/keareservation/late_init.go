@@ -64,7 +64,7 @@ func (e *external) unpins(err error, creating bool) bool {
 	return creating
 }
 
-// KeepLateInitialized implements lifecycle.Hooks.
+// KeepLateInitialized copies the address of a stored resource to a manifest that has none, for provider plan.
 func (*kind) KeepLateInitialized(manifest, stored lifecycle.Resource) {
 	if mg := Parse(manifest); len(mg.Addresses) == 0 {
 		mg.SetAddresses(Parse(stored).Addresses)

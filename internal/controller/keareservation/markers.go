@@ -72,12 +72,12 @@ func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resour
 	return stored
 }
 
-// Assume implements lifecycle.Hooks. The status lets the resource follow a subnet that is widened.
+// Assume implements lifecycle.Kind. The status lets the resource follow a subnet that is widened.
 func (*kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 	Parse(r).SetStatus(Status{SubnetID: new(int64(m.SubnetID)), Addresses: m.Addresses})
 }
 
-// PlanDeletion implements lifecycle.Hooks.
+// PlanDeletion implements lifecycle.Kind.
 func (*kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
 	now, delay := time.Now(), set.Release().Delay
 	for _, m := range objects {

@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Check implements lifecycle.Hooks. It returns the warnings of a KeaSubnet that only observes each subnet.
+// Check implements lifecycle.Kind. It returns the warnings of a KeaSubnet that only observes each subnet.
 func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Problem, _ error) {
 	reserved := map[netip.Addr]bool{}
 	for _, s := range from.Servers {

@@ -29,11 +29,9 @@ var (
 	V6 lifecycle.Kind = newKind(kea.DHCPv6, v1alpha1.KeaSubnet6Kind, v1alpha1.KeaSubnet6GroupResource, &v1alpha1.KeaSubnet6List{})
 )
 
-type kind struct {
-	lifecycle.NoHooks
+type kind struct{ info lifecycle.Info }
 
-	info lifecycle.Info
-}
+var _ lifecycle.Pauser = (*kind)(nil)
 
 func newKind(family kea.Family, name string, resource schema.GroupResource, emptyList client.ObjectList) *kind {
 	k := &kind{info: lifecycle.Info{
@@ -122,12 +120,12 @@ func (k *kind) Describe(r lifecycle.Resource) lifecycle.Object {
 // NewRestorer implements lifecycle.Kind.
 func (*kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewRestorer(s) }
 
-// Forget implements lifecycle.Hooks. It stops the servers from restoring the subnet.
+// Forget implements lifecycle.Kind. It stops the servers from restoring the subnet.
 func (*kind) Forget(r lifecycle.Resource, set *servers.Set) {
 	if desired, err := desiredOf(r); err == nil {
 		apply.Forget(set, desired)
 	}
 }
 
-// Pause implements lifecycle.Hooks.
+// Pause implements lifecycle.Pauser.
 func (k *kind) Pause(r lifecycle.Resource, set *servers.Set) { k.Forget(r, set) }

@@ -59,7 +59,7 @@ func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resour
 	return stored
 }
 
-// Assume implements lifecycle.Hooks. The status identifies a subnet whose prefix the manifest widens.
+// Assume implements lifecycle.Kind. The status identifies a subnet whose prefix the manifest widens.
 func (k *kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 	if subnet, _ := k.Subnet(r); subnet.Prefix != m.Subnet.Prefix {
 		status := statusOf(r)
@@ -68,7 +68,7 @@ func (k *kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 	}
 }
 
-// PlanDeletion implements lifecycle.Hooks.
+// PlanDeletion implements lifecycle.Kind.
 func (*kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
 	subnets := map[string]kea.Subnet{}
 	for _, m := range objects {

@@ -19,9 +19,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // InUseFinalizer blocks the deletion of a provider configuration that is in use. The name is
@@ -45,7 +45,7 @@ type usageReconciler struct {
 	configs configs
 	// reader reads from the API server.
 	reader   client.Reader
-	usage    *lifecycle.UsageTracker
+	usage    *users.Tracker
 	shard    connection.Shard
 	recorder event.Recorder
 }
@@ -109,7 +109,7 @@ func terminating(pc config, message string) xpv2.Condition {
 }
 
 // inUse returns the condition of a deleted provider configuration with users.
-func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc config, by []lifecycle.KindCount) xpv2.Condition {
+func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc config, by []users.KindCount) xpv2.Condition {
 	message := inUseMessage(ref, by)
 	if !namespaceTerminating(ctx, r.reader, pc) { // A terminating namespace does not allow recreating the object.
 		message += "; if the configuration was deleted by mistake, restore it with: " + undoCommand(ref)
@@ -130,7 +130,7 @@ func undoCommand(ref connection.Ref) string {
 
 // inUseMessage describes the remaining users, with counts where known, and gives the command that
 // lists them.
-func inUseMessage(ref connection.Ref, by []lifecycle.KindCount) string {
+func inUseMessage(ref connection.Ref, by []users.KindCount) string {
 	who, kinds, verb, where := make([]string, len(by)), make([]string, len(by)), "use", "--all-namespaces"
 	for i, k := range by {
 		who[i], kinds[i] = k.Kind+"s", strings.ToLower(k.Kind)+"s"
@@ -148,7 +148,7 @@ func inUseMessage(ref connection.Ref, by []lifecycle.KindCount) string {
 		where = "--namespace=" + ref.Namespace
 	}
 	return fmt.Sprintf("%s %s this configuration: delete the resources listed by kubectl get %s %s --field-selector=%s=%s,%s=%s",
-		strings.Join(who, " and "), verb, strings.Join(kinds, ","), where, lifecycle.FieldConfigKind, ref.Kind, lifecycle.FieldConfigName, ref.Name)
+		strings.Join(who, " and "), verb, strings.Join(kinds, ","), where, users.FieldConfigKind, ref.Kind, users.FieldConfigName, ref.Name)
 }
 
 // report writes the number of users and conditions, if they have changed.

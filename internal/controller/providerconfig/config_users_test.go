@@ -30,8 +30,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -60,7 +60,7 @@ var deletedAt = metav1.NewTime(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))
 
 // usageReconcilerOf returns a usageReconciler for a ClusterProviderConfig "a" with the finalizer,
 // and its client.
-func usageReconcilerOf(t *testing.T, u *lifecycle.UsageTracker, deleted bool, faults interceptor.Funcs, objects ...client.Object) (*usageReconciler, client.Client) {
+func usageReconcilerOf(t *testing.T, u *users.Tracker, deleted bool, faults interceptor.Funcs, objects ...client.Object) (*usageReconciler, client.Client) {
 	t.Helper()
 	s := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(s), extv1.AddToScheme(s), corev1.AddToScheme(s)); err != nil {
@@ -86,21 +86,21 @@ func usageReconcilerOf(t *testing.T, u *lifecycle.UsageTracker, deleted bool, fa
 	}, c
 }
 
-// newUsageTracker returns a UsageTracker for KeaReservations that has not started counting yet.
-func newUsageTracker() (*lifecycle.UsageTracker, func(context.Context, cache.Informers) error) {
-	u := lifecycle.NewUsageTracker()
+// newUsageTracker returns a users.Tracker for KeaReservations that has not started counting yet.
+func newUsageTracker() (*users.Tracker, func(context.Context, cache.Informers) error) {
+	u := users.NewTracker(nil)
 	count := u.Register(keareservation.V4)
 	return u, count
 }
 
-// unwatched returns a UsageTracker that has not counted yet.
-func unwatched() *lifecycle.UsageTracker {
+// unwatched returns a users.Tracker that has not counted yet.
+func unwatched() *users.Tracker {
 	u, _ := newUsageTracker()
 	return u
 }
 
-// watched returns a UsageTracker that has counted n users.
-func watched(n int) *lifecycle.UsageTracker {
+// watched returns a users.Tracker that has counted n users.
+func watched(n int) *users.Tracker {
 	u, count := newUsageTracker()
 	all := make([]client.Object, n)
 	for i := range all {
@@ -112,8 +112,8 @@ func watched(n int) *lifecycle.UsageTracker {
 	return u
 }
 
-// watchedAlone returns a UsageTracker that has counted KeaReservations, but not yet KeaSubnets.
-func watchedAlone() *lifecycle.UsageTracker {
+// watchedAlone returns a users.Tracker that has counted KeaReservations, but not yet KeaSubnets.
+func watchedAlone() *users.Tracker {
 	u, count := newUsageTracker()
 	u.Register(keasubnet.V4)
 	if err := count(context.Background(), testenv.Informers()); err != nil {
@@ -151,7 +151,7 @@ func TestRelease(t *testing.T) {
 		`kubectl patch clusterproviderconfigs.kea.crossplane.io a --type=merge --patch='{"metadata":{"finalizers":null}}' && kubectl create --filename=a.yaml`
 	cases := map[string]struct {
 		reason string
-		usage  *lifecycle.UsageTracker
+		usage  *users.Tracker
 		faults interceptor.Funcs
 		there  []client.Object
 		// stays is the expected Terminating message, or "" if the configuration is released.
@@ -223,13 +223,13 @@ func TestInUseMessage(t *testing.T) {
 	t.Parallel()
 	const tail = " --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a"
 	cases := map[string]struct {
-		by   []lifecycle.KindCount
+		by   []users.KindCount
 		want string
 	}{
-		"Subnet":  {by: []lifecycle.KindCount{{Kind: "KeaSubnet", N: 1}}, want: "1 KeaSubnet uses this configuration: delete the resources listed by kubectl get keasubnets"},
-		"Unknown": {by: []lifecycle.KindCount{{Kind: "KeaSubnet"}}, want: "KeaSubnets use this configuration: delete the resources listed by kubectl get keasubnets"},
+		"Subnet":  {by: []users.KindCount{{Kind: "KeaSubnet", N: 1}}, want: "1 KeaSubnet uses this configuration: delete the resources listed by kubectl get keasubnets"},
+		"Unknown": {by: []users.KindCount{{Kind: "KeaSubnet"}}, want: "KeaSubnets use this configuration: delete the resources listed by kubectl get keasubnets"},
 		"Both": {
-			by:   []lifecycle.KindCount{{Kind: "KeaReservation", N: 3}, {Kind: "KeaSubnet", N: 1}},
+			by:   []users.KindCount{{Kind: "KeaReservation", N: 3}, {Kind: "KeaSubnet", N: 1}},
 			want: "3 KeaReservations and 1 KeaSubnet use this configuration: delete the resources listed by kubectl get keareservations,keasubnets",
 		},
 	}
@@ -256,7 +256,7 @@ func TestUndo(t *testing.T) {
 			ns.DeletionTimestamp = &deletedAt
 		}
 		r, _ := usageReconcilerOf(t, watched(1), true, interceptor.Funcs{}, ns)
-		if message := r.inUse(t.Context(), own, pc, []lifecycle.KindCount{{Kind: v1alpha1.KeaReservationKind, N: 1}}).Message; strings.Contains(message, undo) != want {
+		if message := r.inUse(t.Context(), own, pc, []users.KindCount{{Kind: v1alpha1.KeaReservationKind, N: 1}}).Message; strings.Contains(message, undo) != want {
 			t.Errorf("the namespace is deleted: %t; the message is %q", deleted, message)
 		}
 	}

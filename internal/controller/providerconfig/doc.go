@@ -8,8 +8,8 @@
 //	      ▲                        │   ▲                              │
 //	      └─────── status ─────────┘   └───────── queueSource ◀───────┘
 //
-//	managed resources ──▶ lifecycle.UsageTracker ──▶ usageReconciler: status.users, finalizer
-//	                            └──────────────────▶ orphansReconciler: status.orphans ◀── servers.Set
+//	managed resources ──▶ users.Tracker ──▶ usageReconciler: status.users, finalizer
+//	                            └─────────▶ orphansReconciler: status.orphans ◀── servers.Set
 //
 // setup.go registers the controllers, which read and write through configs.go. reconciler and
 // orphansReconciler each run once per DHCP version, so that kea-dhcp6 cannot delay kea-dhcp4.
@@ -17,7 +17,7 @@
 // command. old_usages.go removes a finalizer that older versions added.
 //
 // A deleted configuration loses its finalizer when the API server lists no user and no reconcile is
-// creating one (UsageTracker.Begin). The UsageTracker's count plays no part in this decision.
+// creating one (users.Tracker.Begin). The users.Tracker's count plays no part in this decision.
 // Configurations in another process's shard are ignored (shard_events.go).
 //
 // queueSource.mu and cluster.mu each guard the fields of their struct, and are never held together.

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -42,11 +43,11 @@ const (
 type orphansReconciler struct {
 	configs configs
 	sets    *connection.Sets
-	usage   *lifecycle.UsageTracker
+	usage   *users.Tracker
 }
 
 // setupOrphans adds the controller that counts orphans.
-func setupOrphans(mgr ctrl.Manager, c configs, sets *connection.Sets, usage *lifecycle.UsageTracker) error {
+func setupOrphans(mgr ctrl.Manager, c configs, sets *connection.Sets, usage *users.Tracker) error {
 	changed := &queueSource{kind: c.kind.name, delay: orphansDelay}
 	usage.Listen(changed.add)
 	sets.Listen(changed.addServers)

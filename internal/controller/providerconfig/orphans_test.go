@@ -24,9 +24,9 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -78,7 +78,7 @@ func gauge(t *testing.T, name, config string) float64 {
 }
 
 // orphansOf is a reconciler with a ClusterProviderConfig "orphans" that has a status, and counts writes.
-func orphansOf(t *testing.T, u *lifecycle.UsageTracker, before int64, getErr error, objects ...client.Object) (r *orphansReconciler, pc *v1alpha1.ClusterProviderConfig, writes *int) {
+func orphansOf(t *testing.T, u *users.Tracker, before int64, getErr error, objects ...client.Object) (r *orphansReconciler, pc *v1alpha1.ClusterProviderConfig, writes *int) {
 	t.Helper()
 	s := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(s), corev1.AddToScheme(s)); err != nil {
@@ -118,7 +118,7 @@ func TestOrphans(t *testing.T) {
 	const unknown = -1
 	cases := map[string]struct {
 		reason string
-		usage  *lifecycle.UsageTracker
+		usage  *users.Tracker
 		there  []client.Object
 		host   kea.Reservation
 		// second adds a server that was never read to the configuration. closed means that no set runs.

@@ -23,6 +23,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -44,7 +45,7 @@ type reconciler struct {
 	sets    *connection.Sets
 	shard   connection.Shard
 	network connection.DialSettings
-	usage   *lifecycle.UsageTracker
+	usage   *users.Tracker
 	// kinds is used only for DHCPv6, whose managed resource is optional.
 	kinds optionalKinds
 	// running is the context in which the sets run. It is canceled when the manager stops.

@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
@@ -38,7 +39,7 @@ const bySecret = "secret"
 // Setup adds the controllers for each kind of provider configuration once its CRD is served. The
 // controllers keep running if the CRD is deleted. They ignore provider configurations outside the
 // shard. The server sets run until ctx is canceled.
-func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.DialSettings, usage *lifecycle.UsageTracker) {
+func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.DialSettings, usage *users.Tracker) {
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
 		c := newConfigs(mgr.GetClient(), k)
@@ -130,7 +131,7 @@ func (filledCache) WaitForCacheSync(context.Context) bool { return true }
 
 // setupUsage adds the controller that counts a configuration's users and blocks its deletion while
 // it is in use.
-func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *lifecycle.UsageTracker) error {
+func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *users.Tracker) error {
 	name := xpconfig.ControllerName(c.kind.name)
 	changed := &queueSource{kind: c.kind.name, delay: usageDelay}
 	usage.Listen(changed.add)

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -48,7 +49,7 @@ func (fx *fixture) start() {
 	fx.sets.Listen(func(_ connection.Ref, c mirror.Changes) { fx.config.Notify(c) })
 	fx.reconciler = lifecycle.NewReconciler(&fx.api, lifecycle.Options{
 		Logger: logging.NewNopLogger(), Poll: time.Hour, ManagementPolicies: true,
-		Metrics: lifecycle.NewMetrics(), Families: families, Usage: lifecycle.NewUsageTracker(),
+		Metrics: lifecycle.NewMetrics(), Families: families, Usage: users.NewTracker(nil),
 	}, fx.lister, withGrants{fx.kind, fx.grants}, fx)
 	fx.ctx, fx.kill = context.WithCancel(context.Background())
 	fx.configure()
@@ -119,19 +120,20 @@ func (fx *fixture) notify(c mirror.Changes) {
 
 // watch enqueues the resources that a write to the API server concerns.
 func (fx *fixture) watch(before, now lifecycle.Resource) {
+	published := fx.kind.(lifecycle.Publisher).Published
 	switch {
 	case before == nil:
-		fx.kind.Expect(now, fx.scopeOf(now))
+		fx.kind.(lifecycle.Expecter).Expect(now, fx.scopeOf(now))
 	case now == nil:
 		fx.kind.Forget(before, fx.set)
-		fx.notify(mirror.TopicsChanged(append(fx.kind.Published(before), fx.kind.ExternalKey(before))...))
+		fx.notify(mirror.TopicsChanged(append(published(before), fx.kind.ExternalKey(before))...))
 		fx.printf("%s is gone", before.GetName())
 	default:
 		if resource.DesiredStateChanged().Update(watch.UpdateEvent{ObjectOld: before, ObjectNew: now}) {
 			fx.enqueued[now.GetName()] = true
 		}
-		kept := fx.kind.Published(now)
-		fx.notify(mirror.TopicsChanged(slices.DeleteFunc(fx.kind.Published(before), func(t mirror.Topic) bool { return slices.Contains(kept, t) })...))
+		kept := published(now)
+		fx.notify(mirror.TopicsChanged(slices.DeleteFunc(published(before), func(t mirror.Topic) bool { return slices.Contains(kept, t) })...))
 	}
 }
 
@@ -196,7 +198,7 @@ func (fx *fixture) restoreAll() {
 	}}
 	for _, name := range fx.names() {
 		if r := fx.api.get(name); !meta.WasDeleted(r) {
-			_, _ = fx.kind.Restore(fx.ctx, env, r)
+			_, _ = fx.kind.(lifecycle.LossRestorer).Restore(fx.ctx, env, r)
 		}
 	}
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package lifecycle
+// Package users counts the managed resources that use each provider configuration, and decides when a
+// terminating configuration has none left.
+package users
 
 import (
 	"context"
@@ -11,8 +13,6 @@ import (
 	"time"
 	"unique"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -20,26 +20,15 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// isUser reports whether a resource needs its provider configuration to delete its object from Kea.
-// A resource that is not allowed counts only if its object was created.
-func isUser(k Kind, r Resource) bool {
-	past := k.Past(r)
-	return meta.FinalizerExists(r, managed.FinalizerName) && (past.Existed || !past.Denied)
-}
-
-// isNew reports whether a resource has yet to start using its provider configuration. A terminating
-// configuration accepts no new users.
-func isNew(k Kind, r Resource) bool { return !isUser(k, r) || k.Past(r).IsNew() }
-
-// UsageTracker counts the resources that use each provider configuration, from the events of the
-// shared cache. Its methods are safe for concurrent use.
-type UsageTracker struct {
+// Tracker counts the resources that use each provider configuration, from the events of the
+// shared cache. It keeps its own counters, because an index of the cache copies all keys for each count.
+// Its methods are safe for concurrent use.
+type Tracker struct {
 	// kinds contains the registered kinds. It does not change after the manager has started.
-	kinds Kinds
-	// lacks reports whether a kind is not served or may not be watched. The tracker does not wait for
-	// such a kind, because the permission may never be granted. lacks may be nil.
+	kinds lifecycle.Kinds
 	lacks func(gate.CRD) bool
 
 	mu sync.Mutex // guards the fields below
@@ -66,27 +55,29 @@ type user struct {
 	types.NamespacedName
 }
 
-// NewUsageTracker returns an empty UsageTracker.
-func NewUsageTracker() *UsageTracker {
-	return &UsageTracker{
+// NewTracker returns an empty Tracker. lacks reports whether a kind is not served or may not be watched. The
+// tracker does not wait for such a kind, because the permission may never be granted. lacks may be nil.
+func NewTracker(lacks func(gate.CRD) bool) *Tracker {
+	return &Tracker{
+		lacks:   lacks,
 		counted: map[string]bool{}, configs: map[user]unique.Handle[connection.Ref]{}, counts: map[connection.Ref]map[string]int64{},
 		beginning: map[connection.Ref]int{}, closed: map[connection.Ref]types.UID{}, listed: map[connection.Ref]time.Time{},
 	}
 }
 
 // Register adds a kind whose resources use provider configurations. Call it before the manager
-// starts. The returned function starts counting the resources. It blocks for up to syncLimit until
+// starts. The returned function starts counting the resources. It blocks for up to lifecycle.SyncLimit until
 // the cache is filled, and may be called again after an error.
-func (u *UsageTracker) Register(k Kind) (count func(context.Context, cache.Informers) error) {
+func (u *Tracker) Register(k lifecycle.Kind) (count func(context.Context, cache.Informers) error) {
 	u.kinds = append(u.kinds, k)
 	return func(ctx context.Context, c cache.Informers) error { return u.watch(ctx, c, k) }
 }
 
-func (u *UsageTracker) watch(ctx context.Context, c cache.Informers, k Kind) error {
+func (u *Tracker) watch(ctx context.Context, c cache.Informers, k lifecycle.Kind) error {
 	if u.IsCounted(k.Info().Name) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, syncLimit)
+	ctx, cancel := context.WithTimeout(ctx, lifecycle.SyncLimit)
 	defer cancel()
 	informer, err := c.GetInformer(ctx, k.Info().New())
 	if err != nil {
@@ -107,7 +98,7 @@ func (u *UsageTracker) watch(ctx context.Context, c cache.Informers, k Kind) err
 
 // reset drops the counts of a failed watch. The next watch would not report the resources that were
 // deleted in between.
-func (u *UsageTracker) reset(k Kind) {
+func (u *Tracker) reset(k lifecycle.Kind) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for who, ref := range u.configs {
@@ -119,14 +110,14 @@ func (u *UsageTracker) reset(k Kind) {
 }
 
 // handler returns a handler that counts the resources of a kind.
-func (u *UsageTracker) handler(k Kind) toolscache.ResourceEventHandler {
+func (u *Tracker) handler(k lifecycle.Kind) toolscache.ResourceEventHandler {
 	set := func(o any) {
-		r, ok := o.(Resource)
+		r, ok := o.(lifecycle.Resource)
 		if !ok {
 			return
 		}
 		ref := connection.Ref{}
-		if isUser(k, r) {
+		if lifecycle.IsUser(k, r) {
 			ref = connection.RefOf(r)
 		}
 		u.set(user{k.Info().Name, types.NamespacedName{Namespace: r.GetNamespace(), Name: r.GetName()}}, ref)
@@ -143,7 +134,7 @@ func (u *UsageTracker) handler(k Kind) toolscache.ResourceEventHandler {
 }
 
 // set records the provider configuration of a user. The zero Ref removes the user.
-func (u *UsageTracker) set(who user, now connection.Ref) {
+func (u *Tracker) set(who user, now connection.Ref) {
 	u.mu.Lock()
 	before := connection.Ref{}
 	if ref, ok := u.configs[who]; ok {
@@ -166,7 +157,7 @@ func (u *UsageTracker) set(who user, now connection.Ref) {
 }
 
 // add adjusts the count of a provider configuration. The caller must hold mu.
-func (u *UsageTracker) add(ref connection.Ref, kind string, n int64) {
+func (u *Tracker) add(ref connection.Ref, kind string, n int64) {
 	if ref == (connection.Ref{}) {
 		return
 	}
@@ -184,10 +175,12 @@ func (u *UsageTracker) add(ref connection.Ref, kind string, n int64) {
 
 // setCounted records that all resources of a kind are counted. Until every kind is counted, a
 // provider configuration may have unknown users.
-func (u *UsageTracker) setCounted(k Kind) {
+func (u *Tracker) setCounted(k lifecycle.Kind) {
 	u.mu.Lock()
 	u.counted[k.Info().Name] = true
-	u.known = u.known || !slices.ContainsFunc(u.kinds, func(k Kind) bool { return !u.counted[k.Info().Name] && (u.lacks == nil || !u.lacks(k.Info().CRD)) })
+	u.known = u.known || !slices.ContainsFunc(u.kinds, func(k lifecycle.Kind) bool {
+		return !u.counted[k.Info().Name] && (u.lacks == nil || !u.lacks(k.Info().CRD))
+	})
 	known, all := u.known, slices.Collect(maps.Keys(u.counts))
 	u.mu.Unlock()
 	if known {
@@ -196,23 +189,23 @@ func (u *UsageTracker) setCounted(k Kind) {
 }
 
 // Kinds returns the registered kinds.
-func (u *UsageTracker) Kinds() Kinds { return u.kinds }
+func (u *Tracker) Kinds() lifecycle.Kinds { return u.kinds }
 
 // IsCounted reports whether the cache has all resources of a kind.
-func (u *UsageTracker) IsCounted(kind string) bool {
+func (u *Tracker) IsCounted(kind string) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.counted[kind]
 }
 
 // Listen registers a function that is called with each provider configuration whose users change. It must not block.
-func (u *UsageTracker) Listen(changed func(connection.Ref)) {
+func (u *Tracker) Listen(changed func(connection.Ref)) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.listeners = append(u.listeners, changed)
 }
 
-func (u *UsageTracker) announce(refs ...connection.Ref) {
+func (u *Tracker) announce(refs ...connection.Ref) {
 	u.mu.Lock()
 	listeners := slices.Clone(u.listeners)
 	u.mu.Unlock()
@@ -224,7 +217,7 @@ func (u *UsageTracker) announce(refs ...connection.Ref) {
 }
 
 // Count returns the number of users of a provider configuration, and whether it is known yet.
-func (u *UsageTracker) Count(ref connection.Ref) (n int64, known bool) {
+func (u *Tracker) Count(ref connection.Ref) (n int64, known bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, ofKind := range u.counts[ref] {
@@ -235,7 +228,7 @@ func (u *UsageTracker) Count(ref connection.Ref) (n int64, known bool) {
 
 // CountKinds returns the number of resources of some kinds that are known to use a provider
 // configuration.
-func (u *UsageTracker) CountKinds(ref connection.Ref, kinds Kinds) (n int64) {
+func (u *Tracker) CountKinds(ref connection.Ref, kinds lifecycle.Kinds) (n int64) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, k := range kinds {
@@ -253,7 +246,7 @@ type KindCount struct {
 
 // countKinds returns the users of a provider configuration by kind, or nothing until all kinds are
 // counted.
-func (u *UsageTracker) countKinds(ref connection.Ref) []KindCount {
+func (u *Tracker) countKinds(ref connection.Ref) []KindCount {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	counts := u.counts[ref]
@@ -270,7 +263,7 @@ func (u *UsageTracker) countKinds(ref connection.Ref) []KindCount {
 // Begin keeps a configuration from being deleted until end is called, which must happen exactly
 // once. A reconcile calls Begin before its resource becomes a user, and end when the API server has
 // stored that. Begin returns an error if the configuration is already being deleted.
-func (u *UsageTracker) Begin(ref connection.Ref, pc resource.ProviderConfig) (end func(), err error) {
+func (u *Tracker) Begin(ref connection.Ref, pc resource.ProviderConfig) (end func(), err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if pc.GetDeletionTimestamp() != nil || u.closed[ref] == pc.GetUID() {
@@ -280,7 +273,7 @@ func (u *UsageTracker) Begin(ref connection.Ref, pc resource.ProviderConfig) (en
 	return func() { u.end(ref) }, nil
 }
 
-func (u *UsageTracker) end(ref connection.Ref) {
+func (u *Tracker) end(ref connection.Ref) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.beginning[ref]--; u.beginning[ref] == 0 {
@@ -290,7 +283,7 @@ func (u *UsageTracker) end(ref connection.Ref) {
 
 // Close stops a provider configuration from accepting new users, even if a cache has not seen its
 // deletion yet. It reports whether a reconcile is between Begin and end.
-func (u *UsageTracker) Close(ref connection.Ref, uid types.UID) (beginning bool) {
+func (u *Tracker) Close(ref connection.Ref, uid types.UID) (beginning bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.closed[ref] = uid
@@ -303,7 +296,7 @@ const listInterval = time.Minute
 
 // listDue reports whether to list the users of a provider configuration in the API server. Listing
 // is expensive because it walks over all resources.
-func (u *UsageTracker) listDue(ref connection.Ref, now time.Time) bool {
+func (u *Tracker) listDue(ref connection.Ref, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.known && len(u.counts[ref]) > 0 && now.Sub(u.listed[ref]) < listInterval {
@@ -314,7 +307,7 @@ func (u *UsageTracker) listDue(ref connection.Ref, now time.Time) bool {
 }
 
 // Forget drops a deleted provider configuration.
-func (u *UsageTracker) Forget(ref connection.Ref) {
+func (u *Tracker) Forget(ref connection.Ref) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	delete(u.closed, ref)

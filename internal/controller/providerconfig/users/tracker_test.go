@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package lifecycle
+package users
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -21,17 +22,20 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestUsageTracker: users are counted by what happens to KeaReservations, and a change is announced once.
-func TestUsageTracker(t *testing.T) {
+// The counts follow the events of the resources, and each change is announced once.
+func TestTracker(t *testing.T) {
 	t.Parallel()
-	u := NewUsageTracker()
+	u := NewTracker(nil)
 	announced := map[string]int{}
 	u.Listen(func(ref connection.Ref) { announced[ref.Name]++ })
-	h := u.handler(things(nil))
+	h := u.handler(keareservation.V4)
 	was := func(reason string, known bool, a, b, times int) {
 		t.Helper()
 		for name, want := range map[string]int{"a": a, "b": b} {
@@ -45,9 +49,9 @@ func TestUsageTracker(t *testing.T) {
 		clear(announced)
 	}
 	h.OnAdd(userOf("a"), true)
-	h.OnAdd(newThing(func(r *thing) { r.Name = "default" }), true)
+	h.OnAdd(userOf("default", unprotected, func(r *v1alpha1.KeaReservation) { r.Name = "default" }), true)
 	was("No change is announced before the initial count is complete.", false, 1, 0, 0)
-	u.setCounted(things(nil))
+	u.setCounted(keareservation.V4)
 	was("The users are announced when the initial count is complete.", true, 1, 0, 1)
 	h.OnUpdate(userOf("a"), userOf("a", existed))
 	h.OnUpdate(userOf("a", existed), userOf("a", existed, denied))
@@ -71,16 +75,14 @@ func TestUsageTracker(t *testing.T) {
 	}
 }
 
-// TestKinds: the users of a provider configuration are known once those of every kind are that is served. Before that, one that is
-// in use would lose its finalizer.
+// The count is unknown until every served kind is counted.
 func TestKinds(t *testing.T) {
 	t.Parallel()
-	one, other := things(nil), things(nil)
-	other.info.Name = "Other"
+	one, other := keareservation.V4, keasubnet.V4
 	for name, lacking := range map[string]bool{"Served": false, "Missing": true} {
 		t.Run(name, func(t *testing.T) {
-			u := NewUsageTracker()
-			u.kinds, u.lacks = Kinds{one, other}, func(gate.CRD) bool { return lacking }
+			u := NewTracker(nil)
+			u.kinds, u.lacks = lifecycle.Kinds{one, other}, func(gate.CRD) bool { return lacking }
 			u.setCounted(one)
 			if _, known := u.Count(refOf("a")); known != lacking {
 				t.Errorf("Count(...) after one of two kinds: known %t, want %t", known, lacking)
@@ -93,13 +95,12 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// TestWatchAgain: what was counted by a watch that did not come about, and went unseen after that, is
-// not counted for ever.
+// A second watch drops the users that a failed watch has counted.
 func TestWatchAgain(t *testing.T) {
 	t.Parallel()
-	u := NewUsageTracker()
-	u.handler(things(nil)).OnAdd(userOf("a"), true)
-	if err := u.watch(t.Context(), testenv.Informers(), things(nil)); err != nil {
+	u := NewTracker(nil)
+	u.handler(keareservation.V4).OnAdd(userOf("a"), true)
+	if err := u.watch(t.Context(), testenv.Informers(), keareservation.V4); err != nil {
 		t.Fatal(err)
 	}
 	if n, known := u.Count(refOf("a")); n != 0 || !known {
@@ -107,19 +108,18 @@ func TestWatchAgain(t *testing.T) {
 	}
 }
 
-// TestWatchOnce: where a later step of the start has failed, the users that are known stay known. With none, the credentials of a
-// lost Secret would be dropped.
+// A repeated start keeps the known users. Without users, the credentials of a lost Secret would be dropped.
 func TestWatchOnce(t *testing.T) {
 	t.Parallel()
-	u := NewUsageTracker()
-	count := u.Register(things(nil))
+	u := NewTracker(nil)
+	count := u.Register(keareservation.V4)
 	lost := false
 	u.Listen(func(ref connection.Ref) {
 		n, _ := u.Count(ref)
 		lost = lost || ref == refOf("a") && n < 2
 	})
 	for range 2 {
-		if err := count(t.Context(), testenv.Informers(userOf("a"), userOf("a", func(r *thing) { r.Name = "b" }))); err != nil {
+		if err := count(t.Context(), testenv.Informers(userOf("a"), userOf("a", func(r *v1alpha1.KeaReservation) { r.Name = "b" }))); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -128,12 +128,11 @@ func TestWatchOnce(t *testing.T) {
 	}
 }
 
-// TestBegin: a configuration that is being deleted gets no new users, also if a cache does not know
-// yet that it is.
+// A terminating configuration gets no new users, even if a cache does not show its deletion yet.
 func TestBegin(t *testing.T) {
 	t.Parallel()
 	const message = `cannot use ClusterProviderConfig "a" because it is being deleted: recreate it after the deletion, or set spec.providerConfigRef to another configuration`
-	u := NewUsageTracker()
+	u := NewTracker(nil)
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "1"}}
 	end, err := u.Begin(refOf("a"), pc)
 	if err != nil {
@@ -163,11 +162,19 @@ func TestBegin(t *testing.T) {
 	}
 }
 
-func unprotected(r *thing) { r.Finalizers = nil }
+func unprotected(r *v1alpha1.KeaReservation) { r.Finalizers = nil }
+func existed(r *v1alpha1.KeaReservation)     { r.Status.AtProvider.IPAddress = "10.123.0.50" }
+func denied(r *v1alpha1.KeaReservation) {
+	r.SetConditions(lifecycle.Unavailable(string(v1alpha1.ReasonNotAllowed), ""))
+}
+
+func terminating() *v1alpha1.ClusterProviderConfig {
+	return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", DeletionTimestamp: new(metav1.Now())}}
+}
 
 // userOf is a resource that uses a ClusterProviderConfig, unless it is changed.
-func userOf(config string, changes ...func(*thing)) *thing {
-	r := newThing(protected)
+func userOf(config string, changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
+	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", Finalizers: []string{managed.FinalizerName}}}
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config}
 	for _, change := range changes {
 		change(r)
@@ -179,41 +186,12 @@ func refOf(name string) connection.Ref {
 	return connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name}
 }
 
-// TestIsNew: which resources keep a provider configuration, and which are refused by one that is being deleted.
-func TestIsNew(t *testing.T) {
-	cases := map[string]struct {
-		reason        string
-		it            *thing
-		counts, isNew bool
-	}{
-		"Waits":          {reason: "A resource with the finalizer is a user, and is new until its creation starts.", it: userOf("a"), counts: true, isNew: true},
-		"Reserved":       {reason: "A resource that was created in Kea is an existing user.", it: userOf("a", existed), counts: true},
-		"Creating":       {reason: "A resource whose creation has started is an existing user.", it: userOf("a", begun), counts: true},
-		"NoFinalizer":    {reason: "A resource without the finalizer is not a user.", it: userOf("a", unprotected), isNew: true},
-		"FinalizerTaken": {reason: "A resource whose finalizer was removed is not a user, even if it was created in Kea.", it: userOf("a", existed, unprotected), isNew: true},
-		"NotAllowed":     {reason: "A resource that is NotAllowed and was never created is not a user.", it: userOf("a", denied), isNew: true},
-		"Revoked":        {reason: "A resource that is NotAllowed is still a user if it was created in Kea.", it: userOf("a", denied, existed), counts: true},
-		"Forged":         {reason: "The external-create-pending annotation does not make a NotAllowed resource a user, because a tenant can set it.", it: userOf("a", denied, begun), isNew: true},
-	}
-	k := things(nil)
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			if got := isUser(k, tc.it); got != tc.counts {
-				t.Errorf("%s\nisUser(...): %t", tc.reason, got)
-			}
-			if got := isNew(k, tc.it); got != tc.isNew {
-				t.Errorf("%s\nisNew(...): %t", tc.reason, got)
-			}
-		})
-	}
-}
-
 // TestInUseAsksSeldom: while users are known, the API server is not asked for them at each change.
 func TestInUseAsksSeldom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		u := NewUsageTracker()
-		count := u.Register(things(nil))
-		if err := count(t.Context(), testenv.Informers(userOf("a"), userOf("a", func(r *thing) { r.Name = "b" }))); err != nil {
+		u := NewTracker(nil)
+		count := u.Register(keareservation.V4)
+		if err := count(t.Context(), testenv.Informers(userOf("a"), userOf("a", func(r *v1alpha1.KeaReservation) { r.Name = "b" }))); err != nil {
 			t.Fatal(err)
 		}
 		s := runtime.NewScheme()
@@ -227,7 +205,7 @@ func TestInUseAsksSeldom(t *testing.T) {
 		}}).Build()
 		check := func(reason string, want int) {
 			t.Helper()
-			if _, err := u.InUse(t.Context(), kube, refOf("a"), config(closing)); err != nil || lists != want {
+			if _, err := u.InUse(t.Context(), kube, refOf("a"), terminating()); err != nil || lists != want {
 				t.Errorf("%s\nthe API server was asked %d times, want %d: %v", reason, lists, want, err)
 			}
 		}
@@ -244,7 +222,7 @@ func TestInUseAsksSeldom(t *testing.T) {
 	})
 }
 
-// TestInUseKinds: the kinds of the users are told apart, and one that cannot be listed does not hide the users of another one.
+// A kind that cannot be listed does not hide the users of another kind.
 func TestInUseKinds(t *testing.T) {
 	t.Parallel()
 	forbidden := kerrors.NewForbidden(v1alpha1.KeaSubnetGroupResource, "", nil)
@@ -263,26 +241,27 @@ func TestInUseKinds(t *testing.T) {
 		l.(*v1alpha1.KeaReservationList).Items = []v1alpha1.KeaReservation{*userOf("a")}
 		return nil
 	}}).Build()
-	one, other := things(nil), things(nil)
-	other.info.Name, other.info.NewList = "KeaSubnet", func() client.ObjectList { return &v1alpha1.KeaSubnetList{} }
-	u := NewUsageTracker()
-	u.kinds = Kinds{other, one}
-	by, err := u.InUse(t.Context(), kube, refOf("a"), config(closing))
-	if diff := cmp.Diff([]KindCount{{Kind: one.info.Name}}, by); diff != "" || err != nil {
+	one, other := keareservation.V4, keasubnet.V4
+	u := NewTracker(nil)
+	u.kinds = lifecycle.Kinds{other, one}
+	by, err := u.InUse(t.Context(), kube, refOf("a"), terminating())
+	if diff := cmp.Diff([]KindCount{{Kind: one.Info().Name}}, by); diff != "" || err != nil {
 		t.Errorf("InUse(...) before users are known: %v; -want, +got:\n%s", err, diff)
 	}
 	u.handler(one).OnAdd(userOf("a"), true)
-	u.handler(other).OnAdd(userOf("a"), true)
+	subnet := &v1alpha1.KeaSubnet{ObjectMeta: userOf("a").ObjectMeta}
+	subnet.SetProviderConfigReference(userOf("a").GetProviderConfigReference())
+	u.handler(other).OnAdd(subnet, true)
 	u.setCounted(one)
 	u.setCounted(other)
-	by, err = u.InUse(t.Context(), kube, refOf("a"), config(closing))
-	if diff := cmp.Diff([]KindCount{{one.info.Name, 1}, {"KeaSubnet", 1}}, by); diff != "" || err != nil {
+	by, err = u.InUse(t.Context(), kube, refOf("a"), terminating())
+	if diff := cmp.Diff([]KindCount{{one.Info().Name, 1}, {"KeaSubnet", 1}}, by); diff != "" || err != nil {
 		t.Errorf("InUse(...): %v; -want, +got:\n%s", err, diff)
 	}
 	isEmpty = true
-	u = NewUsageTracker()
-	u.kinds = Kinds{other, one}
-	if by, err := u.InUse(t.Context(), kube, refOf("a"), config(closing)); len(by) > 0 || !kerrors.IsForbidden(err) {
+	u = NewTracker(nil)
+	u.kinds = lifecycle.Kinds{other, one}
+	if by, err := u.InUse(t.Context(), kube, refOf("a"), terminating()); len(by) > 0 || !kerrors.IsForbidden(err) {
 		t.Errorf("InUse(...) without other users: %v, %v", by, err)
 	}
 }

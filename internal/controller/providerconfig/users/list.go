@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package lifecycle
+package users
 
 import (
 	"cmp"
@@ -19,6 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kube"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // Selectable fields of every kind.
@@ -44,7 +45,7 @@ type usageList struct {
 // users, or else a kind that has a user in the API server. While users are counted, the API server
 // is asked once a minute. InUse returns an error if a kind cannot be listed and no other kind has
 // users.
-func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref connection.Ref, pc resource.ProviderConfig) ([]KindCount, error) {
+func (u *Tracker) InUse(ctx context.Context, reader client.Reader, ref connection.Ref, pc resource.ProviderConfig) ([]KindCount, error) {
 	if !u.listDue(ref, time.Now()) {
 		if known := u.countKinds(ref); len(known) > 0 { // The last user may have just been deleted.
 			return known, nil
@@ -71,7 +72,7 @@ func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref conn
 }
 
 // requires reports whether a provider configuration needs a kind.
-func requires(pc resource.ProviderConfig, k Kind) bool {
+func requires(pc resource.ProviderConfig, k lifecycle.Kind) bool {
 	c, ok := pc.(interface {
 		GetSpec() *v1alpha1.ProviderConfigSpec
 	})
@@ -79,7 +80,7 @@ func requires(pc resource.ProviderConfig, k Kind) bool {
 }
 
 // kind reports whether any resource of a kind is a user. A kind without a CRD has no users.
-func (s usageList) kind(ctx context.Context, k Kind) (bool, error) {
+func (s usageList) kind(ctx context.Context, k lifecycle.Kind) (bool, error) {
 	all := []client.ListOption{client.InNamespace(s.ref.Namespace)}
 	its := append([]client.ListOption{client.MatchingFields{FieldConfigKind: s.ref.Kind, FieldConfigName: s.ref.Name}}, all...)
 	used, err := s.anyOf(ctx, k, its)
@@ -98,13 +99,13 @@ func (s usageList) kind(ctx context.Context, k Kind) (bool, error) {
 }
 
 // anyOf reports whether a list of resources contains a user.
-func (s usageList) anyOf(ctx context.Context, k Kind, opts []client.ListOption) (bool, error) {
+func (s usageList) anyOf(ctx context.Context, k lifecycle.Kind, opts []client.ListOption) (bool, error) {
 	for o, err := range kube.List(ctx, s.reader, k.Info().NewList(), usagePageSize, opts...) {
 		if err != nil {
 			return false, fmt.Errorf("cannot list %ss to find users of the provider configuration: %w", k.Info().Name, err)
 		}
-		r := o.(Resource)
-		if connection.RefOf(r) != s.ref || !isUser(k, r) || s.refused(k, r) {
+		r := o.(lifecycle.Resource)
+		if connection.RefOf(r) != s.ref || !lifecycle.IsUser(k, r) || s.refused(k, r) {
 			continue
 		}
 		if k.Past(r).Existed {
@@ -119,8 +120,8 @@ func (s usageList) anyOf(ctx context.Context, k Kind, opts []client.ListOption) 
 
 // refused reports whether a resource was refused because it was created after the deletion of the
 // configuration.
-func (s usageList) refused(k Kind, r Resource) bool {
-	return isNew(k, r) && r.GetCreationTimestamp().After(s.config.GetDeletionTimestamp().Time)
+func (s usageList) refused(k lifecycle.Kind, r lifecycle.Resource) bool {
+	return lifecycle.IsNewUser(k, r) && r.GetCreationTimestamp().After(s.config.GetDeletionTimestamp().Time)
 }
 
 // isBarred reports whether spec.access allows a namespace nothing. Otherwise, a tenant in that
@@ -140,7 +141,7 @@ func (s usageList) isBarred(ctx context.Context, namespace string) (bool, error)
 
 // crdExists reports whether the CRD of a kind exists, even if the kind is not being served. It
 // lists the CRDs because the provider may not get a single CRD when it runs without Crossplane.
-func (s usageList) crdExists(ctx context.Context, k Kind) (bool, error) {
+func (s usageList) crdExists(ctx context.Context, k lifecycle.Kind) (bool, error) {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
 	err := s.reader.List(ctx, l, client.MatchingFields{metav1.ObjectNameField: k.Info().CRD.GroupResource().String()})

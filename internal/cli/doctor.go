@@ -54,13 +54,12 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 			return err
 		}
 		defer set.Close()
-		d := doctor.NewDaemon(doctor.Servers(target, set))
+		checks := doctor.ObjectChecks(ctx, kinds, set)
 		if target.Family == kea.DHCPv4 {
 			usage = doctor.UsageOf(set)
-			d.Findings = append(d.Findings, usage.Check(d.Servers)...)
+			checks = slices.Insert(checks, 0, usage.Check())
 		}
-		d.Findings = append(d.Findings, doctor.CheckObjects(ctx, kinds, set, d.Findings)...)
-		daemons = append(daemons, d)
+		daemons = append(daemons, doctor.NewDaemon(doctor.Servers(target, set), checks...))
 	}
 	var cluster []findings.Finding
 	if t.Kube != nil {

@@ -44,7 +44,7 @@ func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 func (s *Server) ForChecks() *findings.Server {
 	status := s.currentStatus()
 	out := s.forWarnings(status.Storage)
-	out.Disabled, out.SocketErrors = s.loop.lastStatus.Disabled, s.loop.lastStatus.SocketErrors
+	out.Mirror, out.Disabled, out.SocketErrors = s.mirror, s.loop.lastStatus.Disabled, s.loop.lastStatus.SocketErrors
 	if s.Result().DatabaseUnknown {
 		out.Storage = ""
 	}

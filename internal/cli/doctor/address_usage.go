@@ -9,7 +9,6 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/allocation"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
@@ -47,9 +46,13 @@ func (u Usage) subnets() []SubnetUsage {
 	return out
 }
 
-// Check reports the subnets that are nearly full. A full subnet is only a warning, because the check
+// Check returns the check for subnets that are nearly full. A full subnet is only a warning, because the check
 // full-pools reports the error if DHCP clients are affected.
-func (u Usage) Check(read []*findings.Server) []findings.Finding {
+func (u Usage) Check() findings.SetCheck {
+	return findings.SetCheck{Code: codeUsage, Run: u.check, Success: fmt.Sprintf("every IPv4 subnet is less than %d%% full", findings.FullPercent)}
+}
+
+func (u Usage) check(read []*findings.Server) []findings.Finding {
 	var out []findings.Finding
 	if i := slices.IndexFunc(read, func(s *findings.Server) bool { return s.Err != nil || s.HostsErr != nil }); i >= 0 {
 		out = append(out, findings.Finding{Severity: findings.Skipped, Message: read[i].Name + ": " + findings.NotRead})
@@ -75,12 +78,6 @@ func (u Usage) Check(read []*findings.Server) []findings.Finding {
 			Message: fmt.Sprintf("at least %d%% of a subnet's allocatable addresses are in use (%s)", findings.FullPercent, findings.Count(len(full), "subnet")),
 			Remedy:  "enlarge a pool, add a pool, or delete unused reservations",
 		})
-	}
-	if len(out) == 0 {
-		out = append(out, findings.Finding{Severity: findings.OK, Message: fmt.Sprintf("every IPv4 subnet is less than %d%% full", findings.FullPercent)})
-	}
-	for i := range out {
-		out[i].Code, out[i].Daemon = codeUsage, findings.Daemon(kea.DHCPv4)
 	}
 	return out
 }

@@ -36,7 +36,7 @@ func TestUsageFindings(t *testing.T) {
 		"UnknownPools": {usage: Usage{unknown: []netip.Prefix{subnet}}, want: findings.Skipped, text: "10.0.0.0/24"},
 		"UnreadServer": {usage: usageWith(100, 0, 0), server: findings.Server{Name: "kea2", Err: errors.New("down")}, want: findings.Skipped, text: "kea2"},
 	} {
-		got := tc.usage.Check([]*findings.Server{&tc.server})
+		got := slices.DeleteFunc(findings.Check([]*findings.Server{&tc.server}, tc.usage.Check()), func(f findings.Finding) bool { return f.Code != codeUsage })
 		if len(got) != 1 || got[0].Severity != tc.want || !strings.Contains(fmt.Sprint(got[0].Message, got[0].Items), tc.text) {
 			t.Errorf("%s: want %s with %q, got %#v", name, tc.want, tc.text, got)
 		}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -17,31 +16,23 @@ import (
 
 func objectsCode(t lifecycle.ObjectType) string { return string(t) + "-problems" }
 
-// CheckObjects runs the checks of the kinds on the objects in a set that servers.ReadOnce returned. It omits the
-// problems that the earlier findings report.
-func CheckObjects(ctx context.Context, kinds lifecycle.Kinds, set *servers.Set, earlier []findings.Finding) (out []findings.Finding) {
-	reported := map[string]bool{}
-	for _, f := range earlier {
-		for _, item := range f.Items {
-			subject, _, _ := strings.Cut(item, ": ")
-			reported[subject] = reported[subject] || f.Code == findings.CodeSelection
-		}
-	}
+// ObjectChecks returns the check of each kind's objects in a set that servers.ReadOnce returned.
+func ObjectChecks(ctx context.Context, kinds lifecycle.Kinds, set *servers.Set) (out []findings.SetCheck) {
 	from := imports.NewSource(set, nil)
 	for _, k := range kinds.In(set.Family()) {
-		for _, f := range checkKind(ctx, k, &from, reported) {
-			f.Code, f.Daemon = objectsCode(k.Info().Object), findings.Daemon(set.Family())
-			out = append(out, f)
-		}
+		out = append(out, findings.SetCheck{
+			Code: objectsCode(k.Info().Object), Success: fmt.Sprintf("a %s would report no further problem", k.Info().Name),
+			Run: func([]*findings.Server) []findings.Finding { return checkKind(ctx, k, &from) },
+		})
 	}
 	return out
 }
 
-func checkKind(ctx context.Context, k lifecycle.Kind, from *imports.Source, reported map[string]bool) []findings.Finding {
+func checkKind(ctx context.Context, k lifecycle.Kind, from *imports.Source) []findings.Finding {
 	object := k.Info().Object
 	problems, err := k.Check(ctx, from)
 	items := map[bool][]string{}
-	for _, p := range slices.DeleteFunc(problems, func(p imports.Problem) bool { return reported[p.SameAs] }) {
+	for _, p := range problems {
 		items[p.Harmful] = append(items[p.Harmful], kea.Printable(p.Subject+": "+p.Message, kea.MaxMessage))
 	}
 	out := slices.Concat(
@@ -63,9 +54,6 @@ func checkKind(ctx context.Context, k lifecycle.Kind, from *imports.Source, repo
 		case object == lifecycle.Reservation && s.Result().DatabaseErr != nil:
 			skipped(s.Name + ": " + s.Result().DatabaseErr.Error())
 		}
-	}
-	if len(out) == 0 {
-		return []findings.Finding{{Severity: findings.OK, Message: fmt.Sprintf("a %s would report no further problem", k.Info().Name)}}
 	}
 	return out
 }

@@ -74,13 +74,14 @@ func Servers(t *connection.CommandTarget, set *servers.Set) []*findings.Server {
 
 // A Daemon contains what was read from the servers of one family.
 type Daemon struct {
-	Servers []*findings.Server
-	// Findings contains the results of findings.Check, Usage.Check and CheckObjects.
+	Servers  []*findings.Server
 	Findings []findings.Finding
 }
 
 // NewDaemon checks some servers.
-func NewDaemon(servers []*findings.Server) Daemon { return Daemon{servers, findings.Check(servers)} }
+func NewDaemon(servers []*findings.Server, more ...findings.SetCheck) Daemon {
+	return Daemon{servers, findings.Check(servers, more...)}
+}
 
 // NewReport joins the findings about the servers and the cluster.
 func NewReport(daemons []Daemon, usage Usage, cluster []findings.Finding) Report {

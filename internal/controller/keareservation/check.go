@@ -5,22 +5,14 @@ package keareservation
 import (
 	"context"
 	"slices"
+	"time"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
-
-// findingReasons are the reasons of conditions for which package findings has a check, or that concern only a write.
-var findingReasons = []string{
-	string(v1alpha1.ReasonAddressConflict), string(v1alpha1.ReasonSubnetNotFound), string(v1alpha1.ReasonHookMissing),
-	string(v1alpha1.ReasonOtherReservation), string(v1alpha1.ReasonHidesReservation), string(v1alpha1.ReasonIgnoredByKea),
-	string(v1alpha1.ReasonOwnedByAnother), string(v1alpha1.ReasonAddressDiffers), string(v1alpha1.ReasonOpaqueOption),
-	string(v1alpha1.ReasonMayServeDHCPv4), string(v1alpha1.ReasonMayServeDHCPv6),
-}
 
 // Check implements lifecycle.Kind.
 func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Problem, _ error) {
@@ -59,14 +51,14 @@ func (im *importer) check(h *host) {
 		add(imports.Problem{Message: err.Error()})
 		return
 	}
-	if info := decide.InfoOf(o.State); info.Blocked && !slices.Contains(findingReasons, info.Reason) {
+	if reason, _ := decide.EvidenceOf(decide.InfoOf(o.State).Reason); reason.InDoctor {
 		add(imports.Problem{Message: o.Message, Harmful: true})
 	}
-	if o.Outranked {
-		add(imports.Problem{Message: outranked(h.device), SameAs: findings.Describe(h.copies[0].Host)})
+	if o.Outranked && !im.isUnused(h) {
+		add(imports.Problem{Message: outranked(h.device)})
 	}
 	for _, w := range o.Cautions {
-		if !slices.Contains(findingReasons, w.Reason) {
+		if !w.IsFinding {
 			add(imports.Problem{Message: w.Message})
 		}
 	}
@@ -76,4 +68,13 @@ func (im *importer) check(h *host) {
 	if o.Occupant != nil {
 		add(imports.Problem{Message: "the address is leased to another client or declined, so the device gets it only when that lease ends"})
 	}
+}
+
+// isUnused reports whether a reservation serves no client on some server, which package findings reports.
+func (im *importer) isUnused(h *host) bool {
+	first := h.copies[0].Host
+	return slices.ContainsFunc(im.Servers, func(s *imports.Server) bool {
+		winner, silences := findings.PreferredTo(first, im.Set.Mirror.Machine(s.Name, first.SubnetID, h.device, time.Now()))
+		return winner != nil || silences
+	})
 }

@@ -29,7 +29,7 @@ func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Pro
 		views = withSubnet(views)
 		for _, w := range decide.Decide(views, bare, ownership.Owner{}).Warnings {
 			// A reservation keeps Kea from leasing the address of a router.
-			if !w.IsFinding() && (!w.Router.IsValid() || !reserved[w.Router] || !prefix.Contains(w.Router)) {
+			if !w.IsFinding && (!w.Router.IsValid() || !reserved[w.Router] || !prefix.Contains(w.Router)) {
 				out = append(out, imports.Problem{Subject: subject, Message: w.Message, Harmful: w.Ineffective || w.Router.IsValid()})
 			}
 		}

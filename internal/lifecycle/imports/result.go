@@ -77,8 +77,6 @@ type Problem struct {
 	Subject, Message string
 	// Harmful means that clients are affected.
 	Harmful bool
-	// SameAs, if set, begins the item of a finding that may already report the problem.
-	SameAs string
 }
 
 // A Spec is the name and the spec.forProvider of a resource.

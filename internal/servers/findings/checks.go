@@ -42,6 +42,14 @@ type comparison struct {
 	success string
 }
 
+// A SetCheck examines the servers of one family together.
+type SetCheck struct {
+	Code string
+	Run  func([]*Server) []Finding
+	// Success is the message if Run returns nothing.
+	Success string
+}
+
 var checks = []check{
 	{code: "connection", run: checkConnection},
 	{code: "tls", run: checkTLS},
@@ -60,7 +68,7 @@ var checks = []check{
 		success: "Kea looks up reservations by hardware address in every subnet"},
 	{code: "ignored-reservations", needs: []need{answer, configuration, hosts}, wants: []need{wholeDatabase}, run: checkIgnoredReservations,
 		success: "no setting makes Kea ignore an existing reservation"},
-	{code: CodeSelection, needs: []need{answer, configuration, hosts}, wants: []need{wholeDatabase, leases}, run: checkSelection,
+	{code: "reservation-selection", needs: []need{answer, configuration, hosts}, wants: []need{wholeDatabase, leases}, run: checkSelection,
 		success: "no reservation hides another reservation or leaves its client without an address"},
 	{code: "match-client-id", needs: []need{answer, configuration}, run: checkMatchClientID, only: dhcp4,
 		success: "Kea identifies clients by hardware address in every subnet"},
@@ -80,9 +88,6 @@ var checks = []check{
 }
 
 const codePartner = "ha-partner"
-
-// CodeSelection is the code of the check that finds hidden reservations.
-const CodeSelection = "reservation-selection"
 
 var comparisons = []comparison{
 	{"subnets-differ", []need{answer, subnets}, compareSubnets, "the servers have the same subnets"},
@@ -107,8 +112,9 @@ func Codes(f kea.Family) []string {
 }
 
 // Check runs all checks on the servers of one family. It returns at least one finding for each check
-// of each server, followed by at least one finding for each check of the servers together.
-func Check(servers []*Server) []Finding {
+// of each server, followed by at least one finding for each check of the servers together. more
+// contains the checks that depend on other packages.
+func Check(servers []*Server, more ...SetCheck) []Finding {
 	if len(servers) == 0 {
 		return nil
 	}
@@ -123,6 +129,9 @@ func Check(servers []*Server) []Finding {
 	out = append(out, labeled(codePartner, "", checkPartners(servers))...)
 	for _, c := range comparisons {
 		out = append(out, labeled(c.code, "", c.runOn(servers))...)
+	}
+	for _, c := range more {
+		out = append(out, labeled(c.Code, "", orPassed(c.Run(servers), c.Success))...)
 	}
 	for i := range out {
 		out[i].Daemon = Daemon(servers[0].Family)

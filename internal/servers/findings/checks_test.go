@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -96,6 +97,25 @@ func (s *Server) ignorePool() {
 	s.editPolicy(10, func(p *kea.SubnetPolicy) {
 		p.ReservationsOutOfPool, p.Pools = true, []kea.Pool{pool("10.0.0.100-10.0.0.109")}
 	})
+}
+
+// checkAll is Check for servers whose mirror is not filled yet.
+func checkAll(servers []*Server) []Finding {
+	for _, s := range servers {
+		s.fillMirror()
+	}
+	return Check(servers)
+}
+
+func (s *Server) fillMirror() {
+	s.Mirror = mirror.NewOf(s.Family, "")
+	snapshot := s.Mirror.BeginSnapshot(s.Name, now)
+	snapshot.SetSubnets(s.Subnets)
+	for store, hosts := range s.Hosts {
+		snapshot.AddHosts(store, hosts)
+	}
+	snapshot.BeginLeases(now).Add(s.Leases)
+	s.Mirror.Commit(snapshot, mirror.Settings{Primary: memory, Database: true, SubnetsKnown: true, LeasesKnown: true, Configuration: s.Configuration}, now)
 }
 
 // expect checks the severity and code of every finding that is not OK, and a part of their text.
@@ -283,7 +303,7 @@ func TestCheckOneServer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := healthy("kea1")
 			tc.edit(s)
-			expect(t, Check([]*Server{s}), tc.want, tc.text)
+			expect(t, checkAll([]*Server{s}), tc.want, tc.text)
 			if got := Warnings(s); len(got) != tc.status {
 				t.Errorf("want %d warnings in the status, got %q", tc.status, got)
 			}
@@ -331,7 +351,7 @@ func TestCheckSeveralServers(t *testing.T) {
 			a.join("kea2", "hot-standby")
 			b.join("kea1", "hot-standby")
 			tc.edit(a, b)
-			expect(t, Check([]*Server{a, b}), tc.want, tc.text)
+			expect(t, checkAll([]*Server{a, b}), tc.want, tc.text)
 		})
 	}
 }
@@ -349,10 +369,10 @@ func TestCheckHub(t *testing.T) {
 		hub.nameSubnet(id, branch.Name)
 		branch.join("hub", "hot-standby")
 	}
-	expect(t, Check([]*Server{east, west, hub}), "", "")
+	expect(t, checkAll([]*Server{east, west, hub}), "", "")
 	hub.addSubnet(12, "10.0.2.0/24")
 	hub.nameSubnet(12, "west")
-	expect(t, Check([]*Server{east, west, hub}), "error subnets-differ", "west lacks 10.0.2.0/24")
+	expect(t, checkAll([]*Server{east, west, hub}), "error subnets-differ", "west lacks 10.0.2.0/24")
 }
 
 // TestUnreadServer checks that no check passes for a server that could not be read.
@@ -366,7 +386,7 @@ func TestUnreadServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var codes, got []string
-			for _, f := range Check([]*Server{healthy("kea1"), {Name: "kea2", URL: "https://kea2", Err: tc.err}}) {
+			for _, f := range checkAll([]*Server{healthy("kea1"), {Name: "kea2", URL: "https://kea2", Err: tc.err}}) {
 				if f.Server == "kea1" {
 					continue
 				}

@@ -71,7 +71,7 @@ func TestCheckDHCPv6(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a, b := healthy6("kea1"), healthy6("kea2")
 			tc.edit(a, b)
-			found := Check([]*Server{a, b})
+			found := checkAll([]*Server{a, b})
 			expect(t, found, tc.want, tc.text)
 			for _, f := range found {
 				if text := fmt.Sprint(f, f.Items, f.Paste); f.Daemon != "dhcp6" || aboutDHCPv4.MatchString(text) {

@@ -45,7 +45,7 @@ func checkOptions(s *Server) []Finding {
 	for _, h := range s.AllHosts() {
 		if h.HasOptions() {
 			r := h.Reservation()
-			check(Describe(h), r.OptionData, definitions, r.ClientClasses)
+			check(describeHost(h), r.OptionData, definitions, r.ClientClasses)
 		}
 	}
 	return slices.Concat(

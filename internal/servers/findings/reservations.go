@@ -79,17 +79,17 @@ func checkIgnoredReservations(s *Server) []Finding {
 		p, exists := s.Configuration.Subnets[h.SubnetID]
 		switch {
 		case !s.looksUp(h.Identifier.Type):
-			byType, types[h.Identifier.Type] = append(byType, Describe(h)), true
+			byType, types[h.Identifier.Type] = append(byType, describeHost(h)), true
 		case h.SubnetID == 0:
 			if !usesGlobal && !s.Configuration.Globals.EarlyLookup {
-				global = append(global, Describe(h))
+				global = append(global, describeHost(h))
 			}
 		case !exists:
-			stray = append(stray, Describe(h))
+			stray = append(stray, describeHost(h))
 		case !p.ReservationsInSubnet:
-			notInSubnet = append(notInSubnet, Describe(h))
+			notInSubnet = append(notInSubnet, describeHost(h))
 		case p.ReservationsOutOfPool && slices.ContainsFunc(h.Addresses(), p.IgnoresAddress):
-			inPool = append(inPool, Describe(h))
+			inPool = append(inPool, describeHost(h))
 		}
 	}
 	ignored := func(items []string, reason, remedy, paste string) []Finding {
@@ -201,7 +201,7 @@ func (s *Server) duplicatesOfGlobals(holders map[addressKey][]holder) []Finding 
 		for _, a := range h.Addresses() {
 			for _, global := range holders[addressKey{0, a}] {
 				if machineOf(global.Identifier) != machineOf(h.Identifier) {
-					items = append(items, Describe(h)+", and "+Describe(global.Host))
+					items = append(items, describeHost(h)+", and "+describeHost(global.Host))
 				}
 			}
 		}

@@ -76,7 +76,7 @@ func TestCheckSelection(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := healthy("kea1")
 			tc.edit(s)
-			expect(t, Check([]*Server{s}), tc.want, tc.text)
+			expect(t, checkAll([]*Server{s}), tc.want, tc.text)
 		})
 	}
 }
@@ -88,8 +88,9 @@ func BenchmarkCheckSelection(b *testing.B) {
 		for i, a := 0, netip.MustParseAddr("10.1.0.1"); i < n; i, a = i+1, a.Next() {
 			hw := kea.HWAddress(fmt.Sprintf("02:00:00:00:%02x:%02x", i/256, i%256))
 			s.reserve(memory, 11, 0, a.String(), func(r *kea.Reservation) { r.Identifier = hw })
-			s.Leases = append(s.Leases, kea.Lease{IPAddress: a, SubnetID: 11, HWAddress: hw, ClientID: "01:" + hw.Value})
+			s.Leases = append(s.Leases, kea.Lease{IPAddress: a, SubnetID: 11, HWAddress: hw, ClientID: "01:" + hw.Value, CLTT: now, ValidLifetime: time.Hour})
 		}
+		s.fillMirror()
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			for b.Loop() {
 				checkSelection(s)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // A Server contains what was read from one Kea server, and how the provider uses that server. Each
@@ -64,6 +65,9 @@ type Server struct {
 	Leases    []kea.Lease
 	ReadAt    time.Time
 	LeasesErr error
+
+	// Mirror indexes Subnets, Hosts and Leases.
+	Mirror *mirror.Mirror
 }
 
 // AllHosts iterates over the reservations in the order in which Kea looks them up.
@@ -147,8 +151,8 @@ func (s *Server) shellCommand(command, arguments string) string {
 	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", login, ShellQuote(body), ShellQuote(s.URL))
 }
 
-// Describe names a reservation in the items of a finding.
-func Describe(h *kea.Host) string {
+// describeHost names a reservation in the items of a finding.
+func describeHost(h *kea.Host) string {
 	text := printable(h.Identifier.String())
 	separator := " with "
 	for _, a := range h.Addresses() {

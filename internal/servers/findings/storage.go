@@ -121,7 +121,7 @@ func ownedInMemory(s *Server) []string {
 	}
 	for i := range s.Hosts[kea.TargetMemory] {
 		if h := &s.Hosts[kea.TargetMemory][i]; isOwned(h) {
-			out = append(out, Describe(h))
+			out = append(out, describeHost(h))
 		}
 	}
 	return out

@@ -35,6 +35,20 @@ func (m *Mirror) Machine(name string, subnetID uint32, device kea.Identifier, no
 	return machine
 }
 
+// LeasedSubnets returns the subnet ID of each active lease that a device has on a server.
+func (m *Mirror) LeasedSubnets(name string, device kea.Identifier) (out []uint32) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if s, ok := m.servers[name]; ok && s.leases != nil {
+		for _, a := range s.leases.byDevice[hashOf(device)] {
+			if lease, _ := s.leases.inAnyState(a); lease.BelongsTo(device) {
+				out = append(out, lease.SubnetID)
+			}
+		}
+	}
+	return out
+}
+
 // machine returns a device's clients in a subnet, with the hosts that match them and with their leases.
 // It returns nil if the subnet's configuration is unknown.
 func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Family, now time.Time) *selection.Machine {

@@ -155,6 +155,6 @@ func allocationWarnings(s *situation) []Warning {
 	if s.desired.Allocation == nil || !s.address.IsValid() || !s.servers[0].primary.Anonymous || leased || !s.desired.Device.EmbeddedMAC().IsZero() {
 		return nil
 	}
-	return []Warning{{"IdentifierProblem", fmt.Sprintf("Kea's leases do not show the %s, so a device that is already running moves to the allocated address at its next renewal: "+
+	return []Warning{{Reason: "IdentifierProblem", Message: fmt.Sprintf("Kea's leases do not show the %s, so a device that is already running moves to the allocated address at its next renewal: "+
 		"to keep its current address, set spec.forProvider.ipAddress to that address; to clear this warning, remove spec.forProvider.allocate", s.desired.Device.Type)}}
 }

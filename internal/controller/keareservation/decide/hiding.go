@@ -272,7 +272,7 @@ func hidingWarnings(s *situation) (out []Warning) {
 			continue
 		}
 		for _, h := range s.hidden(server, false) {
-			w := Warning{"HidesReservation", "this reservation hides " + s.nameOther(server, h) + ", so edits there have no effect: make them in this resource"}
+			w := Warning{Reason: "HidesReservation", IsFinding: true, Message: "this reservation hides " + s.nameOther(server, h) + ", so edits there have no effect: make them in this resource"}
 			if !slices.Contains(out, w) {
 				out = append(out, w)
 			}

@@ -213,14 +213,23 @@ func States() []State {
 	return out
 }
 
-// Evidence is what a stored reason of the Ready condition implies about a resource's past.
+// Evidence is what a reason of the Ready condition implies.
 type Evidence struct {
 	Obstacle Obstacle
 	Claim    Claim
 	Service  Service
 	// PrecedesWrite means that the resource has written nothing to Kea, unless its status has a reservation.
 	PrecedesWrite bool
+	// InDoctor means that doctor lists an existing reservation with this reason as a problem. It is false if the
+	// reason concerns only a write, or if package findings has a check for it.
+	InDoctor bool
 }
+
+// Values of the boolean columns.
+const (
+	beforeWrite, anyTime  = true, false
+	inDoctor, notInDoctor = true, false
+)
 
 // An Obstacle keeps the provider from writing a reservation.
 type Obstacle int
@@ -264,29 +273,29 @@ const (
 // reasons has a row for each reason of the Ready condition. The rows have no keys, so that the compiler
 // requires a decision for each column. Stored resources keep their reasons, so a row is never removed.
 var reasons = map[string]Evidence{
-	"":                   {NoObstacle, Restores, MayBeServed, true},
-	"Creating":           {NoObstacle, Restores, MayBeServed, true},
-	"Unavailable":        {NoObstacle, Overwrites, MayBeServed, false},
-	"Deleting":           {NoObstacle, Deletes, MayBeServed, false},
-	"Reserved":           {NoObstacle, Deletes, Served, false},
-	"IgnoredByKea":       {NoObstacle, Overwrites, MayBeServed, false},
-	"NotAllowed":         {NoAccess, NoClaim, MayBeServed, false},
-	"AwaitingLease":      {NoLease, Restores, MayBeServed, true},
-	"NoLeaseToPin":       {NoLease, Restores, NotServed, true},
-	"SubnetNotFound":     {NoSubnet, Restores, MayBeServed, false},
-	"OwnedByAnother":     {OtherOwner, Restores, MayBeServed, false},
-	"AddressConflict":    {AddressTaken, Overwrites, NotServed, false},
-	"AddressDiffers":     {OtherObstacle, NoClaim, MayBeServed, false},
-	"AddressNotInSubnet": {OtherObstacle, Restores, NotServed, false},
-	"AwaitingServer":     {OtherObstacle, Restores, MayBeServed, true},
-	"HookMissing":        {OtherObstacle, Restores, MayBeServed, false},
-	"MayServeDHCPv4":     {OtherObstacle, NoClaim, MayBeServed, false},
-	"MayServeDHCPv6":     {OtherObstacle, NoClaim, MayBeServed, false},
-	"NoFreeAddress":      {OtherObstacle, Restores, MayBeServed, true},
-	"OpaqueOption":       {OtherObstacle, Restores, Served, false},
-	"OtherReservation":   {OtherObstacle, Restores, NotServed, true},
-	"Refused":            {OtherObstacle, Overwrites, Served, false},
-	"WouldLoseAddress":   {OtherObstacle, Overwrites, MayBeServed, true},
+	"":                   {NoObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
+	"Creating":           {NoObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
+	"Unavailable":        {NoObstacle, Overwrites, MayBeServed, anyTime, notInDoctor},
+	"Deleting":           {NoObstacle, Deletes, MayBeServed, anyTime, notInDoctor},
+	"Reserved":           {NoObstacle, Deletes, Served, anyTime, notInDoctor},
+	"IgnoredByKea":       {NoObstacle, Overwrites, MayBeServed, anyTime, notInDoctor},
+	"NotAllowed":         {NoAccess, NoClaim, MayBeServed, anyTime, notInDoctor},
+	"AwaitingLease":      {NoLease, Restores, MayBeServed, beforeWrite, notInDoctor},
+	"NoLeaseToPin":       {NoLease, Restores, NotServed, beforeWrite, notInDoctor},
+	"SubnetNotFound":     {NoSubnet, Restores, MayBeServed, anyTime, notInDoctor},
+	"OwnedByAnother":     {OtherOwner, Restores, MayBeServed, anyTime, notInDoctor},
+	"AddressConflict":    {AddressTaken, Overwrites, NotServed, anyTime, notInDoctor},
+	"AddressDiffers":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
+	"AddressNotInSubnet": {OtherObstacle, Restores, NotServed, anyTime, inDoctor},
+	"AwaitingServer":     {OtherObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
+	"HookMissing":        {OtherObstacle, Restores, MayBeServed, anyTime, notInDoctor},
+	"MayServeDHCPv4":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
+	"MayServeDHCPv6":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
+	"NoFreeAddress":      {OtherObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
+	"OpaqueOption":       {OtherObstacle, Restores, Served, anyTime, notInDoctor},
+	"OtherReservation":   {OtherObstacle, Restores, NotServed, beforeWrite, notInDoctor},
+	"Refused":            {OtherObstacle, Overwrites, Served, anyTime, inDoctor},
+	"WouldLoseAddress":   {OtherObstacle, Overwrites, MayBeServed, beforeWrite, inDoctor},
 }
 
 // EvidenceOf returns the row of a reason, and whether there is one. After a rollback, a resource can have a

@@ -16,7 +16,7 @@ func uncertaintyWarnings(s *situation) (out []Warning) {
 		}
 		for _, f := range server.forecasts(s.desired.Device) {
 			why := cmp.Or(s.skippedBySibling(f), s.secondLease(server, f))
-			if w := (Warning{"MayBeIgnored", why}); why != "" && !slices.Contains(out, w) {
+			if w := (Warning{Reason: "MayBeIgnored", Message: why}); why != "" && !slices.Contains(out, w) {
 				out = append(out, w)
 			}
 		}

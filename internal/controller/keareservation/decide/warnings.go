@@ -16,6 +16,8 @@ type Warning struct {
 	// Reason is the reason of the Warning condition (apis/v1alpha1).
 	Reason  string
 	Message string
+	// IsFinding means that package findings has a check for the same problem.
+	IsFinding bool
 }
 
 // warners run in the order in which the Warning condition lists their results. The situation that they

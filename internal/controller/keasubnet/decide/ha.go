@@ -142,12 +142,12 @@ func (s *situation) haWarnings(v *View) []Warning {
 	name := v.HAName(*v.Config, v.network(s.desired))
 	otherName, unnamed := v.otherHANames(s.id)
 	warn := func(format string, args ...any) []Warning {
-		return []Warning{{Reason: reasonHAServerName, Message: fmt.Sprintf(format, args...)}}
+		return []Warning{{Reason: reasonHAServerName, IsFinding: true, Message: fmt.Sprintf(format, args...)}}
 	}
 	inSpec := haNameIn(s.desired.Want)
 	switch problem := s.haNameProblem(v, name); {
 	case problem != "":
-		return []Warning{{Reason: reasonHAServerName, Message: problem, Ineffective: len(v.HA) > 1}}
+		return []Warning{{Reason: reasonHAServerName, IsFinding: true, Message: problem, Ineffective: len(v.HA) > 1}}
 	case inSpec != "" && !slices.ContainsFunc(s.views, func(o View) bool { return len(o.HA) > 0 || o.Unavailable != nil }):
 		return warn("haServerName has no effect because no server uses high availability: remove the field")
 	case !v.InOnePair():

@@ -20,6 +20,8 @@ type Warning struct {
 	Message string
 	// Ineffective means that the subnet does not work as specified, so the resource is not Ready.
 	Ineffective bool
+	// IsFinding means that package findings has a check for the same problem.
+	IsFinding bool
 	// Router is set for the reason RouterAddress.
 	Router netip.Addr
 }
@@ -37,11 +39,6 @@ const (
 	reasonRouterAddress  = "RouterAddress"
 	reasonUndefinedClass = "UndefinedClass"
 )
-
-// IsFinding reports whether package findings has a check for the warning.
-func (w Warning) IsFinding() bool {
-	return slices.Contains([]string{reasonHAServerName, reasonLeasesLost, reasonNestedSubnet, reasonOptionProblem, reasonUndefinedClass}, w.Reason)
-}
 
 // warnings returns the warnings about the subnet as the servers have it, without duplicates and
 // with the ineffective ones first.
@@ -72,7 +69,7 @@ func leaseWarnings(v *View) []Warning {
 	if !v.Unsaved || v.Configuration == nil || !v.Configuration.DropsLeases {
 		return nil
 	}
-	return []Warning{{Reason: reasonLeasesLost, Message: fmt.Sprintf(
+	return []Warning{{Reason: reasonLeasesLost, IsFinding: true, Message: fmt.Sprintf(
 		"server %s has lease-checks: fix-del or del, so unless its configuration file contains the subnet, a restart or reload deletes the subnet's leases "+
 			"and Kea assigns addresses that are in use: set lease-checks to warn in Kea's sanity-checks, "+
 			"or set spec.hosts.persist to ConfigWrite in the provider configuration", v.Server)}}
@@ -92,14 +89,14 @@ func (s *situation) classWarnings(v *View) []Warning {
 			message = fmt.Sprintf("Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: "+
 				"set the class on the pools instead", c.Class)
 		}
-		out = append(out, Warning{Reason: reasonUndefinedClass, Message: message, Ineffective: c.ServesNobody})
+		out = append(out, Warning{Reason: reasonUndefinedClass, IsFinding: true, Message: message, Ineffective: c.ServesNobody})
 	}
 	options := s.desired.Want.OptionData
 	for _, p := range s.desired.Want.Pools {
 		options = slices.Concat(options, p.OptionData)
 	}
 	for _, message := range option.UndefinedClasses(options, v.Configuration.Globals, nil) {
-		out = append(out, Warning{Reason: reasonUndefinedClass, Message: message})
+		out = append(out, Warning{Reason: reasonUndefinedClass, IsFinding: true, Message: message})
 	}
 	return out
 }
@@ -225,7 +222,7 @@ func (s *situation) nestingWarnings(v *View) []Warning {
 	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface, InterfaceID: v.Config.InterfaceID}
 	for _, other := range v.Subnets {
 		if findings.Hides(other, own, selector) {
-			return []Warning{{Reason: reasonNestedSubnet, Message: fmt.Sprintf(
+			return []Warning{{Reason: reasonNestedSubnet, IsFinding: true, Message: fmt.Sprintf(
 				"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
 					"set spec.forProvider.relay, or remove one of the subnets", v.Server, s.name(other))}}
 		}

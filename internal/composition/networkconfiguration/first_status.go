@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+)
+
+// How long a NetworkConfiguration's first status may be postponed. quietWhileCreating applies once the
+// provider has reconciled the KeaReservation, and quietWhileQueued while it is still in the queue.
+// A large fleet that is created at once can take that long, and writing each status twice would
+// slow it down further.
+const (
+	quietWhileCreating = time.Minute
+	quietWhileQueued   = 30 * time.Minute
+)
+
+// untilWorthReporting returns how long to postpone a NetworkConfiguration's first status, or 0 to
+// write it now. The status is postponed only if the sole problem is reservations that are still
+// being created, which usually takes a second.
+func untilWorthReporting(plans []*familyPlan, now time.Time) time.Duration {
+	if plans[0].situation.Machine.Status.Phase != "" {
+		return 0
+	}
+	return untilCreated(plans, now)
+}
+
+// untilCreated returns how much longer the reservations that are being created may take, or 0 if
+// there are none or there is another problem.
+func untilCreated(plans []*familyPlan, now time.Time) time.Duration {
+	rest := time.Duration(0)
+	for _, p := range plans {
+		s, at := p.situation, p.Assignment.Target
+		if at == nil || p.err != nil || s.IPv6 != nil && s.IPv6.Subnet != expand.SubnetFound {
+			return 0
+		}
+		for _, r := range deviceReports(p) {
+			switch {
+			case r.invalid != "" || r.waiting != "" && r.waiting != creatingMessage(r.device.MAC):
+				return 0
+			case r.waiting != "":
+				here, _ := ownReservations(s, at, r.device.MAC)
+				rest = max(rest, untilOverdue(here, now))
+			}
+		}
+	}
+	return rest
+}
+
+// untilOverdue returns how much longer a KeaReservation may stay in creation before the status
+// reports it. r is nil if the KeaReservation has not reached the cache.
+func untilOverdue(r expand.Child, now time.Time) time.Duration {
+	if r == nil {
+		return quietWhileCreating
+	}
+	quiet := quietWhileCreating
+	if r.GetCondition(xpv2.TypeReady).Reason == "" && r.GetCondition(xpv2.TypeSynced).Reason == "" {
+		quiet = quietWhileQueued
+	}
+	return min(quiet, quiet-now.Sub(r.GetCreationTimestamp().Time))
+}

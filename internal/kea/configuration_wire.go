@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// wireConfiguration contains the members of a config-get answer that this package needs.
+type wireConfiguration struct {
+	wireLevel
+	wireDefaults
+
+	HostsDatabase  HostDatabase       `json:"hosts-database"`
+	HostsDatabases []HostDatabase     `json:"hosts-databases"`
+	Identifiers    []string           `json:"host-reservation-identifiers"`
+	Unique         bool               `json:"ip-reservations-unique"`
+	Definitions    []OptionDefinition `json:"option-def"`
+	EarlyLookup    bool               `json:"early-global-reservations-lookup"`
+	Classes        []wireClass        `json:"client-classes"`
+	Networks       []wireNetwork      `json:"shared-networks"`
+	Subnets        []wireSubnet       `json:"subnet4"`
+	Subnets6       []wireSubnet       `json:"subnet6"`
+	MACSources     []string           `json:"mac-sources"`
+	NextServer     string             `json:"next-server"`
+	Sockets        []wireSocket       `json:"control-sockets"`
+	Listens        struct {
+		Interfaces []string `json:"interfaces"`
+	} `json:"interfaces-config"`
+	Control struct {
+		Databases []struct{} `json:"config-databases"`
+	} `json:"config-control"`
+	Leases struct {
+		Type    string `json:"type"`
+		Persist *bool  `json:"persist"`
+	} `json:"lease-database"`
+	Sanity struct {
+		LeaseChecks string `json:"lease-checks"`
+	} `json:"sanity-checks"`
+}
+
+type wireSocket struct {
+	Type           string `json:"socket-type"`
+	Port           uint16 `json:"socket-port"`
+	CertFile       string `json:"cert-file"`
+	Authentication *struct {
+		Clients []wireLogin `json:"clients"`
+	} `json:"authentication"`
+}
+
+func (s wireSocket) hasClearTextLogin() bool {
+	return s.Authentication != nil && slices.ContainsFunc(s.Authentication.Clients, func(l wireLogin) bool { return bool(l.User || l.Password) })
+}
+
+func (s wireSocket) isUnprotected() bool {
+	return s.Type == "http" && s.Authentication == nil && s.CertFile == ""
+}
+
+type wireLogin struct {
+	User     present `json:"user"`
+	Password present `json:"password"`
+}
+
+// present records that a member exists without reading its value, which may be a secret.
+type present bool
+
+// UnmarshalJSONFrom skips the value.
+func (p *present) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	*p = true
+	return d.SkipValue()
+}
+
+// wireLevel contains the members that can be set globally, for a shared network and for a subnet.
+// Kea 3.0.3 returns a member only at the levels that set it, and always at the global level.
+type wireLevel struct {
+	Global    *bool        `json:"reservations-global"`
+	InSubnet  *bool        `json:"reservations-in-subnet"`
+	OutOfPool *bool        `json:"reservations-out-of-pool"`
+	Options   levelOptions `json:"option-data"`
+	Hosts     wireHosts    `json:"reservations"`
+	Context   haContext    `json:"user-context"`
+
+	MatchClientID *bool     `json:"match-client-id"`
+	Authoritative *bool     `json:"authoritative"`
+	Relay         wireRelay `json:"relay"`
+	Interface     string    `json:"interface"`
+	InterfaceID   string    `json:"interface-id"`
+	RapidCommit   *bool     `json:"rapid-commit"`
+}
+
+func (w *wireLevel) selector() Selector {
+	return Selector{Relays: orNil(w.Relay.Addresses), Interface: w.Interface, InterfaceID: w.InterfaceID}
+}
+
+// haContext is the part of a user-context that the high-availability hook reads. A user-context
+// may contain any JSON, so the name is not necessarily a string.
+type haContext struct {
+	ServerName any `json:"ha-server-name"`
+}
+
+func (c haContext) name() string {
+	name, _ := c.ServerName.(string)
+	return name
+}
+
+type wireNetwork struct {
+	wireLevel
+	wireDefaults
+	wireClassLists
+
+	Name       string       `json:"name"`
+	NextServer string       `json:"next-server"`
+	Subnets    []wireSubnet `json:"subnet4"`
+	Subnets6   []wireSubnet `json:"subnet6"`
+}
+
+type wireSubnet struct {
+	wireLevel
+	wireClassLists
+	Subnet
+
+	Pools       []wirePool   `json:"pools"`
+	PrefixPools []PrefixPool `json:"pd-pools"`
+
+	digest SubnetDigest
+}
+
+type wirePool struct {
+	wireClassLists
+
+	Pool    Pool         `json:"pool"`
+	Options levelOptions `json:"option-data"`
+}
+
+type wireClass struct {
+	Name           string       `json:"name"`
+	Options        levelOptions `json:"option-data"`
+	Test           string       `json:"test"`
+	TemplateTest   string       `json:"template-test"`
+	OnlyAdditional bool         `json:"only-in-additional-list"`
+	BootFileName   string       `json:"boot-file-name"`
+	NextServer     string       `json:"next-server"`
+}
+
+func (c *wireClass) class() Class {
+	// Kea returns 0.0.0.0 for a class without next-server.
+	hasServer := c.NextServer != "" && c.NextServer != "0.0.0.0"
+	return Class{
+		OnlyAdditional: c.OnlyAdditional, Tested: c.Test+c.TemplateTest != "",
+		Boots: c.BootFileName != "" || hasServer || c.Options.boots, BootFileOption: c.Options.bootFile,
+	}
+}
+
+// wireHost contains the options of a reservation, and the identifier to name them by.
+type wireHost struct {
+	identifiers
+
+	Options levelOptions `json:"option-data"`
+}
+
+// wireHosts keeps only the reservations that have opaque options; there may be 50,000 others.
+type wireHosts []wireHost
+
+// UnmarshalJSONFrom reads a list of hosts.
+func (h *wireHosts) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	return eachEntry(d, func() error {
+		var host wireHost
+		err := json.UnmarshalDecode(d, &host)
+		if len(host.Options.opaque) > 0 && len(*h) < maxOpaque {
+			*h = append(*h, host)
+		}
+		return err
+	})
+}
+
+// defaultIdentifiers is Kea's default (Kea ARM, "Host Reservations in DHCPv4" and "in DHCPv6").
+var defaultIdentifiers = [...][]string{
+	DHCPv4: {memberHWAddress, memberDUID, memberCircuitID, memberClientID},
+	DHCPv6: {memberHWAddress, memberDUID},
+}
+
+// configuration converts the answer, using Kea's defaults for missing members.
+func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
+	if f == DHCPv6 {
+		w.Subnets = w.Subnets6
+		for i := range w.Networks {
+			w.Networks[i].Subnets = w.Networks[i].Subnets6
+		}
+	}
+	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
+	out.Backend, out.ServerAddresses = len(w.Control.Databases) > 0, w.serverAddresses()
+	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
+	out.DropsLeases = w.Leases.Type == "memfile" && (w.Sanity.LeaseChecks == "fix-del" || w.Sanity.LeaseChecks == "del")
+	out.ClearTextLogin = slices.ContainsFunc(w.Sockets, wireSocket.hasClearTextLogin)
+	out.UnprotectedSocket = slices.ContainsFunc(w.Sockets, wireSocket.isUnprotected)
+	for _, s := range w.Sockets {
+		if s.Port != 0 {
+			out.SocketPorts = append(out.SocketPorts, s.Port)
+		}
+	}
+	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}
+	out.Globals = Globals{
+		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
+		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
+		OptionDefinitions: append([]OptionDefinition{}, w.Definitions...),
+	}
+	if w.HostsDatabase != (HostDatabase{}) {
+		out.HostDatabases = append([]HostDatabase{w.HostsDatabase}, out.HostDatabases...)
+	}
+	if f == DHCPv6 {
+		if out.MACSources = w.MACSources; len(w.MACSources) == 0 {
+			out.MACSources = []string{"any"}
+		}
+	}
+	if out.Identifiers == nil {
+		out.Identifiers = slices.Clone(defaultIdentifiers[f])
+	}
+	lists := addressLists{}
+	global := w.over(SubnetPolicy{ReservationsInSubnet: true, Options: SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}}, lists)
+	global.HAServerName = "" // The hook does not read the global user-context.
+	for i := range w.Networks {
+		n := &w.Networks[i]
+		if err := out.addSubnets(n.Subnets, n.over(global, lists), n.selector(), lists); err != nil {
+			return Configuration{}, err
+		}
+		out.addOpaque("shared network "+n.Name, n.Options)
+	}
+	if err := out.addSubnets(w.Subnets, global, Selector{}, lists); err != nil {
+		return Configuration{}, err
+	}
+	for i := range w.Classes {
+		c := &w.Classes[i]
+		out.Globals.Classes[c.Name] = c.class()
+		out.addOpaque("class "+c.Name, c.Options)
+	}
+	names := map[string]bool{}
+	for _, p := range out.Subnets {
+		names[p.HAServerName] = true
+	}
+	out.SubnetDigests, out.SameHAServerNames = w.digests(), len(out.Subnets) > 1 && len(names) == 1
+	out.addOutlines(w)
+	out.addLevel("the global level", &w.wireLevel)
+	return out, nil
+}
+
+// addSubnets adds subnets that inherit a policy and the selector of their shared network.
+func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy, network Selector, lists addressLists) error {
+	for i := range subnets {
+		w := &subnets[i]
+		if err := w.normalize(); err != nil {
+			return err
+		}
+		if _, twice := c.Subnets[w.ID]; twice {
+			return fmt.Errorf("the subnet-id %d occurs twice", w.ID)
+		}
+		policy, name := w.over(inherited, lists), "subnet "+w.Prefix.String()
+		policy.Prefix = w.Prefix
+		for _, p := range w.Pools {
+			if p.Pool == (Pool{}) {
+				return errNoRange
+			}
+			if policy.ReservationsOutOfPool {
+				policy.Pools = append(policy.Pools, p.Pool)
+			}
+			if p.Options.bootFile {
+				policy.BootFilePools = append(policy.BootFilePools, p.Pool)
+			}
+			if len(p.Additional) > 0 {
+				c.ClassPools[w.ID] = append(c.ClassPools[w.ID], p.Pool)
+			}
+			c.addOpaque(name+", pool "+p.Pool.String(), p.Options)
+		}
+		for _, p := range w.PrefixPools {
+			if c.PrefixPools == nil {
+				c.PrefixPools = map[uint32][]netip.Prefix{}
+			}
+			c.PrefixPools[w.ID] = append(c.PrefixPools[w.ID], p.Prefix())
+			for _, o := range p.OptionData {
+				var options levelOptions
+				options.add(o)
+				c.addOpaque(name+", pd-pool "+p.Prefix().String(), options)
+			}
+		}
+		c.Subnets[w.ID] = policy
+		if selector := w.selector().Or(network); !selector.IsZero() {
+			c.Selectors[w.ID] = selector
+		}
+		c.addLevel(name, &w.wireLevel)
+	}
+	return nil
+}
+
+// over returns the inherited policy, overridden by the values that this level sets.
+func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
+	for to, from := range map[*bool]*bool{
+		&p.ReservationsGlobal: w.Global, &p.ReservationsInSubnet: w.InSubnet, &p.ReservationsOutOfPool: w.OutOfPool,
+	} {
+		if from != nil {
+			*to = *from
+		}
+	}
+	if name := w.Context.name(); name != "" {
+		p.HAServerName = name
+	}
+	p.Options = w.Options.forAll(lists).Or(p.Options)
+	p.BootFileOption = p.BootFileOption || w.Options.bootFile
+	return p
+}
+
+// addLevel lists the opaque options of a level and of its hosts.
+func (c *Configuration) addLevel(name string, w *wireLevel) {
+	c.addOpaque(name, w.Options)
+	for i := range w.Hosts {
+		c.addOpaque(name+", host "+w.Hosts[i].identifier().String(), w.Hosts[i].Options)
+	}
+}
+
+func (c *Configuration) addOpaque(where string, options levelOptions) {
+	for _, o := range options.opaque {
+		if len(c.OpaqueOptions) < maxOpaque {
+			c.OpaqueOptions = append(c.OpaqueOptions, ConfiguredOption{Option: o, Where: Printable(where, maxReason)})
+		}
+	}
+}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# golangci-lint's standard set, and the linters that have found real faults here. None limits how long or
-# complex a function is: that splits what belongs together.
+# golangci-lint's standard set, and the linters that have found real faults here. There is no limit on the
+# length or complexity of a function, because such a limit splits code that belongs together.
 version: "2"
 
 run:
@@ -9,11 +9,17 @@ run:
 
 linters:
   default: standard
-  enable: [bodyclose, errorlint, gosec, misspell, noctx, revive, unparam]
+  enable: [bodyclose, errorlint, forbidigo, gosec, misspell, noctx, revive, unparam]
   settings:
+    forbidigo:
+      analyze-types: true
+      forbid:
+        - pattern: \.Condition\.Reason$
+          pkg: crossplane
+          msg: reasons are output; ask the kind's Past
     gosec:
       excludes:
-        # Programs of hack/ are started by tests, with arguments of their own.
+        # Tests start the programs in hack/ with computed arguments.
         - G204
     revive:
       rules:
@@ -24,9 +30,12 @@ linters:
       # An error text may begin with the name of a product.
       - linters: [staticcheck]
         text: "error strings should not be capitalized"
-      # Tests start programs and ask servers of their own, and end with them.
+      # Tests use only the programs and servers that they start.
       - path: _test\.go|internal/testenv/
-        linters: [gosec, noctx, errcheck, unparam]
+        linters: [gosec, noctx, errcheck, unparam, forbidigo]
+      # These files derive the past, or set, display or count reasons.
+      - path: (past|conditions|status|device_report|metrics|failure_log|tracked_client)\.go|internal/cli/plan/|providerconfig/|test/
+        linters: [forbidigo]
 
 formatters:
   enable: [gofmt, gci]

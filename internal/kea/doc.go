@@ -9,7 +9,7 @@
 //	   │   values, *RejectedError, ErrNotFound, …                         ▼
 //	   └────────────── decode ◀── answer.go ◀── transport.go ──HTTP POST──▶ Kea
 //
-// A Client starts no goroutines and is safe for concurrent use, although Kea itself runs one
+// A [Client] starts no goroutines and is safe for concurrent use, although Kea itself runs one
 // command at a time. All clients of a server share one budget of connections (budget.go).
 //
 // Callers must follow two rules when they handle errors:

@@ -72,10 +72,10 @@ func ReportLosses(recorder event.Recorder, r Resource, object ObjectType, report
 	}
 }
 
-// AnnouncesAdoption reports whether a resource that holds an object without an ownership marker emits
+// AnnouncesAdoption reports whether a resource that manages an object without an ownership marker emits
 // the Adopted event. It does so once per generation, and only if its deletion would delete the
-// object. wasHeld and wasReady describe the resource before the reconcile.
-func AnnouncesAdoption(r Resource, wasHeld bool, wasReady xpv2.Condition) bool {
-	announced := wasHeld && wasReady.ObservedGeneration == r.GetGeneration()
+// object. wasManaged and wasReady describe the resource before the reconcile.
+func AnnouncesAdoption(r Resource, wasManaged bool, wasReady xpv2.Condition) bool {
+	announced := wasManaged && wasReady.ObservedGeneration == r.GetGeneration()
 	return !announced && Allows(r, xpv2.ManagementActionDelete)
 }

@@ -137,7 +137,7 @@ func TestReconcile(t *testing.T) {
 		},
 		"Closing": {
 			reason: "A configuration that is being deleted accepts no new users.", it: newThing(protected), config: config(closing),
-			want: `; status; Ready= Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted: recreate it after the deletion, or set spec.providerConfigRef to another configuration; ; soon CannotConnectToProvider`,
+			want: `; status; Ready= Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted; ; soon CannotConnectToProvider`,
 		},
 		"ClosingUsed": {
 			reason: "A configuration that is being deleted still serves its existing users.", it: newThing(protected, existed), config: config(closing), external: fakeExternal{ready: ready},

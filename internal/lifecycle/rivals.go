@@ -84,14 +84,14 @@ func (r Rivals) successors(scope Scope) []Resource {
 	})
 }
 
-// HeldByAnother reports whether another resource that stays, in any namespace, also manages the
-// object. Several resources can hold an object that cannot be given an ownership marker. Only the
+// ManagedByAnother reports whether another resource that stays, in any namespace, also manages the
+// object. Several resources can manage an object that cannot be given an ownership marker. Only the
 // last of them may delete it, because the others could not restore its opaque options.
-func (r Rivals) HeldByAnother() bool {
+func (r Rivals) ManagedByAnother() bool {
 	sharing := r.Sets.Sharing(connection.RefOf(r.Self))
 	return slices.ContainsFunc(r.All, func(other Resource) bool {
-		holds := !meta.WasDeleted(other) && !ObserveOnly(other) && other.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
-		return holds && Name(other) != Name(r.Self) && slices.Contains(sharing, connection.RefOf(other)) && r.SameObject(other)
+		manages := !meta.WasDeleted(other) && !ObserveOnly(other) && other.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+		return manages && Name(other) != Name(r.Self) && slices.Contains(sharing, connection.RefOf(other)) && r.SameObject(other)
 	})
 }
 

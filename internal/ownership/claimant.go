@@ -15,9 +15,9 @@ type Claimant struct {
 	Adopt bool
 	// Protected lists resources of this cluster, as "namespace/name", whose objects Adopt does not take.
 	Protected []string
-	// Held is true if the resource managed the object at its last observation. A missing marker is
+	// Managed is true if the resource managed the object at its last observation. A missing marker is
 	// then drift, and needs no permission to adopt.
-	Held bool
+	Managed bool
 }
 
 // A Verdict states whether a claimant may manage an object, and why.
@@ -55,7 +55,7 @@ func (c Claimant) Decide(userContext map[string]any) Verdict {
 	owner, marked := MarkOf(userContext)
 	protected := owner.Cluster == c.Owner.Cluster && slices.Contains(c.Protected, owner.Resource)
 	switch {
-	case !marked && (c.Held || c.Takeover >= TakeUnmarked):
+	case !marked && (c.Managed || c.Takeover >= TakeUnmarked):
 		return Unowned
 	case !marked:
 		return AdoptionDenied

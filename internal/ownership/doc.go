@@ -7,6 +7,6 @@
 //
 //	{"crossplane": {"cluster": "<UID>", "resource": "<namespace>/<name>", "manages": ["<field>"]}}
 //
-// MarkOf reads the marker and WithMark writes it. A Grant contains the rights of a namespace.
-// Claimant.Decide combines the marker and the rights into one Verdict for every kind.
+// [MarkOf] reads the marker and [WithMark] writes it. A [Grant] contains the rights of a namespace.
+// [Claimant.Decide] combines the marker and the rights into one [Verdict] for every kind.
 package ownership

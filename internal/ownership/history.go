@@ -11,7 +11,7 @@ import "slices"
 // The marker alone is not enough, because a resource that is recreated after a rebuild or a deletion
 // has its predecessor's name. The zero value is the history of a resource that wrote its marker itself.
 type History struct {
-	// New means that the resource has neither held nor written its object, so no marker is its own work.
+	// New means that the resource has neither observed nor written its object, so no marker is its own work.
 	New bool
 	// Retained lists the fields that a predecessor of the same name managed and the resource never has.
 	// The list outlives the predecessor's marker, which can return with a server that was down.

@@ -5,8 +5,8 @@
 // and limits the commands that callers send to them. It does not depend on Kubernetes.
 //
 //	                              ┌─────────────── Set ───────────────┐
-//	reservation/apply,            │ Mirror ◀── package snapshot       │
-//	subnet/apply                  │                                   │
+//	keareservation/apply,         │ Mirror ◀── package snapshot       │
+//	keasubnet/apply               │                                   │
 //	  Each, EachForWrite ────────▶│ Server.Client: a few at a time    │──▶ Kea
 //	  Outcome, EnqueueOnReturn ──▶│ resources that wait for a server  │
 //	                              │                                   │
@@ -21,7 +21,7 @@
 //
 // Each part has one job and its own state:
 //
-//	loop             decides what is due, and sends heartbeats (loop.go, next.go)
+//	loop             decides what is due, and sends heartbeats (loop.go, schedule.go)
 //	restartWatch     schedules the polls of a server that seems to be restarting (restart.go)
 //	snapshots        runs the snapshot.Reader, and calls the restorers (snapshot.go)
 //	catchUp          enqueues the devices of a returning server gradually (catchup.go)
@@ -33,7 +33,7 @@
 //	notifier         notifies changes, at once or when the server returns (notifier.go)
 //	snapshot.Source  reads single objects
 //
-// Server embeds the parts that have methods for callers.
+// [Server] embeds the parts that have methods for callers.
 //
 // # Callers and restorers
 //
@@ -49,7 +49,7 @@
 //
 // Every server has one goroutine, its loop (loop.go), and a second goroutine while it catches up
 // after an outage (catchup.go). Only the loop sends heartbeats, probes, takes snapshots and saves.
-// Its next action is a pure function of the server's state and the time (next.go). The loop bypasses
+// Its next action is a pure function of the server's state and the time (schedule.go). The loop bypasses
 // the window, so a heartbeat never waits for callers. Between snapshots, it polls the leases of
 // the devices that wait for a lease (leases.go). After the server has closed or refused a
 // connection, the loop also polls its status for a limited time. If a proxy would hide that, the loop
@@ -57,7 +57,7 @@
 //
 // # Saving
 //
-// With Config.Persist, the kinds report their writes with [Server.MarkUnsaved] (unsaved.go), and the
+// With Config.Persist, the kinds report their writes with MarkUnsaved (unsaved.go), and the
 // loop sends config-write once there has been no change for five seconds (save.go). The provider
 // cannot read Kea's file, so nothing counts as saved before the first config-write of a set.
 //
@@ -88,5 +88,5 @@
 //   - saver.mu is taken before monitor.mu. No other lock of a part is held while another lock is
 //     taken.
 //   - Fields that belong to the loop need no lock. Settings are replaced atomically (Server.current).
-//   - No mutex is held while a command is sent, or while Config.Notify or a Restorer is called.
+//   - No mutex is held while a command is sent, or while Config.Notify or a [Restorer] is called.
 package servers

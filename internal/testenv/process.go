@@ -55,7 +55,7 @@ func startProcess(log string, env []string, name string, args ...string) (*proce
 func (p *process) ready(check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
-	err := until(ctx, func(ctx context.Context) error {
+	err := pollUntilSuccess(ctx, func(ctx context.Context) error {
 		if p.ended() {
 			return fmt.Errorf("%w with %s", errGone, p.cmd.ProcessState)
 		}

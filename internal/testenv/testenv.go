@@ -75,15 +75,15 @@ func Eventually(tb testing.TB, what string, check func(context.Context) error) {
 	tb.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
-	if err := until(ctx, check); err != nil {
+	if err := pollUntilSuccess(ctx, check); err != nil {
 		tb.Fatalf("%s did not happen in %s: %v", what, Patience, err)
 	}
 }
 
-// until calls check until it returns nil or ctx ends, and then returns check's last error. An error
+// pollUntilSuccess calls check until it returns nil or ctx ends, and then returns check's last error. An error
 // caused by the end of ctx is ignored in favour of the previous one. The interval grows, because
 // polling by many parallel tests would slow down the work that they wait for.
-func until(ctx context.Context, check func(context.Context) error) error {
+func pollUntilSuccess(ctx context.Context, check func(context.Context) error) error {
 	const first, longest = 50 * time.Millisecond, 500 * time.Millisecond
 	var last error
 	for wait := first; ; wait = min(wait*3/2, longest) {

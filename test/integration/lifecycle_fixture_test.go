@@ -265,8 +265,8 @@ func (s *suite) eventually(want state) {
 	testenv.Eventually(s.t, "the expected state in Kea", func(ctx context.Context) error { return s.compare(ctx, s.at, want) })
 }
 
-// stays checks the state of the object after the provider has had several snapshots to change it.
-func (s *suite) stays(want state) {
+// expectAfterSnapshots checks the state of the object after the provider has had several snapshots to change it.
+func (s *suite) expectAfterSnapshots(want state) {
 	s.t.Helper()
 	s.awaitSnapshots(3)
 	s.expect(want)

@@ -137,7 +137,7 @@ func testOldestAdopter(s *suite) {
 	older := s.addReady("older", adopt("true"))
 	younger := s.add("younger", inOtherNamespace, adopt("true"), bootFile(secondFile))
 	s.await(younger, notReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(older))...)
-	s.stays(ownedBy(older, firstFile))
+	s.expectAfterSnapshots(ownedBy(older, firstFile))
 	equal(s.t, "the number of writes", s.written(), 1)
 
 	s.update(older, adopt("false"))
@@ -234,7 +234,7 @@ func testRecreated(s *suite) {
 	s.await(r, isReady, isSynced)
 	s.update(r, policies(xpv2.ManagementActionAll))
 	s.await(r, isReady, isSynced)
-	s.stays(ownedBy(r, firstFile))
+	s.expectAfterSnapshots(ownedBy(r, firstFile))
 
 	s.update(r, bootFile(secondFile))
 	s.eventually(ownedBy(r, secondFile))
@@ -295,7 +295,7 @@ func testRefusal(s *suite) {
 	equal(s.t, "status.observedGeneration", r.GetObservedGeneration(), r.GetGeneration())
 	written := s.written()
 	s.reconcile(r)
-	s.stays(ownedBy(r, firstFile))
+	s.expectAfterSnapshots(ownedBy(r, firstFile))
 	equal(s.t, "the number of writes", s.written(), written)
 
 	s.kea.Restart(s.t)
@@ -320,7 +320,7 @@ func testObserve(s *suite) {
 		s.t.Errorf("Ready reports the missing marker as a difference: %s", message)
 	}
 	s.kea.Restart(s.t)
-	s.stays(state{})
+	s.expectAfterSnapshots(state{})
 	s.putInKea(handMade(firstFile))
 	s.deleteAndWait(r)
 	s.expect(state{"", firstFile, handMadeServer})
@@ -336,7 +336,7 @@ func testWithoutCreate(s *suite) {
 	s.eventually(adoptedBy(r, firstFile))
 	s.await(r, isReady, isSynced)
 	s.kea.Restart(s.t)
-	s.stays(state{})
+	s.expectAfterSnapshots(state{})
 	s.update(r, policies(xpv2.ManagementActionAll))
 	s.eventually(adoptedBy(r, firstFile))
 }
@@ -376,9 +376,9 @@ func testPause(s *suite) {
 	r := s.addReady("web")
 	s.update(r, paused("true"), bootFile(secondFile))
 	s.await(r, isPaused)
-	s.stays(ownedBy(r, firstFile))
+	s.expectAfterSnapshots(ownedBy(r, firstFile))
 	s.kea.Restart(s.t)
-	s.stays(state{})
+	s.expectAfterSnapshots(state{})
 	s.update(r, paused("false"))
 	s.eventually(ownedBy(r, secondFile))
 	s.await(r, isReady, isSynced)
@@ -386,7 +386,7 @@ func testPause(s *suite) {
 	s.update(r, paused("true"))
 	s.await(r, isPaused)
 	s.delete(r)
-	s.stays(ownedBy(r, secondFile))
+	s.expectAfterSnapshots(ownedBy(r, secondFile))
 	s.update(r, paused("false"))
 	s.awaitGone(r)
 	s.expect(state{})
@@ -448,7 +448,7 @@ func testAbandonOneServer(s *suite) {
 	}
 	s.await(s.clusterConfig(), healthy)
 	s.look(second, "", "")
-	s.stays(state{})
+	s.expectAfterSnapshots(state{})
 }
 
 func testAbandonAllServers(s *suite) {

@@ -64,7 +64,7 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 	leased := s.Lease(m)
 	if !leased.IsValid() { // Allowance: the pools may be full at the moment.
 		for _, l := range s.Leases() {
-			if !m.Holds(l) {
+			if !m.OwnsLease(l) {
 				s.DeleteLease(l.IPAddress)
 			}
 		}
@@ -192,7 +192,7 @@ const (
 // claim returns the claim of a machine to its address before the reconcile.
 func (r *round) claim(i int) claim {
 	m, a := r.Machines[i], r.before[i].Address
-	l := slices.IndexFunc(r.leases, func(l kea.Lease) bool { return l.IPAddress == a && m.Holds(l) })
+	l := slices.IndexFunc(r.leases, func(l kea.Lease) bool { return l.IPAddress == a && m.OwnsLease(l) })
 	switch {
 	case !r.repeatable[i]:
 		return noClaim
@@ -264,7 +264,7 @@ func (r *round) checkKept() {
 	}
 	// Allowance: Kea may offer either of two active leases of the machine.
 	if slices.ContainsFunc(r.leases, func(l kea.Lease) bool {
-		return l.IPAddress == after.Address && r.Machines[r.target].Holds(l) && l.Active(time.Now())
+		return l.IPAddress == after.Address && r.Machines[r.target].OwnsLease(l) && l.Active(time.Now())
 	}) {
 		return
 	}
@@ -281,7 +281,7 @@ func (r *round) checkReserved() {
 	// Allowance: a reservation is Ready while another client's lease occupies the address. In DHCPv6, even
 	// an expired lease occupies it.
 	occupied := slices.ContainsFunc(r.leases, func(l kea.Lease) bool {
-		return l.IPAddress == o.Address() && !m.Holds(l) && (r.Family == kea.DHCPv6 || !selectiontest.Expired(l))
+		return l.IPAddress == o.Address() && !m.OwnsLease(l) && (r.Family == kea.DHCPv6 || !selectiontest.Expired(l))
 	})
 	switch {
 	case o.State != reservation.Reserved || occupied || r.mayBeIgnored():

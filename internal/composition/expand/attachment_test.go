@@ -113,13 +113,13 @@ func TestDecidePerAttachment(t *testing.T) {
 		want  []string
 	}{
 		"New":      {want: []string{create20, create30}},
-		"UpToDate": {children: reservations{child(20, MAC1, Holding), child(30, MAC2, Holding)}},
+		"UpToDate": {children: reservations{child(20, MAC1, WithAddress), child(30, MAC2, WithAddress)}},
 		"WaitingInWrongNetwork": {
-			children: reservations{child(20, MAC1, Holding), child(20, MAC2, Waiting)},
+			children: reservations{child(20, MAC1, WithAddress), child(20, MAC2, Waiting)},
 			want:     []string{create30, "net30: delete " + MAC2},
 		},
 		"RemovedMAC": {
-			children: reservations{child(20, MAC1, Holding), child(30, MAC2, Holding), child(30, mac3, Holding)},
+			children: reservations{child(20, MAC1, WithAddress), child(30, MAC2, WithAddress), child(30, mac3, WithAddress)},
 			want:     []string{"net20: delete " + mac3},
 		},
 		"RivalInSameVLANs":    {rival: []string{"vlan20", "vlan30"}},

@@ -4,15 +4,15 @@
 // by the controllers and provider plan.
 //
 // A NetworkConfiguration gets a KeaReservation for each hardware address. Its interfaces are grouped
-// by network (attachment.go). For each group, Policy.SituationsOf collects the objects that matter
-// (situation.go), and Policy.Decide returns the KeaReservations to apply and to delete (plan.go).
+// by network (attachment.go). For each group, [Policy.SituationsOf] collects the objects that matter
+// (situation.go), and [Policy.Decide] returns the KeaReservations to apply and to delete (plan.go).
 // The decision depends on the network (assignment.go), on the existing KeaReservations
-// (children.go), and on other machines with the same hardware address (duplicates.go).
+// (copies.go), and on other machines with the same hardware address (duplicates.go).
 //
 // In a dual-stack network, the same rules give it a KeaReservation6 for each hardware address
-// (child.go). Policy.IPv6SituationOf collects that second situation, and ipv6.go contains the rules
+// (child_fields.go). [Policy.IPv6SituationOf] collects that second situation, and ipv6.go contains the rules
 // that apply only to DHCPv6, such as the choice between the hardware address and a DUID.
 //
-// A NetworkNamespace may get a KeaSubnet. SubnetPolicy.Decide finds or names it (subnet.go), and its
+// A NetworkNamespace may get a KeaSubnet. [SubnetPolicy.Decide] finds or names it (subnet.go), and its
 // settings come from the template of the provider configuration (subnet_template.go).
 package expand

@@ -36,7 +36,7 @@ type OtherChild struct {
 // keeper is this NetworkConfiguration's KeaReservation for the device, or nil. yield reports
 // whether keeper must be deleted in favour of the other NetworkConfiguration.
 //
-// Precedence goes first to the NetworkConfiguration that holds the address, then to one that has a
+// Precedence goes first to the NetworkConfiguration that has the address, then to one that has a
 // KeaReservation, then to the oldest. A running machine therefore never loses its address, and the
 // outcome is predictable.
 func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text string, yield bool) {
@@ -58,7 +58,7 @@ func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text
 }
 
 // FirstOther returns another NetworkConfiguration's KeaReservation for a device in a target, or
-// nil. It prefers a KeaReservation that holds the address.
+// nil. It prefers a KeaReservation that has the address.
 func (s *Situation) FirstOther(at *Target, mac kea.Identifier) *OtherChild {
 	var first *OtherChild
 	for i, r := range s.Others {

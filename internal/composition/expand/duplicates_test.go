@@ -41,7 +41,7 @@ func TestOtherUser(t *testing.T) {
 		return []expand.OtherChild{{Reservation(nc, p, MAC1, o...), nc}}
 	}
 	withYounger := []expand.Rival{wants(younger, here)}
-	waits, holds := Reservation(me, here, MAC1), Reservation(me, here, MAC1, Holding)
+	waits, holds := Reservation(me, here, MAC1), Reservation(me, here, MAC1, WithAddress)
 	refused := Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as another's")
 	cases := map[string]struct {
 		reason string
@@ -75,26 +75,26 @@ func TestOtherUser(t *testing.T) {
 		},
 		"HeldOnBothSides": {
 			reason: "If both KeaReservations report a reservation, neither is removed, because a status can be stale or forged", keeper: holds,
-			rivals: withYounger, others: of(younger, here, Holding),
+			rivals: withYounger, others: of(younger, here, WithAddress),
 		},
 		"HeldByYounger": {
-			reason: "An older NetworkConfiguration is blocked by a younger one that has the MAC address reserved", rivals: withYounger, others: of(younger, here, Holding), want: reservedText,
+			reason: "An older NetworkConfiguration is blocked by a younger one that has the MAC address reserved", rivals: withYounger, others: of(younger, here, WithAddress), want: reservedText,
 		},
 		"HeldByYoungerWhileWaiting": {
 			reason: "A waiting KeaReservation yields to a KeaReservation whose reservation is in Kea",
-			keeper: waits, rivals: withYounger, others: of(younger, here, Holding), want: reservedText, yield: true,
+			keeper: waits, rivals: withYounger, others: of(younger, here, WithAddress), want: reservedText, yield: true,
 		},
 		"HeldByOneThatDoesNotWantIt": {
 			reason: "A waiting KeaReservation does not yield to the KeaReservation of a machine that no longer claims the MAC address",
-			keeper: waits, others: of(younger, here, Holding), want: stillText,
+			keeper: waits, others: of(younger, here, WithAddress), want: stillText,
 		},
 		"HeldElsewhere": {
 			reason: "A waiting KeaReservation does not yield to the KeaReservation of a machine that is moving to another subnet",
-			keeper: waits, rivals: []expand.Rival{wants(younger, At("10.1.0.0/24"))}, others: of(younger, here, Holding), want: stillText,
+			keeper: waits, rivals: []expand.Rival{wants(younger, At("10.1.0.0/24"))}, others: of(younger, here, WithAddress), want: stillText,
 		},
 		"RefusedByKea": {
 			reason: "A KeaReservation with reason OwnedByAnother yields to the KeaReservation that owns the reservation", keeper: Reservation(me, here, MAC1, refused),
-			rivals: withYounger, others: of(younger, here, Holding), want: reservedText, yield: true,
+			rivals: withYounger, others: of(younger, here, WithAddress), want: reservedText, yield: true,
 		},
 		"MadeByYounger": {
 			reason: "An older NetworkConfiguration is blocked by the waiting KeaReservation of a younger one", rivals: withYounger, others: of(younger, here), want: madeText,
@@ -106,8 +106,8 @@ func TestOtherUser(t *testing.T) {
 			reason: "An existing KeaReservation is not blocked by an older NetworkConfiguration that has no KeaReservation", keeper: waits, rivals: []expand.Rival{wants(older, here)},
 		},
 		"ChildOfOther": {reason: "Another machine's terminating KeaReservation blocks the MAC address until it is deleted", others: of(younger, here, Terminating), want: stillText},
-		"ChildElse":    {reason: "A reservation in another subnet is not in the way", others: of(younger, At("10.1.0.0/24"), Holding)},
-		"OtherDevice":  {reason: "A KeaReservation for another MAC address is not a conflict", others: []expand.OtherChild{{Reservation(younger, here, MAC2, Holding), younger}}},
+		"ChildElse":    {reason: "A reservation in another subnet is not in the way", others: of(younger, At("10.1.0.0/24"), WithAddress)},
+		"OtherDevice":  {reason: "A KeaReservation for another MAC address is not a conflict", others: []expand.OtherChild{{Reservation(younger, here, MAC2, WithAddress), younger}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

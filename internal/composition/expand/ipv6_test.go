@@ -109,42 +109,42 @@ func TestDecideIPv6(t *testing.T) {
 		"ClientIDShowsDUID":     {subnet: found, leasedAs: duid1, want: []string{byDUID1}},
 		"DUIDAppearsLater":      {subnet: found, leasedAs: duid1, children: child("", Waiting), want: []string{byDUID1, "remove"}},
 		"WaitingDUIDIsKept":     {subnet: found, children: child(duid1, Waiting)},
-		"ReservedMACIsKept":     {subnet: found, leasedAs: duid1, children: child("", Holding, Leased("2001:db8:1::5"))},
-		"ReservedDUIDIsKept":    {subnet: found, leasedAs: MAC1, children: child(duid1, Holding)},
+		"ReservedMACIsKept":     {subnet: found, leasedAs: duid1, children: child("", WithAddress, Leased("2001:db8:1::5"))},
+		"ReservedDUIDIsKept":    {subnet: found, leasedAs: MAC1, children: child(duid1, WithAddress)},
 		"CloneGetsItsOwnDUID":   {subnet: found, leasedAs: duid2, children: child(duid1, Unready(v1alpha1.ReasonOwnedByAnother, "")), want: []string{byDUID2, "remove"}},
 		"UserNamesDUID":         {subnet: found, children: append(child("", Waiting), child(duid1, Orphaned, Moved)...), want: []string{"update duid=" + duid1, "remove"}},
-		"DeletedWhileOff":       {subnet: found, children: child(duid1, Holding, Terminating), want: []string{byDUID1}},
-		"DeletedAfterReinstall": {subnet: found, leasedAs: duid2, children: child(duid1, Holding, Terminating), want: []string{byDUID2}},
-		"DeletedDuringOutage":   {subnet: unknown, children: child(duid1, Holding, Terminating), want: []string{byDUID1}},
-		"RestoredFromBackup":    {subnet: found, leasedAs: MAC1, children: child(duid1, Holding, namesake), want: []string{byDUID1}},
+		"DeletedWhileOff":       {subnet: found, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
+		"DeletedAfterReinstall": {subnet: found, leasedAs: duid2, children: child(duid1, WithAddress, Terminating), want: []string{byDUID2}},
+		"DeletedDuringOutage":   {subnet: unknown, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
+		"RestoredFromBackup":    {subnet: found, leasedAs: MAC1, children: child(duid1, WithAddress, namesake), want: []string{byDUID1}},
 
-		"OutageRemovesNothing":   {subnet: unknown, children: child(duid1, Holding)},
-		"EmptyKeaRemovesNothing": {subnet: missing, children: child(duid1, Holding)},
-		"DHCP6Removed":           {subnet: none, children: child("", Holding)},
-		"NetworkNotReady":        {network: Provisioning("Pending"), children: child("", Holding)},
-		"InvalidPrefix":          {network: DualStack("10.0.0.0/24"), subnet: found, children: child("", Holding)},
-		"PrefixThatKeaLacks":     {network: DualStack(otherPrefix6), subnet: missing, children: child("", Holding)},
-		"PrefixRemoved":          {network: singleStack, children: child("", Holding), want: []string{"remove under guard"}},
-		"NetworkBecomesStatic":   {network: Allocation("static", ""), children: child(duid1, Holding), want: []string{"remove under guard"}},
-		"MACRemoved":             {subnet: found, children: append(child("", Holding), Reservation6(vm, At(prefix6), MAC2, duid2, Holding)), want: []string{"remove"}},
-		"OtherSpelling":          {network: DualStack("2001:DB8:1:0::1/64"), subnet: found, children: child("", Holding)},
-		"WiderPrefix":            {network: DualStack("2001:db8:1::/56"), subnet: found, children: child(duid1, Holding), want: []string{"update duid=" + duid1}},
-		"MoveKeepsOldAddress":    {network: DualStack(otherPrefix6), subnet: found, children: child("", Holding), want: []string{byMAC}},
+		"OutageRemovesNothing":   {subnet: unknown, children: child(duid1, WithAddress)},
+		"EmptyKeaRemovesNothing": {subnet: missing, children: child(duid1, WithAddress)},
+		"DHCP6Removed":           {subnet: none, children: child("", WithAddress)},
+		"NetworkNotReady":        {network: Provisioning("Pending"), children: child("", WithAddress)},
+		"InvalidPrefix":          {network: DualStack("10.0.0.0/24"), subnet: found, children: child("", WithAddress)},
+		"PrefixThatKeaLacks":     {network: DualStack(otherPrefix6), subnet: missing, children: child("", WithAddress)},
+		"PrefixRemoved":          {network: singleStack, children: child("", WithAddress), want: []string{"remove under guard"}},
+		"NetworkBecomesStatic":   {network: Allocation("static", ""), children: child(duid1, WithAddress), want: []string{"remove under guard"}},
+		"MACRemoved":             {subnet: found, children: append(child("", WithAddress), Reservation6(vm, At(prefix6), MAC2, duid2, WithAddress)), want: []string{"remove"}},
+		"OtherSpelling":          {network: DualStack("2001:DB8:1:0::1/64"), subnet: found, children: child("", WithAddress)},
+		"WiderPrefix":            {network: DualStack("2001:db8:1::/56"), subnet: found, children: child(duid1, WithAddress), want: []string{"update duid=" + duid1}},
+		"MoveKeepsOldAddress":    {network: DualStack(otherPrefix6), subnet: found, children: child("", WithAddress), want: []string{byMAC}},
 		"MoveIsDone": {
 			network: DualStack(otherPrefix6), subnet: found, want: []string{"remove under guard"},
-			children: append(child("", Holding), Reservation6(vm, At(otherPrefix6), MAC1, "", Holding, Moved)),
+			children: append(child("", WithAddress), Reservation6(vm, At(otherPrefix6), MAC1, "", WithAddress, Moved)),
 		},
-		"MoveToAliasKeepsDUID":     {subnet: found, children: reservations{Reservation6(vm, otherConfig, MAC1, duid1, Holding)}, want: []string{byDUID1}},
-		"MoveAwayFromDHCP6Waits":   {subnet: none, ipv4Waiting: true, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", Holding)}},
-		"MoveAwayFromDHCP6IsDone":  {subnet: none, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", Holding)}, want: []string{"remove under guard"}},
-		"MoveDuringOutageIsNotRun": {subnet: unknown, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", Holding)}},
+		"MoveToAliasKeepsDUID":     {subnet: found, children: reservations{Reservation6(vm, otherConfig, MAC1, duid1, WithAddress)}, want: []string{byDUID1}},
+		"MoveAwayFromDHCP6Waits":   {subnet: none, ipv4Waiting: true, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)}},
+		"MoveAwayFromDHCP6IsDone":  {subnet: none, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)}, want: []string{"remove under guard"}},
+		"MoveDuringOutageIsNotRun": {subnet: unknown, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
 			if tc.network != nil {
 				tc.network(&nn)
 			}
-			ipv4 := Reservation(vm, At("10.0.0.0/24"), MAC1, Holding)
+			ipv4 := Reservation(vm, At("10.0.0.0/24"), MAC1, WithAddress)
 			if tc.ipv4Waiting {
 				ipv4 = Reservation(vm, At("10.0.0.0/24"), MAC1, Waiting)
 			}
@@ -175,9 +175,9 @@ func TestFollowLeases(t *testing.T) {
 		r.Spec.ForProvider.IPAddresses = []string{reserved}
 		return r
 	}
-	old, named := child(MAC1, duid1, Holding), child(MAC1, duid1, Holding)
+	old, named := child(MAC1, duid1, WithAddress), child(MAC1, duid1, WithAddress)
 	named.Status.AtProvider.Hostname = "vm"
-	released := child(MAC1, duid1, Holding)
+	released := child(MAC1, duid1, WithAddress)
 	released.SetConditions(xpv2.Condition{Type: v1alpha1.TypeLeaseConfirmed, LastTransitionTime: metav1.NewTime(Epoch.Add(time.Second))})
 	both := slices.Concat(networkd(MAC1, duid1, 1, 1), networkd(MAC2, duid1, 2, 2))
 	const byDUID1, move = "create duid=" + duid1, "create duid=" + duid2 + " [" + reserved + "]"
@@ -194,17 +194,17 @@ func TestFollowLeases(t *testing.T) {
 		"SharedDUID":               {two, both, nil, []string{byDUID1 + " [2001:db8:1::91]", "create " + MAC2 + " []"}},
 		"OnlySecondHasLease":       {two, slices.Delete(slices.Clone(both), 1, 2), nil, []string{"create " + MAC1 + " []", byDUID1 + " [2001:db8:1::92]"}},
 		"WaitingDUIDIsLeased":      {one, leasedAs(MAC1), reservations{child(MAC1, "00:03:00:01:"+MAC1, Waiting)}, nil},
-		"SecondHasReservation":     {two, both, reservations{child(MAC1, "", Waiting), child(MAC2, duid1, Holding)}, nil},
+		"SecondHasReservation":     {two, both, reservations{child(MAC1, "", Waiting), child(MAC2, duid1, WithAddress)}, nil},
 
-		"OldLeaseIsActive":    {one, leasedAs(duid2), reservations{child(MAC1, duid1, Holding, Leased(reserved))}, nil},
+		"OldLeaseIsActive":    {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Leased(reserved))}, nil},
 		"OldLeaseHasEnded":    {one, leasedAs(duid2), reservations{old}, []string{move}},
-		"FirmwareLeaseEnded":  {one, leasedAs(duid2), reservations{child(MAC1, "", Holding)}, []string{move}},
+		"FirmwareLeaseEnded":  {one, leasedAs(duid2), reservations{child(MAC1, "", WithAddress)}, []string{move}},
 		"NewDUIDIsNotInUse":   {one, leasedAs(duid2), reservations{released}, nil},
 		"SettingsWouldBeLost": {one, leasedAs(duid2), reservations{named}, nil},
 		"SuccessorIsBlocked":  {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonOwnedByAnother)}, nil},
 		"SuccessorAwaitsOld":  {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonAddressConflict)}, []string{"remove"}},
-		"OldIsBeingDeleted":   {one, nil, reservations{child(MAC1, duid1, Holding, Terminating), successor(v1alpha1.ReasonAddressConflict)}, nil},
-		"DeletedByUser":       {one, leasedAs(duid2), reservations{child(MAC1, duid1, Holding, Terminating)}, []string{"create duid=" + duid2 + " []"}},
+		"OldIsBeingDeleted":   {one, nil, reservations{child(MAC1, duid1, WithAddress, Terminating), successor(v1alpha1.ReasonAddressConflict)}, nil},
+		"DeletedByUser":       {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Terminating)}, []string{"create duid=" + duid2 + " []"}},
 	} {
 		nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
 		policy, s := situation6(t, cluster6{cluster{tc.machine, nn, tc.children}, expand.SubnetFound, tc.leases})
@@ -222,7 +222,7 @@ func TestFollowLeases(t *testing.T) {
 // TestRecreatesIPv6 checks when the deletion of a KeaReservation6 waits for a successor.
 func TestRecreatesIPv6(t *testing.T) {
 	vm := Machine("vm", []string{MAC1})
-	reserved, waiting := Reservation6(vm, At(prefix6), MAC1, duid1, Holding, Terminating), Reservation6(vm, At(prefix6), MAC1, "", Waiting, Terminating)
+	reserved, waiting := Reservation6(vm, At(prefix6), MAC1, duid1, WithAddress, Terminating), Reservation6(vm, At(prefix6), MAC1, "", Waiting, Terminating)
 	for name, tc := range map[string]struct {
 		gone             expand.Child
 		prefix, leasedAs string
@@ -249,7 +249,7 @@ func TestRecreatesIPv6(t *testing.T) {
 func TestDuplicateIPv6(t *testing.T) {
 	older, younger := Machine("older", []string{MAC1}), Machine("younger", []string{MAC1}, Created("ns", 5))
 	nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
-	held := Reservation(younger, At("10.0.0.0/24"), MAC1, Holding)
+	held := Reservation(younger, At("10.0.0.0/24"), MAC1, WithAddress)
 	decide := func(nc, rival *vitistack.NetworkConfiguration) expand.AttachmentPlan {
 		policy, s := situation6(t, cluster6{cluster{nc, nn, nil}, expand.SubnetFound, nil}, held)
 		s.Rivals = []expand.Rival{{Machine: rival, Assignment: expand.Assignment{Ours: true, Target: At(prefix6)}}}

@@ -25,8 +25,8 @@ type AttachmentPlan struct {
 	// Remove lists the KeaReservations to delete.
 	Remove []Removal
 
-	// Held lists the removals that wait for the user's confirmation. They are not in Remove.
-	Held []Removal
+	// Unconfirmed lists the removals that wait for the user's confirmation. They are not in Remove.
+	Unconfirmed []Removal
 
 	// Blocked contains the devices that another object prevents from getting a reservation.
 	Blocked map[kea.Identifier]Blocker
@@ -173,11 +173,11 @@ func (out *AttachmentPlan) prune(s *Situation, macs []kea.Identifier) {
 	}
 }
 
-// drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that holds
+// drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that has
 // no address, because nothing is lost with it.
-func (out *AttachmentPlan) drop(r Child, read bool) {
-	read = read && PastOf(r).HasAddress
+func (out *AttachmentPlan) drop(r Child, indirect bool) {
+	indirect = indirect && PastOf(r).HasAddress
 	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.Remove, func(observed Removal) bool { return observed.Child == r }) {
-		out.Remove = append(out.Remove, Removal{r, read})
+		out.Remove = append(out.Remove, Removal{r, indirect})
 	}
 }

@@ -45,15 +45,15 @@ func TestDecide(t *testing.T) {
 	forged := Reservation(one, here, MAC1, func(r *v1alpha1.KeaReservation) { r.Namespace = "other" })
 	younger := Machine("younger", []string{MAC1}, Created("other", 5))
 	youngerWants := []expand.Rival{{Machine: younger, Assignment: expand.Assignment{Ours: true, Target: here}}}
-	youngerHolds := []expand.OtherChild{{Reservation(younger, here, MAC1, Holding), younger}}
+	youngerHasAddress := []expand.OtherChild{{Reservation(younger, here, MAC1, WithAddress), younger}}
 	duplicate := expand.Blocker{Duplicate: true, Message: MAC1 + " belongs to NetworkConfiguration other/younger, which has it reserved: give each machine a unique MAC address"}
 
-	old := Reservation(one, there, MAC1, Holding)
+	old := Reservation(one, there, MAC1, WithAddress)
 	next := func(o ...ReservationOption) *v1alpha1.KeaReservation {
 		return Reservation(one, here, MAC1, append(o, Moved)...)
 	}
 	refused := Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as another's")
-	aliased := Reservation(one, alias, MAC1, Holding)
+	aliased := Reservation(one, alias, MAC1, WithAddress)
 	alone := func(rs ...*v1alpha1.KeaReservation) expand.Situation {
 		return expand.Situation{Machine: one, Networks: networks, Named: Named(rs...), Owned: expand.Children(rs)}
 	}
@@ -94,15 +94,15 @@ func TestDecide(t *testing.T) {
 				Machine: Machine("vm", nil, WithStatus(Reported(Addressed("10.0.0.5"))), func(nc *vitistack.NetworkConfiguration) {
 					nc.Status.Conditions = []metav1.Condition{{Type: "Ready"}}
 				}),
-				Networks: networks, Owned: []expand.Child{Reservation(one, here, MAC1, Holding)},
+				Networks: networks, Owned: []expand.Child{Reservation(one, here, MAC1, WithAddress)},
 			},
 			want: want{ours: true, remove: []gone{{first.Name, true}}},
 		},
 		"Wider": {
 			reason: "A network that has become wider keeps its reservations",
 			s: expand.Situation{
-				Machine: one, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.9/23", 0)}, Named: Named(Reservation(one, here, MAC1, Holding)),
-				Owned: []expand.Child{Reservation(one, here, MAC1, Holding)},
+				Machine: one, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.9/23", 0)}, Named: Named(Reservation(one, here, MAC1, WithAddress)),
+				Owned: []expand.Child{Reservation(one, here, MAC1, WithAddress)},
 			},
 			want: want{ours: true, apply: []string{first.Name}},
 		},
@@ -111,19 +111,19 @@ func TestDecide(t *testing.T) {
 			want: want{ours: true, apply: []string{expand.NewName(&expand.Situation{Machine: one, Owned: []expand.Child{old}}, kea.HWAddress(MAC1))}},
 		},
 		"MoveAwaits":   {reason: "The old KeaReservation is kept while the new KeaReservation waits for a lease", s: alone(old, next(Waiting)), want: want{ours: true}},
-		"MoveReserved": {reason: "The old KeaReservation is removed once the new KeaReservation has an address", s: alone(old, next(Holding)), want: want{ours: true, remove: []gone{{old.Name, true}}}},
+		"MoveReserved": {reason: "The old KeaReservation is removed once the new KeaReservation has an address", s: alone(old, next(WithAddress)), want: want{ours: true, remove: []gone{{old.Name, true}}}},
 		"MoveInUse": {
 			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use", want: want{ours: true},
 			s: alone(Reservation(one, there, MAC1, Unready(v1alpha1.ReasonAddressConflict, ""), Leased("10.1.0.5")), next(Waiting)),
 		},
 		"MoveNothing": {reason: "An old KeaReservation without an address is removed immediately during a move", s: alone(Reservation(one, there, MAC1, Waiting), next(Waiting)), want: want{ours: true, remove: []gone{{old.Name, false}}}},
 		"MoveBack": {
-			reason: "A move back keeps the original KeaReservation and removes the other KeaReservations", s: alone(next(), Reservation(one, here, MAC1, Holding), Reservation(one, there, MAC1, Moved)),
+			reason: "A move back keeps the original KeaReservation and removes the other KeaReservations", s: alone(next(), Reservation(one, here, MAC1, WithAddress), Reservation(one, there, MAC1, Moved)),
 			want: want{ours: true, remove: []gone{{next().Name, false}, {Reservation(one, there, MAC1, Moved).Name, false}}},
 		},
 		"MoveByEdit": {
 			reason: "The removal after a user names another network is not indirect", want: want{ours: true, remove: []gone{{old.Name, false}}},
-			s: expand.Situation{Machine: Machine("vm", []string{MAC1}, InNetwork("net")), Networks: networks, Owned: []expand.Child{Reservation(one, there, MAC1, Holding, Unlabelled), next(Holding)}},
+			s: expand.Situation{Machine: Machine("vm", []string{MAC1}, InNetwork("net")), Networks: networks, Owned: []expand.Child{Reservation(one, there, MAC1, WithAddress, Unlabelled), next(WithAddress)}},
 		},
 		"Alias": {
 			reason: "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation", s: alone(aliased, next(refused)), owner: "ns/" + aliased.Name,
@@ -174,15 +174,15 @@ func TestDecide(t *testing.T) {
 		"OlderWants": {
 			reason: "A machine keeps its KeaReservation when an older NetworkConfiguration lists the same MAC address",
 			s: expand.Situation{
-				Machine: younger, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Named: Named(youngerHolds[0].Child),
-				Owned:  []expand.Child{youngerHolds[0].Child},
+				Machine: younger, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Named: Named(youngerHasAddress[0].Child),
+				Owned:  []expand.Child{youngerHasAddress[0].Child},
 				Rivals: []expand.Rival{{Machine: one, Assignment: expand.Assignment{Ours: true, Target: here}}},
 			},
 			want: want{ours: true},
 		},
 		"Duplicate": {
 			reason: "A waiting KeaReservation yields to another machine's reservation, and other devices are unaffected",
-			s:      expand.Situation{Machine: both, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(first), Owned: []expand.Child{first}},
+			s:      expand.Situation{Machine: both, Networks: networks, Rivals: youngerWants, Others: youngerHasAddress, Named: Named(first), Owned: []expand.Child{first}},
 			want: want{
 				ours: true, apply: []string{second.Name}, remove: []gone{{first.Name, false}},
 				blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate},
@@ -190,7 +190,7 @@ func TestDecide(t *testing.T) {
 		},
 		"DuplicateInNewPlace": {
 			reason: "A move is blocked if another machine has reserved the MAC address in the new network",
-			s:      expand.Situation{Machine: one, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(old), Owned: []expand.Child{old}},
+			s:      expand.Situation{Machine: one, Networks: networks, Rivals: youngerWants, Others: youngerHasAddress, Named: Named(old), Owned: []expand.Child{old}},
 			want:   want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate}},
 		},
 		"Homeless": {
@@ -208,7 +208,7 @@ func TestDecide(t *testing.T) {
 		},
 		"NotOursByNetwork": {
 			reason: "When the network becomes static, all KeaReservations are removed, and only removals of reserved addresses are indirect",
-			s:      expand.Situation{Machine: one, Networks: static, Owned: []expand.Child{Reservation(one, here, MAC1, Holding), Reservation(one, here, MAC2)}},
+			s:      expand.Situation{Machine: one, Networks: static, Owned: []expand.Child{Reservation(one, here, MAC1, WithAddress), Reservation(one, here, MAC2)}},
 			want:   want{remove: []gone{{first.Name, true}, {second.Name, false}}},
 		},
 	}
@@ -246,7 +246,7 @@ func TestArrivesWhileRead(t *testing.T) {
 		"CreatedLater": {"A KeaReservation that is cached after the name lookup is not created again.", nil, observed, 0},
 		"Adopted":      {"A KeaReservation that is adopted after the name lookup is not treated as foreign.", Named(adopted), observed, 0},
 		"Moved":        {"A KeaReservation with a non-default name is not created again.", nil, Reservation(vm, here, MAC1, Moved), 0},
-		"Elsewhere":    {"A KeaReservation in another subnet is kept, and a new KeaReservation is created in the target subnet.", Named(Reservation(vm, there, MAC1, Holding)), Reservation(vm, there, MAC1, Holding), 1},
+		"Elsewhere":    {"A KeaReservation in another subnet is kept, and a new KeaReservation is created in the target subnet.", Named(Reservation(vm, there, MAC1, WithAddress)), Reservation(vm, there, MAC1, WithAddress), 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 func TestRecreates(t *testing.T) {
 	here := At("10.0.0.0/24")
 	vm, other := Machine("vm", []string{MAC1}), Machine("other", []string{MAC1}, Created("ns", -5))
-	gone := Reservation(vm, here, MAC1, Holding, Terminating)
+	gone := Reservation(vm, here, MAC1, WithAddress, Terminating)
 	for name, tc := range map[string]struct {
 		reason   string
 		networks []vitistack.NetworkNamespace

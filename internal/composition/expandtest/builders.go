@@ -155,8 +155,8 @@ func Reservation(nc *vitistack.NetworkConfiguration, p *expand.Target, mac strin
 	return out
 }
 
-// Holding marks the fifth address of the subnet as reserved in Kea.
-func Holding(r *v1alpha1.KeaReservation) {
+// WithAddress marks the fifth address of the subnet as reserved in Kea.
+func WithAddress(r *v1alpha1.KeaReservation) {
 	address := strings.TrimSuffix(r.Spec.ForProvider.Subnet, "0/24") + "5"
 	r.Spec.ForProvider.IPAddress, r.Status.AtProvider.IPAddress = address, address
 	r.SetConditions(xpv2.Available(), xpv2.ReconcileSuccess())
@@ -249,7 +249,7 @@ func DualStack(prefix string) NetworkOption {
 
 // Reservation6 returns the KeaReservation6 that the controller would apply for a device in a
 // target. duid is "" for a reservation by hardware address. The options may change the metadata and
-// the conditions, and Holding gives it the fifth address of the subnet.
+// the conditions, and WithAddress gives it the fifth address of the subnet.
 func Reservation6(nc *vitistack.NetworkConfiguration, p *expand.Target, mac, duid string, o ...ReservationOption) *v1alpha1.KeaReservation6 {
 	r := Reservation(nc, p, mac, o...)
 	out := &v1alpha1.KeaReservation6{ObjectMeta: r.ObjectMeta}

@@ -23,7 +23,7 @@ func twoVLANs(o ...NetworkOption) (vlan20, vlan30 *expand.Situation) {
 	nc := Machine("vm", []string{MAC1, MAC2}, InterfaceNames("vlan20", "vlan30"))
 	networks := []vitistack.NetworkNamespace{Network("net20", "10.20.0.0/24", 0, VLAN(20)), Network("net30", "10.30.0.0/24", 1, append(o, VLAN(30))...)}
 	situation := func(i int, mac string) *expand.Situation {
-		child := Reservation(nc, At(networks[i].Status.IPv4Prefix), mac, Holding)
+		child := Reservation(nc, At(networks[i].Status.IPv4Prefix), mac, WithAddress)
 		return &expand.Situation{Machine: nc, Networks: networks, Index: i, Owned: []expand.Child{child}}
 	}
 	return situation(0, MAC1), situation(1, MAC2)
@@ -54,14 +54,14 @@ func TestStatusOfAttachments(t *testing.T) {
 // TestRemovalsOfAttachment checks that only an interface's own network confirms its removal.
 func TestRemovalsOfAttachment(t *testing.T) {
 	t.Parallel()
-	for confirming, wantHeld := range []bool{true, false} {
+	for confirming, wantUnconfirmed := range []bool{true, false} {
 		_, s := twoVLANs(Allocation("static", ""))
 		s.Networks[confirming].Annotations = map[string]string{annotationConfirmRemovals: "true"}
 		s.Machine.Status = withRemovalsHeld(s.Machine.Status, 0, "held", Epoch)
 		kind := &childKind{guard: newGuard(10), count: func(connection.Ref) int { return 100 }}
 		r := &reconciler{kube: sharded(t), children: map[kea.Family]*childKind{kea.DHCPv4: kind}, now: time.Now}
-		if p := r.plan(t.Context(), s); strings.Contains(p.held, "annotating NetworkNamespace net30") != wantHeld || (len(p.Remove) == 0) != wantHeld {
-			t.Errorf("%s confirms: %d removals with the message %q", s.Networks[confirming].Name, len(p.Remove), p.held)
+		if p := r.plan(t.Context(), s); strings.Contains(p.unconfirmed, "annotating NetworkNamespace net30") != wantUnconfirmed || (len(p.Remove) == 0) != wantUnconfirmed {
+			t.Errorf("%s confirms: %d removals with the message %q", s.Networks[confirming].Name, len(p.Remove), p.unconfirmed)
 		}
 	}
 }

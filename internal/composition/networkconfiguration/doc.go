@@ -18,7 +18,7 @@
 // same address (recreate.go).
 //
 // In a dual-stack network, the same code manages a KeaReservation6 for each hardware address
-// (children.go). ipv6.go enables this while that kind is available, and status_ipv6.go reports the
+// (child_kinds.go). ipv6.go enables this while that kind is available, and status_ipv6.go reports the
 // result in the condition IPv6Reserved, which never affects the phase.
 //
 // Each NetworkConfiguration is handled by the shard that serves its target's provider configuration

@@ -172,7 +172,7 @@ func (w *enqueuer) withRivals(c requestSet, nc *vitistack.NetworkConfiguration) 
 	}
 }
 
-// withRemovalsHeld returns the NetworkConfigurations in a namespace that have held removals. An
+// withRemovalsHeld returns the NetworkConfigurations in a namespace that have unconfirmed removals. An
 // empty namespace means all namespaces.
 func (w *enqueuer) withRemovalsHeld(namespace string) requestSet {
 	out := requestSet{}

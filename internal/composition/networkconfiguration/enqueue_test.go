@@ -47,14 +47,14 @@ func TestChanged(t *testing.T) {
 		"VLAN":         {"The VLAN selects the network of a machine", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.VlanID = 7 }), true},
 		"UnusedStatus": {"The provider does not read the message of a network", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.Message = "ok" }), false},
 		"Renewal": {
-			"A lease renewal does not trigger a reconcile", ofChildren, child(Holding, Leased("10.0.0.5")),
-			child(Holding, Leased("10.0.0.5"), func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.Lease.Expires.Time = Epoch.Add(2 * time.Hour) }), false,
+			"A lease renewal does not trigger a reconcile", ofChildren, child(WithAddress, Leased("10.0.0.5")),
+			child(WithAddress, Leased("10.0.0.5"), func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.Lease.Expires.Time = Epoch.Add(2 * time.Hour) }), false,
 		},
-		"Lease":   {"A change of the leased address triggers a reconcile", ofChildren, child(Holding, Leased("10.0.0.7")), child(Holding, Leased("10.0.0.5")), true},
-		"Address": {"A newly reserved address triggers a reconcile", ofChildren, child(), child(Holding), true},
+		"Lease":   {"A change of the leased address triggers a reconcile", ofChildren, child(WithAddress, Leased("10.0.0.7")), child(WithAddress, Leased("10.0.0.5")), true},
+		"Address": {"A newly reserved address triggers a reconcile", ofChildren, child(), child(WithAddress), true},
 		"Message": {"A change of a KeaReservation's Ready message triggers a reconcile", ofChildren, child(Unready("A", "a")), child(Unready("A", "b")), true},
-		"Unsynced": {"A KeaReservation that fails to sync triggers a reconcile", ofChildren, child(Holding),
-			child(Holding, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }), true},
+		"Unsynced": {"A KeaReservation that fails to sync triggers a reconcile", ofChildren, child(WithAddress),
+			child(WithAddress, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }), true},
 		"Orphaned": {"A KeaReservation that loses its owner reference triggers a reconcile", ofChildren, child(), child(Orphaned), true},
 	}
 	for name, tc := range cases {
@@ -119,9 +119,9 @@ func TestReservedGoesFirst(t *testing.T) {
 		before, after client.Object
 		want          string
 	}{
-		"Reserved": {child("1"), child("2", Holding), "vm"},
+		"Reserved": {child("1"), child("2", WithAddress), "vm"},
 		"Waiting":  {child("1"), child("2", Unready("A", "a")), "new"},
-		"Changed":  {child("1", Holding), child("2", Holding, Leased("10.0.0.7")), "new"},
+		"Changed":  {child("1", WithAddress), child("2", WithAddress, Leased("10.0.0.7")), "new"},
 	}
 	w := &enqueuer{machines: machines{toolscache.NewIndexer(toolscache.MetaNamespaceKeyFunc, byMAC.Indexers())}}
 	for name, tc := range cases {

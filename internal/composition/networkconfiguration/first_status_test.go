@@ -70,13 +70,13 @@ func TestUntilWorthReporting(t *testing.T) {
 		"OneOfTwo": {
 			reason: "The first status is postponed while the second device's KeaReservation is being created.", macs: []string{MAC1, MAC2}, want: quietWhileCreating,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
-				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, Holding)}
+				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, WithAddress)}
 			},
 		},
 		"Ready": {
 			reason: "A ready KeaReservation is reported immediately.", macs: []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
-				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, Holding)}
+				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, WithAddress)}
 			},
 		},
 		"Waits": {

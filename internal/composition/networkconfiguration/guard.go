@@ -23,7 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// annotationConfirmRemovals releases held removals when it is set to "true" on a NetworkNamespace
+// annotationConfirmRemovals confirms removals when it is set to "true" on a NetworkNamespace
 // or a provider configuration.
 const annotationConfirmRemovals = v1alpha1.AnnotationKeyConfirmRemovals
 
@@ -95,10 +95,10 @@ func newGuard(percent int) *guard {
 	return &guard{percent: percent, budgets: map[connection.Ref]*budget{}}
 }
 
-// split divides a NetworkConfiguration's removals into admitted and held. before is true if its
-// status already reports held removals, which stay held until the user confirms them. count returns
+// split divides a NetworkConfiguration's removals into admitted and unconfirmed. before is true if its
+// status already reports unconfirmed removals, which wait until the user confirms them. count returns
 // the number of KeaReservations that use a provider configuration.
-func (g *guard) split(all []expand.Removal, before bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, held []expand.Removal) {
+func (g *guard) split(all []expand.Removal, before bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, unconfirmed []expand.Removal) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, r := range all {
@@ -118,25 +118,25 @@ func (g *guard) split(all []expand.Removal, before bool, now time.Time, confirme
 		if b.admit(r.GetUID(), now) {
 			admitted = append(admitted, r)
 		} else {
-			held = append(held, r)
+			unconfirmed = append(unconfirmed, r)
 		}
 	}
-	return admitted, held
+	return admitted, unconfirmed
 }
 
 // removalsHeld reports whether a NetworkConfiguration's status says that removals
-// are held.
+// wait for confirmation.
 func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
 	return meta.IsStatusConditionTrue(nc.Status.Conditions, expand.ConditionRemovalsHeld)
 }
 
-// heldText returns the message about held removals, or "" if there are none. The message omits
+// unconfirmedText returns the message about unconfirmed removals, or "" if there are none. The message omits
 // their number, because every change to it would cost a status write.
-func (g *guard) heldText(s *expand.Situation, p expand.AttachmentPlan) string {
-	if len(p.Held) == 0 {
+func (g *guard) unconfirmedText(s *expand.Situation, p expand.AttachmentPlan) string {
+	if len(p.Unconfirmed) == 0 {
 		return ""
 	}
-	ref := connection.RefOf(p.Held[0].Child)
+	ref := connection.RefOf(p.Unconfirmed[0].Child)
 	where := ref.Kind + " " + ref.Name
 	if nn := s.Attachment().Network; nn != nil {
 		where = "NetworkNamespace " + nn.Name
@@ -146,14 +146,14 @@ func (g *guard) heldText(s *expand.Situation, p expand.AttachmentPlan) string {
 		expand.KindOf(s.Family()), causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
 }
 
-// causeOf describes the change that caused the held removals.
+// causeOf describes the change that caused the unconfirmed removals.
 func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
 	switch {
 	case !p.Assignment.Ours:
 		return "the NetworkNamespace no longer uses Kea"
-	case s.IPv6 != nil && p.Assignment.Target == nil && slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Held[0].Child)):
+	case s.IPv6 != nil && p.Assignment.Target == nil && slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child)):
 		return "the NetworkNamespace has no status.ipv6Prefix"
-	case p.Assignment.Target == nil || !slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Held[0].Child)):
+	case p.Assignment.Target == nil || !slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child)):
 		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
 	}
 	return "the NetworkConfiguration moved to " + p.Assignment.Target.String()

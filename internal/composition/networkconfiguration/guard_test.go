@@ -50,7 +50,7 @@ func TestGuard(t *testing.T) {
 		from      int // the first of them; 0 is 1
 		byUser    bool
 		confirmed bool
-		before    bool // the status says that removals were held
+		before    bool // the status says that removals were unconfirmed
 		want      []string
 	}
 	machines := func(from, to int) []string {
@@ -99,9 +99,9 @@ func TestGuard(t *testing.T) {
 				for i := max(1, s.from); i <= s.machines; i++ {
 					vm := Machine(fmt.Sprintf("m%d", i), []string{MAC1})
 					all := []expand.Removal{{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: !s.byUser}}
-					admitted, held := g.split(all, s.before, now, func(connection.Ref) bool { return s.confirmed }, count)
-					if len(admitted)+len(held) != len(all) {
-						t.Fatalf("split(...): %d admitted, %d held", len(admitted), len(held))
+					admitted, unconfirmed := g.split(all, s.before, now, func(connection.Ref) bool { return s.confirmed }, count)
+					if len(admitted)+len(unconfirmed) != len(all) {
+						t.Fatalf("split(...): %d admitted, %d held", len(admitted), len(unconfirmed))
 					}
 					if len(admitted) > 0 {
 						got = append(got, vm.Name)
@@ -158,13 +158,13 @@ func TestConfirm(t *testing.T) {
 	}
 }
 
-// TestWithRemovalsHeld checks that machines with held removals are enqueued when a provider
+// TestWithRemovalsHeld checks that machines with unconfirmed removals are enqueued when a provider
 // configuration changes, because the user may have confirmed the removals.
 func TestWithRemovalsHeld(t *testing.T) {
-	held := Machine("held", []string{MAC1})
-	held.Status.Conditions = []metav1.Condition{{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}}
-	w := &enqueuer{machines: machinesOf(t, fake.NewClientBuilder().WithScheme(newScheme(t)).WithObjects(held, Machine("vm", []string{MAC2})).Build())}
-	for namespace, want := range map[string]requestSet{"": {client.ObjectKeyFromObject(held): true}, held.Namespace: {client.ObjectKeyFromObject(held): true}, "other": {}} {
+	unconfirmed := Machine("held", []string{MAC1})
+	unconfirmed.Status.Conditions = []metav1.Condition{{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}}
+	w := &enqueuer{machines: machinesOf(t, fake.NewClientBuilder().WithScheme(newScheme(t)).WithObjects(unconfirmed, Machine("vm", []string{MAC2})).Build())}
+	for namespace, want := range map[string]requestSet{"": {client.ObjectKeyFromObject(unconfirmed): true}, unconfirmed.Namespace: {client.ObjectKeyFromObject(unconfirmed): true}, "other": {}} {
 		if diff := cmp.Diff(want, w.withRemovalsHeld(namespace)); diff != "" {
 			t.Errorf("withRemovalsHeld(%q): -want, +got:\n%s", namespace, diff)
 		}

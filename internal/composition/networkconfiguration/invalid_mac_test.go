@@ -98,7 +98,7 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 			vm := Machine("vm", tc.macs)
 			s := &expand.Situation{Machine: vm, Networks: tc.networks}
 			if tc.reserved {
-				child := Reservation(vm, At("10.0.0.0/24"), MAC1, Holding)
+				child := Reservation(vm, At("10.0.0.0/24"), MAC1, WithAddress)
 				s.Named, s.Owned = Named(child), []expand.Child{child}
 			}
 			st := statusOf(planned(s, nil), "", Epoch)

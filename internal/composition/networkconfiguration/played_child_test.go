@@ -110,8 +110,8 @@ func (fx *fixture) setFinalizers(r *v1alpha1.KeaReservation, change func()) {
 	})
 }
 
-// serve waits for a machine's KeaReservations and reserves the given addresses.
-func (fx *fixture) serve(nc *vitistack.NetworkConfiguration, addresses map[string]string) {
+// reserveAll waits for a machine's KeaReservations and reserves the given addresses.
+func (fx *fixture) reserveAll(nc *vitistack.NetworkConfiguration, addresses map[string]string) {
 	fx.Helper()
 	for mac, address := range addresses {
 		fx.reserve(fx.child(nc, mac), address)

@@ -58,7 +58,7 @@ type reconciler struct {
 
 	policy expand.Policy
 	shard  connection.Shard
-	// markedBy calls compose.MarkedBy, or a fake in tests.
+	// markedBy calls expand.MarkedBy, or a fake in tests.
 	markedBy func(at *expand.Target, device kea.Identifier) string
 	events   *network.Recorder
 	log      logging.Logger
@@ -102,7 +102,7 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 	case err != nil:
 		return reconcile.Result{}, err
 	case !has:
-		// Another shard has taken over. It learns of held removals from the status.
+		// Another shard has taken over. It learns of unconfirmed removals from the status.
 		r.forget(req.NamespacedName)
 		return reconcile.Result{}, nil
 	}
@@ -139,8 +139,8 @@ type familyPlan struct {
 	situation *expand.Situation
 	// otherShard is set if this process does not read the kea-dhcp6 servers of the target.
 	otherShard bool
-	// held is the message about held removals, or "".
-	held string
+	// unconfirmed is the message about unconfirmed removals, or "".
+	unconfirmed string
 	// failed and err are the results of applyPlan.
 	failed failures
 	err    error
@@ -170,8 +170,8 @@ func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan 
 		return configConfirms(ctx, r.kube, ref)
 	}
 	kind := r.children[s.Family()]
-	out.Remove, out.Held = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
-	out.held = kind.guard.heldText(s, out.AttachmentPlan)
+	out.Remove, out.Unconfirmed = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
+	out.unconfirmed = kind.guard.unconfirmedText(s, out.AttachmentPlan)
 	return out
 }
 
@@ -192,15 +192,15 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 		}
 	}
 
-	var held string
+	var unconfirmed string
 	var err error
 	var events []event.Event
 	var ipv4, ipv6 []*familyPlan
 	for _, p := range plans {
 		p.failed, p.err = r.applyPlan(ctx, nc, p.AttachmentPlan)
-		held, err = cmp.Or(held, p.held), errors.Join(err, p.err)
+		unconfirmed, err = cmp.Or(unconfirmed, p.unconfirmed), errors.Join(err, p.err)
 		// Conflicts are retried shortly and need no event.
-		events = append(events, eventsOf(p.situation, p.AttachmentPlan, p.held, resource.Ignore(kerrors.IsConflict, p.err))...)
+		events = append(events, eventsOf(p.situation, p.AttachmentPlan, p.unconfirmed, resource.Ignore(kerrors.IsConflict, p.err))...)
 		if p.situation.IPv6 == nil {
 			ipv4 = append(ipv4, p)
 		} else if p.Assignment.Ours {
@@ -210,13 +210,13 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	r.events.Record(nc, events)
 	if !ipv4[0].Assignment.Ours { // If Kea serves any attachment, it serves the first.
 		r.skipped.record(r.log, ipv4[0].situation)
-		return 0, errors.Join(err, r.reportHeld(ctx, nc, held))
+		return 0, errors.Join(err, r.reportUnconfirmed(ctx, nc, unconfirmed))
 	}
 
-	if after := untilWorthReporting(ipv4, r.now()); after > 0 && err == nil && held == "" {
+	if after := untilWorthReporting(ipv4, r.now()); after > 0 && err == nil && unconfirmed == "" {
 		return after, nil
 	}
-	status := statusOf(ipv4, held, r.now())
+	status := statusOf(ipv4, unconfirmed, r.now())
 	if !r.allocation {
 		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
 	}
@@ -233,14 +233,14 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	return after, nil
 }
 
-// reportHeld updates the RemovalsHeld condition of a NetworkConfiguration that the provider does not
+// reportUnconfirmed updates the RemovalsHeld condition of a NetworkConfiguration that the provider does not
 // serve. It changes nothing else in the NetworkConfiguration.
-func (r *reconciler) reportHeld(ctx context.Context, nc *vitistack.NetworkConfiguration, held string) error {
+func (r *reconciler) reportUnconfirmed(ctx context.Context, nc *vitistack.NetworkConfiguration, unconfirmed string) error {
 	// After a write with an unknown outcome, the condition may exist although the cache lacks it.
-	if held == "" && !removalsHeld(nc) && !r.written.IsUnknown(client.ObjectKeyFromObject(nc)) {
+	if unconfirmed == "" && !removalsHeld(nc) && !r.written.IsUnknown(client.ObjectKeyFromObject(nc)) {
 		return nil
 	}
-	return r.writeStatus(ctx, nc, withRemovalsHeld(*nc.Status.DeepCopy(), nc.Generation, held, r.now()))
+	return r.writeStatus(ctx, nc, withRemovalsHeld(*nc.Status.DeepCopy(), nc.Generation, unconfirmed, r.now()))
 }
 
 // removeFinalizers removes any finalizers that kea-operator left on a NetworkConfiguration.

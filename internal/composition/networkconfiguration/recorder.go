@@ -44,16 +44,16 @@ const (
 	reasonRemovalsHeld event.Reason = "RemovalsHeld"
 )
 
-// eventsOf returns the warning events for a NetworkConfiguration's current state. held is the
-// message about held removals, if any. Success is reported only in the status, because an event
+// eventsOf returns the warning events for a NetworkConfiguration's current state. unconfirmed is the
+// message about unconfirmed removals, if any. Success is reported only in the status, because an event
 // would cost one more write per machine.
-func eventsOf(s *expand.Situation, p expand.AttachmentPlan, held string, failed error) []event.Event {
+func eventsOf(s *expand.Situation, p expand.AttachmentPlan, unconfirmed string, failed error) []event.Event {
 	var out []event.Event
 	warn := func(reason event.Reason, message string) {
 		out = append(out, event.Warning(reason, errors.New(message)))
 	}
-	if held != "" {
-		warn(reasonRemovalsHeld, held)
+	if unconfirmed != "" {
+		warn(reasonRemovalsHeld, unconfirmed)
 	}
 	if p.Assignment.Unserved != "" {
 		warn(reasonUnserved, p.Assignment.Unserved)

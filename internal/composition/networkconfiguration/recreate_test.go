@@ -19,7 +19,7 @@ import (
 func TestAwaitsOwner(t *testing.T) {
 	vm := Machine("vm", []string{MAC1})
 	restored := func(o ...ReservationOption) *v1alpha1.KeaReservation {
-		out := Reservation(vm, At("10.0.0.0/24"), MAC1, append([]ReservationOption{Holding, Terminating}, o...)...)
+		out := Reservation(vm, At("10.0.0.0/24"), MAC1, append([]ReservationOption{WithAddress, Terminating}, o...)...)
 		if out.Generation == 0 {
 			out.Generation = 2
 		}

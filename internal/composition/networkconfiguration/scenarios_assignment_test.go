@@ -29,20 +29,20 @@ func olderAddsMAC(fx *fixture) {
 	const mac = "02:00:00:00:17:01"
 	a, b := ordered(fx, "10.23.0.0/24")
 	older := a.machine("older", []string{"02:00:00:00:17:02"})
-	a.serve(older, map[string]string{"02:00:00:00:17:02": "10.23.0.6"})
+	a.reserveAll(older, map[string]string{"02:00:00:00:17:02": "10.23.0.6"})
 	running := b.machine("running", []string{mac})
-	b.serve(running, map[string]string{mac: "10.23.0.5"})
+	b.reserveAll(running, map[string]string{mac: "10.23.0.5"})
 	child := b.child(running, mac)
 
 	a.change(older, func() { older.Spec.NetworkInterfaces = Interfaces("02:00:00:00:17:02", mac) })
 	a.phase(older, vitistack.PhaseReconciling, mac+" belongs to NetworkConfiguration "+b.namespace+"/running, which has it reserved")
 	b.phase(running, vitistack.PhaseReady)
-	b.stays(running, child, b.reserved("eth0", mac, "10.23.0.5", "10.23.0.0/24"))
+	b.expectSameChild(running, child, b.reserved("eth0", mac, "10.23.0.5", "10.23.0.0/24"))
 
 	// It takes over when the address is free.
 	b.delete(running)
 	b.untilGone(running)
-	a.serve(older, map[string]string{mac: "10.23.0.5"})
+	a.reserveAll(older, map[string]string{mac: "10.23.0.5"})
 }
 
 // forgedOwner creates KeaReservations with a forged owner reference to another namespace.
@@ -51,7 +51,7 @@ func forgedOwner(fx *fixture) {
 	tenant := newFixture(fx.T, fx.kube)
 	fx.network("net", "10.24.0.0/24")
 	running := fx.machine("running", []string{mac1})
-	fx.serve(running, map[string]string{mac1: "10.24.0.5"})
+	fx.reserveAll(running, map[string]string{mac1: "10.24.0.5"})
 	child := fx.child(running, mac1)
 
 	forge := func(name, mac string, ref metav1.OwnerReference) *v1alpha1.KeaReservation {
@@ -75,6 +75,6 @@ func forgedOwner(fx *fixture) {
 		defer tenant.release(f)
 	}
 	fx.change(running, func() { running.Spec.NetworkInterfaces = Interfaces(mac1, mac2, mac3) })
-	fx.serve(running, map[string]string{mac2: "10.24.0.6", mac3: "10.24.0.7"})
+	fx.reserveAll(running, map[string]string{mac2: "10.24.0.6", mac3: "10.24.0.7"})
 	fx.same("the first KeaReservation", child.UID, fx.child(running, mac1).UID)
 }

@@ -26,7 +26,7 @@ func duplicate(fx *fixture) {
 		a, b = other, fx
 	}
 	first := a.machine("vm", []string{mac})
-	a.serve(first, map[string]string{mac: "10.10.0.5"})
+	a.reserveAll(first, map[string]string{mac: "10.10.0.5"})
 	second := b.machine("vm", []string{strings.ToUpper(mac), "02:00:00:00:0a:02"})
 	b.phase(second, vitistack.PhaseReconciling, mac+" belongs to NetworkConfiguration "+a.namespace+"/vm")
 	b.reserve(b.child(second, "02:00:00:00:0a:02"), "10.10.0.6")
@@ -43,7 +43,7 @@ func duplicate(fx *fixture) {
 	b.refuse(next, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+a.namespace+"/"+child.Name)
 	b.phase(second, vitistack.PhaseReconciling, "it is marked as KeaReservation "+a.namespace+"/"+child.Name)
 	a.release(child)
-	b.serve(second, map[string]string{mac: "10.10.0.5"})
+	b.reserveAll(second, map[string]string{mac: "10.10.0.5"})
 }
 
 func foreignChild(fx *fixture) {
@@ -59,13 +59,13 @@ func foreignChild(fx *fixture) {
 	}
 	fx.same("the foreign KeaReservation's version", version, foreign.ResourceVersion)
 	fx.delete(foreign)
-	fx.serve(nc, map[string]string{"02:00:00:00:0b:01": "10.11.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:0b:01": "10.11.0.5"})
 }
 
 func orphanAdopted(fx *fixture) {
 	fx.network("net", "10.12.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:0c:01"})
-	fx.serve(nc, map[string]string{"02:00:00:00:0c:01": "10.12.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:0c:01": "10.12.0.5"})
 	if err := fx.kube.Delete(fx.Context(), nc, client.PropagationPolicy(metav1.DeletePropagationOrphan)); err != nil {
 		fx.Fatal(err)
 	}

@@ -22,7 +22,7 @@ func wider(fx *fixture) {
 	const mac, off = "02:00:00:00:15:01", "02:00:00:00:15:02"
 	nn := fx.network("net", "10.21.1.0/24")
 	nc := fx.machine("vm", []string{mac})
-	fx.serve(nc, map[string]string{mac: "10.21.1.5"})
+	fx.reserveAll(nc, map[string]string{mac: "10.21.1.5"})
 	child := fx.child(nc, mac)
 	waiting := fx.machine("off", []string{off})
 	fx.refuse(fx.child(waiting, off), v1alpha1.ReasonAwaitingLease, "no lease")
@@ -33,7 +33,7 @@ func wider(fx *fixture) {
 			return nc.Status.NetworkInterfaces[0].IPv4Subnet == prefix
 		})
 		fx.phase(nc, vitistack.PhaseReady)
-		fx.stays(nc, child, fx.reserved("eth0", mac, "10.21.1.5", prefix))
+		fx.expectSameChild(nc, child, fx.reserved("eth0", mac, "10.21.1.5", prefix))
 	}
 	// Validation does not let a KeaReservation without an address move to a narrower prefix.
 	fx.refuse(fx.movedChild(nc, off, At("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
@@ -46,7 +46,7 @@ func networkRecreated(fx *fixture) {
 	const mac = "02:00:00:00:16:01"
 	nn := fx.network("net", "10.22.0.0/24")
 	nc := fx.machine("vm", []string{mac})
-	fx.serve(nc, map[string]string{mac: "10.22.0.5"})
+	fx.reserveAll(nc, map[string]string{mac: "10.22.0.5"})
 	child := fx.child(nc, mac)
 
 	fx.delete(nn)
@@ -57,11 +57,11 @@ func networkRecreated(fx *fixture) {
 	wrong := fx.movedChild(nc, mac, At("10.99.22.0/24"))
 	fx.refuse(wrong, v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.99.22.0/24")
 	fx.phase(nc, vitistack.PhaseReconciling, "Kea has no subnet 10.99.22.0/24", "reserved in Kea: 1 of 1")
-	fx.stays(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
+	fx.expectSameChild(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
 	fx.prefix(nn, "10.22.0.0/24")
 	fx.untilGone(wrong)
 	fx.phase(nc, vitistack.PhaseReady)
-	fx.stays(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
+	fx.expectSameChild(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
 }
 
 // prefixChange moves a machine to another subnet. It keeps its address until it gets a new one.
@@ -69,7 +69,7 @@ func prefixChange(fx *fixture) {
 	const mac = "02:00:00:00:05:01"
 	nn := fx.network("net", "10.5.0.0/24")
 	nc := fx.machine("vm", []string{mac})
-	fx.serve(nc, map[string]string{mac: "10.5.0.5"})
+	fx.reserveAll(nc, map[string]string{mac: "10.5.0.5"})
 	old := fx.child(nc, mac)
 
 	fx.prefix(nn, "10.55.0.7/24") // a prefix with host bits is the same network
@@ -77,7 +77,7 @@ func prefixChange(fx *fixture) {
 	fx.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.55.0.0/24", HWAddress: mac}, again.Spec.ForProvider)
 	fx.refuse(again, v1alpha1.ReasonAwaitingLease, "no lease")
 	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "is waiting for a DHCP lease")
-	fx.stays(nc, old, fx.reserved("eth0", mac, "10.5.0.5", "10.5.0.0/24"))
+	fx.expectSameChild(nc, old, fx.reserved("eth0", mac, "10.5.0.5", "10.5.0.0/24"))
 
 	fx.reserve(again, "10.55.0.5")
 	fx.untilGone(old)
@@ -90,7 +90,7 @@ func configChange(fx *fixture) {
 	const mac = "02:00:00:00:06:01"
 	nn := fx.network("net", "10.6.0.0/24")
 	nc := fx.machine("vm", []string{mac})
-	fx.serve(nc, map[string]string{mac: "10.6.0.5"})
+	fx.reserveAll(nc, map[string]string{mac: "10.6.0.5"})
 
 	annotate(fx, nn, "ProviderConfig/other")
 	there := At("10.6.0.0/24")
@@ -108,7 +108,7 @@ func alias(fx *fixture) {
 	const mac = "02:00:00:00:1b:01"
 	nn := fx.network("net", "10.28.0.0/24")
 	nc := fx.machine("vm", []string{mac})
-	fx.serve(nc, map[string]string{mac: "10.28.0.5"})
+	fx.reserveAll(nc, map[string]string{mac: "10.28.0.5"})
 	old := fx.child(nc, mac)
 	fx.writes.marked.Store(kea.HWAddress(mac), old.Namespace+"/"+old.Name)
 
@@ -147,15 +147,15 @@ func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p 
 	return out
 }
 
-// stays checks that a machine kept its KeaReservation and has the expected interface status.
-func (fx *fixture) stays(nc *vitistack.NetworkConfiguration, child *v1alpha1.KeaReservation, want vitistack.NetworkConfigurationInterface) {
+// expectSameChild checks that a machine kept its KeaReservation and has the expected interface status.
+func (fx *fixture) expectSameChild(nc *vitistack.NetworkConfiguration, child *v1alpha1.KeaReservation, want vitistack.NetworkConfigurationInterface) {
 	fx.Helper()
 	now := child.DeepCopy()
 	if err := fx.get(now); err != nil {
 		fx.Fatal(err)
 	}
 	if now.UID != child.UID || !now.DeletionTimestamp.IsZero() {
-		fx.Errorf("KeaReservation %s is another one, or is being deleted", child.Name)
+		fx.Errorf("KeaReservation %s was replaced or is being deleted", child.Name)
 	}
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
 }

@@ -16,7 +16,7 @@ import (
 func providerChange(fx *fixture) {
 	nn := fx.network("net", "10.9.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:09:01"})
-	fx.serve(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
 	before := nc.Status.DeepCopy()
 
 	fx.change(nc, func() { nc.Spec.Provider = "other" })
@@ -27,7 +27,7 @@ func providerChange(fx *fixture) {
 	fx.same("status", *before, nc.Status)
 
 	fx.change(nc, func() { nc.Spec.Provider = " KEA"[1:] })
-	fx.serve(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
 	if !fx.allocation {
 		return // an old CRD has no ipAllocation
 	}
@@ -49,7 +49,7 @@ func unknownDHCPServer(fx *fixture) {
 	}
 	fx.same("status", vitistack.NetworkConfigurationStatus{}, nc.Status)
 	fx.change(nc, func() { nc.Spec.Provider = "kea" })
-	fx.serve(nc, map[string]string{"02:00:00:00:14:01": "10.20.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:14:01": "10.20.0.5"})
 }
 
 // oldFinalizer deletes machines that carry kea-operator's finalizers. The controller must remove
@@ -57,7 +57,7 @@ func unknownDHCPServer(fx *fixture) {
 func oldFinalizer(fx *fixture) {
 	fx.network("net", "10.16.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:10:01"}, finalizedByKeaOperator)
-	fx.serve(nc, map[string]string{"02:00:00:00:10:01": "10.16.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:10:01": "10.16.0.5"})
 	fx.same("finalizers", []string{vitistack.KeaOperatorFinalizer}, nc.Finalizers)
 	fx.delete(nc)
 	fx.untilGone(nc)
@@ -79,7 +79,7 @@ func finalizedByKeaOperator(nc *vitistack.NetworkConfiguration) {
 func deletion(fx *fixture) {
 	fx.network("net", "10.17.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:11:01"})
-	fx.serve(nc, map[string]string{"02:00:00:00:11:01": "10.17.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:11:01": "10.17.0.5"})
 	child := fx.child(nc, "02:00:00:00:11:01")
 	fx.hold(child)
 	fx.delete(nc)

@@ -21,7 +21,7 @@ import (
 func messagesPassedUp(fx *fixture) {
 	fx.network("net", "10.13.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:0d:01"})
-	fx.serve(nc, map[string]string{"02:00:00:00:0d:01": "10.13.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:0d:01": "10.13.0.5"})
 	child := fx.child(nc, "02:00:00:00:0d:01")
 	for reason, message := range map[xpv2.ConditionReason]string{
 		v1alpha1.ReasonAddressConflict:    "10.13.0.5 belongs to another host",
@@ -52,7 +52,7 @@ func lossThatPasses(fx *fixture) {
 	const mac = "02:00:00:00:13:01"
 	fx.network("net", "10.19.0.0/24")
 	nc := fx.machine("vm", []string{mac})
-	fx.serve(nc, map[string]string{mac: "10.19.0.5"})
+	fx.reserveAll(nc, map[string]string{mac: "10.19.0.5"})
 	child := fx.child(nc, mac)
 	kept := fx.pending("eth0", mac, "10.19.0.0/24")
 	kept.IPv4Addresses = []string{"10.19.0.5"}
@@ -84,7 +84,7 @@ func lossThatPasses(fx *fixture) {
 func quiet(fx *fixture) {
 	nn := fx.network("net", "10.14.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:0e:01"})
-	fx.serve(nc, map[string]string{"02:00:00:00:0e:01": "10.14.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:0e:01": "10.14.0.5"})
 	child := fx.child(nc, "02:00:00:00:0e:01")
 	version := nc.ResourceVersion
 	writes := fx.writes.in(fx.namespace).Load()
@@ -117,7 +117,7 @@ func othersStatus(fx *fixture) {
 	}
 	fx.change(nc, func() { nc.Status.Conditions = append(nc.Status.Conditions, other) })
 	fx.prefix(nn, "10.15.0.0/24")
-	fx.serve(nc, map[string]string{"02:00:00:00:0f:01": "10.15.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:0f:01": "10.15.0.5"})
 	fx.same("the other condition", other, nc.Status.Conditions[1])
 }
 

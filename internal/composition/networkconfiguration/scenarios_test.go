@@ -108,7 +108,7 @@ func infiniBand(fx *fixture) {
 	fx.network("net", "10.18.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:12:01", address, "02:00:00:00:12:02"})
 	fx.phase(nc, vitistack.PhaseReconciling, "eth1", address)
-	fx.serve(nc, map[string]string{"02:00:00:00:12:01": "10.18.0.5", "02:00:00:00:12:02": "10.18.0.6"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:12:01": "10.18.0.5", "02:00:00:00:12:02": "10.18.0.6"})
 	fx.phase(nc, vitistack.PhaseReady, "reserved in Kea: 2 of 3", `eth1: cannot read "`+address+`"`, "it has 20 bytes")
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
 		fx.reserved("eth0", "02:00:00:00:12:01", "10.18.0.5", "10.18.0.0/24"),
@@ -126,7 +126,7 @@ func networkComesLater(fx *fixture) {
 	nn := fx.network("net", "")
 	fx.phase(nc, vitistack.PhaseReconciling, "waiting for NetworkNamespace net to get its status.ipv4Prefix")
 	fx.prefix(nn, "10.3.0.0/24")
-	fx.serve(nc, map[string]string{"02:00:00:00:03:01": "10.3.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:03:01": "10.3.0.5"})
 
 	// Reservations are kept while the network is temporarily missing.
 	fx.delete(nn)
@@ -162,7 +162,7 @@ func severalNetworks(fx *fixture) {
 func malformedAnnotation(fx *fixture) {
 	nn := fx.network("net", "10.7.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:07:01"})
-	fx.serve(nc, map[string]string{"02:00:00:00:07:01": "10.7.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:07:01": "10.7.0.5"})
 	child := fx.child(nc, "02:00:00:00:07:01")
 
 	annotate(fx, nn, "other")
@@ -183,7 +183,7 @@ func annotate(fx *fixture, o object, config string) {
 func macRemoved(fx *fixture) {
 	fx.network("net", "10.8.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:08:01", "02:00:00:00:08:02"})
-	fx.serve(nc, map[string]string{"02:00:00:00:08:01": "10.8.0.5", "02:00:00:00:08:02": "10.8.0.6"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:08:01": "10.8.0.5", "02:00:00:00:08:02": "10.8.0.6"})
 	fx.change(nc, func() { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[1:] })
 	fx.untilGone(fx.childKey(nc, "02:00:00:00:08:01"))
 	fx.phase(nc, vitistack.PhaseReady, "1 of 1")

@@ -26,7 +26,7 @@ func (r *reconciler) serves(ctx context.Context, nc *vitistack.NetworkConfigurat
 	return r.shard.Serves(ctx, r.kube, r.policy.ConfigFor(nc, expand.AttachmentsOf(nc, there)...))
 }
 
-// onProviderConfig enqueues the NetworkConfigurations with held removals, which the user may just
+// onProviderConfig enqueues the NetworkConfigurations with unconfirmed removals, which the user may just
 // have confirmed. If the provider configuration has joined this shard, it also enqueues every
 // NetworkConfiguration that might use it.
 func (w *enqueuer) onProviderConfig() handler.Funcs {

@@ -50,7 +50,7 @@ func TestStarting(t *testing.T) {
 		Resources: []string{"networkconfigurations", "networkconfigurations/status", "networknamespaces"},
 		Verbs:     []string{"get", "list", "watch", "patch"},
 	}, rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"list", "watch"}})
-	fx.serve(nc, map[string]string{"02:00:00:00:50:01": "10.50.0.5"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:50:01": "10.50.0.5"})
 	fx.says(log, "Missing permissions", 1)
 
 	// A newer CRD keeps the fields that the old one pruned.
@@ -79,7 +79,7 @@ func TestStarting(t *testing.T) {
 	// Use a new machine. The garbage collector is slow to notice that the kind was deleted, so the
 	// first machine's KeaReservation may still exist.
 	another := fx.machine("another", []string{"02:00:00:00:50:02"})
-	fx.serve(another, map[string]string{"02:00:00:00:50:02": "10.50.0.6"})
+	fx.reserveAll(another, map[string]string{"02:00:00:00:50:02": "10.50.0.6"})
 	followIPv6Kind(fx, plane, log, another)
 	fx.says(log, "failed, trying again", 0)
 	w.stop()
@@ -140,7 +140,7 @@ func strict(t *testing.T, r release, cfg *rest.Config, kube client.Client) {
 		fx.phase(ours, vitistack.PhaseError, refused)
 		fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp"} })
 	}
-	fx.serve(ours, map[string]string{"02:00:00:00:51:03": "10.51.0.5"})
+	fx.reserveAll(ours, map[string]string{"02:00:00:00:51:03": "10.51.0.5"})
 	child := fx.child(ours, "02:00:00:00:51:03")
 	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "kea"}, child.Spec.ProviderConfigReference)
 	fx.phase(unset, vitistack.PhaseError, "spec.provider is not set")
@@ -169,8 +169,8 @@ func repair(t *testing.T, cfg *rest.Config, kube client.Client) {
 	defer w.stop()
 	fx.network("net", "10.53.0.0/24")
 	nc, other := fx.machine("vm", []string{"02:00:00:00:53:01"}), fx.machine("other", []string{"02:00:00:00:53:02"})
-	fx.serve(nc, map[string]string{"02:00:00:00:53:01": "10.53.0.5"})
-	fx.serve(other, map[string]string{"02:00:00:00:53:02": "10.53.0.6"})
+	fx.reserveAll(nc, map[string]string{"02:00:00:00:53:01": "10.53.0.5"})
+	fx.reserveAll(other, map[string]string{"02:00:00:00:53:02": "10.53.0.6"})
 	writes := w.in(fx.namespace).Load()
 	const passes = 2 // The other one has been reconciled between them.
 	for range passes {
@@ -193,7 +193,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 	for i := range machines {
 		mac := fmt.Sprintf("02:00:00:00:52:%02x", i)
 		nc := fx.machine(fmt.Sprintf("vm%d", i), []string{mac})
-		fx.serve(nc, map[string]string{mac: fmt.Sprintf("10.52.0.%d", 5+i)})
+		fx.reserveAll(nc, map[string]string{mac: fmt.Sprintf("10.52.0.%d", 5+i)})
 		all = append(all, nc)
 	}
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
@@ -216,7 +216,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 	w = startManager(t, cfg, o)
 	fx.network("more", "10.52.0.0/24")
 	ours := fx.machine("ours", []string{"02:00:00:00:52:99"}, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = "more" })
-	fx.serve(ours, map[string]string{"02:00:00:00:52:99": "10.52.0.99"})
+	fx.reserveAll(ours, map[string]string{"02:00:00:00:52:99": "10.52.0.99"})
 	fx.remain(1 + machines - minRemovals)
 
 	fx.change(nn, func() { nn.Annotations = map[string]string{annotationConfirmRemovals: "true"} })

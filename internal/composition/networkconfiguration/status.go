@@ -20,9 +20,9 @@ import (
 const maxProblems = 8
 
 // statusOf computes the status of a NetworkConfiguration from the IPv4 plans of its attachments. It
-// is pure, and preserves the creation time and other controllers' conditions. held is the message
-// about held removals, if any.
-func statusOf(plans []*familyPlan, held string, now time.Time) vitistack.NetworkConfigurationStatus {
+// is pure, and preserves the creation time and other controllers' conditions. unconfirmed is the message
+// about unconfirmed removals, if any.
+func statusOf(plans []*familyPlan, unconfirmed string, now time.Time) vitistack.NetworkConfigurationStatus {
 	nc := plans[0].situation.Machine
 	out := *nc.Status.DeepCopy()
 	if out.Created.IsZero() {
@@ -64,25 +64,25 @@ func statusOf(plans []*familyPlan, held string, now time.Time) vitistack.Network
 		condition.Status, condition.Reason = metav1.ConditionTrue, vitistack.ReasonConfigured
 	}
 	problems := slices.Concat(total.wrong, total.waiting, total.notes)
-	if held != "" {
-		problems = append(problems, held)
+	if unconfirmed != "" {
+		problems = append(problems, unconfirmed)
 	}
 	out.Message = messageOf(problems, total.reserved, total.all)
 	condition.Message = out.Message
 	meta.SetStatusCondition(&out.Conditions, condition)
-	return withRemovalsHeld(out, nc.Generation, held, now)
+	return withRemovalsHeld(out, nc.Generation, unconfirmed, now)
 }
 
-// withRemovalsHeld returns the status with the RemovalsHeld condition set, or removed if held is
+// withRemovalsHeld returns the status with the RemovalsHeld condition set, or removed if unconfirmed is
 // empty.
-func withRemovalsHeld(out vitistack.NetworkConfigurationStatus, generation int64, held string, now time.Time) vitistack.NetworkConfigurationStatus {
+func withRemovalsHeld(out vitistack.NetworkConfigurationStatus, generation int64, unconfirmed string, now time.Time) vitistack.NetworkConfigurationStatus {
 	out.Conditions = slices.Clone(out.Conditions)
-	if held == "" {
+	if unconfirmed == "" {
 		meta.RemoveStatusCondition(&out.Conditions, expand.ConditionRemovalsHeld)
 		return out
 	}
 	meta.SetStatusCondition(&out.Conditions, metav1.Condition{
-		Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue, Reason: reasonTooMany, Message: held,
+		Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue, Reason: reasonTooMany, Message: unconfirmed,
 		ObservedGeneration: generation, LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
 	})
 	return out

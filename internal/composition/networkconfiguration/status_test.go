@@ -53,7 +53,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 	}{
 		"Reserved": {
 			reason: "The reserved address is reported with the subnet's gateway and DNS servers",
-			child:  []ReservationOption{Holding, gives},
+			child:  []ReservationOption{WithAddress, gives},
 			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"UserWroteGateway": {
@@ -61,7 +61,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			nc: []MachineOption{func(nc *vitistack.NetworkConfiguration) {
 				nc.Spec.NetworkInterfaces[0].IPv4Gateway, nc.Spec.NetworkInterfaces[0].DNS = "10.0.0.1", []string{"10.0.0.2"}
 			}},
-			child: []ReservationOption{Holding},
+			child: []ReservationOption{WithAddress},
 			want:  want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"AwaitingLease": {
@@ -96,7 +96,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"OtherLease": {
 			reason: "The leased address is reported until the machine gets the reserved address",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{Holding, Leased("10.0.0.7"), gives},
+			child:  []ReservationOption{WithAddress, Leased("10.0.0.7"), gives},
 			want: want{
 				"Ready", "reserved in Kea: 1 of 1; eth0: the leased address 10.0.0.7 differs from the reserved address 10.0.0.5: see the KeaReservation's LeaseConfirmed condition",
 				Reported(Addressed("10.0.0.7"), routed),
@@ -111,18 +111,18 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"IgnoredByKea": {
 			reason: "The last address is kept, but not reported as reserved, if Kea ignores the reservation",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
+			child:  []ReservationOption{WithAddress, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(Addressed("10.0.0.5"), routed)},
 		},
 		"IgnoredByKeaFromTheStart": {
 			reason: "An address that was never honoured is not reported",
-			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
+			child:  []ReservationOption{WithAddress, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(routed)},
 		},
 		"OpaqueOption": {
 			reason: "The address is reported as reserved even if an opaque option blocks an update",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")},
+			child:  []ReservationOption{WithAddress, gives, Unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")},
 			want: want{
 				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + ": option 43 would be erased",
 				Reported(Addressed("10.0.0.5"), Confirmed, routed),
@@ -131,7 +131,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"Refused": {
 			reason: "After a refused update, the address that Kea has reserved is reported",
 			nc:     []MachineOption{WithStatus(Reported(Addressed("10.0.0.4"), Confirmed, routed))},
-			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonRefused, "Kea refused it")},
+			child:  []ReservationOption{WithAddress, gives, Unready(v1alpha1.ReasonRefused, "Kea refused it")},
 			want: want{
 				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + ": Kea refused it",
 				Reported(Addressed("10.0.0.5"), Confirmed, routed),
@@ -146,7 +146,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"RefusedUnsynced": {
 			reason: "The address of a refused KeaReservation that is not synced is not reported as reserved",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{Holding, Unready(v1alpha1.ReasonRefused, "Kea refused it"), func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
+			child:  []ReservationOption{WithAddress, Unready(v1alpha1.ReasonRefused, "Kea refused it"), func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
 			want: want{
 				"Reconciling", "eth0: " + MAC1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
 				Reported(Addressed("10.0.0.5"), routed),
@@ -155,7 +155,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"ReadyUnsynced": {
 			reason: "A sync error of a ready KeaReservation does not change the status",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{Holding, gives, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
+			child:  []ReservationOption{WithAddress, gives, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
 			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"Unsynced": {
@@ -189,14 +189,14 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"Recreated": {
 			reason: "The status does not change while a KeaReservation that a user deleted is recreated",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{Holding, gives, Terminating},
+			child:  []ReservationOption{WithAddress, gives, Terminating},
 			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"Wider": {
 			reason:   "The address stays when its network becomes wider",
 			nc:       []MachineOption{stale},
 			networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/23", 0)},
-			child:    []ReservationOption{Holding, gives},
+			child:    []ReservationOption{WithAddress, gives},
 			want:     want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed, inSubnet("10.0.0.0/23"))},
 		},
 		"WiderUnsynced": {
@@ -219,7 +219,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			reason:   "The reserved address is reported even while the NetworkNamespace is missing",
 			nc:       []MachineOption{stale},
 			networks: []vitistack.NetworkNamespace{},
-			child:    []ReservationOption{Holding, gives},
+			child:    []ReservationOption{WithAddress, gives},
 			want: want{
 				"Reconciling", "reserved in Kea: 1 of 1; waiting for a NetworkNamespace in namespace ns",
 				Reported(Addressed("10.0.0.5"), Confirmed, routed),
@@ -229,7 +229,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			reason:   "The address in the old subnet is reported until there is one in the new subnet",
 			nc:       []MachineOption{stale},
 			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
-			child:    []ReservationOption{Holding, gives},
+			child:    []ReservationOption{WithAddress, gives},
 			want: want{
 				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + " is waiting for its reservation to be created",
 				Reported(Addressed("10.0.0.5"), Confirmed, routed),
@@ -239,7 +239,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			reason:   "During a move, the old prefix is reported with its host bits unchanged",
 			nc:       []MachineOption{WithStatus(Reported(Addressed("10.0.0.5"), inSubnet("10.0.0.7/24")))},
 			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
-			child:    []ReservationOption{Holding},
+			child:    []ReservationOption{WithAddress},
 			want: want{
 				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + " is waiting for its reservation to be created",
 				Reported(Addressed("10.0.0.5"), Confirmed, inSubnet("10.0.0.7/24")),
@@ -358,7 +358,7 @@ func TestStatusOf(t *testing.T) {
 func TestStatusOfDuplicates(t *testing.T) {
 	here := At("10.0.0.0/24")
 	other := Machine("other", []string{MAC1}, Created("ns", -5))
-	otherHolds := []expand.OtherChild{{Child: Reservation(other, here, MAC1, Holding), Owner: other}}
+	otherHasAddress := []expand.OtherChild{{Child: Reservation(other, here, MAC1, WithAddress), Owner: other}}
 	refused := []ReservationOption{Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation ns/other"), Leased("10.0.0.5")}
 	for name, tc := range map[string]struct {
 		reason string
@@ -367,12 +367,12 @@ func TestStatusOfDuplicates(t *testing.T) {
 		child  []ReservationOption
 		want   []string
 	}{
-		"Blocked":       {"A blocked machine without an address reports no address.", nil, otherHolds, nil, nil},
-		"BlockedShown":  {"A blocked machine keeps the address that it already reports.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, otherHolds, nil, []string{"10.0.0.6"}},
-		"Yielding":      {"A yielding machine does not report the other machine's lease.", nil, otherHolds, refused, nil},
+		"Blocked":       {"A blocked machine without an address reports no address.", nil, otherHasAddress, nil, nil},
+		"BlockedShown":  {"A blocked machine keeps the address that it already reports.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, otherHasAddress, nil, []string{"10.0.0.6"}},
+		"Yielding":      {"A yielding machine does not report the other machine's lease.", nil, otherHasAddress, refused, nil},
 		"SameKea":       {"The other machine's lease is not reported if two provider configurations connect to the same Kea.", nil, nil, refused, nil},
 		"SameKeaShown":  {"A machine keeps its own address if another provider configuration's machine owns the reservation.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, nil, refused, []string{"10.0.0.6"}},
-		"SameKeaHolder": {"The machine that owns the reservation reports the reserved address.", nil, nil, []ReservationOption{Holding, Leased("10.0.0.5")}, []string{"10.0.0.5"}},
+		"SameKeaHolder": {"The machine that owns the reservation reports the reserved address.", nil, nil, []ReservationOption{WithAddress, Leased("10.0.0.5")}, []string{"10.0.0.5"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			vm := Machine("vm", []string{MAC1}, WithStatus(tc.shows...))

@@ -40,7 +40,7 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	fx.phase(late, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" }) // from now on it is stored in the new one
 	fx.phase(nc, vitistack.PhaseReady)
-	fx.serve(late, map[string]string{"02:00:00:00:50:03": "10.50.0.7"})
+	fx.reserveAll(late, map[string]string{"02:00:00:00:50:03": "10.50.0.7"})
 
 	// Only the old version is served.
 	oldOnly := func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[1].Served = false }
@@ -76,7 +76,7 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	fx.says(log, cannotRead, 1)
 	hook.down.Store(false)
 	fx.says(log, canRead, 1)
-	fx.serve(later, map[string]string{"02:00:00:00:50:04": "10.50.0.8"})
+	fx.reserveAll(later, map[string]string{"02:00:00:00:50:04": "10.50.0.8"})
 	fx.phase(nc, vitistack.PhaseReady)
 	fx.same("KeaReservation", child.UID, fx.child(nc, "02:00:00:00:50:01").UID)
 

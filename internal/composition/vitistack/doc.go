@@ -8,9 +8,9 @@
 // The top-level types are declared here because those of vitistack/crds cannot hold the added
 // fields.
 //
-// The API server prunes fields that an older CRD does not define. HasAllocationFields and
-// HasIPAllocation inspect the installed CRD, so that no controller keeps writing or requiring such
-// a field. NetworkNamespaceVersion selects the version to pass to AddNetworkNamespaces.
+// The API server prunes fields that an older CRD does not define. [HasAllocationFields] and
+// [HasIPAllocation] inspect the installed CRD, so that no controller keeps writing or requiring such
+// a field. [NetworkNamespaceVersion] selects the version to pass to [AddNetworkNamespaces].
 //
 // +kubebuilder:object:generate=true
 // +groupName=vitistack.io

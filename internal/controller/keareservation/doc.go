@@ -9,7 +9,7 @@
 //	                              └──────── status.go, conditions.go ◀── apply.Observation ◀──┘
 //
 // late_init.go copies the leased address into the spec. allocate.go tells an allocation which addresses
-// other resources name. adopt.go and inherit.go apply lifecycle.Rivals to reservations, and held.go serves
-// the reservations of deleted resources. last_known.go reads the previous observation from the status.
+// other resources name. adopt.go and inherit.go apply lifecycle.Rivals to reservations, and held_loop.go serves
+// the reservations of deleted resources. [Reservation.Past] interprets the status and the annotations.
 // import.go turns the reservations in Kea into specs.
 package keareservation

@@ -158,7 +158,7 @@ func (e *external) Disconnect(context.Context) error {
 func (e *external) deletion(mg *Reservation) apply.Deletion {
 	return apply.Deletion{
 		Time: mg.GetDeletionTimestamp().Time, Abandon: lifecycle.Abandoned(mg), KeepsLease: e.machineRemains(mg),
-		Unmarked: e.past.DeletesUnmarked && !e.rivalsInSubnet(mg).HeldByAnother(),
+		Unmarked: e.past.DeletesUnmarked && !e.rivalsInSubnet(mg).ManagedByAnother(),
 	}
 }
 

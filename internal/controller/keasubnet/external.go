@@ -127,10 +127,10 @@ func (e *external) remains(ctx context.Context, mg lifecycle.Resource) (bool, er
 }
 
 // toRelease returns the desired state for a deletion. It gives up an unmarked subnet that another
-// resource also holds, so that the subnet stays in Kea.
+// resource also manages, so that the subnet stays in Kea.
 func (e *external) toRelease() decide.Desired {
 	desired := e.desired
-	desired.Past.Managed = desired.Past.Managed && !e.rivals.HeldByAnother()
+	desired.Past.Managed = desired.Past.Managed && !e.rivals.ManagedByAnother()
 	return desired
 }
 

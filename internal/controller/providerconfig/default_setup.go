@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package defaultconfig creates and maintains ClusterProviderConfig/default from the provider's
-// environment variables. The other controllers treat that object like any provider configuration.
-// The controller never deletes it, so removing the variables removes nothing from Kea.
 package providerconfig
 
 import (

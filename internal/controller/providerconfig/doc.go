@@ -16,6 +16,9 @@
 // status.go and dhcp6.go compute the status without I/O. orphans.go also implements the orphans
 // command. old_usages.go removes a finalizer that older versions added.
 //
+// [SetupDefault] maintains ClusterProviderConfig/default from the provider's environment variables. That
+// controller never deletes the object, so removing the variables removes nothing from Kea.
+//
 // A deleted configuration loses its finalizer when the API server lists no user and no reconcile is
 // creating one (users.Tracker.Begin). The users.Tracker's count plays no part in this decision.
 // Configurations in another process's shard are ignored (shard_events.go).

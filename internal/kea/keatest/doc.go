@@ -7,7 +7,7 @@
 //	                                                                    │
 //	the test ──Put…, Drop…, AddLease, Restart, Log, …──────────────────┘
 //
-// One mutex per Server guards all of its state except the hosts. Each store has its own mutex,
-// because servers can share a Database. Commands run one at a time with the server's mutex held, as
+// One mutex per [Server] guards all of its state except the hosts. Each store has its own mutex,
+// because servers can share a [Database]. Commands run one at a time with the server's mutex held, as
 // in Kea. A hanging command holds no lock.
 package keatest

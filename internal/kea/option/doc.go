@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package option merges the desired DHCP options into the options that Kea has for a reservation,
-// pool or subnet, and checks that clients will receive them (Check). Merging preserves options that
+// pool or subnet, and checks that clients will receive them ([Check]). Merging preserves options that
 // the resource does not manage and ignores differences in spelling. All functions are pure and do
 // not modify their arguments.
 //

@@ -41,9 +41,9 @@ func Clients(f kea.Family, device kea.Identifier, leases []kea.Lease, embedding 
 	return out
 }
 
-// Holds reports whether Kea can take a lease for the client's own. Another client of the same machine
+// OwnsLease reports whether Kea can take a lease for the client's own. Another client of the same machine
 // has another client-id, DUID or IAID.
-func (c Client) Holds(l kea.Lease) bool {
+func (c Client) OwnsLease(l kea.Lease) bool {
 	if l.IPAddress.Is6() {
 		return l.BelongsTo(c.Identifier(kea.TypeDUID)) && l.IAID == c.IAID
 	}

@@ -96,7 +96,7 @@ func (r *request) whyNotAddress(h *kea.Reservation, p Prediction) string {
 		return fmt.Sprintf("%s is inside a pool, and reservations-out-of-pool is true", a)
 	case lease != nil && lease.State == kea.LeaseStateDeclined:
 		return fmt.Sprintf("a client has declined %s, and Kea withholds the address until the lease ends", a)
-	case lease != nil && !r.client.Holds(*lease):
+	case lease != nil && !r.client.OwnsLease(*lease):
 		return fmt.Sprintf("%s is leased to another client", a)
 	default:
 		return fmt.Sprintf("Kea prefers another address of the client to %s", a)

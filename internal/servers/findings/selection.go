@@ -17,7 +17,7 @@ func checkSelection(s *Server) []Finding {
 	subnetsOf := s.expectedSubnets()
 	var hidden, silencing []string
 	for store, h := range s.AllHosts() {
-		if store == kea.TargetDatabase && s.Mirror.Holds(kea.Store{Server: s.Name, Place: kea.TargetMemory}, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
+		if store == kea.TargetDatabase && s.Mirror.HasHost(kea.Store{Server: s.Name, Place: kea.TargetMemory}, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
 			continue // A database row behind a copy in memory is checked as that copy.
 		}
 		var machines []*selection.Machine

@@ -59,7 +59,7 @@ func TestMemoryOfMissing(t *testing.T) {
 	}
 	for round := range rounds {
 		for _, r := range hostile(round, hosts, uint32(round)+1) {
-			if m.Holds(memory, mirror.Key{SubnetID: r.SubnetID, ID: r.Identifier}) {
+			if m.HasHost(memory, mirror.Key{SubnetID: r.SubnetID, ID: r.Identifier}) {
 				kept++
 			}
 		}

@@ -65,9 +65,9 @@ type Settings struct {
 	Database bool
 	// Shared reports whether several servers share the database.
 	Shared bool
-	// MayServeDHCPv6 reports whether the daemon of the other family may use the rows of the database
+	// MayServeOtherDaemon reports whether the daemon of the other family may use the rows of the database
 	// too.
-	MayServeDHCPv6 bool
+	MayServeOtherDaemon bool
 	// SubnetsKnown and LeasesKnown are false if the server lacks the hook library that lists them.
 	SubnetsKnown, LeasesKnown bool
 	// Policies contains the subnets' policies, and Identifiers the identifier types that Kea looks up

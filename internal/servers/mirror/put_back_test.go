@@ -152,7 +152,7 @@ func TestPutBackDuringSnapshot(t *testing.T) {
 		t.Fatal("PutBack(...): false, want true")
 	}
 	m.Commit(sc, inMemory, noon.Add(2*time.Minute))
-	if !m.Holds(memory, key(mac1)) {
+	if !m.HasHost(memory, key(mac1)) {
 		t.Error("the host is gone after the snapshot, want it there")
 	}
 }

@@ -344,7 +344,7 @@ func compareSettings(c *Changes, before, now *server) {
 
 // sameSettings reports whether two settings agree in everything that affects all subnets.
 func sameSettings(a, b Settings) bool {
-	return a.Primary == b.Primary && a.Database == b.Database && a.MayServeDHCPv6 == b.MayServeDHCPv6 && a.SubnetsKnown == b.SubnetsKnown && a.LeasesKnown == b.LeasesKnown &&
+	return a.Primary == b.Primary && a.Database == b.Database && a.MayServeOtherDaemon == b.MayServeOtherDaemon && a.SubnetsKnown == b.SubnetsKnown && a.LeasesKnown == b.LeasesKnown &&
 		slices.Equal(a.Identifiers, b.Identifiers)
 }
 

@@ -254,8 +254,8 @@ func (m *Mirror) Stores(name string) []kea.Store {
 	return out
 }
 
-// Holds reports whether a host is known to be in a store.
-func (m *Mirror) Holds(at kea.Store, k Key) bool {
+// HasHost reports whether a host is known to be in a store.
+func (m *Mirror) HasHost(at kea.Store, k Key) bool {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	st := m.store(at)

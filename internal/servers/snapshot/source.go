@@ -153,7 +153,7 @@ func (s *Source) FetchHost(ctx context.Context, at kea.Store, k mirror.Key) (*ke
 		return nil, nil // The reservation does not exist.
 	}
 	canary, ok := s.mirror.Canary(at, k)
-	if !ok && s.mirror.Holds(at, k) {
+	if !ok && s.mirror.HasHost(at, k) {
 		return nil, s.CheckDatabase(ctx)
 	}
 	if !ok {

@@ -47,8 +47,8 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 	}
 	out := mirror.Settings{
 		Primary: kea.TargetMemory, Database: database,
-		MayServeDHCPv6: database && (!o.DHCP4Only || o.Client.Family() == kea.DHCPv6),
-		SubnetsKnown:   !r.Lacks(kea.HookSubnetCmds) || r.substitute != nil, LeasesKnown: !r.Lacks(kea.HookLeaseCmds),
+		MayServeOtherDaemon: database && (!o.DHCP4Only || o.Client.Family() == kea.DHCPv6),
+		SubnetsKnown:        !r.Lacks(kea.HookSubnetCmds) || r.substitute != nil, LeasesKnown: !r.Lacks(kea.HookLeaseCmds),
 	}
 	if r.inspection.configuration != nil {
 		out.Configuration = r.inspection.configuration

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package apply writes host reservations to the servers of a set. It builds the views for package
-// reservation and executes the resulting plans.
+// decide and executes the resulting plans.
 //
-//	Observe ──▶ mirror ──views──▶ reservation.Observe                 never waits
-//	Refresh ──▶ single reads ──▶ mirror                               a command or two
-//	Reserve ──▶ single reads ──▶ reservation.Decide ──▶ steps, each read back      all servers at once
-//	Restore ──▶ mirror ──▶ reservation.Decide ──▶ steps that only add a lost host
-//	Release ──▶ single reads ──▶ what is left to remove                            all servers at once
+//   - [Observe] plans from the mirror, and sends no command.
+//   - [Refresh] reads the few objects that the mirror may lack.
+//   - [Apply] reads, plans with [decide.Decide], and executes the steps on all servers in parallel.
+//   - [Restore] plans from the mirror, and executes only steps that add a lost host.
+//   - [Delete] reads what is left to remove, and removes or holds it on all servers in parallel.
 //
 // Before a write, the package reads the device's hosts and the holders of its address. It skips
 // these reads before an add if Kea itself would reject a conflict (prepare.go). After a write, it

@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// acceptedSteps collects the steps that changed Kea during one call of Apply or Release.
+// acceptedSteps collects the steps that changed Kea during one call of Apply or Delete.
 type acceptedSteps struct {
 	mu    sync.Mutex // guards the fields below while the servers are written in parallel
 	steps []decide.Step

@@ -17,7 +17,7 @@ import (
 func MayBeLost(set *servers.Set, k mirror.Key) bool {
 	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
 		memory := kea.Store{Server: s.Name, Place: kea.TargetMemory}
-		return set.Mirror.Settings(s.Name).Primary == memory.Place && !set.Mirror.Holds(memory, k)
+		return set.Mirror.Settings(s.Name).Primary == memory.Place && !set.Mirror.HasHost(memory, k)
 	})
 }
 

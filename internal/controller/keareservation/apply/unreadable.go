@@ -38,7 +38,7 @@ func (s server) ownerOfUnreadable(k mirror.Key, ownsUnmarked bool) ownerKind {
 		return ownHost
 	case len(copies) > 0:
 		return anotherOwner
-	case s.desired.Past.WriteStarted || ownsUnmarked && !s.mirror.Settings(s.Name).MayServeDHCPv6:
+	case s.desired.Past.WriteStarted || ownsUnmarked && !s.mirror.Settings(s.Name).MayServeOtherDaemon:
 		return ownHost
 	default:
 		return unknownOwner

@@ -74,7 +74,7 @@ func (s *situation) addWrite(c *change) {
 		accepted = &v.NormalizedForm.Got
 	}
 	c.differences = differences(c.base, withAcceptedSpelling(c.want, c.base, accepted, s.desired))
-	if v.Store.Place == kea.TargetDatabase && v.Settings.MayServeDHCPv6 && unmarked(v.Host) && !s.desired.Adopt {
+	if v.Store.Place == kea.TargetDatabase && v.Settings.MayServeOtherDaemon && unmarked(v.Host) && !s.desired.Adopt {
 		c.sharesRow = true
 		c.differences = slices.DeleteFunc(c.differences, func(d kea.Difference) bool { return d.Field == fieldMark })
 	}

@@ -14,7 +14,7 @@ import (
 func (s *situation) verdict(r *kea.Reservation) ownership.Verdict {
 	d := &s.desired
 	return ownership.Claimant{
-		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Protected: d.Others.Protected, Held: d.Past.Managed,
+		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Protected: d.Others.Protected, Managed: d.Past.Managed,
 	}.Decide(r.UserContext)
 }
 
@@ -66,10 +66,10 @@ func (s *situation) annotationIgnored(why string) string {
 	return why + ": the annotation kea.crossplane.io/adopt is ignored"
 }
 
-// checkUnmarked finds an unmarked reservation that the resource never held and may not adopt as it
-// is. If the resource held the reservation, the missing marker is drift and is restored.
+// checkUnmarked finds an unmarked reservation that the resource never managed and may not adopt as it
+// is. If the resource managed the reservation, the missing marker is drift and is restored.
 func checkUnmarked(s *situation) *finding {
-	if s.desired.Past.Managed || s.holdsOne() {
+	if s.desired.Past.Managed || s.ownsOne() {
 		return nil
 	}
 	denied := func(r *kea.Reservation) bool { return unmarked(r) && !s.verdict(r).Allowed() }
@@ -109,8 +109,8 @@ func unmarked(r *kea.Reservation) bool {
 	return !marked
 }
 
-// holdsOne reports whether a reservation on any server has the resource's own marker.
-func (s *situation) holdsOne() bool {
+// ownsOne reports whether a reservation on any server has the resource's own marker.
+func (s *situation) ownsOne() bool {
 	return slices.ContainsFunc(append(slices.Clone(s.servers), s.unavailable...), func(server serverViews) bool {
 		return slices.ContainsFunc(server.hosts(), func(r *kea.Reservation) bool {
 			owner, marked := ownership.OwnerOf(r)

@@ -6,19 +6,20 @@
 //
 //	Desired ─────────────┐
 //	Owner ───────────────┤
-//	                     ├──▶ Decide ──▶ Plan{State, Message, Address, Steps}
+//	                     ├──▶ Decide ──▶ Plan{State, Message, Addresses, Steps}
 //	View  memory@kea1 ───┤                              │
 //	View  database@kea1 ─┘                              ▼
 //	 (one per store)                      Step{Store, Add|Update|Remove, Want}
 //
-// A View contains the last known content of one store, which is either a server's memory or its
+// A [View] contains the last known content of one store, which is either a server's memory or its
 // hosts-database. Servers that share a database each have a View of it, but a plan changes the
-// database only once. Decide checks all stores before it plans any step, so that an objection from
+// database only once. [Decide] checks all stores before it plans any step, so that an objection from
 // one server does not leave the servers with different reservations.
 //
 // Package option merges, compares and checks DHCP options.
 //
 // decide.go contains the checks in order of precedence, and states.go maps each state to its
-// meaning for users. Functions never modify their arguments, so callers may keep results and share
+// meaning for users, and each reason to its [Evidence].
+// Functions never modify their arguments, so callers may keep results and share
 // arguments between goroutines.
 package decide

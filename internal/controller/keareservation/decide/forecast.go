@@ -63,7 +63,7 @@ func (f forecast) without() forecast {
 // unobstructed returns the forecast after the leases of all other clients have ended. LeaseConfirmed
 // reports a lease that is in the way.
 func (f forecast) unobstructed() forecast {
-	f.site.Leases = slices.DeleteFunc(slices.Clone(f.site.Leases), func(l kea.Lease) bool { return !f.client.Holds(l) })
+	f.site.Leases = slices.DeleteFunc(slices.Clone(f.site.Leases), func(l kea.Lease) bool { return !f.client.OwnsLease(l) })
 	return f
 }
 
@@ -170,7 +170,7 @@ func (f forecast) closesPool(host kea.Reservation) bool {
 // runsAt returns the address that the client has leased and would keep, or the zero Addr.
 func (f forecast) runsAt() netip.Addr {
 	for _, l := range f.site.Leases {
-		if l.Active(f.site.Now) && f.client.Holds(l) && f.gets([]netip.Addr{l.IPAddress}) {
+		if l.Active(f.site.Now) && f.client.OwnsLease(l) && f.gets([]netip.Addr{l.IPAddress}) {
 			return l.IPAddress
 		}
 	}

@@ -101,8 +101,8 @@ func leftAlone(r *kea.Reservation, hidden bool, i decide.Desired) bool {
 	return take == ownership.TakeNothing || differs && !i.Adopt
 }
 
-// holdsOne reports whether a reservation has the mark of the desired reservation's resource.
-func (m *model) holdsOne() bool {
+// ownsOne reports whether a reservation has the mark of the desired reservation's resource.
+func (m *model) ownsOne() bool {
 	for _, st := range m.stores {
 		for _, r := range st.hosts {
 			if owner, marked := ownership.OwnerOf(r); marked && owner == me {
@@ -126,7 +126,7 @@ func checkUnharmed(t *rapid.T, before, after *model, i decide.Desired) {
 			now := is.hosts[k]
 			hidden := at.Place == kea.TargetDatabase && before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}] != nil &&
 				before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}].hosts[k] != nil
-			alone := leftAlone(r, hidden, i) && (ownedByOther(r) || !before.holdsOne())
+			alone := leftAlone(r, hidden, i) && (ownedByOther(r) || !before.ownsOne())
 			if _, allowed := i.Grant.Allows(subnet.Prefix); k.hw != mac || alone || !allowed {
 				if diff := cmp.Diff(r, now, equate()); diff != "" {
 					t.Fatalf("%s: a reservation that does not belong to the resource has changed: -before, +after:\n%s", at, diff)

@@ -77,7 +77,7 @@ func TestSettingWarnings(t *testing.T) {
 			views := []decide.View{view("memory@kea1"), view("memory@kea2", configured), view("memory@kea3", configured)}
 			got := decide.Observe(views, i.Desired, me).Cautions
 			if len(got) != min(1, len(tc.want)) || !strings.Contains(fmt.Sprint(got), tc.want) {
-				t.Errorf("Observe(...): warnings %q, want %q", got, tc.want)
+				t.Errorf("Observe(...): warnings %+v, want %q", got, tc.want)
 			}
 		})
 	}

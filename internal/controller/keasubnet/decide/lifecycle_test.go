@@ -81,7 +81,7 @@ func TestLostOptions(t *testing.T) {
 	handMade.OptionData = opaqueVendor()
 	inPool := has(id, &me)
 	inPool.Pools = []kea.PoolConfig{{Range: kea.Pool{First: prefix.Addr().Next(), Last: prefix.Addr().Next()}, OptionData: opaqueVendor()}}
-	held := func(d *decide.Desired) { d.Past.Managed, d.Past.Subnet = true, kea.Subnet{ID: id, Prefix: prefix} }
+	managed := func(d *decide.Desired) { d.Past.Managed, d.Past.Subnet = true, kea.Subnet{ID: id, Prefix: prefix} }
 	inStatus := func(d *decide.Desired) { d.Past.Opaque.OptionData = opaqueVendor() }
 	inSpec := func(d *decide.Desired) {
 		d.Want.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCCDD"}}
@@ -94,11 +94,11 @@ func TestLostOptions(t *testing.T) {
 	}{
 		"Unmarked":    {newDesired(), []decide.View{on("kea1", handMade)}, decide.Served, []string{vendorOption}},
 		"Pool":        {newDesired(), []decide.View{on("kea1", inPool)}, decide.Served, []string{vendorOption + " of a pool"}},
-		"FromPartner": {newDesired(held), []decide.View{on("kea1", nil), on("kea2", handMade)}, decide.Pending, []string{vendorOption}},
-		"FromStatus":  {newDesired(held, inStatus), []decide.View{on("kea1", nil)}, decide.Pending, []string{vendorOption}},
-		"InSpec":      {newDesired(held, inStatus, inSpec), []decide.View{on("kea1", nil)}, decide.Pending, nil},
+		"FromPartner": {newDesired(managed), []decide.View{on("kea1", nil), on("kea2", handMade)}, decide.Pending, []string{vendorOption}},
+		"FromStatus":  {newDesired(managed, inStatus), []decide.View{on("kea1", nil)}, decide.Pending, []string{vendorOption}},
+		"InSpec":      {newDesired(managed, inStatus, inSpec), []decide.View{on("kea1", nil)}, decide.Pending, nil},
 		"LostAgain": {
-			newDesired(held, func(d *decide.Desired) { d.Past.LostOptions = []string{vendorOption} }),
+			newDesired(managed, func(d *decide.Desired) { d.Past.LostOptions = []string{vendorOption} }),
 			[]decide.View{on("kea1", nil)}, decide.Pending, []string{vendorOption},
 		},
 	}

@@ -12,7 +12,7 @@ import (
 // returns "". The subnet commands skip these checks (sharedNetworksSanityChecks in Kea's
 // json_config_parser.cc), so the next config-write would leave a file that Kea cannot load.
 //
-// The caller fills in network.Authoritative from the global level if the network does not set it.
+// The caller fills in Authoritative from the global level if the network does not set it.
 func Conflict(config kea.SubnetConfig, network kea.SharedNetwork) string {
 	const consequence = "Kea cannot start with such a configuration"
 	authoritative := network.Authoritative != nil && *network.Authoritative

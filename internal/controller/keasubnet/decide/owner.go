@@ -12,7 +12,7 @@ import (
 
 // Verdict decides whether the resource, whose marker is owner, may manage an existing subnet.
 func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig) ownership.Verdict {
-	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Protected: desired.Protected, Held: desired.Past.Managed}
+	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Protected: desired.Protected, Managed: desired.Past.Managed}
 	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
 	marked, _ := ownership.MarkOf(existing.UserContext)
 	if desired.Grant.SameNamespace(marked, owner) && desired.IsGone != nil && desired.IsGone(marked.Resource) {

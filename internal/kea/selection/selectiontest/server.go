@@ -188,7 +188,7 @@ func (s *Server) Boot() {
 		}
 	}
 	for _, l := range s.Leases() {
-		if l.Active(time.Now()) && slices.ContainsFunc(s.Machines, func(m Machine) bool { return m.State == Stopped && m.Holds(l) }) {
+		if l.Active(time.Now()) && slices.ContainsFunc(s.Machines, func(m Machine) bool { return m.State == Stopped && m.OwnsLease(l) }) {
 			l.CLTT = l.CLTT.Add(-l.ValidLifetime - time.Minute)
 			s.writeLease("lease4-update", l)
 		}

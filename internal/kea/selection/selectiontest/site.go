@@ -87,8 +87,8 @@ func (m Machine) Identifier(t kea.IdentifierType) kea.Identifier {
 // Sends reports whether an identifier is one of the machine's.
 func (m Machine) Sends(id kea.Identifier) bool { return slices.Contains(m.Identifiers, id) }
 
-// Holds reports whether a lease, in any state, was assigned to the machine.
-func (m Machine) Holds(l kea.Lease) bool {
+// OwnsLease reports whether a lease, in any state, was assigned to the machine.
+func (m Machine) OwnsLease(l kea.Lease) bool {
 	if l.IPAddress.Is6() {
 		return l.BelongsTo(m.Identifier(kea.TypeDUID)) && l.IAID == m.IAID
 	}

@@ -30,7 +30,7 @@ func MaintainHeld(ctx context.Context, set *servers.Set, existing decide.Others)
 		switch due := !time.Now().Before(h.Until) && !existing.HasHeir(h.Resource, h.SubnetID, h.Identifier); {
 		case due && h.Lost:
 			set.Mirror.ForgetHeld(h)
-		case due && set.Mirror.Holds(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}): // It may have been released with another copy.
+		case due && set.Mirror.HasHost(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}): // It may have been released with another copy.
 			err = releaseHeld(ctx, set, h, existing.NamesDevice(h.Identifier))
 		case h.Lost:
 			err = server{set.All()[i], executorOf(set, h)}.restoreHeld(ctx, h)
@@ -71,7 +71,7 @@ func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
 	}
 	err := s.add(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Add, Want: want, Restore: true})
 	s.logChange(servers.OperationRestore)
-	if s.mirror.Holds(h.Store, keyOf(want)) {
+	if s.mirror.HasHost(h.Store, keyOf(want)) {
 		return nil // An heir may have been faster.
 	}
 	return err

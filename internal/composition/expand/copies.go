@@ -73,7 +73,7 @@ type Copies struct {
 	// or to have its subnet updated.
 	Current Child
 
-	// Duplicates are further KeaReservations in the desired target that do not hold the address.
+	// Duplicates are further KeaReservations in the desired target that do not have the address.
 	Duplicates []Child
 
 	// Old are the KeaReservations in other targets, or with another identifier, that are not being
@@ -124,7 +124,7 @@ func (s *Situation) predecessors(mac kea.Identifier, at *Target) []Child {
 	})
 }
 
-// ByPrecedence sorts the KeaReservations of one device: those that hold the address first, then
+// ByPrecedence sorts the KeaReservations of one device: those that have the address first, then
 // from oldest to newest.
 func ByPrecedence(rs []Child) {
 	slices.SortFunc(rs, func(a, b Child) int {

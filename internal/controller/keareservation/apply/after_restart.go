@@ -14,22 +14,22 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// restorer deletes the reservations that a restart of Kea brings back. Lost reservations
+// deletionRepeater deletes the reservations that a restart of Kea brings back. Lost reservations
 // are added after the snapshot, because their plans depend on the leases; see Restore.
-type restorer struct{ server *servers.Server }
+type deletionRepeater struct{ server *servers.Server }
 
 // NewRestorer returns the restorer of a server's host reservations, for servers.Config.
-func NewRestorer(s *servers.Server) servers.Restorer { return restorer{s} }
+func NewRestorer(s *servers.Server) servers.Restorer { return deletionRepeater{s} }
 
 // BeforeSnapshot leaves the subnets unchanged.
-func (restorer) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {
+func (deletionRepeater) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {
 	return listed, nil
 }
 
 // AfterRestart deletes the reservations that Kea has loaded from its configuration file because
 // their deletion was not saved yet. Their resources no longer exist, so nothing else would.
 // For the same reason, it writes again the held reservations that the file's version has replaced.
-func (r restorer) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) error {
+func (r deletionRepeater) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) error {
 	if err := r.repeatRemovals(ctx, snapshot); err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (r restorer) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) e
 	return nil
 }
 
-func (r restorer) repeatRemovals(ctx context.Context, snapshot *mirror.Snapshot) error {
+func (r deletionRepeater) repeatRemovals(ctx context.Context, snapshot *mirror.Snapshot) error {
 	s := r.server
 	at := kea.Store{Server: s.Name, Place: kea.TargetMemory}
 	for k, owner := range s.UnsavedRemovals() {
@@ -85,7 +85,7 @@ func (r restorer) repeatRemovals(ctx context.Context, snapshot *mirror.Snapshot)
 
 // NeedsSave reports whether this cluster has reservations in Kea's memory that no save of this
 // provider process has covered.
-func (r restorer) NeedsSave() bool {
+func (r deletionRepeater) NeedsSave() bool {
 	s, m := r.server, r.server.Set().Mirror
 	return !s.HasSaved() && m.Settings(s.Name).Primary == kea.TargetMemory && m.Owned(s.Name) > 0
 }

@@ -65,7 +65,7 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// hasHeir returns reservation.HasHeir for the servers of a provider configuration.
+// hasHeir returns [decide.HasHeir] for the servers of a provider configuration.
 func (s environment) hasHeir(ref connection.Ref, set *servers.Set) decide.HasHeir {
 	return func(resource string, subnetID uint32, device kea.Identifier) bool {
 		return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool {

@@ -22,7 +22,7 @@ func checkSelection(s *Server) []Finding {
 		}
 		var machines []*selection.Machine
 		for _, id := range subnetsOf(h) {
-			machines = append(machines, s.Mirror.Machine(s.Name, id, h.Identifier, s.ReadAt))
+			machines = append(machines, s.Mirror.ActiveMachine(s.Name, id, h.Identifier, s.ReadAt))
 		}
 		if winner, silences := PreferredTo(h, machines...); silences {
 			silencing = append(silencing, describeHost(h))

@@ -44,6 +44,17 @@ func TestCheckSelection(t *testing.T) {
 		"LinkedByLease":       {func(s *Server) { twoHosts(s, "AABB"); lease(s, mac, "aa:bb") }, hidden, "client-id AABB"},
 		"NotLinked":           {edit: func(s *Server) { twoHosts(s, "AABB") }},
 		"UsedByAnotherClient": {edit: func(s *Server) { twoHosts(s, "AABB"); lease(s, mac, "aa:bb"); lease(s, "02:00:00:00:00:02", "aa:bb") }},
+		"LinkedInAnotherNetwork": {func(s *Server) {
+			twoHosts(s, "AABB")
+			lease(s, mac, "aa:bb")
+			s.addSubnet(11, "10.0.1.0/24")
+			s.Leases[0].SubnetID, s.Leases[0].IPAddress = 11, netip.MustParseAddr("10.0.1.100")
+		}, hidden, "client-id AABB"},
+		"LinkedByExpiredLease": {edit: func(s *Server) {
+			twoHosts(s, "AABB")
+			lease(s, mac, "aa:bb")
+			s.Leases[0].CLTT = now.Add(-2 * time.Hour)
+		}},
 		"IgnoredType": {func(s *Server) { twoHosts(s, "01020000000001"); s.Configuration.Identifiers = []string{"hw-address"} },
 			"error ignored-reservations", ""},
 		"TwoNetworks": {edit: func(s *Server) {

@@ -24,7 +24,7 @@ func (m *Mirror) Machine(name string, subnetID uint32, device kea.Identifier, no
 	if !ok {
 		return nil
 	}
-	machine := s.machine(kea.Subnet{ID: subnetID}, device, m.family, now)
+	machine := s.machine(kea.Subnet{ID: subnetID}, device, m.family, now, s.leases.onSite)
 	if machine != nil {
 		var reserved []netip.Addr
 		for i := range machine.Site.Hosts {
@@ -35,15 +35,24 @@ func (m *Mirror) Machine(name string, subnetID uint32, device kea.Identifier, no
 	return machine
 }
 
-// LeasedSubnets returns the subnet ID of each active lease that a device has on a server.
+// ActiveMachine is Machine by the device's active leases in all subnets, and without other devices.
+func (m *Mirror) ActiveMachine(name string, subnetID uint32, device kea.Identifier, now time.Time) *selection.Machine {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	if !ok {
+		return nil
+	}
+	return s.machine(kea.Subnet{ID: subnetID}, device, m.family, now, func(_ selection.Site, id kea.Identifier) []kea.Lease { return s.leases.anywhere(id) })
+}
+
+// LeasedSubnets returns the subnet IDs of a device's active leases on a server.
 func (m *Mirror) LeasedSubnets(name string, device kea.Identifier) (out []uint32) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	if s, ok := m.servers[name]; ok && s.leases != nil {
-		for _, a := range s.leases.byDevice[hashOf(device)] {
-			if lease, _ := s.leases.inAnyState(a); lease.BelongsTo(device) {
-				out = append(out, lease.SubnetID)
-			}
+	if s, ok := m.servers[name]; ok {
+		for _, l := range s.leases.anywhere(device) {
+			out = append(out, l.SubnetID)
 		}
 	}
 	return out
@@ -51,7 +60,7 @@ func (m *Mirror) LeasedSubnets(name string, device kea.Identifier) (out []uint32
 
 // machine returns a device's clients in a subnet, with the hosts that match them and with their leases.
 // It returns nil if the subnet's configuration is unknown.
-func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Family, now time.Time) *selection.Machine {
+func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Family, now time.Time, leasesOf func(selection.Site, kea.Identifier) []kea.Lease) *selection.Machine {
 	site, known := selection.SiteOf(family, s.settings.Configuration, subnet.ID)
 	if !known || subnet.Prefix.IsValid() && site.Subnets[0].Prefix != subnet.Prefix {
 		return nil
@@ -64,7 +73,7 @@ func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Fa
 			site.Subnets[i].Pools = l.Pools
 		}
 	}
-	leases := s.leases.onSite(site, device)
+	leases := leasesOf(site, device)
 	if active := slices.DeleteFunc(slices.Clone(leases), func(l kea.Lease) bool { return !l.Active(now) }); len(active) > 0 {
 		leases = active // The others may stem from an earlier installation.
 	}
@@ -75,7 +84,7 @@ func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Fa
 			if !slices.Contains(seen, id) {
 				seen = append(seen, id)
 				m.Site.Hosts = append(m.Site.Hosts, s.hostsOf(id, scopes)...)
-				addLeases(&m.Site, s.leases.onSite(site, id)...)
+				addLeases(&m.Site, leasesOf(site, id)...)
 			}
 		}
 	}
@@ -129,6 +138,16 @@ func addLeases(site *selection.Site, leases ...kea.Lease) {
 			site.Leases = append(site.Leases, l)
 		}
 	}
+}
+
+// anywhere returns the first few active leases of an identifier in any subnet.
+func (l *leases) anywhere(id kea.Identifier) (out []kea.Lease) {
+	for _, a := range l.byDevice[hashOf(id)] {
+		if lease, _ := l.inAnyState(a); len(out) < maxLinks && lease.BelongsTo(id) {
+			out = append(out, lease)
+		}
+	}
+	return out
 }
 
 // onSite returns the first few leases of an identifier in the subnets of a site, in any state.

@@ -88,7 +88,7 @@ func (m *Mirror) Views(names []string, q Query, now time.Time) ([]View, map[stri
 		}
 		own := s.views(name, q, now)
 		if own[0].SubnetFound {
-			own[0].Machine = s.machine(own[0].Subnet, q.Device, m.family, now)
+			own[0].Machine = s.machine(own[0].Subnet, q.Device, m.family, now, s.leases.onSite)
 		}
 		views = append(views, own...)
 	}

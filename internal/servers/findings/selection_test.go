@@ -55,6 +55,15 @@ func TestCheckSelection(t *testing.T) {
 			lease(s, mac, "aa:bb")
 			s.Leases[0].CLTT = now.Add(-2 * time.Hour)
 		}},
+		"UsedByLastOfManyClients": {edit: func(s *Server) {
+			twoHosts(s, "AABB")
+			s.addSubnet(10, "10.0.0.0/24", "10.0.0.100-10.0.0.200")
+			s.Subnets = s.Subnets[:1]
+			for range 20 {
+				lease(s, mac, "aa:bb")
+			}
+			lease(s, "02:00:00:00:00:02", "aa:bb")
+		}},
 		"IgnoredType": {func(s *Server) { twoHosts(s, "01020000000001"); s.Configuration.Identifiers = []string{"hw-address"} },
 			"error ignored-reservations", ""},
 		"TwoNetworks": {edit: func(s *Server) {

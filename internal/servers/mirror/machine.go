@@ -140,10 +140,11 @@ func addLeases(site *selection.Site, leases ...kea.Lease) {
 	}
 }
 
-// anywhere returns the first few active leases of an identifier in any subnet.
+// anywhere returns all active leases of an identifier in any subnet. A reservation counts as unused only if
+// none of their clients uses it, so maxLinks does not apply.
 func (l *leases) anywhere(id kea.Identifier) (out []kea.Lease) {
 	for _, a := range l.byDevice[hashOf(id)] {
-		if lease, _ := l.inAnyState(a); len(out) < maxLinks && lease.BelongsTo(id) {
+		if lease, _ := l.inAnyState(a); lease.BelongsTo(id) {
 			out = append(out, lease)
 		}
 	}

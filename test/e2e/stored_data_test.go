@@ -117,7 +117,8 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	}
 	run := func(stdin string, args ...string) {
 		t.Helper()
-		if _, err := tryKubectl(stdin, append(args, "--kubeconfig="+kubeconfig)...); err != nil {
+		// kubectl caches the kinds by host and port, and an earlier API server may have had the same port.
+		if _, err := tryKubectl(stdin, append(args, "--kubeconfig="+kubeconfig, "--cache-dir="+dir)...); err != nil {
 			t.Fatal(err)
 		}
 	}

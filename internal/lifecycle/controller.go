@@ -28,12 +28,15 @@ type kindController struct {
 	started  time.Time
 	composer Composer
 	locks    resourceLocks
+	// packageDeleted is gate.Gate.PackageDeleted.
+	packageDeleted func() bool
 }
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k ControllerKind) *kindController {
 	return &kindController{
 		kind: k, lister: lister, reader: reader, sets: o.Families.Of(k.Info().Family), usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
 		enqueuer: newEnqueuer(k.Info().Name, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
+		packageDeleted: func() bool { return false },
 	}
 }
 

@@ -54,10 +54,17 @@ type ScopeOpener func(context.Context, Resource) (Scope, error)
 // because the configuration may be unusable.
 const readWait = 2 * time.Second
 
+// errPackageDeleted protects Kea while the pod of a deleted Provider is still running.
+var errPackageDeleted = errors.New("nothing is deleted from Kea, because the Provider was deleted: " +
+	`follow "The Provider was deleted by mistake" in docs/backup.md`)
+
 // openScope is a ScopeOpener. It waits briefly for the servers of a new ProviderConfig, unless the
 // resource may not use them.
 func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, error) {
 	ref, deleted := connection.RefOf(r), meta.WasDeleted(r)
+	if deleted && c.packageDeleted() {
+		return Scope{}, errPackageDeleted
+	}
 	pc, err := configOf(ctx, c.reader, ref)
 	if err != nil {
 		return Scope{}, err

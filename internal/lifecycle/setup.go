@@ -86,7 +86,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k Kind) *Controller {
 				return err
 			}
 			c := newKindController(mgr.GetClient(), o, out.Lister, k)
-			c.composer = out.Composer
+			c.composer, c.packageDeleted = out.Composer, g.PackageDeleted
 			out.running.Store(c)
 			return add(mgr, o, c) // The queue outlives this context, and its cache does not block.
 		},

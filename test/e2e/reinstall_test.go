@@ -88,7 +88,15 @@ func deletedByMistake(t *testing.T, w *world) {
 	subnets := w.subnets(t)
 	before, old, last := w.state(t), w.uids(t), w.thePod(t)
 
+	// Kubernetes deletes the pod and the resources concurrently. A finalizer makes the pod outlive the resources.
+	setFinalizers := func(list string) {
+		kubectl(t, "patch", "--namespace", last.GetNamespace(), "deployment", last.GetLabels()["pkg.crossplane.io/revision"],
+			"--type=merge", "--patch", `{"metadata": {"finalizers": `+list+`}}`)
+	}
+	setFinalizers(`["example.com/keep"]`)
 	kubectl(t, "delete", providers, providerName)
+	kubectl(t, "wait", "keareservations,keasubnets", "--all", "--all-namespaces", "--for=jsonpath={.metadata.deletionTimestamp}", "--timeout=2m")
+	setFinalizers("null")
 	w.awaitGone(t, pod, client.ObjectKeyFromObject(last))
 	apply(t, file(t, "_output", "install.yaml"))
 	testenv.Eventually(t, "the Provider to say why it is not healthy", func(context.Context) error {

@@ -292,8 +292,17 @@ func rollBackAndInstall(s *site) {
 }
 
 func providerDeletedByMistake(s *site) {
+	// Kubernetes deletes the CRDs that the revision owns, then the CRDs of its ManagedResourceDefinitions, and the pod last.
+	const configCRDs = " crds providerconfigs.kea.crossplane.io clusterproviderconfigs.kea.crossplane.io "
+	s.run("kubectl patch" + configCRDs + `--type=merge --patch '{"metadata": {"ownerReferences": ` +
+		`[{"apiVersion": "pkg.crossplane.io/v1", "kind": "ProviderRevision", "name": "provider-kea-1", "uid": "1"}]}}'`)
+	resources := []conditioned{s.printer("printer"), s.reservationOf(vm1), s.keaSubnet()}
+	s.run("kubectl delete" + configCRDs + "--wait=false")
+	s.run("kubectl delete -f package/crds --wait=false --ignore-not-found")
+	for _, r := range resources {
+		s.await(r, is{xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError, "the Provider was deleted"})
+	}
 	s.provider.stop()
-	s.run("kubectl delete -f package/crds --wait=false") // Kubernetes deletes the CRDs with the Provider.
 	s.run(s.quoted("backup.md", "provider remove-finalizers"))
 	s.installAgain()
 }

@@ -16,7 +16,9 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: provider-kea reports no provider configuration, so new machines may not get reservations
+        description: Nothing creates reservations, or restores them after a restart of Kea.
         runbook: "Check that the provider's pod is running, that a provider configuration exists, and that Prometheus scrapes the pod. See docs/troubleshooting.md#the-provider-does-not-run."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#the-provider-does-not-run
 
     - alert: KeaConfigDown
       expr: max by (config, daemon) (provider_kea_config_up) == 0
@@ -24,7 +26,34 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: Provider configuration {{ $labels.config }} is down{{ with $labels.daemon }} ({{ . }}){{ end }}, so no reservations can be created
+        description: The provider cannot use the Secrets or any server. Kea may not be answering clients either.
         runbook: "Read the provider configuration's Ready condition, and look up its reason in docs/reference/conditions.md#providerconfig-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#providerconfig-conditions
+
+    # KeaConfigDown covers the servers that the provider cannot use.
+    - alert: KeaNotServing
+      expr: |-
+        max by (config, daemon) (provider_kea_server_serving) == 0
+        and max by (config, daemon) (provider_kea_config_up) == 1
+      for: 2m
+      labels: {severity: critical}
+      annotations:
+        summary: No server of {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} answers DHCP clients
+        description: Kea accepts commands, but machines cannot get or renew a lease.
+        runbook: "The provider configuration's Healthy or DHCP6Healthy condition shows the cause. See docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none
+
+    - alert: KeaServerUnhealthy
+      expr: |-
+        max by (config, daemon, server) (provider_kea_server_healthy) == 0
+        and max by (config, daemon, server) (provider_kea_server_up) == 1
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: Server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} is up but has a problem
+        description: The server may fail some or all clients, or lacks a feature that the provider needs.
+        runbook: "The provider configuration's Healthy or DHCP6Healthy condition shows the cause. See docs/reference/conditions.md#providerconfig-healthy."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#providerconfig-healthy
 
     - alert: KeaServerDown
       expr: max by (config, daemon, server) (provider_kea_server_up) == 0
@@ -32,7 +61,9 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: Server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of the provider configuration {{ $labels.config }} is unreachable or unusable
+        description: The server receives no changes, and may not be answering clients.
         runbook: "The provider configuration's Healthy condition shows the cause. Deletions wait until the server is back. See docs/several-servers.md#while-a-server-is-down."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/several-servers.md#while-a-server-is-down
 
     # The provider reads each server once per snapshotInterval, and can stretch that interval up to
     # tenfold. If your snapshotInterval exceeds three minutes, raise the threshold.
@@ -44,7 +75,9 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: Server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} was last read {{ $value | humanizeDuration }} ago, so the provider may be missing changes
+        description: Conditions may be out of date, and changes in Kea are not corrected.
         runbook: "Give the provider more CPU, or shard the provider configurations across several processes. See docs/operations.md#memory-and-time."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/operations.md#memory-and-time
 
     - alert: KeaHADegraded
       expr: max by (config, daemon, server, state) (provider_kea_server_ha_state{state!~"hot-standby|load-balancing|passive-backup|backup"}) > 0
@@ -52,39 +85,49 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: Server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} has been in the high availability state {{ $labels.state }} for over an hour
+        description: If another server fails, machines may get no lease.
         runbook: "Check the partner server, and search Kea's log for messages that begin with HA_. If the state is terminated, fix the cause and then restart both servers."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/several-servers.md#while-a-server-is-down
 
     - alert: KeaReservationsNotReady
       expr: sum by (config, reason) (provider_kea_keareservation_conditions{condition="Ready",status="False",reason!~"AwaitingLease|Creating|Deleting"}) > 0
       for: 30m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value }} KeaReservations of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
+        summary: "{{ $value }} KeaReservations of {{ or $labels.config `a missing provider configuration` }} are not Ready: {{ $labels.reason }}"
+        description: The machines may get another IPv4 address, or none.
         runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions
 
     - alert: KeaReservation6sNotReady
       expr: sum by (config, reason) (provider_kea_keareservation6_conditions{condition="Ready",status="False",reason!~"AwaitingLease|Creating|Deleting"}) > 0
       for: 30m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value }} KeaReservation6s of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
+        summary: "{{ $value }} KeaReservation6s of {{ or $labels.config `a missing provider configuration` }} are not Ready: {{ $labels.reason }}"
+        description: The machines may get another IPv6 address, or none.
         runbook: "List the resources with `kubectl get keareservation6s -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions
 
     - alert: KeaSubnetsBlocked
       expr: sum by (config, reason) (provider_kea_keasubnet_conditions{condition="Ready",status="False",reason!~"Creating|Deleting"}) > 0
       for: 30m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value }} KeaSubnets of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
+        summary: "{{ $value }} KeaSubnets of {{ or $labels.config `a missing provider configuration` }} are not Ready: {{ $labels.reason }}"
+        description: kea-dhcp4 does not serve the subnets as they are specified.
         runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keasubnet-conditions
 
     - alert: KeaSubnet6sBlocked
       expr: sum by (config, reason) (provider_kea_keasubnet6_conditions{condition="Ready",status="False",reason!~"Creating|Deleting"}) > 0
       for: 30m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value }} KeaSubnet6s of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
+        summary: "{{ $value }} KeaSubnet6s of {{ or $labels.config `a missing provider configuration` }} are not Ready: {{ $labels.reason }}"
+        description: kea-dhcp6 does not serve the subnets as they are specified.
         runbook: "List the resources with `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keasubnet-conditions
 
     # Also covers stuck deletions. The delay is long because a deleted KeaSubnet waits for its
     # leases to expire, which can take hours.
@@ -94,7 +137,43 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "{{ $value }} KeaSubnets are not Ready, or cannot be deleted"
+        description: The creation or deletion of a subnet has been blocked for a day.
         runbook: "List the resources with `kubectl get keasubnets -A` or `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keasubnet-conditions
+
+    # A deleted KeaSubnet is not Synced while it waits for its leases. KeaSubnetsNotReady covers that.
+    - alert: KeaResourcesNotSynced
+      expr: |-
+        sum by (config) ({__name__=~"provider_kea_.+_conditions",condition="Synced",reason="ReconcileError"})
+        unless sum by (config) ({__name__=~"provider_kea_.+_conditions",condition="Synced",reason="ReconcileError"})
+        <= sum by (config) ({__name__=~"provider_kea_keasubnet6?_conditions",condition="Ready",reason="Deleting"})
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $value }} resources of {{ or $labels.config "a missing provider configuration" }} are not Synced'
+        description: Changes and deletions do not reach Kea, and the other conditions may be out of date.
+        runbook: "List the resources with `kubectl get kea -A`, and read their Synced conditions. See docs/troubleshooting.md#a-resource-is-not-ready."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#a-resource-is-not-ready
+
+    - alert: KeaSubnetsMayBeIgnored
+      expr: sum by (config, reason) ({__name__=~"provider_kea_keasubnet6?_conditions",condition="Warning",reason=~"MayBeIgnored|NestedSubnet"}) > 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} subnets of {{ $labels.config }} may not serve their machines: {{ $labels.reason }}"
+        description: Kea does not listen on a subnet's interface, or selects another subnet for its clients.
+        runbook: "Find the Warning condition with `kubectl describe keasubnets -A` or `kubectl describe keasubnet6s -A`. See docs/reference/conditions.md#warning-condition."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#warning-condition
+
+    - alert: KeaNetworkConfigurationsFailed
+      expr: sum by (config) (provider_kea_networkconfiguration_errors) > 0
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} NetworkConfigurations of {{ $labels.config }} are in the phase Error"
+        description: A mistake in the spec or in the NetworkNamespace keeps the machines from getting reservations.
+        runbook: "List them with `kubectl get networkconfigurations -A`, and read status.message. See docs/reference/conditions.md#networkconfiguration-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#networkconfiguration-conditions
 
     - alert: KeaSubnetNearlyFull
       expr: min by (config, subnet) (provider_kea_subnet_addresses_free / provider_kea_subnet_addresses) <= 0.1
@@ -102,7 +181,9 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: Only {{ $value | humanizePercentage }} of the allocatable addresses in {{ $labels.subnet }} of {{ $labels.config }} are free
+        description: Once the subnet is full, new machines get no address.
         runbook: "Enlarge a pool, add a pool, or delete unused reservations. See docs/operations.md#when-a-subnet-is-nearly-full."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/operations.md#when-a-subnet-is-nearly-full
 
     # A device switches to its reserved address the next time it requests a lease.
     - alert: KeaLeasesDiffer
@@ -111,7 +192,9 @@ spec:
       labels: {severity: info}
       annotations:
         summary: "{{ $value }} machines of {{ $labels.config }} have a lease that differs from their reservation: {{ $labels.reason }}"
+        description: The machines are not reachable at their reserved IPv4 addresses.
         runbook: "The KeaReservation's LeaseConfirmed condition shows both addresses. Look up its reason in docs/reference/conditions.md#keareservation-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions
 
     - alert: KeaLeases6Differ
       expr: sum by (config, reason) (provider_kea_keareservation6_conditions{condition="LeaseConfirmed",status="False"}) > 0
@@ -119,7 +202,9 @@ spec:
       labels: {severity: info}
       annotations:
         summary: "{{ $value }} machines of {{ $labels.config }} have a DHCPv6 lease that differs from their reservation: {{ $labels.reason }}"
+        description: The machines are not reachable at their reserved IPv6 addresses.
         runbook: "The KeaReservation6's LeaseConfirmed condition shows both addresses. Look up its reason in docs/reference/conditions.md#keareservation-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions
 
     - alert: KeaOrphansGrow
       expr: max by (config, daemon) (provider_kea_orphans) > min by (config, daemon) (min_over_time(provider_kea_orphans[1d]))
@@ -127,7 +212,9 @@ spec:
       labels: {severity: info}
       annotations:
         summary: "The number of devices with orphaned reservations in {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} has risen to {{ $value }} within the last day"
+        description: An orphaned reservation blocks its address until someone deletes it.
         runbook: "Run `/provider orphans` in the provider's pod to list the reservations whose resource no longer exists. To keep or remove them, see docs/operations.md#orphans."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/operations.md#orphans
 
     - alert: KeaCommandsFail
       expr: |-
@@ -138,4 +225,6 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "{{ $value | humanizePercentage }} of {{ $labels.command }} commands to server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} are failing"
+        description: Changes may not reach the server, or the provider cannot read it.
         runbook: "Find Kea's error in the provider's log, or in the conditions and events of the KeaReservations or KeaReservation6s. See docs/reference/conditions.md#troubleshooting."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#troubleshooting

@@ -43,9 +43,12 @@ func TestWideColumns(t *testing.T) {
 		if err != nil || json.Unmarshal(raw, &table) != nil || len(table.Rows) != 1 {
 			t.Fatalf("cannot get %s as a table: %v, %s", resource, err, raw)
 		}
+		if column := table.ColumnDefinitions[len(table.ColumnDefinitions)-2]; column.Name != "REASON" || column.Priority > 0 {
+			t.Errorf("%s: want REASON before AGE by default, got %+v", resource, column)
+		}
 		got := map[string]any{}
 		for i, column := range table.ColumnDefinitions {
-			if column.Priority > 0 {
+			if column.Priority > 0 || column.Name == "REASON" {
 				got[column.Name] = table.Rows[0].Cells[i]
 			}
 		}

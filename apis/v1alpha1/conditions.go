@@ -77,9 +77,9 @@ const (
 	// ReasonHidesReservation means that Kea uses this reservation instead of another reservation of the
 	// same client, so edits of the other reservation have no effect. Make such edits in this resource.
 	ReasonHidesReservation xpv2.ConditionReason = "HidesReservation"
-	// ReasonMayBeIgnored means that Kea's use of the reservation depends on which subnet of a shared
-	// network it selects, or on which of the client's two leases it continues. Change the subnet, or
-	// delete the lease, that the message names.
+	// ReasonMayBeIgnored means that Kea does not listen on a subnet's interface, that two subnets have
+	// the same relay or interface, or that Kea uses a reservation only with some of the client's subnets
+	// or leases. Change the subnet, or delete the lease, that the message names.
 	ReasonMayBeIgnored xpv2.ConditionReason = "MayBeIgnored"
 
 	// ReasonNoConnectionDetails means that spec.writeConnectionSecretToRef is set, but the kind has no
@@ -184,6 +184,13 @@ const (
 	ReasonRefused xpv2.ConditionReason = "Refused"
 )
 
+// Reasons of a resource that was never observed, in addition to those of its provider configuration.
+const (
+	// ReasonProviderConfigNotFound means that spec.providerConfigRef names no existing provider
+	// configuration. Create the configuration, or correct the kind or the name.
+	ReasonProviderConfigNotFound xpv2.ConditionReason = "ProviderConfigNotFound"
+)
+
 // Reasons of a KeaReservation's LeaseConfirmed condition.
 const (
 	// ReasonLeaseMatches means that the client's active lease is for the reserved address.
@@ -197,8 +204,8 @@ const (
 	// IPv6 reservations then need link-layer DUIDs. In DHCPv6, configure the operating system with the
 	// firmware's DUID and IAID, or wait until the firmware's lease expires.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
-	// ReasonAddressInUse means that the reserved address is leased to another client, so this
-	// client gets a different address for now. Wait until that lease expires, or release it.
+	// ReasonAddressInUse means that the reserved address is leased to another client or under a former
+	// subnet ID, so this client gets a different address for now. Wait until that lease expires, or release it.
 	ReasonAddressInUse xpv2.ConditionReason = "AddressInUse"
 	// ReasonAddressDeclined means that a client found the reserved address in use and declined
 	// it, so Kea withholds it for decline-probation-period. Find the host that uses the address
@@ -274,9 +281,8 @@ const (
 const (
 	// ReasonAllServersServe means that every server is available and has no problem.
 	ReasonAllServersServe xpv2.ConditionReason = "AllServersServe"
-	// ReasonServersNotServing means that a server is down, or has returned and is still being
-	// read. Check the server named in the message and the network path to it. The other servers
-	// remain in use.
+	// ReasonServersNotServing means that a server is down, is still being read, or fails some or all
+	// DHCP clients. Follow the remedy in the message. The provider keeps using every server that is Up.
 	ReasonServersNotServing xpv2.ConditionReason = "ServersNotServing"
 )
 

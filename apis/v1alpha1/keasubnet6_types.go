@@ -279,7 +279,7 @@ type KeaSubnet6Status struct {
 // +kubebuilder:printcolumn:name="EXTERNAL-NAME",type="string",JSONPath=".metadata.annotations.crossplane\\.io/external-name"
 // +kubebuilder:printcolumn:name="SUBNET",type="string",JSONPath=".spec.forProvider.subnet"
 // +kubebuilder:printcolumn:name="ID",type="integer",JSONPath=".status.atProvider.subnetId"
-// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
+// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason"
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type KeaSubnet6 struct {
 	metav1.TypeMeta   `json:",inline"`

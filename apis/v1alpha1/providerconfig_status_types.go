@@ -116,7 +116,8 @@ type ProviderConfigStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Serving is the number of servers that are Up out of the total, for example 1/2.
+	// Serving is the number of servers that are Up and answer DHCP clients, out of the total, for
+	// example 1/2. A standby counts unless its partner is running but answers no client.
 	// +optional
 	Serving string `json:"serving,omitempty"`
 

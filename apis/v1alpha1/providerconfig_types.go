@@ -247,8 +247,8 @@ type Release struct {
 // +kubebuilder:printcolumn:name="SERVING",type="string",JSONPath=".status.serving"
 // +kubebuilder:printcolumn:name="USERS",type="integer",JSONPath=".status.users"
 // +kubebuilder:printcolumn:name="VERSION",type="string",JSONPath=".status.servers[*].version"
-// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
 // +kubebuilder:printcolumn:name="DHCP6",type="string",JSONPath=".status.dhcp6.serving",priority=1
+// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[0].reason"
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type ProviderConfig struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -379,8 +379,8 @@ type ClusterProviderConfigSpec struct {
 // +kubebuilder:printcolumn:name="SERVING",type="string",JSONPath=".status.serving"
 // +kubebuilder:printcolumn:name="USERS",type="integer",JSONPath=".status.users"
 // +kubebuilder:printcolumn:name="VERSION",type="string",JSONPath=".status.servers[*].version"
-// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
 // +kubebuilder:printcolumn:name="DHCP6",type="string",JSONPath=".status.dhcp6.serving",priority=1
+// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[0].reason"
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type ClusterProviderConfig struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -33,13 +33,12 @@ spec:
     - jsonPath: .status.servers[*].version
       name: VERSION
       type: string
-    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
-      name: REASON
-      priority: 1
-      type: string
     - jsonPath: .status.dhcp6.serving
       name: DHCP6
       priority: 1
+      type: string
+    - jsonPath: .status.conditions[0].reason
+      name: REASON
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
@@ -1447,8 +1446,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               serving:
-                description: Serving is the number of servers that are Up out of the
-                  total, for example 1/2.
+                description: |-
+                  Serving is the number of servers that are Up and answer DHCP clients, out of the total, for
+                  example 1/2. A standby counts unless its partner is running but answers no client.
                 type: string
               users:
                 description: Users of this provider configuration.
@@ -1545,13 +1545,12 @@ spec:
     - jsonPath: .status.atProvider.subnet
       name: SUBNET
       type: string
-    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
-      name: REASON
-      priority: 1
-      type: string
     - jsonPath: .status.atProvider.lease.ipAddress
       name: LEASE
       priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
@@ -2243,13 +2242,12 @@ spec:
     - jsonPath: .status.atProvider.subnet
       name: SUBNET
       type: string
-    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
-      name: REASON
-      priority: 1
-      type: string
     - jsonPath: .status.atProvider.lease.ipAddress
       name: LEASE
       priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
@@ -3032,7 +3030,6 @@ spec:
       type: integer
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
-      priority: 1
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
@@ -3891,7 +3888,6 @@ spec:
       type: integer
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
-      priority: 1
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
@@ -5138,13 +5134,12 @@ spec:
     - jsonPath: .status.servers[*].version
       name: VERSION
       type: string
-    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
-      name: REASON
-      priority: 1
-      type: string
     - jsonPath: .status.dhcp6.serving
       name: DHCP6
       priority: 1
+      type: string
+    - jsonPath: .status.conditions[0].reason
+      name: REASON
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
@@ -6211,8 +6206,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               serving:
-                description: Serving is the number of servers that are Up out of the
-                  total, for example 1/2.
+                description: |-
+                  Serving is the number of servers that are Up and answer DHCP clients, out of the total, for
+                  example 1/2. A standby counts unless its partner is running but answers no client.
                 type: string
               users:
                 description: Users of this provider configuration.

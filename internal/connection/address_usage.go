@@ -96,7 +96,7 @@ func usageMetrics(ref Ref, set *servers.Set) []prometheus.Metric {
 	counted, _ := set.AddressUsage()
 	var out []prometheus.Metric
 	for _, s := range counted[:min(len(counted), maxUsageSubnets)] {
-		labels := []string{metricName(ref), s.Subnet.String(), string(s.Scope)}
+		labels := []string{MetricName(ref), s.Subnet.String(), string(s.Scope)}
 		gauge := func(d *prometheus.Desc, n uint64) prometheus.Metric {
 			return prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(n), labels...)
 		}

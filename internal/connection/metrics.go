@@ -81,7 +81,7 @@ func (sets *Sets) ForgetOrphans(ref Ref) {
 
 // labels returns the labels that identify the set of a provider configuration.
 func (sets *Sets) labels(ref Ref) prometheus.Labels {
-	return prometheus.Labels{labelConfig: metricName(ref), labelDaemon: DaemonLabel(sets.family)}
+	return prometheus.Labels{labelConfig: MetricName(ref), labelDaemon: DaemonLabel(sets.family)}
 }
 
 func init() { // controller-runtime's registry is global too.
@@ -94,6 +94,12 @@ var (
 		"1 if at least one of the provider configuration's servers for this daemon is up and the Secrets are usable, otherwise 0.", []string{labelConfig, labelDaemon}, nil)
 	serverUpDesc = prometheus.NewDesc("provider_kea_server_up",
 		"1 if the server responds and is usable, otherwise 0.", []string{labelConfig, labelDaemon, labelServer}, nil)
+	servingDesc = prometheus.NewDesc("provider_kea_server_serving",
+		"1 if the server is up, and answers DHCP clients or is ready to take over, otherwise 0.", []string{labelConfig, labelDaemon, labelServer}, nil)
+	healthyDesc = prometheus.NewDesc("provider_kea_server_healthy",
+		"1 if the server is serving and has no problem, otherwise 0. The Healthy condition describes the problem.", []string{labelConfig, labelDaemon, labelServer}, nil)
+	restartsDesc = prometheus.NewDesc("provider_kea_server_restarts_total",
+		"Restarts and configuration reloads of the server that the provider has noticed.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	haStateDesc = prometheus.NewDesc("provider_kea_server_ha_state",
 		"Number of the server's high-availability relationships in this state. Absent while the server is down.", []string{labelConfig, labelDaemon, labelServer, "state"}, nil)
 	reservationsDesc = prometheus.NewDesc("provider_kea_reservations",
@@ -130,7 +136,7 @@ func (f Families) Collect(out chan<- prometheus.Metric) {
 
 // Describe implements prometheus.Collector.
 func (sets *Sets) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{configUpDesc, serverUpDesc, haStateDesc, reservationsDesc, subnetsDesc, mirrorAgeDesc} {
+	for _, d := range []*prometheus.Desc{configUpDesc, serverUpDesc, servingDesc, healthyDesc, restartsDesc, haStateDesc, reservationsDesc, subnetsDesc, mirrorAgeDesc} {
 		out <- d
 	}
 	for _, k := range sets.kinds {
@@ -151,7 +157,7 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 		if errors.Is(e.err, ErrNoDHCP6) {
 			continue // A daemon that is not configured is not down.
 		}
-		config, daemon := metricName(ref), DaemonLabel(sets.family)
+		config, daemon := MetricName(ref), DaemonLabel(sets.family)
 		if e.set == nil {
 			gauge(configUpDesc, 0, config, daemon)
 			continue
@@ -162,6 +168,9 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 			if st.State != "" { // The first snapshot has been attempted.
 				tried, serves = true, serves || up
 				gauge(serverUpDesc, oneIf(up), config, daemon, st.Name)
+				gauge(servingDesc, oneIf(st.Serves()), config, daemon, st.Name)
+				gauge(healthyDesc, oneIf(st.IsHealthy()), config, daemon, st.Name)
+				out <- prometheus.MustNewConstMetric(restartsDesc, prometheus.CounterValue, float64(st.Restarts), config, daemon, st.Name)
 			}
 			if up {
 				for state, n := range haStates(st.HA) {
@@ -187,7 +196,7 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 		counts[c] += n
 	}
 	for c, n := range counts {
-		gauge(conditionsDesc(c.Kind), float64(n), metricName(c.Config), string(c.Type), string(c.Status), string(c.Reason))
+		gauge(conditionsDesc(c.Kind), float64(n), MetricName(c.Config), string(c.Type), string(c.Status), string(c.Reason))
 	}
 }
 
@@ -259,8 +268,8 @@ func hasServer(all []servers.ServerConfig, name string) bool {
 	return slices.ContainsFunc(all, func(s servers.ServerConfig) bool { return s.Name == name })
 }
 
-// metricName returns the unique name of a provider configuration in metrics.
-func metricName(ref Ref) string {
+// MetricName returns the unique name of a provider configuration in metrics.
+func MetricName(ref Ref) string {
 	if ref.Namespace == "" {
 		return ref.Name
 	}
@@ -270,7 +279,7 @@ func metricName(ref Ref) string {
 // countCommands makes the clients of a set count their commands. A command that ends after its
 // server was removed does not count, as it would leave a metric behind.
 func (sets *Sets) countCommands(cfg *servers.Config, ref Ref) {
-	name, daemon := metricName(ref), DaemonLabel(sets.family)
+	name, daemon := MetricName(ref), DaemonLabel(sets.family)
 	cfg.Servers = slices.Clone(cfg.Servers)
 	for i := range cfg.Servers {
 		server := cfg.Servers[i].Name

@@ -58,6 +58,7 @@ func (n DialSettings) Apply(ref Ref, cfg *servers.Config) {
 		}
 		if ref.Namespace != "" {
 			n.TenantHosts.restrict(s)
+			s.ShowsURL = true
 		}
 		inEnvironment := ref.Namespace == "" && n.Environment.lists(s.Kea.URL)
 		s.Kea.DisableKeepAlives = inEnvironment && n.Environment.DisableKeepAlives

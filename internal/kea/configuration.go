@@ -85,6 +85,8 @@ type Globals struct {
 	// EarlyLookup is early-global-reservations-lookup: a global reservation can assign a client
 	// class before Kea selects the subnet.
 	EarlyLookup bool
+	// Interfaces contains the names in interfaces-config, without addresses. "*" stands for all interfaces.
+	Interfaces []string
 }
 
 // A Class is a client class.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -208,6 +209,10 @@ func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
 		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
 		OptionDefinitions: append([]OptionDefinition{}, w.Definitions...),
+	}
+	for _, entry := range w.Listens.Interfaces {
+		name, _, _ := strings.Cut(entry, "/")
+		out.Globals.Interfaces = append(out.Globals.Interfaces, name)
 	}
 	if w.HostsDatabase != (HostDatabase{}) {
 		out.HostDatabases = append([]HostDatabase{w.HostsDatabase}, out.HostDatabases...)

@@ -30,8 +30,6 @@ type Document struct {
 
 	// UpdatesDNS is enable-updates in dhcp-ddns.
 	UpdatesDNS bool
-	// Interfaces lists the interfaces on which Kea serves DHCP.
-	Interfaces []string
 	Sockets    []ControlSocket
 	Hooks      []Hook
 }
@@ -180,7 +178,6 @@ func (w *wireDetails) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 func (w *wireDetails) document(withHosts bool) (*Document, error) {
 	out := &Document{
 		Networks: map[string]Level{}, SharedNetworks: map[string]SharedNetwork{}, Subnets: map[uint32]SubnetConfig{},
-		Interfaces: w.Listens.Interfaces,
 	}
 	var global struct {
 		wireContent

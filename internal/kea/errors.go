@@ -67,8 +67,21 @@ type RejectedError struct {
 // Error includes only the first line of Kea's message, because the lines that PostgreSQL adds
 // change between retries.
 func (e *RejectedError) Error() string {
+	if e.Is(ErrNoLeaseManager) {
+		return ErrNoLeaseManager.Error()
+	}
 	first, _, _ := strings.Cut(strings.TrimSpace(e.Text), "\n")
 	return fmt.Sprintf("Kea refused %s: %s", e.Command, Printable(whereInCommand.ReplaceAllString(first, ""), maxReason))
+}
+
+// ErrNoLeaseManager matches Kea's refusal of lease commands after it has closed its lease database. A reload closes
+// the database and the DHCP sockets before Kea checks the new settings, and status-get shows no sign of that.
+var ErrNoLeaseManager = errors.New("Kea answers no client, because a reload of its configuration has failed or its lease database is lost: " +
+	"find the error in Kea's log, and then correct and reload the configuration file, or restore the database")
+
+// Is matches ErrNoLeaseManager.
+func (e *RejectedError) Is(target error) bool {
+	return target == ErrNoLeaseManager && strings.Contains(e.Text, "no current lease manager")
 }
 
 // whereInCommand matches the position in a command at which Kea found an error.

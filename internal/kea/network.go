@@ -6,7 +6,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/netip"
+	"slices"
 )
 
 // A SharedNetwork contains the settings of a shared network that affect its member subnets.
@@ -49,6 +51,24 @@ type Selector struct {
 // IsZero reports whether the subnet is selected by its prefix alone.
 func (s Selector) IsZero() bool {
 	return len(s.Relays) == 0 && s.Interface == "" && s.InterfaceID == ""
+}
+
+// Overlap describes the clients that two selectors both match, such as "relay 10.0.0.1", or returns "". A subnet
+// with relays is not meant for the clients on its interface.
+func (s Selector) Overlap(other Selector) string {
+	for _, relay := range s.Relays {
+		if slices.Contains(other.Relays, relay) {
+			return "relay " + relay.String()
+		}
+	}
+	switch {
+	case s.Interface != "" && s.Interface == other.Interface && len(s.Relays)+len(other.Relays) == 0:
+		return fmt.Sprintf("interface %q", s.Interface)
+	case s.InterfaceID != "" && s.InterfaceID == other.InterfaceID:
+		return fmt.Sprintf("interface-id %q", s.InterfaceID)
+	default:
+		return ""
+	}
 }
 
 // Or returns the selector, with the settings that it lacks taken from the selector of its network.

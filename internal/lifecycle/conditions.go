@@ -3,6 +3,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -24,12 +26,11 @@ func SetWarnings(r Resource, reason xpv2.ConditionReason, messages []string) {
 		}
 		messages = append(slices.Clip(messages), "this kind has no connection details, so no Secret is written: remove spec.writeConnectionSecretToRef")
 	}
-	status := ConditionsOf(r)
 	if len(messages) == 0 {
-		status.Conditions = slices.DeleteFunc(status.Conditions, func(c xpv2.Condition) bool { return c.Type == v1alpha1.TypeWarning })
+		removeCondition(r, v1alpha1.TypeWarning)
 		return
 	}
-	status.SetConditions(xpv2.Condition{
+	r.SetConditions(xpv2.Condition{
 		Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), ObservedGeneration: r.GetGeneration(),
 		Reason: reason, Message: kea.Printable(strings.Join(messages, "; "), kea.MaxMessage),
 	})
@@ -64,4 +65,15 @@ func SetConditions(r Resource, conditions ...xpv2.Condition) {
 	for _, c := range conditions {
 		r.SetConditions(c.WithObservedGeneration(r.GetGeneration()))
 	}
+}
+
+func removeCondition(r Resource, t xpv2.ConditionType) {
+	status := ConditionsOf(r)
+	status.Conditions = slices.DeleteFunc(status.Conditions, func(c xpv2.Condition) bool { return c.Type == t })
+}
+
+// setUnobserved reports in Ready why a resource could not be observed for the first time.
+func setUnobserved(r, stored Resource, err error) {
+	r.SetConditions(stored.GetCondition(xpv2.TypeReady)) // An unchanged condition keeps its transition time.
+	SetConditions(r, Unavailable(string(cmp.Or(connection.ReasonOf(err), xpv2.ReasonReconcileError)), err.Error()))
 }

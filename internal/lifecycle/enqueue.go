@@ -69,7 +69,7 @@ func newEnqueuer(kind string, all *Lister, perSecond int) *enqueuer {
 // notify is a listener of connection.Sets: it adds the changes to the pending ones and
 // returns at once.
 func (en *enqueuer) notify(ref connection.Ref, c mirror.Changes) {
-	c.Servers, c.Restarted = false, false
+	c.Servers, c.Restarted, c.Renewed = false, false, nil
 	if c.Empty() {
 		return
 	}

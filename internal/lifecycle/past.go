@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -31,6 +33,21 @@ func (p Past) IsNew() bool { return !p.Existed && !p.WriteStarted }
 // wasPaused reports whether crossplane-runtime skipped the last reconcile because the resource was paused.
 func wasPaused(r Resource) bool {
 	return r.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused
+}
+
+// isUnobserved reports whether Ready is missing, or only explains why Kea could not be read. Every observation
+// sets Replicated.
+func isUnobserved(r resource.Conditioned) bool {
+	reason := r.GetCondition(xpv2.TypeReady).Reason
+	return r.GetCondition(v1alpha1.TypeReplicated).Reason == "" && (reason == "" || reason == xpv2.ReasonReconcileError || connection.IsReason(reason))
+}
+
+// ObservedReady returns the Ready condition, or the zero value if the resource was never observed.
+func ObservedReady(r resource.Conditioned) xpv2.Condition {
+	if isUnobserved(r) {
+		return xpv2.Condition{}
+	}
+	return r.GetCondition(xpv2.TypeReady)
 }
 
 // restoreTime is the minimum time between creating a resource and restoring it from a backup.

@@ -66,6 +66,13 @@ func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, erro
 		return Scope{}, errPackageDeleted
 	}
 	pc, err := configOf(ctx, c.reader, ref)
+	if isConfigMissing(err) {
+		for _, kind := range []string{v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind} {
+			if _, otherErr := configOf(ctx, c.reader, connection.Ref{Kind: kind, Name: ref.Name}.In(r.GetNamespace())); otherErr == nil && kind != ref.Kind {
+				err = connection.NotFoundError{Ref: ref, OtherKind: kind}
+			}
+		}
+	}
 	if err != nil {
 		return Scope{}, err
 	}
@@ -160,20 +167,12 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 	}
 }
 
-// configMissingError reports that a provider configuration does not exist.
-type configMissingError struct{ ref connection.Ref }
-
-// Error implements error.
-func (e configMissingError) Error() string {
-	return fmt.Sprintf("cannot find %s: create it, or correct spec.providerConfigRef", e.ref)
-}
-
 func isConfigMissing(err error) bool {
-	_, missing := errors.AsType[configMissingError](err)
+	_, missing := errors.AsType[connection.NotFoundError](err)
 	return missing
 }
 
-// configOf returns a provider configuration, or a configMissingError if it does not exist. The
+// configOf returns a provider configuration, or a connection.NotFoundError if it does not exist. The
 // result shares memory with the cache and must not be modified.
 func configOf(ctx context.Context, c client.Reader, ref connection.Ref) (resource.ProviderConfig, error) {
 	pc := ref.Empty()
@@ -182,7 +181,7 @@ func configOf(ctx context.Context, c client.Reader, ref connection.Ref) (resourc
 	}
 	err := c.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy)
 	if kerrors.IsNotFound(err) {
-		return nil, configMissingError{ref: ref}
+		return nil, connection.NotFoundError{Ref: ref}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot get %s: %w", ref, err)

@@ -33,6 +33,9 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 		// hide reasons such as AddressConflict.
 		mg.SetConditions(*state.createdReady)
 	}
+	if state.err != nil && isUnobserved(mg) {
+		setUnobserved(mg, state.stored, state.err)
+	}
 	// A status without observedGeneration gains the field with its next change, so that an upgrade
 	// does not write to every resource.
 	if mg.GetObservedGeneration() != 0 {

@@ -32,6 +32,9 @@ func (c *trackedConnector) Connect(ctx context.Context, mg Resource) (ExternalCl
 	if state.deleted {
 		return NothingToDelete(), nil // Every server confirmed the deletion in the first run.
 	}
+	if isUnobserved(mg) {
+		removeCondition(mg, xpv2.TypeReady) // The statusWriter sets it again if the error remains.
+	}
 	external, err := c.kind.Connect(ctx, c.env, mg)
 	if isConfigMissing(err) && meta.WasDeleted(mg) && !IsUser(c.kind, mg) {
 		return NothingToDelete(), nil // The ProviderConfig did not have to wait for this resource.

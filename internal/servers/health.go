@@ -123,8 +123,8 @@ var ErrSubnetsLost = errors.New("Kea no longer has any subnets: its configuratio
 
 // Errors of a server that is temporarily unavailable.
 var (
-	// errNoAnswer reports that the first attempt to read a server is still running.
-	errNoAnswer = errors.New("the server has not answered yet: check that Kea is running and not overloaded")
+	// ErrNoAnswer reports that the first attempt to read a server is still running.
+	ErrNoAnswer = errors.New("the server has not answered yet: check that Kea is running and not overloaded")
 	errSuspect  = errors.New("the server did not answer a command: check that Kea is running and not overloaded")
 	errFlapping = errors.New("the server keeps failing and recovering: it is used again after it has answered for a whole snapshotInterval")
 )

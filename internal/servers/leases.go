@@ -40,6 +40,8 @@ type leasePoller struct {
 	// lookups limits individual lease lookups. Beyond the limit, all leases are read in pages.
 	lookups  *rate.Limiter
 	awaiting awaitingLease
+	// fullPools caches FullPools by subnet ID.
+	fullPools sync.Map
 	// checks belongs to the loop.
 	checks leaseChecks
 }
@@ -103,9 +105,7 @@ func (p *leasePoller) AwaitLease(k mirror.Key, waits bool) { p.awaiting.set(k, w
 
 // AwaitingLease returns the topics of the devices that wait for a lease in a subnet.
 func (p *leasePoller) AwaitingLease(subnetID uint32) (out []mirror.Topic) {
-	p.awaiting.mu.Lock()
-	defer p.awaiting.mu.Unlock()
-	for k := range p.awaiting.devices {
+	for _, k := range p.awaiting.keys() {
 		if k.SubnetID == subnetID {
 			out = append(out, mirror.DeviceTopic(k.ID))
 		}
@@ -139,6 +139,12 @@ func (a *awaitingLease) set(k mirror.Key, waits bool) {
 	case a.added <- struct{}{}:
 	default:
 	}
+}
+
+func (a *awaitingLease) keys() []mirror.Key {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Collect(maps.Keys(a.devices))
 }
 
 // take returns a copy of the devices, and marks all of them as checked.

@@ -5,6 +5,7 @@ package servers
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -42,6 +43,8 @@ type loop struct {
 	refusalsTried time.Time
 	// lastStatus is the answer to the latest heartbeat.
 	lastStatus kea.Status
+	// disabledAt is when a heartbeat first found the current value of lastStatus.Disabled.
+	disabledAt time.Time
 }
 
 func newLoop(s *Server) *loop {
@@ -270,7 +273,10 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 		return false, err
 	}
 	answered := time.Now()
-	l.lastStatus = st
+	last := l.lastStatus
+	if l.lastStatus = st; st.Disabled != last.Disabled || s.CheckUsable() != nil {
+		l.disabledAt = answered
+	}
 	l.watch.end()
 	s.admission.window.heartbeatTook(answered.Sub(asked))
 	first := s.identity.process.asked.IsZero()
@@ -286,6 +292,10 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 	}
 	if restarted && !first {
 		s.set.log.Info("Kea server restarted or reloaded its configuration", "server", s.Name)
+		s.setStatus(func(status *ServerStatus) { status.Restarts++ })
+	}
+	if changed := st.Disabled != last.Disabled || !slices.Equal(st.SocketErrors, last.SocketErrors) || !slices.Equal(st.HA, last.HA); changed && !restarted {
+		s.updateProblems() // After a restart, the snapshot does this.
 	}
 	return restarted, nil
 }

@@ -5,6 +5,7 @@ package servers
 import (
 	"cmp"
 	"errors"
+	"strings"
 	"sync"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 
 // monitor tracks the health and the status of a server, and announces changes of the status.
 type monitor struct {
+	// name identifies the server in errors.
 	name     string
 	settings func() *settings
 	notifier *notifier
@@ -32,10 +34,15 @@ type monitor struct {
 	announcements *rate.Limiter
 }
 
-func newMonitor(name string, current func() *settings, n *notifier) *monitor {
+func newMonitor(cfg ServerConfig, current func() *settings, n *notifier) *monitor {
+	name := cfg.Name
+	url, _, _ := strings.Cut(cfg.Kea.URL, "?")
+	if cfg.ShowsURL {
+		name += " at " + url
+	}
 	return &monitor{
 		name: name, settings: current, notifier: n,
-		status: ServerStatus{Name: name, Initial: true}, announced: ServerStatus{Name: name},
+		status:        ServerStatus{Name: cfg.Name, URL: url, Initial: true},
 		announcements: rate.NewLimiter(rate.Every(5*time.Second), 10),
 	}
 }
@@ -52,7 +59,7 @@ func (m *monitor) CheckUsable() error {
 	if m.health.serves() {
 		return nil
 	}
-	return &notUsedError{server: m.name, err: cmp.Or(m.status.Err, errNoAnswer)}
+	return &notUsedError{server: m.name, err: cmp.Or(m.status.Err, ErrNoAnswer)}
 }
 
 // CheckAnswers returns an error unless callers may send commands to the server.
@@ -80,6 +87,9 @@ func (m *monitor) EnqueueWhenUsable(topics ...mirror.Topic) {
 
 // HA returns the high-availability relationships of the server.
 func (m *monitor) HA() []kea.HAStatus { return m.currentStatus().HA }
+
+// Since returns when the server last became usable or unusable.
+func (m *monitor) Since() time.Time { return m.currentStatus().Since }
 
 func (m *monitor) currentStatus() ServerStatus {
 	m.mu.RLock()
@@ -143,15 +153,14 @@ func (m *monitor) answered(balanced bool) (flapping bool) {
 	return m.health.flapping(now, m.settings().interval)
 }
 
-// failed records why the server is unusable. If the server changes between unreachable and
-// reachable but unusable, the resources that wait for it are enqueued. Other resources keep their
-// last observed state.
+// failed records why the server is unusable. If the cause changes, the resources that wait for the server are
+// enqueued, unless the server stays unreachable. Other resources keep their last observed state.
 func (m *monitor) failed(err error) {
 	var before, now *kea.UnreachableError
 	var waited bool
 	m.updateStatus(func(st *ServerStatus) {
 		m.health.failed(time.Now(), m.settings().interval)
-		waited = st.Err != nil && errors.As(st.Err, &before) != errors.As(err, &now)
+		waited = st.Err != nil && text(st.Err) != text(err) && (!errors.As(st.Err, &before) || !errors.As(err, &now))
 		st.Err = err
 	})
 	if waited {

@@ -9,8 +9,8 @@ import (
 )
 
 // Reconfigure changes the configuration of the set, and returns the servers that were removed. The
-// mirror keeps the content of servers whose name and URL are unchanged. Adding a server enqueues
-// all resources, and removing a server enqueues the resources that waited for it.
+// mirror keeps the content of servers whose name and URL are unchanged. Adding or removing a server
+// enqueues all resources.
 //
 // If a server's URL is invalid, Reconfigure returns an error and keeps the previous servers. It
 // ignores changes of Cluster, Restorers, Lock, Notify and Log.
@@ -54,7 +54,10 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 	for _, s := range set.servers {
 		if !slices.Contains(next, s) {
 			departed = append(departed, Departure{Server: s.Name, URL: s.current.Load().url, Reservations: set.Mirror.Owned(s.Name)})
-			changes.Merge(set.remove(s))
+			set.remove(s)
+			// A replacement enqueues all resources once it has been read.
+			changes.Merge(s.takeOnReturn())
+			changes.Everything, changes.Servers = changes.Everything || len(added) == 0, true
 		}
 	}
 	set.servers, set.shared, set.release = next, c.Shared, c.Release
@@ -84,14 +87,10 @@ func (set *Set) remaining(sc ServerConfig) *Server {
 	return set.servers[i]
 }
 
-// remove stops a server's loop and drops its mirror. It returns the changes that waited for the
-// server. The caller holds set.mu.
-func (set *Set) remove(s *Server) mirror.Changes {
+// remove stops a server's loop and drops its mirror. The caller holds set.mu.
+func (set *Set) remove(s *Server) {
 	if s.loop.stop != nil {
 		s.loop.stop()
 	}
 	set.Mirror.Drop(s.Name)
-	c := s.takeOnReturn()
-	c.Servers = true
-	return c
 }

@@ -63,7 +63,7 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 	current := s.current.Load
 	s.notifier = &notifier{listener: set.notify}
 	s.Source = snapshot.NewSource(s.Name, s.mirror, func() snapshot.Options { return current().reading }, s.Notify)
-	s.monitor = newMonitor(s.Name, current, s.notifier)
+	s.monitor = newMonitor(cfg, current, s.notifier)
 	s.leasePoller = newLeasePoller(s.Name, current, s.mirror, s.Source, s.monitor)
 	s.saver = newSaver(s.Name, current, s.monitor, set.log)
 	s.identity = &identity{settings: current}

@@ -33,6 +33,8 @@ const (
 type ServerConfig struct {
 	Name string
 	Kea  kea.Config
+	// ShowsURL means that every user of the set may see the server's URL in errors.
+	ShowsURL bool
 	// Err is why the server is unusable with this configuration, or nil. No command is sent to a
 	// server with an error.
 	Err error
@@ -219,6 +221,7 @@ func (set *Set) Servers() []ServerStatus {
 	for _, s := range all {
 		out = append(out, s.currentStatus())
 	}
+	markIdleStandbys(out)
 	return out
 }
 

@@ -49,6 +49,7 @@ func (sn *snapshots) take(ctx context.Context) error {
 	sn.took.Store(int64(sn.pagesTook))
 	sn.failed = false
 	s.snapshotRead(o)
+	o.Changes.Merge(s.updateFullPools())
 	var subnetsErr error
 	if s.mirror.LostAllSubnets(s.Name) {
 		subnetsErr = ErrSubnetsLost
@@ -57,6 +58,7 @@ func (sn *snapshots) take(ctx context.Context) error {
 	s.updateStatus(func(st *ServerStatus) {
 		st.Storage, st.Warnings, st.SubnetsErr = o.Settings.Primary, warnings, subnetsErr
 	})
+	s.updateProblems()
 	if s.scheduleUnrecorded() {
 		sn.lastPage.Store(time.Now().UnixNano()) // The first snapshot is still making progress.
 		s.save(ctx)

@@ -3,6 +3,7 @@
 package servers
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -11,7 +12,9 @@ import (
 
 // ServerStatus is the status of a server, as its provider configuration reports it.
 type ServerStatus struct {
-	Name    string
+	Name string
+	// URL has no query, which could contain a secret.
+	URL     string
 	Version string
 	// Storage is where reservations are written, or "" until that is known.
 	Storage kea.OperationTarget
@@ -37,6 +40,11 @@ type ServerStatus struct {
 	MissingHooks []string
 	// Warnings describe harmful settings in Kea, and checks that were not possible.
 	Warnings []string
+	// Problems describe why a usable server fails some or all clients. Silent means that it answers no client.
+	Problems []string
+	Silent   bool
+	// Restarts counts the restarts and reloads that the provider has noticed.
+	Restarts int
 	// Err is why the server is unusable. It is nil if State is Up.
 	Err error
 	// SubnetsErr is ErrSubnetsLost while the server lists none of its former subnets, and nil
@@ -47,11 +55,44 @@ type ServerStatus struct {
 	SaveErr error
 }
 
+// Serves reports whether the server answers clients, or is ready to take over.
+func (st ServerStatus) Serves() bool { return st.State == Up && !st.Silent && st.SubnetsErr == nil }
+
+// IsHealthy reports whether the server serves and has no problem.
+func (st ServerStatus) IsHealthy() bool {
+	return st.Serves() && len(st.Problems)+len(st.MissingHooks) == 0 && st.SaveErr == nil
+}
+
+// isPassive reports whether the server leaves all clients to its partners.
+func (st ServerStatus) isPassive() bool {
+	return len(st.HA) > 0 && !slices.ContainsFunc(st.HA, func(r kea.HAStatus) bool {
+		return r.State != "backup" && (r.Role != "standby" || r.State != "hot-standby")
+	})
+}
+
+// markIdleStandbys marks the passive servers as silent if their partners are. A standby takes over only when
+// heartbeats fail, and a server without DHCP sockets still answers heartbeats.
+func markIdleStandbys(all []ServerStatus) {
+	isSilent := func(st ServerStatus) bool {
+		return !st.isPassive() && (st.State == Up && st.Silent || errors.Is(st.Err, kea.ErrNoLeaseManager))
+	}
+	if !slices.ContainsFunc(all, isSilent) || slices.ContainsFunc(all, func(st ServerStatus) bool { return st.Serves() && !st.isPassive() }) {
+		return
+	}
+	for i, st := range all {
+		if st.Serves() {
+			all[i].Silent = true
+			all[i].Problems = append(slices.Clip(st.Problems), "Kea does not take over while its partner answers heartbeats: repair or stop the partner")
+		}
+	}
+}
+
 // sameStatus reports whether two statuses are equal. It ignores LastRead, which changes with every
 // snapshot.
 func sameStatus(a, b ServerStatus) bool {
 	return a.Version == b.Version && a.Storage == b.Storage && slices.Equal(a.HA, b.HA) && slices.Equal(a.MissingHooks, b.MissingHooks) &&
 		a.State == b.State && a.Since.Equal(b.Since) && a.Reservations == b.Reservations && a.SnapshotInterval == b.SnapshotInterval &&
+		slices.Equal(a.Problems, b.Problems) && a.Silent == b.Silent &&
 		slices.Equal(a.Warnings, b.Warnings) && text(a.Err) == text(b.Err) && text(a.SubnetsErr) == text(b.SubnetsErr) && text(a.SaveErr) == text(b.SaveErr)
 }
 

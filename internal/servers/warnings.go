@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
@@ -28,6 +29,35 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 	return out
 }
 
+// updateProblems sets the Problems of ServerStatus. It omits the subnets that have an ownership marker on any
+// server, because their resources report on them.
+func (s *Server) updateProblems() {
+	own := s.forWarnings(s.currentStatus().Storage)
+	own.DisabledFor = time.Since(s.loop.disabledAt)
+	var all []*findings.Server
+	marked := map[netip.Prefix]bool{}
+	for _, other := range s.set.All() {
+		one := own
+		if other != s {
+			one = &findings.Server{
+				Name: other.Name, Family: own.Family, Shared: own.Shared, HA: other.HA(),
+				Err: other.CheckUsable(), Configuration: s.mirror.Settings(other.Name).Configuration,
+			}
+		}
+		if all = append(all, one); one.Configuration != nil {
+			one.Subnets = one.Configuration.SubnetList()
+		}
+		for _, sub := range one.Subnets {
+			marked[sub.Prefix] = marked[sub.Prefix] || one.Configuration.SubnetDigests[sub.ID].Marked
+		}
+	}
+	for _, one := range all {
+		one.Subnets = slices.DeleteFunc(one.Subnets, func(sub kea.Subnet) bool { return marked[sub.Prefix] })
+	}
+	problems, silent := findings.Problems(own, all), findings.AnswersNobody(own)
+	s.updateStatus(func(st *ServerStatus) { st.Problems, st.Silent = problems, silent })
+}
+
 // forWarnings returns the input of findings.Warnings, which includes no reservations or leases.
 func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 	r := s.Result()
@@ -36,6 +66,7 @@ func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 		Capabilities: r.Capabilities, HA: s.HA(), ClockAhead: r.ClockAhead, Storage: storage,
 		Configuration: r.Configuration, ConfigurationErr: r.ConfigurationErr,
 		UnreadableRows: r.UnreadableRows, Unparsable: r.Unparsable,
+		Disabled: s.loop.lastStatus.Disabled, SocketErrors: s.loop.lastStatus.SocketErrors,
 	}
 }
 
@@ -44,7 +75,7 @@ func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 func (s *Server) ForChecks() *findings.Server {
 	status := s.currentStatus()
 	out := s.forWarnings(status.Storage)
-	out.Mirror, out.Disabled, out.SocketErrors = s.mirror, s.loop.lastStatus.Disabled, s.loop.lastStatus.SocketErrors
+	out.Mirror = s.mirror
 	if s.Result().DatabaseUnknown {
 		out.Storage = ""
 	}

@@ -47,6 +47,12 @@ func NewKea(dir string, o KeaOptions) (*Kea, func(), error) {
 	if _, err := hackBin("kea"); err != nil { // Install first, outside the start timeout.
 		return nil, nil, err
 	}
+	if o.Interfaces == nil && o.DHCPPort == 0 && o.Extra["interfaces-config"] == nil {
+		var err error
+		if o.DHCPPort, err = freeDHCPPort(); err != nil {
+			return nil, nil, err
+		}
+	}
 	k := &Kea{Port: o.Port, Dir: dir, Config: filepath.Join(dir, "kea-dhcp"+o.version()+".json"), options: o}
 	if k.Port == 0 {
 		port, err := freePort()
@@ -81,6 +87,18 @@ func (k *Kea) Start(tb testing.TB) {
 		tb.Fatal(err)
 	}
 }
+
+// EditConfig changes the options in Kea's configuration file. It does not reload Kea.
+func (k *Kea) EditConfig(tb testing.TB, change func(*KeaOptions)) {
+	tb.Helper()
+	change(&k.options)
+	if err := writeKeaConfig(k.Config, k.options, k.Port); err != nil {
+		tb.Fatal(err)
+	}
+}
+
+// DHCPPort returns the UDP port on which Kea receives requests, or 0 for the standard port.
+func (k *Kea) DHCPPort() int { return k.options.DHCPPort }
 
 // TryStart is like Start but returns the error.
 func (k *Kea) TryStart() error { return k.start() }

@@ -63,7 +63,8 @@ type KeaOptions struct {
 	// HostsUnique sets ip-reservations-unique, which defaults to true.
 	HostsUnique *bool
 
-	// Interfaces to serve DHCP on.
+	// Interfaces to serve DHCP on. The default is a free port of the loopback interface. An empty list that is
+	// not nil means none.
 	Interfaces []string
 
 	// DHCPPort and RelayPort replace port 67 or 547 for requests and for responses to relays. Zero
@@ -155,7 +156,7 @@ func writeKeaConfig(file string, o KeaOptions, port int) error {
 func daemonConfig(o KeaOptions, dir string, port int) map[string]any {
 	subnets, networks := subnets(o)
 	out := map[string]any{
-		"interfaces-config":    map[string]any{"interfaces": append([]string{}, o.Interfaces...)},
+		"interfaces-config":    o.interfacesConfig(),
 		"control-sockets":      []any{controlSocket(o, dir, port)},
 		"lease-database":       map[string]any{"type": "memfile", "persist": o.PersistLeases},
 		"hooks-libraries":      hooks(o),
@@ -177,6 +178,17 @@ func daemonConfig(o KeaOptions, dir string, port int) map[string]any {
 	}
 	maps.Copy(out, o.Extra)
 	return out
+}
+
+func (o KeaOptions) interfacesConfig() map[string]any {
+	switch {
+	case o.Interfaces != nil:
+		return map[string]any{"interfaces": o.Interfaces}
+	case o.DHCPv6:
+		return map[string]any{"interfaces": []string{"lo/::1"}}
+	default:
+		return map[string]any{"interfaces": []string{"lo/127.0.0.1"}, "dhcp-socket-type": "udp"}
+	}
 }
 
 func controlSocket(o KeaOptions, dir string, port int) map[string]any {

@@ -54,18 +54,12 @@ func NewRelay(tb testing.TB, servers int) *Relay {
 	var reading sync.WaitGroup
 	reading.Go(r.read)
 	tb.Cleanup(func() { _ = r.conn.Close(); reading.Wait() })
-	for len(r.servers) < servers {
-		port, err := freePort()
+	for range servers {
+		port, err := freeDHCPPort()
 		if err != nil {
 			tb.Fatal(err)
 		}
-		// freePort holds the UDP port itself, so use the matching port one range below. No other
-		// test can take that port, even while Kea restarts.
-		address := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port - portRange}
-		if free, err := net.ListenUDP("udp4", address); err == nil { // Another program may have it.
-			_ = free.Close()
-			r.servers = append(r.servers, address)
-		}
+		r.servers = append(r.servers, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
 	}
 	return r
 }

@@ -162,6 +162,20 @@ func freePort() (int, error) {
 	return 0, errors.New("cannot find a free port on 127.0.0.1")
 }
 
+// freeDHCPPort returns a free UDP port. freePort holds its own UDP port, so the result is the matching port one
+// range below. No other test can take that port, even while Kea restarts.
+func freeDHCPPort() (int, error) {
+	for {
+		port, err := freePort()
+		if err != nil {
+			return 0, err
+		}
+		if free, err := net.ListenPacket("udp4", loopback(port-portRange)); err == nil { // Another program may have it.
+			return port - portRange, free.Close()
+		}
+	}
+}
+
 func loopback(port int) string {
 	return fmt.Sprintf("127.0.0.1:%d", port)
 }

@@ -36,7 +36,9 @@ tests:
     - exp_labels: {severity: warning}
       exp_annotations:
         summary: "1 KeaSubnets are not Ready, or cannot be deleted"
+        description: The creation or deletion of a subnet has been blocked for a day.
         runbook: "List the resources with `kubectl get keasubnets -A` or `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keasubnet-conditions
 
 - name: A blocked KeaSubnet is reported after 30 minutes with its reason. KeaSubnets that are being created or deleted are not.
   input_series:
@@ -55,14 +57,18 @@ tests:
     - exp_labels: {severity: warning, config: a, reason: SubnetOverlaps}
       exp_annotations:
         summary: "2 KeaSubnets of a are not Ready: SubnetOverlaps"
+        description: kea-dhcp4 does not serve the subnets as they are specified.
         runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keasubnet-conditions
   - alertname: KeaSubnet6sBlocked
     eval_time: 35m
     exp_alerts:
     - exp_labels: {severity: warning, config: a, reason: Refused}
       exp_annotations:
         summary: "3 KeaSubnet6s of a are not Ready: Refused"
+        description: kea-dhcp6 does not serve the subnets as they are specified.
         runbook: "List the resources with `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keasubnet-conditions
 
 - name: Without a provider there are no metrics.
   interval: 1m
@@ -148,11 +154,15 @@ tests:
     - exp_labels: {severity: warning, config: a, reason: AddressConflict}
       exp_annotations:
         summary: "2 KeaReservations of a are not Ready: AddressConflict"
+        description: The machines may get another IPv4 address, or none.
         runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions
     - exp_labels: {severity: warning, config: a, reason: Refused}
       exp_annotations:
         summary: "1 KeaReservations of a are not Ready: Refused"
+        description: The machines may get another IPv4 address, or none.
         runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions
 
 - name: A subnet is reported when at most 10% of its addresses have been free for 15 minutes. A subnet without allocatable addresses is not.
   input_series:
@@ -174,7 +184,9 @@ tests:
     - exp_labels: {severity: warning, config: a, subnet: 10.0.1.0/24}
       exp_annotations:
         summary: "Only 10% of the allocatable addresses in 10.0.1.0/24 of a are free"
+        description: Once the subnet is full, new machines get no address.
         runbook: "Enlarge a pool, add a pool, or delete unused reservations. See docs/operations.md#when-a-subnet-is-nearly-full."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/operations.md#when-a-subnet-is-nearly-full
 
 - name: A kea-dhcp4 that is up does not hide a kea-dhcp6 of the same name that is down. KeaReservation6s have their own alerts.
   input_series:
@@ -199,3 +211,15 @@ tests:
     - {labels: '{alertname="KeaServerDown",daemon="dhcp6"}', value: 1}
     - {labels: '{alertname="KeaReservation6sNotReady",reason="AddressConflict"}', value: 1}
     - {labels: '{alertname="KeaLeases6Differ",reason="OtherLease"}', value: 1}
+
+- name: A KeaSubnet that waits for its leases does not hide another resource that is not Synced, and raises no such alert alone.
+  input_series:
+  - {series: 'provider_kea_keasubnet_conditions{config="a",condition="Ready",status="False",reason="Deleting"}', values: 1x20}
+  - {series: 'provider_kea_keasubnet_conditions{config="a",condition="Synced",status="False",reason="ReconcileError"}', values: 1x20}
+  - {series: 'provider_kea_keareservation_conditions{config="a",condition="Synced",status="False",reason="ReconcileError"}', values: _x12 1x8}
+  interval: 5m
+  promql_expr_test:
+  - {expr: 'ALERTS{alertname="KeaResourcesNotSynced"}', eval_time: 50m}
+  - expr: 'count(ALERTS{alertname="KeaResourcesNotSynced",alertstate="firing"})'
+    eval_time: 95m
+    exp_samples: [{labels: "{}", value: 1}]

@@ -37,13 +37,12 @@ spec:
     - jsonPath: .status.atProvider.subnet
       name: SUBNET
       type: string
-    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
-      name: REASON
-      priority: 1
-      type: string
     - jsonPath: .status.atProvider.lease.ipAddress
       name: LEASE
       priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE

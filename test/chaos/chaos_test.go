@@ -98,6 +98,9 @@ func (fx *fixture) play(h history) string {
 	if wrong := fx.live(h); wrong != "" {
 		return wrong
 	}
+	if wrong := fx.checkNothingStale(); wrong != "" {
+		return wrong
+	}
 	if wrong := fx.checkClients(); wrong != "" {
 		return wrong
 	}

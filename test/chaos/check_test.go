@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -16,11 +17,14 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // pinned is the reservation that a device must have in Kea.
@@ -360,4 +364,32 @@ func (fx *fixture) await(families ...kea.Family) string {
 			return cmp.Or(wrong, "The checks did not pass for long enough.")
 		}
 	}
+}
+
+// checkNothingStale checks that reconciling every resource of a quiet cluster changes nothing in Kea and no condition.
+func (fx *fixture) checkNothingStale() string {
+	kinds := []schema.GroupVersionKind{vitistack.NetworkConfigurationGroupVersionKind}
+	for _, k := range controller.Kinds {
+		kinds = append(kinds, v1alpha1.SchemeGroupVersion.WithKind(k.Info().Name))
+	}
+	changes := func() (n int) {
+		for _, name := range replicas {
+			log, err := os.ReadFile(fx.targets[name].(*program).log)
+			if err != nil {
+				fx.t.Fatal(err)
+			}
+			for line := range strings.Lines(string(log)) {
+				// Restores are summarized later, and await has shown that nothing is missing.
+				if strings.Contains(line, "Changed Kea") && !strings.Contains(line, "restore") {
+					n++
+				}
+			}
+		}
+		return n
+	}
+	before := changes()
+	if diff := testenv.ReconcileAll(fx.t, fx.client, "", kinds...); diff != "" || changes() != before {
+		return fmt.Sprintf("a reconcile made %d changes in Kea, and these changes of conditions:\n%s", changes()-before, diff)
+	}
+	return ""
 }

@@ -56,7 +56,9 @@ func TestLifecycle(t *testing.T) {
 					testenv.SkipUnlessAllTests(t)
 				}
 				t.Parallel()
-				run(newSuite(t, &shared.environment, kind))
+				s := newSuite(t, &shared.environment, kind)
+				run(s)
+				s.checkNothingStale()
 			})
 		}
 	}

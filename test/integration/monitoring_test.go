@@ -7,15 +7,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -30,20 +26,15 @@ import (
 // TestMonitoring checks that a Prometheus that scrapes the provider has data for every expression
 // in monitoring/. The fixture has an example of everything that the expressions query: a machine
 // that waits for a lease, a machine with a different lease and an address conflict in each daemon,
-// an overlapping KeaSubnet, and a stopped server whose partner serves alone.
+// an overlapping KeaSubnet, a NetworkConfiguration in Error, and a stopped server whose partner serves alone.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	// A scrape has a time limit, which the shared provider can exceed on a busy machine. So the test reads
-	// the metrics without a limit, and Prometheus scrapes the latest copy.
-	var metrics atomic.Pointer[string]
-	metrics.Store(new(""))
-	target := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "text/plain; version=0.0.4")
-		_, _ = io.WriteString(w, *metrics.Load())
-	}))
-	t.Cleanup(target.Close)
-	prometheus := testenv.StartPrometheus(t, scrapeConfig(t, target.Listener.Addr().String()))
+	prometheus := startPrometheus(t, p.ownMetrics)
+	served := monitored(t, p.namespace)[0]
+	if got, err := query(t.Context(), prometheus.url, served); got != "-1" {
+		t.Errorf("without data, the first panel has %q, %v; want -1", got, err)
+	}
 	p.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr("10.123.0.60")})
 	p.lease(mac, "10.123.0.101")
 	elsewhere, waits := p.static("elsewhere", "10.123.0.50"), p.reservation("waits", params{HWAddress: macOf(1)})
@@ -58,18 +49,18 @@ func TestMonitoring(t *testing.T) {
 	p.await(waits, notReady(v1alpha1.ReasonAwaitingLease, "")...)
 	p.await(conflict, notReady(v1alpha1.ReasonAddressConflict, "")...)
 	p.addMonitoredDHCPv6()
+	p.networkNamespace(subnet)
+	p.create(p.networkConfiguration("invalid", "no-mac"))
 	p.kea2.Stop()
 
 	all, found := monitored(t, p.namespace), map[string]string{}
 	testenv.Eventually(t, "data for every expression of monitoring/", func(ctx context.Context) error {
-		own, err := p.ownMetrics(ctx)
-		if err != nil {
+		if err := prometheus.refresh(ctx); err != nil {
 			return err
 		}
-		metrics.Store(&own)
 		var errs []error
 		for _, expr := range all {
-			data, err := query(ctx, prometheus, expr)
+			data, err := query(ctx, prometheus.url, expr)
 			if err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", expr, err))
 			}
@@ -77,6 +68,7 @@ func TestMonitoring(t *testing.T) {
 		}
 		return errors.Join(errs...)
 	})
+	equal(t, "the first panel while one server serves", found[served], "1")
 	for _, expr := range all {
 		t.Logf("%s: %s", expr, found[expr])
 	}
@@ -124,19 +116,17 @@ func (fx *fixture) ownMetrics(ctx context.Context) (string, error) {
 	return own.String(), err
 }
 
-// scrapeConfig writes the configuration of a Prometheus that scrapes an address.
-func scrapeConfig(t *testing.T, address string) string {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "prometheus.yaml")
-	text := fmt.Sprintf("scrape_configs: [{job_name: provider-kea, scrape_interval: 2s, static_configs: [{targets: [%q]}]}]", address)
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
+// selectorsOf returns the provider's metrics in an expression, with their labels. For a pattern of names, it
+// returns only the pattern.
+func selectorsOf(expr string) []string {
+	out := regexp.MustCompile(`\{__name__=~"[^"]+"|provider_kea_\w+(\{[^}]*\})?`).FindAllString(expr, -1)
+	for i := range out {
+		if strings.HasPrefix(out[i], "{") {
+			out[i] += "}"
+		}
 	}
-	return file
+	return out
 }
-
-// selector matches a metric of the provider in an expression, with its labels.
-var selector = regexp.MustCompile(`provider_kea_\w+(\{[^}]*\})?`)
 
 // monitored returns the expressions of the dashboard as Grafana sends them for a provider configuration,
 // and the selectors in them and in the alert rules, whose own expressions have data only when something is
@@ -164,7 +154,7 @@ func monitored(t *testing.T, config string) []string {
 	var out, selectors []string
 	for _, g := range rules.Spec.Groups {
 		for _, r := range g.Rules {
-			selectors = append(selectors, selector.FindAllString(r.Expr, -1)...)
+			selectors = append(selectors, selectorsOf(r.Expr)...)
 		}
 	}
 	variables := strings.NewReplacer("$config", config, "$__rate_interval", "1m")
@@ -172,11 +162,11 @@ func monitored(t *testing.T, config string) []string {
 		for _, target := range p.Targets {
 			expr := variables.Replace(target.Expr)
 			out = append(out, expr)
-			selectors = append(selectors, selector.FindAllString(expr, -1)...)
+			selectors = append(selectors, selectorsOf(expr)...)
 		}
 	}
 	for _, v := range dashboard.Templating.List {
-		selectors = append(selectors, selector.FindAllString(v.Definition, -1)...)
+		selectors = append(selectors, selectorsOf(v.Definition)...)
 	}
 	if len(out) == 0 || len(selectors) < len(out) {
 		t.Fatalf("monitoring/ has the expressions %q and the selectors %q", out, selectors)

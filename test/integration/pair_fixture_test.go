@@ -12,6 +12,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -59,8 +60,30 @@ func pairOf(t *testing.T, env *environment, mode string, first, second testenv.K
 	c := p.config()
 	p.create(c)
 	p.cleanUpAfterTest(c)
-	p.await(c, someServe, allServe)
+	p.awaitBothUp()
 	return p
+}
+
+// awaitBothUp waits until the provider uses both servers. Partners with different subnet IDs are never Healthy.
+func (p *pair) awaitBothUp() {
+	p.t.Helper()
+	p.awaitServing("2/2")
+	if p.kea1.subnetID == p.kea2.subnetID {
+		p.await(p.config(), someServe, allServe)
+	}
+}
+
+// awaitServing waits for the column SERVING.
+func (fx *fixture) awaitServing(want string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "SERVING "+want, func(ctx context.Context) error {
+		pc := fx.clusterConfig()
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)
+		if err == nil && pc.Status.Serving != want {
+			err = fmt.Errorf("it is %q", pc.Status.Serving)
+		}
+		return err
+	})
 }
 
 // subnetWithID returns the options of a Kea that has the fixture's subnet under an id.

@@ -73,7 +73,7 @@ func TestPairHangs(t *testing.T) {
 	p.awaitGone(deleted)
 	p.awaitOnBoth([]*v1alpha1.KeaReservation{rs[0], changed, added})
 	equal(t, "kea2 has nothing of the deleted one", p.kea2.observed(macOf(3)) == nil, true)
-	p.await(p.config(), someServe, allServe)
+	p.awaitBothUp()
 }
 
 // TestPairServerReplaced: the url of a server leads to another machine, which is empty and gets all reservations.

@@ -6,10 +6,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -133,4 +137,34 @@ func (fx *fixture) awaitStill(all ...client.Object) {
 		}
 		return nil
 	})
+}
+
+// checkNothingStale waits until the namespace is quiet, and checks that reconciling every resource then changes
+// nothing in Kea and no condition.
+func (fx *fixture) checkNothingStale() {
+	fx.t.Helper()
+	kinds := slices.DeleteFunc(namespacedKinds(), func(k schema.GroupVersionKind) bool { return k.Kind == vitistack.NetworkNamespaceKind })
+	versions := func(ctx context.Context) (out []string) {
+		for _, kind := range kinds {
+			all := &metav1.PartialObjectMetadataList{}
+			all.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
+			if err := fx.client.List(ctx, all, client.InNamespace(fx.namespace)); err != nil {
+				fx.t.Fatal(err)
+			}
+			for _, o := range all.Items {
+				out = append(out, o.ResourceVersion)
+			}
+		}
+		return out
+	}
+	for before, after := []string(nil), versions(fx.t.Context()); !slices.Equal(before, after); before, after = after, versions(fx.t.Context()) {
+		fx.awaitSnapshots(3)
+	}
+	changes := func() int {
+		return strings.Count(strings.Join(fx.provider.linesAbout(fx.namespace), ""), "Changed Kea")
+	}
+	before := changes()
+	if diff := testenv.ReconcileAll(fx.t, fx.client, fx.namespace, kinds...); diff != "" || changes() != before {
+		fx.t.Errorf("a reconcile made %d changes in Kea, and these changes of conditions:\n%s", changes()-before, diff)
+	}
 }

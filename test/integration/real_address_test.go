@@ -92,11 +92,14 @@ func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 
 	t.Log("A reinstalled machine shows its leased address while the old DUID has a lease.")
 	fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: oldDUID})
-	interim := fx.bootInterface(m.mac, newDUID, 1, -time.Hour) // The later time stands for a renewal after the old lease has ended.
+	interim := fx.bootInterface(m.mac, newDUID, 1, 30*time.Second)
 	fx.awaitShown(m.nc, "False: eth0: "+m.mac+" has leased "+interim.String(), interim)
 
-	t.Log("When that lease ends, the reserved address moves to the new DUID.")
+	t.Log("At the first renewal after that lease has ended, the reserved address moves to the new DUID.")
 	fx.ask6("lease6-del", object{"ip-address": m.address})
+	fx.awaitSent("lease6-get-page", 3)
+	fx.awaitShown(m.nc, "False", interim)
+	fx.bootInterface(m.mac, newDUID, 1, 0)
 	fx.awaitShown(m.nc, "True", interim)
 	m.duid = newDUID
 	equal(t, "the next lease", fx.lease6(m), m.address)

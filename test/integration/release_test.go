@@ -385,6 +385,45 @@ func TestReleaseOnReturningServer(t *testing.T) {
 	}
 }
 
+// A server that is down during a deletion returns without its reservations, but with its leases.
+func TestReleaseOfLostReservation(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		delay            time.Duration
+		restartsProvider bool
+	}{"Hold": {time.Hour, false}, "ExpireLease": {0, false}, "HoldFromStatus": {time.Hour, true}, "ExpireLeaseFromStatus": {0, true}} {
+		t.Run(name, func(t *testing.T) {
+			if name != "Hold" {
+				testenv.SkipUnlessAllTests(t)
+			}
+			c := borrowCluster(t)
+			c.start()
+			s := c.relayedSite(testenv.KeaOptions{PersistLeases: true})
+			config := s.config()
+			releasing(tc.delay, true)(config)
+			s.create(config)
+			address, r := awaitLease(t, s.relay, macOf(1)), s.apply(1, params{BootFileName: new("own.efi")})
+			s.awaitAddress(r, address)
+			s.kea.Stop()
+			s.delete(r)
+			s.await(r, notSynced("kea1"))
+			if tc.restartsProvider {
+				c.provider.stop()
+				c.start()
+			}
+			s.kea.Start(t)
+			s.awaitGone(r)
+			equal(t, "the lease is active", isLeased(t, s.at, address), tc.delay > 0)
+			if tc.delay == 0 {
+				s.expectNoHost(1)
+				return
+			}
+			s.awaitHold(1, true)
+			s.awaitOffer(macOf(1), address, "own.efi")
+		})
+	}
+}
+
 // In DHCPv6, even an expired lease would keep a replaced network card from getting the old address.
 func TestReplacedCardInDHCPv6(t *testing.T) {
 	t.Parallel()

@@ -36,7 +36,6 @@ spec:
       type: integer
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
-      priority: 1
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE

@@ -25,8 +25,11 @@ func TestCodesAreDocumented(t *testing.T) {
 	_, section, _ := strings.Cut(string(page), "\n### Checks\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	var documented []string
-	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|").FindAllStringSubmatch(section, -1) {
+	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|.*\\|(.*)\\|$").FindAllStringSubmatch(section, -1) {
 		documented = append(documented, row[1])
+		if !regexp.MustCompile("`Ready`|`Healthy`|warnings|resource|alert|log").MatchString(row[2]) {
+			t.Errorf("decide where a running provider shows the check %s, and name that place in docs/reference/commands.md", row[1])
+		}
 	}
 	codes := slices.Concat(findings.Codes(kea.DHCPv4), findings.Codes(kea.DHCPv6), []string{codeUsage, objectsCode(lifecycle.Subnet), objectsCode(lifecycle.Reservation)}, ClusterCodes)
 	slices.Sort(codes)

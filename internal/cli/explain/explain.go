@@ -156,10 +156,13 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 			if !selectable {
 				prediction, verdicts = nil, nil
 			}
+			if findings.AnswersNobody(s) {
+				prediction = nil
+			}
 			a := Answer{Servers: []string{s.Name}, Client: identifiers(client.Identifiers), Offers: []Offer{}, Reservations: []Reservation{}}
 			a.Subnets = append(a.Subnets, site.Subnets[0].Prefix)
 			for _, o := range prediction {
-				if o.Served() || len(prediction) > 1 {
+				if o.Pools = e.freePools(s, o); o.Served() || len(prediction) > 1 {
 					a.Offers = append(a.Offers, Offer{o.Address, convert.Each(o.Pools, kea.Pool.String)})
 				}
 			}
@@ -171,6 +174,20 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 				}
 			}
 			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// freePools returns the pools of an outcome that have a free address, and notes the other pools.
+func (e explainer) freePools(s *findings.Server, o selection.Outcome) (out []kea.Pool) {
+	all := e.set.All()
+	server := all[slices.IndexFunc(all, func(one *servers.Server) bool { return one.Name == s.Name })]
+	for _, p := range o.Pools {
+		if slices.Contains(server.FullPools(o.SubnetID), p) {
+			e.note("Server %s: pool %s is full.", s.Name, p)
+		} else {
+			out = append(out, p)
 		}
 	}
 	return out
@@ -199,7 +216,10 @@ func (e explainer) clientsOf(machine *selection.Machine) []selection.Client {
 // noteSelection notes what doctor reports about the selection of a subnet. It returns false if Kea never selects it.
 func (e explainer) noteSelection(s *findings.Server, sub selection.Subnet) bool {
 	c := s.Configuration
-	if text, taken := findings.TakenRelays(c)[sub.ID]; taken {
+	if text := findings.UnlistedInterface(c.Globals, c.Selectors[sub.ID].Interface); text != "" {
+		e.note("Subnet %s: %s.", sub.Prefix, text)
+	}
+	if text := findings.LostContest(c, kea.Subnet{ID: sub.ID, Prefix: sub.Prefix}); text != "" {
 		e.note("%s. The answer for %s does not apply to them.", text, sub.Prefix)
 	}
 	for _, other := range s.Subnets {

@@ -169,3 +169,7 @@ func (s *source) Leases(at *expand.Target, device kea.Identifier) []kea.Lease {
 func (s *source) IsUnowned(at *expand.Target, device kea.Identifier) bool {
 	return expand.IsUnowned(s.Servers6, at, device)
 }
+
+func (s *source) LastActive(_ *expand.Target, address netip.Addr) time.Time {
+	return expand.LastActive(s.Servers6, address)
+}

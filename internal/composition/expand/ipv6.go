@@ -3,7 +3,9 @@
 package expand
 
 import (
+	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -39,6 +41,8 @@ type IPv6Source interface {
 	Leases(at *Target, device kea.Identifier) []kea.Lease
 	// IsUnowned reports whether a device has a reservation without an ownership marker in a target.
 	IsUnowned(at *Target, device kea.Identifier) bool
+	// LastActive returns when a lease that has just ended was last seen, or the zero Time.
+	LastActive(at *Target, address netip.Addr) time.Time
 }
 
 // IPv6Situation contains the input that only the decision about KeaReservation6s needs.
@@ -58,6 +62,9 @@ type IPv6Situation struct {
 
 	// reservedByDUID contains the interfaces that have an unowned reservation only under their DUID.
 	reservedByDUID map[kea.Identifier]bool
+
+	// lastActive contains IPv6Source.LastActive for the reserved address of a KeaReservation6, by its name.
+	lastActive map[string]time.Time
 
 	// ipv4Target is the target of IPv4, or nil.
 	ipv4Target *Target
@@ -81,6 +88,12 @@ func (p Policy) IPv6SituationOf(from IPv6Source, ipv4 *Situation) (*Situation, e
 	s.IPv6.ipv4Target = p.AssignmentOf(kea.DHCPv4, s.Machine, attachment).Target
 	if a.Target != nil && s.IPv6.Subnet == SubnetFound {
 		s.IPv6.addLeases(from, a.Target, attachment.MACs())
+		s.IPv6.lastActive = map[string]time.Time{}
+		for _, r := range s.Owned {
+			if reserved := PastOf(r).Published; len(reserved) > 0 {
+				s.IPv6.lastActive[r.GetName()] = from.LastActive(a.Target, reserved[0])
+			}
+		}
 	}
 	return s, s.collect(from, p, attachment, a.Target)
 }
@@ -151,6 +164,9 @@ func (s *Situation) CanMove(r Child) bool {
 // because a machine that shuts down may release its lease while a rescue system's lease remains.
 func (s *Situation) movesNow(r Child) bool {
 	ended := r.GetCondition(v1alpha1.TypeLeaseConfirmed).LastTransitionTime.Time
+	if seen := s.IPv6.lastActive[r.GetName()]; !seen.IsZero() && seen.Before(ended) {
+		ended = seen // The machine may have renewed before the provider noticed the end.
+	}
 	return AddressesOf(r).Lease == "" && s.CanMove(r) && !s.IPv6.Leases[HWAddressOf(r)][0].CLTT.Before(ended)
 }
 

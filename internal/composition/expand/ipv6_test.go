@@ -42,6 +42,16 @@ func (c cluster6) Leases(at *expand.Target, device kea.Identifier) []kea.Lease {
 
 func (cluster6) IsUnowned(*expand.Target, kea.Identifier) bool { return false }
 
+// justEnded is an address whose lease was last seen before the leases of leasedAs were renewed.
+const justEnded = "2001:db8:1::ee"
+
+func (cluster6) LastActive(_ *expand.Target, a netip.Addr) time.Time {
+	if a.String() == justEnded {
+		return Epoch.Add(-time.Second)
+	}
+	return time.Time{}
+}
+
 // leasedAs returns the leases of MAC1 that reveal an identifier, which is MAC1, a DUID or "".
 func leasedAs(id string) []kea.Lease {
 	switch id {
@@ -179,6 +189,8 @@ func TestFollowLeases(t *testing.T) {
 	named.Status.AtProvider.Hostname = "vm"
 	released := child(MAC1, duid1, WithAddress)
 	released.SetConditions(xpv2.Condition{Type: v1alpha1.TypeLeaseConfirmed, LastTransitionTime: metav1.NewTime(Epoch.Add(time.Second))})
+	noticedLate := released.DeepCopy()
+	noticedLate.Status.AtProvider.IPAddresses = []string{justEnded}
 	both := slices.Concat(networkd(MAC1, duid1, 1, 1), networkd(MAC2, duid1, 2, 2))
 	const byDUID1, move = "create duid=" + duid1, "create duid=" + duid2 + " [" + reserved + "]"
 
@@ -196,15 +208,16 @@ func TestFollowLeases(t *testing.T) {
 		"WaitingDUIDIsLeased":      {one, leasedAs(MAC1), reservations{child(MAC1, "00:03:00:01:"+MAC1, Waiting)}, nil},
 		"SecondHasReservation":     {two, both, reservations{child(MAC1, "", Waiting), child(MAC2, duid1, WithAddress)}, nil},
 
-		"OldLeaseIsActive":    {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Leased(reserved))}, nil},
-		"OldLeaseHasEnded":    {one, leasedAs(duid2), reservations{old}, []string{move}},
-		"FirmwareLeaseEnded":  {one, leasedAs(duid2), reservations{child(MAC1, "", WithAddress)}, []string{move}},
-		"NewDUIDIsNotInUse":   {one, leasedAs(duid2), reservations{released}, nil},
-		"SettingsWouldBeLost": {one, leasedAs(duid2), reservations{named}, nil},
-		"SuccessorIsBlocked":  {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonOwnedByAnother)}, nil},
-		"SuccessorAwaitsOld":  {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonAddressConflict)}, []string{"remove"}},
-		"OldIsBeingDeleted":   {one, nil, reservations{child(MAC1, duid1, WithAddress, Terminating), successor(v1alpha1.ReasonAddressConflict)}, nil},
-		"DeletedByUser":       {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Terminating)}, []string{"create duid=" + duid2 + " []"}},
+		"OldLeaseIsActive":      {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Leased(reserved))}, nil},
+		"OldLeaseHasEnded":      {one, leasedAs(duid2), reservations{old}, []string{move}},
+		"FirmwareLeaseEnded":    {one, leasedAs(duid2), reservations{child(MAC1, "", WithAddress)}, []string{move}},
+		"NewDUIDIsNotInUse":     {one, leasedAs(duid2), reservations{released}, nil},
+		"RenewedBeforeSnapshot": {one, leasedAs(duid2), reservations{noticedLate}, []string{"create duid=" + duid2 + " [" + justEnded + "]"}},
+		"SettingsWouldBeLost":   {one, leasedAs(duid2), reservations{named}, nil},
+		"SuccessorIsBlocked":    {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonOwnedByAnother)}, nil},
+		"SuccessorAwaitsOld":    {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonAddressConflict)}, []string{"remove"}},
+		"OldIsBeingDeleted":     {one, nil, reservations{child(MAC1, duid1, WithAddress, Terminating), successor(v1alpha1.ReasonAddressConflict)}, nil},
+		"DeletedByUser":         {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Terminating)}, []string{"create duid=" + duid2 + " []"}},
 	} {
 		nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
 		policy, s := situation6(t, cluster6{cluster{tc.machine, nn, tc.children}, expand.SubnetFound, tc.leases})

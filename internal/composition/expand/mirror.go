@@ -3,6 +3,7 @@
 package expand
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 
@@ -78,4 +79,12 @@ func IsUnowned(set *servers.Set, at *Target, device kea.Identifier) bool {
 			return c.Host.SubnetID == sub.ID && !marked
 		})
 	})
+}
+
+// LastActive implements IPv6Source.LastActive.
+func LastActive(set *servers.Set, address netip.Addr) time.Time {
+	if set == nil {
+		return time.Time{}
+	}
+	return set.Mirror.LastActive(address)
 }

@@ -47,9 +47,6 @@ type deviceReport struct {
 
 	// waiting explains why the device has no reservation yet. It is empty once it has one.
 	waiting string
-
-	// otherIdentifier means that the device's DHCPv6 lease is not for the reserved identifier.
-	otherIdentifier bool
 }
 
 // hasOtherLease reports whether the device has leased an address that is not reserved for it.

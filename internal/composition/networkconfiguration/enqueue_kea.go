@@ -16,7 +16,7 @@ import (
 )
 
 // onKeaChange reacts to the changes in Kea that no KeaReservation6 reports: a subnet that appears, and a
-// lease that reveals a machine's DUID.
+// lease or renewal that reveals a machine's DUID.
 func (s *starter) onKeaChange(ref connection.Ref, changes mirror.Changes) {
 	c, q := s.running.Load(), s.keaChanges.Queue()
 	if c == nil || q == nil {
@@ -28,21 +28,35 @@ func (s *starter) onKeaChange(ref connection.Ref, changes mirror.Changes) {
 	requests.enqueue(q)
 }
 
-// addRevealed adds the machines that have a lease, in either family, with a DUID that has changed.
+// addRevealed adds the machines with a DUID that has changed, and those whose status a renewal may change.
 func (r *reconciler) addRevealed(requests requestSet, ref connection.Ref, changes mirror.Changes) {
-	for _, kind := range r.children {
-		set := kind.servers(ref)
-		if set == nil {
-			continue
+	for topic := range changes.Topics {
+		if duid, ok := topic.DUID(); ok {
+			requests.add(r.machinesWith(ref, duid)...)
 		}
-		for topic := range changes.Topics {
-			if duid, ok := topic.DUID(); ok {
-				for _, mac := range set.Mirror.HWAddressesOf(duid) {
-					requests.add(r.machines.withMAC(mac)...)
-				}
+	}
+	for _, l := range changes.Renewed {
+		reports := func(in vitistack.NetworkConfigurationInterface) bool {
+			return slices.Contains(in.IPv6Addresses, l.IPAddress.String())
+		}
+		for _, nc := range r.machinesWith(ref, l.Identifier(kea.TypeDUID)) {
+			if !apimeta.IsStatusConditionTrue(nc.Status.Conditions, vitistack.ConditionIPv6Reserved) || !slices.ContainsFunc(nc.Status.NetworkInterfaces, reports) {
+				requests.add(nc)
 			}
 		}
 	}
+}
+
+// machinesWith returns the machines that have a lease with a DUID in either family.
+func (r *reconciler) machinesWith(ref connection.Ref, duid kea.Identifier) (out []*vitistack.NetworkConfiguration) {
+	for _, kind := range r.children {
+		if set := kind.servers(ref); set != nil {
+			for _, mac := range set.Mirror.HWAddressesOf(duid) {
+				out = append(out, r.machines.withMAC(mac)...)
+			}
+		}
+	}
+	return out
 }
 
 // addUnreserved adds the machines that lack an IPv6 reservation, if the servers or the subnet of a

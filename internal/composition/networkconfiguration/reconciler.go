@@ -130,6 +130,7 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 func (r *reconciler) forget(nc types.NamespacedName) {
 	r.events.Forget(nc)
 	r.written.Forget(nc)
+	inError.configs.Delete(nc)
 }
 
 // A familyPlan is the plan for one attachment in one address family, and its outcome.
@@ -209,6 +210,7 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	}
 	r.events.Record(nc, events)
 	if !ipv4[0].Assignment.Ours { // If Kea serves any attachment, it serves the first.
+		inError.configs.Delete(client.ObjectKeyFromObject(nc))
 		r.skipped.record(r.log, ipv4[0].situation)
 		return 0, errors.Join(err, r.reportUnconfirmed(ctx, nc, unconfirmed))
 	}
@@ -217,6 +219,11 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 		return after, nil
 	}
 	status := statusOf(ipv4, unconfirmed, r.now())
+	if status.Phase == vitistack.PhaseError {
+		inError.configs.Store(client.ObjectKeyFromObject(nc), r.policy.ConfigFor(nc, ipv4[0].situation.Attachment()))
+	} else {
+		inError.configs.Delete(client.ObjectKeyFromObject(nc))
+	}
 	if !r.allocation {
 		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
 	}

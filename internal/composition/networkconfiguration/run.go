@@ -34,6 +34,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	defer func() {
 		stop()
 		_ = g.Wait()
+		inError.configs.Clear()
 	}()
 	networks, err := s.options.Networks.Open(ctx, crds)
 	if err != nil {

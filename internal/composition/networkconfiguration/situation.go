@@ -5,6 +5,8 @@ package networkconfiguration
 import (
 	"context"
 	"fmt"
+	"net/netip"
+	"time"
 
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -104,6 +106,10 @@ func (c caches) Leases(at *expand.Target, device kea.Identifier) []kea.Lease {
 
 func (c caches) IsUnowned(at *expand.Target, device kea.Identifier) bool {
 	return expand.IsUnowned(c.r.children[at.Family].servers(at.Config), at, device)
+}
+
+func (c caches) LastActive(at *expand.Target, address netip.Addr) time.Time {
+	return expand.LastActive(c.r.children[at.Family].servers(at.Config), address)
 }
 
 // cachedConfig returns a provider configuration, or nil if it does not exist.

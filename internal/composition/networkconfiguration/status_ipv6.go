@@ -14,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -28,7 +29,7 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 		return p.situation.IPv6.Subnet == expand.SubnetUnknown && len(p.situation.Owned) == 0 && !p.otherShard
 	})
 
-	before, again := expand.LastReported(nc), after
+	before := expand.LastReported(nc)
 	for _, p := range plans {
 		for _, r := range deviceReports(p) {
 			in := &status.NetworkInterfaces[r.device.Index]
@@ -37,9 +38,6 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 			} else {
 				setIPv6(in, &r, p.Assignment.Target, before[r.device.MAC])
 			}
-			if r.otherIdentifier {
-				again = otherIdentifierInterval
-			}
 		}
 	}
 	if after == 0 && !isStarting {
@@ -47,12 +45,8 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 		c.Type, c.ObservedGeneration, c.LastTransitionTime = vitistack.ConditionIPv6Reserved, nc.Generation, metav1.NewTime(now).Rfc3339Copy()
 		meta.SetStatusCondition(&status.Conditions, c)
 	}
-	return again
+	return after
 }
-
-// otherIdentifierInterval is how often a machine is reconciled while its newest lease is not for the
-// reserved identifier. The machine may return to its earlier lease, and a renewal causes no event.
-const otherIdentifierInterval = time.Minute
 
 // setIPv6 sets the IPv6 fields of an interface. at and before may be nil.
 func setIPv6(in *vitistack.NetworkConfigurationInterface, r *deviceReport, at *expand.Target, before *vitistack.NetworkConfigurationInterface) {
@@ -136,12 +130,12 @@ func serverCondition(p *familyPlan) *metav1.Condition {
 // NetworkConfiguration ignores a KeaReservation6 that the user creates.
 func awaitingIPv6Lease(nc *vitistack.NetworkConfiguration, r expand.Child, mac kea.Identifier) string {
 	if id := expand.IdentifierOf(r); id != mac {
-		return fmt.Sprintf("%s is waiting for a DHCPv6 lease for %s", mac, id)
+		return fmt.Sprintf("%s is waiting for a DHCPv6 lease for %s: %s", mac, id, decide.NeedsInterface)
 	}
-	return fmt.Sprintf("%s is waiting for a DHCPv6 lease that shows its MAC address: if the machine already has a lease, "+
+	return fmt.Sprintf("%s is waiting for a DHCPv6 lease that shows its MAC address: %s; if the machine already has a lease, "+
 		"give the machine a link-layer DUID, enable option 79 on the relay, or create a KeaReservation6 "+
 		"with the DUID in spec.forProvider.identifier, the label %s=%s and the annotation %s=%s",
-		mac, expand.LabelNetworkConfiguration, expand.LabelValue(nc.Name), expand.AnnotationMACAddress, mac)
+		mac, decide.NeedsInterface, expand.LabelNetworkConfiguration, expand.LabelValue(nc.Name), expand.AnnotationMACAddress, mac)
 }
 
 // waitingReason returns the reason of IPv6Reserved for the first interface that waits for a lease or
@@ -168,7 +162,7 @@ func (out *deviceReport) followIPv6Lease(s *expand.Situation, r expand.Child, ma
 		if s.CanMove(r) {
 			remedy = "the reserved address moves to the new DUID at the first renewal after the old lease has ended: wait, or delete the old lease in kea-dhcp6"
 		}
-		*out = deviceReport{lease: lease, otherIdentifier: true, waiting: fmt.Sprintf("%s has leased %s as %s, but %s is reserved for %s; %s",
+		*out = deviceReport{lease: lease, waiting: fmt.Sprintf("%s has leased %s as %s, but %s is reserved for %s; %s",
 			mac, lease, other, out.allReserved[0], expand.IdentifierOf(r), remedy)}
 	case out.lease != "":
 		out.lease = lease

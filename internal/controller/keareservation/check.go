@@ -65,6 +65,9 @@ func (im *importer) check(h *host) {
 	if reservesRouter(mg, o) {
 		add(imports.Problem{Message: "this is the address of the subnet's router: choose another address, unless this device is the router"})
 	}
+	if o.Stranded != "" {
+		add(imports.Problem{Message: o.Stranded})
+	}
 	if o.Occupant != nil {
 		add(imports.Problem{Message: "the address is leased to another client or declined, so the device gets it only when that lease ends"})
 	}

@@ -31,6 +31,8 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea does not load libdhcp_lease_cmds.so, so leases cannot be looked up")
 	case o.Anonymous && o.Occupant == nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea's leases in this subnet do not show this type of identifier")
+	case o.Stranded != "":
+		return condition(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, o.Stranded)
 	case o.Lease == nil && o.Occupant != nil:
 		return condition(corev1.ConditionUnknown, occupantReason(o), decide.Occupied(*o.Occupant))
 	case o.Lease == nil && o.Unattributed != nil:
@@ -38,11 +40,11 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 			"if it is not, this device gets a different address %s",
 			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), decide.NoLeaseShowsMAC, decide.UntilLeaseEnds(*o.Unattributed)))
 	case o.Lease == nil:
-		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet")
+		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"+o.NoLeaseHint)
 	case o.Observed != nil && o.Observed.HasAddress(o.Lease.IPAddress) && notReserved(o) == nil:
 		return condition(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, "")
 	case other != nil:
-		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, twoLeases(*o.Lease, *other))
+		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, twoLeases(*o.Lease, *other, o.IgnoresClientID))
 	case o.Occupant != nil:
 		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s", o.Lease.IPAddress, decide.Occupied(*o.Occupant)))
 	default:
@@ -99,7 +101,7 @@ func occupantReason(o apply.Observation) xpv2.ConditionReason {
 }
 
 // twoLeases explains why a device has two leases.
-func twoLeases(first, second kea.Lease) string {
+func twoLeases(first, second kea.Lease, ignoresClientID bool) string {
 	if second.IPAddress.Less(first.IPAddress) { // Renewals must not change the message.
 		first, second = second, first
 	}
@@ -108,6 +110,8 @@ func twoLeases(first, second kea.Lease) string {
 	if first.IPAddress.Is6() {
 		cause = "its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
 			"configure both with the same DUID and IAID, or wait until the unused lease expires"
+	} else if ignoresClientID {
+		cause = "match-client-id is already false, so wait until the unused lease expires, or delete that lease with lease4-del"
 	}
 	return fmt.Sprintf("the device has two active leases: %s %s and %s %s: %s",
 		first.IPAddress, leaseIdentity(first), second.IPAddress, leaseIdentity(second), cause)

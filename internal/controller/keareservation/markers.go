@@ -20,6 +20,7 @@ func (*kind) Orphans(_ context.Context, set *servers.Set, exists lifecycle.Exist
 	found, err := set.Mirror.Orphans(func(resource string, device kea.Identifier) (bool, error) {
 		return exists(resource, lifecycle.Object{Device: device})
 	})
+	found = append(found, set.Mirror.OverdueHolds(time.Now().Add(-heldRetry))...)
 	return convert.Each(found, func(o mirror.Orphan) lifecycle.Orphan {
 		object := lifecycle.Object{SubnetID: o.SubnetID, Device: o.Device}
 		if o.IPAddress.IsValid() {

@@ -47,7 +47,7 @@ type Past struct {
 // Past derives the past of a resource. No other code draws conclusions from a stored reason. The finalizer is
 // no evidence, because the resources of a NetworkConfiguration are created with it.
 func (r *Reservation) Past() Past {
-	status, ready := &r.Status, r.GetCondition(xpv2.TypeReady)
+	status, ready := &r.Status, lifecycle.ObservedReady(r)
 	reason, _ := decide.EvidenceOf(string(ready.Reason))
 	out := Past{Obstacle: reason.Obstacle, Service: reason.Service, Current: ready.ObservedGeneration == r.GetGeneration()}
 	out.Published, out.LostOptions = status.Addresses, status.LostOptions

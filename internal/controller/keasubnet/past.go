@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -28,7 +27,7 @@ type past struct {
 // pastOf derives the past of a resource. No other code draws conclusions from a stored reason.
 func pastOf(mg lifecycle.Resource) (out past) {
 	last := statusOf(mg)
-	out.obstacle, _ = decide.ObstacleOf(string(mg.GetCondition(xpv2.TypeReady).Reason))
+	out.obstacle, _ = decide.ObstacleOf(string(lifecycle.ObservedReady(mg).Reason))
 	out.common = lifecycle.Past{
 		Existed: last.SubnetID != nil, WriteStarted: !meta.GetExternalCreatePending(mg).IsZero(),
 		Blocked: out.obstacle != decide.NoObstacle, Denied: out.obstacle == decide.NoAccess,

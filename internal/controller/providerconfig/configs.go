@@ -5,10 +5,12 @@ package providerconfig
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -82,12 +84,23 @@ func (c configs) patchStatus(ctx context.Context, pc, before config) error {
 	if equality.Semantic.DeepEqual(before, pc) && !c.written.IsUnknown(client.ObjectKeyFromObject(pc)) {
 		return nil
 	}
+	slices.SortStableFunc(pc.GetStatus().Conditions, func(a, b xpv2.Condition) int { return rank(a) - rank(b) })
 	err := c.Status().Patch(ctx, pc, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	c.written.Add(pc, err)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot write the status: %w", err)
 	}
 	return nil
+}
+
+// rank orders conditions so that the first condition, whose reason kubectl shows, is the most serious.
+func rank(c xpv2.Condition) int {
+	order := []xpv2.ConditionType{xpv2.TypeReady, v1alpha1.TypeHealthy, v1alpha1.TypeDHCP6Ready, v1alpha1.TypeDHCP6Healthy}
+	i := slices.Index(order, c.Type) // Terminating comes first.
+	if c.Status == corev1.ConditionTrue {
+		i += len(order) + 1
+	}
+	return i
 }
 
 // protect adds the finalizer to a provider configuration that is not being deleted.

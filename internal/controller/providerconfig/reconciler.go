@@ -124,7 +124,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	warnOfPlainLogins(r.network, spec, st.servers)
 	switch {
 	case a.err != nil:
-		st.addProblem(a.reason, a.err, slices.ContainsFunc(statuses, serves))
+		st.addProblem(a.reason, a.err, slices.ContainsFunc(statuses, isUsable))
 	case notServed != nil:
 		st.ready, st.healthy = notReady(v1alpha1.ReasonKindNotServed, kindNotServed(notServed))
 	}

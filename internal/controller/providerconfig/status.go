@@ -3,6 +3,7 @@
 package providerconfig
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,7 +19,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
-	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // storageNames maps Kea's operation-target values to their names in the API.
@@ -43,7 +43,7 @@ type status struct {
 // problem is a problem with a server. There is none if message is empty.
 type problem struct {
 	server  string
-	serves  bool
+	usable  bool
 	state   servers.Health
 	since   time.Time
 	reason  xpv2.ConditionReason
@@ -53,23 +53,34 @@ type problem struct {
 // statusOf derives the status of a provider configuration from the statuses of all its servers.
 func statusOf(family kea.Family, statuses []servers.ServerStatus) status {
 	var (
-		problems []problem
-		serving  int
-		out      status
+		// Ready reports the problems that hinder the provider. Healthy also reports those that only hinder clients.
+		forReady, forHealthy []problem
+		usable, serving      int
+		out                  status
 	)
 	for _, st := range statuses {
 		p := problemOf(family, st)
-		out.servers = append(out.servers, serverStatus(st, p.message))
-		if p.serves {
-			serving++
+		if p.message != "" {
+			forReady = append(forReady, p)
+		}
+		if p.usable && len(st.Problems) > 0 {
+			texts := strings.TrimSuffix(strings.Join(st.Problems, "; ")+"; "+p.message, "; ")
+			p.reason, p.message = v1alpha1.ReasonServersNotServing, kea.Printable(texts, kea.MaxMessage)
 		}
 		if p.message != "" {
-			problems = append(problems, p)
+			forHealthy = append(forHealthy, p)
+		}
+		out.servers = append(out.servers, serverStatus(st, p.message))
+		if p.usable {
+			usable++
+		}
+		if st.Serves() {
+			serving++
 		}
 	}
 	out.serving = servingText(serving, len(statuses))
-	out.ready = readyOf(problems, serving, len(problems) < len(statuses))
-	out.healthy = healthyOf(problems)
+	out.ready = readyOf(forReady, usable, len(forReady) < len(statuses))
+	out.healthy = healthyOf(forHealthy)
 	return out
 }
 
@@ -78,7 +89,7 @@ func servingText(serving, of int) string { return fmt.Sprintf("%d/%d", serving, 
 // readyOf returns the Ready condition. It is True if fine is set, which means that at least one
 // server has no problem. Otherwise the message lists the problems of the usable servers, or of all
 // servers if none is usable.
-func readyOf(problems []problem, serving int, fine bool) xpv2.Condition {
+func readyOf(problems []problem, usable int, fine bool) xpv2.Condition {
 	if fine {
 		c := xpv2.Available()
 		c.Reason = v1alpha1.ReasonProbeSucceeded
@@ -87,7 +98,7 @@ func readyOf(problems []problem, serving int, fine bool) xpv2.Condition {
 	c := xpv2.Unavailable()
 	var texts []string
 	for _, p := range problems {
-		if serving > 0 && !p.serves {
+		if usable > 0 && !p.usable {
 			continue
 		}
 		if len(texts) == 0 {
@@ -106,7 +117,7 @@ func healthyOf(problems []problem) xpv2.Condition {
 	reason := problems[0].reason
 	texts := make([]string, 0, len(problems))
 	for _, p := range problems {
-		if !p.serves {
+		if !p.usable {
 			reason = v1alpha1.ReasonServersNotServing
 		}
 		texts = append(texts, fmt.Sprintf("server %s%s: %s", p.server, p.sinceText(), p.message))
@@ -121,7 +132,7 @@ func healthy(s corev1.ConditionStatus, reason xpv2.ConditionReason, message stri
 // sinceText describes since when a server is unusable. It returns "" if the server is usable or the
 // time is unknown.
 func (p *problem) sinceText() string {
-	if p.serves || p.since.IsZero() {
+	if p.usable || p.since.IsZero() {
 		return ""
 	}
 	return fmt.Sprintf(" is %s since %s", p.state, p.since.UTC().Format(time.RFC3339))
@@ -139,7 +150,7 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 	}
 	if !st.LastRead.IsZero() {
 		out.Reservations = new(int64(st.Reservations))
-		if !serves(st) {
+		if !isUsable(st) {
 			out.LastRead = &metav1.Time{Time: st.LastRead.Truncate(time.Second)}
 		}
 	}
@@ -166,8 +177,8 @@ func warnOfPlainLogins(network connection.DialSettings, spec *v1alpha1.ProviderC
 	}
 }
 
-// serves reports whether a server is usable.
-func serves(st servers.ServerStatus) bool { return st.State == servers.Up }
+// isUsable reports whether a server is usable.
+func isUsable(st servers.ServerStatus) bool { return st.State == servers.Up }
 
 // stillUsed is added to the error of a Secret whose former content is still in use.
 const stillUsed = "the provider keeps using the previous credentials; to revoke them, change them in Kea"
@@ -200,7 +211,7 @@ func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration,
 	var first time.Time
 	found := false
 	for _, st := range statuses {
-		if serves(st) && (!found || st.Since.Before(first)) {
+		if isUsable(st) && (!found || st.Since.Before(first)) {
 			first, found = st.Since, true
 		}
 	}
@@ -209,18 +220,25 @@ func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration,
 
 // problemOf returns the worst problem of a server.
 func problemOf(family kea.Family, st servers.ServerStatus) problem {
-	p := problem{server: st.Name, serves: serves(st), state: st.State, since: st.Since}
-	p.reason, p.message = reasonAndMessage(family, st, p.serves)
+	p := problem{server: st.Name, usable: isUsable(st), state: st.State, since: st.Since}
+	p.reason, p.message = reasonAndMessage(family, st, p.usable)
 	p.message = kea.Printable(p.message, kea.MaxMessage)
 	return p
 }
 
+// connectionReasons are the reasons that a wrong URL can cause.
+var connectionReasons = []xpv2.ConditionReason{v1alpha1.ReasonUnreachable, v1alpha1.ReasonUnauthorized, v1alpha1.ReasonUnexpectedAnswer}
+
 // reasonAndMessage returns the worst problem of a server; "" if there is none.
-func reasonAndMessage(family kea.Family, st servers.ServerStatus, serves bool) (xpv2.ConditionReason, string) {
+func reasonAndMessage(family kea.Family, st servers.ServerStatus, usable bool) (xpv2.ConditionReason, string) {
 	if st.Err != nil {
-		return reasonOf(st.Err), st.Err.Error()
+		reason := cmp.Or(connection.ReasonOf(st.Err), v1alpha1.ReasonUnexpectedAnswer)
+		if st.URL != "" && slices.Contains(connectionReasons, reason) {
+			return reason, fmt.Sprintf("%s (URL %s)", st.Err, st.URL)
+		}
+		return reason, st.Err.Error()
 	}
-	if !serves {
+	if !usable {
 		return v1alpha1.ReasonUnreachable, "the server has not answered yet: check that " + family.Daemon() + " is running and not overloaded"
 	}
 	if len(st.MissingHooks) > 0 {
@@ -256,41 +274,6 @@ func notSaved(family kea.Family, err error) string {
 	}
 	return fmt.Sprintf("cannot save changes to Kea's configuration file: %s; %sto stop saving, set %s to Never; "+
 		"reservations and subnets keep working, and are restored after a restart of Kea", err, remedy, field)
-}
-
-// reasonOf returns the reason of a condition for a server's error.
-func reasonOf(err error) xpv2.ConditionReason {
-	var (
-		unreachable  *kea.UnreachableError
-		unauthorized *kea.UnauthorizedError
-		unsupported  *kea.UnsupportedError
-		secret       *connection.SecretError
-		forbidden    *kea.ForbiddenError
-		answer       *kea.LimitError
-		content      *snapshot.LimitError
-	)
-	switch {
-	case errors.As(err, &forbidden):
-		return v1alpha1.ReasonHostNotAllowed
-	case errors.As(err, &secret):
-		return v1alpha1.ReasonSecretUnusable
-	case errors.Is(err, snapshot.ErrNoDatabase):
-		return v1alpha1.ReasonNoHostDatabase
-	case errors.Is(err, snapshot.ErrDatabaseReadOnly):
-		return v1alpha1.ReasonDatabaseReadOnly
-	case errors.Is(err, snapshot.ErrNoSubnets):
-		return v1alpha1.ReasonNoSubnets
-	case errors.As(err, &unreachable):
-		return v1alpha1.ReasonUnreachable
-	case errors.As(err, &unauthorized):
-		return v1alpha1.ReasonUnauthorized
-	case errors.As(err, &unsupported):
-		return v1alpha1.ReasonHookMissing
-	case errors.As(err, &answer), errors.As(err, &content):
-		return v1alpha1.ReasonLimitExceeded
-	default:
-		return v1alpha1.ReasonUnexpectedAnswer
-	}
 }
 
 // setContinues is added to the error of a configuration whose set is still running.

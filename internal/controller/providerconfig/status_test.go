@@ -258,7 +258,7 @@ func TestAddProblem(t *testing.T) {
 			statuses := []servers.ServerStatus{tc.serverStatus}
 			addSecretErrors(statuses, []servers.ServerConfig{{Name: "kea1", Err: tc.err}})
 			got := statusOf(kea.DHCPv4, statuses)
-			got.addProblem(tc.why, tc.err, serves(tc.serverStatus))
+			got.addProblem(tc.why, tc.err, isUsable(tc.serverStatus))
 			if got.ready.Status != corev1.ConditionFalse || got.ready.Reason != tc.why || got.ready.Message != tc.want {
 				t.Errorf("%s\nReady is %s %s %q, want %q", tc.reason, got.ready.Status, got.ready.Reason, got.ready.Message, tc.want)
 			}

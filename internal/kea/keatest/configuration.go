@@ -30,7 +30,8 @@ func (s *Server) configGet(json.RawMessage) answer {
 	}
 	maps.Copy(daemon, object{
 		"ip-reservations-unique": !o.AddressesNotUnique, "host-reservation-identifiers": identifiers,
-		"hooks-libraries": o.hookObjects(), "option-def": o.definitionObjects(), "client-classes": o.classObjects(),
+		"interfaces-config": object{"interfaces": []string{"*"}},
+		"hooks-libraries":   o.hookObjects(), "option-def": o.definitionObjects(), "client-classes": o.classObjects(),
 		memberNetworks: s.networkObjects(), o.family().Name(memberSubnets): s.subnetObjects(""),
 	})
 	if s.database.of != nil {

@@ -5,6 +5,7 @@ package selection
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -97,8 +98,24 @@ func (r *request) whyNotAddress(h *kea.Reservation, p Prediction) string {
 	case lease != nil && lease.State == kea.LeaseStateDeclined:
 		return fmt.Sprintf("a client has declined %s, and Kea withholds the address until the lease ends", a)
 	case lease != nil && !r.client.OwnsLease(*lease):
-		return fmt.Sprintf("%s is leased to another client", a)
+		return fmt.Sprintf("%s is leased to another client (%s)", a, strings.Join(identifiersOf(*lease), ", "))
+	case lease != nil && lease.SubnetID != r.Subnets[i].ID:
+		return Stranded(*lease)
 	default:
 		return fmt.Sprintf("Kea prefers another address of the client to %s", a)
 	}
+}
+
+func identifiersOf(l kea.Lease) (out []string) {
+	for id := range l.Identifiers() {
+		out = append(out, kea.Printable(id.String(), kea.MaxMessage))
+	}
+	return out
+}
+
+// Stranded explains a client's lease that has the former ID of its subnet. Kea finds a client's leases by subnet ID,
+// so it treats the address as taken.
+func Stranded(l kea.Lease) string {
+	return fmt.Sprintf("the device's own lease of %s has the former subnet-id %d, so Kea withholds the address until that lease ends: "+
+		"send %s for the address to every server, and keep the subnet IDs stable", l.IPAddress, l.SubnetID, kea.FamilyOf(l.IPAddress).Name("lease4-del"))
 }

@@ -25,6 +25,8 @@ type check struct {
 	// while Kea's configuration stays the same, and Kea's defaults must pass it. It can use only
 	// the fields that Warnings documents.
 	inStatus bool
+	// inHealthy makes Problems run the check, with the same restrictions.
+	inHealthy bool
 	// only is the family that the check applies to, or nil if it applies to both.
 	only *kea.Family
 }
@@ -54,15 +56,15 @@ var checks = []check{
 	{code: "connection", run: checkConnection},
 	{code: "tls", run: checkTLS},
 	{code: "login", run: checkLogin},
-	{code: "version", needs: []need{answer}, run: checkVersion},
+	{code: "version", needs: []need{answer}, run: checkVersion, inHealthy: true},
 	{code: "control-sockets", needs: []need{answer, configuration}, run: checkControlSockets,
 		success: "the control sockets meet the security requirements of Kea 3.1 and newer"},
 	{code: "hooks", needs: []need{answer}, run: checkHooks, success: "host_cmds, subnet_cmds and lease_cmds are loaded"},
-	{code: "serving", needs: []need{answer}, wants: []need{document}, run: CheckServing, success: "Kea listens for DHCP requests"},
+	{code: "serving", needs: []need{answer}, wants: []need{configuration}, run: CheckServing, inHealthy: true, success: "Kea listens for DHCP requests"},
 	{code: "configuration", needs: []need{answer}, run: checkConfiguration, inStatus: true, success: "the configuration is readable"},
 	{code: "snapshot", needs: []need{answer}, wants: []need{wholeDatabase}, run: checkSnapshot},
 	{code: "clock", needs: []need{answer}, run: checkClock, inStatus: true, success: "the clocks differ by less than a minute"},
-	{code: "storage", needs: []need{answer, storage}, run: checkStorage, inStatus: true},
+	{code: "storage", needs: []need{answer, storage}, run: checkStorage, inHealthy: true, inStatus: true},
 	{code: "restart", needs: []need{answer, configuration}, run: checkRestart},
 	{code: "reservation-settings", needs: []need{answer, configuration}, run: checkReservationSettings, inStatus: true,
 		success: "Kea looks up reservations by hardware address in every subnet"},
@@ -74,17 +76,17 @@ var checks = []check{
 		success: "Kea identifies clients by hardware address in every subnet"},
 	{code: "mac-sources", needs: []need{answer, configuration}, run: checkMACSources, only: dhcp6, inStatus: true,
 		success: "Kea takes a client's hardware address from its DUID and from relay option 79"},
-	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, success: "no subnets overlap"},
-	{code: "undefined-classes", needs: []need{answer, configuration}, run: checkClasses,
+	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, inHealthy: true, success: "no subnets overlap"},
+	{code: "undefined-classes", needs: []need{answer, configuration}, run: checkClasses, inHealthy: true,
 		success: "shared networks, subnets and pools name only usable client classes"},
 	{code: "options", needs: []need{answer, document}, wants: []need{hosts, wholeDatabase}, run: checkOptions,
 		success: "clients receive every option as it is written"},
 	{code: "full-pools", needs: []need{answer, configuration, hosts, leases}, wants: []need{wholeDatabase}, run: checkPools, only: dhcp4, success: "every pool is less than 90% full"},
 	{code: "duplicate-addresses", needs: []need{answer, hosts}, wants: []need{wholeDatabase}, run: checkDuplicates, success: "no address is reserved for two clients"},
-	{code: "ha-state", needs: []need{answer}, run: checkHAState, success: notHA},
-	{code: "ha-server-name", needs: []need{answer, configuration}, run: checkHAServerName, inStatus: true,
+	{code: "ha-state", needs: []need{answer}, run: checkHAState, inHealthy: true, success: notHA},
+	{code: "ha-server-name", needs: []need{answer, configuration}, run: checkHAServerName, inHealthy: true, inStatus: true,
 		success: "no subnet lacks an ha-server-name that it needs"},
-	{code: "unreadable-rows", needs: []need{answer, hosts}, wants: []need{wholeDatabase}, run: checkUnreadable, inStatus: true, success: "every reservation is readable"},
+	{code: "unreadable-rows", needs: []need{answer, hosts}, wants: []need{wholeDatabase}, run: checkUnreadable, inHealthy: true, inStatus: true, success: "every reservation is readable"},
 }
 
 const codePartner = "ha-partner"
@@ -135,24 +137,6 @@ func Check(servers []*Server, more ...SetCheck) []Finding {
 	}
 	for i := range out {
 		out[i].Daemon = Daemon(servers[0].Family)
-	}
-	return out
-}
-
-// Warnings returns the problems that a provider configuration reports in its status. It uses only
-// Family, Persist, Shared, HA, ClockAhead, Configuration, ConfigurationErr, Storage, SharesDatabase,
-// UnreadableRows and Unparsable.
-func Warnings(s *Server) []string {
-	var out []string
-	for _, c := range checks {
-		if !c.inStatus || !c.appliesTo(s.Family) || unmet(c.needs, s) != "" {
-			continue
-		}
-		for _, f := range c.run(s) {
-			if f.Severity == Warning || f.Severity == Error {
-				out = append(out, f.String())
-			}
-		}
 	}
 	return out
 }

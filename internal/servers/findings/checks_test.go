@@ -27,8 +27,8 @@ func healthy(name string) *Server {
 		Name: name, URL: "https://" + name + ":8000", HasLogin: true, Persist: true, Storage: kea.TargetMemory, ReadAt: now,
 		Capabilities: kea.Capabilities{Version: "3.0.3"}, Hosts: map[kea.OperationTarget][]kea.Host{},
 		Configuration: &kea.Configuration{
-			Identifiers: []string{"hw-address", "client-id"}, AddressesUnique: true, Document: &kea.Document{Interfaces: []string{"eth0"}},
-			Globals: kea.Globals{Classes: map[string]kea.Class{"gold": {}, "late": {OnlyAdditional: true}}},
+			Identifiers: []string{"hw-address", "client-id"}, AddressesUnique: true, Document: &kea.Document{},
+			Globals: kea.Globals{Interfaces: []string{"eth0"}, Classes: map[string]kea.Class{"gold": {}, "late": {OnlyAdditional: true}}},
 			Subnets: map[uint32]kea.SubnetPolicy{}, Outlines: map[uint32]kea.Outline{}, Selectors: map[uint32]kea.Selector{},
 		},
 	}

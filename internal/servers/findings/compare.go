@@ -104,7 +104,7 @@ func compareSubnets(p pair) []Finding {
 		}
 		out = append(out, Finding{
 			Severity: p.severity(), Message: message, Items: items, NamesItems: true,
-			Remedy: "add each subnet to the configuration of " + lacks.Name + " with the same ID; this command prints the first subnet",
+			Remedy: "add each subnet to the configuration of " + lacks.Name + " with the same ID, as " + has.Family.Name("subnet4-get") + " on " + has.Name + " prints it",
 			Paste:  has.shellCommand("subnet4-get", fmt.Sprintf(`{"id": %d}`, own[missing[0]])),
 		})
 	}

@@ -209,31 +209,3 @@ func checkSnapshot(s *Server) []Finding {
 	}
 	return report(OK, "read %s", read)
 }
-
-// CheckServing finds the reasons why a server answers no client, or none on some interfaces.
-func CheckServing(s *Server) []Finding {
-	var out []Finding
-	if document(s) == "" && len(s.Configuration.Document.Interfaces) == 0 {
-		out = append(out, Finding{
-			Severity: Error, Message: "Kea answers no client, because interfaces-config lists no interface",
-			Remedy: "list the interfaces that receive DHCP requests in " + s.file(), Paste: `"interfaces-config": {"interfaces": ["INTERFACE"]}`,
-		})
-	}
-	switch s.Disabled {
-	case kea.DisabledByUser:
-		out = append(out, Finding{
-			Severity: Error, Message: "Kea answers no client, because dhcp-disable is in effect",
-			Remedy: "unless the server is in maintenance, enable it", Paste: s.shellCommand("dhcp-enable", ""),
-		})
-	case kea.DisabledByDatabase:
-		out = append(out, Finding{Severity: Error, Message: "Kea answers no client, because it has lost a database", Remedy: "restore the database, which Kea's log names"})
-	case kea.DisabledByProgram:
-		out = append(out, Finding{
-			Severity: Warning, Message: "Kea answers no client at the moment, because high availability or the provider has paused DHCP",
-			Remedy: "check again in a minute",
-		})
-	}
-	return append(out, Listing(s.SocketErrors, "socket", Finding{
-		Severity: Error, Message: "Kea could not open its DHCP sockets", Remedy: "correct interfaces-config or the interfaces, and reload Kea",
-	})...)
-}

@@ -3,7 +3,7 @@
 // Package findings checks what was read from Kea servers for settings and data that harm clients or
 // the provider. It does no I/O and has no clock.
 //
-// Check runs every check for the doctor command. Warnings runs the subset that a provider
+// Check runs every check for the doctor command. Warnings and Problems run the subsets that a provider
 // configuration reports in its status. checks.go lists the checks with their codes.
 package findings
 
@@ -51,6 +51,8 @@ type Finding struct {
 	Paste string `json:"paste,omitempty"`
 	// InSetup is whether the server's Setup contains Paste.
 	InSetup bool `json:"-"`
+	// Silent means that the server answers no client at all.
+	Silent bool `json:"-"`
 }
 
 // String returns the message and the remedy.

@@ -87,8 +87,8 @@ func checkPartners(servers []*Server) []Finding {
 	}
 	return orPassed(naming(missingPartners(servers), Finding{
 		Severity: Error, Message: "the high-availability partner %s was not given, and Kea does not copy reservations or subnets to a partner",
-		Remedy: "add the URL of the partner's control socket with another " +
-			servers[0].either("--kea-url, or to spec.servers", "--kea-dhcp6-url, or to spec.dhcp6.servers"),
+		Remedy: "add the URL of the partner's control socket to " +
+			servers[0].either("spec.servers, or with another --kea-url", "spec.dhcp6.servers, or with another --kea-dhcp6-url"),
 	}), "no high-availability partner is missing")
 }
 

@@ -31,6 +31,8 @@ type Server struct {
 	HA           []kea.HAStatus
 	ClockAhead   time.Duration
 	Disabled     kea.DisabledBy
+	// DisabledFor is how long DHCP is known to have been disabled.
+	DisabledFor  time.Duration
 	SocketErrors []string
 	// Err is set if the server could not be read at all.
 	Err error

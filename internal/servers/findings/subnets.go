@@ -4,7 +4,6 @@ package findings
 
 import (
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 
@@ -48,30 +47,7 @@ func checkOverlaps(s *Server) []Finding {
 	}), Listing(nested, "subnet", Finding{
 		Severity: Warning, Message: "subnets overlap, and Kea selects by relay, interface, client class and lowest ID, not by the longest prefix",
 		Remedy: "check that the overlap is intended, and that the outer subnet's pools exclude the inner subnet",
-	}), Listing(slices.Sorted(maps.Values(TakenRelays(s.Configuration))), "subnet", Finding{
-		Severity: Warning, Message: "subnets list the same relay, and Kea selects only the one with the lowest ID",
-		Remedy: "put the subnets into one shared network, or give each its own relay address",
-	}))
-}
-
-// TakenRelays describes, by subnet ID, the subnets with a relay for which Kea selects another subnet. c may be nil.
-func TakenRelays(c *kea.Configuration) map[uint32]string {
-	if c == nil {
-		return nil
-	}
-	out, selected := map[uint32]string{}, map[netip.Addr]uint32{}
-	for _, id := range slices.Sorted(maps.Keys(c.Selectors)) {
-		outline := c.Outlines[id]
-		for _, relay := range c.Selectors[id].Relays {
-			switch first, taken := selected[relay]; {
-			case taken && (outline.SharedNetwork == "" || outline.SharedNetwork != c.Outlines[first].SharedNetwork):
-				out[id] = fmt.Sprintf("Kea selects %s, not %s, for the clients of relay %s", c.Subnets[first].Prefix, c.Subnets[id].Prefix, relay)
-			case !taken && len(outline.Admitted)+len(c.NetworkClasses[outline.SharedNetwork].Admitted) == 0:
-				selected[relay] = id // A subnet with client classes passes the other clients on.
-			}
-		}
-	}
-	return out
+	}), checkSelectors(s))
 }
 
 // FullPercent is the usage at which a pool or a subnet is reported.

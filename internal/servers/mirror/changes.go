@@ -68,6 +68,9 @@ type Changes struct {
 	Servers bool
 	// Restarted is set if a server has been read for the first time since Kea started or reloaded.
 	Restarted bool
+	// Renewed contains the DHCPv6 leases that were renewed. A renewal shows which DUID a machine uses. No managed
+	// resource depends on it, so Merge ignores this field.
+	Renewed []kea.Lease
 }
 
 // TopicsChanged returns an external change of the given topics.
@@ -81,7 +84,7 @@ func TopicsChanged(topics ...Topic) Changes {
 
 // Empty reports whether there is no change.
 func (c *Changes) Empty() bool {
-	return !c.Everything && !c.Servers && !c.Restarted && len(c.Topics) == 0
+	return !c.Everything && !c.Servers && !c.Restarted && len(c.Topics)+len(c.Renewed) == 0
 }
 
 // Concerns reports whether the changes may affect which addresses of a subnet are free.

@@ -49,4 +49,28 @@ func compareConfigurations(c *Changes, before, now *server) {
 			c.add(ConfigTopic(sub.Prefix), "")
 		}
 	}
+	if !all && a != b {
+		addRivals(c, a, b)
+		addRivals(c, b, a)
+	}
+}
+
+// addRivals adds the subnets of a configuration that compete for clients with a subnet that is different in the
+// other configuration.
+func addRivals(c *Changes, in, other *kea.Configuration) {
+	subnets := in.SubnetList()
+	selectors := make([]kea.Selector, len(subnets))
+	for i, sub := range subnets {
+		selectors[i] = in.Selectors[sub.ID]
+	}
+	for i, changed := range subnets {
+		if id := changed.ID; in.SubnetDigests[id] == other.SubnetDigests[id] && changed.SharedNetwork == other.Outlines[id].SharedNetwork {
+			continue
+		}
+		for j, sub := range subnets {
+			if i != j && (changed.Prefix.Overlaps(sub.Prefix) || selectors[i].Overlap(selectors[j]) != "") {
+				c.add(ConfigTopic(sub.Prefix), "")
+			}
+		}
+	}
 }

@@ -17,6 +17,8 @@ type entry struct {
 	resource string
 	// hold is nil unless the marker is this cluster's and has a hold.
 	hold *ownership.Hold
+	// foreignHold is set if the marker is another cluster's and has a hold.
+	foreignHold bool
 	// unread is set for a host that was restored unchanged and has not been read since.
 	unread bool
 	// unreadable is set for a host in a database that Kea can no longer read.
@@ -38,6 +40,8 @@ func (m *Mirror) newEntry(h kea.Host) *entry {
 		if hold, held := ownership.HoldOf(userContext); held {
 			e.hold = new(hold)
 		}
+	} else if marked && owner.Kind == m.kind {
+		_, e.foreignHold = ownership.HoldOf(userContext)
 	}
 	return e
 }

@@ -27,6 +27,10 @@ type leases struct {
 	// byDevice. They link the identifiers of a stopped machine, and Kea offers their addresses again.
 	ended         leaseTable
 	endedByDevice map[deviceHash][]netip.Addr
+	// unreclaimed contains the leases of the last listing that Kea should have reclaimed.
+	unreclaimed leaseTable
+	// lastActive records when the DHCPv6 leases that ended recently were last seen.
+	lastActive map[netip.Addr]time.Time
 	// asked is when all leases were last read. askedOf records later reads of single devices.
 	asked   time.Time
 	askedOf map[kea.Identifier]time.Time
@@ -52,6 +56,7 @@ func newLeases(asked time.Time, room int) *leases {
 		asked: asked, askedOf: map[kea.Identifier]time.Time{},
 		byAddress: make(leaseTable, room), byDevice: make(map[deviceHash][]netip.Addr, room),
 		subnets: map[uint32]bool{}, ended: leaseTable{}, endedByDevice: map[deviceHash][]netip.Addr{},
+		unreclaimed: leaseTable{}, lastActive: map[netip.Addr]time.Time{},
 	}
 }
 
@@ -86,7 +91,23 @@ func (l *LeaseListing) Add(page []kea.Lease) {
 	known := l.mirror.knownLeases(l.server)
 	for i := range page {
 		l.leases.add(&page[i], l.leases.asked, known)
+		if ended := l.leases.ended[page[i].IPAddress]; ended != nil && ended.State == kea.LeaseStateDefault && !ended.Active(l.leases.asked.Add(-reclaimTime)) {
+			l.leases.unreclaimed[ended.IPAddress] = ended
+		}
 	}
+}
+
+// reclaimTime is ample for Kea to reclaim an expired lease, which it does every 10 seconds by default.
+const reclaimTime = time.Minute
+
+// unreclaimedOf returns an unreclaimed lease of a device in a subnet, or nil.
+func (l *leases) unreclaimedOf(subnetID uint32, id kea.Identifier) *kea.Lease {
+	for _, a := range l.endedByDevice[hashOf(id)] {
+		if lease := l.unreclaimed[a]; lease != nil && lease.SubnetID == subnetID && lease.BelongsTo(id) {
+			return lease
+		}
+	}
+	return nil
 }
 
 // Memory returns the approximate size of the listing in bytes.
@@ -183,6 +204,7 @@ func (l *leases) age(id kea.Identifier, now time.Time) time.Duration {
 
 // takeNewer copies the leases of the devices that were read individually after the full listing.
 func (l *leases) takeNewer(older *leases) {
+	l.recordEnded(older)
 	for id, asked := range older.askedOf {
 		if asked.After(l.asked) {
 			l.putDevice(&Changes{}, id, older.ofDevice(id), asked)
@@ -204,36 +226,6 @@ func (l *leases) in(subnet kea.Subnet, id kea.Identifier, now time.Time) []kea.L
 		return a.IPAddress.Compare(b.IPAddress)
 	})
 	return slices.CompactFunc(out, func(a, b kea.Lease) bool { return a.IPAddress == b.IPAddress })
-}
-
-// compareLeases adds the devices that gained or lost a lease, and the addresses that gained or lost
-// a holder.
-func compareLeases(c *Changes, older, newer *leases) {
-	for a, o := range older.byAddress {
-		if o != newer.byAddress[a] {
-			compareLease(c, a, *o, newer.byAddress.get(a))
-		}
-	}
-	for a := range newer.byAddress {
-		if _, had := older.byAddress[a]; !had {
-			compareLease(c, a, kea.Lease{}, newer.byAddress.get(a))
-		}
-	}
-}
-
-// compareLease compares the leases of one address. The zero lease means no lease. A renewal does
-// not count as a change, so an idle fleet enqueues nothing.
-func compareLease(c *Changes, a netip.Addr, older, newer kea.Lease) {
-	sameHolder := older.HWAddress == newer.HWAddress && older.ClientID == newer.ClientID && older.DUID == newer.DUID && older.IAID == newer.IAID
-	if sameHolder && older.SubnetID == newer.SubnetID && older.State == newer.State {
-		return
-	}
-	c.address(a, "")
-	for _, l := range [...]kea.Lease{older, newer} {
-		for id := range l.Identifiers() {
-			c.device(id, "")
-		}
-	}
 }
 
 // DUID returns the DUID that a topic names, and whether the topic names one.

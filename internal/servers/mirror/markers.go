@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // Orphan is a reservation whose marker names a missing resource of this cluster.
@@ -31,7 +32,7 @@ type Orphan struct {
 // again later would prefer the old address to the device's newer lease.
 func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, error)) ([]Orphan, error) {
 	var out []Orphan
-	tombstone := m.marked(func(st *store) map[Key]*entry { return st.tombstones })
+	tombstone := m.matching(func(st *store) map[Key]*entry { return st.tombstones }, (*entry).ours)
 	for i, e := range append(tombstone, m.owned()...) {
 		ok, err := exists(e.resource, e.Identifier)
 		switch {
@@ -52,6 +53,18 @@ func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, 
 	return out, nil
 }
 
+// OverdueHolds returns the reservations that other clusters should have released before a time. Those clusters
+// may no longer exist.
+func (m *Mirror) OverdueHolds(before time.Time) (out []Orphan) {
+	for _, e := range m.matching(func(st *store) map[Key]*entry { return st.byKey }, func(e *entry) bool { return e.foreignHold }) {
+		owner, _ := e.owner()
+		if hold, _ := ownership.HoldOf(e.UserContext()); hold.Until.Before(before) {
+			out = append(out, Orphan{Resource: owner.Resource, Device: e.Identifier, IPAddress: e.IPAddress, SubnetID: e.SubnetID, Store: e.at})
+		}
+	}
+	return out
+}
+
 // storedEntry is a host and its store.
 type storedEntry struct {
 	*entry
@@ -61,12 +74,12 @@ type storedEntry struct {
 
 // owned returns the hosts of all stores that carry this cluster's marker.
 func (m *Mirror) owned() []storedEntry {
-	return m.marked(func(st *store) map[Key]*entry { return st.byKey })
+	return m.matching(func(st *store) map[Key]*entry { return st.byKey }, (*entry).ours)
 }
 
-// marked returns the hosts with this cluster's marker from one list of every store. A shared
+// matching returns the matching hosts from one list of every store. A shared
 // database is named after the first of its servers.
-func (m *Mirror) marked(list func(*store) map[Key]*entry) []storedEntry {
+func (m *Mirror) matching(list func(*store) map[Key]*entry, matches func(*entry) bool) []storedEntry {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	var out []storedEntry
@@ -78,7 +91,7 @@ func (m *Mirror) marked(list func(*store) map[Key]*entry) []storedEntry {
 			}
 			seen[st] = true
 			for _, e := range list(st) {
-				if e.ours() {
+				if matches(e) {
 					out = append(out, storedEntry{e, kea.Store{Server: name, Place: place}})
 				}
 			}

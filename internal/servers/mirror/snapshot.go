@@ -354,11 +354,11 @@ func sameSettings(a, b Settings) bool {
 func comparePolicies(c *Changes, before, now *server) {
 	a, b := before.settings.Configuration, now.settings.Configuration
 	compared := a != b && a != nil && b != nil
-	all := compared && !reflect.DeepEqual(a.Globals, b.Globals)
+	all := compared && (!reflect.DeepEqual(a.Globals, b.Globals) || a.AddressesUnique != b.AddressesUnique)
 	networks := map[string]bool{}
 	for id, p := range now.settings.Policies {
 		last, ok := before.settings.Policies[id]
-		if all || !ok || !reflect.DeepEqual(last, p) || compared && !reflect.DeepEqual(a.Outlines[id], b.Outlines[id]) {
+		if all || !ok || !reflect.DeepEqual(last, p) || compared && (!reflect.DeepEqual(a.Outlines[id], b.Outlines[id]) || a.Selectors[id].IsZero() != b.Selectors[id].IsZero()) {
 			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
 			if compared {
 				networks[a.Outlines[id].SharedNetwork], networks[b.Outlines[id].SharedNetwork] = true, true

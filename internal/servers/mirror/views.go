@@ -61,6 +61,13 @@ type View struct {
 	// Unattributed contains the active leases of the addresses that do not show the device's kind of
 	// identifier, such as a DHCPv6 lease without a hardware address. They may be the device's own.
 	Unattributed []kea.Lease
+	// Stranded contains the device's active leases of the addresses under the ID of another network.
+	Stranded []kea.Lease
+	// Unreclaimed is a lease of the device in the subnet that has ended by the provider's clock, but perhaps not
+	// by Kea's. It is usually nil.
+	Unreclaimed *kea.Lease
+	// Pools is set if the subnet was read individually.
+	Pools []kea.PoolOutline
 	// Anonymous means that the subnet's leases do not show the device's kind of identifier. Occupants
 	// then contains only declined leases, because any other lease may be the device's own.
 	Anonymous bool
@@ -106,6 +113,7 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 			base.Policy = &p
 		}
 		base.Leases = s.leases.in(base.Subnet, q.Device, now)
+		base.Unreclaimed, base.Pools = s.leases.unreclaimedOf(base.Subnet.ID, q.Device), s.layouts[base.Subnet.ID].Pools
 		base.Anonymous = !s.settings.leasesShow(q.Device.Type, base.Subnet.ID)
 	}
 	k := Key{base.Subnet.ID, q.Device}
@@ -187,7 +195,11 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 			case !ok:
 			case l.State == kea.LeaseStateDeclined:
 				v.Occupants = append(v.Occupants, l)
-			case !l.Active(now) || l.BelongsTo(q.Device):
+			case !l.Active(now):
+			case l.BelongsTo(q.Device):
+				if c := v.Settings.Configuration; l.SubnetID != v.Subnet.ID && (c == nil || !slices.Contains(c.NetworkOf(v.Subnet.ID), l.SubnetID)) {
+					v.Stranded = append(v.Stranded, l)
+				}
 			case v.Anonymous || l.MayBelongTo(q.Device):
 				v.Unattributed = append(v.Unattributed, l)
 			default:

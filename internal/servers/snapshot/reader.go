@@ -128,13 +128,28 @@ func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error
 	}
 	if err != nil {
 		r.mirror.Abandon(draft)
-		return Outcome{}, err
+		return Outcome{}, r.causeOf(ctx, err)
 	}
 	out.Changes = r.mirror.Commit(draft, out.Settings, time.Now())
 	out.Changes.Restarted = r.memoryLost
 	r.passedOver.Store(len(r.unreadableRows) > 0)
 	r.memoryLost = false
 	return out, nil
+}
+
+// causeOf returns the cause of a failed snapshot. A failed reload also closes the hosts-database, which is read
+// before the leases.
+func (r *Reader) causeOf(ctx context.Context, err error) error {
+	leaseErr := err
+	if r.DatabaseLost() && !r.Lacks(kea.HookLeaseCmds) {
+		for _, leaseErr = range r.client().LeasePages(ctx, 1) {
+			break
+		}
+	}
+	if errors.Is(leaseErr, kea.ErrNoLeaseManager) {
+		return kea.ErrNoLeaseManager
+	}
+	return err
 }
 
 // fill performs the steps of a snapshot, except for the commit.

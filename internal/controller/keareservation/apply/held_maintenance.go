@@ -29,7 +29,7 @@ func MaintainHeld(ctx context.Context, set *servers.Set, existing decide.Others)
 		var err error
 		switch due := !time.Now().Before(h.Until) && !existing.HasHeir(h.Resource, h.SubnetID, h.Identifier); {
 		case due && h.Lost:
-			set.Mirror.ForgetHeld(h)
+			err = server{set.All()[i], executorOf(set, h)}.releaseLostHeld(ctx, h, existing.NamesDevice(h.Identifier))
 		case due && set.Mirror.HasHost(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}): // It may have been released with another copy.
 			err = releaseHeld(ctx, set, h, existing.NamesDevice(h.Identifier))
 		case h.Lost:

@@ -58,6 +58,14 @@ func Observe(set *servers.Set, desired decide.Desired) (Observation, error) {
 			o.Servers = append(o.Servers, decide.ServerPlan{Name: s.Name, State: decide.Unknown, Message: v.errs[s.Name].Error()})
 		}
 	}
+	if o.State == decide.AwaitingLease && !o.Releases { // This follows AwaitLease, so that no change of the pools is missed.
+		full := func(name string, subnetID uint32) []kea.Pool {
+			return v.servers[slices.IndexFunc(v.servers, func(s *servers.Server) bool { return s.Name == name })].FullPools(subnetID)
+		}
+		if message := decide.PoolsExhausted(v.stores, desired, full); message != "" {
+			o.State, o.Message = decide.NoLeaseToPin, message
+		}
+	}
 	for _, v := range v.stores {
 		if v.Primary && v.SubnetFound {
 			options, _ := e.mirror.SubnetOptions(v.Server, v.Subnet.ID)

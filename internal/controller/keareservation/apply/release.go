@@ -123,7 +123,7 @@ func (e *executor) release(ctx context.Context) error {
 	})
 	op := servers.OperationDelete
 	for i, step := range e.accepted.steps {
-		if step.Old != nil && decide.IsHeld(&step.Want) {
+		if step.Action != decide.Remove && decide.IsHeld(&step.Want) {
 			op = servers.OperationHold
 		} else if step.Old != nil {
 			e.accepted.steps[i].Want = *step.Old // The log names the addresses that were freed.
@@ -160,6 +160,9 @@ func (e *executor) newHold() (ownership.Hold, bool) {
 // releaseCopy deletes a copy, or updates it to the host that stays in Kea. hold may be the zero value. Kea
 // refuses to update a host of a subnet that it no longer has.
 func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.Hold) error {
+	if c.Lost {
+		return s.holdLost(ctx, c, hold)
+	}
 	step := decide.Step{Store: c.Store, Action: decide.Remove, Want: c.Host}
 	rest, stays := decide.Unreserved(c.Host, s.desired.OptionData)
 	if _, marked := ownership.OwnerOf(&c.Host); marked && !hold.Until.IsZero() {
@@ -267,7 +270,7 @@ func (s server) leftovers(ctx context.Context) ([]decide.Copy, error) {
 			left = append(left, decide.Copy{Store: at, Host: kea.Reservation{SubnetID: k.SubnetID, Identifier: k.ID}})
 		}
 	}
-	if len(left) > 0 {
+	if left = append(left, s.lostCopies()...); len(left) > 0 {
 		return left, nil
 	}
 	return nil, s.confirmNothingRemains(ctx)

@@ -78,7 +78,7 @@ func describe(r *kea.Reservation, me ownership.Owner) string {
 		id += " as a global reservation"
 	}
 	if owner, marked := ownership.OwnerOf(r); marked {
-		id += ", which belongs to " + owner.NameFor(me, "KeaReservation") + heldUntil(r)
+		id += ", which belongs to " + owner.NameFor(me, "KeaReservation") + heldUntil(r, me)
 	}
 	return id
 }

@@ -37,10 +37,10 @@ func (s *situation) takes(r *kea.Reservation) bool { return s.verdict(r) == owne
 func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict ownership.Verdict) *finding {
 	owner, _ := ownership.OwnerOf(r)
 	f := &finding{state: OwnedByAnother, server: server.name()}
-	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.desired.Device, s.desired.Subnet, owner.NameFor(s.owner, "KeaReservation")+heldUntil(r))
+	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.desired.Device, s.desired.Subnet, owner.NameFor(s.owner, "KeaReservation")+heldUntil(r, s.owner))
 	switch verdict {
 	case ownership.OwnedByAnother:
-		if IsHeld(r) {
+		if isHeldBy(r, s.owner) {
 			f.state = HeldForAnother
 		}
 	case ownership.OwnedBySibling:

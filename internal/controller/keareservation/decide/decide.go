@@ -182,8 +182,8 @@ func checkAwaitingLease(s *situation) *finding {
 		f.state, f.message = NoLeaseToPin, why
 	case s.desired.setsMore() && s.changes[0].deferred != "":
 		f.message += " (the other fields are written with the address, because an earlier reservation is harmful: " + s.changes[0].deferred + ")"
-	case s.desired.Family == kea.DHCPv6 && s.desired.Device.Type == kea.TypeHWAddress:
-		f.message += NoLeaseShowsMAC
+	default:
+		f.message += noLeaseHint(s.servers, s.desired)
 	}
 	known := false
 	for _, c := range s.changes {
@@ -218,7 +218,7 @@ func checkConflict(s *situation) *finding {
 		for _, a := range s.addresses {
 			if holder := server.holder(a); holder != nil {
 				return &finding{state: AddressConflict, server: server.name(), steps: s.restoreLastGood(),
-					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, describe(holder, s.owner), conflictRemedy(s.desired.names(), holder, s.owner))}
+					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, describe(holder, s.owner), s.conflictRemedy(server, holder))}
 			}
 		}
 	}
@@ -255,9 +255,13 @@ func moveRemedy(n *Names) string {
 }
 
 // conflictRemedy returns the remedy for an address that another host has.
-func conflictRemedy(n *Names, holder *kea.Reservation, me ownership.Owner) string {
-	if IsHeld(holder) {
+func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) string {
+	n, me := s.desired.names(), s.owner
+	if isHeldBy(holder, me) {
 		return "wait until then, or choose " + n.AnotherAddress
+	}
+	if c := server.primary.Settings.Configuration; c != nil && !c.AddressesUnique && !IsHeld(holder) {
+		return "the provider reserves an address for only one device, even with ip-reservations-unique: false; choose " + n.AnotherAddress
 	}
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
 		return moveRemedy(n) + "; to swap two addresses, move one " + n.Kind + " to a free address, wait until both are Ready, and then set its final address"

@@ -24,12 +24,22 @@ func IsHeld(r *kea.Reservation) bool {
 	return held
 }
 
+// isHeldBy reports whether a reservation has a hold that the provider of an owner's cluster will release.
+func isHeldBy(r *kea.Reservation, me ownership.Owner) bool {
+	owner, _ := ownership.OwnerOf(r)
+	return IsHeld(r) && owner.Cluster == me.Cluster
+}
+
 // heldUntil returns the end of a message about a held reservation, or "" for any other reservation.
-func heldUntil(r *kea.Reservation) string {
-	if h, held := ownership.HoldOf(r.UserContext); held {
+func heldUntil(r *kea.Reservation, me ownership.Owner) string {
+	switch h, held := ownership.HoldOf(r.UserContext); {
+	case !held:
+		return ""
+	case isHeldBy(r, me):
 		return " (deleted; the reservation is released at " + h.Until.Format(time.RFC3339) + ")"
+	default:
+		return " (deleted; the release is due at " + h.Until.Format(time.RFC3339) + ", but happens only if that cluster still runs the provider)"
 	}
-	return ""
 }
 
 // HeldInTheWay returns the held reservations that the resource's namespace no longer needs, because the

@@ -48,8 +48,3 @@ func sharedRowState(f kea.Family) (_ State, remedy string) {
 	}
 	return MayServeDHCPv6, dhcpv6Remedy
 }
-
-// NoLeaseShowsMAC explains why a DHCPv6 client may have a lease that Kea cannot attribute to its
-// hardware address (Kea ARM, "MAC/Hardware Addresses in DHCPv6").
-const NoLeaseShowsMAC = " (a DHCPv6 lease shows the MAC address only if the client uses a link-layer DUID or the relay adds option 79; " +
-	"for any other client, create a KeaReservation6 with spec.forProvider.identifier instead of hwAddress)"

@@ -234,7 +234,7 @@ func (s *situation) nameOther(server serverViews, h *kea.Reservation) string {
 		name = fmt.Sprintf("the reservation of %s in %s", h.Identifier, prefix)
 	}
 	if owner, marked := ownership.OwnerOf(h); marked {
-		name += ", which belongs to " + owner.NameFor(s.owner, "KeaReservation") + heldUntil(h)
+		name += ", which belongs to " + owner.NameFor(s.owner, "KeaReservation") + heldUntil(h, s.owner)
 	}
 	return name
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
 )
 
 // noneYet is the hardware address that hypervisors report until an interface has a real one.
@@ -91,7 +92,18 @@ func (s *situation) note() string {
 	if l := s.occupant(); l != nil {
 		notes = append(notes, Occupied(*l))
 	}
+	if text := s.stranded(); text != "" {
+		notes = append(notes, text)
+	}
 	return strings.Join(notes, "; ")
+}
+
+// stranded explains that the device's own lease under another subnet ID blocks an address to reserve, or returns "".
+func (s *situation) stranded() string {
+	if l := s.leaseAmong(func(v *View) []kea.Lease { return v.Stranded }); l != nil {
+		return selection.Stranded(*l)
+	}
+	return ""
 }
 
 // occupant returns another device's lease of an address to reserve, or nil.

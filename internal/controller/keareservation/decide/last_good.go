@@ -8,6 +8,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // restoreLastGood returns steps that restore the previous reservation on every server that has lost
@@ -69,6 +70,11 @@ func (s *situation) lastGood(v *View) *kea.Reservation {
 	// LastObserved has no ownership marker. The new marker lists the fields that the desired state
 	// manages, so that removing one of them from the spec still removes it from Kea.
 	return new(merged(*last, v.Subnet.ID, last.Addresses(), s.managedIn(last), s.owner))
+}
+
+// LastGood returns the reservation that a store has lost, or nil if none is known.
+func LastGood(v View, desired Desired, owner ownership.Owner) *kea.Reservation {
+	return (&situation{desired: desired, owner: owner}).lastGood(&v)
 }
 
 // managedIn returns a desired state with the values that last has in the managed fields.

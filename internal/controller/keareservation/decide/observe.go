@@ -42,6 +42,12 @@ type Observation struct {
 	Occupant *kea.Lease
 	// Unattributed is an active lease of the address that may or may not be the device's, or nil.
 	Unattributed *kea.Lease
+	// Stranded explains that the device's own lease under another subnet ID blocks the address, or is "".
+	Stranded string
+	// NoLeaseHint ends a message about a missing Lease. It may be empty.
+	NoLeaseHint string
+	// IgnoresClientID means that match-client-id is known to be false.
+	IgnoresClientID bool
 	// LostOptions names the opaque options that the reservation was restored without.
 	LostOptions []string
 	// Retained is History.Retained for the next observation.
@@ -78,7 +84,8 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		// Unreachable servers count too. Otherwise every outage would change the status.
 		lastKnown := situation{desired: desired, owner: owner, allViews: views, servers: all}
 		lastKnown.setAddresses(o.Addresses)
-		o.Cautions = lastKnown.warnings()
+		o.Cautions, o.NoLeaseHint = lastKnown.warnings(), noLeaseHint(all, desired)
+		o.IgnoresClientID = all[0].primary.Machine != nil && !all[0].primary.Machine.Site.Subnets[0].MatchClientID
 	}
 	available, unavailable := split(views)
 	for _, s := range append(byServer(available), byServer(unavailable)...) {
@@ -103,6 +110,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	s := situation{desired: Desired{Spec: Spec{Family: desired.Family, Device: desired.Device}, Rights: Rights{Grant: desired.Grant}}, owner: owner, views: available, servers: byServer(available)}
 	s.setAddresses(o.Addresses)
 	o.Occupant, o.Unattributed = s.occupant(), s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
+	o.Stranded = s.stranded()
 	if o.Observed != nil {
 		s.setAddresses(o.Observed.Addresses())
 		if f := cmp.Or(checkDevice(&s), checkHonored(&s)); f != nil {

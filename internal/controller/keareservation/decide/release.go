@@ -21,6 +21,8 @@ type Copy struct {
 	MayHaveOtherFamily bool
 	// Unreadable means that Host is only the last known content of a host that Kea can no longer read.
 	Unreadable bool
+	// Lost means that the store no longer has the host.
+	Lost bool
 }
 
 // Remains returns the copies of a device's reservation that an owner still has to remove. These are

@@ -121,9 +121,9 @@ var states = [...]map[State]Info{kea.DHCPv4: statesOf(kea.DHCPv4), kea.DHCPv6: s
 
 func statesOf(f kea.Family) map[State]Info {
 	n := NamesOf(f)
-	reserveNow := n.AddressField
-	if f == kea.DHCPv4 {
-		reserveNow += " or spec.forProvider.allocate"
+	reserveNow := n.AddressField + " or spec.forProvider.allocate"
+	if f == kea.DHCPv6 { // Kea may never see the MAC address.
+		reserveNow = n.AddressField + " in a " + n.Kind + " that names the device's DUID"
 	}
 	return map[State]Info{
 		Reserved: {UpToDate: true, Reason: string(Reserved), Server: serverReserved},

@@ -31,6 +31,7 @@ const (
 	reasonHAServerName   = "HAServerName"
 	reasonLeasesLost     = "LeasesLostAtRestart"
 	reasonLifetimes      = "LifetimeMismatch"
+	reasonMayBeIgnored   = "MayBeIgnored"
 	reasonNestedSubnet   = "NestedSubnet"
 	reasonNetwork        = "SharedNetworkConflict"
 	reasonOptionProblem  = "OptionProblem"
@@ -49,7 +50,7 @@ func (s *situation) warnings() []Warning {
 			continue
 		}
 		for _, w := range slices.Concat(
-			leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
+			s.selectorWarnings(v), leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
 			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), s.lifetimeWarnings(v),
 		) {
 			switch {
@@ -62,6 +63,25 @@ func (s *situation) warnings() []Warning {
 		}
 	}
 	return append(severe, others...)
+}
+
+// selectorWarnings reports a relay or an interface whose clients Kea does not serve from the intended subnet.
+func (s *situation) selectorWarnings(v *View) (out []Warning) {
+	if v.Configuration == nil {
+		return nil
+	}
+	outline := v.Config.Outline()
+	outline.SharedNetwork = v.network(s.desired)
+	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface, InterfaceID: v.Config.InterfaceID}.Or(v.Networks[outline.SharedNetwork].Selector)
+	if problem := findings.UnlistedInterface(v.Configuration.Globals, selector.Interface); problem != "" {
+		out = append(out, Warning{Reason: reasonMayBeIgnored, Message: fmt.Sprintf(
+			"on server %s, %s: add the interface in Kea's configuration file, or correct the subnet's interface", v.Server, problem)})
+	}
+	if contest, found := findings.ContestOf(v.Configuration, kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix.Masked()}, selector, outline); found {
+		out = append(out, Warning{Reason: reasonMayBeIgnored, IsFinding: true, Message: fmt.Sprintf(
+			"on server %s, %s: %s", v.Server, contest.Describe(s.name), findings.ContestRemedy)})
+	}
+	return out
 }
 
 // leaseWarnings reports a server that would delete the subnet's leases before the subnet is restored.

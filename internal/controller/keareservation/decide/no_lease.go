@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// NoLeaseShowsMAC explains why a DHCPv6 client may have a lease that Kea cannot attribute to its
+// hardware address (Kea ARM, "MAC/Hardware Addresses in DHCPv6").
+const NoLeaseShowsMAC = " (a DHCPv6 lease shows the MAC address only if the client uses a link-layer DUID or the relay adds option 79; " +
+	"for any other client, create a KeaReservation6 with spec.forProvider.identifier instead of hwAddress)"
+
+// NeedsInterface is the remedy for a DHCPv6 client that no relay serves (Kea ARM, "IPv6 Subnet Selection").
+const NeedsInterface = "if the machine is on Kea's own link, set interface in the KeaSubnet6 or in Kea's subnet"
+
+// noLeaseHint returns the end of a message about a device without an active lease: the reasons why the device may
+// be running nevertheless. It returns "" if there are none.
+func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
+	for _, server := range servers {
+		if l := server.primary.Unreclaimed; l != nil {
+			end, _ := l.Expires()
+			return fmt.Sprintf(" (its lease of %s ended at %s, but Kea has not reclaimed that lease; if the device is running, check the clock of server %s)",
+				l.IPAddress, end.UTC().Format(time.RFC3339), server.name())
+		}
+	}
+	if desired.Family == kea.DHCPv4 {
+		return ""
+	}
+	if v := servers[0].primary; v.Settings.Configuration == nil || v.Settings.Configuration.Selectors[v.Subnet.ID].IsZero() {
+		hint = " (" + NeedsInterface + ")"
+	}
+	if desired.Device.Type == kea.TypeHWAddress {
+		hint += NoLeaseShowsMAC
+	}
+	return hint
+}
+
+// PoolsExhausted explains that no reachable server has a free address for a device, or returns "". full returns the
+// full pools of a server's subnet.
+func PoolsExhausted(views []View, desired Desired, full func(server string, subnetID uint32) []kea.Pool) (message string) {
+	available, _ := split(views)
+	for _, server := range byServer(available) {
+		pools := full(server.name(), server.primary.Subnet.ID)
+		if len(pools) == 0 {
+			return ""
+		}
+		open := server.openPools(desired.Device)
+		if len(open) == 0 || slices.ContainsFunc(open, func(p kea.Pool) bool { return !slices.Contains(pools, p) }) {
+			return ""
+		}
+		message = fmt.Sprintf("pool %s of %s is full, so the device cannot get a lease there: enlarge the pool, or set %s to a free address outside the pool",
+			listText(pools[:min(len(pools), maxPrefixes)]), server.primary.Subnet.Prefix, desired.names().AddressField)
+	}
+	return message
+}
+
+// openPools returns the pools of the subnet that may admit a device.
+func (s serverViews) openPools(device kea.Identifier) (out []kea.Pool) {
+	if s.primary.Machine == nil {
+		for _, p := range s.primary.Pools {
+			out = append(out, p.Range)
+		}
+	}
+	for _, f := range s.forecasts(device) {
+		for _, o := range f.predict() {
+			if o.SubnetID == f.subnet.ID {
+				out = append(out, o.Pools...)
+			}
+		}
+	}
+	return out
+}

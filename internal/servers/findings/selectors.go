@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A Contest is a pair of subnets that are configured for the same clients. Kea selects only the winner, which has the
+// lower ID.
+type Contest struct {
+	Winner, Loser kea.Subnet
+	// Clients is the result of kea.Selector.Overlap.
+	Clients string
+}
+
+// ContestRemedy is the remedy for a Contest.
+const ContestRemedy = "put the subnets into one shared network, or give each its own relay or interface"
+
+// Describe names the subnets with a function.
+func (c Contest) Describe(name func(kea.Subnet) string) string {
+	return fmt.Sprintf("Kea selects %s, not %s, for the clients of %s", name(c.Winner), name(c.Loser), c.Clients)
+}
+
+// ContestOf returns the contest between a subnet and the rival with the lowest ID, and whether there is a rival. The
+// configuration need not contain the subnet.
+func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outline kea.Outline) (out Contest, found bool) {
+	if selector.IsZero() {
+		return out, false
+	}
+	var lowest uint32
+	for id, other := range c.Selectors {
+		if id == sub.ID || found && id > lowest {
+			continue
+		}
+		clients := selector.Overlap(other)
+		if clients == "" || outline.SharedNetwork != "" && outline.SharedNetwork == c.Outlines[id].SharedNetwork {
+			continue
+		}
+		rival := kea.Subnet{ID: id, Prefix: c.Subnets[id].Prefix}
+		contest, first := Contest{rival, sub, clients}, c.Outlines[id]
+		if sub.ID < id {
+			contest, first = Contest{sub, rival, clients}, outline
+		}
+		// A subnet with client classes passes the other clients on.
+		if rival.Prefix.IsValid() && len(first.Admitted)+len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0 {
+			out, found, lowest = contest, true, id
+		}
+	}
+	return out, found
+}
+
+// LostContest describes the clients of a subnet for which Kea selects another subnet, or returns "".
+func LostContest(c *kea.Configuration, sub kea.Subnet) string {
+	if contest, found := ContestOf(c, sub, c.Selectors[sub.ID], c.Outlines[sub.ID]); found && contest.Loser == sub {
+		return contest.Describe(func(sub kea.Subnet) string { return sub.Prefix.String() })
+	}
+	return ""
+}
+
+// checkSelectors needs the Document, which only the commands read, because its cost is quadratic.
+func checkSelectors(s *Server) []Finding {
+	if document(s) != "" {
+		return nil
+	}
+	var items []string
+	for _, sub := range s.sortedSubnets() {
+		if text := LostContest(s.Configuration, sub); text != "" {
+			items = append(items, text)
+		}
+	}
+	return Listing(items, "subnet", Finding{
+		Severity: Warning, Message: "subnets list the same relay or interface, and Kea selects only the one with the lowest ID", Remedy: ContestRemedy,
+	})
+}
+
+// UnlistedInterface explains that Kea does not listen on the interface of a subnet, or returns "". CheckServing reports
+// a server without any interface.
+func UnlistedInterface(globals kea.Globals, name string) string {
+	if name == "" || len(globals.Interfaces) == 0 || slices.Contains(globals.Interfaces, name) || slices.Contains(globals.Interfaces, "*") {
+		return ""
+	}
+	return fmt.Sprintf("interface %q is not in interfaces-config, so Kea does not answer the clients on that link", name)
+}

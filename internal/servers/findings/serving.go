@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// maxPause is how long DHCP may be paused before that is an error. With Kea's defaults, a server that starts
+// without its partner waits for one minute.
+const maxPause = 2 * time.Minute
+
+// CheckServing finds the reasons why a server answers no client, or none on some interfaces.
+func CheckServing(s *Server) []Finding {
+	var out []Finding
+	ignoresAll := func(cause, remedy, paste string) {
+		out = append(out, Finding{Severity: Error, Silent: true, Message: "Kea answers no client, because " + cause, Remedy: remedy, Paste: paste})
+	}
+	if s.Configuration != nil && len(s.Configuration.Globals.Interfaces) == 0 {
+		ignoresAll("interfaces-config lists no interface", "list the interfaces that receive DHCP requests in "+s.file(), `"interfaces-config": {"interfaces": ["INTERFACE"]}`)
+	}
+	switch {
+	case s.Disabled == kea.DisabledByUser:
+		ignoresAll("dhcp-disable is in effect", "unless the server is in maintenance, send dhcp-enable", s.shellCommand("dhcp-enable", ""))
+	case s.Disabled == kea.DisabledByDatabase:
+		ignoresAll("it has lost a database", "restore the database, which Kea's log names", "")
+	case s.Disabled == "", slices.ContainsFunc(s.HA, func(r kea.HAStatus) bool { return r.State == "backup" }):
+	case s.DisabledFor > maxPause:
+		ignoresAll("high availability or another program keeps DHCP paused", "check dhcp-state and the high-availability state in status-get", "")
+	default:
+		out = append(out, Finding{
+			Severity: Warning, Message: "Kea answers no client at the moment, because high availability or the provider has paused DHCP",
+			Remedy: "check again in a minute",
+		})
+	}
+	return append(out, Listing(s.SocketErrors, "socket", Finding{
+		Severity: Error, Silent: !s.mayHaveSocket(), Message: "Kea could not open its DHCP sockets",
+		Remedy: "bring the interface up, free the port, or list only the interfaces in use in interfaces-config, and then reload Kea",
+	})...)
+}
+
+// mayHaveSocket reports whether any interface may be free of socket errors. Kea lists no open sockets. With "*", it
+// also reports the unused interfaces that are down.
+func (s *Server) mayHaveSocket() bool {
+	interfaces := []string{"*"}
+	if s.Configuration != nil {
+		interfaces = s.Configuration.Globals.Interfaces
+	}
+	words := strings.FieldsFunc(strings.Join(s.SocketErrors, " "), func(r rune) bool { return r == ' ' || r == ',' })
+	return slices.ContainsFunc(interfaces, func(name string) bool {
+		return !slices.Contains(words, name) && (name != "*" || !slices.Contains(words, "bind"))
+	})
+}
+
+// AnswersNobody reports whether a server is known to answer no client at all.
+func AnswersNobody(s *Server) bool {
+	return slices.ContainsFunc(CheckServing(s), func(f Finding) bool { return f.Silent })
+}

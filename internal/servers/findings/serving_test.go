@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func TestServingProblems(t *testing.T) {
+	const down, taken = "the interface eth1 is down", "Failed to open socket on interface eth1, reason: Failed to bind socket 16 to 10.0.0.1/port=67"
+	sockets := func(socketError string, interfaces ...string) func(*Server) {
+		return func(s *Server) {
+			s.SocketErrors, s.Configuration.Globals.Interfaces = []string{socketError}, interfaces
+		}
+	}
+	paused := func(d time.Duration, state string) func(*Server) {
+		return func(s *Server) {
+			s.Disabled, s.DisabledFor, s.HA = kea.DisabledByProgram, d, []kea.HAStatus{{State: state}}
+		}
+	}
+	for name, tc := range map[string]struct {
+		change  func(*Server)
+		problem string
+		silent  bool
+	}{
+		"OnlyInterfaceDown":     {sockets(down, "eth1"), down, true},
+		"OneInterfaceDown":      {sockets(down, "eth1", "eth10"), down, false},
+		"WildcardInterfaceDown": {sockets(down, "*"), down, false},
+		"WildcardPortTaken":     {sockets(taken, "*"), taken, true},
+		"Synchronizing":         {paused(time.Minute, "syncing"), "", false},
+		"StuckWaiting":          {paused(3*time.Minute, "waiting"), "keeps DHCP paused", true},
+		"BackupServer":          {paused(time.Hour, "backup"), "", false},
+		"Terminated":            {func(s *Server) { s.HA = []kea.HAStatus{{State: "terminated"}} }, "no longer exchange leases", false},
+		"PartnerNotListed":      {func(s *Server) { s.HA = []kea.HAStatus{{State: "hot-standby", PeerName: "kea2"}} }, "partner kea2", false},
+	} {
+		s := healthy("kea1")
+		tc.change(s)
+		got := strings.Join(Problems(s, []*Server{s}), "; ")
+		if !strings.Contains(got, tc.problem) || (got == "") != (tc.problem == "") || AnswersNobody(s) != tc.silent {
+			t.Errorf("%s: got %q, silent %t; want %q, silent %t", name, got, AnswersNobody(s), tc.problem, tc.silent)
+		}
+	}
+}
+
+// The reference must name Healthy and the warnings for exactly the checks that run there.
+func TestStatusIsDocumented(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/reference/commands.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range checks {
+		row := regexp.MustCompile("(?m)^\\| `" + c.code + "` \\|.*\\|(.*)\\|$").FindStringSubmatch(string(page))
+		if row == nil || strings.Contains(row[1], "`Healthy`") != c.inHealthy || c.inStatus && !strings.Contains(row[1], "warnings") {
+			t.Errorf("check %s has inHealthy %t and inStatus %t: update its row in docs/reference/commands.md", c.code, c.inHealthy, c.inStatus)
+		}
+	}
+}

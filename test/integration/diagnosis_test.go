@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// A proxy's Date header hides Kea's clock, so the provider sees an ended lease that Kea does not reclaim.
+func TestClockBehindProxy(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Extra: object{"expired-leases-processing": object{"reclaim-timer-wait-time": 0}}})
+	r, end := fx.reservation("vm1", params{HWAddress: mac}), time.Now().Add(-2*time.Hour).UTC()
+	fx.create(r)
+	fx.await(r, notReady(v1alpha1.ReasonAwaitingLease, "")...)
+	fx.command("lease4-add", object{"ip-address": addressOf(100), "hw-address": mac, "valid-lft": 3600, "expire": end.Unix()})
+	fx.await(r, unready(v1alpha1.ReasonAwaitingLease, "ended at "+end.Format(time.RFC3339)), confirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "check the clock"))
+	fx.command("leases-reclaim", object{"remove": false})
+	fx.await(r, unready(v1alpha1.ReasonAwaitingLease, subnet+": the address is reserved as soon as"))
+}
+
+func TestRemediesFitKeasSettings(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{HostsUnique: new(false), Extra: object{"match-client-id": false}})
+	first, second := fx.created(fx.numbered(1)), fx.reservation("second", params{HWAddress: macOf(2), IPAddress: addressOf(1)})
+	fx.create(second)
+	fx.await(second, notReady(v1alpha1.ReasonAddressConflict, "only one device, even with ip-reservations-unique: false")...)
+	for n := range 2 {
+		fx.command("lease4-add", object{"ip-address": addressOf(100 + n), "hw-address": macOf(1), "client-id": fmt.Sprint("01:0", n)})
+	}
+	fx.await(first, confirmed(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "match-client-id is already false"))
+}
+
+func TestNoDHCPv6Lease(t *testing.T) {
+	t.Parallel()
+	fx, _ := newRelayed6(t, testenv.KeaOptions{})
+	fixed, waiting := fx.created6(fx.reservation6("fixed", macOf(1), ip6("33"))), fx.reservation6("waiting", macOf(2))
+	fx.create(waiting)
+	fx.await(fixed, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "link-layer DUID"))
+	fx.await(waiting, unready(v1alpha1.ReasonAwaitingLease, "set interface"), unready(v1alpha1.ReasonAwaitingLease, "that names the device's DUID"))
+}
+
+func TestOverdueHoldOfFormerCluster(t *testing.T) {
+	t.Parallel()
+	s := newSuite(t, &shared.environment, lifecycleKinds[0])
+	for n, left := range []time.Duration{-time.Hour, time.Hour} {
+		hold := ownership.Hold{Since: time.Now().Add(-2 * time.Hour), Until: time.Now().Add(left)}
+		s.put(kea.Reservation{Identifier: kea.HWAddress(macOf(n)), IPAddress: addr(addressOf(50 + n)), UserContext: ownership.WithHold(s.marked(fmt.Sprint("prod/vm", n)), hold)})
+	}
+	r := s.static("new", addressOf(50))
+	s.create(r)
+	s.await(r, notReady(v1alpha1.ReasonAddressConflict, "only if that cluster still runs the provider): choose another spec.forProvider.ipAddress, or remove")...)
+	if list := s.listOrphans(); !strings.Contains(list, "prod/vm0") || strings.Contains(list, "prod/vm1") {
+		t.Errorf("want only the overdue hold, got %s", list)
+	}
+}
+
+// Only the users of a ProviderConfig can read its spec.
+func TestErrorNamesURLOfProviderConfig(t *testing.T) {
+	t.Parallel()
+	address, err := testenv.FreeAddress()
+	if err != nil {
+		t.Fatal(err)
+	}
+	fx := bareFixture(t, "http://"+address+"?token=secret")
+	fx.create(&v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: fx.namespace}, Spec: fx.config().Spec.ProviderConfigSpec})
+	n := fx.network("web", v1alpha1.KeaSubnetParameters{})
+	n.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind
+	fx.create(n)
+	fx.await(n, unready(v1alpha1.ReasonUnreachable, "server kea1 at http://"+address+": cannot reach"))
+}
+
+func TestConflictingServerRemoved(t *testing.T) {
+	t.Parallel()
+	o := subnetWithID(1)
+	o.Subnets[0].Reservations = []object{{"hw-address": other, "ip-address": addressOf(1)}}
+	second := v1alpha1.Server{Name: "kea2", URL: testenv.StartKea(t, o).URL}
+	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = append(c.Spec.Servers, second) })
+	fx.awaitServing("2/2")
+	r := fx.numbered(1)
+	fx.create(r)
+	fx.await(r, notReady(v1alpha1.ReasonAddressConflict, "kea2")...)
+	fx.checkQuiet(r)
+	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	fx.await(r, replicated...)
+}

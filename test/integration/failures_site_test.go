@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+	"github.com/vitistack/provider-kea/internal/testenv/relay6"
+)
+
+// A siteSetup selects the servers of a failingSite.
+type siteSetup int
+
+const (
+	oneServer siteSetup = iota
+	withLogin
+	withDatabase
+	withStandby
+	withDHCPv6
+)
+
+// A failingSite has one machine with a reserved address outside the pool.
+type failingSite struct {
+	relayedSite
+
+	standby *testenv.Kea
+	dhcp6   *fixture
+	relay6  *relay6.Relay
+	machine *v1alpha1.KeaReservation
+	// boot returns an error unless a DHCP exchange gives the machine its address.
+	boot func() error
+	// subject is the object that must report the failure, and configLabel is the label of the alert.
+	subject     client.Object
+	configLabel string
+}
+
+func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSite {
+	t.Helper()
+	s := &failingSite{}
+	s.relay = testenv.NewRelay(t, 2)
+	options := func(n int) testenv.KeaOptions {
+		o := poolOfThree()
+		o.PersistLeases, o.WaitsForPartner = true, true
+		s.relay.Configure(n, &o)
+		return o
+	}
+	o := options(0)
+	switch setup {
+	case withLogin:
+		o.Username, o.Password = "crossplane", "current"
+	case withDatabase:
+		o.Postgres = postgres(t)
+	}
+	if setup == withStandby {
+		keas := testenv.StartKeaPair(t, testenv.HotStandby, o, options(1))
+		s.fixture, s.standby = env.newFixture(t, keas[0]), keas[1]
+	} else {
+		s.fixture = env.newFixture(t, testenv.StartKea(t, o))
+	}
+	s.look(s.kea, o.Username, o.Password)
+	pc := s.config()
+	switch setup {
+	case withLogin:
+		s.secret("login", map[string]string{"username": o.Username, "password": o.Password})
+		s.secret("outdated", map[string]string{"username": o.Username, "password": "former"})
+		s.credentials(pc)
+	case withStandby:
+		pc.Spec.Servers = append(pc.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: s.standby.URL})
+	case withDHCPv6:
+		var o6 testenv.KeaOptions
+		s.relay6 = relay6.New(t, &o6)
+		s.dhcp6 = &fixture{t: t, kea: testenv.StartKea(t, o6)}
+		pc.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: s.dhcp6.kea.URL}}}
+	}
+	s.create(pc)
+	s.machine, s.boot = s.apply(1, params{IPAddress: addressOf(50)}), s.booting(1, addressOf(50))
+	s.await(s.machine, replicated...)
+	s.subject, s.configLabel = pc, s.namespace
+	return s
+}
+
+// booting returns the DHCP exchange of the n-th machine. An empty address matches any.
+func (s *failingSite) booting(n int, want string) func() error {
+	return func() error {
+		got, err := s.relay.Lease(macOf(n), addr(addressOf(0)), time.Second)
+		if err == nil && want != "" && got != addr(want) {
+			err = fmt.Errorf("the machine gets %s, want %s", got, want)
+		}
+		return err
+	}
+}
+
+// useDHCPv6 replaces the machine with a DHCPv6 client, and waits until that client gets its address.
+func (s *failingSite) useDHCPv6(prefix, address string, link netip.Addr) {
+	r := s.reservation6("vm1", macOf(1), address)
+	r.Spec.ForProvider.Subnet = prefix
+	s.created6(r)
+	s.boot = func() error {
+		got, err := s.relay6.Lease(device6(1), link, time.Second)
+		if err == nil && got != addr(address) {
+			err = fmt.Errorf("the machine gets %s, want %s", got, address)
+		}
+		return err
+	}
+	s.awaitBoot()
+}
+
+func (s *failingSite) awaitBoot() {
+	s.t.Helper()
+	testenv.Eventually(s.t, "the machine to get its address", func(context.Context) error { return s.boot() })
+}
+
+// reload changes a server's configuration file and reloads it, which may fail. The result reverts the change.
+func (s *failingSite) reload(k *testenv.Kea, change func(*testenv.KeaOptions)) (revert func()) {
+	var before testenv.KeaOptions
+	k.EditConfig(s.t, func(o *testenv.KeaOptions) {
+		before = *o
+		o.Extra, o.Subnets = maps.Clone(o.Extra), slices.Clone(o.Subnets)
+		change(o)
+	})
+	if _, err := (&fixture{t: s.t, kea: k}).ask(s.t.Context(), "config-reload", object{}); err != nil {
+		s.t.Fatal(err)
+	}
+	return func() { s.reload(k, func(o *testenv.KeaOptions) { *o = before }) }
+}
+
+// awaitWorking waits until the machine gets its address and no alert is pending. KeaCommandsFail averages over
+// 15 minutes, so it cannot clear at once.
+func (s *failingSite) awaitWorking(p *prometheusServer) {
+	s.t.Helper()
+	s.awaitBoot()
+	s.await(s.clusterConfig(), isReady, allServe)
+	p.await(s.t, `provider_kea_server_serving{config=%q} unless on () ALERTS{config=~"%[1]s|%s",alertname!="KeaCommandsFail"}`, s.namespace, s.configLabel)
+}
+
+// awaitCondition waits until the subject has a condition, or no longer has it. A provider configuration must list the
+// condition's reason first, for kubectl.
+func (s *failingSite) awaitCondition(want is, present bool) {
+	s.t.Helper()
+	testenv.Eventually(s.t, fmt.Sprintf("%+v to be present: %t", want, present), func(ctx context.Context) error {
+		if err := s.client.Get(ctx, client.ObjectKeyFromObject(s.subject), s.subject); err != nil {
+			return err
+		}
+		var o struct{ Status xpv2.ConditionedStatus }
+		text, err := json.Marshal(s.subject)
+		if err := errors.Join(err, json.Unmarshal(text, &o)); err != nil {
+			return err
+		}
+		c := o.Status.GetCondition(want.Type)
+		_, isConfig := s.subject.(*v1alpha1.ClusterProviderConfig)
+		has := c.Status == want.Status && c.Reason == want.Reason && strings.Contains(c.Message, want.Message)
+		if has != present || has && isConfig && o.Status.Conditions[0].Reason != want.Reason {
+			return fmt.Errorf("the conditions are %+v", o.Status.Conditions)
+		}
+		return nil
+	})
+}

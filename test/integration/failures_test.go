@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// A failureCase breaks a working site in one way.
+type failureCase struct {
+	name  string
+	setup siteSetup
+	// cause breaks the site, and returns the repair. It may replace the site's machine and subject.
+	cause func(*failingSite) (repair func())
+	// want is the condition of the subject, and serving the column of the provider configuration.
+	want    is
+	serving string
+	alert   string
+}
+
+func unhealthy(message string) is {
+	return is{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, message}
+}
+
+func unready(reason xpv2.ConditionReason, message string) is {
+	return is{xpv2.TypeReady, corev1.ConditionFalse, reason, message}
+}
+
+var failureCases = []failureCase{
+	{"Disabled", oneServer, disableDHCP, unhealthy("dhcp-disable is in effect"), "0/1", "KeaNotServing"},
+	{"DisabledDHCPv6", withDHCPv6, disableDHCPv6, is{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "dhcp-disable"}, "1/1", "KeaNotServing"},
+	{"PortTaken", oneServer, takePort, unhealthy("Failed to bind socket"), "0/1", "KeaNotServing"},
+	{"NoInterface", oneServer, withGlobal("interfaces-config", object{"interfaces": []string{}}), unhealthy("lists no interface"), "0/1", "KeaNotServing"},
+	{"ReloadFailed", oneServer, failReload, unhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
+	{"ReloadFailedWithDatabase", withDatabase, failReload, unhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
+	{"Stopped", oneServer, stopKea, unready(v1alpha1.ReasonUnreachable, "(URL http://127.0.0.1:"), "0/1", "KeaConfigDown"},
+	{"PrimaryDisabled", withStandby, disableDHCP, unhealthy("server kea2: Kea does not take over"), "0/2", "KeaNotServing"},
+	{"PartnerRenumbered", withStandby, renumberStandby, unhealthy("reject each other's leases"), "2/2", "KeaServerUnhealthy"},
+	{"UndefinedClass", oneServer, restrictSubnet, unhealthy(`client class "typo" is not defined`), "1/1", "KeaServerUnhealthy"},
+	{"ReservationsIgnored", oneServer, ignoreReservations, unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet"), "1/1", "KeaReservationsNotReady"},
+	{"InterfaceNotListed", oneServer, listOtherInterface, hasWarning(v1alpha1.ReasonMayBeIgnored, `interface "lo" is not in interfaces-config`), "", "KeaSubnetsMayBeIgnored"},
+	{"TwoPrefixesOnInterface", withDHCPv6, addSecondPrefix, hasWarning(v1alpha1.ReasonMayBeIgnored, "Kea selects 2001:db8:2::/64, not 2001:db8:3::/64"), "1/1", "KeaSubnetsMayBeIgnored"},
+	{"PoolFull", oneServer, fillPool, unready(v1alpha1.ReasonNoLeaseToPin, "pool 10.123.0.100-10.123.0.102 of 10.123.0.0/24 is full"), "1/1", "KeaReservationsNotReady"},
+	{"Renumbered", oneServer, renumber, confirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "own lease of 10.123.0.50 has the former subnet-id 1"), "1/1", "KeaLeasesDiffer"},
+	{"WrongSecret", oneServer, misconfigure(wrongSecret), unready(v1alpha1.ReasonSecretUnusable, "typo"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongPassword", withLogin, misconfigure(wrongPassword), unready(v1alpha1.ReasonUnauthorized, "check username and password"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongPort", oneServer, misconfigure(wrongPort), unready(v1alpha1.ReasonUnreachable, "server kea1: cannot reach Kea: connection refused"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongScheme", oneServer, misconfigure(wrongScheme), unready(v1alpha1.ReasonUnreachable, "start the URL with http://"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongKind", oneServer, referToWrongKind, unready(v1alpha1.ReasonProviderConfigNotFound, "but a ClusterProviderConfig has that name"), "1/1", "KeaResourcesNotSynced"},
+	{"MachineInError", oneServer, mistypeMAC, unready(vitistack.ReasonError, "eth0"), "1/1", "KeaNetworkConfigurationsFailed"},
+}
+
+// TestFailures checks that a condition and an alert report each failure that costs a machine its address.
+func TestFailures(t *testing.T) {
+	t.Parallel()
+	c := borrowCluster(t)
+	c.start("--poll-state-metric=1s")
+	prometheus := startPrometheus(t, c.provider.scrape)
+	for _, tc := range failureCases {
+		t.Run(tc.name, func(t *testing.T) {
+			if !slices.Contains([]string{"Disabled", "PoolFull", "WrongKind"}, tc.name) {
+				testenv.SkipUnlessAllTests(t)
+			}
+			t.Parallel()
+			s := newFailingSite(t, c.environment, tc.setup)
+			s.awaitWorking(prometheus)
+			repair := tc.cause(s)
+			s.awaitCondition(tc.want, true)
+			if s.boot() == nil {
+				t.Error("the machine still gets its address")
+			}
+			if tc.serving != "" {
+				s.awaitServing(tc.serving)
+			}
+			prometheus.await(t, `ALERTS{alertname=%q,config=%q}`, tc.alert, s.configLabel)
+			repair()
+			s.awaitCondition(tc.want, false)
+			s.awaitWorking(prometheus)
+			s.checkNothingStale()
+		})
+	}
+	// Kea pauses DHCP while the standby synchronizes its leases, and while the provider restores subnets.
+	t.Run("HealthyRestart", func(t *testing.T) {
+		t.Parallel()
+		s := newFailingSite(t, c.environment, withStandby)
+		n := s.network("web", v1alpha1.KeaSubnetParameters{})
+		s.create(n)
+		s.await(n, replicated...)
+		s.awaitWorking(prometheus)
+		s.standby.Restart(t)
+		prometheus.await(t, `provider_kea_server_restarts_total{config=%q,server="kea2"} == 1`, s.namespace)
+		s.awaitWorking(prometheus)
+		expr := fmt.Sprintf(`absent_over_time(ALERTS{alertname=~"KeaNotServing|KeaServerUnhealthy",config=%q}[1h])`, s.namespace)
+		if _, err := query(t.Context(), prometheus.url, expr); err != nil {
+			t.Errorf("an alert was pending: %s: %v", expr, err)
+		}
+	})
+}
+
+func disableDHCP(s *failingSite) func() {
+	s.command("dhcp-disable", object{})
+	s.await(s.clusterConfig(), isReady, unhealthy("dhcp-disable"))
+	s.created(s.numbered(7)) // Writes continue.
+	return func() { s.command("dhcp-enable", object{}) }
+}
+
+func disableDHCPv6(s *failingSite) func() {
+	s.useDHCPv6(ip6("/64"), ip6("50"), addr(ip6("1")))
+	s.dhcp6.command("dhcp-disable", object{})
+	return func() { s.dhcp6.command("dhcp-enable", object{}) }
+}
+
+func takePort(s *failingSite) func() {
+	s.kea.Stop()
+	other, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: s.kea.DHCPPort()})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.kea.Start(s.t)
+	return func() {
+		other.Close()
+		s.command("config-reload", object{})
+	}
+}
+
+func stopKea(s *failingSite) func() {
+	s.kea.Stop()
+	return func() { s.kea.Start(s.t) }
+}
+
+func withGlobal(name string, value any) func(*failingSite) func() {
+	return func(s *failingSite) func() {
+		return s.reload(s.kea, func(o *testenv.KeaOptions) { o.Extra[name] = value })
+	}
+}
+
+func failReload(s *failingSite) func() {
+	return s.reload(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Pools = []string{"10.9.0.0/24"} })
+}
+
+func restrictSubnet(s *failingSite) func() {
+	return s.reload(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Extra = object{"client-classes": []string{"typo"}} })
+}
+
+func renumberStandby(s *failingSite) func() {
+	return s.reload(s.standby, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
+}
+
+func ignoreReservations(s *failingSite) func() {
+	s.subject = s.machine
+	return withGlobal("reservations-in-subnet", false)(s)
+}
+
+func listOtherInterface(s *failingSite) func() {
+	all, err := net.Interfaces()
+	i := slices.IndexFunc(all, func(in net.Interface) bool { return in.Flags&net.FlagLoopback == 0 })
+	if i < 0 {
+		s.t.Fatalf("this test needs a network interface besides the loopback interface, for example from ip link add type dummy: %v", err)
+	}
+	n := s.network("web", v1alpha1.KeaSubnetParameters{Subnet: subnet, Interface: new("lo")})
+	s.create(n)
+	s.await(n, isReady)
+	s.subject = n
+	return withGlobal("interfaces-config", object{"interfaces": []string{all[i].Name}, "dhcp-socket-type": "udp"})(s)
+}
+
+func addSecondPrefix(s *failingSite) func() {
+	add := func(id int64) *v1alpha1.KeaSubnet6 {
+		n := s.keaSubnet6(fmt.Sprint("net", id), fmt.Sprintf("2001:db8:%d::/64", id))
+		n.Spec.ForProvider.SubnetID, n.Spec.ForProvider.Interface = &id, new("lo")
+		s.create(n)
+		s.await(n, isReady)
+		return n
+	}
+	s.subject = add(3)
+	// Without a link address, Kea selects the subnet by the interface, as for a client on its own link (RFC 6221).
+	s.useDHCPv6("2001:db8:3::/64", "2001:db8:3::50", netip.IPv6Unspecified())
+	other := add(2)
+	return func() { s.delete(other) }
+}
+
+func fillPool(s *failingSite) func() {
+	r := s.apply(2, params{})
+	s.await(r, notReady(v1alpha1.ReasonAwaitingLease, "")...)
+	s.subject, s.boot = r, s.booting(2, "")
+	for n := range 3 {
+		s.lease(macOf(10+n), addressOf(100+n))
+	}
+	return func() {
+		for n := range 3 {
+			s.command("lease4-del", object{"ip-address": addressOf(100 + n)})
+		}
+	}
+}
+
+func renumber(s *failingSite) func() {
+	s.subject = s.machine
+	s.reload(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
+	return func() { s.command("lease4-del", object{"ip-address": addressOf(50)}) }
+}
+
+// misconfigure puts a mistake into the provider configuration, and adds a machine.
+func misconfigure(mistake func(*failingSite, *v1alpha1.ProviderConfigSpec)) func(*failingSite) func() {
+	return func(s *failingSite) func() {
+		pc := s.clusterConfig()
+		s.await(pc, isReady)
+		correct := pc.Spec.DeepCopy()
+		edit(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { mistake(s, pc.GetSpec()) })
+		s.awaitServing("0/1")
+		s.subject, s.boot = s.apply(2, params{IPAddress: addressOf(51)}), s.booting(2, addressOf(51))
+		return func() { edit(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec = *correct }) }
+	}
+}
+
+func wrongSecret(s *failingSite, spec *v1alpha1.ProviderConfigSpec) {
+	spec.Credentials = v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: s.namespace, Name: "typo"}}
+}
+
+func wrongPassword(_ *failingSite, spec *v1alpha1.ProviderConfigSpec) {
+	spec.Credentials.SecretRef.Name = "outdated"
+}
+
+func wrongPort(s *failingSite, spec *v1alpha1.ProviderConfigSpec) {
+	address, err := testenv.FreeAddress()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	spec.Servers[0].URL = "http://" + address
+}
+
+func wrongScheme(s *failingSite, spec *v1alpha1.ProviderConfigSpec) {
+	spec.Servers[0].URL = strings.Replace(s.kea.URL, "http:", "https:", 1)
+}
+
+func referToWrongKind(s *failingSite) func() {
+	r := s.numbered(2)
+	r.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind
+	s.create(r)
+	s.subject, s.boot, s.configLabel = r, s.booting(2, addressOf(2)), ""
+	return func() {
+		edit(s.fixture, r, func(r *v1alpha1.KeaReservation) {
+			r.Spec.ProviderConfigReference.Kind = v1alpha1.ClusterProviderConfigKind
+		})
+	}
+}
+
+func mistypeMAC(s *failingSite) func() {
+	s.networkNamespace(subnet)
+	nc := s.networkConfiguration("web", macOf(2)+"x")
+	s.create(nc)
+	// Only a pinned address survives the end of its lease, because Kea offers the pool's addresses in turn.
+	s.subject, s.boot = nc, func() error {
+		first := awaitLease(s.t.(*testing.T), s.relay, macOf(2))
+		s.awaitSnapshots(2)
+		s.command("lease4-del", object{"ip-address": first})
+		return s.booting(2, first)()
+	}
+	return func() {
+		edit(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces[0].MacAddress = macOf(2) })
+	}
+}

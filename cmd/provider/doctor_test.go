@@ -247,7 +247,7 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 
 func TestDoctorNotServing(t *testing.T) {
 	t.Parallel()
-	expectFinding(t, doctorFinds(t, 1, "serving", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{}).URL)["serving"], findings.Error, "no interface")
+	expectFinding(t, doctorFinds(t, 1, "serving", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{Interfaces: []string{}}).URL)["serving"], findings.Error, "no interface")
 	server := startServing(t, testenv.KeaOptions{})
 	if out, err := exec.Command("curl", "-H", "Content-Type: application/json", "-d", `{"command": "dhcp-disable"}`, server.URL).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -349,6 +349,12 @@ func TestGauges(t *testing.T) {
 	want := map[string]float64{
 		"provider_kea_config_up config=a daemon=":                                                           1,
 		"provider_kea_config_up config=broken daemon=":                                                      0,
+		"provider_kea_server_healthy config=a daemon= server=kea1":                                          0,
+		"provider_kea_server_healthy config=a daemon= server=kea2":                                          0,
+		"provider_kea_server_restarts_total config=a daemon= server=kea1":                                   0,
+		"provider_kea_server_restarts_total config=a daemon= server=kea2":                                   0,
+		"provider_kea_server_serving config=a daemon= server=kea1":                                          1,
+		"provider_kea_server_serving config=a daemon= server=kea2":                                          0,
 		"provider_kea_server_up config=a daemon= server=kea1":                                               1,
 		"provider_kea_server_up config=a daemon= server=kea2":                                               0,
 		"provider_kea_server_ha_state config=a daemon= server=kea1 state=hot-standby":                       2,

@@ -120,7 +120,7 @@ func (m mariadb) addDHCPv6(t *testing.T, n int) {
 
 func startReal(t *testing.T, o setup, db database) *server {
 	t.Helper()
-	options := testenv.KeaOptions{Subnets: realSubnets(o), Username: o.username, Password: o.password}
+	options := testenv.KeaOptions{Interfaces: []string{}, Subnets: realSubnets(o), Username: o.username, Password: o.password}
 	if o.tls != nil {
 		options.TLS = o.tls.ca.IssueFiles(t, t.TempDir())
 		options.TLS.RequireClientCertificate = o.wantsClients

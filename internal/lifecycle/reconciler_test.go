@@ -133,11 +133,11 @@ func TestReconcile(t *testing.T) {
 		},
 		"NoConfig": {
 			reason: "A missing provider configuration is reported and retried soon.", it: newThing(),
-			want: `; status; Ready= Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; no finalizer; soon CannotConnectToProvider`,
+			want: `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; no finalizer; soon CannotConnectToProvider`,
 		},
 		"Closing": {
 			reason: "A configuration that is being deleted accepts no new users.", it: newThing(protected), config: config(closing),
-			want: `; status; Ready= Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted; ; soon CannotConnectToProvider`,
+			want: `; status; Ready=ReconcileError Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted; ; soon CannotConnectToProvider`,
 		},
 		"ClosingUsed": {
 			reason: "A configuration that is being deleted still serves its existing users.", it: newThing(protected, existed), config: config(closing), external: fakeExternal{ready: ready},
@@ -160,7 +160,7 @@ func TestReconcile(t *testing.T) {
 		},
 		"DeleteWithoutConfig": {
 			reason: "A resource that may exist in Kea keeps its finalizer while its provider configuration is missing.", it: newThing(protected, begun, deleted),
-			want: `; status; Ready= Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; begun; soon CannotConnectToProvider`,
+			want: `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; begun; soon CannotConnectToProvider`,
 		},
 		"DeleteDenied": {reason: "A resource that is NotAllowed and was never created is deleted without a provider configuration.", it: newThing(protected, begun, denied, deleted), want: "; patch; gone; never"},
 		"DeleteInOrder": {

@@ -413,11 +413,18 @@ func TestReleaseOfLostReservation(t *testing.T) {
 			}
 			s.kea.Start(t)
 			s.awaitGone(r)
-			equal(t, "the lease is active", isLeased(t, s.at, address), tc.delay > 0)
 			if tc.delay == 0 {
 				s.expectNoHost(1)
+				// An ended lease lasts for a second after its last renewal.
+				testenv.Eventually(t, "the lease to end", func(context.Context) error {
+					if isLeased(t, s.at, address) {
+						return errors.New("the lease is active")
+					}
+					return nil
+				})
 				return
 			}
+			equal(t, "the lease is active", isLeased(t, s.at, address), true)
 			s.awaitHold(1, true)
 			s.awaitOffer(macOf(1), address, "own.efi")
 		})

@@ -353,7 +353,7 @@ func TestImportSubnet6(t *testing.T) {
 	from := []string{"--kea-url", testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}}).URL, "--kea-dhcp6-url", old.kea.URL}
 	checkImport(t, "subnet6.txt", runFor(t, 0, "", append([]string{"import"}, from...)...))
 	contains(t, "the notes", runFor(t, 0, "", append([]string{"import", "--manage"}, from...)...).stderr, "copies rapid-commit")
-	report := runFor(t, 1, "", append([]string{"doctor"}, from...)...).stdout // kea-dhcp4 has no interface.
+	report := runFor(t, 0, "", append([]string{"doctor"}, from...)...).stdout
 	if !strings.Contains(report, "a KeaSubnet6 would report no further problem") {
 		t.Errorf("doctor must accept the inherited rapid-commit:\n%s", report)
 	}

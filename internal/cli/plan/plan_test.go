@@ -106,7 +106,7 @@ func existing(n int, hostname, owner string) kea.Reservation {
 }
 
 func newKea(t testing.TB, prefix string, hosts ...kea.Reservation) *keatest.Server {
-	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.SubnetWithPool(1, prefix)}})
+	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{subnetWithFreePool(prefix, "10.0.0.250")}})
 	for _, h := range hosts {
 		k.PutReservation(kea.TargetMemory, h)
 	}
@@ -383,4 +383,11 @@ func TestHeldReservation(t *testing.T) {
 			t.Errorf("%s: got %s, want %s:\n%s", name, got, tc.want, textOf(t, report))
 		}
 	}
+}
+
+// subnetWithFreePool returns a subnet with a second pool, whose only address no test reserves.
+func subnetWithFreePool(prefix, address string) keatest.SubnetConfig {
+	s, free := keatest.SubnetWithPool(1, prefix), netip.MustParseAddr(address)
+	s.Pools = append(s.Pools, kea.Pool{First: free, Last: free})
+	return s
 }

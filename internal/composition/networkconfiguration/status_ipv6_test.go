@@ -95,7 +95,7 @@ func TestIPv6Status(t *testing.T) {
 			if c := meta.FindStatusCondition(status.Conditions, vitistack.ConditionIPv6Reserved); c != nil {
 				condition, message = string(c.Status)+" "+c.Reason, c.Message
 			}
-			if condition != tc.condition || !strings.Contains(message, tc.message) || (after > 0) != (condition == "" || strings.Contains(message, "has leased")) {
+			if condition != tc.condition || !strings.Contains(message, tc.message) || (after > 0) != (condition == "") {
 				t.Errorf("IPv6Reserved is %q with %q, postponed by %s; want %q with %q", condition, message, after, tc.condition, tc.message)
 			}
 			in := status.NetworkInterfaces[0]

@@ -169,7 +169,7 @@ func TestStatusOf(t *testing.T) {
 		"AllWithProblems": {
 			reason: "The configuration is not Ready if every server has a problem.", statuses: []servers.ServerStatus{with(fine, subnetless), with(server("kea2", servers.Up, nil), unsaved)},
 			ready:   no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText),
-			healthy: no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText), serving: "2/2",
+			healthy: no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText), serving: "1/2",
 		},
 		"DownAndUnsaved": {
 			reason: "Ready reports the problem of the serving server, not of the server that is down.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), with(server("kea2", servers.Up, nil), unsaved)},

@@ -211,7 +211,7 @@ func TestAddWithoutReading(t *testing.T) {
 		},
 		"TakenNotUnique": {
 			reason: "An address is not reserved twice even if Kea allows duplicate addresses.", config: "not-unique", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: the provider reserves an address for only one device, even with ip-reservations-unique: false; choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"NotUnique": {

@@ -77,8 +77,8 @@ const (
 	// ReasonHidesReservation means that Kea uses this reservation instead of another reservation of the
 	// same client, so edits of the other reservation have no effect. Make such edits in this resource.
 	ReasonHidesReservation xpv2.ConditionReason = "HidesReservation"
-	// ReasonMayBeIgnored means that Kea does not listen on a subnet's interface, that two subnets have
-	// the same relay or interface, or that Kea uses a reservation only with some of the client's subnets
+	// ReasonMayBeIgnored means that Kea does not listen on a subnet's interface, two subnets have
+	// the same relay or interface, or Kea uses a reservation only with some of the client's subnets
 	// or leases. Change the subnet, or delete the lease, that the message names.
 	ReasonMayBeIgnored xpv2.ConditionReason = "MayBeIgnored"
 
@@ -205,7 +205,7 @@ const (
 	// firmware's DUID and IAID, or wait until the firmware's lease expires.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
 	// ReasonAddressInUse means that the reserved address is leased to another client or under a former
-	// subnet ID, so this client gets a different address for now. Wait until that lease expires, or release it.
+	// subnet ID, so this client cannot get that address for now. Wait until that lease expires, or release it.
 	ReasonAddressInUse xpv2.ConditionReason = "AddressInUse"
 	// ReasonAddressDeclined means that a client found the reserved address in use and declined
 	// it, so Kea withholds it for decline-probation-period. Find the host that uses the address

@@ -224,6 +224,9 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 			subnet(nil, host(1, "10.123.0.5")), object{"reservations-global": true, "reservations": []object{host(2, "10.123.0.5")}},
 			"duplicate-addresses", findings.Error, "both globally and in a subnet",
 		},
+		"UnlistedInterface": {
+			subnet(object{"interface": testenv.OtherInterface(t)}), nil, "subnet-problems", findings.Warning, "not in interfaces-config",
+		},
 		"Timers": {subnet(object{"valid-lifetime": 600, "renew-timer": 900}), nil, "subnet-problems", findings.Warning, "renew-timer"},
 		"ReservedTwiceInNetwork": {
 			[]testenv.Subnet{
@@ -245,13 +248,24 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 	}
 }
 
+// send sends a command that must succeed.
+func send(t *testing.T, server *testenv.Kea, command string, arguments object) {
+	t.Helper()
+	body, err := json.Marshal(object{"command": command, "arguments": arguments})
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.Command("curl", "-H", "Content-Type: application/json", "-d", string(body), server.URL).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), `"result": 0`) {
+		t.Fatalf("%s: %v: %s", command, err, out)
+	}
+}
+
 func TestDoctorNotServing(t *testing.T) {
 	t.Parallel()
 	expectFinding(t, doctorFinds(t, 1, "serving", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{Interfaces: []string{}}).URL)["serving"], findings.Error, "no interface")
 	server := startServing(t, testenv.KeaOptions{})
-	if out, err := exec.Command("curl", "-H", "Content-Type: application/json", "-d", `{"command": "dhcp-disable"}`, server.URL).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	send(t, server, "dhcp-disable", object{})
 	if out, err := exec.Command("sh", "-c", doctorFinds(t, 1, "serving", "--kea-url", server.URL)["serving"].Paste).CombinedOutput(); err != nil {
 		t.Fatalf("the remedy failed: %v\n%s", err, out)
 	}

@@ -124,3 +124,49 @@ func TestExplainAgreesWithKea(t *testing.T) {
 		t.Errorf("want a second answer with %s, and a note, got %+v", leased, got)
 	}
 }
+
+// TestExplainNoAddress covers the reasons why a client gets no address at all.
+func TestExplainNoAddress(t *testing.T) {
+	t.Parallel()
+	const other = "02:00:00:00:00:01"
+	subnet := testenv.DefaultSubnet()
+	subnet.Pools = []string{"10.123.0.50-10.123.0.50"}
+	o := testenv.KeaOptions{Subnets: []testenv.Subnet{subnet}}
+	relay := testenv.NewRelay(t, 1)
+	relay.Configure(0, &o)
+	server := testenv.StartKea(t, o)
+	if _, err := relay.Lease(other, netip.MustParseAddr("10.123.0.1"), testenv.Patience); err != nil {
+		t.Fatal(err)
+	}
+	expect := func(status int, machine string, parts ...string) {
+		t.Helper()
+		text, notes := runCommand(t, status, "explain", machine, "--kea-url", server.URL)
+		for _, part := range parts {
+			if !strings.Contains(text+notes, part) {
+				t.Errorf("want %q in:\n%s%s", part, text, notes)
+			}
+		}
+	}
+	send(t, server, "reservation-add", object{"operation-target": "memory", "reservation": object{"subnet-id": 1, "hw-address": explained, "ip-address": "10.123.0.50"}})
+	expect(0, explained, "Next request: no address", other, "is full")
+	send(t, server, "lease4-del", object{"ip-address": "10.123.0.50"})
+	expect(0, explained, "Next request: 10.123.0.50")
+	send(t, server, "dhcp-disable", object{})
+	expect(0, explained, "Next request: no address", "send dhcp-enable")
+	server.Stop()
+	expect(2, explained, server.URL)
+}
+
+// TestExplainLinksDUID covers a DUID without a MAC address, which the machine also sends in its DHCPv4 client ID.
+func TestExplainLinksDUID(t *testing.T) {
+	t.Parallel()
+	const duid = "00:02:00:00:ab:11:67:01"
+	subnet := testenv.DefaultSubnet6()
+	subnet.Reservations = []object{{"duid": duid, "ip-addresses": []string{"2001:db8:123::10"}}}
+	dhcp4, dhcp6 := startServing(t, testenv.KeaOptions{}), startServing(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}})
+	send(t, dhcp4, "lease4-add", object{"ip-address": "10.123.0.50", "hw-address": explained, "client-id": "ff:00:00:00:01:" + duid})
+	got := explainJSON(t, explained, "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL).Devices
+	if len(got) != 2 || got[1].Answers[0].Offers[0].Address.String() != "2001:db8:123::10" {
+		t.Errorf("want both families, got %+v", got)
+	}
+}

@@ -79,3 +79,14 @@ func ReasonOf(err error) xpv2.ConditionReason {
 func IsReason(reason xpv2.ConditionReason) bool {
 	return slices.ContainsFunc(causes, func(c cause) bool { return c.reason == reason })
 }
+
+// urlReasons are the reasons that a wrong URL can cause.
+var urlReasons = []xpv2.ConditionReason{"", v1alpha1.ReasonUnreachable, v1alpha1.ReasonUnauthorized, v1alpha1.ReasonUnexpectedAnswer}
+
+// ErrorWithURL returns a server's error, which may be nil, for a reader who may see the server's URL.
+func ErrorWithURL(st servers.ServerStatus) error {
+	if st.Err == nil || st.URL == "" || !slices.Contains(urlReasons, ReasonOf(st.Err)) {
+		return st.Err
+	}
+	return fmt.Errorf("%w (URL %s)", st.Err, st.URL)
+}

@@ -7,9 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"testing"
 )
 
 // Hook libraries that tests use.
@@ -300,4 +303,15 @@ func (s Subnet) config() map[string]any {
 	}
 	maps.Copy(out, s.Extra)
 	return out
+}
+
+// OtherInterface returns the name of a network interface other than the loopback interface.
+func OtherInterface(tb testing.TB) string {
+	tb.Helper()
+	all, err := net.Interfaces()
+	i := slices.IndexFunc(all, func(in net.Interface) bool { return in.Flags&net.FlagLoopback == 0 })
+	if i < 0 {
+		tb.Fatalf("the test needs a second network interface (%v): add one with ip link add type dummy", err)
+	}
+	return all[i].Name
 }

@@ -132,6 +132,7 @@ tests:
   - {series: 'provider_kea_keareservation_conditions{config="a",condition="Ready",status="False",reason="AddressConflict"}', values: 2x800}
   - {series: 'provider_kea_keareservation_conditions{config="a",condition="Ready",status="False",reason="Refused"}', values: 1x800}
   - {series: 'provider_kea_keareservation_conditions{config="a",condition="LeaseConfirmed",status="False",reason="TwoLeases"}', values: 1x800}
+  - {series: 'provider_kea_keareservation_conditions{config="a",condition="LeaseConfirmed",status="Unknown",reason="AddressInUse"}', values: 1x800}
   - {series: 'provider_kea_orphans{config="a",pod="1"}', values: 3x12 stale}
   - {series: 'provider_kea_orphans{config="a",pod="2"}', values: _x13 5x800}
   promql_expr_test:
@@ -145,6 +146,7 @@ tests:
     eval_time: 50h
     exp_samples:
     - {labels: '{alertname="KeaLeasesDiffer",reason="TwoLeases"}', value: 1}
+    - {labels: '{alertname="KeaLeasesDiffer",reason="AddressInUse"}', value: 1}
     - {labels: '{alertname="KeaReservationsNotReady",reason="AddressConflict"}', value: 1}
     - {labels: '{alertname="KeaReservationsNotReady",reason="Refused"}', value: 1}
   alert_rule_test:
@@ -183,7 +185,7 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warning, config: a, subnet: 10.0.1.0/24}
       exp_annotations:
-        summary: "Only 10% of the allocatable addresses in 10.0.1.0/24 of a are free"
+        summary: "Subnet 10.0.1.0/24 of a has 10% of its allocatable addresses left"
         description: Once the subnet is full, new machines get no address.
         runbook: "Enlarge a pool, add a pool, or delete unused reservations. See docs/operations.md#when-a-subnet-is-nearly-full."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/operations.md#when-a-subnet-is-nearly-full

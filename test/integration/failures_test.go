@@ -164,16 +164,11 @@ func ignoreReservations(s *failingSite) func() {
 }
 
 func listOtherInterface(s *failingSite) func() {
-	all, err := net.Interfaces()
-	i := slices.IndexFunc(all, func(in net.Interface) bool { return in.Flags&net.FlagLoopback == 0 })
-	if i < 0 {
-		s.t.Fatalf("this test needs a network interface besides the loopback interface, for example from ip link add type dummy: %v", err)
-	}
 	n := s.network("web", v1alpha1.KeaSubnetParameters{Subnet: subnet, Interface: new("lo")})
 	s.create(n)
 	s.await(n, isReady)
 	s.subject = n
-	return withGlobal("interfaces-config", object{"interfaces": []string{all[i].Name}, "dhcp-socket-type": "udp"})(s)
+	return withGlobal("interfaces-config", object{"interfaces": []string{testenv.OtherInterface(s.t)}, "dhcp-socket-type": "udp"})(s)
 }
 
 func addSecondPrefix(s *failingSite) func() {

@@ -274,7 +274,7 @@ func TestImportWithServerDown(t *testing.T) {
 
 	nothing := runFor(t, 2, "", "import", "--kea-url", down.URL, "-o", "json")
 	equal(t, "the output", nothing.stdout, "")
-	contains(t, "the notes", nothing.stderr, "cannot read server kea1", "nothing was imported")
+	contains(t, "the notes", nothing.stderr, "cannot read server kea1", "(URL http://", "nothing was imported")
 }
 
 // TestImportWithoutConfigGet checks that an account that may not read the global values does not

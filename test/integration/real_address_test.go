@@ -68,7 +68,7 @@ func (fx *dualStack) awaitShown(nc *vitistack.NetworkConfiguration, condition st
 // TestStatusShowsLeasedIPv6Address follows machines that are reserved by DUID.
 func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 	t.Parallel()
-	const shared, oldDUID, newDUID = "00:02:00:00:ab:11:67:01", "00:02:00:00:ab:11:67:02", "00:02:00:00:ab:11:67:03"
+	const shared, oldDUID, newDUID, thirdDUID = "00:02:00:00:ab:11:67:01", "00:02:00:00:ab:11:67:02", "00:02:00:00:ab:11:67:03", "00:02:00:00:ab:11:67:04"
 	const eth0, eth1 = "52:54:00:67:00:01", "52:54:00:67:00:02"
 	fx := newDualStack(t)
 	nn := fx.networkNamespace(subnet)
@@ -104,7 +104,21 @@ func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 	m.duid = newDUID
 	equal(t, "the next lease", fx.lease6(m), m.address)
 	fx.awaitShown(m.nc, "True", m.address)
-	moved := fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: newDUID})
+	fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: newDUID})
+
+	t.Log("Kea does not record an early renewal, so the message advises deleting both leases.")
+	fx.bootInterface(m.mac, newDUID, 1, time.Minute)
+	m.duid = thirdDUID
+	interim = fx.bootInterface(m.mac, thirdDUID, 1, 30*time.Second)
+	fx.awaitShown(m.nc, "False: eth0: "+m.mac+" has leased "+interim.String(), interim)
+	fx.ask6("lease6-del", object{"ip-address": m.address})
+	equal(t, "the renewed lease", fx.lease6(m), interim)
+	fx.awaitSent("lease6-get-page", 3)
+	fx.awaitShown(m.nc, "False", interim)
+	fx.ask6("lease6-del", object{"ip-address": interim})
+	fx.awaitShown(m.nc, "True", fx.lease6(m))
+	equal(t, "the next lease", fx.lease6(m), m.address)
+	moved := fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: thirdDUID})
 
 	t.Log("The new KeaReservation6 is not mistaken for a restored one, whose deletion would wait.")
 	fx.delete(m.nc)

@@ -180,28 +180,28 @@ spec:
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: Only {{ $value | humanizePercentage }} of the allocatable addresses in {{ $labels.subnet }} of {{ $labels.config }} are free
+        summary: Subnet {{ $labels.subnet }} of {{ $labels.config }} has {{ $value | humanizePercentage }} of its allocatable addresses left
         description: Once the subnet is full, new machines get no address.
         runbook: "Enlarge a pool, add a pool, or delete unused reservations. See docs/operations.md#when-a-subnet-is-nearly-full."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/operations.md#when-a-subnet-is-nearly-full
 
     # A device switches to its reserved address the next time it requests a lease.
     - alert: KeaLeasesDiffer
-      expr: sum by (config, reason) (provider_kea_keareservation_conditions{condition="LeaseConfirmed",status="False"}) > 0
+      expr: sum by (config, reason) (provider_kea_keareservation_conditions{condition="LeaseConfirmed",status!="True",reason!~"NoActiveLease|LeasesUnknown"}) > 0
       for: 1d
       labels: {severity: info}
       annotations:
-        summary: "{{ $value }} machines of {{ $labels.config }} have a lease that differs from their reservation: {{ $labels.reason }}"
+        summary: "{{ $value }} machines of {{ $labels.config }} do not have their reserved address: {{ $labels.reason }}"
         description: The machines are not reachable at their reserved IPv4 addresses.
         runbook: "The KeaReservation's LeaseConfirmed condition shows both addresses. Look up its reason in docs/reference/conditions.md#keareservation-conditions."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions
 
     - alert: KeaLeases6Differ
-      expr: sum by (config, reason) (provider_kea_keareservation6_conditions{condition="LeaseConfirmed",status="False"}) > 0
+      expr: sum by (config, reason) (provider_kea_keareservation6_conditions{condition="LeaseConfirmed",status!="True",reason!~"NoActiveLease|LeasesUnknown"}) > 0
       for: 1d
       labels: {severity: info}
       annotations:
-        summary: "{{ $value }} machines of {{ $labels.config }} have a DHCPv6 lease that differs from their reservation: {{ $labels.reason }}"
+        summary: "{{ $value }} machines of {{ $labels.config }} do not have their reserved IPv6 address: {{ $labels.reason }}"
         description: The machines are not reachable at their reserved IPv6 addresses.
         runbook: "The KeaReservation6's LeaseConfirmed condition shows both addresses. Look up its reason in docs/reference/conditions.md#keareservation-conditions."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/conditions.md#keareservation-conditions

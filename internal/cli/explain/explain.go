@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/selection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -32,7 +33,7 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 			}
 		}
 		read := e.readable()
-		for _, device := range q.devices(read) {
+		for _, device := range append(q.devices(read), q.revealedDUIDs(all, read)...) {
 			if d := e.device(read, device); len(d.Answers)+len(d.Others) > 0 || slices.ContainsFunc(d.Leases, func(s ServerLeases) bool { return len(s.Leases) > 0 }) {
 				r.Devices = append(r.Devices, d)
 			}
@@ -89,7 +90,7 @@ func (e explainer) readable() (out []*findings.Server) {
 		s, name := e.set.All()[i].ForChecks(), status.Name+" of "+e.set.Family().Daemon()
 		if status.Err != nil {
 			e.Complete = false
-			e.note("Server %s could not be read: %v", name, status.Err)
+			e.note("Server %s could not be read: %v", name, connection.ErrorWithURL(status))
 			continue
 		}
 		out = append(out, s)
@@ -104,7 +105,7 @@ func (e explainer) readable() (out []*findings.Server) {
 			e.note("The leases of server %s cannot be read without %s. The answers assume that there are none.", name, kea.HookLeaseCmds)
 		}
 		for _, f := range findings.CheckServing(s) {
-			e.note("Server %s: %s.", name, f.Message)
+			e.note("Server %s: %s.", name, f.WithItems())
 		}
 	}
 	return out

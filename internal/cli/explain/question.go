@@ -64,6 +64,24 @@ func (q Question) devices(servers []*findings.Server) (out []kea.Identifier) {
 	return out
 }
 
+// revealedDUIDs returns the DUIDs that only the client IDs of DHCPv4 leases link to the device (RFC 4361).
+func (q Question) revealedDUIDs(dhcp4, dhcp6 []*findings.Server) (out []kea.Identifier) {
+	for _, s := range dhcp4 {
+		for _, l := range tracesOf(s, q.Device).leases {
+			duid := l.Identifier(kea.TypeDUID)
+			isLinked := func(s *findings.Server) bool {
+				t := tracesOf(s, q.Device)
+				return slices.ContainsFunc(t.leases, func(l kea.Lease) bool { return l.BelongsTo(duid) }) ||
+					slices.ContainsFunc(t.hosts, func(h *kea.Host) bool { return h.Identifier == duid })
+			}
+			if !duid.IsZero() && duid != q.Device && !slices.Contains(out, duid) && !slices.ContainsFunc(dhcp6, isLinked) {
+				out = append(out, duid)
+			}
+		}
+	}
+	return out
+}
+
 func delegates(r kea.Reservation, a netip.Addr) bool {
 	return slices.ContainsFunc(r.DelegatedPrefixes(), func(p kea.DelegatedPrefix) bool {
 		prefix, _ := netip.ParsePrefix(p.Prefix) // An invalid prefix contains no address.

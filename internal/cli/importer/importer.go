@@ -17,6 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
@@ -113,7 +114,7 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 	for _, set := range sets {
 		for _, status := range set.Servers() {
 			if status.Err != nil {
-				result.Unread = append(result.Unread, fmt.Errorf("cannot read server %s: %w", ofDaemon(set.Family(), status.Name), status.Err))
+				result.Unread = append(result.Unread, fmt.Errorf("cannot read server %s: %w", ofDaemon(set.Family(), status.Name), connection.ErrorWithURL(status)))
 			}
 		}
 		if from := imports.NewSource(set, o.Subnets); len(from.Servers) > 0 {

@@ -236,7 +236,7 @@ func (r *Report) addServers(set *servers.Set) {
 		if result.DatabaseUnknown {
 			r.note("Server %s may have an empty hosts-database, which cannot be detected without config-get.", server)
 		}
-		if err := statuses[i].Err; err != nil {
+		if err := connection.ErrorWithURL(statuses[i]); err != nil {
 			r.Complete, server.Error = false, printable(err.Error())
 		}
 		r.Servers = append(r.Servers, server)

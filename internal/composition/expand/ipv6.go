@@ -165,7 +165,8 @@ func (s *Situation) CanMove(r Child) bool {
 func (s *Situation) movesNow(r Child) bool {
 	ended := r.GetCondition(v1alpha1.TypeLeaseConfirmed).LastTransitionTime.Time
 	if seen := s.IPv6.lastActive[r.GetName()]; !seen.IsZero() && seen.Before(ended) {
-		ended = seen // The machine may have renewed before the provider noticed the end.
+		// The machine may have renewed before the provider noticed the end. Kea records whole seconds.
+		ended = seen.Truncate(time.Second)
 	}
 	return AddressesOf(r).Lease == "" && s.CanMove(r) && !s.IPv6.Leases[HWAddressOf(r)][0].CLTT.Before(ended)
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -129,13 +128,13 @@ func serverCondition(p *familyPlan) *metav1.Condition {
 // The KeaReservation6's own message omits the label and the annotation, without which the
 // NetworkConfiguration ignores a KeaReservation6 that the user creates.
 func awaitingIPv6Lease(nc *vitistack.NetworkConfiguration, r expand.Child, mac kea.Identifier) string {
+	const ownLink = "(on Kea's own link, the subnet must have interface set)"
 	if id := expand.IdentifierOf(r); id != mac {
-		return fmt.Sprintf("%s is waiting for a DHCPv6 lease for %s: %s", mac, id, decide.NeedsInterface)
+		return fmt.Sprintf("%s is waiting for a DHCPv6 lease for %s %s", mac, id, ownLink)
 	}
-	return fmt.Sprintf("%s is waiting for a DHCPv6 lease that shows its MAC address: %s; if the machine already has a lease, "+
-		"give the machine a link-layer DUID, enable option 79 on the relay, or create a KeaReservation6 "+
-		"with the DUID in spec.forProvider.identifier, the label %s=%s and the annotation %s=%s",
-		mac, decide.NeedsInterface, expand.LabelNetworkConfiguration, expand.LabelValue(nc.Name), expand.AnnotationMACAddress, mac)
+	return fmt.Sprintf("%s is waiting for a DHCPv6 lease that shows its MAC address %s; if the machine has a lease, "+
+		"use a link-layer DUID or relay option 79, or create a KeaReservation6 for the DUID with the label %s=%s and the annotation %s=%s",
+		mac, ownLink, expand.LabelNetworkConfiguration, expand.LabelValue(nc.Name), expand.AnnotationMACAddress, mac)
 }
 
 // waitingReason returns the reason of IPv6Reserved for the first interface that waits for a lease or
@@ -160,7 +159,9 @@ func (out *deviceReport) followIPv6Lease(s *expand.Situation, r expand.Child, ma
 	case isReserved && !other.IsZero():
 		remedy := "to reserve the leased address instead, delete KeaReservation6 " + r.GetName()
 		if s.CanMove(r) {
-			remedy = "the reserved address moves to the new DUID at the first renewal after the old lease has ended: wait, or delete the old lease in kea-dhcp6"
+			// Kea does not record an early renewal of an existing lease (Kea ARM, "Lease Caching").
+			remedy = "the reserved address moves to the new DUID at the first regular renewal after the old lease has ended: " +
+				"to move it sooner, delete any lease of these two addresses with lease6-del, and restart the machine's DHCPv6 client"
 		}
 		*out = deviceReport{lease: lease, waiting: fmt.Sprintf("%s has leased %s as %s, but %s is reserved for %s; %s",
 			mac, lease, other, out.allReserved[0], expand.IdentifierOf(r), remedy)}

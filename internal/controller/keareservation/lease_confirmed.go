@@ -37,7 +37,7 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 		return condition(corev1.ConditionUnknown, occupantReason(o), decide.Occupied(*o.Occupant))
 	case o.Lease == nil && o.Unattributed != nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, fmt.Sprintf("%s is leased %s, and Kea cannot tell whether that client is this device%s; "+
-			"if it is not, this device gets a different address %s",
+			"if it is not, this device cannot get that address %s",
 			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), decide.NoLeaseShowsMAC, decide.UntilLeaseEnds(*o.Unattributed)))
 	case o.Lease == nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"+o.NoLeaseHint)
@@ -105,10 +105,10 @@ func twoLeases(first, second kea.Lease, ignoresClientID bool) string {
 	if second.IPAddress.Less(first.IPAddress) { // Renewals must not change the message.
 		first, second = second, first
 	}
-	cause := "its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea, " +
+	cause := "it was reinstalled, or its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea, " +
 		"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"
 	if first.IPAddress.Is6() {
-		cause = "its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
+		cause = "it was reinstalled, or its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
 			"configure both with the same DUID and IAID, or wait until the unused lease expires"
 	} else if ignoresClientID {
 		cause = "match-client-id is already false, so wait until the unused lease expires, or delete that lease with lease4-del"

@@ -121,7 +121,7 @@ func TestSetStatus(t *testing.T) {
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
 				stands{corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "the device has two active leases: 10.123.0.50 under client-id ff:01 and 10.123.0.51 under client-id 01:02: " +
-					"its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea, " +
+					"it was reinstalled, or its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea, " +
 					"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
@@ -136,7 +136,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99, so this device gets a different address" + untilLeaseEnds},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99, so this device cannot get that address" + untilLeaseEnds},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
@@ -150,7 +150,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99, so this device gets a different address" + untilLeaseEnds},
+				stands{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99, so this device cannot get that address" + untilLeaseEnds},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},

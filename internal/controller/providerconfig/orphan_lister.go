@@ -139,7 +139,7 @@ func (out *Orphans) read(ctx context.Context, t *connection.CommandTarget, kinds
 	}
 	for _, st := range set.Servers() {
 		if st.Err != nil {
-			errs = append(errs, fmt.Errorf("cannot read %s %s of %s: %w", server, st.Name, t.Ref, st.Err))
+			errs = append(errs, fmt.Errorf("cannot read %s %s of %s: %w", server, st.Name, t.Ref, connection.ErrorWithURL(st)))
 		}
 	}
 	for _, k := range kinds {

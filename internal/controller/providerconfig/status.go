@@ -226,17 +226,10 @@ func problemOf(family kea.Family, st servers.ServerStatus) problem {
 	return p
 }
 
-// connectionReasons are the reasons that a wrong URL can cause.
-var connectionReasons = []xpv2.ConditionReason{v1alpha1.ReasonUnreachable, v1alpha1.ReasonUnauthorized, v1alpha1.ReasonUnexpectedAnswer}
-
 // reasonAndMessage returns the worst problem of a server; "" if there is none.
 func reasonAndMessage(family kea.Family, st servers.ServerStatus, usable bool) (xpv2.ConditionReason, string) {
 	if st.Err != nil {
-		reason := cmp.Or(connection.ReasonOf(st.Err), v1alpha1.ReasonUnexpectedAnswer)
-		if st.URL != "" && slices.Contains(connectionReasons, reason) {
-			return reason, fmt.Sprintf("%s (URL %s)", st.Err, st.URL)
-		}
-		return reason, st.Err.Error()
+		return cmp.Or(connection.ReasonOf(st.Err), v1alpha1.ReasonUnexpectedAnswer), connection.ErrorWithURL(st).Error()
 	}
 	if !usable {
 		return v1alpha1.ReasonUnreachable, "the server has not answered yet: check that " + family.Daemon() + " is running and not overloaded"

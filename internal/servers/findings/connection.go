@@ -37,7 +37,7 @@ func checkConnection(s *Server) []Finding {
 	}
 	_, unreachable := errors.AsType[*kea.UnreachableError](s.Err)
 	if _, malformed := errors.AsType[*kea.MalformedError](s.Err); !unreachable && !malformed {
-		return report(Error, "%v", s.Err)
+		return report(Error, "%v (URL %s)", s.Err, s.URL)
 	}
 	return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the URL from this machine", Paste: s.shellCommand("version-get", "")}}
 }

@@ -63,6 +63,14 @@ func (f Finding) String() string {
 	return f.Message + ": " + f.Remedy
 }
 
+// WithItems is like String, but also names the first items.
+func (f Finding) WithItems() string {
+	if len(f.Items) > 0 && !f.NamesItems {
+		f.Message += " [" + FirstFew(f.Items) + "]"
+	}
+	return f.String()
+}
+
 // MaxNamed is the number of items that a text for people names.
 const MaxNamed = 5
 

@@ -38,8 +38,8 @@ func CheckServing(s *Server) []Finding {
 		})
 	}
 	return append(out, Listing(s.SocketErrors, "socket", Finding{
-		Severity: Error, Silent: !s.mayHaveSocket(), Message: "Kea could not open its DHCP sockets",
-		Remedy: "bring the interface up, free the port, or list only the interfaces in use in interfaces-config, and then reload Kea",
+		Severity: Error, Silent: !s.mayHaveSocket(), Message: "Kea could not open its DHCP sockets when it last loaded its configuration",
+		Remedy: "bring the interface up with an address, free the port, or list only the interfaces in use in interfaces-config, and then reload Kea",
 	})...)
 }
 

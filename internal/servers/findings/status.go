@@ -44,11 +44,8 @@ func Problems(s *Server, all []*Server) (out []string) {
 		}
 	}
 	for _, f := range found {
-		if len(f.Items) > 0 && !f.NamesItems {
-			f.Message += ": " + FirstFew(f.Items)
-		}
 		if f.Severity == Error {
-			out = append(out, f.String())
+			out = append(out, f.WithItems())
 		}
 	}
 	return out

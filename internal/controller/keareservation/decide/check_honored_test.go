@@ -132,13 +132,13 @@ func TestDecideOccupant(t *testing.T) {
 			reason:  "The note says which device has the address for now.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), HWAddress: otherMAC, CLTT: noon, ValidLifetime: time.Hour}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79, so this device gets a different address" + untilLeaseEnds),
+			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79, so this device cannot get that address" + untilLeaseEnds),
 		},
 		"NoHardwareAddress": {
 			reason:  "A lease without a hardware address is reported as leased to another device.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), CLTT: noon, ValidLifetime: time.Hour}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 is leased to another device, so this device gets a different address" + untilLeaseEnds),
+			want:    reserved("10.123.0.50 is leased to another device, so this device cannot get that address" + untilLeaseEnds),
 		},
 		"Declined": {
 			reason:  "A declined address is not offered for a while.",

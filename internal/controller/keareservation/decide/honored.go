@@ -127,7 +127,7 @@ func Occupied(l kea.Lease) string {
 	if l.State == kea.LeaseStateDeclined {
 		return fmt.Sprintf("%s was declined by a client that found the address in use, and Kea withholds it %s", l.IPAddress, UntilLeaseEnds(l))
 	}
-	return fmt.Sprintf("%s is leased to %s, so this device gets a different address %s", l.IPAddress, leaseHolder(l), UntilLeaseEnds(l))
+	return fmt.Sprintf("%s is leased to %s, so this device cannot get that address %s", l.IPAddress, leaseHolder(l), UntilLeaseEnds(l))
 }
 
 // UntilLeaseEnds ends a message about a lease that is in the way with its expiry and the remedy.

@@ -15,8 +15,8 @@ import (
 const NoLeaseShowsMAC = " (a DHCPv6 lease shows the MAC address only if the client uses a link-layer DUID or the relay adds option 79; " +
 	"for any other client, create a KeaReservation6 with spec.forProvider.identifier instead of hwAddress)"
 
-// NeedsInterface is the remedy for a DHCPv6 client that no relay serves (Kea ARM, "IPv6 Subnet Selection").
-const NeedsInterface = "if the machine is on Kea's own link, set interface in the KeaSubnet6 or in Kea's subnet"
+// needsInterface is the remedy for a DHCPv6 client that no relay serves (Kea ARM, "IPv6 Subnet Selection").
+const needsInterface = "if the machine is on Kea's own link, set interface in the KeaSubnet6 or in Kea's subnet"
 
 // noLeaseHint returns the end of a message about a device without an active lease: the reasons why the device may
 // be running nevertheless. It returns "" if there are none.
@@ -32,7 +32,7 @@ func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
 		return ""
 	}
 	if v := servers[0].primary; v.Settings.Configuration == nil || v.Settings.Configuration.Selectors[v.Subnet.ID].IsZero() {
-		hint = " (" + NeedsInterface + ")"
+		hint = " (" + needsInterface + ")"
 	}
 	if desired.Device.Type == kea.TypeHWAddress {
 		hint += NoLeaseShowsMAC
@@ -54,7 +54,7 @@ func PoolsExhausted(views []View, desired Desired, full func(server string, subn
 			return ""
 		}
 		message = fmt.Sprintf("pool %s of %s is full, so the device cannot get a lease there: enlarge the pool, or set %s to a free address outside the pool",
-			listText(pools[:min(len(pools), maxPrefixes)]), server.primary.Subnet.Prefix, desired.names().AddressField)
+			listText(open[:min(len(open), maxPrefixes)]), server.primary.Subnet.Prefix, desired.names().AddressField)
 	}
 	return message
 }
@@ -69,7 +69,7 @@ func (s serverViews) openPools(device kea.Identifier) (out []kea.Pool) {
 	for _, f := range s.forecasts(device) {
 		for _, o := range f.predict() {
 			if o.SubnetID == f.subnet.ID {
-				out = append(out, o.Pools...)
+				out = append(out, slices.DeleteFunc(slices.Clone(o.Pools), func(p kea.Pool) bool { return slices.Contains(out, p) })...)
 			}
 		}
 	}

@@ -49,7 +49,7 @@ type startCommand struct {
 	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile. 0 disables the periodic reconcile."`
 
 	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`
-	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. A single tenant can use at most half of the workers."`
+	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. The resources of one provider configuration can use at most half of the workers."`
 
 	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Use leader election, so that only one replica runs the controllers at a time. --leader-elect is an alias."`
 	LeaderElectionNamespace string `env:"POD_NAMESPACE" help:"Namespace of the leader election Lease. The default is the namespace of the pod, or of the kubeconfig context."`

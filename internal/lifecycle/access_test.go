@@ -64,7 +64,7 @@ func TestFormerClusters(t *testing.T) {
 			t.Errorf("grantOf(...): %+v, %v, want the former cluster c0", g, err)
 		}
 	}
-	en := newEnqueuer("KeaReservation", listerOf(t), 1)
+	en := newEnqueuer("KeaReservation", listerOf(t))
 	update := enqueueOnAccess(en).(handler.Funcs).Update
 	update(t.Context(), event.UpdateEvent{ObjectOld: open, ObjectNew: open.DeepCopy()}, nil)
 	if len(en.pending) > 0 {

@@ -35,7 +35,7 @@ type kindController struct {
 func newKindController(reader client.Reader, o Options, lister *Lister, k ControllerKind) *kindController {
 	return &kindController{
 		kind: k, lister: lister, reader: reader, sets: o.Families.Of(k.Info().Family), usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
-		enqueuer: newEnqueuer(k.Info().Name, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
+		enqueuer: newEnqueuer(k.Info().Name, lister), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
 		packageDeleted: func() bool { return false },
 	}
 }
@@ -59,11 +59,19 @@ func (c *kindController) mayServe(ctx context.Context, ref connection.Ref) bool 
 	return serves || err != nil
 }
 
-// refOf returns the provider configuration of a resource, and whether the cache has the resource.
-func (c *kindController) refOf(req reconcile.Request) (connection.Ref, bool) {
+// backendOf implements fairqueue.Options.BackendOf.
+func (c *kindController) backendOf(req reconcile.Request) string {
 	r := c.kind.Info().New()
 	if err := c.reader.Get(context.Background(), req.NamespacedName, r, client.UnsafeDisableDeepCopy); err != nil {
-		return connection.Ref{}, false
+		return ""
 	}
-	return connection.RefOf(r), true
+	return tenant(connection.RefOf(r)).Key()
+}
+
+// tenant merges the ProviderConfigs of a namespace, so that more of them do not gain a larger share of a limit.
+func tenant(ref connection.Ref) connection.Ref {
+	if ref.Namespace != "" {
+		ref.Name = ""
+	}
+	return ref
 }

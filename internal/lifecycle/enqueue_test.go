@@ -38,12 +38,10 @@ func (c *counter) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.Request
 	c.added[*o.Priority] += len(reqs)
 }
 
-// TestEnqueuerIsPaced: a server of which everything changes all the time has all resources enqueued
-// once in the time that it takes to reconcile them, and one time ahead of that; and a change of one
-// device does not wait for that.
-func TestEnqueuerIsPaced(t *testing.T) {
+// TestEnqueuerPriorities checks that the change of one device does not join the line of a large change.
+func TestEnqueuerPriorities(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const resources, perSecond = 200, 20
+		const resources = 200
 		ref := connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "kea"}
 		var mgs []*thing
 		var everyone mirror.Changes
@@ -55,7 +53,7 @@ func TestEnqueuerIsPaced(t *testing.T) {
 			mgs = append(mgs, r)
 			everyone.Merge(mirror.TopicsChanged(mirror.DeviceTopic(kea.HWAddress(hw))))
 		}
-		en := newEnqueuer("KeaReservation", listerOf(t, mgs...), perSecond)
+		en := newEnqueuer("KeaReservation", listerOf(t, mgs...))
 		q := &counter{added: map[int]int{}}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
@@ -63,36 +61,11 @@ func TestEnqueuerIsPaced(t *testing.T) {
 		if err := en.start(ctx, queue); err != nil {
 			t.Fatal(err)
 		}
-		for i := range 100 { // for 20 s
-			c := mirror.Changes{Everything: true}
-			if i%2 == 0 {
-				c = everyone
-			}
-			en.notify(ref, c)
-			time.Sleep(200 * time.Millisecond)
-		}
-		synctest.Wait()
-		if got := q.added[priorityMany]; got < 3*resources || got > 4*resources {
-			t.Errorf("in 20 s %d were enqueued, want all of them every 10 s, and once more", got)
-		}
+		en.notify(ref, everyone)
 		en.notify(ref, mirror.TopicsChanged("id/hw-address/00:02:12:00:00:07"))
 		synctest.Wait()
-		if got := q.added[prioritySingle]; got != 1 {
-			t.Errorf("the change of one device has enqueued %d, want 1 at once", got)
-		}
-		time.Sleep(time.Minute)
-		synctest.Wait()
-		before := q.added[priorityMany]
-		en.notify(ref, mirror.Changes{Everything: true})
-		synctest.Wait()
-		if got := q.added[priorityMany] - before; got != resources {
-			t.Errorf("after a pause, a change of everything has enqueued %d at once, want %d", got, resources)
-		}
-		time.Sleep(time.Second)
-		en.notify(ref, everyone)
-		synctest.Wait()
-		if got := q.added[priorityMany] - before; got != 2*resources {
-			t.Errorf("a second one soon after it has enqueued %d at once, want %d", got-resources, resources)
+		if diff := cmp.Diff(map[int]int{priorityMany: resources, prioritySingle: 1}, q.added); diff != "" {
+			t.Errorf("requests by priority: -want, +got:\n%s", diff)
 		}
 	})
 }
@@ -123,7 +96,7 @@ func TestConcerned(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := len(newEnqueuer("KeaReservation", all, 1).concerned(connection.DefaultRef, tc.changes))
+			got := len(newEnqueuer("KeaReservation", all).concerned(connection.DefaultRef, tc.changes))
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nconcerned(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -186,7 +159,7 @@ func TestRivals(t *testing.T) {
 			"Gone": func() { h.Delete(t.Context(), event.DeleteEvent{Object: newThing()}, queueOf(t)) },
 		} {
 			do()
-			if due, _ := p.r.enqueuer.take(); len(due) != 1 {
+			if due := p.r.enqueuer.take(); len(due) != 1 {
 				t.Errorf("%s: %v are enqueued", name, due)
 			}
 		}

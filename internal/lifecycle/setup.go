@@ -20,6 +20,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 )
 
@@ -125,7 +126,8 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{
-			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(), NewQueue: newQueue(o.Workers, c.limit, c.refOf),
+			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(),
+			NewQueue: fairqueue.Options{Limit: c.limit.Limiter, BackendOf: c.backendOf, Workers: o.Workers}.New,
 		}).
 		Watches(c.kind.Info().New(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -37,9 +36,6 @@ type admission struct {
 	requestTick func()
 
 	window *window
-	// busy is the total time that callers' commands have spent in Kea, in nanoseconds. It overestimates
-	// Kea's work, because concurrent commands wait for each other.
-	busy atomic.Int64
 }
 
 func newAdmission(name string, m *monitor, checkOpen func() error, requestTick func()) *admission {
@@ -74,9 +70,6 @@ func (a *admission) admit(ctx context.Context) (done func(error), err error) {
 		}
 		a.window.leave()
 		_, unanswered := errors.AsType[*kea.UnreachableError](err)
-		if !unanswered {
-			a.busy.Add(int64(a.window.inKea(took)))
-		}
 		if a.monitor.commandEnded(!unanswered) {
 			a.requestTick()
 		}

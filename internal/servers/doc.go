@@ -24,7 +24,6 @@
 //	loop             decides what is due, and sends heartbeats (loop.go, schedule.go)
 //	restartWatch     schedules the polls of a server that seems to be restarting (restart.go)
 //	snapshots        runs the snapshot.Reader, and calls the restorers (snapshot.go)
-//	catchUp          enqueues the devices of a returning server gradually (catchup.go)
 //	identity         detects restarts and load balancers (identity.go)
 //	monitor          tracks health and status (monitor.go, health.go)
 //	admission        limits and refuses callers' commands (admission.go, window.go)
@@ -47,8 +46,7 @@
 //
 // # The loop
 //
-// Every server has one goroutine, its loop (loop.go), and a second goroutine while it catches up
-// after an outage (catchup.go). Only the loop sends heartbeats, probes, takes snapshots and saves.
+// Every server has one goroutine, its loop (loop.go). Only the loop sends heartbeats, probes, takes snapshots and saves.
 // Its next action is a pure function of the server's state and the time (schedule.go). The loop bypasses
 // the window, so a heartbeat never waits for callers. Between snapshots, it polls the leases of
 // the devices that wait for a lease (leases.go). After the server has closed or refused a

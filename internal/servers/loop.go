@@ -58,7 +58,6 @@ func newLoop(s *Server) *loop {
 func (l *loop) run(ctx context.Context) {
 	s := l.server
 	defer func() { s.Client().Close() }()
-	defer l.snapshots.catchUp.running.Wait()
 	ctx = context.WithValue(ctx, loopKey{}, true)
 	defer s.saveLast(ctx)
 	defer l.setProbed()

@@ -168,13 +168,11 @@ func (m *monitor) failed(err error) {
 	}
 }
 
-// recovered records a successful snapshot, and reports whether the server was unusable before.
-func (m *monitor) recovered(lastRead time.Time, reservations int, interval time.Duration) (returned bool) {
+// recovered records a successful snapshot.
+func (m *monitor) recovered(lastRead time.Time, reservations int, interval time.Duration) {
 	m.updateStatus(func(st *ServerStatus) {
-		returned = !m.health.serves()
 		m.health.read(time.Now())
 		st.Err = nil
 		st.LastRead, st.Reservations, st.SnapshotInterval = lastRead, reservations, interval
 	})
-	return returned
 }

@@ -3,6 +3,7 @@
 package servers
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -52,4 +53,23 @@ func (n *notifier) awaitsReturn() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return !n.onReturn.Empty()
+}
+
+// TrackUnavailable arranges for topics to be notified when a server that is now unavailable has been
+// read. It reports whether any server is unavailable, and whether all are. A caller can rely on being
+// enqueued by those servers: a server that returned before the topics were on its list is not counted.
+func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
+	all = true
+	for _, s := range set.All() {
+		if s.CheckAnswers() == nil {
+			all = false
+			continue
+		}
+		s.EnqueueOnReturn(topics...)
+		// The server may have returned, or left the configuration, since the first check.
+		removed := !slices.Contains(set.All(), s)
+		some = some || s.CheckAnswers() != nil && !removed
+		all = all && s.CheckUsable() != nil && !removed
+	}
+	return some, all
 }

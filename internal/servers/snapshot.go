@@ -16,9 +16,8 @@ import (
 // snapshots takes the snapshots of a server with a snapshot.Reader, whose hooks it implements, and
 // measures how much they cost Kea. The atomic fields are shared; the others belong to the loop.
 type snapshots struct {
-	server  *Server
-	reader  *snapshot.Reader
-	catchUp catchUp
+	server *Server
+	reader *snapshot.Reader
 	// progress is set by ReadOnce. It may be nil.
 	progress Progress
 
@@ -33,7 +32,7 @@ type snapshots struct {
 }
 
 func newSnapshots(s *Server) *snapshots {
-	sn := &snapshots{server: s, catchUp: catchUp{server: s}}
+	sn := &snapshots{server: s}
 	sn.reader = snapshot.NewReader(s.Source, sn)
 	return sn
 }
@@ -65,8 +64,9 @@ func (sn *snapshots) take(ctx context.Context) error {
 	}
 	s.reportUnsaveable(o.Settings)
 	reservations := s.mirror.Reservations(s.Name)
-	returned := s.recovered(s.mirror.LastSnapshot(s.Name), reservations, sn.interval.update(s.current.Load().interval, sn.every(), reservations))
-	sn.catchUp.afterSnapshot(ctx, returned, o.Changes)
+	s.recovered(s.mirror.LastSnapshot(s.Name), reservations, sn.interval.update(s.current.Load().interval, sn.every(), reservations))
+	o.Changes.Merge(s.takeOnReturn())
+	s.Notify(o.Changes)
 	return nil
 }
 

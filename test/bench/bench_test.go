@@ -19,8 +19,8 @@ var (
 	sizeFlag     = flag.String("size", "1k", "how many machines, as 1k or 250")
 	runsFlag     = flag.Int("runs", 1, "how often it is measured; the table has the medians then")
 	profilesFlag = flag.String("profiles", "", "directory for the profiles of the provider and the API server in each step")
-	operatorFlag = flag.String("operator", "", "kea-operator binary for BenchmarkOperator")
-	previousFlag = flag.String("previous", "", "another provider binary that BenchmarkRestore measures too")
+	operatorFlag = flag.String("operator", "", "kea-operator binary for BenchmarkOperator and BenchmarkBacklog")
+	previousFlag = flag.String("previous", "", "another provider binary that BenchmarkRestore and BenchmarkBacklog measure too")
 	delayFlag    = flag.Duration("delay", 0, "network delay per Kea command; the page is not updated")
 	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md, and redraw the chart")
 )
@@ -103,6 +103,7 @@ func fleet(b *testing.B, n int) *report {
 	r.step("rest", w.rest())
 	r.step("waiting", w.waiting(min(n/10, 1000)))
 	r.step("repair", w.repair(r.limits))
+	r.step("power cut", w.powerCut())
 	r.step("start-up", w.startUp())
 	if n <= 1000 { // A larger fleet would only repeat the step with the same 1,000 subnets.
 		r.step("subnets", w.subnets(n))

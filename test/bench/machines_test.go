@@ -158,7 +158,7 @@ func (t *tracker) see(o any) {
 	var reported, ready bool
 	switch o := o.(type) {
 	case *vitistack.NetworkConfiguration:
-		if o.Namespace != namespace {
+		if o.Namespace != namespace && o.Namespace != neighbors {
 			return
 		}
 		name, reported, ready = o.Name, o.Status.Phase != "", o.Status.Phase == vitistack.PhaseReady

@@ -167,15 +167,17 @@ func (w *world) watchRestore(toKea *keaLink, before int, relay *testenv.Relay) (
 }
 
 // awaitRestored waits until Kea has a reservation for each machine.
-func (w *world) awaitRestored() {
+func (w *world) awaitRestored() { w.awaitReservations(w.made) }
+
+func (w *world) awaitReservations(want int) {
 	w.b.Helper()
 	k := newKeaClient(w.kea.URL)
 	defer k.http.CloseIdleConnections()
 	counter := &hostCounter{client: k}
 	w.await("all reservations to be back", often, func(ctx context.Context) error {
 		n, err := counter.read(ctx)
-		if err == nil && n < w.made {
-			err = fmt.Errorf("%d of %d are", n, w.made)
+		if err == nil && n < want {
+			err = fmt.Errorf("%d of %d are", n, want)
 		}
 		return err
 	})

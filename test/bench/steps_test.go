@@ -29,7 +29,9 @@ func (w *world) pinned(n int, l limits) []row {
 	n-- // One is there as the template of the limits.
 	defer w.profile("pinned")()
 	before, start := w.cost(), time.Now()
-	ready := w.awaitReady(w.make(n), n)
+	first := w.make(n)
+	wait := w.newNeighbor()
+	ready := w.awaitReady(first, n)
 	slices.SortFunc(ready, time.Time.Compare)
 	took := ready[n-1].Sub(start)
 	spent := w.spentSince(before)
@@ -37,6 +39,7 @@ func (w *world) pinned(n int, l limits) []row {
 	rate := float64(n) / took.Seconds()
 	return []row{
 		{what: "New machines pinned per second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), limit: fmt.Sprintf("%.0f", l.baseline())},
+		{what: "Neighbor's wait during a mass creation", got: seconds(wait())},
 		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.baseline())},
 		{what: "Time until half of the new machines are Ready", got: seconds(ready[n/2].Sub(start))},
 		{what: "API writes per new machine", got: each(spent.writes, n)},
@@ -183,11 +186,7 @@ func (w *world) repair(l limits) []row {
 // `access` of the provider configuration changes.
 func (w *world) newWhileWoken() []row {
 	w.b.Helper()
-	k := newKeaClient(w.kea.URL)
-	defer k.http.CloseIdleConnections()
-	if err := k.lease(w.b.Context(), w.made); err != nil {
-		w.b.Fatal(err)
-	}
+	w.lease(w.made)
 	config := &v1alpha1.ClusterProviderConfig{}
 	if err := w.client.Get(w.b.Context(), client.ObjectKey{Name: configName}, config); err != nil {
 		w.b.Fatal(err)
@@ -239,10 +238,7 @@ func (w *world) lostMemory(l limits) []row {
 	w.b.Helper()
 	w.quiet()
 	before := w.cost()
-	w.kea.Restart(w.b)
-	start := time.Now()
-	w.awaitRestored()
-	took := time.Since(start)
+	took := w.restartKea()
 	spent := w.spentSince(before)
 	raw := float64(w.made) / l.add
 	return []row{

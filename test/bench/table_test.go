@@ -234,7 +234,7 @@ func TestUpdate(t *testing.T) {
 // Otherwise, a long run would replace the figure with a dash.
 func TestPageRows(t *testing.T) {
 	var code string
-	for _, file := range []string{"allocation_test.go", "commands_test.go", "dual_stack_test.go", "operator_test.go", "restart_test.go", "restore_test.go", "steps_test.go", "subnets_test.go", "table_test.go"} {
+	for _, file := range []string{"allocation_test.go", "backlog_test.go", "commands_test.go", "dual_stack_test.go", "operator_test.go", "restart_test.go", "restore_test.go", "steps_test.go", "subnets_test.go", "table_test.go"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

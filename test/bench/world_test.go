@@ -28,6 +28,7 @@ import (
 
 const (
 	namespace  = "machines"
+	neighbors  = "neighbors" // the namespace of another team
 	configName = "default"
 	// prefix is the subnet of the machines. It has room for 130,000, and no pool: leases are put
 	// into Kea rather than asked for.
@@ -112,8 +113,14 @@ func (w *world) keaOptions() testenv.KeaOptions {
 // network makes what machines need beside themselves, with the defaults that users get.
 func (w *world) network() {
 	w.b.Helper()
-	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
 	w.create(providerConfig(configName, w.delayed(w.kea.URL)))
+	w.networkIn(namespace)
+	w.networkIn(neighbors)
+}
+
+func (w *world) networkIn(namespace string) {
+	w.b.Helper()
+	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "net"}}
 	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
 	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"

@@ -19,6 +19,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
+	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 )
 
@@ -63,7 +64,7 @@ func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cac
 
 // NewController returns a controller that the caller starts and stops, and that watches some sources.
 func NewController(mgr ctrl.Manager, name string, o controller.Options, sources ...source.Source) (controller.Controller, error) {
-	o.CacheSyncTimeout, o.Logger = readLimit, mgr.GetLogger()
+	o.CacheSyncTimeout, o.Logger, o.NewQueue = readLimit, mgr.GetLogger(), fairqueue.Options{}.New
 	o.SkipNameValidation = new(true) // A restarted controller reuses its name.
 	o.DefaultFromConfig(mgr.GetControllerOptions())
 	c, err := controller.NewUnmanaged(name, o)

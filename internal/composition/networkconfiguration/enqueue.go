@@ -21,7 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 )
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
@@ -51,7 +51,7 @@ const priorityReserved = 10
 // enqueueReserved is like enqueue, but uses priorityReserved.
 func (c requestSet) enqueueReserved(q queue) {
 	for name := range c {
-		lifecycle.AddWithPriority(q, priorityReserved, reconcile.Request{NamespacedName: name})
+		fairqueue.AddWithPriority(q, priorityReserved, reconcile.Request{NamespacedName: name})
 	}
 }
 

@@ -190,16 +190,6 @@ func (m *Mirror) Owned(name string) int {
 	return n
 }
 
-// OwnedDevices returns the sorted topics of the devices whose reservation on any server carries
-// this cluster's marker. It walks over all hosts, so it is used only when a server returns.
-func (m *Mirror) OwnedDevices() []Topic {
-	devices := map[Topic]struct{}{}
-	for _, e := range m.owned() {
-		devices[DeviceTopic(e.Identifier)] = struct{}{}
-	}
-	return slices.Sorted(maps.Keys(devices))
-}
-
 // Drop forgets a server.
 func (m *Mirror) Drop(name string) {
 	m.mu.Lock()

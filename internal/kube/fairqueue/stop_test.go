@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package lifecycle
+package fairqueue
 
 import (
 	"context"
@@ -14,8 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
-
-	"github.com/vitistack/provider-kea/internal/connection"
 )
 
 // TestStopsUnderLoad stops the controller in the middle of its work, some hundred times: it does so when a CRD
@@ -27,12 +25,11 @@ func TestStopsUnderLoad(t *testing.T) {
 		workers  = 20
 		requests = 1000
 	)
-	anyConfig := func(reconcile.Request) (connection.Ref, bool) { return connection.Ref{}, false }
 	for range stops {
 		ctx, stop := context.WithCancel(t.Context())
 		c, err := controller.NewUnmanaged("stops-under-load", controller.Options{
 			SkipNameValidation: new(true), MaxConcurrentReconciles: workers, LogConstructor: func(*reconcile.Request) logr.Logger { return logr.Discard() },
-			NewQueue: newQueue(workers, newReconcileLimit(1<<30), anyConfig),
+			NewQueue: Options{}.New,
 			Reconciler: reconcile.Func(func(_ context.Context, r reconcile.Request) (reconcile.Result, error) {
 				if r.Name == strconv.Itoa(requests/2) {
 					stop()

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package lifecycle
+package fairqueue
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -17,11 +18,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
+	"golang.org/x/time/rate"
 )
 
-// workplace is a queue with workers. A request takes as long as its namespace says.
+const priorityMany = -100
+
+// workplace is a queue with workers. The namespace of a request selects its duration, and the namespace's
+// first letter is its backend.
 type workplace struct {
 	queue priorityqueue.PriorityQueue[reconcile.Request]
 	takes map[string]time.Duration
@@ -37,11 +40,9 @@ type workplace struct {
 // newWorkplace starts workers. It must be called in a synctest bubble, whose end they await.
 func newWorkplace(t *testing.T, workers, perSecond int, takes map[string]time.Duration) *workplace {
 	t.Helper()
-	refOf := func(r reconcile.Request) (connection.Ref, bool) {
-		return connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: r.Namespace, Name: "kea"}, true
-	}
+	o := Options{Workers: workers, Limit: rate.NewLimiter(rate.Limit(perSecond), 10*perSecond), BackendOf: func(r reconcile.Request) string { return r.Namespace[:1] }}
 	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Second, time.Minute)
-	q, _ := newQueue(workers, newReconcileLimit(perSecond), refOf)("", backoff).(priorityqueue.PriorityQueue[reconcile.Request])
+	q, _ := o.New("", backoff).(priorityqueue.PriorityQueue[reconcile.Request])
 	w := &workplace{queue: q, takes: takes, running: map[string]int{}, most: map[string]int{}, at: map[reconcile.Request]time.Time{}}
 	var all sync.WaitGroup
 	for range workers {
@@ -99,7 +100,7 @@ func requests(namespace string, n int) []reconcile.Request {
 	return out
 }
 
-// TestQueueSharesWorkers: requests of one tenant that take long leave workers to others, and use all
+// TestQueueSharesWorkers: requests of one backend that take long leave workers to others, and use all
 // that they may.
 func TestQueueSharesWorkers(t *testing.T) {
 	cases := map[string]struct {
@@ -109,10 +110,10 @@ func TestQueueSharesWorkers(t *testing.T) {
 		// most is how many workers each of these has at the same time.
 		most []int
 	}{
-		"One":     {reason: "One tenant gets at most half of the workers.", workers: 16, hanging: []string{"a"}, most: []int{8}},
-		"Two":     {reason: "A second tenant gets at most half of the remaining workers.", workers: 16, hanging: []string{"a", "b"}, most: []int{8, 4}},
-		"Few":     {reason: "With two workers, one worker stays free for other tenants.", workers: 2, hanging: []string{"a"}, most: []int{1}},
-		"One for": {reason: "A single worker still processes all of a tenant's requests.", workers: 1, hanging: []string{"a"}, most: []int{1}},
+		"One":     {reason: "One backend gets at most half of the workers.", workers: 16, hanging: []string{"a"}, most: []int{8}},
+		"Two":     {reason: "A second backend gets at most half of the remaining workers.", workers: 16, hanging: []string{"a", "b"}, most: []int{8, 4}},
+		"Few":     {reason: "With two workers, one worker stays free for other backends.", workers: 2, hanging: []string{"a"}, most: []int{1}},
+		"One for": {reason: "A single worker still processes all of a backend's requests.", workers: 1, hanging: []string{"a"}, most: []int{1}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -124,10 +125,10 @@ func TestQueueSharesWorkers(t *testing.T) {
 				w := newWorkplace(t, tc.workers, 500, takes)
 				for _, n := range tc.hanging {
 					w.queue.AddWithOpts(priorityqueue.AddOpts{}, requests(n, 50)...)
-					w.after(yieldPause)
+					w.after(0)
 				}
 				w.queue.Add(request("new", 0))
-				if _, at := w.after(yieldPause); tc.workers > 1 && at[request("new", 0)].IsZero() {
+				if _, at := w.after(0); tc.workers > 1 && at[request("new", 0)].IsZero() {
 					t.Errorf("%s\nthe new request has not begun soon", tc.reason)
 				}
 				var most []int
@@ -152,29 +153,65 @@ func TestQueueSharesWorkers(t *testing.T) {
 	}
 }
 
-// TestQueuePriorities: what is new or edited goes before what a change in Kea concerns, also where both
-// wait for a worker of the same tenant; and a request is begun once however often it is added.
-func TestQueuePriorities(t *testing.T) {
+// TestQueueOrder adds requests while the only worker is busy.
+func TestQueueOrder(t *testing.T) {
+	type batch struct {
+		namespace      string
+		size, priority int
+	}
+	for name, tc := range map[string]struct {
+		added []batch
+		want  string
+	}{
+		"OneBusyNamespace":  {[]batch{{"a1", 3, 0}, {"a2", 1, 0}}, "[a1/0 a2/0 a1/1 a1/2]"},
+		"TwoBusyNamespaces": {[]batch{{"a1", 3, 0}, {"a2", 3, 0}, {"a3", 1, 0}}, "[a1/0 a2/0 a3/0 a1/1 a2/1 a1/2 a2/2]"},
+		"LowerPriority":     {[]batch{{"a1", 3, 0}, {"a2", 1, priorityMany}}, "[a1/0 a2/0 a1/1 a1/2]"},
+		"NewAmongPolls":     {[]batch{{"a1", 1, priorityMany}, {"a2", 1, priorityMany}, {"a3", 1, 0}}, "[a1/0 a3/0 a2/0]"},
+		"RaisedPriority":    {[]batch{{"a1", 4, priorityMany}, {"a1", 2, 0}, {"a1", 4, priorityMany}}, "[a1/2 a1/0 a1/3 a1/1]"},
+		"Duplicates":        {[]batch{{"a1", 3, 0}, {"a1", 1, 0}}, "[a1/0 a1/1 a1/2]"},
+		"OtherBackend":      {[]batch{{"a1", 1, 0}, {"a2", 1, 0}, {"b1", 1, 0}}, "[a1/0 b1/0 a2/0]"},
+		"AlreadyRunning":    {[]batch{{"running", 1, 0}, {"running", 1, 0}}, "[running/0]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorkplace(t, 1, 500, map[string]time.Duration{"running": time.Second})
+				w.queue.Add(request("running", 0))
+				synctest.Wait()
+				for _, b := range tc.added {
+					AddWithPriority(w.queue, b.priority, requests(b.namespace, b.size)...)
+				}
+				if begun, _ := w.after(time.Minute); fmt.Sprint(begun[1:]) != tc.want {
+					t.Errorf("the order is %s, want %s", begun[1:], tc.want)
+				}
+			})
+		})
+	}
+}
+
+// TestQueueDelays checks that a request runs once, after its shortest delay.
+func TestQueueDelays(t *testing.T) {
+	for _, delays := range [][]time.Duration{{time.Minute}, {time.Minute, time.Second}, {time.Second, time.Minute}, {time.Minute, 0}} {
+		synctest.Test(t, func(t *testing.T) {
+			w, req, start := newWorkplace(t, 2, 500, nil), request("a", 0), time.Now()
+			for _, d := range delays {
+				w.queue.AddAfter(req, d)
+			}
+			if begun, at := w.after(time.Hour); len(begun) != 1 || at[req].Sub(start) != slices.Min(delays) {
+				t.Errorf("with the delays %s, the request ran %d times, last after %s", delays, len(begun), at[req].Sub(start))
+			}
+		})
+	}
+}
+
+func TestQueueBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// It never ends at the moment in which the other worker looks again.
-		w := newWorkplace(t, 2, 500, map[string]time.Duration{"a": time.Second + yieldPause/10})
-		w.queue.Add(request("a", 0))
-		synctest.Wait()
-		waiting := requests("a", 5)[1:]
-		AddWithPriority(w.queue, priorityMany, waiting...)
-		synctest.Wait()
-		AddWithPriority(w.queue, prioritySingle, request("a", 4))
-		AddWithPriority(w.queue, priorityMany, waiting...)
-		synctest.Wait()
-		w.queue.Add(request("a", 9))
-		begun, _ := w.after(time.Minute)
-		var got []string
-		for _, r := range begun {
-			got = append(got, r.Name)
-		}
-		slices.Sort(got[3:]) // Those of one priority may change places.
-		if diff := cmp.Diff([]string{"0", "9", "4", "1", "2", "3"}, got); diff != "" {
-			t.Errorf("order: -want, +got:\n%s", diff)
+		w, req := newWorkplace(t, 2, 500, nil), request("a", 0)
+		for _, want := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second} {
+			start := time.Now()
+			w.queue.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, req)
+			if _, at := w.after(time.Hour); at[req].Sub(start) != want {
+				t.Errorf("the retry ran after %s, want %s", at[req].Sub(start), want)
+			}
 		}
 	})
 }

@@ -118,6 +118,7 @@ func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 	fx.ask6("lease6-del", object{"ip-address": interim})
 	fx.awaitShown(m.nc, "True", fx.lease6(m))
 	equal(t, "the next lease", fx.lease6(m), m.address)
+	fx.awaitShown(m.nc, "True", m.address)
 	moved := fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: thirdDUID})
 
 	t.Log("The new KeaReservation6 is not mistaken for a restored one, whose deletion would wait.")

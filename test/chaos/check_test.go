@@ -69,6 +69,11 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 			out = append(out, pinned{config: s.config, name: s.network.memberName(d), id: byMAC(d), subnetID: s.network.id(), addresses: []netip.Addr{s.network.addressOf(d)}})
 		}
 	}
+	for i, p := range out {
+		if family == kea.DHCPv4 && p.state == string(v1alpha1.ReasonAwaitingLease) && !l.available(f, addressRange{p.config, poolFirst}, p.id).IsValid() {
+			out[i].state = string(v1alpha1.ReasonNoLeaseToPin)
+		}
+	}
 	return out
 }
 
@@ -241,7 +246,7 @@ func describeResource(r resource.ModernManaged, device string, inSpec ...string)
 func readiness(r resource.Conditioned, wanted ...xpv2.ConditionType) string {
 	for _, t := range wanted {
 		if c := r.GetCondition(t); c.Status != corev1.ConditionTrue {
-			if t == xpv2.TypeReady && slices.Contains([]xpv2.ConditionReason{v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAddressConflict}, c.Reason) {
+			if t == xpv2.TypeReady && slices.Contains([]xpv2.ConditionReason{v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoLeaseToPin, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAddressConflict}, c.Reason) {
 				return string(c.Reason)
 			}
 			return fmt.Sprintf("%s %s %s: %s", t, c.Status, c.Reason, c.Message)

@@ -240,23 +240,33 @@ func (l *ledger) checkLeases(r *v1alpha1.KeaReservation, has slot) error {
 // published an address of its range, it returns the state that the resource must report instead.
 func (l *ledger) allocation(f fleet, name string) (addresses []netip.Addr, state string) {
 	l.mu.Lock()
-	defer l.mu.Unlock()
-	r := f.reservations[name]
+	r, published := f.reservations[name], l.published[name]
+	l.mu.Unlock()
 	in := addressRange{r.config, r.rangeFirst}
-	if in.contains(l.published[name]) {
-		return []netip.Addr{l.published[name]}, ""
+	if in.contains(published) {
+		return []netip.Addr{published}, ""
 	}
+	if a := l.available(f, in, r.id); a.IsValid() {
+		return nil, fmt.Sprintf("Ready with an address in %s, where %s is available", in, a)
+	}
+	return nil, string(v1alpha1.ReasonNoFreeAddress)
+}
+
+// available returns an address of a range that a device can get, or the zero value.
+func (l *ledger) available(f fleet, in addressRange, id identity) netip.Addr {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	taken := map[netip.Addr]bool{}
-	for other, o := range f.reservations {
-		if o.config == r.config {
-			taken[l.published[other]] = true
+	for name, r := range f.reservations {
+		if r.config == in.config {
+			taken[l.published[name]] = true
 		}
 	}
 	for _, n := range in.usable() {
-		holder, isLeased := l.leases[slot{r.config, addressOf(n)}]
-		if !taken[addressOf(n)] && (!isLeased || holder.id == r.id) {
-			return nil, fmt.Sprintf("Ready with an address in %s, where %s is available", in, addressOf(n))
+		holder, isLeased := l.leases[slot{in.config, addressOf(n)}]
+		if !taken[addressOf(n)] && (!isLeased || holder.id == id) {
+			return addressOf(n)
 		}
 	}
-	return nil, string(v1alpha1.ReasonNoFreeAddress)
+	return netip.Addr{}
 }

@@ -30,13 +30,15 @@ type kindController struct {
 	locks    resourceLocks
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
+	// postpones is restorer.postpones.
+	postpones func(Resource) bool
 }
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k ControllerKind) *kindController {
 	return &kindController{
 		kind: k, lister: lister, reader: reader, sets: o.Families.Of(k.Info().Family), usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
 		enqueuer: newEnqueuer(k.Info().Name, lister), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
-		packageDeleted: func() bool { return false },
+		packageDeleted: func() bool { return false }, postpones: func(Resource) bool { return false },
 	}
 }
 

@@ -11,11 +11,14 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -80,12 +83,29 @@ func (r *restorer) notify(ctx context.Context, ref connection.Ref, c mirror.Chan
 	r.pending[ref] = pending
 	if !running {
 		go func() {
-			for c := r.take(ref); c.Restarted; c = r.take(ref) {
+			c := r.take(ref)
+			for ; c.Restarted; c = r.take(ref) {
 				r.restoreAll(ctx, ref)
 				r.enqueuer.notify(ref, c)
 			}
+			r.enqueuer.notify(ref, c)
 		}()
 	}
+}
+
+// postpones reports whether the reconcile of an unchanged, Ready resource would compete with a restore for the
+// CPU. The resource is then enqueued after the restore.
+func (r *restorer) postpones(mg Resource) bool {
+	ready, ref := mg.GetCondition(xpv2.TypeReady), connection.RefOf(mg)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	pending, running := r.pending[ref]
+	if !running || ready.Status != corev1.ConditionTrue || ready.ObservedGeneration != mg.GetGeneration() || !r.mayRestore(mg) {
+		return false
+	}
+	pending.Merge(mirror.TopicsChanged(r.kind.ExternalKey(mg)))
+	r.pending[ref] = pending
+	return true
 }
 
 // take returns the pending changes of a provider configuration. If there are none, its goroutine must exit.

@@ -33,7 +33,9 @@ func (p *fixture) keaRestarts(t *testing.T) {
 	t.Helper()
 	c := mirror.TopicsChanged(externalKeyOf(newThing()))
 	c.Restarted = true
-	newRestorer(p.r.kindController, Options{ManagementPolicies: true}, Env{}).notify(t.Context(), connection.DefaultRef, c)
+	restores := newRestorer(p.r.kindController, Options{ManagementPolicies: true}, Env{})
+	p.r.postpones = restores.postpones
+	restores.notify(t.Context(), connection.DefaultRef, c)
 	synctest.Wait()
 }
 
@@ -126,4 +128,39 @@ func TestRestoreWaitsForFirstSnapshots(t *testing.T) {
 			t.Error("the object was not restored after the second server had failed")
 		}
 	})
+}
+
+// TestRestoreComesFirst checks which reconciles wait for the restore of another resource.
+func TestRestoreComesFirst(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change func(*thing)
+		waits  bool
+	}{
+		"Unchanged": {func(*thing) {}, true},
+		"Edited":    {func(r *thing) { r.Generation++ }, false},
+		"NotReady":  {func(r *thing) { r.SetConditions(xpv2.Unavailable()) }, false},
+		"Deleted":   {deleted, false},
+		"OtherConfiguration": {func(r *thing) {
+			r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: connection.DefaultRef.Kind, Name: "other"}
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				answer := make(chan struct{})
+				fx := newRestoreFixture(t, newThing(protected, existed), &fakeExternal{}, func() { <-answer })
+				fx.keaRestarts(t)
+				r := newThing(protected, existed)
+				r.Spec.ForProvider.HWAddress = "00:02:12:34:56:79"
+				r.SetConditions(xpv2.Available().WithObservedGeneration(r.Generation))
+				tc.change(r)
+				waits := fx.r.postpones(r)
+				close(answer)
+				synctest.Wait()
+				_, enqueued := fx.r.enqueuer.take()[batchKey{ref: connection.DefaultRef}].Topics[externalKeyOf(r)]
+				if waits != tc.waits || enqueued != tc.waits || fx.r.postpones(r) {
+					t.Errorf("waits: %t, enqueued afterwards: %t, want %t; still waits: %t", waits, enqueued, tc.waits, fx.r.postpones(r))
+				}
+			})
+		})
+	}
 }

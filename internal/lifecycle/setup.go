@@ -122,7 +122,8 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 			return fmt.Errorf("cannot start the maintenance of %ss: %w", c.kind.Info().Name, err)
 		}
 	}
-	events := &eventHandler{kindController: c}
+	events, restores := &eventHandler{kindController: c}, newRestorer(c, o, c.env(oneTime))
+	c.postpones = restores.postpones
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{
@@ -132,7 +133,7 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 		Watches(c.kind.Info().New(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
 		WatchesRawSource(source.Func(c.enqueuer.start)).
-		WatchesRawSource(source.Func(newRestorer(c, o, c.env(oneTime)).start)).
+		WatchesRawSource(source.Func(restores.start)).
 		Complete(newReconciler(mgr.GetClient(), o, c, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), oneTime)) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	if err != nil {
 		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.Info().Name, err)

@@ -37,6 +37,7 @@ func Restore(ctx context.Context, set *servers.Set, desired decide.Desired) (boo
 	if len(steps) == 0 {
 		return false, nil
 	}
+	e.fromStatus = !slices.ContainsFunc(v.stores, func(v decide.View) bool { return v.Tombstone != nil })
 	err := e.execute(ctx, steps)
 	e.logChange(servers.OperationRestore)
 	return true, err

@@ -30,6 +30,8 @@ type executor struct {
 	accepted acceptedSteps
 	// unconfirmed is Result.Unconfirmed.
 	unconfirmed bool
+	// fromStatus is set for a restore after Kea has restarted together with the provider.
+	fromStatus bool
 }
 
 func newExecutor(set *servers.Set, desired decide.Desired) *executor {

@@ -50,6 +50,10 @@ func (s server) add(ctx context.Context, step decide.Step) error {
 		// reservations of a server may need restoring.
 		return nil
 	}
+	if werr == nil && s.fromStatus && len(step.Want.OptionData) == 0 { // Kea may store an option in another spelling.
+		s.record(step, &step.Want)
+		return nil
+	}
 	ctx = servers.WithReadBack(ctx, werr)
 	if err := s.dropRefused(ctx, step, werr); err != nil {
 		return errors.Join(werr, err)

@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -41,4 +43,34 @@ func TestFairness(t *testing.T) {
 	}
 	b.await(ofB(1), isReady, isSynced)
 	b.awaitInKea(macOf(1), "10.123.0.1")
+}
+
+// TestNamespacesTakeTurns checks that a reservation overtakes another namespace's backlog for the same server.
+func TestNamespacesTakeTurns(t *testing.T) {
+	t.Parallel()
+	const backlog = 200
+	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Timeout.Duration = 5 * time.Minute })
+	neighbor := fx.numbered(backlog + 1)
+	neighbor.Namespace = bareFixture(t, fx.kea.URL).namespace
+	fx.await(fx.clusterConfig(), isReady)
+	fx.kea.Hang(t)
+	all := []*v1alpha1.KeaReservation{neighbor}
+	for n := 1; n <= backlog; n++ {
+		all = append(all, fx.numbered(n))
+		fx.create(all[n])
+	}
+	fx.create(neighbor)
+	fx.kea.Resume(t)
+	for _, r := range all {
+		fx.await(r, isReady)
+	}
+	for page, err := range fx.at.ReservationPages(t.Context(), 1000) { // Kea lists the reservations in the order of their creation.
+		if err != nil {
+			t.Fatal(err)
+		}
+		// The running reconciles blur the order by up to 32 places.
+		if place := slices.IndexFunc(page.Reservations(), func(r kea.Reservation) bool { return r.Identifier.Value == macOf(backlog+1) }); place < 0 || place > backlog-50 {
+			t.Errorf("the neighbor's reservation is number %d of %d", place, len(all))
+		}
+	}
 }

@@ -106,7 +106,7 @@ func (w *world) backlogs(n int) []row {
 	w.quiet()
 	during("Neighbor's wait during a mass deletion", func() {
 		w.parallel(n, 2*workers, func(ctx context.Context, i int) error {
-			// The control plane has no garbage collector. The list is sorted by name.
+			// The garbage collector is too slow to cause a backlog. The list is sorted by name.
 			return errors.Join(w.client.Delete(ctx, networkConfiguration(i)), client.IgnoreNotFound(w.client.Delete(ctx, &all.Items[i])))
 		})
 	})

@@ -30,7 +30,7 @@ type executor struct {
 	accepted acceptedSteps
 	// unconfirmed is Result.Unconfirmed.
 	unconfirmed bool
-	// fromStatus is set for a restore after Kea has restarted together with the provider.
+	// fromStatus is set for a restore without a tombstone, as after a power cut. The next snapshot confirms it.
 	fromStatus bool
 }
 

@@ -39,11 +39,11 @@ func TestPutHost(t *testing.T) {
 		tombstone bool
 	}{
 		"Same":         {reason: "A read that matches the mirror changes no topic.", known: mine(), read: mine()},
-		"Found":        {reason: "A new host that a resource reads changes no topic.", read: mine(), cause: cause},
-		"Field":        {reason: "A new hostname that a resource reads changes no topic.", known: mine(), read: mine(named("a")), cause: cause},
-		"Moved":        {reason: "A host's new address changes the topic of its former address.", known: mine(), read: new(host(mac1, ip(2), ownedBy(me))), cause: cause, want: caused(nil, ip(1))},
-		"TakenOver":    {reason: "A change of owner changes the device's topic.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1})},
-		"Adopted":      {reason: "The adoption of an unmarked host changes the device's topic.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1})},
+		"Found":        {reason: "A new host that a resource reads changes the topic of its address.", read: mine(), cause: cause, want: caused(nil, ip(1))},
+		"Field":        {reason: "The conflict of another resource names the hostname.", known: mine(), read: mine(named("a")), cause: cause, want: caused(nil, ip(1))},
+		"Moved":        {reason: "A host's new address changes the topics of both addresses.", known: mine(), read: new(host(mac1, ip(2), ownedBy(me))), cause: cause, want: caused(nil, ip(1), ip(2))},
+		"TakenOver":    {reason: "A change of owner changes the device's topic.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
+		"Adopted":      {reason: "The adoption of an unmarked host changes the device's topic.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
 		"Removed":      {reason: "A host that a resource removed changes its device and address topics, and gets no tombstone.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
 		"Gone":         {reason: "A host that disappears without a cause gets a tombstone.", known: mine(), want: enqueued([]kea.Identifier{mac1}, ip(1)), tombstone: true},
 		"GoneUnmarked": {reason: "A host without a marker gets no tombstone.", known: new(host(mac1, ip(1))), want: enqueued([]kea.Identifier{mac1}, ip(1))},

@@ -59,24 +59,25 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 	return true
 }
 
-// changesOfMove returns the topics that a change of one host affects. Its previous addresses may be
-// free now. Its device is affected if the owner has changed or the cause is unknown.
+// changesOfMove returns the topics that a change of one host affects. The resources that wait for one of its
+// addresses describe the host in their conditions. Its device is affected if the owner has changed or the cause is unknown.
 func (m *Mirror) changesOfMove(old, now *entry, cause string) Changes {
 	var c Changes
-	if cause == "" && (old == nil) != (now == nil) || cause == "" && old != nil && !old.Same(&now.Host) {
+	if old == now || old != nil && now != nil && old.Same(&now.Host) {
+		return c
+	}
+	if cause == "" {
 		m.addDevice(&c, hwOf(old, now), "")
+	}
+	for _, e := range []*entry{old, now} {
+		if e != nil {
+			for _, a := range e.Addresses() {
+				c.address(a, cause)
+			}
+		}
 	}
 	if old == nil {
 		return c
-	}
-	var kept []netip.Addr
-	if now != nil {
-		kept = now.Addresses()
-	}
-	for _, a := range old.Addresses() {
-		if !slices.Contains(kept, a) {
-			c.address(a, cause)
-		}
 	}
 	before, _ := old.owner()
 	after, _ := now.owner()

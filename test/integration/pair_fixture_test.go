@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,7 +25,8 @@ import (
 type pair struct {
 	*fixture
 
-	kea1, kea2 *member
+	kea1, kea2    *member
+	subnetsDiffer bool
 }
 
 // member is one server of a pair.
@@ -54,6 +56,7 @@ func pairOf(t *testing.T, env *environment, mode string, first, second testenv.K
 	p := &pair{fixture: &fixture{environment: env, t: t, kea: keas[0]}}
 	p.kea1, p.kea2 = newMember(t, "kea1", keas[0], first), newMember(t, "kea2", keas[1], second)
 	p.at = p.kea1.at
+	p.subnetsDiffer = !slices.EqualFunc(first.Subnets, second.Subnets, func(a, b testenv.Subnet) bool { return a.ID == b.ID && a.Prefix == b.Prefix })
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "pair-"}}
 	p.create(ns)
 	p.namespace = ns.Name
@@ -64,11 +67,11 @@ func pairOf(t *testing.T, env *environment, mode string, first, second testenv.K
 	return p
 }
 
-// awaitBothUp waits until the provider uses both servers. Partners with different subnet IDs are never Healthy.
+// awaitBothUp waits until the provider uses both servers. Partners with different subnets are never Healthy.
 func (p *pair) awaitBothUp() {
 	p.t.Helper()
 	p.awaitServing("2/2")
-	if p.kea1.subnetID == p.kea2.subnetID {
+	if p.kea1.subnetID == p.kea2.subnetID && !p.subnetsDiffer {
 		p.await(p.config(), someServe, allServe)
 	}
 }

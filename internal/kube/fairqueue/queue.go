@@ -60,7 +60,7 @@ type queue struct {
 	running map[reconcile.Request]string
 }
 
-// New is a value for controller.Options.NewQueue.
+// New is a value for the option NewQueue of a controller.
 func (o Options) New(name string, backoff workqueue.TypedRateLimiter[reconcile.Request]) kube.Queue {
 	q := &queue{options: o, backoff: backoff, lines: lines{entries: map[reconcile.Request]*entry{}}, running: map[reconcile.Request]string{}}
 	q.changed.L = &q.mu

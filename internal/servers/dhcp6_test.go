@@ -97,7 +97,7 @@ func TestEveryAddressOfADHCPv6HostIsTaken(t *testing.T) {
 		}
 		holder.SetAddresses(ip6(1))
 		c := fx.set.Mirror.PutHost(kea.Store{Server: "kea1", Place: kea.TargetMemory}, mirror.Key{SubnetID: 1, ID: holder.Identifier}, &holder, "ns/holder")
-		if _, ok := c.Topics[mirror.AddressTopic(ip6(3))]; !ok || len(c.Topics) != 1 {
+		if _, ok := c.Topics[mirror.AddressTopic(ip6(3))]; !ok || len(c.Topics) != 2 { // The other topic is the remaining address.
 			t.Errorf("a write that releases the second address changes %v", c.Topics)
 		}
 	})

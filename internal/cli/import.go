@@ -26,6 +26,7 @@ type ImportCommand struct {
 	Subnet    []string `placeholder:"PREFIX|ID" help:"Import only this subnet and its reservations. Repeat the flag for several subnets."`
 	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the resources. The default is the namespace of a ProviderConfig, or else none."`
 	Manage    bool     `help:"Let the provider change and delete the imported objects. Without this flag, the resources only observe Kea."`
+	Leases    bool     `help:"Also print a reservation for each active lease that has none. Requires --manage."`
 
 	SelfContained  bool `help:"Copy inherited options, lifetimes and other settings into each subnet's manifest, for use with another Kea."`
 	IncludeManaged bool `help:"Also export the objects that the provider manages, under the names of their resources. Use this if you have lost both the cluster and its backups."`
@@ -38,6 +39,9 @@ type ImportCommand struct {
 
 // Run prints the manifests to standard output, and everything that they lack to standard error.
 func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
+	if c.Leases && !c.Manage {
+		return errors.New("cannot use --leases without --manage, because Kea has no reservation to observe for a lease: add --manage")
+	}
 	target, err := c.Target.resolve(ctx, clusterIfNamed)
 	if err != nil {
 		return err
@@ -46,7 +50,7 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	if err != nil {
 		return err
 	}
-	options.Kinds, options.SelfContained, options.IncludeManaged = kinds, c.SelfContained, c.IncludeManaged
+	options.Kinds, options.SelfContained, options.IncludeManaged, options.Leases = kinds, c.SelfContained, c.IncludeManaged, c.Leases
 	if target.DHCP6 == nil && slices.ContainsFunc(options.Subnets, func(ref kea.SubnetRef) bool { return ref.Prefix.Addr().Is6() }) {
 		return errors.New("cannot use an IPv6 prefix in --subnet without a kea-dhcp6 server: add --kea-dhcp6-url URL, or use a provider configuration with spec.dhcp6")
 	}

@@ -54,6 +54,13 @@ func commands(b *testing.B, n int) *report {
 		b.Fatal(err)
 	}
 	run("plan: time", "plan: peak resident memory, MB", "plan", "-f", file)
+
+	kea.EditConfig(b, func(o *testenv.KeaOptions) { o.Subnets[0].Reservations = nil })
+	kea.Restart(b)
+	manifests = run("import --leases: time", "import --leases: peak resident memory, MB", "import", "--leases", "--manage")
+	if got := bytes.Count(manifests, []byte("\nkind: KeaReservation")); got != n {
+		b.Fatalf("import --leases printed %d reservations, want %d", got, n)
+	}
 	r.took = time.Since(began)
 	return r
 }

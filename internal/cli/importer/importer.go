@@ -36,8 +36,8 @@ type Options struct {
 	ProviderConfig xpv2.ProviderConfigReference
 	// Manage omits managementPolicies, which otherwise allows only Observe.
 	Manage bool
-	// SelfContained and IncludeManaged are described in imports.Source.
-	SelfContained, IncludeManaged bool
+	// SelfContained, IncludeManaged and Leases are described in imports.Source.
+	SelfContained, IncludeManaged, Leases bool
 	// Existing contains the cluster's resources that use the servers. Their objects count as managed.
 	Existing []lifecycle.Resource
 }
@@ -154,7 +154,7 @@ func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Sou
 		return imports.Result{}, err
 	}
 	from.Kind, from.Validate, from.Managers = k.Info().Name, validate, managersOf(k, o.Existing)
-	from.Manage, from.SelfContained, from.IncludeManaged = o.Manage, o.SelfContained, o.IncludeManaged
+	from.Manage, from.SelfContained, from.IncludeManaged, from.Leases = o.Manage, o.SelfContained, o.IncludeManaged, o.Leases
 	imported, err := k.Import(ctx, &from)
 	r.Kinds = append(r.Kinds, from.Kind)
 	for _, spec := range imported.Specs {

@@ -77,15 +77,23 @@ func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Resu
 	}) {
 		out.Merge(part.Result)
 	}
+	if from.Leases {
+		if err := importLeases(ctx, from, &out); err != nil {
+			return out, err
+		}
+	}
 	return out, ctx.Err()
 }
 
-// eachHost divides the selected reservations between the CPUs, and returns an importer for each part, in the order of
-// subnets and addresses.
-func eachHost(ctx context.Context, from *imports.Source, visit func(*importer, *host)) (parts []*importer) {
-	hosts := (&importer{Source: from}).hosts()
+// eachHost visits the selected reservations, which are sorted by subnet and address.
+func eachHost(ctx context.Context, from *imports.Source, visit func(*importer, *host)) []*importer {
+	return inParallel(ctx, from, (&importer{Source: from}).hosts(), visit)
+}
+
+// inParallel divides a list between the CPUs, and returns an importer for each part, in order.
+func inParallel[T any](ctx context.Context, from *imports.Source, all []T, visit func(*importer, T)) (parts []*importer) {
 	var wg sync.WaitGroup
-	for chunk := range slices.Chunk(hosts, len(hosts)/runtime.GOMAXPROCS(0)+1) {
+	for chunk := range slices.Chunk(all, len(all)/runtime.GOMAXPROCS(0)+1) {
 		part := &importer{Source: from}
 		parts = append(parts, part)
 		wg.Go(func() {
@@ -111,7 +119,7 @@ func (im *importer) hosts() []*host {
 				if !im.Selects(c.SubnetID, s.Prefixes[c.SubnetID]) {
 					continue
 				}
-				key := im.keyOf(c)
+				key := im.keyOf(s, c.SubnetID, c.Identifier)
 				if all[key] == nil {
 					all[key] = &host{hostKey: key}
 				}
@@ -126,12 +134,12 @@ func (im *importer) hosts() []*host {
 }
 
 // keyOf uses the subnet's prefix if every server can resolve that prefix to one subnet.
-func (im *importer) keyOf(c hostCopy) hostKey {
-	prefix, known := c.server.Prefixes[c.SubnetID]
+func (im *importer) keyOf(on *imports.Server, subnetID uint32, device kea.Identifier) hostKey {
+	prefix, known := on.Prefixes[subnetID]
 	if known && !slices.ContainsFunc(im.Servers, func(s *imports.Server) bool { return !s.ResolvesPrefixes() || s.Uses[prefix] > 1 }) {
-		return hostKey{prefix: prefix, device: c.Identifier}
+		return hostKey{prefix: prefix, device: device}
 	}
-	return hostKey{subnetID: c.SubnetID, device: c.Identifier}
+	return hostKey{subnetID: subnetID, device: device}
 }
 
 // importReservation adds the manifest of a reservation, or returns the reason to skip it. The reservation of a

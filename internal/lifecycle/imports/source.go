@@ -29,8 +29,8 @@ type Source struct {
 	// Manage means that the resources may change Kea.
 	Manage bool
 	// SelfContained copies inherited settings into the specs. IncludeManaged also imports the objects that
-	// resources manage.
-	SelfContained, IncludeManaged bool
+	// resources manage. Leases adds a reservation for each active lease that has none.
+	SelfContained, IncludeManaged, Leases bool
 	// Validate applies the API server's rules to a spec.forProvider.
 	Validate func(forProvider any) error
 	// Managers contains the "namespace/name" of the existing resource that manages each object. Ownership

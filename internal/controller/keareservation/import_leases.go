@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keareservation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
+	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+)
+
+// An activeLease is a lease with the key of its future reservation.
+type activeLease struct {
+	kea.Lease
+	hostKey
+
+	server *imports.Server
+	// newer is a lease of the same device or address that takes precedence, or nil.
+	newer *activeLease
+}
+
+// String names the lease in a Note.
+func (l *activeLease) String() string { return fmt.Sprintf("lease %s of %s", l.IPAddress, l.device) }
+
+// importLeases adds a reservation for each active lease that has none.
+func importLeases(ctx context.Context, from *imports.Source, out *imports.Result) error {
+	for _, s := range from.Servers {
+		if !from.Set.Mirror.Settings(s.Name).LeasesKnown || s.Configuration == nil {
+			return fmt.Errorf("cannot use --leases, because server %s does not return both its leases and its configuration: load %s, and allow config-get", s.Name, kea.HookLeaseCmds)
+		}
+	}
+	now := time.Now()
+	for _, part := range inParallel(ctx, from, (&importer{Source: from}).leases(now), func(im *importer, l *activeLease) {
+		if err := im.importLease(l, now); err != nil {
+			im.Note(imports.Skipped, l.String(), err.Error())
+		}
+	}) {
+		out.Merge(part.Result)
+	}
+	return nil
+}
+
+// leases returns the selected active leases of all servers without their copies, sorted by address.
+func (im *importer) leases(now time.Time) (out []*activeLease) {
+	var all []*activeLease
+	for _, s := range im.Servers {
+		for _, l := range im.Set.Mirror.AllLeases(s.Name) {
+			if l.Active(now) {
+				all = append(all, &activeLease{Lease: l, hostKey: im.keyOf(s, l.SubnetID, deviceOf(l)), server: s})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *activeLease) int { return cmp.Or(b.CLTT.Compare(a.CLTT), a.IPAddress.Compare(b.IPAddress)) })
+
+	// Kea uses only one reservation of a device in a shared network.
+	type deviceOnLink struct {
+		hostKey
+
+		network string
+	}
+	byDevice, byAddress := map[deviceOnLink]*activeLease{}, map[netip.Addr]*activeLease{}
+	for _, l := range all {
+		key := deviceOnLink{l.hostKey, l.server.Configuration.Outlines[l.SubnetID].SharedNetwork}
+		if key.network != "" {
+			key.hostKey = hostKey{device: l.device}
+		}
+		if other := byAddress[l.IPAddress]; other != nil && other.device == l.device {
+			continue
+		}
+		l.newer = cmp.Or(byAddress[l.IPAddress], byDevice[key])
+		byAddress[l.IPAddress], byDevice[key] = cmp.Or(byAddress[l.IPAddress], l), cmp.Or(byDevice[key], l)
+		if im.Selects(l.SubnetID, l.server.Prefixes[l.SubnetID]) {
+			out = append(out, l)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b *activeLease) int { return a.IPAddress.Compare(b.IPAddress) })
+	return out
+}
+
+// deviceOf returns the identifier that the client of a lease sends in every request.
+func deviceOf(l kea.Lease) kea.Identifier {
+	switch {
+	case l.IPAddress.Is6():
+		return l.Identifier(kea.TypeDUID)
+	case len(l.HWAddress.Value) != len("00:02:12:34:56:78") || matchesNoDevice(l.HWAddress):
+		return cmp.Or(l.Identifier(kea.TypeClientID), l.HWAddress)
+	default:
+		return l.HWAddress
+	}
+}
+
+// importLease adds the manifest for a lease, or returns the reason to skip it. The client has chosen the lease's
+// hostname, and a reserved hostname can become a DNS name, so only the resource's name uses it.
+func (im *importer) importLease(l *activeLease, now time.Time) error {
+	machine := im.Set.Mirror.Machine(l.server.Name, l.SubnetID, l.device, now)
+	if machine == nil || !l.server.Prefixes[l.SubnetID].Contains(l.IPAddress) {
+		return fmt.Errorf("server %s has no subnet %d that contains the address", l.server.Name, l.SubnetID)
+	}
+	reserved := slices.DeleteFunc(slices.Clone(machine.Site.Hosts), func(h kea.Reservation) bool { return !machine.Sends(h.Identifier) })
+	manager := cmp.Or(im.Managers[imports.Key{Subnet: kea.SubnetRef{Prefix: l.prefix}, Device: l.device}], im.Managers[imports.Key{Subnet: kea.SubnetRef{ID: l.SubnetID}, Device: l.device}])
+	switch {
+	case slices.ContainsFunc(reserved, func(h kea.Reservation) bool { return h.HasAddress(l.IPAddress) }):
+		return nil
+	case len(reserved) > 0:
+		return errors.New("the machine already has a reservation without this address: run the command explain " + l.IPAddress.String())
+	case manager != "":
+		return fmt.Errorf("%s %s already manages the machine", im.Kind, manager)
+	case l.newer != nil:
+		return fmt.Errorf("%s is newer, and only one of them can be reserved", l.newer)
+	}
+	r := kea.Reservation{SubnetID: l.SubnetID, Identifier: l.device}
+	r.SetAddresses(l.IPAddress)
+	mg, spec, _, err := ImportReservation(im.Set.Family(), r, l.prefix, nil, im.Validate)
+	if err != nil {
+		return err
+	}
+	desired, err := specified(Parse(mg))
+	if err != nil {
+		return err
+	}
+	switch o, err := apply.Observe(im.Set, desired); {
+	case err != nil:
+		return err
+	case o.State != decide.Pending:
+		return errors.New(o.Message)
+	case o.Exists:
+		return errors.New(imports.ServersDisagree + ": another server has a reservation for the machine")
+	case len(o.Cautions) > 0:
+		return errors.New(o.Cautions[0].Message)
+	case !survivesLossOfLeases(machine, r):
+		return errors.New("Kea would not use the reservation: run the command doctor to find the setting that disables it")
+	}
+	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(l.hostKey, l.Hostname), ForProvider: spec})
+	return nil
+}
+
+// survivesLossOfLeases reports whether a reservation gives a machine its address from a Kea without leases.
+func survivesLossOfLeases(machine *selection.Machine, r kea.Reservation) bool {
+	site := machine.Site.With(r)
+	site.Leases = nil
+	return slices.ContainsFunc(machine.Clients, func(c selection.Client) bool {
+		p := selection.Predict(site, c)
+		return p.Served() && !slices.ContainsFunc(p, func(o selection.Outcome) bool { return o.Address != r.IPAddress })
+	})
+}

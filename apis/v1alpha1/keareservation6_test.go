@@ -44,7 +44,7 @@ func TestKeaReservation6(t *testing.T) {
 		"NoAddresses":        {object: base + "ipAddresses: []", want: "must not be empty"},
 		"IPv4Address":        {object: base + `ipAddresses: ["2001:db8:66::1", 10.0.0.1]`, want: wantGlobal},
 		"MappedAddress":      {object: base + `ipAddresses: ["::ffff:10.0.0.1"]`, want: wantGlobal},
-		"PrefixLength":       {object: base + `ipAddresses: ["2001:db8:66::1/64", "2001:db8:66::2"]`, want: wantGlobal},
+		"PrefixLength":       {object: base + `ipAddresses: ["2001:db8:66::1/64", "2001:db8:66::2"]`, want: "ipAddresses must not have a prefix length"},
 		"Zone":               {object: base + `ipAddresses: ["2001:db8:66::1%eth0"]`, want: wantGlobal},
 		"Multicast":          {object: "subnetId: 1, " + mac6 + `ipAddresses: ["ff02::1"]`, want: wantGlobal},
 		"Unspecified":        {object: "subnetId: 1, " + mac6 + `ipAddresses: ["::"]`, want: wantGlobal},

@@ -146,7 +146,8 @@ type KeaReservation6Parameters struct {
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="ipAddresses must not be empty: omit it to reserve the address of the client's lease"
-	// +kubebuilder:validation:XValidation:rule="self.all(a, isIP(a) && ip(a).family() == 6 && ip(a).isGlobalUnicast())",message="ipAddresses must be global or unique local IPv6 addresses without a prefix length, such as 2001:db8:66::10: omit ipAddresses to reserve the address of the client's lease"
+	// +kubebuilder:validation:XValidation:rule="self.all(a, !a.contains('/'))",message="ipAddresses must not have a prefix length: omit the suffix, such as /64"
+	// +kubebuilder:validation:XValidation:rule="self.all(a, a.contains('/') || isIP(a) && ip(a).family() == 6 && ip(a).isGlobalUnicast())",message="ipAddresses must be global or unique local IPv6 addresses, such as 2001:db8:66::10: omit ipAddresses to reserve the address of the client's lease"
 	// +kubebuilder:validation:XValidation:rule="size(self) < 2 || self.exists(a, !isIP(a) || ip(a).family() != 6) || self.all(a, self.exists_one(b, cidr(a + '/128').containsIP(b)))",message="ipAddresses lists an address twice, possibly in different spellings: remove the duplicate"
 	IPAddresses []string `json:"ipAddresses,omitempty"`
 
@@ -195,6 +196,10 @@ type KeaReservation6Spec struct {
 // +kubebuilder:resource:scope=Namespaced,path=keareservation6s,singular=keareservation6,categories={crossplane,managed,kea}
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.kind"
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.name"
+// +kubebuilder:selectablefield:JSONPath=".spec.forProvider.subnet"
+// +kubebuilder:selectablefield:JSONPath=".spec.forProvider.hwAddress"
+// +kubebuilder:selectablefield:JSONPath=".status.atProvider.subnet"
+// +kubebuilder:selectablefield:JSONPath=".status.atProvider.hwAddress"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SYNCED",type="string",JSONPath=".status.conditions[?(@.type=='Synced')].status"
 // +kubebuilder:printcolumn:name="EXTERNAL-NAME",type="string",JSONPath=".metadata.annotations.crossplane\\.io/external-name"

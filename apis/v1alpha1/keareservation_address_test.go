@@ -25,7 +25,7 @@ func TestKeaReservationIPAddressSyntax(t *testing.T) {
 		"LeadingZeros": {reason: "An address with leading zeros is rejected, because some parsers read them as octal.", object: "010.123.000.050", want: wantAddress},
 		"ThreeBytes":   {reason: "An address with three octets is rejected, although inet_aton accepts that form.", object: "10.123.50", want: wantAddress},
 		"TooBig":       {reason: "An octet above 255 is rejected.", object: "10.123.0.256", want: wantAddress},
-		"Prefix":       {reason: "An address with a prefix length is rejected.", object: "10.123.0.50/24", want: wantAddress},
+		"Prefix":       {reason: "An address with a prefix length is rejected.", object: "10.123.0.50/24", want: "ipAddress must not have a prefix length: omit the suffix, such as /24"},
 		"Blank":        {reason: "An address with a trailing space is rejected.", object: "10.123.0.50 ", want: wantAddress},
 		"Rubbish":      {reason: "A hostname is not a valid ipAddress.", object: "vm01.example.com", want: wantAddress},
 		"Empty":        {reason: "An empty ipAddress is rejected: the field must be omitted instead.", object: "", want: wantAddress},

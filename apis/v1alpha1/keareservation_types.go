@@ -142,7 +142,8 @@ type KeaReservationParameters struct {
 	// writes the reserved address to this field.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="isIP(self) && ip(self).family() == 4",message="ipAddress must be an IPv4 address, such as 10.123.0.50: omit it to reserve the address of the client's lease"
+	// +kubebuilder:validation:XValidation:rule="!self.contains('/')",message="ipAddress must not have a prefix length: omit the suffix, such as /24"
+	// +kubebuilder:validation:XValidation:rule="self.contains('/') || isIP(self) && ip(self).family() == 4",message="ipAddress must be an IPv4 address, such as 10.123.0.50: omit it to reserve the address of the client's lease"
 	// +kubebuilder:validation:XValidation:rule="!(self in ['0.0.0.0', '255.255.255.255'])",message="ipAddress must not be 0.0.0.0 or 255.255.255.255: choose a host address, or omit ipAddress to reserve the address of the client's lease"
 	IPAddress string `json:"ipAddress,omitempty"`
 
@@ -220,6 +221,12 @@ type KeaReservationSpec struct {
 // +kubebuilder:resource:scope=Namespaced,categories={crossplane,managed,kea}
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.kind"
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.name"
+// +kubebuilder:selectablefield:JSONPath=".spec.forProvider.subnet"
+// +kubebuilder:selectablefield:JSONPath=".spec.forProvider.hwAddress"
+// +kubebuilder:selectablefield:JSONPath=".spec.forProvider.ipAddress"
+// +kubebuilder:selectablefield:JSONPath=".status.atProvider.subnet"
+// +kubebuilder:selectablefield:JSONPath=".status.atProvider.hwAddress"
+// +kubebuilder:selectablefield:JSONPath=".status.atProvider.ipAddress"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SYNCED",type="string",JSONPath=".status.conditions[?(@.type=='Synced')].status"
 // +kubebuilder:printcolumn:name="EXTERNAL-NAME",type="string",JSONPath=".metadata.annotations.crossplane\\.io/external-name"

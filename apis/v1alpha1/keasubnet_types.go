@@ -659,6 +659,8 @@ type KeaSubnetStatus struct {
 // +kubebuilder:resource:scope=Namespaced,categories={crossplane,managed,kea}
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.kind"
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.name"
+// +kubebuilder:selectablefield:JSONPath=".spec.forProvider.subnet"
+// +kubebuilder:selectablefield:JSONPath=".status.atProvider.subnet"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SYNCED",type="string",JSONPath=".status.conditions[?(@.type=='Synced')].status"
 // +kubebuilder:printcolumn:name="EXTERNAL-NAME",type="string",JSONPath=".metadata.annotations.crossplane\\.io/external-name"

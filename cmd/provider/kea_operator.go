@@ -15,6 +15,7 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/joho/godotenv"
 
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
 )
 
@@ -25,7 +26,7 @@ const dotEnvFile = ".env"
 // run before the flags are parsed.
 func prepareEnvironment() (fromFile []string, _ error) {
 	if hasDotEnv() {
-		text, err := os.ReadFile(dotEnvFile)
+		text, err := connection.ReadFile(dotEnvFile)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the file %s: %w", dotEnvFile, err)
 		}

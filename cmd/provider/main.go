@@ -23,6 +23,7 @@ import (
 
 type commandLine struct {
 	Kubeconfig  cli.KubeconfigFlag `placeholder:"FILE" help:"Path of the kubeconfig file. The default is KUBECONFIG, then the pod's service account, then ~/.kube/config."`
+	Context     cli.ContextFlag    `placeholder:"NAME" help:"Context of the kubeconfig file. The default is its current context."`
 	ShowVersion kong.VersionFlag   `name:"version" help:"Print the version and exit."`
 
 	Start   startCommand       `cmd:"" default:"withargs" example:"start --leader-election" help:"Run the controllers (the default)."`
@@ -33,7 +34,7 @@ type commandLine struct {
 	Orphans cli.OrphansCommand `cmd:"" example:"orphans --provider-config ClusterProviderConfig/default" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
 	Version versionCommand     `cmd:"" example:"version" help:"Print the version and exit."`
 
-	Completion kongcompletion.Completion `cmd:"" example:"completion bash" help:"Show how to enable tab completion in bash, zsh or fish."`
+	Completion completionCommand `cmd:"" example:"completion bash" help:"Show how to enable tab completion in bash, zsh or fish."`
 
 	Helm cli.HelmCommands `embed:""`
 }
@@ -60,6 +61,9 @@ func newParser() *kong.Kong {
 	)
 	for _, command := range parser.Model.Children {
 		command.Detail = "Example:\n\n\t" + parser.Model.Name + " " + command.Tag.Get("example")
+	}
+	if cli.ProgramName() == cli.PluginName {
+		parser.Model.DefaultCmd = nil // A bare kubectl kea must not start a second provider.
 	}
 	return parser
 }

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/config"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 )
 
 // KubeconfigFlag is the value of --kubeconfig.
@@ -28,13 +29,44 @@ func (k KubeconfigFlag) AfterApply() error { return flag.Set(config.KubeconfigFl
 // kubeconfigPath returns the value of --kubeconfig.
 func kubeconfigPath() string { return flag.Lookup(config.KubeconfigFlagName).Value.String() }
 
+// ContextFlag is the value of --context.
+type ContextFlag string
+
+var kubeContext ContextFlag
+
+// AfterApply selects the context for all clients.
+func (c ContextFlag) AfterApply() error {
+	kubeContext = c
+	return nil
+}
+
+// kubeconfig returns the configuration that kubectl would use.
+func kubeconfig() clientcmd.ClientConfig {
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath = kubeconfigPath()
+	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: string(kubeContext)})
+}
+
+var errNoCluster = errors.New("cannot find a cluster: set --kubeconfig or KUBECONFIG to an existing kubeconfig file, or run the provider in a pod")
+
 // LoadRESTConfig finds the cluster. Call it before ctrl.SetLogger, because controller-runtime
 // otherwise logs a failure with a stack trace.
 func LoadRESTConfig() (*rest.Config, error) {
-	cfg, err := ctrl.GetConfig()
+	if err := connection.CheckFileSizes(kubeconfig().ConfigAccess().GetLoadingPrecedence()...); err != nil {
+		return nil, fmt.Errorf("cannot load the kubeconfig: %w", err)
+	}
+	load := ctrl.GetConfig
+	if kubeContext != "" {
+		load = kubeconfig().ClientConfig // In a pod, controller-runtime would ignore the context.
+	}
+	cfg, err := load()
+	if err == nil {
+		cfg.QPS = -1 // As in controller-runtime, the API server limits the requests.
+		err = connection.CheckFileSizes(cfg.CAFile, cfg.CertFile, cfg.KeyFile)
+	}
 	switch {
 	case clientcmd.IsEmptyConfig(err):
-		return nil, errors.New("cannot find a cluster: set --kubeconfig or KUBECONFIG to an existing kubeconfig file, or run the provider in a pod")
+		return nil, errNoCluster
 	case err != nil:
 		return nil, fmt.Errorf("cannot load the kubeconfig: %w", err)
 	}
@@ -76,9 +108,7 @@ func ContextNamespace(configured, flagName string) (string, error) {
 	if configured != "" {
 		return configured, nil
 	}
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = kubeconfigPath()
-	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).Namespace()
+	namespace, _, err := kubeconfig().Namespace()
 	if err != nil {
 		return "", fmt.Errorf("cannot determine the namespace (set %s): %w", flagName, err)
 	}

@@ -47,8 +47,13 @@ func ExitStatusOf(stderr io.Writer, err error) int {
 	return int(statusIncomplete)
 }
 
+// PluginName is the result of ProgramName for the file kubectl-kea.
+const PluginName = "kubectl kea"
+
 // ProgramName returns the name by which the program was called.
-func ProgramName() string { return strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") }
+func ProgramName() string {
+	return strings.Replace(strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe"), "kubectl-kea", PluginName, 1)
+}
 
 // outputFlags select the format of a command's results.
 type outputFlags struct {

@@ -80,7 +80,7 @@ func (c *PlanCommand) planFiles(ctx context.Context, t *connection.CommandTarget
 }
 
 func (c *PlanCommand) planCluster(ctx context.Context, t *connection.CommandTarget, o plan.Options) (*plan.Report, error) {
-	settings, err := environment.ParseWithFlags(os.Getenv, os.ReadFile, c.Target.connectionFlags())
+	settings, err := environment.ParseWithFlags(os.Getenv, connection.ReadFile, c.Target.connectionFlags())
 	if err != nil {
 		return nil, err
 	}

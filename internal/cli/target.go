@@ -17,7 +17,7 @@ import (
 
 // targetFlags select the Kea servers that doctor, explain, import and plan read.
 type targetFlags struct {
-	KeaURL         []string `name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp4 server's control socket: http://, https:// or unix:///path. Repeat the flag for each server. The default is the servers in the KEA_* variables."`
+	KeaURL         []string `name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp4 server's control socket: http://, https:// or unix:///path. Repeat the flag for each server. The default is the servers in the KEA_* variables, or else in ClusterProviderConfig/default."`
 	KeaDHCP6URL    []string `name:"kea-dhcp6-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp6 server's control socket. Repeat the flag for each server. Replaces KEA_DHCP6_URL."`
 	ProviderConfig string   `placeholder:"KIND/[NAMESPACE/]NAME" help:"Read the servers and their credentials from a provider configuration in the cluster: ClusterProviderConfig/name or ProviderConfig/namespace/name."`
 
@@ -37,10 +37,9 @@ type targetFlags struct {
 type clusterUse bool
 
 const (
-	// clusterIfNamed uses a cluster only with --provider-config or --kubeconfig.
+	// clusterIfNamed uses no cluster for the servers of flags or variables, except with --kubeconfig or --context.
 	clusterIfNamed clusterUse = false
-	// clusterAlways uses a cluster in any case. Unless flags or variables name servers, the target
-	// is ClusterProviderConfig/default.
+	// clusterAlways uses a cluster in any case.
 	clusterAlways clusterUse = true
 )
 
@@ -54,7 +53,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 	if err != nil {
 		return nil, err
 	}
-	settings, err := environment.ParseWithFlags(os.Getenv, os.ReadFile, flags)
+	settings, err := environment.ParseWithFlags(os.Getenv, connection.ReadFile, flags)
 	if err != nil {
 		return nil, err
 	}
@@ -65,10 +64,8 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 	if err != nil {
 		return nil, err
 	}
-	if f.ProviderConfig == "" && !settings.HasServers() {
-		if use != clusterAlways {
-			return nil, errors.New("no Kea server is selected: add --kea-url URL, set KEA_URL, or add --provider-config " + connection.DefaultRef.Path())
-		}
+	byDefault := f.ProviderConfig == "" && !settings.HasServers()
+	if byDefault {
 		ref = connection.DefaultRef
 	}
 	for _, ignored := range settings.IgnoredConnectionSettings() {
@@ -76,13 +73,18 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 	}
 	if ref != (connection.Ref{}) {
 		kube, err := newClient()
-		if err != nil {
+		switch {
+		case byDefault && use != clusterAlways && errors.Is(err, errNoCluster):
+			return nil, errors.New("no Kea server is selected: add --kea-url URL, set KEA_URL, or add --kubeconfig FILE to use " + ref.Path())
+		case err != nil:
 			return nil, err
+		case byDefault:
+			notef("Using %s. To select other servers, add --provider-config or --kea-url.", ref.Path())
 		}
 		return providerconfig.LoadTarget(ctx, kube, network, ref)
 	}
 	t := &connection.CommandTarget{Ref: connection.DefaultRef, Spec: settings.Spec(), Network: network}
-	if err := resolveUnstored(ctx, t, use == clusterAlways || kubeconfigPath() != ""); err != nil {
+	if err := resolveUnstored(ctx, t, use == clusterAlways || kubeconfigPath() != "" || kubeContext != ""); err != nil {
 		return nil, err
 	}
 	nameFlagsInHints(t)

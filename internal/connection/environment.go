@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -145,7 +144,7 @@ func (e Environment) credentials(secrets Secrets) (map[string][]byte, error) {
 func (e Environment) ReadFiles() (map[string][]byte, error) {
 	data := map[string][]byte{}
 	if e.CAFile != "" {
-		ca, err := os.ReadFile(e.CAFile)
+		ca, err := ReadFile(e.CAFile)
 		if err == nil {
 			_, _, err = poolOf(ca)
 		}
@@ -183,12 +182,11 @@ func (e Environment) readClientCertificate() (cert, key []byte, err error) {
 	return nil, nil, err
 }
 
-//nolint:gosec // The provider's own environment names the files.
 func readPair(certFile, keyFile string) (cert, key []byte, err error) {
-	if cert, err = os.ReadFile(certFile); err != nil {
+	if cert, err = ReadFile(certFile); err != nil {
 		return nil, nil, err
 	}
-	key, err = os.ReadFile(keyFile)
+	key, err = ReadFile(keyFile)
 	return cert, key, err
 }
 

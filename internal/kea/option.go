@@ -129,6 +129,18 @@ func (o OptionData) Whole() OptionData {
 	return o
 }
 
+// AsSent returns a standard option without the extra values that Kea stores but does not send.
+func (o OptionData) AsSent() OptionData {
+	if !strings.Contains(o.Data, ",") || strings.Contains(o.Data, `\`) || o.CSVFormat != nil && !*o.CSVFormat {
+		return o
+	}
+	if d, _ := o.Definition(nil); d.form == valueForm && d.MaxValues > 0 {
+		values := strings.Split(o.Data, ",")
+		o.Data = strings.Join(values[:min(len(values), d.MaxValues)], ",")
+	}
+	return o
+}
+
 // OptionName names an option in messages, for example "option 6 (domain-name-servers)".
 func OptionName(o OptionData) string {
 	text := "option " + o.Name

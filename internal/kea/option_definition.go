@@ -57,6 +57,9 @@ func (d *OptionDefinition) UnmarshalJSON(raw []byte) error {
 // IsDomainList reports whether the option's data is a list of domain names.
 func (d OptionDefinition) IsDomainList() bool { return d.form == domainListForm }
 
+// IsAddressList reports whether the option's data is a list of IP addresses.
+func (d OptionDefinition) IsAddressList() bool { return d.form == addressListForm }
+
 // Defines reports whether d is the definition of an option.
 func (d OptionDefinition) Defines(o OptionData) bool {
 	if d.Space != cmp.Or(o.Space, DefaultSpace) {
@@ -76,7 +79,7 @@ func (o OptionData) Definition(configured []OptionDefinition) (OptionDefinition,
 	return OptionDefinition{}, false
 }
 
-// form classifies the data of an option for Whole, Unreadable and IsDomainList.
+// form classifies the data of an option.
 type form int
 
 const (

@@ -28,6 +28,24 @@ const oldestKubernetes = "1.31.4"
 const stopServers = `trap 'cat "$STATE_DIR/provider.log" || true; kill $(jobs -p) || true; hack/kea down; hack/kubernetes down' EXIT
 `
 
+// withKubectl finds the README's reservation with field selectors, and with the program as a plugin of kubectl.
+const withKubectl = `
+for field in {spec.forProvider,status.atProvider}.{ipAddress=10.123.0.10,hwAddress=00:02:12:34:56:7d,subnet=10.123.0.0/24}; do
+  kubectl get keareservations -A --field-selector "$field" | grep web1
+done
+kubectl get keareservations -A --field-selector status.atProvider.ipAddress=10.123.0.11 2>&1 | grep 'No resources'
+kubectl get keareservation6s,keasubnets,keasubnet6s -A --field-selector status.atProvider.subnet=10.123.0.0/24
+ln -s "$STATE_DIR/provider" "$TMPDIR/kubectl-kea"
+(
+  unset "${!KEA_@}"
+  PATH=$TMPDIR:$PATH
+  answer=$(kubectl kea explain 10.123.0.10 --context "$(kubectl config current-context)" 2>&1)
+  grep 'Using ClusterProviderConfig/default' <<<"$answer"
+  grep 'KeaReservation default/web1' <<<"$answer"
+  { kubectl kea explain 10.123.0.10 --context other 2>&1 || true; } | grep 'context "other" does not exist'
+)
+`
+
 // TestTutorial runs the commands of docs/tutorial.md in one shell, and compares the output with the
 // page. Before the last step stops the servers, it also runs the README's example. If micromamba is
 // available, the API server and kubectl have the oldest supported version.
@@ -39,7 +57,7 @@ func TestTutorial(t *testing.T) {
 
 	// The reader replaces the URL, the password and the subnet. The cluster has no Crossplane.
 	example := strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo", "10.64.3.", "10.123.0.").Replace(blocks(t, "README.md", "sh example")[0]) +
-		`hack/kea boot 00:02:12:34:56:7d | grep 'ACK 10.123.0.10$'` + "\n"
+		`hack/kea boot 00:02:12:34:56:7d | grep 'ACK 10.123.0.10$'` + "\n" + withKubectl
 
 	address, err := testenv.FreeAddress()
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -89,6 +90,8 @@ func (d *decoder) decodeValue(source Source, value any) {
 	version, _ := object["apiVersion"].(string)
 	group, _, _ := strings.Cut(version, "/")
 	switch {
+	case version == "" && strings.EqualFold(strings.TrimSuffix(filepath.Base(source.File), filepath.Ext(source.File)), "kustomization"):
+		d.out.OtherKinds[cmp.Or(kind, "Kustomization")]++ // Kustomize requires neither field.
 	case kind == "" || version == "":
 		d.report(source, "apiVersion and kind must be set")
 	case strings.HasSuffix(kind, listKind) && (kind == listKind || object["items"] != nil || group == v1alpha1.Group):

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	kjson "k8s.io/apimachinery/pkg/util/json"
 )
@@ -54,6 +55,9 @@ func (d document) asJSON() document {
 func split(file string, data []byte, left *budget) (out []document, _ error) {
 	documents, ok := splitJSON(file, data)
 	if !ok {
+		if hidesDocument(data) {
+			return nil, fmt.Errorf("%s has line ends other than LF or CRLF, so kubectl would skip documents: convert the line ends to LF", file)
+		}
 		documents = splitYAML(file, data)
 	}
 	for _, d := range documents {
@@ -145,10 +149,17 @@ func splitYAML(file string, data []byte) (out []document) {
 	return out
 }
 
+// hidesDocument reports whether a separator follows a line break that only the YAML parser recognizes.
+func hidesDocument(data []byte) bool {
+	return slices.ContainsFunc([]string{"\r", "\u0085", "\u2028", "\u2029"}, func(lineBreak string) bool {
+		return bytes.Contains(data, []byte(lineBreak+"---"))
+	})
+}
+
 // isBlank reports whether a line of YAML is empty or a comment.
 func isBlank(line []byte) bool {
 	line = bytes.TrimSpace(line)
-	return len(line) == 0 || line[0] == '#'
+	return len(line) == 0 || line[0] == '#' && !bytes.ContainsRune(line, '\r')
 }
 
 // largeDocument is the size in bytes from which the items of a List are decoded separately.

@@ -15,6 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -87,6 +88,8 @@ func (o Options) planDeletion(it *item, all markers, rivals []*item) {
 		e.Message = "renamed to " + lifecycle.Name(rivals[successor].resource) + ", which inherits the object in Kea"
 	case !lifecycle.Allows(r, xpv2.ManagementActionDelete):
 		e.Message = "the object stays in Kea, because spec.managementPolicies does not allow Delete"
+	case len(owned) == 0 && slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return s.CheckUsable() != nil }):
+		e.Action, e.Message = Unknown, "the resource is deleted, and a server that could not be read may have its object"
 	case len(owned) == 0:
 		e.Message = "the resource has no marked object to delete from Kea"
 	default:

@@ -5,6 +5,7 @@ package plan_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -19,6 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -139,4 +141,18 @@ func TestPruneInCluster(t *testing.T) {
 			t.Errorf("%s: want %q, got:\n%s", name, tc.want, textOf(t, report))
 		}
 	}
+}
+
+func TestPruneWhileKeaIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := newKea(t, "10.0.0.0/24", existing(1, "", "c1:dhcp/a"))
+		k.Fail(keatest.Fault{Kind: keatest.Hang})
+		report, err := tryPlan(t, host("b", 2, ""), plan.Options{Cluster: clusterWith(t, host("a", 1, ""), xpv2.Available()), Prune: true}, k)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if report.Summary[plan.Unknown] != 2 {
+			t.Errorf("want two unknown resources, got:\n%s", textOf(t, report))
+		}
+	})
 }

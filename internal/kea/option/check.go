@@ -5,6 +5,7 @@ package option
 import (
 	"encoding/hex"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -46,7 +47,7 @@ func (p Problems) Messages(severity Severity) []string {
 }
 
 // Check returns the problems of the desired options of one reservation, pool or subnet, at most one
-// per option. Options that Kea rejects with an error of its own are left to Kea.
+// per option. An option that Kea rejects with an error of its own gets at most a warning.
 //
 // observed lists the options that Kea has for the same object, if it exists. Problems of severity
 // Refused do not depend on observed; the others are reliable once the desired options are written.
@@ -90,7 +91,7 @@ type entry struct {
 // checks run in order of precedence. TestCheckAgainstKea confirms each with a DHCP client.
 var checks = []func(entry) *Problem{
 	checkNeverSend, checkEmpty, checkExtraValues, checkDomains, checkSuboptionBytes, checkVendorBytes,
-	checkExtraBytes, checkContainer, checkComputed, checkRepeated,
+	checkExtraBytes, checkContainer, checkAddresses, checkComputed, checkRepeated,
 }
 
 // Codes of the options that Kea treats specially.
@@ -250,6 +251,19 @@ func checkContainer(e entry) *Problem {
 		return nil
 	}
 	return e.problem(Ignored, "is not sent without the option that contains it: add {name: vendor-encapsulated-options} to the same optionData list")
+}
+
+// checkAddresses lets provider plan warn about the most frequent cause of a refusal.
+func checkAddresses(e entry) *Problem {
+	if !e.definition.IsAddressList() || inBytes(e.OptionData) || e.suppressed() {
+		return nil
+	}
+	for _, value := range e.values() {
+		if a, err := netip.ParseAddr(strings.TrimSpace(value)); err != nil || a.Is6() != isDHCPv6(e.OptionData) {
+			return e.problem(Warning, "takes only IP addresses of the subnet's family, so Kea refuses %q: list addresses, separated by commas", strings.TrimSpace(value))
+		}
+	}
+	return nil
 }
 
 func checkComputed(e entry) *Problem {

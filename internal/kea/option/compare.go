@@ -14,7 +14,8 @@ import (
 // satisfies reports whether an observed option matches the desired option in data, flags and client
 // classes. A field that the desired option omits has Kea's default.
 func satisfies(observed, want kea.OptionData) bool {
-	return normalData(observed) == normalData(want) && sameFlags(observed, want) &&
+	sameData := normalData(observed) == normalData(want) || normalData(observed.AsSent()) == normalData(want)
+	return sameData && sameFlags(observed, want) &&
 		(want.CSVFormat == nil || observed.CSVFormat == nil || *want.CSVFormat == *observed.CSVFormat)
 }
 

@@ -16,7 +16,7 @@ import (
 // name in an Omission.
 func (b *SpecBuilder[P]) AddOptions(all []kea.OptionData, where string, definitions []kea.OptionDefinition, add func(*P, v1alpha1.OptionData)) {
 	for _, observed := range all {
-		imported := importOption(observed)
+		imported := importOption(observed.AsSent())
 		problem := optionProblem(convert.OptionOf(imported), observed, all, definitions)
 		b.Add(kea.OptionName(observed)+where, observed.Data, problem, func(spec *P) { add(spec, imported) })
 	}

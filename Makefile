@@ -23,6 +23,8 @@ OUTPUT := _output
 ARCHS ?= amd64 arm64
 # The systems for which make release builds the command line.
 PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
+# The release notes and the krew manifest link to this repository.
+REPOSITORY_URL ?= https://github.com/vitistack/provider-kea
 
 # The release that the manifests in cluster/ name; make generate writes it there. The registry is a
 # placeholder.
@@ -206,7 +208,8 @@ build: ## Build the provider as _output/provider.
 	CGO_ENABLED=0 go build -trimpath -ldflags '-X main.version=$(VERSION)' -o $(OUTPUT)/provider ./cmd/provider
 
 # The same commit, VERSION and Go version produce the same program in any directory and on any machine.
-RELEASE_BUILD = CGO_ENABLED=0 GOFLAGS= GOEXPERIMENT= GOFIPS140=off GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false -ldflags '-s -w -X main.version=$(VERSION)'
+# The tags omit unused features of gin and gRPC.
+RELEASE_BUILD = CGO_ENABLED=0 GOFLAGS= GOEXPERIMENT= GOFIPS140=off GOAMD64=v1 GOARM64=v8.0 go build -trimpath -tags nomsgpack,grpcnotrace -buildvcs=false -ldflags '-s -w -X main.version=$(VERSION)'
 
 .PHONY: xpkg
 xpkg: ## Build the Crossplane package in _output/xpkg (ARCHS="amd64 arm64", VERSION from git).
@@ -229,15 +232,21 @@ release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/r
 	for platform in $(PLATFORMS); do \
 	  GOOS=$${platform%-*} GOARCH=$${platform#*-} $(RELEASE_BUILD) -o $(OUTPUT)/programs/$$platform ./cmd/provider; \
 	  format=tar.gz; [[ $$platform != windows-* ]] || format=zip; \
-	  $(XPKG) archive ../.. ../../$(OUTPUT)/programs/$$platform ../../$(OUTPUT)/release/provider-kea-$$platform.$$format; \
+	  $(XPKG) archive ../.. $${platform%-*} ../../$(OUTPUT)/programs/$$platform ../../$(OUTPUT)/release/provider-kea-$$platform.$$format; \
 	done
+	hack/krew '$(REPOSITORY_URL)' '$(VERSION)' $(OUTPUT)/release $(PLATFORMS) >$(OUTPUT)/release/kea.yaml
+	$(XPKG) schemas ../.. ../../$(OUTPUT)/release
 	$(SBOM) -version '$(VERSION)' $(OUTPUT)/xpkg/provider-linux-$(firstword $(ARCHS)) | \
 	  sed '/^    "tools": /,/^    ]/d' >$(OUTPUT)/release/provider-kea.cdx.json
 	@$(call install,$(or $(REGISTRY),$(PLACEHOLDER)),$(VERSION)) >$(OUTPUT)/release/install.yaml
 	@# The release notes are the changelog's first entry, with absolute links.
 	awk '/^## / {entry++; next} entry == 1' CHANGELOG.md | \
-	  sed 's|](docs/|](https://github.com/vitistack/provider-kea/blob/$(VERSION)/docs/|g' >$(OUTPUT)/release/NOTES.md
+	  sed 's|](docs/|]($(REPOSITORY_URL)/blob/$(VERSION)/docs/|g' >$(OUTPUT)/release/NOTES.md
 	cd $(OUTPUT)/release && sums=$$(sha256sum * 2>/dev/null || shasum -a 256 *) && echo "$$sums" | tee SHA256SUMS
+
+.PHONY: publish
+publish: ## Log in, and run make release and make push, as the release workflow does; hack/publish lists the variables.
+	@hack/publish
 
 .PHONY: version
 version:
@@ -277,6 +286,14 @@ faults: ## Run the full fault-injection matrix and 2,000 random sites (make test
 	go test -count=1 -timeout 1h ./test/apifaults -run '^TestAPIFaults$$' -every-fault
 	go test -count=1 -timeout 1h ./internal/kea/selection -run '^TestAgreesWithKea$$' -sites=2000
 	go test -count=1 -timeout 1h ./test/selection -run '^TestReservationHarmsNoMachine$$' -sites=2000
+
+.PHONY: test-integrations
+test-integrations: servers ## Run the recipes of docs/integrations.md with external-dns and Kyverno.
+	tools=$$(hack/integrations external-dns kyverno); CGO_ENABLED=0 go $(TEST) -trimpath ./test/integration -run '^Test(ExternalDNS|Kyverno)$$' -tools="$$tools"
+
+.PHONY: test-publish
+test-publish: ## Publish a release to a local registry, and check its files with kubeconform and krew.
+	tools=$$(hack/integrations kubeconform krew); CGO_ENABLED=0 go -C hack/xpkg $(TEST) -trimpath . -run '^TestPublish$$' -tools="$$tools"
 
 .PHONY: fuzz
 fuzz: TIME ?= 1m

@@ -4,16 +4,16 @@ kind: Provider
 metadata:
   name: provider-kea
   annotations:
-    meta.crossplane.io/maintainer: VitiStack <https://github.com/vitistack>
+    meta.crossplane.io/maintainer: The provider-kea authors
     meta.crossplane.io/source: github.com/vitistack/provider-kea
     meta.crossplane.io/license: Apache-2.0
     meta.crossplane.io/description: |
-      Manages DHCPv4 and DHCPv6 host reservations and IPv4 subnets in ISC Kea, so that each machine
+      Manages DHCPv4 and DHCPv6 host reservations and subnets in ISC Kea, so that each machine
       keeps the same IP address for its whole lifetime.
     meta.crossplane.io/readme: |
       # provider-kea
 
-      Manages DHCPv4 and DHCPv6 host reservations and IPv4 subnets in [ISC Kea](https://www.isc.org/kea/).
+      Manages DHCPv4 and DHCPv6 host reservations and subnets in [ISC Kea](https://www.isc.org/kea/).
 
       - **KeaReservation** pins a device's IPv4 address. Specify the address, or omit it to reserve the
         address that the device leases. You can also set a host name, DHCP options and boot files.

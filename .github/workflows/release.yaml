@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Tests a tag, pushes the signed package and chart, and creates the GitHub release. Required secrets:
-# REGISTRY (for example registry.example.com/vitistack), REGISTRY_USERNAME, REGISTRY_PASSWORD and
-# COSIGN_PRIVATE_KEY (the content of cosign.key). Set COSIGN_PASSWORD if the key has a password.
+# Tests a tag, pushes the package and the chart, and creates the GitHub release. Without secrets, it pushes to
+# the container registry of the repository's owner. hack/publish describes the optional secrets.
 name: release
 on:
   push: {tags: ["v*"]}
@@ -15,40 +14,24 @@ jobs:
     needs: check
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    permissions: {contents: write} # for the release
+    permissions: {contents: write, packages: write}
     env:
       VERSION: ${{ github.ref_name }}
-      REGISTRY: ${{ secrets.REGISTRY }}
-      COSIGN_KEY: env://COSIGN_PRIVATE_KEY
     steps:
-      - name: Check the secrets
-        env:
-          REGISTRY_USERNAME: ${{ secrets.REGISTRY_USERNAME }}
-          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
-          COSIGN_PRIVATE_KEY: ${{ secrets.COSIGN_PRIVATE_KEY }}
-        run: |
-          status=0
-          for name in REGISTRY REGISTRY_USERNAME REGISTRY_PASSWORD COSIGN_PRIVATE_KEY; do
-            if [ -z "${!name}" ]; then
-              echo "::error::The secret $name is not set. Add it to the repository's Actions secrets and re-run this job."
-              status=1
-            fi
-          done
-          exit "$status"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with: {go-version: "1.26", cache: false}
-      - run: make release
-      - name: Push the package and the chart
+      - run: make publish
         env:
+          REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
+          GITHUB_REGISTRY: ghcr.io/${{ github.repository_owner }}
+          GITHUB_TOKEN: ${{ github.token }}
+          REGISTRY: ${{ secrets.REGISTRY }}
           REGISTRY_USERNAME: ${{ secrets.REGISTRY_USERNAME }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
           COSIGN_PRIVATE_KEY: ${{ secrets.COSIGN_PRIVATE_KEY }}
           COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}
-        run: |
-          docker login "${REGISTRY%%/*}" --username "$REGISTRY_USERNAME" --password-stdin <<<"$REGISTRY_PASSWORD"
-          make push
       - name: Create the GitHub release
         env:
           GH_TOKEN: ${{ github.token }}

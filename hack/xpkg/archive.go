@@ -7,35 +7,34 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
-	"strings"
 	"time"
 )
 
-// An archivedFile is a file at the top level of an archive.
+// An archivedFile is a file in an archive or an image.
 type archivedFile struct {
 	name    string
 	mode    fs.FileMode
 	content []byte
 }
 
-// writeArchive packs a program as provider-kea, with the license. An archive whose name ends in .zip is for
-// Windows. The files have no time or owner, so the same program results in the same archive.
-func writeArchive(tree, program, archive string) error {
-	code, err := os.ReadFile(program)                                  //nolint:gosec // The Makefile names the file.
-	license, licenseErr := os.ReadFile(filepath.Join(tree, "LICENSE")) //nolint:gosec // The Makefile names the tree.
+// writeArchive packs a program as provider-kea, with the licenses. The archive for Windows is a ZIP
+// file. The files have no time or owner, so the same program results in the same archive.
+func writeArchive(ctx context.Context, tree, goos, program, archive string) error {
+	code, err := os.ReadFile(program) //nolint:gosec // The Makefile names the file.
+	texts, licenseErr := licenses(ctx, tree, goos)
 	if err := errors.Join(err, licenseErr); err != nil {
 		return err
 	}
 	name, pack := "provider-kea", packTar
-	if strings.HasSuffix(archive, ".zip") {
+	if goos == "windows" {
 		name, pack = name+".exe", packZip
 	}
 	var out bytes.Buffer
-	if err := pack(&out, []archivedFile{{name, 0o755, code}, {"LICENSE", 0o644, license}}); err != nil {
+	if err := pack(&out, append(texts, archivedFile{name, 0o755, code})); err != nil {
 		return err
 	}
 	return os.WriteFile(archive, out.Bytes(), 0o644) //nolint:gosec // The archive is public.

@@ -19,12 +19,12 @@ func TestArchives(t *testing.T) {
 	if err := os.WriteFile(program, []byte(script), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, archive := range []string{tarball, zipped} {
-		if err := run(t.Context(), io.Discard, []string{"archive", "../..", program, archive}); err != nil {
+	for goos, archive := range map[string]string{"linux": tarball, "windows": zipped} {
+		if err := run(t.Context(), io.Discard, []string{"archive", "../..", goos, program, archive}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	cmd := exec.Command("sh", "-c", "tar -xzf a.tar.gz && test -s LICENSE && ./provider-kea")
+	cmd := exec.Command("sh", "-c", "tar -xzf a.tar.gz && test -s LICENSE && grep -q '^==> k8s.io/client-go .*LICENSE' THIRD_PARTY_NOTICES && ./provider-kea")
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); string(out) != "runs\n" {
 		t.Errorf("the unpacked program does not run: %v\n%s", err, out)

@@ -7,7 +7,8 @@
 //	xpkg push TREE REF                         push the built packages and print REF with its digest
 //	xpkg chart TREE VERSION FOLDER             pack TREE's chart into FOLDER
 //	xpkg push-chart TREE VERSION REPOSITORY    push the chart and print its reference and digest
-//	xpkg archive TREE PROGRAM ARCHIVE          pack a program for download as a .tar.gz or .zip file
+//	xpkg archive TREE GOOS PROGRAM ARCHIVE     pack a program for download as a .tar.gz or .zip file
+//	xpkg schemas TREE FOLDER                   write the JSON schemas of the kinds into FOLDER
 package main
 
 import (
@@ -42,8 +43,10 @@ func run(ctx context.Context, out io.Writer, args []string) error {
 		}
 		_, err = fmt.Fprintln(out, ref)
 		return err
-	case len(args) == 4 && args[0] == "archive":
-		return writeArchive(args[1], args[2], args[3])
+	case len(args) == 5 && args[0] == "archive":
+		return writeArchive(ctx, args[1], args[2], args[3], args[4])
+	case len(args) == 3 && args[0] == "schemas":
+		return writeSchemas(args[1], args[2])
 	case len(args) == 4 && args[0] == "chart":
 		c, err := packChart(chartIn(args[1]), args[2])
 		if err != nil {
@@ -63,7 +66,7 @@ func run(ctx context.Context, out io.Writer, args []string) error {
 		return err
 	}
 	return errors.New("usage: xpkg build TREE VERSION REVISION ARCH..., xpkg push TREE REF, xpkg chart TREE VERSION FOLDER, " +
-		"xpkg push-chart TREE VERSION REPOSITORY, or xpkg archive TREE PROGRAM ARCHIVE")
+		"xpkg push-chart TREE VERSION REPOSITORY, xpkg archive TREE GOOS PROGRAM ARCHIVE, or xpkg schemas TREE FOLDER")
 }
 
 func outputIn(tree string) string   { return filepath.Join(tree, "_output", "xpkg") }

@@ -23,6 +23,10 @@ import (
 // build writes one package per architecture, and their index, to _output/xpkg in tree.
 func build(ctx context.Context, out io.Writer, tree string, labels map[string]string, archs []string) error {
 	output := outputIn(tree)
+	texts, err := licenses(ctx, tree, "linux")
+	if err != nil {
+		return err
+	}
 	packages := make([]v1.Image, 0, len(archs))
 	for _, arch := range archs {
 		p := v1.Platform{OS: "linux", Architecture: arch}
@@ -31,7 +35,7 @@ func build(ctx context.Context, out io.Writer, tree string, labels map[string]st
 		if err != nil {
 			return fmt.Errorf("cannot read the program for %s: %w", name, err)
 		}
-		runtime, err := runtimeImage(p, program, labels)
+		runtime, err := runtimeImage(p, program, texts, labels)
 		if err != nil {
 			return err
 		}

@@ -29,19 +29,19 @@ const (
 	nobody = "65532:65532"
 )
 
-// runtimeImage returns an image that contains only the provider binary and the CA certificates. The
+// runtimeImage returns an image that contains only the provider binary, its licenses and the CA certificates. The
 // provider writes no files.
-func runtimeImage(p v1.Platform, program []byte, labels map[string]string) (v1.Image, error) {
-	// The CA layer comes first so that it can be reused across provider versions.
-	roots, err := layer(rootsPath, 0o644, caRoots())
-	if err != nil {
-		return nil, err
+func runtimeImage(p v1.Platform, program []byte, licenses []archivedFile, labels map[string]string) (v1.Image, error) {
+	var layers []v1.Layer
+	// The program comes last, so that the other layers can be reused across provider versions.
+	for _, f := range slices.Concat([]archivedFile{{rootsPath, 0o644, caRoots()}}, licenses, []archivedFile{{programPath, 0o755, program}}) {
+		l, err := layer(f.name, int64(f.mode), f.content)
+		if err != nil {
+			return nil, err
+		}
+		layers = append(layers, l)
 	}
-	exe, err := layer(programPath, 0o755, program)
-	if err != nil {
-		return nil, err
-	}
-	img, err := mutate.AppendLayers(empty.Image, roots, exe)
+	img, err := mutate.AppendLayers(empty.Image, layers...)
 	if err != nil {
 		return nil, fmt.Errorf("cannot append the layers: %w", err)
 	}

@@ -46,7 +46,7 @@ func packAll(t *testing.T, fs afero.Fs) ([]v1.Image, error) {
 	t.Helper()
 	var out []v1.Image
 	for _, p := range platforms {
-		runtime, err := runtimeImage(p, program, labels("v1.2.3", "abc"))
+		runtime, err := runtimeImage(p, program, []archivedFile{{"LICENSE", 0o644, nil}}, labels("v1.2.3", "abc"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -166,7 +166,7 @@ func checkLayers(t *testing.T, img v1.Image) {
 	for _, l := range m.Layers {
 		annotations = append(annotations, l.Annotations[xpkg.AnnotationKey])
 	}
-	if diff := cmp.Diff([]string{"", "", "base", "upbound"}, annotations); diff != "" {
+	if diff := cmp.Diff([]string{"", "", "", "base", "upbound"}, annotations); diff != "" {
 		t.Errorf("annotations: -want, +got:\n%s", diff)
 	}
 
@@ -188,7 +188,7 @@ func checkLayers(t *testing.T, img v1.Image) {
 			t.Errorf("%s has a time: %s", h.Name, h.ModTime)
 		}
 	}
-	if diff := cmp.Diff(map[string]int64{"provider": 0o755, "etc/ssl/certs/ca-certificates.crt": 0o644, "package.yaml": 0o644, ".up/examples.yaml": 0o644}, modes); diff != "" {
+	if diff := cmp.Diff(map[string]int64{"provider": 0o755, "LICENSE": 0o644, "etc/ssl/certs/ca-certificates.crt": 0o644, "package.yaml": 0o644, ".up/examples.yaml": 0o644}, modes); diff != "" {
 		t.Errorf("files: -want, +got:\n%s", diff)
 	}
 	if !bytes.Equal(content["provider"], program) {

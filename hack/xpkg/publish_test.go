@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"flag"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-containerregistry/pkg/registry"
+)
+
+var tools = flag.String("tools", "", "directory with kubeconform and krew")
+
+// startRegistry returns the address of a registry that accepts one login.
+func startRegistry(t *testing.T, login string) string {
+	t.Helper()
+	handler := registry.New(registry.Logger(log.New(io.Discard, "", 0)))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if user, password, _ := r.BasicAuth(); user+":"+password != login {
+			w.Header().Set("WWW-Authenticate", `Basic realm="test"`)
+			w.WriteHeader(http.StatusUnauthorized)
+			return
+		}
+		handler.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String()
+}
+
+// TestPublish runs make publish with the variables of the release workflow, and then uses the release's files.
+func TestPublish(t *testing.T) {
+	if *tools == "" {
+		t.Skip("this test takes minutes: run make test-publish")
+	}
+	github, other := startRegistry(t, "actor:token"), startRegistry(t, `robot:a"b $c`)
+	env := slices.Concat(os.Environ(), []string{
+		"PATH=" + *tools + ":" + os.Getenv("PATH"), "KREW_ROOT=" + t.TempDir(), "KREW_NO_UPGRADE_CHECK=1", "MAKEFLAGS=",
+		"ARCHS=" + runtime.GOARCH, "PLATFORMS=" + runtime.GOOS + "-" + runtime.GOARCH, "VERSION=v1.2.3", "REPOSITORY_URL=https://git.example.com/Fork/kea",
+		"GITHUB_REGISTRY=" + github + "/Fork", "GITHUB_ACTOR=actor", "GITHUB_TOKEN=token",
+		"REGISTRY=", "REGISTRY_USERNAME=", "REGISTRY_PASSWORD=", "COSIGN_PRIVATE_KEY=", "COSIGN_PASSWORD=", "COSIGN_KEY=",
+	})
+	const kubeconform = `kubeconform -summary -ignore-missing-schemas -schema-location '_output/release/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json' `
+	for _, step := range []struct{ line, want string }{
+		{"! REGISTRY=" + other + " make publish", "REGISTRY_USERNAME is not set"},
+		{"make publish", "not signed"},
+		{"curl -fsu actor:token " + github + "/v2/fork/provider-kea/tags/list", `"v1.2.3"`},
+		{"curl -fsu actor:token " + github + "/v2/fork/charts/provider-kea/tags/list", `"1.2.3"`},
+		{"cat _output/release/install.yaml", github + "/fork/provider-kea:v1.2.3"},
+		{"cat _output/release/kea.yaml", "https://git.example.com/Fork/kea/releases/download/v1.2.3/"},
+		{`git init -q "$KREW_ROOT/index/default"; krew install --manifest _output/release/kea.yaml --archive _output/release/*.tar.gz; "$KREW_ROOT/bin/kubectl-kea" version`, "provider-kea v1.2.3"},
+		{kubeconform + "examples", "Invalid: 0, Errors: 0"},
+		{"! sed s/hwAddress/hwAdress/ examples/keareservation-static.yaml | " + kubeconform, "'hwAdress' not allowed"},
+		// Signing needs Sigstore's public log, so echo stands in for cosign.
+		{
+			"REGISTRY=" + other + `/team REGISTRY_USERNAME=robot REGISTRY_PASSWORD='a"b $c' COSIGN_PRIVATE_KEY=key make publish SIGN='echo $(COSIGN_KEY) signs'`,
+			"env://COSIGN_PRIVATE_KEY signs " + other + "/team/provider-kea:v1.2.3@sha256:",
+		},
+	} {
+		cmd := exec.CommandContext(t.Context(), "bash", "-ec", step.line)
+		cmd.Dir, cmd.Env = "../..", env
+		if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), step.want) {
+			t.Errorf("%s: want %q, got %v:\n%s", step.line, step.want, err, out)
+		}
+	}
+}

@@ -55,6 +55,11 @@ func TestRender(t *testing.T) {
 			xr:       composition + "/host.yaml",
 			observed: goldens + "/observed-reserved.yaml",
 		},
+		"dual-stack": {
+			reason: "A DualStackHost should compose two reservations, neither of which waits for a lease.",
+			files:  "dual-stack-",
+			xr:     composition + "/dual-stack-host.yaml",
+		},
 		"network-first": {
 			reason: "A new Network should compose its subnet and both reservations at once, and not be ready.",
 			files:  "network-",
@@ -109,13 +114,18 @@ func TestValidate(t *testing.T) {
 		"../../package/crds",
 		composition + "/xrd.yaml",
 		composition + "/network-xrd.yaml",
+		composition + "/dual-stack-xrd.yaml",
 		"function-patch-and-transform/package/input",
 		strings.TrimSpace(run(t, "../../hack/crossplane", "crds")),
 		"../../internal/composition/vitistack/testdata/networkconfigurations.yaml",
 		"../../internal/composition/vitistack/testdata/networknamespaces-v0.8.70.yaml",
 	}
+	files, err := filepath.Glob(examples + "/*.yaml") // make test-integrations checks examples/integrations.
+	if err != nil {
+		t.Fatal(err)
+	}
 	out := run(t, filepath.Join(crossplane(t), "crossplane"), "resource", "validate",
-		strings.Join(schemas, ","), examples+","+goldens, "--error-on-missing-schemas", "--skip-success-results",
+		strings.Join(schemas, ","), strings.Join(append(files, composition, goldens), ","), "--error-on-missing-schemas", "--skip-success-results",
 		// Everything is here: nothing is to be fetched.
 		"--crossplane-image=", "--cache-dir", t.TempDir())
 	t.Log(out)

@@ -56,14 +56,14 @@ const (
 	// ReasonNestedSubnet means that an enclosing subnet with a lower ID receives this
 	// subnet's clients. Set spec.forProvider.relay, or remove one of the two subnets.
 	ReasonNestedSubnet xpv2.ConditionReason = "NestedSubnet"
-	// ReasonLeasesLostAtRestart means that the subnet is not persisted, and that lease-checks
+	// ReasonLeasesLostAtRestart means that the subnet is not persisted and lease-checks
 	// is fix-del or del, so a restart or reload of Kea deletes the subnet's leases. Set
 	// lease-checks to warn in Kea, or set spec.hosts.persist to ConfigWrite in the provider
 	// configuration.
 	ReasonLeasesLostAtRestart xpv2.ConditionReason = "LeasesLostAtRestart"
-	// ReasonSharedNetworkConflict means that authoritative, rapid-commit or interface differs between
-	// the subnet and its shared network, so Kea could not start with this configuration.
-	// Use the shared network's value, in the spec or, for rapid-commit, in Kea.
+	// ReasonSharedNetworkConflict means that the subnet and its shared network have different values of
+	// authoritative, interface or rapid-commit, which Kea would reject at its next start.
+	// Set the shared network's value in the spec. Correct rapid-commit in Kea.
 	ReasonSharedNetworkConflict xpv2.ConditionReason = "SharedNetworkConflict"
 	// ReasonOutsideAccess means that an existing relay, interface or shared network of a subnet, or
 	// the circuit-id or flex-id of an existing reservation, can attract another tenant's clients.
@@ -257,9 +257,9 @@ const (
 	// subnet to Kea again. Alternatively, add the settings to the spec, and then remove the annotation
 	// kea.crossplane.io/settings-in-kea.
 	ReasonSettingsUnknown xpv2.ConditionReason = "SettingsUnknown"
-	// ReasonAwaitingServer means that the provider cannot reach one of the servers and waits. A
-	// subnet would be served by neither server of a high-availability pair, and an allocated address
-	// might already be in use on the missing server. Restore the connection, or add the missing
+	// ReasonAwaitingServer means that a subnet's change or an allocation waits for an unreachable
+	// server, because partners need the same subnets, and that server may have leased any
+	// address. Restore the connection, or add the missing
 	// partner to spec.servers. The provider also proceeds once the other server is in the
 	// partner-down state.
 	ReasonAwaitingServer xpv2.ConditionReason = "AwaitingServer"

@@ -1696,10 +1696,14 @@ spec:
                     - message: 'ipAddresses must not be empty: omit it to reserve
                         the address of the client''s lease'
                       rule: size(self) > 0
-                    - message: 'ipAddresses must be global or unique local IPv6 addresses
-                        without a prefix length, such as 2001:db8:66::10: omit ipAddresses
-                        to reserve the address of the client''s lease'
-                      rule: self.all(a, isIP(a) && ip(a).family() == 6 && ip(a).isGlobalUnicast())
+                    - message: 'ipAddresses must not have a prefix length: omit the
+                        suffix, such as /64'
+                      rule: self.all(a, !a.contains('/'))
+                    - message: 'ipAddresses must be global or unique local IPv6 addresses,
+                        such as 2001:db8:66::10: omit ipAddresses to reserve the address
+                        of the client''s lease'
+                      rule: self.all(a, a.contains('/') || isIP(a) && ip(a).family()
+                        == 6 && ip(a).isGlobalUnicast())
                     - message: 'ipAddresses lists an address twice, possibly in different
                         spellings: remove the duplicate'
                       rule: size(self) < 2 || self.exists(a, !isIP(a) || ip(a).family()
@@ -2199,6 +2203,10 @@ spec:
     selectableFields:
     - jsonPath: .spec.providerConfigRef.kind
     - jsonPath: .spec.providerConfigRef.name
+    - jsonPath: .spec.forProvider.subnet
+    - jsonPath: .spec.forProvider.hwAddress
+    - jsonPath: .status.atProvider.subnet
+    - jsonPath: .status.atProvider.hwAddress
     served: true
     storage: true
     subresources:
@@ -2435,9 +2443,13 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
+                    - message: 'ipAddress must not have a prefix length: omit the
+                        suffix, such as /24'
+                      rule: '!self.contains(''/'')'
                     - message: 'ipAddress must be an IPv4 address, such as 10.123.0.50:
                         omit it to reserve the address of the client''s lease'
-                      rule: isIP(self) && ip(self).family() == 4
+                      rule: self.contains('/') || isIP(self) && ip(self).family()
+                        == 4
                     - message: 'ipAddress must not be 0.0.0.0 or 255.255.255.255:
                         choose a host address, or omit ipAddress to reserve the address
                         of the client''s lease'
@@ -2988,6 +3000,12 @@ spec:
     selectableFields:
     - jsonPath: .spec.providerConfigRef.kind
     - jsonPath: .spec.providerConfigRef.name
+    - jsonPath: .spec.forProvider.subnet
+    - jsonPath: .spec.forProvider.hwAddress
+    - jsonPath: .spec.forProvider.ipAddress
+    - jsonPath: .status.atProvider.subnet
+    - jsonPath: .status.atProvider.hwAddress
+    - jsonPath: .status.atProvider.ipAddress
     served: true
     storage: true
     subresources:
@@ -3846,6 +3864,8 @@ spec:
     selectableFields:
     - jsonPath: .spec.providerConfigRef.kind
     - jsonPath: .spec.providerConfigRef.name
+    - jsonPath: .spec.forProvider.subnet
+    - jsonPath: .status.atProvider.subnet
     served: true
     storage: true
     subresources:
@@ -5095,6 +5115,8 @@ spec:
     selectableFields:
     - jsonPath: .spec.providerConfigRef.kind
     - jsonPath: .spec.providerConfigRef.name
+    - jsonPath: .spec.forProvider.subnet
+    - jsonPath: .status.atProvider.subnet
     served: true
     storage: true
     subresources:

@@ -57,14 +57,43 @@ func readSchemas(dir string) (map[string]schema, error) {
 }
 
 // fields returns the table of an object's fields, including nested fields. The subject is a kind and
-// a path, such as "KeaSubnet spec.forProvider".
+// a path, such as "KeaSubnet spec.forProvider". The table of an IPv6 kind only names the fields that
+// its IPv4 kind has too.
 func (s *source) fields(subject string) table {
 	kind, path, _ := strings.Cut(subject, " ")
+	rows := s.allFields(kind, path)
+	ipv4Kind, isIPv6 := strings.CutSuffix(kind, "6")
+	if !isIPv6 {
+		return rows
+	}
+	ipv4, out := s.allFields(ipv4Kind, path), rows[:1:1]
+	var same []string
+	for _, row := range rows[1:] {
+		if slices.ContainsFunc(ipv4, func(other []string) bool { return slices.Equal(row, other) }) {
+			same = append(same, row[0])
+		} else {
+			out = append(out, row)
+		}
+	}
+	if same == nil {
+		return out
+	}
+	last := make([]string, len(rows[0]))
+	last[0], last[len(last)-1] = "Other fields", "As in a "+ipv4Kind+": "+strings.Join(same, ", ")+"."
+	return append(out, last)
+}
+
+func (s *source) allFields(kind, path string) table {
 	object := s.schemas[kind]
 	for name := range strings.SplitSeq(path, ".") {
 		object = object.Properties[name]
 	}
 	w := fieldWalker{rows: table{{"Field", "Type", "Required", "Default", "Description"}}, listed: map[string]schema{}}
+	// Most tables contain the same DHCP options, which only the first table describes.
+	options := s.schemas["KeaReservation"].Properties["spec"].Properties["forProvider"].Properties["optionData"].Items
+	if options != nil && (kind != "KeaReservation" || path != "spec.forProvider") {
+		w.listed["KeaReservation.spec.forProvider.optionData[]"] = *options
+	}
 	w.walk("", object)
 	if strings.HasPrefix(path, "status") {
 		// Users do not set status fields, so "Required" and "Default" do not apply.

@@ -26,7 +26,7 @@ func adoptCamera(s *site) { s.create(s.reservation("camera", params{HWAddress: c
 
 // runFirstExample runs the README's example for the hand-made subnet.
 func runFirstExample(s *site) {
-	s.run(s.quoted("../README.md", "kind: KeaReservation", "http://kea1.example.com:8000", s.kea.URL, "10.64.3.", "10.123.0."))
+	s.run(s.quoted("../README.md", "kind: KeaReservation", "http://kea1.example.com:8000", s.kea.URL, "crossplane-system", s.namespace, "10.64.3.", "10.123.0."))
 }
 
 const compositionPage = "../examples/composition/README.md"

@@ -56,7 +56,7 @@ func TestTutorial(t *testing.T) {
 	last := len(steps) - 1
 
 	// The reader replaces the URL, the password and the subnet. The cluster has no Crossplane.
-	example := strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo", "10.64.3.", "10.123.0.").Replace(blocks(t, "README.md", "sh example")[0]) +
+	example := strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo", "crossplane-system", "kube-public", "10.64.3.", "10.123.0.").Replace(blocks(t, "README.md", "sh example")[0]) +
 		`hack/kea boot 00:02:12:34:56:7d | grep 'ACK 10.123.0.10$'` + "\n" + withKubectl
 
 	address, err := testenv.FreeAddress()

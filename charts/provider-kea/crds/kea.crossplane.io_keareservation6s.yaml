@@ -188,10 +188,14 @@ spec:
                     - message: 'ipAddresses must not be empty: omit it to reserve
                         the address of the client''s lease'
                       rule: size(self) > 0
-                    - message: 'ipAddresses must be global or unique local IPv6 addresses
-                        without a prefix length, such as 2001:db8:66::10: omit ipAddresses
-                        to reserve the address of the client''s lease'
-                      rule: self.all(a, isIP(a) && ip(a).family() == 6 && ip(a).isGlobalUnicast())
+                    - message: 'ipAddresses must not have a prefix length: omit the
+                        suffix, such as /64'
+                      rule: self.all(a, !a.contains('/'))
+                    - message: 'ipAddresses must be global or unique local IPv6 addresses,
+                        such as 2001:db8:66::10: omit ipAddresses to reserve the address
+                        of the client''s lease'
+                      rule: self.all(a, a.contains('/') || isIP(a) && ip(a).family()
+                        == 6 && ip(a).isGlobalUnicast())
                     - message: 'ipAddresses lists an address twice, possibly in different
                         spellings: remove the duplicate'
                       rule: size(self) < 2 || self.exists(a, !isIP(a) || ip(a).family()
@@ -691,6 +695,10 @@ spec:
     selectableFields:
     - jsonPath: .spec.providerConfigRef.kind
     - jsonPath: .spec.providerConfigRef.name
+    - jsonPath: .spec.forProvider.subnet
+    - jsonPath: .spec.forProvider.hwAddress
+    - jsonPath: .status.atProvider.subnet
+    - jsonPath: .status.atProvider.hwAddress
     served: true
     storage: true
     subresources:

@@ -230,9 +230,13 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
+                    - message: 'ipAddress must not have a prefix length: omit the
+                        suffix, such as /24'
+                      rule: '!self.contains(''/'')'
                     - message: 'ipAddress must be an IPv4 address, such as 10.123.0.50:
                         omit it to reserve the address of the client''s lease'
-                      rule: isIP(self) && ip(self).family() == 4
+                      rule: self.contains('/') || isIP(self) && ip(self).family()
+                        == 4
                     - message: 'ipAddress must not be 0.0.0.0 or 255.255.255.255:
                         choose a host address, or omit ipAddress to reserve the address
                         of the client''s lease'
@@ -783,6 +787,12 @@ spec:
     selectableFields:
     - jsonPath: .spec.providerConfigRef.kind
     - jsonPath: .spec.providerConfigRef.name
+    - jsonPath: .spec.forProvider.subnet
+    - jsonPath: .spec.forProvider.hwAddress
+    - jsonPath: .spec.forProvider.ipAddress
+    - jsonPath: .status.atProvider.subnet
+    - jsonPath: .status.atProvider.hwAddress
+    - jsonPath: .status.atProvider.ipAddress
     served: true
     storage: true
     subresources:

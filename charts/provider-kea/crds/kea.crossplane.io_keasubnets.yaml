@@ -1243,6 +1243,8 @@ spec:
     selectableFields:
     - jsonPath: .spec.providerConfigRef.kind
     - jsonPath: .spec.providerConfigRef.name
+    - jsonPath: .spec.forProvider.subnet
+    - jsonPath: .status.atProvider.subnet
     served: true
     storage: true
     subresources:

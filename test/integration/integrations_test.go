@@ -4,12 +4,14 @@ package integration
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,9 +19,6 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
-
-	"errors"
-	"slices"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -128,8 +127,8 @@ func TestKyverno(t *testing.T) {
 	if err := errors.Join(os.WriteFile(dir+"/policy.yaml", []byte(policy), 0o600), os.WriteFile(dir+"/vms.yaml", []byte(machines.String()), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	out, err := exec.Command(program, "apply", dir+"/policy.yaml", "--resource", dir+"/vms.yaml", "--output", dir+"/generated.yaml").CombinedOutput()
-	text, readErr := os.ReadFile(dir + "/generated.yaml")
+	out, err := exec.Command(program, "apply", dir+"/policy.yaml", "--resource", dir+"/vms.yaml", "--output", dir).CombinedOutput()
+	text, readErr := os.ReadFile(dir + "/reserve-vm-address-generated.yaml")
 	if err := errors.Join(err, readErr); err != nil || strings.Count(string(text), "kind: KeaReservation") != 1 {
 		t.Fatalf("want one KeaReservation: %v\n%s%s", err, out, text)
 	}

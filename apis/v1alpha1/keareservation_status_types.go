@@ -123,7 +123,7 @@ type AddressShortage struct {
 	// +optional
 	Reserved int64 `json:"reserved,omitempty"`
 
-	// Leased is the number of other addresses, which are leased or declined.
+	// Leased is the number of unreserved addresses that are leased or declined.
 	// +optional
 	Leased int64 `json:"leased,omitempty"`
 }

@@ -178,7 +178,7 @@ type ProviderConfigSpec struct {
 	Hosts Hosts `json:"hosts,omitzero"`
 
 	// DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
-	// except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+	// except hosts and subnetTemplate also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
 	// +optional
 	DHCP6 *DHCP6 `json:"dhcp6,omitempty"`
 

@@ -283,7 +283,7 @@ spec:
               dhcp6:
                 description: |-
                   DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
-                  except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+                  except hosts and subnetTemplate also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
                 properties:
                   hosts:
                     default:
@@ -2057,8 +2057,8 @@ spec:
                           is in use. The provider updates the counts only when their sum or the spec changes.
                         properties:
                           leased:
-                            description: Leased is the number of other addresses,
-                              which are leased or declined.
+                            description: Leased is the number of unreserved addresses
+                              that are leased or declined.
                             format: int64
                             type: integer
                           reserved:
@@ -2851,8 +2851,8 @@ spec:
                           is in use. The provider updates the counts only when their sum or the spec changes.
                         properties:
                           leased:
-                            description: Leased is the number of other addresses,
-                              which are leased or declined.
+                            description: Leased is the number of unreserved addresses
+                              that are leased or declined.
                             format: int64
                             type: integer
                           reserved:
@@ -5248,7 +5248,7 @@ spec:
               dhcp6:
                 description: |-
                   DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
-                  except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+                  except hosts and subnetTemplate also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
                 properties:
                   hosts:
                     default:

@@ -39,6 +39,8 @@ type Level struct {
 	Name        string             `json:"name"`
 	Options     []OptionData       `json:"option-data"`
 	Definitions []OptionDefinition `json:"option-def"`
+	// Test is the expression of a client class.
+	Test string `json:"test"`
 	// Settings contains only the members that affect the clients of a subnet.
 	Settings Members `json:",embed"`
 }

@@ -125,7 +125,7 @@ spec:
               dhcp6:
                 description: |-
                   DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
-                  except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+                  except hosts and subnetTemplate also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
                 properties:
                   hosts:
                     default:

@@ -97,3 +97,21 @@ func TestImportLeasesSkips(t *testing.T) {
 		t.Errorf("--subnet 2 has no lease to reserve, but the output is:\n%s", other.stdout)
 	}
 }
+
+// TestImportLeasesCautions covers the settings that treat a machine with a reservation differently.
+func TestImportLeasesCautions(t *testing.T) {
+	t.Parallel()
+	ipv4, ipv6 := testenv.DefaultSubnet(), testenv.DefaultSubnet6()
+	ipv4.Reservations = []object{{"circuit-id": "'port1'", "hostname": "rack1"}, {"circuit-id": "'port2'", "ip-address": "10.123.0.2"}}
+	ipv4.Extra = object{"option-data": []object{{"name": "domain-name", "data": "guest.test", "client-classes": []string{"UNKNOWN"}}}}
+	ipv6.Extra = object{"pd-pools": []object{{"prefix": "2001:db8:200::", "prefix-len": 48, "delegated-len": 56, "client-classes": []string{"UNKNOWN"}}}}
+	dhcp4 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{ipv4}, Extra: object{
+		"client-classes": []object{{"name": "install", "test": "member('KNOWN')", "boot-file-name": "install.efi"}},
+	}})}
+	dhcp6 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{ipv6}})}
+	dhcp4.mustAsk("lease4-add", object{"ip-address": "10.123.0.2", "hw-address": mac})
+	dhcp6.mustAsk("lease6-add", object{"ip-address": "2001:db8:123::100", "duid": "00:02:00:00:ab:11:73:00", "iaid": 1})
+	got := runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", dhcp4.kea.URL, "--kea-dhcp6-url", dhcp6.kea.URL)
+	contains(t, "the notes", got.stderr, "caution: client class install", "caution: option 15", "would hide it", "already reserved by circuit-id",
+		"delegated prefixes get no reservation", "pd-pools does not admit")
+}

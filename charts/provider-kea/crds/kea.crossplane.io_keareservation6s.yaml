@@ -549,8 +549,8 @@ spec:
                           is in use. The provider updates the counts only when their sum or the spec changes.
                         properties:
                           leased:
-                            description: Leased is the number of other addresses,
-                              which are leased or declined.
+                            description: Leased is the number of unreserved addresses
+                              that are leased or declined.
                             format: int64
                             type: integer
                           reserved:

@@ -89,7 +89,7 @@ func (o Options) planDeletion(it *item, all markers, rivals []*item) {
 	case !lifecycle.Allows(r, xpv2.ManagementActionDelete):
 		e.Message = "the object stays in Kea, because spec.managementPolicies does not allow Delete"
 	case len(owned) == 0 && slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return s.CheckUsable() != nil }):
-		e.Action, e.Message = Unknown, "the resource is deleted, and a server that could not be read may have its object"
+		e.Action, e.Message = Unknown, "the resource would be pruned, and a server that could not be read may have its object"
 	case len(owned) == 0:
 		e.Message = "the resource has no marked object to delete from Kea"
 	default:

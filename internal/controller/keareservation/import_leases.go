@@ -3,12 +3,14 @@
 package keareservation
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
@@ -34,12 +36,16 @@ func (l *activeLease) String() string { return fmt.Sprintf("lease %s of %s", l.I
 // importLeases adds a reservation for each active lease that has none.
 func importLeases(ctx context.Context, from *imports.Source, out *imports.Result) error {
 	for _, s := range from.Servers {
-		if !from.Set.Mirror.Settings(s.Name).LeasesKnown || s.Configuration == nil {
+		if !from.Set.Mirror.Settings(s.Name).LeasesKnown || s.Document() == nil {
 			return fmt.Errorf("cannot use --leases, because server %s does not return both its leases and its configuration: load %s, and allow config-get", s.Name, kea.HookLeaseCmds)
 		}
 	}
 	now := time.Now()
-	for _, part := range inParallel(ctx, from, (&importer{Source: from}).leases(now), func(im *importer, l *activeLease) {
+	im := &importer{Source: from}
+	leases := im.leases(now)
+	im.noteSideEffects(leases)
+	out.Merge(im.Result)
+	for _, part := range inParallel(ctx, from, leases, func(im *importer, l *activeLease) {
 		if err := im.importLease(l, now); err != nil {
 			im.Note(imports.Skipped, l.String(), err.Error())
 		}
@@ -59,7 +65,8 @@ func (im *importer) leases(now time.Time) (out []*activeLease) {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *activeLease) int { return cmp.Or(b.CLTT.Compare(a.CLTT), a.IPAddress.Compare(b.IPAddress)) })
+	// Kea records whole seconds, and by default leases addresses in ascending order.
+	slices.SortStableFunc(all, func(a, b *activeLease) int { return cmp.Or(b.CLTT.Compare(a.CLTT), b.IPAddress.Compare(a.IPAddress)) })
 
 	// Kea uses only one reservation of a device in a shared network.
 	type deviceOnLink struct {
@@ -86,6 +93,37 @@ func (im *importer) leases(now time.Time) (out []*activeLease) {
 	return out
 }
 
+// noteSideEffects adds cautions about the effects that depend on the clients' requests.
+func (im *importer) noteSideEffects(leases []*activeLease) {
+	noted := map[imports.Note]bool{}
+	caution := func(applies bool, subject, reason string) {
+		if n := (imports.Note{Kind: imports.Caution, Subject: subject, Reason: reason}); applies && !noted[n] {
+			noted[n], im.Notes = true, append(im.Notes, n)
+		}
+	}
+	const changes = "a reservation moves a machine from the class UNKNOWN to KNOWN, which can change its options and boot file: check that before you apply the reservations for leases"
+	namesKnown := func(text string) bool { return strings.Contains(strings.ToUpper(text), "KNOWN") }
+	for _, l := range slices.CompactFunc(slices.Clone(leases), func(a, b *activeLease) bool { return a.server == b.server && a.SubnetID == b.SubnetID }) {
+		d := l.server.Document()
+		subnet := d.Subnets[l.SubnetID]
+		options := slices.Concat(d.Global.Options, d.Networks[l.server.Configuration.Outlines[l.SubnetID].SharedNetwork].Options, subnet.OptionData)
+		for _, p := range subnet.Pools {
+			options = append(options, p.OptionData...)
+		}
+		for _, class := range d.Classes {
+			options = append(options, class.Options...)
+			caution(namesKnown(class.Test) || class.Name == "KNOWN" || class.Name == "UNKNOWN", "client class "+class.Name, changes)
+		}
+		for _, o := range options {
+			caution(slices.ContainsFunc(o.ClientClasses, namesKnown), kea.OptionName(o), changes)
+		}
+		caution(bytes.ContainsRune(subnet.Extra["pd-pools"], '{'), "subnet "+subnet.Prefix.String(), "the leases of delegated prefixes get no reservation")
+	}
+	for _, h := range im.hosts() {
+		caution(!h.device.Type.InLeases() && !h.copies[0].IPAddress.IsValid(), h.String(), "the reservation for the lease of the same machine would hide it: remove that machine's manifest")
+	}
+}
+
 // deviceOf returns the identifier that the client of a lease sends in every request.
 func deviceOf(l kea.Lease) kea.Identifier {
 	switch {
@@ -110,8 +148,12 @@ func (im *importer) importLease(l *activeLease, now time.Time) error {
 	switch {
 	case slices.ContainsFunc(reserved, func(h kea.Reservation) bool { return h.HasAddress(l.IPAddress) }):
 		return nil
+	case slices.ContainsFunc(machine.Site.Hosts, func(h kea.Reservation) bool { return h.HasAddress(l.IPAddress) && !h.Identifier.Type.InLeases() }):
+		return errors.New("the address is already reserved by circuit-id or flex-id, which a lease does not show")
 	case len(reserved) > 0:
-		return errors.New("the machine already has a reservation without this address: run the command explain " + l.IPAddress.String())
+		return errors.New("the machine already has a reservation without this address: run provider explain " + l.IPAddress.String())
+	case bytes.Contains(l.server.Document().Subnets[l.SubnetID].Extra["pd-pools"], []byte(`"UNKNOWN"`)):
+		return errors.New("a reservation would make the machine a member of the class KNOWN, which a pool in pd-pools does not admit")
 	case manager != "":
 		return fmt.Errorf("%s %s already manages the machine", im.Kind, manager)
 	case l.newer != nil:
@@ -137,7 +179,7 @@ func (im *importer) importLease(l *activeLease, now time.Time) error {
 	case len(o.Cautions) > 0:
 		return errors.New(o.Cautions[0].Message)
 	case !survivesLossOfLeases(machine, r):
-		return errors.New("Kea would not use the reservation: run the command doctor to find the setting that disables it")
+		return errors.New("Kea would not use the reservation: run provider doctor to find the setting that disables it")
 	}
 	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(l.hostKey, l.Hostname), ForProvider: spec})
 	return nil

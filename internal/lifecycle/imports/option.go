@@ -18,6 +18,9 @@ func (b *SpecBuilder[P]) AddOptions(all []kea.OptionData, where string, definiti
 	for _, observed := range all {
 		imported := importOption(observed.AsSent())
 		problem := optionProblem(convert.OptionOf(imported), observed, all, definitions)
+		if imported.Data != observed.Data && problem == "" {
+			b.Omit("the extra values of "+kea.OptionName(observed)+where, "Kea sends only "+quoteShort(imported.Data))
+		}
 		b.Add(kea.OptionName(observed)+where, observed.Data, problem, func(spec *P) { add(spec, imported) })
 	}
 }

@@ -47,6 +47,7 @@ func TestFairness(t *testing.T) {
 
 // TestNamespacesTakeTurns checks that a reservation overtakes another namespace's backlog for the same server.
 func TestNamespacesTakeTurns(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	const backlog = 200
 	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Timeout.Duration = 5 * time.Minute })
@@ -64,13 +65,15 @@ func TestNamespacesTakeTurns(t *testing.T) {
 	for _, r := range all {
 		fx.await(r, isReady)
 	}
+	var hosts []kea.Reservation
 	for page, err := range fx.at.ReservationPages(t.Context(), 1000) { // Kea lists the reservations in the order of their creation.
 		if err != nil {
 			t.Fatal(err)
 		}
-		// The running reconciles blur the order by up to 32 places.
-		if place := slices.IndexFunc(page.Reservations(), func(r kea.Reservation) bool { return r.Identifier.Value == macOf(backlog+1) }); place < 0 || place > backlog-50 {
-			t.Errorf("the neighbor's reservation is number %d of %d", place, len(all))
-		}
+		hosts = append(hosts, page.Reservations()...)
+	}
+	// The running reconciles blur the order by up to 32 places.
+	if place := slices.IndexFunc(hosts, func(r kea.Reservation) bool { return r.Identifier.Value == macOf(backlog+1) }); place < 0 || place > backlog-50 {
+		t.Errorf("the neighbor's reservation is number %d of %d", place, len(all))
 	}
 }

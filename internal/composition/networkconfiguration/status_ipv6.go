@@ -133,7 +133,7 @@ func awaitingIPv6Lease(nc *vitistack.NetworkConfiguration, r expand.Child, mac k
 		return fmt.Sprintf("%s is waiting for a DHCPv6 lease for %s %s", mac, id, ownLink)
 	}
 	return fmt.Sprintf("%s is waiting for a DHCPv6 lease that shows its MAC address %s; if the machine has a lease, "+
-		"use a link-layer DUID or relay option 79, or create a KeaReservation6 for the DUID with the label %s=%s and the annotation %s=%s",
+		"use a link-layer DUID or relay option 79, or create a KeaReservation6 with the DUID as identifier, the label %s=%s and the annotation %s=%s",
 		mac, ownLink, expand.LabelNetworkConfiguration, expand.LabelValue(nc.Name), expand.AnnotationMACAddress, mac)
 }
 

@@ -133,7 +133,7 @@ func (s *starter) newController(machineCache cache.Cache, networks *network.Netw
 	w := &enqueuer{vitistack: r.vitistack, machines: r.machines, policy: r.policy, shard: s.options.Shard}
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
 	sources := []source.Source{
-		source.Kind[client.Object](machineCache, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), predicate.Or(repeated, changed(sameNetworkConfiguration))),
+		source.Kind[client.Object](cached.SharedCache{Cache: machineCache}, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), predicate.Or(repeated, changed(sameNetworkConfiguration))),
 		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, w.onNetworkNamespace(), changed(sameNetworkNamespace)),
 		source.Kind[client.Object](shared, &v1alpha1.KeaReservation{}, w.onKeaReservation(), changed(sameKeaReservation)),
 		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),

@@ -16,9 +16,9 @@ import (
 type SharedCache struct{ cache.Cache }
 
 // GetInformer implements cache.Informers. A source passes a context that is canceled when the
-// source stops.
+// source stops. The source waits for the informer itself, and would log a canceled wait here as an error.
 func (c SharedCache) GetInformer(ctx context.Context, o client.Object, opts ...cache.InformerGetOption) (cache.Informer, error) {
-	i, err := c.Cache.GetInformer(ctx, o, opts...)
+	i, err := c.Cache.GetInformer(ctx, o, append(opts, cache.BlockUntilSynced(false))...)
 	if err != nil {
 		return nil, err // Not wrapped, because the source inspects the error.
 	}

@@ -3,7 +3,6 @@
 package testenv
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 )
@@ -203,18 +203,23 @@ func (k *Kea) answers(ctx context.Context) error {
 		}
 		return conn.Close()
 	}
-	body := bytes.NewReader([]byte(`{"command": "version-get"}`))
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, k.URL, body)
+	_, err := k.post(ctx, "version-get")
+	return err
+}
+
+// post sends a command without arguments over plain HTTP, and returns the body of the response.
+func (k *Kea) post(ctx context.Context, command string) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, k.URL, strings.NewReader(`{"command": "`+command+`"}`))
 	if err != nil {
-		return fmt.Errorf("cannot create a request: %w", err)
+		return nil, fmt.Errorf("cannot create a request: %w", err)
 	}
 	req.Header.Set("Content-Type", "application/json")
+	req.SetBasicAuth(k.options.Username, k.options.Password)
 	req.Close = true // an idle connection would keep Kea busy when it stops
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return fmt.Errorf("its API does not answer: %w", err)
+		return nil, fmt.Errorf("its API does not answer: %w", err)
 	}
-	_, err = io.Copy(io.Discard, resp.Body)
-	_ = resp.Body.Close()
-	return err
+	defer func() { _ = resp.Body.Close() }()
+	return io.ReadAll(resp.Body)
 }

@@ -3,6 +3,8 @@
 package testenv
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,6 +20,7 @@ const (
 // StartKeaPair starts a high-availability pair of Kea servers and stops them when the test ends.
 // The servers are named kea1 (the primary) and kea2, and the HA hook is added to each one's
 // options. A server that loses contact with its partner takes over within seconds.
+// It returns after the first synchronization, which would copy a lease that a test adds to one server.
 func StartKeaPair(tb testing.TB, mode string, kea1, kea2 KeaOptions) [2]*Kea {
 	tb.Helper()
 	return StartKeaPairBy(tb, mode, kea1, kea2, func(_, _, address string) string { return address })
@@ -49,7 +52,32 @@ func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, by func(f
 		}
 		out[i] = StartKea(tb, withHA(o, mode, peerName(i), peers))
 	}
+	for _, k := range out {
+		k.AwaitHAState(tb, mode)
+	}
 	return out
+}
+
+// AwaitHAState waits until the server is in a high-availability state.
+func (k *Kea) AwaitHAState(tb testing.TB, want string) {
+	tb.Helper()
+	Eventually(tb, "the HA state "+want+" on "+k.URL, func(ctx context.Context) error {
+		body, err := k.post(ctx, "status-get")
+		if err != nil {
+			return err
+		}
+		var responses [1]struct {
+			Arguments struct {
+				HA [1]struct {
+					Servers struct{ Local struct{ State string } } `json:"ha-servers"`
+				} `json:"high-availability"`
+			}
+		}
+		if json.Unmarshal(body, &responses) != nil || responses[0].Arguments.HA[0].Servers.Local.State != want {
+			return fmt.Errorf("the server responds %s", body)
+		}
+		return nil
+	})
 }
 
 func peerName(i int) string { return fmt.Sprintf("kea%d", i+1) }

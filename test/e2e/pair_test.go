@@ -84,18 +84,6 @@ func startPair(t *testing.T, w *world) (*wire, [2]*pairMember) {
 	return bridge, out
 }
 
-// awaitState waits until a server is in a state of high availability.
-func (m *pairMember) awaitState(t *testing.T, want string) {
-	t.Helper()
-	testenv.Eventually(t, "the state "+want, func(ctx context.Context) error {
-		s, err := m.at.Status(ctx)
-		if err == nil && (len(s.HA) != 1 || s.HA[0].State != want) {
-			err = fmt.Errorf("it is %+v", s.HA)
-		}
-		return err
-	})
-}
-
 // awaitReserved waits until a server has an address reserved for a device.
 func (m *pairMember) awaitReserved(t *testing.T, mac string, want netip.Addr) {
 	t.Helper()
@@ -135,8 +123,6 @@ func highAvailability(t *testing.T, w *world) {
 	const first, second = "00:02:12:34:60:01", "00:02:12:34:60:02"
 	bridge, pair := startPair(t, w)
 	primary, standby := pair[0], pair[1]
-	primary.awaitState(t, testenv.HotStandby)
-	standby.awaitState(t, testenv.HotStandby)
 	applyPair(t, pair)
 	reserve(t, "first", first)
 
@@ -151,7 +137,7 @@ func highAvailability(t *testing.T, w *world) {
 
 	primary.Kill()
 	start := time.Now()
-	standby.awaitState(t, "partner-down")
+	standby.AwaitHAState(t, "partner-down")
 	t.Logf("the standby serves alone %.1f s after the primary was killed", time.Since(start).Seconds())
 	reserve(t, "second", second)
 	d2 := bridge.device(t, second)
@@ -174,8 +160,8 @@ func highAvailability(t *testing.T, w *world) {
 	primary.awaitReserved(t, first, pinned)
 	primary.awaitReserved(t, second, pinned2)
 	t.Logf("what the primary had lost was restored %.1f s after it answered again", time.Since(start).Seconds())
-	primary.awaitState(t, testenv.HotStandby)
-	standby.awaitState(t, testenv.HotStandby)
+	primary.AwaitHAState(t, testenv.HotStandby)
+	standby.AwaitHAState(t, testenv.HotStandby)
 	for d, want := range map[*device]netip.Addr{d: pinned, d2: pinned2} {
 		if again := d.obtain(); again != want {
 			t.Fatalf("%s obtained %s from the primary that returned, not %s, which is reserved for it", d.mac, again, want)

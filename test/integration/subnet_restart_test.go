@@ -41,18 +41,6 @@ func awaitLeaseIn(t *testing.T, relay *testenv.Relay, hw, subnet string) (got ne
 	return got
 }
 
-// awaitState waits until the server is in a high-availability state.
-func (m *member) awaitState(want string) {
-	m.t.Helper()
-	testenv.Eventually(m.t, m.name+" to be in state "+want, func(ctx context.Context) error {
-		st, err := m.at.Status(ctx)
-		if err == nil && st.HA[0].State != want {
-			err = fmt.Errorf("the state is %s", st.HA[0].State)
-		}
-		return err
-	})
-}
-
 // forRestoreBy runs a test once for each way of restoring a subnet: by the server's loop, and from the
 // resource's status, as after a restart of the provider.
 func forRestoreBy(t *testing.T, test func(t *testing.T, fromStatus bool)) {
@@ -108,7 +96,7 @@ func TestRestoreFetchesLeases(t *testing.T) {
 		p.await(p.config(), allServe)
 		n := p.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
 		p.await(n, replicated...)
-		p.kea2.awaitState(testenv.HotStandby)
+		p.kea2.AwaitHAState(t, testenv.HotStandby)
 
 		resume := p.forgetSubnet(n, fromStatus)
 		cut.Store(true)
@@ -118,8 +106,8 @@ func TestRestoreFetchesLeases(t *testing.T) {
 		standby.command("ha-maintenance-start", nil) // The standby takes over from a partner that does not answer.
 		first := awaitLeaseIn(t, relay, macOf(1), "10.64.3.1")
 		p.kea1.Start(t)
-		p.kea1.awaitState(testenv.HotStandby)
-		p.kea2.awaitState(testenv.HotStandby)
+		p.kea1.AwaitHAState(t, testenv.HotStandby)
+		p.kea2.AwaitHAState(t, testenv.HotStandby)
 		cut.Store(false)
 		resume()
 
@@ -196,8 +184,8 @@ func TestPartnersSyncInTurn(t *testing.T) {
 		testenv.Eventually(t, "a waiting heartbeat for each server", func(context.Context) error { return errorIf(heartbeats.Load() < 2, "a snapshot is running") })
 		p.kea1.Restart(t)
 		p.kea2.Restart(t)
-		p.kea1.awaitState(testenv.HotStandby)
-		p.kea2.awaitState(testenv.HotStandby)
+		p.kea1.AwaitHAState(t, testenv.HotStandby)
+		p.kea2.AwaitHAState(t, testenv.HotStandby)
 	}()
 	for i := range all {
 		awaitLeaseIn(t, relay, macOf(i), fmt.Sprintf("10.64.%d.1", i))

@@ -27,9 +27,16 @@ type countingCache struct {
 	cache.Informer
 
 	handlers atomic.Int32
+	// blocked reports whether GetInformer was asked to wait until the informer is filled.
+	blocked atomic.Bool
 }
 
-func (c *countingCache) GetInformer(context.Context, client.Object, ...cache.InformerGetOption) (cache.Informer, error) {
+func (c *countingCache) GetInformer(_ context.Context, _ client.Object, opts ...cache.InformerGetOption) (cache.Informer, error) {
+	o := cache.InformerGetOptions{BlockUntilSynced: new(true)}
+	for _, set := range opts {
+		set(&o)
+	}
+	c.blocked.Store(*o.BlockUntilSynced)
 	return c, nil
 }
 
@@ -67,6 +74,9 @@ func TestSharedCache(t *testing.T) {
 	}
 	if n := c.handlers.Load(); n != 1 {
 		t.Fatalf("there are %d handlers", n)
+	}
+	if c.blocked.Load() {
+		t.Error("GetInformer waits for the informer, so a source that stops meanwhile logs an error")
 	}
 	cancel()
 	testenv.Eventually(t, "no handler", func(context.Context) error {

@@ -126,6 +126,8 @@ type Env struct {
 
 // A Composer is a controller that creates resources. Its methods read only caches.
 type Composer interface {
+	// Starting reports whether the caches are still being filled, so that the other methods can only guess.
+	Starting() bool
 	// Recreates reports whether a successor of a deleted resource is about to be created.
 	Recreates(deleted Resource) bool
 	// Lists reports whether the machine of a deleted resource still exists.

@@ -67,6 +67,14 @@ func (s *scheduler) retry(r Resource, err error) reconcile.Result {
 	return withBackoff()
 }
 
+// untilComposerRuns returns how long to postpone a deletion, whose effect depends on whether the machine remains.
+func (c *kindController) untilComposerRuns(r Resource) time.Duration {
+	if meta.WasDeleted(r) && c.composer != nil && time.Since(c.started) < SyncLimit && c.composer.Starting() {
+		return time.Second
+	}
+	return 0
+}
+
 // untilTried returns how long to postpone a resource whose servers have not been read yet. The
 // first snapshot enqueues the resource, so no worker has to wait for it.
 func (c *kindController) untilTried(ctx context.Context, r Resource) time.Duration {

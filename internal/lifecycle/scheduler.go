@@ -76,7 +76,7 @@ func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconc
 	if s.isFinalized(stored) {
 		return reconcile.Result{}, nil
 	}
-	if d := s.untilTried(ctx, stored); d > 0 || s.postpones(stored) {
+	if d := max(s.untilTried(ctx, stored), s.untilComposerRuns(stored)); d > 0 || s.postpones(stored) {
 		s.limit.refund()
 		return reconcile.Result{RequeueAfter: d}, nil
 	}

@@ -7,12 +7,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -321,6 +323,36 @@ func TestFullRangeReleasesOldest(t *testing.T) {
 	s.await(s.apply(4, params{Allocate: from}), notReady(v1alpha1.ReasonNoFreeAddress, "")...)
 	s.awaitHold(1, true)
 	s.await(s.apply(5, params{IPAddress: before["vm1"]}), isReady, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "ends at 20"))
+}
+
+// A deletion that the provider sees before the NetworkConfigurations still ends the lease.
+func TestLeaseEndsAfterStart(t *testing.T) {
+	t.Parallel()
+	c := borrowCluster(t)
+	proxy := c.useProxy()
+	c.start()
+	s := c.relayedSite(testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressOf(100) + "/32"}}}})
+	config := s.config()
+	releasing(0, true)(config)
+	s.create(config)
+	leased := awaitLease(t, s.relay, macOf(1))
+	r := s.apply(1, params{})
+	s.await(r, isReady)
+	c.provider.stop()
+	s.delete(r)
+
+	proxy.delayed.Lock()
+	deliver := sync.OnceFunc(proxy.delayed.Unlock)
+	defer deliver()
+	c.start()
+	s.await(s.apply(2, params{IPAddress: addressOf(50)}), isReady)
+	s.awaitSnapshots(1)
+	if err := s.client.Get(t.Context(), client.ObjectKeyFromObject(r), r); err != nil {
+		t.Fatalf("the deletion did not wait for the NetworkConfigurations: %v", err)
+	}
+	deliver()
+	s.awaitGone(r)
+	equal(t, "the next machine's address", awaitLease(t, s.relay, macOf(3)), leased)
 }
 
 // expireLease touches no lease of a machine that remains, or of a reservation that the resource did not own.

@@ -47,6 +47,12 @@ func (s *starter) informed() (_ *runningController, starting bool) {
 	return nil, c != nil || s.gate.Meets(s.need)
 }
 
+// Starting implements lifecycle.Composer.
+func (s *starter) Starting() bool {
+	_, starting := s.informed()
+	return starting
+}
+
 // Recreates implements lifecycle.Composer. While the controller starts, it assumes that every resource of a
 // machine is recreated.
 func (s *starter) Recreates(deleted lifecycle.Resource) bool {

@@ -4,6 +4,7 @@ package lifecycle
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -32,6 +33,8 @@ type kindController struct {
 	packageDeleted func() bool
 	// postpones is restorer.postpones.
 	postpones func(Resource) bool
+	// restored counts the restorer's writes since YieldToRestore last read it.
+	restored atomic.Int64
 }
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k ControllerKind) *kindController {

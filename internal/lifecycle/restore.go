@@ -107,6 +107,17 @@ func (r *restorer) postpones(mg Resource) bool {
 	return true
 }
 
+// YieldToRestore blocks while the kind restores more than 250 objects per second, so that the caller's start-up
+// does not compete for the CPU. A slow server leaves the CPU free, so nobody waits for its restore.
+func (c *Controller) YieldToRestore(ctx context.Context) {
+	const busyRate, perResource = 250, 100 * time.Microsecond // A restore of more resources takes longer to begin.
+	interval := time.Duration(len(c.Lister.All())+1) * perResource
+	_ = wait.PollUntilContextCancel(ctx, interval, false, func(context.Context) (bool, error) {
+		running := c.running.Load()
+		return running == nil || float64(running.restored.Swap(0)) <= busyRate*interval.Seconds(), nil
+	})
+}
+
 // take returns the pending changes of a provider configuration. If there are none, its goroutine must exit.
 func (r *restorer) take(ref connection.Ref) mirror.Changes {
 	r.mu.Lock()
@@ -158,6 +169,9 @@ func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
 		return
 	}
 	sent, err := k.Restore(ctx, r.env, mg)
+	if sent {
+		r.restored.Add(1)
+	}
 	if !sent || r.changeLogger == nil {
 		return
 	}

@@ -3,6 +3,7 @@
 package lifecycle
 
 import (
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
@@ -159,6 +161,54 @@ func TestRestoreComesFirst(t *testing.T) {
 				_, enqueued := fx.r.enqueuer.take()[batchKey{ref: connection.DefaultRef}].Topics[externalKeyOf(r)]
 				if waits != tc.waits || enqueued != tc.waits || fx.r.postpones(r) {
 					t.Errorf("waits: %t, enqueued afterwards: %t, want %t; still waits: %t", waits, enqueued, tc.waits, fx.r.postpones(r))
+				}
+			})
+		})
+	}
+}
+
+// TestYieldToRestore checks how long another controller's start-up waits for a restore of 2,000 objects.
+func TestYieldToRestore(t *testing.T) {
+	const objects = 2000
+	for name, tc := range map[string]struct {
+		perSecond time.Duration
+		lost      bool
+		waits     bool
+	}{
+		"FastServer":  {perSecond: 1000, lost: true, waits: true},
+		"SlowServer":  {perSecond: 100, lost: true},
+		"NothingLost": {perSecond: 1000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var all []*thing
+				stored := []client.Object{config()}
+				for i := range objects {
+					r := newThing(protected, existed)
+					r.Name = strconv.Itoa(i)
+					all, stored = append(all, r), append(stored, r)
+				}
+				fx := newFixture(t, &fakeExternal{}, stored...)
+				fx.r.lister = listerOf(t, all...)
+				responses := time.Tick(time.Second / tc.perSecond)
+				fx.r.kind.(*thingKind).restore = func(Resource) (bool, error) {
+					select {
+					case <-responses:
+					case <-t.Context().Done():
+					}
+					return tc.lost, nil
+				}
+				c := &Controller{Lister: fx.r.lister}
+				c.running.Store(fx.r.kindController)
+				fx.keaRestarts(t)
+
+				start, want := time.Now(), time.Duration(0)
+				if tc.waits {
+					want = objects * time.Second / tc.perSecond
+				}
+				c.YieldToRestore(t.Context())
+				if got := time.Since(start); got < want || got > want+time.Second/2 {
+					t.Errorf("waited for %s, want %s and at most 500ms more", got, want)
 				}
 			})
 		})

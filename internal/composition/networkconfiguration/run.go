@@ -53,12 +53,14 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		return fmt.Errorf("cannot watch NetworkConfigurations: %w", err)
 	}
 
-	// The NetworkConfigurations are listed while the controller waits for the KeaReservations.
-	g.Go(func() error { return machineCache.Start(ctx) })
 	children, err := s.childKinds(ctx)
 	if err != nil {
 		return err
 	}
+	for _, child := range children {
+		child.YieldToRestore(ctx)
+	}
+	g.Go(func() error { return machineCache.Start(ctx) })
 	r := s.newReconciler(vitistackReader{machineCache, networks}, machines{byIndex}, children)
 	r.allocation = vitistack.HasAllocationFields(crds[vitistack.NetworkConfigurationResource])
 	c, err := s.newController(machineCache, networks, r)

@@ -31,17 +31,15 @@ type kindController struct {
 	locks    resourceLocks
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
-	// postpones is restorer.postpones.
-	postpones func(Resource) bool
-	// restored counts the restorer's writes since YieldToRestore last read it.
-	restored atomic.Int64
+	// restorer is nil until the controller starts.
+	restorer atomic.Pointer[restorer]
 }
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k ControllerKind) *kindController {
 	return &kindController{
 		kind: k, lister: lister, reader: reader, sets: o.Families.Of(k.Info().Family), usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
 		enqueuer: newEnqueuer(k.Info().Name, lister), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
-		packageDeleted: func() bool { return false }, postpones: func(Resource) bool { return false },
+		packageDeleted: func() bool { return false },
 	}
 }
 

@@ -5,6 +5,7 @@ package lifecycle
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	changelogs "github.com/crossplane/crossplane-runtime/v2/apis/changelogs/proto/v1alpha1"
@@ -46,6 +47,8 @@ type restorer struct {
 	policiesEnabled bool
 	changeLogger    managed.ChangeLogger
 	log             logging.Logger
+	// written counts the writes since YieldToRestore last read it.
+	written atomic.Int64
 
 	mu sync.Mutex // guards pending
 	// pending contains the changes that wait for a restore. A provider configuration has an entry while
@@ -66,6 +69,7 @@ func (r *restorer) start(ctx context.Context, _ workqueue.TypedRateLimitingInter
 	for ref := range r.sets.AllRunning() { // Kea may have restarted together with the provider.
 		r.notify(ctx, ref, mirror.Changes{Restarted: true})
 	}
+	r.restorer.Store(r)
 	return nil
 }
 
@@ -94,7 +98,11 @@ func (r *restorer) notify(ctx context.Context, ref connection.Ref, c mirror.Chan
 
 // postpones reports whether the reconcile of an unchanged, Ready resource would compete with a restore for the
 // CPU. The resource is then enqueued after the restore.
-func (r *restorer) postpones(mg Resource) bool {
+func (c *kindController) postpones(mg Resource) bool {
+	r := c.restorer.Load()
+	if r == nil {
+		return false
+	}
 	ready, ref := mg.GetCondition(xpv2.TypeReady), connection.RefOf(mg)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -108,14 +116,28 @@ func (r *restorer) postpones(mg Resource) bool {
 }
 
 // YieldToRestore blocks while the kind restores more than 250 objects per second, so that the caller's start-up
-// does not compete for the CPU. A slow server leaves the CPU free, so nobody waits for its restore.
+// does not compete for the CPU. A slow server leaves the CPU free, so the caller waits only for one measurement.
 func (c *Controller) YieldToRestore(ctx context.Context) {
-	const busyRate, perResource = 250, 100 * time.Microsecond // A restore of more resources takes longer to begin.
-	interval := time.Duration(len(c.Lister.All())+1) * perResource
-	_ = wait.PollUntilContextCancel(ctx, interval, false, func(context.Context) (bool, error) {
-		running := c.running.Load()
-		return running == nil || float64(running.restored.Swap(0)) <= busyRate*interval.Seconds(), nil
-	})
+	const busyRate, perResource = 250, 300 * time.Microsecond // A restore of more resources takes longer to reach its rate.
+	period := time.Duration(len(c.Lister.All())) * perResource
+	var r *restorer
+	finished := func(context.Context) (bool, error) {
+		if running := c.running.Load(); running != nil {
+			r = running.restorer.Load()
+		}
+		return r != nil && r.isIdle(), nil
+	}
+	for wait.PollUntilContextTimeout(ctx, triedPoll, period, true, finished) != nil {
+		if r == nil || float64(r.written.Swap(0)) <= busyRate*period.Seconds() {
+			return
+		}
+	}
+}
+
+func (r *restorer) isIdle() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.pending) == 0
 }
 
 // take returns the pending changes of a provider configuration. If there are none, its goroutine must exit.
@@ -170,7 +192,7 @@ func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
 	}
 	sent, err := k.Restore(ctx, r.env, mg)
 	if sent {
-		r.restored.Add(1)
+		r.written.Add(1)
 	}
 	if !sent || r.changeLogger == nil {
 		return

@@ -36,7 +36,7 @@ func (p *fixture) keaRestarts(t *testing.T) {
 	c := mirror.TopicsChanged(externalKeyOf(newThing()))
 	c.Restarted = true
 	restores := newRestorer(p.r.kindController, Options{ManagementPolicies: true}, Env{})
-	p.r.postpones = restores.postpones
+	p.r.restorer.Store(restores)
 	restores.notify(t.Context(), connection.DefaultRef, c)
 	synctest.Wait()
 }
@@ -173,11 +173,11 @@ func TestYieldToRestore(t *testing.T) {
 	for name, tc := range map[string]struct {
 		perSecond time.Duration
 		lost      bool
-		waits     bool
+		want      time.Duration
 	}{
-		"FastServer":  {perSecond: 1000, lost: true, waits: true},
-		"SlowServer":  {perSecond: 100, lost: true},
-		"NothingLost": {perSecond: 1000},
+		"FastServer":  {perSecond: 1000, lost: true, want: 2 * time.Second},
+		"SlowServer":  {perSecond: 100, lost: true, want: 600 * time.Millisecond},
+		"NothingLost": {perSecond: 100_000, want: 20 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -202,13 +202,10 @@ func TestYieldToRestore(t *testing.T) {
 				c.running.Store(fx.r.kindController)
 				fx.keaRestarts(t)
 
-				start, want := time.Now(), time.Duration(0)
-				if tc.waits {
-					want = objects * time.Second / tc.perSecond
-				}
+				start := time.Now()
 				c.YieldToRestore(t.Context())
-				if got := time.Since(start); got < want || got > want+time.Second/2 {
-					t.Errorf("waited for %s, want %s and at most 500ms more", got, want)
+				if got := time.Since(start); (got - tc.want).Abs() > triedPoll {
+					t.Errorf("waited for %s, want %s", got, tc.want)
 				}
 			})
 		})

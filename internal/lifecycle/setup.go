@@ -123,7 +123,6 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 		}
 	}
 	events, restores := &eventHandler{kindController: c}, newRestorer(c, o, c.env(oneTime))
-	c.postpones = restores.postpones
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{

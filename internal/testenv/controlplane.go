@@ -30,7 +30,12 @@ type ControlPlane struct {
 func StartControlPlane(tb testing.TB, crdPaths ...string) *ControlPlane {
 	tb.Helper()
 	NeedsServer(tb)
-	c, stop, err := NewControlPlane(crdPaths...)
+	var featureGates []string
+	if _, isBenchmark := tb.(*testing.B); isBenchmark {
+		// The API server would reread all objects every few minutes, and slow down whichever step is running.
+		featureGates = []string{"DetectCacheInconsistency=false"}
+	}
+	c, stop, err := newControlPlane(crdPaths, featureGates)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -41,6 +46,10 @@ func StartControlPlane(tb testing.TB, crdPaths ...string) *ControlPlane {
 // NewControlPlane starts a control plane and returns it with the function that
 // stops it.
 func NewControlPlane(crdPaths ...string) (*ControlPlane, func(), error) {
+	return newControlPlane(crdPaths, nil)
+}
+
+func newControlPlane(crdPaths, featureGates []string) (*ControlPlane, func(), error) {
 	bin, err := hackBin("kubernetes")
 	if err != nil {
 		return nil, nil, err
@@ -50,7 +59,7 @@ func NewControlPlane(crdPaths ...string) (*ControlPlane, func(), error) {
 		return nil, nil, fmt.Errorf("cannot create a directory for the control plane: %w", err)
 	}
 	removeDir := func() { _ = os.RemoveAll(dir) }
-	env, err := startAPIServer(bin, dir, crdPaths)
+	env, err := startAPIServer(bin, dir, crdPaths, featureGates)
 	if err != nil {
 		removeDir()
 		return nil, nil, err
@@ -70,7 +79,7 @@ func NewControlPlane(crdPaths ...string) (*ControlPlane, func(), error) {
 	}, nil
 }
 
-func startAPIServer(bin, dir string, crdPaths []string) (*envtest.Environment, error) {
+func startAPIServer(bin, dir string, crdPaths, featureGates []string) (*envtest.Environment, error) {
 	assets, err := mortalAssets(bin, dir)
 	if err != nil {
 		return nil, err
@@ -84,7 +93,10 @@ func startAPIServer(bin, dir string, crdPaths []string) (*envtest.Environment, e
 		ControlPlaneStopTimeout:  stopLimit,
 	}
 	// Without this address, the API server needs a default route.
-	env.ControlPlane.GetAPIServer().Configure().Set("advertise-address", "127.0.0.1")
+	flags := env.ControlPlane.GetAPIServer().Configure().Set("advertise-address", "127.0.0.1")
+	for _, gate := range featureGates {
+		flags.Append("feature-gates", gate)
+	}
 	if _, err := env.Start(); err != nil {
 		// A failed Start leaves the processes that it had already started running.
 		return nil, fmt.Errorf("cannot start a Kubernetes API server: run hack/kubernetes up to see the cause: %w", errors.Join(err, env.Stop()))

@@ -123,6 +123,7 @@ type wireNetwork struct {
 type wireSubnet struct {
 	wireLevel
 	wireClassLists
+	LeaseCache
 	Subnet
 
 	Pools       []wirePool   `json:"pools"`

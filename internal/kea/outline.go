@@ -18,6 +18,7 @@ type Outline struct {
 	SharedNetwork string
 	// MatchClientID is match-client-id, the subnet's own or the inherited value.
 	MatchClientID bool
+	LeaseCache    LeaseCache
 	Pools         []PoolOutline
 }
 
@@ -65,7 +66,12 @@ func (w *wireClassLists) lists() ClassLists {
 
 // outline returns the outline of a subnet. network is its shared network, or the zero value.
 func (w *wireSubnet) outline(network *wireNetwork, globalMatchClientID *bool) Outline {
-	out := Outline{ClassLists: w.lists(), SharedNetwork: Printable(network.Name, maxName), MatchClientID: true}
+	out := Outline{
+		ClassLists:    w.lists(),
+		SharedNetwork: Printable(network.Name, maxName),
+		MatchClientID: true,
+		LeaseCache:    w.LeaseCache,
+	}
 	for _, match := range []*bool{globalMatchClientID, network.MatchClientID, w.MatchClientID} {
 		if match != nil {
 			out.MatchClientID = *match

@@ -82,7 +82,7 @@ type KeaReservation6Observation struct {
 	// +optional
 	Problems *ReservationProblems `json:"problems,omitempty"`
 
-	// Lease is the device's most recent active lease in the subnet.
+	// Lease is the active lease that the device uses in the subnet.
 	// +optional
 	Lease *Lease6 `json:"lease,omitempty"`
 

@@ -189,7 +189,7 @@ type KeaReservationObservation struct {
 	// +listType=atomic
 	DNSServers []string `json:"dnsServers,omitempty"`
 
-	// Lease is the device's most recent active lease in the subnet.
+	// Lease is the active lease that the device uses in the subnet.
 	// +optional
 	Lease *Lease `json:"lease,omitempty"`
 

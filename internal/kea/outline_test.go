@@ -55,7 +55,7 @@ func TestOutlines(t *testing.T) {
 		},
 	}
 	got = kea.Configuration{VolatileLeases: got.VolatileLeases, NetworkClasses: got.NetworkClasses, Outlines: got.Outlines}
-	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{})); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{}), cmpopts.IgnoreTypes(kea.LeaseCache{})); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }

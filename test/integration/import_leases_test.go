@@ -70,8 +70,8 @@ func TestImportLeasesSkips(t *testing.T) {
 		note    string
 	}{
 		{"10.1.0.11", 1, 0, ""},
-		{"10.1.0.21", 1, time.Minute, "is newer"},
-		{"10.2.0.11", 1, time.Minute, "is newer"},
+		{"10.1.0.21", 1, 20 * time.Minute, "uses its lease of 10.1.0.11"},
+		{"10.2.0.11", 1, 20 * time.Minute, "uses its lease of 10.1.0.11"},
 		{"10.1.0.12", 2, 0, "already has a reservation"},
 		{"10.1.0.13", 3, 0, "is reserved for " + macOf(99)},
 		{"10.1.0.14", 4, 0, "already has a reservation"},

@@ -166,6 +166,10 @@ func (s *source) Leases(at *expand.Target, device kea.Identifier) []kea.Lease {
 	return expand.Leases(set, at, device, time.Now())
 }
 
+func (s *source) Configuration(*expand.Target) *kea.Configuration {
+	return expand.Configuration(s.Servers6)
+}
+
 func (s *source) IsUnowned(at *expand.Target, device kea.Identifier) bool {
 	return expand.IsUnowned(s.Servers6, at, device)
 }

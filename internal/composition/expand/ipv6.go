@@ -39,6 +39,8 @@ type IPv6Source interface {
 	SubnetState(at *Target) SubnetState
 	// Leases returns a device's active leases in a target of either family.
 	Leases(at *Target, device kea.Identifier) []kea.Lease
+	// Configuration returns the configuration of a kea-dhcp6 server of a target, or nil.
+	Configuration(at *Target) *kea.Configuration
 	// IsUnowned reports whether a device has a reservation without an ownership marker in a target.
 	IsUnowned(at *Target, device kea.Identifier) bool
 	// LastActive returns when a lease that has just ended was last seen, or the zero Time.
@@ -54,10 +56,10 @@ type IPv6Situation struct {
 	// only whether the provider configuration has spec.dhcp6.
 	Subnet SubnetState
 
-	// Leases contains the active DHCPv6 leases of each interface, newest first.
+	// Leases contains the active DHCPv6 leases of each interface, in the order of kea.SortByUse.
 	Leases map[kea.Identifier][]kea.Lease
 
-	// ambiguous contains the interfaces whose identifier may also find another interface's lease.
+	// ambiguous contains the interfaces whose identifier may also find a lease that the interface does not use.
 	ambiguous map[kea.Identifier]bool
 
 	// reservedByDUID contains the interfaces that have an unowned reservation only under their DUID.

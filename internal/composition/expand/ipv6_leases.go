@@ -35,11 +35,20 @@ func (s *IPv6Situation) addLeases(from IPv6Source, at *Target, macs []kea.Identi
 			return !slices.ContainsFunc(own, l.IsNamedBy) &&
 				(len(macs) > 1 && !l.BelongsTo(mac) || slices.ContainsFunc(ipv4Leases(l.Identifier(kea.TypeDUID)), l.IsNamedBy))
 		})
-		if len(leases) > 0 {
-			slices.SortStableFunc(leases, func(a, b kea.Lease) int { return b.CLTT.Compare(a.CLTT) })
-			s.Leases[mac], s.ambiguous[mac] = leases, len(leases) < len(all) || len(macs) > 1 && !leases[0].BelongsTo(mac)
-			s.reservedByDUID[mac] = from.IsUnowned(at, leases[0].Identifier(kea.TypeDUID)) && !from.IsUnowned(at, mac)
+		if len(leases) == 0 {
+			continue
 		}
+		kea.SortByUse(leases, from.Configuration(at), own...)
+		s.Leases[mac] = leases
+		used := leases[0]
+
+		findsOtherInterface := len(leases) < len(all)
+		mayShareDUID := len(macs) > 1 && !used.BelongsTo(mac)
+		hasUnusedLease := slices.ContainsFunc(leases, func(l kea.Lease) bool {
+			return l.DUID != used.DUID && l.BelongsTo(leasedAs(used, mac))
+		})
+		s.ambiguous[mac] = findsOtherInterface || mayShareDUID || hasUnusedLease
+		s.reservedByDUID[mac] = from.IsUnowned(at, used.Identifier(kea.TypeDUID)) && !from.IsUnowned(at, mac)
 	}
 }
 
@@ -98,7 +107,7 @@ func (s *Situation) DUIDHolder(mac kea.Identifier) kea.Identifier {
 
 // LeaseOf returns the leased address of a KeaReservation6's interface, or "". If the reservation does
 // not apply to that lease, other is the lease's identifier. The KeaReservation6's status does not
-// suffice, because it shows the newest lease of its identifier, on any interface.
+// suffice, because it shows a lease of its identifier on any interface, chosen without the DHCPv4 leases.
 func (s *Situation) LeaseOf(r Child) (address string, other kea.Identifier) {
 	mac, in := HWAddressOf(r), AddressesOf(r)
 	isReported := func(l kea.Lease) bool { return l.IPAddress.String() == in.Lease }
@@ -106,9 +115,6 @@ func (s *Situation) LeaseOf(r Child) (address string, other kea.Identifier) {
 		switch address := l.IPAddress.String(); {
 		case !IsInside(address, in.Subnet):
 		case l.BelongsTo(IdentifierOf(r)) || slices.Contains(in.Reserved, address):
-			if slices.ContainsFunc(s.IPv6.Leases[mac], isReported) {
-				return in.Lease, kea.Identifier{}
-			}
 			return address, kea.Identifier{}
 		case in.Lease == "" || !l.BelongsTo(mac): // The firmware's lease does not displace an active lease.
 			return address, leasedAs(l, mac)

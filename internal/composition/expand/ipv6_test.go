@@ -45,6 +45,8 @@ func (cluster6) IsUnowned(*expand.Target, kea.Identifier) bool { return false }
 // justEnded is an address whose lease was last seen before the leases of leasedAs were renewed.
 const justEnded = "2001:db8:1::ee"
 
+func (cluster6) Configuration(*expand.Target) *kea.Configuration { return nil }
+
 func (cluster6) LastActive(_ *expand.Target, a netip.Addr) time.Time {
 	if a.String() == justEnded {
 		return Epoch.Add(-time.Second)

@@ -59,6 +59,16 @@ func Leases(set *servers.Set, at *Target, device kea.Identifier, now time.Time) 
 	return out
 }
 
+// Configuration implements IPv6Source.Configuration.
+func Configuration(set *servers.Set) *kea.Configuration {
+	for _, name := range serverNames(set) {
+		if c := set.Mirror.Settings(name).Configuration; c != nil {
+			return c
+		}
+	}
+	return nil
+}
+
 func serverNames(set *servers.Set) (out []string) {
 	if set != nil {
 		for _, s := range set.All() {

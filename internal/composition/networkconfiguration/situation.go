@@ -104,6 +104,10 @@ func (c caches) Leases(at *expand.Target, device kea.Identifier) []kea.Lease {
 	return expand.Leases(c.r.children[at.Family].servers(at.Config), at, device, c.r.now())
 }
 
+func (c caches) Configuration(at *expand.Target) *kea.Configuration {
+	return expand.Configuration(c.r.children[at.Family].servers(at.Config))
+}
+
 func (c caches) IsUnowned(at *expand.Target, device kea.Identifier) bool {
 	return expand.IsUnowned(c.r.children[at.Family].servers(at.Config), at, device)
 }

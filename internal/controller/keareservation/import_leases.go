@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/selection"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 )
 
@@ -26,8 +26,8 @@ type activeLease struct {
 	hostKey
 
 	server *imports.Server
-	// newer is a lease of the same device or address that takes precedence, or nil.
-	newer *activeLease
+	// rivalry is set if another lease of the same device or address prevents the reservation.
+	rivalry error
 }
 
 // String names the lease in a Note.
@@ -56,7 +56,7 @@ func importLeases(ctx context.Context, from *imports.Source, out *imports.Result
 }
 
 // leases returns the selected active leases of all servers without their copies, sorted by address.
-func (im *importer) leases(now time.Time) (out []*activeLease) {
+func (im *importer) leases(now time.Time) []*activeLease {
 	var all []*activeLease
 	for _, s := range im.Servers {
 		for _, l := range im.Set.Mirror.AllLeases(s.Name) {
@@ -65,32 +65,62 @@ func (im *importer) leases(now time.Time) (out []*activeLease) {
 			}
 		}
 	}
-	// Kea records whole seconds, and by default leases addresses in ascending order.
-	slices.SortStableFunc(all, func(a, b *activeLease) int { return cmp.Or(b.CLTT.Compare(a.CLTT), b.IPAddress.Compare(a.IPAddress)) })
+	slices.SortStableFunc(all, func(a, b *activeLease) int {
+		return cmp.Or(a.IPAddress.Compare(b.IPAddress), b.CLTT.Compare(a.CLTT))
+	})
 
-	// Kea uses only one reservation of a device in a shared network.
-	type deviceOnLink struct {
-		hostKey
-
-		network string
-	}
-	byDevice, byAddress := map[deviceOnLink]*activeLease{}, map[netip.Addr]*activeLease{}
+	var out []*activeLease
+	var holder *activeLease
+	byDevice := map[deviceOnLink][]*activeLease{}
 	for _, l := range all {
-		key := deviceOnLink{l.hostKey, l.server.Configuration.Outlines[l.SubnetID].SharedNetwork}
-		if key.network != "" {
-			key.hostKey = hostKey{device: l.device}
+		switch {
+		case holder == nil || holder.IPAddress != l.IPAddress:
+			holder = l
+		case holder.device == l.device:
+			continue // This is another server's copy.
+		default:
+			l.rivalry = fmt.Errorf("%s is newer, and only one of them can be reserved", holder)
 		}
-		if other := byAddress[l.IPAddress]; other != nil && other.device == l.device {
-			continue
-		}
-		l.newer = cmp.Or(byAddress[l.IPAddress], byDevice[key])
-		byAddress[l.IPAddress], byDevice[key] = cmp.Or(byAddress[l.IPAddress], l), cmp.Or(byDevice[key], l)
+		byDevice[l.deviceOnLink()] = append(byDevice[l.deviceOnLink()], l)
 		if im.Selects(l.SubnetID, l.server.Prefixes[l.SubnetID]) {
 			out = append(out, l)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b *activeLease) int { return a.IPAddress.Compare(b.IPAddress) })
+	for _, leases := range byDevice {
+		rejectUnused(leases)
+	}
 	return out
+}
+
+// A deviceOnLink identifies a device in a subnet, or in a shared network. Kea uses only one reservation of
+// a device in a shared network.
+type deviceOnLink struct {
+	hostKey
+
+	network string
+}
+
+func (l *activeLease) deviceOnLink() deviceOnLink {
+	if network := l.server.Configuration.Outlines[l.SubnetID].SharedNetwork; network != "" {
+		return deviceOnLink{hostKey{device: l.device}, network}
+	}
+	return deviceOnLink{hostKey: l.hostKey}
+}
+
+// rejectUnused sets the rivalry of each lease of one device, except for the lease that is known to be in use.
+func rejectUnused(leases []*activeLease) {
+	byUse := convert.Each(leases, func(l *activeLease) kea.Lease { return l.Lease })
+	certain := kea.SortByUse(byUse, leases[0].server.Configuration)
+	used := byUse[0].IPAddress
+	for _, l := range leases {
+		switch {
+		case !certain:
+			l.rivalry = fmt.Errorf("the machine has %d active leases, and Kea's records do not show which one is in use: "+
+				"import again after the machine has renewed its lease, or create a reservation with the machine's address", len(leases))
+		case l.IPAddress != used:
+			l.rivalry = fmt.Errorf("the machine uses its lease of %s, and only one address can be reserved", used)
+		}
+	}
 }
 
 // noteSideEffects adds cautions about the effects that depend on the clients' requests.
@@ -156,8 +186,8 @@ func (im *importer) importLease(l *activeLease, now time.Time) error {
 		return errors.New("a reservation would make the machine a member of the class KNOWN, which a pool in pd-pools does not admit")
 	case manager != "":
 		return fmt.Errorf("%s %s already manages the machine", im.Kind, manager)
-	case l.newer != nil:
-		return fmt.Errorf("%s is newer, and only one of them can be reserved", l.newer)
+	case l.rivalry != nil:
+		return l.rivalry
 	}
 	r := kea.Reservation{SubnetID: l.SubnetID, Identifier: l.device}
 	r.SetAddresses(l.IPAddress)

@@ -82,7 +82,7 @@ func notReserved(o apply.Observation) *decide.ServerLease {
 	return nil
 }
 
-// otherLease returns an active lease of the device that differs from its newest lease in both the
+// otherLease returns an active lease of the device that differs from the lease in use in both the
 // address and the client's identity; nil if there is none.
 func otherLease(o apply.Observation) *kea.Lease {
 	for i, l := range o.Leases {

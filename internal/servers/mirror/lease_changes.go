@@ -4,6 +4,7 @@ package mirror
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -14,12 +15,12 @@ import (
 func compareLeases(c *Changes, older, newer *leases) {
 	for a, o := range older.byAddress {
 		if o != newer.byAddress[a] {
-			compareLease(c, a, *o, newer.byAddress.get(a))
+			newer.compareLease(c, a, *o)
 		}
 	}
 	for a := range newer.byAddress {
 		if _, had := older.byAddress[a]; !had {
-			compareLease(c, a, kea.Lease{}, newer.byAddress.get(a))
+			newer.compareLease(c, a, kea.Lease{})
 		}
 	}
 	for _, pair := range [...][2]leaseTable{{older.unreclaimed, newer.unreclaimed}, {newer.unreclaimed, older.unreclaimed}} {
@@ -31,19 +32,35 @@ func compareLeases(c *Changes, older, newer *leases) {
 	}
 }
 
-// compareLease compares the leases of one address. The zero lease means no lease. A renewal
-// changes no topic, so an idle fleet enqueues nothing.
-func compareLease(c *Changes, a netip.Addr, older, newer kea.Lease) {
+// compareLease compares the lease of an address with its older form. The zero lease means no lease.
+func (l *leases) compareLease(c *Changes, a netip.Addr, older kea.Lease) {
+	newer := l.byAddress.get(a)
 	sameHolder := older.HWAddress == newer.HWAddress && older.ClientID == newer.ClientID && older.DUID == newer.DUID && older.IAID == newer.IAID
 	if sameHolder && older.SubnetID == newer.SubnetID && older.State == newer.State {
-		if a.Is6() && newer.CLTT.After(older.CLTT) {
-			c.Renewed = append(c.Renewed, newer)
+		if newer.CLTT.After(older.CLTT) {
+			l.addRenewal(c, newer)
 		}
 		return
 	}
 	c.address(a, "")
 	c.holder(older)
 	c.holder(newer)
+}
+
+// addRenewal adds a renewed lease. The renewal changes a topic only if the device has another lease in
+// the subnet, because it then shows which lease is in use. An idle fleet therefore enqueues nothing.
+func (l *leases) addRenewal(c *Changes, renewed kea.Lease) {
+	if renewed.IPAddress.Is6() {
+		c.Renewed = append(c.Renewed, renewed)
+	}
+	isRival := func(other kea.Lease) bool {
+		return other.SubnetID == renewed.SubnetID && other.IPAddress != renewed.IPAddress
+	}
+	for id := range renewed.Identifiers() {
+		if slices.ContainsFunc(l.ofDevice(id), isRival) {
+			c.device(id, "")
+		}
+	}
 }
 
 func (c *Changes) holder(l kea.Lease) {

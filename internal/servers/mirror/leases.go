@@ -179,7 +179,7 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 	}
 	l.askedOf[id] = asked
 	for a, old := range before {
-		compareLease(c, a, old, l.byAddress.get(a))
+		l.compareLease(c, a, old)
 	}
 }
 
@@ -212,19 +212,14 @@ func (l *leases) takeNewer(older *leases) {
 	}
 }
 
-// in returns a device's active leases in a subnet, newest first. It ignores leases outside the
+// in returns a device's active leases in a subnet, sorted by address. It ignores leases outside the
 // prefix, which belong to an earlier subnet with the same ID.
 func (l *leases) in(subnet kea.Subnet, id kea.Identifier, now time.Time) []kea.Lease {
 	out := slices.DeleteFunc(l.ofDevice(id), func(lease kea.Lease) bool {
 		inside := !subnet.Prefix.IsValid() || subnet.Prefix.Contains(lease.IPAddress)
 		return lease.SubnetID != subnet.ID || !inside || !lease.Active(now)
 	})
-	slices.SortFunc(out, func(a, b kea.Lease) int {
-		if c := b.CLTT.Compare(a.CLTT); c != 0 {
-			return c
-		}
-		return a.IPAddress.Compare(b.IPAddress)
-	})
+	slices.SortFunc(out, func(a, b kea.Lease) int { return a.IPAddress.Compare(b.IPAddress) })
 	return slices.CompactFunc(out, func(a, b kea.Lease) bool { return a.IPAddress == b.IPAddress })
 }
 

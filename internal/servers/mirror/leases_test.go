@@ -31,12 +31,11 @@ func TestLeases(t *testing.T) {
 		at     time.Duration
 		want   []string
 	}{
-		"NewestFirst": {
-			reason: "The newest lease comes first, in whatever order Kea lists them.",
-			leases: []kea.Lease{lease(mac1, ip(1), noon.Add(-time.Minute)), lease(mac1, ip(2), noon), lease(mac2, ip(3), noon)},
-			want:   []string{"10.1.0.2", "10.1.0.1"},
+		"Several": {
+			reason: "The device's leases are sorted by address, in whatever order Kea lists them.",
+			leases: []kea.Lease{lease(mac1, ip(2), noon), lease(mac1, ip(1), noon.Add(-time.Minute)), lease(mac2, ip(3), noon)},
+			want:   []string{"10.1.0.1", "10.1.0.2"},
 		},
-		"SameAge":     {reason: "Leases from the same second are sorted by address.", leases: []kea.Lease{lease(mac1, ip(2), noon), lease(mac1, ip(1), noon)}, want: []string{"10.1.0.1", "10.1.0.2"}},
 		"OtherSubnet": {reason: "A lease in another subnet is not in the view.", leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.SubnetID = 2 })}},
 		"Past": {
 			reason: "Released, reclaimed, declined and expired leases are not in the view.",

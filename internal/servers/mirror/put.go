@@ -253,7 +253,7 @@ func (m *Mirror) PutLeaseOfAddress(name string, a netip.Addr, lease *kea.Lease, 
 	if lease != nil {
 		s.leases.add(lease, asked, s.leases)
 	}
-	compareLease(&c, a, old, s.leases.byAddress.get(a))
+	s.leases.compareLease(&c, a, old)
 	return c
 }
 

@@ -55,7 +55,7 @@ type View struct {
 	// Holders are the hosts, other than the device, that have one of the addresses.
 	Holders []kea.Reservation
 
-	// Leases contains the device's active leases in the subnet, newest first. Occupants contains
+	// Leases contains the device's active leases in the subnet, by address. Occupants contains
 	// other devices' active leases of the addresses, and the declined leases of the addresses.
 	Leases, Occupants []kea.Lease
 	// Unattributed contains the active leases of the addresses that do not show the device's kind of

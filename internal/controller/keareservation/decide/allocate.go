@@ -31,7 +31,7 @@ type Offer struct {
 // NeedsAllocation reports whether the device is to get a free address, because it has no address in
 // its spec, in a reservation or in a lease.
 func NeedsAllocation(views []View, desired Desired) bool {
-	return desired.Allocation != nil && !promisedAddress(views, desired).IsValid() && newestLease(views) == nil
+	return desired.Allocation != nil && !promisedAddress(views, desired).IsValid() && leaseInUse(views) == nil
 }
 
 // OfferFrom returns a free address of a subnet. layouts and uses describe the subnet on each server.

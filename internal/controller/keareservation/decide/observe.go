@@ -25,10 +25,9 @@ type Observation struct {
 	// be reachable; otherwise every outage would change the status.
 	Subnet kea.Subnet
 
-	// Lease is the device's newest active lease in the subnet; nil if there is none.
+	// Lease is the active lease that the device uses in the subnet; nil if there is none.
 	Lease *kea.Lease
-	// Leases are the device's active leases in the subnet on all reachable servers, newest first
-	// for each server.
+	// Leases are the device's active leases in the subnet on all reachable servers.
 	Leases []ServerLease
 	// LeasesKnown is true if a reachable server has the subnet and can list its leases.
 	LeasesKnown bool
@@ -78,7 +77,8 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	if o.State == NoFreeAddress {
 		o.Shortage = desired.Offer.Shortage
 	}
-	o.Lease, o.LostOptions = newestLease(views), lostOptions(views, desired, owner)
+	o.Lease = leaseInUse(views)
+	o.LostOptions = lostOptions(views, desired, owner)
 	if all := byServer(views); len(all) > 0 {
 		o.Subnet, o.Anonymous = all[0].primary.Subnet, all[0].primary.Anonymous
 		// Unreachable servers count too. Otherwise every outage would change the status.

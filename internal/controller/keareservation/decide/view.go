@@ -135,13 +135,13 @@ func split(views []View) (available, unavailable []View) {
 
 // Addresses returns the addresses to reserve. In order of precedence, these are the desired
 // addresses, the addresses of the device's current or former reservation, those of a reservation that
-// it hides, the address of its newest active lease, or the offered address. It returns nil if there is
+// it hides, the address of the lease that it uses, or the offered address. It returns nil if there is
 // none. Reachable servers take precedence over unreachable ones.
 func Addresses(views []View, desired Desired) []netip.Addr {
 	if promised := promisedAddresses(views, desired); promised != nil {
 		return promised
 	}
-	if lease := newestLease(views); lease != nil {
+	if lease := leaseInUse(views); lease != nil {
 		return []netip.Addr{lease.IPAddress}
 	}
 	return listOf(desired.Offer.Address)
@@ -154,7 +154,7 @@ func Address(views []View, desired Desired) netip.Addr {
 
 // AddressComesFromLease reports whether only a lease determines the address to reserve.
 func AddressComesFromLease(views []View, desired Desired) bool {
-	return !promisedAddress(views, desired).IsValid() && newestLease(views) != nil
+	return !promisedAddress(views, desired).IsValid() && leaseInUse(views) != nil
 }
 
 // NeedsLease reports whether the reservation has to wait for a lease, and a reachable server with
@@ -206,14 +206,30 @@ func promisedAddresses(views []View, desired Desired) []netip.Addr {
 	return addressesOfOther(servers, desired.Device)
 }
 
-// newestLease returns the newest active lease of the device in the subnet, over all servers; nil if
+// leaseInUse returns the active lease that the device uses in the subnet, over all servers; nil if
 // there is none.
-func newestLease(views []View) *kea.Lease {
-	var newest *kea.Lease
-	for _, v := range views {
-		if len(v.Leases) > 0 && (newest == nil || v.Leases[0].CLTT.After(newest.CLTT)) {
-			newest = &v.Leases[0]
+func leaseInUse(views []View) *kea.Lease {
+	var used *kea.Lease
+	isContested := false
+	for i := range views {
+		for j := range views[i].Leases {
+			l := &views[i].Leases[j]
+			isContested = isContested || (used != nil && l.IPAddress != used.IPAddress)
+			if used == nil || l.CLTT.After(used.CLTT) {
+				used = l
+			}
 		}
 	}
-	return newest
+	if !isContested {
+		return used // Most devices have one lease, which needs no copy.
+	}
+
+	var leases []kea.Lease
+	var configuration *kea.Configuration
+	for i := range views {
+		leases = append(leases, views[i].Leases...)
+		configuration = cmp.Or(configuration, views[i].Settings.Configuration)
+	}
+	kea.SortByUse(leases, configuration)
+	return &leases[0]
 }

@@ -47,7 +47,7 @@ func TentativeAddresses(views []View, desired Desired, owner ownership.Owner) []
 
 // IsAllocated reports whether the provider chose an address, so that another free address would do.
 func IsAllocated(views []View, desired Desired, address netip.Addr) bool {
-	lease := newestLease(views)
+	lease := leaseInUse(views)
 	return desired.Allocation != nil && len(desired.Addresses) == 0 && (lease == nil || lease.IPAddress != address)
 }
 

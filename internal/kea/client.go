@@ -175,7 +175,7 @@ func NewClient(cfg Config) (*Client, error) {
 	if c.observe == nil {
 		c.observe = func(string, time.Duration, error) {}
 	}
-	t := newTransport(cfg, u)
+	t := newTransport(cfg, u, c.timeout)
 	c.recordAddress(t)
 	c.pool = &pool{
 		host: c.host, port: strings.TrimLeft(cmp.Or(u.Port(), c.impliedPort), "0"), proxied: usesProxy(t.Proxy, u),
@@ -243,14 +243,15 @@ func parseURL(s string) (*url.URL, error) {
 	return u, nil
 }
 
-func newTransport(cfg Config, u *url.URL) *http.Transport {
-	dialer := &net.Dialer{KeepAlive: idleTimeout}
+func newTransport(cfg Config, u *url.URL, timeout time.Duration) *http.Transport {
+	// The dialer gives up before the command does, so that the error blames the network and not Kea.
+	d := &dialer{Dialer: net.Dialer{KeepAlive: idleTimeout}, timeout: timeout * 9 / 10}
 	var proxy func(*http.Request) (*url.URL, error)
 	if cfg.Proxy {
 		proxy = http.ProxyFromEnvironment
 	}
 	if cfg.CheckAddress != nil && !usesProxy(proxy, u) {
-		dialer.Control = dialControl(cfg.CheckAddress)
+		d.Control = dialControl(cfg.CheckAddress)
 	}
 	config := cfg.TLS
 	if config == nil {
@@ -260,7 +261,7 @@ func newTransport(cfg Config, u *url.URL) *http.Transport {
 	http1.SetHTTP1(true) // Kea supports only HTTP/1.
 	return &http.Transport{
 		Proxy:             proxy,
-		DialContext:       dialer.DialContext,
+		DialContext:       d.dialHost,
 		TLSClientConfig:   config.Clone(),
 		Protocols:         http1,
 		DisableKeepAlives: cfg.DisableKeepAlives,

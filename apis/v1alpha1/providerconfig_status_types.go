@@ -100,8 +100,8 @@ type ServerStatus struct {
 	// +optional
 	Message string `json:"message,omitempty"`
 
-	// Warnings lists the kinds of reservation that the server is configured to ignore, and any
-	// checks that the provider could not run. The provider still uses the server.
+	// Warnings lists the kinds of reservation that the server is configured to ignore, other
+	// risks to reservations, and any checks that the provider could not run. The provider still uses the server.
 	// +optional
 	// +listType=atomic
 	Warnings []string `json:"warnings,omitempty"`

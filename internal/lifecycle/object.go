@@ -10,6 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // An ObjectType is a type of object in Kea, as messages name it.
@@ -20,6 +21,14 @@ const (
 	Reservation ObjectType = "reservation"
 	Subnet      ObjectType = "subnet"
 )
+
+// ReturnFromFile warns that Kea's configuration file will bring back the objects that a kind adopts.
+func (i *Info) ReturnFromFile() string {
+	if i.Object == Subnet {
+		return findings.SubnetsReturn(i.Family)
+	}
+	return findings.ReservationsReturn(i.Family)
+}
 
 // An Object describes a reservation or a subnet in Kea, for code that serves all kinds. Invalid and unknown
 // values are zero.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -32,6 +33,9 @@ type saver struct {
 	monitor   *monitor
 	log       logs.Logger
 	restorers restorers
+
+	// fileOverridden is set by MarkFileOverridden, and cleared by a restart of Kea and by a save.
+	fileOverridden atomic.Bool
 
 	mu      sync.RWMutex // guards unsaved, and changes of SaveErr that depend on it
 	unsaved unsaved
@@ -126,6 +130,7 @@ func (s *saver) save(ctx context.Context) {
 	s.mu.Unlock()
 	s.monitor.announce()
 	if err == nil {
+		s.fileOverridden.Store(false)
 		s.log.Info("Saved Kea's configuration file", "server", s.name)
 		s.restorers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationSaved(&c) })
 	}

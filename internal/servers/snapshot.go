@@ -91,6 +91,7 @@ func (sn *snapshots) SubnetsListed(ctx context.Context, subnets []kea.Subnet, re
 
 // AfterRestart implements snapshot.Hooks.
 func (sn *snapshots) AfterRestart(ctx context.Context, draft *mirror.Snapshot) error {
+	sn.server.fileOverridden.Store(false)
 	for _, r := range sn.server.restorers {
 		if err := r.AfterRestart(ctx, draft); err != nil {
 			return err

@@ -92,6 +92,14 @@ func (s *saver) MarkUnsaved(place kea.OperationTarget, k mirror.Key, removed *ow
 	}
 }
 
+// MarkFileOverridden records that the provider has replaced or deleted an unmarked reservation in Kea's memory.
+// The record ends when Kea restarts. If the reservation returns from the file, its resource replaces it again.
+func (s *saver) MarkFileOverridden() {
+	if !s.Persists() {
+		s.fileOverridden.Store(true)
+	}
+}
+
 // CancelRemoval records that an object is wanted again, so that it is not deleted after a restart.
 func (s *saver) CancelRemoval(k mirror.Key) {
 	s.mu.Lock()

@@ -18,6 +18,9 @@ import (
 // warnings returns the Warnings of ServerStatus.
 func (s *Server) warnings(settings mirror.Settings) []string {
 	out := findings.Warnings(s.forWarnings(settings.Primary))
+	if s.fileOverridden.Load() {
+		out = append(out, findings.ReservationsReturn(s.set.Family()))
+	}
 	// This warning compares two snapshots, so a single read cannot produce it.
 	var missing []netip.Prefix
 	for _, sub := range s.mirror.Missing(s.Name) {

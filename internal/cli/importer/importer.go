@@ -165,8 +165,26 @@ func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Sou
 		}
 		r.Manifests = append(r.Manifests, m)
 	}
+	noteFileEntries(&imported, k, from)
 	imported.Specs = nil
 	return imported, err
+}
+
+// noteFileEntries adds a caution if the resources will adopt objects that Kea's configuration file may contain.
+func noteFileEntries(imported *imports.Result, k lifecycle.Kind, from imports.Source) {
+	// Self-contained manifests are meant for another Kea.
+	if !from.Manage || from.SelfContained || from.Servers[0].Persists() {
+		return
+	}
+	adopted := 0
+	for _, spec := range imported.Specs {
+		if spec.InMemory && spec.Owner.Resource == "" {
+			adopted++
+		}
+	}
+	if adopted > 0 {
+		imported.Note(imports.Caution, findings.Count(adopted, string(k.Info().Object)), k.Info().ReturnFromFile())
+	}
 }
 
 // restoreName turns a manifest into that of the object's owner, if there is one. It returns why that is impossible, or "".

@@ -24,6 +24,8 @@ type item struct {
 	object lifecycle.Object
 	// refusal is the message of the stored Refused condition, which a reconcile overwrites.
 	refusal string
+	// overridesFile is set if any reconcile had dryrun.Write.OverridesFile.
+	overridesFile bool
 	// reconciles counts how often the resource has been reconciled.
 	reconciles int
 	queued     bool

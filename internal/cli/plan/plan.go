@@ -22,6 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // Options contain what every plan needs.
@@ -162,6 +163,7 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 	}
 	for _, k := range o.Kinds {
 		newPlanner(o, k).run(ctx, items, others)
+		report.noteFileEntries(k, items)
 	}
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("cannot finish the plan: %w", err)
@@ -173,6 +175,19 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 		report.Entries = append(report.Entries, it.entry)
 	}
 	return nil
+}
+
+// noteFileEntries adds a note if resources of a kind adopt objects that Kea's configuration file may contain.
+func (r *Report) noteFileEntries(k lifecycle.Kind, items []*item) {
+	adopted := 0
+	for _, it := range items {
+		if it.kind == k && it.overridesFile {
+			adopted++
+		}
+	}
+	if adopted > 0 {
+		r.note("Caution for %s: %s.", findings.Count(adopted, k.Info().Name), k.Info().ReturnFromFile())
+	}
 }
 
 // reportNoDHCP6 fills in the entry of a resource for DHCPv6 for which no servers were read.

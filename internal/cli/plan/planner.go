@@ -153,6 +153,7 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 	reasonChanged := entry.Reason != it.entry.Reason
 	it.entry.update(entry)
 	it.object = result.object
+	it.overridesFile = it.overridesFile || run.Write.OverridesFile
 	it.reconciles++
 
 	if contested && (len(run.Write.Servers) > 0 || lifecycle.Adopts(mg) && reasonChanged) {

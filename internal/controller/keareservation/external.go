@@ -64,6 +64,7 @@ func (s environment) desiredAmongOthers(mg *Reservation, scope lifecycle.Scope) 
 	}
 	desired.Grant.Inherits = s.inherited(mg, scope.Servers, desired)
 	desired.Others.HasHeir, desired.Others.NamesDevice = s.hasHeir(connection.RefOf(mg.Resource), scope.Servers), s.isNamed
+	desired.Others.Exists = s.resourceExists
 	desired.Others.PublishedBy = s.publishedByAnother(mg, scope)
 	if desired.Allocation != nil {
 		desired.Others.NamesAddress = s.namedByAnother(mg, scope)

@@ -83,6 +83,13 @@ func (s environment) isNamed(device kea.Identifier) bool {
 	return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool { return !meta.WasDeleted(mg) })
 }
 
+// resourceExists implements decide.Others.Exists.
+func (s environment) resourceExists(resource string, device kea.Identifier) bool {
+	return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool {
+		return lifecycle.Name(mg) == resource && mg.Device == device
+	})
+}
+
 // machineRemains reports whether the device of a deleted resource is still in use, because it has moved to
 // another resource or to another DHCP provider.
 func (s environment) machineRemains(mg *Reservation) bool {

@@ -186,7 +186,8 @@ func (im *importer) importReservation(h *host) error {
 		im.NoteUnmarkable(im.Source, h.String(), r.OptionData)
 	}
 	im.DependOnContext("reservations", r.UserContext)
-	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(h.hostKey, r.Hostname), ForProvider: spec, Owner: owner})
+	inMemory := slices.ContainsFunc(h.copies, func(c hostCopy) bool { return c.place == kea.TargetMemory })
+	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(h.hostKey, r.Hostname), ForProvider: spec, Owner: owner, InMemory: inMemory})
 	return nil
 }
 

@@ -157,7 +157,7 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	out.NoteUnmarkable(from, subject, allOptions(views))
 	parents.addDependencies(out, spec)
 	_, forProvider := newResource(from.Set.Family(), spec)
-	out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: forProvider, Owner: owner})
+	out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: forProvider, Owner: owner, InMemory: true})
 	return nil
 }
 

@@ -121,6 +121,9 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	explainSameURLs(family, pc.GetSpec(), statuses)
 	st := statusOf(family, asReported(statuses, reported))
 	keepLastKnown(st.servers, statuses, reported)
+	if spec.Hosts.Persist != v1alpha1.HostPersistenceConfigWrite {
+		keepFileWarning(family, st.servers, statuses, reported)
+	}
 	warnOfPlainLogins(r.network, spec, st.servers)
 	switch {
 	case a.err != nil:

@@ -177,6 +177,22 @@ func warnOfPlainLogins(network connection.DialSettings, spec *v1alpha1.ProviderC
 	}
 }
 
+// keepFileWarning keeps the warning about adopted reservations that an earlier provider process has reported.
+// Only the next restart of Kea shows whether its configuration file still contains the reservations.
+func keepFileWarning(family kea.Family, servers []v1alpha1.ServerStatus, statuses []servers.ServerStatus, reported []v1alpha1.ServerStatus) {
+	warning := findings.ReservationsReturn(family)
+	for i := range servers {
+		s := &servers[i]
+		last := statusNamed(reported, s.Name)
+		if last == nil || statuses[i].Restarts > 0 {
+			continue
+		}
+		if slices.Contains(last.Warnings, warning) && !slices.Contains(s.Warnings, warning) {
+			s.Warnings = append(slices.Clone(s.Warnings), warning)
+		}
+	}
+}
+
 // isUsable reports whether a server is usable.
 func isUsable(st servers.ServerStatus) bool { return st.State == servers.Up }
 

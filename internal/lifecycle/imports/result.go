@@ -85,6 +85,8 @@ type Spec struct {
 	ForProvider any
 	// Owner is the resource that manages the object, or the zero value. Its name replaces Name.
 	Owner ownership.Owner
+	// InMemory means that a server has the object in its memory, and so perhaps in its configuration file.
+	InMemory bool
 }
 
 // A Note reports something in Kea that the manifests do not contain.

@@ -41,6 +41,9 @@ type Write struct {
 	// the resource's ownership marker yet.
 	Replaces, Adopts bool
 	Fields           []Field
+	// OverridesFile means that the write replaces an unmarked object in Kea's memory, and that the provider
+	// does not save Kea's configuration file.
+	OverridesFile bool
 	// Warnings describe effects on clients that no condition reports after the write.
 	Warnings []string
 	// Changes identifies the other resources that the write affects.

@@ -100,6 +100,14 @@ func TestPutLeases(t *testing.T) {
 				return all(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
 			},
 		},
+		"RenewedOneOfTwo": {
+			reason: "A renewal changes the topic of a device with two leases, because it shows which lease is in use.",
+			age:    40 * time.Second, leases: []string{"10.1.0.1", "10.1.0.2"}, want: enqueued([]kea.Identifier{mac1}),
+			do: func(m *mirror.Mirror) mirror.Changes {
+				all(m, 10*time.Second, first, second)
+				return all(m, 20*time.Second, lease(mac1, ip(1), noon.Add(15*time.Second)), second)
+			},
+		},
 		"Other": {
 			reason: "A new address in a device lookup changes the topics of the device and both addresses.", age: 50 * time.Second, leases: []string{"10.1.0.2"}, want: both,
 			do: func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second, second) },

@@ -188,9 +188,9 @@ func TestAddWithoutReading(t *testing.T) {
 			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
 		},
 		"NewerOthers": {
-			reason: "Another resource's reservation is not changed, and the leased address is not kept in the spec.", put: mac + " 10.64.0.60 owner=other/b", want: mac,
-			state:    "OwnedByAnother: the reservation of " + mac + " in 10.64.0.0/16 belongs to KeaReservation other/b: " + decide.InfoOf(decide.OwnedByAnother).Remedy,
-			observed: []string{mac + " 10.64.0.60 owner other/b"},
+			reason: "Another resource's reservation is not changed, and the leased address is not kept in the spec.", put: mac + " 10.64.0.60 owner=c2:other/b", want: mac,
+			state:    "OwnedByAnother: the reservation of " + mac + " in 10.64.0.0/16 belongs to a KeaReservation of another cluster: " + decide.InfoOf(decide.OwnedByAnother).Remedy,
+			observed: []string{mac + " 10.64.0.60 owner c2:other/b"},
 		},
 		"NewerSame": {
 			reason: "A reservation created after the snapshot with the leased address is adopted.", put: mac + " 10.64.0.50 hostname=by-hand", want: mac,
@@ -206,7 +206,7 @@ func TestAddWithoutReading(t *testing.T) {
 		},
 		"Taken": {
 			reason: "An address that another host has is not reserved twice.", put: "02:00:00:01:00:09 10.64.0.50", want: mac,
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"TakenNotUnique": {
@@ -228,17 +228,17 @@ func TestAddWithoutReading(t *testing.T) {
 		},
 		"Global": {
 			reason: "The provider detects a conflict with a global reservation, which Kea does not check.", config: "global=true", put: "02:00:00:01:00:09 10.64.0.50 subnet=0", want: mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50 in subnet 0"},
 		},
 		"OtherStore": {
 			reason: "The provider detects a conflict in the server's other store, which Kea does not check.", config: "database", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Pair": {
 			reason: "A conflict on one server prevents the add on both servers.", config: "servers=2", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			state:    "AddressConflict: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 	}

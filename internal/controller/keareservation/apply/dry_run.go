@@ -27,6 +27,9 @@ func (e *executor) simulate(w *dryrun.Write) (warnings []string, _ error) {
 		if len(steps) > 0 {
 			w.Add(s.Name, e.changedFields(steps))
 		}
+		if !s.Persists() && slices.ContainsFunc(steps, overridesFile) {
+			w.OverridesFile = true
+		}
 	}
 	for _, step := range p.Steps {
 		result := &step.Want

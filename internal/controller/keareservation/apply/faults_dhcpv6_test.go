@@ -25,6 +25,7 @@ func (s setup) translate(lines ...string) []string {
 	}
 	var out []string
 	for _, line := range lines {
+		line = strings.ReplaceAll(line, "REMEDY", conflictRemedies[s.store])
 		out = append(out, toDHCPv6.Replace(line))
 	}
 	return out
@@ -55,7 +56,14 @@ func inDHCPv6(h kea.Reservation) (kea.Reservation, bool) {
 
 func onOneDHCPv6Server(s setup) bool { return s.dhcpv6 && s.servers() == 1 }
 
-const conflict51 = ": 10.64.0.51 is reserved for " + mac3 + ": choose another address in spec.forProvider.ipAddresses, or remove that reservation"
+const conflict51 = ": 10.64.0.51 is reserved for " + mac3 + ": REMEDY"
+
+// conflictRemedies contains the text for REMEDY, which depends on the store of the other reservation.
+var conflictRemedies = map[kea.OperationTarget]string{
+	kea.TargetDatabase: "choose another address in spec.forProvider.ipAddresses, or remove that reservation",
+	kea.TargetMemory: "that reservation has no owner, and probably comes from Kea's configuration file: " +
+		"if it is obsolete, remove it from the file and reload Kea; otherwise, choose another address in spec.forProvider.ipAddresses",
+}
 
 // dhcpv6Scripts cover the behavior that only kea-dhcp6 has.
 var dhcpv6Scripts = []script{

@@ -22,10 +22,28 @@ type acceptedSteps struct {
 
 // accept records that the server carried out a step. Recording a step twice is harmless.
 func (s server) accept(step decide.Step) {
+	if overridesFile(step) {
+		s.MarkFileOverridden()
+	}
 	s.accepted.mu.Lock()
 	defer s.accepted.mu.Unlock()
 	step.Server = s.Name
 	s.accepted.steps = append(s.accepted.steps, step)
+}
+
+// replacedBy returns the reservation that a step updates or removes, or nil.
+func replacedBy(step decide.Step) *kea.Reservation {
+	if step.Action == decide.Remove {
+		return &step.Want
+	}
+	return step.Old
+}
+
+// overridesFile reports whether a step replaces a reservation that probably comes from Kea's configuration file.
+func overridesFile(step decide.Step) bool {
+	replaced := replacedBy(step)
+	_, marked := ownership.OwnerOf(replaced)
+	return step.Store.Place == kea.TargetMemory && replaced != nil && !marked
 }
 
 // noteUnanswered records a step during which the server became unavailable.
@@ -55,10 +73,7 @@ func (e *executor) operation(steps []decide.Step) servers.Operation {
 		op = servers.OperationRestore
 	}
 	for _, step := range steps {
-		replaced := step.Old
-		if step.Action == decide.Remove {
-			replaced = &step.Want // The reservation moved to another store or subnet ID.
-		}
+		replaced := replacedBy(step) // A removal moves the reservation to another store or subnet ID.
 		owner, marked := ownership.OwnerOf(replaced)
 		switch {
 		case replaced == nil:

@@ -69,7 +69,7 @@ func listText[T fmt.Stringer](all []T) string {
 }
 
 // describe identifies the holder of an address in a message.
-func describe(r *kea.Reservation, me ownership.Owner) string {
+func (s *situation) describe(r *kea.Reservation) string {
 	id := cmp.Or(r.Identifier.String(), "another host")
 	if r.Hostname != "" {
 		id += fmt.Sprintf(" (hostname %s)", r.Hostname)
@@ -77,8 +77,8 @@ func describe(r *kea.Reservation, me ownership.Owner) string {
 	if r.SubnetID == 0 {
 		id += " as a global reservation"
 	}
-	if owner, marked := ownership.OwnerOf(r); marked {
-		id += ", which belongs to " + owner.NameFor(me, "KeaReservation") + heldUntil(r, me)
+	if !unmarked(r) {
+		id += ", which " + s.belongsTo(r)
 	}
 	return id
 }

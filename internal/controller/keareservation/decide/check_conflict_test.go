@@ -13,8 +13,10 @@ import (
 func TestDecideConflict(t *testing.T) {
 	t.Parallel()
 	const (
-		choose = ": choose another spec.forProvider.ipAddress, or remove that reservation"
-		swap   = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
+		choose   = ": choose another spec.forProvider.ipAddress, or remove that reservation"
+		fromFile = ": that reservation has no owner, and probably comes from Kea's configuration file: " +
+			"if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress"
+		swap = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
 			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
 	)
 	holder := func(change ...func(*kea.Reservation)) func(*decide.View) {
@@ -32,37 +34,43 @@ func TestDecideConflict(t *testing.T) {
 			reason:  "The address of another host is not overwritten.",
 			views:   []decide.View{view("memory@kea1", holder(func(r *kea.Reservation) { r.Hostname = "printer" }))},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 (hostname printer)"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 (hostname printer)"+fromFile, nil, "kea1 AddressConflict"),
+		},
+		"InDatabase": {
+			reason:  "A host in a hosts-database does not come from Kea's configuration file.",
+			views:   []decide.View{view("database@kea1", holder())},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
 		},
 		"Moved": {
 			reason:  "A reservation keeps its address while another host has the new address.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(me))), holder())},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"ClientID": {
 			reason:  "A host without a hardware address is named by the identifier that it has.",
 			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AABB"}, IPAddress: ip(50)}))},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for client-id 01AABB"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for client-id 01AABB"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"NoIdentifier": {
 			reason:  "A host with an unknown identifier type still causes a conflict.",
 			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, IPAddress: ip(50)}))},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for another host"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for another host"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"Global": {
 			reason:  "The message states that the conflicting reservation is global.",
 			views:   []decide.View{view("memory@kea1", holder(func(r *kea.Reservation) { r.SubnetID = 0 }))},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 as a global reservation"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 as a global reservation"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"InCopy": {
 			reason:  "A host in memory causes a conflict even if the server stores reservations in the database.",
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, holder())},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"OtherAddress": {
 			reason:  "A host with a different address causes no conflict.",
@@ -77,7 +85,7 @@ func TestDecideConflict(t *testing.T) {
 			reason:  "A conflict on one server blocks the change on all, and the message names the server.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", holder())},
 			desired: in(ip(50)),
-			want:    conflict("on server kea2: 10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 Pending", "kea2 AddressConflict"),
+			want:    conflict("on server kea2: 10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 Pending", "kea2 AddressConflict"),
 		},
 		"Swap": {
 			reason:  "A conflict with a resource of this cluster explains how to swap addresses.",
@@ -97,7 +105,7 @@ func TestDecideConflict(t *testing.T) {
 			reason:  "During a conflict, a lost reservation is restored with its former address.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder())},
 			desired: in(ip(50)),
-			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, []string{"add memory@kea1 10.123.0.51"},
+			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, []string{"add memory@kea1 10.123.0.51"},
 				"kea1 AddressConflict"),
 		},
 		"TombstoneOnBoth": {
@@ -106,14 +114,14 @@ func TestDecideConflict(t *testing.T) {
 				view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder()), view("memory@kea2", lost(host(ip(51), ownedBy(me)))),
 			},
 			desired: in(ip(50)),
-			want: conflict("on server kea1: 10.123.0.50 is reserved for 00:02:12:34:56:79"+choose,
+			want: conflict("on server kea1: 10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile,
 				[]string{"add memory@kea1 10.123.0.51", "add memory@kea2 10.123.0.51"}, "kea1 AddressConflict", "kea2 Pending"),
 		},
 		"TombstoneWithoutAddress": {
 			reason:  "During a conflict, a lost reservation without an address is not restored.",
 			views:   []decide.View{view("memory@kea1", lost(host(none, ownedBy(me))), holder())},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"TombstoneAndTaken": {
 			reason: "A lost reservation is not restored if other hosts have both its former and its desired address.",
@@ -122,13 +130,13 @@ func TestDecideConflict(t *testing.T) {
 				kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:12:34:56:80"), IPAddress: ip(51)},
 			))},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"OwnTombstone": {
 			reason:  "A lost reservation is not restored if another host now has its address.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), holder())},
 			desired: in(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 AddressConflict"),
 		},
 	})
 }

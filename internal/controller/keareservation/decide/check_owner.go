@@ -35,9 +35,8 @@ func (s *situation) takes(r *kea.Reservation) bool { return s.verdict(r) == owne
 
 // ownedBy returns the finding for a reservation that belongs to another resource.
 func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict ownership.Verdict) *finding {
-	owner, _ := ownership.OwnerOf(r)
 	f := &finding{state: OwnedByAnother, server: server.name()}
-	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.desired.Device, s.desired.Subnet, owner.NameFor(s.owner, "KeaReservation")+heldUntil(r, s.owner))
+	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s %s", s.desired.Device, s.desired.Subnet, s.belongsTo(r))
 	switch verdict {
 	case ownership.OwnedByAnother:
 		if isHeldBy(r, s.owner) {
@@ -53,6 +52,14 @@ func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict owne
 	case ownership.TakeoverDenied:
 		f.state = KeptByAnother
 		f.message += s.annotationIgnored(", and this namespace may not take over what belongs to another")
+	}
+	if !s.isOrphan(r) || verdict == ownership.AdoptionDenied {
+		return f
+	}
+	f.state = Orphaned
+	f.message += ": " + s.orphanRemedy(server, r)
+	if verdict == ownership.OwnedByAnother {
+		f.message += `; to keep its address instead, set the annotation kea.crossplane.io/adopt: "true" on this resource`
 	}
 	return f
 }

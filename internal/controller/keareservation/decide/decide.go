@@ -218,7 +218,7 @@ func checkConflict(s *situation) *finding {
 		for _, a := range s.addresses {
 			if holder := server.holder(a); holder != nil {
 				return &finding{state: AddressConflict, server: server.name(), steps: s.restoreLastGood(),
-					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, describe(holder, s.owner), s.conflictRemedy(server, holder))}
+					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, s.describe(holder), s.conflictRemedy(server, holder))}
 			}
 		}
 	}
@@ -260,11 +260,17 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 	if isHeldBy(holder, me) {
 		return "wait until then, or choose " + n.AnotherAddress
 	}
+	if s.isOrphan(holder) {
+		return s.orphanRemedy(server, holder) + "; otherwise, choose " + n.AnotherAddress
+	}
 	if c := server.primary.Settings.Configuration; c != nil && !c.AddressesUnique && !IsHeld(holder) {
 		return "the provider reserves an address for only one device, even with ip-reservations-unique: false; choose " + n.AnotherAddress
 	}
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
 		return moveRemedy(n) + "; to swap two addresses, move one " + n.Kind + " to a free address, wait until both are Ready, and then set its final address"
+	}
+	if unmarked(holder) && server.placeOf(holder) == kea.TargetMemory {
+		return s.fileRemedy()
 	}
 	return "choose " + n.AnotherAddress + ", or remove that reservation"
 }

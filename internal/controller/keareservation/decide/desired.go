@@ -99,6 +99,8 @@ type Others struct {
 	NamesAddress func(subnet netip.Prefix, address netip.Addr) bool
 	// NamesDevice reports whether any resource names a device, whose leases a release must then keep.
 	NamesDevice func(kea.Identifier) bool
+	// Exists reports whether a resource, given as "namespace/name", exists and names a device.
+	Exists func(resource string, device kea.Identifier) bool
 	// HasHeir protects held reservations from a release.
 	HasHeir HasHeir
 }

@@ -233,8 +233,8 @@ func (s *situation) nameOther(server serverViews, h *kea.Reservation) string {
 		}
 		name = fmt.Sprintf("the reservation of %s in %s", h.Identifier, prefix)
 	}
-	if owner, marked := ownership.OwnerOf(h); marked {
-		name += ", which belongs to " + owner.NameFor(s.owner, "KeaReservation") + heldUntil(h, s.owner)
+	if !unmarked(h) {
+		name += ", which " + s.belongsTo(h)
 	}
 	return name
 }
@@ -246,6 +246,8 @@ func (s *situation) remedyFor(server serverViews, h *kea.Reservation) string {
 		return "ask the administrator of Kea about that reservation"
 	case IsHeld(h):
 		return "wait until then"
+	case s.isOrphan(h):
+		return s.orphanRemedy(server, h)
 	case !unmarked(h):
 		return "keep only one of the two resources"
 	case h.SubnetID == server.primary.Subnet.ID:

@@ -53,6 +53,8 @@ const (
 	OwnedBySibling State = "OwnedBySibling"
 	// HeldForAnother is OwnedByAnother for the held reservation of a deleted resource.
 	HeldForAnother State = "HeldForAnother"
+	// Orphaned is OwnedByAnother for the reservation that a deleted resource has left in Kea.
+	Orphaned State = "Orphaned"
 	// KeptByAnother is OwnedByAnother for a resource that may not take over the reservation.
 	KeptByAnother State = "KeptByAnother"
 	// NotAllowed means that the resource may not use the subnet.
@@ -174,6 +176,7 @@ func statesOf(f kea.Family) map[State]Info {
 			Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
 			Remedy: accessRemedy + "; deleting the other resource releases the address",
 		},
+		Orphaned:   {Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked},
 		NotAllowed: {Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked, Remedy: accessRemedy},
 		AdoptionNotAllowed: {
 			Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked,

@@ -28,7 +28,7 @@ REPOSITORY_URL ?= https://github.com/vitistack/provider-kea
 
 # The release that the manifests in cluster/ name; make generate writes it there. The registry is a
 # placeholder.
-RELEASE := v0.5.0
+RELEASE := v0.6.0
 PLACEHOLDER := registry.example.com/vitistack
 
 # $(call joined,FOLDERS) FILE...: concatenates manifests under a header that names FOLDERS.

@@ -1305,8 +1305,8 @@ spec:
                           type: string
                         warnings:
                           description: |-
-                            Warnings lists the kinds of reservation that the server is configured to ignore, and any
-                            checks that the provider could not run. The provider still uses the server.
+                            Warnings lists the kinds of reservation that the server is configured to ignore, other
+                            risks to reservations, and any checks that the provider could not run. The provider still uses the server.
                           items:
                             type: string
                           type: array
@@ -1432,8 +1432,8 @@ spec:
                       type: string
                     warnings:
                       description: |-
-                        Warnings lists the kinds of reservation that the server is configured to ignore, and any
-                        checks that the provider could not run. The provider still uses the server.
+                        Warnings lists the kinds of reservation that the server is configured to ignore, other
+                        risks to reservations, and any checks that the provider could not run. The provider still uses the server.
                       items:
                         type: string
                       type: array
@@ -1983,7 +1983,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   lease:
-                    description: Lease is the device's most recent active lease in
+                    description: Lease is the active lease that the device uses in
                       the subnet.
                     properties:
                       duid:
@@ -2778,7 +2778,7 @@ spec:
                       for the device.
                     type: string
                   lease:
-                    description: Lease is the device's most recent active lease in
+                    description: Lease is the active lease that the device uses in
                       the subnet.
                     properties:
                       expires:
@@ -6087,8 +6087,8 @@ spec:
                           type: string
                         warnings:
                           description: |-
-                            Warnings lists the kinds of reservation that the server is configured to ignore, and any
-                            checks that the provider could not run. The provider still uses the server.
+                            Warnings lists the kinds of reservation that the server is configured to ignore, other
+                            risks to reservations, and any checks that the provider could not run. The provider still uses the server.
                           items:
                             type: string
                           type: array
@@ -6214,8 +6214,8 @@ spec:
                       type: string
                     warnings:
                       description: |-
-                        Warnings lists the kinds of reservation that the server is configured to ignore, and any
-                        checks that the provider could not run. The provider still uses the server.
+                        Warnings lists the kinds of reservation that the server is configured to ignore, other
+                        risks to reservations, and any checks that the provider could not run. The provider still uses the server.
                       items:
                         type: string
                       type: array

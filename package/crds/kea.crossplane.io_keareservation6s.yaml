@@ -475,7 +475,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   lease:
-                    description: Lease is the device's most recent active lease in
+                    description: Lease is the active lease that the device uses in
                       the subnet.
                     properties:
                       duid:

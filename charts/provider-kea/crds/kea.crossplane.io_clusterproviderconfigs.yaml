@@ -1305,8 +1305,8 @@ spec:
                           type: string
                         warnings:
                           description: |-
-                            Warnings lists the kinds of reservation that the server is configured to ignore, and any
-                            checks that the provider could not run. The provider still uses the server.
+                            Warnings lists the kinds of reservation that the server is configured to ignore, other
+                            risks to reservations, and any checks that the provider could not run. The provider still uses the server.
                           items:
                             type: string
                           type: array
@@ -1432,8 +1432,8 @@ spec:
                       type: string
                     warnings:
                       description: |-
-                        Warnings lists the kinds of reservation that the server is configured to ignore, and any
-                        checks that the provider could not run. The provider still uses the server.
+                        Warnings lists the kinds of reservation that the server is configured to ignore, other
+                        risks to reservations, and any checks that the provider could not run. The provider still uses the server.
                       items:
                         type: string
                       type: array

@@ -565,7 +565,7 @@ spec:
                       for the device.
                     type: string
                   lease:
-                    description: Lease is the device's most recent active lease in
+                    description: Lease is the active lease that the device uses in
                       the subnet.
                     properties:
                       expires:

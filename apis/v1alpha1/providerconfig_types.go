@@ -287,7 +287,8 @@ type SubnetTemplate struct {
 	Pool *PoolTemplate `json:"pool,omitempty"`
 
 	// Router is the offset of the default gateway's address from the start of the network, or from
-	// its end if negative. The default is 1. Set 0 for no gateway.
+	// its end if negative. The default is 1. Set 0 for no gateway. A gateway in the NetworkNamespace
+	// takes precedence. The pool excludes the gateway's address.
 	// +optional
 	Router *int32 `json:"router,omitempty"`
 

@@ -1063,7 +1063,8 @@ spec:
                   router:
                     description: |-
                       Router is the offset of the default gateway's address from the start of the network, or from
-                      its end if negative. The default is 1. Set 0 for no gateway.
+                      its end if negative. The default is 1. Set 0 for no gateway. A gateway in the NetworkNamespace
+                      takes precedence. The pool excludes the gateway's address.
                     format: int32
                     type: integer
                   validLifetime:

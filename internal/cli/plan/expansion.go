@@ -170,7 +170,11 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 			continue
 		}
 		// No older NetworkNamespace is still waiting to create a KeaSubnet, because they are sorted.
-		switch p := policy.Decide(nn, *at, nil, subnets); {
+		p := policy.Decide(nn, *at, nil, subnets)
+		if p.Existing != nil {
+			e.remark(vitistack.NetworkNamespaceKind, nn, Unchanged, expand.GatewayWarning(nn, p.Existing, at.Prefix))
+		}
+		switch {
 		case p.Existing != nil && expand.Widens(nn, p.Existing, *at):
 			wider := expand.UpdatedSubnet(nn, p.Existing, *at, template)
 			wider.SetGeneration(wider.GetGeneration() + 1)

@@ -14,5 +14,6 @@
 // that apply only to DHCPv6, such as the choice between the hardware address and a DUID.
 //
 // A NetworkNamespace may get a KeaSubnet. [SubnetPolicy.Decide] finds or names it (subnet.go), and its
-// settings come from the template of the provider configuration (subnet_template.go).
+// settings come from the template of the provider configuration (subnet_template.go), except for
+// a gateway that the NetworkNamespace specifies (gateway.go).
 package expand

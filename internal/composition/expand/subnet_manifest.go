@@ -3,6 +3,8 @@
 package expand
 
 import (
+	"net/netip"
+
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -17,12 +19,16 @@ import (
 )
 
 // NewSubnet returns the KeaSubnet of a network that Kea does not have yet. It returns an error if
-// the template does not fit the network.
+// the template or the gateway does not fit the network.
 func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, t SubnetTemplates) (s lifecycle.Resource, err error) {
 	s = emptySubnet(nn, name, at)
 	switch s := s.(type) {
 	case *v1alpha1.KeaSubnet:
-		s.Spec.ForProvider, err = valuesOf(t.IPv4, at.Prefix)
+		var gateway netip.Addr
+		if gateway, err = gatewayOf(nn, at.Prefix); err != nil {
+			return nil, err
+		}
+		s.Spec.ForProvider, err = valuesOf(t.IPv4, at.Prefix, gateway)
 	case *v1alpha1.KeaSubnet6:
 		s.Spec.ForProvider, err = valuesOf6(*t.IPv6, at.Prefix)
 	}
@@ -83,7 +89,8 @@ func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, 
 	if Widens(nn, observed, at) {
 		switch s := with.(type) {
 		case *v1alpha1.KeaSubnet:
-			widen(&s.Spec.ForProvider, at.Prefix, t.IPv4)
+			gateway, _ := gatewayOf(nn, at.Prefix) // GatewayWarning reports an invalid gateway.
+			widen(&s.Spec.ForProvider, at.Prefix, t.IPv4, gateway)
 		case *v1alpha1.KeaSubnet6:
 			s.Spec.ForProvider.Subnet = at.Prefix.String() // The pool does not depend on the network's size.
 		}

@@ -54,37 +54,77 @@ func (t SubnetTemplates) Cover(family kea.Family) bool { return family == kea.DH
 // tests of the other two, and Kea takes the boot file from the first class that matches.
 var defaultClasses = []string{"ipxeclients", "biosclients", "ueficlients"}
 
-// valuesOf applies a template to a network. It returns an error if the pool or the router lies
-// outside the network.
-func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetParameters, error) {
-	pool := ptr.Deref(t.Pool, keaOperatorPool)
-	first, last := addressIn(of, pool.First), addressIn(of, pool.Last)
-	if !first.IsValid() || last.Less(first) {
-		return v1alpha1.KeaSubnetParameters{}, fmt.Errorf("%s is too small for spec.subnetTemplate.pool {first: %d, last: %d}: "+
-			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, pool.First, pool.Last)
+// valuesOf applies a template to a network. gateway replaces the template's routers, unless it is the zero
+// Addr. valuesOf returns an error if the pool or the router lies outside the network.
+func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix, gateway netip.Addr) (v1alpha1.KeaSubnetParameters, error) {
+	options, err := optionsOf(t, of, gateway)
+	if err != nil {
+		return v1alpha1.KeaSubnetParameters{}, err
+	}
+	pools, err := poolsOf(t, of, routersIn(options))
+	if err != nil {
+		return v1alpha1.KeaSubnetParameters{}, err
 	}
 	classes := t.EvaluateAdditionalClasses
 	if classes == nil || slices.Equal(classes, keaOperatorClasses) { // Settings copied from kea-operator may spell out its default.
 		classes = defaultClasses
 	}
-	out := v1alpha1.KeaSubnetParameters{
+	return v1alpha1.KeaSubnetParameters{
 		Subnet:        of.String(),
 		ValidLifetime: ptr.To(ptr.Deref(t.ValidLifetime, metav1.Duration{Duration: keaOperatorLifetime})),
-		Pools:         []v1alpha1.SubnetPool{{First: first.String(), Last: last.String()}},
+		Pools:         pools,
 		// The classes of a pool would not apply to reserved addresses outside that pool.
 		EvaluateAdditionalClasses: slices.Clone(classes),
 		MatchClientID:             t.MatchClientID,
+		OptionData:                options,
+	}, nil
+}
+
+// optionsOf returns the options of a network, beginning with its router.
+func optionsOf(t v1alpha1.SubnetTemplate, of netip.Prefix, gateway netip.Addr) ([]v1alpha1.OptionData, error) {
+	options := slices.Clone(t.OptionData)
+	if gateway.IsValid() {
+		return withRouter(gateway, slices.DeleteFunc(options, isRouters)), nil
 	}
-	if n := ptr.Deref(t.Router, keaOperatorRouter); n != 0 {
-		router := addressIn(of, n)
-		if !router.IsValid() {
-			return v1alpha1.KeaSubnetParameters{}, fmt.Errorf("%s has no address at offset %d for spec.subnetTemplate.router: "+
-				"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, n)
+	offset := ptr.Deref(t.Router, keaOperatorRouter)
+	if offset == 0 {
+		return options, nil
+	}
+	router := addressIn(of, offset)
+	if !router.IsValid() {
+		return nil, fmt.Errorf("%s has no address at offset %d for spec.subnetTemplate.router: "+
+			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, offset)
+	}
+	return withRouter(router, options), nil
+}
+
+func withRouter(router netip.Addr, options []v1alpha1.OptionData) []v1alpha1.OptionData {
+	return slices.Insert(options, 0, v1alpha1.OptionData{Name: optionRouters, Data: router.String()})
+}
+
+// poolsOf returns the template's pool in a network, without the addresses of the routers. Leasing such an
+// address would take the network down. A router in the middle splits the pool.
+func poolsOf(t v1alpha1.SubnetTemplate, of netip.Prefix, routers []netip.Addr) ([]v1alpha1.SubnetPool, error) {
+	offsets := ptr.Deref(t.Pool, keaOperatorPool)
+	rest := kea.Pool{First: addressIn(of, offsets.First), Last: addressIn(of, offsets.Last)}
+	var pools []v1alpha1.SubnetPool
+	addUnlessEmpty := func(first, last netip.Addr) {
+		if first.IsValid() && !last.Less(first) {
+			pools = append(pools, v1alpha1.SubnetPool{First: first.String(), Last: last.String()})
 		}
-		out.OptionData = append(out.OptionData, v1alpha1.OptionData{Name: "routers", Data: router.String()})
 	}
-	out.OptionData = append(out.OptionData, t.OptionData...)
-	return out, nil
+	for _, router := range slices.SortedFunc(slices.Values(routers), netip.Addr.Compare) {
+		if rest.First.IsValid() && rest.Contains(router) {
+			addUnlessEmpty(rest.First, router.Prev())
+			rest.First = router.Next()
+		}
+	}
+	addUnlessEmpty(rest.First, rest.Last)
+	if len(pools) == 0 {
+		return nil, fmt.Errorf("%s is too small for spec.subnetTemplate.pool {first: %d, last: %d}: "+
+			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, offsets.First, offsets.Last)
+	}
+	return pools, nil
 }
 
 // valuesOf6 is valuesOf for IPv6.
@@ -114,20 +154,42 @@ func addressIn(of netip.Prefix, n int32) netip.Addr {
 	return netip.Addr{}
 }
 
-// widen sets a wider prefix in a KeaSubnet. The pool grows with the prefix only if it still is the
-// template's pool and the template keeps the router's address. Otherwise the new pool could contain
-// the router, and leasing that address would take the network down.
-func widen(s *v1alpha1.KeaSubnetParameters, to netip.Prefix, t v1alpha1.SubnetTemplate) {
-	before, errBefore := valuesOf(t, PrefixOf(s.Subnet))
-	after, err := valuesOf(t, to)
+// widen sets a wider prefix in a KeaSubnet. The pools grow with the prefix only if they still are the
+// template's pools. They exclude the KeaSubnet's routers and gateway, which may be the zero Addr.
+func widen(s *v1alpha1.KeaSubnetParameters, to netip.Prefix, t v1alpha1.SubnetTemplate, gateway netip.Addr) {
+	from := PrefixOf(s.Subnet)
 	s.Subnet = to.String()
-	if errBefore != nil || err != nil || len(s.Pools) != 1 {
+	if len(s.Pools) == 0 {
+		return
+	}
+	if !gateway.IsValid() && movesRouter(t, from, to) {
+		return // The router's address in the wider network is uncertain.
+	}
+	routers := routersIn(s.OptionData)
+	before, err := poolsOf(t, from, routers)
+	if err != nil {
+		return
+	}
+	after, err := poolsOf(t, to, append(routers, gateway))
+	if err != nil {
 		return
 	}
 	// KeaSubnets from earlier releases have the classes on the pool.
 	classes := s.Pools[0].EvaluateAdditionalClasses
-	before.Pools[0].EvaluateAdditionalClasses, after.Pools[0].EvaluateAdditionalClasses = classes, classes
-	if equality.Semantic.DeepEqual(s.Pools, before.Pools) && equality.Semantic.DeepEqual(before.OptionData, after.OptionData) {
-		s.Pools = after.Pools
+	if equality.Semantic.DeepEqual(s.Pools, withClasses(before, classes)) {
+		s.Pools = withClasses(after, classes)
 	}
+}
+
+// movesRouter reports whether a template puts the router at different addresses in two prefixes.
+func movesRouter(t v1alpha1.SubnetTemplate, from, to netip.Prefix) bool {
+	offset := ptr.Deref(t.Router, keaOperatorRouter)
+	return offset != 0 && addressIn(from, offset) != addressIn(to, offset)
+}
+
+func withClasses(pools []v1alpha1.SubnetPool, classes []string) []v1alpha1.SubnetPool {
+	for i := range pools {
+		pools[i].EvaluateAdditionalClasses = classes
+	}
+	return pools
 }

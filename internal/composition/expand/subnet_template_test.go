@@ -71,7 +71,7 @@ func TestValuesOf(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, err := valuesOf(tc.template, netip.MustParsePrefix(tc.of))
+			got, err := valuesOf(tc.template, netip.MustParsePrefix(tc.of), netip.Addr{})
 			text := ""
 			if err != nil {
 				text = err.Error()
@@ -113,7 +113,7 @@ func TestWiden(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := *tc.observed.DeepCopy()
-			widen(&got, netip.MustParsePrefix("10.64.2.0/23"), v1alpha1.SubnetTemplate{})
+			widen(&got, netip.MustParsePrefix("10.64.2.0/23"), v1alpha1.SubnetTemplate{}, netip.Addr{})
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}

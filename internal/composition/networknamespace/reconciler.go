@@ -31,9 +31,9 @@ import (
 
 // Reasons of events about a NetworkNamespace.
 const (
-	// reasonMisconfigured means that the NetworkNamespace or the subnet template is invalid.
-	// Correct the NetworkNamespace's annotations or prefix, or the subnetTemplate of the
-	// provider configuration.
+	// reasonMisconfigured means that the NetworkNamespace or the subnet template is invalid, or that
+	// the KeaSubnet does not use the network's gateway. Correct the annotation, prefix, gateway, KeaSubnet or
+	// subnetTemplate that the event names.
 	reasonMisconfigured event.Reason = "Misconfigured"
 	// reasonOverlap means that the network gets no KeaSubnet because an existing KeaSubnet overlaps
 	// with it. Delete that KeaSubnet if it is no longer needed, or correct the network's prefix.
@@ -110,7 +110,8 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	all := r.subnets.All()
 	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
 	case p.Existing != nil:
-		return nil, r.update(ctx, nn, p.Existing, *at, *templates)
+		warnings := warning(reasonMisconfigured, expand.GatewayWarning(nn, p.Existing, at.Prefix))
+		return warnings, r.update(ctx, nn, p.Existing, *at, *templates)
 	case p.Overlap != "":
 		return warning(reasonOverlap, p.Overlap), nil
 	case p.Replacement != nil:
@@ -131,7 +132,11 @@ func (r *reconciler) allNetworks() (out []*vitistack.NetworkNamespace) {
 	return out
 }
 
+// warning returns a warning event, or nil if the message is empty.
 func warning(reason event.Reason, message string) []event.Event {
+	if message == "" {
+		return nil
+	}
 	return []event.Event{event.Warning(reason, errors.New(message))}
 }
 

@@ -35,7 +35,9 @@ type release struct {
 }
 
 // provisioning are the fields that only v1alpha2 has.
-var provisioning = []string{"spec.networkProvisioning", "spec.networkProvisioning.provider"}
+var provisioning = []string{
+	"spec.networkProvisioning", "spec.networkProvisioning.manual", "spec.networkProvisioning.manual.ipv4Gateway", "spec.networkProvisioning.provider",
+}
 
 // added are the fields of an interface that vitistack/common added.
 func added(of string) []string {

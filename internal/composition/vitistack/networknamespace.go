@@ -3,6 +3,10 @@
 package vitistack
 
 import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -42,6 +46,45 @@ type NetworkNamespaceSpec struct {
 type NetworkProvisioning struct {
 	// Provider that provisions the network, for example nam or manual.
 	Provider string `json:"provider"`
+
+	// Manual describes the network if Provider is manual.
+	Manual *ManualProvisioning `json:"manual,omitempty"`
+}
+
+// A ManualProvisioning describes a network whose prefix a user specifies.
+type ManualProvisioning struct {
+	// IPv4Gateway is the address of the network's router. The CRD does not validate it.
+	IPv4Gateway string `json:"ipv4Gateway,omitempty"`
+}
+
+// AnnotationConversionData contains, as JSON, the fields that v1alpha1 lacks. VitiStack's conversion
+// webhook sets it in the releases that store NetworkNamespaces as v1alpha3.
+const AnnotationConversionData = "vitistack.io/conversion-data-v1alpha3"
+
+// ManualGateway returns the IPv4 gateway of a manually provisioned network, or "" if none is specified.
+func (nn *NetworkNamespace) ManualGateway() (string, error) {
+	p, err := nn.provisioning()
+	if p == nil || p.Manual == nil || !strings.EqualFold(p.Provider, ProvisioningManual) {
+		return "", err
+	}
+	return strings.TrimSpace(p.Manual.IPv4Gateway), nil
+}
+
+// provisioning returns spec.networkProvisioning of any API version, or nil.
+func (nn *NetworkNamespace) provisioning() (*NetworkProvisioning, error) {
+	text, converted := nn.Annotations[AnnotationConversionData]
+	if nn.Spec.NetworkProvisioning != nil || !converted {
+		return nn.Spec.NetworkProvisioning, nil
+	}
+	var data struct {
+		NetworkProvisioning struct {
+			Value *NetworkProvisioning `json:"value"`
+		} `json:"networkProvisioning"`
+	}
+	if err := json.Unmarshal([]byte(text), &data); err != nil {
+		return nil, fmt.Errorf("cannot read the gateway from annotation %s: %w; correct or remove the annotation", AnnotationConversionData, err)
+	}
+	return data.NetworkProvisioning.Value, nil
 }
 
 // An IPAllocation specifies how a network's addresses are allocated. The DHCP setting

@@ -88,4 +88,8 @@ spec:
                   required: [provider]
                   properties:
                     provider: {type: string, default: nam, maxLength: 32}
+                    manual:
+                      type: object
+                      properties:
+                        ipv4Gateway: {type: string}
             status: {type: object, properties: *status}

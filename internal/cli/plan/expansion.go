@@ -268,6 +268,8 @@ func (e *expansion) remarkOnMachine(s *expand.Situation, p expand.AttachmentPlan
 			remark(Blocked, "interface "+d.Name+": "+d.Err.Error())
 		case d.MAC.IsZero():
 			remark(Waiting, "interface "+d.Name+": waiting for macAddress to be set")
+		case d.LeftOut:
+			remark(Unchanged, "interface "+d.Name+" "+expand.LeftOutMessage(nc, d))
 		default:
 			remark(Blocked, p.Blocked[d.MAC].Message)
 		}

@@ -3,6 +3,7 @@
 package plan
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -44,5 +45,27 @@ func TestExpandSeveralNetworks(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" || e.ignored != 0 {
 			t.Errorf("strict is %t: %d machines are ignored; -want, +got:\n%s", strict, e.ignored, diff)
 		}
+	}
+}
+
+// TestExpandSharedMAC plans a machine whose interfaces in two VLANs have one hardware address.
+func TestExpandSharedMAC(t *testing.T) {
+	macs := []string{expandtest.MAC1, expandtest.MAC1}
+	stack := &VitiStack{
+		machines: []*vitistack.NetworkConfiguration{expandtest.Machine("vm", macs, expandtest.InterfaceNames("vlan30", "vlan20"))},
+		networks: []*vitistack.NetworkNamespace{
+			new(expandtest.Network("net20", "10.20.0.0/24", 0, expandtest.VLAN(20))),
+			new(expandtest.Network("net30", "10.30.0.0/24", 1, expandtest.VLAN(30))),
+		},
+	}
+	e := newExpansion(Options{Kinds: controller.Kinds, Config: connection.DefaultRef, Cluster: &Cluster{}}, stack)
+	if err := e.expand(composition.Policy{DefaultConfig: connection.DefaultRef}); err != nil {
+		t.Fatal(err)
+	}
+	if len(e.items) != 1 || len(e.remarks) != 1 {
+		t.Fatalf("got %d resources and %d remarks, want one of each", len(e.items), len(e.remarks))
+	}
+	if got := strings.Join(e.remarks[0].Warnings, "; "); !strings.HasPrefix(got, "interface vlan30 gets no reservation") {
+		t.Errorf("got the warnings %q", got)
 	}
 }

@@ -43,6 +43,10 @@ func AttachmentsOf(nc *vitistack.NetworkConfiguration, networks []vitistack.Netw
 			continue
 		}
 		nn, guess := c.networkOf(d)
+		d.LeftOut = c.isLeftOut(d, nn)
+		if d.LeftOut || c.isSelectedByName(d, nn) {
+			guess = "" // LeftOutMessage explains a choice between the VLANs of one hardware address.
+		}
 		i := slices.IndexFunc(out, func(a Attachment) bool { return a.Network == nn })
 		if i < 0 {
 			i, out = len(out), append(out, Attachment{Network: nn})
@@ -96,7 +100,7 @@ type networkChoice struct {
 // If spec.networkNamespaceName is empty, networkOf prefers, in this order: a network in which the
 // interface already has an address, the network whose VLAN matches the interface's name
 // (kubevirt-operator names interfaces vlan<id>), and the oldest network. Interfaces with the same
-// hardware address share one KeaReservation, and therefore one network.
+// hardware address share one KeaReservation, and therefore one network; see Device.LeftOut.
 func (c networkChoice) networkOf(d Device) (*vitistack.NetworkNamespace, string) {
 	if name := NetworkNameOf(c.nc); name != "" || len(c.networks) <= 1 {
 		nn, _ := c.oldest(func(nn *vitistack.NetworkNamespace) bool { return name == "" || nn.Name == name })
@@ -184,6 +188,12 @@ func (c networkChoice) oldest(matches func(*vitistack.NetworkNamespace) bool) (o
 func (c networkChoice) namesVLAN(name string) bool {
 	_, of := c.oldest(func(nn *vitistack.NetworkNamespace) bool { return isNamedAfter(name, nn) })
 	return of > 0
+}
+
+// isSelectedByName reports whether a network is the only one that an interface is named after. nn may be nil.
+func (c networkChoice) isSelectedByName(d Device, nn *vitistack.NetworkNamespace) bool {
+	named, of := c.oldest(func(other *vitistack.NetworkNamespace) bool { return isNamedAfter(d.Name, other) })
+	return of == 1 && named == nn
 }
 
 func isNamedAfter(name string, nn *vitistack.NetworkNamespace) bool {

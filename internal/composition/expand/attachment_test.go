@@ -39,7 +39,7 @@ func TestAttachmentsOf(t *testing.T) {
 		"OneVLANTwice":   {names: []string{"vlan20", "vlan20"}, want: "net20: vlan20 vlan20"},
 		"OtherInterface": {names: []string{"vlan20", "eth1"}, want: "net20: vlan20; net: eth1", guess: rename},
 		"NamedNetwork":   {names: []string{"vlan20", "vlan30"}, network: "net", want: "net: vlan20 vlan30"},
-		"SharedMAC":      {names: []string{"vlan30", "vlan20"}, macs: []string{MAC1, MAC1}, want: "net20: vlan30 vlan20", guess: rename},
+		"SharedMAC":      {names: []string{"vlan30", "vlan20"}, macs: []string{MAC1, MAC1}, want: "net20: vlan30 vlan20"},
 		"NoMAC":          {names: []string{"ib0", "vlan20"}, macs: []string{"", MAC2}, want: "net20: ib0 vlan20"},
 		"VLANWithoutMAC": {names: []string{"vlan20", "vlan30"}, macs: []string{MAC1, ""}, want: "net20: vlan20; net30: vlan30"},
 		"KeaComesFirst":  {names: []string{"vlan40", "vlan30"}, want: "net30: vlan30; static: vlan40"},

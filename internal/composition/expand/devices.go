@@ -20,6 +20,11 @@ type Device struct {
 	Name  string // the interface name, for messages
 	MAC   kea.Identifier
 	Err   error // set if the interface's hardware address is invalid
+	VLAN  int   // 0 if unknown
+
+	// LeftOut means that the interface shares its hardware address with an interface in another VLAN, for
+	// whose network the address is reserved. Only AttachmentsOf sets it.
+	LeftOut bool
 }
 
 // DevicesOf returns one device per interface, in spec order.
@@ -29,6 +34,7 @@ func DevicesOf(nc *vitistack.NetworkConfiguration) []Device {
 		in := &nc.Spec.NetworkInterfaces[i]
 		out[i].Index, out[i].Name = i, in.Name
 		out[i].MAC, out[i].Err = macOf(in)
+		out[i].VLAN = vlanOf(in)
 	}
 	return out
 }
@@ -77,15 +83,26 @@ func (d Device) IsOtherLink() bool {
 	return ok && length.Bytes >= eui64Bytes
 }
 
-// LastReported returns the interfaces of a NetworkConfiguration's current status,
-// by device.
+// LastReported returns the interfaces of a NetworkConfiguration's current status, by device. Of several
+// interfaces with one hardware address, it returns the interface with the most information.
 func LastReported(nc *vitistack.NetworkConfiguration) map[kea.Identifier]*vitistack.NetworkConfigurationInterface {
 	out := map[kea.Identifier]*vitistack.NetworkConfigurationInterface{}
 	for i := range nc.Status.NetworkInterfaces {
 		in := &nc.Status.NetworkInterfaces[i]
-		if mac, err := kea.ParseHWAddress(in.MacAddress); err == nil {
+		if mac, err := kea.ParseHWAddress(in.MacAddress); err == nil && detailOf(in) >= detailOf(out[mac]) {
 			out[mac] = in
 		}
 	}
 	return out
+}
+
+// detailOf ranks the status of an interface: an address ranks above a subnet alone. in may be nil.
+func detailOf(in *vitistack.NetworkConfigurationInterface) int {
+	switch {
+	case len(reportedAddress(in)) > 0:
+		return 2
+	case in != nil && (in.IPv4Subnet != "" || in.IPv6Subnet != ""):
+		return 1
+	}
+	return 0
 }

@@ -45,6 +45,9 @@ type deviceReport struct {
 	invalid string
 	foreign bool
 
+	// leftOut means that the addresses of the hardware address belong to an interface in another VLAN.
+	leftOut bool
+
 	// waiting explains why the device has no reservation yet. It is empty once it has one.
 	waiting string
 }
@@ -56,20 +59,34 @@ func (r *deviceReport) hasOtherLease() bool {
 
 // deviceReports returns one report for each interface of a plan's attachment, in spec order.
 func deviceReports(p *familyPlan) []deviceReport {
-	devices := p.situation.Attachment().Devices
-	out := make([]deviceReport, len(devices))
-	for i, d := range devices {
+	a := p.situation.Attachment()
+	out := make([]deviceReport, len(a.Devices))
+	for i, d := range a.Devices {
 		switch {
 		case d.Err != nil:
 			out[i] = deviceReport{invalid: d.Err.Error(), foreign: d.IsOtherLink()}
 		case d.MAC.IsZero():
 			out[i] = deviceReport{waiting: "waiting for macAddress to be set"}
 		default:
-			out[i] = macReport(p.situation, p.AttachmentPlan, d.MAC, p.failed[d.MAC])
+			out[i] = interfaceReport(p, a, d)
 		}
 		out[i].device = d
 	}
 	return out
+}
+
+// interfaceReport returns the report for an interface with a valid hardware address.
+func interfaceReport(p *familyPlan, a expand.Attachment, d expand.Device) deviceReport {
+	r := macReport(p.situation, p.AttachmentPlan, d.MAC, p.failed[d.MAC])
+	keepsLastAddress := r.keep && r.lease == "" && r.reserved == ""
+	leftOut := d.LeftOut
+	if keepsLastAddress || r.subnet != "" || p.Assignment.Target == nil {
+		leftOut = a.WasLeftOut(p.situation.Machine, d)
+	}
+	if leftOut {
+		return deviceReport{leftOut: true}
+	}
+	return r
 }
 
 func macReport(s *expand.Situation, p expand.AttachmentPlan, mac kea.Identifier, failed error) deviceReport {

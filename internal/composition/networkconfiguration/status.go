@@ -126,6 +126,8 @@ func (out *summary) add(family kea.Family, nc *vitistack.NetworkConfiguration, c
 			}
 		}
 		switch {
+		case r.leftOut:
+			out.notes = append(out.notes, name+" "+expand.LeftOutMessage(nc, r.device))
 		case r.foreign && len(expand.MACsOf(nc)) > 0:
 			out.notes = append(out.notes, name+": "+r.invalid)
 		case r.invalid != "":

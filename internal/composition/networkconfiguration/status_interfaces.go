@@ -18,11 +18,16 @@ func setInterfaces(all []vitistack.NetworkConfigurationInterface, s *expand.Situ
 	before := expand.LastReported(s.Machine)
 	for _, r := range reports {
 		d := r.device
+		in := &s.Machine.Spec.NetworkInterfaces[d.Index]
+		if r.leftOut {
+			all[d.Index] = interfaceStatus(in, r, "", nil)
+			continue
+		}
 		prefix := prefixOf(s, c, d, before[d.MAC])
 		if r.subnet != "" {
 			prefix = oldPrefix(r.subnet, before[d.MAC])
 		}
-		all[d.Index] = interfaceStatus(&s.Machine.Spec.NetworkInterfaces[d.Index], r, prefix, before[d.MAC])
+		all[d.Index] = interfaceStatus(in, r, prefix, before[d.MAC])
 	}
 }
 
@@ -32,7 +37,11 @@ func keepInterfaces(all []vitistack.NetworkConfigurationInterface, s *expand.Sit
 	a, before := s.Attachment(), expand.LastReported(s.Machine)
 	for _, d := range a.Devices {
 		in, out := &s.Machine.Spec.NetworkInterfaces[d.Index], &all[d.Index]
-		if last := before[d.MAC]; last != nil {
+		last := expand.LastReportedFor(s.Machine, d)
+		if last == nil && !d.LeftOut {
+			last = before[d.MAC] // The interface may have been renamed.
+		}
+		if last != nil {
 			*out = *last
 		}
 		out.Name, out.MacAddress, out.Vlan = in.Name, in.MacAddress, in.Vlan

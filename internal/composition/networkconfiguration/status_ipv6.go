@@ -31,6 +31,9 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 	before := expand.LastReported(nc)
 	for _, p := range plans {
 		for _, r := range deviceReports(p) {
+			if r.leftOut {
+				continue
+			}
 			in := &status.NetworkInterfaces[r.device.Index]
 			if after > 0 {
 				keepIPv6(in, before[r.device.MAC])

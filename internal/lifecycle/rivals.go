@@ -26,6 +26,8 @@ type Rivals struct {
 	Sets *connection.Sets
 	// SameObject reports whether a rival names Self's object.
 	SameObject func(Resource) bool
+	// HasTakenOver reports whether a rival in another namespace is a successor. If it is nil, none is.
+	HasTakenOver func(Resource) bool
 }
 
 // RivalsOf returns the rivals of a resource. By default, they all name the same object.
@@ -65,8 +67,8 @@ func (r Rivals) Adoption() (adopt bool, protected []string) {
 }
 
 // HasSuccessor reports whether another resource inherits the object when Self is deleted. The
-// successor must be in the same namespace, be allowed to update the object, and use all of Self's
-// servers.
+// successor must be in the same namespace or have taken the object over. It must also be allowed to
+// update the object, and use all of Self's servers.
 func (r Rivals) HasSuccessor(scope Scope) bool {
 	return len(r.successors(scope)) > 0
 }
@@ -76,12 +78,20 @@ func (r Rivals) successors(scope Scope) []Resource {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(r.All), func(other Resource) bool {
-		if other.GetNamespace() != r.Self.GetNamespace() || !mayWrite(other) || !Allows(other, xpv2.ManagementActionUpdate) || r.Kind.Past(other).Denied {
+		if !r.mayInherit(other) || !mayWrite(other) || !Allows(other, xpv2.ManagementActionUpdate) || r.Kind.Past(other).Denied {
 			return true
 		}
 		set, running := r.Sets.Running(connection.RefOf(other))
 		return !running || !set.Covers(scope.Servers) || !r.SameObject(other) || !scope.Admits(other)
 	})
+}
+
+// mayInherit reports whether a rival's namespace lets it inherit Self's object.
+func (r Rivals) mayInherit(other Resource) bool {
+	if other.GetNamespace() == r.Self.GetNamespace() {
+		return true
+	}
+	return r.HasTakenOver != nil && r.HasTakenOver(other)
 }
 
 // ManagedByAnother reports whether another resource that stays, in any namespace, also manages the

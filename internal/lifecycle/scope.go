@@ -35,6 +35,8 @@ type Scope struct {
 	Admits func(Resource) bool
 	// MayUse reports whether another resource of the kind has access to a subnet.
 	MayUse func(Resource, netip.Prefix) bool
+	// MayTakeOver reports whether another resource of the kind has the adoption policy Any in a subnet.
+	MayTakeOver func(Resource, netip.Prefix) bool
 
 	// endUsage is set if the scope keeps the ProviderConfig from being deleted.
 	endUsage func()
@@ -149,13 +151,12 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 			return nil
 		},
 		MayUse: func(other Resource, subnet netip.Prefix) bool {
-			pc, err := configOf(ctx, c.reader, connection.RefOf(other))
-			if err != nil {
-				return false
-			}
-			grant, err := c.grantOf(ctx, pc, other.GetNamespace())
-			_, allowed := grant.Allows(subnet)
-			return err == nil && allowed
+			_, allowed := c.rightsOf(ctx, other, subnet)
+			return allowed
+		},
+		MayTakeOver: func(other Resource, subnet netip.Prefix) bool {
+			policy, _ := c.rightsOf(ctx, other, subnet)
+			return policy == ownership.TakeAny
 		},
 		Admits: func(other Resource) bool {
 			if !IsNewUser(c.kind, other) {
@@ -165,6 +166,20 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 			return err == nil && !meta.WasDeleted(pc) // A terminating configuration accepts no new users.
 		},
 	}
+}
+
+// rightsOf returns a resource's adoption policy in a subnet, and whether it may use the subnet. A resource
+// whose rights cannot be determined has none.
+func (c *kindController) rightsOf(ctx context.Context, r Resource, subnet netip.Prefix) (ownership.Takeover, bool) {
+	pc, err := configOf(ctx, c.reader, connection.RefOf(r))
+	if err != nil {
+		return ownership.TakeNothing, false
+	}
+	grant, err := c.grantOf(ctx, pc, r.GetNamespace())
+	if err != nil {
+		return ownership.TakeNothing, false
+	}
+	return grant.Allows(subnet)
 }
 
 func isConfigMissing(err error) bool {

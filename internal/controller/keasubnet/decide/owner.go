@@ -14,11 +14,22 @@ import (
 func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig) ownership.Verdict {
 	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Protected: desired.Protected, Managed: desired.Past.Managed}
 	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
-	marked, _ := ownership.MarkOf(existing.UserContext)
-	if desired.Grant.SameNamespace(marked, owner) && desired.IsGone != nil && desired.IsGone(marked.Resource) {
+	if marked, _ := ownership.MarkOf(existing.UserContext); desired.inherits(c, marked, existing.ID) {
 		c.Grant.Inherits = []string{marked.Resource}
 	}
 	return c.Decide(existing.UserContext)
+}
+
+// inherits reports whether the owner in a marker has left its subnet to the claimant. Inheriting from another
+// namespace needs the adoption policy Any.
+func (desired Desired) inherits(c ownership.Claimant, marked ownership.Owner, subnetID uint32) bool {
+	if marked.Resource == "" || !c.Grant.SameCluster(marked, c.Owner) {
+		return false
+	}
+	if c.Grant.SameNamespace(marked, c.Owner) {
+		return desired.IsGone != nil && desired.IsGone(marked.Resource)
+	}
+	return c.Takeover == ownership.TakeAny && desired.IsDeleted != nil && desired.IsDeleted(marked.Resource, subnetID)
 }
 
 // foreign returns the first available server whose subnet the resource may not manage, or nil.
@@ -38,7 +49,6 @@ func checkOwner(s *situation) *finding {
 	if v == nil || s.desired.ObserveOnly {
 		return nil
 	}
-	const askAdmin = "ask the administrator of the provider configuration to allow it in spec.access"
 	owner, marked := ownership.MarkOf(v.Config.UserContext)
 	if !marked {
 		return &finding{NotAllowed, fmt.Sprintf("the subnet already exists on server %s, and this namespace may not adopt it", v.Server)}
@@ -50,7 +60,7 @@ func checkOwner(s *situation) *finding {
 	case ownership.OwnedByAnother:
 		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead`
 	default:
-		remedy = "this namespace may not take it over; choose another prefix, or " + askAdmin
+		remedy = "this namespace may not take it over; choose another prefix, or ask the administrator of the provider configuration to allow it in spec.access with adopt: Any"
 	}
 	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s", v.Server, owner.NameFor(s.owner, KindOf(s.desired.Prefix)), remedy)}
 }

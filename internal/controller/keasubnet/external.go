@@ -23,6 +23,8 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	rivals := env.RivalsOf(k, mg)
 	desired, err := desiredOf(mg)
 	desired.IsGone = rivals.InheritsFrom
+	desired.IsDeleted = ownerDeleted(env.All, rivals)
+	desired.Generated = isGenerated(mg)
 	if meta.WasDeleted(mg) && k.Past(mg).IsNew() {
 		if set, running := env.Sets.Running(connection.RefOf(mg)); err != nil || !running || !apply.Inherits(set, desired) {
 			return lifecycle.NothingToDelete(), nil
@@ -39,7 +41,9 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	desired.Adopt, desired.Protected = rivals.Adoption()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
-	return &external{scope: scope, desired: desired, rivals: rivals, recorder: env.Recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}, nil
+	e := &external{scope: scope, desired: desired, rivals: rivals, recorder: env.Recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}
+	e.rivals.HasTakenOver = e.hasTakenOver
+	return e, nil
 }
 
 // external manages one subnet in Kea during one reconcile.

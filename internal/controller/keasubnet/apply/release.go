@@ -25,10 +25,14 @@ const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\"
 const removeFinalizer = `kubectl --namespace=%s patch %ss %s --type=merge --patch='{"metadata":{"finalizers":null}}'`
 
 // InUseError reports that a subnet is not deleted because it contains reservations or leases.
-type InUseError struct{ obstacle, remedies string }
+type InUseError struct {
+	obstacle string
+	// toKeep and toDelete tell the user how to keep the subnet, and how to finish its deletion.
+	toKeep, toDelete string
+}
 
 // Error names the reservations and leases, and the remedies.
-func (e *InUseError) Error() string { return e.obstacle + e.remedies }
+func (e *InUseError) Error() string { return e.obstacle + ". " + e.toKeep + ". " + e.toDelete }
 
 // Remains reports whether Delete has work to do. It is true until every server has confirmed that
 // the subnet is gone, so it is also true after an error, which Delete then reports.
@@ -64,6 +68,9 @@ func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confi
 				if !desired.NoCreate {
 					e.keepObserved(o.server, o.config, o.subnet.SharedNetwork)
 				}
+			}
+			if inUse, ok := errors.AsType[*InUseError](err); ok {
+				inUse.toKeep = howToKeep(desired)
 			}
 			return err
 		}
@@ -291,19 +298,30 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 			parts = append(parts, fmt.Sprintf("%s (%s)", plural(len(p.names), p.what), few(p.names)))
 		}
 	}
-	namespace, name, _ := strings.Cut(me.Resource, "/")
-	kind := decide.KindOf(prefix)
-	text := ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, strings.ToLower(kind), name) +
-		" and apply the " + kind + " again, or the NetworkNamespace that generated it. To rename the " + kind + ", create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
+	text := "Otherwise, the subnet is deleted when it is empty"
 	if len(l.leased) > 0 {
 		text += ", but running devices renew their leases"
 	}
 	if len(l.marked) == 0 {
 		text += "; to delete the subnet anyway and let its devices lose their addresses, " + confirm
 	} else {
-		text += "; to release the addresses, delete the " + strings.Replace(kind, "Subnet", "Reservation", 1) + "s"
+		text += "; to release the addresses, delete the " + strings.Replace(decide.KindOf(prefix), "Subnet", "Reservation", 1) + "s"
 	}
-	return &InUseError{fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(parts, ", ")), text}
+	return &InUseError{obstacle: fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(parts, ", ")), toDelete: text}
+}
+
+// howToKeep tells the user how to keep the subnet of a deleted resource. A generated resource gets a successor
+// under another name, so its finalizer can stay until that successor can restore the subnet.
+func howToKeep(desired decide.Desired) string {
+	kind := decide.KindOf(desired.Prefix)
+	if desired.Generated {
+		return fmt.Sprintf("To keep the subnet, create a %s for it in this namespace, or a NetworkNamespace with this prefix; "+
+			"a NetworkNamespace in another namespace needs adopt: Any if spec.access is set", kind)
+	}
+	namespace, name, _ := strings.Cut(desired.Resource, "/")
+	command := fmt.Sprintf(removeFinalizer, namespace, strings.ToLower(kind), name)
+	return fmt.Sprintf("To undo the deletion, unless the namespace is being deleted too, run: %s and apply the %s again at once, "+
+		"because nothing restores the subnet in between. To rename the %[2]s, create its replacement in this namespace", command, kind)
 }
 
 // few lists up to three names.

@@ -86,7 +86,8 @@ spec:
                       description: |-
                         Adopt controls which existing reservations and subnets the namespaces may take over.
                         Never allows none. Unmarked allows those that belong to no resource. Any also allows
-                        those of other resources, if the annotation kea.crossplane.io/adopt is set.
+                        those of other resources, if the annotation kea.crossplane.io/adopt is set. With Any, a
+                        NetworkNamespace also takes over the subnet of a deleted KeaSubnet in another namespace.
                       enum:
                       - Never
                       - Unmarked

@@ -68,7 +68,10 @@ func TestNetworkGateway(t *testing.T) {
 	t.Log("An existing KeaSubnet keeps its router.")
 	generation := s.Generation
 	fx.setGateway(nn, "10.20.0.2")
-	fx.awaitMisconfigured("KeaSubnet net has the router " + gateway)
+	const difference = "KeaSubnet net has the router " + gateway
+	fx.awaitMisconfigured(difference)
+	planned := runFor(t, 0, "", "plan", "-n", fx.namespace, kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
+	contains(t, "the plan", planned.stdout, difference)
 	fx.await(s, isReady)
 	equal(t, "the generation of the KeaSubnet", s.Generation, generation)
 }

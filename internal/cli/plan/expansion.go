@@ -159,6 +159,11 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 			subnets = append(subnets, it.resource)
 		}
 	}
+	update := func(existing, with lifecycle.Resource) {
+		with.SetGeneration(with.GetGeneration() + 1)
+		subnets[slices.Index(subnets, existing)] = with
+		e.put(with)
+	}
 	template, set := expand.TemplatesOf(e.Cluster.config), e.serversOf(policy.Family)
 	for _, nn := range e.stack.networks {
 		// The template of another provider configuration is unknown.
@@ -169,23 +174,27 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 		if e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, wrong); at == nil {
 			continue
 		}
-		// No older NetworkNamespace is still waiting to create a KeaSubnet, because they are sorted.
-		p := policy.Decide(nn, *at, nil, subnets)
+		p := policy.Decide(nn, *at, e.stack.networks, subnets)
 		if p.Existing != nil {
 			e.remark(vitistack.NetworkNamespaceKind, nn, Unchanged, expand.GatewayWarning(nn, p.Existing, at.Prefix))
 		}
+		isMissing := at.Config == e.Config && !hasSubnet(set, at.Prefix)
 		switch {
+		case p.Existing != nil && isMissing && expand.FailedToAdopt(nn, p.Existing, *at, subnets):
+			s, err := expand.FromTemplate(nn, p.Existing, *at, template)
+			if err != nil {
+				e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, err.Error())
+				continue
+			}
+			update(p.Existing, s)
 		case p.Existing != nil && expand.Widens(nn, p.Existing, *at):
-			wider := expand.UpdatedSubnet(nn, p.Existing, *at, template)
-			wider.SetGeneration(wider.GetGeneration() + 1)
-			subnets[slices.Index(subnets, p.Existing)] = wider
-			e.put(wider)
+			update(p.Existing, expand.UpdatedSubnet(nn, p.Existing, *at, template))
 		case p.Replacement != nil:
 			subnets = append(subnets, p.Replacement)
 			e.create(p.Replacement)
 		case p.Create != "":
 			s, err := expand.AdoptingSubnet(nn, p.Create, *at), error(nil)
-			if at.Config == e.Config && !hasSubnet(set, at.Prefix) {
+			if isMissing {
 				s, err = expand.NewSubnet(nn, p.Create, *at, template)
 			}
 			if err != nil {

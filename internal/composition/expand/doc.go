@@ -15,5 +15,6 @@
 //
 // A NetworkNamespace may get a KeaSubnet. [SubnetPolicy.Decide] finds or names it (subnet.go), and its
 // settings come from the template of the provider configuration (subnet_template.go), except for
-// a gateway that the NetworkNamespace specifies (gateway.go).
+// a gateway that the NetworkNamespace specifies (gateway.go). A KeaSubnet that is being deleted gets a
+// successor (subnet_successor.go).
 package expand

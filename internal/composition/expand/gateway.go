@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -86,7 +87,7 @@ func isRouters(o v1alpha1.OptionData) bool {
 	if o.Space != "" && o.Space != kea.DHCPv4.Space() {
 		return false
 	}
-	return o.Name == optionRouters || o.Code != nil && *o.Code == codeRouters
+	return o.Name == optionRouters || ptr.Deref(o.Code, 0) == codeRouters
 }
 
 // routersIn returns the addresses in the routers options of a spec.

@@ -13,6 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -20,7 +21,7 @@ import (
 // for a label value are shortened by LabelValue.
 const (
 	LabelNetworkConfiguration = v1alpha1.Group + "/network-configuration"
-	LabelNetworkNamespace     = v1alpha1.Group + "/network-namespace"
+	LabelNetworkNamespace     = keasubnet.LabelNetworkNamespace
 )
 
 // LabelsOf returns the labels of the KeaReservations that a NetworkConfiguration has in a target.

@@ -91,35 +91,38 @@ func SubnetKind(family kea.Family) lifecycle.Kind {
 // spec.access denies, unless the NetworkNamespace controls it, because any tenant can create such a
 // KeaSubnet.
 func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []lifecycle.Resource) (observed lifecycle.Resource, others []lifecycle.Resource) {
+	var shared []lifecycle.Resource // Several NetworkNamespaces may share a network.
+	var deleted lifecycle.Resource
 	for _, s := range all {
 		prefix := SubnetPrefix(s)
 		switch {
-		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, SubnetKind(kea.FamilyOf(prefix.Addr())).Past(s).Denied && !controlsSubnet(nn, s):
+		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, subnetPast(s).Denied && !controlsSubnet(nn, s):
 		case prefix != at.Prefix:
 			others = append(others, s)
+		case !meta.WasDeleted(s) && controlsSubnet(nn, s):
+			return s, nil
 		case !meta.WasDeleted(s):
-			return s, nil // Several NetworkNamespaces may share a network.
-		case observed == nil || mayReplace(nn, s) && (!mayReplace(nn, observed) || lifecycle.Older(observed, s)):
-			observed = s // The newest KeaSubnet has the latest edits.
+			shared = append(shared, s)
+		case deleted == nil:
+			deleted = s
+		case mayReplace(nn, s) && (!mayReplace(nn, deleted) || lifecycle.Older(deleted, s)):
+			deleted = s // The newest KeaSubnet has the latest edits.
 		}
+	}
+	if deleted != nil && mayReplace(nn, deleted) {
+		// A successor in another namespace that has not taken the subnet over may never be allowed to.
+		shared = slices.DeleteFunc(shared, func(s lifecycle.Resource) bool { return s.GetNamespace() != nn.Namespace && !subnetPast(s).Existed })
+	}
+	if len(shared) > 0 {
+		return shared[0], nil
 	}
 	if len(others) == 1 && controlsSubnet(nn, others[0]) && !meta.WasDeleted(others[0]) && at.Prefix.Bits() < SubnetPrefix(others[0]).Bits() {
 		return others[0], nil
 	}
-	if observed != nil {
-		return observed, nil
+	if deleted != nil {
+		return deleted, nil
 	}
 	return nil, others
-}
-
-// mayReplace reports whether a NetworkNamespace replaces a KeaSubnet that is being deleted. Only a
-// generated KeaSubnet is replaced, and only in its own namespace, where the successor inherits the subnet.
-func mayReplace(nn *vitistack.NetworkNamespace, s lifecycle.Resource) bool {
-	_, generated := s.GetLabels()[LabelNetworkNamespace]
-	if c := metav1.GetControllerOfNoCopy(s); c != nil {
-		generated = c.Kind == vitistack.NetworkNamespaceKind
-	}
-	return generated && meta.WasDeleted(s) && s.GetNamespace() == nn.Namespace
 }
 
 // PrefixOf parses a prefix and clears its host bits. For invalid text it returns the zero Prefix,
@@ -140,7 +143,7 @@ func controlsSubnet(nn *vitistack.NetworkNamespace, s lifecycle.Resource) bool {
 	return (metav1.IsControlledBy(s, nn) || orphaned) && s.GetNamespace() == nn.Namespace
 }
 
-// A SubnetPlan says what to do for a network. At most one field is set. If none is set, an older
+// A SubnetPlan says what to do for a network. At most one field is set. If none is set, another
 // NetworkNamespace creates the KeaSubnet.
 type SubnetPlan struct {
 	// Existing is the network's KeaSubnet. See UpdatedSubnet.
@@ -160,6 +163,8 @@ func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Namespac
 	switch {
 	case observed != nil && mayReplace(nn, observed):
 		return SubnetPlan{Replacement: replacementOf(observed, nn, subnetName(nn, at, all, observed.GetUID()), at)}
+	case observed != nil && needsSuccessor(observed):
+		return p.succeed(observed, nn, at, networks, all)
 	case observed != nil:
 		return SubnetPlan{Existing: observed}
 	case len(others) > 0:
@@ -176,18 +181,21 @@ func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Namespac
 // target. Only the oldest creates the KeaSubnet.
 func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) bool {
 	for _, other := range networks {
-		if !lifecycle.Older(other, nn) {
-			continue
-		}
-		if its, _ := p.TargetOf(other); its == nil || *its != at {
+		if !lifecycle.Older(other, nn) || !p.hasTarget(other, at) {
 			continue
 		}
 		// An older NetworkNamespace that already has a KeaSubnet was denied the subnet; see findSubnet.
-		if has, _ := findSubnet(other, at, all); has == nil {
+		if has, _ := findSubnet(other, at, all); has == nil || needsSuccessor(has) {
 			return false
 		}
 	}
 	return true
+}
+
+// hasTarget reports whether a NetworkNamespace needs a KeaSubnet in a target.
+func (p SubnetPolicy) hasTarget(nn *vitistack.NetworkNamespace, at network.NamespaceTarget) bool {
+	its, _ := p.TargetOf(nn)
+	return its != nil && *its == at
 }
 
 // subnetName returns the name of a new KeaSubnet, which normally is the name of its NetworkNamespace.

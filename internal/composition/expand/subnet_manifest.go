@@ -52,12 +52,7 @@ func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Name
 // that the user's edits and the management policies still apply.
 func replacementOf(deleted lifecycle.Resource, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) lifecycle.Resource {
 	s := emptySubnet(nn, name, at)
-	switch s := s.(type) {
-	case *v1alpha1.KeaSubnet:
-		s.Spec = *deleted.(*v1alpha1.KeaSubnet).Spec.DeepCopy()
-	case *v1alpha1.KeaSubnet6:
-		s.Spec = *deleted.(*v1alpha1.KeaSubnet6).Spec.DeepCopy()
-	}
+	copySubnetSpec(s, deleted)
 	if value, ok := deleted.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea]; ok {
 		s.SetAnnotations(map[string]string{v1alpha1.AnnotationKeySettingsInKea: value})
 	}

@@ -160,7 +160,6 @@ func TestReplacement(t *testing.T) {
 	}
 	labeled := func(s *v1alpha1.KeaSubnet) { s.Labels = map[string]string{LabelNetworkNamespace: "net"} }
 	newer := func(s *v1alpha1.KeaSubnet) { s.CreationTimestamp = metav1.Unix(60, 0) }
-	elsewhere := func(s *v1alpha1.KeaSubnet) { s.Namespace = "elsewhere" }
 	cases := map[string]struct {
 		reason string
 		// all starts with the KeaSubnet that is replaced, if one is.
@@ -174,9 +173,8 @@ func TestReplacement(t *testing.T) {
 			reason: "The newest generated KeaSubnet has the latest edits.", replaced: true,
 			all: []lifecycle.Resource{deleted(subnetOf(net, "second", prefix), newer), deleted(subnetOf(net, "net", prefix)), deleted(subnetOf(nil, "written", prefix), newer)},
 		},
-		"HasSuccessor":   {reason: "A deleted KeaSubnet is not replaced if another KeaSubnet has its prefix.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)}},
-		"Written":        {reason: "A user's KeaSubnet is not replaced.", all: []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix))}},
-		"OtherNamespace": {reason: "Another tenant's spec is not copied.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix), elsewhere)}},
+		"HasSuccessor": {reason: "A deleted KeaSubnet is not replaced if another KeaSubnet has its prefix.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)}},
+		"Written":      {reason: "A user's KeaSubnet is not replaced.", all: []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix))}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -32,7 +32,8 @@ func TestSharedMAC(t *testing.T) {
 	net30 := Network("net30", "10.30.0.0/24", 1, VLAN(30), DualStack("2001:db8:30::/64"))
 	unnumbered := Network("net20", prefix4, 0, DualStack(prefix6))
 	type networks = []vitistack.NetworkNamespace
-	both, vlans := networks{net20, net30}, [2]string{"vlan20", "vlan30"}
+	both := networks{net20, net30}
+	vlans := [2]string{"vlan20", "vlan30"}
 
 	for name, tc := range map[string]struct {
 		names, vlanFields [2]string

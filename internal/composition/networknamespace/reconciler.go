@@ -109,9 +109,15 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	// although its name is taken.
 	all := r.subnets.All()
 	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
+	case p.Existing != nil && expand.FailedToAdopt(nn, p.Existing, *at, all) && !subnetExists(ctx, set, at.Prefix):
+		with, err := expand.FromTemplate(nn, p.Existing, *at, *templates)
+		if err != nil {
+			return warning(reasonMisconfigured, err.Error()), nil
+		}
+		return nil, r.update(ctx, nn, p.Existing, with)
 	case p.Existing != nil:
 		warnings := warning(reasonMisconfigured, expand.GatewayWarning(nn, p.Existing, at.Prefix))
-		return warnings, r.update(ctx, nn, p.Existing, *at, *templates)
+		return warnings, r.update(ctx, nn, p.Existing, expand.UpdatedSubnet(nn, p.Existing, *at, *templates))
 	case p.Overlap != "":
 		return warning(reasonOverlap, p.Overlap), nil
 	case p.Replacement != nil:
@@ -214,10 +220,8 @@ func (r *reconciler) templatesOf(ctx context.Context, nn *vitistack.NetworkNames
 	return new(expand.TemplatesOf(pc.Spec)), nil
 }
 
-// update widens a KeaSubnet with its network and restores its owner reference, if the NetworkNamespace
-// controls it.
-func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget, t expand.SubnetTemplates) error {
-	with := expand.UpdatedSubnet(nn, observed, at, t)
+// update changes a KeaSubnet that the NetworkNamespace controls. with is nil if nothing changes.
+func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed, with lifecycle.Resource) error {
 	if with == nil {
 		return nil
 	}

@@ -5,14 +5,20 @@ package integration
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -74,4 +80,60 @@ func TestNetworkGateway(t *testing.T) {
 	contains(t, "the plan", planned.stdout, difference)
 	fx.await(s, isReady)
 	equal(t, "the generation of the KeaSubnet", s.Generation, generation)
+}
+
+// TestGatewayOnlyInV1alpha2 covers VitiStack v1.0.0, whose conversion to v1alpha1 drops the gateway. Without a
+// webhook, the API server drops the field too.
+func TestGatewayOnlyInV1alpha2(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, allCRDs...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Verbs: crossplaneVerbs, Resources: []string{"keasubnets", "keasubnets/status"}})
+	var o testenv.KeaOptions
+	relay := testenv.NewRelay(t, 1)
+	relay.Configure(0, &o)
+	fx := c.newFixture(t, testenv.StartKea(t, o))
+	fx.create(fx.config())
+
+	manifest, err := os.ReadFile(filepath.Join(testenv.Root(), "internal", "composition", "vitistack", "testdata", "networknamespaces-v1.0.0.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var released extv1.CustomResourceDefinition
+	if err := yaml.Unmarshal(manifest, &released); err != nil {
+		t.Fatal(err)
+	}
+	edit(fx, &extv1.CustomResourceDefinition{ObjectMeta: released.ObjectMeta}, func(crd *extv1.CustomResourceDefinition) {
+		crd.Spec.Versions = released.Spec.Versions
+	})
+
+	const prefix, gateway, optionRouters = "10.20.0.0/24", "10.20.0.254", 3
+	nn := &objectsIn(t, fmt.Sprintf(`
+apiVersion: vitistack.io/v1alpha2
+kind: NetworkNamespace
+metadata:
+  namespace: %s
+  name: net
+  annotations: {kea.crossplane.io/subnet: managed, kea.crossplane.io/provider-config: ClusterProviderConfig/%[1]s}
+spec:
+  ipAllocation: {type: dhcp}
+  networkProvisioning: {provider: manual, manual: {ipv4Gateway: %s}}
+`, fx.namespace, gateway))[0]
+	testenv.Eventually(t, "v1alpha2 to be served", func(ctx context.Context) error { return fx.client.Create(ctx, nn) })
+	nn.Object["status"] = object{"ipv4Prefix": prefix, "provisioningPhase": "Ready"}
+	if err := fx.client.Status().Update(t.Context(), nn); err != nil {
+		t.Fatal(err)
+	}
+
+	planned := runFor(t, 1, "", "plan", kubeconfigOf(t, c.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
+	contains(t, "the plan", planned.stdout, gateway, "10.20.0.253")
+
+	c.start()
+	s := fx.awaitSubnetOf(prefix)
+	equal(t, "the end of the pool", s.Status.AtProvider.Pools[0].Last, "10.20.0.253")
+	offer, err := relay.Offer(macOf(1), addr(gateway), testenv.Patience, optionRouters)
+	if err != nil {
+		t.Fatal(err)
+	}
+	equal(t, "the router", fmt.Sprint(offer.Options[optionRouters]), fmt.Sprint(addr(gateway).AsSlice()))
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -54,6 +55,11 @@ func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) 
 	addNetwork := func(nn *vitistack.NetworkNamespace) { v.networks = append(v.networks, nn) }
 	if err := list(ctx, kube, "NetworkNamespaces", &vitistack.NetworkNamespaceList{}, addNetwork); err != nil {
 		return nil, err
+	}
+	if vitistack.HidesProvisioning(&crd) {
+		if err := network.AddProvisioning(ctx, kube, v.networks); err != nil {
+			return nil, err
+		}
 	}
 	addMachine := func(nc *vitistack.NetworkConfiguration) {
 		nc.Annotations = nil // They can contain a copy of the object.

@@ -100,6 +100,8 @@ type Networks struct {
 	Informer cache.Informer
 	// HasIPAllocation reports whether NetworkNamespaces have spec.ipAllocation.
 	HasIPAllocation bool
+	// HidesProvisioning means that the cached objects need AddProvisioning.
+	HidesProvisioning bool
 
 	crd   *extv1.CustomResourceDefinition
 	users int
@@ -137,6 +139,7 @@ func (w *Watch) start(ctx context.Context, crd *extv1.CustomResourceDefinition) 
 		return nil, err
 	}
 	n := &Networks{SharedCache: cached.SharedCache{Cache: c}, HasIPAllocation: vitistack.HasIPAllocation(crd, version), crd: crd}
+	n.HidesProvisioning = vitistack.HidesProvisioning(crd)
 	if n.Informer, err = c.GetInformer(ctx, &vitistack.NetworkNamespace{}); err != nil {
 		return nil, err
 	}

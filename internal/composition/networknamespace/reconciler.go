@@ -14,6 +14,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
@@ -57,6 +58,8 @@ type reconciler struct {
 	subnets *lifecycle.Lister
 	// apiServer reads without a cache.
 	apiServer client.Reader
+	// readsGateways means that only the API server has the gateway of a network.
+	readsGateways bool
 
 	policy expand.SubnetPolicy
 	unread *unread
@@ -104,6 +107,12 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	set := r.unread.serversOf(at.Config, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
 	if set == nil || templates == nil {
 		return nil, nil
+	}
+	if r.readsGateways {
+		byName := client.MatchingFields{metav1.ObjectNameField: nn.Name}
+		if err := network.AddProvisioning(ctx, r.apiServer, []*vitistack.NetworkNamespace{nn}, client.InNamespace(nn.Namespace), byName); err != nil {
+			return nil, err
+		}
 	}
 	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
 	// although its name is taken.

@@ -110,7 +110,8 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 			Policy: network.Policy{Strict: s.StrictProvider && networks.HasIPAllocation, Config: s.DefaultProviderConfig},
 			All:    s.ManageSubnets, Family: family,
 		},
-		unread: s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerNames[family]),
+		readsGateways: family == kea.DHCPv4 && networks.HidesProvisioning,
+		unread:        s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerNames[family]),
 	}
 	changed, configured := handler.EnqueueRequestsFromMapFunc(r.concerned), handler.EnqueueRequestsFromMapFunc(r.usersOf)
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}

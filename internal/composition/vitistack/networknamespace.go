@@ -70,6 +70,13 @@ func (nn *NetworkNamespace) ManualGateway() (string, error) {
 	return strings.TrimSpace(p.Manual.IPv4Gateway), nil
 }
 
+// MayLackProvisioning reports whether the conversion to v1alpha1 may have dropped a manual provisioning. That
+// conversion gives every manually provisioned network a spec.ipAllocation.
+func (nn *NetworkNamespace) MayLackProvisioning() bool {
+	_, converted := nn.Annotations[AnnotationConversionData]
+	return nn.Spec.IPAllocation != nil && nn.Spec.NetworkProvisioning == nil && !converted
+}
+
 // provisioning returns spec.networkProvisioning of any API version, or nil.
 func (nn *NetworkNamespace) provisioning() (*NetworkProvisioning, error) {
 	text, converted := nn.Annotations[AnnotationConversionData]

@@ -18,6 +18,9 @@ var GroupVersion = crds.GroupVersion
 // and the phase of networks created before v1alpha2.
 var NetworkNamespaceVersions = []string{"v1alpha1", "v1alpha2"}
 
+// ProvisioningGroupVersion is the first version in which NetworkNamespaces have spec.networkProvisioning.
+var ProvisioningGroupVersion = schema.GroupVersion{Group: GroupVersion.Group, Version: "v1alpha2"}
+
 // Kinds of this package.
 const (
 	NetworkConfigurationKind = "NetworkConfiguration"

@@ -28,11 +28,22 @@ func HasIPAllocation(crd *extv1.CustomResourceDefinition, version string) bool {
 // NetworkNamespaceVersion returns the first of NetworkNamespaceVersions that the CRD serves, or "".
 func NetworkNamespaceVersion(crd *extv1.CustomResourceDefinition) string {
 	for _, want := range NetworkNamespaceVersions {
-		if slices.ContainsFunc(crd.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool { return v.Served && v.Name == want }) {
+		if serves(crd, want) {
 			return want
 		}
 	}
 	return ""
+}
+
+// HidesProvisioning reports whether NetworkNamespaces have spec.networkProvisioning, but not in the version that
+// the provider reads.
+func HidesProvisioning(crd *extv1.CustomResourceDefinition) bool {
+	version := ProvisioningGroupVersion.Version
+	return serves(crd, version) && NetworkNamespaceVersion(crd) != version
+}
+
+func serves(crd *extv1.CustomResourceDefinition, version string) bool {
+	return slices.ContainsFunc(crd.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool { return v.Served && v.Name == version })
 }
 
 // schemaOf returns the schema of a version, or nil.

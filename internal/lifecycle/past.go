@@ -50,6 +50,16 @@ func ObservedReady(r resource.Conditioned) xpv2.Condition {
 	return r.GetCondition(xpv2.TypeReady)
 }
 
+// SpecChanged reports whether the spec has changed since the last observation. The management policies are
+// part of the spec, so the status may then describe an object that the resource has only observed.
+func SpecChanged(r Resource) bool {
+	generation := r.GetGeneration()
+	if meta.WasDeleted(r) {
+		generation-- // The API server increments the generation when it sets the deletion timestamp.
+	}
+	return r.GetCondition(v1alpha1.TypeReplicated).ObservedGeneration < generation
+}
+
 // restoreTime is the minimum time between creating a resource and restoring it from a backup.
 const restoreTime = 10 * time.Minute
 

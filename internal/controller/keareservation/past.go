@@ -68,8 +68,12 @@ func (r *Reservation) Past() Past {
 
 	published, manages := len(status.Addresses) > 0, !lifecycle.ObserveOnly(r)
 	out.Existed = published || status.HWAddress != "" || status.Identifier != nil
-	out.DeletesUnmarked = published && reason.Claim == decide.Deletes && !conflicts
-	out.Managed = out.DeletesUnmarked || published && reason.Claim == decide.Overwrites
+	// An observer is Ready although no server is up to date, because the reservation lacks its marker.
+	mayHaveOnlyObserved := differs && !upToDate && lifecycle.SpecChanged(r.Resource)
+	if published && manages {
+		out.DeletesUnmarked = reason.Claim == decide.Deletes && !conflicts && !mayHaveOnlyObserved
+		out.Managed = out.DeletesUnmarked || reason.Claim == decide.Overwrites
+	}
 	// While the subnet is missing, an address in the status is only a record for a later restore.
 	out.HasAddress = ready.Status == corev1.ConditionTrue || published && reason.Obstacle != decide.OtherOwner && reason.Obstacle != decide.NoSubnet
 	if (published || len(status.DelegatedPrefixes) > 0) && manages && reason.Claim != decide.NoClaim {

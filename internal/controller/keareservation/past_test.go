@@ -40,7 +40,7 @@ func TestPast(t *testing.T) {
 	const leased = "10.123.0.50"
 	created := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	published := func(r *resource) { r.Status.AtProvider.IPAddress = leased }
-	ready := func(r *resource) { published(r); r.SetConditions(reserved("").WithObservedGeneration(1)) }
+	ready := func(r *resource) { published(r); lifecycle.SetConditions(r, reserved(""), lifecycle.Replicated(nil)) }
 	pending := func(r *resource) { meta.SetExternalCreatePending(r, created) }
 	fromBackup := func(r *resource) { meta.SetExternalCreatePending(r, created.Add(-time.Hour)) }
 	annotated := func(key string) func(*resource) {
@@ -58,6 +58,7 @@ func TestPast(t *testing.T) {
 		}
 	}
 	upToDate := server(v1alpha1.ServerStateReserved, 1)
+	unmarked := server(v1alpha1.ServerStateOutOfDate, 1)
 	const existed = "Existed MayExist MayWithdraw"
 	const restores = existed + " HasAddress LastObserved"
 	const owns = restores + " Managed DeletesUnmarked"
@@ -86,6 +87,11 @@ func TestPast(t *testing.T) {
 		"ServerLacksSubnet":       {edits{ready, server(v1alpha1.ServerStateBlocked, 0), upToDate}, owns + " Current"},
 		"ServerBlocked":           {edits{ready, server(v1alpha1.ServerStateBlocked, 1), upToDate}, restores + " Current"},
 		"ObserveOnly":             {edits{published, observeOnly}, "Existed MayExist HasAddress"},
+		"ReadyObserver":           {edits{ready, unmarked, observeOnly}, "Existed MayExist HasAddress Current"},
+		"FormerObserver":          {edits{ready, unmarked, edited}, restores},
+		"DeletedFormerObserver":   {edits{ready, unmarked, edited, deleted}, restores},
+		"AdoptedWithoutUpdate":    {edits{ready, unmarked}, owns + " Current"},
+		"DeletedWithoutUpdate":    {edits{ready, unmarked, deleted}, owns},
 		"Lost":                    {edits{published, lost}, restores + " Accepted"},
 		"LostForOlderSpec":        {edits{published, lost, edited}, restores},
 		"Deleting":                {edits{published, isNotReady(xpv2.ReasonDeleting)}, owns},

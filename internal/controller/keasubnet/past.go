@@ -32,9 +32,11 @@ func pastOf(mg lifecycle.Resource) (out past) {
 		Existed: last.SubnetID != nil, WriteStarted: !meta.GetExternalCreatePending(mg).IsZero(),
 		Blocked: out.obstacle != decide.NoObstacle, Denied: out.obstacle == decide.NoAccess,
 	}
+	// Replicated is Unknown while the subnet is blocked or belongs to another resource.
+	mayManage := out.common.Existed && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown
+	onlyObserved := !last.Marked && (lifecycle.ObserveOnly(mg) || lifecycle.SpecChanged(mg))
 	out.Past = decide.Past{
-		// Replicated is Unknown while the subnet is blocked or belongs to another resource.
-		Managed: out.common.Existed && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown,
+		Managed: mayManage && !onlyObserved,
 		History: lifecycle.HistoryOf(mg, out.common),
 		Subnet:  kea.Subnet{ID: convert.SubnetID(last.SubnetID), SharedNetwork: last.SharedNetworkName},
 		Config:  SubnetFromStatus(last), Opaque: lastOpaque(last), SettingsInKea: mg.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea],

@@ -10,6 +10,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -44,6 +45,40 @@ func TestPast(t *testing.T) {
 		}
 		if got := (result{V4.Past(r), pastOf(r).Managed, slices.Contains(V4.Topics(r), mirror.AnySubnet)}); got != tc.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
+		}
+	}
+}
+
+// TestPastOfObserver checks that a subnet counts as managed only if the resource did more than observe it.
+func TestPastOfObserver(t *testing.T) {
+	for name, tc := range map[string]struct {
+		marked, observes, edited, deleted bool
+		want                              bool
+	}{
+		"Observer":              {observes: true},
+		"FormerObserver":        {edited: true},
+		"DeletedFormerObserver": {edited: true, deleted: true},
+		"MarkedAndEdited":       {marked: true, edited: true, want: true},
+		"Unmarkable":            {want: true},
+		"UnmarkableAndDeleted":  {deleted: true, want: true},
+	} {
+		r := &v1alpha1.KeaSubnet{}
+		r.Generation = 1
+		r.Status.AtProvider.SubnetID = new(int64(1))
+		r.Status.AtProvider.Marked = tc.marked
+		lifecycle.SetConditions(r, lifecycle.Replicated(nil))
+		if tc.observes {
+			r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve})
+		}
+		if tc.edited {
+			r.Generation++
+		}
+		if tc.deleted {
+			r.Generation++
+			r.DeletionTimestamp = new(metav1.Now())
+		}
+		if got := pastOf(r).Managed; got != tc.want {
+			t.Errorf("%s: Managed is %t, want %t", name, got, tc.want)
 		}
 	}
 }

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"testing"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestObserveFirst checks for every kind that observing an object gives a resource no claim to the object.
+func TestObserveFirst(t *testing.T) {
+	t.Parallel()
+	cases := map[string]func(*suite, lifecycle.Resource){
+		"Adopted":       testObserverAdopts,
+		"AccessRevoked": testObserverLosesAccess,
+		"Deleted":       testObserverIsDeleted,
+	}
+	for _, kind := range lifecycleKinds {
+		for name, run := range cases {
+			t.Run(kind.name+kind.variant+"/"+name, func(t *testing.T) {
+				if kind.sharesCode() {
+					testenv.SkipUnlessAllTests(t)
+				}
+				t.Parallel()
+				s := newSuite(t, &shared.environment, kind)
+				s.putInKea(handMade(firstFile))
+				s.awaitSnapshots(2)
+				run(s, s.addReady("web", policies(observe...)))
+			})
+		}
+	}
+}
+
+// The event and the log line are the same as for a direct adoption.
+func testObserverAdopts(s *suite, r lifecycle.Resource) {
+	s.update(r, policies(xpv2.ManagementActionAll), bootFile(secondFile))
+	s.eventually(adoptedBy(r, secondFile))
+	event := s.awaitAdoptionEvent(r.GetName())
+	equal(s.t, "the type of the event", event.Type, corev1.EventTypeWarning)
+	s.awaitResourceEvent(r, event.Reason, "in Kea: "+s.bootFileField)
+	s.awaitLogLine(`"operation":"adopt"`)
+}
+
+// spec.access applies as it is at the time of the adoption, not at the time of the first observation.
+func testObserverLosesAccess(s *suite, r lifecycle.Resource) {
+	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+		spec.Access = []v1alpha1.Access{{Namespaces: &v1alpha1.NamespaceSelector{}, Adopt: v1alpha1.TakeoverNever, ManageSubnets: true}}
+	})
+	s.update(r, policies(xpv2.ManagementActionAll))
+	s.await(r, notReady(v1alpha1.ReasonNotAllowed, "spec.access")...)
+	s.deleteAndWait(r)
+	s.expect(state{"", firstFile, handMadeServer})
+}
+
+// The pause keeps the resource from adopting the object between the change of its policies and its deletion.
+func testObserverIsDeleted(s *suite, r lifecycle.Resource) {
+	s.update(r, paused("true"), policies(xpv2.ManagementActionAll))
+	s.await(r, isPaused)
+	s.delete(r)
+	s.update(r, paused("false"))
+	s.awaitGone(r)
+	s.expect(state{"", firstFile, handMadeServer})
+}

@@ -53,6 +53,12 @@ type HAStatus struct {
 	PeerInterrupted bool
 }
 
+// HAClassPrefix starts the classes that the high-availability hook assigns.
+const HAClassPrefix = "HA_"
+
+// HAClass returns the class that the high-availability hook assigns to the clients of a server.
+func HAClass(serverName string) string { return HAClassPrefix + serverName }
+
 // ListCommands returns the commands that the server knows, those of loaded hooks included
 // (list-commands).
 func (c *Client) ListCommands(ctx context.Context) ([]string, error) {

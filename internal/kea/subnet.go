@@ -154,6 +154,18 @@ func Offset(a netip.Addr, distance *big.Int) netip.Addr {
 	return out
 }
 
+// Intersect returns the addresses that both pools contain, and whether there are any.
+func (p Pool) Intersect(other Pool) (both Pool, overlaps bool) {
+	both = p
+	if both.First.Less(other.First) {
+		both.First = other.First
+	}
+	if other.Last.Less(both.Last) {
+		both.Last = other.Last
+	}
+	return both, !both.Last.Less(both.First)
+}
+
 // Span returns the distance from the first address of the pool to the last.
 func (p Pool) Span() *big.Int { return new(big.Int).Sub(number(p.Last), number(p.First)) }
 

@@ -26,6 +26,7 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 	w := &run.Write
 	w.Adopts = e.operation(p.Steps) == servers.OperationAdopt
 	displaced := map[netip.Addr]bool{}
+	reassigned := map[netip.Addr]bool{}
 	for _, s := range e.set.All() {
 		step, changes := decide.NetStep(p.Steps, s.Name)
 		if !changes {
@@ -37,7 +38,14 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		}
 		if step.Old != nil {
 			w.Replaces, fields = true, dryrun.WithMarker(fields, step.Old.UserContext, step.Want.UserContext)
-			e.addDisplaced(displaced, step)
+			for _, a := range e.dynamicLeases(step) {
+				switch {
+				case !inPools(step.Want.Pools, a):
+					displaced[a] = true
+				case step.Reassigns(a):
+					reassigned[a] = true
+				}
+			}
 		}
 		w.Add(s.Name, fields)
 		run.PutSubnet(s.Name, step.Want)
@@ -48,27 +56,34 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		w.Warnings = append(w.Warnings, fmt.Sprintf("%s must move to another address, because the pools no longer contain the leased address: "+
 			"keep the addresses in a pool, or reserve them", plural(len(displaced), "client")))
 	}
+	if len(reassigned) > 0 {
+		w.Warnings = append(w.Warnings, fmt.Sprintf("%s may have to move to another address, because the leased address may now belong to another load-balancing server: "+
+			"reserve the addresses that must not change", plural(len(reassigned), "client")))
+	}
 	w.Changes = e.changes
 	return w.Adopts, blocked(p)
 }
 
-// addDisplaced adds the leased addresses that a step removes from the pools, unless they are reserved.
-func (e *executor) addDisplaced(displaced map[netip.Addr]bool, step decide.Step) {
-	if slices.EqualFunc(step.Old.Pools, step.Want.Pools, func(a, b kea.PoolConfig) bool { return a.Range == b.Range }) {
-		return
+// dynamicLeases returns the leased addresses in the pools before a step, unless they are reserved.
+func (e *executor) dynamicLeases(step decide.Step) (out []netip.Addr) {
+	if !step.ChangesPools() {
+		return nil
 	}
-	inPools := func(pools []kea.PoolConfig, a netip.Addr) bool {
-		return slices.ContainsFunc(pools, func(p kea.PoolConfig) bool { return p.Range.Contains(a) })
-	}
-	content, reserved := e.set.Mirror.Content(step.Server, step.Old.ID, time.Now()), map[netip.Addr]bool{}
+	content := e.set.Mirror.Content(step.Server, step.Old.ID, time.Now())
+	reserved := map[netip.Addr]bool{}
 	for _, h := range content.Hosts {
 		reserved[h.Address] = true
 	}
 	for _, l := range content.Leases {
-		if a := l.IPAddress; inPools(step.Old.Pools, a) && !inPools(step.Want.Pools, a) && !reserved[a] {
-			displaced[a] = true
+		if inPools(step.Old.Pools, l.IPAddress) && !reserved[l.IPAddress] {
+			out = append(out, l.IPAddress)
 		}
 	}
+	return out
+}
+
+func inPools(pools []kea.PoolConfig, a netip.Addr) bool {
+	return slices.ContainsFunc(pools, func(p kea.PoolConfig) bool { return p.Range.Contains(a) })
 }
 
 // SimulateDeletion is Delete for a dry run. subnets contains the owner's subnet on each server.

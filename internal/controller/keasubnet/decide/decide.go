@@ -109,6 +109,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	haServer := haServerOf(views, template, desired)
 	p.HalfServed = isHalfServed(s.available, haServer) || slices.ContainsFunc(s.available, hasClosed)
 	peers := loadBalancingPeers(s.available, haServer)
+	division := s.division(template, peers)
 	s.wants = map[string]kea.SubnetConfig{}
 	restored, lost := map[string]kea.SubnetConfig{}, []string(nil)
 	for _, v := range inOrder(pointers(views), haServer) {
@@ -116,8 +117,8 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		if v.Config != nil {
 			base = Reopened(*v.Config)
 		}
-		want := merged(base, s.id, desired, owner, peers)
-		if parts := divided(want.Pools, peers); v.Config == nil || s.peerGets(parts, peers, haServer) {
+		want := merged(base, s.id, desired, owner, division)
+		if parts := division.divided(want.Pools); v.Config == nil || s.peerGets(parts, peers, haServer) {
 			want.Pools = parts
 		}
 		want, restorable := s.inherit(v, s.alignHAName(v, s.withLosses(v, want)))
@@ -137,7 +138,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		}
 	}
 	if len(peers) > 0 {
-		p.Steps = openTogether(p.Steps, owner)
+		p.Steps = openTogether(s.releasesFirst(p.Steps, haServer), owner)
 	}
 	for i := range views {
 		on := serverPlanOf(&views[i], p.Steps)
@@ -192,12 +193,9 @@ func (s *situation) lacksIt(v View) bool {
 // peerGets reports whether a load-balancing peer has the divided pools, or will get them because it
 // lacks the subnet. Its partner then needs the same pools, even if pools are not managed.
 func (s *situation) peerGets(parts []kea.PoolConfig, peers []string, haServer string) bool {
-	same := func(a, b kea.PoolConfig) bool {
-		return a.Range == b.Range && slices.Equal(a.ClientClasses, b.ClientClasses)
-	}
 	return slices.ContainsFunc(s.available, func(v *View) bool {
 		r, _ := v.relation(haServer)
-		return slices.Contains(peers, r.ServerName) && (v.Config == nil || slices.EqualFunc(v.Config.Pools, parts, same))
+		return slices.Contains(peers, r.ServerName) && (v.Config == nil || slices.EqualFunc(v.Config.Pools, parts, sameRangeAndClasses))
 	})
 }
 

@@ -33,7 +33,7 @@ const (
 // merged returns base with the desired state applied. base is the zero value if nothing is known
 // about the subnet. Managed fields get their desired values, fields that are no longer managed are
 // removed, and all other fields are unchanged. Pools are divided between load-balancing peers.
-func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.Owner, peers []string) kea.SubnetConfig {
+func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.Owner, d *division) kea.SubnetConfig {
 	before := desired.Past.History.Managed(base.UserContext, owner)
 	out := withMembers(base, desired.Want, desired.Manages, before)
 	out.ID, out.Prefix = id, desired.Prefix
@@ -45,7 +45,7 @@ func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.O
 	switch {
 	case slices.Contains(desired.Manages, fieldPools):
 		var poolMarks []string
-		out.Pools, poolMarks = mergedPools(base.Clone().Pools, desired.Want.Pools, before, peers)
+		out.Pools, poolMarks = mergedPools(base.Clone().Pools, desired.Want.Pools, before, d)
 		marks = append(marks, poolMarks...)
 	case !slices.Contains(before, fieldPools):
 		out.Pools = base.Clone().Pools

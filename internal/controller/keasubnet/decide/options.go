@@ -24,7 +24,7 @@ func (s *situation) optionProblems(v *View) option.Problems {
 	for _, pool := range s.desired.Want.Pools {
 		var options []kea.OptionData
 		for _, p := range observed.Pools {
-			if p.Range.Contains(pool.Range.First) { // The halves of a divided pool have the same options.
+			if p.Range.Contains(pool.Range.First) { // The parts of a divided pool have the same options.
 				options = p.OptionData
 			}
 		}

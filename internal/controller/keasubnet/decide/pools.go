@@ -6,17 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"math/big"
-	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
 )
-
-// haClassPrefix starts the class that Kea's high-availability hook assigns to the clients of a
-// server. The server's name follows.
-const haClassPrefix = "HA_"
 
 // checkPools rejects desired pools that Kea would reject. The API server cannot compare pools that
 // are written in Kea's notation.
@@ -44,14 +39,11 @@ func checkPools(s *situation) *finding {
 //
 // Kea's pools have no identity other than their range. A pool therefore keeps the unmanaged
 // settings of its predecessors: the observed pools that it shares addresses with.
-func mergedPools(observed, want []kea.PoolConfig, before, peers []string) (pools []kea.PoolConfig, marks []string) {
-	observed = withoutManagedClasses(observed, want, before)
-	for _, w := range want {
+func mergedPools(observed, want []kea.PoolConfig, before []string, d *division) (pools []kea.PoolConfig, marks []string) {
+	observed = withoutManagedClasses(observed, want, before, d)
+	parts := d.parts(withKeptClasses(observed, want))
+	for i, w := range want {
 		sources := predecessors(w.Range, observed, want)
-		whole := w
-		if whole.ClientClasses == nil {
-			whole.ClientClasses = keptClasses(sources)
-		}
 		var managed []string
 		if len(w.ClientClasses) > 0 {
 			managed = append(managed, fieldClientClasses)
@@ -59,7 +51,7 @@ func mergedPools(observed, want []kea.PoolConfig, before, peers []string) (pools
 		if len(w.AdditionalClasses) > 0 {
 			managed = append(managed, fieldAdditionalClasses)
 		}
-		for _, part := range divided([]kea.PoolConfig{whole}, peers) {
+		for _, part := range parts[i] {
 			from := overlapping(sources, part.Range)
 			if len(from) == 0 {
 				from = sources
@@ -102,13 +94,15 @@ func managedInPools(marks []string, pools ...kea.PoolConfig) (out []string) {
 	return out
 }
 
-// withoutManagedClasses returns the observed pools without the classes that the provider set,
-// either from the spec or when it divided a pool.
-func withoutManagedClasses(observed, want []kea.PoolConfig, before []string) []kea.PoolConfig {
+// withoutManagedClasses returns the observed pools without the classes that the provider sets,
+// either from the spec or when it divides a pool.
+func withoutManagedClasses(observed, want []kea.PoolConfig, before []string, d *division) []kea.PoolConfig {
 	out := slices.Clone(observed)
+	dividing := dividingClasses(observed, want)
 	for i, p := range observed {
 		managed := managedInPools(before, p)
-		if slices.Contains(managed, fieldClientClasses) || isDivided(p, observed, want) {
+		isPart := d.isPeer(serverClass(p)) || slices.Contains(dividing, serverClass(p))
+		if slices.Contains(managed, fieldClientClasses) || isPart {
 			out[i].ClientClasses = nil
 		}
 		if slices.Contains(managed, fieldAdditionalClasses) {
@@ -118,35 +112,21 @@ func withoutManagedClasses(observed, want []kea.PoolConfig, before []string) []k
 	return out
 }
 
-// isDivided reports whether an observed pool is a result of divided. Two halves that the spec lists
-// as separate pools were divided by an administrator.
-func isDivided(p kea.PoolConfig, observed, want []kea.PoolConfig) bool {
-	if p.Range.First == p.Range.Last {
-		return hasOnlyHAClass(p)
+// withKeptClasses returns the desired pools. A pool whose spec omits the client classes gets the classes
+// of its predecessors.
+func withKeptClasses(observed, want []kea.PoolConfig) []kea.PoolConfig {
+	out := slices.Clone(want)
+	for i, w := range want {
+		if w.ClientClasses == nil {
+			out[i].ClientClasses = keptClasses(predecessors(w.Range, observed, want))
+		}
 	}
-	return slices.ContainsFunc(observed, func(q kea.PoolConfig) bool {
-		return areHalves(p, q) && hasOnlyHAClass(p) && hasOnlyHAClass(q) &&
-			(indexOfRange(want, p.Range) < 0 || indexOfRange(want, q.Range) < 0)
-	})
-}
-
-func isHAClass(name string) bool { return strings.HasPrefix(name, haClassPrefix) }
-
-func hasOnlyHAClass(p kea.PoolConfig) bool {
-	return len(p.ClientClasses) == 1 && isHAClass(p.ClientClasses[0])
-}
-
-// areHalves reports whether two pools, in either order, are the halves of one range.
-func areHalves(a, b kea.PoolConfig) bool {
-	if b.Range.First.Less(a.Range.First) {
-		a, b = b, a
-	}
-	return a.Range.Last.Next() == b.Range.First && halves(kea.Pool{First: a.Range.First, Last: b.Range.Last})[0] == a.Range
+	return out
 }
 
 // predecessors returns the observed pools whose settings a desired range keeps. A range without any
 // observed address has predecessors only if as many pools are removed as are added. Those pools have
-// moved, and are matched in address order. The halves of a divided pool count as one pool.
+// moved, and are matched in address order. The parts of a divided pool count as one pool.
 func predecessors(r kea.Pool, observed, want []kea.PoolConfig) []kea.PoolConfig {
 	if sources := overlapping(observed, r); len(sources) > 0 {
 		return sources
@@ -155,18 +135,44 @@ func predecessors(r kea.Pool, observed, want []kea.PoolConfig) []kea.PoolConfig 
 	byAddress := func(a, b kea.PoolConfig) int { return a.Range.First.Compare(b.Range.First) }
 	slices.SortFunc(added, byAddress)
 	slices.SortFunc(removed, byAddress)
-	var moved [][]kea.PoolConfig
-	for rest := removed; len(rest) > 0; {
-		n := 1
-		if len(removed) > len(added) && len(rest) > 1 && areHalves(rest[0], rest[1]) {
-			n = 2
+	// The halves of adjacent pools are adjacent too, so the narrower rule comes first.
+	for _, isNextPart := range []func(group []kea.PoolConfig, next kea.PoolConfig) bool{isSecondHalf, continuesPool} {
+		var moved [][]kea.PoolConfig
+		for _, p := range removed {
+			last := len(moved) - 1
+			if len(removed) > len(added) && last >= 0 && isNextPart(moved[last], p) {
+				moved[last] = append(moved[last], p)
+			} else {
+				moved = append(moved, []kea.PoolConfig{p})
+			}
 		}
-		moved, rest = append(moved, rest[:n]), rest[n:]
+		if len(moved) == len(added) {
+			return moved[indexOfRange(added, r)]
+		}
 	}
-	if len(moved) != len(added) {
-		return nil
+	return nil
+}
+
+// isSecondHalf reports whether the only pool of a group and the next pool are the halves of one range.
+func isSecondHalf(group []kea.PoolConfig, next kea.PoolConfig) bool {
+	first := group[0].Range
+	whole := kea.Pool{First: first.First, Last: next.Range.Last}
+	middle := kea.Offset(whole.First, new(big.Int).Rsh(whole.Span(), 1))
+	return len(group) == 1 && first.Last == middle && middle.Next() == next.Range.First
+}
+
+// continuesPool reports whether the next pool is adjacent to a group and has the same settings, apart from
+// the class of its server.
+func continuesPool(group []kea.PoolConfig, next kea.PoolConfig) bool {
+	settings := func(p kea.PoolConfig) string {
+		p.Range = next.Range
+		if serverClass(p) != "" {
+			p.ClientClasses = nil
+		}
+		return p.Members().String()
 	}
-	return moved[indexOfRange(added, r)]
+	last := group[len(group)-1]
+	return last.Range.Last.Next() == next.Range.First && settings(last) == settings(next)
 }
 
 // keptClasses returns the client classes of a pool whose spec omits them. The pool is unrestricted
@@ -224,18 +230,16 @@ func union(list, names []string) []string {
 
 // overlapping returns the pools that share addresses with a range, the largest share first.
 func overlapping(pools []kea.PoolConfig, r kea.Pool) (out []kea.PoolConfig) {
-	shared := func(p kea.PoolConfig) kea.Pool {
-		return kea.Pool{
-			First: slices.MaxFunc([]netip.Addr{p.Range.First, r.First}, netip.Addr.Compare),
-			Last:  slices.MinFunc([]netip.Addr{p.Range.Last, r.Last}, netip.Addr.Compare),
-		}
-	}
 	for _, p := range pools {
-		if both := shared(p); !both.Last.Less(both.First) {
+		if _, overlaps := p.Range.Intersect(r); overlaps {
 			out = append(out, p)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b kea.PoolConfig) int { return shared(b).Span().Cmp(shared(a).Span()) })
+	shared := func(p kea.PoolConfig) *big.Int {
+		both, _ := p.Range.Intersect(r)
+		return both.Span()
+	}
+	slices.SortStableFunc(out, func(a, b kea.PoolConfig) int { return shared(b).Cmp(shared(a)) })
 	return out
 }
 
@@ -246,32 +250,4 @@ func disjoint(pools, others []kea.PoolConfig) []kea.PoolConfig {
 
 func indexOfRange(pools []kea.PoolConfig, r kea.Pool) int {
 	return slices.IndexFunc(pools, func(p kea.PoolConfig) bool { return p.Range == r })
-}
-
-// divided splits each pool that has no classes between the load-balancing peers, if there are any,
-// and returns the resulting pools. Each server leases the addresses of one half. If both servers
-// used one pool, some addresses would go to two clients.
-func divided(pools []kea.PoolConfig, peers []string) []kea.PoolConfig {
-	var out []kea.PoolConfig
-	for _, p := range pools {
-		if len(peers) == 0 || len(p.ClientClasses) > 0 {
-			out = append(out, p)
-			continue
-		}
-		for i, r := range halves(p.Range) {
-			half := p
-			half.Range, half.ClientClasses = r, []string{haClassPrefix + peers[i]}
-			out = append(out, half)
-		}
-	}
-	return out
-}
-
-// halves returns the two halves of a range, or the range itself if it cannot be divided.
-func halves(p kea.Pool) []kea.Pool {
-	if !p.First.Less(p.Last) {
-		return []kea.Pool{p}
-	}
-	end := kea.Offset(p.First, new(big.Int).Rsh(p.Span(), 1))
-	return []kea.Pool{{First: p.First, Last: end}, {First: end.Next(), Last: p.Last}}
 }

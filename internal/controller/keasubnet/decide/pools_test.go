@@ -84,7 +84,9 @@ func TestPoolChanges(t *testing.T) {
 		"JoinedWithOpen": {"10-20 classes=a; 100-200", []step{{spec: "10-200", want: "10-200"}}},
 		"DividedAndJoined": {"100-200" + own, []step{
 			{spec: "100-200", balanced: true, want: "100-150 classes=HA_a" + own + "; 151-200 classes=HA_b" + own},
-			{spec: "100-250", balanced: true, want: "100-175 classes=HA_a" + own + "; 176-250 classes=HA_b" + own},
+			{spec: "100-250", balanced: true, want: "100-150 classes=HA_a" + own + "; 151-225 classes=HA_b" + own + "; 226-250 classes=HA_a" + own},
+			{spec: "10-21", balanced: true, want: "10-15 classes=HA_a" + own + "; 16-21 classes=HA_b" + own},
+			{spec: "100-200", balanced: true, want: "100-150 classes=HA_a" + own + "; 151-200 classes=HA_b" + own},
 			{spec: "100-120", balanced: true, want: "100-110 classes=HA_a" + own + "; 111-120 classes=HA_b" + own},
 			{spec: "10-21", balanced: true, want: "10-15 classes=HA_a" + own + "; 16-21 classes=HA_b" + own},
 			{spec: "10-15", want: "10-15" + own},
@@ -98,7 +100,7 @@ func TestPoolChanges(t *testing.T) {
 		}},
 		"DividedByHandAndJoined": {"10-19 classes=HA_a id=1; 20-99 classes=HA_b id=2", []step{
 			{spec: "10-19; 20-29", balanced: true, want: "10-19 classes=HA_a id=1; 20-29 classes=HA_b id=2"},
-			{spec: "12-29", balanced: true, want: "12-20 classes=HA_a id=1; 21-29 classes=HA_b id=2"},
+			{spec: "12-29", balanced: true, want: "12-19 classes=HA_a id=1; 20-29 classes=HA_b id=2"},
 		}},
 		"ClassKept": {"100-200 classes=KNOWN", []step{
 			{spec: "100-200", want: "100-200 classes=KNOWN"},

@@ -51,7 +51,7 @@ func (s *situation) warnings() []Warning {
 		}
 		for _, w := range slices.Concat(
 			s.selectorWarnings(v), leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
-			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), s.lifetimeWarnings(v),
+			s.routerWarnings(v), s.poolWarnings(v), s.imbalanceWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), s.lifetimeWarnings(v),
 		) {
 			switch {
 			case slices.Contains(severe, w) || slices.Contains(others, w):

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// relayedOptions returns the options of the n-th Kea behind a relay.
+func relayedOptions(relay *testenv.Relay, n int) testenv.KeaOptions {
+	o := testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}, PersistLeases: true, WaitsForPartner: true}
+	relay.Configure(n, &o)
+	return o
+}
+
+// poolUpTo returns the settings of a subnet whose pool starts at 10.64.3.100.
+func poolUpTo(last int) subnetParams {
+	return subnetParams{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: fmt.Sprintf("10.64.3.%d", last)}}}
+}
+
+// plannedWarnings returns the warnings of provider plan for a change of the KeaSubnet named web.
+func (fx *fixture) plannedWarnings(t *testing.T, p subnetParams, keas ...*testenv.Kea) string {
+	t.Helper()
+	manifest := fmt.Sprintf(`{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "KeaSubnet", "metadata": {"name": "web", "namespace": %q},
+		"spec": {"forProvider": {"subnet": "10.64.3.0/24", "pools": [{"first": %q, "last": %q}]}}}`, fx.namespace, p.Pools[0].First, p.Pools[0].Last)
+	args := []string{"-f", "-"}
+	for _, k := range keas {
+		args = append(args, "--kea-url", k.URL)
+	}
+	return strings.Join(planReport(t, 1, manifest, args...).Entries[0].Warnings, "; ")
+}
+
+// awaitPools waits until both servers have the same pools, which are given by the last bytes of their ranges.
+func (p *pair) awaitPools(want string) {
+	p.t.Helper()
+	for _, m := range p.members() {
+		testenv.Eventually(p.t, "the pools "+want+" on "+m.name, func(ctx context.Context) error {
+			config, err := m.at.SubnetConfig(ctx, networkID)
+			var pools []string
+			for _, pool := range config.Pools {
+				pools = append(pools, fmt.Sprintf("%d-%d %s", pool.Range.First.As4()[3], pool.Range.Last.As4()[3], pool.ClientClasses))
+			}
+			if got := strings.Join(pools, ", "); got != want {
+				return errors.Join(err, fmt.Errorf("the pools are %s", got))
+			}
+			return nil
+		})
+	}
+}
+
+// expectRenewals renews each lease, and fails the test if a server refuses.
+func expectRenewals(t *testing.T, relay *testenv.Relay, leases map[string]netip.Addr) {
+	t.Helper()
+	for hw, address := range leases {
+		var err error
+		testenv.Eventually(t, "an answer for "+hw, func(context.Context) error {
+			if err = relay.Renew(hw, address, time.Second); errors.Is(err, testenv.ErrNAK) {
+				return nil
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatalf("%s cannot renew %s: %v", hw, address, err)
+		}
+	}
+}
+
+// TestBalancedPoolGrows checks that unreserved clients of a load-balancing pair keep their addresses when
+// the pool grows, and when both servers and the provider restart afterwards.
+func TestBalancedPoolGrows(t *testing.T) {
+	t.Parallel()
+	c := borrowCluster(t)
+	c.start()
+	relay := testenv.NewRelay(t, 2)
+	p := pairOf(t, c.environment, testenv.LoadBalancing, relayedOptions(relay, 0), relayedOptions(relay, 1))
+	n := p.createdSubnet("web", poolUpTo(119))
+	p.await(n, replicated...)
+	leases := map[string]netip.Addr{}
+	for i := range 8 {
+		leases[macOf(i)] = awaitLeaseIn(t, relay, macOf(i), "10.64.3.1")
+	}
+
+	for _, last := range []int{139, 159} {
+		equal(t, "the warnings of the plan", p.plannedWarnings(t, poolUpTo(last), p.kea1.Kea, p.kea2.Kea), "")
+		edit(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(last).Pools })
+		p.await(n, replicated...)
+		expectRenewals(t, relay, leases)
+	}
+	const division = "100-109 [HA_kea1], 110-129 [HA_kea2], 130-149 [HA_kea1], 150-159 [HA_kea2]"
+	p.awaitPools(division)
+
+	c.provider.stop()
+	for _, m := range p.members() {
+		m.Restart(t)
+	}
+	c.start()
+	p.awaitPools(division)
+	for _, m := range p.members() {
+		m.AwaitHAState(t, testenv.LoadBalancing)
+	}
+	expectRenewals(t, relay, leases)
+
+	// Only kea1 has addresses in the smaller pool, so kea2 gets half of them.
+	contains(t, "the warnings of the plan", p.plannedWarnings(t, poolUpTo(103), p.kea1.Kea, p.kea2.Kea), "another load-balancing server")
+	edit(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(103).Pools })
+	p.awaitPools("100-101 [HA_kea1], 102-103 [HA_kea2]")
+}

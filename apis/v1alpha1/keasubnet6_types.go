@@ -180,7 +180,7 @@ type KeaSubnet6Observation struct {
 	SharedNetworkName string `json:"sharedNetworkName,omitempty"`
 
 	// Pools lists the pools in address order. A pool that is divided between two load-balancing
-	// servers appears as two pools.
+	// servers appears as several pools.
 	// +optional
 	// +listType=atomic
 	Pools []SubnetPoolObservation `json:"pools,omitempty"`

@@ -461,7 +461,7 @@ type KeaSubnetObservation struct {
 	SharedNetworkName string `json:"sharedNetworkName,omitempty"`
 
 	// Pools lists the pools in address order. A pool that is divided between two load-balancing
-	// servers appears as two pools.
+	// servers appears as several pools.
 	// +optional
 	// +listType=atomic
 	Pools []SubnetPoolObservation `json:"pools,omitempty"`

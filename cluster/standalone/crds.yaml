@@ -3646,7 +3646,7 @@ spec:
                   pools:
                     description: |-
                       Pools lists the pools in address order. A pool that is divided between two load-balancing
-                      servers appears as two pools.
+                      servers appears as several pools.
                     items:
                       description: A SubnetPoolObservation is a pool as Kea reports
                         it.
@@ -4885,7 +4885,7 @@ spec:
                   pools:
                     description: |-
                       Pools lists the pools in address order. A pool that is divided between two load-balancing
-                      servers appears as two pools.
+                      servers appears as several pools.
                     items:
                       description: A SubnetPoolObservation is a pool as Kea reports
                         it.

@@ -1011,7 +1011,7 @@ spec:
                   pools:
                     description: |-
                       Pools lists the pools in address order. A pool that is divided between two load-balancing
-                      servers appears as two pools.
+                      servers appears as several pools.
                     items:
                       description: A SubnetPoolObservation is a pool as Kea reports
                         it.

@@ -46,9 +46,9 @@ const (
 	// only some subnets of a server. In a single pair, remove haServerName from all
 	// subnets. On a server with several relationships, set it on every subnet.
 	ReasonHAServerName xpv2.ConditionReason = "HAServerName"
-	// ReasonPoolAddresses means that a pool contains the network, broadcast or anycast address, or
-	// that both servers of a load-balancing pair lease from the same pool. Change the pool
-	// as the message describes.
+	// ReasonPoolAddresses means that a pool contains the network, broadcast or anycast address,
+	// that two servers can lease one of its addresses to two clients, or that a load-balancing
+	// server has too few addresses. Change the pool or the servers as the message describes.
 	ReasonPoolAddresses xpv2.ConditionReason = "PoolAddresses"
 	// ReasonLifetimeMismatch means that the timers and lifetimes of a KeaSubnet6 are out of order,
 	// because some of them are inherited. Set the fields that the message names.

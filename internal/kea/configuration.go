@@ -87,6 +87,8 @@ type Globals struct {
 	EarlyLookup bool
 	// Interfaces contains the names in interfaces-config, without addresses. "*" stands for all interfaces.
 	Interfaces []string
+	// LeaseDatabase is the zero value if Kea stores its leases in a file or only in memory.
+	LeaseDatabase LeaseDatabase
 }
 
 // A Class is a client class.

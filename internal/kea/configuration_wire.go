@@ -36,10 +36,7 @@ type wireConfiguration struct {
 	Control struct {
 		Databases []struct{} `json:"config-databases"`
 	} `json:"config-control"`
-	Leases struct {
-		Type    string `json:"type"`
-		Persist *bool  `json:"persist"`
-	} `json:"lease-database"`
+	Leases wireLeaseDatabase `json:"lease-database"`
 	Sanity struct {
 		LeaseChecks string `json:"lease-checks"`
 	} `json:"sanity-checks"`
@@ -210,6 +207,7 @@ func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
 		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
 		OptionDefinitions: append([]OptionDefinition{}, w.Definitions...),
+		LeaseDatabase:     w.Leases.database(),
 	}
 	for _, entry := range w.Listens.Interfaces {
 		name, _, _ := strings.Cut(entry, "/")

@@ -133,8 +133,8 @@ func compareSubnetIDs(p pair) []Finding {
 	return Listing(items, "subnet", f)
 }
 
-// comparePools compares only partners. Independent servers need different pools, so that they do
-// not lease the same address.
+// comparePools compares only partners. Independent servers need different pools, which
+// FindSharedPool checks.
 func comparePools(p pair) []Finding {
 	if !p.partners {
 		return nil

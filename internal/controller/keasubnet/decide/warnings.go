@@ -62,7 +62,7 @@ func (s *situation) warnings() []Warning {
 			}
 		}
 	}
-	return append(severe, others...)
+	return slices.Concat(severe, others, s.sharedPoolWarnings())
 }
 
 // selectorWarnings reports a relay or an interface whose clients Kea does not serve from the intended subnet.
@@ -192,6 +192,42 @@ func (s *situation) poolWarnings(v *View) []Warning {
 			warn("both load-balancing servers lease from pool %s and can give one address to two clients: "+
 				"list the pool in spec.forProvider.pools without client classes, or use one pool and class per server", p.Range)
 		}
+	}
+	return out
+}
+
+// sharedPoolWarnings reports two servers that lease from one pool without sharing their leases.
+func (s *situation) sharedPoolWarnings() []Warning {
+	if s.firstWithSubnet() == nil {
+		return nil
+	}
+	all := make([]findings.ServerPools, len(s.views))
+	for i := range s.views {
+		all[i] = s.poolsOn(&s.views[i])
+	}
+	shared, found := findings.FindSharedPool(all)
+	if !found {
+		return nil
+	}
+	return []Warning{{Reason: reasonPoolAddresses, Message: shared.Describe("pool " + shared.Range.String())}}
+}
+
+// poolsOn returns the pools that a server has, or will have when it returns. An outage therefore does not
+// change a warning.
+func (s *situation) poolsOn(v *View) findings.ServerPools {
+	out := findings.ServerPools{Server: v.Server, HA: v.HA, Configuration: v.Configuration, Unavailable: v.Unavailable != nil}
+	config := v.Config
+	if config == nil {
+		own, found := Find(v.Subnets, s.desired)
+		mayHaveOwnPools := found || out.IsUnread()
+		if s.desired.NoCreate || mayHaveOwnPools && !slices.Contains(s.desired.Manages, fieldPools) {
+			return out.WithSubnet(own.ID)
+		}
+		config = new(s.wants[v.Server])
+	}
+	out.Pools = config.Outline().Pools
+	for _, p := range config.PrefixPools() {
+		out.PrefixPools = append(out.PrefixPools, p.Prefix())
 	}
 	return out
 }

@@ -29,15 +29,21 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 	if len(missing) > 0 {
 		out = append(out, fmt.Sprintf("Kea no longer lists %s: its configuration may not have arrived yet", findings.FirstFew(findings.SortedPrefixes(missing))))
 	}
-	return out
+	return append(out, findings.SharedPoolWarnings(s.forComparison())...)
 }
 
-// updateProblems sets the Problems of ServerStatus. It omits the subnets that have an ownership marker on any
-// server, because their resources report on them.
+// updateProblems sets the Problems of ServerStatus.
 func (s *Server) updateProblems() {
-	own := s.forWarnings(s.currentStatus().Storage)
+	own, all := s.forComparison()
+	problems, silent := findings.Problems(own, all), findings.AnswersNobody(own)
+	s.updateStatus(func(st *ServerStatus) { st.Problems, st.Silent = problems, silent })
+}
+
+// forComparison returns this server and all servers of the set. It omits the subnets that have an ownership
+// marker on any server, because their resources report on them.
+func (s *Server) forComparison() (own *findings.Server, all []*findings.Server) {
+	own = s.forWarnings(s.currentStatus().Storage)
 	own.DisabledFor = time.Since(s.loop.disabledAt)
-	var all []*findings.Server
 	marked := map[netip.Prefix]bool{}
 	for _, other := range s.set.All() {
 		one := own
@@ -57,8 +63,7 @@ func (s *Server) updateProblems() {
 	for _, one := range all {
 		one.Subnets = slices.DeleteFunc(one.Subnets, func(sub kea.Subnet) bool { return marked[sub.Prefix] })
 	}
-	problems, silent := findings.Problems(own, all), findings.AnswersNobody(own)
-	s.updateStatus(func(st *ServerStatus) { st.Problems, st.Silent = problems, silent })
+	return own, all
 }
 
 // forWarnings returns the input of findings.Warnings, which includes no reservations or leases.

@@ -34,6 +34,9 @@ func (s *Server) configGet(json.RawMessage) answer {
 		"hooks-libraries":   o.hookObjects(), "option-def": o.definitionObjects(), "client-classes": o.classObjects(),
 		memberNetworks: s.networkObjects(), o.family().Name(memberSubnets): s.subnetObjects(""),
 	})
+	if o.LeaseDatabaseHost != "" {
+		daemon["lease-database"] = object{"type": "postgresql", memberName: "kea", "host": o.LeaseDatabaseHost, "password": "secret"}
+	}
 	if s.database.of != nil {
 		database := object{"type": "postgresql", memberName: "kea", "user": "kea", "password": "secret"}
 		if o.DatabaseReadOnly {

@@ -62,6 +62,10 @@ type Options struct {
 
 	// Now is the clock; nil is time.Now.
 	Now func() time.Time
+
+	// LeaseDatabaseHost makes config-get report an SQL lease database on that host. Each server still
+	// keeps its own leases.
+	LeaseDatabaseHost string
 }
 
 // SubnetConfig is a subnet as it is configured.

@@ -94,6 +94,7 @@ func newFixture(t testing.TB) *fixture {
 		grants:  map[string]ownership.Grant{}, enqueued: map[string]bool{}, failed: map[string]bool{}, meanwhile: map[string][]string{},
 		observed: map[kea.Store][]string{}, serverStatus: map[string]string{}, reported: map[string]string{},
 	}
+	fx.options.LeaseDatabaseHost = "db" // Otherwise, two servers with the same pool cause a warning.
 	fx.config.Notify, fx.api.watch = fx.notify, fx.watch
 	return fx
 }

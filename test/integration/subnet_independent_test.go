@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestIndependentServersSharePool appends a server without the high-availability hook.
+func TestIndependentServersSharePool(t *testing.T) {
+	t.Parallel()
+	const problem = "do not share their leases"
+	relays := []*testenv.Relay{testenv.NewRelay(t, 1), testenv.NewRelay(t, 1)}
+	fx := newFixture(t, relayedOptions(relays[0], 0))
+	second := testenv.StartKea(t, relayedOptions(relays[1], 0))
+	n := fx.createdSubnet("web", poolUpTo(119))
+	fx.await(n, replicated...)
+	checkNoWarning(t, n)
+	contains(t, "the warnings of the plan", fx.plannedWarnings(t, poolUpTo(119), fx.kea, second), problem)
+
+	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
+	})
+	warning := is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonPoolAddresses, Message: "kea1 and kea2 " + problem}
+	fx.await(n, append([]is{warning}, replicated...)...)
+	equal(t, "the address that the second server gives to another device",
+		awaitLeaseIn(t, relays[1], macOf(2), "10.64.3.1"), awaitLeaseIn(t, relays[0], macOf(1), "10.64.3.1"))
+
+	// No KeaSubnet manages the subnet in the servers' files.
+	fx.awaitWarning(problem, subnet)
+	contains(t, "the report of doctor", runFor(t, 0, "", "doctor", "--kea-url", fx.kea.URL, "--kea-url", second.URL, "-o", "json").stdout, problem)
+
+	before := n.GetCondition(v1alpha1.TypeWarning)
+	second.Stop()
+	fx.awaitServing("1/2")
+	fx.checkSubnetQuiet(n)
+	equal(t, "the warning while a server is down", n.GetCondition(v1alpha1.TypeWarning), before)
+
+	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	testenv.Eventually(t, "the warning to be removed", func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(n), n)
+		if c := n.GetCondition(v1alpha1.TypeWarning); c.Message != "" {
+			return errors.New(c.Message)
+		}
+		return err
+	})
+}

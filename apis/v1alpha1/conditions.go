@@ -47,7 +47,7 @@ const (
 	// subnets. On a server with several relationships, set it on every subnet.
 	ReasonHAServerName xpv2.ConditionReason = "HAServerName"
 	// ReasonPoolAddresses means that a pool contains the network, broadcast or anycast address,
-	// that two servers can lease one of its addresses to two clients, or that a load-balancing
+	// two servers can lease one of its addresses to two clients, or a load-balancing
 	// server has too few addresses. Change the pool or the servers as the message describes.
 	ReasonPoolAddresses xpv2.ConditionReason = "PoolAddresses"
 	// ReasonLifetimeMismatch means that the timers and lifetimes of a KeaSubnet6 are out of order,

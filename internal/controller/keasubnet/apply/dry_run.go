@@ -38,6 +38,9 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		}
 		if step.Old != nil {
 			w.Replaces, fields = true, dryrun.WithMarker(fields, step.Old.UserContext, step.Want.UserContext)
+			if _, marked := ownership.MarkOf(step.Old.UserContext); !marked && !s.Persists() {
+				w.OverridesFile = true
+			}
 			for _, a := range e.dynamicLeases(step) {
 				switch {
 				case !inPools(step.Want.Pools, a):

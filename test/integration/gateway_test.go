@@ -5,6 +5,7 @@ package integration
 import (
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -66,7 +67,7 @@ func TestNetworkGateway(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the router", fmt.Sprint(offer.Options[optionRouters]), fmt.Sprint(addr(gateway).AsSlice()))
+	equal(t, "the router", net.IP(offer.Options[optionRouters]).String(), gateway)
 	leased := []string{awaitLeaseIn(t, relay, macOf(1), gateway).String(), awaitLeaseIn(t, relay, macOf(2), gateway).String()}
 	slices.Sort(leased)
 	equal(t, "the leased addresses", fmt.Sprint(leased), "[10.20.0.4 10.20.0.6]")
@@ -135,5 +136,5 @@ spec:
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the router", fmt.Sprint(offer.Options[optionRouters]), fmt.Sprint(addr(gateway).AsSlice()))
+	equal(t, "the router", net.IP(offer.Options[optionRouters]).String(), gateway)
 }

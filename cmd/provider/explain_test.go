@@ -103,6 +103,7 @@ func TestExplainAgreesWithKea(t *testing.T) {
 		{"hw-address": dropped, "ip-address": "10.123.0.5", "client-classes": []string{"DROP"}},
 		{"client-id": "01:" + withoutID, "ip-address": "10.123.0.6"},
 	}
+	// DetectSilence needs the answers in the order of the requests.
 	o := testenv.KeaOptions{Subnets: []testenv.Subnet{subnet}, Extra: object{"multi-threading": object{"enable-multi-threading": false}}}
 	relay, link := testenv.NewRelay(t, 1), netip.MustParseAddr("10.123.0.1")
 	relay.Configure(0, &o)

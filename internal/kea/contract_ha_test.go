@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -25,7 +26,9 @@ func TestHighAvailabilityStatus(t *testing.T) {
 	} {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
-			pair := testenv.StartKeaPair(t, mode, testenv.KeaOptions{}, testenv.KeaOptions{})
+			// By default, partner-down needs a minute and, in load balancing, eleven unanswered clients.
+			o := testenv.KeaOptions{MaxResponseDelay: 2 * time.Second, MaxUnackedClients: new(0)}
+			pair := testenv.StartKeaPair(t, mode, o, o)
 			names := []string{"kea1", "kea2"}
 			for i, k := range pair {
 				awaitHA(t, k, kea.HAStatus{Mode: mode, ServerName: names[i], Role: roles[i], State: mode, PeerName: names[1-i], PeerState: mode})

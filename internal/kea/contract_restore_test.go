@@ -31,8 +31,7 @@ func (s *server) mustRun(t *testing.T, command, arguments string) {
 // of a pair, and leaves the pair in its normal state.
 func TestPauseKeepsDHCPDisabled(t *testing.T) {
 	t.Parallel()
-	options := testenv.KeaOptions{WaitsForPartner: true}
-	pair := testenv.StartKeaPair(t, testenv.HotStandby, options, options)
+	pair := testenv.StartKeaPair(t, testenv.HotStandby, testenv.KeaOptions{}, testenv.KeaOptions{})
 	names, roles := []string{"kea1", "kea2"}, []string{"primary", "standby"}
 	awaitPair := func() {
 		for i, k := range pair {

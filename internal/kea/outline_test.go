@@ -24,7 +24,8 @@ func TestOutlines(t *testing.T) {
 	pool["pool"], network["match-client-id"] = "10.1.0.10-10.1.0.19", true
 	subnet["pools"] = []any{pool}
 	server := testenv.StartKea(t, testenv.KeaOptions{
-		Extra:          map[string]any{"match-client-id": false},
+		// Neither setting has its default value, so the test shows that both are read.
+		Extra:          map[string]any{"match-client-id": false, "lease-database": map[string]any{"type": "memfile", "persist": false}},
 		SharedNetworks: map[string]map[string]any{"floor": network},
 		Subnets: []testenv.Subnet{
 			{ID: 1, Prefix: "10.1.0.0/24", Extra: subnet},

@@ -139,11 +139,32 @@ func (k *Kea) hang(tb testing.TB, hang bool) {
 	k.hung = hang
 }
 
-// Restart kills Kea and starts it again, which loses the hosts in memory.
+// Restart kills Kea and starts it again. Kea loses the hosts in memory, and keeps its leases.
 func (k *Kea) Restart(tb testing.TB) {
 	tb.Helper()
 	k.Kill()
 	k.Start(tb)
+}
+
+// RestartWithoutLeases is like Restart but also deletes the lease file. Afterwards, only a
+// reservation can give a machine its former address.
+func (k *Kea) RestartWithoutLeases(tb testing.TB) {
+	tb.Helper()
+	k.Kill()
+	k.DeleteLeaseFile(tb)
+	k.Start(tb)
+}
+
+// DeleteLeaseFile makes Kea lose its leases at the next start, config-reload or config-set.
+func (k *Kea) DeleteLeaseFile(tb testing.TB) {
+	tb.Helper()
+	// The hourly lease file cleanup moves leases to files with a suffix.
+	files, _ := filepath.Glob(filepath.Join(k.Dir, "kea-leases?.csv*")) // the pattern is valid
+	for _, file := range files {
+		if err := os.Remove(file); err != nil {
+			tb.Fatal(err)
+		}
+	}
 }
 
 // PID returns Kea's process ID, which is also the one that status-get reports.

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 )
 
 // Hook libraries that tests use.
@@ -26,8 +27,8 @@ const (
 	HookMySQL      = "libdhcp_mysql.so"
 )
 
-// KeaOptions configures a Kea. The zero value means hosts in memory, plain HTTP without
-// authentication, one subnet and no DHCP traffic.
+// KeaOptions configures a Kea. The zero value means Kea's default settings, with hosts in memory, leases
+// in a file, plain HTTP without authentication, and one subnet. A test that changes a setting says why.
 type KeaOptions struct {
 	// DHCPv6 starts kea-dhcp6 instead of kea-dhcp4. Both daemons can use the same database.
 	DHCPv6 bool
@@ -42,9 +43,14 @@ type KeaOptions struct {
 	// HookParameters are the parameters of hooks, by library.
 	HookParameters map[string]any
 
-	// WaitsForPartner gives a server of a pair Kea's default max-response-delay, so that it does
-	// not declare its partner down on a busy machine.
-	WaitsForPartner bool
+	// MaxResponseDelay is how long a server of a pair waits for its partner before it considers the
+	// connection interrupted. Zero keeps Kea's default of one minute. With a few seconds, a busy
+	// machine can cause a failover.
+	MaxResponseDelay time.Duration
+
+	// MaxUnackedClients is how many clients must go unanswered, after MaxResponseDelay, before a standby or
+	// a load-balancing server may take over. Nil keeps Kea's default of 10.
+	MaxUnackedClients *int
 
 	// NoDedicatedListener makes the partner of a server use the server's control socket, which Kea's main
 	// thread serves.
@@ -76,9 +82,6 @@ type KeaOptions struct {
 
 	// SharedNetworks contains extra settings for shared networks, by name.
 	SharedNetworks map[string]map[string]any
-
-	// PersistLeases stores leases in a file, so that they survive a restart.
-	PersistLeases bool
 
 	// Address is the listen address of the API. The default is 127.0.0.1.
 	Address string
@@ -161,11 +164,10 @@ func daemonConfig(o KeaOptions, dir string, port int) map[string]any {
 	out := map[string]any{
 		"interfaces-config":    o.interfacesConfig(),
 		"control-sockets":      []any{controlSocket(o, dir, port)},
-		"lease-database":       map[string]any{"type": "memfile", "persist": o.PersistLeases},
 		"hooks-libraries":      hooks(o),
 		"subnet" + o.version(): subnets,
 		"shared-networks":      networks,
-		"loggers": []any{map[string]any{
+		"loggers": []any{map[string]any{ // Kea.Log reads the standard output.
 			"name": "kea-dhcp" + o.version(), "severity": "INFO",
 			"output-options": []any{map[string]any{"output": "stdout", "flush": true}},
 		}},
@@ -190,8 +192,14 @@ func (o KeaOptions) interfacesConfig() map[string]any {
 	case o.DHCPv6:
 		return map[string]any{"interfaces": []string{"lo/::1"}}
 	default:
-		return map[string]any{"interfaces": []string{"lo/127.0.0.1"}, "dhcp-socket-type": "udp"}
+		return loopbackInterface()
 	}
+}
+
+// loopbackInterface returns the interfaces-config of a kea-dhcp4 that serves a Relay. Kea's default
+// socket type, raw, needs root.
+func loopbackInterface() map[string]any {
+	return map[string]any{"interfaces": []string{"lo/127.0.0.1"}, "dhcp-socket-type": "udp"}
 }
 
 func controlSocket(o KeaOptions, dir string, port int) map[string]any {

@@ -19,7 +19,7 @@ const (
 
 // StartKeaPair starts a high-availability pair of Kea servers and stops them when the test ends.
 // The servers are named kea1 (the primary) and kea2, and the HA hook is added to each one's
-// options. A server that loses contact with its partner takes over within seconds.
+// options. Only heartbeat-delay differs from Kea's defaults.
 // It returns after the first synchronization, which would copy a lease that a test adds to one server.
 func StartKeaPair(tb testing.TB, mode string, kea1, kea2 KeaOptions) [2]*Kea {
 	tb.Helper()
@@ -93,8 +93,7 @@ func peerRole(mode string, i int) string {
 	}
 }
 
-// withHA adds the high-availability hook to o. The delays are in milliseconds and much shorter than
-// Kea's defaults, so that a test does not wait a minute for a failover.
+// withHA adds the high-availability hook to o.
 func withHA(o KeaOptions, mode, name string, peers []any) KeaOptions {
 	if o.Hooks == nil {
 		o.Hooks = defaultHooks()
@@ -104,20 +103,21 @@ func withHA(o KeaOptions, mode, name string, peers []any) KeaOptions {
 	if o.HookParameters == nil {
 		o.HookParameters = map[string]any{}
 	}
-	responseDelay := 2000
-	if o.WaitsForPartner {
-		responseDelay = 60000 // Kea's default.
+	relationship := map[string]any{
+		"this-server-name": name,
+		"mode":             mode,
+		"peers":            peers,
+		"heartbeat-delay":  500, // Each change of state waits for a heartbeat, by default for 10 s.
 	}
-	o.HookParameters[HookHA] = map[string]any{"high-availability": []any{map[string]any{
-		"this-server-name":    name,
-		"mode":                mode,
-		"heartbeat-delay":     500,
-		"max-response-delay":  responseDelay,
-		"max-ack-delay":       500,
-		"max-unacked-clients": 0,
-		"sync-timeout":        5000,
-		"multi-threading":     map[string]any{"enable-multi-threading": true, "http-dedicated-listener": !o.NoDedicatedListener},
-		"peers":               peers,
-	}}}
+	if o.MaxResponseDelay != 0 {
+		relationship["max-response-delay"] = o.MaxResponseDelay.Milliseconds()
+	}
+	if o.MaxUnackedClients != nil {
+		relationship["max-unacked-clients"] = *o.MaxUnackedClients
+	}
+	if o.NoDedicatedListener {
+		relationship["multi-threading"] = map[string]any{"enable-multi-threading": true, "http-dedicated-listener": false}
+	}
+	o.HookParameters[HookHA] = map[string]any{"high-availability": []any{relationship}}
 	return o
 }

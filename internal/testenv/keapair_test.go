@@ -5,6 +5,7 @@ package testenv
 import (
 	"net/http"
 	"testing"
+	"time"
 )
 
 // Both servers reach the state of their mode. If one hangs or is killed, the other takes over until
@@ -15,7 +16,9 @@ func TestKeaPair(t *testing.T) {
 	for _, mode := range []string{HotStandby, LoadBalancing} {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
-			keas := StartKeaPair(t, mode, KeaOptions{}, KeaOptions{})
+			// By default, a takeover needs a minute and eleven unanswered clients.
+			o := KeaOptions{MaxResponseDelay: 2 * time.Second, MaxUnackedClients: new(0)}
+			keas := StartKeaPair(t, mode, o, o)
 			both := func() {
 				t.Helper()
 				keas[0].AwaitHAState(t, mode)

@@ -71,7 +71,7 @@ func (r *Relay) Configure(n int, o *KeaOptions) {
 	if o.Extra == nil {
 		o.Extra = map[string]any{}
 	}
-	o.Extra["interfaces-config"] = map[string]any{"interfaces": []string{"lo/127.0.0.1"}, "dhcp-socket-type": "udp"}
+	o.Extra["interfaces-config"] = loopbackInterface()
 }
 
 // DetectSilence makes the relay follow each message with a DHCPDISCOVER in a subnet that always has a

@@ -92,10 +92,29 @@ func TestKeaRestartLosesMemoryHosts(t *testing.T) {
 	}
 }
 
+func TestKeaRestartKeepsLeases(t *testing.T) {
+	k := StartKea(t, KeaOptions{})
+	defer http.DefaultClient.CloseIdleConnections()
+	isLeased := func() bool {
+		http.DefaultClient.CloseIdleConnections()
+		return ask(t, k, http.DefaultClient, "lease4-get", map[string]any{"ip-address": "10.123.0.100"}).Result == 0
+	}
+	ask(t, k, http.DefaultClient, "lease4-add", map[string]any{"ip-address": "10.123.0.100", "hw-address": "00:02:12:34:56:78"})
+
+	k.Restart(t)
+	if !isLeased() {
+		t.Error("Restart lost the lease")
+	}
+	k.RestartWithoutLeases(t)
+	if isLeased() {
+		t.Error("RestartWithoutLeases kept the lease")
+	}
+}
+
 func TestKeaWithPostgres(t *testing.T) {
 	SkipUnlessAllTests(t)
 	p := StartPostgres(t)
-	k := StartKea(t, KeaOptions{Postgres: p, PersistLeases: true})
+	k := StartKea(t, KeaOptions{Postgres: p})
 	addHost(t, k, http.DefaultClient, "10.123.0.50", "database")
 	k.Restart(t)
 	http.DefaultClient.CloseIdleConnections()

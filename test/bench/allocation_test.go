@@ -111,7 +111,7 @@ func (w *world) startPooledKea(used int) *testenv.Kea {
 	for i := used / 2; i < used; i++ {
 		subnet.Reservations = append(subnet.Reservations, object{"hw-address": macOf(i), "ip-address": addressOf(i)})
 	}
-	k, stop, err := testenv.NewKea(dir, testenv.KeaOptions{Subnets: []testenv.Subnet{subnet}, PersistLeases: true})
+	k, stop, err := testenv.NewKea(dir, testenv.KeaOptions{Subnets: []testenv.Subnet{subnet}})
 	if err != nil {
 		w.b.Fatal(err)
 	}

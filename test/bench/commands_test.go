@@ -25,7 +25,7 @@ func commands(b *testing.B, n int) *report {
 	program, dir := buildProvider(b), b.TempDir()
 	subnets := populatedSubnets(n)
 	writeLeases(b, dir, 0, n)
-	options := testenv.KeaOptions{Subnets: subnets, PersistLeases: true}
+	options := testenv.KeaOptions{Subnets: subnets}
 	testenv.NewRelay(b, 1).Configure(0, &options) // doctor fails for a Kea without interfaces.
 	kea, stop, err := testenv.NewKea(dir, options)
 	if err != nil {

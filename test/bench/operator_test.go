@@ -108,7 +108,7 @@ func (w *world) operator(program string, n int) pinning {
 	w.b.Helper()
 	dir := w.b.TempDir()
 	writeLeases(w.b, dir, operatorFirst, n)
-	k, stop, err := testenv.NewKea(dir, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}, PersistLeases: true})
+	k, stop, err := testenv.NewKea(dir, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}})
 	if err != nil {
 		w.b.Fatal(err)
 	}

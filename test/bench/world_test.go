@@ -101,12 +101,8 @@ func (w *world) keaOptions() testenv.KeaOptions {
 				"relay": map[string]any{"ip-addresses": []string{"127.0.0.1"}},
 			}},
 		},
-		PersistLeases: true,
-		DHCPPort:      w.keaPort,
-		RelayPort:     w.relayPort,
-		Extra: map[string]any{"interfaces-config": map[string]any{
-			"interfaces": []string{"lo/127.0.0.1"}, "dhcp-socket-type": "udp",
-		}},
+		DHCPPort:  w.keaPort,
+		RelayPort: w.relayPort,
 	}
 }
 

@@ -153,7 +153,7 @@ var static6 = []map[string]any{
 
 // keaOptions returns the settings that all servers of a family have in common.
 func keaOptions(family kea.Family) testenv.KeaOptions {
-	o, types := testenv.KeaOptions{PersistLeases: true, DHCPv6: family == kea.DHCPv6}, identifierTypes
+	o, types := testenv.KeaOptions{DHCPv6: family == kea.DHCPv6}, identifierTypes
 	if o.DHCPv6 {
 		o.Subnets, types = []testenv.Subnet{{ID: 1, Prefix: subnet6, Pools: []string{"2001:db8:123::fe:0/120"}, Reservations: static6}}, identifierTypes6
 	} else {
@@ -168,6 +168,7 @@ func keaOptions(family kea.Family) testenv.KeaOptions {
 	for _, t := range types {
 		names = append(names, t.String())
 	}
+	// Kea's default list lacks flex-id, and in that case Kea would ignore the reservations of that type.
 	o.Extra = map[string]any{"host-reservation-identifiers": names}
 	return o
 }

@@ -66,7 +66,7 @@ spec:
 
 	dualStackHost(t, w, name, relay)
 
-	kea6.Restart(t) // Drops the leases, which would delay the deletion of the subnets.
+	kea6.RestartWithoutLeases(t) // The leases would delay the deletion of the subnets.
 	kubectl(t, "-n", name, "delete", "keasubnet6/lab", "--timeout=60s")
 	// The namespace is deleted last: a terminating namespace refuses events with 403, which would fail NothingRefused.
 	kubectl(t, "-n", name, "delete", "networkconfigurations,networknamespaces", "--all", "--timeout=60s")

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -43,6 +44,9 @@ func startBalanced(t *testing.T) *balancedPair {
 			Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.77.0.0/24", Extra: map[string]any{
 				"pools": []any{half("10.77.0.100 - 10.77.0.149", "kea1"), half("10.77.0.150 - 10.77.0.199", "kea2")},
 			}}},
+			// By default, the survivor takes over only after a minute and eleven unanswered clients.
+			MaxResponseDelay:  2 * time.Second,
+			MaxUnackedClients: new(0),
 		}
 	}
 	p.keas = testenv.StartKeaPair(t, testenv.LoadBalancing, options("10.77.0.1"), options("10.77.0.2"))

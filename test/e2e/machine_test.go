@@ -147,7 +147,7 @@ func keaRestarted(t *testing.T, w *world) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.kea.Restart(t)
+	w.kea.RestartWithoutLeases(t)
 	start := time.Now()
 	w.awaitHeld(t, eth0, address)
 	t.Logf("put back %.1f s after Kea answered again", time.Since(start).Seconds())

@@ -68,7 +68,9 @@ func startPair(t *testing.T, w *world) (*wire, [2]*pairMember) {
 			Address: api, Username: username, Password: password, Interfaces: []string{ends[i]},
 			// Partners need equal subnet-ids: leases are replicated with theirs.
 			Subnets: []testenv.Subnet{{ID: 1, Prefix: pairSubnet, Pools: []string{fmt.Sprintf("10.124.0.100 - 10.124.0.%d", 100+pairPool-1)}}},
-			Extra:   map[string]any{"valid-lifetime": 600},
+			// By default, the standby takes over only after a minute and eleven unanswered clients.
+			MaxResponseDelay:  2 * time.Second,
+			MaxUnackedClients: new(0),
 		}
 	}
 	keas := testenv.StartKeaPair(t, testenv.HotStandby, options[0], options[1])

@@ -297,7 +297,6 @@ func pause(r *v1alpha1.KeaReservation) {
 func TestAllocationWhileServerIsDown(t *testing.T) {
 	t.Parallel()
 	options := subnetWithID(1)
-	options.WaitsForPartner = true
 	p := pairOf(t, &shared.environment, testenv.HotStandby, options, options)
 	// Each server gets its adds in its own order, so the servers can accept different devices.
 	var fleet []*v1alpha1.KeaReservation

@@ -54,7 +54,6 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 	s.relay = testenv.NewRelay(t, 2)
 	options := func(n int) testenv.KeaOptions {
 		o := poolOfThree()
-		o.PersistLeases, o.WaitsForPartner = true, true
 		s.relay.Configure(n, &o)
 		return o
 	}

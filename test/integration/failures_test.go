@@ -155,6 +155,7 @@ func restrictSubnet(s *failingSite) func() {
 }
 
 func renumberStandby(s *failingSite) func() {
+	s.ageLease(macOf(1), addressOf(50))
 	return s.reload(s.standby, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
 }
 

@@ -39,8 +39,8 @@ func TestImportLeases(t *testing.T) {
 		t.Errorf("a second import lists the leases again:\n%s%s", again.stdout, again.stderr)
 	}
 
-	fx.kea.Restart(t)
-	fx.kea6.Restart(t)
+	fx.kea.RestartWithoutLeases(t)
+	fx.kea6.RestartWithoutLeases(t)
 	for n, m := range slices.Backward(machines) {
 		fx.awaitInKea(m.mac, ipv4[n].String())
 		testenv.Eventually(t, "the IPv6 reservation", func(ctx context.Context) error {

@@ -239,7 +239,7 @@ func TestImportLoadBalancingPair(t *testing.T) {
 	}
 	// Each server has its own value of name, and its own ID for one subnet.
 	options := func(name string, id int, hosts ...object) testenv.KeaOptions {
-		return testenv.KeaOptions{WaitsForPartner: true, Subnets: []testenv.Subnet{
+		return testenv.KeaOptions{Subnets: []testenv.Subnet{
 			{ID: 1, Prefix: subnet, Reservations: append(hosts, host(1, "same"), host(2, name)), Extra: object{
 				"server-hostname": name, "boot-file-name": "same",
 				"option-data": []object{{"name": "routers", "data": "10.123.0.254"}, {"name": "domain-name", "data": name}},

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,7 +30,9 @@ import (
 // an overlapping KeaSubnet, a NetworkConfiguration in Error, and a stopped server whose partner serves alone.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, &shared.environment)
+	first := subnetWithID(1)
+	first.MaxResponseDelay = 2 * time.Second // By default, the primary waits a minute before it serves alone.
+	p := pairOf(t, &shared.environment, testenv.HotStandby, first, subnetWithID(7))
 	prometheus := startPrometheus(t, p.ownMetrics)
 	served := monitored(t, p.namespace)[0]
 	if got, err := query(t.Context(), prometheus.url, served); got != "-1" {

@@ -236,7 +236,7 @@ func TestSiblingSubnetWithoutReservations(t *testing.T) {
 	own := testenv.DefaultSubnet()
 	own.SharedNetwork = "floor"
 	guests := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", SharedNetwork: "floor", Extra: object{"reservations-in-subnet": false}}
-	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{own, guests}, PersistLeases: true})
+	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{own, guests}})
 	mayBeIgnored := warned(v1alpha1.ReasonMayBeIgnored, "10.124.0.0/24")
 
 	t.Log("A reservation that cannot harm is written with a warning, and is restored although the machine runs.")

@@ -4,6 +4,7 @@ package integration
 
 import (
 	"context"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ func newSite(t *testing.T, own *cluster) *site {
 // startKea starts a Kea with the hand-made configuration, and makes it the site's Kea.
 func (s *site) startKea(o testenv.KeaOptions) {
 	s.t.Helper()
-	o.Subnets, o.PersistLeases = []testenv.Subnet{testenv.DefaultSubnet()}, true
+	o.Subnets = []testenv.Subnet{testenv.DefaultSubnet()}
 	o.Subnets[0].Reservations = []object{{"hw-address": camera, "ip-address": "10.123.0.9", "hostname": "camera", "boot-file-name": "camera.0"}}
 	o.Subnets[0].Pools = []string{"10.123.0.50-10.123.0.99", "10.123.0.150-10.123.0.250"}
 	o.Subnets[0].Extra = object{"option-data": []object{{"name": "routers", "data": "10.123.0.1"}}}
@@ -92,7 +93,6 @@ func (s *site) startKea(o testenv.KeaOptions) {
 		{"name": "ipxeclients"}, {"name": "ueficlients"},
 		{"name": "biosclients", "test": "member('ALL')", "only-in-additional-list": true, "option-data": []object{{"name": "boot-file-name", "data": "bios.0"}}},
 	}}
-	o.Extra["cache-threshold"] = json.RawMessage("0.0") // Kea would offer the remaining time of a recent lease.
 	s.relay = testenv.NewRelay(s.t, 1)
 	s.relay.Configure(0, &o)
 	s.kea = testenv.StartKea(s.t, o)
@@ -262,7 +262,27 @@ func (s *site) offer(hw string, subnet netip.Prefix) (netip.Addr, string, error)
 	if err != nil {
 		return netip.Addr{}, "", fmt.Errorf("%s gets no offer in %s: %w", hw, subnet, err)
 	}
-	return a.Address, fmt.Sprintf("%d %d %s %x %s", a.Options[3], a.Options[6], a.Options[12], a.Options[51], a.Options[67]), nil
+	lifetime, err := s.fullLifetime(a)
+	seconds := int(lifetime.Seconds())
+	return a.Address, fmt.Sprintf("%d %d %s %08x %s", a.Options[3], a.Options[6], a.Options[12], seconds, a.Options[67]), err
+}
+
+// fullLifetime returns the lease time of an offer. In the first quarter of a lease, Kea's lease cache
+// offers only the remaining time, which differs between two offers. The result is then the lease's lifetime.
+func (s *site) fullLifetime(offer testenv.DHCPAnswer) (time.Duration, error) {
+	offered := time.Duration(binary.BigEndian.Uint32(offer.Options[51])) * time.Second
+	l, err := s.at.LeaseOfAddress(s.t.Context(), offer.Address)
+	if errors.Is(err, kea.ErrNotFound) {
+		return offered, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	remaining := time.Until(l.CLTT.Add(l.ValidLifetime))
+	if remaining <= offered && offered <= l.ValidLifetime {
+		return l.ValidLifetime, nil
+	}
+	return offered, nil
 }
 
 func unmarked(o object) string {

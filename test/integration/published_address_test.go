@@ -61,7 +61,7 @@ func TestPublishedAddressSurvivesRestart(t *testing.T) {
 				fx.await(waiting, notReady(v1alpha1.ReasonAddressConflict, "is reserved for")...)
 				pause("true")
 				fx.await(owner, is{Type: xpv2.TypeSynced, Status: "False", Reason: xpv2.ReasonReconcilePaused})
-				server.Restart(t)
+				server.RestartWithoutLeases(t) // The owner's lease would keep the address from the waiting device.
 				fx.await(waiting, notReady(v1alpha1.ReasonAddressConflict, "is in the status of")...)
 			}
 			fx.create(owner)

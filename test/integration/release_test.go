@@ -4,7 +4,6 @@ package integration
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -32,11 +31,10 @@ func releasing(delay time.Duration, expireLease bool) func(*v1alpha1.ClusterProv
 	}
 }
 
-// poolOfThree has the addresses 100 to 102. Without the lease cache, every renewal changes the lease.
+// poolOfThree has the addresses 100 to 102.
 func poolOfThree() testenv.KeaOptions {
 	return testenv.KeaOptions{
 		Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressOf(100) + " - " + addressOf(102)}}},
-		Extra:   object{"cache-threshold": json.Number("0.0")},
 	}
 }
 
@@ -47,6 +45,15 @@ func (c *cluster) relayedSite(o testenv.KeaOptions) relayedSite {
 	s := relayedSite{c.newFixture(c.t, testenv.StartKea(c.t, o)), relay}
 	s.look(s.kea, "", "")
 	return s
+}
+
+// ageLease makes a lease with Kea's default lifetime due for renewal. In the first quarter of a lease, Kea
+// answers from its lease cache: it neither stores the request nor sends it to its HA partner.
+func (fx *fixture) ageLease(hw, address string) {
+	fx.t.Helper()
+	const lifetime = 2 * time.Hour
+	expires := time.Now().Add(lifetime / 2)
+	fx.command("lease4-update", object{"ip-address": address, "hw-address": hw, "valid-lft": int(lifetime.Seconds()), "expire": expires.Unix()})
 }
 
 // prune deletes resources and waits until they are gone.
@@ -116,7 +123,7 @@ func TestUndoPrune(t *testing.T) {
 	c.provider.stop()
 	c.start()
 	s.awaitSnapshots(2)
-	s.kea.Restart(t)
+	s.kea.RestartWithoutLeases(t)
 	s.awaitOffer(macOf(2), off, "own.efi")
 
 	for i, p := range specs {
@@ -216,6 +223,7 @@ func TestReleaseOnTime(t *testing.T) {
 	stranger := awaitLease(t, s.relay, macOf(1019))
 	rs := []*v1alpha1.KeaReservation{s.apply(1011, params{}), s.apply(1012, params{}), s.apply(1013, params{IPAddress: stranger})}
 	s.awaitDistinct(rs...)
+	s.ageLease(macOf(1012), renewing)
 	s.prune(rs[1])
 	hold, _ := ownership.HoldOf(s.observed(macOf(1012)).UserContext)
 	testenv.Eventually(t, "a renewal after the deletion", func(ctx context.Context) error {
@@ -392,12 +400,7 @@ func TestLeasesThatStay(t *testing.T) {
 // A server that is down when the delay ends releases the reservation and the lease when it returns.
 func TestReleaseOnReturningServer(t *testing.T) {
 	t.Parallel()
-	options := func(id int) testenv.KeaOptions {
-		o := subnetWithID(id)
-		o.PersistLeases = true
-		return o
-	}
-	p := pairOf(t, &shared.environment, testenv.HotStandby, options(1), options(7))
+	p := newPair(t, &shared.environment)
 	edit(p.fixture, p.clusterConfig(), releasing(15*time.Second, true))
 	for _, m := range []*member{p.kea1, p.kea2} {
 		(&fixture{t: t, kea: m.Kea}).mustAsk("lease4-add", object{"ip-address": addressOf(100), "hw-address": macOf(1041), "subnet-id": m.subnetID, "valid-lft": 3600})
@@ -430,7 +433,7 @@ func TestReleaseOfLostReservation(t *testing.T) {
 			}
 			c := borrowCluster(t)
 			c.start()
-			s := c.relayedSite(testenv.KeaOptions{PersistLeases: true})
+			s := c.relayedSite(testenv.KeaOptions{})
 			config := s.config()
 			releasing(tc.delay, true)(config)
 			s.create(config)

@@ -42,9 +42,6 @@ type reuse struct {
 func newReuse(t *testing.T) *reuse {
 	t.Helper()
 	fx := &reuse{dualStack: newDualStack(t)}
-	// Kea's default lease database keeps the leases across restarts.
-	fx.kea.EditConfig(t, func(o *testenv.KeaOptions) { o.Extra["lease-database"] = object{"type": "memfile"} })
-	fx.kea.Restart(t)
 	fx.next = shared.newFixture(t, fx.kea)
 	fx.network = fx.networkNamespace(reusedPrefix)
 	edit(fx.fixture, fx.network, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })

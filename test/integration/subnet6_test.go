@@ -108,7 +108,7 @@ func TestSubnet6WithMachine(t *testing.T) {
 
 	t.Log("After a restart, the subnet returns with its ID, and then the reservation.")
 	id := uint32(*s.Status.AtProvider.SubnetID)
-	fx.kea.Restart(t)
+	fx.kea.RestartWithoutLeases(t)
 	testenv.Eventually(t, "the reservation to be restored", func(ctx context.Context) error {
 		_, err := fx.at.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(macOf(1)))
 		return err
@@ -245,7 +245,7 @@ func TestSubnet6Refused(t *testing.T) {
 
 func TestSubnet6LoadBalancing(t *testing.T) {
 	t.Parallel()
-	o := [2]testenv.KeaOptions{{WaitsForPartner: true}, {WaitsForPartner: true}}
+	var o [2]testenv.KeaOptions
 	relays := []*relay6.Relay{relay6.New(t, &o[0]), relay6.New(t, &o[1])}
 	keas := testenv.StartKeaPair(t, testenv.LoadBalancing, o[0], o[1])
 	fx := shared.newFixture6(t, keas[0], keas[0].URL, testenv.StartKea(t, testenv.KeaOptions{}).URL)

@@ -28,13 +28,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// servingPair is a pair in a mode whose servers answer the devices behind a relay, and keep leases over a restart.
+// servingPair is a pair in a mode whose servers answer the devices behind a relay.
 func servingPair(t *testing.T, mode string) (*pair, *testenv.Relay) {
 	t.Helper()
 	relay := testenv.NewRelay(t, 2)
 	var options [2]testenv.KeaOptions
 	for i := range options {
-		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}, PersistLeases: true, WaitsForPartner: true}
+		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}}
 		relay.Configure(i, &options[i])
 	}
 	return pairOf(t, &shared.environment, mode, options[0], options[1]), relay
@@ -145,21 +145,19 @@ func (p *pair) checkHA() {
 	}
 }
 
-// slowHA gives a server that does not run Kea's default times of high availability: after a restart, it waits for its partner for
-// about ten seconds before it serves. With those of other tests, it may serve before a busy provider has looked at it.
+// slowHA gives a stopped server Kea's default heartbeat-delay: after a restart, it waits for its partner for about ten
+// seconds before it serves. With the delay of other tests, it may serve before a busy provider has read it.
 func (m *member) slowHA() {
 	m.t.Helper()
 	b, err := os.ReadFile(m.Config)
 	if err != nil {
 		m.t.Fatal(err)
 	}
-	for _, name := range []string{"heartbeat-delay", "max-response-delay"} {
-		member := regexp.MustCompile(`"` + name + `": [0-9]+,`)
-		if !member.Match(b) {
-			m.t.Fatalf("the configuration has no %s", name)
-		}
-		b = member.ReplaceAll(b, nil)
+	delay := regexp.MustCompile(`"heartbeat-delay": [0-9]+,`)
+	if !delay.Match(b) {
+		m.t.Fatal("the configuration has no heartbeat-delay")
 	}
+	b = delay.ReplaceAll(b, nil)
 	if err := os.WriteFile(m.Config, b, 0o600); err != nil {
 		m.t.Fatal(err)
 	}

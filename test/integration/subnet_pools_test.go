@@ -17,7 +17,7 @@ import (
 
 // relayedOptions returns the options of the n-th Kea behind a relay.
 func relayedOptions(relay *testenv.Relay, n int) testenv.KeaOptions {
-	o := testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}, PersistLeases: true, WaitsForPartner: true}
+	o := testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}}
 	relay.Configure(n, &o)
 	return o
 }

@@ -74,7 +74,7 @@ func TestRestoreFetchesLeases(t *testing.T) {
 		named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
 		var options [2]testenv.KeaOptions
 		for i := range options {
-			options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}, PersistLeases: true, WaitsForPartner: true}
+			options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}}
 			relay.Configure(i, &options[i])
 		}
 		p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
@@ -128,7 +128,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
 	var options [2]testenv.KeaOptions
 	for i := range options {
-		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}, WaitsForPartner: true, NoDedicatedListener: true}
+		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}, NoDedicatedListener: true}
 		relay.Configure(i, &options[i])
 	}
 	p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
@@ -202,7 +202,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 // and that persisting the subnet keeps them.
 func TestLeasesLostAtRestart(t *testing.T) {
 	t.Parallel()
-	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{PersistLeases: true, Extra: object{"sanity-checks": object{"lease-checks": "fix-del"}}}
+	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{Extra: object{"sanity-checks": object{"lease-checks": "fix-del"}}}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
 	n := fx.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})

@@ -46,7 +46,7 @@ func TestCircuitIDInSharedSubnet(t *testing.T) {
 	report := planReport(t, 1, "", kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace, "-n", fx.namespace)
 	equal(t, "the plan", fmt.Sprint(actionsOf(report)), "[blocked KeaReservation added NotAllowed unchanged KeaReservation existing]")
 
-	fx.kea.Restart(t)
+	fx.kea.RestartWithoutLeases(t)
 	testenv.Eventually(t, "the restored reservation", func(ctx context.Context) error {
 		_, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeCircuitID, Value: "7631"})
 		return err

@@ -72,8 +72,9 @@ func Run(t *testing.T, f kea.Family, sample uint64, test func(*testing.T, *Serve
 		s.Site = Generate(f, *firstSeed+n)
 		passed := t.Run(fmt.Sprint(s.Seed), func(t *testing.T) {
 			s.t = t
+			s.kea.DeleteLeaseFile(t) // config-set would load the leases of the previous site.
 			for daemon, settings := range base {
-				s.command("config-set", map[string]any{daemon: merged(settings, s.configuration())}) // This also deletes all leases.
+				s.command("config-set", map[string]any{daemon: merged(settings, s.configuration())})
 			}
 			for _, l := range s.OldLeases {
 				s.writeLease("lease4-add", l)
@@ -93,9 +94,12 @@ func Run(t *testing.T, f kea.Family, sample uint64, test func(*testing.T, *Serve
 func start(t *testing.T, f kea.Family) *Server {
 	s := &Server{}
 	o := testenv.KeaOptions{Extra: map[string]any{
-		"multi-threading":           map[string]any{"enable-multi-threading": false},
+		// Relay.DetectSilence needs the answers in the order of the requests.
+		"multi-threading": map[string]any{"enable-multi-threading": false},
+		// The site sets the state of each expired lease. A timer would change it, and a seed would not be repeatable.
 		"expired-leases-processing": map[string]any{"reclaim-timer-wait-time": 0, "flush-reclaimed-timer-wait-time": 0},
-		"loggers":                   []any{map[string]any{"name": f.Daemon(), "severity": "ERROR", "output-options": []any{map[string]any{"output": "stdout"}}}},
+		// Thousands of sites would fill the log.
+		"loggers": []any{map[string]any{"name": f.Daemon(), "severity": "ERROR", "output-options": []any{map[string]any{"output": "stdout"}}}},
 	}}
 	if f == kea.DHCPv6 {
 		s.relay6 = relay6.New(t, &o)

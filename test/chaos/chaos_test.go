@@ -120,6 +120,9 @@ func (fx *fixture) play(h history) string {
 			return err.Error()
 		}
 	}
+	if err := fx.deleteBooted(); err != nil {
+		return err.Error()
+	}
 	if wrong := fx.await(families...); wrong != "" {
 		return "after the deletion of everything: " + wrong
 	}
@@ -147,17 +150,20 @@ func (fx *fixture) correctRefused() string {
 // live runs a history and waits for the recovery. It returns the violated checks.
 func (fx *fixture) live(h history) (wrong string) {
 	ctx, cancel := context.WithCancel(fx.t.Context())
-	watched := make(chan error, len(fx.keas)+2)
-	go func() {
-		if !slices.ContainsFunc(h, func(s step) bool { return s.verb == "contend" }) {
-			watched <- nil // The lists would distort the soak test.
-			return
-		}
-		watched <- fx.watchOwners(ctx)
-	}()
-	go func() { watched <- fx.watchRanges(ctx) }()
+	watchers := []func(context.Context) error{fx.watchRanges}
+	// These two watchers list all resources of a kind, which would distort the soak test.
+	if h.contains("contend") {
+		watchers = append(watchers, fx.watchOwners)
+	}
+	if h.contains("register") {
+		watchers = append(watchers, fx.watchBooted)
+	}
 	for _, s := range fx.keas {
-		go func() { watched <- s.watchSubnetIDs(ctx) }()
+		watchers = append(watchers, s.watchSubnetIDs)
+	}
+	watched := make(chan error, len(watchers))
+	for _, watch := range watchers {
+		go func() { watched <- watch(ctx) }()
 	}
 	defer func() {
 		cancel()
@@ -172,6 +178,9 @@ func (fx *fixture) live(h history) (wrong string) {
 	}
 	fx.fleet.finishMoves()
 	if err := fx.settleLeases(families...); err != nil {
+		return err.Error()
+	}
+	if err := fx.rebootAll(); err != nil {
 		return err.Error()
 	}
 	return cmp.Or(fx.await(families...), fx.broken())
@@ -240,7 +249,7 @@ func (fx *fixture) clear() error {
 				}
 			}
 		}
-		return nil
+		return fx.clearBootLeases(ctx)
 	})
 	fx.fleet.leased = newFleet().leased
 	err = errors.Join(err, fx.clearRanges(), fx.deleteNetworkNamespaces())

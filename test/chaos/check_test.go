@@ -74,6 +74,11 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 			out[i].state = string(v1alpha1.ReasonNoLeaseToPin)
 		}
 	}
+	if family == kea.DHCPv4 {
+		for _, m := range f.registered() {
+			out = append(out, pinned{config: m.config, name: m.name(), id: byMAC(m.device), subnetID: bootSubnetID, addresses: []netip.Addr{m.address}})
+		}
+	}
 	return out
 }
 
@@ -282,6 +287,9 @@ func (f fleet) wantedMachines(families []kea.Family) []string {
 			}
 			out = append(out, line)
 		}
+	}
+	for _, m := range f.registered() {
+		out = append(out, fmt.Sprintf("%s %s %s=%s", m.name(), vitistack.PhaseReady, macOf(m.device), m.address))
 	}
 	return out
 }

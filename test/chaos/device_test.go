@@ -15,7 +15,9 @@ import (
 // A number determines the hardware address of a device and an address in each fixed subnet. A
 // device leases the addresses with its own number.
 
-func macOf(n int) string { return fmt.Sprintf("00:02:12:00:%02x:%02x", n>>8, n&255) }
+func macOf(n int) string {
+	return fmt.Sprintf("00:02:12:%02x:%02x:%02x", byte(n>>16), byte(n>>8), byte(n))
+}
 
 func addressOf(n int) netip.Addr { return netip.AddrFrom4([4]byte{10, 123, byte(n >> 8), byte(n)}) }
 
@@ -124,11 +126,20 @@ func (i identity) inLease(family kea.Family) map[string]any {
 		return map[string]any{"duid": "00:03:00:01:" + macOf(i.device), "iaid": 1, "hw-address": macOf(i.device)}
 	}
 	out := map[string]any{"hw-address": macOf(i.device)}
-	switch i.by {
-	case kea.TypeClientID:
-		out["client-id"] = i.value()
-	case kea.TypeDUID:
-		out["client-id"] = "ff:00:00:00:01:" + i.value() // Type 255 and an IAID (RFC 4361).
+	if id := i.clientID(); id != "" {
+		out["client-id"] = id
 	}
 	return out
+}
+
+// clientID returns the client-id that the device sends in DHCPv4, or "" if it sends none.
+func (i identity) clientID() string {
+	switch i.by {
+	case kea.TypeClientID:
+		return i.value()
+	case kea.TypeDUID:
+		return "ff:00:00:00:01:" + i.value() // Type 255 and an IAID (RFC 4361).
+	default:
+		return ""
+	}
 }

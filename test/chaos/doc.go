@@ -5,10 +5,11 @@
 // server, two provider replicas with leader election, hot-standby pairs of kea-dhcp4 and kea-dhcp6
 // with reservations in memory, and Kea servers with PostgreSQL and MariaDB.
 //
-// A round begins and ends without resources. A seed determines its history, which contains three
+// A round begins and ends without resources. A seed determines its history, which contains four
 // types of steps:
 //
 //   - Users create, edit, move and delete NetworkConfigurations, reservations and KeaSubnets.
+//   - Machines boot from the network, with one client-id for the firmware and one for the operating system.
 //   - Administrators change and delete reservations and subnets directly in Kea.
 //   - Faults kill or freeze a process, or interrupt a connection.
 //

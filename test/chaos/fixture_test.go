@@ -158,6 +158,7 @@ func keaOptions(family kea.Family) testenv.KeaOptions {
 		o.Subnets, types = []testenv.Subnet{{ID: 1, Prefix: subnet6, Pools: []string{"2001:db8:123::fe:0/120"}, Reservations: static6}}, identifierTypes6
 	} else {
 		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}}
+		o.Subnets = append(o.Subnets, bootSubnet())
 	}
 	for _, n := range handMade {
 		if n.family() == family {
@@ -168,7 +169,7 @@ func keaOptions(family kea.Family) testenv.KeaOptions {
 	for _, t := range types {
 		names = append(names, t.String())
 	}
-	// Kea's default list lacks flex-id, and in that case Kea would ignore the reservations of that type.
+	// Kea's default list lacks flex-id, so Kea would ignore the reservations of that type.
 	o.Extra = map[string]any{"host-reservation-identifiers": names}
 	return o
 }
@@ -191,6 +192,10 @@ func (fx *fixture) startKeas() {
 	fx.targets["postgres"] = &database{t: fx.t, begin: postgres.Start, end: postgres.Stop}
 	for _, family := range families {
 		o, suffix := keaOptions(family), map[kea.Family]string{kea.DHCPv6: "v6"}[family]
+		o.MaxResponseDelay = 2 * time.Second // No fault lasts for Kea's default of one minute.
+		if family == kea.DHCPv6 {
+			o.MaxUnackedClients = new(0) // This pair has no DHCP clients, so its standby would never take over.
+		}
 		pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, relayed(o, pairConfig, 0), relayed(o, pairConfig, 1), func(from, to, address string) string {
 			return fx.link(from+suffix+"-"+to+suffix, address).address()
 		})
@@ -281,6 +286,13 @@ func (fx *fixture) createConfigs() {
 	for _, ns := range namespaces {
 		fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}})
 		if err := fx.createNetworkNamespace(ns+"/net", fx.fleet.configs[ns], subnet); err != nil {
+			fx.t.Fatal(err)
+		}
+	}
+	for _, config := range configs {
+		ns := bootNamespace(config)
+		fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}})
+		if err := fx.createNetworkNamespace(ns+"/net", config, bootPrefix); err != nil {
 			fx.t.Fatal(err)
 		}
 	}

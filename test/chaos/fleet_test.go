@@ -31,6 +31,7 @@ type fleet struct {
 	reservations map[string]*reserved            // resources that users create, by namespace/name
 	leased       map[kea.Family]map[int]identity // the devices that have a lease, as the lease shows them
 	subnets      map[network]*managedSubnet
+	booted       map[int]*bootedMachine // the machines that boot from the network, by device
 }
 
 // machine is a NetworkConfiguration. Each device is pinned to the address with its number.
@@ -66,6 +67,7 @@ func newFleet() fleet {
 		configs: firstConfigs(), machines: map[string]*machine{}, reservations: map[string]*reserved{},
 		leased:  map[kea.Family]map[int]identity{kea.DHCPv4: {}, kea.DHCPv6: {}},
 		subnets: map[network]*managedSubnet{},
+		booted:  map[int]*bootedMachine{},
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -163,6 +164,29 @@ func TestShortest(t *testing.T) {
 	}
 	if got := shortest(all, time.Now(), func(history) bool { return true }); len(got) != len(all) {
 		t.Errorf("shortest(...) of %d steps left %d steps after the deadline, want all", len(all), len(got))
+	}
+}
+
+// TestCheckPublished checks that a booted machine may publish only its operating system's address.
+func TestCheckPublished(t *testing.T) {
+	for name, tc := range map[string]struct {
+		published []string
+		wantError bool
+	}{
+		"Nothing":  {nil, false},
+		"System":   {[]string{"10.124.0.10"}, false},
+		"Firmware": {[]string{"10.124.0.11"}, true},
+		"Both":     {[]string{"10.124.0.10", "10.124.0.11"}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			nc := newMachine("boot-pair/vm1", []int{1})
+			nc.Annotations = map[string]string{annotationSystemAddress: "10.124.0.10"}
+			nc.Status.NetworkInterfaces = make([]vitistack.NetworkConfigurationInterface, 1)
+			nc.Status.NetworkInterfaces[0].IPv4Addresses = tc.published
+			if err := checkPublished(nc); (err != nil) != tc.wantError {
+				t.Errorf("checkPublished(...): %v, want an error: %t", err, tc.wantError)
+			}
+		})
 	}
 }
 

@@ -102,6 +102,11 @@ func (h history) sharesDevices() bool {
 	return false
 }
 
+// contains reports whether the history has a step with a verb.
+func (h history) contains(verb string) bool {
+	return slices.ContainsFunc(h, func(s step) bool { return s.verb == verb })
+}
+
 // count adds the number of steps of each verb to a map.
 func (h history) count(into map[string]int) {
 	for _, s := range h {

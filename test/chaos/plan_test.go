@@ -36,18 +36,20 @@ type shape struct {
 	faults       []fault       // the faults to choose from
 	subnetChange time.Duration // the mean time between two steps on KeaSubnets; 0 for no KeaSubnets
 	rangeChange  time.Duration // the mean time between two steps in address ranges; 0 for no allocation
+	boot         time.Duration // the mean time between two new machines that boot from the network; 0 for none
 	contends     bool          // whether resources name the addresses of others
 	moves        bool          // whether namespaces move to other servers
 }
 
 // round returns the shape of the nth round. On average, machines and reservations change twice a
-// second, KeaSubnets change once a second, address ranges change twice a second, and a fault begins
-// every two seconds. Consecutive rounds use different devices.
+// second, KeaSubnets change once a second, address ranges change twice a second, a new machine boots
+// from the network every four seconds, and a fault begins every two seconds.
+// Consecutive rounds use different devices.
 func round(n int) shape {
 	return shape{
 		first: firstDevice + n%rounds*numbersPerRound, fleet: 20, start: time.Second, length: roundLength,
 		change: 500 * time.Millisecond, fault: 2 * time.Second, faults: allFaults(), moves: true, contends: true,
-		subnetChange: time.Second, rangeChange: 500 * time.Millisecond,
+		subnetChange: time.Second, rangeChange: 500 * time.Millisecond, boot: 4 * time.Second,
 	}
 }
 
@@ -66,6 +68,9 @@ func plan(random *rand.Rand, of shape) history {
 	}
 	if of.rangeChange > 0 {
 		p.ranges(of)
+	}
+	if of.boot > 0 {
+		p.boots(of)
 	}
 	slices.SortStableFunc(p.steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	return p.steps

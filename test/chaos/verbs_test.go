@@ -40,6 +40,10 @@ func init() { // A variable initializer would be an initialization cycle.
 		"remove":    {2, false, onReservation(remove)},
 		"rename":    {2, false, onReservation(rename)},
 
+		"boot":     {2, false, (*fixture).boot},
+		"register": {1, false, onBooted((*fixture).register)},
+		"reboot":   {1, false, onBooted((*fixture).reboot)},
+
 		"allocate": {4, false, (*fixture).allocate},
 		"occupy":   {3, false, (*fixture).occupy},
 		"vacate":   {2, false, (*fixture).vacate},

@@ -35,8 +35,12 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 // updateProblems sets the Problems of ServerStatus.
 func (s *Server) updateProblems() {
 	own, all := s.forComparison()
-	problems, silent := findings.Problems(own, all), findings.AnswersNobody(own)
-	s.updateStatus(func(st *ServerStatus) { st.Problems, st.Silent = problems, silent })
+	problems := findings.Problems(own, all)
+	silent := findings.AnswersNobody(own)
+	s.updateStatus(func(st *ServerStatus) {
+		st.Problems = problems
+		st.Silent = silent
+	})
 }
 
 // forComparison returns this server and all servers of the set. It omits the subnets that have an ownership

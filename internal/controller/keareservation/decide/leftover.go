@@ -16,8 +16,8 @@ import (
 
 // isOrphan reports whether the marker of a reservation names a resource of this cluster that no longer exists.
 func (s *situation) isOrphan(r *kea.Reservation) bool {
-	owner, marked := ownership.OwnerOf(r)
-	if !marked || IsHeld(r) || s.desired.Others.Exists == nil {
+	owner, _ := ownership.OwnerOf(r)
+	if owner.Resource == "" || IsHeld(r) || s.desired.Others.Exists == nil {
 		return false
 	}
 	if owner.Cluster != s.owner.Cluster || owner.Kind != s.owner.Kind {

@@ -219,8 +219,9 @@ func (s *situation) poolsOn(v *View) findings.ServerPools {
 	config := v.Config
 	if config == nil {
 		own, found := Find(v.Subnets, s.desired)
-		mayHaveOwnPools := found || out.IsUnread()
-		if s.desired.NoCreate || mayHaveOwnPools && !slices.Contains(s.desired.Manages, fieldPools) {
+		mayHaveSubnet := found || out.IsUnread()
+		keepsOwnPools := mayHaveSubnet && !slices.Contains(s.desired.Manages, fieldPools)
+		if s.desired.NoCreate || keepsOwnPools {
 			return out.WithSubnet(own.ID)
 		}
 		config = new(s.wants[v.Server])

@@ -21,7 +21,7 @@ func (c *Client) Configuration(ctx context.Context) (Configuration, error) {
 	if err != nil {
 		return Configuration{}, err
 	}
-	cfg, err := w.configuration(c.family)
+	cfg, err := w.configuration(c.family, c.machine())
 	if err != nil {
 		return Configuration{}, shapeError(commandConfigGet, err)
 	}

@@ -183,8 +183,9 @@ var defaultIdentifiers = [...][]string{
 	DHCPv6: {memberHWAddress, memberDUID},
 }
 
-// configuration converts the answer, using Kea's defaults for missing members.
-func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
+// configuration converts the answer, using Kea's defaults for missing members. machine identifies the
+// server's machine.
+func (w *wireConfiguration) configuration(f Family, machine string) (Configuration, error) {
 	if f == DHCPv6 {
 		w.Subnets = w.Subnets6
 		for i := range w.Networks {
@@ -207,7 +208,7 @@ func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
 		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
 		OptionDefinitions: append([]OptionDefinition{}, w.Definitions...),
-		LeaseDatabase:     w.Leases.database(),
+		LeaseDatabase:     w.Leases.database(machine),
 	}
 	for _, entry := range w.Listens.Interfaces {
 		name, _, _ := strings.Cut(entry, "/")

@@ -20,7 +20,7 @@ func TestLeaseDatabase(t *testing.T) {
 	}
 	defer c.Close()
 	config, err := c.Configuration(t.Context())
-	want := kea.LeaseDatabase{Type: "postgresql", Name: db.Database, Port: db.Port}
+	want := kea.LeaseDatabase{Type: "postgresql", Name: db.Database, IsLocal: true, Host: "localhost", Port: db.Port}
 	if got := config.Globals.LeaseDatabase; err != nil || got != want {
 		t.Errorf("got %+v and the error %v, want %+v", got, err, want)
 	}

@@ -150,7 +150,7 @@ func (c *Client) DetailedConfiguration(ctx context.Context, withHosts bool) (Con
 	if err != nil {
 		return Configuration{}, err
 	}
-	out, err := w.configuration(c.family)
+	out, err := w.configuration(c.family, c.machine())
 	if err == nil {
 		out.Document, err = w.document(withHosts)
 	}

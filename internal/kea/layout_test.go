@@ -20,7 +20,7 @@ func TestLayoutContainsServersOfOtherLevels(t *testing.T) {
 	if err := json.Unmarshal([]byte(answer), &w); err != nil {
 		t.Fatal(err)
 	}
-	c, err := w.configuration(DHCPv4)
+	c, err := w.configuration(DHCPv4, "kea1")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,19 +14,19 @@ type LeaseDatabase struct {
 	// Type is postgresql or mysql in Kea 3.0.
 	Type string
 	Name string
-	// Host is empty if the database runs on the server's own machine.
-	Host string
-	Port int
+	// IsLocal means that the database runs on the server's own machine. Host then identifies that machine.
+	IsLocal bool
+	Host    string
+	Port    int
 }
 
-// IsSharedWith reports whether another server's database is likely to be the same database. Two local
-// databases are distinct, but one server may name the machine on which the other server runs.
+// IsSharedWith reports whether another server's database is likely to be the same database.
 func (d LeaseDatabase) IsSharedWith(other LeaseDatabase) bool {
 	switch {
 	case d.Type == "" || d.Type != other.Type || d.Name != other.Name:
 		return false
-	case d.Host == "" || other.Host == "":
-		return d.Host != other.Host
+	case d.IsLocal != other.IsLocal:
+		return true // One server probably names the machine on which the other server runs.
 	default:
 		return d.Host == other.Host && d.Port == other.Port
 	}
@@ -44,19 +44,38 @@ type wireLeaseDatabase struct {
 // defaultDatabasePorts contains the ports that the client libraries use if Kea sets none.
 var defaultDatabasePorts = map[string]int{"mysql": 3306, "postgresql": 5432}
 
-func (w wireLeaseDatabase) database() LeaseDatabase {
+// database returns the lease database of a server that runs on machine.
+func (w wireLeaseDatabase) database(machine string) LeaseDatabase {
 	if w.Type == "" || w.Type == "memfile" {
 		return LeaseDatabase{}
 	}
-	out := LeaseDatabase{Type: w.Type, Name: w.Name, Port: cmp.Or(w.Port, defaultDatabasePorts[w.Type])}
-	if host := strings.TrimSuffix(strings.ToLower(w.Host), "."); !isLocalDatabaseHost(host) {
-		out.Host = host
+	out := LeaseDatabase{
+		Type: w.Type,
+		Name: w.Name,
+		Host: strings.TrimSuffix(strings.ToLower(w.Host), "."),
+		Port: cmp.Or(w.Port, defaultDatabasePorts[w.Type]),
+	}
+	if isLocalDatabaseHost(out.Host) {
+		out.IsLocal = true
+		out.Host = machine
 	}
 	return out
+}
+
+// machine returns a name that is equal for the clients of two servers on one machine.
+func (c *Client) machine() string {
+	switch address := c.Address(); {
+	case address.IsLoopback():
+		return "localhost"
+	case address.IsValid():
+		return address.String()
+	default:
+		return c.host
+	}
 }
 
 func isLocalDatabaseHost(host string) bool {
 	address, _ := netip.ParseAddr(host)
 	isSocket := strings.HasPrefix(host, "/")
-	return host == "localhost" || address.IsLoopback() || isSocket
+	return host == "" || host == "localhost" || address.IsLoopback() || isSocket
 }

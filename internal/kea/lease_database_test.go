@@ -26,16 +26,28 @@ func TestSharedLeaseDatabase(t *testing.T) {
 		"Socket":         {mysql + `, "host": "/run/db"`, mysql + `, "host": "/run/db"`, false},
 		"OnOneOfServers": {mysql, mysql + `, "host": "kea1"`, true},
 	} {
-		parse := func(members string) LeaseDatabase {
+		parse := func(members, machine string) LeaseDatabase {
 			var w wireLeaseDatabase
 			if err := json.Unmarshal([]byte("{"+members+"}"), &w); err != nil {
 				t.Fatal(err)
 			}
-			return w.database()
+			return w.database(machine)
 		}
-		a, b := parse(tc.a), parse(tc.b)
+		a, b := parse(tc.a, "kea1"), parse(tc.b, "kea2")
 		if a.IsSharedWith(b) != tc.want || b.IsSharedWith(a) != tc.want {
 			t.Errorf("%s: want %t for %+v and %+v", name, tc.want, a, b)
 		}
+	}
+}
+
+func TestLeaseDatabasesOnOneMachine(t *testing.T) {
+	first := wireLeaseDatabase{Type: "postgresql", Name: "kea"}.database("kea1")
+	same := wireLeaseDatabase{Type: "postgresql", Name: "kea", Host: "127.0.0.1"}.database("kea1")
+	otherPort := wireLeaseDatabase{Type: "postgresql", Name: "kea", Port: 5433}.database("kea1")
+	if !first.IsSharedWith(same) {
+		t.Errorf("%+v and %+v are one database", first, same)
+	}
+	if first.IsSharedWith(otherPort) {
+		t.Errorf("%+v and %+v are two databases", first, otherPort)
 	}
 }

@@ -5,6 +5,7 @@ package integration
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -52,4 +53,18 @@ func TestIndependentServersSharePool(t *testing.T) {
 		}
 		return err
 	})
+}
+
+// TestServersShareLeaseDatabase covers two servers without the high-availability hook.
+func TestServersShareLeaseDatabase(t *testing.T) {
+	t.Parallel()
+	db := testenv.StartPostgres(t)
+	options := testenv.KeaOptions{Postgres: db, Extra: object{"lease-database": db.HostsDatabase(nil)}}
+	first := testenv.StartKea(t, options)
+	second := testenv.StartKea(t, options)
+
+	report := runFor(t, 0, "", "doctor", "--kea-url", first.URL, "--kea-url", second.URL, "-o", "json").stdout
+	if strings.Contains(report, "do not share their leases") {
+		t.Errorf("doctor reports a shared pool: %s", report)
+	}
 }

@@ -46,7 +46,7 @@ func TestSharedPools(t *testing.T) {
 		"Branches":      {func(a, b, c *Server) { partners(a, c); partners(b, c) }, ""},
 		"HubUnread":     {func(a, b, c *Server) { partners(a, c); partners(b, c); unread(c) }, ""},
 		"SameDatabase":  {func(a, b, _ *Server) { useDatabase(a, "db"); useDatabase(b, "db") }, ""},
-		"OwnDatabases":  {func(a, b, _ *Server) { useDatabase(a, ""); useDatabase(b, "") }, whole},
+		"OwnDatabases":  {func(a, b, _ *Server) { useDatabase(a, "db1"); useDatabase(b, "db2") }, whole},
 		"OneDatabase":   {func(a, _, _ *Server) { useDatabase(a, "db") }, whole},
 		"UnusableClass": {func(a, b, c *Server) { partners(a, c); setPool(a, whole, "HA_a"); setPool(b, whole, "HA_a") }, ""},
 		"DelegatedPrefixes": {func(a, b, _ *Server) {

@@ -199,8 +199,9 @@ const (
 	// the lease on the client, or wait for its next renewal.
 	ReasonOtherLease xpv2.ConditionReason = "OtherAddressLeased"
 	// ReasonTwoLeases means that the client holds two active leases because its firmware and its
-	// operating system send different client IDs. Set match-client-id to false in Kea, for the
-	// subnet or globally, or set matchClientId to false in the KeaSubnet and in spec.subnetTemplate.
+	// operating system send different client IDs. Delete the unused lease with lease4-del. Then set
+	// match-client-id to false in Kea, for the subnet or globally,
+	// or set matchClientId to false in the KeaSubnet and in spec.subnetTemplate.
 	// IPv6 reservations then need link-layer DUIDs. In DHCPv6, configure the operating system with the
 	// firmware's DUID and IAID, or wait until the firmware's lease expires.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"

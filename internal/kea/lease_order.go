@@ -42,6 +42,15 @@ func (c *Configuration) leaseCache(subnetID uint32) LeaseCache {
 	return c.Outlines[subnetID].LeaseCache
 }
 
+// ignoresClientID reports whether match-client-id is known to be false for a subnet. c may be nil.
+func (c *Configuration) ignoresClientID(subnetID uint32) bool {
+	if c == nil {
+		return false
+	}
+	outline, isKnown := c.Outlines[subnetID]
+	return isKnown && !outline.MatchClientID
+}
+
 // SortByUse sorts the active leases of one interface: the lease that the interface uses comes first, and
 // the others follow from newest to oldest. It returns false if the first lease is only a guess.
 //
@@ -59,30 +68,49 @@ func SortByUse(leases []Lease, c *Configuration, ipv4 ...Lease) (certain bool) {
 		return cmp.Or(b.CLTT.Compare(a.CLTT), b.IPAddress.Compare(a.IPAddress))
 	})
 
-	var candidates, ofSystem []int
-	for i, l := range leases {
-		if c.leaseCache(l.SubnetID).latestUse(l).Before(leases[0].CLTT) {
-			continue
-		}
-		candidates = append(candidates, i)
-		if l.isOfOperatingSystem() || slices.ContainsFunc(ipv4, l.IsNamedBy) {
-			ofSystem = append(ofSystem, i)
-		}
-	}
-	if len(ofSystem) > 0 {
-		candidates = ofSystem
+	newest := leases[0]
+	// Once match-client-id is false, Kea stores no client-id, so a lease that still has one is a leftover.
+	if newest.IPAddress.Is4() && newest.ClientID == "" && c.ignoresClientID(newest.SubnetID) {
+		return true
 	}
 
-	used := leases[candidates[0]]
+	candidates := prefer(leases, func(l Lease) bool {
+		return !c.leaseCache(l.SubnetID).latestUse(l).Before(newest.CLTT)
+	})
+	candidates = prefer(candidates, func(l Lease) bool {
+		return l.isOfOperatingSystem() || slices.ContainsFunc(ipv4, l.IsNamedBy)
+	})
+	used := prefer(candidates, func(l Lease) bool { return !l.mayBeOfFirmware() })[0]
 	// Several servers can list the same lease.
-	hasRival := slices.ContainsFunc(candidates, func(i int) bool { return leases[i].IPAddress != used.IPAddress })
-	copy(leases[1:], leases[:candidates[0]])
+	hasRival := slices.ContainsFunc(candidates, func(l Lease) bool { return l.IPAddress != used.IPAddress })
+
+	copy(leases[1:], leases[:slices.Index(leases, used)])
 	leases[0] = used
 	return !hasRival
+}
+
+// prefer returns the leases that match, or all leases if none matches.
+func prefer(leases []Lease, matches func(Lease) bool) []Lease {
+	var preferred []Lease
+	for _, l := range leases {
+		if matches(l) {
+			preferred = append(preferred, l)
+		}
+	}
+	if len(preferred) == 0 {
+		return leases
+	}
+	return preferred
 }
 
 // isOfOperatingSystem reports whether a lease has an identifier that firmware does not send: a client-id of
 // type 255 (RFC 4361), or a DUID with an enterprise number (RFC 8415, section 11.3). systemd-networkd sends both.
 func (l Lease) isOfOperatingSystem() bool {
 	return strings.HasPrefix(l.ClientID, "ff:") || strings.HasPrefix(l.DUID, "00:02:")
+}
+
+// mayBeOfFirmware reports whether a lease has an identifier that firmware sends: a hardware address as its
+// client-id, or a DUID-UUID (RFC 6355). Some operating systems send them too, so they only guide a guess.
+func (l Lease) mayBeOfFirmware() bool {
+	return strings.HasPrefix(l.ClientID, "01:") || strings.HasPrefix(l.DUID, "00:04:")
 }

@@ -4,6 +4,7 @@ package kea_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -40,6 +41,7 @@ func TestSortByUse(t *testing.T) {
 	for name, tc := range map[string]struct {
 		leases, ipv4 []kea.Lease
 		cache        kea.LeaseCache
+		ignoresID    bool
 		want         string
 		guess        bool
 	}{
@@ -47,11 +49,20 @@ func TestSortByUse(t *testing.T) {
 		"FirmwareCameFirst":  {leases: []kea.Lease{lease("10.0.0.100", firmware, 0), lease("10.0.0.101", system, 1)}, want: "10.0.0.101"},
 		"SameSecond":         {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 0)}, want: "10.0.0.100"},
 		"TimesShowTheOrder":  {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 16)}, want: "10.0.0.101"},
-		"NoEvidence":         {leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", firmware, 1)}, want: "10.0.0.101", guess: true},
+		"NoEvidence":         {leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", firmware, 1)}, want: "10.0.0.100", guess: true},
+		"NoHint":             {leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", text+":32", 1)}, want: "10.0.0.101", guess: true},
 		"CopiesOnTwoServers": {leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.100", text, 1)}, want: "10.0.0.100"},
 		"Reinstalled": {
 			leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", reinstalled, 1), lease("10.0.0.102", firmware, 2)},
 			want:   "10.0.0.101", guess: true,
+		},
+		"NoRequestSinceClientIDsAreIgnored": {
+			leases:    []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 1)},
+			ignoresID: true, want: "10.0.0.100",
+		},
+		"RequestSinceClientIDsAreIgnored": {
+			leases:    []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", "", 1)},
+			ignoresID: true, want: "10.0.0.101",
 		},
 		"CacheDisabled": {
 			leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 1)},
@@ -70,11 +81,11 @@ func TestSortByUse(t *testing.T) {
 			leases: []kea.Lease{lease("fd00::1", systemDUID, 0), lease("fd00::2", firmwareDUID, 1)},
 			ipv4:   []kea.Lease{lease("10.0.0.100", system, 0)}, want: "fd00::1",
 		},
-		"NoEvidenceInDHCPv6": {leases: []kea.Lease{lease("fd00::1", systemDUID, 0), lease("fd00::2", firmwareDUID, 1)}, want: "fd00::2", guess: true},
+		"NoEvidenceInDHCPv6": {leases: []kea.Lease{lease("fd00::1", systemDUID, 0), lease("fd00::2", firmwareDUID, 1)}, want: "fd00::1", guess: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := &kea.Configuration{Outlines: map[uint32]kea.Outline{1: {LeaseCache: tc.cache}}}
+			c := &kea.Configuration{Outlines: map[uint32]kea.Outline{1: {LeaseCache: tc.cache, MatchClientID: !tc.ignoresID}}}
 			reversed := slices.Clone(tc.leases)
 			slices.Reverse(reversed)
 			for _, sorted := range [][]kea.Lease{slices.Clone(tc.leases), reversed} {
@@ -141,5 +152,30 @@ func TestLeaseCache(t *testing.T) {
 				t.Errorf("the times order the leases: %t, want %t", certain, tc.stored)
 			}
 		})
+	}
+}
+
+// TestRemedyForTwoLeases checks why the unused lease must be deleted before match-client-id becomes false.
+func TestRemedyForTwoLeases(t *testing.T) {
+	t.Parallel()
+	const mac = "00:02:12:34:57:01"
+	o := testenv.KeaOptions{Extra: map[string]any{"match-client-id": false}}
+	relay := testenv.NewRelay(t, 1)
+	relay.Configure(0, &o)
+	url := testenv.StartKea(t, o).URL
+	s := &server{Client: newClient(t, kea.Config{URL: url}), url: url}
+	unused := netip.MustParseAddr("10.123.0.100")
+	used := unused.Next()
+	for i, address := range []netip.Addr{unused, used} {
+		lease := fmt.Sprintf(`{"ip-address": "%s", "hw-address": %q, "client-id": "00:0%d"}`, address, mac, i)
+		wantResult(t, "the lease", s.raw(t, "lease4-add", lease), 0)
+	}
+
+	if err := relay.Renew(mac, used, testenv.Patience); !errors.Is(err, testenv.ErrNAK) {
+		t.Errorf("with both leases, the renewal returned %v, want a DHCPNAK", err)
+	}
+	wantResult(t, "the deletion", s.raw(t, "lease4-del", fmt.Sprintf(`{"ip-address": "%s"}`, unused)), 0)
+	if err := relay.Renew(mac, used, testenv.Patience); err != nil {
+		t.Errorf("without the unused lease, the renewal returned %v", err)
 	}
 }

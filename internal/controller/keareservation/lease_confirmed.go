@@ -105,16 +105,24 @@ func twoLeases(first, second kea.Lease, ignoresClientID bool) string {
 	if second.IPAddress.Less(first.IPAddress) { // Renewals must not change the message.
 		first, second = second, first
 	}
-	cause := "it was reinstalled, or its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea, " +
-		"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"
-	if first.IPAddress.Is6() {
-		cause = "it was reinstalled, or its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
-			"configure both with the same DUID and IAID, or wait until the unused lease expires"
-	} else if ignoresClientID {
-		cause = "match-client-id is already false, so wait until the unused lease expires, or delete that lease with lease4-del"
-	}
 	return fmt.Sprintf("the device has two active leases: %s %s and %s %s: %s",
-		first.IPAddress, leaseIdentity(first), second.IPAddress, leaseIdentity(second), cause)
+		first.IPAddress, leaseIdentity(first), second.IPAddress, leaseIdentity(second), twoLeasesRemedy(first, ignoresClientID))
+}
+
+// twoLeasesRemedy returns the cause of a second lease and its remedy.
+func twoLeasesRemedy(l kea.Lease, ignoresClientID bool) string {
+	switch {
+	case l.IPAddress.Is6():
+		return "it was reinstalled, or its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
+			"configure both with the same DUID and IAID, or wait until the unused lease expires"
+	case ignoresClientID:
+		return "match-client-id is already false, so Kea can refuse the device's renewal: delete the unused lease with lease4-del"
+	default:
+		// Without match-client-id, Kea finds either lease by its MAC address (TestRemedyForTwoLeases).
+		return "it was reinstalled, or its firmware and its operating system send different client-ids; " +
+			"first delete the unused lease of each such device with lease4-del, and then set match-client-id: false for the subnet in Kea, " +
+			"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"
+	}
 }
 
 // leaseIdentity describes the identity under which a client holds a lease.

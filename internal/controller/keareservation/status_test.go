@@ -121,7 +121,8 @@ func TestSetStatus(t *testing.T) {
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
 				stands{corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "the device has two active leases: 10.123.0.50 under client-id ff:01 and 10.123.0.51 under client-id 01:02: " +
-					"it was reinstalled, or its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea, " +
+					"it was reinstalled, or its firmware and its operating system send different client-ids; " +
+					"first delete the unused lease of each such device with lease4-del, and then set match-client-id: false for the subnet in Kea, " +
 					"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},

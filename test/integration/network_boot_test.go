@@ -118,6 +118,10 @@ func TestNetworkBootBeforePinning(t *testing.T) {
 	contains(t, "the manifests", imported.stdout, "ipAddress: "+running)
 	contains(t, "the notes", imported.stderr, "skipped: lease "+firmware, "the machine uses its lease of "+running)
 
+	imported = runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL, "--kea-dhcp6-url", fx.kea6.URL)
+	contains(t, "the IPv6 manifests", imported.stdout, running6.String())
+	contains(t, "the IPv6 notes", imported.stderr, "the machine uses its lease of "+running6.String(), "KeaReservation6s: 1")
+
 	fx.awaitSent("lease4-get-page", 2)
 	fx.awaitSent("lease6-get-page", 2)
 	r := fx.created(fx.reservation("vm", params{HWAddress: mac}))

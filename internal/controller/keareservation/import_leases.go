@@ -72,6 +72,8 @@ func (im *importer) leases(now time.Time) []*activeLease {
 	var out []*activeLease
 	var holder *activeLease
 	byDevice := map[deviceOnLink][]*activeLease{}
+	// In DHCPv6, the firmware and the operating system of one interface have different DUIDs.
+	byInterface := map[deviceOnLink][]*activeLease{}
 	for _, l := range all {
 		switch {
 		case holder == nil || holder.IPAddress != l.IPAddress:
@@ -81,12 +83,20 @@ func (im *importer) leases(now time.Time) []*activeLease {
 		default:
 			l.rivalry = fmt.Errorf("%s is newer, and only one of them can be reserved", holder)
 		}
-		byDevice[l.deviceOnLink()] = append(byDevice[l.deviceOnLink()], l)
+		key := l.onLink(l.device)
+		byDevice[key] = append(byDevice[key], l)
+		if l.IPAddress.Is6() && !l.HWAddress.IsZero() {
+			key := l.onLink(l.HWAddress)
+			byInterface[key] = append(byInterface[key], l)
+		}
 		if im.Selects(l.SubnetID, l.server.Prefixes[l.SubnetID]) {
 			out = append(out, l)
 		}
 	}
 	for _, leases := range byDevice {
+		rejectUnused(leases)
+	}
+	for _, leases := range byInterface {
 		rejectUnused(leases)
 	}
 	return out
@@ -100,11 +110,14 @@ type deviceOnLink struct {
 	network string
 }
 
-func (l *activeLease) deviceOnLink() deviceOnLink {
+// onLink returns the key of a device on the link of the lease.
+func (l *activeLease) onLink(device kea.Identifier) deviceOnLink {
 	if network := l.server.Configuration.Outlines[l.SubnetID].SharedNetwork; network != "" {
-		return deviceOnLink{hostKey{device: l.device}, network}
+		return deviceOnLink{hostKey{device: device}, network}
 	}
-	return deviceOnLink{hostKey: l.hostKey}
+	key := l.hostKey
+	key.device = device
+	return deviceOnLink{hostKey: key}
 }
 
 // rejectUnused sets the rivalry of each lease of one device, except for the lease that is known to be in use.

@@ -3,6 +3,7 @@
 package expand
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,18 +15,23 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// vlanOf returns the VLAN ID in an interface's name, or else in its field vlan. It returns 0 if neither has
-// an ID. The name takes precedence because it selects the network.
+// vlanOf returns an interface's VLAN ID, or 0 if it is unknown. A name such as vlan30 takes precedence because
+// it selects the network. The field vlan follows, and then a name such as eth0.30.
 func vlanOf(in *crds.NetworkConfigurationInterface) int {
-	if text, isVLAN := strings.CutPrefix(in.Name, "vlan"); isVLAN {
-		if id, err := strconv.Atoi(text); err == nil && id > 0 {
-			return id
-		}
+	if text, isVLAN := strings.CutPrefix(in.Name, "vlan"); isVLAN && parseVLAN(text) != 0 {
+		return parseVLAN(text)
 	}
-	if id, err := strconv.Atoi(strings.TrimSpace(in.Vlan)); err == nil && id > 0 {
-		return id
+	_, suffix, _ := strings.Cut(in.Name, ".")
+	return cmp.Or(parseVLAN(in.Vlan), parseVLAN(suffix))
+}
+
+// parseVLAN returns 0 if text is not a VLAN ID.
+func parseVLAN(text string) int {
+	id, err := strconv.Atoi(strings.TrimSpace(text))
+	if err != nil || id < 0 {
+		return 0
 	}
-	return 0
+	return id
 }
 
 // isLeftOut reports whether an interface is known to be outside the network that its hardware address

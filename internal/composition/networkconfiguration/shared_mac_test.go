@@ -52,6 +52,7 @@ func TestSharedMAC(t *testing.T) {
 		"UnknownVLAN":       {names: vlans, networks: networks{net20}, want: [2]string{reserved, nothing}, message: oneOfTwo},
 		"NamedNetwork":      {names: vlans, networks: both, networkName: "net20", want: [2]string{reserved, nothing}, message: "remove spec.networkNamespaceName"},
 		"VLANField":         {names: [2]string{"a", "b"}, vlanFields: [2]string{"20", "30"}, networks: both, want: [2]string{reserved, nothing}, message: "b gets no reservation"},
+		"DottedNames":       {names: [2]string{"eth0.20", "eth0.30"}, networks: both, want: [2]string{reserved, nothing}, message: "eth0.30 gets no reservation"},
 		"Untagged":          {names: [2]string{"eth0", "vlan30"}, networks: networks{unnumbered, net30}, shown: 2, want: [2]string{reserved, nothing}, message: "vlan30 gets no reservation"},
 		"Bond":              {names: [2]string{"bond0", "eth0"}, networks: networks{net20}, want: [2]string{reserved, reserved}, message: "Ready reserved in Kea: 2 of 2"},
 		"Bridge":            {names: [2]string{"br0", "vlan20"}, networks: both, want: [2]string{reserved, reserved}, message: "Ready reserved in Kea: 2 of 2"},

@@ -314,7 +314,7 @@ SEED ?= 0
 chaos: TIME ?= 10m
 chaos: servers ## Inject random faults for TIME=10m with SEED=n; HISTORY=file replays a run.
 	@mkdir -p '$(OUTPUT)'
-	CGO_ENABLED=1 go test -race -count=1 -timeout 24h ./test/chaos -run '^TestChaos$$' -v -artifacts -outputdir='$(abspath $(OUTPUT))' $(if $(HISTORY),-history='$(abspath $(HISTORY))',-time='$(TIME)' -seed='$(SEED)' -shrink=10m)
+	CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 24h ./test/chaos -run '^TestChaos$$' -v -artifacts -outputdir='$(abspath $(OUTPUT))' $(if $(HISTORY),-history='$(abspath $(HISTORY))',-time='$(TIME)' -seed='$(SEED)' -shrink=10m)
 
 FLEET ?= 5000
 

@@ -97,7 +97,7 @@ func persisted(saved bool) xpv2.Condition {
 		return c
 	}
 	c.Status, c.Reason = corev1.ConditionFalse, v1alpha1.ReasonOnlyInMemory
-	return c.WithMessage("the subnet or its latest change is only in Kea's memory; the provider restores it after Kea restarts")
+	return c.WithMessage("the subnet or its latest change may be only in Kea's memory; the provider restores it after Kea restarts")
 }
 
 // setWarnings sets or removes the Warning condition.

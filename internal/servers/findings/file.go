@@ -12,7 +12,8 @@ import "github.com/vitistack/provider-kea/internal/kea"
 func ReservationsReturn(f kea.Family) string {
 	return "if Kea's configuration file contains adopted reservations, each restart or reload brings them back, " +
 		"even after their resources are deleted, and they can displace newer reservations: " +
-		"after the adoption, remove them from the file and reload Kea, or " + saveTheFile(f)
+		saveTheFile(f) + ", or remove them from the file after the adoption, " +
+		"so that only the provider restores them after a restart"
 }
 
 // SubnetsReturn warns that Kea's configuration file will bring back adopted subnets.

@@ -206,7 +206,7 @@ func TestAddWithoutReading(t *testing.T) {
 		},
 		"Taken": {
 			reason: "An address that another host has is not reserved twice.", put: "02:00:00:01:00:09 10.64.0.50", want: mac,
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"TakenNotUnique": {
@@ -228,17 +228,17 @@ func TestAddWithoutReading(t *testing.T) {
 		},
 		"Global": {
 			reason: "The provider detects a conflict with a global reservation, which Kea does not check.", config: "global=true", put: "02:00:00:01:00:09 10.64.0.50 subnet=0", want: mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50 in subnet 0"},
 		},
 		"OtherStore": {
 			reason: "The provider detects a conflict in the server's other store, which Kea does not check.", config: "database", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Pair": {
 			reason: "A conflict on one server prevents the add on both servers.", config: "servers=2", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state:    "AddressConflict: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 	}

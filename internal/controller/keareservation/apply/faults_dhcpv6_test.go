@@ -62,7 +62,7 @@ const conflict51 = ": 10.64.0.51 is reserved for " + mac3 + ": REMEDY"
 var conflictRemedies = map[kea.OperationTarget]string{
 	kea.TargetDatabase: "choose another address in spec.forProvider.ipAddresses, or remove that reservation",
 	kea.TargetMemory: "that reservation has no owner, and probably comes from Kea's configuration file: " +
-		"if it is obsolete, remove it from the file and reload Kea; otherwise, choose another address in spec.forProvider.ipAddresses",
+		"if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another address in spec.forProvider.ipAddresses",
 }
 
 // dhcpv6Scripts cover the behavior that only kea-dhcp6 has.

@@ -15,7 +15,7 @@ func TestDecideConflict(t *testing.T) {
 	const (
 		choose   = ": choose another spec.forProvider.ipAddress, or remove that reservation"
 		fromFile = ": that reservation has no owner, and probably comes from Kea's configuration file: " +
-			"if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress"
+			"if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress"
 		swap = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
 			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
 	)

@@ -102,7 +102,7 @@ func TestDecideTakeover(t *testing.T) {
 		"TombstoneUnmarked": {
 			reason: "A lost unmarked reservation with a different address is not restored while the desired address is in conflict.",
 			views:  []decide.View{view("memory@kea1", lost(host(ip(51))), observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}))}, desired: in(ip(50)),
-			want: blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and reload Kea; otherwise, choose another spec.forProvider.ipAddress"),
+			want: blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress"),
 		},
 	})
 }

@@ -65,5 +65,5 @@ func (s *situation) orphanRemedy(server serverViews, r *kea.Reservation) string 
 // fileRemedy returns the remedy for an address that an unmarked reservation in Kea's memory has.
 func (s *situation) fileRemedy() string {
 	return "that reservation has no owner, and probably comes from Kea's configuration file: " +
-		"if it is obsolete, remove it from the file and reload Kea; otherwise, choose " + s.desired.names().AnotherAddress
+		"if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose " + s.desired.names().AnotherAddress
 }

@@ -109,7 +109,8 @@ func TestReservation6InMemory(t *testing.T) {
 		fx.loseRace(proxy, kea.TargetMemory, "reservation-add", hw, host6(macOf(103), ip6("31")))
 		r := fx.reservation6("refused", hw, ip6("30"), ip6("31"))
 		fx.create(r)
-		fx.await(r, notReady(v1alpha1.ReasonAddressConflict, ip6("31")+" is reserved for "+macOf(103)+": choose another address in spec.forProvider.ipAddresses")...)
+		fx.await(r, notReady(v1alpha1.ReasonAddressConflict, ip6("31")+" is reserved for "+macOf(103)+": that reservation has no owner")...)
+		fx.await(r, notReady(v1alpha1.ReasonAddressConflict, "choose another address in spec.forProvider.ipAddresses")...)
 		equal(t, "the refused host exists", fx.observed(hw) != nil, false)
 		fx.awaitAddresses(kea.TargetMemory, macOf(103), ip6("31"))
 

@@ -69,14 +69,13 @@ func SortByUse(leases []Lease, c *Configuration, ipv4 ...Lease) (certain bool) {
 	})
 
 	newest := leases[0]
-	// Once match-client-id is false, Kea stores no client-id, so a lease that still has one is a leftover.
-	if newest.IPAddress.Is4() && newest.ClientID == "" && c.ignoresClientID(newest.SubnetID) {
-		return true
-	}
-
 	candidates := prefer(leases, func(l Lease) bool {
 		return !c.leaseCache(l.SubnetID).latestUse(l).Before(newest.CLTT)
 	})
+	// Once match-client-id is false, Kea stores no client-id, so a lease that still has one is a leftover.
+	if newest.ClientID == "" && c.ignoresClientID(newest.SubnetID) {
+		candidates = prefer(candidates, func(l Lease) bool { return l.ClientID == "" })
+	}
 	candidates = prefer(candidates, func(l Lease) bool {
 		return l.isOfOperatingSystem() || slices.ContainsFunc(ipv4, l.IsNamedBy)
 	})

@@ -64,6 +64,10 @@ func TestSortByUse(t *testing.T) {
 			leases:    []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", "", 1)},
 			ignoresID: true, want: "10.0.0.101",
 		},
+		"NoClientIDs": {
+			leases:    []kea.Lease{lease("10.0.0.100", "", 0), lease("10.0.0.101", "", 1)},
+			ignoresID: true, want: "10.0.0.101", guess: true,
+		},
 		"CacheDisabled": {
 			leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 1)},
 			cache:  kea.LeaseCache{Threshold: new(0.0)}, want: "10.0.0.101",

@@ -186,25 +186,19 @@ func (m *bootedMachine) checkReboot(firmware, system netip.Addr) error {
 	return nil
 }
 
-// watchBooted lists the NetworkConfigurations four times a second until ctx ends, and returns an error
-// for the first booted machine that published another address than its operating system's.
-func (fx *fixture) watchBooted(ctx context.Context) (first error) {
-	tick := time.NewTicker(250 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return first
-		case <-tick.C:
-		}
+// watchBooted lists the NetworkConfigurations until ctx ends, and returns an error for the first booted
+// machine that published another address than its operating system's.
+func (fx *fixture) watchBooted(ctx context.Context) error {
+	return firstViolation(ctx, func() (first error) {
 		all := &vitistack.NetworkConfigurationList{}
-		if fx.client.List(ctx, all) != nil {
-			continue // The API server may be unavailable.
+		// The API server may be unavailable.
+		if fx.client.List(ctx, all) == nil {
+			for i := range all.Items {
+				first = cmp.Or(first, checkPublished(&all.Items[i]))
+			}
 		}
-		for i := range all.Items {
-			first = cmp.Or(first, checkPublished(&all.Items[i]))
-		}
-	}
+		return first
+	})
 }
 
 func checkPublished(nc *vitistack.NetworkConfiguration) error {

@@ -3,7 +3,6 @@
 package chaos
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -170,23 +169,17 @@ func (fx *fixture) clearRanges() error {
 	return err
 }
 
-// watchRanges lists the KeaReservations of the ranges four times a second until ctx ends, and
-// returns the first violation. Users may act on a wrong address even if it is corrected later.
-func (fx *fixture) watchRanges(ctx context.Context) (first error) {
-	tick := time.NewTicker(250 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return first
-		case <-tick.C:
-		}
+// watchRanges lists the KeaReservations of the ranges until ctx ends, and returns the first violation.
+// Users may act on a wrong address even if it is corrected later.
+func (fx *fixture) watchRanges(ctx context.Context) error {
+	return firstViolation(ctx, func() error {
 		all := &v1alpha1.KeaReservationList{}
-		if fx.client.List(ctx, all, client.InNamespace(rangeNamespace)) != nil {
-			continue // The API server may be unavailable.
+		// The API server may be unavailable.
+		if fx.client.List(ctx, all, client.InNamespace(rangeNamespace)) == nil {
+			return fx.ledger.record(all.Items)
 		}
-		first = cmp.Or(first, fx.ledger.record(all.Items))
-	}
+		return nil
+	})
 }
 
 // record adds the addresses in one list of KeaReservations to the ledger, and returns an error if an

@@ -236,7 +236,8 @@ func (d *division) lookUp(r kea.Pool) []share {
 // filled assigns the ranges that belong to no peer. It updates surplus, the number of addresses by
 // which the first peer is ahead of the second.
 func (d *division) filled(shares []share, surplus *big.Int) (out []share) {
-	first, second := d.classes[0], d.classes[1]
+	first := d.classes[0]
+	second := d.classes[1]
 	for i, s := range shares {
 		if s.class != "" {
 			out = append(out, s)

@@ -22,7 +22,9 @@ var (
 
 // TestComments checks that the doc links, the names from other internal packages and the files in comments exist.
 func TestComments(t *testing.T) {
-	sources, packages, exists := map[string]*ast.File{}, map[string]bool{}, map[string]bool{}
+	sources := map[string]*ast.File{}
+	packages := map[string]bool{}
+	exists := map[string]bool{}
 	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".go" {
 			return err
@@ -31,7 +33,9 @@ func TestComments(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		sources[path], packages[f.Name.Name], exists[entry.Name()] = f, true, true
+		sources[path] = f
+		packages[f.Name.Name] = true
+		exists[entry.Name()] = true
 		for _, name := range declaredIn(f) {
 			exists[f.Name.Name+"."+name] = true
 		}

@@ -45,7 +45,8 @@ func TestAdmissionPolicyExample(t *testing.T) {
 	try := func(ctx context.Context, namespace, config, verb, object string) error {
 		kind := v1alpha1.KeaSubnetKind
 		if verb == use {
-			kind, object = v1alpha1.KeaReservationKind, object+", hwAddress: '00:02:12:34:56:78'"
+			kind = v1alpha1.KeaReservationKind
+			object = object + ", hwAddress: '00:02:12:34:56:78'"
 		}
 		u := fromYAML(t, kind, "{providerConfigRef: {kind: ClusterProviderConfig, name: "+config+"}, forProvider: {"+object+"}}")
 		u.SetNamespace(namespace)

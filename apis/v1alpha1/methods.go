@@ -288,7 +288,8 @@ func (p *ProviderConfig) GetServers() []ServerStatus { return p.Status.Servers }
 
 // SetServers sets status.servers and status.serving.
 func (p *ProviderConfig) SetServers(s []ServerStatus, serving string) {
-	p.Status.Servers, p.Status.Serving = s, serving
+	p.Status.Servers = s
+	p.Status.Serving = serving
 }
 
 // GetUsers of this ProviderConfig.
@@ -331,7 +332,8 @@ func (p *ClusterProviderConfig) GetServers() []ServerStatus { return p.Status.Se
 
 // SetServers sets status.servers and status.serving.
 func (p *ClusterProviderConfig) SetServers(s []ServerStatus, serving string) {
-	p.Status.Servers, p.Status.Serving = s, serving
+	p.Status.Servers = s
+	p.Status.Serving = serving
 }
 
 // GetUsers of this ClusterProviderConfig.

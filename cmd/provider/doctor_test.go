@@ -48,7 +48,9 @@ func runCommand(t *testing.T, status int, arguments ...string) (stdout, stderr s
 	}
 	var out, notes strings.Builder
 	cmd := exec.Command(program, "-test.run=^TestCommandProcess$")
-	cmd.Dir, cmd.Stdout, cmd.Stderr = t.TempDir(), &out, &notes
+	cmd.Dir = t.TempDir()
+	cmd.Stdout = &out
+	cmd.Stderr = &notes
 	cmd.Env = []string{"HOME=" + cmd.Dir, commandArguments + "=" + strings.Join(arguments, "\n")}
 	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
 		t.Fatalf("%q: want exit status %d, got %v\n%s%s", arguments, status, err, &out, &notes)
@@ -198,7 +200,8 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 	t.Parallel()
 	subnet := func(extra object, hosts ...object) []testenv.Subnet {
 		s := testenv.DefaultSubnet()
-		s.Extra, s.Reservations = extra, hosts
+		s.Extra = extra
+		s.Reservations = hosts
 		return []testenv.Subnet{s}
 	}
 	options := func(name, data string) object { return object{"option-data": []object{{"name": name, "data": data}}} }
@@ -239,9 +242,11 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := startServing(t, testenv.KeaOptions{Subnets: tc.subnets, Extra: tc.global})
-			status, errors := 0, ""
+			status := 0
+			errors := ""
 			if tc.severity == findings.Error {
-				status, errors = 1, tc.code
+				status = 1
+				errors = tc.code
 			}
 			expectFinding(t, doctorFinds(t, status, errors, "--kea-url", server.URL)[tc.code], tc.severity, tc.text)
 		})

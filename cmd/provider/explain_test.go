@@ -87,7 +87,8 @@ func TestExplainDHCPv6(t *testing.T) {
 	t.Parallel()
 	subnet := testenv.DefaultSubnet6()
 	subnet.Reservations = []object{{"duid": relay6.LinkLayerDUID(explained), "ip-addresses": []string{"2001:db8:123::10"}}}
-	dhcp4, dhcp6 := startServing(t, testenv.KeaOptions{}), startServing(t, testenv.KeaOptions{DHCPv6: true, SocketOnly: true, Hooks: []string{}, Subnets: []testenv.Subnet{subnet}})
+	dhcp4 := startServing(t, testenv.KeaOptions{})
+	dhcp6 := startServing(t, testenv.KeaOptions{DHCPv6: true, SocketOnly: true, Hooks: []string{}, Subnets: []testenv.Subnet{subnet}})
 	got := explainJSON(t, explained, "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL).Devices
 	if len(got) != 1 || got[0].Daemon != "dhcp6" || got[0].Answers[0].Offers[0].Address.String() != "2001:db8:123::10" {
 		t.Errorf("want the reserved IPv6 address, got %+v", got)
@@ -105,7 +106,8 @@ func TestExplainAgreesWithKea(t *testing.T) {
 	}
 	// DetectSilence needs the answers in the order of the requests.
 	o := testenv.KeaOptions{Subnets: []testenv.Subnet{subnet}, Extra: object{"multi-threading": object{"enable-multi-threading": false}}}
-	relay, link := testenv.NewRelay(t, 1), netip.MustParseAddr("10.123.0.1")
+	relay := testenv.NewRelay(t, 1)
+	link := netip.MustParseAddr("10.123.0.1")
 	relay.Configure(0, &o)
 	relay.DetectSilence(link)
 	server := testenv.StartKea(t, o)
@@ -164,7 +166,8 @@ func TestExplainLinksDUID(t *testing.T) {
 	const duid = "00:02:00:00:ab:11:67:01"
 	subnet := testenv.DefaultSubnet6()
 	subnet.Reservations = []object{{"duid": duid, "ip-addresses": []string{"2001:db8:123::10"}}}
-	dhcp4, dhcp6 := startServing(t, testenv.KeaOptions{}), startServing(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}})
+	dhcp4 := startServing(t, testenv.KeaOptions{})
+	dhcp6 := startServing(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}})
 	send(t, dhcp4, "lease4-add", object{"ip-address": "10.123.0.50", "hw-address": explained, "client-id": "ff:00:00:00:01:" + duid})
 	got := explainJSON(t, explained, "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL).Devices
 	if len(got) != 2 || got[1].Answers[0].Offers[0].Address.String() != "2001:db8:123::10" {

@@ -73,7 +73,8 @@ func TestNewKind(t *testing.T) {
 	}
 	command := func(arguments string) *exec.Cmd {
 		cmd := exec.CommandContext(t.Context(), program, "-test.run=^TestToyProcess$")
-		cmd.Dir, cmd.Env = dir, append([]string{toyArguments + "=" + arguments}, environment...)
+		cmd.Dir = dir
+		cmd.Env = append([]string{toyArguments + "=" + arguments}, environment...)
 		testenv.DieWithParent(cmd)
 		return cmd
 	}
@@ -109,7 +110,10 @@ func TestNewKind(t *testing.T) {
 	if err := provider.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _, _ = provider.Process.Kill(), provider.Wait() }()
+	defer func() {
+		_ = provider.Process.Kill()
+		_ = provider.Wait()
+	}()
 	toy := &KeaToy{}
 	if err := yaml.Unmarshal([]byte(manifest), toy); err != nil {
 		t.Fatal(err)

@@ -26,7 +26,8 @@ func (c counting) MarshalLogObject(e zapcore.ObjectEncoder) error {
 // TestFieldsAreEncodedWhenLogged checks that a logger encodes its fields only when it writes a
 // line, and that the line contains them.
 func TestFieldsAreEncodedWhenLogged(t *testing.T) {
-	out, times := &bytes.Buffer{}, 0
+	out := &bytes.Buffer{}
+	times := 0
 	log := newLogger(out, zapcore.InfoLevel)
 	of := log.WithName("provider-kea").WithValues("object", counting{&times}).WithValues("reconcileID", "17")
 	of.V(1).Info("a detail")

@@ -32,7 +32,9 @@ func TestManifests(t *testing.T) {
 			file:   "cluster/standalone/deployment.yaml",
 			unlike: func(s *corev1.PodSpec) {
 				c := &s.Containers[0]
-				s.ServiceAccountName, c.Name, c.Image = "", "package-runtime", ""
+				s.ServiceAccountName = ""
+				c.Name = "package-runtime"
+				c.Image = ""
 				c.Ports = slices.DeleteFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.Name == "metrics" })
 				c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == "POD_NAMESPACE" })
 			},
@@ -42,7 +44,9 @@ func TestManifests(t *testing.T) {
 			file:   "examples/deploymentruntimeconfig-changelogs.yaml",
 			unlike: func(s *corev1.PodSpec) {
 				c := &s.Containers[0]
-				s.SecurityContext.RunAsUser, s.Volumes, s.Containers = nil, nil, s.Containers[:1]
+				s.SecurityContext.RunAsUser = nil
+				s.Volumes = nil
+				s.Containers = s.Containers[:1]
 				c.VolumeMounts = nil
 				c.Args = slices.DeleteFunc(c.Args, func(a string) bool { return a == "--enable-changelogs" })
 			},

@@ -26,9 +26,11 @@ func TestReleaseWhenQuiet(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), quietInterval*3/2)
 				defer cancel()
-				usage, released := heapUsage{}, false
+				usage := heapUsage{}
+				released := false
 				read := func() (now heapUsage) {
-					now, usage = usage, tc.after
+					now = usage
+					usage = tc.after
 					return now
 				}
 				releaseWhenQuiet(ctx, read, func() { released = true })

@@ -45,7 +45,8 @@ func startRecordingProxy(t *testing.T, k *testenv.Kea, forbidden string) *record
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, forward := &recordingProxy{}, httputil.NewSingleHostReverseProxy(backend)
+	p := &recordingProxy{}
+	forward := httputil.NewSingleHostReverseProxy(backend)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		var request struct{ Command string }
@@ -139,7 +140,8 @@ func testCommandsSendNoWrites(t *testing.T, plane *testenv.ControlPlane) {
 			if err := kube.Create(t.Context(), config); err != nil {
 				t.Fatal(err)
 			}
-			direct, stored := " --kea-url "+proxy.url+" --kea-dhcp6-url "+proxy6.url, " --kubeconfig kubeconfig --provider-config ClusterProviderConfig/"+name
+			direct := " --kea-url " + proxy.url + " --kea-dhcp6-url " + proxy6.url
+			stored := " --kubeconfig kubeconfig --provider-config ClusterProviderConfig/" + name
 			for _, args := range []string{
 				"orphans" + stored, "orphans --subnets" + stored,
 				"doctor" + direct, "doctor" + stored,
@@ -148,11 +150,14 @@ func testCommandsSendNoWrites(t *testing.T, plane *testenv.ControlPlane) {
 				"import" + direct, "import --manage --include-managed -o json" + stored,
 			} {
 				cmd := exec.Command(program, strings.Fields(args)...)
-				cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}
+				cmd.Dir = dir
+				cmd.Env = []string{"HOME=" + dir}
 				var stdout, stderr strings.Builder
-				cmd.Stdout, cmd.Stderr = &stdout, &stderr
+				cmd.Stdout = &stdout
+				cmd.Stderr = &stderr
 				err := cmd.Run()
-				sent, out := append(proxy.take(), proxy6.take()...), stdout.String()+stderr.String()
+				sent := append(proxy.take(), proxy6.take()...)
+				out := stdout.String() + stderr.String()
 				// The exit status depends on the findings, but a command that fails prints no results.
 				if err != nil && stdout.Len() == 0 || !slices.Contains(sent, "lease4-get-page") || !slices.Contains(sent, "lease6-get-page") {
 					t.Errorf("provider %s did not read both servers: %v after the commands %v:\n%s", args, err, sent, out)
@@ -168,7 +173,8 @@ func testCommandsSendNoWrites(t *testing.T, plane *testenv.ControlPlane) {
 
 			kea6.Stop()
 			cmd := exec.Command(program, strings.Fields("orphans"+stored)...)
-			cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}
+			cmd.Dir = dir
+			cmd.Env = []string{"HOME=" + dir}
 			if out, err := cmd.CombinedOutput(); err == nil || !bytes.Contains(out, []byte("kea-dhcp6")) || bytes.Contains(out, []byte("No orphans")) {
 				t.Errorf("provider orphans did not report the stopped kea-dhcp6: %v:\n%s", err, out)
 			}

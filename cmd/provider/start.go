@@ -201,7 +201,9 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 		return err
 	}
 	usage := users.NewTracker(g.Lacks)
-	o.Families, o.Shard, o.Usage = families, shard, usage
+	o.Families = families
+	o.Shard = shard
+	o.Usage = usage
 	providerconfig.Setup(ctx, mgr, g, log, families, shard, network, usage)
 	providerconfig.SetupOldUsages(mgr, g)
 	if err := providerconfig.SetupDefault(mgr, g, log, shard, c.settings); err != nil {

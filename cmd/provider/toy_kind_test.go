@@ -141,7 +141,9 @@ func (k toyKind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Res
 	if err != nil {
 		return nil, err
 	}
-	set, server, device := scope.Servers, scope.Servers.All()[0], k.Describe(r).Device
+	set := scope.Servers
+	server := scope.Servers.All()[0]
+	device := k.Describe(r).Device
 	return managed.TypedExternalClientFns[lifecycle.Resource]{
 		ObserveFn: func(ctx context.Context, r lifecycle.Resource) (managed.ExternalObservation, error) {
 			_, err := server.Client().Reservation(ctx, kea.TargetMemory, 1, device)

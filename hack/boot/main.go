@@ -72,7 +72,8 @@ func run(args []string) error {
 
 // relay forwards a message from a client in the subnet, and returns Kea's response of the wanted type.
 func relay(conn net.Conn, m *dhcpv4.DHCPv4, subnet netip.Prefix, want dhcpv4.MessageType) (*dhcpv4.DHCPv4, error) {
-	m.GatewayIPAddr, m.HopCount = net.IPv4(127, 0, 0, 1), 1
+	m.GatewayIPAddr = net.IPv4(127, 0, 0, 1)
+	m.HopCount = 1
 	m.UpdateOption(dhcpv4.OptRelayAgentInfo(
 		dhcpv4.OptGeneric(dhcpv4.LinkSelectionSubOption, subnet.Addr().AsSlice()), // RFC 3527
 		// Kea then responds to the source port. RFC 8357 defines no value, but Kea 3.0.3 requires two bytes.

@@ -66,7 +66,8 @@ func (s *source) fields(subject string) table {
 	if !isIPv6 {
 		return rows
 	}
-	ipv4, out := s.allFields(ipv4Kind, path), rows[:1:1]
+	ipv4 := s.allFields(ipv4Kind, path)
+	out := rows[:1:1]
 	var same []string
 	for _, row := range rows[1:] {
 		if slices.ContainsFunc(ipv4, func(other []string) bool { return slices.Equal(row, other) }) {
@@ -138,7 +139,8 @@ func (w *fieldWalker) add(path string, field schema, required string) {
 		return // Conditions have their own page.
 	}
 	if field.Items != nil {
-		path, field = path+"[]", *field.Items
+		path = path + "[]"
+		field = *field.Items
 	}
 	if len(field.Properties) == 0 {
 		return

@@ -175,7 +175,8 @@ func (s *source) metrics(prefix string) table {
 			literal, ok := arg.(*ast.CompositeLit)
 			if !ok {
 				if f, ok := call.Fun.(*ast.SelectorExpr); ok && f.Sel.Name == "NewDesc" && i == 1 {
-					name, help = s.stringOf(call.Args[0]), s.stringOf(arg)
+					name = s.stringOf(call.Args[0])
+					help = s.stringOf(arg)
 				}
 				continue
 			}

@@ -29,9 +29,11 @@ func writeArchive(ctx context.Context, tree, goos, program, archive string) erro
 	if err := errors.Join(err, licenseErr); err != nil {
 		return err
 	}
-	name, pack := "provider-kea", packTar
+	name := "provider-kea"
+	pack := packTar
 	if goos == "windows" {
-		name, pack = name+".exe", packZip
+		name = name + ".exe"
+		pack = packZip
 	}
 	var out bytes.Buffer
 	if err := pack(&out, append(texts, archivedFile{name, 0o755, code})); err != nil {

@@ -15,7 +15,9 @@ import (
 func TestArchives(t *testing.T) {
 	dir := t.TempDir()
 	const script = "#!/bin/sh\necho runs\n"
-	program, tarball, zipped := filepath.Join(dir, "program"), filepath.Join(dir, "a.tar.gz"), filepath.Join(dir, "a.zip")
+	program := filepath.Join(dir, "program")
+	tarball := filepath.Join(dir, "a.tar.gz")
+	zipped := filepath.Join(dir, "a.zip")
 	if err := os.WriteFile(program, []byte(script), 0o600); err != nil {
 		t.Fatal(err)
 	}

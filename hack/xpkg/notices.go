@@ -31,16 +31,21 @@ var licenseFile = regexp.MustCompile(`(?i)^((UN)?LICEN[CS]E|COPYING|NOTICE|PATEN
 func notices(ctx context.Context, tree, goos string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "go", "list", "-deps", "-f",
 		`{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{$.ImportPath}} {{.Dir}}{{end}}{{end}}`, "./cmd/provider")
-	cmd.Dir, cmd.Env, cmd.Stderr = tree, append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "GOFLAGS=", "CGO_ENABLED=0"), os.Stderr
+	cmd.Dir = tree
+	cmd.Env = append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "GOFLAGS=", "CGO_ENABLED=0")
+	cmd.Stderr = os.Stderr
 	packages, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the linked modules: %w", err)
 	}
 	out := bytes.NewBufferString("provider-kea contains the following modules, and the Go standard library, which has the license of golang.org/x/sys.\n")
-	read, licensed := map[string]bool{}, map[string]bool{}
+	read := map[string]bool{}
+	licensed := map[string]bool{}
 	for line := range strings.Lines(string(packages)) {
 		fields := strings.SplitN(strings.TrimSpace(line), " ", 4)
-		module, version, root := fields[0], fields[1], fields[3]
+		module := fields[0]
+		version := fields[1]
+		root := fields[3]
 		for dir := path.Clean("." + strings.TrimPrefix(fields[2], module)); !read[module+" "+dir]; dir = path.Dir(dir) {
 			read[module+" "+dir] = true
 			entries, err := os.ReadDir(filepath.Join(root, dir))

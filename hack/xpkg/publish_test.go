@@ -41,7 +41,8 @@ func TestPublish(t *testing.T) {
 	if *tools == "" {
 		t.Skip("this test takes minutes: run make test-publish")
 	}
-	github, other := startRegistry(t, "actor:token"), startRegistry(t, `robot:a"b $c`)
+	github := startRegistry(t, "actor:token")
+	other := startRegistry(t, `robot:a"b $c`)
 	env := slices.Concat(os.Environ(), []string{
 		"PATH=" + *tools + ":" + os.Getenv("PATH"), "KREW_ROOT=" + t.TempDir(), "KREW_NO_UPGRADE_CHECK=1", "MAKEFLAGS=",
 		"ARCHS=" + runtime.GOARCH, "PLATFORMS=" + runtime.GOOS + "-" + runtime.GOARCH, "VERSION=v1.2.3", "REPOSITORY_URL=https://git.example.com/Fork/kea",
@@ -66,7 +67,8 @@ func TestPublish(t *testing.T) {
 		},
 	} {
 		cmd := exec.CommandContext(t.Context(), "bash", "-ec", step.line)
-		cmd.Dir, cmd.Env = "../..", env
+		cmd.Dir = "../.."
+		cmd.Env = env
 		if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), step.want) {
 			t.Errorf("%s: want %q, got %v:\n%s", step.line, step.want, err, out)
 		}

@@ -50,7 +50,8 @@ func runtimeImage(p v1.Platform, program []byte, licenses []archivedFile, labels
 		return nil, fmt.Errorf("cannot read the image's configuration: %w", err)
 	}
 	cfg = cfg.DeepCopy()
-	cfg.OS, cfg.Architecture = p.OS, p.Architecture
+	cfg.OS = p.OS
+	cfg.Architecture = p.Architecture
 	cfg.Config = v1.Config{User: nobody, Entrypoint: []string{"/" + programPath}, WorkingDir: "/", Labels: labels}
 	img, err = mutate.ConfigFile(img, cfg)
 	if err != nil {

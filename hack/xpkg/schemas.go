@@ -44,7 +44,8 @@ func writeSchemas(tree, folder string) error {
 // strict makes a schema reject unknown fields and accept missing fields with a default, as kubectl apply does.
 func strict(s extv1.JSONSchemaProps) extv1.JSONSchemaProps {
 	for name, property := range s.Properties {
-		s.Properties[name], s.AdditionalProperties = strict(property), &extv1.JSONSchemaPropsOrBool{}
+		s.Properties[name] = strict(property)
+		s.AdditionalProperties = &extv1.JSONSchemaPropsOrBool{}
 	}
 	s.Required = slices.DeleteFunc(s.Required, func(name string) bool { return s.Properties[name].Default != nil })
 	if s.Items != nil {

@@ -170,7 +170,8 @@ func checkLayers(t *testing.T, img v1.Image) {
 		t.Errorf("annotations: -want, +got:\n%s", diff)
 	}
 
-	content, modes := map[string][]byte{}, map[string]int64{}
+	content := map[string][]byte{}
+	modes := map[string]int64{}
 	r := tar.NewReader(mutate.Extract(img))
 	for {
 		h, err := r.Next()

@@ -111,14 +111,17 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	}
 	spec := v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.example.com:8000"}}}
 	reservation := &v1alpha1.KeaReservation{ObjectMeta: meta("a", managed.FinalizerName, others)}
-	reservation.Spec.ForProvider.Subnet, reservation.Spec.ForProvider.HWAddress = "10.123.0.0/24", "00:02:12:34:56:78"
+	reservation.Spec.ForProvider.Subnet = "10.123.0.0/24"
+	reservation.Spec.ForProvider.HWAddress = "00:02:12:34:56:78"
 	config := &v1alpha1.ProviderConfig{ObjectMeta: meta("a", others, providerconfig.InUseFinalizer), Spec: spec}
 	cluster := &v1alpha1.ClusterProviderConfig{ObjectMeta: meta("a", providerconfig.InUseFinalizer, others)}
-	cluster.Namespace, cluster.Spec.ProviderConfigSpec = "", spec
+	cluster.Namespace = ""
+	cluster.Spec.ProviderConfigSpec = spec
 	subnet := &v1alpha1.KeaSubnet{ObjectMeta: meta("a", managed.FinalizerName, others)}
 	subnet.Spec.ForProvider.Subnet = "10.64.3.0/24"
 	reservation6 := &v1alpha1.KeaReservation6{ObjectMeta: meta("a", managed.FinalizerName, others)}
-	reservation6.Spec.ForProvider.Subnet, reservation6.Spec.ForProvider.HWAddress = "2001:db8:123::/64", "00:02:12:34:56:78"
+	reservation6.Spec.ForProvider.Subnet = "2001:db8:123::/64"
+	reservation6.Spec.ForProvider.HWAddress = "00:02:12:34:56:78"
 	objects := []client.Object{reservation, reservation6, subnet, config, cluster}
 	pod := &corev1.Pod{ObjectMeta: meta("provider-kea"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "provider", Image: "provider-kea"}}}}
 	pod.Labels = map[string]string{"app.kubernetes.io/name": "provider-kea"}
@@ -127,7 +130,8 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 		Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: *pod.Spec.DeepCopy()},
 	}}
-	deployment.Finalizers, deployment.Spec.Replicas = []string{others}, new(int32(0))
+	deployment.Finalizers = []string{others}
+	deployment.Spec.Replicas = new(int32(0))
 	for _, o := range append([]client.Object{deployment, pod, lease}, objects...) {
 		testenv.Eventually(t, "an object to be created", func(ctx context.Context) error { return c.Create(ctx, o) }) // Retry until the new CRDs are served.
 	}

@@ -50,7 +50,10 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	if err != nil {
 		return err
 	}
-	options.Kinds, options.SelfContained, options.IncludeManaged, options.Leases = kinds, c.SelfContained, c.IncludeManaged, c.Leases
+	options.Kinds = kinds
+	options.SelfContained = c.SelfContained
+	options.IncludeManaged = c.IncludeManaged
+	options.Leases = c.Leases
 	if target.DHCP6 == nil && slices.ContainsFunc(options.Subnets, func(ref kea.SubnetRef) bool { return ref.Prefix.Addr().Is6() }) {
 		return errors.New("cannot use an IPv6 prefix in --subnet without a kea-dhcp6 server: add --kea-dhcp6-url URL, or use a provider configuration with spec.dhcp6")
 	}
@@ -70,7 +73,8 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 			return err
 		}
 		defer set.Close()
-		sets, serverCount = append(sets, set), serverCount+len(set.All())
+		sets = append(sets, set)
+		serverCount = serverCount + len(set.All())
 	}
 	progress := newProgressLine()
 	progress.show("Checking the subnets and reservations")

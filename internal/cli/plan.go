@@ -34,9 +34,11 @@ type PlanCommand struct {
 
 // Run prints the plan.
 func (c *PlanCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
-	use, makePlan := clusterIfNamed, c.planFiles
+	use := clusterIfNamed
+	makePlan := c.planFiles
 	if len(c.Filename) == 0 {
-		use, makePlan = clusterAlways, c.planCluster
+		use = clusterAlways
+		makePlan = c.planCluster
 		if c.Recursive {
 			return errors.New("cannot use -R without -f: add -f DIR")
 		}

@@ -121,7 +121,9 @@ func resolveUnstored(ctx context.Context, t *connection.CommandTarget, withClust
 func nameFlagsInHints(t *connection.CommandTarget) {
 	for i := range t.Servers.Servers {
 		c := &t.Servers.Servers[i].Kea
-		c.TLSNames.CA, c.TLSNames.ServerName, c.TLSNames.ClientCertificate = "--ca-file", "--tls-server-name", "--cert-file and --key-file"
+		c.TLSNames.CA = "--ca-file"
+		c.TLSNames.ServerName = "--tls-server-name"
+		c.TLSNames.ClientCertificate = "--cert-file and --key-file"
 		switch {
 		case c.Username == "":
 			c.LoginHint = "no login was sent: add --username, and add --password-file or set KEA_BASIC_AUTH_PASSWORD"

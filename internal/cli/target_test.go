@@ -70,7 +70,8 @@ func TestTarget(t *testing.T) {
 }
 
 func TestTargetErrors(t *testing.T) {
-	plain, secure := []string{"http://a:8000"}, []string{"https://a:8000"}
+	plain := []string{"http://a:8000"}
+	secure := []string{"https://a:8000"}
 	for name, tc := range map[string]struct {
 		flags     targetFlags
 		env, want string
@@ -133,7 +134,9 @@ func TestTargetTLS(t *testing.T) {
 		"Name":       {targetFlags{CAFile: file, TLSServerName: "kea.invalid"}, "--tls-server-name"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tc.flags.KeaURL, tc.flags.CertFile, tc.flags.KeyFile = []string{server.URL}, file, file
+			tc.flags.KeaURL = []string{server.URL}
+			tc.flags.CertFile = file
+			tc.flags.KeyFile = file
 			target, err := resolveWith(t, tc.flags, "")
 			if err != nil {
 				t.Fatal(err)

@@ -44,7 +44,9 @@ func selects(s *v1alpha1.NamespaceSelector, namespace map[string]string) bool {
 // ruleOf returns the rule of an entry. An invalid prefix allows nothing.
 func ruleOf(a *v1alpha1.Access) ownership.Rule {
 	r := ownership.Rule{Takeover: ownership.TakeUnmarked}
-	r.Reach.Interfaces, r.Reach.SharedNetworks, r.Reach.Identifiers = a.Interfaces, a.SharedNetworks, a.Identifiers
+	r.Reach.Interfaces = a.Interfaces
+	r.Reach.SharedNetworks = a.SharedNetworks
+	r.Reach.Identifiers = a.Identifiers
 	for _, text := range a.Relays {
 		if relay, err := netip.ParseAddr(text); err == nil {
 			r.Reach.Relays = append(r.Reach.Relays, relay)

@@ -84,7 +84,8 @@ func (u *AddressUsage) update() map[Ref]usageCount {
 		for _, st := range e.set.Servers() {
 			snapshots = append(snapshots, st.LastRead)
 		}
-		if next[ref] = u.last[ref]; !slices.EqualFunc(next[ref].snapshots, snapshots, time.Time.Equal) {
+		next[ref] = u.last[ref]
+		if !slices.EqualFunc(next[ref].snapshots, snapshots, time.Time.Equal) {
 			next[ref] = usageCount{snapshots, usageMetrics(ref, e.set)}
 		}
 	}

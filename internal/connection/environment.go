@@ -72,7 +72,8 @@ func (e Environment) SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace st
 func (e Environment) AddCredentials(secrets Secrets, spec *v1alpha1.ProviderConfigSpec, namespace string) {
 	for _, server := range environmentServers(spec) {
 		var entry Secret
-		if entry.Err = e.authorize(server.URL, tlsOf(spec, server), namespace); entry.Err == nil {
+		entry.Err = e.authorize(server.URL, tlsOf(spec, server), namespace)
+		if entry.Err == nil {
 			entry.Data, entry.Err = e.credentials(secrets)
 		}
 		secrets[environmentKey(server)] = entry
@@ -134,7 +135,8 @@ func (e Environment) credentials(secrets Secrets) (map[string][]byte, error) {
 	}
 	// Like kea-operator, send no password together with a client certificate.
 	if e.Username != "" && (data[corev1.TLSCertKey] == nil || e.LoginWithCertificate) {
-		data[keyUsername], data[keyPassword] = []byte(e.Username), []byte(e.Password)
+		data[keyUsername] = []byte(e.Username)
+		data[keyPassword] = []byte(e.Password)
 	}
 	return data, nil
 }
@@ -161,7 +163,8 @@ func (e Environment) ReadFiles() (map[string][]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot use KEA_TLS_CERT_FILE %q as tls.crt with KEA_TLS_KEY_FILE %q as tls.key: %w", e.CertFile, e.KeyFile, err)
 		}
-		data[corev1.TLSCertKey], data[corev1.TLSPrivateKeyKey] = cert, key
+		data[corev1.TLSCertKey] = cert
+		data[corev1.TLSPrivateKeyKey] = key
 	}
 	return data, nil
 }

@@ -70,7 +70,8 @@ func TestEnvironmentRecipients(t *testing.T) {
 		},
 		"BothUnverified": {
 			change: func(e *Environment, s *spec) {
-				e.TLS, s.TLS = &v1alpha1.TLS{InsecureSkipVerify: true}, &v1alpha1.TLS{InsecureSkipVerify: true}
+				e.TLS = &v1alpha1.TLS{InsecureSkipVerify: true}
+				s.TLS = &v1alpha1.TLS{InsecureSkipVerify: true}
 			},
 			wantLogin: true,
 		},
@@ -89,7 +90,8 @@ func TestEnvironmentRecipients(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			env, s := Environment{URLs: []string{environmentURL}, Username: "kea", Password: "s3cret\n"}, environmentSpec()
+			env := Environment{URLs: []string{environmentURL}, Username: "kea", Password: "s3cret\n"}
+			s := environmentSpec()
 			if tc.change != nil {
 				tc.change(&env, s)
 			}
@@ -109,7 +111,8 @@ func TestEnvironmentCertificates(t *testing.T) {
 	fileCert, fileKey := pair(t)
 	secretCert, secretKey := pair(t)
 	dir := t.TempDir()
-	certFile, keyFile := writeFile(t, dir, "tls.crt", fileCert), writeFile(t, dir, "tls.key", fileKey)
+	certFile := writeFile(t, dir, "tls.crt", fileCert)
+	keyFile := writeFile(t, dir, "tls.key", fileKey)
 	secret := types.NamespacedName{Namespace: "ns", Name: "tls"}
 	cases := map[string]struct {
 		env        Environment
@@ -135,7 +138,8 @@ func TestEnvironmentCertificates(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tc.env.URLs, tc.env.Username = []string{environmentURL}, "kea"
+			tc.env.URLs = []string{environmentURL}
+			tc.env.Username = "kea"
 			secrets := Secrets{}
 			for _, n := range tc.env.SecretNames(environmentSpec(), "") {
 				if tc.secretData != nil {

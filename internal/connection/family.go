@@ -67,7 +67,8 @@ func SpecOf(family kea.Family, spec *v1alpha1.ProviderConfigSpec) *v1alpha1.Prov
 	}
 	// DHCP4Only stays false: a row in kea-dhcp6's hosts-database may always serve kea-dhcp4 too.
 	hosts := spec.DHCP6.Hosts
-	out.Servers, out.Hosts = spec.DHCP6.Servers, v1alpha1.Hosts{Storage: hosts.Storage, Shared: hosts.Shared, Persist: hosts.Persist}
+	out.Servers = spec.DHCP6.Servers
+	out.Hosts = v1alpha1.Hosts{Storage: hosts.Storage, Shared: hosts.Shared, Persist: hosts.Persist}
 	return &out
 }
 

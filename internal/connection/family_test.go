@@ -47,8 +47,10 @@ func TestResolveDHCP6(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			target := &CommandTarget{Ref: Ref{Namespace: tc.namespace}, Network: tc.network}
 			spec := &target.Spec.ProviderConfigSpec
-			spec.Servers, spec.Credentials = []v1alpha1.Server{{Name: "kea1", URL: url4}}, *tc.shared
-			spec.Hosts, spec.Timeout.Duration = v1alpha1.Hosts{Storage: v1alpha1.HostStorageDatabase, Shared: true, DHCP4Only: true}, time.Minute
+			spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: url4}}
+			spec.Credentials = *tc.shared
+			spec.Hosts = v1alpha1.Hosts{Storage: v1alpha1.HostStorageDatabase, Shared: true, DHCP4Only: true}
+			spec.Timeout.Duration = time.Minute
 			spec.DHCP6 = &v1alpha1.DHCP6{
 				Servers: []v1alpha1.Server{{Name: "kea1", URL: url6, Credentials: tc.own}},
 				Hosts:   v1alpha1.DHCP6Hosts{Storage: v1alpha1.HostStorageMemory},
@@ -95,7 +97,8 @@ func TestResolveRelease(t *testing.T) {
 	for _, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
 		var previous string
 		for _, want := range []servers.Release{{}, {Delay: time.Hour}, {Delay: time.Hour, ExpireLease: true}} {
-			spec.Release.Delay.Duration, spec.Release.ExpireLease = want.Delay, want.ExpireLease
+			spec.Release.Delay.Duration = want.Delay
+			spec.Release.ExpireLease = want.ExpireLease
 			cfg, fingerprint := Resolve(SpecOf(family, spec), "", nil)
 			if cfg.Release != want || fingerprint == previous {
 				t.Errorf("%s: got %+v with the fingerprint %s, want %+v with a new fingerprint", family, cfg.Release, fingerprint, want)

@@ -159,7 +159,8 @@ func TestKeptSecrets(t *testing.T) {
 			defer cancel()
 			pristine := secretsIn(t, "ns")
 			open := func(uid types.UID, change func(*v1alpha1.ProviderConfigSpec, map[string]Secret)) (any, []string, error) {
-				spec, secrets := specOf("ns"), map[string]Secret{"login2": {Data: map[string][]byte{"username": []byte("second"), "password": []byte("other")}}}
+				spec := specOf("ns")
+				secrets := map[string]Secret{"login2": {Data: map[string][]byte{"username": []byte("second"), "password": []byte("other")}}}
 				spec.Servers = append(spec.Servers, v1alpha1.Server{Name: "kea2", URL: "https://kea2.example", Credentials: basic("ns", "login2")})
 				for n, s := range pristine {
 					secrets[n.Name] = Secret{Data: maps.Clone(s.Data)}

@@ -148,7 +148,8 @@ func (sets *Sets) Describe(out chan<- *prometheus.Desc) {
 // its servers, and the counts from SetConditions.
 func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 	sets.mu.Lock()
-	entries, conditions := maps.Clone(sets.entries), sets.conditions
+	entries := maps.Clone(sets.entries)
+	conditions := sets.conditions
 	sets.mu.Unlock()
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
@@ -157,16 +158,19 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 		if errors.Is(e.err, ErrNoDHCP6) {
 			continue // A daemon that is not configured is not down.
 		}
-		config, daemon := MetricName(ref), DaemonLabel(sets.family)
+		config := MetricName(ref)
+		daemon := DaemonLabel(sets.family)
 		if e.set == nil {
 			gauge(configUpDesc, 0, config, daemon)
 			continue
 		}
-		tried, serves := false, false
+		tried := false
+		serves := false
 		for _, st := range e.set.Servers() {
 			up := st.State == servers.Up
 			if st.State != "" { // The first snapshot has been attempted.
-				tried, serves = true, serves || up
+				tried = true
+				serves = serves || up
 				gauge(serverUpDesc, oneIf(up), config, daemon, st.Name)
 				gauge(servingDesc, oneIf(st.Serves()), config, daemon, st.Name)
 				gauge(healthyDesc, oneIf(st.IsHealthy()), config, daemon, st.Name)
@@ -279,7 +283,8 @@ func MetricName(ref Ref) string {
 // countCommands makes the clients of a set count their commands. A command that ends after its
 // server was removed does not count, as it would leave a metric behind.
 func (sets *Sets) countCommands(cfg *servers.Config, ref Ref) {
-	name, daemon := MetricName(ref), DaemonLabel(sets.family)
+	name := MetricName(ref)
+	daemon := DaemonLabel(sets.family)
 	cfg.Servers = slices.Clone(cfg.Servers)
 	for i := range cfg.Servers {
 		server := cfg.Servers[i].Name

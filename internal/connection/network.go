@@ -52,7 +52,8 @@ func (n DialSettings) Apply(ref Ref, cfg *servers.Config) {
 	cfg.Servers = slices.Clone(cfg.Servers)
 	for i := range cfg.Servers {
 		s := &cfg.Servers[i]
-		s.Kea.Proxy, s.Kea.MayWrite = n.Proxy, n.MayWrite
+		s.Kea.Proxy = n.Proxy
+		s.Kea.MayWrite = n.MayWrite
 		if !n.Proxy {
 			s.Kea.Advice = unusedProxy(s.Kea.URL)
 		}

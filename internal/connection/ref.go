@@ -25,7 +25,8 @@ var DefaultRef = Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "default"}
 // RefOf returns the provider configuration that a managed resource refers to. A missing kind or
 // name is taken from DefaultRef.
 func RefOf(mg resource.ModernManaged) Ref {
-	ref, r := DefaultRef, mg.GetProviderConfigReference()
+	ref := DefaultRef
+	r := mg.GetProviderConfigReference()
 	if r != nil && r.Kind != "" {
 		ref.Kind = r.Kind
 	}

@@ -28,7 +28,8 @@ func TestRefOf(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			mg := &v1alpha1.KeaReservation{}
-			mg.Namespace, mg.Spec.ProviderConfigReference = "ns", tc.in
+			mg.Namespace = "ns"
+			mg.Spec.ProviderConfigReference = tc.in
 			if diff := cmp.Diff(tc.want, RefOf(mg)); diff != "" {
 				t.Errorf("%s\n-want +got:\n%s", tc.reason, diff)
 			}

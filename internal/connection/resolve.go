@@ -100,7 +100,8 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		loginPart := v1alpha1.Server{Name: s.Name, URL: s.URL, Credentials: credentialsOf(spec, s)}
 		tlsPart := v1alpha1.Server{Name: s.Name, URL: s.URL, TLS: tlsOf(spec, s)}
 		if usesEnvironment(loginPart.Credentials) { // The environment provides both parts together.
-			loginPart.TLS, tlsPart.Credentials = tlsPart.TLS, loginPart.Credentials
+			loginPart.TLS = tlsPart.TLS
+			tlsPart.Credentials = loginPart.Credentials
 		}
 		login, loginSecrets, loginErr := r.part(loginPart)
 		secure, tlsSecrets, tlsErr := r.part(tlsPart)
@@ -114,7 +115,8 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		case tlsErr != nil:
 			out.Err = tlsErr
 		}
-		cfg.Servers, all = append(cfg.Servers, out), append(all, loginSecrets, tlsSecrets)
+		cfg.Servers = append(cfg.Servers, out)
+		all = append(all, loginSecrets, tlsSecrets)
 	}
 	return cfg, fingerprint(spec, all...)
 }
@@ -140,7 +142,8 @@ func (r *resolver) part(wanted v1alpha1.Server) (kea.Config, Secrets, *SecretErr
 	}
 	former, kept := r.former[key]
 	if kept {
-		r.used[key], now = former, former
+		r.used[key] = former
+		now = former
 		out, _ = clientConfig(wanted, r.namespace, former) // These Secrets resolved without error before.
 	}
 	return out, now, &SecretError{err: err, Kept: kept}
@@ -172,7 +175,9 @@ func clientConfig(wanted v1alpha1.Server, namespace string, s Secrets) (kea.Conf
 
 // setLogins sets the logins that a client tries, in order.
 func setLogins(out *kea.Config, logins []kea.Login) {
-	out.Username, out.Password, out.OtherLogins = logins[0].Username, logins[0].Password, logins[1:]
+	out.Username = logins[0].Username
+	out.Password = logins[0].Password
+	out.OtherLogins = logins[1:]
 	out.LoginHint = oddities(out.Username, out.Password)
 }
 
@@ -180,7 +185,8 @@ func setLogins(out *kea.Config, logins []kea.Login) {
 func fingerprint(spec *v1alpha1.ProviderConfigSpec, parts ...Secrets) string {
 	all := []any{spec}
 	for _, s := range parts {
-		data, errs := map[string]map[string][]byte{}, map[string]string{}
+		data := map[string]map[string][]byte{}
+		errs := map[string]string{}
 		for n, secret := range s {
 			if secret.Err != nil {
 				errs[n.String()] = secret.Err.Error()

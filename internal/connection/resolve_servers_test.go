@@ -57,7 +57,8 @@ func TestResolveServers(t *testing.T) {
 			s[types.NamespacedName{Namespace: "ns", Name: "bad"}] = Secret{Data: map[string][]byte{"tls.crt": []byte("a"), "tls.key": []byte("b")}}
 			delete(s, types.NamespacedName{Namespace: "ns", Name: tc.without})
 			spec := specOf("")
-			tc.server.Name, tc.server.URL = "kea2", "https://kea2.example:8000"
+			tc.server.Name = "kea2"
+			tc.server.URL = "https://kea2.example:8000"
 			spec.Servers = append(spec.Servers, tc.server)
 			cfg, _ := Resolve(spec, "ns", s)
 			got := map[string]reached{}
@@ -71,7 +72,11 @@ func TestResolveServers(t *testing.T) {
 				}
 				r := reached{Username: srv.Kea.Username, Password: srv.Kea.Password}
 				if c := srv.Kea.TLS; c != nil {
-					r.TLS, r.ServerName, r.CA, r.Certificate, r.Insecure = true, c.ServerName, c.RootCAs != nil, len(c.Certificates) > 0, c.InsecureSkipVerify
+					r.TLS = true
+					r.ServerName = c.ServerName
+					r.CA = c.RootCAs != nil
+					r.Certificate = len(c.Certificates) > 0
+					r.Insecure = c.InsecureSkipVerify
 				}
 				got[srv.Name] = r
 			}

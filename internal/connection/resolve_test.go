@@ -24,7 +24,8 @@ func secretRef(namespace, name string) v1alpha1.SecretReference {
 
 // specOf is a configuration of one server that reads three Secrets.
 func specOf(namespace string) *v1alpha1.ProviderConfigSpec {
-	login, client := secretRef(namespace, "login"), secretRef(namespace, "client")
+	login := secretRef(namespace, "login")
+	client := secretRef(namespace, "client")
 	return &v1alpha1.ProviderConfigSpec{
 		Servers:          []v1alpha1.Server{{Name: "kea1", URL: "https://kea1.example:8000"}},
 		Hosts:            v1alpha1.Hosts{Storage: v1alpha1.HostStorageMemory, Persist: v1alpha1.HostPersistenceConfigWrite},
@@ -200,7 +201,8 @@ func TestResolve(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for range 20 { // The message must not depend on map iteration order.
-				spec, s := specOf("ns"), secretsIn(t, "ns")
+				spec := specOf("ns")
+				s := secretsIn(t, "ns")
 				if tc.change != nil {
 					tc.change(spec, func(n string) map[string][]byte { return s[types.NamespacedName{Namespace: "ns", Name: n}].Data }, s)
 				}
@@ -231,7 +233,8 @@ func TestFingerprint(t *testing.T) {
 	t.Parallel()
 	login := types.NamespacedName{Namespace: "ns", Name: "login"}
 	of := func(change func(*v1alpha1.ProviderConfigSpec, Secrets)) string {
-		spec, s := specOf("ns"), secretsIn(t, "ns")
+		spec := specOf("ns")
+		s := secretsIn(t, "ns")
 		for name := range s {
 			if name != login { // The generated keys differ on every run.
 				s[name] = Secret{Data: map[string][]byte{"bundle": nil}}

@@ -164,9 +164,11 @@ func textOf(v []byte) string {
 	var order binary.ByteOrder
 	switch {
 	case bytes.HasPrefix(v, []byte{0xFF, 0xFE}):
-		order, v = binary.LittleEndian, v[2:]
+		order = binary.LittleEndian
+		v = v[2:]
 	case bytes.HasPrefix(v, []byte{0xFE, 0xFF}):
-		order, v = binary.BigEndian, v[2:]
+		order = binary.BigEndian
+		v = v[2:]
 	case len(v) > 1 && v[0] != 0 && v[1] == 0:
 		order = binary.LittleEndian
 	default:

@@ -237,7 +237,8 @@ func checkSecrets(servers []servers.ServerConfig) error {
 
 // start creates a set and runs it.
 func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
-	cfg.Restorers, cfg.Lock = nil, sets.lock
+	cfg.Restorers = nil
+	cfg.Lock = sets.lock
 	for _, k := range sets.kinds {
 		cfg.Restorers = append(cfg.Restorers, k.NewRestorer)
 	}
@@ -255,10 +256,16 @@ func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, finger
 // configuration.
 func (sets *Sets) reconfigure(ref Ref, before entry, cfg servers.Config, fingerprint string) ([]servers.Departure, error) {
 	// Update the entry first, because the metrics count a new server's commands immediately.
-	sets.update(ref, func(e *entry) { e.fingerprint, e.servers = fingerprint, cfg.Servers })
+	sets.update(ref, func(e *entry) {
+		e.fingerprint = fingerprint
+		e.servers = cfg.Servers
+	})
 	departed, err := before.set.Reconfigure(cfg) // Servers that are added run as long as the set.
 	if err != nil {
-		sets.update(ref, func(e *entry) { e.fingerprint, e.servers = before.fingerprint, before.servers })
+		sets.update(ref, func(e *entry) {
+			e.fingerprint = before.fingerprint
+			e.servers = before.servers
+		})
 		return nil, err
 	}
 	sets.forgetServers(ref, before.servers, cfg.Servers)
@@ -292,7 +299,8 @@ func (sets *Sets) refuseNew(ref Ref, err error) {
 	var refused mirror.Changes
 	sets.update(ref, func(e *entry) {
 		if fmt.Sprint(e.err) != fmt.Sprint(err) {
-			refused, e.refused = e.refused, mirror.Changes{}
+			refused = e.refused
+			e.refused = mirror.Changes{}
 		}
 		e.err = err
 	})

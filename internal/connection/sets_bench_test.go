@@ -49,7 +49,8 @@ func newFleetPages(n int) *fleetPages {
 	for first := 0; first < n; first += benchPage {
 		var hosts, leases []string
 		for i := first; i < min(n, first+benchPage); i++ {
-			hw, ip := fmt.Sprintf("00:02:12:%02x:%02x:%02x", i>>16, i>>8&0xff, i&0xff), benchAddress(i)
+			hw := fmt.Sprintf("00:02:12:%02x:%02x:%02x", i>>16, i>>8&0xff, i&0xff)
+			ip := benchAddress(i)
 			hosts = append(hosts, fmt.Sprintf(`{ "boot-file-name": "", "client-classes": [  ], "hostname": "", "hw-address": "%s", "ip-address": "%s", "next-server": "0.0.0.0", `+
 				`"option-data": [  ], "server-hostname": "", "subnet-id": 1, "user-context": { "crossplane": { "cluster": "c1", "resource": "tenant-a/vm%06d-%s" } } }`,
 				hw, ip, i, strings.ReplaceAll(hw, ":", "")))
@@ -171,7 +172,8 @@ func BenchmarkSets(b *testing.B) {
 
 func measureSets(b *testing.B, keas []*pagingServer) {
 	b.Helper()
-	before, rss := usageNow(), resident("VmRSS")
+	before := usageNow()
+	rss := resident("VmRSS")
 	sets := NewSets()
 	read := make(chan struct{}, 1)
 	sets.Listen(func(_ Ref, c mirror.Changes) {
@@ -198,7 +200,8 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	for slices.ContainsFunc(refs, func(ref Ref) bool { return !isRead(b, sets, ref) }) {
 		<-read
 	}
-	took, cpu := time.Since(before.at), cpuTime()-before.cpu
+	took := time.Since(before.at)
+	cpu := cpuTime() - before.cpu
 	after := usageNow()
 	reservations := len(keas) * *benchHosts
 	report := func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }

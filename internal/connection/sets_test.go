@@ -186,7 +186,8 @@ func TestSetsReadAgain(t *testing.T) {
 // running set keeps its last valid configuration.
 func TestSetsInvalid(t *testing.T) {
 	t.Parallel()
-	sets, want := NewSets(), "cannot use the URL of the Kea server"
+	sets := NewSets()
+	want := "cannot use the URL of the Kea server"
 	if _, _, err := sets.Open(t.Context(), ref, serverAt("ftp://kea"), "a"); !hasText(err, want) {
 		t.Errorf("got %v", err)
 	}

@@ -93,7 +93,8 @@ func TestShardLeaseName(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a, b := mustParseShard(t, tc.a).LeaseName(base), mustParseShard(t, tc.b).LeaseName(base)
+			a := mustParseShard(t, tc.a).LeaseName(base)
+			b := mustParseShard(t, tc.b).LeaseName(base)
 			if (a == b) != tc.same {
 				t.Errorf("%s\n%q has %s, %q has %s", tc.reason, tc.a, a, tc.b, b)
 			}

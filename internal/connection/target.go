@@ -42,7 +42,8 @@ func (t *CommandTarget) Resolve(cluster string, secrets Secrets) {
 	t.DHCP6 = nil
 	if spec := SpecOf(kea.DHCPv6, &t.Spec.ProviderConfigSpec); spec != nil {
 		dhcp6 := *t
-		dhcp6.Family, dhcp6.Spec.ProviderConfigSpec = kea.DHCPv6, *spec
+		dhcp6.Family = kea.DHCPv6
+		dhcp6.Spec.ProviderConfigSpec = *spec
 		dhcp6.resolveServers(spec, cluster, secrets)
 		t.DHCP6 = &dhcp6
 	}

@@ -72,7 +72,8 @@ func setCA(out *kea.Config, ca []byte, where string) error {
 	if err != nil {
 		return fmt.Errorf("cannot read the CA certificates in %s: %w", where, err)
 	}
-	if out.TLS.RootCAs = pool; unused != nil {
+	out.TLS.RootCAs = pool
+	if unused != nil {
 		out.CAHint = fmt.Sprintf("in %s, %v", where, unused)
 	}
 	return nil
@@ -105,7 +106,8 @@ func readPEM(v []byte) (out pemContent) {
 		err := errDamaged
 		// pem.Decode skips a damaged block without an error.
 		if block != nil && bytes.Count(after, []byte(begin)) == blocks-n {
-			err, rest = out.add(block), after
+			err = out.add(block)
+			rest = after
 		} else {
 			_, rest, _ = bytes.Cut(rest, []byte(begin))
 		}
@@ -232,8 +234,10 @@ func poolOf(v []byte) (pool *x509.CertPool, unused, err error) {
 // pairOf builds a client certificate from the values of tls.crt and tls.key. It accepts swapped
 // values, and a chain in any order.
 func pairOf(crt, key []byte) (tls.Certificate, error) {
-	a, b := readPEM(crt), readPEM(key)
-	certificates, keys := slices.Concat(a.certificates, b.certificates), slices.Concat(a.keys, b.keys)
+	a := readPEM(crt)
+	b := readPEM(key)
+	certificates := slices.Concat(a.certificates, b.certificates)
+	keys := slices.Concat(a.keys, b.keys)
 	for _, k := range keys {
 		for _, c := range certificates {
 			if belongs(k, c) {

@@ -23,7 +23,9 @@ func block(kind string, der []byte) string {
 // TestCACertificates checks which CA file formats are accepted, and the errors for the others.
 func TestCACertificates(t *testing.T) {
 	t.Parallel()
-	a, b, old := testenv.NewCA(t, "a"), testenv.NewCA(t, "b"), testenv.NewCA(t, "old", testenv.Expired)
+	a := testenv.NewCA(t, "a")
+	b := testenv.NewCA(t, "b")
+	old := testenv.NewCA(t, "old", testenv.Expired)
 	noNewline := strings.TrimSuffix(a.PEM, "\n")
 	middle := a.PEM[:len(a.PEM)/2] + "!" + a.PEM[len(a.PEM)/2:]
 	const signedData = "\x30\x0d\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02\xa0\x00"
@@ -89,7 +91,8 @@ func TestClientCertificate(t *testing.T) {
 	t.Parallel()
 	root := testenv.NewCA(t, "root")
 	between := root.Issue(t, "between", testenv.Authority)
-	own, other := between.Issue(t, "own"), testenv.NewCA(t, "other")
+	own := between.Issue(t, "own")
+	other := testenv.NewCA(t, "other")
 	otherSEC1, err := x509.MarshalECPrivateKey(other.Key)
 	if err != nil {
 		t.Fatal(err)

@@ -127,7 +127,8 @@ func (a *answer) failure(req request) error {
 	case resultEmpty:
 		return fmt.Errorf("%s: %w", command, ErrNotFound)
 	}
-	daemon, service := req.family.Daemon(), req.family.Name("dhcp4")
+	daemon := req.family.Daemon()
+	service := req.family.Name("dhcp4")
 	switch text := strings.ToLower(a.Text); {
 	case strings.Contains(text, "unable to forward command"):
 		return &UnreachableError{

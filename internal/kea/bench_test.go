@@ -88,9 +88,11 @@ func TestPageAllocations(t *testing.T) {
 		"hosts":  func(c *kea.Client) int { return len(first(t, c.MemoryPages(t.Context(), pageSize)).Hosts) },
 		"leases": func(c *kea.Client) int { return len(first(t, c.LeasePages(t.Context(), pageSize)).Leases) },
 	} {
-		entry, perEntry := hostJSON, 1
+		entry := hostJSON
+		perEntry := 1
 		if name == "leases" {
-			entry, perEntry = leaseJSON, 4
+			entry = leaseJSON
+			perEntry = 4
 		}
 		c := newClient(t, answering(pageOf(name, entry)))
 		got := testing.AllocsPerRun(3, func() {

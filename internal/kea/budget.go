@@ -77,7 +77,8 @@ func (t *budgetTable) acquire(ctx context.Context, endpoint string, p *pool) *sl
 
 // grant gives a claim an idle slot of its own pool or else a new slot, and returns false if the claim must wait.
 func (b *budget) grant(c *claim) bool {
-	p, limit := c.pool, connectionBudget
+	p := c.pool
+	limit := connectionBudget
 	if p.busy > 0 || p.timedOut {
 		limit -= reservedConnections
 	}
@@ -96,7 +97,8 @@ func (b *budget) grant(c *claim) bool {
 	b.busy++
 	p.busy++
 	if b.busy+len(b.idle) > connectionBudget {
-		c.evicted, b.idle = b.idle[0], b.idle[1:]
+		c.evicted = b.idle[0]
+		b.idle = b.idle[1:]
 		b.displaced[c.evicted.pool] = true
 	}
 	close(c.granted)

@@ -69,7 +69,8 @@ func (s *budgetServer) await(connections, waiting int) {
 	testenv.Eventually(s.t, fmt.Sprintf("%d connections and %d waiting commands", connections, waiting), func(context.Context) error {
 		budgets.mu.Lock()
 		defer budgets.mu.Unlock()
-		b, open := budgets.byEndpoint[s.Listener.Addr().String()], int(s.connections.Load())
+		b := budgets.byEndpoint[s.Listener.Addr().String()]
+		open := int(s.connections.Load())
 		if open != connections || (b == nil) != (connections == 0) || b != nil && len(b.waiting) != waiting {
 			return fmt.Errorf("there are %d connections, and the budget is %+v", open, b)
 		}

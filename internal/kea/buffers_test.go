@@ -69,7 +69,8 @@ func TestPagesShareMemory(t *testing.T) {
 		k.AddLease(kea.Lease{SubnetID: 1, HWAddress: id, IPAddress: netip.AddrFrom4([4]byte{10, 123, 0, 1 + n})})
 	}
 	c := newClient(t, k.ClientConfig())
-	hosts, leases := map[*kea.Host]int{}, map[*kea.Lease]int{}
+	hosts := map[*kea.Host]int{}
+	leases := map[*kea.Lease]int{}
 	for page, err := range c.MemoryPages(t.Context(), 1) {
 		if err != nil {
 			t.Fatal(err)

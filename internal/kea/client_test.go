@@ -57,7 +57,8 @@ func TestRequest(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		got, body = r, string(raw)
+		got = r
+		body = string(raw)
 		_, _ = io.WriteString(w, `[{"result": 0}]`)
 	}))
 	t.Cleanup(srv.Close)

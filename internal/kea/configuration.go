@@ -69,7 +69,8 @@ type Configuration struct {
 func (c *Configuration) MixesHAServerNames() bool {
 	var named, unnamed bool
 	for _, p := range c.Subnets {
-		named, unnamed = named || p.HAServerName != "", unnamed || p.HAServerName == ""
+		named = named || p.HAServerName != ""
+		unnamed = unnamed || p.HAServerName == ""
 	}
 	return named && unnamed
 }

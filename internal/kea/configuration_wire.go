@@ -193,7 +193,8 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 		}
 	}
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
-	out.Backend, out.ServerAddresses = len(w.Control.Databases) > 0, w.serverAddresses()
+	out.Backend = len(w.Control.Databases) > 0
+	out.ServerAddresses = w.serverAddresses()
 	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
 	out.DropsLeases = w.Leases.Type == "memfile" && (w.Sanity.LeaseChecks == "fix-del" || w.Sanity.LeaseChecks == "del")
 	out.ClearTextLogin = slices.ContainsFunc(w.Sockets, wireSocket.hasClearTextLogin)
@@ -203,7 +204,8 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 			out.SocketPorts = append(out.SocketPorts, s.Port)
 		}
 	}
-	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}
+	out.Selectors = map[uint32]Selector{}
+	out.ClassPools = map[uint32][]Pool{}
 	out.Globals = Globals{
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
 		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
@@ -218,7 +220,8 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 		out.HostDatabases = append([]HostDatabase{w.HostsDatabase}, out.HostDatabases...)
 	}
 	if f == DHCPv6 {
-		if out.MACSources = w.MACSources; len(w.MACSources) == 0 {
+		out.MACSources = w.MACSources
+		if len(w.MACSources) == 0 {
 			out.MACSources = []string{"any"}
 		}
 	}
@@ -247,7 +250,8 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 	for _, p := range out.Subnets {
 		names[p.HAServerName] = true
 	}
-	out.SubnetDigests, out.SameHAServerNames = w.digests(), len(out.Subnets) > 1 && len(names) == 1
+	out.SubnetDigests = w.digests()
+	out.SameHAServerNames = len(out.Subnets) > 1 && len(names) == 1
 	out.addOutlines(w)
 	out.addLevel("the global level", &w.wireLevel)
 	return out, nil
@@ -263,7 +267,8 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 		if _, twice := c.Subnets[w.ID]; twice {
 			return fmt.Errorf("the subnet-id %d occurs twice", w.ID)
 		}
-		policy, name := w.over(inherited, lists), "subnet "+w.Prefix.String()
+		policy := w.over(inherited, lists)
+		name := "subnet " + w.Prefix.String()
 		policy.Prefix = w.Prefix
 		for _, p := range w.Pools {
 			if p.Pool == (Pool{}) {

@@ -18,7 +18,9 @@ import (
 func withBytes() kea.Reservation {
 	const text = "a\xe9\u00fcb"
 	r := host(hw1, "10.123.0.51")
-	r.Hostname, r.ServerHostname, r.BootFileName = text, text, text
+	r.Hostname = text
+	r.ServerHostname = text
+	r.BootFileName = text
 	r.ClientClasses = []string{text}
 	r.UserContext = map[string]any{"key": text, text: []any{text}}
 	r.OptionData = []kea.OptionData{option("domain-name", 15, true, text), option("", 230, false, "E9")}
@@ -79,9 +81,11 @@ func contractColumns(t *testing.T, st stand) {
 		t.Errorf("255 bytes: %v, -want +got:\n%s", err, diff)
 	}
 	r.ClientClasses[0] += "0"
-	wantUpdate, wantAfter := "ok", "ok"
+	wantUpdate := "ok"
+	wantAfter := "ok"
 	if st.target == kea.TargetDatabase {
-		wantUpdate, wantAfter = "rejected", "not found"
+		wantUpdate = "rejected"
+		wantAfter = "not found"
 	}
 	wantClass(t, "an update to 256 bytes", s.UpdateReservation(t.Context(), s.target, r), wantUpdate)
 	_, err = s.Reservation(t.Context(), s.target, subnetA, hw1)
@@ -109,9 +113,13 @@ func contractClassNames(t *testing.T, st stand) {
 // An update beyond that loses the host. Memory accepts longer options.
 func contractLongOption(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	wantAdd, wantUpdate, wantAfter := "ok", "ok", "ok"
+	wantAdd := "ok"
+	wantUpdate := "ok"
+	wantAfter := "ok"
 	if st.target == kea.TargetDatabase {
-		wantAdd, wantUpdate, wantAfter = "rejected", "rejected", "not found"
+		wantAdd = "rejected"
+		wantUpdate = "rejected"
+		wantAfter = "not found"
 	}
 	for _, o := range []kea.OptionData{{Code: 230}, {Code: 15, CSVFormat: new(false)}} {
 		r := host(hw1, "10.123.0.51")

@@ -32,7 +32,8 @@ func richReal(o *testenv.KeaOptions) {
 	}
 	o.Extra["client-classes"] = []any{map[string]any{"name": "gold", "option-data": []any{map[string]any{"code": 222, "csv-format": false, "data": "010107"}}}}
 	o.SharedNetworks = map[string]map[string]any{"shared": {"reservations-out-of-pool": true, "option-data": options}}
-	a, b := &o.Subnets[0], &o.Subnets[1]
+	a := &o.Subnets[0]
+	b := &o.Subnets[1]
 	a.Extra["pools"] = []any{map[string]any{"pool": a.Pools[0], "option-data": options}, map[string]any{"pool": a.Pools[1]}}
 	a.Extra["option-data"] = append([]any{raw43}, a.Extra["option-data"].([]any)...)
 	a.Extra["reservations-out-of-pool"] = true
@@ -42,18 +43,21 @@ func richReal(o *testenv.KeaOptions) {
 func richFake(o *keatest.Options) {
 	options := []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "010107"}}
 	o.Global = keatest.Level{ReservationsGlobal: new(true), OptionData: options}
-	o.AddressesNotUnique, o.Identifiers = true, []string{"hw-address", "flex-id"}
+	o.AddressesNotUnique = true
+	o.Identifiers = []string{"hw-address", "flex-id"}
 	o.OptionDefs = []keatest.OptionDef{
 		{Name: "container", Code: 222, Type: "empty", Encapsulate: "inner"},
 		{Name: "number", Code: 223, Type: "uint8", Encapsulate: "inner"},
 	}
 	o.ClientClasses = map[string][]kea.OptionData{"gold": {{Code: 222, CSVFormat: new(false), Data: "010107"}}}
 	o.SharedNetworks = map[string]keatest.Level{"shared": {ReservationsOutOfPool: new(true), OptionData: options}}
-	a, b := &o.Subnets[0], &o.Subnets[1]
+	a := &o.Subnets[0]
+	b := &o.Subnets[1]
 	o.PoolOptions = map[kea.Pool][]kea.OptionData{a.Pools[0]: options}
 	a.OptionData = append(options[:1:1], a.OptionData...)
 	a.ReservationsOutOfPool = new(true)
-	b.ReservationsGlobal, b.ReservationsInSubnet = new(false), new(false)
+	b.ReservationsGlobal = new(false)
+	b.ReservationsInSubnet = new(false)
 }
 
 func contractConfiguration(t *testing.T, st stand) {
@@ -61,7 +65,8 @@ func contractConfiguration(t *testing.T, st stand) {
 	if st.target == kea.TargetDatabase {
 		databases = []kea.HostDatabase{{Type: st.databaseType()}}
 	}
-	ip, prefix := netip.MustParseAddr, netip.MustParsePrefix
+	ip := netip.MustParseAddr
+	prefix := netip.MustParsePrefix
 	pools := []kea.Pool{{First: ip("10.123.0.64"), Last: ip("10.123.0.79")}, {First: ip("10.123.0.100"), Last: ip("10.123.0.200")}}
 	members := map[string][]uint32{"shared": {subnetB}}
 

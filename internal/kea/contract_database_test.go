@@ -48,7 +48,8 @@ func contractHostCache(t *testing.T, st stand) {
 		return
 	}
 	s := st.start(t, setup{hostCache: true})
-	ctx, r := t.Context(), host(hw1, "10.123.0.51")
+	ctx := t.Context()
+	r := host(hw1, "10.123.0.51")
 	has, err := s.ProbeDatabase(ctx)
 	if err != nil || !has {
 		t.Errorf("ProbeDatabase: got %t, %v, want the wrong answer true", has, err)
@@ -147,8 +148,10 @@ func contractProbe(t *testing.T, st stand) {
 // the second is read-only, Kea reports an error although the first was written.
 func TestSeveralDatabases(t *testing.T) {
 	t.Parallel()
-	postgres, mariadb := testenv.StartPostgres(t), testenv.StartMariaDB(t)
-	writable, readOnly := postgres.HostsDatabase(nil), mariadb.HostsDatabase(map[string]any{"readonly": true})
+	postgres := testenv.StartPostgres(t)
+	mariadb := testenv.StartMariaDB(t)
+	writable := postgres.HostsDatabase(nil)
+	readOnly := mariadb.HostsDatabase(map[string]any{"readonly": true})
 	for name, tc := range map[string]struct {
 		databases []any
 		written   bool
@@ -161,7 +164,8 @@ func TestSeveralDatabases(t *testing.T) {
 			k.Stop()
 			setDatabases(t, k.Config, tc.databases)
 			k.Start(t)
-			c, r := newClient(t, kea.Config{URL: k.URL}), host(hw1, "10.123.0.51")
+			c := newClient(t, kea.Config{URL: k.URL})
+			r := host(hw1, "10.123.0.51")
 			r.SubnetID = 1
 			if err := c.AddReservation(t.Context(), kea.TargetDatabase, r); !kea.IsReadOnly(err) {
 				t.Errorf("AddReservation(...): %v, want it refused as read-only", err)

@@ -39,8 +39,10 @@ func newDualStack(t *testing.T, url6, url4 string, restart func()) dualStack {
 
 func fakeDualStack(t *testing.T) dualStack {
 	t.Helper()
-	database, b := keatest.NewDatabase(), keatest.Subnet(subnetB, "2001:db8:124::/64")
-	b.SharedNetwork, b.ReservationsGlobal = "shared", new(true)
+	database := keatest.NewDatabase()
+	b := keatest.Subnet(subnetB, "2001:db8:124::/64")
+	b.SharedNetwork = "shared"
+	b.ReservationsGlobal = new(true)
 	b.OptionData = []kea.OptionData{{Code: 94, CSVFormat: new(false), Data: "0102"}}
 	k := keatest.New(t, keatest.Options{
 		DHCPv6: true, Database: database, Subnets: []keatest.SubnetConfig{keatest.Subnet(subnetA, "2001:db8:123::/64"), b},
@@ -138,7 +140,9 @@ func (s dualStack) wantHolders(t *testing.T, a netip.Addr, want ...kea.Identifie
 
 func (s dualStack) roundTrip(t *testing.T) {
 	r := host6(duid(1), ip6(12), ip6(11))
-	r.Hostname, r.ClientClasses, r.UserContext = "vm6", []string{"a"}, map[string]any{"k": "v"}
+	r.Hostname = "vm6"
+	r.ClientClasses = []string{"a"}
+	r.UserContext = map[string]any{"k": "v"}
 	r.OptionData = []kea.OptionData{{Name: "dns-servers", Code: 23, Space: "dhcp6", Data: "2001:DB8::53", AlwaysSend: new(false), NeverSend: new(false), CSVFormat: new(true)}}
 	r.Extra = map[string]json.RawMessage{"prefixes": []byte(`["2001:db8:9000::/56"]`), "excluded-prefixes": []byte(`["2001:db8:9000:1::/64"]`)}
 	bare := host6(hw1)
@@ -147,7 +151,8 @@ func (s dualStack) roundTrip(t *testing.T) {
 
 	read, err := s.Reservation(t.Context(), s.target, subnetA, r.Identifier)
 	wantClass(t, "a read", err, "ok")
-	read.Hostname, r.Hostname = "renamed", "renamed"
+	read.Hostname = "renamed"
+	r.Hostname = "renamed"
 	wantClass(t, "an update of what was read", s.UpdateReservation(t.Context(), s.target, read), "ok")
 	s.wantRefused(t, "the listing", []kea.Reservation{bare, r}, "")
 	s.wantHost(t, r.Identifier, &r)
@@ -170,7 +175,8 @@ func (s dualStack) roundTrip(t *testing.T) {
 // In memory, a host that was refused because of its address stays. A lookup by address does not
 // find it.
 func (s dualStack) refusedAdd(t *testing.T) {
-	holder, late := host6(duid(1), ip6(11), ip6(12)), host6(duid(2), ip6(13), ip6(12))
+	holder := host6(duid(1), ip6(11), ip6(12))
+	late := host6(duid(2), ip6(13), ip6(12))
 	s.mustAdd(t, s.target, holder)
 	wantClass(t, "a taken address", s.AddReservation(t.Context(), s.target, late), "rejected")
 	s.wantHolders(t, ip6(12), holder.Identifier)
@@ -187,7 +193,8 @@ func (s dualStack) refusedAdd(t *testing.T) {
 // After an update to a taken address, the host has that address in memory, and is gone from a
 // database.
 func (s dualStack) refusedUpdate(t *testing.T) {
-	holder, moved := host6(duid(1), ip6(11)), host6(duid(2), ip6(11))
+	holder := host6(duid(1), ip6(11))
+	moved := host6(duid(2), ip6(11))
 	s.mustAdd(t, s.target, holder, host6(duid(2), ip6(12)))
 	wantClass(t, "a taken address", s.UpdateReservation(t.Context(), s.target, moved), "rejected")
 	if s.target == kea.TargetMemory {
@@ -369,10 +376,13 @@ func (s dualStack) leases(t *testing.T) {
 
 // The subnet commands of kea-dhcp6 fill in other defaults, and accept other members.
 func (s dualStack) subnets(t *testing.T) {
-	minimal, full := subnetConfig(20, "2001:db8:20::/64"), subnetConfig(21, "2001:db8:21::/64")
+	minimal := subnetConfig(20, "2001:db8:20::/64")
+	full := subnetConfig(21, "2001:db8:21::/64")
 	full.Pools = []kea.PoolConfig{{Range: pool("2001:db8:21::100", "2001:db8:21::200")}}
-	full.RelayAddresses, full.InterfaceID = []netip.Addr{ip6(1)}, "port1"
-	full.PreferredLifetime, full.RapidCommit = new(uint32(3000)), new(true)
+	full.RelayAddresses = []netip.Addr{ip6(1)}
+	full.InterfaceID = "port1"
+	full.PreferredLifetime = new(uint32(3000))
+	full.RapidCommit = new(true)
 	both := []kea.SubnetConfig{minimal, full}
 	wantAdded := func(reason string) {
 		for _, n := range both {
@@ -420,7 +430,9 @@ func (s dualStack) subnets(t *testing.T) {
 		change(&n)
 		wantClass(t, what, s.UpdateSubnet(t.Context(), n), "rejected")
 	}
-	both[0].PreferredLifetime, both[0].MinPreferredLifetime, both[0].MaxPreferredLifetime = new(uint32(2000)), new(uint32(1000)), new(uint32(4000))
+	both[0].PreferredLifetime = new(uint32(2000))
+	both[0].MinPreferredLifetime = new(uint32(1000))
+	both[0].MaxPreferredLifetime = new(uint32(4000))
 	both[1] = subnetConfig(full.ID, "2001:db8:21::/48")
 	for i, n := range both {
 		wantClass(t, "UpdateSubnet", s.UpdateSubnet(t.Context(), n), "ok")

@@ -106,7 +106,8 @@ func TestEndLeaseWithClockOffset(t *testing.T) {
 // kea-dhcp4 gives the address of an ended lease to the device that has a reservation for it.
 func TestEndLeaseInDHCPv4(t *testing.T) {
 	t.Parallel()
-	o, relay := testenv.KeaOptions{Subnets: realSubnets(setup{})}, testenv.NewRelay(t, 1)
+	o := testenv.KeaOptions{Subnets: realSubnets(setup{})}
+	relay := testenv.NewRelay(t, 1)
 	relay.Configure(0, &o)
 	url := testenv.StartKea(t, o).URL
 	s := &server{url: url, Client: newClient(t, kea.Config{URL: url})}
@@ -126,7 +127,8 @@ func TestEndLeaseInDHCPv6(t *testing.T) {
 	relay := relay6.New(t, &o)
 	url := testenv.StartKea(t, o).URL
 	s := &server{url: url, Client: newClient(t, kea.Config{URL: url, Family: kea.DHCPv6})}
-	client, device := fmt.Sprintf(`"duid": %q, "iaid": 1`, duid(1).Value), relay6.Device{DUID: duid(2).Value, IAID: 1}
+	client := fmt.Sprintf(`"duid": %q, "iaid": 1`, duid(1).Value)
+	device := relay6.Device{DUID: duid(2).Value, IAID: 1}
 	l := s.addLease(t, ip6(5), client)
 	s.mustAdd(t, kea.TargetMemory, host6(duid(2), l.IPAddress))
 	expired := fmt.Sprintf(`{"ip-address": %q, "valid-lft": 1, "expire": %d, %s}`, l.IPAddress, l.CLTT.Unix()+1, client)

@@ -60,7 +60,8 @@ func checkLeaseLookups(t *testing.T, s *server) {
 	} {
 		wantResult(t, "adding a lease", s.raw(t, "lease4-add", lease), 0)
 	}
-	clientID, duid := kea.Identifier{Type: kea.TypeClientID, Value: "FF000000070003AA"}, kea.Identifier{Type: kea.TypeDUID, Value: "00:03:aa"}
+	clientID := kea.Identifier{Type: kea.TypeClientID, Value: "FF000000070003AA"}
+	duid := kea.Identifier{Type: kea.TypeDUID, Value: "00:03:aa"}
 	if got, err := s.LeasesOf(t.Context(), clientID); err != nil || len(got) != 1 || !got[0].BelongsTo(clientID) || !got[0].BelongsTo(duid) {
 		t.Errorf("the leases of %s: got %v, %v", clientID, got, err)
 	}

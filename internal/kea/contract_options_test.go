@@ -23,7 +23,8 @@ func option(name string, code uint16, csv bool, data string) kea.OptionData {
 // How Kea normalizes each option, and that it keeps their order.
 func contractOptions(t *testing.T, st stand) {
 	noData := option("routers", 3, true, "")
-	noData.NeverSend, noData.CSVFormat = new(true), nil
+	noData.NeverSend = new(true)
+	noData.CSVFormat = nil
 	never := option("routers", 3, true, "10.123.0.1")
 	never.NeverSend = new(true)
 	always := option("routers", 3, true, "10.123.0.1")

@@ -130,7 +130,9 @@ func addLeases(t *testing.T, s *server) []kea.Lease {
 	} {
 		ip := fmt.Sprintf("10.123.0.%d", 150+i)
 		wantResult(t, ip, s.raw(t, "lease4-add", fmt.Sprintf(`{"ip-address": %q, "hw-address": "00:00:00:00:0a:01", %s}`, ip, l.args)), 0)
-		l.want.IPAddress, l.want.HWAddress, l.want.SubnetID = netip.MustParseAddr(ip), hw1, subnetA
+		l.want.IPAddress = netip.MustParseAddr(ip)
+		l.want.HWAddress = hw1
+		l.want.SubnetID = subnetA
 		want = append(want, l.want)
 	}
 	return want
@@ -190,7 +192,8 @@ func contractLeasePages(t *testing.T, st stand) {
 		var sizes []int
 		var got []kea.Lease
 		for _, page := range s.leasePages(t, limit) {
-			sizes, got = append(sizes, len(page)), append(got, page...)
+			sizes = append(sizes, len(page))
+			got = append(got, page...)
 		}
 		checkLeases(t, "all pages", want, got)
 		if diff := cmp.Diff(pages, sizes); diff != "" {
@@ -272,7 +275,10 @@ func contractPageGaps(t *testing.T, st stand) {
 func contractPageForm(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	full := host(hw2, "10.123.0.52")
-	full.Hostname, full.ServerHostname, full.BootFileName, full.NextServer = "vm02", "tftp", "boot.img", "10.0.0.9"
+	full.Hostname = "vm02"
+	full.ServerHostname = "tftp"
+	full.BootFileName = "boot.img"
+	full.NextServer = "10.0.0.9"
 	full.ClientClasses = []string{"a", "b"}
 	full.OptionData = []kea.OptionData{option("domain-name-servers", 6, true, "10.0.0.2"), option("", 230, false, "E9")}
 	full.UserContext = map[string]any{"crossplane": map[string]any{"cluster": "c1", "resource": "ns/a", "manages": []any{"hostname"}}, "note": []any{"x", json.Number("1")}}

@@ -23,7 +23,8 @@ func extra(pairs ...string) map[string]json.RawMessage {
 
 func contractRead(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	a, b := host(hw1, "10.123.0.51"), hostIn(subnetB, hw1, "10.124.0.51")
+	a := host(hw1, "10.123.0.51")
+	b := hostIn(subnetB, hw1, "10.124.0.51")
 	s.mustAdd(t, s.target, a, b)
 
 	gets := map[string]struct {
@@ -82,7 +83,8 @@ func contractRead(t *testing.T, st stand) {
 // With ip-reservations-unique false an address can have several hosts.
 func contractNotUnique(t *testing.T, st stand) {
 	s := st.start(t, setup{notUnique: true})
-	a, b := host(hw1, "10.123.0.51"), host(hw2, "10.123.0.51")
+	a := host(hw1, "10.123.0.51")
+	b := host(hw2, "10.123.0.51")
 	s.mustAdd(t, s.target, a, b)
 	got, err := s.ReservationsByAddress(t.Context(), s.target, subnetA, a.IPAddress)
 	if diff := cmp.Diff([]kea.Reservation{a, b}, got, compare); err != nil || diff != "" {
@@ -111,8 +113,11 @@ func contractNotUnique(t *testing.T, st stand) {
 // full returns a host with every field that this client knows, plus Kea fields that it does not.
 func full() kea.Reservation {
 	r := host(hw1, "10.123.0.51")
-	r.Hostname, r.ClientClasses = "host.Example", []string{"b", "a"}
-	r.NextServer, r.ServerHostname, r.BootFileName = "10.0.0.9", "boot.example", "/boot/file"
+	r.Hostname = "host.Example"
+	r.ClientClasses = []string{"b", "a"}
+	r.NextServer = "10.0.0.9"
+	r.ServerHostname = "boot.example"
+	r.BootFileName = "/boot/file"
 	r.OptionData = []kea.OptionData{
 		{Name: "domain-name-servers", Code: 6, Space: "dhcp4", Data: "10.0.0.2, 10.0.0.3",
 			AlwaysSend: new(false), NeverSend: new(false), CSVFormat: new(true)},
@@ -210,7 +215,8 @@ func contractDefaults(t *testing.T, st stand) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			s := st.start(t, setup{})
-			tc.sent.SubnetID, tc.want.SubnetID = subnetA, subnetA
+			tc.sent.SubnetID = subnetA
+			tc.want.SubnetID = subnetA
 			s.mustAdd(t, s.target, tc.sent)
 			if diff := cmp.Diff([]kea.Reservation{tc.want}, s.all(t), compare); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)

@@ -95,7 +95,8 @@ func contractUnreadable(t *testing.T, st stand) {
 	wantResult(t, "a DUID that is too short", s.raw(t, "reservation-add", `{"operation-target": "database", "reservation": {"subnet-id": 1, "duid": "ab"}}`), 0)
 	s.wantRefused(t, "a DUID", good, "4-6")
 	if st.mySQL {
-		bad.OptionData, bad.UserContext = nil, map[string]any{"a": strings.Repeat("x", 8192)}
+		bad.OptionData = nil
+		bad.UserContext = map[string]any{"a": strings.Repeat("x", 8192)}
 		s.mustAdd(t, s.target, bad)
 		s.wantRefused(t, "a user-context", good, "4-7")
 	}
@@ -104,7 +105,8 @@ func contractUnreadable(t *testing.T, st stand) {
 // wantRefused checks which hosts a listing has, and which rows Kea refuses to read.
 func (s *server) wantRefused(t *testing.T, reason string, hosts []kea.Reservation, rows string) {
 	t.Helper()
-	got, refused := []kea.Reservation(nil), ""
+	got := []kea.Reservation(nil)
+	refused := ""
 	for page, err := range s.ReservationPages(t.Context(), 10) {
 		if err != nil {
 			t.Fatalf("%s: ReservationPages: %v", reason, err)

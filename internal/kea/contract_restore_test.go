@@ -32,7 +32,8 @@ func (s *server) mustRun(t *testing.T, command, arguments string) {
 func TestPauseKeepsDHCPDisabled(t *testing.T) {
 	t.Parallel()
 	pair := testenv.StartKeaPair(t, testenv.HotStandby, testenv.KeaOptions{}, testenv.KeaOptions{})
-	names, roles := []string{"kea1", "kea2"}, []string{"primary", "standby"}
+	names := []string{"kea1", "kea2"}
+	roles := []string{"primary", "standby"}
 	awaitPair := func() {
 		for i, k := range pair {
 			awaitHA(t, k, kea.HAStatus{
@@ -107,7 +108,9 @@ func TestSubnetDigests(t *testing.T) {
 		"keatest": func() *server { return startFake(t, setup{}, false) },
 		"kea":     func() *server { return startReal(t, setup{}, nil) },
 	} {
-		s, ctx, subnet := start(), t.Context(), subnetConfig(30, "10.30.0.0/24")
+		s := start()
+		ctx := t.Context()
+		subnet := subnetConfig(30, "10.30.0.0/24")
 		wantClass(t, "add", s.AddSubnet(ctx, subnet), "ok")
 		digests := func() map[uint32]kea.SubnetDigest {
 			c, err := s.Configuration(ctx)

@@ -56,7 +56,8 @@ func contractServer(t *testing.T, st stand) {
 // them.
 func contractRestart(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	kept, lost := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51"), host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52")
+	kept := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51")
+	lost := host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52")
 	s.mustAdd(t, s.target, kept)
 	wantClass(t, "WriteConfig", s.WriteConfig(t.Context()), "ok")
 	s.mustAdd(t, s.target, lost)
@@ -201,7 +202,8 @@ func (s *server) instance(t *testing.T) string {
 
 // The instance ID stays the same through changes to configuration, reservations and leases.
 func contractInstance(t *testing.T, st stand) {
-	s, other := st.start(t, setup{}), st.start(t, setup{})
+	s := st.start(t, setup{})
+	other := st.start(t, setup{})
 	was := s.instance(t)
 	for what, change := range map[string]func(){
 		"nothing":         func() {},

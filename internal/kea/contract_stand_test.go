@@ -60,9 +60,13 @@ func startFake(t *testing.T, o setup, database bool) *server {
 		s.target, s.other = s.other, s.target
 	}
 	k := keatest.New(t, options)
-	s.Client, s.url, s.fake = newClient(t, s.config(k.URL, o)), k.URL, k
+	s.Client = newClient(t, s.config(k.URL, o))
+	s.url = k.URL
+	s.fake = k
 	s.addDHCPv6Hosts = func(n int) { options.Database.AddDHCPv6Hosts(n) }
-	s.restart, s.loseDatabase, s.restoreDatabase = k.Restart, k.LoseDatabase, k.RestoreDatabase
+	s.restart = k.Restart
+	s.loseDatabase = k.LoseDatabase
+	s.restoreDatabase = k.RestoreDatabase
 	return s
 }
 
@@ -70,7 +74,8 @@ func fakeSubnets(o setup) []keatest.SubnetConfig {
 	if o.noSubnets {
 		return []keatest.SubnetConfig{}
 	}
-	a, b := keatest.Subnet(subnetA, "10.123.0.0/24"), keatest.Subnet(subnetB, "10.124.0.0/24")
+	a := keatest.Subnet(subnetA, "10.123.0.0/24")
+	b := keatest.Subnet(subnetB, "10.124.0.0/24")
 	b.SharedNetwork = "shared"
 	a.Pools = []kea.Pool{
 		{First: netip.MustParseAddr("10.123.0.64"), Last: netip.MustParseAddr("10.123.0.79")},
@@ -151,7 +156,8 @@ func startReal(t *testing.T, o setup, db database) *server {
 		o.more.real(&options)
 	}
 	k := testenv.StartKea(t, options)
-	s.Client, s.url = newClient(t, s.config(k.URL, o)), k.URL
+	s.Client = newClient(t, s.config(k.URL, o))
+	s.url = k.URL
 	s.restart = func() { k.Restart(t) }
 	if db != nil {
 		s.loseDatabase = db.Stop
@@ -172,7 +178,9 @@ func startReal(t *testing.T, o setup, db database) *server {
 func databaseOptions(o setup, db database) map[string]any {
 	extra := map[string]any{"password": "s3cret", "readonly": o.readOnly}
 	if o.survivesOutage {
-		extra["on-fail"], extra["max-reconnect-tries"], extra["reconnect-wait-time"] = "serve-retry-continue", 100000, 100
+		extra["on-fail"] = "serve-retry-continue"
+		extra["max-reconnect-tries"] = 100000
+		extra["reconnect-wait-time"] = 100
 	}
 	return db.HostsDatabase(extra)
 }

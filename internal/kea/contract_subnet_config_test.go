@@ -40,12 +40,21 @@ func fullSubnet() kea.SubnetConfig {
 		{Range: pool("10.21.0.64", "10.21.0.79")},
 	}
 	s.OptionData = []kea.OptionData{option("domain-name-servers", 6, true, "10.0.0.2, 10.0.0.3"), option("routers", 3, true, "10.21.0.1")}
-	s.ValidLifetime, s.MinValidLifetime, s.MaxValidLifetime = new(uint32(4000)), new(uint32(300)), new(uint32(9000))
-	s.RenewTimer, s.RebindTimer = new(uint32(1000)), new(uint32(2000))
-	s.NextServer, s.ServerHostname, s.BootFileName = "10.0.0.9", "srv", "boot"
+	s.ValidLifetime = new(uint32(4000))
+	s.MinValidLifetime = new(uint32(300))
+	s.MaxValidLifetime = new(uint32(9000))
+	s.RenewTimer = new(uint32(1000))
+	s.RebindTimer = new(uint32(2000))
+	s.NextServer = "10.0.0.9"
+	s.ServerHostname = "srv"
+	s.BootFileName = "boot"
 	s.RelayAddresses = []netip.Addr{netip.MustParseAddr("10.0.0.7"), netip.MustParseAddr("10.0.0.6")}
-	s.ClientClasses, s.AdditionalClasses = []string{"z", "y", "z"}, []string{"w", "v", "w"}
-	s.MatchClientID, s.ReservationsGlobal, s.ReservationsInSubnet, s.ReservationsOutOfPool = new(false), new(true), new(true), new(false)
+	s.ClientClasses = []string{"z", "y", "z"}
+	s.AdditionalClasses = []string{"w", "v", "w"}
+	s.MatchClientID = new(false)
+	s.ReservationsGlobal = new(true)
+	s.ReservationsInSubnet = new(true)
+	s.ReservationsOutOfPool = new(false)
 	s.UserContext = map[string]any{"crossplane": map[string]any{"name": "ü"}, "list": []any{json.Number("1"), nil}}
 	s.Extra = extra("store-extended-info", "true")
 	return s
@@ -84,7 +93,8 @@ func (s *server) wantSubnet(t *testing.T, reason string, want kea.SubnetConfig) 
 // contractSubnetConfig: a subnet reads back as AsKept says, and can be written as it was read.
 func contractSubnetConfig(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	lifetime, hidden := subnetConfig(22, "10.22.0.0/24"), subnetConfig(23, "10.23.0.7/24")
+	lifetime := subnetConfig(22, "10.22.0.0/24")
+	hidden := subnetConfig(23, "10.23.0.7/24")
 	lifetime.ValidLifetime = new(uint32(600))
 	hidden.NextServer = "0.0.0.0"
 	for name, tc := range map[string]struct {
@@ -126,17 +136,20 @@ func contractAddSubnet(t *testing.T, st stand) {
 		config kea.SubnetConfig
 		want   string
 	}{
-		"NoID":          {"Kea does not choose ids.", subnetConfig(0, "10.20.0.0/24"), "rejected"},
-		"HighestID":     {"Kea rejects the reserved subnet ID 4294967295.", subnetConfig(4294967295, "10.20.0.0/24"), "rejected"},
-		"HighID":        {"Kea accepts subnet ID 4294967294.", subnetConfig(4294967294, "10.29.0.0/24"), "ok"},
-		"IDInUse":       {"Kea rejects a subnet ID that is in use.", subnetConfig(subnetA, "10.20.0.0/24"), "rejected"},
-		"PrefixInUse":   {"Kea rejects a prefix that is in use.", subnetConfig(20, "10.123.0.0/24"), "rejected"},
-		"Overlap":       {"Kea accepts overlapping prefixes, so the caller must check for overlaps.", subnetConfig(19, "10.123.0.0/16"), "ok"},
-		"PoolOutside":   {"Kea rejects a pool outside the prefix.", pools(pool("10.21.0.1", "10.21.0.9")), "rejected"},
-		"PoolPartly":    {"Kea rejects a pool that is partly outside the prefix.", pools(pool("10.20.0.1", "10.20.1.9")), "rejected"},
-		"PoolsOverlap":  {"Kea rejects pools that share an address.", pools(pool("10.20.0.9", "10.20.0.19"), pool("10.20.0.1", "10.20.0.9")), "rejected"},
-		"PoolReversed":  {"The last address is before the first.", pools(pool("10.20.0.9", "10.20.0.1")), "rejected"},
-		"Lifetimes":     {"Kea rejects a minimum lifetime above the valid lifetime.", with(func(s *kea.SubnetConfig) { s.ValidLifetime, s.MinValidLifetime = new(uint32(10)), new(uint32(20)) }), "rejected"},
+		"NoID":         {"Kea does not choose ids.", subnetConfig(0, "10.20.0.0/24"), "rejected"},
+		"HighestID":    {"Kea rejects the reserved subnet ID 4294967295.", subnetConfig(4294967295, "10.20.0.0/24"), "rejected"},
+		"HighID":       {"Kea accepts subnet ID 4294967294.", subnetConfig(4294967294, "10.29.0.0/24"), "ok"},
+		"IDInUse":      {"Kea rejects a subnet ID that is in use.", subnetConfig(subnetA, "10.20.0.0/24"), "rejected"},
+		"PrefixInUse":  {"Kea rejects a prefix that is in use.", subnetConfig(20, "10.123.0.0/24"), "rejected"},
+		"Overlap":      {"Kea accepts overlapping prefixes, so the caller must check for overlaps.", subnetConfig(19, "10.123.0.0/16"), "ok"},
+		"PoolOutside":  {"Kea rejects a pool outside the prefix.", pools(pool("10.21.0.1", "10.21.0.9")), "rejected"},
+		"PoolPartly":   {"Kea rejects a pool that is partly outside the prefix.", pools(pool("10.20.0.1", "10.20.1.9")), "rejected"},
+		"PoolsOverlap": {"Kea rejects pools that share an address.", pools(pool("10.20.0.9", "10.20.0.19"), pool("10.20.0.1", "10.20.0.9")), "rejected"},
+		"PoolReversed": {"The last address is before the first.", pools(pool("10.20.0.9", "10.20.0.1")), "rejected"},
+		"Lifetimes": {"Kea rejects a minimum lifetime above the valid lifetime.", with(func(s *kea.SubnetConfig) {
+			s.ValidLifetime = new(uint32(10))
+			s.MinValidLifetime = new(uint32(20))
+		}), "rejected"},
 		"NextServer":    {"Kea rejects a next-server that is not an IP address.", with(func(s *kea.SubnetConfig) { s.NextServer = "tftp" }), "rejected"},
 		"UnknownOption": {"Kea rejects an option name without a definition.", with(func(s *kea.SubnetConfig) { s.OptionData = []kea.OptionData{{Name: "nonesuch", Data: "1"}} }), "rejected"},
 		"UnknownMember": {"Kea rejects an unknown member, which the client sends unchanged.", with(func(s *kea.SubnetConfig) { s.Extra = extra("foo", "1") }), "rejected"},
@@ -198,7 +211,9 @@ func contractUpdateSubnet(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	s.mustAdd(t, s.target, hostIn(subnetB, hw1, "10.124.0.51"))
 	full := fullSubnet()
-	full.ID, full.Prefix, full.Pools = subnetB, netip.MustParsePrefix("10.124.0.0/24"), nil
+	full.ID = subnetB
+	full.Prefix = netip.MustParsePrefix("10.124.0.0/24")
+	full.Pools = nil
 	wider := subnetConfig(subnetB, "10.124.0.0/16")
 	for reason, config := range map[string]kea.SubnetConfig{"An update sets every known field.": full, "The same network, wider.": wider} {
 		wantClass(t, reason, s.UpdateSubnet(t.Context(), config), "ok")
@@ -296,7 +311,10 @@ func (s *server) servesDHCP(t *testing.T) bool {
 // contractAddSubnets: subnets that are added at once are those that AddSubnet makes. If one is refused, some of the others
 // are there, and nothing else is left.
 func contractAddSubnets(t *testing.T, st stand) {
-	a, b, c, d := subnetConfig(30, "10.30.0.0/24"), fullSubnet(), subnetConfig(32, "10.32.0.0/24"), subnetConfig(33, "10.33.0.0/24")
+	a := subnetConfig(30, "10.30.0.0/24")
+	b := fullSubnet()
+	c := subnetConfig(32, "10.32.0.0/24")
+	d := subnetConfig(33, "10.33.0.0/24")
 	unreadable := c.Clone()
 	unreadable.Extra = extra("foo", "1")
 	s := st.start(t, setup{}) // One for all, so that each refusal is followed by others.
@@ -351,7 +369,8 @@ func contractAddSubnets(t *testing.T, st stand) {
 // config-write kept.
 func contractSubnetsLost(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	kept, lost := fullSubnet(), subnetConfig(20, "10.20.0.0/24")
+	kept := fullSubnet()
+	lost := subnetConfig(20, "10.20.0.0/24")
 	wantClass(t, "AddSubnet", s.AddSubnet(t.Context(), kept), "ok")
 	wantClass(t, "WriteConfig", s.WriteConfig(t.Context()), "ok")
 	for what, lose := range map[string]func(){"restart": s.restart, "reload": func() { s.raw(t, "config-reload", "{}") }} {

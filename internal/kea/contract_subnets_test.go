@@ -131,7 +131,8 @@ func contractSubnetOptions(t *testing.T, st stand) {
 	}
 	var fake []keatest.SubnetConfig
 	var subnets []testenv.Subnet
-	fakeNetworks, networks := map[string]keatest.Level{}, map[string]map[string]any{}
+	fakeNetworks := map[string]keatest.Level{}
+	networks := map[string]map[string]any{}
 	for i, tc := range cases {
 		prefix := fmt.Sprintf("10.%d.0.0/24", i+1)
 		f := keatest.Subnet(uint32(i)+1, prefix)
@@ -141,18 +142,25 @@ func contractSubnetOptions(t *testing.T, st stand) {
 		}
 		f.OptionData = tc.subnet
 		if tc.network != nil {
-			f.SharedNetwork, r.SharedNetwork = tc.name, tc.name
-			fakeNetworks[tc.name], networks[tc.name] = keatest.Level{OptionData: tc.network}, map[string]any{"option-data": tc.network}
+			f.SharedNetwork = tc.name
+			r.SharedNetwork = tc.name
+			fakeNetworks[tc.name] = keatest.Level{OptionData: tc.network}
+			networks[tc.name] = map[string]any{"option-data": tc.network}
 		}
-		fake, subnets = append(fake, f), append(subnets, r)
+		fake = append(fake, f)
+		subnets = append(subnets, r)
 	}
 	client := testenv.NewRelay(t, 1)
 	s := st.start(t, setup{more: more{
 		fake: func(o *keatest.Options) {
-			o.Subnets, o.SharedNetworks, o.Global.OptionData = fake, fakeNetworks, global
+			o.Subnets = fake
+			o.SharedNetworks = fakeNetworks
+			o.Global.OptionData = global
 		},
 		real: func(o *testenv.KeaOptions) {
-			o.Subnets, o.SharedNetworks, o.Extra["option-data"] = subnets, networks, global
+			o.Subnets = subnets
+			o.SharedNetworks = networks
+			o.Extra["option-data"] = global
 			client.Configure(0, o)
 		},
 	}})

@@ -82,7 +82,8 @@ const (
 
 func stands(t *testing.T) []stand {
 	t.Helper()
-	first, mysql := testenv.StartPostgres(t), testenv.StartMariaDB(t)
+	first := testenv.StartPostgres(t)
+	mysql := testenv.StartMariaDB(t)
 	return []stand{
 		{"keatest/memory", kea.TargetMemory, func(t *testing.T, o setup) *server { return startFake(t, o, false) }, false},
 		{"keatest/database", kea.TargetDatabase, func(t *testing.T, o setup) *server { return startFake(t, o, true) }, false},

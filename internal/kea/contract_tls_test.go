@@ -37,7 +37,8 @@ func wantReason(t *testing.T, name string, cfg kea.Config, words ...string) {
 
 // The errors for mismatched TLS settings.
 func contractTLS(t *testing.T, st stand) {
-	known, other := newPKI(t), newPKI(t)
+	known := newPKI(t)
+	other := newPKI(t)
 	s := st.start(t, setup{tls: known, username: "admin", password: "s3cret"})
 	_, err := s.Version(t.Context())
 	wantClass(t, "the CA that signed it", err, "ok")
@@ -57,7 +58,8 @@ func contractTLS(t *testing.T, st stand) {
 }
 
 func contractClientCertificate(t *testing.T, st stand) {
-	known, other := newPKI(t), newPKI(t)
+	known := newPKI(t)
+	other := newPKI(t)
 	s := st.start(t, setup{tls: known, wantsClients: true})
 	_, err := s.Version(t.Context())
 	wantClass(t, "with a client certificate", err, "ok")
@@ -98,7 +100,8 @@ func freePort(t *testing.T) int {
 
 // contractExpired checks that the error names the certificate that has expired.
 func contractExpired(t *testing.T, st stand) {
-	valid, old := newPKI(t), newPKI(t, testenv.Expired)
+	valid := newPKI(t)
+	old := newPKI(t, testenv.Expired)
 	s := st.start(t, setup{tls: old})
 	wantReason(t, "a CA certificate that has expired", kea.Config{URL: s.url, TLS: old.clientConfig(false)}, "the CA certificate that signed its certificate has expired")
 

@@ -89,7 +89,8 @@ func contractAddGlobal(t *testing.T, st stand) {
 
 func contractUpdate(t *testing.T, st stand) {
 	old := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.50")
-	old.Hostname, old.ClientClasses = "old", []string{"one"}
+	old.Hostname = "old"
+	old.ClientClasses = []string{"one"}
 	cases := map[string]struct {
 		reason string
 		r      kea.Reservation
@@ -122,7 +123,8 @@ func contractUpdate(t *testing.T, st stand) {
 // it is fixed, the provider no longer needs to restore the host after a refused update.
 func contractUpdateLosesHost(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	loser, holder := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51"), host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52")
+	loser := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51")
+	holder := host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52")
 	s.mustAdd(t, s.target, loser, holder)
 	wantClass(t, "the update", s.UpdateReservation(t.Context(), s.target, host(loser.Identifier, "10.123.0.52")), "rejected")
 	_, err := s.Reservation(t.Context(), s.target, subnetA, loser.Identifier)

@@ -20,7 +20,9 @@ import (
 
 // TestHostWithSilentAddress replaces the default resolver, so it must not run in parallel.
 func TestHostWithSilentAddress(t *testing.T) {
-	silent, refusing, serving := netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("127.0.0.2"), netip.MustParseAddr("127.0.0.3")
+	silent := netip.MustParseAddr("127.0.0.1")
+	refusing := netip.MustParseAddr("127.0.0.2")
+	serving := netip.MustParseAddr("127.0.0.3")
 	server := testenv.StartKea(t, testenv.KeaOptions{Address: serving.String()})
 	dropPackets(t, netip.AddrPortFrom(silent, uint16(server.Port)))
 

@@ -195,13 +195,17 @@ func (w *wireDetails) document(withHosts bool) (*Document, error) {
 	if err := decode(w.raw, &global); err != nil {
 		return nil, err
 	}
-	out.Global, out.Sockets, out.Hooks, out.UpdatesDNS = global.cleaned(), global.Sockets, global.Hooks, global.DDNS.Enabled
+	out.Global = global.cleaned()
+	out.Sockets = global.Sockets
+	out.Hooks = global.Hooks
+	out.UpdatesDNS = global.DDNS.Enabled
 	for _, class := range global.Classes {
 		out.Classes = append(out.Classes, class.cleaned())
 	}
 	for i := range w.Networks {
 		name := Printable(w.Networks[i].Name, maxName)
-		out.Networks[name], out.SharedNetworks[name] = global.Networks[i].cleaned(), w.Networks[i].sharedNetwork(name)
+		out.Networks[name] = global.Networks[i].cleaned()
+		out.SharedNetworks[name] = w.Networks[i].sharedNetwork(name)
 	}
 	if withHosts {
 		out.addHosts(0, global.Hosts)

@@ -44,8 +44,10 @@ func (c *Client) EndLease(ctx context.Context, l Lease) error {
 		// A deleted lease would return from the HA partner. The update erases omitted members, and
 		// Kea needs the host name and the FQDN flags to remove DNS records when it reclaims the lease.
 		delete(members, "cltt")
-		members["valid-lft"], members["expire"] = jsontext.Value("1"), strconv.AppendInt(nil, stored.CLTT.Unix()+1, 10)
-		req.Command, req.Arguments = "lease4-update", members
+		members["valid-lft"] = jsontext.Value("1")
+		members["expire"] = strconv.AppendInt(nil, stored.CLTT.Unix()+1, 10)
+		req.Command = "lease4-update"
+		req.Arguments = members
 	}
 	if err = c.run(ctx, req, nil); err != nil {
 		// lease4-update reports a missing lease with the same result code as other conflicts.

@@ -11,7 +11,8 @@ import (
 )
 
 func TestDHCPv6WireForm(t *testing.T) {
-	first, second := netip.MustParseAddr("2001:db8::ab"), netip.MustParseAddr("2001:db8::1")
+	first := netip.MustParseAddr("2001:db8::ab")
+	second := netip.MustParseAddr("2001:db8::1")
 	for name, tc := range map[string]struct {
 		fromKea, toKea string
 		addresses      []netip.Addr

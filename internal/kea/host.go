@@ -39,7 +39,9 @@ func HostOf(r *Reservation) Host {
 func (h *Host) Reservation() Reservation {
 	var r Reservation
 	_ = r.UnmarshalJSON([]byte(h.json)) // The JSON was validated when h was created.
-	r.SubnetID, r.Identifier, r.IPAddress = h.SubnetID, h.Identifier, h.IPAddress
+	r.SubnetID = h.SubnetID
+	r.Identifier = h.Identifier
+	r.IPAddress = h.IPAddress
 	return r
 }
 

@@ -25,7 +25,8 @@ type endless struct {
 // Read reads the next part.
 func (e *endless) Read(p []byte) (int, error) {
 	if e.rest == "" {
-		e.rest, e.head = e.head, strings.Repeat(e.item, 1000)
+		e.rest = e.head
+		e.head = strings.Repeat(e.item, 1000)
 	}
 	n := copy(p, e.rest)
 	e.rest = e.rest[n:]

@@ -114,7 +114,8 @@ func ParseIdentifier(typeName, value string) (Identifier, error) {
 	}
 	raw, err := hex.DecodeString(withoutSeparators(strings.TrimPrefix(value, "0x")))
 	if len(value) >= len("''") && value[0] == '\'' && value[len(value)-1] == '\'' {
-		raw, err = []byte(value[1:len(value)-1]), nil
+		raw = []byte(value[1 : len(value)-1])
+		err = nil
 	}
 	if err != nil {
 		return Identifier{}, fmt.Errorf("cannot read %q as a %s: write whole hexadecimal bytes, as in 01:02:03:aa, or text in single quotes", value, t)

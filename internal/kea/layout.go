@@ -61,7 +61,8 @@ func (c *Configuration) Layout(subnetID uint32) (Layout, bool) {
 		return Layout{Infrastructure: slices.Clone(c.ServerAddresses)}, false
 	}
 	out := Layout{Infrastructure: slices.Clone(Within(policy.Prefix, c.ServerAddresses))}
-	out.Pools, out.OutOfPool = c.Outlines[subnetID].Pools, &policy.ReservationsOutOfPool
+	out.Pools = c.Outlines[subnetID].Pools
+	out.OutOfPool = &policy.ReservationsOutOfPool
 	out.Infrastructure = append(out.Infrastructure, c.Selectors[subnetID].Relays...)
 	out.add(policy.Options.Routers)
 	out.add(policy.Options.DNSServers)
@@ -81,12 +82,15 @@ func Within(subnet netip.Prefix, sorted []netip.Addr) []netip.Addr {
 // serverAddresses returns Configuration.ServerAddresses. An interface has the form "eth0/10.0.0.1".
 // A server occupies its address even if only the clients of another subnet or of one class use it.
 func (w *wireConfiguration) serverAddresses() []netip.Addr {
-	out, texts := slices.Clone(w.Options.servers), append(slices.Clone(w.Listens.Interfaces), w.NextServer)
+	out := slices.Clone(w.Options.servers)
+	texts := append(slices.Clone(w.Listens.Interfaces), w.NextServer)
 	for i := range w.Networks {
-		out, texts = append(out, w.Networks[i].Options.servers...), append(texts, w.Networks[i].NextServer)
+		out = append(out, w.Networks[i].Options.servers...)
+		texts = append(texts, w.Networks[i].NextServer)
 	}
 	for i := range w.Classes {
-		out, texts = append(out, w.Classes[i].Options.servers...), append(texts, w.Classes[i].NextServer)
+		out = append(out, w.Classes[i].Options.servers...)
+		texts = append(texts, w.Classes[i].NextServer)
 	}
 	for _, text := range texts {
 		if a, err := netip.ParseAddr(text[strings.LastIndexByte(text, '/')+1:]); err == nil && !a.IsUnspecified() {

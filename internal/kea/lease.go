@@ -201,7 +201,8 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 				yield(LeasePage{}, err)
 				return
 			}
-			page.Leases, page.Unreadable = slices.DeleteFunc(list.parsed, Lease.isPrefix), list.unreadable
+			page.Leases = slices.DeleteFunc(list.parsed, Lease.isPrefix)
+			page.Unreadable = list.unreadable
 			if list.count() > 0 && !yield(page, nil) || list.count() < limit {
 				return
 			}

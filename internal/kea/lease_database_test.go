@@ -33,7 +33,8 @@ func TestSharedLeaseDatabase(t *testing.T) {
 			}
 			return w.database(machine)
 		}
-		a, b := parse(tc.a, "kea1"), parse(tc.b, "kea2")
+		a := parse(tc.a, "kea1")
+		b := parse(tc.b, "kea2")
 		if a.IsSharedWith(b) != tc.want || b.IsSharedWith(a) != tc.want {
 			t.Errorf("%s: want %t for %+v and %+v", name, tc.want, a, b)
 		}

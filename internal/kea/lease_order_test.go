@@ -123,7 +123,8 @@ func TestLeaseCache(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			o, relay := testenv.KeaOptions{Extra: tc.global}, testenv.NewRelay(t, 1)
+			o := testenv.KeaOptions{Extra: tc.global}
+			relay := testenv.NewRelay(t, 1)
 			relay.Configure(0, &o)
 			url := testenv.StartKea(t, o).URL
 			s := &server{Client: newClient(t, kea.Config{URL: url}), url: url}

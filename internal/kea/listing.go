@@ -80,9 +80,11 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 	case err != nil:
 		return ReservationPage{}, false, err
 	case found:
-		l.at, l.hosts = next, page.Hosts
+		l.at = next
+		l.hosts = page.Hosts
 		if l.refusal != nil {
-			l.readable, l.refused = 0, l.refused-uint64(len(page.Hosts)+len(page.Unreadable))
+			l.readable = 0
+			l.refused = l.refused - uint64(len(page.Hosts)+len(page.Unreadable))
 		}
 		l.size = min(4*l.size, l.limit)
 	case l.refusal != nil:
@@ -139,7 +141,8 @@ func (l *listing) narrow(ctx context.Context, refusal *RejectedError) error {
 		}
 		l.alive = true
 	}
-	l.refusal, l.refused = refusal, l.size
+	l.refusal = refusal
+	l.refused = l.size
 	return nil
 }
 
@@ -159,7 +162,8 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 		return err != nil || host || !refused
 	}
 	first := l.at.id + l.refused // the lowest ID that the row can have
-	before, step := first-1, uint64(1)
+	before := first - 1
+	step := uint64(1)
 	if behind(before) {
 		return ReservationPage{}, false, cmp.Or(err, error(l.refusal)) // No row caused the refusal, or it was deleted.
 	}
@@ -185,7 +189,9 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	}
 	unreadable := &UnreadableError{First: first, Last: id, Remedy: "correct or delete its row in the hosts table", Refusal: l.refusal}
 	unreadable.Host = "a host with host_id " + unreadable.Rows()
-	l.refusal, l.readable, l.refused = nil, 0, 0
+	l.refusal = nil
+	l.readable = 0
+	l.refused = 0
 	l.at.id, l.size = id, 1 // Refused rows are often adjacent.
 	return ReservationPage{Unreadable: []error{unreadable}, Source: TargetDatabase}, true, nil
 }
@@ -198,7 +204,8 @@ const nearby = 16
 // look reports whether a page contains a host of this family or a row that Kea refuses to read.
 func (l *listing) look(ctx context.Context, size, from uint64) (host, refused bool, err error) {
 	_, _, host, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from}, nil)
-	if _, refused = errors.AsType[*RejectedError](err); refused {
+	_, refused = errors.AsType[*RejectedError](err)
+	if refused {
 		err = nil
 	}
 	return host, refused, err

@@ -14,7 +14,8 @@ import (
 
 func TestMembers(t *testing.T) {
 	want := fullSubnet()
-	want.UserContext[kea.MemberComment], want.UserContext[kea.MemberHAServer] = "büro", "kea1"
+	want.UserContext[kea.MemberComment] = "büro"
+	want.UserContext[kea.MemberHAServer] = "kea1"
 	members := want.Members()
 	var comment string
 	if !members.Get(kea.MemberComment, &comment) || comment != "büro" {
@@ -25,7 +26,8 @@ func TestMembers(t *testing.T) {
 		t.Errorf("%v, -want +got:\n%s", err, diff)
 	}
 
-	escaped, plain := kea.SubnetConfig{Extra: extra("a", `"\u00c3\u00bc"`)}.Members(), kea.SubnetConfig{Extra: extra("a", `"ü"`)}.Members()
+	escaped := kea.SubnetConfig{Extra: extra("a", `"\u00c3\u00bc"`)}.Members()
+	plain := kea.SubnetConfig{Extra: extra("a", `"ü"`)}.Members()
 	if escaped.String() != plain.String() {
 		t.Errorf("want equal JSON for equal strings, got %s and %s", escaped, plain)
 	}
@@ -36,7 +38,8 @@ func TestComment(t *testing.T) {
 	t.Parallel()
 	c := realClient(t, testenv.KeaOptions{})
 	config := subnetConfig(20, "10.20.0.0/24")
-	config.Extra, config.UserContext = extra("comment", `"outside"`), map[string]any{"a": "b"}
+	config.Extra = extra("comment", `"outside"`)
+	config.UserContext = map[string]any{"a": "b"}
 	wantClass(t, "add", c.AddSubnet(t.Context(), config), "ok")
 	got, err := c.SubnetConfig(t.Context(), config.ID)
 	if members := got.Members(); err != nil || members[kea.MemberComment] != nil {
@@ -48,7 +51,8 @@ func TestComment(t *testing.T) {
 // ASCII letters in lower case.
 func TestHostnameWithAccents(t *testing.T) {
 	t.Parallel()
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	c := realClient(t, options)
 	host := kea.Reservation{SubnetID: 1, Identifier: relayed, Hostname: "Café-Øst"}

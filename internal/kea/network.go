@@ -76,7 +76,8 @@ func (s Selector) Or(network Selector) Selector {
 	if len(s.Relays) == 0 {
 		s.Relays = network.Relays
 	}
-	s.Interface, s.InterfaceID = cmp.Or(s.Interface, network.Interface), cmp.Or(s.InterfaceID, network.InterfaceID)
+	s.Interface = cmp.Or(s.Interface, network.Interface)
+	s.InterfaceID = cmp.Or(s.InterfaceID, network.InterfaceID)
 	return s
 }
 

@@ -122,7 +122,8 @@ func (o OptionData) Whole() OptionData {
 	}
 	switch definition, _ := o.Definition(nil); {
 	case definition.form == textForm && strings.Contains(o.Data, ","):
-		o.CSVFormat, o.Data = new(false), "'"+strings.ReplaceAll(o.Data, `\,`, ",")+"'"
+		o.CSVFormat = new(false)
+		o.Data = "'" + strings.ReplaceAll(o.Data, `\,`, ",") + "'"
 	case definition.form == domainListForm:
 		o.Data = strings.Join(strings.FieldsFunc(o.Data, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }), ", ")
 	}

@@ -140,7 +140,9 @@ func define(template OptionDefinition, codesAndNames string) []OptionDefinition 
 		if err != nil {
 			panic(err)
 		}
-		template.Code, template.Name, template.Space = uint16(code), pair[1], DefaultSpace
+		template.Code = uint16(code)
+		template.Name = pair[1]
+		template.Space = DefaultSpace
 		out = append(out, template)
 	}
 	return out

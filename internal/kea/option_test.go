@@ -45,7 +45,9 @@ func TestTextOptions(t *testing.T) {
 	k := testenv.StartKea(t, testenv.KeaOptions{})
 	c := newClient(t, kea.Config{URL: k.URL})
 	for _, d := range kea.TextOptions() {
-		name, code, r := d.Name, d.Code, host(hw1, "10.123.0.51")
+		name := d.Name
+		code := d.Code
+		r := host(hw1, "10.123.0.51")
 		r.SubnetID = 1
 		r.OptionData = []kea.OptionData{{Name: name, Data: "no number, no name!"}, kea.OptionData{Name: name, Data: "a,b"}.Whole()}
 		if err := c.AddReservation(t.Context(), kea.TargetMemory, r); err != nil {

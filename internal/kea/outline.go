@@ -85,7 +85,8 @@ func (w *wireSubnet) outline(network *wireNetwork, globalMatchClientID *bool) Ou
 
 // addOutlines adds the outlines of all subnets, and the client classes of the shared networks.
 func (c *Configuration) addOutlines(w *wireConfiguration) {
-	c.Outlines, c.NetworkClasses = map[uint32]Outline{}, map[string]ClassLists{}
+	c.Outlines = map[uint32]Outline{}
+	c.NetworkClasses = map[string]ClassLists{}
 	c.NetworkMembers = map[string][]uint32{}
 	add := func(network *wireNetwork) {
 		for i := range network.Subnets {

@@ -20,8 +20,11 @@ func TestOutlines(t *testing.T) {
 	classes := func(admitted, additional string) map[string]any {
 		return map[string]any{"client-classes": []string{admitted}, "evaluate-additional-classes": []string{additional}}
 	}
-	pool, network, subnet := classes("p", "pa"), classes("n", "na"), classes("s", "sa")
-	pool["pool"], network["match-client-id"] = "10.1.0.10-10.1.0.19", true
+	pool := classes("p", "pa")
+	network := classes("n", "na")
+	subnet := classes("s", "sa")
+	pool["pool"] = "10.1.0.10-10.1.0.19"
+	network["match-client-id"] = true
 	subnet["pools"] = []any{pool}
 	server := testenv.StartKea(t, testenv.KeaOptions{
 		// Neither setting has its default value, so the test shows that both are read.

@@ -30,7 +30,8 @@ func (p *pki) clientConfig(withCertificate bool) *tls.Config {
 func (p *pki) serverConfig(wantsClients bool) *tls.Config {
 	c := &tls.Config{Certificates: p.server.TLS(), MinVersion: tls.VersionTLS12}
 	if wantsClients {
-		c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, p.ca.Pool()
+		c.ClientAuth = tls.RequireAndVerifyClientCert
+		c.ClientCAs = p.ca.Pool()
 	}
 	return c
 }

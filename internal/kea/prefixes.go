@@ -52,7 +52,8 @@ func (r *Reservation) SetDelegatedPrefixes(all []DelegatedPrefix) {
 	}
 	var prefixes, excluded []string
 	for _, p := range all {
-		prefixes, excluded = append(prefixes, p.Prefix), append(excluded, p.Excluded)
+		prefixes = append(prefixes, p.Prefix)
+		excluded = append(excluded, p.Excluded)
 	}
 	extra := map[string]stdjson.RawMessage{}
 	maps.Copy(extra, r.Extra)

@@ -23,7 +23,8 @@ func TestReadOnlyClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, r := t.Context(), kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("02:00:00:00:00:01")}
+	ctx := t.Context()
+	r := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("02:00:00:00:00:01")}
 	for _, c := range []*kea.Client{configured, writer.ReadOnly()} {
 		k.ResetCommands()
 		_, probeErr := c.ProbeDatabase(ctx)

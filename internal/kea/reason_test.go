@@ -31,7 +31,8 @@ func TestReason(t *testing.T) {
 	op := func(what string, err error) error {
 		return &net.OpError{Op: what, Net: "tcp", Source: address, Addr: address, Err: err}
 	}
-	named, authority := &x509.Certificate{Raw: []byte("its own"), DNSNames: []string{"kea"}}, &x509.Certificate{Raw: []byte("its CA's")}
+	named := &x509.Certificate{Raw: []byte("its own"), DNSNames: []string{"kea"}}
+	authority := &x509.Certificate{Raw: []byte("its CA's")}
 	certificate := func(err error) error {
 		return &tls.CertificateVerificationError{Err: err, UnverifiedCertificates: []*x509.Certificate{named, authority}}
 	}

@@ -63,9 +63,11 @@ func (r *Reservation) Addresses() []netip.Addr {
 
 // SetAddresses replaces all reserved addresses.
 func (r *Reservation) SetAddresses(addresses ...netip.Addr) {
-	r.IPAddress, r.MoreAddresses = netip.Addr{}, nil
+	r.IPAddress = netip.Addr{}
+	r.MoreAddresses = nil
 	if len(addresses) > 0 {
-		r.IPAddress, r.MoreAddresses = addresses[0], orNil(slices.Clone(addresses[1:]))
+		r.IPAddress = addresses[0]
+		r.MoreAddresses = orNil(slices.Clone(addresses[1:]))
 	}
 }
 
@@ -140,7 +142,8 @@ func ClassNames(names []string) []string {
 	}
 	out := make([]string, 0, len(names))
 	for _, name := range names {
-		if name = strings.Trim(name, " \t\n"); name != "" && !slices.Contains(out, name) {
+		name = strings.Trim(name, " \t\n")
+		if name != "" && !slices.Contains(out, name) {
 			out = append(out, name)
 		}
 	}

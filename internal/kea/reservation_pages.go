@@ -103,7 +103,8 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor,
 	const command = commandHostPage
 	args := map[string]any{"limit": limit}
 	if from != (cursor{}) {
-		args["from"], args["source-index"] = from.id, from.source
+		args["from"] = from.id
+		args["source-index"] = from.source
 	}
 	var answer struct {
 		Hosts hostList `json:"hosts"`
@@ -131,7 +132,8 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor,
 	if !from.before(next) {
 		return ReservationPage{}, cursor{}, false, shapeError(command, errors.New("the page cursor did not advance"))
 	}
-	page.Hosts, page.Unreadable = list.parsed, list.unreadable
+	page.Hosts = list.parsed
+	page.Unreadable = list.unreadable
 	page.Source = next.target()
 	return page, next, true, nil
 }

@@ -52,7 +52,8 @@ func (r *Reservation) UnmarshalJSON(raw []byte) error {
 	if out.IPAddress == netip.IPv4Unspecified() {
 		out.IPAddress = netip.Addr{}
 	}
-	out.ClientClasses, out.OptionData = orNil(out.ClientClasses), orNil(out.OptionData)
+	out.ClientClasses = orNil(out.ClientClasses)
+	out.OptionData = orNil(out.OptionData)
 	if len(out.UserContext) == 0 {
 		out.UserContext = nil
 	}
@@ -66,7 +67,8 @@ func (r Reservation) MarshalJSON() ([]byte, error) { return encode(r.wire()) }
 func (r Reservation) wire() *wireReservation {
 	var addresses wireAddresses
 	if r.IPAddress.Is6() {
-		addresses.IPAddresses, r.IPAddress = r.Addresses(), netip.Addr{}
+		addresses.IPAddresses = r.Addresses()
+		r.IPAddress = netip.Addr{}
 	}
 	return &wireReservation{identifiersOf(r.Identifier), addresses, plainReservation(r)}
 }

@@ -93,7 +93,8 @@ func (s *Subnet) normalize() error {
 	case s.ID == 0:
 		return errors.New("cannot find the id of a subnet")
 	}
-	s.Prefix, s.SharedNetwork = s.Prefix.Masked(), Printable(s.SharedNetwork, maxName)
+	s.Prefix = s.Prefix.Masked()
+	s.SharedNetwork = Printable(s.SharedNetwork, maxName)
 	return nil
 }
 
@@ -308,7 +309,8 @@ func (o OptionData) addresses() [][4]byte {
 	if o.CSVFormat != nil && !*o.CSVFormat {
 		raw, _ := hex.DecodeString(o.Data) // Kea always returns valid hexadecimal digits.
 		for len(raw) >= 4 && len(out) < maxAddresses {
-			out, raw = append(out, [4]byte(raw)), raw[4:]
+			out = append(out, [4]byte(raw))
+			raw = raw[4:]
 		}
 		return out
 	}

@@ -86,8 +86,11 @@ func (s SubnetConfig) Clone() SubnetConfig {
 	s.Pools = slices.Clone(s.Pools)
 	for i := range s.Pools {
 		p := &s.Pools[i]
-		p.OptionData, p.UserContext, p.Extra = cloneOptions(p.OptionData), cloneMap(p.UserContext), cloneExtra(p.Extra)
-		p.ClientClasses, p.AdditionalClasses = slices.Clone(p.ClientClasses), slices.Clone(p.AdditionalClasses)
+		p.OptionData = cloneOptions(p.OptionData)
+		p.UserContext = cloneMap(p.UserContext)
+		p.Extra = cloneExtra(p.Extra)
+		p.ClientClasses = slices.Clone(p.ClientClasses)
+		p.AdditionalClasses = slices.Clone(p.AdditionalClasses)
 	}
 	for _, seconds := range s.lifetimes() {
 		*seconds = clonePointer(*seconds)
@@ -96,8 +99,11 @@ func (s SubnetConfig) Clone() SubnetConfig {
 		*flag = clonePointer(*flag)
 	}
 	s.RelayAddresses = slices.Clone(s.RelayAddresses)
-	s.ClientClasses, s.AdditionalClasses = slices.Clone(s.ClientClasses), slices.Clone(s.AdditionalClasses)
-	s.OptionData, s.UserContext, s.Extra = cloneOptions(s.OptionData), cloneMap(s.UserContext), cloneExtra(s.Extra)
+	s.ClientClasses = slices.Clone(s.ClientClasses)
+	s.AdditionalClasses = slices.Clone(s.AdditionalClasses)
+	s.OptionData = cloneOptions(s.OptionData)
+	s.UserContext = cloneMap(s.UserContext)
+	s.Extra = cloneExtra(s.Extra)
 	return s
 }
 
@@ -113,9 +119,11 @@ func (s SubnetConfig) AsKept() SubnetConfig {
 	slices.SortFunc(s.Pools, func(a, b PoolConfig) int { return a.Range.First.Compare(b.Range.First) })
 	for i := range s.Pools {
 		p := &s.Pools[i]
-		p.ClientClasses, p.AdditionalClasses = ClassNames(p.ClientClasses), ClassNames(p.AdditionalClasses)
+		p.ClientClasses = ClassNames(p.ClientClasses)
+		p.AdditionalClasses = ClassNames(p.AdditionalClasses)
 	}
-	s.ClientClasses, s.AdditionalClasses = ClassNames(s.ClientClasses), ClassNames(s.AdditionalClasses)
+	s.ClientClasses = ClassNames(s.ClientClasses)
+	s.AdditionalClasses = ClassNames(s.AdditionalClasses)
 	s.fillBounds()
 	return s
 }
@@ -145,14 +153,18 @@ func (s *SubnetConfig) UnmarshalJSON(raw []byte) error {
 	}
 	out := SubnetConfig(w.plainSubnetConfig)
 	out.RelayAddresses = orNil(w.Relay.Addresses)
-	out.Pools, out.OptionData = orNil(out.Pools), orNil(out.OptionData)
-	out.ClientClasses, out.AdditionalClasses = orNil(out.ClientClasses), orNil(out.AdditionalClasses)
+	out.Pools = orNil(out.Pools)
+	out.OptionData = orNil(out.OptionData)
+	out.ClientClasses = orNil(out.ClientClasses)
+	out.AdditionalClasses = orNil(out.AdditionalClasses)
 	for i := range out.Pools {
 		p := &out.Pools[i]
 		if p.Range == (Pool{}) {
 			return errNoRange
 		}
-		p.OptionData, p.ClientClasses, p.AdditionalClasses = orNil(p.OptionData), orNil(p.ClientClasses), orNil(p.AdditionalClasses)
+		p.OptionData = orNil(p.OptionData)
+		p.ClientClasses = orNil(p.ClientClasses)
+		p.AdditionalClasses = orNil(p.AdditionalClasses)
 		if len(p.UserContext) == 0 {
 			p.UserContext = nil
 		}

@@ -22,12 +22,25 @@ func TestSubnetConfigClone(t *testing.T) {
 	if diff := cmp.Diff(s, c, compare); diff != "" {
 		t.Fatalf("-want +got:\n%s", diff)
 	}
-	c.Pools[0].OptionData[0].Data, c.Pools[0].ClientClasses[0], c.Pools[0].AdditionalClasses[0] = "changed", "changed", "changed"
-	c.Pools[0].UserContext["p"], c.Pools[0].Extra["pool-id"][0] = "changed", '9'
+	c.Pools[0].OptionData[0].Data = "changed"
+	c.Pools[0].ClientClasses[0] = "changed"
+	c.Pools[0].AdditionalClasses[0] = "changed"
+	c.Pools[0].UserContext["p"] = "changed"
+	c.Pools[0].Extra["pool-id"][0] = '9'
 	c.Pools[1].Range = kea.Pool{}
-	*c.ValidLifetime, *c.MinValidLifetime, *c.MaxValidLifetime, *c.RenewTimer, *c.RebindTimer = 1, 1, 1, 1, 1
-	*c.MatchClientID, *c.ReservationsGlobal, *c.ReservationsInSubnet, *c.ReservationsOutOfPool = true, false, false, true
-	c.OptionData[0].Data, c.ClientClasses[0], c.AdditionalClasses[0], c.RelayAddresses[0] = "changed", "changed", "changed", c.RelayAddresses[1]
+	*c.ValidLifetime = 1
+	*c.MinValidLifetime = 1
+	*c.MaxValidLifetime = 1
+	*c.RenewTimer = 1
+	*c.RebindTimer = 1
+	*c.MatchClientID = true
+	*c.ReservationsGlobal = false
+	*c.ReservationsInSubnet = false
+	*c.ReservationsOutOfPool = true
+	c.OptionData[0].Data = "changed"
+	c.ClientClasses[0] = "changed"
+	c.AdditionalClasses[0] = "changed"
+	c.RelayAddresses[0] = c.RelayAddresses[1]
 	c.UserContext["crossplane"].(map[string]any)["name"], c.Extra["store-extended-info"][0] = "changed", 'f'
 	if diff := cmp.Diff(fullSubnet(), s, compare); diff != "" {
 		t.Errorf("a change of the copy changed the original: -want +got:\n%s", diff)
@@ -105,7 +118,8 @@ func TestAddSubnetsEnds(t *testing.T) {
 		}
 		return resp, err
 	})
-	admitted, asked := 0, 0
+	admitted := 0
+	asked := 0
 	cfg.Admit = func(context.Context) (func(error), error) { admitted++; return func(error) {}, nil }
 	cfg.MayWrite = func() error { asked++; return nil }
 	err := newClient(t, cfg).AddSubnets(ctx, []kea.SubnetConfig{subnetConfig(20, "10.20.0.0/24")})

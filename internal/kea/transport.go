@@ -100,7 +100,9 @@ func (c *Client) send(ctx context.Context, req request, out any) error {
 	if c.readOnly && !readCommands[req.Command] {
 		return fmt.Errorf("cannot send %s: %w", c.family.Name(req.Command), ErrReadOnlyClient)
 	}
-	req.family, req.Command, req.Service = c.family, c.family.Name(req.Command), []string{c.family.Name("dhcp4")}
+	req.family = c.family
+	req.Command = c.family.Name(req.Command)
+	req.Service = []string{c.family.Name("dhcp4")}
 	took, err := c.exchange(ctx, req, out)
 	c.observe(req.Command, took, err)
 	return err

@@ -16,7 +16,8 @@ import (
 func TestUnreadable(t *testing.T) {
 	k := keatest.NewOffline(t, keatest.Options{})
 	c := newClient(t, k.ClientConfig())
-	good, bad := host(hw1, "10.123.0.51"), host(hw2, "10.123.0.52")
+	good := host(hw1, "10.123.0.51")
+	bad := host(hw2, "10.123.0.52")
 	k.PutUnreadable(kea.TargetMemory, bad)
 	k.PutReservation(kea.TargetMemory, good)
 	ctx := t.Context()

@@ -33,7 +33,8 @@ func List(ctx context.Context, reader client.Reader, empty client.ObjectList, si
 					return
 				}
 			}
-			if token = page.GetContinue(); token == "" {
+			token = page.GetContinue()
+			if token == "" {
 				return
 			}
 		}

@@ -57,7 +57,8 @@ func TestNoLabels(t *testing.T) {
 // enqueues the resources.
 func TestFormerClusters(t *testing.T) {
 	labels := func(context.Context, string) (map[string]string, error) { return map[string]string{}, nil }
-	open, closed := &v1alpha1.ClusterProviderConfig{}, limited()
+	open := &v1alpha1.ClusterProviderConfig{}
+	closed := limited()
 	for _, pc := range []*v1alpha1.ClusterProviderConfig{open, closed} {
 		pc.Spec.FormerClusterUIDs = []string{"c0"}
 		if g, err := (&kindController{kind: things(nil), labels: labels}).grantOf(t.Context(), pc, "ns"); err != nil || !slices.Equal(g.FormerClusters, []string{"c0"}) {

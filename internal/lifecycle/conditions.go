@@ -51,7 +51,8 @@ func Replicated(outdated []string) xpv2.Condition {
 	if len(outdated) == 0 {
 		return c
 	}
-	c.Status, c.Reason = corev1.ConditionFalse, v1alpha1.ReasonServersMissing
+	c.Status = corev1.ConditionFalse
+	c.Reason = v1alpha1.ReasonServersMissing
 	return c.WithMessage(kea.Printable("missing or out of date on "+strings.Join(outdated, "; "), kea.MaxMessage))
 }
 

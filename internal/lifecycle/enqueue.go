@@ -46,7 +46,9 @@ func newEnqueuer(kind string, all *Lister) *enqueuer {
 // notify is a listener of connection.Sets: it adds the changes to the pending ones and
 // returns at once.
 func (en *enqueuer) notify(ref connection.Ref, c mirror.Changes) {
-	c.Servers, c.Restarted, c.Renewed = false, false, nil
+	c.Servers = false
+	c.Restarted = false
+	c.Renewed = nil
 	if c.Empty() {
 		return
 	}

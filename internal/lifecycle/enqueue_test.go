@@ -74,9 +74,13 @@ func TestEnqueuerPriorities(t *testing.T) {
 // write caused it.
 func TestConcerned(t *testing.T) {
 	const device = "id/hw-address/00:02:12:34:56:78"
-	other := newThing(func(r *thing) { r.Name, r.Spec.ForProvider.HWAddress = "b", "00:02:12:34:56:79" })
+	other := newThing(func(r *thing) {
+		r.Name = "b"
+		r.Spec.ForProvider.HWAddress = "00:02:12:34:56:79"
+	})
 	elsewhere := newThing(func(r *thing) {
-		r.Name, r.Spec.ProviderConfigReference = "c", &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
+		r.Name = "c"
+		r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
 	})
 	all := listerOf(t, newThing(), other, elsewhere)
 	changed := func(topic mirror.Topic, cause string) mirror.Changes {

@@ -54,7 +54,8 @@ func failureOf(r Resource) failure {
 
 // reconciled logs the outcome of a reconcile whose status was stored.
 func (l failureLog) reconciled(before, after Resource) {
-	previous, current := failureOf(before), failureOf(after)
+	previous := failureOf(before)
+	current := failureOf(after)
 	switch {
 	case wasPaused(after):
 	case current == failure{}:

@@ -21,7 +21,9 @@ func TestFailureLog(t *testing.T) {
 		p.mustReconcile(t)
 		p.log.Expect(t)
 
-		external.differs, external.err, external.ready = true, errors.New("boom"), xpv2.Available()
+		external.differs = true
+		external.err = errors.New("boom")
+		external.ready = xpv2.Available()
 		for range 4 {
 			p.mustReconcile(t)
 		}

@@ -38,7 +38,8 @@ type thing = v1alpha1.KeaReservation
 // newThing returns a resource that nothing has been done about.
 func newThing(changes ...func(*thing)) *thing {
 	r := &thing{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", UID: "1", Generation: 3, CreationTimestamp: metav1.NewTime(time.Now().Add(-time.Hour).Truncate(time.Second))}}
-	r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Subnet = "00:02:12:34:56:78", "10.123.0.0/24"
+	r.Spec.ForProvider.HWAddress = "00:02:12:34:56:78"
+	r.Spec.ForProvider.Subnet = "10.123.0.0/24"
 	r.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
 	for _, change := range changes {
 		change(r)
@@ -90,7 +91,8 @@ func (e *fakeExternal) write(call string, r *thing) error {
 		r.Spec.ForProvider.IPAddress = "10.123.0.60"
 	}
 	if e.err == nil && !e.ineffective {
-		e.missing, e.differs = false, false
+		e.missing = false
+		e.differs = false
 	}
 	return e.err
 }
@@ -272,7 +274,8 @@ func config(changes ...func(*v1alpha1.ClusterProviderConfig)) *v1alpha1.ClusterP
 }
 
 func closing(pc *v1alpha1.ClusterProviderConfig) {
-	pc.DeletionTimestamp, pc.Finalizers = new(metav1.Now()), []string{"in-use.crossplane.io"}
+	pc.DeletionTimestamp = new(metav1.Now())
+	pc.Finalizers = []string{"in-use.crossplane.io"}
 }
 
 // when says when a result has a resource reconciled again.

@@ -101,7 +101,8 @@ func (r *stateRecorder) record(ctx context.Context) {
 	}
 	r.configs = map[connection.Ref]bool{}
 	var served []Resource
-	ready, synced := 0, 0
+	ready := 0
+	synced := 0
 	for _, it := range r.lister.in("") {
 		ref := connection.RefOf(it)
 		if _, known := r.configs[ref]; !known {

@@ -102,7 +102,8 @@ func TestCountOnlyAfterChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	k := things(&fakeExternal{})
-	o, r := Options{Families: connection.NewFamilies(), Metrics: NewMetrics(), Shard: shard}, userOf("a")
+	o := Options{Families: connection.NewFamilies(), Metrics: NewMetrics(), Shard: shard}
+	r := userOf("a")
 	recorder := &stateRecorder{kindController: newKindController(kube, o, listerOf(t, r), k), metrics: o.Metrics}
 	events := recorder.observeEvents()
 	moveTo := func(name string) func() {

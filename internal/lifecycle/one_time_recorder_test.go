@@ -42,7 +42,8 @@ func TestRetryingSink(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				sink, broadcaster := &failingSink{err: tc.err, created: make(chan struct{})}, record.NewBroadcaster()
+				sink := &failingSink{err: tc.err, created: make(chan struct{})}
+				broadcaster := record.NewBroadcaster()
 				defer broadcaster.Shutdown()
 				broadcaster.StartRecordingToSink(retryingSink{sink})
 				broadcaster.NewRecorder(nil, corev1.EventSource{}).Event(&corev1.ObjectReference{Name: "a"}, corev1.EventTypeWarning, "ContentLost", "")

@@ -18,7 +18,8 @@ import (
 // that warnings have none.
 func TestEventLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, r := &fixture{}, newThing()
+		p := &fixture{}
+		r := newThing()
 		recorder := newQuietRecorder(p)
 		for _, e := range []event.Event{event.Normal("UpdatedExternalResource", ""), Adopted(r, "subnet"), event.Warning("Failed", errors.New("boom"))} {
 			for range 100 {

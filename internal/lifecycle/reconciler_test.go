@@ -22,7 +22,8 @@ import (
 
 // TestReconcile: what is done about a resource, written of it, and when it is looked at again.
 func TestReconcile(t *testing.T) {
-	ready, conflict := xpv2.Available(), xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonAddressConflict}
+	ready := xpv2.Available()
+	conflict := xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonAddressConflict}
 	boom := errors.New("cannot reach Kea")
 	errConflict := kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", boom)
 	cases := map[string]struct {
@@ -270,7 +271,8 @@ func TestObservedGeneration(t *testing.T) {
 	ready := func(c xpv2.Condition, of int64) xpv2.Condition { return c.WithObservedGeneration(of) }
 	conflict := xpv2.Unavailable()
 	conflict.Reason = v1alpha1.ReasonAddressConflict
-	failed, done := xpv2.ReconcileError(errors.New("boom")), xpv2.ReconcileSuccess()
+	failed := xpv2.ReconcileError(errors.New("boom"))
+	done := xpv2.ReconcileSuccess()
 	cases := map[string]struct {
 		reason        string
 		ready, synced xpv2.Condition
@@ -288,7 +290,8 @@ func TestObservedGeneration(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p := newFixture(t, &fakeExternal{}, newThing(protected, existed))
-				ctx, mg := withState(t.Context(), &reconcileState{stored: p.get(t)}), p.get(t)
+				ctx := withState(t.Context(), &reconcileState{stored: p.get(t)})
+				mg := p.get(t)
 				mg.SetConditions(tc.ready, tc.synced)
 				mg.SetObservedGeneration(tc.has)
 				kube := &patchingClient{Client: p.kube, kind: p.r.kind, written: p.r.written}

@@ -33,7 +33,8 @@ func TestRefusedWrite(t *testing.T) {
 				if synced := p.get(t).GetCondition(xpv2.TypeSynced); (synced.Reason == xpv2.ReasonReconcileError) != tc.reported {
 					t.Errorf("after a failed patch, Synced is %s %q, want an error: %t", synced.Reason, synced.Message, tc.reported)
 				}
-				p.patchErr, p.statusErr = nil, tc.err
+				p.patchErr = nil
+				p.statusErr = tc.err
 				if _, err := p.reconcile(t); (err != nil) != tc.reported {
 					t.Errorf("after a failed status write, Reconcile returned %v, want an error: %t", err, tc.reported)
 				}

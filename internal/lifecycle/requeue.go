@@ -52,8 +52,10 @@ func withJitter(_ resource.Managed, interval time.Duration) time.Duration {
 // resource waits until a server returns or the next poll is due. After a *WaitError, it also waits
 // while only some servers are unavailable. All other errors are retried with backoff.
 func (s *scheduler) retry(r Resource, err error) reconcile.Result {
-	ref, key := connection.RefOf(r), s.kind.ExternalKey(r)
-	some, all := true, true
+	ref := connection.RefOf(r)
+	key := s.kind.ExternalKey(r)
+	some := true
+	all := true
 	if set, ok := s.sets.Running(ref); ok {
 		if key == "" {
 			return withBackoff()

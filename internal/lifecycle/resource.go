@@ -60,7 +60,8 @@ func ConfirmsRemovals(r metav1.Object) bool { return isTrue(r, v1alpha1.Annotati
 func Abandoned(r metav1.Object) []string {
 	var out []string
 	for name := range strings.SplitSeq(r.GetAnnotations()[v1alpha1.AnnotationKeyAbandon], ",") {
-		if name = strings.TrimSpace(name); name != "" {
+		name = strings.TrimSpace(name)
+		if name != "" {
 			out = append(out, name)
 		}
 	}

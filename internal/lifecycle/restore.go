@@ -103,7 +103,8 @@ func (c *kindController) postpones(mg Resource) bool {
 	if r == nil {
 		return false
 	}
-	ready, ref := mg.GetCondition(xpv2.TypeReady), connection.RefOf(mg)
+	ready := mg.GetCondition(xpv2.TypeReady)
+	ref := connection.RefOf(mg)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	pending, running := r.pending[ref]

@@ -87,7 +87,8 @@ func TestRestorer(t *testing.T) {
 // TestDeletionWaitsForRestore checks that a deletion cannot finish while the object is on its way back to Kea.
 func TestDeletionWaitsForRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, answer := newThing(protected, existed), make(chan struct{})
+		r := newThing(protected, existed)
+		answer := make(chan struct{})
 		fx := newRestoreFixture(t, r, &fakeExternal{missing: true}, func() { <-answer })
 		fx.keaRestarts(t)
 		if err := fx.kube.Delete(t.Context(), r.DeepCopy()); err != nil {
@@ -186,7 +187,8 @@ func TestYieldToRestore(t *testing.T) {
 				for i := range objects {
 					r := newThing(protected, existed)
 					r.Name = strconv.Itoa(i)
-					all, stored = append(all, r), append(stored, r)
+					all = append(all, r)
+					stored = append(stored, r)
 				}
 				fx := newFixture(t, &fakeExternal{}, stored...)
 				fx.r.lister = listerOf(t, all...)

@@ -126,7 +126,8 @@ const (
 )
 
 func precedenceOf(k ControllerKind, r Resource) precedence {
-	past, synced := k.Past(r), r.GetCondition(xpv2.TypeSynced)
+	past := k.Past(r)
+	synced := r.GetCondition(xpv2.TypeSynced)
 	switch {
 	case !Adopts(r) || !mayWrite(r) || past.Denied:
 		return noPrecedence

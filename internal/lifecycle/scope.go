@@ -63,7 +63,8 @@ var errPackageDeleted = errors.New("nothing is deleted from Kea, because the Pro
 // openScope is a ScopeOpener. It waits briefly for the servers of a new ProviderConfig, unless the
 // resource may not use them.
 func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, error) {
-	ref, deleted := connection.RefOf(r), meta.WasDeleted(r)
+	ref := connection.RefOf(r)
+	deleted := meta.WasDeleted(r)
 	if deleted && c.packageDeleted() {
 		return Scope{}, errPackageDeleted
 	}

@@ -70,7 +70,8 @@ func (c *Controller) ScopeNow(ctx context.Context, r Resource) (s Scope, ok bool
 // is served. If the CRD is deleted later, the controller stays and is idle until the CRD returns.
 // Call Setup before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k Kind) *Controller {
-	out, trackUsage := &Controller{Kind: k, Lister: NewLister(mgr.GetCache(), k)}, o.Usage.Register(k)
+	out := &Controller{Kind: k, Lister: NewLister(mgr.GetCache(), k)}
+	trackUsage := o.Usage.Register(k)
 	g.AddOnce(gate.Part{
 		Name: k.Info().Name + "s",
 		Need: gate.ToManage(k.Info().CRD),
@@ -87,7 +88,8 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k Kind) *Controller {
 				return err
 			}
 			c := newKindController(mgr.GetClient(), o, out.Lister, k)
-			c.composer, c.packageDeleted = out.Composer, g.PackageDeleted
+			c.composer = out.Composer
+			c.packageDeleted = g.PackageDeleted
 			out.running.Store(c)
 			return add(mgr, o, c) // The queue outlives this context, and its cache does not block.
 		},
@@ -122,7 +124,8 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 			return fmt.Errorf("cannot start the maintenance of %ss: %w", c.kind.Info().Name, err)
 		}
 	}
-	events, restores := &eventHandler{kindController: c}, newRestorer(c, o, c.env(oneTime))
+	events := &eventHandler{kindController: c}
+	restores := newRestorer(c, o, c.env(oneTime))
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{

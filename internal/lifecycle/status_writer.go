@@ -24,7 +24,8 @@ type statusWriter struct {
 
 // Update writes the status unless the API server already has it.
 func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...client.SubResourceUpdateOption) error {
-	state, mg := stateFrom(ctx), o.(Resource)
+	state := stateFrom(ctx)
+	mg := o.(Resource)
 	if state.deleted && state.rerun {
 		return nil // The second run removes the finalizer.
 	}
@@ -62,7 +63,8 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 // cannot. Flux and Helm read only Ready, and would otherwise attribute the previous generation's
 // state to the current generation while Kea is down or refuses a change.
 func (w statusWriter) setObservedGeneration(mg Resource) {
-	ready, synced := mg.GetCondition(xpv2.TypeReady), mg.GetCondition(xpv2.TypeSynced)
+	ready := mg.GetCondition(xpv2.TypeReady)
+	synced := mg.GetCondition(xpv2.TypeSynced)
 	if ready.ObservedGeneration == mg.GetGeneration() && (synced.Status == corev1.ConditionTrue || w.kind.Past(mg).Blocked) {
 		mg.SetObservedGeneration(mg.GetGeneration())
 	}

@@ -110,7 +110,8 @@ func (c *trackedClient) Create(ctx context.Context, mg Resource) (managed.Extern
 	ready := mg.GetCondition(xpv2.TypeReady)
 	inconclusive := ready.Reason == xpv2.ReasonUnavailable || ready.Reason == xpv2.ReasonCreating
 	if ready.ObservedGeneration == mg.GetGeneration() && !inconclusive {
-		c.state.createdReady, c.state.rerun = &ready, err == nil
+		c.state.createdReady = &ready
+		c.state.rerun = err == nil
 	}
 	return creation, c.state.track(err)
 }
@@ -134,7 +135,8 @@ func (c *trackedClient) saveSpec(ctx context.Context, mg Resource) error {
 // Delete implements managed.TypedExternalClient.
 func (c *trackedClient) Delete(ctx context.Context, mg Resource) (managed.ExternalDelete, error) {
 	deletion, err := locked(ctx, c.locks, mg, c.external.Delete)
-	c.state.deleted, c.state.rerun = err == nil, err == nil
+	c.state.deleted = err == nil
+	c.state.rerun = err == nil
 	return deletion, c.state.track(err)
 }
 

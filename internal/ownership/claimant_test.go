@@ -14,7 +14,8 @@ func TestDecide(t *testing.T) {
 	marker := func(cluster, resource string) map[string]any {
 		return ownership.WithMark(nil, ownership.Owner{Cluster: cluster, Resource: resource}, nil)
 	}
-	sibling, other := marker("c1", "web/b"), marker("c1", "db/a")
+	sibling := marker("c1", "web/b")
+	other := marker("c1", "db/a")
 	cases := map[string]struct {
 		claimant claimant
 		context  map[string]any

@@ -20,7 +20,8 @@ func AsCreated(userContext map[string]any) map[string]any {
 	if !marked {
 		return userContext
 	}
-	out, fields := maps.Clone(userContext), maps.Clone(fields)
+	out := maps.Clone(userContext)
+	fields = maps.Clone(fields)
 	fields[createdKey], out[markKey] = true, fields
 	return out
 }

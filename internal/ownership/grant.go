@@ -106,10 +106,12 @@ func (g Grant) Allows(subnet netip.Prefix) (Takeover, bool) {
 	if !g.Limited {
 		return TakeAny, true
 	}
-	best, allowed := TakeNothing, false
+	best := TakeNothing
+	allowed := false
 	for _, r := range g.Rules {
 		if r.covers(subnet) {
-			best, allowed = max(best, r.Takeover), true
+			best = max(best, r.Takeover)
+			allowed = true
 		}
 	}
 	return best, allowed

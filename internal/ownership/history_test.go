@@ -10,7 +10,8 @@ import (
 )
 
 func TestHistory(t *testing.T) {
-	me, inMarker := Owner{Cluster: "c1", Resource: "web/a"}, []string{"hostname", "pools"}
+	me := Owner{Cluster: "c1", Resource: "web/a"}
+	inMarker := []string{"hostname", "pools"}
 	cases := map[string]struct {
 		reason  string
 		history History

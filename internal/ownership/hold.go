@@ -36,7 +36,8 @@ func HoldOf(userContext map[string]any) (Hold, bool) {
 // WithHold returns a copy of a marked user-context with a hold. WithMark removes the hold again.
 func WithHold(userContext map[string]any, h Hold) map[string]any {
 	out, fields := cloneWithMarker(userContext)
-	fields[heldSinceKey], fields[heldUntilKey] = h.Since.UTC().Format(time.RFC3339), h.Until.UTC().Format(time.RFC3339)
+	fields[heldSinceKey] = h.Since.UTC().Format(time.RFC3339)
+	fields[heldUntilKey] = h.Until.UTC().Format(time.RFC3339)
 	if h.ExpireLease {
 		fields[expireLeaseKey] = true
 	}

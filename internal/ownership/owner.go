@@ -96,7 +96,8 @@ func ListIn(userContext map[string]any, key string) []string {
 // fields. Other members of the user-context and of the marker are preserved, except for a Hold.
 func WithMark(userContext map[string]any, o Owner, manages []string) map[string]any {
 	out, fields := cloneWithMarker(userContext)
-	fields["cluster"], fields["resource"] = o.Cluster, o.Resource
+	fields["cluster"] = o.Cluster
+	fields["resource"] = o.Resource
 	if o.Kind != "" {
 		fields["kind"] = o.Kind
 	}
@@ -133,7 +134,8 @@ func WithMarkOf(userContext, other map[string]any) map[string]any {
 
 // cloneWithMarker returns a copy of a user-context, and the copy's marker for modification.
 func cloneWithMarker(userContext map[string]any) (out, marker map[string]any) {
-	out, marker = map[string]any{}, map[string]any{}
+	out = map[string]any{}
+	marker = map[string]any{}
 	existing, _ := userContext[markKey].(map[string]any)
 	maps.Copy(out, userContext)
 	maps.Copy(marker, existing)
@@ -162,7 +164,8 @@ func SameMark(a, b *kea.Reservation) bool {
 	if x != y || holdA != holdB {
 		return false
 	}
-	managedA, managedB := ManagedFields(a), ManagedFields(b)
+	managedA := ManagedFields(a)
+	managedB := ManagedFields(b)
 	slices.Sort(managedA)
 	slices.Sort(managedB)
 	return slices.Equal(managedA, managedB)

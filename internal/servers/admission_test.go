@@ -60,7 +60,8 @@ func TestSlowKea(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newFixture(t, 1)
 				k := &slow{RoundTripper: fx.config.Servers[0].Kea.Transport, takes: takes, one: make(chan struct{}, 1)}
-				fx.config.Servers[0].Kea.Transport, fx.config.Servers[0].Kea.Timeout = k, timeout
+				fx.config.Servers[0].Kea.Transport = k
+				fx.config.Servers[0].Kea.Timeout = timeout
 				fx.start()
 				time.Sleep(time.Minute)
 				since := fx.set.Servers()[0].Since

@@ -21,8 +21,10 @@ import (
 
 // newFixture6 returns a fixture with one kea-dhcp6, which has the subnet 2001:db8:123::/64 with ID 1.
 func newFixture6(t *testing.T) *fixture {
-	fx, k := newFixture(t, 0), keatest.NewOffline(t, keatest.Options{DHCPv6: true})
-	fx.keas, fx.config.Servers = []*keatest.Server{k}, []ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}
+	fx := newFixture(t, 0)
+	k := keatest.NewOffline(t, keatest.Options{DHCPv6: true})
+	fx.keas = []*keatest.Server{k}
+	fx.config.Servers = []ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}
 	return fx
 }
 
@@ -54,7 +56,8 @@ func TestOtherDaemonIsNotAnEmptyServer(t *testing.T) {
 		for _, hidden := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/list-commands hides the daemon: %t", family, hidden), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					fx, k := newFixture(t, 0), keatest.NewOffline(t, keatest.Options{DHCPv6: family != kea.DHCPv6})
+					fx := newFixture(t, 0)
+					k := keatest.NewOffline(t, keatest.Options{DHCPv6: family != kea.DHCPv6})
 					client := k.ClientConfig()
 					client.Family = family
 					client.Transport = &scripted{RoundTripper: k, sent: map[string]int{}, reply: func(command string, _ int) string {
@@ -81,7 +84,9 @@ func TestOtherDaemonIsNotAnEmptyServer(t *testing.T) {
 
 func TestEveryAddressOfADHCPv6HostIsTaken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		fx, holder, other := newFixture6(t), machine(1), machine(2).Identifier
+		fx := newFixture6(t)
+		holder := machine(1)
+		other := machine(2).Identifier
 		holder.SetAddresses(ip6(1), ip6(2))
 		fx.keas[0].PutReservation(kea.TargetMemory, holder)
 		fx.start()
@@ -105,7 +110,9 @@ func TestEveryAddressOfADHCPv6HostIsTaken(t *testing.T) {
 
 func TestWhoHoldsADHCPv6Lease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		fx, mac, duid := newFixture6(t), machine(1).Identifier, kea.Identifier{Type: kea.TypeDUID, Value: "00:02:01"}
+		fx := newFixture6(t)
+		mac := machine(1).Identifier
+		duid := kea.Identifier{Type: kea.TypeDUID, Value: "00:02:01"}
 		fx.keas[0].AddLease(lease6(1, duid.Value, mac))
 		fx.keas[0].AddLease(lease6(2, "00:02:02", machine(2).Identifier))
 		fx.keas[0].AddLease(lease6(3, "00:02:03", kea.Identifier{}))
@@ -150,7 +157,8 @@ func TestWaitingForADHCPv6LeaseIsCheap(t *testing.T) {
 
 func TestDHCPv6ChangeIsLoggedWithItsKind(t *testing.T) {
 	var out bytes.Buffer
-	fx, r := newFixture6(t), machine(1)
+	fx := newFixture6(t)
+	r := machine(1)
 	fx.config.Log = slog.New(slog.NewTextHandler(&out, nil))
 	set, err := New(fx.config)
 	if err != nil {

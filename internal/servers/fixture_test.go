@@ -42,9 +42,11 @@ func newFixture(t *testing.T, n int) *fixture {
 	}
 	for i := range n {
 		k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.64.0.0/16")}})
-		name, client := fmt.Sprintf("kea%d", i+1), k.ClientConfig()
+		name := fmt.Sprintf("kea%d", i+1)
+		client := k.ClientConfig()
 		client.URL = "http://" + name + ":8000"
-		fx.keas, fx.config.Servers = append(fx.keas, k), append(fx.config.Servers, ServerConfig{Name: name, Kea: client})
+		fx.keas = append(fx.keas, k)
+		fx.config.Servers = append(fx.config.Servers, ServerConfig{Name: name, Kea: client})
 	}
 	return fx
 }

@@ -70,7 +70,8 @@ func (h *health) answered(now time.Time) {
 	case Suspect:
 		h.state = Up
 	case Down:
-		h.state, h.returned = Returning, now
+		h.state = Returning
+		h.returned = now
 	case Up, Returning:
 	}
 }
@@ -88,7 +89,8 @@ func (h *health) failed(now time.Time, interval time.Duration) {
 		if now.Sub(h.since) >= interval {
 			h.flaps = 0
 		}
-		h.since, h.changed = now, true
+		h.since = now
+		h.changed = true
 	case h.state == "":
 		h.since = now
 	}
@@ -98,7 +100,8 @@ func (h *health) failed(now time.Time, interval time.Duration) {
 // read records a successful snapshot.
 func (h *health) read(now time.Time) {
 	if !h.serves() {
-		h.since, h.changed = now, h.changed || h.state != ""
+		h.since = now
+		h.changed = h.changed || h.state != ""
 	}
 	h.state = Up
 }

@@ -56,7 +56,8 @@ func (id *identity) readInstance(ctx context.Context) error {
 // observe records the answer to a heartbeat. restarted means that Kea has restarted or reloaded
 // since the previous heartbeat, and another means that a second process has answered.
 func (id *identity) observe(ctx context.Context, st kea.Status, asked, answered time.Time) (restarted, another bool) {
-	last, now := id.process, processOf(st, asked, answered)
+	last := id.process
+	now := processOf(st, asked, answered)
 	restarted = last.restartedBy(st, asked, answered)
 	another = now.isBeside(last) && !id.isSameProcess(ctx, now.pid)
 	id.process = now
@@ -88,7 +89,8 @@ func (id *identity) checkSingleProcess(ctx context.Context, connections int) err
 	}
 	// Confirm with new connections only. The first difference may have been a restart, or a
 	// kept-alive connection to a server that is being replaced.
-	if id.balanced = id.reachesSeveral(ctx, slices.Repeat([]*kea.Client{unpooled}, confirmConnections)); id.balanced {
+	id.balanced = id.reachesSeveral(ctx, slices.Repeat([]*kea.Client{unpooled}, confirmConnections))
+	if id.balanced {
 		return severalProcessesError{id.settings().client.Family()}
 	}
 	id.settings().client.Close() // Its connections may lead to a process that new connections no longer reach.
@@ -100,7 +102,8 @@ func (id *identity) checkSingleProcess(ctx context.Context, connections int) err
 // that get no answer are ignored: detecting an outage is the heartbeat's job.
 func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) bool {
 	hasInstance := id.currentInstance() != ""
-	instances, processes := make([]string, len(clients)), make([]process, len(clients))
+	instances := make([]string, len(clients))
+	processes := make([]process, len(clients))
 	var wg sync.WaitGroup
 	for i, client := range clients {
 		wg.Go(func() {

@@ -214,7 +214,8 @@ func (p *leasePoller) checkLeases(ctx context.Context) error {
 	if err != nil {
 		p.checks.changed = nil // The next check reads the leases of all waiting devices.
 	}
-	p.checks.ended, p.checks.took = time.Now(), time.Since(began)
+	p.checks.ended = time.Now()
+	p.checks.took = time.Since(began)
 	if !IsUnavailable(err) {
 		return nil
 	}
@@ -224,7 +225,8 @@ func (p *leasePoller) checkLeases(ctx context.Context) error {
 // readAwaited reads the leases of the waiting devices that are new, or whose subnet's leases have
 // changed.
 func (p *leasePoller) readAwaited(ctx context.Context) error {
-	devices, last := p.awaiting.take(), p.checks.changed
+	devices := p.awaiting.take()
+	last := p.checks.changed
 	changed, err := p.leasesChanged(ctx, devices)
 	if err != nil {
 		return err

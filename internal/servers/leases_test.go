@@ -128,9 +128,11 @@ func TestWaitTogether(t *testing.T) {
 		for i := range devices {
 			fx.lease(i)
 		}
-		lookups, pages := h.commands("lease4-get-by-hw-address"), h.commands("lease4-get-page")
+		lookups := h.commands("lease4-get-by-hw-address")
+		pages := h.commands("lease4-get-page")
 		fx.tick(2 * time.Second)
-		lookups, pages = h.commands("lease4-get-by-hw-address")-lookups, h.commands("lease4-get-page")-pages
+		lookups = h.commands("lease4-get-by-hw-address") - lookups
+		pages = h.commands("lease4-get-page") - pages
 		if !fx.knowsLease(devices - 1) {
 			t.Error("the lease of the last device is not known")
 		}

@@ -30,17 +30,20 @@ func TestExclusively(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				options := keatest.Options{Username: "kea", Password: "pw"}
-				keas, lock := []*keatest.Server{keatest.NewOffline(t, options), keatest.NewOffline(t, options)}, NewLock()
+				keas := []*keatest.Server{keatest.NewOffline(t, options), keatest.NewOffline(t, options)}
+				lock := NewLock()
 				open := func(servers []server) *Set {
 					c := Config{Interval: time.Minute, Lock: lock}
 					for _, s := range servers {
 						client := keas[s.kea].ClientConfig()
-						client.URL, client.Password = s.url, s.password
+						client.URL = s.url
+						client.Password = s.password
 						c.Servers = append(c.Servers, ServerConfig{Name: s.url, Kea: client})
 					}
 					return run(t, c)
 				}
-				holder, other := open(tc.holder), open(tc.other)
+				holder := open(tc.holder)
+				other := open(tc.other)
 				synctest.Wait()
 
 				release := make(chan struct{})

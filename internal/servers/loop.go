@@ -273,7 +273,8 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 	}
 	answered := time.Now()
 	last := l.lastStatus
-	if l.lastStatus = st; st.Disabled != last.Disabled || s.CheckUsable() != nil {
+	l.lastStatus = st
+	if st.Disabled != last.Disabled || s.CheckUsable() != nil {
 		l.disabledAt = answered
 	}
 	l.watch.end()
@@ -285,7 +286,10 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 	if len(st.HA) > 0 {
 		haState = st.HA[0].State
 	}
-	s.updateStatus(func(status *ServerStatus) { status.HAState, status.HA = haState, st.HA })
+	s.updateStatus(func(status *ServerStatus) {
+		status.HAState = haState
+		status.HA = st.HA
+	})
 	if another {
 		return true, severalProcessesError{s.set.family}
 	}
@@ -313,7 +317,10 @@ func (l *loop) probe(ctx context.Context) error {
 	}
 	c, err := l.snapshots.reader.Probe(ctx)
 	if err == nil {
-		s.updateStatus(func(st *ServerStatus) { st.Version, st.MissingHooks = c.Version, c.MissingHooks })
+		s.updateStatus(func(st *ServerStatus) {
+			st.Version = c.Version
+			st.MissingHooks = c.MissingHooks
+		})
 	}
 	return err
 }

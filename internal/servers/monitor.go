@@ -109,8 +109,11 @@ func (m *monitor) setStatus(update func(*ServerStatus)) {
 	defer m.mu.Unlock()
 	before := m.status
 	update(&m.status)
-	m.status.Err, m.status.SaveErr = snapshot.KeepIfSameText(before.Err, m.status.Err), snapshot.KeepIfSameText(before.SaveErr, m.status.SaveErr)
-	m.status.State, m.status.Since, m.status.Initial = reported(m.health.state), m.health.since, !m.health.changed
+	m.status.Err = snapshot.KeepIfSameText(before.Err, m.status.Err)
+	m.status.SaveErr = snapshot.KeepIfSameText(before.SaveErr, m.status.SaveErr)
+	m.status.State = reported(m.health.state)
+	m.status.Since = m.health.since
+	m.status.Initial = !m.health.changed
 }
 
 // announce notifies the listener if the status differs from the last announced status.
@@ -173,6 +176,8 @@ func (m *monitor) recovered(lastRead time.Time, reservations int, interval time.
 	m.updateStatus(func(st *ServerStatus) {
 		m.health.read(time.Now())
 		st.Err = nil
-		st.LastRead, st.Reservations, st.SnapshotInterval = lastRead, reservations, interval
+		st.LastRead = lastRead
+		st.Reservations = reservations
+		st.SnapshotInterval = interval
 	})
 }

@@ -22,7 +22,9 @@ type Progress func(server string, reservations, leases int)
 // A server that cannot be read has an Err in Set.Servers. ReadOnce itself fails only if a URL is
 // invalid or the context ends.
 func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
-	c.Restorers, c.Notify, c.Servers = nil, nil, slices.Clone(c.Servers)
+	c.Restorers = nil
+	c.Notify = nil
+	c.Servers = slices.Clone(c.Servers)
 	c.ConfigurationLimit = cmp.Or(c.ConfigurationLimit, snapshot.MaxConfigurationLimit)
 	for i := range c.Servers {
 		c.Servers[i].Kea.ReadOnly = true
@@ -34,7 +36,8 @@ func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
 	ctx = context.WithValue(ctx, loopKey{}, true)
 	// Probe all servers first, so that two URLs of one process are detected in any order of answers.
 	probes := Each(set.All(), func(s *Server) error {
-		s.readOnce, s.loop.snapshots.progress = true, progress
+		s.readOnce = true
+		s.loop.snapshots.progress = progress
 		if err := s.loop.ask(ctx); err != nil {
 			return err
 		}

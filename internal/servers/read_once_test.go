@@ -42,7 +42,8 @@ func TestReadOnce(t *testing.T) {
 		if want := fmt.Sprintln("kea1", hosts, 1); last != want {
 			t.Errorf("the last progress is %q, want %q", last, want)
 		}
-		s, status := fx.set.All()[0], fx.set.Servers()
+		s := fx.set.All()[0]
+		status := fx.set.Servers()
 		if status[0].Err != nil || status[0].Reservations != hosts || s.Result().Configuration == nil {
 			t.Errorf("kea1 has the status %+v and the configuration error %v", status[0], s.Result().ConfigurationErr)
 		}
@@ -87,7 +88,8 @@ func TestReadOnceUnusable(t *testing.T) {
 				fx := newFixture(t, 2)
 				tc.change(fx)
 				fx.readOnce(nil)
-				err, read := fx.set.Servers()[1].Err, fx.set.All()[1].Result().Configuration != nil
+				err := fx.set.Servers()[1].Err
+				read := fx.set.All()[1].Result().Configuration != nil
 				if !strings.Contains(text(err), tc.want) || read != tc.configuration {
 					t.Errorf("the error is %v and the configuration was read: %t; want %q and %t", err, read, tc.want, tc.configuration)
 				}

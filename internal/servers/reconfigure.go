@@ -39,7 +39,8 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 		}
 		s.notifyOnReturn(mirror.Changes{Everything: true})
 		s.addedLater()
-		next, added = append(next, s), append(added, s)
+		next = append(next, s)
+		added = append(added, s)
 	}
 	for i, sc := range c.Servers {
 		if slices.Contains(added, next[i]) {
@@ -57,10 +58,13 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 			set.remove(s)
 			// A replacement enqueues all resources once it has been read.
 			changes.Merge(s.takeOnReturn())
-			changes.Everything, changes.Servers = changes.Everything || len(added) == 0, true
+			changes.Everything = changes.Everything || len(added) == 0
+			changes.Servers = true
 		}
 	}
-	set.servers, set.shared, set.release = next, c.Shared, c.Release
+	set.servers = next
+	set.shared = c.Shared
+	set.release = c.Release
 	if set.running != nil && !set.stopped {
 		for _, s := range added {
 			set.start(s)

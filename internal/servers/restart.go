@@ -53,11 +53,15 @@ func (w *restartWatch) next(answered time.Time) time.Time {
 // begin starts a watch, unless a watch is running.
 func (w *restartWatch) begin(now time.Time) {
 	if w.began.IsZero() {
-		w.began, w.due = now, now
+		w.began = now
+		w.due = now
 	}
 }
 
-func (w *restartWatch) end() { w.began, w.due = time.Time{}, time.Time{} }
+func (w *restartWatch) end() {
+	w.began = time.Time{}
+	w.due = time.Time{}
+}
 
 // disconnected starts a watch after the server has closed the connections, as Kea does when it
 // exits. Repeated disconnects start no watch, because some proxies close the connection after every
@@ -106,7 +110,8 @@ func (l *loop) pollRestart(ctx context.Context) {
 		l.watch.end()
 		return
 	}
-	client, asked := current.polling, time.Now()
+	client := current.polling
+	asked := time.Now()
 	if l.watch.began.IsZero() {
 		client = current.client // This saves a TLS handshake per poll.
 	}

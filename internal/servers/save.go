@@ -72,7 +72,8 @@ func (s *saver) nextSave(delay time.Duration) time.Time {
 	if at.IsZero() {
 		return at
 	}
-	if at = at.Add(delay); at.Before(s.unsaved.retryAt) {
+	at = at.Add(delay)
+	if at.Before(s.unsaved.retryAt) {
 		at = s.unsaved.retryAt
 	}
 	return at

@@ -100,12 +100,15 @@ func (s state) next(now time.Time) (action, time.Time) {
 	if s.tick.phase != tickEnded && s.usable && !s.unsaved.IsZero() && !now.Before(s.unsaved) {
 		return save, now
 	}
-	due, what := s.nextTick(now), heartbeat
+	due := s.nextTick(now)
+	what := heartbeat
 	if !s.leases.IsZero() && s.leases.Before(due) {
-		due, what = s.leases, checkLeases
+		due = s.leases
+		what = checkLeases
 	}
 	if !s.poll.IsZero() && s.poll.Before(due) && !s.tick.overdue {
-		due, what = s.poll, pollRestart
+		due = s.poll
+		what = pollRestart
 	}
 	if now.Before(due) {
 		return wait, due

@@ -29,13 +29,22 @@ func TestNext(t *testing.T) {
 		"Requested": {reason: "A requested heartbeat is sent immediately.", change: func(s *state) { s.tick.requested = true }, want: heartbeat},
 		"RequestedSoon": {
 			reason: "Requested heartbeats are at least 200 ms apart.",
-			change: func(s *state) { s.tick.requested, s.tick.ended = true, ago(50*time.Millisecond) }, want: wait, wait: 150 * time.Millisecond,
+			change: func(s *state) {
+				s.tick.requested = true
+				s.tick.ended = ago(50 * time.Millisecond)
+			}, want: wait, wait: 150 * time.Millisecond,
 		},
 		"RequestedLong": {
-			reason: "A requested heartbeat waits for twice the duration of the last tick.", change: func(s *state) { s.tick.requested, s.tick.took = true, time.Second }, want: wait, wait: time.Second,
+			reason: "A requested heartbeat waits for twice the duration of the last tick.", change: func(s *state) {
+				s.tick.requested = true
+				s.tick.took = time.Second
+			}, want: wait, wait: time.Second,
 		},
 		"RequestedLonger": {
-			reason: "A requested heartbeat is never later than the regular heartbeat.", change: func(s *state) { s.tick.requested, s.tick.took = true, time.Minute }, want: wait, wait: 4 * time.Second,
+			reason: "A requested heartbeat is never later than the regular heartbeat.", change: func(s *state) {
+				s.tick.requested = true
+				s.tick.took = time.Minute
+			}, want: wait, wait: 4 * time.Second,
 		},
 		"Overdue":       {reason: "An unanswered lease check triggers an immediate heartbeat.", change: func(s *state) { s.tick.overdue = true }, want: heartbeat},
 		"Leases":        {reason: "Leases are checked between two ticks.", change: func(s *state) { s.leases = now }, want: checkLeases},
@@ -43,33 +52,83 @@ func TestNext(t *testing.T) {
 		"LeasesLater":   {reason: "The loop waits only until the next heartbeat if the lease check is due later.", change: func(s *state) { s.leases = now.Add(time.Minute) }, want: wait, wait: 4 * time.Second},
 		"UnsavedBefore": {reason: "Nothing is saved before the server has answered a heartbeat.", change: func(s *state) { s.unsaved = ago(time.Second) }, want: wait, wait: 4 * time.Second},
 
-		"First":       {reason: "A server that answers for the first time is read.", change: func(s *state) { s.tick.phase, s.usable, s.lastSnapshot = tickAnswered, false, time.Time{} }, want: probeAndReadSnapshot},
-		"Changed":     {reason: "A restarted server is probed and read.", change: func(s *state) { s.tick.phase, s.tick.changed = tickAnswered, true }, want: probeAndReadSnapshot},
-		"Unreachable": {reason: "A server that answers after being unreachable is probed and read.", change: func(s *state) { s.tick.phase, s.usable = tickAnswered, false }, want: probeAndReadSnapshot},
+		"First": {reason: "A server that answers for the first time is read.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.usable = false
+			s.lastSnapshot = time.Time{}
+		}, want: probeAndReadSnapshot},
+		"Changed": {reason: "A restarted server is probed and read.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.tick.changed = true
+		}, want: probeAndReadSnapshot},
+		"Unreachable": {reason: "A server that answers after being unreachable is probed and read.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.usable = false
+		}, want: probeAndReadSnapshot},
 		"Refused": {
 			reason: "A server that answered with an error is not read again for one interval.",
-			change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
+			change: func(s *state) {
+				s.tick.phase = tickAnswered
+				s.usable = false
+				s.refusedAt = ago(10 * time.Second)
+			}, want: wait, wait: 4 * time.Second,
 		},
-		"RefusedBefore": {reason: "A server that answered with an error is read again after one interval.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(interval) }, want: probeAndReadSnapshot},
+		"RefusedBefore": {reason: "A server that answered with an error is read again after one interval.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.usable = false
+			s.refusedAt = ago(interval)
+		}, want: probeAndReadSnapshot},
 		"RefusedAndRestarted": {
 			reason: "A server that answered with an error is read again immediately after a restart.",
 			change: func(s *state) {
-				s.tick.phase, s.tick.changed, s.usable, s.refusedAt = tickAnswered, true, false, ago(10*time.Second)
+				s.tick.phase = tickAnswered
+				s.tick.changed = true
+				s.usable = false
+				s.refusedAt = ago(10 * time.Second)
 			}, want: probeAndReadSnapshot,
 		},
-		"Snapshot": {reason: "A snapshot is read once the interval has elapsed.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickAnswered, ago(interval) }, want: readSnapshot},
+		"Snapshot": {reason: "A snapshot is read once the interval has elapsed.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.lastSnapshot = ago(interval)
+		}, want: readSnapshot},
 		"SnapshotBig": {reason: "A snapshot is not read before the extended interval of a large server has elapsed.", change: func(s *state) {
-			s.tick.phase, s.lastSnapshot, s.snapshotEvery = tickAnswered, ago(interval), time.Minute
+			s.tick.phase = tickAnswered
+			s.lastSnapshot = ago(interval)
+			s.snapshotEvery = time.Minute
 		}, want: wait, wait: 4 * time.Second},
-		"SnapshotWas": {reason: "At most one snapshot is read per tick.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickRead, ago(time.Hour) }, want: wait, wait: 4 * time.Second},
-		"Waiting":     {reason: "Devices that waited while the server was Suspect are enqueued once it answers.", change: func(s *state) { s.tick.phase, s.waiting = tickAnswered, true }, want: enqueue},
+		"SnapshotWas": {reason: "At most one snapshot is read per tick.", change: func(s *state) {
+			s.tick.phase = tickRead
+			s.lastSnapshot = ago(time.Hour)
+		}, want: wait, wait: 4 * time.Second},
+		"Waiting": {reason: "Devices that waited while the server was Suspect are enqueued once it answers.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.waiting = true
+		}, want: enqueue},
 		"WaitingAgain": {
-			reason: "Waiting devices are enqueued at most once per interval.", change: func(s *state) { s.tick.phase, s.waiting, s.enqueued = tickAnswered, true, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
+			reason: "Waiting devices are enqueued at most once per interval.", change: func(s *state) {
+				s.tick.phase = tickAnswered
+				s.waiting = true
+				s.enqueued = ago(10 * time.Second)
+			}, want: wait, wait: 4 * time.Second,
 		},
-		"Unsaved":      {reason: "Changes are saved.", change: func(s *state) { s.tick.phase, s.unsaved = tickAnswered, now }, want: save},
-		"UnsavedRead":  {reason: "Changes are also saved in a tick that has read a snapshot.", change: func(s *state) { s.tick.phase, s.unsaved = tickRead, now }, want: save},
-		"UnsavedLater": {reason: "Changes are not saved before the save is due.", change: func(s *state) { s.tick.phase, s.unsaved = tickAnswered, now.Add(time.Second) }, want: wait, wait: 4 * time.Second},
-		"UnsavedDown":  {reason: "Changes are not saved while the server is unusable.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt, s.unsaved = tickAnswered, false, now, now }, want: wait, wait: 4 * time.Second},
+		"Unsaved": {reason: "Changes are saved.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.unsaved = now
+		}, want: save},
+		"UnsavedRead": {reason: "Changes are also saved in a tick that has read a snapshot.", change: func(s *state) {
+			s.tick.phase = tickRead
+			s.unsaved = now
+		}, want: save},
+		"UnsavedLater": {reason: "Changes are not saved before the save is due.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.unsaved = now.Add(time.Second)
+		}, want: wait, wait: 4 * time.Second},
+		"UnsavedDown": {reason: "Changes are not saved while the server is unusable.", change: func(s *state) {
+			s.tick.phase = tickAnswered
+			s.usable = false
+			s.refusedAt = now
+			s.unsaved = now
+		}, want: wait, wait: 4 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := idle

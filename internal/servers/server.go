@@ -78,7 +78,8 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 
 // configure replaces the server's settings and clients.
 func (s *Server) configure(cfg ServerConfig, c Config) error {
-	cfg.Kea.Admit, cfg.Kea.Disconnected = s.admission.admit, s.loop.reportDisconnect
+	cfg.Kea.Admit = s.admission.admit
+	cfg.Kea.Disconnected = s.loop.reportDisconnect
 	client, err := kea.NewClient(cfg.Kea)
 	if err != nil {
 		return fmt.Errorf("cannot use server %s: %w", cfg.Name, err)
@@ -96,7 +97,8 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 	if !cfg.Kea.ReadOnly {
 		next.reading.ProbeDatabase = client.ProbeDatabase
 	}
-	cfg.Kea.DisableKeepAlives, cfg.Kea.Disconnected = true, nil
+	cfg.Kea.DisableKeepAlives = true
+	cfg.Kea.Disconnected = nil
 	next.polling, _ = kea.NewClient(observingAnswersOnly(cfg.Kea)) // The URL was accepted above.
 	if cfg.Kea.Transport == nil {
 		next.unpooled, _ = kea.NewClient(cfg.Kea)

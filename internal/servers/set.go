@@ -131,10 +131,12 @@ func New(c Config) (*Set, error) {
 			}
 		}
 	}
-	if set.lock = c.Lock; c.Lock == nil {
+	set.lock = c.Lock
+	if c.Lock == nil {
 		set.lock = NewLock()
 	}
-	if set.log = c.Log; c.Log == nil {
+	set.log = c.Log
+	if c.Log == nil {
 		set.log = slog.New(slog.DiscardHandler)
 	}
 	set.restores = logs.NewSummarizer(set.log, logs.DefaultBurst, logs.DefaultPeriod)
@@ -258,7 +260,8 @@ func (set *Set) UntilTried(topics ...mirror.Topic) time.Duration {
 }
 
 func (set *Set) untilTried() time.Duration {
-	left, limit := time.Duration(0), firstSnapshotOfAll
+	left := time.Duration(0)
+	limit := firstSnapshotOfAll
 	if slices.ContainsFunc(set.All(), func(s *Server) bool { return s.loop.isProbed() }) {
 		limit = firstSnapshot
 	}

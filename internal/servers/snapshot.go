@@ -55,7 +55,9 @@ func (sn *snapshots) take(ctx context.Context) error {
 	}
 	warnings := s.warnings(o.Settings)
 	s.updateStatus(func(st *ServerStatus) {
-		st.Storage, st.Warnings, st.SubnetsErr = o.Settings.Primary, warnings, subnetsErr
+		st.Storage = o.Settings.Primary
+		st.Warnings = warnings
+		st.SubnetsErr = subnetsErr
 	})
 	s.updateProblems()
 	if s.scheduleUnrecorded() {

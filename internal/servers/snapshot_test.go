@@ -42,14 +42,16 @@ func TestSnapshotEvery(t *testing.T) {
 					}
 					return ""
 				}}
-				fx.config.Servers[0].Kea.Transport, fx.config.Servers[0].Kea.Timeout = narrow{h, tc.comes}, 10*time.Second
+				fx.config.Servers[0].Kea.Transport = narrow{h, tc.comes}
+				fx.config.Servers[0].Kea.Timeout = 10 * time.Second
 				fx.start()
 				time.Sleep(2 * time.Minute)
 				before := h.commands("subnet4-list")
 				while := min(20*tc.every, 40*time.Minute)
 				time.Sleep(while)
 				// A tick more or less: that is when it is decided.
-				least, most := int(while/(tc.every+12*time.Second)), int(while/tc.every)
+				least := int(while / (tc.every + 12*time.Second))
+				most := int(while / tc.every)
 				if got := h.commands("subnet4-list") - before; got < least || got > most {
 					t.Errorf("%s It was read %d times in %s, want %d to %d times", tc.reason, got, while, least, most)
 				}

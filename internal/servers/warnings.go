@@ -57,7 +57,8 @@ func (s *Server) forComparison() (own *findings.Server, all []*findings.Server) 
 				Err: other.CheckUsable(), Configuration: s.mirror.Settings(other.Name).Configuration,
 			}
 		}
-		if all = append(all, one); one.Configuration != nil {
+		all = append(all, one)
+		if one.Configuration != nil {
 			one.Subnets = one.Configuration.SubnetList()
 		}
 		for _, sub := range one.Subnets {
@@ -95,23 +96,33 @@ func (s *Server) ForChecks() *findings.Server {
 	_, listedTwice := errors.AsType[*sameServerError](err)
 	switch {
 	case err == nil:
-		out.Subnets, out.Hosts = s.mirror.Subnets(s.Name), s.mirror.AllHosts(s.Name)
-		out.Leases, out.ReadAt = s.mirror.AllLeases(s.Name), status.LastRead
-		out.SubnetsErr, out.LeasesErr = s.lacking(kea.HookSubnetCmds), s.lacking(kea.HookLeaseCmds)
+		out.Subnets = s.mirror.Subnets(s.Name)
+		out.Hosts = s.mirror.AllHosts(s.Name)
+		out.Leases = s.mirror.AllLeases(s.Name)
+		out.ReadAt = status.LastRead
+		out.SubnetsErr = s.lacking(kea.HookSubnetCmds)
+		out.LeasesErr = s.lacking(kea.HookLeaseCmds)
 		out.DatabaseErr = s.Result().DatabaseErr
 	case out.Capabilities.Version == "" || listedTwice || IsUnavailable(err):
 		out.Err = err
 	case s.Lacks(kea.HookHostCmds):
-		out.SubnetsErr, out.HostsErr, out.LeasesErr = err, err, err
+		out.SubnetsErr = err
+		out.HostsErr = err
+		out.LeasesErr = err
 	case slices.ContainsFunc([]error{snapshot.ErrNoDatabase, snapshot.ErrDatabaseReadOnly, snapshot.ErrDatabaseUnclear}, func(e error) bool { return errors.Is(err, e) }):
 		out.StorageErr = err
-		out.SubnetsErr, out.HostsErr, out.LeasesErr = errNoStorage, errNoStorage, errNoStorage
+		out.SubnetsErr = errNoStorage
+		out.HostsErr = errNoStorage
+		out.LeasesErr = errNoStorage
 	default:
 		out.SnapshotErr = err
-		out.SubnetsErr, out.HostsErr, out.LeasesErr = errNoSnapshot, errNoSnapshot, errNoSnapshot
+		out.SubnetsErr = errNoSnapshot
+		out.HostsErr = errNoSnapshot
+		out.LeasesErr = errNoSnapshot
 	}
 	if out.SubnetsErr != nil && out.Configuration != nil {
-		out.Subnets, out.SubnetsErr = out.Configuration.SubnetList(), nil
+		out.Subnets = out.Configuration.SubnetList()
+		out.SubnetsErr = nil
 	}
 	return out
 }

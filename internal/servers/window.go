@@ -121,7 +121,8 @@ func (w *window) reserve() (pause time.Duration, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.isIdle() {
-		w.size, w.answers = minWindow, nil
+		w.size = minWindow
+		w.answers = nil
 	}
 	if w.size == minWindow && (w.inFlight == 0 || time.Since(w.lastAnswer) >= maxSilence) {
 		w.sent = 0
@@ -133,11 +134,13 @@ func (w *window) reserve() (pause time.Duration, ok bool) {
 	if w.size > minWindow {
 		// The window holds all batches that are on their way, and the batch that Kea executes.
 		batch := max(minWindow, int(time.Duration(w.size)*batchPeriod/(w.roundTrip()+batchPeriod)))
-		if pause = time.Until(w.nextBatch); pause > 0 && w.sent < batch {
+		pause = time.Until(w.nextBatch)
+		if pause > 0 && w.sent < batch {
 			pause = 0
 		} else {
 			w.full = w.full || pause > 0
-			w.sent, w.nextBatch = 0, time.Now().Add(max(0, pause)+batchPeriod)
+			w.sent = 0
+			w.nextBatch = time.Now().Add(max(0, pause) + batchPeriod)
 		}
 	}
 	w.inFlight++
@@ -163,10 +166,13 @@ func (w *window) answered(took time.Duration) {
 	if last := len(w.shortest) - 1; last >= 0 {
 		w.shortest[last] = min(w.shortest[last], took)
 	}
-	w.answers, w.lastAnswer = append(w.answers, took), time.Now()
+	w.answers = append(w.answers, took)
+	w.lastAnswer = time.Now()
 	if len(w.answers) >= w.size && len(w.answers) > maxRun { // The smallest window must last for a whole run.
 		w.size = min(max(w.nextSize(), minWindow), kea.MaxConnections)
-		w.answers, w.full, w.grown = w.answers[:0], false, w.grown || w.size > minWindow
+		w.answers = w.answers[:0]
+		w.full = false
+		w.grown = w.grown || w.size > minWindow
 	}
 }
 

@@ -34,7 +34,8 @@ func (d *distant) RoundTrip(r *http.Request) (*http.Response, error) {
 	d.inFlight++
 	d.mostInFlight = max(d.mostInFlight, d.inFlight)
 	if arrives := time.Now().Add(d.delay / 2); arrives.After(d.busyUntil) {
-		d.busySince, d.busyUntil = arrives, arrives
+		d.busySince = arrives
+		d.busyUntil = arrives
 	}
 	d.busyUntil = d.busyUntil.Add(d.takes)
 	d.dhcpWaits += d.takes.Seconds() * (d.busyUntil.Sub(d.busySince) - d.takes/2).Seconds()

@@ -34,8 +34,12 @@ func Expired(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Hour) }
 
 // Authority makes a certificate that of a CA.
 func Authority(c *x509.Certificate) {
-	c.IsCA, c.BasicConstraintsValid, c.KeyUsage = true, true, x509.KeyUsageCertSign
-	c.ExtKeyUsage, c.IPAddresses, c.DNSNames = nil, nil, nil
+	c.IsCA = true
+	c.BasicConstraintsValid = true
+	c.KeyUsage = x509.KeyUsageCertSign
+	c.ExtKeyUsage = nil
+	c.IPAddresses = nil
+	c.DNSNames = nil
 }
 
 // NewCA returns a self-signed CA.

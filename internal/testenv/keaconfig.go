@@ -215,7 +215,9 @@ func controlSocket(o KeaOptions, dir string, port int) map[string]any {
 	}
 	if t := o.TLS; t != nil {
 		out["socket-type"] = "https"
-		out["trust-anchor"], out["cert-file"], out["key-file"] = t.CA, t.Cert, t.Key
+		out["trust-anchor"] = t.CA
+		out["cert-file"] = t.Cert
+		out["key-file"] = t.Key
 		out["cert-required"] = t.RequireClientCertificate
 	}
 	return out
@@ -283,7 +285,8 @@ func subnets(o KeaOptions) (subnets, networks []any) {
 	} else if in == nil {
 		in = []Subnet{DefaultSubnet()}
 	}
-	subnets, networks = []any{}, []any{}
+	subnets = []any{}
+	networks = []any{}
 	members := map[string][]any{}
 	for _, s := range in {
 		if s.SharedNetwork == "" {

@@ -21,12 +21,15 @@ import (
 // -exec copies the program instead of running it.
 func BuildProvider(dir string, race bool) (string, error) {
 	program := filepath.Join(dir, "provider")
-	mode, cgo := "-trimpath", "CGO_ENABLED=0"
+	mode := "-trimpath"
+	cgo := "CGO_ENABLED=0"
 	if race {
-		mode, cgo = "-race", "CGO_ENABLED=1"
+		mode = "-race"
+		cgo = "CGO_ENABLED=1"
 	}
 	cmd := exec.Command("go", "run", mode, "-buildvcs=false", "-exec", "cp", "./cmd/provider", program)
-	cmd.Dir, cmd.Env = Root(), append(os.Environ(), cgo)
+	cmd.Dir = Root()
+	cmd.Env = append(os.Environ(), cgo)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot build the provider: %w\n%s", err, out)
 	}

@@ -67,7 +67,8 @@ func NewRelay(tb testing.TB, servers int) *Relay {
 // Configure sets the options that make the n-th Kea (counting from 0) serve the relay.
 func (r *Relay) Configure(n int, o *KeaOptions) {
 	own, _ := r.conn.LocalAddr().(*net.UDPAddr)
-	o.DHCPPort, o.RelayPort = r.servers[n].Port, own.Port
+	o.DHCPPort = r.servers[n].Port
+	o.RelayPort = own.Port
 	if o.Extra == nil {
 		o.Extra = map[string]any{}
 	}

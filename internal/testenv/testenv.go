@@ -110,7 +110,8 @@ func hackBin(script string) (string, error) {
 	}
 	var out bytes.Buffer
 	cmd := exec.Command(hack(script), "bin")
-	cmd.Stdout, cmd.Stderr = &out, os.Stderr
+	cmd.Stdout = &out
+	cmd.Stderr = os.Stderr
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("cannot get the programs: run hack/%s bin to see the cause: %w", script, err)
 	}

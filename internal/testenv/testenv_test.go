@@ -172,7 +172,8 @@ func TestKeaWithEveryOption(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _ = resp.Body.Close(); resp.StatusCode != http.StatusUnauthorized {
+	_ = resp.Body.Close()
+	if resp.StatusCode != http.StatusUnauthorized {
 		t.Errorf("without a password: want status 401, got %s", resp.Status)
 	}
 }

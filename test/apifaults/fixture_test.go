@@ -107,7 +107,8 @@ func (fx *fixture) write(p *provider, w write) error {
 	if fx.counting {
 		fx.writes = append(fx.writes, w.verb)
 		if fx.fault != nil && !fx.injected && len(fx.writes) == fx.at {
-			fx.injected, fx.until = true, time.Now().Add(fx.fault.lasts)
+			fx.injected = true
+			fx.until = time.Now().Add(fx.fault.lasts)
 			return fx.fault.answer(fx, w)
 		}
 	}

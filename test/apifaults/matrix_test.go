@@ -60,7 +60,9 @@ func (s script) play(t *testing.T, k *kind, servers int, f *fault, at int) resul
 	}
 	fx.pass(20 * time.Second)
 	defer func() { fx.provider.end() }()
-	fx.fault, fx.at, fx.counting = f, at, true
+	fx.fault = f
+	fx.at = at
+	fx.counting = true
 	for _, server := range fx.keas {
 		server.ResetCommands()
 	}
@@ -117,7 +119,9 @@ func (s script) check(fx *fixture) (problems []string) {
 //	go test ./test/apifaults -run TestAPIFaults -update
 func TestAPIFaults(t *testing.T) {
 	var mu sync.Mutex // guards writes and cases
-	writes, cases, scripts := map[string][]string{}, 0, 0
+	writes := map[string][]string{}
+	cases := 0
+	scripts := 0
 	for _, k := range kinds {
 		scripts += len(k.scripts)
 		t.Run(k.name, func(t *testing.T) {

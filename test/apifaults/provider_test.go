@@ -99,7 +99,8 @@ func (p *provider) end() {
 // handler, it ignores changes to the status, so a failed write is retried only if the reconciler
 // asks for that.
 func (p *provider) watch(all []resource.Managed) {
-	enqueueAll, exists := p.keaChanged.Swap(false), map[string]bool{}
+	enqueueAll := p.keaChanged.Swap(false)
+	exists := map[string]bool{}
 	for _, mg := range all {
 		exists[mg.GetName()] = true
 		_ = p.cache.Update(mg) // It fails only without a name.
@@ -142,9 +143,11 @@ func (p *provider) reconcileNext(all []resource.Managed) bool {
 			it.backoff = min(max(2*it.backoff, time.Second), time.Minute)
 			it.due = time.Now().Add(it.backoff)
 		case res.RequeueAfter > 0:
-			it.backoff, it.due = 0, time.Now().Add(res.RequeueAfter)
+			it.backoff = 0
+			it.due = time.Now().Add(res.RequeueAfter)
 		default:
-			it.backoff, it.due = 0, time.Now().Add(24*time.Hour)
+			it.backoff = 0
+			it.due = time.Now().Add(24 * time.Hour)
 		}
 		return true
 	}

@@ -29,7 +29,9 @@ func TestSuccessorWithoutFinalizer(t *testing.T) {
 				fx := newFixture(t, tc.kind, 1)
 				steps(tc.create("a"), settle)(fx)
 				defer fx.provider.end()
-				fx.counting, fx.at, fx.fault = true, 1, &fault{lasts: time.Hour, answer: func(_ *fixture, w write) error {
+				fx.counting = true
+				fx.at = 1
+				fx.fault = &fault{lasts: time.Hour, answer: func(_ *fixture, w write) error {
 					if w.name == "b" {
 						return errWebhook
 					}

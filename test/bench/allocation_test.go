@@ -86,13 +86,17 @@ func (w *world) compareAllocation(config string, used, n int) (explicit, allocat
 	w.b.Helper()
 	w.create(providerConfig(config, w.delayed(w.startPooledKea(used).URL)))
 	next := poolSize
-	withAddress := func(p *v1alpha1.KeaReservationParameters) { p.IPAddress, next = addressOf(next), next+1 }
+	withAddress := func(p *v1alpha1.KeaReservationParameters) {
+		p.IPAddress = addressOf(next)
+		next = next + 1
+	}
 	withAllocate := func(p *v1alpha1.KeaReservationParameters) { p.Allocate = &v1alpha1.Allocation{} }
 	w.addBatch(newBatches(), config, 2*workers, withAllocate) // This waits for the first snapshot.
 	defer w.profile("allocation-" + config)()
 
 	// The order is symmetric, so that neither side profits from warm caches or from a smaller fleet.
-	explicit, allocated = newBatches(), newBatches()
+	explicit = newBatches()
+	allocated = newBatches()
 	w.addBatch(explicit, config, n/2, withAddress)
 	w.addBatch(allocated, config, n/2, withAllocate)
 	w.addBatch(allocated, config, n/2, withAllocate)
@@ -133,7 +137,8 @@ func (w *world) addBatch(sum *batches, config string, n int, choose func(*v1alph
 		choose(&kr.Spec.ForProvider)
 		all[i] = kr
 	}
-	before, start := w.cost(), time.Now()
+	before := w.cost()
+	start := time.Now()
 	w.parallel(n, 2*workers, func(ctx context.Context, i int) error { return w.client.Create(ctx, all[i]) })
 	sum.n += n
 	sum.took += slices.MaxFunc(w.awaitReady(first, n), time.Time.Compare).Sub(start)

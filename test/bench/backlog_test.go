@@ -78,11 +78,13 @@ func (w *world) backlogs(n int) []row {
 		w.awaitTold(waiting, 1)
 		change()
 		w.lease(waiting)
-		afterLease, afterCreation := w.waitOf(waiting), w.newNeighbor()
+		afterLease := w.waitOf(waiting)
+		afterCreation := w.newNeighbor()
 		rows = append(rows, row{what: what, got: seconds(afterCreation()) + " / " + seconds(afterLease())})
 	}
 
-	before, start := w.cost(), time.Now()
+	before := w.cost()
+	start := time.Now()
 	during("Neighbor's wait during a mass creation", func() { w.makeFrom(0, n) })
 	took := slices.MaxFunc(w.awaitReady(0, n), time.Time.Compare).Sub(start)
 	rows = append(rows,

@@ -22,7 +22,8 @@ func BenchmarkCommands(b *testing.B) { measure(b, commands) }
 func commands(b *testing.B, n int) *report {
 	b.Helper()
 	began := time.Now()
-	program, dir := buildProvider(b), b.TempDir()
+	program := buildProvider(b)
+	dir := b.TempDir()
 	subnets := populatedSubnets(n)
 	writeLeases(b, dir, 0, n)
 	options := testenv.KeaOptions{Subnets: subnets}
@@ -96,7 +97,9 @@ func runCommand(b *testing.B, program string, args []string) commandRun {
 	b.Helper()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(b.Context(), program, args...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = testenv.ProviderEnviron(), &stdout, &stderr
+	cmd.Env = testenv.ProviderEnviron()
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	began := time.Now()
 	if err := cmd.Start(); err != nil {
 		b.Fatal(err)

@@ -78,7 +78,9 @@ func (w *world) addDHCPv6(n int) {
 		})
 	})
 
-	ctx, config, nn := w.b.Context(), &v1alpha1.ClusterProviderConfig{}, &crds.NetworkNamespace{}
+	ctx := w.b.Context()
+	config := &v1alpha1.ClusterProviderConfig{}
+	nn := &crds.NetworkNamespace{}
 	if err := errors.Join(
 		w.client.Get(ctx, client.ObjectKey{Name: configName}, config),
 		w.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "net"}, nn),

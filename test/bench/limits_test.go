@@ -57,7 +57,8 @@ func (w *world) templates() (*vitistack.NetworkConfiguration, *v1alpha1.KeaReser
 	w.awaitReady(w.make(1), 1)
 	w.quiet()
 	ctx := w.b.Context()
-	nc, list := networkConfiguration(0), &v1alpha1.KeaReservationList{}
+	nc := networkConfiguration(0)
+	list := &v1alpha1.KeaReservationList{}
 	if err := w.client.Get(ctx, client.ObjectKeyFromObject(nc), nc); err != nil {
 		w.b.Fatal(err)
 	}
@@ -72,7 +73,8 @@ func (w *world) templates() (*vitistack.NetworkConfiguration, *v1alpha1.KeaReser
 func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReservation, n int) limits {
 	w.b.Helper()
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: rawSpace}})
-	ncs, krs := make([]*vitistack.NetworkConfiguration, n), make([]*v1alpha1.KeaReservation, n)
+	ncs := make([]*vitistack.NetworkConfiguration, n)
+	krs := make([]*v1alpha1.KeaReservation, n)
 	created := make([]*unstructured.Unstructured, n)
 	status, err := json.Marshal(map[string]any{"status": nc.Status})
 	if err != nil {

@@ -123,7 +123,8 @@ func (w *world) profile(step string) func() {
 	if *profilesFlag == "" {
 		return func() {}
 	}
-	stop, provider := make(chan struct{}), "http://"+w.provider.pprof
+	stop := make(chan struct{})
+	provider := "http://" + w.provider.pprof
 	var wg sync.WaitGroup
 	wg.Go(func() { w.saveProfiles(stop, w.plainHTTP, provider, step) })
 	wg.Go(func() { w.saveProfiles(stop, w.apiHTTP, w.apiURL(), step+"-apiserver") })

@@ -63,8 +63,11 @@ func writeLeases(b *testing.B, dir string, first, n int) {
 
 func networkConfiguration(i int) *vitistack.NetworkConfiguration {
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: nameOf(i)}}
-	nc.Spec.Name, nc.Spec.Provider = nc.Name, vitistack.ProviderKea
-	nc.Spec.DatacenterIdentifier, nc.Spec.SupervisorIdentifier, nc.Spec.ClusterIdentifier = "dc1", "sv1", "cluster1"
+	nc.Spec.Name = nc.Name
+	nc.Spec.Provider = vitistack.ProviderKea
+	nc.Spec.DatacenterIdentifier = "dc1"
+	nc.Spec.SupervisorIdentifier = "sv1"
+	nc.Spec.ClusterIdentifier = "cluster1"
 	nc.Spec.NetworkInterfaces = []crds.NetworkConfigurationInterface{{Name: "eth0", MacAddress: macOf(i)}}
 	return nc
 }
@@ -146,7 +149,10 @@ func track(b *testing.B, cfg *rest.Config, kind client.Object) *tracker {
 func onlyPhase(o any) (any, error) {
 	if nc, ok := o.(*vitistack.NetworkConfiguration); ok {
 		out := &vitistack.NetworkConfiguration{}
-		out.Namespace, out.Name, out.ResourceVersion, out.UID = nc.Namespace, nc.Name, nc.ResourceVersion, nc.UID
+		out.Namespace = nc.Namespace
+		out.Name = nc.Name
+		out.ResourceVersion = nc.ResourceVersion
+		out.UID = nc.UID
 		out.Status.Phase = nc.Status.Phase
 		return out, nil
 	}
@@ -161,11 +167,15 @@ func (t *tracker) see(o any) {
 		if o.Namespace != namespace && o.Namespace != neighbors {
 			return
 		}
-		name, reported, ready = o.Name, o.Status.Phase != "", o.Status.Phase == vitistack.PhaseReady
+		name = o.Name
+		reported = o.Status.Phase != ""
+		ready = o.Status.Phase == vitistack.PhaseReady
 	case *v1alpha1.KeaReservation:
-		name, ready = o.Name, o.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+		name = o.Name
+		ready = o.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 	case *v1alpha1.KeaSubnet:
-		name, ready = o.Name, o.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+		name = o.Name
+		ready = o.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -182,7 +192,8 @@ func (w *world) awaitReady(first, n int) []time.Time {
 	w.b.Helper()
 	var out []time.Time
 	w.await(fmt.Sprintf("%d machines to be Ready", n), often, func(context.Context) error {
-		if out = w.machines.since(first, n); len(out) < n {
+		out = w.machines.since(first, n)
+		if len(out) < n {
 			return errBusy
 		}
 		return nil

@@ -65,7 +65,9 @@ func (w *world) offersFor(d time.Duration) offers {
 		"-l", "127.0.0.1", "-L", strconv.Itoa(w.relayPort), "-N", strconv.Itoa(w.keaPort), "127.0.0.1",
 	})
 	out, err := exec.CommandContext(w.b.Context(), command[0], args...).CombinedOutput()
-	average, worst, lost := averageDelay.FindSubmatch(out), worstDelay.FindSubmatch(out), drops.FindSubmatch(out)
+	average := averageDelay.FindSubmatch(out)
+	worst := worstDelay.FindSubmatch(out)
+	lost := drops.FindSubmatch(out)
 	if average == nil || worst == nil || lost == nil { // perfdhcp's status is 3 if an answer was missing
 		w.b.Fatalf("cannot read what perfdhcp says: %v\n%s", err, out)
 	}

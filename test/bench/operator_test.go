@@ -89,8 +89,11 @@ func (w *world) pin(pid, first, n int) pinning {
 		}
 		return nil
 	})
-	first, n = first+1, n-1
-	before, cpu, start := w.quiet(), cpuSeconds(pid), time.Now()
+	first = first + 1
+	n = n - 1
+	before := w.quiet()
+	cpu := cpuSeconds(pid)
+	start := time.Now()
 	w.makeFrom(first, n)
 	took := slices.MaxFunc(w.awaitReady(first, n), time.Time.Compare).Sub(start)
 	spent := w.spentSince(before)
@@ -147,7 +150,8 @@ func (w *world) startOperator(program, dir, kea string) *exec.Cmd {
 	w.b.Cleanup(func() { w.showLog("kea-operator", log.Name()) })
 	cmd := exec.Command(program, "--health-probe-bind-address="+freeTCP(w.b))
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+config, "KEA_URL="+kea)
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout = log
+	cmd.Stderr = log
 	testenv.DieWithParent(cmd)
 	if err := cmd.Start(); err != nil {
 		w.b.Fatalf("cannot start kea-operator: %v", err)

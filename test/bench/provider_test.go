@@ -54,7 +54,8 @@ func (w *world) startProvider() {
 		p.cmd.Args = append(p.cmd.Args, "--pprof-bind-address="+p.pprof)
 	}
 	p.cmd.Env = append(testenv.ProviderEnviron(), "KUBECONFIG="+file)
-	p.cmd.Stdout, p.cmd.Stderr = log, log
+	p.cmd.Stdout = log
+	p.cmd.Stderr = log
 	testenv.DieWithParent(p.cmd)
 	if err := p.cmd.Start(); err != nil {
 		w.b.Fatalf("cannot start the provider: %v", err)

@@ -75,7 +75,8 @@ func restart(b *testing.B, n int) *report {
 // pool for clients with a reservation.
 func (w *world) addRelay() *testenv.Relay {
 	w.b.Helper()
-	relay, options := testenv.NewRelay(w.b, 1), w.keaOptions()
+	relay := testenv.NewRelay(w.b, 1)
+	options := w.keaOptions()
 	relay.Configure(0, &options)
 	options.Port = w.kea.Port
 	options.Subnets[0].Extra = object{"pools": []object{{"pool": prefix, "client-classes": []string{"KNOWN"}}}}

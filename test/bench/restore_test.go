@@ -86,7 +86,8 @@ func restore(b *testing.B, n int) *report {
 	for _, s := range situations {
 		w.program = current
 		r.step("restore", w.restoreIn(s, toKea, relay))
-		if w.program = *previousFlag; w.program != "" {
+		w.program = *previousFlag
+		if w.program != "" {
 			rows := w.restoreIn(s, toKea, relay)
 			for i := range rows {
 				rows[i].what += ", previous build"
@@ -132,7 +133,8 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 	}
 	var sum, worst time.Duration
 	for _, d := range delays {
-		sum, worst = sum+d, max(worst, d)
+		sum = sum + d
+		worst = max(worst, d)
 	}
 	return []row{
 		{what: s.time, got: fmt.Sprintf("%.2f s", adds[w.made-1].Sub(adds[0]).Seconds())},
@@ -149,7 +151,8 @@ func (w *world) watchRestore(toKea *keaLink, before int, relay *testenv.Relay) (
 	tick := time.NewTicker(time.Second / offersPerSecond)
 	defer tick.Stop()
 	for progress := time.Now(); len(adds) < w.made && time.Since(progress) < stuckAfter; <-tick.C {
-		if adds = toKea.added()[before:]; len(adds) == 0 {
+		adds = toKea.added()[before:]
+		if len(adds) == 0 {
 			continue
 		}
 		progress = adds[len(adds)-1]

@@ -28,7 +28,8 @@ func (w *world) pinned(n int, l limits) []row {
 	w.b.Helper()
 	n-- // One is there as the template of the limits.
 	defer w.profile("pinned")()
-	before, start := w.cost(), time.Now()
+	before := w.cost()
+	start := time.Now()
 	first := w.make(n)
 	wait := w.newNeighbor()
 	ready := w.awaitReady(first, n)
@@ -82,7 +83,8 @@ func (w *world) sampleMemory(d time.Duration) (mean, highest float64) {
 	for range samples {
 		w.sleep(time.Second)
 		rss, _, _ := memory(w.provider.pid())
-		mean, highest = mean+rss/float64(samples), max(highest, rss)
+		mean = mean + rss/float64(samples)
+		highest = max(highest, rss)
 	}
 	return mean, highest
 }
@@ -257,7 +259,8 @@ func (w *world) startUp() []row {
 	w.awaitCounted()
 	w.stopProvider()
 	alone := w.offers()
-	before, start := w.cost(), time.Now()
+	before := w.cost()
+	start := time.Now()
 	w.startProvider()
 	stop := w.profile("start-up")
 	w.await("reservations to be observed", sometimes, func(ctx context.Context) error {

@@ -56,22 +56,28 @@ func (w *world) subnets(n int) []row {
 	w.b.Helper()
 	w.keaPort = freeUDP(w.b) // From now on, offers asks the Kea of the subnets.
 	k := testenv.StartKea(w.b, w.keaOptions())
-	w.kea, w.machines = k, track(w.b, w.plane.Config, &v1alpha1.KeaSubnet{})
+	w.kea = k
+	w.machines = track(w.b, w.plane.Config, &v1alpha1.KeaSubnet{})
 	w.create(providerConfig(subnetsName, w.delayed(k.URL)))
 	w.quiet()
 	stopProfile := w.profile("subnets")
-	before, start := w.cost(), time.Now()
+	before := w.cost()
+	start := time.Now()
 	w.parallel(n, 2*workers, func(ctx context.Context, i int) error { return w.client.Create(ctx, keaSubnet(i)) })
 	w.awaitReady(0, n)
-	took, ready := time.Since(start), w.cost()
-	cpu, spent := ready.since(before).cpu, w.spentSince(before)
+	took := time.Since(start)
+	ready := w.cost()
+	cpu := ready.since(before).cpu
+	spent := w.spentSince(before)
 
 	before = w.cost()
 	w.awaitHeartbeat(k) // By the next one, which notices the restart, clients ask for offers.
 	k.Restart(w.b)
 	meanwhile := w.offers()
 	restart := w.spentSince(before)
-	noticed, disabled, enabled := w.received(k, "status-get"), w.received(k, "dhcp-disable"), w.received(k, "dhcp-enable")
+	noticed := w.received(k, "status-get")
+	disabled := w.received(k, "dhcp-disable")
+	enabled := w.received(k, "dhcp-enable")
 	stopProfile()
 	w.stopProvider()
 	bare, bareCPU := w.bareSubnets(n)
@@ -105,7 +111,8 @@ func (w *world) bareSubnets(n int) (time.Duration, map[string]float64) {
 	c := newKeaClient(w.kea.URL)
 	defer c.http.CloseIdleConnections()
 
-	before, start := w.cost(), time.Now()
+	before := w.cost()
+	start := time.Now()
 	w.parallel(n, workers, func(ctx context.Context, i int) error {
 		mg := keaSubnet(n + i)
 		if err := w.client.Create(ctx, mg); err != nil {
@@ -124,7 +131,8 @@ func (w *world) bareSubnets(n int) (time.Duration, map[string]float64) {
 		template.Status.DeepCopyInto(&mg.Status)
 		return w.client.Status().Update(ctx, mg)
 	})
-	took, after := time.Since(start), w.cost()
+	took := time.Since(start)
+	after := w.cost()
 	return took, after.since(before).cpu
 }
 

@@ -160,10 +160,13 @@ func (r *report) update(page string) string {
 	for _, x := range r.figures() {
 		values[x.what] = details.ReplaceAllString(x.got, "")
 	}
-	values[environment], values["Figure"], values["---"] = r.about, thousands(r.machines)+" machines", "---"
+	values[environment] = r.about
+	values["Figure"] = thousands(r.machines) + " machines"
+	values["---"] = "---"
 
 	lines := strings.Split(page, "\n")
-	column, section := -1, ""
+	column := -1
+	section := ""
 	for i, line := range lines {
 		if heading, ok := strings.CutPrefix(line, "## "); ok {
 			section = heading
@@ -173,7 +176,8 @@ func (r *report) update(page string) string {
 			continue
 		}
 		if column < 0 {
-			if column = slices.Index(cells, values["Figure"]); column < 0 {
+			column = slices.Index(cells, values["Figure"])
+			if column < 0 {
 				column = len(cells)
 			}
 		}

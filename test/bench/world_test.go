@@ -73,7 +73,8 @@ func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
 	w := &world{b: b, delay: delay, plainHTTP: &http.Client{Transport: &http.Transport{DisableCompression: true}}}
 	w.program = buildProvider(b)
 	w.plane = testenv.StartControlPlane(b, filepath.Join(testenv.Root(), "package", "crds"), vitistackCRDs)
-	w.client, w.kubeconfig = newClient(b, w.plane.Config), w.plane.Kubeconfig
+	w.client = newClient(b, w.plane.Config)
+	w.kubeconfig = w.plane.Kubeconfig
 	uncompressed := rest.CopyConfig(w.plane.Config)
 	uncompressed.DisableCompression = true // Compression would cost it more than the rest.
 	if w.apiHTTP, err = rest.HTTPClientFor(uncompressed); err != nil {
@@ -81,7 +82,8 @@ func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
 	}
 	dir := b.TempDir()
 	writeLeases(b, dir, 0, n)
-	w.keaPort, w.relayPort = freeUDP(b), freeUDP(b)
+	w.keaPort = freeUDP(b)
+	w.relayPort = freeUDP(b)
 	kea, stop, err := testenv.NewKea(dir, w.keaOptions())
 	if err != nil {
 		b.Fatal(err)
@@ -118,10 +120,14 @@ func (w *world) networkIn(namespace string) {
 	w.b.Helper()
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "net"}}
-	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
-	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
+	nn.Spec.DatacenterIdentifier = "dc1"
+	nn.Spec.SupervisorIdentifier = "sv1"
+	nn.Spec.ClusterIdentifier = "cluster1"
+	nn.Spec.Environment = "test"
+	nn.Spec.Provider = "example"
 	w.create(nn)
-	nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now()
+	nn.Status.IPv4Prefix = prefix
+	nn.Status.Created = metav1.Now()
 	if err := w.client.Status().Update(w.b.Context(), nn); err != nil {
 		w.b.Fatal(err)
 	}

@@ -52,7 +52,8 @@ func TestChaos(t *testing.T) {
 		seed = uint64(time.Now().UnixNano())
 	}
 	fmt.Printf("chaos: SEED=%d\n", seed)
-	began, counts := time.Now(), map[string]int{}
+	began := time.Now()
+	counts := map[string]int{}
 	for n := uint64(0); n == 0 || time.Since(began) < *timeFlag; n++ {
 		h := plan(rand.New(rand.NewPCG(seed, n)), round(int(n)))
 		h.count(counts)
@@ -201,7 +202,8 @@ func (fx *fixture) broken() string {
 // run executes each step at its time, and then ends all faults. A user's step can be late, because
 // it is retried while a fault blocks it.
 func (fx *fixture) run(h history) error {
-	began, users := time.Now(), make(chan error, 1)
+	began := time.Now()
+	users := make(chan error, 1)
 	go func() { users <- fx.steps(began, h.others()) }()
 	err := fx.steps(began, h.faults())
 	return errors.Join(err, fx.restore(), fx.try(fx.webhook.remove), <-users)

@@ -218,7 +218,8 @@ func (fx *fixture) resources(ctx context.Context, family kea.Family) (out []stri
 		all := &v1alpha1.KeaReservation6List{}
 		err = fx.client.List(ctx, all)
 		for i := range all.Items {
-			r, p := &all.Items[i], all.Items[i].Spec.ForProvider
+			r := &all.Items[i]
+			p := all.Items[i].Spec.ForProvider
 			out = append(out, describeResource(r, externalNameOf(p.HWAddress, (*v1alpha1.Identifier)(p.Identifier)), p.IPAddresses...))
 		}
 		return out, err
@@ -226,7 +227,8 @@ func (fx *fixture) resources(ctx context.Context, family kea.Family) (out []stri
 	all := &v1alpha1.KeaReservationList{}
 	err = fx.client.List(ctx, all)
 	for i := range all.Items {
-		r, p := &all.Items[i], all.Items[i].Spec.ForProvider
+		r := &all.Items[i]
+		p := all.Items[i].Spec.ForProvider
 		out = append(out, describeResource(r, externalNameOf(p.HWAddress, p.Identifier), p.IPAddress))
 	}
 	return out, err
@@ -240,7 +242,8 @@ func describeResource(r resource.ModernManaged, device string, inSpec ...string)
 			addresses = append(addresses, a)
 		}
 	}
-	config, wanted := r.GetProviderConfigReference().Name, []xpv2.ConditionType{xpv2.TypeSynced, xpv2.TypeReady}
+	config := r.GetProviderConfigReference().Name
+	wanted := []xpv2.ConditionType{xpv2.TypeSynced, xpv2.TypeReady}
 	if config == pairConfig && addresses != nil {
 		wanted = append(wanted, v1alpha1.TypeReplicated)
 	}
@@ -321,16 +324,19 @@ func (fx *fixture) networkConfigurations(ctx context.Context, families []kea.Fam
 
 // configurations describes the wanted and the actual health of the provider configurations.
 func (fx *fixture) configurations(ctx context.Context, family kea.Family) (want, got []string, err error) {
-	names, healthy := configs, v1alpha1.TypeHealthy
+	names := configs
+	healthy := v1alpha1.TypeHealthy
 	if family == kea.DHCPv6 {
-		names, healthy = configs6, v1alpha1.TypeDHCP6Healthy
+		names = configs6
+		healthy = v1alpha1.TypeDHCP6Healthy
 	}
 	for _, name := range names {
 		c := &v1alpha1.ClusterProviderConfig{}
 		if err := fx.client.Get(ctx, types.NamespacedName{Name: name}, c); err != nil {
 			return nil, nil, err
 		}
-		want, got = append(want, name+" Ready"), append(got, name+" "+readiness(c, healthy))
+		want = append(want, name+" Ready")
+		got = append(got, name+" "+readiness(c, healthy))
 	}
 	return want, got, nil
 }

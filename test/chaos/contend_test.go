@@ -79,7 +79,8 @@ func (fx *fixture) watchOwners(ctx context.Context) (first error) {
 			return first
 		case <-tick.C:
 		}
-		v4, v6 := &v1alpha1.KeaReservationList{}, &v1alpha1.KeaReservation6List{}
+		v4 := &v1alpha1.KeaReservationList{}
+		v6 := &v1alpha1.KeaReservation6List{}
 		if errors.Join(fx.client.List(ctx, v4), fx.client.List(ctx, v6)) != nil {
 			continue // The API server may be unavailable.
 		}
@@ -123,7 +124,9 @@ func (fx *fixture) checkClients() string {
 		if r.owner == "" || r.family != kea.DHCPv4 {
 			continue
 		}
-		holder, address, relay := r, addressOf(r.addresses[0]), fx.relays[r.config]
+		holder := r
+		address := addressOf(r.addresses[0])
+		relay := fx.relays[r.config]
 		if fx.fleet.waits(r) {
 			holder = fx.fleet.reservations[r.owner]
 			// A full pool causes no offer.

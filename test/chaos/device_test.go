@@ -53,7 +53,8 @@ var identifierTypes6 = []kea.IdentifierType{kea.TypeHWAddress, kea.TypeDUID, kea
 func parseIdentity(s string) (identity, error) {
 	name, number, found := strings.Cut(s, "=")
 	if !found {
-		name, number = kea.TypeHWAddress.String(), s
+		name = kea.TypeHWAddress.String()
+		number = s
 	}
 	device, err := strconv.Atoi(number)
 	for _, t := range identifierTypes {

@@ -74,7 +74,9 @@ type webhook struct{ client client.Client }
 func (h *webhook) kill() {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	fail, none, url := admissionv1.Fail, admissionv1.SideEffectClassNone, "https://127.0.0.1:1"
+	fail := admissionv1.Fail
+	none := admissionv1.SideEffectClassNone
+	url := "https://127.0.0.1:1"
 	_ = h.client.Create(ctx, &admissionv1.ValidatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: "chaos"},
 		Webhooks: []admissionv1.ValidatingWebhook{{

@@ -153,9 +153,11 @@ var static6 = []map[string]any{
 
 // keaOptions returns the settings that all servers of a family have in common.
 func keaOptions(family kea.Family) testenv.KeaOptions {
-	o, types := testenv.KeaOptions{DHCPv6: family == kea.DHCPv6}, identifierTypes
+	o := testenv.KeaOptions{DHCPv6: family == kea.DHCPv6}
+	types := identifierTypes
 	if o.DHCPv6 {
-		o.Subnets, types = []testenv.Subnet{{ID: 1, Prefix: subnet6, Pools: []string{"2001:db8:123::fe:0/120"}, Reservations: static6}}, identifierTypes6
+		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet6, Pools: []string{"2001:db8:123::fe:0/120"}, Reservations: static6}}
+		types = identifierTypes6
 	} else {
 		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}}
 		o.Subnets = append(o.Subnets, bootSubnet())
@@ -191,7 +193,8 @@ func (fx *fixture) startKeas() {
 	postgres := testenv.StartPostgres(fx.t)
 	fx.targets["postgres"] = &database{t: fx.t, begin: postgres.Start, end: postgres.Stop}
 	for _, family := range families {
-		o, suffix := keaOptions(family), map[kea.Family]string{kea.DHCPv6: "v6"}[family]
+		o := keaOptions(family)
+		suffix := map[kea.Family]string{kea.DHCPv6: "v6"}[family]
 		o.MaxResponseDelay = 2 * time.Second // No fault lasts for Kea's default of one minute.
 		if family == kea.DHCPv6 {
 			o.MaxUnackedClients = new(0) // This pair has no DHCP clients, so its standby would never take over.
@@ -201,12 +204,15 @@ func (fx *fixture) startKeas() {
 		})
 		fx.addServer(&server{Kea: pair[0], name: "kea1" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		fx.addServer(&server{Kea: pair[1], name: "kea2" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
-		o.Postgres, o.Extra["hosts-database"] = postgres, postgres.HostsDatabase(survives)
+		o.Postgres = postgres
+		o.Extra["hosts-database"] = postgres.HostsDatabase(survives)
 		fx.addServer(&server{Kea: testenv.StartKea(fx.t, relayed(o, postgresConfig, 0)), name: "kea3" + suffix, family: family, config: postgresConfig, store: kea.TargetDatabase})
 	}
-	maria, o := testenv.StartMariaDB(fx.t), keaOptions(kea.DHCPv4)
+	maria := testenv.StartMariaDB(fx.t)
+	o := keaOptions(kea.DHCPv4)
 	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: maria.Start, end: maria.Kill}, maria}
-	o.MariaDB, o.Extra["hosts-database"] = maria, maria.HostsDatabase(survives)
+	o.MariaDB = maria
+	o.Extra["hosts-database"] = maria.HostsDatabase(survives)
 	fx.addServer(&server{Kea: testenv.StartKea(fx.t, relayed(o, mysqlConfig, 0)), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase})
 }
 
@@ -218,7 +224,8 @@ func (fx *fixture) addServer(s *server) {
 		fx.t.Fatal(err)
 	}
 	fx.t.Cleanup(direct.Close)
-	s.t, s.client = fx.t, direct
+	s.t = fx.t
+	s.client = direct
 	fx.keas = append(fx.keas, s)
 	fx.targets[s.name] = s
 	fx.link("provider-"+s.name, strings.TrimPrefix(s.URL, "http://"))
@@ -273,7 +280,8 @@ func (fx *fixture) createConfigs() {
 	fx.t.Helper()
 	for _, config := range configs {
 		c := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: config}}
-		c.Spec.SnapshotInterval, c.Spec.Timeout = metav1.Duration{Duration: time.Second}, metav1.Duration{Duration: 2 * time.Second}
+		c.Spec.SnapshotInterval = metav1.Duration{Duration: time.Second}
+		c.Spec.Timeout = metav1.Duration{Duration: 2 * time.Second}
 		c.Spec.Credentials.Source = xpv2.CredentialsSourceNone
 		c.Spec.Hosts = v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Persist: v1alpha1.HostPersistenceNever}
 		c.Spec.Servers = fx.throughLinks(serversOf[config])

@@ -105,8 +105,11 @@ func (fx *fixture) createMachine(args []string) error {
 
 func newMachine(name string, devices []int) *vitistack.NetworkConfiguration {
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: meta(name)}
-	nc.Spec.Name, nc.Spec.Provider = nc.Name, vitistack.ProviderKea
-	nc.Spec.DatacenterIdentifier, nc.Spec.SupervisorIdentifier, nc.Spec.ClusterIdentifier = "dc1", "sv1", "cluster1"
+	nc.Spec.Name = nc.Name
+	nc.Spec.Provider = vitistack.ProviderKea
+	nc.Spec.DatacenterIdentifier = "dc1"
+	nc.Spec.SupervisorIdentifier = "sv1"
+	nc.Spec.ClusterIdentifier = "cluster1"
 	nc.Spec.NetworkInterfaces = interfaces(devices)
 	return nc
 }
@@ -116,8 +119,11 @@ func newMachine(name string, devices []int) *vitistack.NetworkConfiguration {
 func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
 	nn := &crds.NetworkNamespace{ObjectMeta: meta(name)}
 	nn.Annotations = placedBy(config)
-	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
-	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
+	nn.Spec.DatacenterIdentifier = "dc1"
+	nn.Spec.SupervisorIdentifier = "sv1"
+	nn.Spec.ClusterIdentifier = "cluster1"
+	nn.Spec.Environment = "test"
+	nn.Spec.Provider = "example"
 	if err := fx.createObject(nn); err != nil {
 		return err
 	}
@@ -125,11 +131,13 @@ func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(nn), nn); err != nil {
 			return err
 		}
-		nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now()
+		nn.Status.IPv4Prefix = prefix
+		nn.Status.Created = metav1.Now()
 		if prefix == subnet {
 			nn.Status.IPv6Prefix = subnet6
 		} else if strings.Contains(prefix, ":") {
-			nn.Status.IPv4Prefix, nn.Status.IPv6Prefix = "", prefix
+			nn.Status.IPv4Prefix = ""
+			nn.Status.IPv6Prefix = prefix
 		}
 		return fx.client.Status().Update(ctx, nn)
 	})

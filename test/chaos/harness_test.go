@@ -198,8 +198,10 @@ func TestLedger(t *testing.T) {
 		r.CreationTimestamp = metav1.Now()
 		return *r
 	}
-	moved, deleted := resource(1, leased+1), resource(2, leased+1)
-	moved.Status.AtProvider.IPAddress, deleted.DeletionTimestamp = addressOf(leased+3).String(), new(metav1.Now())
+	moved := resource(1, leased+1)
+	deleted := resource(2, leased+1)
+	moved.Status.AtProvider.IPAddress = addressOf(leased + 3).String()
+	deleted.DeletionTimestamp = new(metav1.Now())
 	for name, tc := range map[string]struct {
 		resources []v1alpha1.KeaReservation
 		want      string

@@ -118,19 +118,22 @@ func (h history) count(into map[string]int) {
 // quarters, and so on. It returns when nothing can be removed, or at the deadline.
 func shortest(h history, deadline time.Time, fails func(history) bool) history {
 	for parts := 2; len(h) > 1; {
-		shorter, dropped := h, false
+		shorter := h
+		dropped := false
 		for _, part := range slices.Collect(slices.Chunk(indexes(len(h)), (len(h)+parts-1)/parts)) {
 			if time.Now().After(deadline) {
 				return h
 			}
 			if rest := without(h, part); fails(rest) {
-				shorter, dropped = rest, true
+				shorter = rest
+				dropped = true
 				break
 			}
 		}
 		switch {
 		case dropped:
-			h, parts = shorter, max(parts-1, 2)
+			h = shorter
+			parts = max(parts-1, 2)
 		case parts >= len(h):
 			return h
 		default:

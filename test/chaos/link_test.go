@@ -129,7 +129,8 @@ func (l *link) copy(to, from net.Conn) {
 		ended := errors.Is(err, io.EOF)
 		l.wait()
 		if _, failed := to.Write(buffer[:n]); failed != nil || err != nil && !ended {
-			_, _ = to.Close(), from.Close()
+			_ = to.Close()
+			_ = from.Close()
 			return
 		}
 		if ended {

@@ -214,11 +214,14 @@ func (p *planner) disturb(at time.Duration, name string) {
 	if m, found := p.fleet.machines[name]; found {
 		namespace, _, _ := strings.Cut(name, "/")
 		config := p.fleet.configs[namespace]
-		servers, id = slices.Concat(serversOf[config], servers6Of[config]), byMAC(m.devices[0])
+		servers = slices.Concat(serversOf[config], servers6Of[config])
+		id = byMAC(m.devices[0])
 	} else if r := p.fleet.reservations[name]; r.family == kea.DHCPv6 {
-		servers, id = servers6Of[r.config], r.id
+		servers = servers6Of[r.config]
+		id = r.id
 	} else {
-		servers, id = serversOf[r.config], r.id
+		servers = serversOf[r.config]
+		id = r.id
 	}
 	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, servers), id.String())
 }

@@ -73,7 +73,9 @@ func (p *program) run() (*exec.Cmd, error) {
 	}
 	defer func() { _ = log.Close() }()
 	cmd := exec.Command(p.args[0], p.args[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(testenv.ProviderEnviron(), p.env...), log, log
+	cmd.Env = append(testenv.ProviderEnviron(), p.env...)
+	cmd.Stdout = log
+	cmd.Stderr = log
 	testenv.DieWithParent(cmd)
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", p.args[0], err)

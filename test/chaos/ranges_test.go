@@ -190,7 +190,8 @@ func (l *ledger) record(all []v1alpha1.KeaReservation) error {
 	var wrong []error
 	holders := map[slot]string{}
 	for i := range all {
-		r, name := &all[i], nameOf(&all[i])
+		r := &all[i]
+		name := nameOf(&all[i])
 		for _, text := range []string{r.Spec.ForProvider.IPAddress, r.Status.AtProvider.IPAddress} {
 			address, err := netip.ParseAddr(text)
 			if err != nil {
@@ -233,7 +234,8 @@ func (l *ledger) checkLeases(r *v1alpha1.KeaReservation, has slot) error {
 // published an address of its range, it returns the state that the resource must report instead.
 func (l *ledger) allocation(f fleet, name string) (addresses []netip.Addr, state string) {
 	l.mu.Lock()
-	r, published := f.reservations[name], l.published[name]
+	r := f.reservations[name]
+	published := l.published[name]
 	l.mu.Unlock()
 	in := addressRange{r.config, r.rangeFirst}
 	if in.contains(published) {

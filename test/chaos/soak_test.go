@@ -136,7 +136,8 @@ func (p *program) sample(ctx context.Context) (sample, error) {
 	}
 	out.descriptors = float64(len(open))
 	metrics, err := readMetrics(ctx, "http://"+p.metrics+"/metrics")
-	out.goroutines, out.resident = metrics["go_goroutines"], metrics["process_resident_memory_bytes"]/1e6
+	out.goroutines = metrics["go_goroutines"]
+	out.resident = metrics["process_resident_memory_bytes"] / 1e6
 	return out, err
 }
 
@@ -171,7 +172,8 @@ func grown(samples []sample) string {
 	if n == 0 {
 		return fmt.Sprintf("%d samples are too few: soak for longer", len(samples))
 	}
-	before, after := samples[n:2*n], samples[len(samples)-n:]
+	before := samples[n : 2*n]
+	after := samples[len(samples)-n:]
 	var out []string
 	for _, of := range []struct {
 		what   string
@@ -182,7 +184,8 @@ func grown(samples []sample) string {
 		{"goroutines", 10, func(s sample) float64 { return s.goroutines }},
 		{"file descriptors", 5, func(s sample) float64 { return s.descriptors }},
 	} {
-		was, is := mean(before, of.value), mean(after, of.value)
+		was := mean(before, of.value)
+		is := mean(after, of.value)
 		fmt.Printf("soak: %s: %.1f in the second quarter, %.1f in the last\n", of.what, was, is)
 		if is > 1.1*was+of.margin {
 			out = append(out, fmt.Sprintf("%s have grown from %.1f to %.1f", of.what, was, is))

@@ -39,7 +39,8 @@ func (f fleet) specifies(k *server, n network) bool {
 func (f fleet) wantedSubnets(k *server) []string {
 	out := slices.Clone(k.subnetsInFile)
 	for _, s := range f.liveSubnets(k.family) {
-		n, p := s.network, s.parameters()
+		n := s.network
+		p := s.parameters()
 		if s.config == k.config && !n.isHandMade() {
 			out = append(out, fmt.Sprintf("%s has ID %d", n.prefix(), n.id()))
 		}

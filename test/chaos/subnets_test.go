@@ -216,7 +216,9 @@ func (fx *fixture) addReservation(s *managedSubnet, args []string) error {
 }
 
 func (s *managedSubnet) reservation(device int) resource.Managed {
-	name, prefix, address := s.network.memberName(device), s.network.prefix().String(), s.network.addressOf(device)
+	name := s.network.memberName(device)
+	prefix := s.network.prefix().String()
+	address := s.network.addressOf(device)
 	return byFamily[resource.Managed](s.network,
 		newReservation(name, s.config, prefix, byMAC(device), address), newReservation6(name, s.config, prefix, byMAC(device), address.String()))
 }
@@ -249,7 +251,8 @@ func (fx *fixture) breakSubnet(s *managedSubnet, _ []string) error {
 // KeaSubnet and then deletes the old one. The new spec is one that Kea accepts.
 func (fx *fixture) renameSubnet(s *managedSubnet, args []string) error {
 	old := s.resource()
-	s.name, s.refused = s.network.namespace()+"/"+args[0], false
+	s.name = s.network.namespace() + "/" + args[0]
+	s.refused = false
 	return errors.Join(fx.createObject(s.resource()), fx.delete(old))
 }
 

@@ -178,7 +178,9 @@ func (s *server) lease(ctx context.Context, subnetID uint32, id identity, addres
 		return err
 	}
 	lease := id.inLease(s.family)
-	lease["ip-address"], lease["subnet-id"], lease["valid-lft"] = ip, subnetID, 86400
+	lease["ip-address"] = ip
+	lease["subnet-id"] = subnetID
+	lease["valid-lft"] = 86400
 	result, err = s.command(ctx, "lease4-add", lease)
 	if err == nil && result != 0 {
 		err = fmt.Errorf("cannot add a lease: result %d", result)

@@ -13,7 +13,8 @@ import (
 // TestControlPlaneWithoutDefaultRoute is in this module because a network namespace requires root.
 func TestControlPlaneWithoutDefaultRoute(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "unshare", "--net", "bash", "-euc", "trap 'hack/kubernetes down' EXIT; ip link set lo up; hack/kubernetes up")
-	cmd.Dir, cmd.Env = testenv.Root(), append(os.Environ(), "STATE_DIR="+t.TempDir())
+	cmd.Dir = testenv.Root()
+	cmd.Env = append(os.Environ(), "STATE_DIR="+t.TempDir())
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("hack/kubernetes up: %v\n%s", err, out)
 	}

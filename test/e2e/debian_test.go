@@ -42,7 +42,8 @@ func (h *debianHost) command(script string) *exec.Cmd {
 	cmd := exec.Command("bash", "-ec", `export KEA_{PIDFILE,LOCKFILE,DHCP_DATA,CONTROL_SOCKET}_DIR=$PWD KEA_HOOKS_PATH=$(echo "$ROOT"/usr/lib/*/kea/hooks)
 		export KEA_LFC_EXECUTABLE=$ROOT/usr/sbin/kea-lfc
 		`+script)
-	cmd.Dir, cmd.Env = h.dir, append(testenv.ProviderEnviron(), "ROOT="+h.root, "DAEMON="+h.daemon)
+	cmd.Dir = h.dir
+	cmd.Env = append(testenv.ProviderEnviron(), "ROOT="+h.root, "DAEMON="+h.daemon)
 	testenv.DieWithParent(cmd)
 	return cmd
 }

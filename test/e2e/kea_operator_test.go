@@ -53,7 +53,9 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 		"--set=readinessProbe.httpGet.port=9995,readinessProbe.periodSeconds=1,service.type=NodePort")
 
 	// kea-operator reserves an address, or only a hardware address if the device has no lease yet.
-	name, reservedMAC, leasedMAC := "migrated"+string(h), "00:02:12:34:5c:1"+string(h), "00:02:12:34:5c:2"+string(h)
+	name := "migrated" + string(h)
+	reservedMAC := "00:02:12:34:5c:1" + string(h)
+	leasedMAC := "00:02:12:34:5c:2" + string(h)
 	addresses := map[string]netip.Addr{reservedMAC: netip.MustParseAddr("10.123.0.6" + string(h)), leasedMAC: {}}
 	for mac, address := range addresses {
 		if err := w.at.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: address}); err != nil {

@@ -72,7 +72,8 @@ func leaseIsPinned(t *testing.T, w *world) {
 	networkNamespace(t, machines, "")
 	networkConfiguration(t, machines, machine, eth0, eth1)
 
-	first, second := w.wire.device(t, eth0), w.wire.device(t, eth1)
+	first := w.wire.device(t, eth0)
+	second := w.wire.device(t, eth1)
 	address := first.obtain()
 	start := time.Now()
 	w.awaitHeld(t, eth0, address)
@@ -102,7 +103,8 @@ kind: KeaReservation
 metadata: {namespace: default, name: %s}
 spec: {forProvider: {subnet: %s, hwAddress: %q}}
 `, name, subnet, mac))
-	firmware, system := w.wire.device(t, mac), w.wire.device(t, mac)
+	firmware := w.wire.device(t, mac)
+	system := w.wire.device(t, mac)
 	pinned := firmware.obtain(dhcpv4.WithOption(dhcpv4.OptClientIdentifier([]byte("\x00firmware"))))
 	w.awaitHeld(t, mac, pinned)
 	other := system.obtain(dhcpv4.WithOption(dhcpv4.OptClientIdentifier([]byte("\x00system"))))
@@ -135,7 +137,10 @@ func (w *world) awaitStatus(t *testing.T, address netip.Addr) {
 	nc := w.awaitMachine(t, machines, machine)
 	got := nc.Status.NetworkInterfaces[0]
 	want := got
-	want.MacAddress, want.IPv4Addresses, want.IPv4Subnet, want.DHCPReserved = eth0, []string{address.String()}, subnet, true
+	want.MacAddress = eth0
+	want.IPv4Addresses = []string{address.String()}
+	want.IPv4Subnet = subnet
+	want.DHCPReserved = true
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Fatalf("status.networkInterfaces[0]: -want, +got:\n%s", diff)
 	}

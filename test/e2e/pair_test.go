@@ -124,7 +124,8 @@ func (d *device) servedBy(m *pairMember) {
 func highAvailability(t *testing.T, w *world) {
 	const first, second = "00:02:12:34:60:01", "00:02:12:34:60:02"
 	bridge, pair := startPair(t, w)
-	primary, standby := pair[0], pair[1]
+	primary := pair[0]
+	standby := pair[1]
 	applyPair(t, pair)
 	reserve(t, "first", first)
 

@@ -55,7 +55,8 @@ func protected(t *testing.T, _ *world) {
 // reinstall deletes the Provider temporarily, as docs/backup.md describes, and
 // installs it again.
 func reinstall(t *testing.T, w *world) {
-	before, from := w.state(t), len(w.kea.Log())
+	before := w.state(t)
+	from := len(w.kea.Log())
 	kubectl(t, "delete", providers, providerName, "--cascade=orphan")
 	apply(t, file(t, "_output", "install.yaml"))
 	w.awaitHealthy(t)
@@ -86,7 +87,9 @@ func deletedByMistake(t *testing.T, w *world) {
 	networkConfiguration(t, namespace, machine, "00:02:12:34:70:01")
 	w.awaitMachine(t, namespace, machine)
 	subnets := w.subnets(t)
-	before, old, last := w.state(t), w.uids(t), w.thePod(t)
+	before := w.state(t)
+	old := w.uids(t)
+	last := w.thePod(t)
 
 	// Kubernetes deletes the pod and the resources concurrently. A finalizer makes the pod outlive the resources.
 	setFinalizers := func(list string) {

@@ -182,7 +182,9 @@ func (w *world) pushReleased(t *testing.T) string {
 // takeOver installs another version, which must change nothing.
 func (w *world) takeOver(t *testing.T, manifest string) {
 	t.Helper()
-	before, from, old := w.state(t), len(w.kea.Log()), w.thePod(t)
+	before := w.state(t)
+	from := len(w.kea.Log())
+	old := w.thePod(t)
 	apply(t, manifest)
 	w.awaitSuccessor(t, old.UID)
 	w.unchanged(t, before, from)
@@ -212,7 +214,8 @@ func upgrade(t *testing.T, w *world) {
 	w.takeOver(t, today)
 	released()
 
-	before, from := w.state(t), len(w.kea.Log())
+	before := w.state(t)
+	from := len(w.kea.Log())
 	for _, n := range madeBefore {
 		n.applyAgain(t, w)
 	}

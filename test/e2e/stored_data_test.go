@@ -109,7 +109,8 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	if err != nil {
 		t.Fatalf("cannot build the released version: %v", err)
 	}
-	tree, dir := strings.TrimSpace(string(out)), t.TempDir()
+	tree := strings.TrimSpace(string(out))
+	dir := t.TempDir()
 	current, err := testenv.BuildProvider(dir, false)
 	kubeconfig := filepath.Join(dir, "kubeconfig")
 	if err := errors.Join(err, os.WriteFile(kubeconfig, testenv.StartControlPlane(t, filepath.Join(tree, "package", "crds")).Kubeconfig, 0o600)); err != nil {
@@ -126,7 +127,8 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 		t.Helper()
 		run("", "wait", "managed", "--all", "--for="+state, "--timeout="+testenv.Patience.String())
 	}
-	kea4, kea6 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{})}, &world{kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
+	kea4 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{})}
+	kea6 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
 	content := keaContent(t, kea4.kea, kea6.kea)
 
 	stop := runProvider(t, filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH), kubeconfig)
@@ -151,7 +153,8 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 		})
 	}
 
-	from4, from6 := len(kea4.kea.Log()), len(kea6.kea.Log())
+	from4 := len(kea4.kea.Log())
+	from6 := len(kea6.kea.Log())
 	run("", "apply", "--server-side", "--force-conflicts", "-f", filepath.Join(testenv.Root(), "package", "crds"))
 	runProvider(t, current, kubeconfig)
 	run("", "annotate", "managed", "--all", "crossplane.io/reconcile-requested-at=upgraded")
@@ -190,7 +193,8 @@ func runProvider(t *testing.T, program, kubeconfig string) (stop func()) {
 	t.Helper()
 	var log strings.Builder
 	cmd := exec.Command(program, append(testenv.ShippedFlags(), "--metrics-bind-address=0", "--health-probe-bind-address=0")...)
-	cmd.Env, cmd.Stderr = append(testenv.ProviderEnviron(), "KUBECONFIG="+kubeconfig), &log
+	cmd.Env = append(testenv.ProviderEnviron(), "KUBECONFIG="+kubeconfig)
+	cmd.Stderr = &log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -223,7 +227,8 @@ func keaContent(t *testing.T, dhcp4, dhcp6 *testenv.Kea) func(context.Context) (
 			err = errors.Join(err, listErr)
 			for _, s := range subnets {
 				config, readErr := at.SubnetConfig(ctx, s.ID)
-				all[s.Prefix.String()], err = config, errors.Join(err, readErr)
+				all[s.Prefix.String()] = config
+				err = errors.Join(err, readErr)
 			}
 			for page, err := range at.ReservationPages(ctx, 1000) {
 				if err != nil {

@@ -116,7 +116,9 @@ func (w *world) failures(t *testing.T) []string {
 
 // coldStart has a new pod take over, and measures it.
 func coldStart(t *testing.T, w *world) {
-	before, from, old := w.state(t), len(w.kea.Log()), w.thePod(t)
+	before := w.state(t)
+	from := len(w.kea.Log())
+	old := w.thePod(t)
 	kubectl(t, "-n", crossplaneNamespace, "delete", "pod", old.Name)
 	testenv.Eventually(t, "the new pod to look at a KeaReservation", func(context.Context) error {
 		if w.reconciles(t) == 0 {

@@ -38,7 +38,8 @@ func lookUp(value any, path string) any {
 	for key := range strings.FieldsSeq(path) {
 		switch v := value.(type) {
 		case map[string]map[string]any:
-			if value = v[key]; v[key] == nil {
+			value = v[key]
+			if v[key] == nil {
 				return nil
 			}
 		case map[string]any:

@@ -26,7 +26,8 @@ func run(t *testing.T, name string, args ...string) string {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("cannot run %s %s: %v\n%s%s", name, strings.Join(args, " "), err, &stdout, &stderr)
 	}
@@ -89,7 +90,8 @@ func startFunction(t *testing.T, name, socket string) {
 
 	var log bytes.Buffer // Read only after the function has ended.
 	cmd := exec.Command(program, "--insecure", "--network", "unix", "--address", socket)
-	cmd.Stdout, cmd.Stderr = &log, &log
+	cmd.Stdout = &log
+	cmd.Stderr = &log
 	if err := cmd.Start(); err != nil {
 		t.Fatalf("cannot start %s: %v", name, err)
 	}

@@ -55,7 +55,8 @@ func testTwoProviders(t *testing.T, first, second *environment) {
 		for j, fx := range sites {
 			rivals[j] = fx.allocating(2*i+j, between(contested, contested), func(r *v1alpha1.KeaReservation) {
 				if !allocates[j] {
-					r.Spec.ForProvider.Allocate, r.Spec.ForProvider.IPAddress = nil, addressOf(contested)
+					r.Spec.ForProvider.Allocate = nil
+					r.Spec.ForProvider.IPAddress = addressOf(contested)
 				}
 			})
 		}
@@ -124,7 +125,8 @@ func testKeaRestartsEmpty(t *testing.T, c *cluster) {
 		fx.allocating(2, fromPools, inSubnet(prefix)),
 		fx.allocating(3, fromPools, inSubnet(prefix), withoutLateInitialize),
 	}
-	isPausedLater, statusOnly := old[1], old[2]
+	isPausedLater := old[1]
+	statusOnly := old[2]
 	fx.awaitDistinct(old[:2]...)
 	fx.await(statusOnly, isReady, isSynced)
 	equal(t, "spec.forProvider.ipAddress without LateInitialize", statusOnly.Spec.ForProvider.IPAddress, "")
@@ -181,8 +183,10 @@ func testKilledAfterAdd(t *testing.T, c *cluster) {
 	proxy.front(t)(config)
 	fx.create(config)
 	defer fx.watchAddresses()()
-	alone, contested := fx.allocating(1, between(10, 19)), fx.allocating(2, between(20, 21))
-	kept, duplicate := fx.awaitReserved(1, alone), fx.awaitReserved(1, contested)
+	alone := fx.allocating(1, between(10, 19))
+	contested := fx.allocating(2, between(20, 21))
+	kept := fx.awaitReserved(1, alone)
+	duplicate := fx.awaitReserved(1, contested)
 	c.provider.kill()
 	close(killed)
 	fx.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr(duplicate)})

@@ -66,10 +66,12 @@ func (fx *fixture) awaitAddress(r *v1alpha1.KeaReservation, ip string) {
 // checks that no two of them have the same address, and returns the addresses by resource name.
 func (fx *fixture) awaitDistinct(rs ...*v1alpha1.KeaReservation) map[string]string {
 	fx.t.Helper()
-	addresses, holders := map[string]string{}, map[string]string{}
+	addresses := map[string]string{}
+	holders := map[string]string{}
 	fx.awaitEach("a published address", rs, func(r *v1alpha1.KeaReservation) error {
 		ip := r.Spec.ForProvider.IPAddress
-		if addresses[r.Name] = ip; ip == "" || ip != r.Status.AtProvider.IPAddress {
+		addresses[r.Name] = ip
+		if ip == "" || ip != r.Status.AtProvider.IPAddress {
 			return fmt.Errorf("the spec has %q and the status has %q:\n%s", ip, r.Status.AtProvider.IPAddress, words(r))
 		}
 		return differs(r, []is{isReady, isSynced})
@@ -89,8 +91,10 @@ func (fx *fixture) watchAddresses() (stop func()) {
 	fx.t.Helper()
 	published := map[string]string{}
 	end := losses(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
-		before, now := published[r.Name], r.Status.AtProvider.IPAddress
-		if published[r.Name] = now; before != "" && now != before {
+		before := published[r.Name]
+		now := r.Status.AtProvider.IPAddress
+		published[r.Name] = now
+		if before != "" && now != before {
 			return fmt.Errorf("the address changed from %s to %q:\n%s", before, now, words(r))
 		}
 		return nil
@@ -153,7 +157,8 @@ func TestAllocationInFullRange(t *testing.T) {
 	second := fx.allocating(2, between(10, 14))
 	fx.await(second, notReady(v1alpha1.ReasonNoFreeAddress, "all 5 usable addresses in the range 10.123.0.10-10.123.0.14 are in use (3 reserved, 2 leased or declined)")...)
 	fx.checkQuiet(second)
-	versions, writes := fx.versions(second), fx.writes()
+	versions := fx.versions(second)
+	writes := fx.writes()
 	fx.delete(first)
 	fx.awaitGone(first)
 	fx.awaitSnapshots(3)

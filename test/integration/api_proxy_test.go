@@ -60,8 +60,10 @@ func (c *cluster) useProxy() *apiProxy {
 	if err := errors.Join(err, transportErr); err != nil {
 		c.t.Fatal(err)
 	}
-	p, forward := &apiProxy{}, httputil.NewSingleHostReverseProxy(target)
-	forward.Transport, forward.ErrorLog = transport, log.New(io.Discard, "", 0)
+	p := &apiProxy{}
+	forward := httputil.NewSingleHostReverseProxy(target)
+	forward.Transport = transport
+	forward.ErrorLog = log.New(io.Discard, "", 0)
 	forward.ModifyResponse = func(r *http.Response) error {
 		if u := r.Request.URL; u.Query().Has("watch") && strings.HasPrefix(u.Path, "/apis/vitistack.io/") {
 			r.Body = delayedBody{r.Body, &p.delayed}

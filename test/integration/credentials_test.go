@@ -28,7 +28,9 @@ func TestSecrets(t *testing.T) {
 	login := func(password string) map[string]string {
 		return map[string]string{"username": user, "password": password}
 	}
-	first, second, files := testenv.NewCA(t, "first"), testenv.NewCA(t, "second"), t.TempDir()
+	first := testenv.NewCA(t, "first")
+	second := testenv.NewCA(t, "second")
+	files := t.TempDir()
 	fx := newFixture(t, testenv.KeaOptions{Username: user, Password: before, TLS: first.IssueFiles(t, files)}, func(c *v1alpha1.ClusterProviderConfig) {
 		secret := func(name string) v1alpha1.SecretReference {
 			return v1alpha1.SecretReference{Namespace: c.Name, Name: name}
@@ -45,7 +47,8 @@ func TestSecrets(t *testing.T) {
 		fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message})
 	}
 	fails(v1alpha1.ReasonSecretUnusable, "/login: not found")
-	loginSecret, clientSecret := fx.secret("login", login(before)), fx.secret("client", first.IssueSecret(t))
+	loginSecret := fx.secret("login", login(before))
+	clientSecret := fx.secret("client", first.IssueSecret(t))
 	fx.created(fx.numbered(11))
 
 	// Kea gets another password, and a certificate of another CA.

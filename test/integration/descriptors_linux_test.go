@@ -29,7 +29,8 @@ func TestManyConfigurations(t *testing.T) {
 	const prefix, restarts, maxDescriptors = "10.123.0.0/16", 5, 500
 	c := borrowCluster(t)
 	c.start()
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}, MaxFiles: 1024}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}, MaxFiles: 1024}
 	relay.Configure(0, &options)
 	fx := &fixture{environment: c.environment, t: t, kea: testenv.StartKea(t, options), namespace: "default"}
 	fx.look(fx.kea, "", "")

@@ -21,7 +21,8 @@ import (
 func TestClockBehindProxy(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Extra: object{"expired-leases-processing": object{"reclaim-timer-wait-time": 0}}})
-	r, end := fx.reservation("vm1", params{HWAddress: mac}), time.Now().Add(-2*time.Hour).UTC()
+	r := fx.reservation("vm1", params{HWAddress: mac})
+	end := time.Now().Add(-2 * time.Hour).UTC()
 	fx.create(r)
 	fx.await(r, notReady(v1alpha1.ReasonAwaitingLease, "")...)
 	fx.command("lease4-add", object{"ip-address": addressOf(100), "hw-address": mac, "valid-lft": 3600, "expire": end.Unix()})
@@ -33,7 +34,8 @@ func TestClockBehindProxy(t *testing.T) {
 func TestRemediesFitKeasSettings(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{HostsUnique: new(false), Extra: object{"match-client-id": false}})
-	first, second := fx.created(fx.numbered(1)), fx.reservation("second", params{HWAddress: macOf(2), IPAddress: addressOf(1)})
+	first := fx.created(fx.numbered(1))
+	second := fx.reservation("second", params{HWAddress: macOf(2), IPAddress: addressOf(1)})
 	fx.create(second)
 	fx.await(second, notReady(v1alpha1.ReasonAddressConflict, "only one device, even with ip-reservations-unique: false")...)
 	for n := range 2 {
@@ -45,7 +47,8 @@ func TestRemediesFitKeasSettings(t *testing.T) {
 func TestNoDHCPv6Lease(t *testing.T) {
 	t.Parallel()
 	fx, _ := newRelayed6(t, testenv.KeaOptions{})
-	fixed, waiting := fx.created6(fx.reservation6("fixed", macOf(1), ip6("33"))), fx.reservation6("waiting", macOf(2))
+	fixed := fx.created6(fx.reservation6("fixed", macOf(1), ip6("33")))
+	waiting := fx.reservation6("waiting", macOf(2))
 	fx.create(waiting)
 	fx.await(fixed, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "link-layer DUID"))
 	fx.await(waiting, unready(v1alpha1.ReasonAwaitingLease, "set interface"), unready(v1alpha1.ReasonAwaitingLease, "that names the device's DUID"))

@@ -230,7 +230,8 @@ func TestDualStack(t *testing.T) {
 		Labels:      map[string]string{expand.LabelNetworkConfiguration: opaque.name},
 		Annotations: map[string]string{expand.AnnotationMACAddress: opaque.mac},
 	}}
-	named.Spec.ProviderConfigReference, named.Spec.ForProvider.Subnet = byDUID.Spec.ProviderConfigReference, nn.Status.IPv6Prefix
+	named.Spec.ProviderConfigReference = byDUID.Spec.ProviderConfigReference
+	named.Spec.ForProvider.Subnet = nn.Status.IPv6Prefix
 	named.Spec.ForProvider.Identifier = &v1alpha1.Identifier6{Type: v1alpha1.IdentifierTypeDUID, Value: strings.ToUpper(opaque.duid)}
 	fx.create(named)
 	fx.awaitPinned(opaque, duidOf(opaque))

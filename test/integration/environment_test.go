@@ -28,7 +28,10 @@ import (
 func TestEnvironment(t *testing.T) {
 	t.Parallel()
 	const user, password = "operator", "s3cret-ooQu4ahy"
-	first, second, keaFiles, providerFiles := testenv.NewCA(t, "first"), testenv.NewCA(t, "second"), t.TempDir(), t.TempDir()
+	first := testenv.NewCA(t, "first")
+	second := testenv.NewCA(t, "second")
+	keaFiles := t.TempDir()
+	providerFiles := t.TempDir()
 	keaTLS := first.IssueFiles(t, keaFiles)
 	keaTLS.RequireClientCertificate = false
 	server := testenv.StartKea(t, testenv.KeaOptions{Username: user, Password: password, TLS: keaTLS})
@@ -131,13 +134,16 @@ func TestEnvironment(t *testing.T) {
 
 	// The field of a removed variable returns to its default.
 	restart(connection...)
-	want.Timeout.Duration, want.Hosts.Storage, want.SubnetTemplate = 10*time.Second, v1alpha1.HostStorageAuto, v1alpha1.SubnetTemplate{}
+	want.Timeout.Duration = 10 * time.Second
+	want.Hosts.Storage = v1alpha1.HostStorageAuto
+	want.SubnetTemplate = v1alpha1.SubnetTemplate{}
 	awaitSpec("the removal of the fields")
 	fx.await(config, isReady)
 
 	// An object without the provider's label belongs to the user.
 	edit(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
-		pc.Labels, pc.Spec.Servers[0].Name = nil, "mine"
+		pc.Labels = nil
+		pc.Spec.Servers[0].Name = "mine"
 	})
 	c.awaitLog("a user manages this object")
 	want.Servers[0].Name = "mine"

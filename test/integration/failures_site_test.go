@@ -60,13 +60,15 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 	o := options(0)
 	switch setup {
 	case withLogin:
-		o.Username, o.Password = "crossplane", "current"
+		o.Username = "crossplane"
+		o.Password = "current"
 	case withDatabase:
 		o.Postgres = postgres(t)
 	}
 	if setup == withStandby {
 		keas := testenv.StartKeaPair(t, testenv.HotStandby, o, options(1))
-		s.fixture, s.standby = env.newFixture(t, keas[0]), keas[1]
+		s.fixture = env.newFixture(t, keas[0])
+		s.standby = keas[1]
 	} else {
 		s.fixture = env.newFixture(t, testenv.StartKea(t, o))
 	}
@@ -88,7 +90,8 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 	s.create(pc)
 	s.machine, s.boot = s.apply(1, params{IPAddress: addressOf(50)}), s.booting(1, addressOf(50))
 	s.await(s.machine, replicated...)
-	s.subject, s.configLabel = pc, s.namespace
+	s.subject = pc
+	s.configLabel = s.namespace
 	return s
 }
 
@@ -128,7 +131,8 @@ func (s *failingSite) reload(k *testenv.Kea, change func(*testenv.KeaOptions)) (
 	var before testenv.KeaOptions
 	k.EditConfig(s.t, func(o *testenv.KeaOptions) {
 		before = *o
-		o.Extra, o.Subnets = maps.Clone(o.Extra), slices.Clone(o.Subnets)
+		o.Extra = maps.Clone(o.Extra)
+		o.Subnets = slices.Clone(o.Subnets)
 		change(o)
 	})
 	if _, err := (&fixture{t: s.t, kea: k}).ask(s.t.Context(), "config-reload", object{}); err != nil {

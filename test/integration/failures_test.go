@@ -175,7 +175,8 @@ func listOtherInterface(s *failingSite) func() {
 func addSecondPrefix(s *failingSite) func() {
 	add := func(id int64) *v1alpha1.KeaSubnet6 {
 		n := s.keaSubnet6(fmt.Sprint("net", id), fmt.Sprintf("2001:db8:%d::/64", id))
-		n.Spec.ForProvider.SubnetID, n.Spec.ForProvider.Interface = &id, new("lo")
+		n.Spec.ForProvider.SubnetID = &id
+		n.Spec.ForProvider.Interface = new("lo")
 		s.create(n)
 		s.await(n, isReady)
 		return n

@@ -107,7 +107,8 @@ func (fx *fixture) awaitFileWarnings(want int) {
 
 func TestCommandsWarnOfFileEntries(t *testing.T) {
 	t.Parallel()
-	ipv4, ipv6 := testenv.DefaultSubnet(), testenv.DefaultSubnet6()
+	ipv4 := testenv.DefaultSubnet()
+	ipv6 := testenv.DefaultSubnet6()
 	ipv4.Reservations = []object{{"hw-address": mac, "ip-address": addressOf(50)}}
 	ipv6.Reservations = []object{{"hw-address": mac, "ip-addresses": []string{ip6("50")}}}
 	servers := []string{

@@ -53,10 +53,13 @@ func text(t testing.TB, r *v1alpha1.KeaReservation) string {
 // checkVersions makes sure that none of these KeaReservations was written to.
 func (fx *fixture) checkVersions(during string, before map[string]string) {
 	fx.t.Helper()
-	now, written, diff := fx.versions(), 0, ""
+	now := fx.versions()
+	written := 0
+	diff := ""
 	for name, was := range before {
 		if now[name] != was {
-			written, diff = written+1, cmp.Diff(was, now[name])
+			written = written + 1
+			diff = cmp.Diff(was, now[name])
 		}
 	}
 	if written > 0 {

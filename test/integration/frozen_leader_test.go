@@ -58,7 +58,9 @@ func TestFrozenLeader(t *testing.T) {
 	}
 
 	// The first one is stopped in the midst of changes, while more of them arrive.
-	frozen, before, moved := c.provider, fx.keaWrites(), make(chan error, 1)
+	frozen := c.provider
+	before := fx.keaWrites()
+	moved := make(chan error, 1)
 	go func() { moved <- move(fleet) }()
 	testenv.Eventually(t, "the first changes", func(context.Context) error {
 		if fx.keaWrites() == before {
@@ -80,7 +82,8 @@ func TestFrozenLeader(t *testing.T) {
 	awaitMoved()
 	fx.settle()
 
-	writes, versions := fx.keaWrites(), fx.versions()
+	writes := fx.keaWrites()
+	versions := fx.versions()
 	if err := frozen.cmd.Process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,8 @@ spec:
 		fx.apply(m)
 	}
 	r := &v1alpha1.KeaReservation{}
-	r.Namespace, r.Name = fx.namespace, "vm01"
+	r.Namespace = fx.namespace
+	r.Name = "vm01"
 	fx.await(r, isReady, isSynced)
 	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.150")
 	equal(t, "status.observedGeneration", r.Status.ObservedGeneration, r.Generation)

@@ -73,7 +73,8 @@ func TestIdentifiers(t *testing.T) {
 // Kea's configuration can make it ignore a type of identifier, or keep the client-id out of leases.
 func TestIdentifiersThatKeaDoesNotUse(t *testing.T) {
 	t.Parallel()
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{Extra: object{"match-client-id": false}}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{Extra: object{"match-client-id": false}}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
 	fx.await(fx.byIdentifier("unlisted", v1alpha1.IdentifierTypeFlexID, "'vm1'", params{IPAddress: addressOf(10)}),

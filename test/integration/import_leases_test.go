@@ -31,7 +31,8 @@ func TestImportLeases(t *testing.T) {
 	for n := range 3 {
 		m := &dualStackMachine{mac: macOf(n), duid: fmt.Sprintf("00:02:00:00:ab:11:73:%02x", n)}
 		fx.boot(m)
-		machines, ipv4 = append(machines, m), append(ipv4, lease4(m))
+		machines = append(machines, m)
+		ipv4 = append(ipv4, lease4(m))
 	}
 	args := []string{"--leases", "--manage", "--kea-url", fx.kea.URL, "--kea-dhcp6-url", fx.kea6.URL, "--config-ref", "ClusterProviderConfig/" + fx.namespace}
 	equal(t, "the number of subnets and reservations", len(fx.applyImport(t, args...)), 2+2*len(machines))
@@ -87,7 +88,8 @@ func TestImportLeasesSkips(t *testing.T) {
 	got := runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
 	for _, l := range leases {
 		_, note, skipped := strings.Cut(got.stderr, "skipped: lease "+l.address)
-		if note, _, _ = strings.Cut(note, "\n"); skipped != (l.note != "") || !strings.Contains(note, l.note) {
+		note, _, _ = strings.Cut(note, "\n")
+		if skipped != (l.note != "") || !strings.Contains(note, l.note) {
 			t.Errorf("%s: want the note %q, got %q", l.address, l.note, note)
 		}
 	}
@@ -101,7 +103,8 @@ func TestImportLeasesSkips(t *testing.T) {
 // TestImportLeasesCautions covers the settings that treat a machine with a reservation differently.
 func TestImportLeasesCautions(t *testing.T) {
 	t.Parallel()
-	ipv4, ipv6 := testenv.DefaultSubnet(), testenv.DefaultSubnet6()
+	ipv4 := testenv.DefaultSubnet()
+	ipv6 := testenv.DefaultSubnet6()
 	ipv4.Reservations = []object{{"circuit-id": "'port1'", "hostname": "rack1"}, {"circuit-id": "'port2'", "ip-address": "10.123.0.2"}}
 	ipv4.Extra = object{"option-data": []object{{"name": "domain-name", "data": "guest.test", "client-classes": []string{"UNKNOWN"}}}}
 	ipv6.Extra = object{"pd-pools": []object{{"prefix": "2001:db8:200::", "prefix-len": 48, "delegated-len": 56, "client-classes": []string{"UNKNOWN"}}}}

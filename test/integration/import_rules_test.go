@@ -88,13 +88,17 @@ func edgeSubnets(t *testing.T) (out []kea.SubnetConfig) {
 		var sample any
 		switch field.Type.String() {
 		case "*string":
-			sample, values = "a", repeated(len(edgeTexts()), func(i int) any { return edgeTexts()[i] })
+			sample = "a"
+			values = repeated(len(edgeTexts()), func(i int) any { return edgeTexts()[i] })
 		case "[]string":
-			sample, values = []string{"a"}, repeated(len(edgeClassLists()), func(i int) any { return edgeClassLists()[i] })
+			sample = []string{"a"}
+			values = repeated(len(edgeClassLists()), func(i int) any { return edgeClassLists()[i] })
 		case "*v1.Duration":
-			sample, values = "1s", []any{0, 1, 4294967294, 4294967295}
+			sample = "1s"
+			values = []any{0, 1, 4294967294, 4294967295}
 		case "*float64":
-			sample, values = 0.5, []any{0.0009, 0.001, json.RawMessage("1000.0"), 1000.5}
+			sample = 0.5
+			values = []any{0.0009, 0.001, json.RawMessage("1000.0"), 1000.5}
 		default:
 			continue
 		}
@@ -214,7 +218,8 @@ func TestImportRules(t *testing.T) {
 		t.Fatalf("got %d subnets, want samples for every field", len(subnets))
 	}
 	for _, s := range subnets {
-		s.ID, s.Prefix = 1, prefix
+		s.ID = 1
+		s.Prefix = prefix
 		spec, omitted, err := keasubnet.ImportSubnet(s, "", nil, nil, validator(keasubnet.V4))
 		if err != nil {
 			t.Fatal(err)
@@ -227,7 +232,9 @@ func TestImportRules(t *testing.T) {
 		check(s, fx.network("imported", spec.KeaSubnetParameters), fx.network("literal", literal), omitted)
 	}
 	for _, r := range edgeReservations() {
-		r.SubnetID, r.Identifier, r.IPAddress = 1, kea.HWAddress(mac), addr("10.123.0.10")
+		r.SubnetID = 1
+		r.Identifier = kea.HWAddress(mac)
+		r.IPAddress = addr("10.123.0.10")
 		_, spec, omitted, err := keareservation.ImportReservation(kea.DHCPv4, r, prefix, nil, validator(keareservation.V4))
 		if err != nil {
 			t.Fatal(err)

@@ -43,7 +43,10 @@ func runFor(t *testing.T, status int, stdin string, args ...string) output {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), shared.program, args...)
-	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = testenv.ProviderEnviron(), strings.NewReader(stdin), &stdout, &stderr
+	cmd.Env = testenv.ProviderEnviron()
+	cmd.Stdin = strings.NewReader(stdin)
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
 		t.Fatalf("provider %s: want exit status %d, got %v:\n%s%s", strings.Join(args, " "), status, err, &stdout, &stderr)
 	}
@@ -53,7 +56,8 @@ func runFor(t *testing.T, status int, stdin string, args ...string) output {
 // checkImport compares the output of an import with a file in testdata/import.
 func checkImport(t *testing.T, name string, got output) {
 	t.Helper()
-	file, text := filepath.Join("testdata", "import", name), got.stderr+got.stdout
+	file := filepath.Join("testdata", "import", name)
+	text := got.stderr + got.stdout
 	if *updateImports {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -149,7 +153,9 @@ func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 // ownership markers and does not change otherwise.
 func (fx *fixture) checkManagedImport(t *testing.T, added int, keas ...*testenv.Kea) {
 	t.Helper()
-	args, configs, markers := []string{"--manage", "--config-ref", "ClusterProviderConfig/" + fx.namespace}, make([]any, len(keas)), make([]int, len(keas))
+	args := []string{"--manage", "--config-ref", "ClusterProviderConfig/" + fx.namespace}
+	configs := make([]any, len(keas))
+	markers := make([]int, len(keas))
 	for i, k := range keas {
 		args = append(args, "--kea-url", k.URL)
 		configs[i], markers[i] = withoutMarkers(t, k)
@@ -265,7 +271,8 @@ func TestImportWithServerDown(t *testing.T) {
 	t.Parallel()
 	s := testenv.DefaultSubnet()
 	s.Reservations = []object{{"hw-address": mac, "ip-address": "10.123.0.10"}}
-	up, down := testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{s}}), httptest.NewServer(http.HandlerFunc(
+	up := testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{s}})
+	down := httptest.NewServer(http.HandlerFunc(
 		func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
 	defer down.Close()
 	partial := runFor(t, 2, "", "import", "--kea-url", down.URL, "--kea-url", up.URL)
@@ -285,7 +292,8 @@ func TestImportWithoutConfigGet(t *testing.T) {
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	restricted := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		if r.Body = io.NopCloser(bytes.NewReader(body)); bytes.Contains(body, []byte(`"config-get"`)) {
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		if bytes.Contains(body, []byte(`"config-get"`)) {
 			http.Error(w, `{"result": 403, "text": "Forbidden"}`, http.StatusForbidden)
 			return
 		}
@@ -322,7 +330,8 @@ func TestImportFromDatabase(t *testing.T) {
 // TestImportDualStack follows DHCPv6 reservations through import, plan, adoption and orphans.
 func TestImportDualStack(t *testing.T) {
 	t.Parallel()
-	s4, s6 := testenv.DefaultSubnet(), testenv.DefaultSubnet6()
+	s4 := testenv.DefaultSubnet()
+	s6 := testenv.DefaultSubnet6()
 	s4.Reservations = []object{{"hw-address": macOf(1), "ip-address": "10.123.0.10"}}
 	s6.Reservations = []object{
 		{

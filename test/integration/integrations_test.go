@@ -73,7 +73,10 @@ func (fx *fixture) startExternalDNS(t *testing.T, program string) string {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _, _ = cmd.Wait(), log.Close() })
+	t.Cleanup(func() {
+		_ = cmd.Wait()
+		_ = log.Close()
+	})
 	return log.Name()
 }
 
@@ -116,7 +119,8 @@ func TestExternalDNS(t *testing.T) {
 func TestKyverno(t *testing.T) {
 	program := toolPath(t, "kyverno")
 	t.Parallel()
-	fx, dir := newDualStack(t), t.TempDir()
+	fx := newDualStack(t)
+	dir := t.TempDir()
 	fx.create(&objectsIn(t, integrationExample(t, "kyverno-rbac.yaml"))[0])
 	var machines strings.Builder
 	for n, interfaces := range []string{`[{name: pod}, {name: lan, macAddress: "` + macOf(0) + `"}]`, `[{name: lan}]`, `null`} {

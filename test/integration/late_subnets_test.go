@@ -143,7 +143,10 @@ func (fx *fixture) withdrawSubnets(r *v1alpha1.KeaReservation, nc *vitistack.Net
 	})
 	var nets any
 	start := time.Now()
-	fx.setConfig(func(dhcp4 object) { nets, dhcp4["subnet4"] = dhcp4["subnet4"], []any{} })
+	fx.setConfig(func(dhcp4 object) {
+		nets = dhcp4["subnet4"]
+		dhcp4["subnet4"] = []any{}
+	})
 	pc := fx.config()
 	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
 	// Snapshots can be far apart, so request the reconciles instead of waiting for them.

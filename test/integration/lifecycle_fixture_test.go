@@ -347,8 +347,10 @@ func (s *suite) listOrphans() string {
 		s.t.Fatal(err)
 	}
 	args := append([]string{"orphans", "--provider-config=ClusterProviderConfig/" + s.namespace}, s.kind.orphanFlags...)
-	cmd, stderr := exec.CommandContext(s.t.Context(), shared.program, args...), &strings.Builder{}
-	cmd.Env, cmd.Stderr = append(os.Environ(), "KUBECONFIG="+file), stderr
+	cmd := exec.CommandContext(s.t.Context(), shared.program, args...)
+	stderr := &strings.Builder{}
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+file)
+	cmd.Stderr = stderr
 	out, err := cmd.Output()
 	if err != nil {
 		s.t.Fatalf("provider orphans: %v\n%s", err, stderr)

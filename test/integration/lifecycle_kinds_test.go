@@ -157,12 +157,16 @@ func subnet6Kind() lifecycleKind {
 		return fmt.Sprint(seconds, "s")
 	}
 	k := subnetKind()
-	k.name, k.family, k.conditionsMetric = v1alpha1.KeaSubnet6Kind, kea.DHCPv6, "provider_kea_keasubnet6_conditions"
+	k.name = v1alpha1.KeaSubnet6Kind
+	k.family = kea.DHCPv6
+	k.conditionsMetric = "provider_kea_keasubnet6_conditions"
 	k.dialect = dialect6
-	k.dialect.bootFileField, k.dialect.bootFileSpec = "preferred-lifetime", "preferredLifetime"
+	k.dialect.bootFileField = "preferred-lifetime"
+	k.dialect.bootFileSpec = "preferredLifetime"
 	k.dialect.inSpec = func(name string) string { return fmt.Sprint(preferredSeconds[name], "s") }
 	k.dialect.inFile = func(name string) string { return fmt.Sprint(`"preferred-lifetime": `, preferredSeconds[name]) }
-	k.resource, k.unrelated = resourceFor(prefix), resourceFor("2001:db8:64:4::/64")
+	k.resource = resourceFor(prefix)
+	k.unrelated = resourceFor("2001:db8:64:4::/64")
 	k.setBootFile = func(r lifecycle.Resource, name string) {
 		spec(r).PreferredLifetime = &metav1.Duration{Duration: time.Duration(preferredSeconds[name]) * time.Second}
 	}
@@ -257,8 +261,11 @@ func reservation6Kind() lifecycleKind {
 	device := kea.HWAddress(mac)
 	spec := func(r lifecycle.Resource) *params6 { return &r.(*v1alpha1.KeaReservation6).Spec.ForProvider }
 	k := reservationKind("", device, params{})
-	k.name, k.family, k.conditionsMetric = v1alpha1.KeaReservation6Kind, kea.DHCPv6, "provider_kea_keareservation6_conditions"
-	k.dialect, k.markerKind = dialect6, k.name
+	k.name = v1alpha1.KeaReservation6Kind
+	k.family = kea.DHCPv6
+	k.conditionsMetric = "provider_kea_keareservation6_conditions"
+	k.dialect = dialect6
+	k.markerKind = k.name
 	k.resource = func(fx *fixture, name string) lifecycle.Resource {
 		return fx.reservation6(name, mac, ip6("50"), ip6("40"))
 	}
@@ -284,7 +291,9 @@ func reservation6Kind() lifecycleKind {
 	}
 	k.write = func(ctx context.Context, c *kea.Client, o keaObject) error {
 		r := host6(mac, ip6("50"), ip6("40"))
-		r.Hostname, r.OptionData, r.UserContext = o.bootFile, o.options, o.userContext
+		r.Hostname = o.bootFile
+		r.OptionData = o.options
+		r.UserContext = o.userContext
 		if o.nextServer != "" {
 			r.ClientClasses = []string{"by-hand"}
 		}

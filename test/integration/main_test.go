@@ -194,7 +194,8 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	// Cached objects share their parts (see cached.Share), so an edit in place would corrupt many of them.
 	// client-go's mutation detector ends the provider after such an edit.
 	p.cmd.Env = slices.Concat(testenv.ProviderEnviron(), []string{"KUBECONFIG=" + file, "KUBE_CACHE_MUTATION_DETECTOR=true"}, env)
-	p.cmd.Stdout, p.cmd.Stderr = log, log
+	p.cmd.Stdout = log
+	p.cmd.Stderr = log
 	p.cmd.SysProcAttr = mortal()
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start the provider: %w", err)

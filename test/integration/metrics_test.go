@@ -24,7 +24,8 @@ type lastScrape struct {
 // scrape returns metrics that were collected after the call began. Requests are rate limited and
 // shared by concurrent calls, because collecting the metrics of all tests is expensive.
 func (p *provider) scrape(ctx context.Context) (string, error) {
-	called, last := time.Now(), &p.lastScrape
+	called := time.Now()
+	last := &p.lastScrape
 	last.mu.Lock()
 	defer last.mu.Unlock()
 	if last.started.After(called) {
@@ -36,7 +37,8 @@ func (p *provider) scrape(ctx context.Context) (string, error) {
 	started := time.Now()
 	text, err := get(ctx, "http://"+p.metrics+"/metrics")
 	if err == nil {
-		last.started, last.text = started, text
+		last.started = started
+		last.text = text
 	}
 	return text, err
 }

@@ -40,7 +40,8 @@ func TestMonitoring(t *testing.T) {
 	}
 	p.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr("10.123.0.60")})
 	p.lease(mac, "10.123.0.101")
-	elsewhere, waits := p.static("elsewhere", "10.123.0.50"), p.reservation("waits", params{HWAddress: macOf(1)})
+	elsewhere := p.static("elsewhere", "10.123.0.50")
+	waits := p.reservation("waits", params{HWAddress: macOf(1)})
 	conflict := p.reservation("conflict", params{HWAddress: macOf(2), IPAddress: "10.123.0.60"})
 	p.create(elsewhere)
 	p.create(waits)
@@ -56,7 +57,8 @@ func TestMonitoring(t *testing.T) {
 	p.create(p.networkConfiguration("invalid", "no-mac"))
 	p.kea2.Stop()
 
-	all, found := monitored(t, p.namespace), map[string]string{}
+	all := monitored(t, p.namespace)
+	found := map[string]string{}
 	testenv.Eventually(t, "data for every expression of monitoring/", func(ctx context.Context) error {
 		if err := prometheus.refresh(ctx); err != nil {
 			return err

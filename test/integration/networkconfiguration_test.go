@@ -25,8 +25,11 @@ func (fx *fixture) networkNamespace(prefix string) *crds.NetworkNamespace {
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
 		Namespace: fx.namespace, Name: "net", Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + fx.namespace},
 	}}
-	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
-	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
+	nn.Spec.DatacenterIdentifier = "dc1"
+	nn.Spec.SupervisorIdentifier = "sv1"
+	nn.Spec.ClusterIdentifier = "cluster1"
+	nn.Spec.Environment = "test"
+	nn.Spec.Provider = "example"
 	fx.create(nn)
 	fx.setPrefix(nn, prefix)
 	return nn
@@ -42,7 +45,8 @@ func (fx *fixture) setPrefix(nn *crds.NetworkNamespace, prefix string) {
 
 func (fx *fixture) networkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
-	nc.Spec.Name, nc.Spec.Provider = name, "kea"
+	nc.Spec.Name = name
+	nc.Spec.Provider = "kea"
 	for i, mac := range macs {
 		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, crds.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: mac})
 	}
@@ -180,7 +184,8 @@ func TestMachineOff(t *testing.T) {
 	if has := fx.observed(hw); has != nil {
 		t.Errorf("Kea still has %+v of a machine that is gone", has)
 	}
-	backup.ResourceVersion, backup.UID = "", ""
+	backup.ResourceVersion = ""
+	backup.UID = ""
 	fx.create(backup)
 	testenv.Eventually(t, "Kubernetes to collect the KeaReservation", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(backup), backup)
@@ -212,7 +217,8 @@ func TestMachineAllocates(t *testing.T) {
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
 	nn := fx.networkNamespace(subnet)
-	waiting, added := fx.networkConfiguration("waiting", "52:54:00:41:00:01"), fx.networkConfiguration("added", "52:54:00:41:00:02")
+	waiting := fx.networkConfiguration("waiting", "52:54:00:41:00:01")
+	added := fx.networkConfiguration("added", "52:54:00:41:00:02")
 	fx.create(waiting)
 	fx.awaitPhase(waiting, vitistack.PhaseReconciling)
 	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[v1alpha1.AnnotationKeyAllocate] = "true" })

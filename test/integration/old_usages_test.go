@@ -44,7 +44,8 @@ func (c *cluster) checkOldUsages() {
 		fx.create(u)
 		return u
 	}
-	deleted, kept := usage("deleted", ours), usage("kept", others, ours)
+	deleted := usage("deleted", ours)
+	kept := usage("kept", others, ours)
 	fx.delete(deleted)
 	fx.awaitGone(deleted)
 	testenv.Eventually(c.t, "the finalizer to be removed", func(ctx context.Context) error {

@@ -61,7 +61,8 @@ func clientIDOf(n int) testenv.DHCPOption {
 func TestGlobalReservations(t *testing.T) {
 	t.Parallel()
 	global := func(n int, fields object) object {
-		fields["hw-address"], fields["boot-file-name"] = macOf(n), "global.efi"
+		fields["hw-address"] = macOf(n)
+		fields["boot-file-name"] = "global.efi"
 		return fields
 	}
 	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{"reservations-global": true, "reservations": []object{
@@ -151,7 +152,8 @@ func TestHidingFollowsAdoptionPolicy(t *testing.T) {
 func TestReservationsOfOtherIdentifiersAndSubnets(t *testing.T) {
 	t.Parallel()
 	own := testenv.DefaultSubnet()
-	own.SharedNetwork, own.Reservations = "floor", []object{
+	own.SharedNetwork = "floor"
+	own.Reservations = []object{
 		{"client-id": "01:" + macOf(1), "ip-address": addressOf(11), "boot-file-name": "own.efi"},
 		{"client-id": "01:" + macOf(2), "boot-file-name": "own.efi"},
 	}

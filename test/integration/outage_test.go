@@ -29,7 +29,9 @@ func TestOutage(t *testing.T) {
 	}
 	fx.lease(mac, "10.123.0.150")
 	fx.created(leased)
-	added, changed, deleted := fx.numbered(1), fx.created(fx.numbered(2)), fx.created(fx.numbered(3))
+	added := fx.numbered(1)
+	changed := fx.created(fx.numbered(2))
+	deleted := fx.created(fx.numbered(3))
 
 	fx.kea.Stop()
 	const stopped = "connection refused: kea-dhcp4 is not running"

@@ -54,7 +54,8 @@ func pairOf(t *testing.T, env *environment, mode string, first, second testenv.K
 	t.Helper()
 	keas := testenv.StartKeaPair(t, mode, first, second)
 	p := &pair{fixture: &fixture{environment: env, t: t, kea: keas[0]}}
-	p.kea1, p.kea2 = newMember(t, "kea1", keas[0], first), newMember(t, "kea2", keas[1], second)
+	p.kea1 = newMember(t, "kea1", keas[0], first)
+	p.kea2 = newMember(t, "kea2", keas[1], second)
 	p.at = p.kea1.at
 	p.subnetsDiffer = !slices.EqualFunc(first.Subnets, second.Subnets, func(a, b testenv.Subnet) bool { return a.ID == b.ID && a.Prefix == b.Prefix })
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "pair-"}}
@@ -164,7 +165,8 @@ func (m *member) address(hw string) netip.Addr {
 func (m *member) awaitAll(rs []*v1alpha1.KeaReservation) {
 	m.t.Helper()
 	for _, r := range rs {
-		hw, ip := r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress
+		hw := r.Spec.ForProvider.HWAddress
+		ip := r.Spec.ForProvider.IPAddress
 		testenv.Eventually(m.t, fmt.Sprintf("%s to have %s for %s", m.name, ip, hw), func(ctx context.Context) error {
 			r, err := m.at.Reservation(ctx, m.target, m.subnetID, kea.HWAddress(hw))
 			if err == nil && r.IPAddress.String() != ip {

@@ -56,7 +56,9 @@ func TestPairHangs(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
 	rs := p.fleet(3)
-	added, changed, deleted := p.numbered(4), rs[1], rs[2]
+	added := p.numbered(4)
+	changed := rs[1]
+	deleted := rs[2]
 	p.kea2.Hang(t)
 	p.create(added)
 	edit(p.fixture, changed, withAddress("10.123.0.20"))
@@ -83,7 +85,8 @@ func TestPairServerReplaced(t *testing.T) {
 	p := newPair(t, &shared.environment)
 	rs := p.fleet(3)
 	o := subnetWithID(9)
-	old, spare := p.kea2, newMember(t, "kea2", testenv.StartKea(t, o), o)
+	old := p.kea2
+	spare := newMember(t, "kea2", testenv.StartKea(t, o), o)
 	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = spare.URL })
 	p.kea2 = spare
 	p.awaitOnBoth(rs)

@@ -85,7 +85,8 @@ func TestPlanThenApply(t *testing.T) {
 	}
 	// The first snapshot must contain the scenario, because the provider relies on a recent snapshot of the leases.
 	fx.create(fx.config())
-	before, manifests := plantest.Read(t, fx.at), string(scenario.Manifests(t))
+	before := plantest.Read(t, fx.at)
+	manifests := string(scenario.Manifests(t))
 	args := []string{kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace, "-f", "-"}
 	report := planReport(t, 1, manifests, args...)
 	for _, action := range []plan.Action{plan.Create, plan.Adopt, plan.Change, plan.Blocked} {
@@ -206,7 +207,8 @@ func TestPlanCluster(t *testing.T) {
 	}
 
 	config := fx.config()
-	config.Name, config.Spec.Access = "default", []v1alpha1.Access{{Subnets: []string{"10.124.0.0/16"}}}
+	config.Name = "default"
+	config.Spec.Access = []v1alpha1.Access{{Subnets: []string{"10.124.0.0/16"}}}
 	stored := fx.numbered(7)
 	stored.Spec.ProviderConfigReference = nil
 	testenv.Eventually(t, "the CRDs to be served", func(ctx context.Context) error {
@@ -223,7 +225,8 @@ func TestPlanCluster(t *testing.T) {
 // TestPlanFiles covers the command's handling of files and of a server that is down.
 func TestPlanFiles(t *testing.T) {
 	t.Parallel()
-	k, dir := testenv.StartKea(t, testenv.KeaOptions{}), t.TempDir()
+	k := testenv.StartKea(t, testenv.KeaOptions{})
+	dir := t.TempDir()
 	write := func(name, field string, n int) {
 		text := fmt.Sprintf("{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation, metadata: {name: %s}, spec: {forProvider: {subnet: %s, hwAddress: '%s', %s}}}",
 			name, subnet, macOf(n), field)

@@ -58,9 +58,12 @@ func (s *site) startProvider(flags ...string) {
 // It returns the site in the old cluster.
 func (s *site) enterNewCluster() (old *site) {
 	s.t.Helper()
-	old, moved := new(*s), new(*s.fixture)
+	old = new(*s)
+	moved := new(*s.fixture)
 	moved.environment = &shared.environment
-	s.fixture, s.plane, s.own = moved, shared.plane, nil
+	s.fixture = moved
+	s.plane = shared.plane
+	s.own = nil
 	s.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}})
 	moved.cleanUpAfterTest(moved.clusterConfig())
 	return old
@@ -234,7 +237,8 @@ func restoreLostAdoptedSubnet(s *site) {
 // migrateFromKeaOperator starts from the state that kea-operator leaves: Kea has the network's subnet and
 // reservations without ownership markers, and the cluster has only VitiStack's objects.
 func migrateFromKeaOperator(s *site) {
-	ctx, id := s.t.Context(), uint32(*s.keaSubnet().Status.AtProvider.SubnetID)
+	ctx := s.t.Context()
+	id := uint32(*s.keaSubnet().Status.AtProvider.SubnetID)
 	s.loseResources()
 	config, err := s.at.SubnetConfig(ctx, id)
 	hosts, hostsErr := s.at.ReservationsIn(ctx, id)
@@ -343,7 +347,8 @@ func reinstallAndRestart(s *site) {
 	s.applyManifests()
 	s.startProvider()
 	s.awaitManaged()
-	subnet, pause := s.keaSubnet(), "kubectl annotate keasubnets --all "+meta.AnnotationKeyReconciliationPaused
+	subnet := s.keaSubnet()
+	pause := "kubectl annotate keasubnets --all " + meta.AnnotationKeyReconciliationPaused
 	s.run(pause + "=true") // The reservations are reconciled before their subnet is back.
 	s.await(subnet, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
 	s.restartEverything()

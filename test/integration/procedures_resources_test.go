@@ -67,7 +67,8 @@ func renamePrinter(s *site) {
 }
 
 func swapAddresses(s *site) {
-	first, second := s.reservationOf(printer), s.reservationOf(vm2)
+	first := s.reservationOf(printer)
+	second := s.reservationOf(vm2)
 	edit(s.fixture, first, withAddress("10.70.0.3"))
 	s.await(first, isReady)
 	edit(s.fixture, first, withAddress(second.Spec.ForProvider.IPAddress))
@@ -278,7 +279,8 @@ func replaceServer(s *site) {
 }
 
 func abandonServer(s *site) {
-	first, r := s.addServer(), s.reservationOf(printer)
+	first := s.addServer()
+	r := s.reservationOf(printer)
 	first.Kill()
 	s.delete(r)
 	s.awaitBlockedDeletion(r, v1alpha1.AnnotationKeyAbandon)

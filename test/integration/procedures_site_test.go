@@ -64,9 +64,11 @@ type site struct {
 // newSite creates a site in the given cluster, or in the shared cluster if own is nil.
 func newSite(t *testing.T, own *cluster) *site {
 	t.Helper()
-	s, env := &site{t: t, own: own, plane: shared.plane}, &shared.environment
+	s := &site{t: t, own: own, plane: shared.plane}
+	env := &shared.environment
 	if own != nil {
-		s.plane, env = own.plane, own.environment
+		s.plane = own.plane
+		env = own.environment
 	}
 	s.fixture = &fixture{environment: env, t: t}
 	s.startKea(testenv.KeaOptions{})
@@ -179,8 +181,10 @@ func (s *site) awaitManaged() {
 	s.t.Helper()
 	want := []is{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
 	testenv.Eventually(s.t, "the site to be managed", func(ctx context.Context) error {
-		networks, machines := &crds.NetworkNamespaceList{}, &vitistack.NetworkConfigurationList{}
-		subnets, reservations := &v1alpha1.KeaSubnetList{}, &v1alpha1.KeaReservationList{}
+		networks := &crds.NetworkNamespaceList{}
+		machines := &vitistack.NetworkConfigurationList{}
+		subnets := &v1alpha1.KeaSubnetList{}
+		reservations := &v1alpha1.KeaReservationList{}
 		var errs []error
 		for _, l := range []client.ObjectList{networks, machines, subnets, reservations} {
 			errs = append(errs, s.client.List(ctx, l, client.InNamespace(s.namespace)))
@@ -358,7 +362,8 @@ func (s *site) run(commands string) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), testenv.Patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", commands)
-	cmd.Dir, cmd.WaitDelay = dir, time.Second
+	cmd.Dir = dir
+	cmd.WaitDelay = time.Second
 	cmd.Env = append(testenv.ProviderEnviron(), "KUBECONFIG="+kubeconfig, "HOME="+dir, "PATH="+dir+":"+s.plane.Env.BinaryAssetsDirectory+":"+os.Getenv("PATH"))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		s.t.Fatalf("%s: %v\n%s", commands, err, out)

@@ -40,14 +40,16 @@ func TestProviderRestart(t *testing.T) {
 	c := borrowCluster(t)
 	c.start()
 	names := slices.Sorted(maps.Keys(rewritten))
-	fixtures, fleets := map[string]*fixture{}, map[string][]*v1alpha1.KeaReservation{}
+	fixtures := map[string]*fixture{}
+	fleets := map[string][]*v1alpha1.KeaReservation{}
 	for target, o := range map[string]testenv.KeaOptions{inMemory: {}, inDatabase: {Postgres: postgres(t)}} {
 		fx := c.newFixture(t, testenv.StartKea(t, o))
 		fx.look(fx.kea, "", "")
 		fx.create(fx.config())
 		for i, name := range names {
 			p := rewritten[name]
-			p.HWAddress, p.IPAddress = macOf(10+i), fmt.Sprintf("10.123.0.%d", 10+i)
+			p.HWAddress = macOf(10 + i)
+			p.IPAddress = fmt.Sprintf("10.123.0.%d", 10+i)
 			fleets[target] = append(fleets[target], fx.created(fx.reservation(name, p)))
 		}
 		fixtures[target] = fx

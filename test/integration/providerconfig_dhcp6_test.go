@@ -58,7 +58,8 @@ func TestDHCP6Servers(t *testing.T) {
 	fx.await(r6, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "the server is kea-dhcp4"})
 	fx.awaitEmpty()
 	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
-		c.Spec.Servers[0].URL, c.Spec.DHCP6.Servers[0].URL = kea6.URL, kea6.URL
+		c.Spec.Servers[0].URL = kea6.URL
+		c.Spec.DHCP6.Servers[0].URL = kea6.URL
 	})
 	fx.await(config, isDHCP6Ready, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonUnexpectedAnswer, Message: "the server is kea-dhcp6"})
 	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = fx.kea.URL })
@@ -78,7 +79,8 @@ func TestDHCP6Servers(t *testing.T) {
 	fx.awaitEmpty()
 	metrics, err := fx.provider.scrape(t.Context())
 	for _, want := range []string{`config_up{config=%q,daemon=""} 1`, `config_up{config=%q,daemon="dhcp6"} 0`, `server_up{config=%q,daemon="dhcp6",server="kea1"} 0`} {
-		if want = fmt.Sprintf("provider_kea_"+want, fx.namespace); !strings.Contains(metrics, want) {
+		want = fmt.Sprintf("provider_kea_"+want, fx.namespace)
+		if !strings.Contains(metrics, want) {
 			t.Errorf("the metrics lack %s (error: %v)", want, err)
 		}
 	}

@@ -22,7 +22,9 @@ import (
 func TestProviderConfigDeletion(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	config, first, second := fx.clusterConfig(), fx.created(fx.numbered(11)), fx.created(fx.numbered(12))
+	config := fx.clusterConfig()
+	first := fx.created(fx.numbered(11))
+	second := fx.created(fx.numbered(12))
 	inUse := func(users string) is {
 		return is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: users + " this configuration: delete the resources"}
 	}

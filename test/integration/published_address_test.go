@@ -35,19 +35,22 @@ func TestPublishedAddressSurvivesRestart(t *testing.T) {
 		t.Run(family, func(t *testing.T) {
 			t.Parallel()
 			fx := newDualStack(t)
-			server, address := fx.kea, addressOf(50)
+			server := fx.kea
+			address := addressOf(50)
 			build := func(n int) resource.Managed {
 				return fx.reservation(fmt.Sprint("vm", n), params{HWAddress: macOf(n), IPAddress: address})
 			}
 			lease := func(n int) string { return fx.leased(fx.relay, macOf(n)) }
 			if family == "DHCPv6" {
-				server, address = fx.kea6, ip6("50")
+				server = fx.kea6
+				address = ip6("50")
 				build = func(n int) resource.Managed { return fx.reservation6(fmt.Sprint("vm", n), macOf(n), address) }
 				lease = func(n int) string {
 					return fx.lease6(&dualStackMachine{mac: macOf(n), duid: relay6.LinkLayerDUID(macOf(n))}).String()
 				}
 			}
-			owner, waiting := build(1), build(2)
+			owner := build(1)
+			waiting := build(2)
 			pause := func(value string) {
 				edit(fx.fixture, owner, func(r resource.Managed) {
 					meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: value})
@@ -116,7 +119,8 @@ func TestReloadWhileBlocked(t *testing.T) {
 	} {
 		t.Run(string(reason), func(t *testing.T) {
 			t.Parallel()
-			o, relay := subnetWithID(1), testenv.NewRelay(t, 1)
+			o := subnetWithID(1)
+			relay := testenv.NewRelay(t, 1)
 			o.Subnets[0].Reservations = []map[string]any{
 				{"hw-address": mac, "ip-address": addressOf(40), "boot-file-name": "file.pxe"}, {"hw-address": other, "ip-address": addressOf(41)},
 			}
@@ -124,7 +128,8 @@ func TestReloadWhileBlocked(t *testing.T) {
 			fx := newFixture(t, o)
 			r := fx.created(fx.static("vm01", addressOf(40)))
 			edit(fx, r, func(r *v1alpha1.KeaReservation) {
-				r.Spec.ForProvider.IPAddress, r.Spec.ForProvider.Hostname = addressOf(50), new("vm01")
+				r.Spec.ForProvider.IPAddress = addressOf(50)
+				r.Spec.ForProvider.Hostname = new("vm01")
 			})
 			fx.await(r, isReady, isSynced)
 			edit(fx, r, mistake)
@@ -138,7 +143,8 @@ func TestReloadWhileBlocked(t *testing.T) {
 			fx.await(r, notReady(reason, "")...)
 
 			edit(fx, r, func(r *v1alpha1.KeaReservation) {
-				r.Spec.ForProvider.IPAddress, r.Spec.ForProvider.OptionData = addressOf(51), nil
+				r.Spec.ForProvider.IPAddress = addressOf(51)
+				r.Spec.ForProvider.OptionData = nil
 			})
 			fx.await(r, isReady, isSynced)
 			equal(t, "the address after the correction", fx.leased(relay, mac), addressOf(51))
@@ -152,7 +158,8 @@ func TestAllocationWhileBackupIsDown(t *testing.T) {
 	for name, seen := range map[string]bool{"SeenBefore": true, "NeverSeen": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			roles, relay := []string{"primary", "standby", "backup"}, testenv.NewRelay(t, 3)
+			roles := []string{"primary", "standby", "backup"}
+			relay := testenv.NewRelay(t, 3)
 			var peers []any
 			for _, role := range roles {
 				address, err := testenv.FreeAddress()

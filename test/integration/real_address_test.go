@@ -76,7 +76,8 @@ func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 	fx.setPrefix(nn, subnet)
 
 	t.Log("Two interfaces that send one DUID show their own addresses, and the first one's is reserved.")
-	first, second := fx.bootInterface(eth0, shared, 1, time.Minute), fx.bootInterface(eth1, shared, 2, 0)
+	first := fx.bootInterface(eth0, shared, 1, time.Minute)
+	second := fx.bootInterface(eth1, shared, 2, 0)
 	m := &dualStackMachine{name: "reinstalled", mac: "52:54:00:67:00:03"}
 	m.address = fx.bootInterface(m.mac, oldDUID, 1, time.Minute)
 	fx.awaitSent("lease6-get-page", 2)

@@ -45,7 +45,8 @@ type recipe struct {
 // newRecipe starts a Kea with additional global settings.
 func newRecipe(t *testing.T, settings object) recipe {
 	t.Helper()
-	o, relay := testenv.KeaOptions{Extra: settings}, testenv.NewRelay(t, 1)
+	o := testenv.KeaOptions{Extra: settings}
+	relay := testenv.NewRelay(t, 1)
 	relay.Configure(0, &o)
 	return recipe{newFixture(t, o), relay}
 }
@@ -61,7 +62,8 @@ func (r recipe) createSubnet(manifest string) *v1alpha1.KeaSubnet {
 	r.t.Helper()
 	n := &v1alpha1.KeaSubnet{}
 	r.parse(manifest, n)
-	n.Namespace, n.Spec.ProviderConfigReference = r.namespace, r.numbered(0).Spec.ProviderConfigReference
+	n.Namespace = r.namespace
+	n.Spec.ProviderConfigReference = r.numbered(0).Spec.ProviderConfigReference
 	r.create(n)
 	return n
 }

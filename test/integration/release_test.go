@@ -104,11 +104,13 @@ func TestUndoPrune(t *testing.T) {
 	c := borrowCluster(t)
 	c.start()
 	s := c.relayedSite(testenv.KeaOptions{})
-	relay, config := s.relay, s.config()
+	relay := s.relay
+	config := s.config()
 	releasing(time.Hour, true)(config)
 	s.create(config)
 
-	running, off := awaitLease(t, relay, macOf(1)), awaitLease(t, relay, macOf(2))
+	running := awaitLease(t, relay, macOf(1))
+	off := awaitLease(t, relay, macOf(2))
 	specs := []params{{}, {BootFileName: new("own.efi")}, {Allocate: &v1alpha1.Allocation{}}}
 	var rs []*v1alpha1.KeaReservation
 	for i, p := range specs {
@@ -188,16 +190,19 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 	c := borrowCluster(t)
 	c.start()
 	s := c.relayedSite(poolOfThree())
-	proxy, config := newInterceptor(t, s.kea), s.config()
+	proxy := newInterceptor(t, s.kea)
+	config := s.config()
 	releasing(time.Second, true)(config)
 	config.Spec.Servers[0].URL = proxy.URL
 	s.create(config)
 
 	for i, command := range []string{"lease4-update", "reservation-del"} {
 		n := i + 1
-		address, r := awaitLease(t, s.relay, macOf(n)), s.apply(n, params{})
+		address := awaitLease(t, s.relay, macOf(n))
+		r := s.apply(n, params{})
 		s.awaitAddress(r, address)
-		running, killed := c.provider, make(chan struct{})
+		running := c.provider
+		killed := make(chan struct{})
 		proxy.before(command, macOf(n), func() bool {
 			running.kill()
 			close(killed)
@@ -219,7 +224,8 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 func TestReleaseOnTime(t *testing.T) {
 	t.Parallel()
 	s := newRelayedSite(t, poolOfThree(), releasing(15*time.Second, true))
-	gone, renewing := awaitLease(t, s.relay, macOf(1011)), awaitLease(t, s.relay, macOf(1012))
+	gone := awaitLease(t, s.relay, macOf(1011))
+	renewing := awaitLease(t, s.relay, macOf(1012))
 	stranger := awaitLease(t, s.relay, macOf(1019))
 	rs := []*v1alpha1.KeaReservation{s.apply(1011, params{}), s.apply(1012, params{}), s.apply(1013, params{IPAddress: stranger})}
 	s.awaitDistinct(rs...)
@@ -316,7 +322,8 @@ func TestFullRangeReleasesOldest(t *testing.T) {
 	t.Parallel()
 	s := newRelayedSite(t, testenv.KeaOptions{}, releasing(time.Hour, false))
 	from := new(between(10, 11))
-	first, second := s.apply(1, params{Allocate: from}), s.apply(2, params{Allocate: from})
+	first := s.apply(1, params{Allocate: from})
+	second := s.apply(2, params{Allocate: from})
 	before := s.awaitDistinct(first, second)
 	s.prune(second)
 	s.awaitSnapshots(2) // The marker records whole seconds.
@@ -437,7 +444,8 @@ func TestReleaseOfLostReservation(t *testing.T) {
 			config := s.config()
 			releasing(tc.delay, true)(config)
 			s.create(config)
-			address, r := awaitLease(t, s.relay, macOf(1)), s.apply(1, params{BootFileName: new("own.efi")})
+			address := awaitLease(t, s.relay, macOf(1))
+			r := s.apply(1, params{BootFileName: new("own.efi")})
 			s.awaitAddress(r, address)
 			s.kea.Stop()
 			s.delete(r)
@@ -472,7 +480,8 @@ func TestReplacedCardInDHCPv6(t *testing.T) {
 	fx := newDualStack(t)
 	edit(fx.fixture, fx.clusterConfig(), releasing(time.Hour, true))
 	fx.awaitSnapshots(2)
-	old, replaced := &dualStackMachine{mac: macOf(1051), duid: "00:03:00:01:" + macOf(1051)}, &dualStackMachine{mac: macOf(1052), duid: "00:03:00:01:" + macOf(1052)}
+	old := &dualStackMachine{mac: macOf(1051), duid: "00:03:00:01:" + macOf(1051)}
+	replaced := &dualStackMachine{mac: macOf(1052), duid: "00:03:00:01:" + macOf(1052)}
 	address := fx.lease6(old)
 	r := fx.created6(fx.reservation6("old", old.mac, address.String()))
 	fx.delete(r)

@@ -41,7 +41,8 @@ func (env *environment) newFixture6(t testing.TB, k *testenv.Kea, dhcp6URL, dhcp
 	pc := fx.config()
 	pc.Spec.Servers[0].URL = dhcp4URL
 	pc.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: dhcp6URL}}}
-	pc.Spec.DHCP6.Hosts.Storage, pc.Spec.DHCP6.Hosts.Persist = v1alpha1.HostStorageAuto, v1alpha1.HostPersistenceNever
+	pc.Spec.DHCP6.Hosts.Storage = v1alpha1.HostStorageAuto
+	pc.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceNever
 	fx.create(pc)
 	return fx
 }

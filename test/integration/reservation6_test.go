@@ -44,8 +44,10 @@ func TestReservation6Leases(t *testing.T) {
 	}
 
 	t.Run("FirmwareAndSystem", func(t *testing.T) {
-		fx, hw := fx.in(t), macOf(1)
-		firmware, system := relay6.LinkLayerDUID(hw), "00:01:00:01:2e:00:00:01:"+hw
+		fx := fx.in(t)
+		hw := macOf(1)
+		firmware := relay6.LinkLayerDUID(hw)
+		system := "00:01:00:01:2e:00:00:01:" + hw
 		r := fx.reservation6("vm1", hw)
 		fx.create(r)
 		fx.await(r, notReady(v1alpha1.ReasonAwaitingLease, "spec.forProvider.ipAddresses")...)
@@ -61,7 +63,8 @@ func TestReservation6Leases(t *testing.T) {
 	})
 
 	t.Run("LeaseWithoutMAC", func(t *testing.T) {
-		fx, duid := fx.in(t), "00:02:00:00:ab:11:01:02:03:04"
+		fx := fx.in(t)
+		duid := "00:02:00:00:ab:11:01:02:03:04"
 		leased := lease(t, duid)
 		byMAC := fx.reservation6("by-mac", macOf(2))
 		fx.create(byMAC)
@@ -105,7 +108,8 @@ func TestReservation6InMemory(t *testing.T) {
 	t.Run("RefusedUpdate", func(t *testing.T) { testRefusedUpdate6(fx.in(t), proxy, kea.TargetMemory) })
 
 	t.Run("RefusedAdd", func(t *testing.T) {
-		fx, hw := fx.in(t), macOf(3)
+		fx := fx.in(t)
+		hw := macOf(3)
 		fx.loseRace(proxy, kea.TargetMemory, "reservation-add", hw, host6(macOf(103), ip6("31")))
 		r := fx.reservation6("refused", hw, ip6("30"), ip6("31"))
 		fx.create(r)
@@ -120,7 +124,8 @@ func TestReservation6InMemory(t *testing.T) {
 	})
 
 	t.Run("RefusedAddAndFailedRemoval", func(t *testing.T) {
-		fx, hw := fx.in(t), macOf(4)
+		fx := fx.in(t)
+		hw := macOf(4)
 		fx.loseRace(proxy, kea.TargetMemory, "reservation-add", hw, host6(macOf(104), ip6("40")))
 		proxy.before("reservation-del", hw, func() bool { return false })
 		r := fx.reservation6("interrupted", hw, ip6("40"))
@@ -132,7 +137,8 @@ func TestReservation6InMemory(t *testing.T) {
 	// A provider that is killed after the refusal leaves the host in Kea and the annotation on the
 	// resource. Its successor knows nothing else.
 	t.Run("RefusedAddAndKill", func(t *testing.T) {
-		fx, hw := fx.in(t), macOf(5)
+		fx := fx.in(t)
+		hw := macOf(5)
 		owner, _ := ownership.OwnerOf(fx.observed(fx.created6(fx.reservation6("marker", macOf(105), ip6("51"))).Spec.ForProvider.HWAddress))
 		owner.Resource = fx.namespace + "/killed"
 		kept := host6(hw, ip6("50"), ip6("51"))
@@ -158,7 +164,8 @@ func TestReservation6InMemory(t *testing.T) {
 
 // Addresses, prefixes and options in any spelling are written once.
 func testSpellings6(fx *fixture, place kea.OperationTarget) {
-	hw, before := macOf(1), fx.writes()
+	hw := macOf(1)
+	before := fx.writes()
 	r := fx.reservation6("spelled", hw, "2001:0DB8:0123:0:0::00AB", "2001:db8:123:0:0:0:0:1a")
 	r.Spec.ForProvider.Subnet = "2001:DB8:123:0::1/64"
 	r.Spec.ForProvider.OptionData = []v1alpha1.OptionData6{
@@ -173,7 +180,10 @@ func testSpellings6(fx *fixture, place kea.OperationTarget) {
 	equal(fx.t, "the status", fmt.Sprint(r.Status.AtProvider.Subnet, r.Status.AtProvider.IPAddresses), ip6("/64")+"["+ip6("ab")+" "+ip6("1a")+"]")
 	equal(fx.t, "the number of options", len(fx.observedIn(place, hw).OptionData), len(r.Spec.ForProvider.OptionData))
 
-	fx.editSpec6(r, func(p *params6) { p.Subnet, p.IPAddresses = ip6("/64"), []string{ip6("AB"), ip6("001a")} })
+	fx.editSpec6(r, func(p *params6) {
+		p.Subnet = ip6("/64")
+		p.IPAddresses = []string{ip6("AB"), ip6("001a")}
+	})
 	fx.await(r, isReady, isSynced)
 	fx.awaitStill(r)
 	equal(fx.t, "the number of writes", fx.writes()-before, 1)
@@ -199,7 +209,10 @@ func testRefusedUpdate6(fx *fixture, proxy *interceptor, place kea.OperationTarg
 	equal(fx.t, "the number of prefixes in the status", len(r.Status.AtProvider.DelegatedPrefixes), len(delegated))
 
 	fx.loseRace(proxy, place, "reservation-update", hw, host6(macOf(102), ip6("22")))
-	fx.editSpec6(r, func(p *params6) { p.IPAddresses, p.Hostname = []string{ip6("20"), ip6("22")}, new("moved") })
+	fx.editSpec6(r, func(p *params6) {
+		p.IPAddresses = []string{ip6("20"), ip6("22")}
+		p.Hostname = new("moved")
+	})
 	fx.await(r, notReady(v1alpha1.ReasonAddressConflict, ip6("22")+" is reserved for "+macOf(102))...)
 	fx.awaitAddresses(place, hw, ip6("20"), ip6("21"))
 	fx.awaitAddresses(place, macOf(102), ip6("22"))
@@ -211,11 +224,13 @@ func testRefusedUpdate6(fx *fixture, proxy *interceptor, place kea.OperationTarg
 func TestReservation6InDatabase(t *testing.T) {
 	t.Parallel()
 	db := postgres(t)
-	dhcp4, dhcp6 := testenv.StartKea(t, testenv.KeaOptions{Postgres: db}), testenv.StartKea(t, testenv.KeaOptions{Postgres: db, DHCPv6: true})
+	dhcp4 := testenv.StartKea(t, testenv.KeaOptions{Postgres: db})
+	dhcp6 := testenv.StartKea(t, testenv.KeaOptions{Postgres: db, DHCPv6: true})
 	proxy := newInterceptor(t, dhcp6)
 	fx := shared.newFixture6(t, dhcp6, proxy.URL, dhcp4.URL)
 	fx4 := fx.in(t)
-	fx4.family, fx4.kea = kea.DHCPv4, dhcp4
+	fx4.family = kea.DHCPv4
+	fx4.kea = dhcp4
 	fx4.look(dhcp4, "", "")
 
 	t.Run("OtherSpellings", func(t *testing.T) { testSpellings6(fx.in(t), kea.TargetDatabase) })
@@ -229,8 +244,11 @@ func TestReservation6InDatabase(t *testing.T) {
 	})
 
 	t.Run("SameNameAndMAC", func(t *testing.T) {
-		fx, fx4, hw := fx.in(t), fx4.in(t), macOf(30)
-		r4, r6 := fx4.created(fx4.numbered(30)), fx.created6(fx.reservation6("vm30", hw, ip6("30")))
+		fx := fx.in(t)
+		fx4 := fx4.in(t)
+		hw := macOf(30)
+		r4 := fx4.created(fx4.numbered(30))
+		r6 := fx.created6(fx.reservation6("vm30", hw, ip6("30")))
 		fx.delete(r6)
 		fx.awaitGone(r6)
 		fx.awaitAddresses(kea.TargetDatabase, hw)
@@ -257,10 +275,12 @@ func TestReservation6InDatabase(t *testing.T) {
 	}
 
 	t.Run("RowServesBoth", func(t *testing.T) {
-		fx, fx4 := fx.in(t), fx4.in(t)
+		fx := fx.in(t)
+		fx4 := fx4.in(t)
 		fx4.putHost(inDatabase, macOf(40), "10.123.0.40", nil)
 		addIPv6Half(t, 40)
-		r4, r6 := fx4.created(fx4.numbered(40)), fx.created6(fx.reservation6("vm40", macOf(40), ip6("40")))
+		r4 := fx4.created(fx4.numbered(40))
+		r6 := fx.created6(fx.reservation6("vm40", macOf(40), ip6("40")))
 		contains(t, "Ready", r6.GetCondition(xpv2.TypeReady).Message, "may also contain DHCPv4 data")
 		edit(fx, r4, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("four") })
 		fx.editSpec6(r6, func(p *params6) { p.Hostname = new("six") })
@@ -275,7 +295,8 @@ func TestReservation6InDatabase(t *testing.T) {
 
 	// Both daemons return the marker of the KeaReservation, which has the KeaReservation6's name.
 	t.Run("MarkerOfTheOtherKind", func(t *testing.T) {
-		fx, fx4 := fx.in(t), fx4.in(t)
+		fx := fx.in(t)
+		fx4 := fx4.in(t)
 		fx4.created(fx4.numbered(50))
 		addIPv6Half(t, 50)
 		r6 := fx.reservation6("vm50", macOf(50), ip6("51"))

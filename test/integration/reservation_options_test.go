@@ -34,7 +34,8 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 	const prefix, domainName = "10.124.0.0/24", 15
 	c := borrowCluster(t)
 	c.start()
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := c.newFixture(t, testenv.StartKea(t, options))
 	fx.create(fx.config())
@@ -112,7 +113,8 @@ func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
 func TestSubnetTextOptionsAreSentWhole(t *testing.T) {
 	t.Parallel()
 	const rootPath, bootFileName = 17, 67
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
 	n := fx.network("net", v1alpha1.KeaSubnetParameters{

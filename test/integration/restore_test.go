@@ -32,7 +32,8 @@ func TestRestoreAndAPIServer(t *testing.T) {
 func testOnlyPersistenceSurvivesOutage(t *testing.T, c *cluster, proxy *apiProxy) {
 	var checks []func()
 	for persist, want := range map[v1alpha1.HostPersistence]string{v1alpha1.HostPersistenceNever: "10.123.0.100", v1alpha1.HostPersistenceConfigWrite: "10.123.0.7"} {
-		relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+		relay := testenv.NewRelay(t, 1)
+		options := testenv.KeaOptions{}
 		relay.Configure(0, &options)
 		fx := c.newFixture(t, testenv.StartKea(t, options))
 		config := fx.config()
@@ -62,7 +63,8 @@ func testOnlyPersistenceSurvivesOutage(t *testing.T, c *cluster, proxy *apiProxy
 // until the machines have their addresses again.
 func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	const fleet, otherSubnet = 40, "10.124.0.0/24"
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: otherSubnet}}}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: otherSubnet}}}
 	relay.Configure(0, &options)
 	fx := c.newFixture(t, testenv.StartKea(t, options))
 	fx.look(fx.kea, "", "")
@@ -77,7 +79,10 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	denied := fx.created(fx.reservation("denied", v1alpha1.KeaReservationParameters{Subnet: otherSubnet, HWAddress: macOf(100), IPAddress: "10.124.0.9"}))
 	fx.awaitEach("Ready", all, has(isReady, isSynced))
 
-	paused, observed, displaced, restored := all[0], all[1], all[2], all[3:]
+	paused := all[0]
+	observed := all[1]
+	displaced := all[2]
+	restored := all[3:]
 	edit(fx, paused, func(r *v1alpha1.KeaReservation) {
 		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
 	})
@@ -97,7 +102,8 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	resume := sync.OnceFunc(proxy.stalled.Unlock)
 	defer resume()
 	fx.kea.Kill()
-	options.Port, options.Subnets[0].Reservations = fx.kea.Port, []map[string]any{{"hw-address": macOf(200), "ip-address": displaced.Spec.ForProvider.IPAddress}}
+	options.Port = fx.kea.Port
+	options.Subnets[0].Reservations = []map[string]any{{"hw-address": macOf(200), "ip-address": displaced.Spec.ForProvider.IPAddress}}
 	fx.kea = testenv.StartKea(t, options)
 	for _, r := range restored {
 		fx.awaitInKea(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)

@@ -17,7 +17,8 @@ func TestVLANsWithOneMAC(t *testing.T) {
 	fx := newDualStack(t)
 	first := fx.networkNamespace(subnet)
 	second := first.DeepCopy()
-	first.Status.VlanID, first.Status.IPv6Prefix = 20, "2001:db8:123::/64"
+	first.Status.VlanID = 20
+	first.Status.IPv6Prefix = "2001:db8:123::/64"
 	fx.setPrefix(first, subnet)
 	second.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: "net30", Annotations: first.Annotations}
 	fx.create(second)

@@ -95,7 +95,8 @@ func TestSubnet6WithMachine(t *testing.T) {
 	t.Log("The preferred lifetime can leave the bounds that Kea copied, and reverts to the global value.")
 	for _, want := range []time.Duration{time.Hour, 30 * time.Minute, 0} {
 		edit(fx, s, func(s *v1alpha1.KeaSubnet6) {
-			if s.Spec.ForProvider.PreferredLifetime = nil; want > 0 {
+			s.Spec.ForProvider.PreferredLifetime = nil
+			if want > 0 {
 				s.Spec.ForProvider.PreferredLifetime = &metav1.Duration{Duration: want}
 			}
 		})
@@ -117,7 +118,8 @@ func TestSubnet6WithMachine(t *testing.T) {
 
 	t.Log("Settings that harm clients are reported.")
 	edit(fx, s, func(s *v1alpha1.KeaSubnet6) {
-		s.Spec.ForProvider.Pools, s.Spec.ForProvider.ValidLifetime = []v1alpha1.SubnetPool6{{Pool: lab6}}, &metav1.Duration{Duration: 10 * time.Minute}
+		s.Spec.ForProvider.Pools = []v1alpha1.SubnetPool6{{Pool: lab6}}
+		s.Spec.ForProvider.ValidLifetime = &metav1.Duration{Duration: 10 * time.Minute}
 	})
 	fx.await(s, isReady, isSynced, hasWarning(v1alpha1.ReasonPoolAddresses, "anycast"),
 		hasWarning("", "renewTimer (1000s) exceeds validLifetime (600s)"), hasWarning("", "preferredLifetime (3000s) exceeds"))
@@ -238,7 +240,10 @@ func TestSubnet6Refused(t *testing.T) {
 	check(attached, v1alpha1.ReasonNotAllowed, `interface "lo"`)
 	equal(t, "the number of subnet6-add", fx.sent("subnet6-add"), 0)
 
-	grant(func(a *v1alpha1.Access) { a.Relays, a.Interfaces = []string{"2001:db8:ff::1"}, []string{"lo"} })
+	grant(func(a *v1alpha1.Access) {
+		a.Relays = []string{"2001:db8:ff::1"}
+		a.Interfaces = []string{"lo"}
+	})
 	fx.await(relayed, isReady, isSynced)
 	fx.await(attached, isReady, isSynced)
 }

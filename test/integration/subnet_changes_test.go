@@ -27,7 +27,8 @@ const (
 // also not for the vendor option, whose content Kea does not return.
 func TestSubnetChanges(t *testing.T) {
 	t.Parallel()
-	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay := testenv.NewRelay(t, 1)
+	o := testenv.KeaOptions{}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
 	// offered returns an option that a device in the subnet is offered.
@@ -58,7 +59,8 @@ func TestSubnetChanges(t *testing.T) {
 
 	// Kea does not answer renewals of an address that is in no pool any more: the device has it until the lease ends.
 	edit(fx, n, func(n *v1alpha1.KeaSubnet) {
-		n.Spec.ForProvider.Pools, n.Spec.ForProvider.ValidLifetime = pool("10.64.3.200", "10.64.3.210"), nil
+		n.Spec.ForProvider.Pools = pool("10.64.3.200", "10.64.3.210")
+		n.Spec.ForProvider.ValidLifetime = nil
 	})
 	fx.await(n, isReady, isSynced)
 	equal(t, "the pool's first address in the status", n.Status.AtProvider.Pools[0].First, "10.64.3.200")
@@ -94,7 +96,8 @@ func TestSubnetObstacles(t *testing.T) {
 	t.Parallel()
 	relay := testenv.NewRelay(t, 1)
 	of := func(id int, prefix string) testenv.Subnet { return testenv.Subnet{ID: id, Prefix: prefix} }
-	phones, floor := of(72, "10.72.0.0/24"), of(73, "10.73.0.0/24")
+	phones := of(72, "10.72.0.0/24")
+	floor := of(73, "10.73.0.0/24")
 	phones.Pools = []string{"10.72.0.100 - 10.72.0.110"}
 	phones.Extra = object{"option-data": []object{{"code": optionVendor, "csv-format": false, "data": vendorData}}}
 	floor.SharedNetwork = "floor-1"

@@ -70,7 +70,8 @@ func (fx *fixture) forgetSubnet(n *v1alpha1.KeaSubnet, forget bool) (resume func
 func TestRestoreFetchesLeases(t *testing.T) {
 	t.Parallel()
 	forRestoreBy(t, func(t *testing.T, fromStatus bool) {
-		relay, named := testenv.NewRelay(t, 2), testenv.DefaultSubnet()
+		relay := testenv.NewRelay(t, 2)
+		named := testenv.DefaultSubnet()
 		named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
 		var options [2]testenv.KeaOptions
 		for i := range options {
@@ -124,7 +125,8 @@ func TestRestoreFetchesLeases(t *testing.T) {
 // dedicated listener, two concurrent ha-sync commands would block each other until they fail.
 func TestPartnersSyncInTurn(t *testing.T) {
 	t.Parallel()
-	relay, named := testenv.NewRelay(t, 2), testenv.DefaultSubnet()
+	relay := testenv.NewRelay(t, 2)
+	named := testenv.DefaultSubnet()
 	named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
 	var options [2]testenv.KeaOptions
 	for i := range options {
@@ -202,7 +204,8 @@ func TestPartnersSyncInTurn(t *testing.T) {
 // and that persisting the subnet keeps them.
 func TestLeasesLostAtRestart(t *testing.T) {
 	t.Parallel()
-	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{Extra: object{"sanity-checks": object{"lease-checks": "fix-del"}}}
+	relay := testenv.NewRelay(t, 1)
+	o := testenv.KeaOptions{Extra: object{"sanity-checks": object{"lease-checks": "fix-del"}}}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
 	n := fx.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
@@ -226,7 +229,8 @@ func TestLeasesLostAtRestart(t *testing.T) {
 func TestRestoreOutsideNetwork(t *testing.T) {
 	t.Parallel()
 	forRestoreBy(t, func(t *testing.T, fromStatus bool) {
-		relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{
+		relay := testenv.NewRelay(t, 1)
+		o := testenv.KeaOptions{
 			Subnets: []testenv.Subnet{
 				{ID: 5, Prefix: "10.5.0.0/24", Pools: []string{"10.5.0.100 - 10.5.0.110"}, SharedNetwork: "floor"},
 				{ID: 6, Prefix: "10.6.0.0/24", Pools: []string{"10.6.0.100 - 10.6.0.110"}, SharedNetwork: "floor"},
@@ -268,7 +272,8 @@ func TestDeleteSubnetWithHeldReservation(t *testing.T) {
 	for _, target := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 		t.Run(string(target), func(t *testing.T) {
 			t.Parallel()
-			relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+			relay := testenv.NewRelay(t, 1)
+			o := testenv.KeaOptions{}
 			if target == kea.TargetDatabase {
 				o.Postgres = postgres(t)
 			}

@@ -64,7 +64,8 @@ func TestInheritedValues(t *testing.T) {
 	t.Parallel()
 	own := testenv.Subnet{ID: 5, Prefix: "10.5.0.0/24", Pools: []string{"10.5.0.100 - 10.5.0.110"}, Extra: object{"valid-lifetime": 4000}}
 	member := testenv.Subnet{ID: 6, Prefix: "10.6.0.0/24", SharedNetwork: "floor"}
-	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{
+	relay := testenv.NewRelay(t, 1)
+	o := testenv.KeaOptions{
 		Subnets:        []testenv.Subnet{own, member},
 		SharedNetworks: map[string]map[string]any{"floor": {"valid-lifetime": 600, "renew-timer": 300}},
 		Extra:          object{"valid-lifetime": 4000, "t1-percent": 0.4},
@@ -190,10 +191,12 @@ func TestTenantReach(t *testing.T) {
 	}
 	setAccess := func(relays, networks []string) {
 		edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
-			c.Spec.Access[0].Relays, c.Spec.Access[0].SharedNetworks = relays, networks
+			c.Spec.Access[0].Relays = relays
+			c.Spec.Access[0].SharedNetworks = networks
 		})
 	}
-	inside, listed := relayed("inside", "10.20.1.0/24", "10.64.0.1"), relayed("listed", "10.20.2.0/24", "192.0.2.1")
+	inside := relayed("inside", "10.20.1.0/24", "10.64.0.1")
+	listed := relayed("listed", "10.20.2.0/24", "192.0.2.1")
 	harmless := relayed("harmless", "10.20.3.0/24", "192.0.2.2")
 	member := fx.createdSubnet("member", subnetParams{Subnet: "10.20.4.0/24", SharedNetworkName: new("floor")})
 	fx.await(inside, notReady(v1alpha1.ReasonNotAllowed, "relay 10.64.0.1")[0])
@@ -225,7 +228,8 @@ func TestTenantReach(t *testing.T) {
 // TestSubnetWarnings checks the settings that Kea accepts although they do not work.
 func TestSubnetWarnings(t *testing.T) {
 	t.Parallel()
-	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{
+	relay := testenv.NewRelay(t, 1)
+	o := testenv.KeaOptions{
 		Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.70.0.0/16"}, {ID: 2, Prefix: "10.70.3.0/24"}},
 		Extra:   object{"client-classes": []object{{"name": "pxe", "only-in-additional-list": true, "boot-file-name": "pxelinux.0"}}},
 	}

@@ -33,17 +33,20 @@ func TestTidyUp(t *testing.T) {
 	config := fx.config()
 	fx.credentials(config)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "login"}, StringData: login}
-	objects, reservations := []client.Object{secret, config}, []*v1alpha1.KeaReservation{}
+	objects := []client.Object{secret, config}
+	reservations := []*v1alpha1.KeaReservation{}
 	for n := range 20 {
 		r := fx.numbered(11 + n)
-		objects, reservations = append(objects, r), append(reservations, r)
+		objects = append(objects, r)
+		reservations = append(reservations, r)
 	}
 	dir := t.TempDir()
 	fx.write(filepath.Join(dir, "all.yaml"), objects...)
 	run := func(command string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "KUBECONFIG="+filepath.Join(dir, "kubeconfig"), "KUBECACHEDIR="+dir, "PATH="+shared.plane.Env.BinaryAssetsDirectory+":"+os.Getenv("PATH"))
+		cmd.Dir = dir
+		cmd.Env = append(os.Environ(), "KUBECONFIG="+filepath.Join(dir, "kubeconfig"), "KUBECACHEDIR="+dir, "PATH="+shared.plane.Env.BinaryAssetsDirectory+":"+os.Getenv("PATH"))
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, out)
 		}
@@ -56,7 +59,8 @@ func TestTidyUp(t *testing.T) {
 		fx.await(r, isReady, isSynced)
 	}
 	fx.settle()
-	before, written := fx.versions(), fx.writes()
+	before := fx.versions()
+	written := fx.writes()
 	untouched := func(what string) {
 		t.Helper()
 		fx.awaitSnapshots(2)

@@ -111,7 +111,8 @@ func postgres(t *testing.T) *testenv.Postgres {
 		if err != nil {
 			t.Fatal(err)
 		}
-		postgresOnce.db, postgresOnce.stop = db, func() { stop(); _ = os.RemoveAll(dir) }
+		postgresOnce.db = db
+		postgresOnce.stop = func() { stop(); _ = os.RemoveAll(dir) }
 	}
 	return postgresOnce.db.NewDatabase(t)
 }

@@ -21,7 +21,8 @@ import (
 // A circuit-id in a subnet that two tenants share needs a permission, unless its reservation exists.
 func TestCircuitIDInSharedSubnet(t *testing.T) {
 	t.Parallel()
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
 	onCircuit := func(name string) testenv.DHCPOption {
@@ -68,7 +69,8 @@ func TestCircuitIDInSharedSubnet(t *testing.T) {
 func TestCompetingBootFile(t *testing.T) {
 	t.Parallel()
 	const optionBootFile = 67
-	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
 	r := fx.reservation("vm01", params{HWAddress: mac, IPAddress: addressOf(10), BootFileName: new("own.efi")})
@@ -94,10 +96,12 @@ func TestCompetingBootFile(t *testing.T) {
 	configure := func(classes, global []object) {
 		c := fx.keaConfig()
 		dhcp4 := c["Dhcp4"].(object)
-		dhcp4["client-classes"], dhcp4["option-data"] = classes, global
+		dhcp4["client-classes"] = classes
+		dhcp4["option-data"] = global
 		fx.mustAsk("config-set", c)
 	}
-	none, other := []object{}, []object{{"name": "boot-file-name", "data": "other.efi"}}
+	none := []object{}
+	other := []object{{"name": "boot-file-name", "data": "other.efi"}}
 	configure([]object{{"name": "pxe", "test": "member('ALL')", "option-data": other}}, none)
 	expect("other.efi", "a client class")
 	configure([]object{{"name": "pxe", "test": "member('ALL')"}}, none)

@@ -18,7 +18,8 @@ import (
 // leases come from real DHCP exchanges.
 func TestInterfacesInTwoVLANs(t *testing.T) {
 	t.Parallel()
-	vlans, macs := []int{20, 30}, []string{"52:54:00:67:00:20", "52:54:00:67:00:30"}
+	vlans := []int{20, 30}
+	macs := []string{"52:54:00:67:00:20", "52:54:00:67:00:30"}
 	var o4, o6 testenv.KeaOptions
 	for _, id := range vlans {
 		o4.Subnets = append(o4.Subnets, testenv.Subnet{ID: id, Prefix: fmt.Sprintf("10.%d.0.0/24", id), Pools: []string{fmt.Sprintf("10.%d.0.100/32", id)}})
@@ -38,7 +39,8 @@ func TestInterfacesInTwoVLANs(t *testing.T) {
 		nn := template.DeepCopy()
 		nn.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: fmt.Sprint("net", id), Annotations: template.Annotations}
 		fx.create(nn)
-		nn.Status.VlanID, nn.Status.IPv6Prefix = id, o6.Subnets[i].Prefix
+		nn.Status.VlanID = id
+		nn.Status.IPv6Prefix = o6.Subnets[i].Prefix
 		fx.setPrefix(nn, o4.Subnets[i].Prefix)
 		vm.nc.Spec.NetworkInterfaces[i].Name = fmt.Sprint("vlan", id)
 	}

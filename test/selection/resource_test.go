@@ -112,9 +112,12 @@ func (r *resource) reconcile(ctx context.Context, config kea.Config) (apply.Obse
 // reserve writes the reservation. pinned means that the address has just been late-initialized.
 func (r *resource) reserve(ctx context.Context, set *servers.Set, pinned bool) error {
 	desired := r.desired
-	desired.LateInitialized, desired.Past.MayWithdraw = pinned, true
+	desired.LateInitialized = pinned
+	desired.Past.MayWithdraw = true
 	_, err := apply.Apply(ctx, set, desired)
-	r.desired.Past.WriteStarted, r.desired.Past.MayWithdraw, r.desired.Past.History = true, true, ownership.History{}
+	r.desired.Past.WriteStarted = true
+	r.desired.Past.MayWithdraw = true
+	r.desired.Past.History = ownership.History{}
 	if blocked, ok := errors.AsType[*servers.BlockedError](err); ok {
 		if pinned && blocked.State != string(reservation.Refused) {
 			r.desired.Addresses = nil
@@ -127,7 +130,8 @@ func (r *resource) reserve(ctx context.Context, set *servers.Set, pinned bool) e
 // setStatus records what the controller reads back from the status.
 func (r *resource) setStatus(o apply.Observation) {
 	info := reservation.InfoOf(o.State)
-	r.desired.Past.Managed, r.desired.Past.Accepted = info.UpToDate, nil
+	r.desired.Past.Managed = info.UpToDate
+	r.desired.Past.Accepted = nil
 	r.desired.Past.Published = nil
 	if o.Observed != nil && !info.Foreign {
 		r.desired.Past.Published = o.Observed.Addresses()

@@ -21,11 +21,13 @@ func TestReservationHarmsNoMachine(t *testing.T) {
 	for _, f := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
 		t.Run(f.String(), func(t *testing.T) {
 			t.Parallel()
-			sites, states := map[string]int{}, map[reservation.State]int{}
+			sites := map[string]int{}
+			states := map[reservation.State]int{}
 			selectiontest.Run(t, f, 100, func(t *testing.T, s *selectiontest.Server) {
 				rounds := play(t, s)
 				last := rounds[len(rounds)-1]
-				kind, result := "complex", "passed"
+				kind := "complex"
+				result := "passed"
 				if s.Simple {
 					kind = "simple"
 				}
@@ -68,7 +70,8 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 				s.DeleteLease(l.IPAddress)
 			}
 		}
-		if leased = s.Lease(m); !leased.IsValid() {
+		leased = s.Lease(m)
+		if !leased.IsValid() {
 			first.violate("(d) no lease can come")
 			return []*round{first}
 		}
@@ -151,7 +154,8 @@ func (r *round) mayBeIgnored() bool {
 
 // findExemption returns why the provider cannot know which hosts match the machine, or "".
 func (r *round) findExemption() string {
-	m, linked := r.Machines[r.target], r.linked()
+	m := r.Machines[r.target]
+	linked := r.linked()
 	for i, other := range r.Machines {
 		if i != r.target && slices.ContainsFunc(other.Identifiers, m.Sends) {
 			return "two machines send one identifier"
@@ -167,7 +171,8 @@ func (r *round) findExemption() string {
 
 // linked returns the machine's identifiers that leases or embedded values link to the spec's identifier.
 func (r *round) linked() []kea.Identifier {
-	m, out := r.Machines[r.target], []kea.Identifier{r.resource.spec.Device}
+	m := r.Machines[r.target]
+	out := []kea.Identifier{r.resource.spec.Device}
 	contains := func(a, b kea.Identifier) bool { return a.EmbeddedMAC() == b || a.DUID() == b }
 	for i := 0; i < len(out); i++ {
 		for _, id := range m.Identifiers {
@@ -191,7 +196,8 @@ const (
 
 // claim returns the claim of a machine to its address before the reconcile.
 func (r *round) claim(i int) claim {
-	m, a := r.Machines[i], r.before[i].Address
+	m := r.Machines[i]
+	a := r.before[i].Address
 	l := slices.IndexFunc(r.leases, func(l kea.Lease) bool { return l.IPAddress == a && m.OwnsLease(l) })
 	switch {
 	case !r.repeatable[i]:
@@ -217,7 +223,8 @@ func (r *round) movedFreely(i int) bool {
 
 // checkOther checks (a).
 func (r *round) checkOther(i int) {
-	before, after := r.before[i], r.after[i]
+	before := r.before[i]
+	after := r.after[i]
 	freed := after.Address == r.before[r.target].Address && after.Address != r.after[r.target].Address || r.reservedByHand(r.Machines[r.target], after.Address)
 	switch {
 	case before == after:
@@ -233,7 +240,9 @@ func (r *round) checkOther(i int) {
 
 // checkKept checks (b) and (e).
 func (r *round) checkKept() {
-	before, after, spec := r.before[r.target], r.after[r.target], r.resource.spec
+	before := r.before[r.target]
+	after := r.after[r.target]
+	spec := r.resource.spec
 	if !before.Address.IsValid() {
 		return
 	}
@@ -277,7 +286,9 @@ func (r *round) checkKept() {
 
 // checkReserved checks (c).
 func (r *round) checkReserved() {
-	m, o, got := r.Machines[r.target], r.observed, r.after[r.target]
+	m := r.Machines[r.target]
+	o := r.observed
+	got := r.after[r.target]
 	// Allowance: a reservation is Ready while another client's lease occupies the address. In DHCPv6, even
 	// an expired lease occupies it.
 	occupied := slices.ContainsFunc(r.leases, func(l kea.Lease) bool {
@@ -294,7 +305,9 @@ func (r *round) checkReserved() {
 
 // checkQuiet checks (f).
 func (r *round) checkQuiet() {
-	m, o, spec := r.Machines[r.target], r.observed, r.resource.spec
+	m := r.Machines[r.target]
+	o := r.observed
+	spec := r.resource.spec
 	contradictsHost := len(spec.Addresses) > 0 && !spec.Adopt &&
 		slices.ContainsFunc(r.Hosts, func(h kea.Reservation) bool { return m.Sends(h.Identifier) && h.IPAddress.IsValid() })
 	mayWait := len(spec.Addresses) == 0 && spec.Allocation == nil && r.claim(r.target) != activeLeaseOrHost

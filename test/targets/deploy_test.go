@@ -85,7 +85,8 @@ func run(t *testing.T, sh shell) {
 	provider := sh.command(`. "$DIR/exports"
 		exec make -f "$PWD/Makefile" -C "$DIR" --old-file=build run OUTPUT=. ARGS='--metrics-bind-address=0 --health-probe-bind-address=0'`)
 	var log strings.Builder
-	provider.Stdout, provider.Stderr = &log, &log
+	provider.Stdout = &log
+	provider.Stderr = &log
 	if err := provider.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -40,7 +40,8 @@ func (s shell) command(line string) *exec.Cmd {
 			slices.Contains([]string{"MAKEFLAGS", "MAKELEVEL", "MFLAGS", "IMG", "ARGS", "KUBECTL"}, name)
 	})
 	cmd := exec.Command("bash", "-euo", "pipefail", "-c", line)
-	cmd.Dir, cmd.Env = testenv.Root(), slices.Concat(inherited, s)
+	cmd.Dir = testenv.Root()
+	cmd.Env = slices.Concat(inherited, s)
 	testenv.DieWithParent(cmd)
 	return cmd
 }

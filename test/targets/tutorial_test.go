@@ -52,7 +52,8 @@ ln -s "$STATE_DIR/provider" "$TMPDIR/kubectl-kea"
 func TestTutorial(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
-	steps, outputs := blocks(t, "docs/tutorial.md", "sh"), blocks(t, "docs/tutorial.md", "text")
+	steps := blocks(t, "docs/tutorial.md", "sh")
+	outputs := blocks(t, "docs/tutorial.md", "text")
 	last := len(steps) - 1
 
 	// The reader replaces the URL, the password and the subnet. The cluster has no Crossplane.
@@ -71,7 +72,8 @@ func TestTutorial(t *testing.T) {
 	rest := normalize(out)
 	for _, want := range outputs {
 		var found bool
-		if _, rest, found = strings.Cut(rest, normalize(want)); !found {
+		_, rest, found = strings.Cut(rest, normalize(want))
+		if !found {
 			t.Fatalf("the tutorial shows this output:\n%s\nbut its commands printed:\n%s", want, out)
 		}
 	}

@@ -68,7 +68,8 @@ func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
 		if slices.ContainsFunc(c.Kinds, func(k lifecycle.Kind) bool {
 			return k.Info().CRD.GroupResource() == crd.GroupResource() && k.Info().Object == lifecycle.Subnet
 		}) {
-			f.Severity, f.Message = findings.Warning, f.Message+", so the provider manages only reservations"
+			f.Severity = findings.Warning
+			f.Message = f.Message + ", so the provider manages only reservations"
 		}
 		out = append(out, f)
 	}
@@ -101,12 +102,15 @@ func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission)
 		f := findings.Finding{Code: codePermissions}
 		switch missing, err := gate.MissingPermissions(ctx, c.Kube.AuthorizationV1(), subject, needed); {
 		case err != nil:
-			f.Severity, f.Message = findings.Skipped, err.Error()
+			f.Severity = findings.Skipped
+			f.Message = err.Error()
 			f.Remedy = "run the command as a user who may create SubjectAccessReviews, or in the provider's pod"
 		case len(missing) == 0:
-			f.Severity, f.Message = findings.OK, fmt.Sprintf("ServiceAccount %s has the permissions that the provider waits for", account)
+			f.Severity = findings.OK
+			f.Message = fmt.Sprintf("ServiceAccount %s has the permissions that the provider waits for", account)
 		default:
-			f.Severity, f.Message = findings.Error, fmt.Sprintf("ServiceAccount %s lacks %s", account, findings.Count(len(missing), "permission"))
+			f.Severity = findings.Error
+			f.Message = fmt.Sprintf("ServiceAccount %s lacks %s", account, findings.Count(len(missing), "permission"))
 			for _, p := range missing {
 				f.Items = append(f.Items, p.String())
 			}

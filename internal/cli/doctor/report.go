@@ -60,7 +60,8 @@ func Servers(t *connection.CommandTarget, set *servers.Set) []*findings.Server {
 		s := server.ForChecks()
 		s.Persist = t.Servers.Persist
 		c := t.Servers.Servers[slices.IndexFunc(t.Servers.Servers, func(c servers.ServerConfig) bool { return c.Name == s.Name })]
-		s.URL, s.HasLogin = c.Kea.URL, c.Kea.Username != "" && c.Kea.Password != ""
+		s.URL = c.Kea.URL
+		s.HasLogin = c.Kea.Username != "" && c.Kea.Password != ""
 		if !t.Stored && !strings.Contains(c.Kea.Username, ":") { // A password may follow a colon.
 			s.Username = c.Kea.Username
 		}
@@ -88,7 +89,8 @@ func NewReport(daemons []Daemon, usage Usage, cluster []findings.Finding) Report
 	r := Report{Addresses: usage.subnets()}
 	var all []*findings.Server
 	for _, d := range daemons {
-		r.Findings, all = append(r.Findings, d.Findings...), append(all, d.Servers...)
+		r.Findings = append(r.Findings, d.Findings...)
+		all = append(all, d.Servers...)
 	}
 	r.Findings = append(r.Findings, cluster...)
 	for _, s := range all {
@@ -175,7 +177,8 @@ func (r Report) Print(to io.Writer) error {
 // number, so that the server's error stays on the screen.
 func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
 	type cause struct{ daemon, server, message string }
-	positions, counts := map[cause]int{}, map[cause]int{}
+	positions := map[cause]int{}
+	counts := map[cause]int{}
 	for _, f := range all {
 		if f.Severity == findings.Skipped && strings.HasSuffix(f.Message, findings.NotRead) {
 			c := cause{f.Daemon, f.Server, f.Message}

@@ -87,7 +87,8 @@ type explainer struct {
 // readable returns the servers whose reservations could be read, and notes what could not be read.
 func (e explainer) readable() (out []*findings.Server) {
 	for i, status := range e.set.Servers() {
-		s, name := e.set.All()[i].ForChecks(), status.Name+" of "+e.set.Family().Daemon()
+		s := e.set.All()[i].ForChecks()
+		name := status.Name + " of " + e.set.Family().Daemon()
 		if status.Err != nil {
 			e.Complete = false
 			e.note("Server %s could not be read: %v", name, connection.ErrorWithURL(status))
@@ -155,7 +156,8 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 		for _, client := range e.clientsOf(machine) {
 			prediction, verdicts := selection.Explain(site, client)
 			if !selectable {
-				prediction, verdicts = nil, nil
+				prediction = nil
+				verdicts = nil
 			}
 			if findings.AnswersNobody(s) {
 				prediction = nil
@@ -163,7 +165,8 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 			a := Answer{Servers: []string{s.Name}, Client: identifiers(client.Identifiers), Offers: []Offer{}, Reservations: []Reservation{}}
 			a.Subnets = append(a.Subnets, site.Subnets[0].Prefix)
 			for _, o := range prediction {
-				if o.Pools = e.freePools(s, o); o.Served() || len(prediction) > 1 {
+				o.Pools = e.freePools(s, o)
+				if o.Served() || len(prediction) > 1 {
 					a.Offers = append(a.Offers, Offer{o.Address, convert.Each(o.Pools, kea.Pool.String)})
 				}
 			}

@@ -118,7 +118,8 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 			}
 		}
 		if from := imports.NewSource(set, o.Subnets); len(from.Servers) > 0 {
-			sources, read = append(sources, from), append(read, from.Servers...)
+			sources = append(sources, from)
+			read = append(read, from.Servers...)
 		}
 	}
 	for _, ref := range o.Subnets {
@@ -153,8 +154,13 @@ func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Sou
 	if err != nil {
 		return imports.Result{}, err
 	}
-	from.Kind, from.Validate, from.Managers = k.Info().Name, validate, managersOf(k, o.Existing)
-	from.Manage, from.SelfContained, from.IncludeManaged, from.Leases = o.Manage, o.SelfContained, o.IncludeManaged, o.Leases
+	from.Kind = k.Info().Name
+	from.Validate = validate
+	from.Managers = managersOf(k, o.Existing)
+	from.Manage = o.Manage
+	from.SelfContained = o.SelfContained
+	from.IncludeManaged = o.IncludeManaged
+	from.Leases = o.Leases
 	imported, err := k.Import(ctx, &from)
 	r.Kinds = append(r.Kinds, from.Kind)
 	for _, spec := range imported.Specs {
@@ -207,9 +213,12 @@ func (r *Result) restoreName(m *Manifest, owner ownership.Owner) string {
 	if slices.Contains(policies, xpv2.ManagementActionAll) {
 		policies = nil
 	}
-	m.Metadata.Namespace, m.Metadata.Name, m.Spec.ManagementPolicies = namespace, name, policies
+	m.Metadata.Namespace = namespace
+	m.Metadata.Name = name
+	m.Spec.ManagementPolicies = policies
 	m.Metadata.Labels = expand.LabelsToAdopt(name)
-	r.names[key], m.Cluster = true, owner.Cluster
+	r.names[key] = true
+	m.Cluster = owner.Cluster
 	return ""
 }
 
@@ -248,8 +257,10 @@ func (r *Result) addCautions(o Options) {
 
 func newManifest(o Options, kind string, spec imports.Spec) *Manifest {
 	m := &Manifest{APIVersion: v1alpha1.SchemeGroupVersion.String(), Kind: kind}
-	m.Metadata.Name, m.Metadata.Namespace = spec.Name, o.Namespace
-	m.Spec.ProviderConfigRef, m.Spec.ForProvider = o.ProviderConfig, spec.ForProvider
+	m.Metadata.Name = spec.Name
+	m.Metadata.Namespace = o.Namespace
+	m.Spec.ProviderConfigRef = o.ProviderConfig
+	m.Spec.ForProvider = spec.ForProvider
 	if !o.Manage {
 		m.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
 	}
@@ -275,7 +286,8 @@ func ofDaemon(family kea.Family, subject string) string {
 // unreadContent reports the content that the servers did not return.
 func unreadContent(from imports.Source) (out imports.Result) {
 	for _, s := range from.Servers {
-		read, on := s.Result(), " on server "+s.Name
+		read := s.Result()
+		on := " on server " + s.Name
 		for _, row := range read.UnreadableRows {
 			out.Note(imports.Skipped, "host_id "+row.Rows()+" of the hosts-database"+on, "Kea cannot read the row: "+row.Remedy)
 		}
@@ -299,7 +311,8 @@ func unreadContent(from imports.Source) (out imports.Result) {
 
 // managersOf returns imports.Source.Managers for a kind. Of several resources, the oldest manages an object.
 func managersOf(k lifecycle.Kind, existing []lifecycle.Resource) map[imports.Key]string {
-	oldest, names := map[imports.Key]lifecycle.Resource{}, map[imports.Key]string{}
+	oldest := map[imports.Key]lifecycle.Resource{}
+	names := map[imports.Key]string{}
 	for _, r := range existing {
 		if lifecycle.KindName(r) != k.Info().Name || lifecycle.ObserveOnly(r) {
 			continue
@@ -309,7 +322,8 @@ func managersOf(k lifecycle.Kind, existing []lifecycle.Resource) map[imports.Key
 		for _, subnet := range []kea.SubnetRef{o.Subnet, {ID: o.SubnetID}} {
 			key := imports.Key{Subnet: subnet, Device: o.Device}
 			if other := oldest[key]; subnet != (kea.SubnetRef{}) && (other == nil || lifecycle.Older(r, other)) {
-				oldest[key], names[key] = r, lifecycle.Name(r)
+				oldest[key] = r
+				names[key] = lifecycle.Name(r)
 			}
 		}
 	}

@@ -32,7 +32,9 @@ func notesOf(t *testing.T, o Options, r kea.Reservation) string {
 func importOne(t *testing.T, o Options, r kea.Reservation) (Result, string) {
 	t.Helper()
 	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/24")}})
-	r.SubnetID, r.Identifier, r.IPAddress = 1, cmp.Or(r.Identifier, kea.HWAddress("02:00:00:00:00:01")), netip.MustParseAddr("10.0.0.1")
+	r.SubnetID = 1
+	r.Identifier = cmp.Or(r.Identifier, kea.HWAddress("02:00:00:00:00:01"))
+	r.IPAddress = netip.MustParseAddr("10.0.0.1")
 	k.PutReservation(kea.TargetMemory, r)
 	config := servers.Config{Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
 	set, err := servers.ReadOnce(t.Context(), config, nil)
@@ -51,12 +53,17 @@ func importOne(t *testing.T, o Options, r kea.Reservation) (Result, string) {
 
 func TestManagedObjectsAreSkipped(t *testing.T) {
 	network := &v1alpha1.KeaSubnet{}
-	network.Namespace, network.Name, network.Spec.ForProvider.Subnet = "dhcp", "net", "10.0.0.0/24"
+	network.Namespace = "dhcp"
+	network.Name = "net"
+	network.Spec.ForProvider.Subnet = "10.0.0.0/24"
 	network.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
 	vm := func(p v1alpha1.KeaReservationParameters, policies ...xpv2.ManagementAction) lifecycle.Resource {
 		r := &v1alpha1.KeaReservation{}
 		p.HWAddress = "02:00:00:00:00:01"
-		r.Namespace, r.Name, r.Spec.ForProvider, r.Spec.ManagementPolicies = "dhcp", "vm", p, policies
+		r.Namespace = "dhcp"
+		r.Name = "vm"
+		r.Spec.ForProvider = p
+		r.Spec.ManagementPolicies = policies
 		return r
 	}
 	const all, skipped = xpv2.ManagementActionAll, "belongs to KeaReservation dhcp/vm: to export it, add --include-managed\nKeaSubnets: 1, KeaReservations: 0"
@@ -80,7 +87,9 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 func TestBackupKeepsPolicies(t *testing.T) {
 	marked := kea.Reservation{UserContext: ownership.WithMark(nil, ownership.Owner{Cluster: "c1", Resource: "dhcp/vm"}, nil)}
 	vm := &v1alpha1.KeaReservation{}
-	vm.Namespace, vm.Name, vm.Spec.ManagementPolicies = "dhcp", "vm", xpv2.ManagementPolicies{xpv2.ManagementActionObserve, xpv2.ManagementActionUpdate}
+	vm.Namespace = "dhcp"
+	vm.Name = "vm"
+	vm.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve, xpv2.ManagementActionUpdate}
 	const caution = "policies of KeaReservation dhcp/vm are unknown"
 	result, notes := importOne(t, Options{IncludeManaged: true, Existing: []lifecycle.Resource{vm}}, marked)
 	if got := result.Manifests[1].Spec.ManagementPolicies; !slices.Equal(got, vm.Spec.ManagementPolicies) || strings.Contains(notes, caution) {
@@ -96,7 +105,8 @@ func TestBackupKeepsPolicies(t *testing.T) {
 func TestExportOfAnotherCluster(t *testing.T) {
 	marked := kea.Reservation{UserContext: ownership.WithMark(nil, ownership.Owner{Cluster: "c2\nkind: Secret", Resource: "dhcp/vm"}, nil)}
 	vm := &v1alpha1.KeaReservation{}
-	vm.Namespace, vm.Name = "dhcp", "vm"
+	vm.Namespace = "dhcp"
+	vm.Name = "vm"
 	result, notes := importOne(t, Options{IncludeManaged: true, Existing: []lifecycle.Resource{vm}}, marked)
 	for _, want := range []string{
 		"cluster c2 kind: Secret: it owns KeaReservation dhcp/vm:",
@@ -123,7 +133,9 @@ func TestHeldReservationIsSkipped(t *testing.T) {
 
 func TestIdentifiers(t *testing.T) {
 	vm := &v1alpha1.KeaReservation{}
-	vm.Namespace, vm.Name, vm.Spec.ManagementPolicies = "dhcp", "vm", xpv2.ManagementPolicies{xpv2.ManagementActionAll}
+	vm.Namespace = "dhcp"
+	vm.Name = "vm"
+	vm.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
 	vm.Spec.ForProvider = v1alpha1.KeaReservationParameters{
 		Subnet: "10.0.0.0/24", Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeCircuitID, Value: "'ab'"},
 	}

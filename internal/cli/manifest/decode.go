@@ -116,7 +116,8 @@ func (d *decoder) decodeList(source Source, list map[string]any, version, itemKi
 	}
 	for i, item := range items {
 		if object, ok := item.(map[string]any); ok && object["kind"] == nil && object["apiVersion"] == nil {
-			object["apiVersion"], object["kind"] = version, itemKind
+			object["apiVersion"] = version
+			object["kind"] = itemKind
 		}
 		at := source
 		at.Item = cmp.Or(source.Item, i+1)

@@ -26,7 +26,8 @@ type budget int
 
 // spend takes bytes from the budget.
 func (b *budget) spend(n int) error {
-	if *b -= budget(n); *b < 0 {
+	*b -= budget(n)
+	if *b < 0 {
 		return errTooLarge
 	}
 	return nil

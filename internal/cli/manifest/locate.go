@@ -84,7 +84,8 @@ func fieldAt(node *yaml.Node, path string) location {
 		}
 		path = path[len(key.Value):]
 		out = location{key.Line, node.Style == yaml.FlowStyle && key != node.Content[0] && value.Value == "" && value.Tag == "!!null" && strings.HasPrefix(path, ": unknown field")}
-		node, path = value, strings.TrimPrefix(path, ".")
+		node = value
+		path = strings.TrimPrefix(path, ".")
 	}
 }
 
@@ -94,7 +95,8 @@ func memberAt(node *yaml.Node, path string) (key, value *yaml.Node) {
 		name := node.Content[i].Value
 		rest, begins := strings.CutPrefix(path, name)
 		if begins && name != "" && (rest == "" || strings.ContainsRune(".[: ", rune(rest[0]))) && (key == nil || len(name) > len(key.Value)) {
-			key, value = node.Content[i], node.Content[i+1]
+			key = node.Content[i]
+			value = node.Content[i+1]
 		}
 	}
 	return key, value

@@ -130,14 +130,17 @@ func Read(paths []string, o Options) (Manifests, error) {
 	}
 	running.Wait()
 
-	out, problems := Manifests{OtherKinds: map[string]int{}}, []Problem(nil)
+	out := Manifests{OtherKinds: map[string]int{}}
+	problems := []Problem(nil)
 	for _, d := range decoders {
-		out.Objects, problems = append(out.Objects, d.out.Objects...), append(problems, d.problems...)
+		out.Objects = append(out.Objects, d.out.Objects...)
+		problems = append(problems, d.problems...)
 		for kind, n := range d.out.OtherKinds {
 			out.OtherKinds[kind] += n
 		}
 	}
-	if problems = append(problems, duplicates(out.Objects)...); len(problems) > 0 {
+	problems = append(problems, duplicates(out.Objects)...)
+	if len(problems) > 0 {
 		return Manifests{}, Invalid(problems)
 	}
 	return out, nil
@@ -146,7 +149,8 @@ func Read(paths []string, o Options) (Manifests, error) {
 // readDocuments returns the documents of all files. A file that is named twice is read once.
 func readDocuments(paths []string, o Options) ([]document, error) {
 	var documents []document
-	seen, left := map[string]bool{}, budget(maxBytes)
+	seen := map[string]bool{}
+	left := budget(maxBytes)
 	for _, path := range paths {
 		files, err := expand(path, o.Recursive)
 		if err != nil {
@@ -168,7 +172,8 @@ func readDocuments(paths []string, o Options) ([]document, error) {
 			if err != nil {
 				return nil, err
 			}
-			if documents = append(documents, found...); len(documents) > maxDocuments {
+			documents = append(documents, found...)
+			if len(documents) > maxDocuments {
 				return nil, errTooMany
 			}
 		}

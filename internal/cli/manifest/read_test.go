@@ -64,7 +64,8 @@ func TestRead(t *testing.T) {
 	const first, a, b = "<stdin>:1 (document 1): ", "KeaReservation default/a", "KeaReservation default/b"
 	line := func(n int) string { return fmt.Sprintf("<stdin>:%d (document 1): ", n) }
 	fieldIn := func(n int) string { return line(n) + "KeaReservation a: spec.forProvider." }
-	field, field6 := fieldIn(8), line(8)+"KeaReservation6 a: spec.forProvider."
+	field := fieldIn(8)
+	field6 := line(8) + "KeaReservation6 a: spec.forProvider."
 	host6 := func(more string) string {
 		return strings.NewReplacer("KeaReservation", "KeaReservation6", "10.0.0.0/24", "2001:db8::/64").Replace(host("a", more))
 	}
@@ -222,7 +223,8 @@ func TestLargeList(t *testing.T) {
 	var inJSON, want []string
 	for i := range n {
 		doc := host(fmt.Sprint("h", i), "clientClasses:", "- a", "# comment", "- b")
-		flush, indented = flush+listItem("", doc), indented+listItem("  ", doc)+"\n# comment\n"
+		flush = flush + listItem("", doc)
+		indented = indented + listItem("  ", doc) + "\n# comment\n"
 		inJSON = append(inJSON, jsonHost(fmt.Sprint("h", i)))
 		want = append(want, fmt.Sprintf("<stdin>:1 (document 1, item %d): KeaReservation default/h%d", i+1, i))
 	}

@@ -100,11 +100,13 @@ func (s *schema) validate(object, stored map[string]any) (problems []string) {
 		rules   = s.rules()
 	)
 	if stored == nil {
-		errs, rules = validation.ValidateCustomResource(nil, object, s.openAPI), narrowed(rules, object)
+		errs = validation.ValidateCustomResource(nil, object, s.openAPI)
+		rules = narrowed(rules, object)
 	} else {
 		correlated := common.NewCorrelatedObject(object, stored, &model.Structural{Structural: s.structural})
 		errs = validation.ValidateCustomResourceUpdate(nil, object, stored, s.openAPI, validation.WithRatcheting(correlated))
-		old, options = stored, []cel.Option{cel.WithRatcheting(correlated)}
+		old = stored
+		options = []cel.Option{cel.WithRatcheting(correlated)}
 	}
 	if len(errs) == 0 && len(problems) == 0 { // The rules assume a valid structure.
 		errs, _ = rules.Validate(context.Background(), nil, s.structural, object, old, celconfig.RuntimeCELCostBudget, options...)
@@ -122,8 +124,11 @@ func narrowed(v *cel.Validator, object map[string]any) *cel.Validator {
 	if v == nil || v.Schema == nil || v.Schema.Properties == nil {
 		return v
 	}
-	out, structural := *v, *v.Schema
-	out.Schema, out.Properties, structural.Properties = &structural, map[string]cel.Validator{}, map[string]structuralschema.Structural{}
+	out := *v
+	structural := *v.Schema
+	out.Schema = &structural
+	out.Properties = map[string]cel.Validator{}
+	structural.Properties = map[string]structuralschema.Structural{}
 	for name, value := range object {
 		if property, known := v.Schema.Properties[name]; known {
 			structural.Properties[name] = property
@@ -141,7 +146,8 @@ func narrowed(v *cel.Validator, object map[string]any) *cel.Validator {
 
 // describeError returns the field and the problem, without the repetitions in the API server's text.
 func describeError(err *field.Error) string {
-	path, message := err.Field, cmp.Or(err.Detail, err.ErrorBody())
+	path := err.Field
+	message := cmp.Or(err.Detail, err.ErrorBody())
 	if _, rest, found := strings.Cut(message, " in body "); found {
 		message = rest
 	}

@@ -20,7 +20,9 @@ func parentOf(s *structuralschema.Structural, path string) (*structuralschema.St
 		if !known {
 			break // The name of the unknown field contains a dot.
 		}
-		if s, steps = &property, steps[1:]; isItem && s.Items != nil {
+		s = &property
+		steps = steps[1:]
+		if isItem && s.Items != nil {
 			s = s.Items
 		}
 	}
@@ -56,8 +58,10 @@ func suggest(properties map[string]structuralschema.Structural, unknown string) 
 
 func differsByOneLetter(a, b string) bool {
 	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
+		a = a[1:]
+		b = b[1:]
 	}
-	restA, restB := a[min(1, len(a)):], b[min(1, len(b)):]
+	restA := a[min(1, len(a)):]
+	restB := b[min(1, len(b)):]
 	return restA == restB || restA == b || a == restB
 }

@@ -69,7 +69,8 @@ func split(file string, data []byte, left *budget) (out []document, _ error) {
 			if err := checkValues(part); err != nil {
 				return nil, err
 			}
-			if out = append(out, part); len(out) > maxDocuments {
+			out = append(out, part)
+			if len(out) > maxDocuments {
 				return nil, errTooMany
 			}
 		}
@@ -83,7 +84,8 @@ func (d document) parts() (out []document) {
 		d = d.asJSON()
 		for i, item := range itemsOf(d) {
 			part := d
-			part.source.Item, part.text = i+1, item
+			part.source.Item = i + 1
+			part.text = item
 			out = append(out, part)
 		}
 	}
@@ -102,7 +104,8 @@ func splitJSON(file string, data []byte) (out []document, ok bool) {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	for line, counted := 1, 0; len(out) <= maxDocuments; {
 		start := len(data) - len(bytes.TrimLeft(data[decoder.InputOffset():], " \t\r\n"))
-		line, counted = line+bytes.Count(data[counted:start], []byte("\n")), start
+		line = line + bytes.Count(data[counted:start], []byte("\n"))
+		counted = start
 		d := document{source: Source{File: file, Document: len(out) + 1, Line: line}, isJSON: true}
 		switch err := decoder.Decode(&struct{}{}); {
 		case errors.Is(err, io.EOF):
@@ -123,10 +126,13 @@ func splitJSON(file string, data []byte) (out []document, ok bool) {
 // kubectl also splits at these lines before it calls the parser.
 func splitYAML(file string, data []byte) (out []document) {
 	var current *document
-	start, offset, number := 0, 0, 0
+	start := 0
+	offset := 0
+	number := 0
 	begin := func() {
 		out = append(out, document{source: Source{File: file, Document: len(out) + 1, Line: number}})
-		current, start = &out[len(out)-1], offset
+		current = &out[len(out)-1]
+		start = offset
 	}
 	for line := range bytes.Lines(data) {
 		if number++; len(out) > maxDocuments {
@@ -142,7 +148,8 @@ func splitYAML(file string, data []byte) (out []document) {
 		case current == nil && !isBlank(line):
 			begin()
 		}
-		if offset += len(line); current != nil {
+		offset += len(line)
+		if current != nil {
 			current.text = data[start:offset]
 		}
 	}

@@ -72,7 +72,8 @@ func (c *Cluster) readAccess(ctx context.Context, t *connection.CommandTarget) e
 				daemon.Servers.Release.Delay = cmp.Or(daemon.Servers.Release.Delay, pc.Spec.Release.Delay.Duration)
 			}
 			classes := c.config.SubnetTemplate.EvaluateAdditionalClasses
-			if c.config = pc.Spec; classes != nil {
+			c.config = pc.Spec
+			if classes != nil {
 				c.config.SubnetTemplate.EvaluateAdditionalClasses = classes
 			}
 		}

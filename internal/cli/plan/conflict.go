@@ -76,7 +76,8 @@ func linkConflicts(items []*item) {
 	if !slices.ContainsFunc(items, func(it *item) bool { return it.entry.Action == Blocked }) {
 		return
 	}
-	holders, subnets := map[claim]*item{}, []*item(nil)
+	holders := map[claim]*item{}
+	subnets := []*item(nil)
 	for _, it := range items {
 		if it.entry.Action == Blocked || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource) {
 			continue
@@ -103,7 +104,8 @@ func linkConflicts(items []*item) {
 		case string(v1alpha1.ReasonAddressConflict):
 			for _, a := range it.object.Addresses {
 				if h := holders[byAddress(it.object, a)]; h != nil {
-					holder, contested = h, a
+					holder = h
+					contested = a
 				}
 			}
 		case string(v1alpha1.ReasonOwnedByAnother):

@@ -39,12 +39,16 @@ func (r reconciled) entry(ref Reference) Entry {
 	_, blocked := errors.AsType[*servers.BlockedError](r.err) // The Ready condition shows the reason.
 	switch {
 	case errors.Is(r.err, lifecycle.ErrPaused):
-		e.Action, e.Reason = Skipped, string(xpv2.ReasonReconcilePaused)
+		e.Action = Skipped
+		e.Reason = string(xpv2.ReasonReconcilePaused)
 		e.Message = "the annotation crossplane.io/paused or an empty spec.managementPolicies pauses the resource"
 	case invalid:
-		e.Action, e.Reason, e.Message = Blocked, string(xpv2.ReasonReconcileError), printable(r.err.Error())
+		e.Action = Blocked
+		e.Reason = string(xpv2.ReasonReconcileError)
+		e.Message = printable(r.err.Error())
 	case r.err != nil && !blocked:
-		e.Action, e.Message = Unknown, printable(r.err.Error())
+		e.Action = Unknown
+		e.Message = printable(r.err.Error())
 	default:
 		r.addWrite(&e)
 		r.addReadiness(&e)
@@ -57,7 +61,8 @@ func (r reconciled) entry(ref Reference) Entry {
 func (e *Entry) update(next Entry) {
 	if len(e.Servers) > 0 {
 		if e.Action != Blocked && next.Action != Blocked && next.Action != Unknown {
-			next.Action, next.Warnings = e.Action, e.Warnings
+			next.Action = e.Action
+			next.Warnings = e.Warnings
 		}
 		next.Changes = append(e.Changes, next.Changes...)
 		next.Servers = slices.Compact(slices.Sorted(slices.Values(append(e.Servers, next.Servers...))))
@@ -79,10 +84,13 @@ func (r reconciled) addWrite(e *Entry) {
 	default:
 		e.Action = Create
 	}
-	e.Servers, e.Changes = r.write.Servers, r.write.Fields
+	e.Servers = r.write.Servers
+	e.Changes = r.write.Fields
 	for i := range e.Changes {
 		f := &e.Changes[i]
-		f.Name, f.Old, f.New = printable(f.Name), printable(f.Old), printable(f.New)
+		f.Name = printable(f.Name)
+		f.Old = printable(f.Old)
+		f.New = printable(f.New)
 	}
 }
 
@@ -99,15 +107,19 @@ func (r reconciled) addReadiness(e *Entry) {
 		e.Warnings = append(e.Warnings, string(ready.Reason)+": "+ready.Message)
 	case observes && r.observed: // A reservation without an address.
 	case observes && ready.Reason != v1alpha1.ReasonSubnetNotFound:
-		e.Action, e.Reason = Blocked, string(xpv2.ReasonUnavailable)
+		e.Action = Blocked
+		e.Reason = string(xpv2.ReasonUnavailable)
 		e.Message = "Kea does not have this object, and spec.managementPolicies does not allow Create"
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
-		e.Reason, e.Message = string(ready.Reason), ready.Message
+		e.Reason = string(ready.Reason)
+		e.Message = ready.Message
 		if e.Action == Unchanged {
 			e.Action = Waiting
 		}
 	default:
-		e.Action, e.Reason, e.Message = Blocked, string(ready.Reason), ready.Message
+		e.Action = Blocked
+		e.Reason = string(ready.Reason)
+		e.Message = ready.Message
 		if ready.Reason == xpv2.ReasonUnavailable && !lifecycle.Allows(r.resource, xpv2.ManagementActionAll) {
 			e.Message += fmt.Sprintf("; spec.managementPolicies is %v", r.resource.GetManagementPolicies())
 		}

@@ -100,7 +100,8 @@ func (e *expansion) expand(c composition.Policy) error {
 	subnets6 := e.expandNetworks(subnets)
 
 	policy := expand.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig}
-	from, from6 := newSource(e.Options, e.stack, kea.DHCPv4), newSource(e.Options, e.stack, kea.DHCPv6)
+	from := newSource(e.Options, e.stack, kea.DHCPv4)
+	from6 := newSource(e.Options, e.stack, kea.DHCPv6)
 	for _, s := range subnets6 {
 		from6.planned[expand.SubnetPrefix(s)] = from6.planned[expand.SubnetPrefix(s)] || connection.RefOf(s) == e.Config && !meta.WasDeleted(s)
 	}
@@ -130,7 +131,8 @@ func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.
 	if s == nil || err != nil {
 		return err
 	}
-	nc, p := s.Machine, policy.Decide(s)
+	nc := s.Machine
+	p := policy.Decide(s)
 	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
 	if wrong := p.Assignment.Wrong; wrong != ipv4Plan.Assignment.Wrong && policy.ConfigFor(nc, s.Attachment()) == e.Config {
 		remark(Unchanged, wrong)
@@ -164,7 +166,8 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 		subnets[slices.Index(subnets, existing)] = with
 		e.put(with)
 	}
-	template, set := expand.TemplatesOf(e.Cluster.config), e.serversOf(policy.Family)
+	template := expand.TemplatesOf(e.Cluster.config)
+	set := e.serversOf(policy.Family)
 	for _, nn := range e.stack.networks {
 		// The template of another provider configuration is unknown.
 		if config, _ := policy.ConfigOf(nn); policy.Family == kea.DHCPv6 && (config != e.Config || set == nil || template.IPv6 == nil) {
@@ -193,7 +196,8 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 			subnets = append(subnets, p.Replacement)
 			e.create(p.Replacement)
 		case p.Create != "":
-			s, err := expand.AdoptingSubnet(nn, p.Create, *at), error(nil)
+			s := expand.AdoptingSubnet(nn, p.Create, *at)
+			err := error(nil)
 			if isMissing {
 				s, err = expand.NewSubnet(nn, p.Create, *at, template)
 			}
@@ -242,7 +246,9 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.A
 		r.SetDeletionTimestamp(&metav1.Time{Time: e.now})
 		it := e.put(r)
 		entry := it.entry
-		entry.Action, entry.Object, entry.Message = Delete, it.kind.Describe(r).String(), "the NetworkConfiguration no longer needs this "+entry.Kind
+		entry.Action = Delete
+		entry.Object = it.kind.Describe(r).String()
+		entry.Message = "the NetworkConfiguration no longer needs this " + entry.Kind
 		if removal.Indirect {
 			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
 		}

@@ -126,7 +126,8 @@ func assumeStored(object manifest.Object, owned []marker) (problems []manifest.P
 		owned = owned[i : i+1]
 	}
 	for _, m := range owned {
-		if problems = nil; m.kind.Stored(r, m.Marked) != nil {
+		problems = nil
+		if m.kind.Stored(r, m.Marked) != nil {
 			problems = object.CheckUpdate(m.kind, m.kind.Stored(r, m.Marked))
 		}
 		if len(problems) == 0 {
@@ -144,7 +145,8 @@ func assumeStored(object manifest.Object, owned []marker) (problems []manifest.P
 // likeliestCluster returns the UID whose markers name the most planned resources. The total number
 // of markers breaks a tie.
 func likeliestCluster(byKey markers, planned map[manifest.Key]bool) string {
-	all, named := map[string]int{}, map[string]int{}
+	all := map[string]int{}
+	named := map[string]int{}
 	for key, markers := range byKey {
 		for _, m := range markers {
 			if all[m.Owner.Cluster]++; planned[key] {

@@ -154,9 +154,11 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 	for _, it := range items {
 		switch ref := connection.RefOf(it.resource); {
 		case ref != o.Config:
-			it.entry.Action, it.entry.Message = Skipped, printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
+			it.entry.Action = Skipped
+			it.entry.Message = printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
 		case meta.WasDeleted(it.resource) && it.entry.Action != Delete:
-			it.entry.Action, it.entry.Message = Skipped, "the resource is being deleted, which the plan does not cover"
+			it.entry.Action = Skipped
+			it.entry.Message = "the resource is being deleted, which the plan does not cover"
 		case o.serversOf(it.kind.Info().Family) == nil && it.entry.Action == "":
 			o.reportNoDHCP6(it.entry)
 		}
@@ -193,11 +195,13 @@ func (r *Report) noteFileEntries(k lifecycle.Kind, items []*item) {
 // reportNoDHCP6 fills in the entry of a resource for DHCPv6 for which no servers were read.
 func (o Options) reportNoDHCP6(e *Entry) {
 	if o.Cluster != nil && o.Cluster.isConfigStored {
-		e.Action, e.Reason = Blocked, string(xpv2.ReasonReconcileError)
+		e.Action = Blocked
+		e.Reason = string(xpv2.ReasonReconcileError)
 		e.Message = printable(o.Config.Path() + " has no kea-dhcp6 servers: add them to its spec.dhcp6")
 		return
 	}
-	e.Action, e.Message = Unknown, "no kea-dhcp6 server is selected: add --kea-dhcp6-url URL, or set KEA_DHCP6_URL"
+	e.Action = Unknown
+	e.Message = "no kea-dhcp6 server is selected: add --kea-dhcp6-url URL, or set KEA_DHCP6_URL"
 }
 
 // summarize sorts the entries by kind, keeping their order within a kind, and counts them.
@@ -252,7 +256,8 @@ func (r *Report) addServers(set *servers.Set) {
 			r.note("Server %s may have an empty hosts-database, which cannot be detected without config-get.", server)
 		}
 		if err := connection.ErrorWithURL(statuses[i]); err != nil {
-			r.Complete, server.Error = false, printable(err.Error())
+			r.Complete = false
+			server.Error = printable(err.Error())
 		}
 		r.Servers = append(r.Servers, server)
 	}

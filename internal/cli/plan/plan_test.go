@@ -62,7 +62,9 @@ func tryPlan(t testing.TB, text string, o plan.Options, keas ...*keatest.Server)
 	if o.Cluster == nil {
 		uid = ""
 	}
-	o.Kinds, o.Config, o.ManagementPolicies = controller.Kinds, connection.DefaultRef, true
+	o.Kinds = controller.Kinds
+	o.Config = connection.DefaultRef
+	o.ManagementPolicies = true
 	for family, set := range map[kea.Family]**servers.Set{kea.DHCPv4: &o.Servers, kea.DHCPv6: &o.Servers6} {
 		own := slices.DeleteFunc(slices.Clone(keas), func(k *keatest.Server) bool { return k.ClientConfig().Family != family })
 		if len(own) == 0 {
@@ -152,7 +154,8 @@ func TestOutput(t *testing.T) {
 		return resource("KeaReservation", name, fmt.Sprintf("subnet: 10.0.0.0/24, identifier: {type: %s, value: %q}, %s", kind, value, fields))
 	}
 	inOwnSubnet := existing(90, "", "c1:dhcp/vm")
-	inOwnSubnet.SubnetID, inOwnSubnet.IPAddress = 7, netip.MustParseAddr("10.0.4.90")
+	inOwnSubnet.SubnetID = 7
+	inOwnSubnet.IPAddress = netip.MustParseAddr("10.0.4.90")
 	inSubnet := func(name, prefix string) string {
 		return resource("KeaReservation", name, fmt.Sprintf("subnet: %s, hwAddress: '%s'", prefix, device(90)))
 	}
@@ -351,7 +354,8 @@ func checkGolden(t *testing.T, name, got string) {
 func TestCommandsPerReservation(t *testing.T) {
 	commands := func(n int) (counts map[string]int) {
 		synctest.Test(t, func(t *testing.T) {
-			k, manifests := newKea(t, "10.0.0.0/16"), ""
+			k := newKea(t, "10.0.0.0/16")
+			manifests := ""
 			for i := 1; i <= n; i++ {
 				k.PutReservation(kea.TargetMemory, existing(i, "", fmt.Sprint("c1:dhcp/h", i)))
 				manifests += resource("KeaReservation", fmt.Sprint("h", i), fmt.Sprintf("subnetId: 1, hwAddress: '%s', ipAddress: %s", device(i), existing(i+1, "", "").IPAddress))
@@ -387,7 +391,8 @@ func TestHeldReservation(t *testing.T) {
 
 // subnetWithFreePool returns a subnet with a second pool, whose only address no test reserves.
 func subnetWithFreePool(prefix, address string) keatest.SubnetConfig {
-	s, free := keatest.SubnetWithPool(1, prefix), netip.MustParseAddr(address)
+	s := keatest.SubnetWithPool(1, prefix)
+	free := netip.MustParseAddr(address)
 	s.Pools = append(s.Pools, kea.Pool{First: free, Last: free})
 	return s
 }

@@ -85,7 +85,8 @@ func (p *planner) run(ctx context.Context, items []*item, others []lifecycle.Res
 func (p *planner) drain(ctx context.Context) {
 	for len(p.queue) > 0 && ctx.Err() == nil {
 		it := p.queue[0]
-		p.queue, it.queued = p.queue[1:], false
+		p.queue = p.queue[1:]
+		it.queued = false
 		p.reconcile(ctx, it)
 	}
 }
@@ -114,7 +115,8 @@ func (p *planner) endClaim(mg lifecycle.Resource, address mirror.Topic) {
 	isSelf := func(other lifecycle.Resource) bool {
 		return other.GetName() == mg.GetName() && other.GetNamespace() == mg.GetNamespace()
 	}
-	if p.claimants[address] = slices.DeleteFunc(p.claimants[address], isSelf); len(p.claimants[address]) == 0 {
+	p.claimants[address] = slices.DeleteFunc(p.claimants[address], isSelf)
+	if len(p.claimants[address]) == 0 {
 		delete(p.claimants, address)
 	}
 }
@@ -122,7 +124,8 @@ func (p *planner) endClaim(mg lifecycle.Resource, address mirror.Topic) {
 func (p *planner) enqueue(items ...*item) {
 	for _, it := range items {
 		if !it.queued && it.reconciles < maxReconciles {
-			p.queue, it.queued = append(p.queue, it), true
+			p.queue = append(p.queue, it)
+			it.queued = true
 		}
 	}
 }

@@ -69,9 +69,11 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 	var clients []*kea.Client
 	var before []plantest.Content
 	for i := range 1 + seed%3/2 {
-		o, store := keatest.Options{}, kea.TargetMemory
+		o := keatest.Options{}
+		store := kea.TargetMemory
 		if seed%5 == 0 {
-			o.Database, store = keatest.NewDatabase(), kea.TargetDatabase
+			o.Database = keatest.NewDatabase()
+			store = kea.TargetDatabase
 		}
 		k := keatest.NewOffline(t, o)
 		c, err := kea.NewClient(k.ClientConfig())
@@ -83,7 +85,9 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 		for _, l := range scenario.Leases {
 			k.AddLease(l)
 		}
-		keas, clients, before = append(keas, k), append(clients, c), append(before, plantest.Read(t, c))
+		keas = append(keas, k)
+		clients = append(clients, c)
+		before = append(before, plantest.Read(t, c))
 	}
 	report := planOf(t, string(scenario.Manifests(t)), &plan.Cluster{}, keas...)
 

@@ -63,8 +63,11 @@ func (o Options) prune(others []lifecycle.Resource, items []*item, all markers, 
 
 // planDeletion fills in the entry of a pruned resource. rivals are the planned resources with the same external key.
 func (o Options) planDeletion(it *item, all markers, rivals []*item) {
-	e, r, set := it.entry, it.resource, o.serversOf(it.kind.Info().Family)
-	e.Action, e.Object = Delete, printable(it.kind.Describe(r).String())
+	e := it.entry
+	r := it.resource
+	set := o.serversOf(it.kind.Info().Family)
+	e.Action = Delete
+	e.Object = printable(it.kind.Describe(r).String())
 	if set == nil {
 		o.reportNoDHCP6(e)
 		return
@@ -89,12 +92,15 @@ func (o Options) planDeletion(it *item, all markers, rivals []*item) {
 	case !lifecycle.Allows(r, xpv2.ManagementActionDelete):
 		e.Message = "the object stays in Kea, because spec.managementPolicies does not allow Delete"
 	case len(owned) == 0 && slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return s.CheckUsable() != nil }):
-		e.Action, e.Message = Unknown, "the resource would be pruned, and a server that could not be read may have its object"
+		e.Action = Unknown
+		e.Message = "the resource would be pruned, and a server that could not be read may have its object"
 	case len(owned) == 0:
 		e.Message = "the resource has no marked object to delete from Kea"
 	default:
 		if err := it.kind.PlanDeletion(set, r, convert.Each(owned, func(m marker) lifecycle.Marked { return m.Marked })); err != nil {
-			e.Action, e.Reason, e.Message = Blocked, string(xpv2.ReasonDeleting), printable(err.Error())
+			e.Action = Blocked
+			e.Reason = string(xpv2.ReasonDeleting)
+			e.Message = printable(err.Error())
 			return
 		}
 		e.Servers = slices.Compact(convert.Each(owned, func(m marker) string { return m.Store.Server }))

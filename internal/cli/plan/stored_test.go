@@ -46,7 +46,8 @@ func TestDuplicateOfUnmarkedObject(t *testing.T) {
 	const observe = "managementPolicies: [Observe]"
 	opaque := existing(1, "", "")
 	opaque.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false)}}
-	first, second := host("a", 1, ""), host("b, namespace: other", 1, "")
+	first := host("a", 1, "")
+	second := host("b, namespace: other", 1, "")
 	for name, tc := range map[string]struct {
 		stored, planned string
 		warnings        int
@@ -79,7 +80,8 @@ func TestStoredRefusal(t *testing.T) {
 
 // TestAllocationAndStoredAddress allocates from a range whose only address a stored resource names.
 func TestAllocationAndStoredAddress(t *testing.T) {
-	stored, allocates := host("a", 1, "ipAddress: 10.0.0.1"), host("b", 2, allocate(1, 1))
+	stored := host("a", 1, "ipAddress: 10.0.0.1")
+	allocates := host("b", 2, allocate(1, 1))
 	for name, tc := range map[string]struct {
 		inKea   []kea.Reservation
 		planned string

@@ -74,7 +74,8 @@ func TestAllocation(t *testing.T) {
 		r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{First: "10.0.0.10", Last: "10.0.0.19"}
 	}
 	byClientID := func(r *v1alpha1.KeaReservation) {
-		r.Name, r.Spec.ForProvider.HWAddress = "by-client-id", ""
+		r.Name = "by-client-id"
+		r.Spec.ForProvider.HWAddress = ""
 		r.Spec.ForProvider.Identifier = &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeClientID, Value: MAC1}
 	}
 	const absent = "absent"

@@ -49,9 +49,11 @@ func AttachmentsOf(nc *vitistack.NetworkConfiguration, networks []vitistack.Netw
 		}
 		i := slices.IndexFunc(out, func(a Attachment) bool { return a.Network == nn })
 		if i < 0 {
-			i, out = len(out), append(out, Attachment{Network: nn})
+			i = len(out)
+			out = append(out, Attachment{Network: nn})
 		}
-		out[i].Devices, out[i].Guess = append(out[i].Devices, d), cmp.Or(out[i].Guess, guess)
+		out[i].Devices = append(out[i].Devices, d)
+		out[i].Guess = cmp.Or(out[i].Guess, guess)
 	}
 	if len(out) == 0 {
 		nn, guess := c.networkOf(Device{})

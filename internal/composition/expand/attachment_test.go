@@ -77,7 +77,8 @@ func TestAttachmentsOf(t *testing.T) {
 				for _, d := range a.Devices {
 					text += " " + d.Name
 				}
-				got, guess = append(got, text), guess+a.Guess
+				got = append(got, text)
+				guess = guess + a.Guess
 			}
 			if strings.Join(got, "; ") != tc.want || !strings.Contains(guess, tc.guess) || (guess == "") != (tc.guess == "") {
 				t.Errorf("got %q with the message %q, want %q with %q", got, guess, tc.want, tc.guess)
@@ -126,7 +127,8 @@ func TestDecidePerAttachment(t *testing.T) {
 		"RivalInSwappedVLANs": {rival: []string{"vlan30", "vlan20"}, want: []string{create20, create30}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			from, policy := vlanCluster{cluster: cluster{machine: vm, children: tc.children}}, expand.Policy{Config: ClusterConfig("default")}
+			from := vlanCluster{cluster: cluster{machine: vm, children: tc.children}}
+			policy := expand.Policy{Config: ClusterConfig("default")}
 			if tc.rival != nil {
 				from.rivals = append(from.rivals, Machine("older", []string{MAC1, MAC2}, InterfaceNames(tc.rival...)))
 			}

@@ -58,13 +58,15 @@ type Addresses struct {
 func AddressesOf(r Child) (out Addresses) {
 	switch r := r.(type) {
 	case *v1alpha1.KeaReservation:
-		spec, status := &r.Spec.ForProvider, &r.Status.AtProvider
+		spec := &r.Spec.ForProvider
+		status := &r.Status.AtProvider
 		out = Addresses{Subnet: spec.Subnet, Pinned: listOf(spec.IPAddress), Reserved: listOf(status.IPAddress)}
 		if status.Lease != nil {
 			out.Lease = status.Lease.IPAddress
 		}
 	case *v1alpha1.KeaReservation6:
-		spec, status := &r.Spec.ForProvider, &r.Status.AtProvider
+		spec := &r.Spec.ForProvider
+		status := &r.Status.AtProvider
 		out = Addresses{Subnet: spec.Subnet, Pinned: spec.IPAddresses, Reserved: status.IPAddresses}
 		if status.Lease != nil {
 			out.Lease = status.Lease.IPAddress

@@ -17,7 +17,8 @@ func TestInPlace(t *testing.T) {
 	otherKea.Config = ClusterConfig("other")
 	with := func(subnet, address string) ReservationOption {
 		return func(r *v1alpha1.KeaReservation) {
-			r.Spec.ForProvider.Subnet, r.Spec.ForProvider.IPAddress = subnet, address
+			r.Spec.ForProvider.Subnet = subnet
+			r.Spec.ForProvider.IPAddress = address
 		}
 	}
 	for name, tc := range map[string]struct {

@@ -32,7 +32,8 @@ func DevicesOf(nc *vitistack.NetworkConfiguration) []Device {
 	out := make([]Device, len(nc.Spec.NetworkInterfaces))
 	for i := range nc.Spec.NetworkInterfaces {
 		in := &nc.Spec.NetworkInterfaces[i]
-		out[i].Index, out[i].Name = i, in.Name
+		out[i].Index = i
+		out[i].Name = in.Name
 		out[i].MAC, out[i].Err = macOf(in)
 		out[i].VLAN = vlanOf(in)
 	}

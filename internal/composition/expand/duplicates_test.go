@@ -41,7 +41,8 @@ func TestOtherUser(t *testing.T) {
 		return []expand.OtherChild{{Reservation(nc, p, MAC1, o...), nc}}
 	}
 	withYounger := []expand.Rival{wants(younger, here)}
-	waits, holds := Reservation(me, here, MAC1), Reservation(me, here, MAC1, WithAddress)
+	waits := Reservation(me, here, MAC1)
+	holds := Reservation(me, here, MAC1, WithAddress)
 	refused := Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as another's")
 	cases := map[string]struct {
 		reason string

@@ -25,7 +25,8 @@ func FuzzInterfaces(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name, first, second string) {
 		nc := &vitistack.NetworkConfiguration{}
 		nc.Spec.NetworkInterfaces = make([]crds.NetworkConfigurationInterface, 2)
-		nc.Spec.NetworkInterfaces[0].MacAddress, nc.Spec.NetworkInterfaces[1].MacAddress = first, second
+		nc.Spec.NetworkInterfaces[0].MacAddress = first
+		nc.Spec.NetworkInterfaces[1].MacAddress = second
 		seen := map[kea.Identifier]bool{}
 		for _, mac := range expand.MACsOf(nc) {
 			if parsed, err := kea.ParseHWAddress(mac.Value); err != nil || parsed != mac || seen[mac] {
@@ -54,9 +55,13 @@ func FuzzNetwork(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, prefix, config string, annotated bool) {
 		nc := &vitistack.NetworkConfiguration{}
-		nc.Namespace, nc.Name, nc.Spec.NetworkNamespaceName = "ns", "nc", "nn"
+		nc.Namespace = "ns"
+		nc.Name = "nc"
+		nc.Spec.NetworkNamespaceName = "nn"
 		nn := vitistack.NetworkNamespace{}
-		nn.Namespace, nn.Name, nn.Status.IPv4Prefix = "ns", "nn", prefix
+		nn.Namespace = "ns"
+		nn.Name = "nn"
+		nn.Status.IPv4Prefix = prefix
 		if annotated {
 			nn.Annotations = map[string]string{network.AnnotationProviderConfig: config}
 		}

@@ -115,7 +115,8 @@ func (s *Situation) identifierFor(mac kea.Identifier, at *Target) kea.Identifier
 	if s.IPv6 == nil {
 		return mac
 	}
-	leasedAs, candidates := s.newIdentifier(mac), s.candidates(mac, at)
+	leasedAs := s.newIdentifier(mac)
+	candidates := s.candidates(mac, at)
 	isLeaving := func(r Child) bool { return meta.WasDeleted(r) || IsNamesake(s.Machine, r) }
 	if i := slices.IndexFunc(candidates, func(r Child) bool { return !isLeaving(r) && ownsAddress(r) }); i >= 0 {
 		if s.movesNow(candidates[i]) {
@@ -210,7 +211,8 @@ func ownsAddress(r Child) bool {
 // network without DHCPv6. No new KeaReservation6 will become ready there, so a KeaReservation6 with
 // an address is kept until the device has its IPv4 address in that network.
 func (out *AttachmentPlan) dropWithoutSuccessor(s *Situation) {
-	at, ipv4 := out.Assignment.Target, s.IPv6.ipv4Target
+	at := out.Assignment.Target
+	ipv4 := s.IPv6.ipv4Target
 	if ipv4 == nil || out.Assignment.Wrong != "" || s.IPv6.Subnet == SubnetUnknown || s.IPv6.Subnet == SubnetFound {
 		return
 	}

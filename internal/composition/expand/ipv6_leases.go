@@ -22,10 +22,12 @@ func (s *IPv6Situation) addLeases(from IPv6Source, at *Target, macs []kea.Identi
 		}
 		return from.Leases(s.ipv4Target, device)
 	}
-	s.Leases, s.ambiguous = map[kea.Identifier][]kea.Lease{}, map[kea.Identifier]bool{}
+	s.Leases = map[kea.Identifier][]kea.Lease{}
+	s.ambiguous = map[kea.Identifier]bool{}
 	s.reservedByDUID = map[kea.Identifier]bool{}
 	for _, mac := range macs {
-		own, all := ipv4Leases(mac), from.Leases(at, mac)
+		own := ipv4Leases(mac)
+		all := from.Leases(at, mac)
 		for _, l := range own {
 			if duid := l.Identifier(kea.TypeDUID); !duid.IsZero() {
 				all = append(all, from.Leases(at, duid)...)
@@ -109,7 +111,8 @@ func (s *Situation) DUIDHolder(mac kea.Identifier) kea.Identifier {
 // not apply to that lease, other is the lease's identifier. The KeaReservation6's status does not
 // suffice, because it shows a lease of its identifier on any interface, chosen without the DHCPv4 leases.
 func (s *Situation) LeaseOf(r Child) (address string, other kea.Identifier) {
-	mac, in := HWAddressOf(r), AddressesOf(r)
+	mac := HWAddressOf(r)
+	in := AddressesOf(r)
 	isReported := func(l kea.Lease) bool { return l.IPAddress.String() == in.Lease }
 	for _, l := range s.IPv6.Leases[mac] {
 		switch address := l.IPAddress.String(); {

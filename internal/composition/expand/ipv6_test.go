@@ -94,13 +94,16 @@ func TestDecideIPv6(t *testing.T) {
 	child := func(duid string, o ...ReservationOption) reservations {
 		return reservations{Reservation6(vm, At(prefix6), MAC1, duid, o...)}
 	}
-	otherConfig, otherNetwork := At(prefix6), At(otherPrefix6)
-	otherConfig.Config, otherNetwork.Network = ClusterConfig("alias"), "other"
+	otherConfig := At(prefix6)
+	otherNetwork := At(otherPrefix6)
+	otherConfig.Config = ClusterConfig("alias")
+	otherNetwork.Network = "other"
 	const (
 		none, unknown, missing, found = expand.NoDHCPv6, expand.SubnetUnknown, expand.SubnetMissing, expand.SubnetFound
 		byMAC, byDUID1, byDUID2       = "create " + MAC1, "create duid=" + duid1, "create duid=" + duid2
 	)
-	singleStack, noIPv4 := DualStack(""), func(nn *vitistack.NetworkNamespace) { nn.Status.IPv4Prefix = "" }
+	singleStack := DualStack("")
+	noIPv4 := func(nn *vitistack.NetworkNamespace) { nn.Status.IPv4Prefix = "" }
 
 	for name, tc := range map[string]struct {
 		network     NetworkOption
@@ -178,7 +181,8 @@ func TestDecideIPv6(t *testing.T) {
 // TestFollowLeases checks which identifier and addresses follow from the leases of the interfaces.
 func TestFollowLeases(t *testing.T) {
 	const reserved = "2001:db8:1::5"
-	one, two := Machine("vm", []string{MAC1}), Machine("vm", []string{MAC1, MAC2})
+	one := Machine("vm", []string{MAC1})
+	two := Machine("vm", []string{MAC1, MAC2})
 	child := func(mac, duid string, o ...ReservationOption) *v1alpha1.KeaReservation6 {
 		return Reservation6(one, At(prefix6), mac, duid, o...)
 	}
@@ -187,7 +191,8 @@ func TestFollowLeases(t *testing.T) {
 		r.Spec.ForProvider.IPAddresses = []string{reserved}
 		return r
 	}
-	old, named := child(MAC1, duid1, WithAddress), child(MAC1, duid1, WithAddress)
+	old := child(MAC1, duid1, WithAddress)
+	named := child(MAC1, duid1, WithAddress)
 	named.Status.AtProvider.Hostname = "vm"
 	released := child(MAC1, duid1, WithAddress)
 	released.SetConditions(xpv2.Condition{Type: v1alpha1.TypeLeaseConfirmed, LastTransitionTime: metav1.NewTime(Epoch.Add(time.Second))})
@@ -237,7 +242,8 @@ func TestFollowLeases(t *testing.T) {
 // TestRecreatesIPv6 checks when the deletion of a KeaReservation6 waits for a successor.
 func TestRecreatesIPv6(t *testing.T) {
 	vm := Machine("vm", []string{MAC1})
-	reserved, waiting := Reservation6(vm, At(prefix6), MAC1, duid1, WithAddress, Terminating), Reservation6(vm, At(prefix6), MAC1, "", Waiting, Terminating)
+	reserved := Reservation6(vm, At(prefix6), MAC1, duid1, WithAddress, Terminating)
+	waiting := Reservation6(vm, At(prefix6), MAC1, "", Waiting, Terminating)
 	for name, tc := range map[string]struct {
 		gone             expand.Child
 		prefix, leasedAs string
@@ -262,7 +268,8 @@ func TestRecreatesIPv6(t *testing.T) {
 // TestDuplicateIPv6 checks that the machine that has a duplicated MAC address's IPv4 reservation also
 // gets the IPv6 reservation, even if the other machine is older.
 func TestDuplicateIPv6(t *testing.T) {
-	older, younger := Machine("older", []string{MAC1}), Machine("younger", []string{MAC1}, Created("ns", 5))
+	older := Machine("older", []string{MAC1})
+	younger := Machine("younger", []string{MAC1}, Created("ns", 5))
 	nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
 	held := Reservation(younger, At("10.0.0.0/24"), MAC1, WithAddress)
 	decide := func(nc, rival *vitistack.NetworkConfiguration) expand.AttachmentPlan {

@@ -102,14 +102,18 @@ func TestApplyConfiguration(t *testing.T) {
 
 func TestNewName(t *testing.T) {
 	for _, name := range []string{"vm", strings.Repeat("a", 253)} {
-		s, names := &expand.Situation{Machine: Machine(name, []string{MAC1})}, map[string]bool{}
+		s := &expand.Situation{Machine: Machine(name, []string{MAC1})}
+		names := map[string]bool{}
 		for range 3 { // in as many places
 			got := expand.NewName(s, kea.HWAddress(MAC1))
 			if errs := validation.IsDNS1123Subdomain(got); len(errs) > 0 || names[got] {
 				t.Errorf("newName() = %q: it is taken or invalid: %v", got, errs)
 			}
 			names[got] = true
-			s.Owned = append(s.Owned, Reservation(s.Machine, At("10.0.0.0/24"), MAC1, func(r *v1alpha1.KeaReservation) { r.Name, r.UID = got, types.UID(got) }))
+			s.Owned = append(s.Owned, Reservation(s.Machine, At("10.0.0.0/24"), MAC1, func(r *v1alpha1.KeaReservation) {
+				r.Name = got
+				r.UID = types.UID(got)
+			}))
 		}
 	}
 }

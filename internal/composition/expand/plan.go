@@ -142,7 +142,8 @@ func (out *AttachmentPlan) create(mac kea.Identifier, s *Situation) {
 // leave plans the removal of a device's KeaReservations in other targets. One that has an address
 // is kept until the KeaReservation in the new target is ready.
 func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
-	at, owner := out.Assignment.Target, ""
+	at := out.Assignment.Target
+	owner := ""
 	if c.Current != nil && len(c.Old) > 0 && PastOf(c.Current).Obstacle == decide.OtherOwner {
 		owner = s.MarkedBy[mac]
 		out.Unsure = out.Unsure || owner == ""

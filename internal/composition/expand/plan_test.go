@@ -28,19 +28,22 @@ func TestDecide(t *testing.T) {
 		blocked map[kea.Identifier]expand.Blocker
 		unsure  bool
 	}
-	here, there := At("10.0.0.0/24"), At("10.1.0.0/24")
+	here := At("10.0.0.0/24")
+	there := At("10.1.0.0/24")
 	alias := At("10.0.0.0/24")
 	alias.Config = ClusterConfig("alias")
 	networks := []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}
 	static := []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0, Allocation("static", ""))}
 	both := Machine("vm", []string{MAC1, MAC2, MAC1})
 	one := Machine("vm", []string{MAC1})
-	first, second := Reservation(both, here, MAC1), Reservation(both, here, MAC2)
+	first := Reservation(both, here, MAC1)
+	second := Reservation(both, here, MAC2)
 	outdated := Reservation(both, here, MAC1, Unlabelled)
 	leaving := Reservation(both, here, MAC1, Terminating)
 	leftover := Reservation(both, here, "02:00:00:00:00:99")
 	foreign := Reservation(both, here, MAC1, func(r *v1alpha1.KeaReservation) {
-		r.OwnerReferences[0].Name, r.OwnerReferences[0].UID = "another", "another"
+		r.OwnerReferences[0].Name = "another"
+		r.OwnerReferences[0].UID = "another"
 	})
 	forged := Reservation(one, here, MAC1, func(r *v1alpha1.KeaReservation) { r.Namespace = "other" })
 	younger := Machine("younger", []string{MAC1}, Created("other", 5))
@@ -233,9 +236,11 @@ func TestDecide(t *testing.T) {
 // TestArrivesWhileRead covers a KeaReservation that reaches the cache, or gains its owner, while
 // the situation is being read. It must be neither created again nor treated as foreign.
 func TestArrivesWhileRead(t *testing.T) {
-	here, there := At("10.0.0.0/24"), At("10.1.0.0/24")
+	here := At("10.0.0.0/24")
+	there := At("10.1.0.0/24")
 	vm := Machine("vm", []string{MAC1})
-	observed, adopted := Reservation(vm, here, MAC1), Reservation(vm, here, MAC1, Orphaned)
+	observed := Reservation(vm, here, MAC1)
+	adopted := Reservation(vm, here, MAC1, Orphaned)
 	cases := map[string]struct {
 		reason   string
 		named    map[string]expand.Child

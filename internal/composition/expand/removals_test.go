@@ -16,7 +16,8 @@ import (
 // recreated.
 func TestRecreates(t *testing.T) {
 	here := At("10.0.0.0/24")
-	vm, other := Machine("vm", []string{MAC1}), Machine("other", []string{MAC1}, Created("ns", -5))
+	vm := Machine("vm", []string{MAC1})
+	other := Machine("other", []string{MAC1}, Created("ns", -5))
 	gone := Reservation(vm, here, MAC1, WithAddress, Terminating)
 	for name, tc := range map[string]struct {
 		reason   string

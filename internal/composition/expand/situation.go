@@ -110,7 +110,8 @@ func (s *Situation) addOwned(from Source, a Attachment) {
 
 // collect adds the objects that concern the attachment's devices. at is its target, or nil.
 func (s *Situation) collect(from Source, p Policy, a Attachment, at *Target) error {
-	s.Named, s.MarkedBy = map[string]Child{}, map[kea.Identifier]string{}
+	s.Named = map[string]Child{}
+	s.MarkedBy = map[kea.Identifier]string{}
 	moves := at != nil && slices.ContainsFunc(s.Owned, func(observed Child) bool { return !InTarget(observed, at) })
 	for _, mac := range a.MACs() {
 		if err := s.addNamed(from, ReservationName(s.Machine.Name, mac)); err != nil {

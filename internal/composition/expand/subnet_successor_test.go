@@ -50,7 +50,10 @@ func TestSuccessorInOtherNamespace(t *testing.T) {
 	older := networkIn("older", 1)
 	next := networkIn("next", 2)
 	deleted := adopterOf(old, markObserved, editSpec, markDeleted)
-	written := adopterOf(old, markDeleted, func(s *v1alpha1.KeaSubnet) { s.Labels, s.OwnerReferences = nil, nil })
+	written := adopterOf(old, markDeleted, func(s *v1alpha1.KeaSubnet) {
+		s.Labels = nil
+		s.OwnerReferences = nil
+	})
 	type networks = []*vitistack.NetworkNamespace
 	type subnets = []lifecycle.Resource
 	cases := map[string]struct {

@@ -130,7 +130,8 @@ func poolsOf(t v1alpha1.SubnetTemplate, of netip.Prefix, routers []netip.Addr) (
 // valuesOf6 is valuesOf for IPv6.
 func valuesOf6(t v1alpha1.SubnetTemplate6, of netip.Prefix) (v1alpha1.KeaSubnet6Parameters, error) {
 	pool := ptr.Deref(t.Pool, defaultPool6)
-	first, last := addressIn(of, pool.First), addressIn(of, pool.Last)
+	first := addressIn(of, pool.First)
+	last := addressIn(of, pool.Last)
 	if !first.IsValid() || last.Less(first) {
 		return v1alpha1.KeaSubnet6Parameters{}, fmt.Errorf("%s has no addresses for spec.dhcp6.subnetTemplate.pool {first: %d, last: %d}: "+
 			"change the template in the provider configuration, or create a KeaSubnet6 for this network", of, pool.First, pool.Last)
@@ -144,9 +145,11 @@ func valuesOf6(t v1alpha1.SubnetTemplate6, of netip.Prefix) (v1alpha1.KeaSubnet6
 // addressIn returns the address at a template's offset, or the zero Addr if the offset lies outside
 // the network.
 func addressIn(of netip.Prefix, n int32) netip.Addr {
-	from, distance := of.Masked().Addr(), int64(n)
+	from := of.Masked().Addr()
+	distance := int64(n)
 	if n < 0 {
-		from, distance = kea.LastAddress(of), distance+1
+		from = kea.LastAddress(of)
+		distance = distance + 1
 	}
 	if a := kea.Offset(from, big.NewInt(distance)); of.Contains(a) {
 		return a

@@ -91,7 +91,8 @@ func TestWiden(t *testing.T) {
 	below := other
 	below.Subnet = "10.64.2.0/23"
 	classesOnPool := func(s v1alpha1.KeaSubnetParameters) v1alpha1.KeaSubnetParameters {
-		s.Pools[0].EvaluateAdditionalClasses, s.EvaluateAdditionalClasses = []string{"biosclients", "ueficlients", "ipxeclients"}, nil
+		s.Pools[0].EvaluateAdditionalClasses = []string{"biosclients", "ueficlients", "ipxeclients"}
+		s.EvaluateAdditionalClasses = nil
 		return s
 	}
 	cases := map[string]struct {

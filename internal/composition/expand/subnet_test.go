@@ -96,7 +96,8 @@ func subnetOf(nn *vitistack.NetworkNamespace, name, prefix string) *v1alpha1.Kea
 }
 
 func TestFind(t *testing.T) {
-	net, other := networkNamed("net", "", ""), networkNamed("other", "", "")
+	net := networkNamed("net", "", "")
+	other := networkNamed("other", "", "")
 	elsewhere := subnetOf(net, "forged", "10.0.0.0/25")
 	elsewhere.Namespace = "elsewhere"
 	going := subnetOf(net, "going", "10.0.0.0/25")
@@ -132,7 +133,8 @@ func TestFind(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			observed, others := findSubnet(net, target("10.0.0.0/24"), tc.all)
-			got, names := "", []string(nil)
+			got := ""
+			names := []string(nil)
 			if observed != nil {
 				got = observed.GetName()
 			}
@@ -151,8 +153,10 @@ func TestReplacement(t *testing.T) {
 	net := networkNamed("net", prefix, SubnetManaged)
 	former := networkNamed("net", prefix, SubnetManaged, func(nn *vitistack.NetworkNamespace) { nn.UID = "former" })
 	deleted := func(s *v1alpha1.KeaSubnet, change ...func(*v1alpha1.KeaSubnet)) *v1alpha1.KeaSubnet {
-		s.UID, s.DeletionTimestamp = types.UID(s.Name), &metav1.Time{Time: time.Unix(0, 0)}
-		s.Spec.ForProvider.Comment, s.Spec.ManagementPolicies = new("edit of "+s.Name), xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
+		s.UID = types.UID(s.Name)
+		s.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
+		s.Spec.ForProvider.Comment = new("edit of " + s.Name)
+		s.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
 		for _, c := range change {
 			c(s)
 		}

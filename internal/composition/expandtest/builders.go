@@ -158,7 +158,8 @@ func Reservation(nc *vitistack.NetworkConfiguration, p *expand.Target, mac strin
 // WithAddress marks the fifth address of the subnet as reserved in Kea.
 func WithAddress(r *v1alpha1.KeaReservation) {
 	address := strings.TrimSuffix(r.Spec.ForProvider.Subnet, "0/24") + "5"
-	r.Spec.ForProvider.IPAddress, r.Status.AtProvider.IPAddress = address, address
+	r.Spec.ForProvider.IPAddress = address
+	r.Status.AtProvider.IPAddress = address
 	r.SetConditions(xpv2.Available(), xpv2.ReconcileSuccess())
 }
 
@@ -209,7 +210,8 @@ func Waiting(r *v1alpha1.KeaReservation) {
 func Interfaces(macs ...string) []crds.NetworkConfigurationInterface {
 	out := make([]crds.NetworkConfigurationInterface, len(macs))
 	for i, mac := range macs {
-		out[i].Name, out[i].MacAddress = fmt.Sprintf("eth%d", i), mac
+		out[i].Name = fmt.Sprintf("eth%d", i)
+		out[i].MacAddress = mac
 	}
 	return out
 }
@@ -239,7 +241,9 @@ func WithStatus(in ...vitistack.NetworkConfigurationInterface) MachineOption {
 
 // Confirmed marks the address of an interface as reserved.
 func Confirmed(in *vitistack.NetworkConfigurationInterface) {
-	in.DHCPReserved, in.IPAllocated, in.AllocationMethod = true, true, vitistack.AllocationMethodDHCP
+	in.DHCPReserved = true
+	in.IPAllocated = true
+	in.AllocationMethod = vitistack.AllocationMethodDHCP
 }
 
 // DualStack sets status.ipv6Prefix.
@@ -253,11 +257,15 @@ func DualStack(prefix string) NetworkOption {
 func Reservation6(nc *vitistack.NetworkConfiguration, p *expand.Target, mac, duid string, o ...ReservationOption) *v1alpha1.KeaReservation6 {
 	r := Reservation(nc, p, mac, o...)
 	out := &v1alpha1.KeaReservation6{ObjectMeta: r.ObjectMeta}
-	out.Spec.ManagedResourceSpec, out.Status.ManagedResourceStatus = r.Spec.ManagedResourceSpec, r.Status.ManagedResourceStatus
-	spec, status := &out.Spec.ForProvider, &out.Status.AtProvider
-	spec.Subnet, spec.HWAddress = p.Subnet, mac
+	out.Spec.ManagedResourceSpec = r.Spec.ManagedResourceSpec
+	out.Status.ManagedResourceStatus = r.Status.ManagedResourceStatus
+	spec := &out.Spec.ForProvider
+	status := &out.Status.AtProvider
+	spec.Subnet = p.Subnet
+	spec.HWAddress = mac
 	if duid != "" {
-		spec.HWAddress, spec.Identifier = "", &v1alpha1.Identifier6{Type: v1alpha1.IdentifierTypeDUID, Value: duid}
+		spec.HWAddress = ""
+		spec.Identifier = &v1alpha1.Identifier6{Type: v1alpha1.IdentifierTypeDUID, Value: duid}
 		out.Annotations = map[string]string{"crossplane.io/external-name": "duid=" + duid, expand.AnnotationMACAddress: mac}
 	}
 	if r.Spec.ForProvider.IPAddress != "" {

@@ -33,7 +33,8 @@ func TestRecorder(t *testing.T) {
 	log := &logstest.Recorder{}
 	once := NewRecorder(vitistack.NetworkConfigurationKind, r, log)
 	vm := &vitistack.NetworkConfiguration{}
-	vm.Namespace, vm.Name = "ns", "vm"
+	vm.Namespace = "ns"
+	vm.Name = "vm"
 
 	steps := []struct {
 		reason string

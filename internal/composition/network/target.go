@@ -27,7 +27,8 @@ func ServedByKea(nn *vitistack.NetworkNamespace, provider string) (ours bool, un
 		by := nn.Spec.NetworkProvisioning
 		return by == nil || !strings.EqualFold(by.Provider, vitistack.ProvisioningManual), ""
 	}
-	kind, server := strings.TrimSpace(a.Type), strings.TrimSpace(a.Provider)
+	kind := strings.TrimSpace(a.Type)
+	server := strings.TrimSpace(a.Provider)
 	switch {
 	case kind != "" && !strings.EqualFold(kind, vitistack.AllocationTypeDHCP):
 		return false, ""
@@ -76,7 +77,8 @@ func (p Policy) TargetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at 
 	if phase := nn.Status.ProvisioningPhase; phase != "" && phase != vitistack.ProvisioningPhaseReady {
 		return NamespaceTarget{}, fmt.Sprintf("waiting for NetworkNamespace %s to be provisioned: its status.provisioningPhase is %s", nn.Name, phase), ""
 	}
-	prefix, field := PrefixOf(family, nn), family.Name("status.ipv4Prefix")
+	prefix := PrefixOf(family, nn)
+	field := family.Name("status.ipv4Prefix")
 	if prefix == "" {
 		return NamespaceTarget{}, fmt.Sprintf("waiting for NetworkNamespace %s to get its %s", nn.Name, field), ""
 	}

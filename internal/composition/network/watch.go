@@ -64,7 +64,9 @@ func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cac
 
 // NewController returns a controller that the caller starts and stops, and that watches some sources.
 func NewController(mgr ctrl.Manager, name string, o controller.Options, sources ...source.Source) (controller.Controller, error) {
-	o.CacheSyncTimeout, o.Logger, o.NewQueue = readLimit, mgr.GetLogger(), fairqueue.Options{}.New
+	o.CacheSyncTimeout = readLimit
+	o.Logger = mgr.GetLogger()
+	o.NewQueue = fairqueue.Options{}.New
 	o.SkipNameValidation = new(true) // A restarted controller reuses its name.
 	o.DefaultFromConfig(mgr.GetControllerOptions())
 	c, err := controller.NewUnmanaged(name, o)
@@ -113,7 +115,8 @@ type Networks struct {
 func (w *Watch) Open(ctx context.Context, crds gate.CRDs) (*Networks, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	n, crd := w.current, crds[vitistack.NetworkNamespaceResource]
+	n := w.current
+	crd := crds[vitistack.NetworkNamespaceResource]
 	if n == nil || n.users == 0 || n.crd.UID != crd.UID || n.crd.Generation != crd.Generation {
 		var err error
 		if n, err = w.start(context.WithoutCancel(ctx), crd); err != nil {

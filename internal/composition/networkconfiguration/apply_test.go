@@ -31,7 +31,8 @@ func TestRemoveAsRead(t *testing.T) {
 	if err := kube.List(t.Context(), list); err != nil || len(list.Items) != 1 {
 		t.Fatalf("there are %d: %v", len(list.Items), err)
 	}
-	read, now := list.Items[0].DeepCopy(), list.Items[0].DeepCopy()
+	read := list.Items[0].DeepCopy()
+	now := list.Items[0].DeepCopy()
 	now.Spec.ForProvider.IPAddress = "10.0.0.5"
 	if err := kube.Update(t.Context(), now); err != nil {
 		t.Fatal(err)

@@ -71,7 +71,8 @@ func TestRemovalsOfAttachment(t *testing.T) {
 func TestAttachmentInOtherShard(t *testing.T) {
 	t.Parallel()
 	vlan20, vlan30 := twoVLANs(Annotated("ClusterProviderConfig/b"), DualStack("2001:db8:30::/64"))
-	nc, kube := vlan20.Machine, sharded(t)
+	nc := vlan20.Machine
+	kube := sharded(t)
 	r := &reconciler{
 		kube: kube, policy: expand.Policy{Config: ClusterConfig("a")}, now: time.Now,
 		children: map[kea.Family]*childKind{kea.DHCPv6: {guard: newGuard(10)}},

@@ -38,7 +38,8 @@ func testReconcileBehind(t *testing.T) {
 		events: network.NewRecorder(vitistack.NetworkConfigurationKind, nil, logging.NewNopLogger()), log: logging.NewNopLogger(),
 	}
 	request := reconcile.Request{NamespacedName: client.ObjectKeyFromObject(vm)}
-	old, later := vm.DeepCopy(), vm.DeepCopy()
+	old := vm.DeepCopy()
+	later := vm.DeepCopy()
 	later.ResourceVersion = "1000"
 
 	r.written.Add(later, nil)
@@ -104,7 +105,8 @@ func TestWriteStatus(t *testing.T) {
 				},
 			}).Build()
 			r := &reconciler{kube: kube, written: cached.NewWrites()}
-			read, now := &vitistack.NetworkConfiguration{}, vm.DeepCopy()
+			read := &vitistack.NetworkConfiguration{}
+			now := vm.DeepCopy()
 			if err := kube.Get(t.Context(), client.ObjectKeyFromObject(vm), read); err != nil {
 				t.Fatal(err)
 			}

@@ -100,7 +100,9 @@ func macReport(s *expand.Situation, p expand.AttachmentPlan, mac kea.Identifier,
 		return r
 	}
 	// Report the address in the old target until the device has one in the new target.
-	before.waiting, before.reason, before.subnet = r.waiting, r.reason, expand.AddressesOf(old).Subnet
+	before.waiting = r.waiting
+	before.reason = r.reason
+	before.subnet = expand.AddressesOf(old).Subnet
 	return before
 }
 
@@ -123,7 +125,8 @@ func targetReport(s *expand.Situation, p expand.AttachmentPlan, here expand.Chil
 // showsAddressOfOther reports whether the last status shows an address that Kea has reserved for
 // another machine with the same hardware address.
 func showsAddressOfOther(s *expand.Situation, at *expand.Target, mac kea.Identifier) bool {
-	other, shown := s.FirstOther(at, mac), expand.LastReported(s.Machine)[mac]
+	other := s.FirstOther(at, mac)
+	shown := expand.LastReported(s.Machine)[mac]
 	return other != nil && shown != nil && slices.ContainsFunc(expand.AddressesOf(other.Child).Reserved, func(address string) bool {
 		return slices.Contains(shown.IPv4Addresses, address) || slices.Contains(shown.IPv6Addresses, address)
 	})
@@ -151,14 +154,17 @@ func ownReservations(s *expand.Situation, at *expand.Target, mac kea.Identifier)
 // reservationReport returns the report for a device that has a KeaReservation. Other components
 // copy the addresses into the Machine's status, so an address that may be in use is never dropped.
 func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) deviceReport {
-	in, past, ready := expand.AddressesOf(r), expand.PastOf(r), r.GetCondition(xpv2.TypeReady)
+	in := expand.AddressesOf(r)
+	past := expand.PastOf(r)
+	ready := r.GetCondition(xpv2.TypeReady)
 	unsynced := r.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
 	// The lease's expiry is ignored because it can be stale: renewals are not written to the status.
 	out := deviceReport{lease: in.Lease, reason: ready.Reason, waiting: conditionText(r, mac, ready)}
 	out.gateway, out.nameservers = subnetOptionsOf(r)
 	switch {
 	case expand.IsReady(r) && len(in.Reserved) > 0:
-		out.allReserved, out.waiting = in.Reserved, ""
+		out.allReserved = in.Reserved
+		out.waiting = ""
 	case ready.Reason == v1alpha1.ReasonAwaitingLease && s.IPv6 != nil:
 		out.waiting = awaitingIPv6Lease(s.Machine, r, mac)
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
@@ -179,7 +185,8 @@ func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) 
 		// Refer to the Synced condition instead of quoting it. Its message usually describes an
 		// unreachable server and changes with every attempt, and each change would cost a status
 		// write.
-		out.keep, out.waiting = true, fmt.Sprintf("%s: %s %s is not synced: see its Synced condition", mac, expand.KindOf(s.Family()), r.GetName())
+		out.keep = true
+		out.waiting = fmt.Sprintf("%s: %s %s is not synced: see its Synced condition", mac, expand.KindOf(s.Family()), r.GetName())
 	default:
 		out.keep = true
 	}
@@ -191,7 +198,8 @@ func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) 
 	}
 	if out.reserved == "" && s.IsContested(r, mac) {
 		// The lease may belong to the other machine.
-		out.lease, out.keep = "", true
+		out.lease = ""
+		out.keep = true
 	}
 	return out
 }

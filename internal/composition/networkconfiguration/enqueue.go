@@ -234,7 +234,8 @@ func sameNetworkNamespace(a, b *vitistack.NetworkNamespace) bool {
 // sameKeaReservation compares only the fields that affect a NetworkConfiguration's status, so that
 // lease renewals do not cause reconciles.
 func sameKeaReservation(a, b expand.Child) bool {
-	x, y := expand.AddressesOf(a), expand.AddressesOf(b)
+	x := expand.AddressesOf(a)
+	y := expand.AddressesOf(b)
 	gatewayA, dnsA := subnetOptionsOf(a)
 	gatewayB, dnsB := subnetOptionsOf(b)
 	return sameMeta(a, b) && a.GetGeneration() == b.GetGeneration() &&

@@ -18,7 +18,8 @@ import (
 // onKeaChange reacts to the changes in Kea that no KeaReservation6 reports: a subnet that appears, and a
 // lease or renewal that reveals a machine's DUID.
 func (s *starter) onKeaChange(ref connection.Ref, changes mirror.Changes) {
-	c, q := s.running.Load(), s.keaChanges.Queue()
+	c := s.running.Load()
+	q := s.keaChanges.Queue()
 	if c == nil || q == nil {
 		return
 	}

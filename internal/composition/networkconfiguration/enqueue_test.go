@@ -29,7 +29,9 @@ func TestChanged(t *testing.T) {
 		out := Network("net", prefix, 0, o...)
 		return &out
 	}
-	ofChildren, ofMachines, ofNetworks := changed(sameKeaReservation), changed(sameNetworkConfiguration), changed(sameNetworkNamespace)
+	ofChildren := changed(sameKeaReservation)
+	ofMachines := changed(sameNetworkConfiguration)
+	ofNetworks := changed(sameNetworkNamespace)
 
 	cases := map[string]struct {
 		reason        string

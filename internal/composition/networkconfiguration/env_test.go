@@ -107,7 +107,8 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	o.Families, o.Networks = connection.NewFamilies(), network.NewWatch(mgr)
+	o.Families = connection.NewFamilies()
+	o.Networks = network.NewWatch(mgr)
 	o.Reservations = &lifecycle.Controller{Kind: keareservation.V4, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V4)}
 	o.Reservations6 = &lifecycle.Controller{Kind: keareservation.V6, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V6)}
 	if err := Setup(mgr, g, o); err != nil {
@@ -207,7 +208,10 @@ func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 // prefix makes a network ready. Old CRDs prune the phase.
 func (fx *fixture) prefix(nn *vitistack.NetworkNamespace, prefix string) {
 	fx.Helper()
-	fx.change(nn, func() { nn.Status.IPv4Prefix, nn.Status.ProvisioningPhase = prefix, vitistack.ProvisioningPhaseReady })
+	fx.change(nn, func() {
+		nn.Status.IPv4Prefix = prefix
+		nn.Status.ProvisioningPhase = vitistack.ProvisioningPhaseReady
+	})
 }
 
 // machine creates a NetworkConfiguration with an interface for each address.

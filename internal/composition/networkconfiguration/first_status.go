@@ -34,7 +34,8 @@ func untilWorthReporting(plans []*familyPlan, now time.Time) time.Duration {
 func untilCreated(plans []*familyPlan, now time.Time) time.Duration {
 	rest := time.Duration(0)
 	for _, p := range plans {
-		s, at := p.situation, p.Assignment.Target
+		s := p.situation
+		at := p.Assignment.Target
 		if at == nil || p.err != nil || s.IPv6 != nil && s.IPv6.Subnet != expand.SubnetFound {
 			return 0
 		}

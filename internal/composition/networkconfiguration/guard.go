@@ -80,7 +80,10 @@ func (b *budget) admit(r types.UID, now time.Time) bool {
 // close rejects all removals until removalWindow has passed without another attempt. Further
 // removals most likely have the same cause, and would otherwise continue with a new budget every
 // minute.
-func (b *budget) close(now time.Time) { b.ends, b.limit = now.Add(removalWindow), 0 }
+func (b *budget) close(now time.Time) {
+	b.ends = now.Add(removalWindow)
+	b.limit = 0
+}
 
 // A guard limits mass removals of one kind, with one budget per provider configuration. It is safe
 // for concurrent use.

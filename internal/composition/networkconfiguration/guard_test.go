@@ -91,7 +91,8 @@ func TestGuard(t *testing.T) {
 	}
 	for name, steps := range cases {
 		t.Run(name, func(t *testing.T) {
-			g, now := newGuard(10), Epoch
+			g := newGuard(10)
+			now := Epoch
 			count := func(connection.Ref) int { return 60 }
 			for _, s := range steps {
 				now = now.Add(s.after)

@@ -99,7 +99,8 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 			s := &expand.Situation{Machine: vm, Networks: tc.networks}
 			if tc.reserved {
 				child := Reservation(vm, At("10.0.0.0/24"), MAC1, WithAddress)
-				s.Named, s.Owned = Named(child), []expand.Child{child}
+				s.Named = Named(child)
+				s.Owned = []expand.Child{child}
 			}
 			st := statusOf(planned(s, nil), "", Epoch)
 			got := want{phase: st.Phase, message: st.Message}

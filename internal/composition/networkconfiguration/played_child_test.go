@@ -150,7 +150,8 @@ func (fx *fixture) reserved(name, mac, address, prefix string) vitistack.Network
 	out.IPv4Addresses = []string{address}
 	out.DHCPReserved = true
 	if fx.allocation {
-		out.IPAllocated, out.AllocationMethod = true, vitistack.AllocationMethodDHCP
+		out.IPAllocated = true
+		out.AllocationMethod = vitistack.AllocationMethodDHCP
 	}
 	return out
 }
@@ -158,6 +159,8 @@ func (fx *fixture) reserved(name, mac, address, prefix string) vitistack.Network
 // pending returns the interface status of a device without a reservation.
 func (fx *fixture) pending(name, mac, prefix string) vitistack.NetworkConfigurationInterface {
 	out := vitistack.NetworkConfigurationInterface{}
-	out.Name, out.MacAddress, out.IPv4Subnet = name, mac, prefix
+	out.Name = name
+	out.MacAddress = mac
+	out.IPv4Subnet = prefix
 	return out
 }

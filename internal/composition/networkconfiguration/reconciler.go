@@ -199,7 +199,8 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	var ipv4, ipv6 []*familyPlan
 	for _, p := range plans {
 		p.failed, p.err = r.applyPlan(ctx, nc, p.AttachmentPlan)
-		unconfirmed, err = cmp.Or(unconfirmed, p.unconfirmed), errors.Join(err, p.err)
+		unconfirmed = cmp.Or(unconfirmed, p.unconfirmed)
+		err = errors.Join(err, p.err)
 		// Conflicts are retried shortly and need no event.
 		events = append(events, eventsOf(p.situation, p.AttachmentPlan, p.unconfirmed, resource.Ignore(kerrors.IsConflict, p.err))...)
 		if p.situation.IPv6 == nil {

@@ -15,7 +15,8 @@ import (
 // the machine of the first fixture counts as older.
 func ordered(fx *fixture, prefix string) (older, younger *fixture) {
 	other := newFixture(fx.T, fx.kube)
-	other.allocation, other.writes = fx.allocation, fx.writes
+	other.allocation = fx.allocation
+	other.writes = fx.writes
 	fx.network("net", prefix)
 	other.network("net", prefix)
 	if other.namespace < fx.namespace {
@@ -63,7 +64,8 @@ func forgedOwner(fx *fixture) {
 	}
 	owner := expand.ControllerRef(running)
 	invented := expand.ControllerRef(running)
-	invented.Name, invented.UID = "invented", "00000000-0000-0000-0000-000000000001"
+	invented.Name = "invented"
+	invented.UID = "00000000-0000-0000-0000-000000000001"
 	for name, f := range map[string]*v1alpha1.KeaReservation{
 		"takes":      forge("takes", mac1, invented),
 		"blocks":     forge("blocks", mac2, invented),

@@ -17,13 +17,16 @@ func duplicate(fx *fixture) {
 	const mac = "02:00:00:00:0a:01"
 	fx.network("net", "10.10.0.0/24")
 	other := newFixture(fx.T, fx.kube)
-	other.allocation, other.writes = fx.allocation, fx.writes
+	other.allocation = fx.allocation
+	other.writes = fx.writes
 	other.network("net", "10.10.0.0/24")
 
 	// For machines created in the same second, the namespace name breaks the tie.
-	a, b := fx, other
+	a := fx
+	b := other
 	if other.namespace < fx.namespace {
-		a, b = other, fx
+		a = other
+		b = fx
 	}
 	first := a.machine("vm", []string{mac})
 	a.reserveAll(first, map[string]string{mac: "10.10.0.5"})

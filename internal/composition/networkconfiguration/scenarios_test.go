@@ -69,7 +69,8 @@ func happyPath(fx *fixture) {
 	created := nc.Status.Created
 
 	fx.change(first, func() {
-		first.Status.AtProvider.Gateway, first.Status.AtProvider.DNSServers = "10.1.0.1", []string{"10.0.0.2", "10.0.0.3"}
+		first.Status.AtProvider.Gateway = "10.1.0.1"
+		first.Status.AtProvider.DNSServers = []string{"10.0.0.2", "10.0.0.3"}
 	})
 	fx.reserve(first, "10.1.0.5")
 	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 2", "eth1")
@@ -80,7 +81,9 @@ func happyPath(fx *fixture) {
 		fx.reserved("eth0", "02:00:00:00:01:01", "10.1.0.5", "10.1.0.0/24"),
 		fx.reserved("eth1", "02-00-00-00-01-0A", "10.1.0.6", "10.1.0.0/24"),
 	}
-	want[0].Vlan, want[0].IPv4Gateway, want[0].DNS = "7", "10.1.0.1", []string{"10.0.0.2", "10.0.0.3"}
+	want[0].Vlan = "7"
+	want[0].IPv4Gateway = "10.1.0.1"
+	want[0].DNS = []string{"10.0.0.2", "10.0.0.3"}
 	fx.same("interfaces", want, nc.Status.NetworkInterfaces)
 	fx.same("created", created, nc.Status.Created)
 }

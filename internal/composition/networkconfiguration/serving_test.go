@@ -34,7 +34,8 @@ func TestServing(t *testing.T) {
 					t.Run(name, func(t *testing.T) {
 						t.Parallel()
 						fx := newFixture(t, kube)
-						fx.writes, fx.allocation = w, r.allocation
+						fx.writes = w
+						fx.allocation = r.allocation
 						scenario(fx)
 					})
 				}

@@ -113,7 +113,8 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	uses := gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)
 	s.need = gate.Need{CRDs: slices.Concat(vitistackCRDs(), []gate.CRD{ours}, uses.CRDs), Permissions: slices.Concat(toServe, uses.Permissions)}
 	g.AddWhileServed(gate.Part{Name: "NetworkConfigurations", Need: s.need, Run: s.run})
-	o.Reservations.Composer, o.Reservations6.Composer = s, s
+	o.Reservations.Composer = s
+	o.Reservations6.Composer = s
 	// The controller can run without toRelease and toDelete, but then leaves finalizers and
 	// KeaReservations behind. Report all missing permissions together, even while the
 	// KeaReservation CRD is missing.

@@ -69,9 +69,12 @@ func TestSharedMAC(t *testing.T) {
 					in := crds.NetworkConfigurationInterface{Name: tc.names[i], Vlan: tc.vlanFields[i], MacAddress: MAC1}
 					nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, in)
 					if i < tc.shown {
-						in.IPv4Addresses, in.IPv4Subnet = []string{"10.20.0.5"}, prefix4
-						in.IPv6Addresses, in.IPv6Subnet = []string{"2001:db8:20::5"}, prefix6
-						in.IPv4Gateway, in.DNS = "10.20.0.1", []string{"10.0.0.53"}
+						in.IPv4Addresses = []string{"10.20.0.5"}
+						in.IPv4Subnet = prefix4
+						in.IPv6Addresses = []string{"2001:db8:20::5"}
+						in.IPv6Subnet = prefix6
+						in.IPv4Gateway = "10.20.0.1"
+						in.DNS = []string{"10.0.0.53"}
 					}
 					nc.Status.NetworkInterfaces = append(nc.Status.NetworkInterfaces, vitistack.NetworkConfigurationInterface{NetworkConfigurationInterface: in})
 				}

@@ -14,7 +14,8 @@ import (
 
 // TestSkipLog checks that each cause is logged once, however many machines it affects.
 func TestSkipLog(t *testing.T) {
-	log, skipped := &logstest.Recorder{}, &skipLog{}
+	log := &logstest.Recorder{}
+	skipped := &skipLog{}
 	static := Network("net", "10.0.0.0/24", 0)
 	static.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"}
 	for i, provider := range []string{"example", " example", "other", "", "kea", "example"} {

@@ -54,14 +54,18 @@ func statusOf(plans []*familyPlan, unconfirmed string, now time.Time) vitistack.
 	// Consumers give up on a machine in phase Error, so use it only for mistakes that the user must
 	// correct.
 	case len(total.wrong) > 0:
-		out.Phase, out.Status = vitistack.PhaseError, vitistack.StatusFailed
+		out.Phase = vitistack.PhaseError
+		out.Status = vitistack.StatusFailed
 		condition.Reason = vitistack.ReasonError
 	case len(total.waiting) > 0:
-		out.Phase, out.Status = vitistack.PhaseReconciling, vitistack.StatusInProgress
+		out.Phase = vitistack.PhaseReconciling
+		out.Status = vitistack.StatusInProgress
 		condition.Reason = vitistack.ReasonReconciling
 	default:
-		out.Phase, out.Status = vitistack.PhaseReady, vitistack.StatusSuccess
-		condition.Status, condition.Reason = metav1.ConditionTrue, vitistack.ReasonConfigured
+		out.Phase = vitistack.PhaseReady
+		out.Status = vitistack.StatusSuccess
+		condition.Status = metav1.ConditionTrue
+		condition.Reason = vitistack.ReasonConfigured
 	}
 	problems := slices.Concat(total.wrong, total.waiting, total.notes)
 	if unconfirmed != "" {

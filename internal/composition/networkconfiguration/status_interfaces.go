@@ -34,9 +34,11 @@ func setInterfaces(all []vitistack.NetworkConfigurationInterface, s *expand.Situ
 // keepInterfaces is setInterfaces for a network that Kea does not serve. It keeps what another
 // provider has reported, and returns a note for each interface.
 func keepInterfaces(all []vitistack.NetworkConfigurationInterface, s *expand.Situation) (notes []string) {
-	a, before := s.Attachment(), expand.LastReported(s.Machine)
+	a := s.Attachment()
+	before := expand.LastReported(s.Machine)
 	for _, d := range a.Devices {
-		in, out := &s.Machine.Spec.NetworkInterfaces[d.Index], &all[d.Index]
+		in := &s.Machine.Spec.NetworkInterfaces[d.Index]
+		out := &all[d.Index]
 		last := expand.LastReportedFor(s.Machine, d)
 		if last == nil && !d.LeftOut {
 			last = before[d.MAC] // The interface may have been renamed.
@@ -44,7 +46,9 @@ func keepInterfaces(all []vitistack.NetworkConfigurationInterface, s *expand.Sit
 		if last != nil {
 			*out = *last
 		}
-		out.Name, out.MacAddress, out.Vlan = in.Name, in.MacAddress, in.Vlan
+		out.Name = in.Name
+		out.MacAddress = in.MacAddress
+		out.Vlan = in.Vlan
 		notes = append(notes, fmt.Sprintf("%s gets no reservation, because Kea does not serve NetworkNamespace %s", interfaceName(s.Machine, d.Index), a.Network.Name))
 	}
 	return notes
@@ -82,8 +86,12 @@ func oldPrefix(subnet string, before *vitistack.NetworkConfigurationInterface) s
 // interfaceStatus returns the status of an interface. before is the last reported status of the same device.
 func interfaceStatus(in *crds.NetworkConfigurationInterface, r deviceReport, prefix string, before *vitistack.NetworkConfigurationInterface) vitistack.NetworkConfigurationInterface {
 	out := vitistack.NetworkConfigurationInterface{}
-	out.Name, out.MacAddress, out.Vlan = in.Name, in.MacAddress, in.Vlan
-	out.IPv4Subnet, out.IPv4Gateway, out.DNS = prefix, r.gateway, r.nameservers
+	out.Name = in.Name
+	out.MacAddress = in.MacAddress
+	out.Vlan = in.Vlan
+	out.IPv4Subnet = prefix
+	out.IPv4Gateway = r.gateway
+	out.DNS = r.nameservers
 
 	address := cmp.Or(r.lease, r.reserved)
 	switch {
@@ -92,15 +100,20 @@ func interfaceStatus(in *crds.NetworkConfigurationInterface, r deviceReport, pre
 	case !r.keep || before == nil:
 	case len(before.IPv4Addresses) > 0 && !expand.IsInside(before.IPv4Addresses[0], prefix):
 		// The device is not known to have joined its new network yet.
-		out.IPv4Addresses, out.IPv4Subnet, out.IPv4Gateway, out.DNS = before.IPv4Addresses, before.IPv4Subnet, before.IPv4Gateway, before.DNS
+		out.IPv4Addresses = before.IPv4Addresses
+		out.IPv4Subnet = before.IPv4Subnet
+		out.IPv4Gateway = before.IPv4Gateway
+		out.DNS = before.DNS
 	case len(before.IPv4Addresses) > 0 || before.IPv4Subnet == prefix:
-		out.IPv4Addresses, out.IPv4Gateway = before.IPv4Addresses, cmp.Or(out.IPv4Gateway, before.IPv4Gateway)
+		out.IPv4Addresses = before.IPv4Addresses
+		out.IPv4Gateway = cmp.Or(out.IPv4Gateway, before.IPv4Gateway)
 		if len(out.DNS) == 0 {
 			out.DNS = before.DNS
 		}
 	}
 	if address != "" && address == r.reserved {
-		out.DHCPReserved, out.IPAllocated = true, true
+		out.DHCPReserved = true
+		out.IPAllocated = true
 		out.AllocationMethod = vitistack.AllocationMethodDHCP
 	}
 	// Fall back to the values in the spec if Kea has none.

@@ -21,7 +21,8 @@ import (
 // pure. While reservations are being created, it keeps the last reported values to save a status
 // write. It returns when to compute the status again, or 0.
 func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, now time.Time) time.Duration {
-	nc, after := plans[0].situation.Machine, untilCreated(plans, now)
+	nc := plans[0].situation.Machine
+	after := untilCreated(plans, now)
 	// After a restart of the provider, the last report is more accurate than "unknown".
 	last := meta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionIPv6Reserved)
 	isStarting := last != nil && last.Reason == vitistack.ReasonIPv6SubnetNotFound && slices.ContainsFunc(plans, func(p *familyPlan) bool {
@@ -44,7 +45,9 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 	}
 	if after == 0 && !isStarting {
 		c := ipv6Condition(plans)
-		c.Type, c.ObservedGeneration, c.LastTransitionTime = vitistack.ConditionIPv6Reserved, nc.Generation, metav1.NewTime(now).Rfc3339Copy()
+		c.Type = vitistack.ConditionIPv6Reserved
+		c.ObservedGeneration = nc.Generation
+		c.LastTransitionTime = metav1.NewTime(now).Rfc3339Copy()
 		meta.SetStatusCondition(&status.Conditions, c)
 	}
 	return after
@@ -73,7 +76,8 @@ func setIPv6(in *vitistack.NetworkConfigurationInterface, r *deviceReport, at *e
 
 func keepIPv6(in, before *vitistack.NetworkConfigurationInterface) {
 	if before != nil {
-		in.IPv6Addresses, in.IPv6Subnet = before.IPv6Addresses, before.IPv6Subnet
+		in.IPv6Addresses = before.IPv6Addresses
+		in.IPv6Subnet = before.IPv6Subnet
 	}
 }
 
@@ -85,7 +89,8 @@ func ipv6Condition(plans []*familyPlan) metav1.Condition {
 		if c := serverCondition(p); c != nil {
 			return *c
 		}
-		a, reports := p.Assignment, deviceReports(p)
+		a := p.Assignment
+		reports := deviceReports(p)
 		a.Guess = "" // The Ready condition reports it.
 		total.add(kea.DHCPv6, p.situation.Machine, a, reports)
 		reason = cmp.Or(reason, waitingReason(reports))
@@ -102,7 +107,8 @@ func ipv6Condition(plans []*familyPlan) metav1.Condition {
 // serverCondition returns the condition IPv6Reserved if the state of kea-dhcp6 keeps an attachment
 // from getting KeaReservation6s, and nil otherwise.
 func serverCondition(p *familyPlan) *metav1.Condition {
-	s, at := p.situation, p.Assignment.Target
+	s := p.situation
+	at := p.Assignment.Target
 	if at == nil || slices.ContainsFunc(s.Owned, func(r expand.Child) bool { return expand.InTarget(r, at) }) {
 		return nil
 	}

@@ -71,13 +71,15 @@ func TestIPv6Status(t *testing.T) {
 		"Moving":          {prefix: "2001:db8:2::/64", subnet: expand.SubnetMissing, child: child("", WithAddress), condition: "False SubnetNotFound", addresses: []string{reserved}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			nc, nn := vm.DeepCopy(), Network("net", "10.0.0.0/24", 0, DualStack(prefix))
+			nc := vm.DeepCopy()
+			nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix))
 			if tc.prefix != "" {
 				nn.Status.IPv6Prefix = tc.prefix
 			}
 			if tc.shown != "" {
 				before := Reported()
-				before.IPv6Addresses, before.IPv6Subnet = []string{tc.shown}, prefix
+				before.IPv6Addresses = []string{tc.shown}
+				before.IPv6Subnet = prefix
 				WithStatus(before)(nc)
 			}
 			ipv4 := &expand.Situation{Machine: nc, Networks: []vitistack.NetworkNamespace{nn}, Owned: []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, WithAddress)}}
@@ -93,7 +95,8 @@ func TestIPv6Status(t *testing.T) {
 
 			var condition, message string
 			if c := meta.FindStatusCondition(status.Conditions, vitistack.ConditionIPv6Reserved); c != nil {
-				condition, message = string(c.Status)+" "+c.Reason, c.Message
+				condition = string(c.Status) + " " + c.Reason
+				message = c.Message
 			}
 			if condition != tc.condition || !strings.Contains(message, tc.message) || (after > 0) != (condition == "") {
 				t.Errorf("IPv6Reserved is %q with %q, postponed by %s; want %q with %q", condition, message, after, tc.condition, tc.message)

@@ -19,7 +19,8 @@ import (
 )
 
 func routed(in *vitistack.NetworkConfigurationInterface) {
-	in.IPv4Gateway, in.DNS = "10.0.0.1", []string{"10.0.0.2"}
+	in.IPv4Gateway = "10.0.0.1"
+	in.DNS = []string{"10.0.0.2"}
 }
 
 func inSubnet(prefix string) InterfaceOption {
@@ -35,7 +36,8 @@ func TestStatusOfOneDevice(t *testing.T) {
 	networks := []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}
 	here := At("10.0.0.0/24")
 	gives := func(r *v1alpha1.KeaReservation) {
-		r.Status.AtProvider.Gateway, r.Status.AtProvider.DNSServers = "10.0.0.1", []string{"10.0.0.2"}
+		r.Status.AtProvider.Gateway = "10.0.0.1"
+		r.Status.AtProvider.DNSServers = []string{"10.0.0.2"}
 	}
 	unsynced := func(r *v1alpha1.KeaReservation) {
 		r.SetConditions(xpv2.Creating(), xpv2.ReconcileError(errors.New("dial tcp: connection refused")))
@@ -59,7 +61,8 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"UserWroteGateway": {
 			reason: "The spec's gateway and DNS servers are reported if Kea provides none",
 			nc: []MachineOption{func(nc *vitistack.NetworkConfiguration) {
-				nc.Spec.NetworkInterfaces[0].IPv4Gateway, nc.Spec.NetworkInterfaces[0].DNS = "10.0.0.1", []string{"10.0.0.2"}
+				nc.Spec.NetworkInterfaces[0].IPv4Gateway = "10.0.0.1"
+				nc.Spec.NetworkInterfaces[0].DNS = []string{"10.0.0.2"}
 			}},
 			child: []ReservationOption{WithAddress},
 			want:  want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
@@ -267,7 +270,8 @@ func TestStatusOfOneDevice(t *testing.T) {
 			s := &expand.Situation{Machine: vm, Networks: tc.networks}
 			if !tc.none {
 				child := Reservation(vm, here, MAC1, tc.child...)
-				s.Named, s.Owned = Named(child), []expand.Child{child}
+				s.Named = Named(child)
+				s.Owned = []expand.Child{child}
 			}
 			got := statusOf(planned(s, tc.failed), "", Epoch)
 			if diff := cmp.Diff(tc.want, want{got.Phase, got.Message, got.NetworkInterfaces[0]}, cmp.AllowUnexported(want{})); diff != "" {

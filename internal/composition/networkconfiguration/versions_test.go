@@ -123,7 +123,8 @@ func (h *conversionWebhook) convert(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		u.SetAPIVersion(review.Request.DesiredAPIVersion)
-		o.Object, o.Raw = u, nil
+		o.Object = u
+		o.Raw = nil
 		review.Response.ConvertedObjects = append(review.Response.ConvertedObjects, o)
 	}
 	review.Request = nil

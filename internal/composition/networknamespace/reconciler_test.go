@@ -92,7 +92,8 @@ func TestCacheBehind(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r, kube := newLagging(t)
-				kube.answer, r.apiServer = tc.answer, existingNetworks{all: []*vitistack.NetworkNamespace{b, tc.next}}
+				kube.answer = tc.answer
+				r.apiServer = existingNetworks{all: []*vitistack.NetworkNamespace{b, tc.next}}
 				for _, nn := range []*vitistack.NetworkNamespace{b, tc.next} {
 					if err := r.networks.Add(nn); err != nil {
 						t.Fatal(err)
@@ -112,7 +113,8 @@ func TestCacheBehind(t *testing.T) {
 // newLagging returns a reconciler whose Kea has been read, and its client. It needs a synctest bubble.
 func newLagging(t *testing.T) (*reconciler, *lagging) {
 	t.Helper()
-	sets, informers := connection.NewSets(), testenv.Informers()
+	sets := connection.NewSets()
+	informers := testenv.Informers()
 	_, _, errOpen := sets.Open(t.Context(), connection.DefaultRef, servers.Config{
 		Storage: servers.StorageAuto, Interval: time.Minute, Cluster: "c1",
 		Servers: []servers.ServerConfig{{Name: "kea1", Kea: keatest.NewOffline(t, keatest.Options{}).ClientConfig()}},

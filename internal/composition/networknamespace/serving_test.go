@@ -131,7 +131,8 @@ func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *ke
 	k := keatest.New(fx, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(5, "10.0.0.0/24")}})
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.name}}
 	pc.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: k.URL}}
-	pc.Spec.Timeout, pc.Spec.SnapshotInterval = metav1.Duration{Duration: time.Minute}, metav1.Duration{Duration: time.Hour}
+	pc.Spec.Timeout = metav1.Duration{Duration: time.Minute}
+	pc.Spec.SnapshotInterval = metav1.Duration{Duration: time.Hour}
 	for _, c := range change {
 		c(&pc.Spec)
 	}
@@ -282,7 +283,8 @@ func moved(fx *fixture) {
 
 // shared: of two NetworkNamespaces for one network the older one has the KeaSubnet, and the other one after it.
 func shared(fx *fixture) {
-	first, second := fx.network("first", ""), fx.network("second", "")
+	first := fx.network("first", "")
+	second := fx.network("second", "")
 	fx.prefix(first, "10.1.0.0/24")
 	fx.prefix(second, "10.1.0.0/24")
 	fx.open()
@@ -323,7 +325,8 @@ func refused(fx *fixture) {
 
 // denied: of two NetworkNamespaces for one network the first one may not have the subnet, so that the second one gets it, too.
 func denied(fx *fixture) {
-	first, second := fx.network("first", ""), fx.network("second", "")
+	first := fx.network("first", "")
+	second := fx.network("second", "")
 	fx.prefix(first, "10.1.0.0/24")
 	fx.prefix(second, "10.1.0.0/24")
 	fx.open()

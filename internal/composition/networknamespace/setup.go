@@ -69,7 +69,8 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		return err
 	}
 	s := &starter{Options: o, mgr: mgr, unread: newUnread(o.Sets), events: network.NewRecorder(vitistack.NetworkNamespaceKind, recorder, o.Logger)}
-	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), expand.SubnetKind(family).Info().CRD
+	networks := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...)
+	subnets := expand.SubnetKind(family).Info().CRD
 	networks.Remedy = "" // The controller of NetworkConfigurations reports it.
 	subnets.Created = true
 	g.AddWhileServed(gate.Part{
@@ -113,7 +114,8 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		readsGateways: family == kea.DHCPv4 && networks.HidesProvisioning,
 		unread:        s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerNames[family]),
 	}
-	changed, configured := handler.EnqueueRequestsFromMapFunc(r.concerned), handler.EnqueueRequestsFromMapFunc(r.usersOf)
+	changed := handler.EnqueueRequestsFromMapFunc(r.concerned)
+	configured := handler.EnqueueRequestsFromMapFunc(r.usersOf)
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
 	c, err := network.NewController(s.mgr, controllerNames[family], controller.Options{Reconciler: r, RateLimiter: s.RateLimiter},
 		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, changed),

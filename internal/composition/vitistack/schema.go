@@ -71,7 +71,9 @@ func property(s *extv1.JSONSchemaProps, name string) *extv1.JSONSchemaProps {
 func WithoutAllocation(in []NetworkConfigurationInterface) []NetworkConfigurationInterface {
 	out := slices.Clone(in)
 	for i := range out {
-		out[i].IPAllocated, out[i].AllocationMethod, out[i].AllocationExpiry = false, "", nil
+		out[i].IPAllocated = false
+		out[i].AllocationMethod = ""
+		out[i].AllocationExpiry = nil
 	}
 	return out
 }

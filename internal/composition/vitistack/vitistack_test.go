@@ -116,7 +116,9 @@ func TestSchemas(t *testing.T) {
 
 func TestWithoutAllocation(t *testing.T) {
 	in := make([]NetworkConfigurationInterface, 1)
-	in[0].Name, in[0].IPAllocated, in[0].AllocationMethod = "eth0", true, AllocationMethodDHCP
+	in[0].Name = "eth0"
+	in[0].IPAllocated = true
+	in[0].AllocationMethod = AllocationMethodDHCP
 	want := make([]NetworkConfigurationInterface, 1)
 	want[0].Name = "eth0"
 	if diff := cmp.Diff(want, WithoutAllocation(in)); diff != "" {

@@ -91,7 +91,8 @@ func (v *variables) settings() (Settings, error) {
 	c.URLs = v.serverURLs(primary, scheme)
 	if v.text("KEA_DHCP6_URL") != "" {
 		// KEA_PORT does not apply, because it is the port of kea-dhcp4.
-		c.DHCP6URLs, s.DHCP6Hosts = v.urls(scheme, 0, "KEA_DHCP6_SECONDARY_URLS", "KEA_DHCP6_URL"), v.hosts("KEA_DHCP6_HOSTS_")
+		c.DHCP6URLs = v.urls(scheme, 0, "KEA_DHCP6_SECONDARY_URLS", "KEA_DHCP6_URL")
+		s.DHCP6Hosts = v.hosts("KEA_DHCP6_HOSTS_")
 	} else {
 		v.ignore("KEA_DHCP6_URL is not set", dhcp6Variables...)
 	}
@@ -106,7 +107,8 @@ func (v *variables) settings() (Settings, error) {
 	s.Hosts = v.hosts("KEA_HOSTS_")
 	s.Hosts.DHCP4Only = v.boolean("KEA_HOSTS_DHCP4_ONLY")
 	s.Release = Release{Delay: v.releaseDelay(), ExpireLease: v.boolean("KEA_RELEASE_EXPIRE_LEASE")}
-	s.ClientClasses, s.Ignored = v.clientClasses(), v.ignored
+	s.ClientClasses = v.clientClasses()
+	s.Ignored = v.ignored
 	return s, v.err()
 }
 
@@ -121,7 +123,9 @@ var tlsVariables = []string{
 func (v *variables) readTLS(c *connection.Environment) {
 	settings := v1alpha1.TLS{InsecureSkipVerify: v.isTrue("KEA_TLS_INSECURE")}
 	if v.isTrue("KEA_TLS_ENABLED") {
-		c.CAFile, c.CertFile, c.KeyFile = v.text("KEA_TLS_CA_FILE"), v.text("KEA_TLS_CERT_FILE"), v.text("KEA_TLS_KEY_FILE")
+		c.CAFile = v.text("KEA_TLS_CA_FILE")
+		c.CertFile = v.text("KEA_TLS_CERT_FILE")
+		c.KeyFile = v.text("KEA_TLS_KEY_FILE")
 		settings.ServerName = v.text("KEA_TLS_SERVER_NAME")
 	} else {
 		v.ignore("KEA_TLS_ENABLED is not true", "KEA_TLS_CA_FILE", "KEA_TLS_CERT_FILE", "KEA_TLS_KEY_FILE", "KEA_TLS_SERVER_NAME")
@@ -156,14 +160,17 @@ func (v *variables) tlsSecret() types.NamespacedName {
 
 func (v *variables) readLogin(c *connection.Environment) {
 	// Spaces can be part of a login, so the values are not trimmed.
-	username, password := v.getenv("KEA_BASIC_AUTH_USERNAME"), v.getenv("KEA_BASIC_AUTH_PASSWORD")
+	username := v.getenv("KEA_BASIC_AUTH_USERNAME")
+	password := v.getenv("KEA_BASIC_AUTH_PASSWORD")
 	switch {
 	case c.CertFile != "" && !v.loginWithCertificate:
 		v.ignore("the client certificate in KEA_TLS_CERT_FILE replaces basic authentication", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD")
 	case strings.TrimSpace(username) == "":
 		v.ignore("KEA_BASIC_AUTH_USERNAME is not set", "KEA_BASIC_AUTH_PASSWORD")
 	default:
-		c.Username, c.Password, c.LoginWithCertificate = username, password, v.loginWithCertificate
+		c.Username = username
+		c.Password = password
+		c.LoginWithCertificate = v.loginWithCertificate
 	}
 }
 

@@ -53,7 +53,8 @@ func (v *variables) urls(scheme string, port int, list string, singles ...string
 	add := func(name, value string) {
 		u, err := completeURL(value, scheme, port, list)
 		if path, isSocket := kea.SocketPath(value); isSocket {
-			u, err = value, v.checkSocket(path)
+			u = value
+			err = v.checkSocket(path)
 		}
 		if err != nil {
 			v.fail("%s is invalid: %w", name, err)

@@ -37,12 +37,14 @@ func namedServers(urls []string) []v1alpha1.Server {
 // with the defaults that the API server would add.
 func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 	var spec v1alpha1.ClusterProviderConfigSpec
-	spec.Servers, spec.TLS = s.Servers(), s.Connection.TLS
+	spec.Servers = s.Servers()
+	spec.TLS = s.Connection.TLS
 	spec.Credentials.Source = xpv2.CredentialsSourceNone
 	if s.Connection.HasCredentials() {
 		spec.Credentials.Source = xpv2.CredentialsSourceEnvironment
 	}
-	spec.Timeout.Duration, spec.SnapshotInterval.Duration = cmp.Or(s.Timeout, kea.DefaultTimeout), defaultSnapshotInterval
+	spec.Timeout.Duration = cmp.Or(s.Timeout, kea.DefaultTimeout)
+	spec.SnapshotInterval.Duration = defaultSnapshotInterval
 	spec.Hosts = s.Hosts.withDefaults()
 	spec.Release = v1alpha1.Release{Delay: ptr.Deref(s.Release.Delay, metav1.Duration{}), ExpireLease: ptr.Deref(s.Release.ExpireLease, false)}
 	if servers := s.DHCP6Servers(); servers != nil {

@@ -48,7 +48,8 @@ func (v *variables) text(name string) string { return strings.TrimSpace(v.getenv
 func (v *variables) list(name string) []string {
 	out := []string{}
 	for item := range strings.SplitSeq(v.text(name), ",") {
-		if item = strings.TrimSpace(item); item != "" && !slices.Contains(out, item) {
+		item = strings.TrimSpace(item)
+		if item != "" && !slices.Contains(out, item) {
 			out = append(out, item)
 		}
 	}

@@ -23,7 +23,8 @@ import (
 func TestAdoptsFirst(t *testing.T) {
 	adopting := func(name string, created time.Time, change func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 		return wanted(func(mg *v1alpha1.KeaReservation) {
-			mg.Name, mg.CreationTimestamp.Time = name, created
+			mg.Name = name
+			mg.CreationTimestamp.Time = created
 			mg.Annotations = map[string]string{v1alpha1.AnnotationKeyAdopt: "true"}
 			change(mg)
 		})
@@ -44,7 +45,9 @@ func TestAdoptsFirst(t *testing.T) {
 		"OtherDevice": {reason: "A resource for another device does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }), want: true},
 		"OtherSubnet": {reason: "A resource in another subnet does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Subnet = "10.124.0.0/24" }), want: true},
 		"SameSubnetID": {reason: "An older resource that names the same subnet by ID takes precedence.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
-			mg.Spec.ForProvider.Subnet, mg.Spec.ForProvider.SubnetID, mg.Status.AtProvider.SubnetID = "", new(int64(1)), new(int64(1))
+			mg.Spec.ForProvider.Subnet = ""
+			mg.Spec.ForProvider.SubnetID = new(int64(1))
+			mg.Status.AtProvider.SubnetID = new(int64(1))
 		}), want: false},
 		"Observing":     {reason: "An observe-only resource does not block adoption.", rival: adopting("0", someTime, policies(xpv2.ManagementActionObserve)), want: true},
 		"NotAdopting":   {reason: "A resource without the adopt annotation does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations = nil }), want: true},

@@ -27,12 +27,17 @@ func TestPublishedByAnother(t *testing.T) {
 		"ObserveOnly": {change: policies("Observe")},
 		"SameDevice":  {change: func(r *resource) { r.Spec.ForProvider.HWAddress = mg.Spec.ForProvider.HWAddress }},
 		"OtherSubnet": {change: func(r *resource) { r.Status.AtProvider.Subnet = "10.123.0.0/25" }},
-		"OnlyInSpec":  {change: func(r *resource) { r.Spec.ForProvider.IPAddress, r.Status.AtProvider.IPAddress = ip50.String(), "" }},
+		"OnlyInSpec": {change: func(r *resource) {
+			r.Spec.ForProvider.IPAddress = ip50.String()
+			r.Status.AtProvider.IPAddress = ""
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			other := mg.DeepCopy()
-			other.Name, other.Spec.ForProvider.HWAddress = "other", "02:00:00:00:00:99"
-			other.Status.AtProvider.Subnet, other.Status.AtProvider.IPAddress = subnet.Prefix.String(), ip50.String()
+			other.Name = "other"
+			other.Spec.ForProvider.HWAddress = "02:00:00:00:00:99"
+			other.Status.AtProvider.Subnet = subnet.Prefix.String()
+			other.Status.AtProvider.IPAddress = ip50.String()
 			tc.change(other)
 			s := environmentOf(connection.NewSets(), cacheOf(t, mg, other))
 			scope := lifecycle.Scope{MayUse: func(lifecycle.Resource, netip.Prefix) bool { return !tc.denied }}

@@ -41,7 +41,8 @@ func (im *importer) check(h *host) {
 	mg := Parse(resource)
 	desired, err := specified(mg)
 	if owner, marked := ownership.OwnerOf(&r); marked {
-		desired.Resource, desired.Grant.FormerClusters = owner.Resource, []string{owner.Cluster}
+		desired.Resource = owner.Resource
+		desired.Grant.FormerClusters = []string{owner.Cluster}
 	}
 	var o apply.Observation
 	if err == nil {

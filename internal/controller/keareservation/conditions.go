@@ -23,7 +23,8 @@ func setWarnings(mg *Reservation, o apply.Observation) {
 	var reasons []xpv2.ConditionReason
 	var messages []string
 	add := func(reason xpv2.ConditionReason, message string) {
-		reasons, messages = append(reasons, reason), append(messages, message)
+		reasons = append(reasons, reason)
+		messages = append(messages, message)
 	}
 	if reservesRouter(mg, o) {
 		add(v1alpha1.ReasonRouterAddress, fmt.Sprintf(

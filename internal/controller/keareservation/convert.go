@@ -51,10 +51,14 @@ func Parse(r lifecycle.Resource) *Reservation {
 	var addresses []string
 	switch r := r.(type) {
 	case *v1alpha1.KeaReservation:
-		out.Family, out.settings, out.Status = kea.DHCPv4, r.Spec.ForProvider, statusOf4(&r.Status.AtProvider)
+		out.Family = kea.DHCPv4
+		out.settings = r.Spec.ForProvider
+		out.Status = statusOf4(&r.Status.AtProvider)
 		addresses = listOf(r.Spec.ForProvider.IPAddress)
 	case *v1alpha1.KeaReservation6:
-		out.Family, out.settings, out.Status = kea.DHCPv6, settingsOf6(&r.Spec.ForProvider), statusOf6(&r.Status.AtProvider)
+		out.Family = kea.DHCPv6
+		out.settings = settingsOf6(&r.Spec.ForProvider)
+		out.Status = statusOf6(&r.Status.AtProvider)
 		addresses = r.Spec.ForProvider.IPAddresses
 	}
 	out.Device, out.deviceErr = parseDevice(&out.settings)
@@ -71,7 +75,8 @@ func Parse(r lifecycle.Resource) *Reservation {
 
 // SetAddresses replaces the addresses in the spec.
 func (r *Reservation) SetAddresses(addresses []netip.Addr) {
-	r.Addresses, r.addressErr = addresses, nil
+	r.Addresses = addresses
+	r.addressErr = nil
 	switch api := r.Resource.(type) {
 	case *v1alpha1.KeaReservation:
 		api.Spec.ForProvider.IPAddress = firstText(addresses)

@@ -21,7 +21,8 @@ func desiredOf(mg *Reservation) (decide.Desired, error) {
 	if err != nil {
 		return decide.Desired{}, err
 	}
-	desired.Adopt, desired.Past = lifecycle.Adopts(mg), mg.Past().Past
+	desired.Adopt = lifecycle.Adopts(mg)
+	desired.Past = mg.Past().Past
 	if desired.Subnet.Prefix.IsValid() {
 		// The last subnet-id and the address identify the network when it has become wider or narrower.
 		desired.Subnet.ID = convert.SubnetID(mg.Status.SubnetID)

@@ -47,7 +47,11 @@ func TestDesiredClasses(t *testing.T) {
 func TestDesiredOf(t *testing.T) {
 	mg := wanted(func(mg *v1alpha1.KeaReservation) {
 		p := &mg.Spec.ForProvider
-		p.HWAddress, p.Hostname, p.NextServer, p.ServerHostname, p.BootFileName = "00-02-12-34-56-78", new("a"), new("0.0.0.0"), new("boot"), new("a.pxe")
+		p.HWAddress = "00-02-12-34-56-78"
+		p.Hostname = new("a")
+		p.NextServer = new("0.0.0.0")
+		p.ServerHostname = new("boot")
+		p.BootFileName = new("a.pxe")
 		p.ClientClasses = []string{"b", "a"}
 		p.OptionData = []v1alpha1.OptionData{{
 			Name: "routers", Code: new(int32(3)), Space: "dhcp4", Data: "10.123.0.1",

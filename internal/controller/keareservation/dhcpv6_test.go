@@ -30,7 +30,8 @@ func reserved6(n int) (o apply.Observation) {
 	for a := ip("2001:db8::1"); len(addresses) < n; a = a.Next() {
 		addresses = append(addresses, a)
 	}
-	o.State, o.Addresses = decide.Reserved, addresses
+	o.State = decide.Reserved
+	o.Addresses = addresses
 	o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved}}
 	o.Observed = &kea.Reservation{Identifier: kea.HWAddress(apiMAC)}
 	o.Observed.SetAddresses(addresses...)
@@ -76,7 +77,8 @@ func TestTwoReservedLeases(t *testing.T) {
 	for i, a := range o.Addresses {
 		o.Leases = append(o.Leases, decide.ServerLease{Lease: kea.Lease{IPAddress: a, DUID: "00:01:02", IAID: uint32(i)}})
 	}
-	o.Lease, o.LeasesKnown = &o.Leases[1].Lease, true
+	o.Lease = &o.Leases[1].Lease
+	o.LeasesKnown = true
 	if got := leaseConfirmed(o); got.Reason != v1alpha1.ReasonLeaseMatches {
 		t.Errorf("got %s: %s", got.Reason, got.Message)
 	}

@@ -36,7 +36,8 @@ func (s environment) with(topic mirror.Topic) []*Reservation {
 
 // Connect implements lifecycle.Kind.
 func (k *kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) (lifecycle.ExternalClient, error) {
-	c, mg := environment{env, k}, Parse(r)
+	c := environment{env, k}
+	mg := Parse(r)
 	past := mg.Past()
 	if meta.WasDeleted(mg) && !past.MayExist && !c.inherits(mg) {
 		return lifecycle.NothingToDelete(), nil
@@ -63,7 +64,8 @@ func (s environment) desiredAmongOthers(mg *Reservation, scope lifecycle.Scope) 
 		return desired, err
 	}
 	desired.Grant.Inherits = s.inherited(mg, scope.Servers, desired)
-	desired.Others.HasHeir, desired.Others.NamesDevice = s.hasHeir(connection.RefOf(mg.Resource), scope.Servers), s.isNamed
+	desired.Others.HasHeir = s.hasHeir(connection.RefOf(mg.Resource), scope.Servers)
+	desired.Others.NamesDevice = s.isNamed
 	desired.Others.Exists = s.resourceExists
 	desired.Others.PublishedBy = s.publishedByAnother(mg, scope)
 	if desired.Allocation != nil {
@@ -179,7 +181,8 @@ func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
 // tells Refresh that a missing reservation is added next. Server errors are hidden from a resource
 // whose rights are not known yet.
 func (e *external) read(ctx context.Context, adds bool) (apply.Observation, error) {
-	grant, subnet := e.desired.Grant, e.desired.Subnet
+	grant := e.desired.Grant
+	subnet := e.desired.Subnet
 	if grant.Denies(subnet) {
 		return apply.Observation{Observation: decide.Observe(nil, e.desired, ownership.Owner{})}, nil
 	}

@@ -71,7 +71,8 @@ func observeAndUpdate(t *testing.T, e *external, mg *v1alpha1.KeaReservation) {
 // TestAdoptionEvent checks that there is one event whenever deleting the resource would delete a
 // hand-made reservation.
 func TestAdoptionEvent(t *testing.T) {
-	all, adopted := policies(xpv2.ManagementActionAll), eventLog{"AdoptedExternalResource"}
+	all := policies(xpv2.ManagementActionAll)
+	adopted := eventLog{"AdoptedExternalResource"}
 	for name, tc := range map[string]struct {
 		change  func(*v1alpha1.KeaReservation)
 		options []kea.OptionData

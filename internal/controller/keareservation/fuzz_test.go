@@ -22,7 +22,8 @@ func FuzzDesired(f *testing.F) {
 	f.Add("::/0", int64(4294967295), "x", "::1", ",", "x")
 	f.Fuzz(func(t *testing.T, subnet string, id int64, hw, address, abandon, external string) {
 		mg := &v1alpha1.KeaReservation{}
-		mg.Namespace, mg.Name = "ns", "vm01"
+		mg.Namespace = "ns"
+		mg.Name = "vm01"
 		mg.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: subnet, HWAddress: hw, IPAddress: address}
 		if id != 0 {
 			mg.Spec.ForProvider.SubnetID = &id

@@ -148,8 +148,10 @@ func (im *importer) importReservation(h *host) error {
 	var userContexts []map[string]any
 	var keys []imports.Key
 	for _, c := range h.copies {
-		byPrefix, byID := kea.SubnetRef{Prefix: c.server.Prefixes[c.SubnetID]}, kea.SubnetRef{ID: c.SubnetID}
-		userContexts, keys = append(userContexts, c.UserContext()), append(keys, imports.Key{Subnet: byPrefix, Device: h.device}, imports.Key{Subnet: byID, Device: h.device})
+		byPrefix := kea.SubnetRef{Prefix: c.server.Prefixes[c.SubnetID]}
+		byID := kea.SubnetRef{ID: c.SubnetID}
+		userContexts = append(userContexts, c.UserContext())
+		keys = append(keys, imports.Key{Subnet: byPrefix, Device: h.device}, imports.Key{Subnet: byID, Device: h.device})
 	}
 	owner, err := im.OwnerOf(v1alpha1.KeaReservationKind, userContexts, keys...)
 	if err != nil {

@@ -141,7 +141,8 @@ func (im *importer) noteSideEffects(leases []*activeLease) {
 	noted := map[imports.Note]bool{}
 	caution := func(applies bool, subject, reason string) {
 		if n := (imports.Note{Kind: imports.Caution, Subject: subject, Reason: reason}); applies && !noted[n] {
-			noted[n], im.Notes = true, append(im.Notes, n)
+			noted[n] = true
+			im.Notes = append(im.Notes, n)
 		}
 	}
 	const changes = "a reservation moves a machine from the class UNKNOWN to KNOWN, which can change its options and boot file: check that before you apply the reservations for leases"

@@ -47,7 +47,11 @@ func TestInherits(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				first := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name, mg.DeletionTimestamp = "first", now; tc.before(mg) })
+				first := wanted(func(mg *v1alpha1.KeaReservation) {
+					mg.Name = "first"
+					mg.DeletionTimestamp = now
+					tc.before(mg)
+				})
 				other := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "other"; tc.after(mg) })
 				k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.123.0.0/24"), keatest.Subnet(2, "10.124.0.0/24")}})
 				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:12:34:56:78"), IPAddress: ip("10.123.0.50"), UserContext: map[string]any{
@@ -78,7 +82,10 @@ func TestInherits(t *testing.T) {
 }
 
 func bySubnetID(id int64) func(*v1alpha1.KeaReservation) {
-	return func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Subnet, mg.Spec.ForProvider.SubnetID = "", &id }
+	return func(mg *v1alpha1.KeaReservation) {
+		mg.Spec.ForProvider.Subnet = ""
+		mg.Spec.ForProvider.SubnetID = &id
+	}
 }
 
 // TestHandOver checks that a deleted resource creates the reservation that its successor inherits,
@@ -88,7 +95,8 @@ func TestHandOver(t *testing.T) {
 		first := wanted(address("10.123.0.50"))
 		first.DeletionTimestamp = new(metav1.Now())
 		successor := wanted(func(mg *v1alpha1.KeaReservation) {
-			mg.Name, mg.Finalizers = "successor", []string{managed.FinalizerName}
+			mg.Name = "successor"
+			mg.Finalizers = []string{managed.FinalizerName}
 		})
 		k := keatest.NewOffline(t, keatest.Options{})
 		sets, set := setOf(t, k)

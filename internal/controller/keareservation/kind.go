@@ -69,7 +69,8 @@ func (*kind) Subnet(r lifecycle.Resource) (kea.SubnetRef, error) {
 // SetExternalName implements lifecycle.Kind. The external name is the device's identifier in its canonical
 // form. Another external name is an error.
 func (*kind) SetExternalName(r lifecycle.Resource) error {
-	mg, name := Parse(r), meta.GetExternalName(r)
+	mg := Parse(r)
+	name := meta.GetExternalName(r)
 	if mg.deviceErr != nil {
 		return mg.deviceErr
 	}

@@ -40,7 +40,8 @@ func TestTopicsOf(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := &v1alpha1.KeaReservation{}
-			mg.Spec.ForProvider, mg.Status.AtProvider = tc.p, tc.status
+			mg.Spec.ForProvider = tc.p
+			mg.Status.AtProvider = tc.status
 			mg.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Reason: tc.ready})
 			if diff := cmp.Diff(tc.want, V4.Topics(mg)); diff != "" {
 				t.Errorf("%s\nTopicsOf(...): -want, +got:\n%s", tc.reason, diff)

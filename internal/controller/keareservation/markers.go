@@ -80,7 +80,8 @@ func (*kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 
 // PlanDeletion implements lifecycle.Kind.
 func (*kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
-	now, delay := time.Now(), set.Release().Delay
+	now := time.Now()
+	delay := set.Release().Delay
 	for _, m := range objects {
 		for _, c := range set.Mirror.Copies(m.Store.Server, m.Device) {
 			if c.Store.Place != m.Store.Place || c.Host.SubnetID != m.SubnetID {

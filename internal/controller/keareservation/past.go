@@ -47,10 +47,12 @@ type Past struct {
 // Past derives the past of a resource. No other code draws conclusions from a stored reason. The finalizer is
 // no evidence, because the resources of a NetworkConfiguration are created with it.
 func (r *Reservation) Past() Past {
-	status, ready := &r.Status, lifecycle.ObservedReady(r)
+	status := &r.Status
+	ready := lifecycle.ObservedReady(r)
 	reason, _ := decide.EvidenceOf(string(ready.Reason))
 	out := Past{Obstacle: reason.Obstacle, Service: reason.Service, Current: ready.ObservedGeneration == r.GetGeneration()}
-	out.Published, out.LostOptions = status.Addresses, status.LostOptions
+	out.Published = status.Addresses
+	out.LostOptions = status.LostOptions
 
 	var upToDate, differs, conflicts bool
 	for _, s := range status.Servers {
@@ -66,7 +68,8 @@ func (r *Reservation) Past() Past {
 		}
 	}
 
-	published, manages := len(status.Addresses) > 0, !lifecycle.ObserveOnly(r)
+	published := len(status.Addresses) > 0
+	manages := !lifecycle.ObserveOnly(r)
 	out.Existed = published || status.HWAddress != "" || status.Identifier != nil
 	// An observer is Ready although no server is up to date, because the reservation lacks its marker.
 	mayHaveOnlyObserved := differs && !upToDate && lifecycle.SpecChanged(r.Resource)
@@ -88,7 +91,8 @@ func (r *Reservation) Past() Past {
 
 	// The composition controller sets external-create-pending together with the expected address, before any
 	// write. A resource from a backup has both annotations too, but its address is long established.
-	pending, restored := !meta.GetExternalCreatePending(r).IsZero(), lifecycle.IsRestored(r)
+	pending := !meta.GetExternalCreatePending(r).IsZero()
+	restored := lifecycle.IsRestored(r)
 	expected := r.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress]
 	awaitsFirstWrite := expected != "" && !restored && reason.PrecedesWrite && !out.Existed
 	out.ExpectsAddress = awaitsFirstWrite && len(r.Addresses) == 1 && firstText(r.Addresses) == expected

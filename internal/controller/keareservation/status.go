@@ -49,7 +49,10 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	last := &mg.Status
 	if o.State == decide.NotAllowed {
 		if mg.Past().Existed {
-			out.SubnetID, out.Subnet, out.HWAddress, out.Identifier = last.SubnetID, last.Subnet, last.HWAddress, last.Identifier
+			out.SubnetID = last.SubnetID
+			out.Subnet = last.Subnet
+			out.HWAddress = last.HWAddress
+			out.Identifier = last.Identifier
 			out.Addresses = last.Addresses
 		}
 		return out
@@ -70,7 +73,9 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	case o.Observed == nil && awaitsRestore(mg, o), wasReloaded(mg, o):
 		found := out
 		out = *last
-		out.SubnetID, out.Subnet, out.Servers = found.SubnetID, found.Subnet, nil
+		out.SubnetID = found.SubnetID
+		out.Subnet = found.Subnet
+		out.Servers = nil
 		if mg.Past().Accepted != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}

@@ -77,7 +77,11 @@ func TestSetStatus(t *testing.T) {
 			reason: "LeaseConfirmed is True if the device has leased the reserved address.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip50), servers(decide.Reserved)
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Lease = lease(ip50)
+				o.Servers = servers(decide.Reserved)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""},
@@ -88,7 +92,11 @@ func TestSetStatus(t *testing.T) {
 			reason: "A device that has another address is reported, and the reservation is ready all the same.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(decide.Reserved)
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Lease = lease(ip51)
+				o.Servers = servers(decide.Reserved)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
@@ -100,8 +108,13 @@ func TestSetStatus(t *testing.T) {
 			reason: "A reservation that Kea ignores is not ready though every server holds it, and the device is not promised its address.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.IgnoredByKea, func(o *apply.Observation) {
-				o.Message, o.Ignored = "Kea ignores the reservation: x", "Kea ignores the reservation: x"
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(decide.IgnoredByKea)
+				o.Message = "Kea ignores the reservation: x"
+				o.Ignored = "Kea ignores the reservation: x"
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Lease = lease(ip51)
+				o.Servers = servers(decide.IgnoredByKea)
 			}),
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
@@ -113,9 +126,15 @@ func TestSetStatus(t *testing.T) {
 			reason: "Two leases under two client-ids are named with the remedy, though one of them is the reserved address.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
-				os, firmware := lease(ip51), lease(ip50)
-				os.ClientID, firmware.ClientID = "01:02", "ff:01"
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, os, servers(decide.Reserved)
+				os := lease(ip51)
+				firmware := lease(ip50)
+				os.ClientID = "01:02"
+				firmware.ClientID = "ff:01"
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Lease = os
+				o.Servers = servers(decide.Reserved)
 				o.Leases = []decide.ServerLease{{Lease: *os, Server: "kea1"}, {Lease: *firmware, Server: "kea1"}}
 			}),
 			want: want{
@@ -131,7 +150,10 @@ func TestSetStatus(t *testing.T) {
 			reason: "If another device has leased the reserved address, the message names that device.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(decide.Reserved)
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Servers = servers(decide.Reserved)
 				o.Occupant = lease(ip50)
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
@@ -145,7 +167,11 @@ func TestSetStatus(t *testing.T) {
 			reason: "The message does not promise the reserved address while another device has leased it.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Lease = true, observed(ip50), true, servers(decide.Reserved), lease(ip51)
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Servers = servers(decide.Reserved)
+				o.Lease = lease(ip51)
 				o.Occupant = lease(ip50)
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
@@ -159,7 +185,10 @@ func TestSetStatus(t *testing.T) {
 			reason: "A declined address is reported as AddressDeclined.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(decide.Reserved)
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Servers = servers(decide.Reserved)
 				o.Occupant = lease(ip50)
 				o.Occupant.State = kea.LeaseStateDeclined
 			}),
@@ -173,7 +202,8 @@ func TestSetStatus(t *testing.T) {
 			reason: "A device without a lease makes the resource wait, not fail.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.AwaitingLease, func(o *apply.Observation) {
-				o.LeasesKnown, o.Servers = true, servers(decide.AwaitingLease)
+				o.LeasesKnown = true
+				o.Servers = servers(decide.AwaitingLease)
 			}),
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonAwaitingLease, decide.InfoOf(decide.AwaitingLease).Remedy},
@@ -185,7 +215,9 @@ func TestSetStatus(t *testing.T) {
 			reason: "A reservation that is only observed is ready as it is, whoever owns it.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
 			o: seen(decide.OwnedByAnother, func(o *apply.Observation) {
-				o.Observed, o.LeasesKnown, o.Servers = observed(ip50), true, servers(decide.OwnedByAnother)
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Servers = servers(decide.OwnedByAnother)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
@@ -196,7 +228,11 @@ func TestSetStatus(t *testing.T) {
 			reason: "An observe-only resource is Ready, and the message reports how Kea differs from the spec.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
 			o: seen(decide.Pending, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Differences = true, observed(ip50), true, servers(decide.Pending), hostname
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Servers = servers(decide.Pending)
+				o.Differences = hostname
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
@@ -208,7 +244,11 @@ func TestSetStatus(t *testing.T) {
 			reason: "A reservation that Kea ignores is not ready, though it is only observed.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
 			o: seen(decide.Pending, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Ignored = true, observed(ip50), true, servers(decide.Pending), "Kea ignores the reservation: x"
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.LeasesKnown = true
+				o.Servers = servers(decide.Pending)
+				o.Ignored = "Kea ignores the reservation: x"
 			}),
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
@@ -231,7 +271,10 @@ func TestSetStatus(t *testing.T) {
 			mg:     wanted(policies("*")),
 			o: seen(decide.Pending, func(o *apply.Observation) {
 				o.Subnet.ID = 1
-				o.Exists, o.Observed, o.Servers, o.Differences = true, observed(ip50), servers(decide.Pending), hostname
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.Servers = servers(decide.Pending)
+				o.Differences = hostname
 				o.Steps = []decide.Step{{Action: decide.Update}}
 			}),
 			want: want{
@@ -262,7 +305,8 @@ func TestSetStatus(t *testing.T) {
 // TestAtProvider: the status has each field of what Kea holds, as Kea returns it.
 func TestAtProvider(t *testing.T) {
 	o := seen(decide.Reserved, func(o *apply.Observation) {
-		o.Subnet, o.Exists = kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix("10.123.0.0/24")}, true
+		o.Subnet = kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix("10.123.0.0/24")}
+		o.Exists = true
 		o.Observed = &kea.Reservation{
 			SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, Hostname: "a", NextServer: "10.0.0.9", ServerHostname: "boot", BootFileName: "caf\xe9", ClientClasses: []string{"b", "a"},
 			OptionData: []kea.OptionData{{
@@ -303,7 +347,9 @@ func TestFirstSubnetID(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(policies("*"))
 			setStatus(Parse(mg), seen(decide.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.Servers = true, observed(ip50), tc.servers
+				o.Exists = true
+				o.Observed = observed(ip50)
+				o.Servers = tc.servers
 			}), someTime, afterWrite)
 			if diff := cmp.Diff(tc.want, mg.Status.AtProvider.SubnetID); diff != "" {
 				t.Errorf("\n%s\natProvider.subnetId, -want, +got:\n%s", tc.reason, diff)
@@ -380,7 +426,11 @@ func TestExists(t *testing.T) {
 	type want struct{ Exists, UpToDate bool }
 	steps := []decide.Step{{}}
 	absent := seen(decide.Pending, func(o *apply.Observation) { o.Steps = steps })
-	drifted := seen(decide.Pending, func(o *apply.Observation) { o.Steps, o.Exists, o.Observed = steps, true, observed(ip50) })
+	drifted := seen(decide.Pending, func(o *apply.Observation) {
+		o.Steps = steps
+		o.Exists = true
+		o.Observed = observed(ip50)
+	})
 	nothing := func(*apply.Observation) {}
 	cases := map[string]struct {
 		reason string
@@ -455,7 +505,8 @@ func TestStatusKeepsLastGood(t *testing.T) {
 	for state, want := range map[decide.State]string{decide.Refused: ip50.String(), decide.Reserved: ip50.String()} {
 		mg := wanted(policies("*"))
 		setStatus(Parse(mg), seen(state, func(o *apply.Observation) {
-			o.Observed, o.Servers = observed(ip50), []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
+			o.Observed = observed(ip50)
+			o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
 		}), someTime, beforeWrite)
 		for range 2 {
 			setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
@@ -471,7 +522,8 @@ func TestStatusKeepsUnmanagedFields(t *testing.T) {
 	mg := wanted(policies("*"))
 	mg.Generation = 1
 	setStatus(Parse(mg), seen(decide.Reserved, func(o *apply.Observation) {
-		o.Observed, o.Servers = observed(ip50), []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved, Exists: true}}
+		o.Observed = observed(ip50)
+		o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved, Exists: true}}
 		o.Observed.BootFileName = "hand-made.0"
 	}), someTime, beforeWrite)
 	for range 2 {

@@ -25,7 +25,8 @@ func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Pro
 		}
 	}
 	err := eachSubnet(ctx, from, func(prefix netip.Prefix, views []decide.View) {
-		subject, bare := "subnet "+prefix.String(), decide.Desired{Prefix: prefix, ObserveOnly: true}
+		subject := "subnet " + prefix.String()
+		bare := decide.Desired{Prefix: prefix, ObserveOnly: true}
 		views = withSubnet(views)
 		for _, w := range decide.Decide(views, bare, ownership.Owner{}).Warnings {
 			// A reservation keeps Kea from leasing the address of a router.

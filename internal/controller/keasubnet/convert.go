@@ -62,9 +62,12 @@ func poolRange(text string) (out kea.Pool, ok bool) {
 // another cluster.
 func SubnetStatus(s kea.SubnetConfig) Status {
 	var out Status
-	out.SubnetID, out.Subnet, out.OptionData = new(int64(s.ID)), s.Prefix.Masked().String(), convert.Each(s.OptionData, convert.ObservedOption)
+	out.SubnetID = new(int64(s.ID))
+	out.Subnet = s.Prefix.Masked().String()
+	out.OptionData = convert.Each(s.OptionData, convert.ObservedOption)
 	pools := s.Pools
-	s.Pools, s.UserContext = nil, ownership.WithMarkOf(s.UserContext, nil)
+	s.Pools = nil
+	s.UserContext = ownership.WithMarkOf(s.UserContext, nil)
 	members := s.Members()
 	for _, f := range subnetFields(&Spec{}, &out) {
 		if hasField(s.Prefix, f.name) {

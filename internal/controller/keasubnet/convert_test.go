@@ -177,8 +177,10 @@ func TestSubnetFromStatus(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			tc.observed.ID, tc.observed.Prefix = 3, netip.MustParsePrefix("10.64.3.0/24")
-			tc.want.ID, tc.want.Prefix = tc.observed.ID, tc.observed.Prefix
+			tc.observed.ID = 3
+			tc.observed.Prefix = netip.MustParsePrefix("10.64.3.0/24")
+			tc.want.ID = tc.observed.ID
+			tc.want.Prefix = tc.observed.Prefix
 			got := keasubnet.SubnetFromStatus(viaJSON[keasubnet.Status](t, keasubnet.SubnetStatus(tc.observed)))
 			if diff := cmp.Diff(tc.want, got, addresses); diff != "" {
 				t.Errorf("%s\n-want +got:\n%s", tc.reason, diff)
@@ -257,7 +259,8 @@ func startKea(t *testing.T, o testenv.KeaOptions) server {
 // write writes the planned configuration and reads it back.
 func (s server) write(t *testing.T, spec v1alpha1.KeaSubnetParameters, observed *kea.SubnetConfig, last kea.SubnetConfig) kea.SubnetConfig {
 	t.Helper()
-	want, write := plan(t, spec, observed, last).Servers[0].Want, s.AddSubnet
+	want := plan(t, spec, observed, last).Servers[0].Want
+	write := s.AddSubnet
 	if observed != nil {
 		write = s.UpdateSubnet
 	}

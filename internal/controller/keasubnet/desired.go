@@ -41,7 +41,8 @@ func noteSettingsInKea(mg lifecycle.Resource, p decide.Plan) {
 
 // prefixOf parses spec.forProvider.subnet and clears its host bits.
 func prefixOf(mg lifecycle.Resource) (netip.Prefix, error) {
-	text, family := *PrefixField(mg), familyOf(mg)
+	text := *PrefixField(mg)
+	family := familyOf(mg)
 	prefix, err := netip.ParsePrefix(text)
 	if err != nil || !family.Has(prefix.Addr()) {
 		example := [...]string{kea.DHCPv4: "10.64.3.0/24", kea.DHCPv6: "2001:db8:66::/64"}[family]

@@ -37,7 +37,8 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	if err != nil {
 		return nil, err
 	}
-	desired.Grant, desired.Abandon = scope.Grant, lifecycle.Abandoned(mg)
+	desired.Grant = scope.Grant
+	desired.Abandon = lifecycle.Abandoned(mg)
 	desired.Adopt, desired.Protected = rivals.Adoption()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)

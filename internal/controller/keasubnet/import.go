@@ -92,7 +92,8 @@ func readView(ctx context.Context, s *imports.Server, networks map[string]kea.Sh
 		return v, fmt.Errorf("cannot read %s from server %s: %w", prefix, s.Name, err)
 	}
 	config = decide.Reopened(config)
-	v.Config, v.ReservedOutsideClassPools = &config, s.Set().Mirror.ReservedOutsideClassPools(s.Name, own.ID)
+	v.Config = &config
+	v.ReservedOutsideClassPools = s.Set().Mirror.ReservedOutsideClassPools(s.Name, own.ID)
 	if _, cached := networks[own.SharedNetwork]; cached || own.SharedNetwork == "" {
 		return v, nil
 	}
@@ -232,7 +233,8 @@ func commonNetwork(views []decide.View, bare decide.Desired) (name string, agree
 // those that are inherited. The provider keeps an omitted setting as it is on each server.
 func commonConfig(views []decide.View, inherited []string) (kea.SubnetConfig, []imports.Omission) {
 	first := views[0].Config
-	common, differing := comparableMembers(*first), map[string]bool{}
+	common := comparableMembers(*first)
+	differing := map[string]bool{}
 	options := slices.Clone(first.OptionData)
 	for _, v := range views[1:] {
 		members := comparableMembers(*v.Config)
@@ -260,13 +262,16 @@ func commonConfig(views []decide.View, inherited []string) (kea.SubnetConfig, []
 		}
 	}
 	config, _ := common.Subnet() // The members come from a configuration that was decoded.
-	config.ID, config.Prefix = first.ID, first.Prefix
+	config.ID = first.ID
+	config.Prefix = first.Prefix
 	config.OptionData = slices.DeleteFunc(options, func(o kea.OptionData) bool { return differing[kea.OptionName(o)] })
 	return config, omitted
 }
 
 // comparableMembers returns the members that commonConfig compares as a whole.
 func comparableMembers(c kea.SubnetConfig) kea.Members {
-	c.ID, c.Prefix, c.OptionData = 0, netip.Prefix{}, nil
+	c.ID = 0
+	c.Prefix = netip.Prefix{}
+	c.OptionData = nil
 	return c.Members()
 }

@@ -28,7 +28,8 @@ func ImportSubnet(s kea.SubnetConfig, network string, inherited []string, defini
 	validate func(forProvider any) error,
 ) (Spec, []imports.Omission, error) {
 	b := &subnetBuilder{}
-	b.Required.Subnet, b.Required.SubnetID = s.Prefix.Masked().String(), new(int64(s.ID))
+	b.Required.Subnet = s.Prefix.Masked().String()
+	b.Required.SubnetID = new(int64(s.ID))
 	members := s.Members()
 	for _, name := range inherited {
 		delete(members, name)
@@ -62,7 +63,8 @@ func addMembers(b *subnetBuilder, prefix netip.Prefix, members kea.Members) {
 			if members[bound] == nil || bytes.Equal(members[bound], value) {
 				continue
 			}
-			if part[bound] = members[bound]; !hasField(prefix, bound) {
+			part[bound] = members[bound]
+			if !hasField(prefix, bound) {
 				problem = "setting it would reset " + bound + ", which has no field"
 			}
 		}

@@ -63,7 +63,8 @@ func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resour
 func (k *kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 	if subnet, _ := k.Subnet(r); subnet.Prefix != m.Subnet.Prefix {
 		status := statusOf(r)
-		status.SubnetID, status.Subnet = new(int64(m.SubnetID)), m.Subnet.Prefix.String()
+		status.SubnetID = new(int64(m.SubnetID))
+		status.Subnet = m.Subnet.Prefix.String()
 		storeStatus(r, status)
 	}
 }

@@ -33,7 +33,9 @@ func TestLostWithTheProvider(t *testing.T) {
 		OptionData: []kea.OptionData{{Name: "routers", Code: 3, Space: "dhcp4", Data: "10.64.3.1", CSVFormat: new(true)}},
 	}
 	mg := &v1alpha1.KeaSubnet{}
-	mg.Namespace, mg.Name, mg.Spec.ForProvider.Subnet = "web", "web", prefix.String()
+	mg.Namespace = "web"
+	mg.Name = "web"
+	mg.Spec.ForProvider.Subnet = prefix.String()
 	setStatus(mg, decide.Plan{State: decide.Served, ID: 7, Observed: &observed, SharedNetwork: "floor-1"}, false)
 	setStatus(mg, decide.Plan{State: decide.Pending, ID: 7, Observed: new(decide.Closed(observed, me))}, false)
 	desired, err := desiredOf(mg)

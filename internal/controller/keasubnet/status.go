@@ -35,7 +35,8 @@ func atProvider(last Status, p decide.Plan) Status {
 	out := last
 	if p.Observed != nil && p.State != decide.OwnedByAnother && p.State != decide.IDsDiffer {
 		out = SubnetStatus(decide.Reopened(*p.Observed))
-		out.InheritedFields, out.Marked = p.Inherited, p.Marked
+		out.InheritedFields = p.Inherited
+		out.Marked = p.Marked
 		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {
 			out.OverlappingSubnets = append(out.OverlappingSubnets, prefix.String())
 		}
@@ -44,7 +45,8 @@ func atProvider(last Status, p decide.Plan) Status {
 			out.SharedNetworkName = p.SharedNetwork
 		}
 	}
-	out.LostOptions, out.Servers = p.LostOptions, nil
+	out.LostOptions = p.LostOptions
+	out.Servers = nil
 	for _, s := range p.Servers {
 		out.Servers = append(out.Servers, v1alpha1.SubnetServerObservation{
 			Name: s.Name, State: v1alpha1.SubnetServerState(s.State), Message: kea.Printable(s.Message, kea.MaxMessage),
@@ -96,7 +98,8 @@ func persisted(saved bool) xpv2.Condition {
 	if saved {
 		return c
 	}
-	c.Status, c.Reason = corev1.ConditionFalse, v1alpha1.ReasonOnlyInMemory
+	c.Status = corev1.ConditionFalse
+	c.Reason = v1alpha1.ReasonOnlyInMemory
 	return c.WithMessage("the subnet or its latest change may be only in Kea's memory; the provider restores it after Kea restarts")
 }
 

@@ -47,7 +47,8 @@ func (f certificateFiles) Start(ctx context.Context, q workqueue.TypedRateLimiti
 		for i := range list.Items {
 			q.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&list.Items[i])})
 		}
-		previous, previousErr = current, err
+		previous = current
+		previousErr = err
 	}, filePollInterval)
 	return nil
 }

@@ -120,7 +120,8 @@ func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc conf
 // undoCommand returns a shell command that recreates a deleted provider configuration. The server
 // set keeps running if the command completes within closeDelay.
 func undoCommand(ref connection.Ref) string {
-	object, file := gate.ClusterProviderConfigs.GroupResource().String()+" "+ref.Name, ref.Name+".yaml"
+	object := gate.ClusterProviderConfigs.GroupResource().String() + " " + ref.Name
+	file := ref.Name + ".yaml"
 	if ref.Namespace != "" {
 		object = fmt.Sprintf("%s %s --namespace=%s", gate.ProviderConfigs.GroupResource(), ref.Name, ref.Namespace)
 	}
@@ -131,9 +132,13 @@ func undoCommand(ref connection.Ref) string {
 // inUseMessage describes the remaining users, with counts where known, and gives the command that
 // lists them.
 func inUseMessage(ref connection.Ref, by []users.KindCount) string {
-	who, kinds, verb, where := make([]string, len(by)), make([]string, len(by)), "use", "--all-namespaces"
+	who := make([]string, len(by))
+	kinds := make([]string, len(by))
+	verb := "use"
+	where := "--all-namespaces"
 	for i, k := range by {
-		who[i], kinds[i] = k.Kind+"s", strings.ToLower(k.Kind)+"s"
+		who[i] = k.Kind + "s"
+		kinds[i] = strings.ToLower(k.Kind) + "s"
 		switch {
 		case k.N == 1:
 			who[i] = "1 " + k.Kind

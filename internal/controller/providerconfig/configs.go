@@ -65,7 +65,8 @@ func newConfigs(c client.Client, k kind) configs {
 // read returns the requested provider configuration, or nil if it does not exist. It returns a
 // Conflict error if the cache does not yet contain the provider's last write.
 func (c configs) read(ctx context.Context, req ctrl.Request) (connection.Ref, config, error) {
-	ref, pc := connection.Ref{Kind: c.kind.name, Namespace: req.Namespace, Name: req.Name}, c.kind.newConfig()
+	ref := connection.Ref{Kind: c.kind.name, Namespace: req.Namespace, Name: req.Name}
+	pc := c.kind.newConfig()
 	err := c.written.Get(ctx, c, req.NamespacedName, pc)
 	switch {
 	case kerrors.IsNotFound(err):

@@ -82,7 +82,8 @@ func statusGoesBack(t *testing.T, answer error) {
 		if !kerrors.IsConflict(err) {
 			t.Errorf("patchStatus(...) of what may have been replaced: %v, want a conflict", err)
 		}
-		answer, behindUntil = nil, time.Time{}
+		answer = nil
+		behindUntil = time.Time{}
 		err = report(0)
 	}
 	if err != nil {

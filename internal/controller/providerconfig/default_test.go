@@ -74,7 +74,8 @@ func TestDefaultConfig(t *testing.T) {
 			}
 			if tc.stored != nil {
 				pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: *tc.stored.DeepCopy()}
-				pc.Name, pc.Spec.Servers = "default", []v1alpha1.Server{{Name: "kea1", URL: storedURL}}
+				pc.Name = "default"
+				pc.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: storedURL}}
 				if err := kube.Create(t.Context(), pc); err != nil {
 					t.Fatal(err)
 				}
@@ -95,7 +96,8 @@ func TestDefaultConfig(t *testing.T) {
 					t.Fatalf("got the error %v, want a conflict: %t", err, tc.outdated)
 				}
 			}
-			got, gotURL := &v1alpha1.ClusterProviderConfig{}, ""
+			got := &v1alpha1.ClusterProviderConfig{}
+			gotURL := ""
 			if err := kube.Get(t.Context(), key, got); err == nil {
 				gotURL = got.Spec.Servers[0].URL
 			} else if !kerrors.IsNotFound(err) {
@@ -122,7 +124,8 @@ func TestDefaultConfig(t *testing.T) {
 		if err == nil {
 			_, err = r.Reconcile(t.Context(), request)
 		}
-		if *pc = (v1alpha1.ClusterProviderConfig{}); err == nil {
+		*pc = (v1alpha1.ClusterProviderConfig{})
+		if err == nil {
 			err = kube.Get(t.Context(), request.NamespacedName, pc)
 		}
 		if err != nil {

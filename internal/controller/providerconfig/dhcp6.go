@@ -38,10 +38,12 @@ func dhcp6Status(pc config) *v1alpha1.DHCP6Status {
 
 // setDHCP6Status stores the status of the kea-dhcp6 servers in its own conditions and fields.
 func setDHCP6Status(pc config, st status) {
-	st.ready.Type, st.healthy.Type = v1alpha1.TypeDHCP6Ready, v1alpha1.TypeDHCP6Healthy
+	st.ready.Type = v1alpha1.TypeDHCP6Ready
+	st.healthy.Type = v1alpha1.TypeDHCP6Healthy
 	pc.SetConditions(st.ready.WithObservedGeneration(pc.GetGeneration()), st.healthy.WithObservedGeneration(pc.GetGeneration()))
 	out := dhcp6Status(pc)
-	out.Servers, out.Serving = st.servers, st.serving
+	out.Servers = st.servers
+	out.Serving = st.serving
 }
 
 // clearDHCP6Status removes the DHCPv6 status of a provider configuration without spec.dhcp6. If
@@ -75,7 +77,8 @@ func explainSameURLs(family kea.Family, spec *v1alpha1.ProviderConfigSpec, statu
 	if spec.DHCP6 == nil {
 		return
 	}
-	own, other := spec.Servers, spec.DHCP6.Servers
+	own := spec.Servers
+	other := spec.DHCP6.Servers
 	if family == kea.DHCPv6 {
 		own, other = other, own
 	}

@@ -46,12 +46,14 @@ func TestDHCP6Reconciler(t *testing.T) {
 			pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", Generation: 1}}
 			pc.Spec.ProviderConfigSpec = *specOf("ns")
 			pc.Spec.DHCP6 = tc.dhcp6
-			writes, kinds := 0, &servedKinds{}
+			writes := 0
+			kinds := &servedKinds{}
 			r := newReconciler(t, pc, interceptor.Funcs{SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
 				writes++
 				return c.SubResource(sub).Patch(ctx, o, p, opts...)
 			}})
-			r.sets, r.kinds = connection.NewFamilies().DHCP6, kinds
+			r.sets = connection.NewFamilies().DHCP6
+			r.kinds = kinds
 			r.usage.Register(keareservation.V6)
 			for range 3 {
 				if res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)}); err != nil || !res.IsZero() {

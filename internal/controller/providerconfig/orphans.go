@@ -109,9 +109,11 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		return *stored
 	}
 	before := pc.DeepCopyObject().(config)
-	storedDevices, storedSubnets := &pc.GetStatus().Orphans, &pc.GetStatus().OrphanSubnets
+	storedDevices := &pc.GetStatus().Orphans
+	storedSubnets := &pc.GetStatus().OrphanSubnets
 	if family == kea.DHCPv6 {
-		storedDevices, storedSubnets = &dhcp6Status(pc).Orphans, &dhcp6Status(pc).OrphanSubnets
+		storedDevices = &dhcp6Status(pc).Orphans
+		storedSubnets = &dhcp6Status(pc).OrphanSubnets
 	}
 	r.sets.SetOrphans(ref, update(storedDevices, devices, true))
 	r.sets.SetOrphanSubnets(ref, update(storedSubnets, countObjects(found.Subnets), hasSubnets && found.SubnetsErr == nil))
@@ -185,14 +187,16 @@ func (out *Orphans) add(ctx context.Context, ref connection.Ref, set *servers.Se
 			out.Held = append(out.Held, o)
 		case o.IsSubnet():
 			content := set.Mirror.Content(o.Store.Server, o.SubnetID, now)
-			o.Reservations, o.Leases = len(content.Hosts), len(content.Leases)
+			o.Reservations = len(content.Hosts)
+			o.Leases = len(content.Leases)
 			out.Subnets = append(out.Subnets, o)
 		default:
 			out.Reservations = append(out.Reservations, o)
 		}
 	}
 	if isOptional(k) {
-		out.SubnetsErr, err = errors.Join(out.SubnetsErr, err), nil
+		out.SubnetsErr = errors.Join(out.SubnetsErr, err)
+		err = nil
 	}
 	return err
 }

@@ -184,7 +184,8 @@ func TestHeldReservationsAreCounted(t *testing.T) {
 			if err := errors.Join(err, r.configs.Get(t.Context(), client.ObjectKeyFromObject(pc), pc)); err != nil {
 				t.Fatal(err)
 			}
-			held, orphans := gauge(t, "provider_kea_held_reservations", "orphans"), orphansMetric(t, "orphans")
+			held := gauge(t, "provider_kea_held_reservations", "orphans")
+			orphans := orphansMetric(t, "orphans")
 			if held != want.held || orphans != want.orphans || pc.Status.Orphans != int64(want.orphans) || res.RequeueAfter != time.Minute {
 				t.Errorf("release in %s: %v held, %v orphans, status.orphans %d, next count in %s; want %+v and 1m",
 					remaining, held, orphans, pc.Status.Orphans, res.RequeueAfter, want)
@@ -240,12 +241,15 @@ func TestOrphanLister(t *testing.T) {
 		return s.URL
 	}
 	second := markedHost("uid")
-	second.Identifier, second.IPAddress = kea.HWAddress("00:02:12:34:56:7b"), netip.Addr{}
+	second.Identifier = kea.HWAddress("00:02:12:34:56:7b")
+	second.IPAddress = netip.Addr{}
 	odd := markedHost("uid")
-	odd.Identifier, odd.UserContext = kea.HWAddress("00:02:12:34:56:7c"), map[string]any{"crossplane": map[string]any{"cluster": "uid", "resource": "a/b/c"}}
+	odd.Identifier = kea.HWAddress("00:02:12:34:56:7c")
+	odd.UserContext = map[string]any{"crossplane": map[string]any{"cluster": "uid", "resource": "a/b/c"}}
 	foreign := markedHost("another")
 	foreign.Identifier = kea.HWAddress("00:02:12:34:56:7d")
-	full, pair := serverWith(markedHost("uid"), odd, foreign), serverWith(markedHost("uid"), second)
+	full := serverWith(markedHost("uid"), odd, foreign)
+	pair := serverWith(markedHost("uid"), second)
 	config := func(name string, urls ...string) *v1alpha1.ClusterProviderConfig {
 		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: name}}
 		pc.Spec.Credentials.Source = "None"

@@ -81,7 +81,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, nil
 	}
 	family := r.sets.Family()
-	spec, reported := connection.SpecOf(family, pc.GetSpec()), reportedServers(family, pc)
+	spec := connection.SpecOf(family, pc.GetSpec())
+	reported := reportedServers(family, pc)
 	if spec == nil {
 		r.closeDHCP6(ref) // usageReconciler updates the status, which depends on the users.
 		return ctrl.Result{}, nil
@@ -211,7 +212,8 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config, sp
 	}
 	r.network.Environment.AddCredentials(found, spec, ref.Namespace)
 	cfg, fingerprint := r.sets.Resolve(ref, pc.GetUID(), spec, found)
-	cfg.Cluster, cfg.Log = id, r.log.WithValues("providerConfig", ref.Path())
+	cfg.Cluster = id
+	cfg.Log = r.log.WithValues("providerConfig", ref.Path())
 	r.network.Apply(ref, &cfg)
 	a := attempt{reason: v1alpha1.ReasonInvalid, servers: cfg.Servers, forbidden: forbidden}
 	var departed []servers.Departure

@@ -45,7 +45,8 @@ func TestBadInputRests(t *testing.T) {
 		"NoDatabase": {
 			reason: "Kea has no database.", want: v1alpha1.ReasonNoHostDatabase,
 			spoil: func(p *v1alpha1.ProviderConfigSpec) {
-				p.Credentials, p.Hosts.Storage = noCredentials, v1alpha1.HostStorageDatabase
+				p.Credentials = noCredentials
+				p.Hosts.Storage = v1alpha1.HostStorageDatabase
 			},
 		},
 	}
@@ -116,7 +117,8 @@ func openOffline(ctx context.Context, t *testing.T, r *reconciler, pc *v1alpha1.
 		server.Fail(fault)
 	}
 	cfg, fingerprint := connection.Resolve(pc.GetSpec(), "", connection.Secrets{})
-	cfg.Cluster, cfg.Servers[0].Kea.Transport = "here", server
+	cfg.Cluster = "here"
+	cfg.Servers[0].Kea.Transport = server
 	set, _, err := r.sets.Open(ctx, ref, cfg, fingerprint)
 	if err != nil {
 		t.Fatal(err)

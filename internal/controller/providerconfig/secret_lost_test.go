@@ -68,7 +68,8 @@ func TestSecretLost(t *testing.T) {
 			t.Parallel()
 			server := keatest.New(t, keatest.Options{Username: "kea", Password: "s3cret"})
 			spec := specOf("ns")
-			spec.Servers[0].URL, spec.SnapshotInterval.Duration = server.URL, time.Hour
+			spec.Servers[0].URL = server.URL
+			spec.SnapshotInterval.Duration = time.Hour
 			own := ref
 			var pc config = &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *spec}}
 			if tc.tenant {
@@ -101,8 +102,10 @@ func TestSecretLost(t *testing.T) {
 					t.Fatal(err)
 				}
 				want := xpv2.Available().WithMessage(message)
-				if want.Reason = v1alpha1.ReasonProbeSucceeded; message != "" {
-					want.Status, want.Reason = corev1.ConditionFalse, v1alpha1.ReasonSecretUnusable
+				want.Reason = v1alpha1.ReasonProbeSucceeded
+				if message != "" {
+					want.Status = corev1.ConditionFalse
+					want.Reason = v1alpha1.ReasonSecretUnusable
 				}
 				if got := pc.GetCondition(xpv2.TypeReady); !got.Equal(want.WithObservedGeneration(pc.GetGeneration())) {
 					t.Errorf("%s\nReady is %s %s %q", tc.reason, got.Status, got.Reason, got.Message)
@@ -128,7 +131,8 @@ func TestSecretLost(t *testing.T) {
 			})
 			probes := server.Commands()["version-get"]
 
-			if answer = tc.answer; answer == nil {
+			answer = tc.answer
+			if answer == nil {
 				for _, o := range append([]client.Object{secret()}, tc.deleted...) {
 					if err := r.configs.Delete(ctx, o); err != nil {
 						t.Fatal(err)

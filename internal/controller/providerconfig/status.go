@@ -65,7 +65,8 @@ func statusOf(family kea.Family, statuses []servers.ServerStatus) status {
 		}
 		if p.usable && len(st.Problems) > 0 {
 			texts := strings.TrimSuffix(strings.Join(st.Problems, "; ")+"; "+p.message, "; ")
-			p.reason, p.message = v1alpha1.ReasonServersNotServing, kea.Printable(texts, kea.MaxMessage)
+			p.reason = v1alpha1.ReasonServersNotServing
+			p.message = kea.Printable(texts, kea.MaxMessage)
 		}
 		if p.message != "" {
 			forHealthy = append(forHealthy, p)
@@ -228,7 +229,8 @@ func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration,
 	found := false
 	for _, st := range statuses {
 		if isUsable(st) && (!found || st.Since.Before(first)) {
-			first, found = st.Since, true
+			first = st.Since
+			found = true
 		}
 	}
 	return max(0, first.Add(unprobedDelay).Sub(now)), found
@@ -329,7 +331,8 @@ func asReported(statuses []servers.ServerStatus, reported []v1alpha1.ServerStatu
 		served := r.State == v1alpha1.ServerUp
 		switch {
 		case st.State == "" && !served:
-			st.State, st.Since = servers.Down, r.Since.Time
+			st.State = servers.Down
+			st.Since = r.Since.Time
 		case st.State != "" && served == (st.State == servers.Up) && r.Since.Time.Before(st.Since):
 			st.Since = r.Since.Time
 		}
@@ -346,8 +349,12 @@ func keepLastKnown(servers []v1alpha1.ServerStatus, statuses []servers.ServerSta
 		if r == nil || !statuses[i].Initial || statuses[i].Version != "" {
 			continue
 		}
-		s.Version, s.Storage, s.HAState, s.HA = r.Version, r.Storage, r.HAState, r.HA
-		s.Reservations, s.LastRead = r.Reservations, r.LastRead
+		s.Version = r.Version
+		s.Storage = r.Storage
+		s.HAState = r.HAState
+		s.HA = r.HA
+		s.Reservations = r.Reservations
+		s.LastRead = r.LastRead
 	}
 }
 
@@ -366,7 +373,9 @@ func lastKnown(spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatu
 	var out []v1alpha1.ServerStatus
 	for _, s := range servers {
 		if slices.ContainsFunc(spec.Servers, func(c v1alpha1.Server) bool { return c.Name == s.Name }) {
-			s.Message, s.State, s.Since = "", "", nil
+			s.Message = ""
+			s.State = ""
+			s.Since = nil
 			out = append(out, s)
 		}
 	}

@@ -24,7 +24,10 @@ import (
 func TestProblems(t *testing.T) {
 	t.Parallel()
 	failing := func(err error) func(*servers.ServerStatus) {
-		return func(st *servers.ServerStatus) { st.State, st.Err = servers.Down, err }
+		return func(st *servers.ServerStatus) {
+			st.State = servers.Down
+			st.Err = err
+		}
 	}
 	cases := map[string]struct {
 		reason  string
@@ -72,7 +75,10 @@ func TestProblems(t *testing.T) {
 		"TheWorstFirst": {
 			reason: "A server error hides less severe problems.",
 			change: func(st *servers.ServerStatus) {
-				st.State, st.Err, st.SaveErr, st.MissingHooks = servers.Down, errors.New("bad"), errors.New("worse"), []string{"libdhcp_lease_cmds.so"}
+				st.State = servers.Down
+				st.Err = errors.New("bad")
+				st.SaveErr = errors.New("worse")
+				st.MissingHooks = []string{"libdhcp_lease_cmds.so"}
 			},
 			want: v1alpha1.ReasonUnexpectedAnswer, message: "bad",
 		},
@@ -115,7 +121,8 @@ func TestStatusOf(t *testing.T) {
 	unsaved := func(st *servers.ServerStatus) { st.SaveErr = errors.New("no") }
 	subnetless := func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }
 	const notSavedText = "cannot save changes to Kea's configuration file: no; to stop saving, set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea"
-	down, fine := &kea.UnreachableError{Reason: "down"}, server("kea1", servers.Up, nil)
+	down := &kea.UnreachableError{Reason: "down"}
+	fine := server("kea1", servers.Up, nil)
 	const downText = "cannot reach Kea: down"
 	type condition struct {
 		status  corev1.ConditionStatus
@@ -270,7 +277,8 @@ func TestAddProblem(t *testing.T) {
 // read changes all the time, and is left out.
 func TestServerStatus(t *testing.T) {
 	t.Parallel()
-	since, read := time.Date(2026, 1, 2, 3, 4, 5, 999, time.UTC), time.Date(2026, 1, 2, 3, 4, 0, 999, time.UTC)
+	since := time.Date(2026, 1, 2, 3, 4, 5, 999, time.UTC)
+	read := time.Date(2026, 1, 2, 3, 4, 0, 999, time.UTC)
 	got := statusOf(kea.DHCPv4, []servers.ServerStatus{{
 		Name: "kea1", State: servers.Up, Since: since, Version: "3.0.3", Storage: kea.TargetDatabase, HAState: "hot-standby", Warnings: []string{"a", "b"},
 		HA: []kea.HAStatus{

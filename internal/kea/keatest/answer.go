@@ -43,7 +43,8 @@ func empty(text string, arguments any) answer {
 // encode encodes a response as Kea does: inside an array, with each byte above 0x7f escaped as a
 // separate character. Unlike Kea it also escapes object keys, which decodes to the same result.
 func (a answer) encode() []byte {
-	a.Arguments, a.Text = characters(a.Arguments), charactersOf(a.Text)
+	a.Arguments = characters(a.Arguments)
+	a.Text = charactersOf(a.Text)
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)

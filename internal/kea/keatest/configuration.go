@@ -24,7 +24,8 @@ func (s *Server) configGet(json.RawMessage) answer {
 		identifiers = o.defaultIdentifiers()
 	}
 	if o.DHCPv6 {
-		if daemon["mac-sources"] = o.MACSources; o.MACSources == nil {
+		daemon["mac-sources"] = o.MACSources
+		if o.MACSources == nil {
 			daemon["mac-sources"] = []string{"any"}
 		}
 	}
@@ -97,7 +98,8 @@ func (s *Server) networkObjects() []object {
 func (s *Server) networkObject(name string) object {
 	network := s.options.levelObject(s.options.SharedNetworks[name])
 	maps.Copy(network, s.options.globalDefaults())
-	network[memberName], network[s.options.family().Name(memberSubnets)] = name, s.subnetObjects(name)
+	network[memberName] = name
+	network[s.options.family().Name(memberSubnets)] = s.subnetObjects(name)
 	return network
 }
 

@@ -61,7 +61,8 @@ func (s *Server) leaseGetByDUID(raw json.RawMessage) answer {
 // the addresses one by one. If an address is taken, it reports an error but keeps the host, which
 // cannot be found by that address or the later ones.
 func (s *Server) addToMemory6(r kea.Reservation) error {
-	h, addresses := host{Reservation: r}, r.Addresses()
+	h := host{Reservation: r}
+	addresses := r.Addresses()
 	taken := slices.IndexFunc(addresses, func(a netip.Addr) bool {
 		return slices.ContainsFunc(s.memory.find(func(o kea.Reservation) bool { return o.SubnetID == r.SubnetID }), func(o host) bool { return o.isFoundBy(a) })
 	})

@@ -145,7 +145,8 @@ func (o *Options) hostObject(h host) object {
 	if r.IPAddress.IsValid() {
 		out["ip-address"] = r.IPAddress
 	}
-	out["ip-addresses"], out[memberPrefixes] = append([]netip.Addr{}, r.Addresses()...), []string{}
+	out["ip-addresses"] = append([]netip.Addr{}, r.Addresses()...)
+	out[memberPrefixes] = []string{}
 	maps.DeleteFunc(out, func(name string, _ any) bool { return o.refusesMember(name) })
 	if len(r.UserContext) > 0 {
 		out["user-context"] = r.UserContext

@@ -218,7 +218,8 @@ func (s *Server) reload() {
 		s.loadSubnets()
 		return
 	}
-	s.subnets, s.networks = slices.Clone(s.written.subnets), maps.Clone(s.written.networks)
+	s.subnets = slices.Clone(s.written.subnets)
+	s.networks = maps.Clone(s.written.networks)
 }
 
 // Configure simulates editing the configuration file and reloading it. It cannot change Database,
@@ -237,7 +238,8 @@ func (s *Server) SetSubnets(subnets ...SubnetConfig) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.subnetsAt = newTime(s.options.Now())
-	s.options.Subnets, s.written = slices.Clone(subnets), nil
+	s.options.Subnets = slices.Clone(subnets)
+	s.written = nil
 	s.loadSubnets()
 	s.memory.remove(func(r kea.Reservation) bool { return r.SubnetID != 0 && s.subnetByID(r.SubnetID) == nil })
 }

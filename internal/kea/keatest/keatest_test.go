@@ -177,7 +177,8 @@ func TestRestartReloadAndSubnets(t *testing.T) {
 
 func TestSharedDatabase(t *testing.T) {
 	db := keatest.NewDatabase()
-	a, b := keatest.New(t, keatest.Options{Database: db}), keatest.New(t, keatest.Options{Database: db})
+	a := keatest.New(t, keatest.Options{Database: db})
+	b := keatest.New(t, keatest.Options{Database: db})
 	if err := client(t, a).AddReservation(t.Context(), kea.TargetDatabase, reservation()); err != nil {
 		t.Fatal(err)
 	}

@@ -43,7 +43,8 @@ func (s *Server) leaseAdd(raw json.RawMessage) answer {
 	if _, taken := s.leases[ip]; taken {
 		return answer{Result: resultConflict, Text: "IPv4 lease already exists."}
 	}
-	lifetime, begin := int64(defaultLifetime/time.Second), s.options.Now().Unix()
+	lifetime := int64(defaultLifetime / time.Second)
+	begin := s.options.Now().Unix()
 	if args.ValidLft != nil {
 		lifetime = *args.ValidLft
 	}
@@ -168,13 +169,16 @@ func (l lease) object() object {
 		o[kindClientID] = l.ClientID
 	}
 	if l.IPAddress.Is6() {
-		o[kindDUID], o["iaid"], o["type"] = cmp.Or(l.DUID, "00:00:00"), l.IAID, "IA_NA"
+		o[kindDUID] = cmp.Or(l.DUID, "00:00:00")
+		o["iaid"] = l.IAID
+		o["type"] = "IA_NA"
 		if l.HWAddress.IsZero() {
 			delete(o, kindHWAddress)
 		}
 	}
 	if l.prefixBits > 0 {
-		o["type"], o["prefix-len"] = "IA_PD", l.prefixBits
+		o["type"] = "IA_PD"
+		o["prefix-len"] = l.prefixBits
 	}
 	if l.unreadable {
 		o["state"] = "unreadable"

@@ -25,7 +25,8 @@ func (s *Server) networkAdd(raw json.RawMessage) answer {
 	if err := json.Unmarshal(raw, &args); err != nil || len(args.Networks) != 1 {
 		return failure("invalid number of shared networks specified")
 	}
-	name, members := args.Networks[0].Name, []kea.SubnetConfig{}
+	name := args.Networks[0].Name
+	members := []kea.SubnetConfig{}
 	for _, raw := range args.Networks[0].of(s.options.family()) {
 		n, err := s.options.parseSubnet(raw)
 		switch {

@@ -90,7 +90,8 @@ func TestOfflineHang(t *testing.T) {
 func TestLog(t *testing.T) {
 	k := keatest.NewOffline(t, keatest.Options{Database: keatest.NewDatabase(), Forbidden: []string{"config-write"}})
 	c := client(t, k)
-	ctx, r := t.Context(), reservation()
+	ctx := t.Context()
+	r := reservation()
 	_ = c.AddReservation(ctx, kea.TargetMemory, r)
 	_ = c.AddReservation(ctx, kea.TargetMemory, r)
 	_ = c.UpdateReservation(ctx, kea.TargetDatabase, r)

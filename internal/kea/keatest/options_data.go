@@ -71,7 +71,8 @@ func (o *Options) canonicalOption(d *kea.OptionData) error {
 	def, defined := o.definition(*d)
 	switch {
 	case defined:
-		d.Name, d.Code = def.Name, def.Code
+		d.Name = def.Name
+		d.Code = def.Code
 	case d.Code == 0:
 		return fmt.Errorf("definition for the option '%s.%s' does not exist", d.Space, d.Name)
 	case d.CSVFormat != nil && *d.CSVFormat:
@@ -134,7 +135,8 @@ func (o *Options) optionObject(d kea.OptionData) object {
 		out["client-classes"] = d.ClientClasses
 	}
 	if d.CSVFormat != nil {
-		out["csv-format"], out["data"] = *d.CSVFormat, d.Data
+		out["csv-format"] = *d.CSVFormat
+		out["data"] = d.Data
 	}
 	if def, _ := o.definition(d); def.Type == typeEmpty && d.CSVFormat != nil {
 		out["data"] = ""

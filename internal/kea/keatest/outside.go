@@ -27,7 +27,8 @@ func (s *Server) LoseDatabase() {
 func (s *Server) RestoreDatabase() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.database.breaking, s.database.lost = false, false
+	s.database.breaking = false
+	s.database.lost = false
 }
 
 // Reservations returns the hosts in one store, including the content of opaque options.

@@ -250,7 +250,8 @@ func (s *Server) databasePlace(doing string) ([]*store, error) {
 	case d.of == nil:
 		return nil, nil
 	case d.breaking:
-		d.breaking, d.lost = false, true
+		d.breaking = false
+		d.lost = true
 		return nil, errors.New(textConnectivity)
 	case s.options.DatabaseReadOnly && doing != "":
 		return nil, errors.New(textReadOnly)
@@ -406,7 +407,8 @@ func (o *Options) hostPage(page []host, family kea.Family, source int) answer {
 			return failure("%s", h.refusal)
 		}
 		if h.family == family {
-			list, last = append(list, o.hostObject(h)), h.id
+			list = append(list, o.hostObject(h))
+			last = h.id
 		}
 	}
 	if len(list) == 0 {

@@ -53,7 +53,8 @@ var optionalMembers = strings.Fields(`cache-max-age offer-lifetime hostname-char
 
 // loadSubnets resets the subnets and shared networks to those in the server's options.
 func (s *Server) loadSubnets() {
-	s.subnets, s.networks = nil, map[string]bool{}
+	s.subnets = nil
+	s.networks = map[string]bool{}
 	for name := range s.options.SharedNetworks {
 		s.networks[name] = true
 	}
@@ -179,7 +180,8 @@ func (o *Options) subnetObject(n kea.SubnetConfig) object {
 	if err := errors.Join(json.Unmarshal(raw, &members), json.Unmarshal(raw, &lists)); err != nil {
 		panic("keatest: " + err.Error())
 	}
-	out, pools := objectOf(members), make([]object, 0, len(n.Pools))
+	out := objectOf(members)
+	pools := make([]object, 0, len(n.Pools))
 	for i, p := range n.Pools {
 		pool := objectOf(lists.Pools[i])
 		pool[memberOptionData] = o.optionObjects(p.OptionData)
@@ -189,7 +191,9 @@ func (o *Options) subnetObject(n kea.SubnetConfig) object {
 	for _, ip := range n.RelayAddresses {
 		relays = append(relays, ip.String())
 	}
-	out["pools"], out[memberOptionData], out["relay"] = pools, o.optionObjects(n.OptionData), object{"ip-addresses": relays}
+	out["pools"] = pools
+	out[memberOptionData] = o.optionObjects(n.OptionData)
+	out["relay"] = object{"ip-addresses": relays}
 	return out
 }
 

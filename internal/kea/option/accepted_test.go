@@ -120,7 +120,10 @@ func TestPutBack(t *testing.T) {
 // TestLost: options whose content Kea does not return are erased by a write, unless the wanted ones have it.
 func TestLost(t *testing.T) {
 	t.Parallel()
-	other := change(opaque(), func(o *kea.OptionData) { o.Name, o.Code = "", 224 })
+	other := change(opaque(), func(o *kea.OptionData) {
+		o.Name = ""
+		o.Code = 224
+	})
 	want := []kea.OptionData{raw("0104")}
 	all := option.Merge([]kea.OptionData{keaDNS, opaque(), other}, want, nil)
 	if diff := cmp.Diff([]kea.OptionData{other}, option.Lost(all, want)); diff != "" {

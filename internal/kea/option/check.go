@@ -168,7 +168,8 @@ func checkEmpty(e entry) *Problem {
 }
 
 func checkExtraValues(e entry) *Problem {
-	limit, count := e.definition.MaxValues, len(e.values())
+	limit := e.definition.MaxValues
+	count := len(e.values())
 	switch {
 	case limit == 0, count <= limit, inBytes(e.OptionData), e.suppressed():
 		return nil
@@ -203,7 +204,8 @@ func isSuboptionList(parent kea.OptionData, data []byte) bool {
 		case data[0] == end && !isDHCPv6(parent):
 			return found && isPadding(data[1:])
 		default:
-			if _, data, found = firstSuboption(parent, data); !found {
+			_, data, found = firstSuboption(parent, data)
+			if !found {
 				return false
 			}
 		}

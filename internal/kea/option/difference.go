@@ -11,7 +11,8 @@ import (
 
 // Differences lists the options in which want differs from observed, sorted by name.
 func Differences(observed, want []kea.OptionData) []kea.Difference {
-	gone, left := except(observed, want), except(want, observed)
+	gone := except(observed, want)
+	left := except(want, observed)
 	out := make([]kea.Difference, 0, len(gone)+len(left))
 	for _, h := range gone {
 		d := kea.Difference{Field: kea.OptionName(h), Observed: content(h)}

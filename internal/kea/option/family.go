@@ -21,9 +21,11 @@ func firstSuboption(parent kea.OptionData, data []byte) (code uint16, rest []byt
 	var end int
 	switch {
 	case isDHCPv6(parent) && len(data) >= 4:
-		code, end = binary.BigEndian.Uint16(data), 4+int(binary.BigEndian.Uint16(data[2:]))
+		code = binary.BigEndian.Uint16(data)
+		end = 4 + int(binary.BigEndian.Uint16(data[2:]))
 	case !isDHCPv6(parent) && len(data) >= 2:
-		code, end = uint16(data[0]), 2+int(data[1])
+		code = uint16(data[0])
+		end = 2 + int(data[1])
 	default:
 		return 0, nil, false
 	}

@@ -52,7 +52,8 @@ func wasManaged(o kea.OptionData, all []kea.OptionData, before []string) bool {
 func fingerprint(o kea.OptionData) string {
 	classes := make([]string, len(o.ClientClasses))
 	for i, class := range o.ClientClasses {
-		if classes[i] = class; class == "" || strings.ContainsAny(class, `,"`) {
+		classes[i] = class
+		if class == "" || strings.ContainsAny(class, `,"`) {
 			classes[i] = strconv.Quote(class) // Distinguishes "a,b" from two classes, and "" from no class.
 		}
 	}

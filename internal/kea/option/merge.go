@@ -37,7 +37,8 @@ func Merge(observed, want []kea.OptionData, before []string) []kea.OptionData {
 // pairOptions returns, for each desired option, the index of the observed entry that it replaces,
 // or -1.
 func pairOptions(observed, want []kea.OptionData, before []string) []int {
-	paired, taken := make([]int, len(want)), make([]bool, len(observed))
+	paired := make([]int, len(want))
+	taken := make([]bool, len(observed))
 	for i := range paired {
 		paired[i] = -1
 	}
@@ -51,7 +52,8 @@ func pairOptions(observed, want []kea.OptionData, before []string) []int {
 		for i, w := range want {
 			for j, h := range observed {
 				if paired[i] < 0 && !taken[j] && Same(h, w) && fits(h, w) {
-					paired[i], taken[j] = j, true
+					paired[i] = j
+					taken[j] = true
 				}
 			}
 		}
@@ -86,6 +88,8 @@ func mergeOption(observed, want kea.OptionData) kea.OptionData {
 		return observed.Clone()
 	}
 	out := want.Clone()
-	out.Name, out.Code, out.Extra = observed.Name, observed.Code, observed.Clone().Extra
+	out.Name = observed.Name
+	out.Code = observed.Code
+	out.Extra = observed.Clone().Extra
 	return out
 }

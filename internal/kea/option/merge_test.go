@@ -169,12 +169,15 @@ func TestMerge(t *testing.T) {
 			options:  []kea.OptionData{{Name: "routers", Code: 3, Space: "dhcp4", NeverSend: new(true)}},
 		},
 		"FormatChanges": {
-			reason:   "Data in text replaces hexadecimal data together with its format.",
-			observed: []kea.OptionData{change(keaDNS, func(o *kea.OptionData) { o.Data, o.CSVFormat = "0A000002", new(false) })},
-			before:   []string{"option-data/dhcp4/domain-name-servers"},
-			want:     []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2"}},
-			options:  []kea.OptionData{{Name: "domain-name-servers", Code: 6, Data: "10.0.0.2"}},
-			marks:    []string{"option-data/dhcp4/domain-name-servers"},
+			reason: "Data in text replaces hexadecimal data together with its format.",
+			observed: []kea.OptionData{change(keaDNS, func(o *kea.OptionData) {
+				o.Data = "0A000002"
+				o.CSVFormat = new(false)
+			})},
+			before:  []string{"option-data/dhcp4/domain-name-servers"},
+			want:    []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2"}},
+			options: []kea.OptionData{{Name: "domain-name-servers", Code: 6, Data: "10.0.0.2"}},
+			marks:   []string{"option-data/dhcp4/domain-name-servers"},
 		},
 		"TextAndHexAlike": {
 			reason:   "Text that looks like hexadecimal digits is not the same as these digits.",

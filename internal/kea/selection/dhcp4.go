@@ -24,7 +24,8 @@ func (r *request) discover() Prediction {
 
 // leases4 returns the leases that Kea may take for the client's, even expired ones (findClientLease).
 func (r *request) leases4() []kea.Lease {
-	clientID, hw := r.client.Identifier(kea.TypeClientID), r.client.Identifier(kea.TypeHWAddress)
+	clientID := r.client.Identifier(kea.TypeClientID)
+	hw := r.client.Identifier(kea.TypeHWAddress)
 	byClientID := func(sub Subnet, l kea.Lease) bool { return sub.MatchClientID && l.BelongsTo(clientID) }
 	byHWAddress := func(sub Subnet, l kea.Lease) bool {
 		return l.BelongsTo(hw) && (!sub.MatchClientID || clientID.IsZero() || l.ClientID == "")

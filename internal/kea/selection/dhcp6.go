@@ -86,7 +86,8 @@ func (s *solicitation) allocateReserved(leases []kea.Lease) Outcome {
 	for _, sub := range s.Subnets {
 		for _, a := range addressesOf(s.found[sub.ID]) {
 			if sub.Honors(a) && s.leaseOf(a) == nil {
-				s.current, s.host = sub, s.found[sub.ID]
+				s.current = sub
+				s.host = s.found[sub.ID]
 				return Outcome{SubnetID: sub.ID, Address: a}
 			}
 		}
@@ -136,7 +137,8 @@ func (s *solicitation) finish(o Outcome) Outcome {
 	o.Host = cmp.Or(s.host, s.hostIn(s.current))
 	for _, sub := range s.ring(s.current.ID) {
 		if h := s.found[sub.ID]; h != nil && len(h.DelegatedPrefixes()) > 0 {
-			o.Host, o.Prefix = cmp.Or(s.host, h), h.DelegatedPrefixes()[0]
+			o.Host = cmp.Or(s.host, h)
+			o.Prefix = h.DelegatedPrefixes()[0]
 			return o
 		}
 	}

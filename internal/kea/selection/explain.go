@@ -24,7 +24,8 @@ type Verdict struct {
 // Explain returns the result of Predict, and a verdict on each host that has one of the client's identifiers.
 // Unlike Predict, it takes into account that a reservation can make Kea drop the request.
 func Explain(site Site, client Client) (Prediction, []Verdict) {
-	r, p := newRequest(&site, client), Predict(site, client)
+	r := newRequest(&site, client)
+	p := Predict(site, client)
 	if slices.Contains(r.classes, DropClass) {
 		p = Prediction{{}}
 	}
@@ -56,7 +57,8 @@ func (p Prediction) TakesFrom(site Site, h *kea.Reservation) bool {
 }
 
 func (r *request) whyNotUsed(h *kea.Reservation, p Prediction) string {
-	selected, found := r.Subnets[0], r.found[h.SubnetID]
+	selected := r.Subnets[0]
+	found := r.found[h.SubnetID]
 	switch {
 	case !slices.Contains(r.Identifiers, h.Identifier.Type.String()):
 		return "host-reservation-identifiers does not include " + h.Identifier.Type.String()

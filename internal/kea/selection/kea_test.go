@@ -20,7 +20,8 @@ func TestAgreesWithKea(t *testing.T) {
 	for _, f := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
 		t.Run(f.String(), func(t *testing.T) {
 			t.Parallel()
-			exchanges, ambiguous := 0, 0
+			exchanges := 0
+			ambiguous := 0
 			selectiontest.Run(t, f, 100, func(t *testing.T, s *selectiontest.Server) {
 				configuration, err := s.Client.Configuration(t.Context())
 				s.Must(err)
@@ -28,7 +29,9 @@ func TestAgreesWithKea(t *testing.T) {
 					leases := s.Leases()
 					for i, m := range s.Machines {
 						site, _ := selection.SiteOf(f, &configuration, m.Link)
-						site.Hosts, site.Leases, site.Now = s.Hosts, leases, time.Now()
+						site.Hosts = s.Hosts
+						site.Leases = leases
+						site.Now = time.Now()
 						p, verdicts := selection.Explain(site, selection.Client{Identifiers: m.Identifiers, IAID: m.IAID})
 						got := s.Ask(m)
 						for _, v := range verdicts {
@@ -75,7 +78,9 @@ func allows(site selection.Site, leases []kea.Lease, p selection.Prediction, got
 func settingsOf(o selection.Outcome) selectiontest.Settings {
 	out := selectiontest.Settings{Prefix: o.Prefix.Prefix}
 	if h := o.Host; h != nil {
-		out.Hostname, out.BootFile, out.Option = h.Hostname, h.Hostname, h.Hostname
+		out.Hostname = h.Hostname
+		out.BootFile = h.Hostname
+		out.Option = h.Hostname
 	}
 	return out
 }

@@ -86,7 +86,8 @@ type request struct {
 // newRequest looks up a client's reservations (findReservation).
 func newRequest(site *Site, client Client) *request {
 	r := &request{Site: site, client: client, found: map[uint32]*kea.Reservation{}}
-	selected, early := site.Subnets[0], site.Globals.EarlyLookup
+	selected := site.Subnets[0]
+	early := site.Globals.EarlyLookup
 	// Only kea-dhcp4 skips the lookup if the selected subnet disables reservations.
 	looksUp := selected.Global || selected.InSubnet || early || site.Family == kea.DHCPv6
 	for _, name := range site.Identifiers {
@@ -107,7 +108,8 @@ func newRequest(site *Site, client Client) *request {
 }
 
 func (r *request) findInSubnets() {
-	ids, count := r.ids, len(r.ids)
+	ids := r.ids
+	count := len(r.ids)
 	if c := r.client; r.Family == kea.DHCPv4 && !c.Identifier(kea.TypeDUID).IsZero() && c.Identifier(kea.TypeClientID).IsZero() &&
 		slices.Contains(r.Identifiers, kea.TypeClientID.String()) {
 		count++ // The DUID arrives in a client-id, even if the caller does not know that client-id.

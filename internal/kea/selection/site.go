@@ -63,7 +63,8 @@ func SiteOf(f kea.Family, c *kea.Configuration, subnetID uint32) (Site, bool) {
 // Selections returns the site once for each subnet that Kea may select, starting with the site itself. Of
 // the subnets without hosts, it includes only the first with each combination of reservation modes.
 func (s Site) Selections() []Site {
-	out, seen := []Site{s}, map[[2]bool]bool{}
+	out := []Site{s}
+	seen := map[[2]bool]bool{}
 	for _, sub := range s.Subnets[1:] {
 		modes := [2]bool{sub.Global, sub.InSubnet}
 		hasHost := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool { return h.SubnetID == sub.ID })

@@ -26,7 +26,8 @@ var labels = cached.NewIndex("labels", func(o *corev1.ConfigMap) []string {
 
 func labeled(name string, values ...string) *corev1.ConfigMap {
 	o := &corev1.ConfigMap{}
-	o.Name, o.Labels = name, map[string]string{}
+	o.Name = name
+	o.Labels = map[string]string{}
 	for i, v := range values {
 		o.Labels[strconv.Itoa(i)] = v
 	}

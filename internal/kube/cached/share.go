@@ -106,7 +106,8 @@ func (r *recentValues) shareElements(v reflect.Value) {
 			r.share(v.Index(i))
 		}
 	default: // A map. Storing an entry again also replaces its key.
-		key, value := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
+		key := reflect.New(t.Key()).Elem()
+		value := reflect.New(t.Elem()).Elem()
 		for entry := v.MapRange(); entry.Next(); {
 			key.SetIterKey(entry)
 			value.SetIterValue(entry)

@@ -40,7 +40,8 @@ const reservationJSON = `{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "K
 func decoded(t *testing.T, i int) *v1alpha1.KeaReservation {
 	t.Helper()
 	out := &v1alpha1.KeaReservation{}
-	mac, address := fmt.Sprintf("00:02:12:00:%02x:%02x", i>>8&255, i&255), fmt.Sprintf("10.128.%d.%d", i>>8&255, i&255)
+	mac := fmt.Sprintf("00:02:12:00:%02x:%02x", i>>8&255, i&255)
+	address := fmt.Sprintf("10.128.%d.%d", i>>8&255, i&255)
 	if err := json.Unmarshal(fmt.Appendf(nil, reservationJSON, i, mac, address), out); err != nil {
 		t.Fatal(err)
 	}

@@ -156,7 +156,8 @@ func TestFailedWrites(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, o := cached.NewWrites(), version("999")
+			w := cached.NewWrites()
+			o := version("999")
 			w.Add(o, tc.err)
 			if got := w.IsUnknown(client.ObjectKeyFromObject(o)); got != tc.unknown {
 				t.Errorf("%s\nIsUnknown(...): %t", tc.reason, got)
@@ -172,7 +173,8 @@ func TestFailedWrites(t *testing.T) {
 // TestForget checks that the record of an object is dropped when the object is deleted.
 func TestForget(t *testing.T) {
 	t.Parallel()
-	w, o := cached.NewWrites(), version("1000")
+	w := cached.NewWrites()
+	o := version("1000")
 	w.Add(o, nil)
 	w.Add(o, errors.New("timeout"))
 	old := version("999")

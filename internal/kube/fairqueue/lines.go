@@ -27,7 +27,8 @@ func (l *line) join(path ...string) *line {
 		}
 		if l.byName[name] == nil {
 			member := &line{name: name, parent: l}
-			l.byName[name], member.place = member, l.members.PushBack(member)
+			l.byName[name] = member
+			member.place = l.members.PushBack(member)
 		}
 		l = l.byName[name]
 	}
@@ -60,7 +61,8 @@ func (l *lines) Push(req reconcile.Request) {
 func (l *lines) Touch(req reconcile.Request) {
 	e := l.entries[req]
 	before := e.leaf
-	if e.leaf = l.root.join(e.backend, strconv.Itoa(e.priority), req.Namespace, req.Name); before != nil && before != e.leaf {
+	e.leaf = l.root.join(e.backend, strconv.Itoa(e.priority), req.Namespace, req.Name)
+	if before != nil && before != e.leaf {
 		before.leave()
 	}
 }
@@ -88,6 +90,7 @@ func (l *lines) Pop() (req reconcile.Request) {
 	}
 	at.leave()
 	l.length--
-	req.Namespace, req.Name = at.parent.name, at.name
+	req.Namespace = at.parent.name
+	req.Name = at.name
 	return req
 }

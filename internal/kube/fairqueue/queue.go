@@ -101,7 +101,8 @@ func (q *queue) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.Request) 
 
 // add keeps the highest priority and the shortest delay of a request that is added repeatedly.
 func (q *queue) add(req reconcile.Request, priority int, delay time.Duration) {
-	backend, due := "", time.Now().Add(delay)
+	backend := ""
+	due := time.Now().Add(delay)
 	if q.options.BackendOf != nil {
 		backend = q.options.BackendOf(req)
 	}
@@ -112,7 +113,8 @@ func (q *queue) add(req reconcile.Request, priority int, delay time.Duration) {
 		e = &entry{priority: priority}
 		q.lines.entries[req] = e
 	}
-	e.priority, e.backend = max(e.priority, priority), backend
+	e.priority = max(e.priority, priority)
+	e.backend = backend
 	switch {
 	case delay <= 0 || known && e.timer == nil:
 		e.endDelay()

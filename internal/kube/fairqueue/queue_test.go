@@ -61,7 +61,8 @@ func (w *workplace) work() {
 			return
 		}
 		w.mu.Lock()
-		w.begun, w.at[req] = append(w.begun, req), time.Now()
+		w.begun = append(w.begun, req)
+		w.at[req] = time.Now()
 		w.running[req.Namespace]++
 		w.most[req.Namespace] = max(w.most[req.Namespace], w.running[req.Namespace])
 		w.mu.Unlock()
@@ -191,7 +192,9 @@ func TestQueueOrder(t *testing.T) {
 func TestQueueDelays(t *testing.T) {
 	for _, delays := range [][]time.Duration{{time.Minute}, {time.Minute, time.Second}, {time.Second, time.Minute}, {time.Minute, 0}} {
 		synctest.Test(t, func(t *testing.T) {
-			w, req, start := newWorkplace(t, 2, 500, nil), request("a", 0), time.Now()
+			w := newWorkplace(t, 2, 500, nil)
+			req := request("a", 0)
+			start := time.Now()
 			for _, d := range delays {
 				w.queue.AddAfter(req, d)
 			}
@@ -204,7 +207,8 @@ func TestQueueDelays(t *testing.T) {
 
 func TestQueueBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, req := newWorkplace(t, 2, 500, nil), request("a", 0)
+		w := newWorkplace(t, 2, 500, nil)
+		req := request("a", 0)
 		for _, want := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second} {
 			start := time.Now()
 			w.queue.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, req)

@@ -138,7 +138,8 @@ func (w *crdWatch) known() bool {
 
 // split separates the required CRDs into those that are served and those that are missing.
 func (w *crdWatch) split(needs []CRD) (CRDs, []CRD) {
-	found, missing := CRDs{}, []CRD(nil)
+	found := CRDs{}
+	missing := []CRD(nil)
 	for _, need := range needs {
 		var crd *extv1.CustomResourceDefinition
 		for _, o := range w.informers[need.name()].GetStore().List() { // at most one
@@ -159,7 +160,8 @@ func serves(crd *extv1.CustomResourceDefinition, need CRD) bool {
 	if crd == nil || need.Created && !crd.DeletionTimestamp.IsZero() {
 		return false
 	}
-	served, established := false, false
+	served := false
+	established := false
 	for _, v := range crd.Spec.Versions {
 		served = served || v.Served && (v.Name == need.Version || slices.Contains(need.Otherwise, v.Name))
 	}
@@ -171,9 +173,11 @@ func serves(crd *extv1.CustomResourceDefinition, need CRD) bool {
 
 // waitingText returns the log message of a part that waits for CRDs.
 func waitingText(p Part, missing []CRD) string {
-	names, remedies := make([]string, len(missing)), make([]string, len(missing))
+	names := make([]string, len(missing))
+	remedies := make([]string, len(missing))
 	for i, crd := range missing {
-		names[i], remedies[i] = crd.name(), crd.Remedy
+		names[i] = crd.name()
+		remedies[i] = crd.Remedy
 	}
 	return fmt.Sprintf("Not serving %s: CustomResourceDefinition %s is missing: %s", p.Name, strings.Join(names, ", "), strings.Join(slices.Compact(remedies), "; "))
 }

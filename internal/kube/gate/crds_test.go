@@ -78,9 +78,11 @@ func TestSplit(t *testing.T) {
 			if tc.crd != nil {
 				crds = append(crds, tc.crd)
 			}
-			wantFound, wantMissing := CRDs{}, []CRD{tc.need}
+			wantFound := CRDs{}
+			wantMissing := []CRD{tc.need}
 			if tc.found {
-				wantFound, wantMissing = CRDs{tc.need.GroupResource(): tc.crd}, nil
+				wantFound = CRDs{tc.need.GroupResource(): tc.crd}
+				wantMissing = nil
 			}
 			found, missing := watched(t, []CRD{tc.need}, crds...).split([]CRD{tc.need})
 			if diff := cmp.Diff(wantFound, found); diff != "" {

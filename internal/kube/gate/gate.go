@@ -113,7 +113,8 @@ func New(mgr ctrl.Manager, o Options) (*Gate, error) {
 		o.AskEvery = askEvery
 	}
 	g := &Gate{options: o, log: o.Logger, ask: make(chan struct{}, 1), required: map[string]bool{}, changed: make(chan struct{})}
-	g.clients.crds, g.clients.access = crds, &access{reviews: auth.SelfSubjectAccessReviews()}
+	g.clients.crds = crds
+	g.clients.access = &access{reviews: auth.SelfSubjectAccessReviews()}
 	if err := mgr.Add(g); err != nil {
 		return nil, fmt.Errorf("cannot add the gate to the manager: %w", err)
 	}

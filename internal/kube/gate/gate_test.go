@@ -39,7 +39,8 @@ type reviews struct {
 func (r *reviews) set(refuses bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.refuses, r.err = refuses, err
+	r.refuses = refuses
+	r.err = err
 }
 
 func (r *reviews) Create(_ context.Context, review *authv1.SelfSubjectAccessReview, _ metav1.CreateOptions) (*authv1.SelfSubjectAccessReview, error) {
@@ -52,7 +53,8 @@ func (r *reviews) Create(_ context.Context, review *authv1.SelfSubjectAccessRevi
 // runGate starts a gate with one part.
 func runGate(t *testing.T, p Part) (*lines, *reviews) {
 	t.Helper()
-	log, answers := &lines{Logger: logging.NewNopLogger()}, &reviews{}
+	log := &lines{Logger: logging.NewNopLogger()}
+	answers := &reviews{}
 	g := &Gate{options: Options{Announce: func(string) {}, AskEvery: askEvery}, log: log, ask: make(chan struct{}, 1), changed: make(chan struct{})}
 	g.clients.access = &access{reviews: answers}
 	g.AddWhileServed(p)
@@ -226,7 +228,8 @@ func TestOptionalCRD(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				log, crds := &lines{Logger: logging.NewNopLogger()}, extfake.NewSimpleClientset()
+				log := &lines{Logger: logging.NewNopLogger()}
+				crds := extfake.NewSimpleClientset()
 				if tc.installed {
 					crds = extfake.NewSimpleClientset(crdOf(kind))
 				}
@@ -234,7 +237,8 @@ func TestOptionalCRD(t *testing.T) {
 					options: Options{Announce: func(string) {}, AskEvery: askEvery}, log: log,
 					ask: make(chan struct{}, 1), required: map[string]bool{}, changed: make(chan struct{}),
 				}
-				g.clients.crds, g.clients.access = crds, &access{reviews: &reviews{refusesOnly: mayGet.resource.Resource}}
+				g.clients.crds = crds
+				g.clients.access = &access{reviews: &reviews{refusesOnly: mayGet.resource.Resource}}
 				g.AddWhileServed(Part{Name: "machines", Need: Need{CRDs: []CRD{kind}, Permissions: []Permission{mayGet}}})
 				go func() { _ = g.Start(t.Context()) }()
 				after(time.Hour)

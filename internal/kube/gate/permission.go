@@ -176,7 +176,8 @@ func (c *repeatLogger) log(message string, err error) {
 	}
 	say := c.logger.Debug
 	if text := err.Error(); text != c.last {
-		c.last, say = text, c.logger.Info
+		c.last = text
+		say = c.logger.Info
 	}
 	say(message, "error", err)
 }

@@ -18,8 +18,12 @@ import (
 // Crossplane if revision is empty.
 func installed(t *testing.T, revision string) {
 	t.Helper()
-	beyond, granted := ApplyClusterRole, RemedyForOwnKinds
-	t.Cleanup(func() { ApplyClusterRole, RemedyForOwnKinds = beyond, granted })
+	beyond := ApplyClusterRole
+	granted := RemedyForOwnKinds
+	t.Cleanup(func() {
+		ApplyClusterRole = beyond
+		RemedyForOwnKinds = granted
+	})
 	ApplyClusterRole, RemedyForOwnKinds = remedies(revision)
 }
 
@@ -119,7 +123,8 @@ func TestPermissionReport(t *testing.T) {
 }
 
 func TestComplaints(t *testing.T) {
-	refused, forbidden := errors.New("refused"), errors.New("forbidden")
+	refused := errors.New("refused")
+	forbidden := errors.New("forbidden")
 	log := &lines{Logger: logging.NewNopLogger()}
 	c := repeatLogger{logger: log}
 	for _, err := range []error{nil, refused, refused, forbidden, refused, nil, refused} {

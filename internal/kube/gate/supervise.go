@@ -14,7 +14,8 @@ import (
 // supervise runs a part whenever its needs are met, until ctx is canceled.
 func (g *Gate) supervise(ctx context.Context, p Part) {
 	// The same error can recur for hours, so it is logged only once.
-	failures, repeated := repeatLogger{logger: g.log}, false
+	failures := repeatLogger{logger: g.log}
+	repeated := false
 	for {
 		crds, ok := g.await(ctx, p)
 		if !ok {

@@ -63,7 +63,8 @@ func (r *Result) DependOnContext(subject string, userContext map[string]any, inS
 
 // Merge appends another result.
 func (r *Result) Merge(other Result) {
-	r.Specs, r.Notes = append(r.Specs, other.Specs...), append(r.Notes, other.Notes...)
+	r.Specs = append(r.Specs, other.Specs...)
+	r.Notes = append(r.Notes, other.Notes...)
 	for t, names := range other.Dependencies {
 		for name := range names {
 			r.Depend(t, name)

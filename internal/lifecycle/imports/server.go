@@ -35,7 +35,8 @@ func newServer(set *servers.Set, s *servers.Server) *Server {
 	if !out.ListsSubnets && out.Configuration == nil {
 		return out
 	}
-	out.Prefixes, out.Uses = map[uint32]netip.Prefix{}, map[netip.Prefix]int{}
+	out.Prefixes = map[uint32]netip.Prefix{}
+	out.Uses = map[netip.Prefix]int{}
 	for id, policy := range settings.Policies {
 		out.Prefixes[id] = policy.Prefix.Masked()
 	}

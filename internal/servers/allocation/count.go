@@ -31,10 +31,12 @@ type SubnetUsage struct {
 // Count returns the usage of a subnet, given its layout on each server. The lists may contain
 // duplicates and unrelated addresses. The cost depends on their length, not on the size of the pools.
 func Count(subnet netip.Prefix, layouts []kea.Layout, reserved, leased []netip.Addr) SubnetUsage {
-	scope, space := InPools, SpaceOf(subnet, kea.Pool{}, layouts...)
+	scope := InPools
+	space := SpaceOf(subnet, kea.Pool{}, layouts...)
 	if space.Size() == 0 {
 		whole := kea.Pool{First: subnet.Masked().Addr(), Last: kea.LastAddress(subnet)}
-		scope, space = OutsidePools, SpaceOf(subnet, whole, layouts...)
+		scope = OutsidePools
+		space = SpaceOf(subnet, whole, layouts...)
 	}
 	inUse := space.addDistinct(nil, reserved)
 	usage := Usage{Total: space.Size(), Reserved: uint64(len(inUse))}

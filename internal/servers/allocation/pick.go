@@ -45,7 +45,8 @@ func (s Space) Pick(device kea.Identifier, use func(netip.Addr) Use) (netip.Addr
 		return netip.Addr{}, usage
 	}
 	hash := sha256.Sum256([]byte(device.ExternalName()))
-	i, stride := binary.BigEndian.Uint64(hash[:])%usage.Total, binary.BigEndian.Uint64(hash[8:])%usage.Total
+	i := binary.BigEndian.Uint64(hash[:]) % usage.Total
+	stride := binary.BigEndian.Uint64(hash[8:]) % usage.Total
 	for gcd(stride, usage.Total) != 1 { // Only then does the walk visit every address.
 		stride++
 	}

@@ -46,7 +46,8 @@ func TestPick(t *testing.T) {
 func TestPickSpreads(t *testing.T) {
 	const devices, lastUsed = 200, 65534 * 95 / 100
 	space := allocation.SpaceOf(netip.PrefixFrom(nth(0), 16), between(1, 65534))
-	chosen, visits := map[netip.Addr]bool{}, 0
+	chosen := map[netip.Addr]bool{}
+	visits := 0
 	use := func(a netip.Addr) allocation.Use {
 		if visits++; a.Compare(nth(lastUsed)) <= 0 {
 			return allocation.Reserved

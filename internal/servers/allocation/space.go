@@ -100,7 +100,8 @@ func subtract(included, gaps []span) Space {
 	for _, in := range included {
 		for next = max(next, in.from); next < in.to; {
 			if len(gaps) > 0 && gaps[0].from <= next {
-				next, gaps = max(next, gaps[0].to), gaps[1:]
+				next = max(next, gaps[0].to)
+				gaps = gaps[1:]
 				continue
 			}
 			end := in.to

@@ -101,7 +101,8 @@ func (w *Write) Add(server string, fields []Field) {
 			return o.Name == f.Name && o.Old == f.Old && o.New == f.New && !slices.Contains(o.Servers, server)
 		})
 		if i < 0 {
-			i, w.Fields = len(w.Fields), append(w.Fields, f)
+			i = len(w.Fields)
+			w.Fields = append(w.Fields, f)
 		}
 		w.Fields[i].Servers = append(w.Fields[i].Servers, server)
 	}
@@ -120,7 +121,8 @@ func WithMarker(fields []Field, before, after map[string]any) []Field {
 	case len(fields) > 0:
 		return fields
 	}
-	old, now := strings.Join(ownership.ManagedIn(before), ", "), strings.Join(ownership.ManagedIn(after), ", ")
+	old := strings.Join(ownership.ManagedIn(before), ", ")
+	now := strings.Join(ownership.ManagedIn(after), ", ")
 	if old == now {
 		return nil
 	}

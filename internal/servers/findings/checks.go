@@ -148,7 +148,9 @@ func (c check) runOn(s *Server) []Finding {
 	found := c.run(s)
 	for i, f := range found {
 		if f.Paste != "" && kea.IsTooOld(s.Capabilities.Version) { // An older Kea may not start with Kea 3.0's syntax.
-			found[i].Remedy, found[i].Paste, found[i].InSetup = "first "+upgradeKea+", and then run doctor again for the remedy", "", false
+			found[i].Remedy = "first " + upgradeKea + ", and then run doctor again for the remedy"
+			found[i].Paste = ""
+			found[i].InSetup = false
 		}
 	}
 	if reason := unmet(c.wants, s); reason != "" {
@@ -179,7 +181,8 @@ func (c comparison) runOn(servers []*Server) []Finding {
 
 func labeled(code, server string, found []Finding) []Finding {
 	for i := range found {
-		found[i].Code, found[i].Server = code, server
+		found[i].Code = code
+		found[i].Server = server
 	}
 	return found
 }

@@ -95,7 +95,8 @@ func (s *Server) nameSubnet(id uint32, name string) {
 
 func (s *Server) ignorePool() {
 	s.editPolicy(10, func(p *kea.SubnetPolicy) {
-		p.ReservationsOutOfPool, p.Pools = true, []kea.Pool{pool("10.0.0.100-10.0.0.109")}
+		p.ReservationsOutOfPool = true
+		p.Pools = []kea.Pool{pool("10.0.0.100-10.0.0.109")}
 	})
 }
 
@@ -149,22 +150,36 @@ func TestCheckOneServer(t *testing.T) {
 		// status is the number of warnings in the status of a provider configuration.
 		status int
 	}{
-		"Healthy":       {edit: func(s *Server) { s.reserve(memory, 10, 1, "10.0.0.5"); s.lease(8) }},
-		"PlainPassword": {func(s *Server) { s.URL, s.PlainPassword = "http://kea1", true }, "warning tls", "unencrypted", 0},
+		"Healthy": {edit: func(s *Server) { s.reserve(memory, 10, 1, "10.0.0.5"); s.lease(8) }},
+		"PlainPassword": {func(s *Server) {
+			s.URL = "http://kea1"
+			s.PlainPassword = true
+		}, "warning tls", "unencrypted", 0},
 		"ControlAgent": {func(s *Server) {
-			s.URL, s.PlainPassword = "http://kea1", true
+			s.URL = "http://kea1"
+			s.PlainPassword = true
 			s.Configuration.Document.Sockets = []kea.ControlSocket{{Type: "unix", Path: "/run/kea/kea4-ctrl-socket"}}
 		}, "warning tls, warning control-sockets", "enable TLS in the Control Agent", 0},
-		"Open":       {func(s *Server) { s.URL, s.HasLogin = "http://kea1", false }, "info tls, info login", "without a password", 0},
+		"Open": {func(s *Server) {
+			s.URL = "http://kea1"
+			s.HasLogin = false
+		}, "info tls, info login", "without a password", 0},
 		"OldVersion": {func(s *Server) { s.Capabilities.Version = "2.6.1" }, "error version", "upgrade to Kea 3.0", 0},
 		"NoHooks": {func(s *Server) {
-			s.Capabilities.MissingHooks, s.Storage = []string{kea.HookHostCmds, kea.HookLeaseCmds}, ""
+			s.Capabilities.MissingHooks = []string{kea.HookHostCmds, kea.HookLeaseCmds}
+			s.Storage = ""
 			s.HostsErr = &kea.UnsupportedError{Hook: kea.HookHostCmds}
 		}, "error hooks, skipped snapshot, skipped storage, skipped ignored-reservations, skipped reservation-selection, skipped options, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows",
 			`{"library": "libdhcp_host_cmds.so"}, {"library": "libdhcp_lease_cmds.so"}`, 0},
-		"NoLeases":  {func(s *Server) { s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds} }, "skipped reservation-selection, skipped full-pools", "without libdhcp_lease_cmds.so", 0},
-		"HostCache": {func(s *Server) { s.Capabilities.HostCache, s.Storage = true, database }, "warning hooks", "host_cache", 0},
-		"NoConfiguration": {func(s *Server) { s.Configuration, s.ConfigurationErr = nil, errors.New("forbidden") },
+		"NoLeases": {func(s *Server) { s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds} }, "skipped reservation-selection, skipped full-pools", "without libdhcp_lease_cmds.so", 0},
+		"HostCache": {func(s *Server) {
+			s.Capabilities.HostCache = true
+			s.Storage = database
+		}, "warning hooks", "host_cache", 0},
+		"NoConfiguration": {func(s *Server) {
+			s.Configuration = nil
+			s.ConfigurationErr = errors.New("forbidden")
+		},
 			"skipped control-sockets, skipped serving, warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped reservation-selection, skipped match-client-id, " +
 				"skipped undefined-classes, skipped options, skipped full-pools, skipped ha-server-name", "forbidden", 1},
 		"DatabaseUnread": {func(s *Server) { s.DatabaseErr = errors.New("no hook") },
@@ -175,9 +190,13 @@ func TestCheckOneServer(t *testing.T) {
 		"SnapshotFailed": {func(s *Server) { s.SnapshotErr = errors.New("database lost") }, "error snapshot", "database lost", 0},
 		"Clock":          {func(s *Server) { s.ClockAhead = -10*time.Minute - 7*time.Second }, "warning clock", "10 min behind", 1},
 
-		"Unwritable": {func(s *Server) { s.Storage, s.StorageErr = "", errors.New("no database") }, "error storage", "no database", 1},
+		"Unwritable": {func(s *Server) {
+			s.Storage = ""
+			s.StorageErr = errors.New("no database")
+		}, "error storage", "no database", 1},
 		"ReadOnly": {func(s *Server) {
-			s.Storage, s.Configuration.HostDatabases = database, []kea.HostDatabase{{}, {ReadOnly: true}}
+			s.Storage = database
+			s.Configuration.HostDatabases = []kea.HostDatabase{{}, {ReadOnly: true}}
 		},
 			"error storage", "read-only", 1},
 		"Backend":        {func(s *Server) { s.Configuration.Backend = true }, "warning storage, info restart", "persist: Never", 1},
@@ -185,11 +204,16 @@ func TestCheckOneServer(t *testing.T) {
 		"NotSaved":       {func(s *Server) { s.Persist = false; s.reserve(memory, 10, 1, "") }, "info restart", "persist: ConfigWrite", 0},
 		"SavingFlattens": {func(s *Server) { s.Persist = false }, "info restart", "removes its comments and replaces each <?include?>", 0},
 		"NotSavedOwned":  {func(s *Server) { s.Persist = false; s.reserve(memory, 10, 1, "", owned) }, "warning restart", "(1 object now)", 0},
-		"NotSavedDatabase": {func(s *Server) { s.Persist, s.Storage = false, database; s.reserve(database, 10, 1, "", owned) },
+		"NotSavedDatabase": {func(s *Server) {
+			s.Persist = false
+			s.Storage = database
+			s.reserve(database, 10, 1, "", owned)
+		},
 			"info restart", "loses the subnets that", 0},
 		"VolatileLeases": {func(s *Server) { s.Configuration.VolatileLeases = true }, "warning restart", "loses all leases", 0},
 		"DropsLeases": {func(s *Server) {
-			s.Persist, s.Configuration.DropsLeases = false, true
+			s.Persist = false
+			s.Configuration.DropsLeases = true
 			s.Configuration.SubnetDigests = map[uint32]kea.SubnetDigest{10: {Marked: true}}
 		}, "error restart, warning restart", `"lease-checks": "warn"`, 0},
 		"OpaqueOption": {func(s *Server) {
@@ -222,7 +246,8 @@ func TestCheckOneServer(t *testing.T) {
 		"SameRelay": {func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
 			relay := kea.Selector{Relays: []netip.Addr{netip.MustParseAddr("10.9.9.9")}}
-			s.Configuration.Selectors[10], s.Configuration.Selectors[11] = relay, relay
+			s.Configuration.Selectors[10] = relay
+			s.Configuration.Selectors[11] = relay
 		}, "warning overlapping-subnets", "Kea selects 10.0.0.0/24, not 10.0.1.0/24", 0},
 		"Adjacent": {edit: func(s *Server) { s.addSubnet(1, "10.0.1.0/24") }},
 		"Hidden":   {func(s *Server) { s.addSubnet(1, "10.0.0.0/8") }, "error overlapping-subnets", "10.0.0.0/24 (subnet-id 10) is inside 10.0.0.0/8", 0},
@@ -242,7 +267,10 @@ func TestCheckOneServer(t *testing.T) {
 		}, "warning overlapping-subnets", "", 0},
 
 		"DefinedClasses": {edit: func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.Admitted, o.Additional = []string{"gold", "HA_kea1"}, []string{"late"} })
+			s.editOutline(10, func(o *kea.Outline) {
+				o.Admitted = []string{"gold", "HA_kea1"}
+				o.Additional = []string{"late"}
+			})
 		}},
 		"UndefinedGuard": {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"glod"} }) }, "error undefined-classes", `{"name": "glod"`, 0},
 		"OneGuardWorks":  {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"late", "gold"} }) }, "warning undefined-classes", "only-in-additional-list", 0},
@@ -314,7 +342,8 @@ func TestCheckOneServer(t *testing.T) {
 func TestCheckSeveralServers(t *testing.T) {
 	const comparisonsSkipped = "skipped subnets-differ, skipped subnet-ids-differ, skipped pools-differ, skipped reservations-differ"
 	renumber := func(s *Server) {
-		s.Subnets, s.Configuration.Subnets = nil, map[uint32]kea.SubnetPolicy{}
+		s.Subnets = nil
+		s.Configuration.Subnets = map[uint32]kea.SubnetPolicy{}
 		s.addSubnet(11, "10.0.0.0/24", "10.0.0.100-10.0.0.109")
 	}
 	for name, tc := range map[string]struct {
@@ -329,14 +358,25 @@ func TestCheckSeveralServers(t *testing.T) {
 			"error subnets-differ", "kea1 lacks 10.0.1.0/24, which kea2 has"},
 		"IDs": {func(a, b *Server) { renumber(b); a.reserve(memory, 10, 1, ""); b.reserve(memory, 11, 1, "") },
 			"error subnet-ids-differ", "ID 10 on kea1 and ID 11 on kea2"},
-		"IndependentIDs": {func(a, b *Server) { renumber(b); a.HA, b.HA = nil, nil }, "warning subnet-ids-differ", "KeaSubnet"},
-		"SharedIDs":      {func(a, b *Server) { renumber(b); a.HA, b.HA, a.Shared = nil, nil, true }, "error subnet-ids-differ", "shared hosts-database"},
-		"Pools":          {func(_, b *Server) { b.editOutline(10, func(o *kea.Outline) { o.Pools = nil }) }, "warning pools-differ", "no pool on kea2"},
-		"Missing":        {func(_, b *Server) { b.reserve(memory, 10, 1, "") }, "error reservations-differ", "is missing on kea1"},
+		"IndependentIDs": {func(a, b *Server) {
+			renumber(b)
+			a.HA = nil
+			b.HA = nil
+		}, "warning subnet-ids-differ", "KeaSubnet"},
+		"SharedIDs": {func(a, b *Server) {
+			renumber(b)
+			a.HA = nil
+			b.HA = nil
+			a.Shared = true
+		}, "error subnet-ids-differ", "shared hosts-database"},
+		"Pools":   {func(_, b *Server) { b.editOutline(10, func(o *kea.Outline) { o.Pools = nil }) }, "warning pools-differ", "no pool on kea2"},
+		"Missing": {func(_, b *Server) { b.reserve(memory, 10, 1, "") }, "error reservations-differ", "is missing on kea1"},
 		"Fields": {func(a, b *Server) {
 			a.reserve(memory, 10, 1, "10.0.0.5")
 			b.reserve(memory, 10, 1, "10.0.0.6", func(r *kea.Reservation) {
-				r.Hostname, r.ClientClasses, r.OptionData = "b", []string{"gold"}, []kea.OptionData{{Code: 3, Data: "10.0.0.1"}}
+				r.Hostname = "b"
+				r.ClientClasses = []string{"gold"}
+				r.OptionData = []kea.OptionData{{Code: 3, Data: "10.0.0.1"}}
 			})
 		}, "error reservations-differ", "differs in ip-address, hostname, client-classes, option-data"},
 		"MemoryHidesDatabase": {func(a, b *Server) {
@@ -347,7 +387,8 @@ func TestCheckSeveralServers(t *testing.T) {
 		"PartnerNotGiven": {func(_, b *Server) { b.HA = nil }, "error ha-partner, " + comparisonsSkipped, "partner kea2 was not given"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, b := healthy("kea1"), healthy("kea2")
+			a := healthy("kea1")
+			b := healthy("kea2")
 			a.join("kea2", "hot-standby")
 			b.join("kea1", "hot-standby")
 			tc.edit(a, b)
@@ -358,8 +399,11 @@ func TestCheckSeveralServers(t *testing.T) {
 
 // TestCheckHub checks that each branch is compared only with its own subnets on the hub.
 func TestCheckHub(t *testing.T) {
-	hub, east, west := healthy("hub"), healthy("east"), healthy("west")
-	west.Subnets, west.Configuration.Subnets = nil, map[uint32]kea.SubnetPolicy{}
+	hub := healthy("hub")
+	east := healthy("east")
+	west := healthy("west")
+	west.Subnets = nil
+	west.Configuration.Subnets = map[uint32]kea.SubnetPolicy{}
 	for _, s := range []*Server{hub, west} {
 		s.addSubnet(11, "10.0.1.0/24")
 		s.reserve(memory, 11, 1, "")
@@ -390,7 +434,8 @@ func TestUnreadServer(t *testing.T) {
 				if f.Server == "kea1" {
 					continue
 				}
-				if codes = append(codes, f.Code); f.Severity != Skipped {
+				codes = append(codes, f.Code)
+				if f.Severity != Skipped {
 					got = append(got, string(f.Severity)+" "+f.Code)
 				}
 			}
@@ -404,15 +449,19 @@ func TestUnreadServer(t *testing.T) {
 // TestWarningsDoNotVary checks that Kea's defaults cause no warning, and that leases change none.
 func TestWarningsDoNotVary(t *testing.T) {
 	s := healthy("kea1")
-	s.Persist, s.URL, s.HasLogin = false, "http://kea1", false
+	s.Persist = false
+	s.URL = "http://kea1"
+	s.HasLogin = false
 	s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
 	s.lease(10)
 	if got := Warnings(s); got != nil {
 		t.Errorf("Kea's defaults cause warnings: %q", got)
 	}
-	s.Unparsable, s.ClockAhead = 1, 5*time.Minute
+	s.Unparsable = 1
+	s.ClockAhead = 5 * time.Minute
 	before := Warnings(s)
-	s.Unparsable, s.ClockAhead = 2, 5*time.Minute+6*time.Second
+	s.Unparsable = 2
+	s.ClockAhead = 5*time.Minute + 6*time.Second
 	if diff := cmp.Diff(before, Warnings(s)); diff != "" || len(before) != 2 {
 		t.Errorf("want two unchanging warnings, got %q and the change:\n%s", before, diff)
 	}

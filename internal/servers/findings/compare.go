@@ -29,7 +29,9 @@ func pairsOf(servers []*Server) []pair {
 	for i, a := range servers {
 		for _, b := range servers[i+1:] {
 			if _, ok := a.relationWith(b); ok {
-				out, paired[a], paired[b] = append(out, pair{a, b, true}), true, true
+				out = append(out, pair{a, b, true})
+				paired[a] = true
+				paired[b] = true
 			}
 		}
 	}
@@ -78,7 +80,8 @@ type commonSubnet struct {
 }
 
 func (p pair) commonSubnets() []commonSubnet {
-	a, b := p.a.subnetsFor(p.b), p.b.subnetsFor(p.a)
+	a := p.a.subnetsFor(p.b)
+	b := p.b.subnetsFor(p.a)
 	var out []commonSubnet
 	for _, prefix := range slices.SortedFunc(maps.Keys(a), netip.Prefix.Compare) {
 		if b[prefix] != 0 {
@@ -91,8 +94,10 @@ func (p pair) commonSubnets() []commonSubnet {
 func compareSubnets(p pair) []Finding {
 	var out []Finding
 	for _, side := range [][2]*Server{{p.a, p.b}, {p.b, p.a}} {
-		has, lacks := side[0], side[1]
-		own, others := has.subnetsFor(lacks), lacks.subnetsFor(has)
+		has := side[0]
+		lacks := side[1]
+		own := has.subnetsFor(lacks)
+		others := lacks.subnetsFor(has)
 		missing := slices.DeleteFunc(slices.Collect(maps.Keys(own)), func(prefix netip.Prefix) bool { return others[prefix] != 0 })
 		if len(missing) == 0 {
 			continue
@@ -128,7 +133,8 @@ func compareSubnetIDs(p pair) []Finding {
 	case p.a.Shared:
 		f.Message += ", so a row in the shared hosts-database applies to different subnets"
 	default:
-		f.Severity, f.Message = Warning, f.Message+", so a "+p.a.either("KeaSubnet", "KeaSubnet6")+" cannot manage these subnets"
+		f.Severity = Warning
+		f.Message = f.Message + ", so a " + p.a.either("KeaSubnet", "KeaSubnet6") + " cannot manage these subnets"
 	}
 	return Listing(items, "subnet", f)
 }
@@ -161,7 +167,8 @@ func comparePools(p pair) []Finding {
 
 // compareReservations compares the global reservations and those of the common subnets.
 func compareReservations(p pair) []Finding {
-	a, b := p.a.effectiveHosts(), p.b.effectiveHosts()
+	a := p.a.effectiveHosts()
+	b := p.b.effectiveHosts()
 	var items []string
 	paste := ""
 	for _, sub := range append([]commonSubnet{{}}, p.commonSubnets()...) {
@@ -172,16 +179,19 @@ func compareReservations(p pair) []Finding {
 		clients := slices.AppendSeq(slices.Collect(maps.Keys(a[sub.a])), maps.Keys(b[sub.b]))
 		slices.SortFunc(clients, kea.Identifier.Compare)
 		for _, client := range slices.Compact(clients) {
-			onA, onB := a[sub.a][client], b[sub.b][client]
+			onA := a[sub.a][client]
+			onB := b[sub.b][client]
 			difference := p.difference(onA, onB)
 			if difference == "" {
 				continue
 			}
 			items = append(items, fmt.Sprintf("%s in %s %s", printable(client.String()), where, difference))
 			if paste == "" {
-				server, h := p.a, onA
+				server := p.a
+				h := onA
 				if h == nil {
-					server, h = p.b, onB
+					server = p.b
+					h = onB
 				}
 				paste = server.shellCommand("reservation-get", "{"+selector(h)+"}")
 			}
@@ -217,7 +227,8 @@ func (p pair) difference(onA, onB *kea.Host) string {
 	case *onA == *onB:
 		return ""
 	}
-	a, b := onA.Reservation(), onB.Reservation()
+	a := onA.Reservation()
+	b := onB.Reservation()
 	var fields []string
 	add := func(name string, differs bool) {
 		if differs {

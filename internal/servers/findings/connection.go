@@ -59,7 +59,8 @@ func checkTLS(s *Server) []Finding {
 		return report(OK, "the connection is encrypted")
 	case s.PlainPassword && s.behindAgent():
 		f := PlainPassword
-		f.Remedy, f.Paste = "enable TLS in the Control Agent, and start the URL with https://", pasteTLS
+		f.Remedy = "enable TLS in the Control Agent, and start the URL with https://"
+		f.Paste = pasteTLS
 		return []Finding{f}
 	case s.PlainPassword:
 		return []Finding{PlainPassword}

@@ -14,8 +14,10 @@ import (
 // healthy6 returns a kea-dhcp6 server that passes every check. It has subnet 10, 2001:db8::/64.
 func healthy6(name string) *Server {
 	s := healthy(name)
-	s.Family, s.Subnets = kea.DHCPv6, nil
-	s.Configuration.Identifiers, s.Configuration.MACSources = []string{"hw-address", "duid"}, []string{"any"}
+	s.Family = kea.DHCPv6
+	s.Subnets = nil
+	s.Configuration.Identifiers = []string{"hw-address", "duid"}
+	s.Configuration.MACSources = []string{"any"}
 	s.addSubnet(10, "2001:db8::/64")
 	s.editOutline(10, func(o *kea.Outline) {
 		o.MatchClientID = true // This is the default of a setting that kea-dhcp6 does not have.
@@ -47,8 +49,11 @@ func TestCheckDHCPv6(t *testing.T) {
 		"NoDUID":          {func(a, _ *Server) { a.Configuration.Identifiers = []string{"hw-address"} }, "warning reservation-settings", `["hw-address","duid"]`, 1},
 		"NoHooks": {func(a, _ *Server) { a.Capabilities.MissingHooks = []string{kea.HookSubnetCmds, kea.HookLeaseCmds} },
 			"error hooks", "KeaReservation6s must set ipAddresses", 0},
-		"NotSaved":       {func(a, _ *Server) { a.Persist = false }, "info restart", "dhcp6: {hosts: {persist: ConfigWrite}}", 0},
-		"InDatabase":     {func(a, _ *Server) { a.Persist, a.Storage = false, database }, "info restart", "loses the subnets that", 0},
+		"NotSaved": {func(a, _ *Server) { a.Persist = false }, "info restart", "dhcp6: {hosts: {persist: ConfigWrite}}", 0},
+		"InDatabase": {func(a, _ *Server) {
+			a.Persist = false
+			a.Storage = database
+		}, "info restart", "loses the subnets that", 0},
 		"SharedDatabase": {func(a, _ *Server) { a.SharesDatabase = true }, "warning storage", "set dhcp6.hosts.shared", 1},
 		"DuplicateSecondAddress": {func(a, b *Server) {
 			for _, s := range []*Server{a, b} {
@@ -69,7 +74,8 @@ func TestCheckDHCPv6(t *testing.T) {
 			"error ha-partner, skipped subnets-differ, skipped subnet-ids-differ, skipped pools-differ, skipped reservations-differ", "spec.dhcp6.servers", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, b := healthy6("kea1"), healthy6("kea2")
+			a := healthy6("kea1")
+			b := healthy6("kea2")
 			tc.edit(a, b)
 			found := checkAll([]*Server{a, b})
 			expect(t, found, tc.want, tc.text)

@@ -108,7 +108,9 @@ func naming(items []string, f Finding) []Finding {
 	if len(items) == 0 {
 		return nil
 	}
-	f.Message, f.Items, f.NamesItems = strings.Replace(f.Message, "%s", FirstFew(items), 1), items, true
+	f.Message = strings.Replace(f.Message, "%s", FirstFew(items), 1)
+	f.Items = items
+	f.NamesItems = true
 	return []Finding{f}
 }
 
@@ -118,7 +120,8 @@ func Listing(items []string, noun string, f Finding) []Finding {
 	if len(items) == 0 {
 		return nil
 	}
-	f.Message, f.Items = fmt.Sprintf("%s (%s)", f.Message, Count(len(items), noun)), items
+	f.Message = fmt.Sprintf("%s (%s)", f.Message, Count(len(items), noun))
+	f.Items = items
 	return []Finding{f}
 }
 

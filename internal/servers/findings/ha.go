@@ -29,7 +29,8 @@ func checkHAState(s *Server) []Finding {
 			f.Message += " and has lost contact with " + r.PeerName
 			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"
 		case slices.Contains([]string{"hot-standby", "load-balancing", "passive-backup", "backup"}, r.State):
-			f.Severity, f.Paste = OK, ""
+			f.Severity = OK
+			f.Paste = ""
 		default:
 			f.Message += ", which is not normal operation"
 			f.Remedy = "unless maintenance is in progress, check Kea's log if the state lasts longer than a minute"

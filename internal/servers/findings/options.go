@@ -12,7 +12,8 @@ import (
 
 // checkOptions applies the checks of a resource's options to every list of options in Kea.
 func checkOptions(s *Server) []Finding {
-	d, globals := s.Configuration.Document, s.Configuration.Globals
+	d := s.Configuration.Document
+	globals := s.Configuration.Globals
 	var damaged, ineffective []string
 	check := func(where string, options []kea.OptionData, definitions []kea.OptionDefinition, classes []string) {
 		readable := slices.DeleteFunc(slices.Clone(options), kea.OptionData.Opaque)

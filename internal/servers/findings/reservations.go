@@ -79,7 +79,8 @@ func checkIgnoredReservations(s *Server) []Finding {
 		p, exists := s.Configuration.Subnets[h.SubnetID]
 		switch {
 		case !s.looksUp(h.Identifier.Type):
-			byType, types[h.Identifier.Type] = append(byType, describeHost(h)), true
+			byType = append(byType, describeHost(h))
+			types[h.Identifier.Type] = true
 		case h.SubnetID == 0:
 			if !usesGlobal && !s.Configuration.Globals.EarlyLookup {
 				global = append(global, describeHost(h))
@@ -184,7 +185,8 @@ func checkDuplicates(s *Server) []Finding {
 			if len(holders[k]) > 0 && holders[k][0].Identifier == h.Identifier {
 				continue
 			}
-			if holders[k] = append(holders[k], holder{h, store}); len(holders[k]) == 2 {
+			holders[k] = append(holders[k], holder{h, store})
+			if len(holders[k]) == 2 {
 				duplicated = append(duplicated, k)
 			}
 		}

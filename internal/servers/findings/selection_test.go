@@ -48,7 +48,8 @@ func TestCheckSelection(t *testing.T) {
 			twoHosts(s, "AABB")
 			lease(s, mac, "aa:bb")
 			s.addSubnet(11, "10.0.1.0/24")
-			s.Leases[0].SubnetID, s.Leases[0].IPAddress = 11, netip.MustParseAddr("10.0.1.100")
+			s.Leases[0].SubnetID = 11
+			s.Leases[0].IPAddress = netip.MustParseAddr("10.0.1.100")
 		}, hidden, "client-id AABB"},
 		"LinkedByExpiredLease": {edit: func(s *Server) {
 			twoHosts(s, "AABB")
@@ -82,7 +83,8 @@ func TestCheckSelection(t *testing.T) {
 		"GlobalUsed":   {edit: func(s *Server) { global(s, "10.0.0.5") }},
 		"GlobalHidden": {func(s *Server) { global(s, "10.0.0.5"); s.reserve(memory, 10, 1, "10.0.0.6") }, hidden, "global reservations: Kea uses"},
 		"GlobalAddressOfDHCPv6": {edit: func(s *Server) {
-			s.Family, s.Configuration.Identifiers = kea.DHCPv6, []string{"hw-address", "duid"}
+			s.Family = kea.DHCPv6
+			s.Configuration.Identifiers = []string{"hw-address", "duid"}
 			s.addSubnet(10, "2001:db8::/64")
 			global(s, "2001:db8::5")
 			s.reserve(memory, 10, 1, "")

@@ -41,13 +41,17 @@ func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outl
 			continue
 		}
 		rival := kea.Subnet{ID: id, Prefix: c.Subnets[id].Prefix}
-		contest, first := Contest{rival, sub, clients}, c.Outlines[id]
+		contest := Contest{rival, sub, clients}
+		first := c.Outlines[id]
 		if sub.ID < id {
-			contest, first = Contest{sub, rival, clients}, outline
+			contest = Contest{sub, rival, clients}
+			first = outline
 		}
 		// A subnet with client classes passes the other clients on.
 		if rival.Prefix.IsValid() && len(first.Admitted)+len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0 {
-			out, found, lowest = contest, true, id
+			out = contest
+			found = true
+			lowest = id
 		}
 	}
 	return out, found

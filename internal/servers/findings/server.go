@@ -158,7 +158,8 @@ func describeHost(h *kea.Host) string {
 	text := printable(h.Identifier.String())
 	separator := " with "
 	for _, a := range h.Addresses() {
-		text, separator = text+separator+a.String(), ", "
+		text = text + separator + a.String()
+		separator = ", "
 	}
 	return text + " in " + scope(h.SubnetID)
 }

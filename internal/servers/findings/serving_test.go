@@ -16,12 +16,15 @@ func TestServingProblems(t *testing.T) {
 	const down, taken = "the interface eth1 is down", "Failed to open socket on interface eth1, reason: Failed to bind socket 16 to 10.0.0.1/port=67"
 	sockets := func(socketError string, interfaces ...string) func(*Server) {
 		return func(s *Server) {
-			s.SocketErrors, s.Configuration.Globals.Interfaces = []string{socketError}, interfaces
+			s.SocketErrors = []string{socketError}
+			s.Configuration.Globals.Interfaces = interfaces
 		}
 	}
 	paused := func(d time.Duration, state string) func(*Server) {
 		return func(s *Server) {
-			s.Disabled, s.DisabledFor, s.HA = kea.DisabledByProgram, d, []kea.HAStatus{{State: state}}
+			s.Disabled = kea.DisabledByProgram
+			s.DisabledFor = d
+			s.HA = []kea.HAStatus{{State: state}}
 		}
 	}
 	for name, tc := range map[string]struct {

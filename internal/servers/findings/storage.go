@@ -85,7 +85,8 @@ func checkRestart(s *Server) []Finding {
 		objects = "subnets"
 	}
 	lost := Finding{Severity: Info, Message: "a restart or reload loses the " + objects + " that the provider adds, until the provider restores them"}
-	if lost.Items = ownedInMemory(s); len(lost.Items) > 0 {
+	lost.Items = ownedInMemory(s)
+	if len(lost.Items) > 0 {
 		lost.Severity = Warning
 		lost.Message += fmt.Sprintf(" (%s now)", Count(len(lost.Items), "object"))
 	}

@@ -74,7 +74,8 @@ func checkPools(s *Server) []Finding {
 			n.subnetID = sub.ID
 		}
 		for _, p := range outline.Pools {
-			size, taken := poolSize(p.Range), countIn(used[sub.ID], p.Range)
+			size := poolSize(p.Range)
+			taken := countIn(used[sub.ID], p.Range)
 			hasFree[n] = hasFree[n] || taken < size
 			if taken*100 >= size*FullPercent {
 				pools = append(pools, crowded{n, fmt.Sprintf("pool %s of %s: %d of %d addresses are used, %d of them leased",
@@ -100,11 +101,13 @@ func checkPools(s *Server) []Finding {
 // usedAddresses returns the leased or declined addresses, and those together with the reserved
 // addresses. The lists are sorted, have no duplicates, and are indexed by subnet ID.
 func usedAddresses(s *Server) (leased, used map[uint32][]netip.Addr) {
-	leased, used = map[uint32][]netip.Addr{}, map[uint32][]netip.Addr{}
+	leased = map[uint32][]netip.Addr{}
+	used = map[uint32][]netip.Addr{}
 	for _, l := range s.Leases {
 		end, _ := l.Expires()
 		if l.Active(s.ReadAt) || l.State == kea.LeaseStateDeclined && end.After(s.ReadAt) {
-			leased[l.SubnetID], used[l.SubnetID] = append(leased[l.SubnetID], l.IPAddress), append(used[l.SubnetID], l.IPAddress)
+			leased[l.SubnetID] = append(leased[l.SubnetID], l.IPAddress)
+			used[l.SubnetID] = append(used[l.SubnetID], l.IPAddress)
 		}
 	}
 	for _, h := range s.AllHosts() {

@@ -80,7 +80,8 @@ func (m *Mirror) usedAddresses(name string, now time.Time) *usedAddresses {
 	if !ok {
 		return out
 	}
-	out.subnets, out.leasesKnown = s.subnets, s.settings.LeasesKnown
+	out.subnets = s.subnets
+	out.leasesKnown = s.settings.LeasesKnown
 	if c := s.settings.Configuration; c != nil && !s.settings.SubnetsKnown {
 		out.subnets = c.SubnetList()
 	}

@@ -50,7 +50,8 @@ func TestUsageScope(t *testing.T) {
 // TestUsageUnknown checks that a subnet is not reported as free if its pools or leases are unknown.
 func TestUsageUnknown(t *testing.T) {
 	t.Parallel()
-	c, noLeases := content{subnets: []kea.Subnet{subnet1}}, inMemory
+	c := content{subnets: []kea.Subnet{subnet1}}
+	noLeases := inMemory
 	noLeases.LeasesKnown = false
 	withoutLeases := withSnapshot(c, noLeases)
 	withoutLeases.PutLayout("kea1", subnet1.ID, poolLayout(ip(100), ip(199)))
@@ -65,8 +66,10 @@ func TestUsageUnknown(t *testing.T) {
 // two servers have different subnet IDs and random reservations, tombstones and leases.
 func TestUsageMatchesAllocation(t *testing.T) {
 	t.Parallel()
-	random, layout := rand.New(rand.NewPCG(1, 2)), poolLayout(ip(20), ip(219))
-	m, now := mirror.New(cluster), noon.Add(time.Minute)
+	random := rand.New(rand.NewPCG(1, 2))
+	layout := poolLayout(ip(20), ip(219))
+	m := mirror.New(cluster)
+	now := noon.Add(time.Minute)
 	var uses []func(netip.Addr) allocation.Use
 	for i, name := range []string{"kea1", "kea2"} {
 		sub := kea.Subnet{ID: uint32(10 + i), Prefix: subnet1.Prefix}

@@ -124,7 +124,8 @@ func (c *Changes) add(t Topic, cause string) {
 		cause = ""
 	}
 	if !known && len(c.Topics) == maxTopics {
-		c.Everything, c.Topics = true, nil
+		c.Everything = true
+		c.Topics = nil
 	}
 	if c.Topics == nil {
 		c.Topics = map[Topic]string{}

@@ -134,8 +134,11 @@ func TestCommit(t *testing.T) {
 		"Primary": {
 			reason: "A change of the primary store changes the subnet's topics and the server status.",
 			before: content{subnets: subnets}, after: content{subnets: subnets},
-			settings: func(s *mirror.Settings) { s.Primary, s.Database = kea.TargetDatabase, true },
-			want:     changes{Subnets: []string{"1:10.1.0.0/24"}, Servers: true},
+			settings: func(s *mirror.Settings) {
+				s.Primary = kea.TargetDatabase
+				s.Database = true
+			},
+			want: changes{Subnets: []string{"1:10.1.0.0/24"}, Servers: true},
 		},
 	}
 	for name, tc := range cases {

@@ -18,7 +18,8 @@ func (m *Mirror) compareHosts(c *Changes, s *server, before, now *hosts, at kea.
 		switch {
 		case !ok:
 			m.addHost(c, &o.Host)
-			if room -= o.Memory(); room >= 0 {
+			room -= o.Memory()
+			if room >= 0 {
 				m.addTombstone(at, o)
 			}
 		case o != n && (o.unreadable != n.unreadable || !o.Same(&n.Host)):

@@ -39,7 +39,8 @@ func (s *server) findReservedOutside() {
 // compareConfigurations adds the subnets whose inherited values or warnings may have changed
 // although their own configuration has not.
 func compareConfigurations(c *Changes, before, now *server) {
-	a, b := before.settings.Configuration, now.settings.Configuration
+	a := before.settings.Configuration
+	b := now.settings.Configuration
 	all := a != b && (a == nil || b == nil || !reflect.DeepEqual(a.Globals, b.Globals) || a.MixesHAServerNames() != b.MixesHAServerNames())
 	if a == b && maps.Equal(before.reservedOutside, now.reservedOutside) {
 		return

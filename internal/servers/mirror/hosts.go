@@ -128,7 +128,8 @@ func (h *hosts) holdersBut(k addressKey, isOwn func(kea.Identifier) bool) []kea.
 		if isOwn(e.Identifier) {
 			continue
 		}
-		if size += e.Size(); len(out) == maxHolders || len(out) > 0 && size > maxHoldersBytes {
+		size += e.Size()
+		if len(out) == maxHolders || len(out) > 0 && size > maxHoldersBytes {
 			break
 		}
 		out = append(out, e.Reservation())

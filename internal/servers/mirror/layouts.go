@@ -33,7 +33,8 @@ func (m *Mirror) Layout(name string, subnetID uint32) (kea.Layout, bool) {
 	}
 	own, read := s.layouts[subnetID]
 	if read {
-		out.Pools, out.OutOfPool = own.Pools, cmp.Or(own.OutOfPool, out.OutOfPool)
+		out.Pools = own.Pools
+		out.OutOfPool = cmp.Or(own.OutOfPool, out.OutOfPool)
 		out.Infrastructure = slices.Concat(out.Infrastructure, own.Infrastructure)
 	}
 	return out, read || configured

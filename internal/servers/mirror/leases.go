@@ -187,7 +187,8 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 func (l *leases) remove(a netip.Addr) {
 	for id := range l.byAddress.get(a).Identifiers() {
 		k := hashOf(id)
-		if l.byDevice[k] = slices.DeleteFunc(l.byDevice[k], func(o netip.Addr) bool { return o == a }); len(l.byDevice[k]) == 0 {
+		l.byDevice[k] = slices.DeleteFunc(l.byDevice[k], func(o netip.Addr) bool { return o == a })
+		if len(l.byDevice[k]) == 0 {
 			delete(l.byDevice, k)
 		}
 	}

@@ -79,7 +79,8 @@ func TestPutLeases(t *testing.T) {
 	of := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
 		return m.PutLeasesOf("kea1", mac1, leases, noon.Add(after))
 	}
-	first, second := lease(mac1, ip(1), noon), lease(mac1, ip(2), noon.Add(time.Second))
+	first := lease(mac1, ip(1), noon)
+	second := lease(mac1, ip(2), noon.Add(time.Second))
 	both := enqueued([]kea.Identifier{mac1}, ip(1), ip(2))
 	cases := map[string]struct {
 		reason string

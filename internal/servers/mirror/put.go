@@ -212,7 +212,8 @@ func (m *Mirror) AddRefusal(at kea.Store, k Key, lost kea.Reservation) {
 
 // PutLeases records all leases of a server. The listing must not be used after that.
 func (m *Mirror) PutLeases(name string, all *LeaseListing) Changes {
-	next, asked := all.leases, all.leases.asked
+	next := all.leases
+	asked := all.leases.asked
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var c Changes

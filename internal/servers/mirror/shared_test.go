@@ -36,7 +36,8 @@ func TestSharedDatabase(t *testing.T) {
 		}
 	}
 	// Both servers are read at the same time at first.
-	first, second := begin("kea1", full, noon), begin("kea2", full, noon)
+	first := begin("kea1", full, noon)
+	second := begin("kea2", full, noon)
 	m.Commit(first, settings, noon)
 	m.PutHost(database, key(mac1), new(host(mac1, ip(1), ownedBy(me), named("new"))), "ns/a")
 	m.Commit(second, settings, noon)
@@ -58,7 +59,8 @@ func TestSharedDatabase(t *testing.T) {
 	hosts("after a snapshot of kea1", "changed")
 
 	// Two concurrent snapshots: the content of the first is kept, together with later single reads.
-	first, second = begin("kea1", changed, later), begin("kea2", full, later)
+	first = begin("kea1", changed, later)
+	second = begin("kea2", full, later)
 	m.Commit(first, settings, later)
 	m.PutHost(database, key(mac1), new(host(mac1, ip(1), ownedBy(me), named("newest"))), "ns/a")
 	m.Commit(second, settings, later)

@@ -50,7 +50,8 @@ func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 			if st.snapshots++; st.snapshots == 1 {
 				st.putDuringSnapshot = map[Key]struct{}{}
 			}
-			snapshot.stores[st], snapshot.hosts[place] = st.commits, newHosts(len(st.byKey))
+			snapshot.stores[st] = st.commits
+			snapshot.hosts[place] = newHosts(len(st.byKey))
 		}
 	}
 	return snapshot
@@ -81,7 +82,8 @@ func (s *Snapshot) SetMemoryLost() { s.memoryLost = true }
 
 // SetSubnets sets the subnets that the server lists.
 func (s *Snapshot) SetSubnets(subnets []kea.Subnet) {
-	s.subnets, s.ids = subnets, make(map[uint32]struct{}, len(subnets))
+	s.subnets = subnets
+	s.ids = make(map[uint32]struct{}, len(subnets))
 	for _, sub := range subnets {
 		s.ids[sub.ID] = struct{}{}
 	}
@@ -269,7 +271,8 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	compareConfigurations(&c, last, next)
 	m.servers[snapshot.server] = next
 	for _, place := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
-		had, has := newHosts(0), newHosts(0)
+		had := newHosts(0)
+		has := newHosts(0)
 		if h, ok := before[place]; ok {
 			had = h
 		}
@@ -312,7 +315,8 @@ func (m *Mirror) commitStore(snapshot *Snapshot, place kea.OperationTarget, last
 		st = m.shared
 	case last == nil || !shared && last == m.shared:
 		st = newStore()
-		snapshot.stores[st], st.snapshots = 0, 1
+		snapshot.stores[st] = 0
+		st.snapshots = 1
 	}
 	if shared {
 		m.shared = st
@@ -352,7 +356,8 @@ func sameSettings(a, b Settings) bool {
 // subnets of their shared networks. It skips subnets that are missing for a short time, whose policy is
 // unknown.
 func comparePolicies(c *Changes, before, now *server) {
-	a, b := before.settings.Configuration, now.settings.Configuration
+	a := before.settings.Configuration
+	b := now.settings.Configuration
 	compared := a != b && a != nil && b != nil
 	all := compared && (!reflect.DeepEqual(a.Globals, b.Globals) || a.AddressesUnique != b.AddressesUnique)
 	networks := map[string]bool{}
@@ -361,7 +366,8 @@ func comparePolicies(c *Changes, before, now *server) {
 		if all || !ok || !reflect.DeepEqual(last, p) || compared && (!reflect.DeepEqual(a.Outlines[id], b.Outlines[id]) || a.Selectors[id].IsZero() != b.Selectors[id].IsZero()) {
 			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
 			if compared {
-				networks[a.Outlines[id].SharedNetwork], networks[b.Outlines[id].SharedNetwork] = true, true
+				networks[a.Outlines[id].SharedNetwork] = true
+				networks[b.Outlines[id].SharedNetwork] = true
 			}
 		}
 	}

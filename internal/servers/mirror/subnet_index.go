@@ -57,7 +57,8 @@ func (x *subnetIndex) put(id uint32, sub *kea.Subnet) {
 	}
 	if sub != nil {
 		i, _ := slices.BinarySearchFunc(x.sorted, *sub, byPrefix)
-		x.sorted, x.byID[id] = slices.Insert(x.sorted, i, *sub), *sub
+		x.sorted = slices.Insert(x.sorted, i, *sub)
+		x.byID[id] = *sub
 	}
 }
 

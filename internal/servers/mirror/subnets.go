@@ -56,8 +56,10 @@ func (s *server) checkMissing(ref kea.SubnetRef) error {
 // updateMissing records which subnets the next snapshot lacks, and adds the subnets that were added
 // or removed to the changes. A subnet that is missing for a short time does not count as removed.
 func (s *server) updateMissing(c *Changes, next []kea.Subnet, now time.Time) {
-	before, after := set(s.subnets), set(next)
-	ids, prefixes := map[uint32]struct{}{}, map[netip.Prefix]struct{}{}
+	before := set(s.subnets)
+	after := set(next)
+	ids := map[uint32]struct{}{}
+	prefixes := map[netip.Prefix]struct{}{}
 	for _, sub := range s.subnets {
 		if _, listed := after[sub]; !listed {
 			s.missing[sub] = now
@@ -69,7 +71,8 @@ func (s *server) updateMissing(c *Changes, next []kea.Subnet, now time.Time) {
 			c.subnet(sub)
 		}
 		delete(s.missing, sub)
-		ids[sub.ID], prefixes[sub.Prefix] = struct{}{}, struct{}{}
+		ids[sub.ID] = struct{}{}
+		prefixes[sub.Prefix] = struct{}{}
 	}
 	for sub, since := range s.missing {
 		_, sameID := ids[sub.ID]

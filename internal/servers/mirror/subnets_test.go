@@ -17,7 +17,9 @@ import (
 func TestSubnetOptions(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1, subnet2}}
-	router, other, none := [][4]byte{{10, 1, 0, 1}}, [][4]byte{{10, 1, 0, 254}}, [][4]byte{}
+	router := [][4]byte{{10, 1, 0, 1}}
+	other := [][4]byte{{10, 1, 0, 254}}
+	none := [][4]byte{}
 	m := withSnapshot(full, inMemory)
 	check := func(reason string, want kea.SubnetOptions, wantAsked bool) {
 		t.Helper()

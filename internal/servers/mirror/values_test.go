@@ -148,7 +148,9 @@ func (c changes) topics() map[mirror.Topic]string {
 	}
 	for _, sub := range c.Subnets {
 		id, prefix, _ := strings.Cut(sub, ":")
-		out["subnet/"+mirror.Topic(id)], out["subnet/"+mirror.Topic(prefix)], out[mirror.AnySubnet] = "", "", ""
+		out["subnet/"+mirror.Topic(id)] = ""
+		out["subnet/"+mirror.Topic(prefix)] = ""
+		out[mirror.AnySubnet] = ""
 	}
 	return out
 }

@@ -113,7 +113,8 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 			base.Policy = &p
 		}
 		base.Leases = s.leases.in(base.Subnet, q.Device, now)
-		base.Unreclaimed, base.Pools = s.leases.unreclaimedOf(base.Subnet.ID, q.Device), s.layouts[base.Subnet.ID].Pools
+		base.Unreclaimed = s.leases.unreclaimedOf(base.Subnet.ID, q.Device)
+		base.Pools = s.layouts[base.Subnet.ID].Pools
 		base.Anonymous = !s.settings.leasesShow(q.Device.Type, base.Subnet.ID)
 	}
 	k := Key{base.Subnet.ID, q.Device}
@@ -124,9 +125,13 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 			continue
 		}
 		v := base
-		v.Server, v.Store, v.Primary = name, s.settings.storeAt(name, place), place == s.settings.Primary
+		v.Server = name
+		v.Store = s.settings.storeAt(name, place)
+		v.Primary = place == s.settings.Primary
 		if v.SubnetFound {
-			v.Host, v.NormalizedForm, v.Refusal = st.byKey[k].reservation(), st.normalizedForms[k], st.refusals[k]
+			v.Host = st.byKey[k].reservation()
+			v.NormalizedForm = st.normalizedForms[k]
+			v.Refusal = st.refusals[k]
 			v.Unreadable = v.Host != nil && st.byKey[k].unreadable
 			if ref.Prefix.IsValid() && ref.ID != k.SubnetID {
 				v.Former = st.byKey[Key{ref.ID, k.ID}].reservation()
@@ -181,7 +186,8 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 		s := m.servers[v.Server]
 		st := s.stores[v.Store.Place]
 		if v.Primary { // It precedes the other view of its server.
-			if machine = v.Machine; machine != nil {
+			machine = v.Machine
+			if machine != nil {
 				s.addOthers(machine, addresses)
 			}
 		}

@@ -65,7 +65,8 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	err = errTooManyToInspect(limit)
 	few := draft.Count(kea.TargetMemory) <= limit
 	if !few && !r.inspection.due && r.inspection.configuration != nil {
-		r.inspection.subnets, r.inspection.configuration = now, withSubnets(*r.inspection.configuration, now.list)
+		r.inspection.subnets = now
+		r.inspection.configuration = withSubnets(*r.inspection.configuration, now.list)
 		r.hooks.ConfigurationChanged(nil, reloaded)
 		return nil
 	}
@@ -82,8 +83,10 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	if malformed && !r.inspection.due {
 		return nil // The answer was cut off. Keep the previous configuration until the next snapshot.
 	}
-	r.inspection.due, r.inspection.subnets = malformed, now
-	r.inspection.configuration, r.inspection.err = nil, KeepIfSameText(r.inspection.err, err)
+	r.inspection.due = malformed
+	r.inspection.subnets = now
+	r.inspection.configuration = nil
+	r.inspection.err = KeepIfSameText(r.inspection.err, err)
 	if err == nil {
 		r.inspection.configuration = &c
 	}
@@ -112,7 +115,8 @@ func (r *Reader) ReadConfiguration(ctx context.Context) {
 		return
 	}
 	c, err := r.configuration(ctx)
-	if r.inspection.err = err; err == nil {
+	r.inspection.err = err
+	if err == nil {
 		r.inspection.configuration = &c
 	}
 }

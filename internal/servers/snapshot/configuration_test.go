@@ -41,7 +41,8 @@ func TestInspectLimit(t *testing.T) {
 				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:00:00:%02x", i))})
 			}
 			s := newTestReader(t, k, Options{ConfigurationLimit: limit})
-			s.inspection.due, s.inspection.configuration = tc.restarted, tc.before
+			s.inspection.due = tc.restarted
+			s.inspection.configuration = tc.before
 			var err error
 			for range 2 { // The second snapshot finds no change.
 				_, err = s.Read(t.Context(), time.Hour)
@@ -65,7 +66,8 @@ func TestInspectLimit(t *testing.T) {
 
 // TestDatabaseReadOnly checks that only the first hosts-database decides whether Kea can write.
 func TestDatabaseReadOnly(t *testing.T) {
-	writable, readOnly := kea.HostDatabase{}, kea.HostDatabase{ReadOnly: true}
+	writable := kea.HostDatabase{}
+	readOnly := kea.HostDatabase{ReadOnly: true}
 	for name, tc := range map[string]struct {
 		databases []kea.HostDatabase
 		want      bool

@@ -16,7 +16,8 @@ import (
 // share one read.
 func (s *Source) ReadLeases(ctx context.Context) (pages int, err error) {
 	n, err, _ := s.shared.Do("leases", func() (any, error) {
-		all, limit := s.mirror.NewLeaseListing(s.name, time.Now()), s.options().Memory
+		all := s.mirror.NewLeaseListing(s.name, time.Now())
+		limit := s.options().Memory
 		pages, err := s.pageLeases(ctx, func(page kea.LeasePage) error {
 			all.Add(page.Leases)
 			if all.Memory() > limit {
@@ -79,7 +80,8 @@ func (s *Source) pageLeases(ctx context.Context, add func(kea.LeasePage) error) 
 		if err := pause(ctx, time.Since(began)); err != nil {
 			return 0, err
 		}
-		pages, began = pages+1, time.Now()
+		pages = pages + 1
+		began = time.Now()
 	}
 	return pages, nil
 }

@@ -93,7 +93,10 @@ func (r *Reader) Restarted() {
 
 // Reconfigured records that the account or the storage may have changed. The next snapshot reads
 // the configuration again.
-func (r *Reader) Reconfigured() { r.inspection.due, r.probedDatabase = true, nil }
+func (r *Reader) Reconfigured() {
+	r.inspection.due = true
+	r.probedDatabase = nil
+}
 
 // Probe reads the server's version and hook libraries. Call it before the first Read, and after
 // Restarted.
@@ -217,7 +220,8 @@ func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime
 // which is read through another server.
 func (r *Reader) readHosts(ctx context.Context, draft *mirror.Snapshot, elsewhere bool) error {
 	pages := r.client().ReservationPages
-	r.unparsable, r.unreadableRows = 0, nil
+	r.unparsable = 0
+	r.unreadableRows = nil
 	if r.Lacks(kea.HookHostCmds) {
 		r.unparsable = r.substitute.Document.Unparsable
 		draft.AddHosts(kea.TargetMemory, r.substitute.Document.Hosts)
@@ -271,7 +275,8 @@ func (r *Reader) noteUnreadable(errs []error) {
 }
 
 func (r *Reader) readLeases(ctx context.Context, draft *mirror.Snapshot) (pages int, err error) {
-	leases, count := draft.BeginLeases(time.Now()), 0
+	leases := draft.BeginLeases(time.Now())
+	count := 0
 	return r.pageLeases(ctx, func(page kea.LeasePage) error {
 		r.unparsable += len(page.Unreadable)
 		leases.Add(page.Leases)

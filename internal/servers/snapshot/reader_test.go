@@ -32,7 +32,9 @@ func newTestReader(t *testing.T, k *keatest.Server, o Options) *Reader {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Client, o.Memory, o.Storage = client, OwnMemory, cmp.Or(o.Storage, StorageAuto)
+	o.Client = client
+	o.Memory = OwnMemory
+	o.Storage = cmp.Or(o.Storage, StorageAuto)
 	r := NewReader(NewSource("kea1", mirror.New("c1"), func() Options { return o }, func(mirror.Changes) {}), noHooks{})
 	if _, err := r.Probe(t.Context()); err != nil {
 		t.Fatal(err)

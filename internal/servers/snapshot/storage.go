@@ -52,7 +52,8 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 	}
 	if r.inspection.configuration != nil {
 		out.Configuration = r.inspection.configuration
-		out.Policies, out.Identifiers = r.inspection.configuration.Subnets, r.inspection.configuration.Identifiers
+		out.Policies = r.inspection.configuration.Subnets
+		out.Identifiers = r.inspection.configuration.Identifiers
 	}
 	switch {
 	case o.Storage == StorageDatabase && !database:
@@ -68,7 +69,8 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 // hasDatabase reports whether Kea has a hosts-database. If reading cannot tell, it calls
 // ProbeDatabase, at most once per start of Kea.
 func (r *Reader) hasDatabase(ctx context.Context, draft *mirror.Snapshot) (bool, error) {
-	c, o := r.Capabilities(), r.options()
+	c := r.Capabilities()
+	o := r.options()
 	switch {
 	case r.inspection.configuration != nil:
 		return len(r.inspection.configuration.HostDatabases) > 0, nil
@@ -91,7 +93,8 @@ func (r *Reader) hasDatabase(ctx context.Context, draft *mirror.Snapshot) (bool,
 	switch {
 	case errors.As(err, &unauthorized):
 		// A read-only account writes nowhere, so the answer does not matter.
-		has, err = o.Storage == StorageDatabase, nil
+		has = o.Storage == StorageDatabase
+		err = nil
 	case err != nil:
 		return false, fmt.Errorf("cannot determine whether Kea has a writable hosts-database: %w", err)
 	}

@@ -33,7 +33,8 @@ func New(tb testing.TB, o *testenv.KeaOptions) *Relay {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	o.DHCPv6, o.DHCPPort = true, int(netip.MustParseAddrPort(address).Port())
+	o.DHCPv6 = true
+	o.DHCPPort = int(netip.MustParseAddrPort(address).Port())
 	o.Interfaces = []string{"lo/::1"}
 	return &Relay{server: &net.UDPAddr{IP: net.IPv6loopback, Port: o.DHCPPort}}
 }

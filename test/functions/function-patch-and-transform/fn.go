@@ -93,12 +93,14 @@ func (t *template) render(ocd *composed.Unstructured, oxr, dxr *resource.Composi
 		dcd.Resource.SetName(ocd.GetName())
 	}
 	for i, p := range t.Patches {
-		from, to := oxr.Resource.Object, dcd.Resource.Object
+		from := oxr.Resource.Object
+		to := dcd.Resource.Object
 		if p.Type == toComposite {
 			if ocd == nil {
 				continue // Nothing to patch from yet.
 			}
-			from, to = ocd.Object, dxr.Resource.Object
+			from = ocd.Object
+			to = dxr.Resource.Object
 		}
 		if err := p.apply(from, to); err != nil {
 			return nil, fmt.Errorf("cannot apply patch %d: %w", i, err)

@@ -50,7 +50,9 @@ func Read(tb testing.TB, c *kea.Client) Content {
 		out["subnet "+sub.Prefix.String()] = fields
 		for _, h := range hosts {
 			fields := commonFields(h.UserContext, h.OptionData)
-			fields["hostname"], fields["boot-file-name"], fields["client-classes"] = h.Hostname, h.BootFileName, strings.Join(h.ClientClasses, ",")
+			fields["hostname"] = h.Hostname
+			fields["boot-file-name"] = h.BootFileName
+			fields["client-classes"] = strings.Join(h.ClientClasses, ",")
 			if h.IPAddress.IsValid() {
 				fields["ip-address"] = h.IPAddress.String()
 			}
@@ -79,7 +81,8 @@ var optionCode = regexp.MustCompile(`\d+ \((.*)\)`)
 // It ignores an object that two resources write, because the report does not list writes in order.
 func CheckContent(report *plan.Report, server string, before, after Content) error {
 	var errs []error
-	want, after := maps.Clone(before), maps.Clone(after)
+	want := maps.Clone(before)
+	after = maps.Clone(after)
 	writers := map[string]int{}
 	for _, e := range report.Entries {
 		if len(e.Servers) > 0 {
@@ -115,7 +118,8 @@ func CheckContent(report *plan.Report, server string, before, after Content) err
 			if f.New == dryrun.Allocated {
 				f.New = cmp.Or(after[e.Object][name], "any address")
 			}
-			if fields[name] = f.New; f.New == "" {
+			fields[name] = f.New
+			if f.New == "" {
 				delete(fields, name)
 			}
 		}

@@ -100,7 +100,8 @@ func (s *Scenario) addResource(r lifecycle.Resource, name string) {
 }
 
 func (s *Scenario) addSubnet(i int, exists bool) {
-	name, prefix := fmt.Sprint("net", i), netip.PrefixFrom(address(i, 0), 24)
+	name := fmt.Sprint("net", i)
+	prefix := netip.PrefixFrom(address(i, 0), 24)
 	if exists {
 		s.Subnets = append(s.Subnets, kea.SubnetConfig{
 			ID: uint32(100 + i), Prefix: prefix, UserContext: s.marker(name, "renew-timer"), RenewTimer: new(uint32(600)), //nolint:gosec // i is small.
@@ -152,7 +153,8 @@ func (s *Scenario) device(mac kea.Identifier) (device kea.Identifier, clientID s
 // addHost adds the j-th device of a subnet. claim selects the address that the device may ask for,
 // which another device may have in Kea.
 func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
-	name, mac := fmt.Sprintf("host%d-%d", i, j), kea.HWAddress(fmt.Sprintf("02:77:00:00:%02x:%02x", i, j))
+	name := fmt.Sprintf("host%d-%d", i, j)
+	mac := kea.HWAddress(fmt.Sprintf("02:77:00:00:%02x:%02x", i, j))
 	device, clientID := s.device(mac)
 	subnetID, reserved := uint32(100+i), subnetExists && s.chance(60) //nolint:gosec // i is small.
 	if reserved {

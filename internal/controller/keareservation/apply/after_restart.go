@@ -65,11 +65,13 @@ func (r deletionRepeater) repeatRemovals(ctx context.Context, snapshot *mirror.S
 		rest, stays := decide.Unreserved(*got, nil)
 		for _, c := range s.Set().Mirror.Copies(s.Name, k.ID) {
 			if c.Store == at && keyOf(c.Host) == k && decide.IsHeld(&c.Host) {
-				rest, stays = c.Host, true
+				rest = c.Host
+				stays = true
 			}
 		}
 		if stays {
-			left, err = &rest, s.Client().UpdateReservation(ctx, at.Place, rest)
+			left = &rest
+			err = s.Client().UpdateReservation(ctx, at.Place, rest)
 		} else {
 			err = s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID)
 		}
@@ -86,6 +88,7 @@ func (r deletionRepeater) repeatRemovals(ctx context.Context, snapshot *mirror.S
 // NeedsSave reports whether this cluster has reservations in Kea's memory that no save of this
 // provider process has covered.
 func (r deletionRepeater) NeedsSave() bool {
-	s, m := r.server, r.server.Set().Mirror
+	s := r.server
+	m := r.server.Set().Mirror
 	return !s.HasSaved() && m.Settings(s.Name).Primary == kea.TargetMemory && m.Owned(s.Name) > 0
 }

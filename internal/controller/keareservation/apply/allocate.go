@@ -45,7 +45,8 @@ func (e *executor) allocate(ctx context.Context) error {
 		v = e.views((*servers.Server).CheckAnswers)
 		if decide.AddressComesFromLease(v.stores, e.desired) {
 			// As with an offer, the write must stop if it finds a reservation with another address.
-			e.desired.Addresses, e.desired.LateInitialized = decide.Addresses(v.stores, e.desired), true
+			e.desired.Addresses = decide.Addresses(v.stores, e.desired)
+			e.desired.LateInitialized = true
 		}
 		if e.setOffer(v); !e.desired.Offer.Address.IsValid() {
 			return nil

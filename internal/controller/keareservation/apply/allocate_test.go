@@ -51,12 +51,14 @@ func (a *allocator) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, _ := io.ReadAll(r.Body)
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	command, _ := commandOf(body)
-	if a.sent = append(a.sent, command); a.first <= len(a.sent) && len(a.sent) <= a.last {
+	a.sent = append(a.sent, command)
+	if a.first <= len(a.sent) && len(a.sent) <= a.last {
 		a.kea.Fail(keatest.Fault{Command: command, Kind: a.fault, Times: 1})
 	}
 	response, err := a.kea.RoundTrip(r)
 	if own := a.ownAddress(); own.IsValid() && !a.added.IsValid() {
-		if a.added = own; a.rival != nil {
+		a.added = own
+		if a.rival != nil {
 			a.rival(a, own)
 		}
 	}
@@ -135,7 +137,9 @@ func TestAllocationFaults(t *testing.T) {
 			for _, a.fault = range []keatest.FaultKind{keatest.Refuse, keatest.LoseAnswer, keatest.Reject} {
 				// A fault of two commands also makes the read-back of a write fail.
 				for _, length := range []int{1, 2} {
-					if a.first, a.last = i+1, i+length; length == 1 || strings.HasSuffix(command, "-add") || strings.HasSuffix(command, "-del") {
+					a.first = i + 1
+					a.last = i + length
+					if length == 1 || strings.HasSuffix(command, "-add") || strings.HasSuffix(command, "-del") {
 						t.Run(fmt.Sprintf("%s/%d-%s/%s-%d", name, a.first, command, a.fault, length), func(t *testing.T) { a.run(t) })
 					}
 				}
@@ -149,7 +153,8 @@ func TestAllocationWithoutHook(t *testing.T) {
 	for _, hook := range []string{keatest.HookLeaseCmds, keatest.HookSubnetCmds} {
 		synctest.Test(t, func(t *testing.T) {
 			fx := newFixture(t)
-			fx.options.MissingHooks, fx.options.Forbidden = []string{hook}, []string{"config-get"}
+			fx.options.MissingHooks = []string{hook}
+			fx.options.Forbidden = []string{"config-get"}
 			fx.start()
 			defer fx.stop()
 			_, err := apply.Apply(fx.ctx, fx.set, decide.Desired{
@@ -177,7 +182,8 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fx, device := newFixture(t), kea.HWAddress("02:00:00:00:00:01")
+				fx := newFixture(t)
+				device := kea.HWAddress("02:00:00:00:00:01")
 				fx.options.Global.ReservationsGlobal = new(!c.ignored)
 				fx.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr(pool), Last: netip.MustParseAddr(pool)}}
 				fx.startKeas()

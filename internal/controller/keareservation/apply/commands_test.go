@@ -136,7 +136,8 @@ func checkReserved(t *testing.T, fx *fixture, batch int) {
 	for i := range batch {
 		hw, ip := machine(i)
 		name := "m" + strconv.Itoa(i)
-		pinned, state := fx.resource(name).Addresses, fx.state(name)
+		pinned := fx.resource(name).Addresses
+		state := fx.state(name)
 		if observed[hw].String() != ip || state != "Reserved "+ip || !slices.Equal(pinned, []netip.Addr{observed[hw]}) {
 			t.Fatalf("machine %d: Kea has %s, the spec has %s and the state is %q, want %s", i, observed[hw], pinned, state, ip)
 		}

@@ -22,7 +22,8 @@ func TestCopies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	device, prefix := kea.HWAddress("00:00:00:00:00:01"), netip.MustParsePrefix("10.1.0.0/24")
+	device := kea.HWAddress("00:00:00:00:00:01")
+	prefix := netip.MustParsePrefix("10.1.0.0/24")
 	host := func(subnetID uint32, name, owner string) kea.Host {
 		r := kea.Reservation{SubnetID: subnetID, Identifier: device, Hostname: name}
 		if owner != "" {

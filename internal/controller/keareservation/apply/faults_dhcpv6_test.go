@@ -33,7 +33,9 @@ func (s setup) translate(lines ...string) []string {
 
 // useDHCPv6 makes the fixture start kea-dhcp6 servers.
 func (fx *fixture) useDHCPv6() {
-	fx.family, fx.kind, fx.options.DHCPv6 = kea.DHCPv6, keareservation.V6, true
+	fx.family = kea.DHCPv6
+	fx.kind = keareservation.V6
+	fx.options.DHCPv6 = true
 	fx.options.Subnets = []keatest.SubnetConfig{keatest.SubnetWithPool(1, fx.prefix().String())}
 }
 

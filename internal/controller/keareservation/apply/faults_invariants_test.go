@@ -74,9 +74,14 @@ func (s script) play(fx *fixture, on setup, f *fault, at place, want *result) (o
 		k.ResetLog()
 	}
 	fx.pass(rest)
-	out.met, out.counts, out.total, out.took = in.met, in.counts, in.total, time.Since(began)
+	out.met = in.met
+	out.counts = in.counts
+	out.total = in.total
+	out.took = time.Since(began)
 	out.wrong = append(append(out.wrong, in.stray...), fx.writesAtRest()...)
-	out.kea, out.resources, out.ours = fx.allHosts(), fx.states(), fx.ours(on, theirs)
+	out.kea = fx.allHosts()
+	out.resources = fx.states()
+	out.ours = fx.ours(on, theirs)
 	for _, line := range theirs {
 		if !slices.Contains(out.kea, line) {
 			out.wrong = append(out.wrong, "of others, and no longer as it was: "+line)

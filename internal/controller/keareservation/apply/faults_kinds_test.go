@@ -205,7 +205,8 @@ func (i *injection) arrives(m *met) (first, meets bool) {
 	}
 	first = !i.met && i.counting && i.at.command == m.command && i.at.nth == i.counts[place{m.at.n, m.command, 0}]
 	if first {
-		i.met, i.until = true, time.Now().Add(i.fault.lasts)
+		i.met = true
+		i.until = time.Now().Add(i.fault.lasts)
 	}
 	return first, first || time.Now().Before(i.until)
 }

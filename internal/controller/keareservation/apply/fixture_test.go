@@ -95,7 +95,8 @@ func newFixture(t testing.TB) *fixture {
 		observed: map[kea.Store][]string{}, serverStatus: map[string]string{}, reported: map[string]string{},
 	}
 	fx.options.LeaseDatabaseHost = "db" // Otherwise, two servers with the same pool cause a warning.
-	fx.config.Notify, fx.api.watch = fx.notify, fx.watch
+	fx.config.Notify = fx.notify
+	fx.api.watch = fx.watch
 	return fx
 }
 

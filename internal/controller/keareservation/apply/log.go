@@ -97,7 +97,8 @@ func LogUnmarkedAdoption(set *servers.Set, desired decide.Desired) bool {
 	for _, s := range set.All() {
 		for _, c := range decide.Remains(server{s, e}.copies(), e.owner, desired.Grant, true) {
 			if _, marked := ownership.OwnerOf(&c.Host); !marked {
-				names, host = append(names, s.Name), c.Host
+				names = append(names, s.Name)
+				host = c.Host
 			}
 		}
 	}

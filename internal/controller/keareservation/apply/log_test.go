@@ -24,7 +24,8 @@ func changed(operation, names, address string) string {
 }
 
 func newLoggingFixture(t *testing.T) (*fixture, *logstest.Recorder) {
-	fx, log := newFixture(t), &logstest.Recorder{}
+	fx := newFixture(t)
+	log := &logstest.Recorder{}
 	fx.config.Log = log
 	t.Cleanup(fx.stop)
 	return fx, log

@@ -72,7 +72,8 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 	}
 	return rapid.Custom(func(rt *rapid.T) string {
 		pick := func(label string, from ...string) string { return rapid.SampledFrom(from).Draw(rt, label) }
-		ours, every := rapid.IntRange(1, 2).Draw(rt, "ours"), rapid.IntRange(1, devices).Draw(rt, "device")
+		ours := rapid.IntRange(1, 2).Draw(rt, "ours")
+		every := rapid.IntRange(1, devices).Draw(rt, "device")
 		ip := fmt.Sprintf("10.64.0.%d", 50+rapid.IntRange(1, addresses).Draw(rt, "address"))
 		command := pick("command", "reservation-add", "reservation-update", "reservation-del", "reservation-get", "reservation-get-page", "status-get")
 		fault := pick("fault", "Refuse", "LoseAnswer", "CutJSON", "Unauthorized", "ServerError", "Hang", "Reject")
@@ -118,9 +119,11 @@ func (m *model) errorf(format string, args ...any) {
 // runModel takes the steps, lets everything come to rest, and returns what is wrong then.
 func runModel(t *testing.T, database bool, servers int, steps []string) []string {
 	m := &model{fixture: newFixture(t), store: kea.TargetMemory}
-	m.fail, m.servers = m.errorf, servers
+	m.fail = m.errorf
+	m.servers = servers
 	for range servers {
-		m.foreign, m.leases = append(m.foreign, map[string]string{}), append(m.leases, map[string]kea.Lease{})
+		m.foreign = append(m.foreign, map[string]string{})
+		m.leases = append(m.leases, map[string]kea.Lease{})
 	}
 	if database {
 		m.options.Database = keatest.NewDatabase()
@@ -139,7 +142,8 @@ func runModel(t *testing.T, database bool, servers int, steps []string) []string
 // take takes a step, if it makes sense at this point.
 func (m *model) take(line string) {
 	words := strings.Fields(line)
-	verb, server := words[0], 0
+	verb := words[0]
+	server := 0
 	if number, ok := strings.CutPrefix(verb, "kea"); ok {
 		verb = "kea " + words[1]
 		if number == "2" {
@@ -226,12 +230,15 @@ func (m *model) check() {
 		m.checkServer(server)
 	}
 	for _, name := range m.names() {
-		r, state := m.resource(name), m.state(name)
-		want, ok := decide.Reserved, true
+		r := m.resource(name)
+		state := m.state(name)
+		want := decide.Reserved
+		ok := true
 		for server := range m.keas {
 			state, right := m.reference(r, m.promised(r), m.keas[server].Reservations(m.store))
 			if state != decide.Reserved {
-				want, ok = state, right
+				want = state
+				ok = right
 				break
 			}
 			ok = ok && right

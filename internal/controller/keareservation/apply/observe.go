@@ -63,7 +63,8 @@ func Observe(set *servers.Set, desired decide.Desired) (Observation, error) {
 			return v.servers[slices.IndexFunc(v.servers, func(s *servers.Server) bool { return s.Name == name })].FullPools(subnetID)
 		}
 		if message := decide.PoolsExhausted(v.stores, desired, full); message != "" {
-			o.State, o.Message = decide.NoLeaseToPin, message
+			o.State = decide.NoLeaseToPin
+			o.Message = message
 		}
 	}
 	for _, v := range v.stores {
@@ -128,7 +129,8 @@ func Refresh(ctx context.Context, set *servers.Set, desired decide.Desired, adds
 // refresh reads the device's reservation and lease for Refresh.
 func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 	desired := e.desired
-	fromLease, adopts := decide.AddressComesFromLease(v.stores, desired), e.adoptsAddress(v)
+	fromLease := decide.AddressComesFromLease(v.stores, desired)
+	adopts := e.adoptsAddress(v)
 	err := e.onEach(v, func(s server, v decide.View) error {
 		if desired.Family == kea.DHCPv4 { // Only a KeaReservation reports the subnet's options.
 			s.AskSubnetOptions(ctx, v.Subnet.ID)

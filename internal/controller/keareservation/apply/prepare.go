@@ -25,7 +25,8 @@ func (e *executor) plan(ctx context.Context, trusting bool) (decide.Plan, error)
 	if !decide.Allowed(v.stores, e.desired) {
 		return e.decide(v), nil
 	}
-	hosts, holders := true, true
+	hosts := true
+	holders := true
 	if trusting {
 		hosts, holders = e.hostsToRead(v)
 	}
@@ -58,7 +59,8 @@ func (e *executor) hostsToRead(v views) (hosts, holders bool) {
 	if len(v.servers) != 1 || len(v.stores) != 1 || v.stores[0].Store.Place != kea.TargetMemory {
 		return true, true
 	}
-	view, s := v.stores[0], v.servers[0]
+	view := v.stores[0]
+	s := v.servers[0]
 	if view.Host != nil || s.Capabilities().HostCache || e.mirror.Unconfirmed(s.Name, e.key(view)) || (view.Policy != nil && view.Policy.ReservationsGlobal) {
 		return true, true
 	}

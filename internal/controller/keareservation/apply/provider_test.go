@@ -41,7 +41,8 @@ func (fx *fixture) start() {
 		informers := testenv.Informers()
 		informer, err := informers.GetInformer(fx.t.Context(), fx.kind.Info().New())
 		fx.must(err)
-		fx.api.store, fx.lister = informer.(toolscache.SharedInformer).GetStore(), lifecycle.NewLister(informers, fx.kind)
+		fx.api.store = informer.(toolscache.SharedInformer).GetStore()
+		fx.lister = lifecycle.NewLister(informers, fx.kind)
 		fx.must(fx.lister.Fill(fx.t.Context()))
 	}
 	families := lifecycle.Kinds{fx.kind}.NewFamilies()

@@ -71,7 +71,8 @@ func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, d De
 		s := server{one, e}
 		left, err := s.leftovers(ctx)
 		if servers.IsUnavailable(err) {
-			left, err = s.lastKnownLeftovers(), nil
+			left = s.lastKnownLeftovers()
+			err = nil
 		}
 		if len(left) > 0 || err != nil {
 			remains.Store(true)
@@ -150,7 +151,8 @@ func (e *executor) release(ctx context.Context) error {
 // newHold returns the hold for the reservation of a deleted resource, or false if it is deleted at once.
 // The delay starts now, because a resource cannot be recreated while its deletion waits for a server.
 func (e *executor) newHold() (ownership.Hold, bool) {
-	delay, now := e.set.Release().Delay, time.Now().Truncate(time.Second)
+	delay := e.set.Release().Delay
+	now := time.Now().Truncate(time.Second)
 	if e.held != nil || delay == 0 {
 		return ownership.Hold{}, false
 	}
@@ -166,10 +168,13 @@ func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.H
 	step := decide.Step{Store: c.Store, Action: decide.Remove, Want: c.Host}
 	rest, stays := decide.Unreserved(c.Host, s.desired.OptionData)
 	if _, marked := ownership.OwnerOf(&c.Host); marked && !hold.Until.IsZero() {
-		rest, stays = decide.WithHold(c.Host, s.desired, s.owner, hold), true
+		rest = decide.WithHold(c.Host, s.desired, s.owner, hold)
+		stays = true
 	}
 	if _, served := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID}); stays && served && !c.Unreadable {
-		step.Action, step.Want, step.Old = decide.Update, rest, &c.Host
+		step.Action = decide.Update
+		step.Want = rest
+		step.Old = &c.Host
 	}
 	err := s.take(ctx, step)
 	s.MarkUnsaved(step.Store.Place, keyOf(c.Host), &s.owner) // AfterRestart must repeat an update too.
@@ -270,7 +275,8 @@ func (s server) leftovers(ctx context.Context) ([]decide.Copy, error) {
 			left = append(left, decide.Copy{Store: at, Host: kea.Reservation{SubnetID: k.SubnetID, Identifier: k.ID}})
 		}
 	}
-	if left = append(left, s.lostCopies()...); len(left) > 0 {
+	left = append(left, s.lostCopies()...)
+	if len(left) > 0 {
 		return left, nil
 	}
 	return nil, s.confirmNothingRemains(ctx)

@@ -43,7 +43,8 @@ func (e *executor) oldestHeld(v views) []kea.Reservation {
 	if i < 0 {
 		return nil
 	}
-	at, wanted := v.stores[i], decide.Allocation{}
+	at := v.stores[i]
+	wanted := decide.Allocation{}
 	if e.desired.Allocation != nil {
 		wanted = *e.desired.Allocation
 	}
@@ -56,7 +57,8 @@ func (e *executor) oldestHeld(v views) []kea.Reservation {
 		if h.Server != at.Server || h.SubnetID != at.Subnet.ID || !space.Contains(h.IPAddress) {
 			continue
 		}
-		l, now := e.mirror.LeaseOf(h.Server, h.IPAddress), time.Now()
+		l := e.mirror.LeaseOf(h.Server, h.IPAddress)
+		now := time.Now()
 		staysLeased := l.State == kea.LeaseStateDeclined || l.Active(now) && (!h.ExpireLease || e.isNamed(h.Identifier) || !decide.EndsLease(l, h.SubnetID, h.Identifier, h.Since, now))
 		others := e.desired.Others
 		needed := others.HasHeir != nil && others.HasHeir(h.Resource, h.SubnetID, h.Identifier) || others.NamesAddress != nil && others.NamesAddress(at.Subnet.Prefix, h.IPAddress)

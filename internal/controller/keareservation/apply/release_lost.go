@@ -51,7 +51,8 @@ func (s server) holdLost(ctx context.Context, c decide.Copy, hold ownership.Hold
 
 // releaseLostHeld ends the hold of a reservation that a server has lost. The server may still have its leases.
 func (s server) releaseLostHeld(ctx context.Context, h mirror.Held, keepsLease bool) error {
-	if s.deletion = (Deletion{Time: h.Since, KeepsLease: keepsLease}); s.expiresLease() {
+	s.deletion = (Deletion{Time: h.Since, KeepsLease: keepsLease})
+	if s.expiresLease() {
 		if err := s.endLeases(ctx, []decide.Copy{{Host: h.Reservation()}}); err != nil {
 			return err
 		}

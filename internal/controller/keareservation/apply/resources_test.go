@@ -44,7 +44,8 @@ func (fx *fixture) stepWant(words []string) {
 		case "subnet":
 			p.Subnet = value
 		case "subnet-id":
-			p.Subnet, p.SubnetID = "", new(int64(number(value)))
+			p.Subnet = ""
+			p.SubnetID = new(int64(number(value)))
 		case "allocate":
 			p.Allocate = &v1alpha1.Allocation{}
 		case "adopt":

@@ -48,7 +48,8 @@ func (e *executor) restoringSteps(v views) []decide.Step {
 	if v.check() != nil || e.desired.Past.LastObserved == nil {
 		return nil
 	}
-	steps, published := e.decide(v).Steps, e.desired.Past.LastObserved.Addresses()
+	steps := e.decide(v).Steps
+	published := e.desired.Past.LastObserved.Addresses()
 	for _, step := range steps {
 		if step.Action != decide.Add || step.Store.Place != kea.TargetMemory || !slices.Equal(step.Want.Addresses(), published) {
 			return nil

@@ -40,7 +40,9 @@ func (g *guard) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestSharedCopy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t)
-		fx.servers, fx.config.Shared, fx.options.Database = 2, true, keatest.NewDatabase()
+		fx.servers = 2
+		fx.config.Shared = true
+		fx.options.Database = keatest.NewDatabase()
 		fx.startKeas()
 		second := &fx.config.Servers[1].Kea
 		second.Transport = &guard{RoundTripper: second.Transport, before: func() {

@@ -22,7 +22,8 @@ import (
 // step takes one step of a script and returns what it prints.
 func (fx *fixture) step(line string) string {
 	words := strings.Fields(line)
-	verb, rest := words[0], words[1:]
+	verb := words[0]
+	rest := words[1:]
 	if verb == "kea" && fx.kea == nil {
 		fx.startKeas() // The script sets Kea up before the provider starts.
 	}
@@ -61,9 +62,11 @@ func (fx *fixture) report() string {
 
 // reportServer returns what was sent to a server, and what it holds otherwise than before.
 func (fx *fixture) reportServer(i int, server *keatest.Server) []string {
-	sent, at := "> ", ""
+	sent := "> "
+	at := ""
 	if fx.servers > 1 {
-		sent, at = fmt.Sprintf("kea%d> ", i+1), fmt.Sprintf("@kea%d", i+1)
+		sent = fmt.Sprintf("kea%d> ", i+1)
+		at = fmt.Sprintf("@kea%d", i+1)
 	}
 	var out []string
 	for _, l := range slices.DeleteFunc(server.Log(), isRoutine) {
@@ -183,12 +186,18 @@ func (fx *fixture) stepConfig(words []string) {
 			"hidden": func() {
 				fx.options.Global.OptionData = append(fx.options.Global.OptionData, fx.option(value))
 			},
-			"persist":    func() { fx.config.Persist = true },
-			"servers":    func() { fx.servers = int(number(value)) },
-			"ids":        func() { fx.ids = true },
-			"databases":  func() { fx.options.Database, fx.databases = keatest.NewDatabase(), int(number(value)) },
-			"memory2":    func() { fx.memory2 = true },
-			"balanced":   func() { fx.servers, fx.balanced = 2, true },
+			"persist": func() { fx.config.Persist = true },
+			"servers": func() { fx.servers = int(number(value)) },
+			"ids":     func() { fx.ids = true },
+			"databases": func() {
+				fx.options.Database = keatest.NewDatabase()
+				fx.databases = int(number(value))
+			},
+			"memory2": func() { fx.memory2 = true },
+			"balanced": func() {
+				fx.servers = 2
+				fx.balanced = true
+			},
 			"shared":     func() { fx.config.Shared = true },
 			"dhcp4-only": func() { fx.config.DHCP4Only = true },
 			"storage":    func() { fx.config.Storage = servers.Storage(value) },
@@ -275,7 +284,8 @@ func (fx *fixture) option(s string) kea.OptionData {
 	if fx.family == kea.DHCPv6 {
 		o.Space = fx.family.Space()
 	}
-	if o.Code = uint16(number(code)); o.Code == 0 {
+	o.Code = uint16(number(code))
+	if o.Code == 0 {
 		o.Name = code
 	}
 	for _, flag := range parts[1:] {
@@ -298,7 +308,8 @@ func (fx *fixture) stepTick(words []string) { fx.tick(fx.duration(words[0])) }
 
 // stepKea: `kea …` is what others do to Kea.
 func (fx *fixture) stepKea(k *keatest.Server, words []string) {
-	verb, rest := words[0], words[1:]
+	verb := words[0]
+	rest := words[1:]
 	switch verb {
 	case "restart":
 		k.Restart()
@@ -384,7 +395,8 @@ func (fx *fixture) host(words []string) kea.Reservation {
 		case "owner":
 			owner, name, ok := strings.Cut(value, ":")
 			if !ok {
-				owner, name = cluster, value
+				owner = cluster
+				name = value
 			}
 			if !strings.Contains(name, "/") {
 				name = "ns/" + name
@@ -429,7 +441,8 @@ func (fx *fixture) lease(words []string) kea.Lease {
 		case "client-id":
 			l.ClientID = value
 		case "declined":
-			l.State, l.HWAddress = kea.LeaseStateDeclined, kea.Identifier{}
+			l.State = kea.LeaseStateDeclined
+			l.HWAddress = kea.Identifier{}
 		case "valid":
 			l.ValidLifetime = fx.duration(value)
 		}

@@ -19,7 +19,8 @@ import (
 // alone where that is not readable. A change is noticed without a reload of Kea, and concerns the subnet only.
 func TestSubnetOptions(t *testing.T) {
 	subnets := func(options ...kea.OptionData) []keatest.SubnetConfig {
-		a, b := keatest.Subnet(1, "10.64.0.0/16"), keatest.Subnet(2, "10.65.0.0/16")
+		a := keatest.Subnet(1, "10.64.0.0/16")
+		b := keatest.Subnet(2, "10.65.0.0/16")
 		a.OptionData = options
 		return []keatest.SubnetConfig{a, b}
 	}
@@ -46,7 +47,8 @@ func TestSubnetOptions(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newFixture(t)
-				fx.options.Forbidden, fx.options.Subnets = tc.forbidden, subnets(router("10.64.0.1"))
+				fx.options.Forbidden = tc.forbidden
+				fx.options.Subnets = subnets(router("10.64.0.1"))
 				fx.options.Global.OptionData = []kea.OptionData{{Code: 6, Data: "10.0.0.2"}}
 				var changes mirror.Changes
 				fx.config.Notify = func(c mirror.Changes) {

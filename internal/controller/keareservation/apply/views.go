@@ -107,7 +107,8 @@ func (e *executor) view(v mirror.View, unavailable bool) decide.View {
 	// A tombstone with another resource's marker is not restored, because that resource may have been
 	// deleted as well.
 	if o, marked := ownership.OwnerOf(v.Tombstone); marked && !e.isOwn(o) && !e.desired.Adopt {
-		out.Tombstone, out.ForeignTombstone = nil, true
+		out.Tombstone = nil
+		out.ForeignTombstone = true
 	}
 	return decide.WithoutWithdrawn(out, e.desired)
 }
@@ -177,7 +178,8 @@ func (e *executor) onEach(v views, do func(server, decide.View) error) error {
 	for _, s := range v.servers {
 		for _, store := range v.stores {
 			if store.Server == s.Name && !store.Unavailable && store.Primary && store.SubnetFound {
-				some, of[s] = append(some, s), store
+				some = append(some, s)
+				of[s] = store
 			}
 		}
 	}

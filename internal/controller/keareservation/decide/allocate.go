@@ -37,10 +37,13 @@ func NeedsAllocation(views []View, desired Desired) bool {
 // OfferFrom returns a free address of a subnet. layouts and uses describe the subnet on each server.
 // It prefers the device's previous address, which may be the zero Addr.
 func OfferFrom(subnet netip.Prefix, previous netip.Addr, layouts []kea.Layout, uses []func(netip.Addr) allocation.Use, desired Desired) Offer {
-	wanted, named := desired.Allocation.Range, desired.Others.NamesAddress
-	where, remedy := "the pools of "+subnet.String(), "free an address, add a pool, or set a range outside the pools in "
+	wanted := desired.Allocation.Range
+	named := desired.Others.NamesAddress
+	where := "the pools of " + subnet.String()
+	remedy := "free an address, add a pool, or set a range outside the pools in "
 	if wanted != (kea.Pool{}) {
-		where, remedy = fmt.Sprintf("the range %s-%s", wanted.First, wanted.Last), "free an address, or set a larger range in "
+		where = fmt.Sprintf("the range %s-%s", wanted.First, wanted.Last)
+		remedy = "free an address, or set a larger range in "
 		if !subnet.Contains(wanted.First) || !subnet.Contains(wanted.Last) {
 			return Offer{State: NoFreeAddress, Message: fmt.Sprintf("%s is not inside %s: correct %s", where, subnet, rangeFields)}
 		}

@@ -16,7 +16,10 @@ import (
 func allocates(d *decide.Desired) { d.Allocation = &decide.Allocation{} }
 
 func offered(o decide.Offer) func(*decide.Desired) {
-	return func(d *decide.Desired) { d.Allocation, d.Offer = &decide.Allocation{}, o }
+	return func(d *decide.Desired) {
+		d.Allocation = &decide.Allocation{}
+		d.Offer = o
+	}
 }
 
 func TestOfferFrom(t *testing.T) {
@@ -66,7 +69,10 @@ func TestDecideAllocation(t *testing.T) {
 	offer := offered(decide.Offer{Address: ip(50)})
 	mayWithdraw := func(d *decide.Desired) { d.Past.MayWithdraw = true }
 	published := func(a netip.Addr) func(*decide.Desired) {
-		return func(d *decide.Desired) { d.Past.MayWithdraw, d.Past.Published = true, []netip.Addr{a} }
+		return func(d *decide.Desired) {
+			d.Past.MayWithdraw = true
+			d.Past.Published = []netip.Addr{a}
+		}
 	}
 	own := has(host(ip(50), ownedBy(me)))
 	duplicate := observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})

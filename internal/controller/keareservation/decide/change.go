@@ -40,7 +40,8 @@ func (s *situation) changeOf(server serverViews) change {
 	case server.copy != nil && server.copy.Host != nil:
 		c.base = *server.copy.Host
 	default:
-		if lost = s.lost(server); lost != nil {
+		lost = s.lost(server)
+		if lost != nil {
 			c.base = withoutOpaque(*lost, s.desired)
 			omits = omitted(*lost, s.desired)
 		} else if last := s.desired.Past.LastObserved; last != nil {

@@ -26,7 +26,8 @@ func TestPublishedAddress(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			desired := in(ip(50))
-			desired.Past.LastObserved, desired.Others.PublishedBy = tc.last, func(kea.Subnet, netip.Addr) string { return "dhcp/other" }
+			desired.Past.LastObserved = tc.last
+			desired.Others.PublishedBy = func(kea.Subnet, netip.Addr) string { return "dhcp/other" }
 			p := decide.Decide([]decide.View{tc.view}, desired, me)
 			var adds netip.Addr
 			if len(p.Steps) > 0 {

@@ -18,7 +18,10 @@ func TestDecideSubnet(t *testing.T) {
 		many = append(many, kea.Subnet{ID: uint32(i + 1), Prefix: netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(i), 0, 0}), 16)})
 	}
 	unlisted := func(v *decide.View) {
-		v.SubnetFound, v.Settings.SubnetsKnown, v.Subnet, v.Subnets = false, false, kea.Subnet{}, nil
+		v.SubnetFound = false
+		v.Settings.SubnetsKnown = false
+		v.Subnet = kea.Subnet{}
+		v.Subnets = nil
 	}
 	runDecide(t, map[string]decideCase{
 		"NotInKea": {

@@ -16,7 +16,8 @@ func TestDecideTakeover(t *testing.T) {
 	wasReserved := func(i *decide.Desired) { i.Past.Managed = true }
 	lateInitialized := func(i *decide.Desired) { i.LateInitialized = true }
 	protected := func(i *decide.Desired) { i.Others.Protected = []string{vm02.Resource} }
-	never, unmarked := limit(inside(ownership.TakeNothing)), limit(inside(ownership.TakeUnmarked))
+	never := limit(inside(ownership.TakeNothing))
+	unmarked := limit(inside(ownership.TakeUnmarked))
 	one := func(r *kea.Reservation) []decide.View { return []decide.View{view("memory@kea1", has(r))} }
 	blocked := func(state decide.State, message string) plan {
 		return plan{State: state, Message: message, Address: "10.123.0.50", Servers: []string{"kea1 " + string(state)}}

@@ -55,9 +55,11 @@ func TestDecideDatabaseLimits(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			for store, want := range map[string]string{"memory@kea1": "", "database@kea1": tc.want} {
-				state, steps := decide.Pending, 1
+				state := decide.Pending
+				steps := 1
 				if want != "" {
-					state, steps = decide.Refused, 0
+					state = decide.Refused
+					steps = 0
 				}
 				p := decide.Decide([]decide.View{view(store)}, in(ip(50), tc.change), me)
 				if p.State != state || len(p.Steps) != steps || want != "" && p.Message != want {

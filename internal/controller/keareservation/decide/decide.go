@@ -82,14 +82,17 @@ var checks = []func(*situation) *finding{
 // view must show the primary store of a reachable server.
 func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	s := &situation{desired: desired, owner: owner}
-	if s.takeover, s.allowed = takeover(views, desired); !s.allowed {
+	s.takeover, s.allowed = takeover(views, desired)
+	if !s.allowed {
 		return s.plan(checkAllowed(s))
 	}
 	views = s.withoutOthersLosses(views)
 	available, unavailable := split(views)
-	s.views, s.unavailable = available, byServer(unavailable)
+	s.views = available
+	s.unavailable = byServer(unavailable)
 	s.setAddresses(Addresses(views, desired))
-	s.allViews, s.promised = views, desired.promisedBy(views)
+	s.allViews = views
+	s.promised = desired.promisedBy(views)
 	all := byServer(available)
 	s.servers = all[:0]
 	for _, server := range all {
@@ -173,13 +176,15 @@ func checkAwaitingLease(s *situation) *finding {
 	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.desired.Device, s.desired.Subnet)}
 	switch why := s.whyNoLease(); {
 	case s.desired.Family == kea.DHCPv4 && s.servers[0].primary.Anonymous:
-		f.state, f.message = NoLeaseToPin, fmt.Sprintf("Kea's leases in %s do not show the %s", s.desired.Subnet, s.desired.Device.Type)
+		f.state = NoLeaseToPin
+		f.message = fmt.Sprintf("Kea's leases in %s do not show the %s", s.desired.Subnet, s.desired.Device.Type)
 		if s.desired.Device.Type.InLeases() {
 			f.message += ", because match-client-id is false"
 		}
 		f.message += ": identify the device by hwAddress, or set spec.forProvider.ipAddress"
 	case why != "":
-		f.state, f.message = NoLeaseToPin, why
+		f.state = NoLeaseToPin
+		f.message = why
 	case s.desired.setsMore() && s.changes[0].deferred != "":
 		f.message += " (the other fields are written with the address, because an earlier reservation is harmful: " + s.changes[0].deferred + ")"
 	default:
@@ -235,7 +240,8 @@ func checkPublished(s *situation) *finding {
 		}
 		for _, server := range s.servers {
 			other := s.owner
-			if other.Resource = s.desired.Others.PublishedBy(server.primary.Subnet, a); other.Resource != "" {
+			other.Resource = s.desired.Others.PublishedBy(server.primary.Subnet, a)
+			if other.Resource != "" {
 				return &finding{state: AddressConflict, steps: s.restoreLastGood(), message: fmt.Sprintf("%s is in the status of %s: %s",
 					a, other.NameFor(s.owner, "KeaReservation"), moveRemedy(s.desired.names()))}
 			}
@@ -256,7 +262,8 @@ func moveRemedy(n *Names) string {
 
 // conflictRemedy returns the remedy for an address that another host has.
 func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) string {
-	n, me := s.desired.names(), s.owner
+	n := s.desired.names()
+	me := s.owner
 	if isHeldBy(holder, me) {
 		return "wait until then, or choose " + n.AnotherAddress
 	}

@@ -31,7 +31,10 @@ func TestDecidePrecedence(t *testing.T) {
 		mend   func()
 	}{
 		{decide.NotAllowed, "NotAllowed takes precedence over every other state.", func() { i.Grant = ownership.Grant{} }},
-		{decide.SubnetNotFound, "SubnetNotFound takes precedence over OwnedByAnother.", func() { v.SubnetFound, v.Subnet = true, subnet }},
+		{decide.SubnetNotFound, "SubnetNotFound takes precedence over OwnedByAnother.", func() {
+			v.SubnetFound = true
+			v.Subnet = subnet
+		}},
 		{decide.OwnedByAnother, "OwnedByAnother takes precedence over AwaitingLease.", func() { i.Adopt = true }},
 		{decide.AwaitingLease, "AwaitingLease takes precedence over the address checks.", func() { i.Addresses = []netip.Addr{ip(255)} }},
 		{decide.AddressNotInSubnet, "AddressNotInSubnet takes precedence over the checks for conflicts and writes.", func() { i.Addresses = []netip.Addr{ip(50)} }},
@@ -119,7 +122,9 @@ func TestPlanDifference(t *testing.T) {
 		"Boot": {
 			reason: "Every text field that differs is reported.", address: 50, observed: host(ip(50), ownedBy(me, "boot-file-name", "next-server", "server-hostname")),
 			change: func(i *decide.Desired) {
-				i.Texts["next-server"], i.Texts["server-hostname"], i.Texts["boot-file-name"] = new("10.0.0.7"), new("s"), new("f")
+				i.Texts["next-server"] = new("10.0.0.7")
+				i.Texts["server-hostname"] = new("s")
+				i.Texts["boot-file-name"] = new("f")
 			},
 			want:    "next-server none, wanted 10.0.0.7; server-hostname none, wanted s; boot-file-name none, wanted f",
 			ofField: "next-server none, wanted 10.0.0.7; server-hostname none, wanted s; boot-file-name none, wanted f",

@@ -90,7 +90,8 @@ func WithoutHosts(views []View, released []kea.Reservation) []View {
 	out := slices.Clone(views)
 	for i := range out {
 		v := &out[i]
-		if v.Holders = without(v.Holders); v.Machine != nil {
+		v.Holders = without(v.Holders)
+		if v.Machine != nil {
 			v.Machine = new(*v.Machine)
 			v.Machine.Site.Hosts = without(v.Machine.Site.Hosts)
 		}

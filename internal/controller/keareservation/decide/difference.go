@@ -60,7 +60,8 @@ func NetChange(steps []Step, server string) (before, after *kea.Reservation) {
 		case step.Action == Remove:
 			before = cmp.Or(before, &step.Want) // The reservation moves to another store or subnet ID.
 		default:
-			before, after = cmp.Or(step.Old, before), &step.Want
+			before = cmp.Or(step.Old, before)
+			after = &step.Want
 		}
 	}
 	return before, after
@@ -74,7 +75,8 @@ func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desire
 		observed = *old
 		observed.OptionData = option.WithoutSuboptions(old.OptionData, desired.OptionData)
 	}
-	observed.UserContext, want.UserContext = nil, nil
+	observed.UserContext = nil
+	want.UserContext = nil
 	return differences(observed, want)
 }
 

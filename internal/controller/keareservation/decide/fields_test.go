@@ -30,8 +30,12 @@ func TestDecideFields(t *testing.T) {
 		"All": {
 			reason: "Every field of the spec is written, and named in the mark in order.",
 			change: func(i *decide.Desired) {
-				i.Texts["hostname"], i.Texts["next-server"], i.Texts["server-hostname"], i.Texts["boot-file-name"] = new("a"), new("10.0.0.7"), new("boot"), new("x.efi")
-				i.ClientClasses, i.OptionData = []string{"gold"}, []kea.OptionData{{Code: 6, Data: "10.0.0.9"}}
+				i.Texts["hostname"] = new("a")
+				i.Texts["next-server"] = new("10.0.0.7")
+				i.Texts["server-hostname"] = new("boot")
+				i.Texts["boot-file-name"] = new("x.efi")
+				i.ClientClasses = []string{"gold"}
+				i.OptionData = []kea.OptionData{{Code: 6, Data: "10.0.0.9"}}
 			},
 			want: kea.Reservation{
 				SubnetID: 1, Identifier: mac, IPAddress: ip(50), Hostname: "a", NextServer: "10.0.0.7", ServerHostname: "boot", BootFileName: "x.efi",
@@ -66,8 +70,11 @@ func TestDecideFields(t *testing.T) {
 		"Emptied": {
 			reason:   "An empty value in the spec clears the field, unlike an unset value.",
 			observed: &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "a", ClientClasses: []string{"gold"}},
-			change:   func(i *decide.Desired) { i.Texts["hostname"], i.ClientClasses = new(""), []string{} },
-			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me, "client-classes", "hostname")},
+			change: func(i *decide.Desired) {
+				i.Texts["hostname"] = new("")
+				i.ClientClasses = []string{}
+			},
+			want: kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me, "client-classes", "hostname")},
 		},
 		"TakenOver": {
 			reason:   "A field that only the former owner managed keeps its value.",

@@ -142,8 +142,10 @@ func (f forecast) addresses() (out []netip.Addr) {
 // keepsAnswer reports whether a client that is served stays served after a write, at the same address if
 // it has one.
 func (f forecast) keepsAnswer(host kea.Reservation) bool {
-	after, has := f.with(host), f.addresses()
-	before, later := f.predict(), after.predict()
+	after := f.with(host)
+	has := f.addresses()
+	before := f.predict()
+	later := after.predict()
 	switch {
 	case !before.Served():
 		return true

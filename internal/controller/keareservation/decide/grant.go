@@ -80,7 +80,8 @@ func accessWarnings(s *situation) []Warning {
 // circuit-id or flex-id can match any number of clients, in any subnet of the shared network. The
 // message does not name that subnet, which belongs to another tenant.
 func (s *situation) overreach() string {
-	grant, t := s.desired.Grant, s.desired.Device.Type
+	grant := s.desired.Grant
+	t := s.desired.Device.Type
 	if t != kea.TypeCircuitID && t != kea.TypeFlexID {
 		return ""
 	}

@@ -41,40 +41,60 @@ func TestIdentifierAccess(t *testing.T) {
 		edit func(*View, *Desired)
 		want string
 	}{
-		"CircuitID":           {func(*View, *Desired) {}, refused},
-		"FlexID":              {func(_ *View, d *Desired) { d.Device.Type = kea.TypeFlexID }, refused},
-		"ClientID":            {func(_ *View, d *Desired) { d.Device.Type = kea.TypeClientID }, allowed},
-		"BySubnetID":          {func(_ *View, d *Desired) { byID(1)(d) }, refused},
-		"NotShared":           {func(_ *View, d *Desired) { others(d, "10.99.0.0/16") }, allowed},
-		"PartlyShared":        {func(_ *View, d *Desired) { others(d, "10.123.0.128/25") }, refused},
-		"EntryWithoutSubnets": {func(_ *View, d *Desired) { d.Grant.Others, d.Grant.OthersUnlimited = nil, true }, refused},
-		"SharedNetwork":       {func(v *View, d *Desired) { sibling(v, d, "floor") }, refused},
-		"OtherSharedNetwork":  {func(v *View, d *Desired) { sibling(v, d, "roof") }, allowed},
-		"Listed":              {func(_ *View, d *Desired) { lists(d, "10.123.0.0/16", "circuit-id") }, allowed},
-		"OtherTypeListed":     {func(_ *View, d *Desired) { lists(d, "10.123.0.0/16", "flex-id") }, refused},
-		"ListedElsewhere":     {func(_ *View, d *Desired) { lists(d, "10.7.0.0/16", "circuit-id") }, refused},
+		"CircuitID":    {func(*View, *Desired) {}, refused},
+		"FlexID":       {func(_ *View, d *Desired) { d.Device.Type = kea.TypeFlexID }, refused},
+		"ClientID":     {func(_ *View, d *Desired) { d.Device.Type = kea.TypeClientID }, allowed},
+		"BySubnetID":   {func(_ *View, d *Desired) { byID(1)(d) }, refused},
+		"NotShared":    {func(_ *View, d *Desired) { others(d, "10.99.0.0/16") }, allowed},
+		"PartlyShared": {func(_ *View, d *Desired) { others(d, "10.123.0.128/25") }, refused},
+		"EntryWithoutSubnets": {func(_ *View, d *Desired) {
+			d.Grant.Others = nil
+			d.Grant.OthersUnlimited = true
+		}, refused},
+		"SharedNetwork":      {func(v *View, d *Desired) { sibling(v, d, "floor") }, refused},
+		"OtherSharedNetwork": {func(v *View, d *Desired) { sibling(v, d, "roof") }, allowed},
+		"Listed":             {func(_ *View, d *Desired) { lists(d, "10.123.0.0/16", "circuit-id") }, allowed},
+		"OtherTypeListed":    {func(_ *View, d *Desired) { lists(d, "10.123.0.0/16", "flex-id") }, refused},
+		"ListedElsewhere":    {func(_ *View, d *Desired) { lists(d, "10.7.0.0/16", "circuit-id") }, refused},
 
 		"Existing":      {func(v *View, _ *Desired) { v.Host = hostOf(ownedBy(me)) }, warned},
 		"LostInRestart": {func(v *View, _ *Desired) { v.Tombstone = hostOf(ownedBy(me)) }, warned},
 		"Renumbered":    {func(v *View, _ *Desired) { v.Former = hostOf(ownedBy(me)) }, warned},
-		"LostItsMarker": {func(v *View, d *Desired) { v.Host, d.Past.Managed = hostOf(), true }, warned},
-		"NewAdoption":   {func(v *View, d *Desired) { v.Host, d.Adopt = hostOf(), true }, refused},
-		"NewTakeover":   {func(v *View, d *Desired) { v.Host, d.Adopt, d.Past.Managed = hostOf(ownedBy(vm02)), true, true }, refused},
+		"LostItsMarker": {func(v *View, d *Desired) {
+			v.Host = hostOf()
+			d.Past.Managed = true
+		}, warned},
+		"NewAdoption": {func(v *View, d *Desired) {
+			v.Host = hostOf()
+			d.Adopt = true
+		}, refused},
+		"NewTakeover": {func(v *View, d *Desired) {
+			v.Host = hostOf(ownedBy(vm02))
+			d.Adopt = true
+			d.Past.Managed = true
+		}, refused},
 		"OnlyInTheStatus": {func(_ *View, d *Desired) {
-			d.Past.Managed, d.Past.WriteStarted, d.Past.LastObserved, d.Past.Accepted = true, true, hostOf(), hostOf()
+			d.Past.Managed = true
+			d.Past.WriteStarted = true
+			d.Past.LastObserved = hostOf()
+			d.Past.Accepted = hostOf()
 		}, refused},
 	} {
 		t.Run(name, func(t *testing.T) {
-			v, d := view("memory@kea1"), in(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/16")))
+			v := view("memory@kea1")
+			d := in(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/16")))
 			d.Device = circuit
 			others(&d, "10.0.0.0/8")
 			tc.edit(&v, &d)
 			o := decide.Observe([]View{v}, d, me)
-			got, message := allowed, ""
+			got := allowed
+			message := ""
 			if o.State == decide.NotAllowed {
-				got, message = refused, o.Message
+				got = refused
+				message = o.Message
 			} else if len(o.Cautions) > 0 {
-				got, message = o.Cautions[0].Reason, o.Cautions[0].Message
+				got = o.Cautions[0].Reason
+				message = o.Cautions[0].Message
 			}
 			if got != tc.want || got != allowed && !strings.Contains(message, "spec.access[].identifiers") || strings.Contains(message, "10.99.") {
 				t.Errorf("Observe(...): %s with the message %q, want %s", got, message, tc.want)

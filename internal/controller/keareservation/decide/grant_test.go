@@ -35,7 +35,8 @@ func byID(id uint32) func(*decide.Desired) {
 // for it.
 func TestDecideNotAllowed(t *testing.T) {
 	t.Parallel()
-	ours, theirs := inside(ownership.TakeAny, "10.123.0.0/16"), inside(ownership.TakeAny, "10.99.0.0/16")
+	ours := inside(ownership.TakeAny, "10.123.0.0/16")
+	theirs := inside(ownership.TakeAny, "10.99.0.0/16")
 	const byPrefix = "namespace ns may not use 10.123.0.0/24 of this provider configuration"
 	const bySubnetID = "namespace ns may not use subnet-id 1 of this provider configuration, or the prefix of that subnet-id is unknown: set spec.forProvider.subnet instead of subnetId"
 	denied := func(message string) plan {
@@ -44,7 +45,9 @@ func TestDecideNotAllowed(t *testing.T) {
 	add := plan{State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50", Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"}}
 	elsewhere := func(v *decide.View) { v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24") }
 	unlisted := func(v *decide.View) {
-		v.Settings.SubnetsKnown, v.Subnet, v.Subnets = false, kea.Subnet{ID: 1}, nil
+		v.Settings.SubnetsKnown = false
+		v.Subnet = kea.Subnet{ID: 1}
+		v.Subnets = nil
 	}
 	all := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(51), noon)), observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}))}
 	runDecide(t, map[string]decideCase{
@@ -94,7 +97,8 @@ func TestObserveNotAllowed(t *testing.T) {
 
 func TestDesiredDenied(t *testing.T) {
 	t.Parallel()
-	part, all := inside(ownership.TakeAny, "10.99.0.0/16"), inside(ownership.TakeAny)
+	part := inside(ownership.TakeAny, "10.99.0.0/16")
+	all := inside(ownership.TakeAny)
 	cases := map[string]struct {
 		reason          string
 		desired         decide.Desired

@@ -52,7 +52,9 @@ func checkHarm(s *situation) *finding {
 		}
 		for _, f := range c.server.forecasts(s.desired.Device) {
 			if found := s.harmTo(f, c); found != nil {
-				found.state, found.server, found.message = WouldLoseAddress, c.server.name(), s.on(c.server)+found.message
+				found.state = WouldLoseAddress
+				found.server = c.server.name()
+				found.message = s.on(c.server) + found.message
 				return found
 			}
 		}
@@ -92,7 +94,8 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 func (s *situation) writesEarly(c *change) bool {
 	needed := s.desired.setsMore() || len(c.want.DelegatedPrefixes()) > 0
 	for _, f := range c.server.forecasts(s.desired.Device) {
-		before, after := f.canLease(), f.with(c.want).canLease()
+		before := f.canLease()
+		after := f.with(c.want).canLease()
 		// A device whose leases are invisible may be running in any pool.
 		if !f.keepsAnswer(c.want) || before && !after || c.server.primary.Anonymous && f.closesPool(c.want) {
 			c.deferred = f.whyHarmful()
@@ -126,7 +129,8 @@ func (s *situation) whyNoLease() (why string) {
 }
 
 func (s *situation) leaseObstacle(server serverViews, f forecast) string {
-	sub, set := f.subnet, "set "+s.desired.names().AddressField
+	sub := f.subnet
+	set := "set " + s.desired.names().AddressField
 	switch elsewhere := f.addresses(); {
 	case len(sub.Pools) == 0:
 		return fmt.Sprintf("%s has no pool, so the device cannot get a lease there: add a pool, or %s", sub.Prefix, set)

@@ -80,7 +80,8 @@ func checkHiding(s *situation) *finding {
 			continue
 		}
 		if f := cmp.Or(s.losesSettings(c.server), s.losesReserved(c)); f != nil {
-			f.server, f.message = c.server.name(), s.on(c.server)+f.message
+			f.server = c.server.name()
+			f.message = s.on(c.server) + f.message
 			return f
 		}
 	}
@@ -105,7 +106,8 @@ func (s *situation) mayNotHide(server serverViews, h *kea.Reservation) *finding 
 
 // losesSettings finds a hidden reservation whose settings the device would lose.
 func (s *situation) losesSettings(server serverViews) *finding {
-	hidden, current := s.hidden(server, true), server.inForce()
+	hidden := s.hidden(server, true)
+	current := server.inForce()
 	for _, h := range hidden {
 		if f := s.mayNotHide(server, h); f != nil {
 			return f
@@ -131,7 +133,8 @@ func (s *situation) sameUnmanaged(a, b kea.Reservation) bool {
 // losesReserved finds an address or a delegated prefix that the device would lose.
 func (s *situation) losesReserved(c change) *finding {
 	for _, f := range c.server.forecasts(s.desired.Device) {
-		now, after := f.unobstructed(), f.with(c.want).unobstructed()
+		now := f.unobstructed()
+		after := f.with(c.want).unobstructed()
 		if h := now.lostPrefix(after); h != nil {
 			return s.otherReservation(c.server, h, "its delegated prefix cannot be copied, because Kea reserves a prefix only once")
 		}
@@ -181,7 +184,8 @@ func checkUnused(s *situation) *finding {
 		}
 		if h := s.preferred(c.server); h != nil {
 			f := s.otherReservation(c.server, h, "Kea would not use this reservation instead")
-			f.server, f.message = c.server.name(), s.on(c.server)+f.message
+			f.server = c.server.name()
+			f.message = s.on(c.server) + f.message
 			return f
 		}
 	}

@@ -20,7 +20,8 @@ func (s *situation) restoreLastGood() []Step {
 			steps = append(steps, s.undoReload(server)...)
 			continue
 		}
-		v, last := server.primary, s.lastGood(server.primary)
+		v := server.primary
+		last := s.lastGood(server.primary)
 		if last == nil || !last.IPAddress.IsValid() || server.isTaken(last.Addresses()...) {
 			continue
 		}
@@ -42,7 +43,9 @@ func (s *situation) restoreLastGood() []Step {
 // undoReload returns the step that replaces the unmarked reservation from Kea's configuration file,
 // if a reload has brought it back after its adoption. Unmanaged fields keep the values from the file.
 func (s *situation) undoReload(server serverViews) []Step {
-	v, last, reloaded := server.primary, s.desired.Past.LastObserved, server.inForce()
+	v := server.primary
+	last := s.desired.Past.LastObserved
+	reloaded := server.inForce()
 	if !s.desired.Past.Managed || last == nil || !unmarked(reloaded) || len(lostOpaque(*reloaded, Desired{})) > 0 {
 		return nil
 	}

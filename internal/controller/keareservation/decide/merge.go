@@ -25,7 +25,8 @@ const (
 // Kea's defaults, and all other fields are unchanged.
 func merged(base kea.Reservation, subnetID uint32, addresses []netip.Addr, desired Desired, owner ownership.Owner) kea.Reservation {
 	r := base // Its maps and lists are replaced, not changed.
-	r.SubnetID, r.Identifier = subnetID, desired.Device
+	r.SubnetID = subnetID
+	r.Identifier = desired.Device
 	r.SetAddresses(addresses...)
 
 	before := desired.Past.History.Managed(base.UserContext, owner)
@@ -65,11 +66,13 @@ func (desired Desired) Omits(r kea.Reservation) bool {
 // retained returns the fields that only a predecessor has managed, according to all copies of the
 // reservation that a plan can start from.
 func retained(views []View, desired Desired, owner ownership.Owner) []string {
-	history, base := desired.Past.History, kea.Reservation{}
+	history := desired.Past.History
+	base := kea.Reservation{}
 	for _, v := range views {
 		for _, r := range []*kea.Reservation{v.Former, v.Tombstone, v.Host} {
 			if r != nil {
-				history, base = history.Observing(r.UserContext, owner), *r
+				history = history.Observing(r.UserContext, owner)
+				base = *r
 			}
 		}
 	}
@@ -87,7 +90,8 @@ func withAcceptedSpelling(want, observed kea.Reservation, accepted *kea.Reservat
 		return want
 	}
 	out := want.Clone()
-	observedTexts, acceptedTexts := observed.TextFields(), accepted.TextFields()
+	observedTexts := observed.TextFields()
+	acceptedTexts := accepted.TextFields()
 	for i, f := range out.TextFields() {
 		if desired.Texts[f.Name] != nil && *observedTexts[i].Text == *acceptedTexts[i].Text {
 			*f.Text = *observedTexts[i].Text

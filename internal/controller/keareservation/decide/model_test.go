@@ -79,7 +79,8 @@ func answer(r *kea.Reservation) *kea.Reservation {
 	out := r.Clone()
 	for i, o := range out.OptionData {
 		if o.Code == 43 {
-			out.OptionData[i].Data, out.OptionData[i].CSVFormat = "", new(false)
+			out.OptionData[i].Data = ""
+			out.OptionData[i].CSVFormat = new(false)
 		}
 	}
 	return &out
@@ -94,7 +95,8 @@ func stored(r kea.Reservation) *kea.Reservation {
 		o.Space = "dhcp4"
 		switch {
 		case o.Code == 6 || o.Name == "domain-name-servers":
-			o.Code, o.Name = 6, "domain-name-servers"
+			o.Code = 6
+			o.Name = "domain-name-servers"
 		case o.Code == 43:
 			o.Name = "vendor-encapsulated-options"
 		case o.Code == 125:
@@ -106,14 +108,16 @@ func stored(r kea.Reservation) *kea.Reservation {
 		if !*o.CSVFormat {
 			o.Data = strings.ToUpper(o.Data)
 		}
-		o.AlwaysSend, o.NeverSend = new(isTrue(o.AlwaysSend)), new(isTrue(o.NeverSend))
+		o.AlwaysSend = new(isTrue(o.AlwaysSend))
+		o.NeverSend = new(isTrue(o.NeverSend))
 	}
 	return &out
 }
 
 // execute takes a step as internal/controller/keareservation/apply does, and remembers what Kea made of it.
 func (m *model) execute(t *rapid.T, step decide.Step, i decide.Desired) {
-	st, k := m.stores[step.Store], hostKey{step.Want.SubnetID, step.Want.Identifier}
+	st := m.stores[step.Store]
+	k := hostKey{step.Want.SubnetID, step.Want.Identifier}
 	_, exists := st.hosts[k]
 	switch step.Action {
 	case decide.Remove:
@@ -152,7 +156,9 @@ func (m *model) views(i decide.Desired) []decide.View {
 	for _, at := range m.order {
 		st := m.stores[at]
 		v := view(at.String(), leased(m.leases...), has(answer(st.hosts[hostKey{subnet.ID, mac}])))
-		v.Primary, v.NormalizedForm, v.Refusal = st.primary, st.normalizedForm, st.refusal
+		v.Primary = st.primary
+		v.NormalizedForm = st.normalizedForm
+		v.Refusal = st.refusal
 		if v.Host == nil && st.primary {
 			v.Tombstone = answer(st.tombstone)
 		}
@@ -214,7 +220,8 @@ func (m *model) drawHosts(t *rapid.T, at kea.Store) {
 	}
 	if rapid.Bool().Draw(t, at.String()+" has the device in another subnet") {
 		r := drawHost(t, at.String())
-		r.SubnetID, r.IPAddress = 2, netip.MustParseAddr("10.124.0.50")
+		r.SubnetID = 2
+		r.IPAddress = netip.MustParseAddr("10.124.0.50")
 		st.hosts[hostKey{2, mac}] = stored(*r)
 	}
 }

@@ -80,11 +80,13 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o.Lease = leaseInUse(views)
 	o.LostOptions = lostOptions(views, desired, owner)
 	if all := byServer(views); len(all) > 0 {
-		o.Subnet, o.Anonymous = all[0].primary.Subnet, all[0].primary.Anonymous
+		o.Subnet = all[0].primary.Subnet
+		o.Anonymous = all[0].primary.Anonymous
 		// Unreachable servers count too. Otherwise every outage would change the status.
 		lastKnown := situation{desired: desired, owner: owner, allViews: views, servers: all}
 		lastKnown.setAddresses(o.Addresses)
-		o.Cautions, o.NoLeaseHint = lastKnown.warnings(), noLeaseHint(all, desired)
+		o.Cautions = lastKnown.warnings()
+		o.NoLeaseHint = noLeaseHint(all, desired)
 		o.IgnoresClientID = all[0].primary.Machine != nil && !all[0].primary.Machine.Site.Subnets[0].MatchClientID
 	}
 	available, unavailable := split(views)
@@ -109,7 +111,8 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	}
 	s := situation{desired: Desired{Spec: Spec{Family: desired.Family, Device: desired.Device}, Rights: Rights{Grant: desired.Grant}}, owner: owner, views: available, servers: byServer(available)}
 	s.setAddresses(o.Addresses)
-	o.Occupant, o.Unattributed = s.occupant(), s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
+	o.Occupant = s.occupant()
+	o.Unattributed = s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
 	o.Stranded = s.stranded()
 	if o.Observed != nil {
 		s.setAddresses(o.Observed.Addresses())

@@ -156,9 +156,11 @@ func (s *situation) serverPlan(c change, f *finding) ServerPlan {
 	}
 	switch {
 	case f.state != Reserved && f.state != Pending && (f.server == "" || f.server == out.Name):
-		out.State, out.Message = f.state, f.message
+		out.State = f.state
+		out.Message = f.message
 	case len(c.steps) > 0 && len(s.opaqueIn(c)) == 0:
-		out.State, out.Message = Pending, c.what()
+		out.State = Pending
+		out.Message = c.what()
 	}
 	return out
 }

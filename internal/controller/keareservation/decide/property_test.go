@@ -39,7 +39,8 @@ func TestDecideConverges(t *testing.T) {
 		started := decide.Decide(m.views(i), i, me)
 		var p decide.Plan
 		for range 2 {
-			if p = decide.Decide(m.views(i), i, me); len(p.Steps) == 0 {
+			p = decide.Decide(m.views(i), i, me)
+			if len(p.Steps) == 0 {
 				break
 			}
 			for _, step := range p.Steps {

@@ -49,7 +49,8 @@ func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, ownsUnmark
 func Unreserved(r kea.Reservation, desired []kea.OptionData) (kea.Reservation, bool) {
 	r.SetAddresses()
 	r.OptionData = option.WithoutLost(option.PutBack(r.OptionData, desired), nil)
-	if r.UserContext = ownership.WithMarkOf(r.UserContext, nil); len(r.UserContext) == 0 {
+	r.UserContext = ownership.WithMarkOf(r.UserContext, nil)
+	if len(r.UserContext) == 0 {
 		r.UserContext = nil
 	}
 	return r, len(r.DelegatedPrefixes()) > 0

@@ -24,7 +24,10 @@ func TestSettingWarnings(t *testing.T) {
 	}
 	const fromSubnet, fromClass = "OptionProblem Kea also sends option 67 (boot-file-name) from the subnet", "from a client class"
 	pool := kea.Pool{First: ip(100), Last: ip(110)}
-	own67 := func(i *input, o kea.OptionData) { i.policy.BootFileOption, i.OptionData = true, []kea.OptionData{o} }
+	own67 := func(i *input, o kea.OptionData) {
+		i.policy.BootFileOption = true
+		i.OptionData = []kea.OptionData{o}
+	}
 	forClass := func(i *input, class string) {
 		i.OptionData = []kea.OptionData{{Name: "domain-name", Data: "a.example", ClientClasses: []string{class}}}
 	}
@@ -36,22 +39,35 @@ func TestSettingWarnings(t *testing.T) {
 		edit func(*input)
 		want string
 	}{
-		"NoOption":          {func(*input) {}, ""},
-		"Subnet":            {func(i *input) { i.policy.BootFileOption = true }, fromSubnet},
-		"NoBootFileName":    {func(i *input) { i.policy.BootFileOption, i.Texts = true, nil }, ""},
-		"InsidePool":        {func(i *input) { i.policy.BootFilePools, i.Addresses = []kea.Pool{pool}, []netip.Addr{ip(100)} }, "from the pool"},
+		"NoOption": {func(*input) {}, ""},
+		"Subnet":   {func(i *input) { i.policy.BootFileOption = true }, fromSubnet},
+		"NoBootFileName": {func(i *input) {
+			i.policy.BootFileOption = true
+			i.Texts = nil
+		}, ""},
+		"InsidePool": {func(i *input) {
+			i.policy.BootFilePools = []kea.Pool{pool}
+			i.Addresses = []netip.Addr{ip(100)}
+		}, "from the pool"},
 		"OutsidePool":       {func(i *input) { i.policy.BootFilePools = []kea.Pool{pool} }, ""},
 		"TestedClass":       {func(i *input) { i.class = kea.Class{BootFileOption: true, Tested: true} }, fromClass},
 		"ClassOfOtherHosts": {func(i *input) { i.class.BootFileOption = true }, ""},
-		"OwnClass":          {func(i *input) { i.class.BootFileOption, i.ClientClasses = true, []string{"ipxe"} }, fromClass},
-		"AdditionalClass":   {func(i *input) { i.class.BootFileOption, i.outline.Additional = true, []string{"ipxe"} }, fromClass},
-		"Overridden":        {func(i *input) { own67(i, kea.OptionData{Name: "boot-file-name", Data: "a.efi"}) }, ""},
-		"Suppressed":        {func(i *input) { own67(i, kea.OptionData{Code: 67, NeverSend: new(true)}) }, ""},
+		"OwnClass": {func(i *input) {
+			i.class.BootFileOption = true
+			i.ClientClasses = []string{"ipxe"}
+		}, fromClass},
+		"AdditionalClass": {func(i *input) {
+			i.class.BootFileOption = true
+			i.outline.Additional = []string{"ipxe"}
+		}, fromClass},
+		"Overridden": {func(i *input) { own67(i, kea.OptionData{Name: "boot-file-name", Data: "a.efi"}) }, ""},
+		"Suppressed": {func(i *input) { own67(i, kea.OptionData{Code: 67, NeverSend: new(true)}) }, ""},
 		"OverriddenForOneClass": {func(i *input) {
 			own67(i, kea.OptionData{Code: 67, Data: "a.efi", ClientClasses: []string{"ipxe"}})
 		}, fromSubnet},
 		"OverriddenInKea": {func(i *input) {
-			i.policy.BootFileOption, i.host = true, host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "a.efi"}))
+			i.policy.BootFileOption = true
+			i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "a.efi"}))
 		}, ""},
 		"OtherFileInKea": {func(i *input) { i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "b.efi"})) }, "from an unmanaged option"},
 
@@ -69,7 +85,8 @@ func TestSettingWarnings(t *testing.T) {
 			i.Texts["boot-file-name"] = new("a.efi")
 			tc.edit(&i)
 			configured := func(v *decide.View) {
-				v.Host, v.Settings.Configuration = i.host, &kea.Configuration{
+				v.Host = i.host
+				v.Settings.Configuration = &kea.Configuration{
 					Subnets: map[uint32]kea.SubnetPolicy{1: i.policy}, Outlines: map[uint32]kea.Outline{1: i.outline},
 					Globals: kea.Globals{Classes: map[string]kea.Class{"ipxe": i.class}},
 				}

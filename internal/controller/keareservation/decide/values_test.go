@@ -149,7 +149,11 @@ func observedOn(holders ...kea.Reservation) func(*decide.View) {
 
 // noSubnet makes a view one of a server that lists other subnets only.
 func noSubnet(others ...kea.Subnet) func(*decide.View) {
-	return func(v *decide.View) { v.SubnetFound, v.Subnet, v.Subnets = false, kea.Subnet{}, others }
+	return func(v *decide.View) {
+		v.SubnetFound = false
+		v.Subnet = kea.Subnet{}
+		v.Subnets = others
+	}
 }
 
 // plan is what is compared of a Plan. A step is written as "add memory@kea1 10.123.0.50", a server

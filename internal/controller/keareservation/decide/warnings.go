@@ -113,7 +113,8 @@ const bootFileName = "boot-file-name"
 // bootFileOptionSource describes the part of the configuration that can send option 67 to a host's
 // client, or returns "". It names no class, because a class may belong to another tenant.
 func bootFileOptionSource(c *kea.Configuration, host kea.Reservation) string {
-	policy, outline := c.Subnets[host.SubnetID], c.Outlines[host.SubnetID]
+	policy := c.Subnets[host.SubnetID]
+	outline := c.Outlines[host.SubnetID]
 	inPool := func(p kea.Pool) bool { return !host.IPAddress.IsValid() || p.Contains(host.IPAddress) }
 	if slices.ContainsFunc(policy.BootFilePools, inPool) {
 		return "the pool"

@@ -90,7 +90,9 @@ func (s *situation) withdrawal(c change) Step {
 	if len(s.desired.Past.Published) == 0 && s.managesAll(c) {
 		return step
 	}
-	step.Action, step.Want, step.Old = Update, c.want, new(v.Host.Clone())
+	step.Action = Update
+	step.Want = c.want
+	step.Old = new(v.Host.Clone())
 	step.Want.SetAddresses(slices.DeleteFunc(slices.Clone(s.desired.Past.Published), func(a netip.Addr) bool { return c.server.isTaken(a) })...)
 	return step
 }

@@ -100,7 +100,8 @@ func (e *executor) ensure(ctx context.Context) (result Result, _ error) {
 	e.logChange(op, changed)
 	e.logChange(servers.OperationRollBack, reverted)
 	// A write without a response may have set the marker, and a later reconcile cannot tell that it is new.
-	if result.Adopted = op == servers.OperationAdopt && (len(changed) > len(reverted) || servers.IsUnavailable(err)); result.Adopted {
+	result.Adopted = op == servers.OperationAdopt && (len(changed) > len(reverted) || servers.IsUnavailable(err))
+	if result.Adopted {
 		for _, s := range e.set.All() {
 			if step, found := decide.NetStep(p.Steps, s.Name); found {
 				result.Changes = append(result.Changes, decide.FieldDifferences(step)...)

@@ -118,7 +118,8 @@ func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pai
 	for i := range p.keas {
 		p.keas[i] = keatest.NewOffline(t, keatest.Options{})
 		client := p.keas[i].ClientConfig()
-		client.URL, client.Transport = fmt.Sprintf("http://kea%d:8000", i+1), recorder{p, i}
+		client.URL = fmt.Sprintf("http://kea%d:8000", i+1)
+		client.Transport = recorder{p, i}
 		config.Servers = append(config.Servers, servers.ServerConfig{Name: fmt.Sprintf("kea%d", i+1), Kea: client})
 	}
 	for _, c := range change {
@@ -172,7 +173,8 @@ func (p *pair) reconcile() {
 		return
 	}
 	result, err := apply.Apply(p.t.Context(), p.set, p.desired)
-	p.adopted, p.err = result.Adopted, err
+	p.adopted = result.Adopted
+	p.err = err
 	if after, err := apply.Observe(p.t.Context(), p.set, p.desired); err == nil {
 		p.plan = after
 	}
@@ -275,7 +277,9 @@ func TestEveryFault(t *testing.T) {
 							if name != add {
 								p.reconcile()
 							}
-							p.writes, p.fault, p.faultAt = 0, kind, at
+							p.writes = 0
+							p.fault = kind
+							p.faultAt = at
 							step.do(p)
 							met = p.writes >= at
 							if got := p.has(); slices.Contains(bad, got) {
@@ -456,7 +460,8 @@ func TestForget(t *testing.T) {
 				p.boots("a")
 				p.reconcile()
 				gone := p.desired
-				gone.Resource, gone.Past.Subnet.ID = of, id
+				gone.Resource = of
+				gone.Past.Subnet.ID = id
 				apply.Forget(p.set, gone)
 				p.plan = decide.Plan{} // Nobody reconciles it any more.
 				p.keas[0].Restart()

@@ -37,7 +37,8 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 			fields = append(fields, dryrun.Field{Name: d.Field, Old: d.Observed, New: d.Want})
 		}
 		if step.Old != nil {
-			w.Replaces, fields = true, dryrun.WithMarker(fields, step.Old.UserContext, step.Want.UserContext)
+			w.Replaces = true
+			fields = dryrun.WithMarker(fields, step.Old.UserContext, step.Want.UserContext)
 			if _, marked := ownership.MarkOf(step.Old.UserContext); !marked && !s.Persists() {
 				w.OverridesFile = true
 			}
@@ -115,7 +116,8 @@ func plannedLayout(c kea.SubnetConfig) kea.Layout {
 	}
 	for i, o := range c.OptionData {
 		if d, isStandard := o.Definition(nil); isStandard {
-			c.OptionData[i].Code, c.OptionData[i].Space = d.Code, d.Space
+			c.OptionData[i].Code = d.Code
+			c.OptionData[i].Space = d.Space
 		}
 	}
 	return c.Layout()

@@ -18,7 +18,8 @@ func (e *executor) keep(views []decide.View, p decide.Plan) {
 		return
 	}
 	for i, on := range p.Servers {
-		s, v := e.server(on.Name), views[i]
+		s := e.server(on.Name)
+		v := views[i]
 		switch {
 		case s == nil:
 		case on.State == decide.ServerServed, on.State == decide.ServerUnknown && p.State == decide.Served:

@@ -79,7 +79,8 @@ func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSub
 	if unanswered || len(s.HA()) == 0 {
 		return nil
 	}
-	names, networks := map[uint32]string{}, map[string]kea.SharedNetwork{"": {}}
+	names := map[uint32]string{}
+	networks := map[string]kea.SharedNetwork{"": {}}
 	for _, m := range subnets {
 		if _, read := networks[m.SharedNetwork]; !read {
 			networks[m.SharedNetwork], _ = s.Client().SharedNetwork(ctx, m.SharedNetwork) // Joining the network reports the error.

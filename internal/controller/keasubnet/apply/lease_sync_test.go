@@ -46,7 +46,8 @@ func TestRestoreOpensWithoutSync(t *testing.T) {
 				}
 				p.pass(2 * interval)
 				if tc.haServer != "" {
-					p.desired.Want.UserContext, p.desired.Manages = map[string]any{decide.FieldHAServer: tc.haServer}, []string{decide.FieldHAServer}
+					p.desired.Want.UserContext = map[string]any{decide.FieldHAServer: tc.haServer}
+					p.desired.Manages = []string{decide.FieldHAServer}
 				}
 				_, err := apply.Apply(t.Context(), p.set, p.desired)
 				must(err)

@@ -30,7 +30,8 @@ func TestRefusedOnPair(t *testing.T) {
 					t.Errorf("the subnet is %s after %d writes, and the servers have %q; want Refused after one write", p.plan.State, p.writes, got)
 				}
 
-				p.desired.Past.Subnet, p.desired.Past.Config.BootFileName = kea.Subnet{ID: id, Prefix: prefix}, "a"
+				p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+				p.desired.Past.Config.BootFileName = "a"
 				_, err := apply.Apply(t.Context(), p.set, p.desired)
 				if got := p.has(); got != "a a" || err == nil {
 					t.Errorf("the servers have %q, and the error is %v; want the last good subnet and the refusal", got, err)

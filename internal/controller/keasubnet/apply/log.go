@@ -20,7 +20,8 @@ func (e *executor) operation(steps []decide.Step) servers.Operation {
 	op := servers.OperationUpdate
 	for _, step := range steps {
 		if step.Old == nil {
-			if op = servers.OperationCreate; e.desired.Past.Subnet.ID != 0 {
+			op = servers.OperationCreate
+			if e.desired.Past.Subnet.ID != 0 {
 				op = servers.OperationRestore
 			}
 			continue

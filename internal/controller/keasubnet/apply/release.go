@@ -244,7 +244,9 @@ type leftovers struct {
 
 func (l *leftovers) add(c mirror.Content) {
 	if l.marked == nil {
-		l.marked, l.unmarked, l.leased = map[kea.Identifier]ownership.Owner{}, map[string]bool{}, map[string]bool{}
+		l.marked = map[kea.Identifier]ownership.Owner{}
+		l.unmarked = map[string]bool{}
+		l.leased = map[string]bool{}
 	}
 	for _, h := range c.Hosts {
 		switch {

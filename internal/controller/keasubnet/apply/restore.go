@@ -126,7 +126,8 @@ func forgetSubnet(s *servers.Server, id uint32, removed bool) {
 			// The provider restarted while the resource was terminating, and never observed the subnet.
 			owner = ownership.Owner{Cluster: s.Set().Cluster}
 		}
-		r.deleted[id], r.deleting[id] = true, owner
+		r.deleted[id] = true
+		r.deleting[id] = owner
 		s.MarkUnsaved(kea.TargetMemory, unsavedKey(id), &owner)
 	})
 }

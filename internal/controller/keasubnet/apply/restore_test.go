@@ -72,7 +72,8 @@ func (fx *standalone) restartProvider() {
 	ctx, cancel := context.WithCancel(fx.t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { set.Run(ctx) })
-	fx.set, fx.stop = set, func() { cancel(); running.Wait() }
+	fx.set = set
+	fx.stop = func() { cancel(); running.Wait() }
 	fx.pass(0)
 }
 
@@ -276,7 +277,8 @@ func (b withBackend) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	body, err := io.ReadAll(resp.Body)
 	body = bytes.Replace(body, []byte(`"Dhcp4":{`), []byte(`"Dhcp4":{"config-control":{"config-databases":[{"type":"postgresql"}]},`), 1)
-	resp.Body, resp.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+	resp.Body = io.NopCloser(bytes.NewReader(body))
+	resp.ContentLength = int64(len(body))
 	return resp, err
 }
 
@@ -312,7 +314,8 @@ func TestDeletedBeforeSave(t *testing.T) {
 		"NeverObserved": {before: func(fx *standalone, _ uint32) { fx.restartProvider() }},
 		"CreatedAgain": {after: func(fx *standalone, _ uint32) {
 			desired, _ := numbered(1)
-			desired.Want.BootFileName, desired.Manages = "a", []string{"boot-file-name"}
+			desired.Want.BootFileName = "a"
+			desired.Manages = []string{"boot-file-name"}
 			_, err := apply.Apply(fx.t.Context(), fx.set, desired)
 			fx.must(err)
 		}, want: true},
@@ -390,7 +393,8 @@ func TestWriteReverted(t *testing.T) {
 		before, err := fx.admin.SubnetConfig(t.Context(), id)
 		fx.must(err)
 		desired, _ := numbered(1)
-		desired.Want.BootFileName, desired.Manages = "a", []string{"boot-file-name"}
+		desired.Want.BootFileName = "a"
+		desired.Manages = []string{"boot-file-name"}
 		_, err = apply.Apply(t.Context(), fx.set, desired)
 		fx.must(errors.Join(err, fx.admin.UpdateSubnet(t.Context(), before)))
 		fx.enqueued()
@@ -459,7 +463,8 @@ func TestRestoreChecksNetwork(t *testing.T) {
 				fx := newStandalone(t, keatest.Options{SharedNetworks: map[string]keatest.Level{"lan": {}}}, false)
 				for i, c := range tc.subnets {
 					desired, id := numbered(byte(i + 1))
-					c.ID, c.Prefix = id, desired.Prefix
+					c.ID = id
+					c.Prefix = desired.Prefix
 					apply.KeepSubnet(fx.set.All()[0], c, "lan")
 				}
 				fx.pass(interval)

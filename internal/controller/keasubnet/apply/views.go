@@ -56,8 +56,11 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]decide.View, error)
 
 // look fills the view of a server.
 func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, fresh bool) error {
-	v.Server, v.HA, v.HookMissing = s.Name, s.HA(), s.Lacks(kea.HookSubnetCmds)
-	v.Subnets, v.AllSubnets = e.set.Mirror.Overlapping(s.Name, e.desired.Prefix), e.set.Mirror.Subnets(s.Name)
+	v.Server = s.Name
+	v.HA = s.HA()
+	v.HookMissing = s.Lacks(kea.HookSubnetCmds)
+	v.Subnets = e.set.Mirror.Overlapping(s.Name, e.desired.Prefix)
+	v.AllSubnets = e.set.Mirror.Subnets(s.Name)
 	v.Configuration = e.set.Mirror.Settings(s.Name).Configuration
 	if err := s.CheckAnswers(); err != nil || v.HookMissing {
 		return err
@@ -67,14 +70,16 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, 
 		if err != nil {
 			return fmt.Errorf("cannot list the subnets of server %s: %w", s.Name, err)
 		}
-		v.Subnets, v.AllSubnets = listed, nil
+		v.Subnets = listed
+		v.AllSubnets = nil
 	}
 	own, found := decide.Find(v.Subnets, e.desired)
 	if found {
 		c, err := s.Set().DryRun.ReadSubnet(ctx, s.Name, s.Client(), own.ID)
 		switch {
 		case errors.Is(err, kea.ErrNotFound):
-			v.Subnets, v.AllSubnets = slices.DeleteFunc(slices.Clone(v.All()), func(s kea.Subnet) bool { return s.ID == own.ID }), nil
+			v.Subnets = slices.DeleteFunc(slices.Clone(v.All()), func(s kea.Subnet) bool { return s.ID == own.ID })
+			v.AllSubnets = nil
 		case err != nil:
 			return fmt.Errorf("cannot read %s from server %s: %w", own.Prefix, s.Name, err)
 		default:
@@ -144,7 +149,8 @@ func sharedNetwork(ctx context.Context, set *servers.Set, s *servers.Server, nam
 // describe counts the reservations and leases that would harm a new subnet under their ID, or
 // returns "". Leases inside the prefix are harmless, and so are this cluster's reservations there.
 func describe(c mirror.Content, me ownership.Owner, desired decide.Desired) string {
-	hosts, leases := 0, 0
+	hosts := 0
+	leases := 0
 	for _, h := range c.Hosts {
 		if !h.Marked || !desired.Grant.SameCluster(h.Owner, me) || h.Address.IsValid() && !desired.Prefix.Contains(h.Address) {
 			hosts++

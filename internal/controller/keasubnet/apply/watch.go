@@ -38,7 +38,8 @@ func (w *watch) isInFile(id uint32) bool {
 // After a result of false, the next save enqueues the subnet's resource.
 func isSubnetSaved(s *servers.Server, id uint32) (saved bool) {
 	withRestorer(s, func(r *restorer) {
-		if saved = s.IsSaved(unsavedKey(id)) && r.isInFile(id); !saved && s.Persists() {
+		saved = s.IsSaved(unsavedKey(id)) && r.isInFile(id)
+		if !saved && s.Persists() {
 			r.awaitingSave[id] = true
 		}
 	})

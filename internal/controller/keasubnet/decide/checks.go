@@ -51,7 +51,8 @@ func (s *situation) check() *finding {
 // the given server, or else on another server, or else according to the resource's status. Checks
 // refuse only what a plan would add to it, so that a working subnet can always be restored.
 func (s *situation) before(v *View) (config kea.SubnetConfig, network string, existed bool) {
-	if v = s.source(v); v.Config != nil {
+	v = s.source(v)
+	if v.Config != nil {
 		return *v.Config, v.network(s.desired), true
 	}
 	return s.desired.Past.Config, s.desired.Past.Subnet.SharedNetwork, s.desired.Past.Subnet.ID != 0

@@ -53,7 +53,8 @@ func openTogether(steps []Step, owner ownership.Owner) []Step {
 		open := adds[i]
 		closed := Closed(open.Want, owner)
 		adds[i].Want = closed
-		open.Old, open.From = &closed, open.To
+		open.Old = &closed
+		open.From = open.To
 		updates = append(updates, open)
 	}
 	return append(adds, updates...)

@@ -97,11 +97,15 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	template := desired.Past.Config
 	if v := s.firstWithSubnet(); v != nil {
-		p.Observed, template, p.Inherited = v.Config, Reopened(*v.Config), s.inherited(v)
+		p.Observed = v.Config
+		template = Reopened(*v.Config)
+		p.Inherited = s.inherited(v)
 		marked, _ := ownership.MarkOf(v.Config.UserContext)
 		p.Marked = desired.Grant.IsOwn(marked, owner)
 	}
-	p.Foreign, p.LostOptions, p.Retained = s.foreign() != nil, s.lostOptions(), s.retained(template)
+	p.Foreign = s.foreign() != nil
+	p.LostOptions = s.lostOptions()
+	p.Retained = s.retained(template)
 	if p.Observed == nil && desired.SharedNetwork == nil && checkNetwork(s) != nil {
 		s.network = "" // The shared network was lost too, and the clients must not wait for it.
 	}
@@ -111,7 +115,8 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	peers := loadBalancingPeers(s.available, haServer)
 	division := s.division(template, peers)
 	s.wants = map[string]kea.SubnetConfig{}
-	restored, lost := map[string]kea.SubnetConfig{}, []string(nil)
+	restored := map[string]kea.SubnetConfig{}
+	lost := []string(nil)
 	for _, v := range inOrder(pointers(views), haServer) {
 		base := template
 		if v.Config != nil {
@@ -145,11 +150,13 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		on.Want = restored[on.Name]
 		p.Servers = append(p.Servers, on)
 	}
-	p.Overlaps, p.Warnings = s.overlaps(), s.warnings()
+	p.Overlaps = s.overlaps()
+	p.Warnings = s.warnings()
 	if v := s.firstWithSubnet(); v != nil {
 		p.Unmanaged = s.unmanagedSettings(s.wants[v.Server])
 	}
-	f, partner := s.check(), missingPartner(s.available, haServer)
+	f := s.check()
+	partner := missingPartner(s.available, haServer)
 	switch {
 	case f != nil:
 	case len(p.Steps) == 0 && (partner == "" || p.Serves):
@@ -163,12 +170,15 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	case partner != "":
 		f = s.awaiting(partner)
 	default:
-		if f = s.refused(p.Steps); f == nil {
+		f = s.refused(p.Steps)
+		if f == nil {
 			p.State = Pending
 			return p
 		}
 	}
-	p.State, p.Message, p.Steps = f.state, f.message, s.lastGoodSteps()
+	p.State = f.state
+	p.Message = f.message
+	p.Steps = s.lastGoodSteps()
 	return p
 }
 
@@ -231,11 +241,14 @@ func serverPlanOf(v *View, steps []Step) ServerPlan {
 	i := slices.IndexFunc(steps, func(s Step) bool { return s.Server == v.Server })
 	switch {
 	case v.Unavailable != nil:
-		out.State, out.Message = ServerUnknown, v.Unavailable.Error()
+		out.State = ServerUnknown
+		out.Message = v.Unavailable.Error()
 	case v.Config == nil:
-		out.State, out.Message = ServerAbsent, "the server does not have the subnet"
+		out.State = ServerAbsent
+		out.Message = "the server does not have the subnet"
 	case i >= 0:
-		out.State, out.Message = ServerOutOfDate, "Kea differs: "+difference(steps[i])
+		out.State = ServerOutOfDate
+		out.Message = "Kea differs: " + difference(steps[i])
 	}
 	return out
 }

@@ -229,7 +229,8 @@ func TestDecide(t *testing.T) {
 		"OpaqueOption": {
 			reason: "A write would erase an option whose content Kea does not return.",
 			desired: newDesired(func(desired *decide.Desired) {
-				desired.Want.BootFileName, desired.Manages = "a", []string{"boot-file-name"}
+				desired.Want.BootFileName = "a"
+				desired.Manages = []string{"boot-file-name"}
 			}),
 			want: decide.OpaqueOption, message: "content of option 43 (vendor-encapsulated-options)",
 			views: []decide.View{on("kea1", func() *kea.SubnetConfig {
@@ -241,7 +242,8 @@ func TestDecide(t *testing.T) {
 		"Wider": {
 			reason: "A wider prefix updates the existing subnet.",
 			desired: newDesired(func(desired *decide.Desired) {
-				desired.Past.Subnet, desired.Prefix = kea.Subnet{ID: id, Prefix: prefix}, netip.MustParsePrefix("10.64.2.0/23")
+				desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+				desired.Prefix = netip.MustParsePrefix("10.64.2.0/23")
 			}),
 			want: decide.Pending, steps: []string{"kea1"}, views: []decide.View{on("kea1", has(id, &me))},
 		},
@@ -271,7 +273,8 @@ func TestDecideSharedNetwork(t *testing.T) {
 		v.Subnets[0].SharedNetwork = network
 		return v
 	}
-	with, without := decide.View{Server: "kea2", Networks: map[string]kea.SharedNetwork{"floor-1": {}}}, decide.View{Server: "kea2"}
+	with := decide.View{Server: "kea2", Networks: map[string]kea.SharedNetwork{"floor-1": {}}}
+	without := decide.View{Server: "kea2"}
 	cases := map[string]struct {
 		reason, last string
 		views        []decide.View
@@ -315,14 +318,16 @@ func TestPools(t *testing.T) {
 	}
 	pools := func(all ...kea.PoolConfig) func(*decide.Desired) {
 		return func(desired *decide.Desired) {
-			desired.Want.Pools, desired.Manages = all, append(desired.Manages, "pools")
+			desired.Want.Pools = all
+			desired.Manages = append(desired.Manages, "pools")
 		}
 	}
 	alone := []decide.View{on("kea1", nil)}
 	balanced := func(kea1, kea2 *kea.SubnetConfig) []decide.View {
 		return []decide.View{peers(on("kea1", kea1), "a", "b"), peers(on("kea2", kea2), "b", "a")}
 	}
-	whole, halves := has(id, nil), has(id, nil)
+	whole := has(id, nil)
+	halves := has(id, nil)
 	whole.Pools = []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")}
 	halves.Pools = []kea.PoolConfig{pool("10.64.3.100", "10.64.3.150", "HA_a"), pool("10.64.3.151", "10.64.3.200", "HA_b")}
 	cases := map[string]struct {
@@ -376,9 +381,13 @@ func TestPools(t *testing.T) {
 func TestFields(t *testing.T) {
 	t.Parallel()
 	manage := func(want kea.SubnetConfig, fields ...string) decide.Desired {
-		return newDesired(func(desired *decide.Desired) { desired.Want, desired.Manages = want, fields })
+		return newDesired(func(desired *decide.Desired) {
+			desired.Want = want
+			desired.Manages = fields
+		})
 	}
-	hour, day := new(uint32(3600)), new(uint32(86400))
+	hour := new(uint32(3600))
+	day := new(uint32(86400))
 	phones := kea.OptionData{Name: "vendor-encapsulated-options", Code: 43, CSVFormat: new(false), Data: "0104"}
 	others := phones
 	others.Data = "0105"
@@ -394,7 +403,11 @@ func TestFields(t *testing.T) {
 	}{
 		"Same": {
 			reason: "Values that Kea copied from the global level cause no update.",
-			before: newDesired(), now: newDesired(), kept: func(s *kea.SubnetConfig) { s.ValidLifetime, s.MinValidLifetime, s.MaxValidLifetime = hour, hour, hour },
+			before: newDesired(), now: newDesired(), kept: func(s *kea.SubnetConfig) {
+				s.ValidLifetime = hour
+				s.MinValidLifetime = hour
+				s.MaxValidLifetime = hour
+			},
 		},
 		"Removed": {
 			reason: "A field removed from the spec is reset to Kea's default, and unmanaged fields are kept.",
@@ -404,12 +417,18 @@ func TestFields(t *testing.T) {
 		"LifetimeRemoved": {
 			reason: "Removing the valid lifetime also removes the minimum and maximum that Kea copied from it.",
 			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: newDesired(),
-			kept: func(s *kea.SubnetConfig) { s.MinValidLifetime, s.MaxValidLifetime = hour, hour }, want: &kea.SubnetConfig{},
+			kept: func(s *kea.SubnetConfig) {
+				s.MinValidLifetime = hour
+				s.MaxValidLifetime = hour
+			}, want: &kea.SubnetConfig{},
 		},
 		"LifetimeChanged": {
 			reason: "Increasing the valid lifetime removes the minimum and maximum that Kea copied from the old value.",
 			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: manage(kea.SubnetConfig{ValidLifetime: day}, "valid-lifetime"),
-			kept: func(s *kea.SubnetConfig) { s.MinValidLifetime, s.MaxValidLifetime = hour, hour }, want: &kea.SubnetConfig{ValidLifetime: day},
+			kept: func(s *kea.SubnetConfig) {
+				s.MinValidLifetime = hour
+				s.MaxValidLifetime = hour
+			}, want: &kea.SubnetConfig{ValidLifetime: day},
 		},
 		"ContentNotReturned": {
 			reason: "An option whose data Kea does not return is not rewritten if the marker shows that the data is current.",
@@ -431,7 +450,9 @@ func TestFields(t *testing.T) {
 			var got *kea.SubnetConfig
 			if steps := decide.Decide([]decide.View{on("kea1", &kept)}, tc.now, me).Steps; len(steps) > 0 {
 				got = new(steps[0].Want)
-				got.ID, got.Prefix, got.UserContext = 0, netip.Prefix{}, nil
+				got.ID = 0
+				got.Prefix = netip.Prefix{}
+				got.UserContext = nil
 			}
 			if diff := cmp.Diff(tc.want, got, cmp.Comparer(func(a, b netip.Prefix) bool { return a == b })); diff != "" {
 				t.Errorf("%s\nDecide(...): -want, +got:\n%s", tc.reason, diff)

@@ -19,9 +19,11 @@ func NetStep(steps []Step, server string) (net Step, found bool) {
 		switch {
 		case step.Server != server:
 		case found:
-			net.Want, net.To = step.Want, step.To
+			net.Want = step.Want
+			net.To = step.To
 		default:
-			net, found = step, true
+			net = step
+			found = true
 		}
 	}
 	return net, found
@@ -35,8 +37,10 @@ func FieldDifferences(step Step) (out []kea.Difference) {
 		observed = step.Old.AsKept()
 	}
 	want := step.Want.AsKept()
-	observed.UserContext, want.UserContext = ownership.WithMarkOf(observed.UserContext, nil), ownership.WithMarkOf(want.UserContext, nil)
-	from, to := observed.Members(), want.Members()
+	observed.UserContext = ownership.WithMarkOf(observed.UserContext, nil)
+	want.UserContext = ownership.WithMarkOf(want.UserContext, nil)
+	from := observed.Members()
+	to := want.Members()
 	if step.Old == nil {
 		from = kea.Members{"subnet": to["subnet"]}
 	}
@@ -67,7 +71,8 @@ func poolDifferences(observed, want []kea.PoolConfig) (out []kea.Difference) {
 			d := kea.Difference{Field: "pool", Want: p.Range.String()}
 			if sources := predecessors(p.Range, observed, want); len(sources) > 0 {
 				if j := indexOfRange(removed, sources[0].Range); j >= 0 {
-					before, d.Observed = sources[0], sources[0].Range.String()
+					before = sources[0]
+					d.Observed = sources[0].Range.String()
 					removed = slices.Delete(removed, j, j+1)
 				}
 			}

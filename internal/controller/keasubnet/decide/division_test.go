@@ -52,7 +52,8 @@ func balancedPair(a, b *kea.SubnetConfig) []decide.View {
 func converged(t *testing.T, views []decide.View, desired decide.Desired) kea.SubnetConfig {
 	t.Helper()
 	p := decide.Decide(views, desired, me)
-	a, b := p.Servers[0].Want.AsKept(), p.Servers[1].Want.AsKept()
+	a := p.Servers[0].Want.AsKept()
+	b := p.Servers[1].Want.AsKept()
 	if divisionOf(a) != divisionOf(b) {
 		t.Fatalf("kea1 gets %s, but kea2 gets %s", divisionOf(a), divisionOf(b))
 	}
@@ -152,7 +153,8 @@ func TestRandomDivisions(t *testing.T) {
 		keptBy := map[string]bool{}
 		var moved, added bool
 		for a := prefix.Addr(); prefix.Contains(a); a = a.Next() {
-			before, now := classesAt(config, a), classesAt(next, a)
+			before := classesAt(config, a)
+			now := classesAt(next, a)
 			if inSpec := slices.ContainsFunc(desired.Want.Pools, func(p kea.PoolConfig) bool { return p.Range.Contains(a) }); inSpec != (now != "") {
 				t.Fatalf("%s has the wrong pool for %s with the spec %s", divisionOf(next), a, pools)
 			}

@@ -29,7 +29,8 @@ func haServerOf(views []View, observed kea.SubnetConfig, desired Desired) string
 	if slices.Contains(desired.Manages, FieldHAServer) {
 		observed = desired.Want
 	}
-	name, network := haNameIn(observed), SharedNetwork(views, desired)
+	name := haNameIn(observed)
+	network := SharedNetwork(views, desired)
 	for _, v := range views {
 		name = cmp.Or(name, v.Networks[network].HAServerName)
 	}
@@ -57,7 +58,8 @@ func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
 		return "", false
 	}
 	for _, other := range v.All() {
-		otherName, known := v.Sample.HAServerName, other.ID == v.Sample.ID
+		otherName := v.Sample.HAServerName
+		known := other.ID == v.Sample.ID
 		if !known && v.Configuration != nil {
 			var policy kea.SubnetPolicy
 			policy, known = v.Configuration.Subnets[other.ID]

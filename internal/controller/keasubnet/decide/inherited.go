@@ -36,9 +36,12 @@ func (v *View) parentOf(network string) kea.Defaults {
 func (s *situation) inherited(v *View) []string {
 	v = s.source(v)
 	last := s.desired.Past.Config.Defaults()
-	values, network, created := last, s.desired.Past.Subnet.SharedNetwork, true
+	values := last
+	network := s.desired.Past.Subnet.SharedNetwork
+	created := true
 	if v.Config != nil {
-		values, network = v.Config.Defaults(), v.network(s.desired)
+		values = v.Config.Defaults()
+		network = v.network(s.desired)
 		created = ownership.IsCreated(v.Config.UserContext)
 	}
 	parent := v.parentOf(network)
@@ -89,7 +92,8 @@ func (s *situation) inherit(v *View, want kea.SubnetConfig) (now, restored kea.S
 	if _, former, _ := s.before(v); (former != network || v.Config == nil) && s.inheritsRelays(v) {
 		want.RelayAddresses = nil
 	}
-	values, parent := want.Defaults(), v.parentOf(network)
+	values := want.Defaults()
+	parent := v.parentOf(network)
 	names := s.inherited(v)
 	for name := range parent {
 		// A setting that the server does not return stays unset until the subnet moves.

@@ -19,7 +19,9 @@ var lastGoodChecks = []func(*situation) *finding{checkAllowed, checkHook, checkO
 // the next restart.
 func (s *situation) lastGoodSteps() []Step {
 	last := *s
-	last.id, last.desired.ID, last.desired.Prefix = s.desired.Past.Subnet.ID, s.desired.Past.Subnet.ID, s.desired.Past.Subnet.Prefix
+	last.id = s.desired.Past.Subnet.ID
+	last.desired.ID = s.desired.Past.Subnet.ID
+	last.desired.Prefix = s.desired.Past.Subnet.Prefix
 	last.desired.SharedNetwork = nil
 	if last.id == 0 || !last.desired.Prefix.IsValid() || s.desired.NoCreate {
 		return nil
@@ -79,7 +81,8 @@ func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 	var config kea.SubnetConfig
 	if v := s.firstWithSubnet(); v == nil {
 		config = d.Past.Config.Clone()
-		config.ID, config.Prefix = d.Past.Subnet.ID, cmp.Or(config.Prefix, d.Past.Subnet.Prefix)
+		config.ID = d.Past.Subnet.ID
+		config.Prefix = cmp.Or(config.Prefix, d.Past.Subnet.Prefix)
 		config.OptionData = append(config.OptionData, d.Past.Opaque.OptionData...)
 		for _, p := range d.Past.Opaque.Pools {
 			if i := indexOfRange(config.Pools, p.Range); i >= 0 {

@@ -31,7 +31,8 @@ func TestReopen(t *testing.T) {
 	t.Parallel()
 	classes := []string{"phones", "known"}
 	lost := newDesired(func(d *decide.Desired) {
-		d.Past.Subnet, d.Past.Config.ClientClasses = kea.Subnet{ID: id, Prefix: prefix}, classes
+		d.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+		d.Past.Config.ClientClasses = classes
 	})
 	configs := map[string]*kea.SubnetConfig{}
 	plan := func(d decide.Desired) decide.Plan {
@@ -81,7 +82,10 @@ func TestLostOptions(t *testing.T) {
 	handMade.OptionData = opaqueVendor()
 	inPool := has(id, &me)
 	inPool.Pools = []kea.PoolConfig{{Range: kea.Pool{First: prefix.Addr().Next(), Last: prefix.Addr().Next()}, OptionData: opaqueVendor()}}
-	managed := func(d *decide.Desired) { d.Past.Managed, d.Past.Subnet = true, kea.Subnet{ID: id, Prefix: prefix} }
+	managed := func(d *decide.Desired) {
+		d.Past.Managed = true
+		d.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+	}
 	inStatus := func(d *decide.Desired) { d.Past.Opaque.OptionData = opaqueVendor() }
 	inSpec := func(d *decide.Desired) {
 		d.Want.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCCDD"}}
@@ -118,14 +122,17 @@ func TestLostOptions(t *testing.T) {
 func TestLastGood(t *testing.T) {
 	t.Parallel()
 	served := func(d *decide.Desired) {
-		d.Past.Subnet, d.Past.Config.BootFileName = kea.Subnet{ID: id, Prefix: prefix}, "good"
-		d.Want.BootFileName, d.Manages = "new", []string{"boot-file-name"}
+		d.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+		d.Past.Config.BootFileName = "good"
+		d.Want.BootFileName = "new"
+		d.Manages = []string{"boot-file-name"}
 	}
 	missingNetwork := func(d *decide.Desired) { d.SharedNetwork = new("floor-1") }
 	wider := func(d *decide.Desired) { d.Prefix = netip.MustParsePrefix("10.64.2.0/23") }
 	relayed := func(d *decide.Desired) {
 		d.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{Prefixes: []netip.Prefix{prefix}}}}
-		d.Want.RelayAddresses, d.Manages = []netip.Addr{netip.MustParseAddr("10.99.0.1")}, append(d.Manages, "relay")
+		d.Want.RelayAddresses = []netip.Addr{netip.MustParseAddr("10.99.0.1")}
+		d.Manages = append(d.Manages, "relay")
 	}
 	withPartner := func(owner *ownership.Owner) []decide.View {
 		config := has(id, owner)

@@ -36,7 +36,8 @@ const (
 func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.Owner, d *division) kea.SubnetConfig {
 	before := desired.Past.History.Managed(base.UserContext, owner)
 	out := withMembers(base, desired.Want, desired.Manages, before)
-	out.ID, out.Prefix = id, desired.Prefix
+	out.ID = id
+	out.Prefix = desired.Prefix
 	if base.Prefix.Masked() == desired.Prefix {
 		out.Prefix = base.Prefix // Kea identifies a subnet by its text, including any host bits.
 	}
@@ -57,8 +58,12 @@ func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.O
 // withMembers returns base without its pools and options. The members in manages are copied from
 // want, and the other members in before are removed.
 func withMembers(base, want kea.SubnetConfig, manages, before []string) kea.SubnetConfig {
-	base.Pools, base.OptionData, want.Pools, want.OptionData = nil, nil, nil, nil
-	members, wanted := base.Members(), want.Members()
+	base.Pools = nil
+	base.OptionData = nil
+	want.Pools = nil
+	want.OptionData = nil
+	members := base.Members()
+	wanted := want.Members()
 	stale := slices.Concat(manages, before)
 	for lifetime, bounds := range kea.LifetimeBounds {
 		if slices.Contains(stale, lifetime) {
@@ -133,7 +138,8 @@ func differences(observed, want kea.SubnetConfig) []string {
 		}
 		return want
 	})
-	a, b := observed.AsKept().Members(), want.AsKept().Members()
+	a := observed.AsKept().Members()
+	b := want.AsKept().Members()
 	var out []string
 	for name, value := range b {
 		if !bytes.Equal(a[name], value) {

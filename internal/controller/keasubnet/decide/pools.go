@@ -57,7 +57,8 @@ func mergedPools(observed, want []kea.PoolConfig, before []string, d *division) 
 				from = sources
 			}
 			pool := combined(from)
-			pool.Range, pool.ClientClasses = part.Range, part.ClientClasses
+			pool.Range = part.Range
+			pool.ClientClasses = part.ClientClasses
 			if w.AdditionalClasses != nil {
 				pool.AdditionalClasses = w.AdditionalClasses
 			}
@@ -131,7 +132,8 @@ func predecessors(r kea.Pool, observed, want []kea.PoolConfig) []kea.PoolConfig 
 	if sources := overlapping(observed, r); len(sources) > 0 {
 		return sources
 	}
-	added, removed := disjoint(want, observed), disjoint(observed, want)
+	added := disjoint(want, observed)
+	removed := disjoint(observed, want)
 	byAddress := func(a, b kea.PoolConfig) int { return a.Range.First.Compare(b.Range.First) }
 	slices.SortFunc(added, byAddress)
 	slices.SortFunc(removed, byAddress)
@@ -203,7 +205,8 @@ func combined(pools []kea.PoolConfig) (out kea.PoolConfig) {
 			}
 		}
 		out.AdditionalClasses = union(out.AdditionalClasses, p.AdditionalClasses)
-		out.UserContext, out.Extra = overlay(p.UserContext, out.UserContext), overlay(p.Extra, out.Extra)
+		out.UserContext = overlay(p.UserContext, out.UserContext)
+		out.Extra = overlay(p.Extra, out.Extra)
 	}
 	return out
 }

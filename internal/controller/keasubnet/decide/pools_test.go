@@ -53,7 +53,10 @@ func poolList(t *testing.T, text string) (out []kea.PoolConfig) {
 
 func withPools(t *testing.T, text string) decide.Desired {
 	t.Helper()
-	return newDesired(func(d *decide.Desired) { d.Want.Pools, d.Manages = poolList(t, text), []string{"pools"} })
+	return newDesired(func(d *decide.Desired) {
+		d.Want.Pools = poolList(t, text)
+		d.Manages = []string{"pools"}
+	})
 }
 
 // TestPoolChanges applies specs, one after the other, to the pools of an adopted subnet.

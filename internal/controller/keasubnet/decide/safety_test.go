@@ -36,22 +36,28 @@ func lifetime(seconds uint32) kea.Defaults {
 
 // has gives the server the subnet, in a shared network unless that is "".
 func (s *site) has(network string, c kea.SubnetConfig) {
-	c.ID, c.Prefix, c.UserContext = id, prefix, ownership.WithMark(c.UserContext, me, nil)
+	c.ID = id
+	c.Prefix = prefix
+	c.UserContext = ownership.WithMark(c.UserContext, me, nil)
 	s.view.Config = &c
 	s.view.Subnets = append(s.view.Subnets, kea.Subnet{ID: id, Prefix: prefix, SharedNetwork: network})
 }
 
 // had records the subnet in the resource's status.
 func (s *site) had(c kea.SubnetConfig, inherited ...string) {
-	s.desired.Past.Subnet, s.desired.Past.Config, s.desired.Past.Inherited = kea.Subnet{ID: id, Prefix: prefix}, c, inherited
+	s.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+	s.desired.Past.Config = c
+	s.desired.Past.Inherited = inherited
 }
 
 func (s *site) wants(field string, c kea.SubnetConfig) {
-	s.desired.Manages, s.desired.Want = []string{field}, c
+	s.desired.Manages = []string{field}
+	s.desired.Want = c
 }
 
 func (s *site) joins(n kea.SharedNetwork) {
-	s.view.Networks["floor"], s.desired.SharedNetwork = n, new("floor")
+	s.view.Networks["floor"] = n
+	s.desired.SharedNetwork = new("floor")
 }
 
 // inPair makes the server "a" of a pair whose partner is down, so that the plan need not wait.
@@ -137,7 +143,8 @@ func TestSafetyChecks(t *testing.T) {
 		"WidenedOverOther": {func(s *site) {
 			s.has("", kea.SubnetConfig{})
 			s.had(kea.SubnetConfig{})
-			s.view.Subnets[0], s.desired.Prefix = other(1, "10.64.2.0/24"), netip.MustParsePrefix("10.64.2.0/23")
+			s.view.Subnets[0] = other(1, "10.64.2.0/24")
+			s.desired.Prefix = netip.MustParsePrefix("10.64.2.0/23")
 		}, decide.Overlaps, "10.64.2.0/24"},
 
 		"BuiltInClass": {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"ALL", "VENDOR_CLASS_x"}}) }, decide.Served, ""},
@@ -219,7 +226,8 @@ func TestInherited(t *testing.T) {
 			if len(p.Steps) > 0 {
 				written = p.Steps[0].Want.Defaults()[kea.MemberValidLifetime]
 			}
-			got, want := []string{written, p.Servers[0].Want.Defaults()[kea.MemberValidLifetime]}, []string{tc.written, tc.restored}
+			got := []string{written, p.Servers[0].Want.Defaults()[kea.MemberValidLifetime]}
+			want := []string{tc.written, tc.restored}
 			if !slices.Equal(got, want) {
 				t.Errorf("written and restored: got %q, want %q", got, want)
 			}

@@ -28,7 +28,10 @@ func TestSharedPoolWarning(t *testing.T) {
 	unread := unavailable(on("kea2", nil))
 	managed := withPools(t, "100-119")
 	unmanaged := newDesired(func(d *decide.Desired) { d.Past.History.New = true })
-	observer := newDesired(func(d *decide.Desired) { d.NoCreate, d.ObserveOnly = true, true })
+	observer := newDesired(func(d *decide.Desired) {
+		d.NoCreate = true
+		d.ObserveOnly = true
+	})
 	for name, tc := range map[string]struct {
 		views   []decide.View
 		desired decide.Desired

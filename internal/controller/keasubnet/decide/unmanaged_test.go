@@ -27,7 +27,8 @@ func TestUnmanagedSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inKea.ID, inKea.Prefix = 7, prefix
+	inKea.ID = 7
+	inKea.Prefix = prefix
 	inKea.OptionData = []kea.OptionData{{Name: "domain-name", Code: 15, Space: "dhcp4", Data: "example.com"}}
 
 	for name, tc := range map[string]struct {
@@ -43,7 +44,8 @@ func TestUnmanagedSettings(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			desired := newDesired()
-			tc.spec.Subnet, desired.ID = complete.Subnet, tc.id
+			tc.spec.Subnet = complete.Subnet
+			desired.ID = tc.id
 			if desired.Want, desired.Manages, err = keasubnet.SubnetSpec(keasubnet.Spec{KeaSubnetParameters: tc.spec}); err != nil {
 				t.Fatal(err)
 			}

@@ -146,7 +146,8 @@ func (u *Tracker) set(who user, now connection.Ref) {
 	}
 	u.add(before, who.kind, -1)
 	u.add(now, who.kind, 1)
-	if u.configs[who] = unique.Make(now); now == (connection.Ref{}) {
+	u.configs[who] = unique.Make(now)
+	if now == (connection.Ref{}) {
 		delete(u.configs, who)
 	}
 	known := u.known
@@ -165,7 +166,8 @@ func (u *Tracker) add(ref connection.Ref, kind string, n int64) {
 		u.counts[ref] = map[string]int64{}
 	}
 	byKind := u.counts[ref]
-	if byKind[kind] += n; byKind[kind] == 0 {
+	byKind[kind] += n
+	if byKind[kind] == 0 {
 		delete(byKind, kind)
 	}
 	if len(byKind) == 0 {
@@ -181,7 +183,8 @@ func (u *Tracker) setCounted(k lifecycle.Kind) {
 	u.known = u.known || !slices.ContainsFunc(u.kinds, func(k lifecycle.Kind) bool {
 		return !u.counted[k.Info().Name] && (u.lacks == nil || !u.lacks(k.Info().CRD))
 	})
-	known, all := u.known, slices.Collect(maps.Keys(u.counts))
+	known := u.known
+	all := slices.Collect(maps.Keys(u.counts))
 	u.mu.Unlock()
 	if known {
 		u.announce(all...)

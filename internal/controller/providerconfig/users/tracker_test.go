@@ -78,11 +78,13 @@ func TestTracker(t *testing.T) {
 // The count is unknown until every served kind is counted.
 func TestKinds(t *testing.T) {
 	t.Parallel()
-	one, other := keareservation.V4, keasubnet.V4
+	one := keareservation.V4
+	other := keasubnet.V4
 	for name, lacking := range map[string]bool{"Served": false, "Missing": true} {
 		t.Run(name, func(t *testing.T) {
 			u := NewTracker(nil)
-			u.kinds, u.lacks = lifecycle.Kinds{one, other}, func(gate.CRD) bool { return lacking }
+			u.kinds = lifecycle.Kinds{one, other}
+			u.lacks = func(gate.CRD) bool { return lacking }
 			u.setCounted(one)
 			if _, known := u.Count(refOf("a")); known != lacking {
 				t.Errorf("Count(...) after one of two kinds: known %t, want %t", known, lacking)
@@ -241,7 +243,8 @@ func TestInUseKinds(t *testing.T) {
 		l.(*v1alpha1.KeaReservationList).Items = []v1alpha1.KeaReservation{*userOf("a")}
 		return nil
 	}}).Build()
-	one, other := keareservation.V4, keasubnet.V4
+	one := keareservation.V4
+	other := keasubnet.V4
 	u := NewTracker(nil)
 	u.kinds = lifecycle.Kinds{other, one}
 	by, err := u.InUse(t.Context(), kube, refOf("a"), terminating())

@@ -38,7 +38,8 @@ type generator struct {
 // few addresses, so that hosts and leases collide.
 func Generate(f kea.Family, seed uint64) *Site {
 	g := generator{NewDice(seed, uint64(f)), &Site{Seed: seed, Family: f}}
-	if g.Simple = g.Percent(40); g.Simple {
+	g.Simple = g.Percent(40)
+	if g.Simple {
 		sub := newSubnet(f, 1)
 		sub.Pools = []Pool{{Range: kea.Pool{First: sub.Address(10), Last: sub.Address(19)}}}
 		g.Subnets = []Subnet{sub}
@@ -140,7 +141,8 @@ func (g generator) machine(n, link uint32) Machine {
 	if g.Family == kea.DHCPv6 {
 		m.Identifiers = []kea.Identifier{duid}
 		// Kea prefers option 79 to the MAC in a link-layer DUID.
-		if m.Option79 = g.Percent(50) || g.Simple && duid.EmbeddedMAC().IsZero(); m.Option79 {
+		m.Option79 = g.Percent(50) || g.Simple && duid.EmbeddedMAC().IsZero()
+		if m.Option79 {
 			m.Identifiers = append(m.Identifiers, m.MAC)
 		} else if embedded := duid.EmbeddedMAC(); !embedded.IsZero() {
 			m.Identifiers = append(m.Identifiers, embedded)
@@ -177,9 +179,11 @@ func (g generator) addHosts(m Machine) {
 	}
 	for range Pick(g.Dice, 0, 0, 1, 1, 1, 2, 2, 3, 4) {
 		sub := Pick(g.Dice, g.Reachable(m)...)
-		id, subnetID := Pick(g.Dice, m.Identifiers...), sub.ID
+		id := Pick(g.Dice, m.Identifiers...)
+		subnetID := sub.ID
 		if g.Percent(30) {
-			subnetID, sub = 0, Pick(g.Dice, sub, Pick(g.Dice, g.Subnets...))
+			subnetID = 0
+			sub = Pick(g.Dice, sub, Pick(g.Dice, g.Subnets...))
 		}
 		g.addHost(subnetID, id, sub)
 	}
@@ -219,13 +223,17 @@ func (g generator) addOldLeases(m Machine) {
 		sub := Pick(g.Dice, g.Reachable(m)...)
 		l := kea.Lease{IPAddress: g.address(sub), SubnetID: sub.ID, HWAddress: m.Identifier(kea.TypeHWAddress), CLTT: time.Now().Add(-time.Minute), ValidLifetime: time.Hour}
 		if g.Family == kea.DHCPv6 {
-			l.DUID, l.IAID = m.Identifier(kea.TypeDUID).Value, m.IAID
+			l.DUID = m.Identifier(kea.TypeDUID).Value
+			l.IAID = m.IAID
 		} else if own := m.Identifier(kea.TypeClientID); !own.IsZero() {
 			// The firmware sends no client-id, or a different one.
 			l.ClientID = Pick(g.Dice, own.Bytes(), own.Bytes(), own.Bytes(), "", "01:"+m.MAC.Value)
 		}
 		if g.Percent(8) {
-			l.State, l.HWAddress, l.ClientID, l.DUID = kea.LeaseStateDeclined, kea.HWAddress("02:00:00:00:00:99"), "", "00:00:00"
+			l.State = kea.LeaseStateDeclined
+			l.HWAddress = kea.HWAddress("02:00:00:00:00:99")
+			l.ClientID = ""
+			l.DUID = "00:00:00"
 		}
 		if m.State == Stopped || g.Percent(30) {
 			l.CLTT = l.CLTT.Add(-2 * l.ValidLifetime)

@@ -156,7 +156,8 @@ func (s *Server) writeLease(command string, l kea.Lease) {
 		arguments["hw-address"] = l.HWAddress.Value
 	}
 	if s.Family == kea.DHCPv6 {
-		arguments["duid"], arguments["iaid"] = l.DUID, l.IAID
+		arguments["duid"] = l.DUID
+		arguments["iaid"] = l.IAID
 	} else if l.ClientID != "" {
 		arguments["client-id"] = l.ClientID
 	}
@@ -253,7 +254,8 @@ func (s *Server) Ask(m Machine) Answer {
 
 func (s *Server) solicit(m Machine) Answer {
 	s.t.Helper()
-	host, spare := dhcpv6.OptionCode(hostOption[kea.DHCPv6]), dhcpv6.OptionCode(spareOption[kea.DHCPv6])
+	host := dhcpv6.OptionCode(hostOption[kea.DHCPv6])
+	spare := dhcpv6.OptionCode(spareOption[kea.DHCPv6])
 	// Kea returns a reserved hostname only to a client that sends a name.
 	const name = "client"
 	fqdn := &dhcpv6.OptionGeneric{OptionCode: dhcpv6.OptionFQDN, OptionData: append([]byte{0, byte(len(name))}, name...)}

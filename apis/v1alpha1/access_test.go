@@ -28,26 +28,74 @@ func TestClusterProviderConfigAccess(t *testing.T) {
 		return b.String()
 	}
 	cases := map[string]check{
-		"None":           {reason: "An empty access list is accepted.", object: ``},
-		"Everything":     {reason: "An access entry without fields is accepted.", object: `{}`},
-		"Contract":       {reason: "An access entry with all fields is accepted.", object: `{namespaces: {matchLabels: {team: web}}, subnets: [10.64.0.0/16, 10.65.1.0/24], adopt: Unmarked, manageSubnets: true}`},
-		"Expressions":    {reason: "The namespace selector accepts Kubernetes match expressions.", object: `{namespaces: {matchExpressions: [{key: team, operator: In, values: [web]}, {key: x, operator: DoesNotExist}]}}`},
-		"AllNamespaces":  {reason: "An empty namespace selector is accepted.", object: `{namespaces: {}, adopt: Never}`},
-		"Host":           {reason: "A /32 prefix is a valid subnet.", object: `{subnets: [10.64.0.1/32]}`},
-		"AllAddresses":   {reason: "0.0.0.0/0 is a valid subnet.", object: `{subnets: [0.0.0.0/0]}`},
-		"Many":           {reason: "64 access entries with 64 subnets each are accepted.", object: many(64, `{namespaces: {matchLabels: {team: "%d"}}, subnets: [`+many(64, "10.%d.0.0/16")+`]}`)},
-		"TooMany":        {reason: "More than 64 access entries are rejected.", object: many(65, `{namespaces: {matchLabels: {team: "%d"}}}`), want: "must have at most 64 items"},
-		"NoSubnets":      {reason: "An empty subnets list is rejected, because it could mean all subnets or none.", object: `{subnets: []}`, want: "should have at least 1 items"},
-		"Address":        {reason: "A subnet without a prefix length is rejected.", object: `{subnets: [10.64.0.1]}`, want: wantAccessPrefix},
-		"HostBits":       {reason: "A subnet with host bits set is rejected.", object: `{subnets: [10.64.0.0/16, 10.64.0.5/16]}`, want: wantAccessNetwork},
-		"IPv6":           {reason: "KeaReservation6s need IPv6 prefixes, in any spelling.", object: `{subnets: [10.0.0.0/8, "2001:db8::/32", "2001:0DB8:0123:4567:89AB:CDEF:0000:0000/112"]}`},
-		"IPv6HostBits":   {reason: "Host bits hide a typing error.", object: `{subnets: ["2001:db8::1/64"]}`, want: wantAccessNetwork},
-		"MappedIPv4":     {reason: "An IPv4-mapped prefix matches no subnet.", object: `{subnets: ["::ffff:10.0.0.0/104"]}`, want: wantAccessPrefix},
-		"EmptySubnet":    {reason: "An empty string is not a valid subnet.", object: `{subnets: [""]}`, want: wantAccessPrefix},
-		"Adopt":          {reason: "adopt must be Never, Unmarked or Any.", object: `{adopt: Sometimes}`, want: `supported values: "Never", "Unmarked", "Any"`},
-		"NoOperator":     {reason: "An unknown selector operator is rejected.", object: `{namespaces: {matchExpressions: [{key: team, operator: Is, values: [web]}]}}`, want: `supported values: "In", "NotIn", "Exists", "DoesNotExist"`},
-		"NoValues":       {reason: "The operator In requires values.", object: `{namespaces: {matchExpressions: [{key: team, operator: In}]}}`, want: wantExpression},
-		"ValuesOfExists": {reason: "The operator Exists does not allow values.", object: `{namespaces: {matchExpressions: [{key: team, operator: Exists, values: [web]}]}}`, want: wantExpression},
+		"None":       {reason: "An empty access list is accepted.", object: ``},
+		"Everything": {reason: "An access entry without fields is accepted.", object: `{}`},
+		"Contract": {
+			reason: "An access entry with all fields is accepted.",
+			object: `{namespaces: {matchLabels: {team: web}}, subnets: [10.64.0.0/16, 10.65.1.0/24], adopt: Unmarked, manageSubnets: true}`,
+		},
+		"Expressions": {
+			reason: "The namespace selector accepts Kubernetes match expressions.",
+			object: `{namespaces: {matchExpressions: [{key: team, operator: In, values: [web]}, {key: x, operator: DoesNotExist}]}}`,
+		},
+		"AllNamespaces": {reason: "An empty namespace selector is accepted.", object: `{namespaces: {}, adopt: Never}`},
+		"Host":          {reason: "A /32 prefix is a valid subnet.", object: `{subnets: [10.64.0.1/32]}`},
+		"AllAddresses":  {reason: "0.0.0.0/0 is a valid subnet.", object: `{subnets: [0.0.0.0/0]}`},
+		"Many": {
+			reason: "64 access entries with 64 subnets each are accepted.",
+			object: many(64, `{namespaces: {matchLabels: {team: "%d"}}, subnets: [`+many(64, "10.%d.0.0/16")+`]}`),
+		},
+		"TooMany": {
+			reason: "More than 64 access entries are rejected.",
+			object: many(65, `{namespaces: {matchLabels: {team: "%d"}}}`),
+			want:   "must have at most 64 items",
+		},
+		"NoSubnets": {
+			reason: "An empty subnets list is rejected, because it could mean all subnets or none.",
+			object: `{subnets: []}`,
+			want:   "should have at least 1 items",
+		},
+		"Address": {
+			reason: "A subnet without a prefix length is rejected.",
+			object: `{subnets: [10.64.0.1]}`,
+			want:   wantAccessPrefix,
+		},
+		"HostBits": {
+			reason: "A subnet with host bits set is rejected.",
+			object: `{subnets: [10.64.0.0/16, 10.64.0.5/16]}`,
+			want:   wantAccessNetwork,
+		},
+		"IPv6": {
+			reason: "KeaReservation6s need IPv6 prefixes, in any spelling.",
+			object: `{subnets: [10.0.0.0/8, "2001:db8::/32", "2001:0DB8:0123:4567:89AB:CDEF:0000:0000/112"]}`,
+		},
+		"IPv6HostBits": {reason: "Host bits hide a typing error.", object: `{subnets: ["2001:db8::1/64"]}`, want: wantAccessNetwork},
+		"MappedIPv4": {
+			reason: "An IPv4-mapped prefix matches no subnet.",
+			object: `{subnets: ["::ffff:10.0.0.0/104"]}`,
+			want:   wantAccessPrefix,
+		},
+		"EmptySubnet": {reason: "An empty string is not a valid subnet.", object: `{subnets: [""]}`, want: wantAccessPrefix},
+		"Adopt": {
+			reason: "adopt must be Never, Unmarked or Any.",
+			object: `{adopt: Sometimes}`,
+			want:   `supported values: "Never", "Unmarked", "Any"`,
+		},
+		"NoOperator": {
+			reason: "An unknown selector operator is rejected.",
+			object: `{namespaces: {matchExpressions: [{key: team, operator: Is, values: [web]}]}}`,
+			want:   `supported values: "In", "NotIn", "Exists", "DoesNotExist"`,
+		},
+		"NoValues": {
+			reason: "The operator In requires values.",
+			object: `{namespaces: {matchExpressions: [{key: team, operator: In}]}}`,
+			want:   wantExpression,
+		},
+		"ValuesOfExists": {
+			reason: "The operator Exists does not allow values.",
+			object: `{namespaces: {matchExpressions: [{key: team, operator: Exists, values: [web]}]}}`,
+			want:   wantExpression,
+		},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

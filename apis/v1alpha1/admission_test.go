@@ -62,18 +62,86 @@ func TestAdmissionPolicyExample(t *testing.T) {
 		reason, namespace, config, verb, object string
 		refused                                 bool
 	}{
-		"Allowed":      {reason: "A team may use a subnet inside its allowed prefix.", namespace: "admission-web", config: "teams", object: "subnet: 10.64.3.0/24"},
-		"Same":         {reason: "A team may use a subnet that equals its allowed prefix.", namespace: "admission-web", config: "teams", object: "subnet: 10.64.0.0/16"},
-		"Second":       {reason: "A team may use a subnet inside any of its allowed prefixes.", namespace: "admission-db", config: "teams", object: "subnet: 10.66.8.0/25"},
-		"OtherSubnet":  {reason: "A team may not use another team's subnet.", namespace: "admission-web", config: "teams", object: "subnet: 10.65.0.0/24", refused: true},
-		"Larger":       {reason: "A team may not use a subnet that is wider than its allowed prefix.", namespace: "admission-web", config: "teams", object: "subnet: 10.0.0.0/8", refused: true},
-		"NoTeam":       {reason: "A namespace that matches no access entry is denied.", namespace: "admission-none", config: "teams", object: "subnet: 10.64.0.0/24", refused: true},
-		"Expression":   {reason: "A namespace that a match expression selects is allowed.", namespace: "platform", config: "teams", object: "subnet: 192.0.2.0/24"},
-		"OtherConfig":  {reason: "The policy ignores resources that refer to another ClusterProviderConfig.", namespace: "admission-none", config: "default", object: "subnet: 10.64.0.0/24"},
-		"Make":         {reason: "A team with manageSubnets may create a KeaSubnet inside its allowed prefix.", namespace: "admission-web", config: "teams", verb: makes, object: "subnet: 10.64.3.0/24"},
-		"MakeOther":    {reason: "A team may not create a KeaSubnet inside another team's prefix.", namespace: "admission-web", config: "teams", verb: makes, object: "subnet: 10.65.3.0/24", refused: true},
-		"MakeNot":      {reason: "A team without manageSubnets may not create a KeaSubnet.", namespace: "admission-db", config: "teams", verb: makes, object: "subnet: 10.65.3.0/24", refused: true},
-		"LeftToOthers": {reason: "The policy skips a reservation with subnetId, because only the provider knows the prefix.", namespace: "admission-none", config: "teams", object: "subnetId: 1"},
+		"Allowed": {
+			reason:    "A team may use a subnet inside its allowed prefix.",
+			namespace: "admission-web",
+			config:    "teams",
+			object:    "subnet: 10.64.3.0/24",
+		},
+		"Same": {
+			reason:    "A team may use a subnet that equals its allowed prefix.",
+			namespace: "admission-web",
+			config:    "teams",
+			object:    "subnet: 10.64.0.0/16",
+		},
+		"Second": {
+			reason:    "A team may use a subnet inside any of its allowed prefixes.",
+			namespace: "admission-db",
+			config:    "teams",
+			object:    "subnet: 10.66.8.0/25",
+		},
+		"OtherSubnet": {
+			reason:    "A team may not use another team's subnet.",
+			namespace: "admission-web",
+			config:    "teams",
+			object:    "subnet: 10.65.0.0/24",
+			refused:   true,
+		},
+		"Larger": {
+			reason:    "A team may not use a subnet that is wider than its allowed prefix.",
+			namespace: "admission-web",
+			config:    "teams",
+			object:    "subnet: 10.0.0.0/8",
+			refused:   true,
+		},
+		"NoTeam": {
+			reason:    "A namespace that matches no access entry is denied.",
+			namespace: "admission-none",
+			config:    "teams",
+			object:    "subnet: 10.64.0.0/24",
+			refused:   true,
+		},
+		"Expression": {
+			reason:    "A namespace that a match expression selects is allowed.",
+			namespace: "platform",
+			config:    "teams",
+			object:    "subnet: 192.0.2.0/24",
+		},
+		"OtherConfig": {
+			reason:    "The policy ignores resources that refer to another ClusterProviderConfig.",
+			namespace: "admission-none",
+			config:    "default",
+			object:    "subnet: 10.64.0.0/24",
+		},
+		"Make": {
+			reason:    "A team with manageSubnets may create a KeaSubnet inside its allowed prefix.",
+			namespace: "admission-web",
+			config:    "teams",
+			verb:      makes,
+			object:    "subnet: 10.64.3.0/24",
+		},
+		"MakeOther": {
+			reason:    "A team may not create a KeaSubnet inside another team's prefix.",
+			namespace: "admission-web",
+			config:    "teams",
+			verb:      makes,
+			object:    "subnet: 10.65.3.0/24",
+			refused:   true,
+		},
+		"MakeNot": {
+			reason:    "A team without manageSubnets may not create a KeaSubnet.",
+			namespace: "admission-db",
+			config:    "teams",
+			verb:      makes,
+			object:    "subnet: 10.65.3.0/24",
+			refused:   true,
+		},
+		"LeftToOthers": {
+			reason:    "The policy skips a reservation with subnetId, because only the provider knows the prefix.",
+			namespace: "admission-none",
+			config:    "teams",
+			object:    "subnetId: 1",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -55,10 +55,30 @@ func play(t *testing.T, kind, name string, steps []step, got func(map[string]any
 func TestManagersShareServers(t *testing.T) {
 	const kea1, kea2 = "http://kea1:8000", "http://kea2:8000"
 	steps := []step{
-		{reason: "The first field manager creates the object.", manager: "one", object: `servers: [{name: kea1, url: "http://kea1:8000"}]`, want: map[string]string{"kea1": kea1}},
-		{reason: "The second field manager adds a server.", manager: "two", object: `servers: [{name: kea2, url: "http://kea2:8000"}]`, want: map[string]string{"kea1": kea1, "kea2": kea2}},
-		{reason: "A field manager can change its server without affecting the other manager's server.", manager: "one", object: `servers: [{name: kea1, url: "https://kea1:8000"}]`, want: map[string]string{"kea1": "https://kea1:8000", "kea2": kea2}},
-		{reason: "A field manager can remove its server without affecting the other manager's server.", manager: "two", object: `timeout: 5s`, want: map[string]string{"kea1": "https://kea1:8000"}},
+		{
+			reason:  "The first field manager creates the object.",
+			manager: "one",
+			object:  `servers: [{name: kea1, url: "http://kea1:8000"}]`,
+			want:    map[string]string{"kea1": kea1},
+		},
+		{
+			reason:  "The second field manager adds a server.",
+			manager: "two",
+			object:  `servers: [{name: kea2, url: "http://kea2:8000"}]`,
+			want:    map[string]string{"kea1": kea1, "kea2": kea2},
+		},
+		{
+			reason:  "A field manager can change its server without affecting the other manager's server.",
+			manager: "one",
+			object:  `servers: [{name: kea1, url: "https://kea1:8000"}]`,
+			want:    map[string]string{"kea1": "https://kea1:8000", "kea2": kea2},
+		},
+		{
+			reason:  "A field manager can remove its server without affecting the other manager's server.",
+			manager: "two",
+			object:  `timeout: 5s`,
+			want:    map[string]string{"kea1": "https://kea1:8000"},
+		},
 	}
 	play(t, v1alpha1.ClusterProviderConfigKind, "shared", steps, func(o map[string]any) any {
 		servers, _, err := unstructured.NestedSlice(o, "spec", "servers")
@@ -99,30 +119,41 @@ func TestManagersShareForProvider(t *testing.T) {
 	const mac = "00:02:12:34:56:78"
 	steps := []step{
 		{
-			reason: "The first field manager creates the object.", manager: "one",
-			object: `forProvider: {subnetId: 1, hwAddress: "00:02:12:34:56:78", hostname: vm01, clientClasses: [gold, silver]}`,
-			want:   map[string]any{"subnetId": int64(1), "hwAddress": mac, "hostname": "vm01", "clientClasses": []any{"gold", "silver"}},
+			reason:  "The first field manager creates the object.",
+			manager: "one",
+			object:  `forProvider: {subnetId: 1, hwAddress: "00:02:12:34:56:78", hostname: vm01, clientClasses: [gold, silver]}`,
+			want:    map[string]any{"subnetId": int64(1), "hwAddress": mac, "hostname": "vm01", "clientClasses": []any{"gold", "silver"}},
 		},
 		{
-			reason: "The second field manager can add fields without repeating the required fields.", manager: "two",
-			object: `forProvider: {ipAddress: 10.123.0.50, optionData: [{code: 6, data: 10.0.0.2}]}`,
+			reason:  "The second field manager can add fields without repeating the required fields.",
+			manager: "two",
+			object:  `forProvider: {ipAddress: 10.123.0.50, optionData: [{code: 6, data: 10.0.0.2}]}`,
 			want: map[string]any{
-				"subnetId": int64(1), "hwAddress": mac, "hostname": "vm01", "clientClasses": []any{"gold", "silver"},
-				"ipAddress": "10.123.0.50", "optionData": []any{map[string]any{"code": int64(6), "data": "10.0.0.2"}},
+				"subnetId":      int64(1),
+				"hwAddress":     mac,
+				"hostname":      "vm01",
+				"clientClasses": []any{"gold", "silver"},
+				"ipAddress":     "10.123.0.50",
+				"optionData":    []any{map[string]any{"code": int64(6), "data": "10.0.0.2"}},
 			},
 		},
 		{
-			reason: "A field manager can remove a field and replace a list without affecting the other manager's fields.", manager: "one",
-			object: `forProvider: {subnetId: 1, hwAddress: "00:02:12:34:56:78", clientClasses: [bronze]}`,
+			reason:  "A field manager can remove a field and replace a list without affecting the other manager's fields.",
+			manager: "one",
+			object:  `forProvider: {subnetId: 1, hwAddress: "00:02:12:34:56:78", clientClasses: [bronze]}`,
 			want: map[string]any{
-				"subnetId": int64(1), "hwAddress": mac, "clientClasses": []any{"bronze"},
-				"ipAddress": "10.123.0.50", "optionData": []any{map[string]any{"code": int64(6), "data": "10.0.0.2"}},
+				"subnetId":      int64(1),
+				"hwAddress":     mac,
+				"clientClasses": []any{"bronze"},
+				"ipAddress":     "10.123.0.50",
+				"optionData":    []any{map[string]any{"code": int64(6), "data": "10.0.0.2"}},
 			},
 		},
 		{
-			reason: "Fields that the second field manager no longer applies are removed.", manager: "two",
-			object: `forProvider: {nextServer: 10.0.0.5}`,
-			want:   map[string]any{"subnetId": int64(1), "hwAddress": mac, "clientClasses": []any{"bronze"}, "nextServer": "10.0.0.5"},
+			reason:  "Fields that the second field manager no longer applies are removed.",
+			manager: "two",
+			object:  `forProvider: {nextServer: 10.0.0.5}`,
+			want:    map[string]any{"subnetId": int64(1), "hwAddress": mac, "clientClasses": []any{"bronze"}, "nextServer": "10.0.0.5"},
 		},
 	}
 	play(t, v1alpha1.KeaReservationKind, "shared", steps, forProvider(t))

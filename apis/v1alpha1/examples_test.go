@@ -61,7 +61,9 @@ func TestExamplesApply(t *testing.T) {
 // TestDesignApplies checks that the manifests from the original design are still accepted verbatim.
 func TestDesignApplies(t *testing.T) {
 	cases := map[string]check{
-		v1alpha1.ClusterProviderConfigKind: {reason: "A ClusterProviderConfig with all its basic fields is accepted.", object: `
+		v1alpha1.ClusterProviderConfigKind: {
+			reason: "A ClusterProviderConfig with all its basic fields is accepted.",
+			object: `
   servers:                             # the members of one HA group; at least one, unique names
   - {name: kea1, url: "https://kea1.example.com:8000"}
   - {name: kea2, url: "https://kea2.example.com:8000"}     # credentials and tls may be set per server; the ones below are the default
@@ -79,8 +81,11 @@ func TestDesignApplies(t *testing.T) {
     insecureSkipVerify: false
   timeout: 10s
   snapshotInterval: 30s
-`},
-		v1alpha1.KeaReservationKind: {reason: "A KeaReservation with all its basic fields is accepted.", object: `
+`,
+		},
+		v1alpha1.KeaReservationKind: {
+			reason: "A KeaReservation with all its basic fields is accepted.",
+			object: `
   providerConfigRef: {kind: ClusterProviderConfig, name: default}
   forProvider:
     subnet: 10.123.0.0/24              # or subnetId: 1; exactly one, immutable
@@ -92,7 +97,8 @@ func TestDesignApplies(t *testing.T) {
     nextServer: ""
     serverHostname: ""
     bootFileName: ""
-`},
+`,
+		},
 	}
 	for kind, c := range cases {
 		t.Run(kind, func(t *testing.T) { try(t, fromYAML(t, kind, c.object), c) })

@@ -29,13 +29,16 @@ func TestKeaReservation6(t *testing.T) {
 		wantGlobal = "ipAddresses must be global or unique local IPv6 addresses"
 	)
 	for name, c := range map[string]check{
-		"FromLease":          {object: base},
-		"ByDUID":             {object: "subnetId: 1, " + duid6},
-		"AnySpelling":        {object: `subnet: "2001:DB8:66:0::1/64", ` + mac6 + `ipAddresses: ["2001:0DB8:66:0:0::00AB", "2001:db8:66::ac"]`},
-		"UniqueLocal":        {object: `subnet: "fd00::/64", ` + mac6 + `ipAddresses: ["fd00::1"]`},
-		"Everything":         {object: base + `hostname: vm01, clientClasses: [a], optionData: [{code: 65535, space: dhcp6, csvFormat: false, data: "0a"}]`},
-		"NoSubnet":           {object: mac6, want: "set exactly one of subnet"},
-		"IPv4Subnet":         {object: "subnet: 10.0.0.0/24, " + mac6 + `ipAddresses: ["2001:db8:66::1"]`, want: "use a KeaReservation for IPv4"},
+		"FromLease":   {object: base},
+		"ByDUID":      {object: "subnetId: 1, " + duid6},
+		"AnySpelling": {object: `subnet: "2001:DB8:66:0::1/64", ` + mac6 + `ipAddresses: ["2001:0DB8:66:0:0::00AB", "2001:db8:66::ac"]`},
+		"UniqueLocal": {object: `subnet: "fd00::/64", ` + mac6 + `ipAddresses: ["fd00::1"]`},
+		"Everything":  {object: base + `hostname: vm01, clientClasses: [a], optionData: [{code: 65535, space: dhcp6, csvFormat: false, data: "0a"}]`},
+		"NoSubnet":    {object: mac6, want: "set exactly one of subnet"},
+		"IPv4Subnet": {
+			object: "subnet: 10.0.0.0/24, " + mac6 + `ipAddresses: ["2001:db8:66::1"]`,
+			want:   "use a KeaReservation for IPv4",
+		},
 		"NoIdentifier":       {object: subnet6, want: "set exactly one of hwAddress"},
 		"TwoIdentifiers":     {object: base + duid6, want: "set exactly one of hwAddress"},
 		"ClientID":           {object: subnet6 + `identifier: {type: client-id, value: "01:02"}`, want: "Unsupported value"},
@@ -44,14 +47,17 @@ func TestKeaReservation6(t *testing.T) {
 		"NoAddresses":        {object: base + "ipAddresses: []", want: "must not be empty"},
 		"IPv4Address":        {object: base + `ipAddresses: ["2001:db8:66::1", 10.0.0.1]`, want: wantGlobal},
 		"MappedAddress":      {object: base + `ipAddresses: ["::ffff:10.0.0.1"]`, want: wantGlobal},
-		"PrefixLength":       {object: base + `ipAddresses: ["2001:db8:66::1/64", "2001:db8:66::2"]`, want: "ipAddresses must not have a prefix length"},
-		"Zone":               {object: base + `ipAddresses: ["2001:db8:66::1%eth0"]`, want: wantGlobal},
-		"Multicast":          {object: "subnetId: 1, " + mac6 + `ipAddresses: ["ff02::1"]`, want: wantGlobal},
-		"Unspecified":        {object: "subnetId: 1, " + mac6 + `ipAddresses: ["::"]`, want: wantGlobal},
-		"SecondOutside":      {object: base + `ipAddresses: ["2001:db8:66::1", "2001:db8:67::1"]`, want: "must be inside the subnet"},
-		"Duplicate":          {object: base + `ipAddresses: ["2001:db8:66::a", "2001:DB8:66:0::0A"]`, want: "lists an address twice"},
-		"CodeTooHigh":        {object: base + "optionData: [{code: 65536}]", want: "65535"},
-		"DHCPv4Space":        {object: base + "optionData: [{code: 6, space: dhcp4}]", want: "must be a DHCPv6 option space"},
+		"PrefixLength": {
+			object: base + `ipAddresses: ["2001:db8:66::1/64", "2001:db8:66::2"]`,
+			want:   "ipAddresses must not have a prefix length",
+		},
+		"Zone":          {object: base + `ipAddresses: ["2001:db8:66::1%eth0"]`, want: wantGlobal},
+		"Multicast":     {object: "subnetId: 1, " + mac6 + `ipAddresses: ["ff02::1"]`, want: wantGlobal},
+		"Unspecified":   {object: "subnetId: 1, " + mac6 + `ipAddresses: ["::"]`, want: wantGlobal},
+		"SecondOutside": {object: base + `ipAddresses: ["2001:db8:66::1", "2001:db8:67::1"]`, want: "must be inside the subnet"},
+		"Duplicate":     {object: base + `ipAddresses: ["2001:db8:66::a", "2001:DB8:66:0::0A"]`, want: "lists an address twice"},
+		"CodeTooHigh":   {object: base + "optionData: [{code: 65536}]", want: "65535"},
+		"DHCPv4Space":   {object: base + "optionData: [{code: 6, space: dhcp4}]", want: "must be a DHCPv6 option space"},
 	} {
 		t.Run(name, func(t *testing.T) { try(t, reservation6(t, c.object), c) })
 	}

@@ -49,7 +49,10 @@ func TestKeaReservationIdentifier(t *testing.T) {
 		"UnknownType":       {object: identified("remote-id", "01", allocate), want: "Unsupported value"},
 		"CircuitIDAlone":    {object: identified("circuit-id", "01", ""), want: wantAddress},
 		"FlexIDAlone":       {object: identified("flex-id", "010203", ""), want: wantAddress},
-		"WithHWAddress":     {object: identified("client-id", "01", `hwAddress: "00:02:12:34:56:78"`), want: "set exactly one of hwAddress"},
+		"WithHWAddress": {
+			object: identified("client-id", "01", `hwAddress: "00:02:12:34:56:78"`),
+			want:   "set exactly one of hwAddress",
+		},
 	}
 	for kind, most := range map[string]int{"client-id": 255, "duid": 130, "circuit-id": 128, "flex-id": 128} {
 		longest := strings.Repeat("ab:", most-1) + "ab"

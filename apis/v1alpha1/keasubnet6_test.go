@@ -16,23 +16,46 @@ func TestKeaSubnet6(t *testing.T) {
 		wantPool   = "pool must be an IPv6 prefix such as 2001:db8:66:0:1::/80, or a range such as 2001:db8:66::1000 - 2001:db8:66::ffff"
 	)
 	cases := map[string]check{
-		"UniqueLocal":  {reason: "Any spelling and host bits are accepted.", object: `subnet: "FD00:0:0:1::7/64"`},
-		"IPv4":         {reason: "An IPv4 prefix is rejected once, although it has a pool.", object: `subnet: 10.0.0.0/24, pools: [{pool: "2001:db8::/80"}]`, want: wantPrefix},
-		"LinkLocal":    {reason: "Kea would accept a link-local prefix.", object: `subnet: "fe80::/64"`, want: wantPrefix},
-		"Multicast":    {reason: "Kea would accept a multicast prefix.", object: `subnet: "ff02::/64"`, want: wantPrefix},
-		"Pools":        {reason: "A pool is a prefix or a range.", object: lab + `pools: [{pool: "2001:db8:66:0:1::/80"}, {pool: "2001:db8:66::1 - 2001:DB8:66::ff"}]`},
-		"MostPools":    {reason: "32 pools stay within the CEL cost budget.", object: lab + "pools: [" + strings.Repeat(`{pool: "2001:db8:66::1-2001:db8:66::ff"},`, 32) + "]"},
-		"PoolAddress":  {reason: "A single address is no pool.", object: lab + `pools: [{pool: "2001:db8:66::1"}]`, want: wantPool},
-		"PoolIPv4":     {reason: "An IPv4 pool is rejected.", object: lab + `pools: [{pool: 10.0.0.0/24}]`, want: wantPool},
-		"PoolWider":    {reason: "A pool must not be wider than the subnet.", object: lab + `pools: [{pool: "2001:db8:66::/48"}]`, want: wantInSubnet},
-		"RangeOutside": {reason: "A range must end inside the subnet.", object: lab + `pools: [{pool: "2001:db8:66::1-2001:db8:67::1"}]`, want: wantInSubnet},
-		"Preferred":    {reason: "The lifetimes may be equal.", object: lab + `preferredLifetime: 60m, validLifetime: 1h`},
+		"UniqueLocal": {reason: "Any spelling and host bits are accepted.", object: `subnet: "FD00:0:0:1::7/64"`},
+		"IPv4": {
+			reason: "An IPv4 prefix is rejected once, although it has a pool.",
+			object: `subnet: 10.0.0.0/24, pools: [{pool: "2001:db8::/80"}]`,
+			want:   wantPrefix,
+		},
+		"LinkLocal": {reason: "Kea would accept a link-local prefix.", object: `subnet: "fe80::/64"`, want: wantPrefix},
+		"Multicast": {reason: "Kea would accept a multicast prefix.", object: `subnet: "ff02::/64"`, want: wantPrefix},
+		"Pools": {
+			reason: "A pool is a prefix or a range.",
+			object: lab + `pools: [{pool: "2001:db8:66:0:1::/80"}, {pool: "2001:db8:66::1 - 2001:DB8:66::ff"}]`,
+		},
+		"MostPools": {
+			reason: "32 pools stay within the CEL cost budget.",
+			object: lab + "pools: [" + strings.Repeat(`{pool: "2001:db8:66::1-2001:db8:66::ff"},`, 32) + "]",
+		},
+		"PoolAddress": {reason: "A single address is no pool.", object: lab + `pools: [{pool: "2001:db8:66::1"}]`, want: wantPool},
+		"PoolIPv4":    {reason: "An IPv4 pool is rejected.", object: lab + `pools: [{pool: 10.0.0.0/24}]`, want: wantPool},
+		"PoolWider": {
+			reason: "A pool must not be wider than the subnet.",
+			object: lab + `pools: [{pool: "2001:db8:66::/48"}]`,
+			want:   wantInSubnet,
+		},
+		"RangeOutside": {
+			reason: "A range must end inside the subnet.",
+			object: lab + `pools: [{pool: "2001:db8:66::1-2001:db8:67::1"}]`,
+			want:   wantInSubnet,
+		},
+		"Preferred": {reason: "The lifetimes may be equal.", object: lab + `preferredLifetime: 60m, validLifetime: 1h`},
 		"PreferredTooLong": {
-			reason: "Kea would ignore the preferred lifetime.", object: lab + `preferredLifetime: 2h, validLifetime: 1h`,
-			want: "preferredLifetime must not exceed validLifetime, for example 45m and 1h",
+			reason: "Kea would ignore the preferred lifetime.",
+			object: lab + `preferredLifetime: 2h, validLifetime: 1h`,
+			want:   "preferredLifetime must not exceed validLifetime, for example 45m and 1h",
 		},
 		"Timers": {reason: "Kea would send a timer beyond the lease.", object: lab + `renewTimer: 2h, validLifetime: 1h`, want: wantTimers},
-		"Relay":  {reason: "An IPv4 relay is rejected.", object: lab + `relay: {ipAddresses: [10.0.0.1]}`, want: "a relay address must be an IPv6 address, such as 2001:db8::1"},
+		"Relay": {
+			reason: "An IPv4 relay is rejected.",
+			object: lab + `relay: {ipAddresses: [10.0.0.1]}`,
+			want:   "a relay address must be an IPv6 address, such as 2001:db8::1",
+		},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) { try(t, fromYAML(t, v1alpha1.KeaSubnet6Kind, "forProvider: {"+c.object+"}"), c) })

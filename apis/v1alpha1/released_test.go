@@ -40,57 +40,158 @@ var (
 	releasedSecret      = copied(v1alpha1.SecretReference{Name: "", Namespace: ""})
 	releasedCredentials = copied(v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone, SecretRef: &releasedSecret})
 	releasedKey         = copied(v1alpha1.SecretKeyReference{SecretReference: releasedSecret, Key: ""})
-	releasedTLS         = copied(v1alpha1.TLS{CASecretRef: &releasedKey, ClientCertificateSecretRef: &releasedSecret, ServerName: "", InsecureSkipVerify: false})
-	releasedServers     = []v1alpha1.Server{copied(v1alpha1.Server{Name: "", URL: "", Credentials: &releasedCredentials, TLS: &releasedTLS})}
-	releasedHosts       = copied(v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Shared: false, Persist: v1alpha1.HostPersistenceNever})
-	releasedConfig      = copied(v1alpha1.ProviderConfigSpec{
-		Servers: releasedServers, Hosts: releasedHosts, Credentials: releasedCredentials, TLS: &releasedTLS,
-		Timeout: metav1.Duration{}, SnapshotInterval: metav1.Duration{},
+	releasedTLS         = copied(v1alpha1.TLS{
+		CASecretRef:                &releasedKey,
+		ClientCertificateSecretRef: &releasedSecret,
+		ServerName:                 "",
+		InsecureSkipVerify:         false,
+	})
+	releasedServers = []v1alpha1.Server{copied(v1alpha1.Server{
+		Name:        "",
+		URL:         "",
+		Credentials: &releasedCredentials,
+		TLS:         &releasedTLS,
+	})}
+	releasedHosts  = copied(v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Shared: false, Persist: v1alpha1.HostPersistenceNever})
+	releasedConfig = copied(v1alpha1.ProviderConfigSpec{
+		Servers:          releasedServers,
+		Hosts:            releasedHosts,
+		Credentials:      releasedCredentials,
+		TLS:              &releasedTLS,
+		Timeout:          metav1.Duration{},
+		SnapshotInterval: metav1.Duration{},
 	})
 	releasedAccess = copied(v1alpha1.Access{
-		Namespaces: new(copied(v1alpha1.NamespaceSelector{MatchLabels: map[string]string{}, MatchExpressions: []v1alpha1.NamespaceExpression{
-			copied(v1alpha1.NamespaceExpression{Key: "", Operator: metav1.LabelSelectorOpIn, Values: []string{}}),
-		}})),
-		Subnets: []string{}, Adopt: v1alpha1.TakeoverAny,
+		Namespaces: new(copied(v1alpha1.NamespaceSelector{
+			MatchLabels: map[string]string{},
+			MatchExpressions: []v1alpha1.NamespaceExpression{
+				copied(v1alpha1.NamespaceExpression{Key: "", Operator: metav1.LabelSelectorOpIn, Values: []string{}}),
+			},
+		})),
+		Subnets: []string{},
+		Adopt:   v1alpha1.TakeoverAny,
 	})
 	releasedConfigStatus = copied(v1alpha1.ProviderConfigStatus{
-		ProviderConfigStatus: xpv2.ProviderConfigStatus{}, Serving: "", Orphans: *new(int64),
+		ProviderConfigStatus: xpv2.ProviderConfigStatus{},
+		Serving:              "",
+		Orphans:              *new(int64),
 		Servers: []v1alpha1.ServerStatus{copied(v1alpha1.ServerStatus{
-			Name: "", State: v1alpha1.ServerUp, Since: at, Version: "", Storage: v1alpha1.HostStorageAuto, HAState: "",
-			HA:           []v1alpha1.HAStatus{copied(v1alpha1.HAStatus{Mode: "", ServerName: "", Role: "", State: "", PeerName: "", PeerState: ""})},
-			Reservations: number, LastRead: at, Message: "", Warnings: []string{},
+			Name:    "",
+			State:   v1alpha1.ServerUp,
+			Since:   at,
+			Version: "",
+			Storage: v1alpha1.HostStorageAuto,
+			HAState: "",
+			HA: []v1alpha1.HAStatus{copied(v1alpha1.HAStatus{
+				Mode:       "",
+				ServerName: "",
+				Role:       "",
+				State:      "",
+				PeerName:   "",
+				PeerState:  "",
+			})},
+			Reservations: number,
+			LastRead:     at,
+			Message:      "",
+			Warnings:     []string{},
 		})},
 	})
 
 	releasedParameters = copied(v1alpha1.KeaReservationParameters{
-		Subnet: "", SubnetID: number, HWAddress: "", IPAddress: "", Hostname: text, ClientClasses: []string{},
-		OptionData: []v1alpha1.OptionData{copied(v1alpha1.OptionData{Name: "", Code: code, Space: "", Data: "", AlwaysSend: yes, NeverSend: yes, ClientClasses: []string{}, CSVFormat: yes})},
-		NextServer: text, ServerHostname: text, BootFileName: text,
+		Subnet:        "",
+		SubnetID:      number,
+		HWAddress:     "",
+		IPAddress:     "",
+		Hostname:      text,
+		ClientClasses: []string{},
+		OptionData: []v1alpha1.OptionData{copied(v1alpha1.OptionData{
+			Name:          "",
+			Code:          code,
+			Space:         "",
+			Data:          "",
+			AlwaysSend:    yes,
+			NeverSend:     yes,
+			ClientClasses: []string{},
+			CSVFormat:     yes,
+		})},
+		NextServer:     text,
+		ServerHostname: text,
+		BootFileName:   text,
 	})
 	releasedObservation = copied(v1alpha1.KeaReservationObservation{
-		SubnetID: number, Subnet: "", HWAddress: "", IPAddress: "", Hostname: "", ClientClasses: []string{},
-		OptionData: []v1alpha1.OptionObservation{copied(v1alpha1.OptionObservation{Name: "", Code: code, Space: "", Data: "", AlwaysSend: yes, NeverSend: yes, ClientClasses: []string{}, CSVFormat: yes})},
-		NextServer: "", ServerHostname: "", BootFileName: "", Gateway: "", DNSServers: []string{},
-		Lease:   new(copied(v1alpha1.Lease{IPAddress: "", Expires: at})),
-		Servers: []v1alpha1.ServerObservation{copied(v1alpha1.ServerObservation{Name: "", SubnetID: number, State: v1alpha1.ServerStateReserved, Message: ""})},
+		SubnetID:      number,
+		Subnet:        "",
+		HWAddress:     "",
+		IPAddress:     "",
+		Hostname:      "",
+		ClientClasses: []string{},
+		OptionData: []v1alpha1.OptionObservation{copied(v1alpha1.OptionObservation{
+			Name:          "",
+			Code:          code,
+			Space:         "",
+			Data:          "",
+			AlwaysSend:    yes,
+			NeverSend:     yes,
+			ClientClasses: []string{},
+			CSVFormat:     yes,
+		})},
+		NextServer:     "",
+		ServerHostname: "",
+		BootFileName:   "",
+		Gateway:        "",
+		DNSServers:     []string{},
+		Lease:          new(copied(v1alpha1.Lease{IPAddress: "", Expires: at})),
+		Servers: []v1alpha1.ServerObservation{copied(v1alpha1.ServerObservation{
+			Name:     "",
+			SubnetID: number,
+			State:    v1alpha1.ServerStateReserved,
+			Message:  "",
+		})},
 	})
 
 	releasedReservation = copied(v1alpha1.KeaReservation{
-		TypeMeta: metav1.TypeMeta{}, ObjectMeta: metav1.ObjectMeta{},
-		Spec:   copied(v1alpha1.KeaReservationSpec{ManagedResourceSpec: xpv2.ManagedResourceSpec{}, ForProvider: releasedParameters}),
-		Status: copied(v1alpha1.KeaReservationStatus{ManagedResourceStatus: xpv2.ManagedResourceStatus{}, AtProvider: releasedObservation}),
+		TypeMeta:   metav1.TypeMeta{},
+		ObjectMeta: metav1.ObjectMeta{},
+		Spec:       copied(v1alpha1.KeaReservationSpec{ManagedResourceSpec: xpv2.ManagedResourceSpec{}, ForProvider: releasedParameters}),
+		Status: copied(v1alpha1.KeaReservationStatus{
+			ManagedResourceStatus: xpv2.ManagedResourceStatus{},
+			AtProvider:            releasedObservation,
+		}),
 	})
-	releasedProviderConfig        = copied(v1alpha1.ProviderConfig{TypeMeta: metav1.TypeMeta{}, ObjectMeta: metav1.ObjectMeta{}, Spec: releasedConfig, Status: releasedConfigStatus})
+	releasedProviderConfig = copied(v1alpha1.ProviderConfig{
+		TypeMeta:   metav1.TypeMeta{},
+		ObjectMeta: metav1.ObjectMeta{},
+		Spec:       releasedConfig,
+		Status:     releasedConfigStatus,
+	})
 	releasedClusterProviderConfig = copied(v1alpha1.ClusterProviderConfig{
-		TypeMeta: metav1.TypeMeta{}, ObjectMeta: metav1.ObjectMeta{}, Status: releasedConfigStatus,
-		Spec: copied(v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: releasedConfig, Access: []v1alpha1.Access{releasedAccess}, FormerClusterUIDs: []string{}}),
+		TypeMeta:   metav1.TypeMeta{},
+		ObjectMeta: metav1.ObjectMeta{},
+		Status:     releasedConfigStatus,
+		Spec: copied(v1alpha1.ClusterProviderConfigSpec{
+			ProviderConfigSpec: releasedConfig,
+			Access:             []v1alpha1.Access{releasedAccess},
+			FormerClusterUIDs:  []string{},
+		}),
 	})
 )
 
 var _ = []client.ObjectList{
-	new(copied(v1alpha1.KeaReservationList{TypeMeta: metav1.TypeMeta{}, ListMeta: metav1.ListMeta{}, Items: []v1alpha1.KeaReservation{releasedReservation}})),
-	new(copied(v1alpha1.ProviderConfigList{TypeMeta: metav1.TypeMeta{}, ListMeta: metav1.ListMeta{}, Items: []v1alpha1.ProviderConfig{releasedProviderConfig}})),
-	new(copied(v1alpha1.ClusterProviderConfigList{TypeMeta: metav1.TypeMeta{}, ListMeta: metav1.ListMeta{}, Items: []v1alpha1.ClusterProviderConfig{releasedClusterProviderConfig}})),
+	new(copied(v1alpha1.KeaReservationList{
+		TypeMeta: metav1.TypeMeta{},
+		ListMeta: metav1.ListMeta{},
+		Items:    []v1alpha1.KeaReservation{releasedReservation},
+	})),
+	new(copied(v1alpha1.ProviderConfigList{
+		TypeMeta: metav1.TypeMeta{},
+		ListMeta: metav1.ListMeta{},
+		Items:    []v1alpha1.ProviderConfig{releasedProviderConfig},
+	})),
+	new(copied(v1alpha1.ClusterProviderConfigList{
+		TypeMeta: metav1.TypeMeta{},
+		ListMeta: metav1.ListMeta{},
+		Items:    []v1alpha1.ClusterProviderConfig{releasedClusterProviderConfig},
+	})),
 }
 
 var _ interface {
@@ -141,15 +242,37 @@ func TestReleasedConstants(t *testing.T) {
 		v1alpha1.AnnotationKeyAbandon:      "kea.crossplane.io/abandon",
 		v1alpha1.AnnotationKeyAdopt:        "kea.crossplane.io/adopt",
 	})
-	same(t, map[v1alpha1.HostPersistence]v1alpha1.HostPersistence{v1alpha1.HostPersistenceConfigWrite: "ConfigWrite", v1alpha1.HostPersistenceNever: "Never"})
-	same(t, map[v1alpha1.HostStorage]v1alpha1.HostStorage{v1alpha1.HostStorageAuto: "Auto", v1alpha1.HostStorageDatabase: "Database", v1alpha1.HostStorageMemory: "Memory"})
-	same(t, map[v1alpha1.ServerHealth]v1alpha1.ServerHealth{v1alpha1.ServerDown: "Down", v1alpha1.ServerReturning: "Returning", v1alpha1.ServerUp: "Up"})
-	same(t, map[v1alpha1.ServerState]v1alpha1.ServerState{
-		v1alpha1.ServerStateAbsent: "Absent", v1alpha1.ServerStateBlocked: "Blocked", v1alpha1.ServerStateOutOfDate: "OutOfDate",
-		v1alpha1.ServerStateReserved: "Reserved", v1alpha1.ServerStateUnknown: "Unknown",
+	same(t, map[v1alpha1.HostPersistence]v1alpha1.HostPersistence{
+		v1alpha1.HostPersistenceConfigWrite: "ConfigWrite",
+		v1alpha1.HostPersistenceNever:       "Never",
 	})
-	same(t, map[v1alpha1.Takeover]v1alpha1.Takeover{v1alpha1.TakeoverAny: "Any", v1alpha1.TakeoverNever: "Never", v1alpha1.TakeoverUnmarked: "Unmarked"})
-	same(t, map[xpv2.ConditionType]xpv2.ConditionType{v1alpha1.TypeHealthy: "Healthy", v1alpha1.TypeLeaseConfirmed: "LeaseConfirmed", v1alpha1.TypeReplicated: "Replicated"})
+	same(t, map[v1alpha1.HostStorage]v1alpha1.HostStorage{
+		v1alpha1.HostStorageAuto:     "Auto",
+		v1alpha1.HostStorageDatabase: "Database",
+		v1alpha1.HostStorageMemory:   "Memory",
+	})
+	same(t, map[v1alpha1.ServerHealth]v1alpha1.ServerHealth{
+		v1alpha1.ServerDown:      "Down",
+		v1alpha1.ServerReturning: "Returning",
+		v1alpha1.ServerUp:        "Up",
+	})
+	same(t, map[v1alpha1.ServerState]v1alpha1.ServerState{
+		v1alpha1.ServerStateAbsent:    "Absent",
+		v1alpha1.ServerStateBlocked:   "Blocked",
+		v1alpha1.ServerStateOutOfDate: "OutOfDate",
+		v1alpha1.ServerStateReserved:  "Reserved",
+		v1alpha1.ServerStateUnknown:   "Unknown",
+	})
+	same(t, map[v1alpha1.Takeover]v1alpha1.Takeover{
+		v1alpha1.TakeoverAny:      "Any",
+		v1alpha1.TakeoverNever:    "Never",
+		v1alpha1.TakeoverUnmarked: "Unmarked",
+	})
+	same(t, map[xpv2.ConditionType]xpv2.ConditionType{
+		v1alpha1.TypeHealthy:        "Healthy",
+		v1alpha1.TypeLeaseConfirmed: "LeaseConfirmed",
+		v1alpha1.TypeReplicated:     "Replicated",
+	})
 	same(t, map[xpv2.ConditionReason]xpv2.ConditionReason{
 		v1alpha1.ReasonAddressConflict:    "AddressConflict",
 		v1alpha1.ReasonAddressDeclined:    "AddressDeclined",

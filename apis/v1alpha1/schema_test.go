@@ -128,8 +128,13 @@ func properties(t *testing.T, resource, part string) map[string]apiextensionsv1.
 func unrestricted(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) {
 	t.Helper()
 	free := apiextensionsv1.JSONSchemaProps{
-		Description: schema.Description, Type: schema.Type, Format: schema.Format, Properties: schema.Properties, Items: schema.Items,
-		XListType: schema.XListType, XListMapKeys: schema.XListMapKeys,
+		Description:  schema.Description,
+		Type:         schema.Type,
+		Format:       schema.Format,
+		Properties:   schema.Properties,
+		Items:        schema.Items,
+		XListType:    schema.XListType,
+		XListMapKeys: schema.XListMapKeys,
 	}
 	if diff := cmp.Diff(free, *schema); diff != "" {
 		t.Errorf("%s: want no validation: -want, +got:\n%s", path, diff)

@@ -32,7 +32,10 @@ func TestDefaults(t *testing.T) {
 	}
 
 	t.Run("ClusterProviderConfig", func(t *testing.T) {
-		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: v1alpha1.ProviderConfigSpec{Servers: servers}}}
+		pc := &v1alpha1.ClusterProviderConfig{
+			ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"},
+			Spec:       v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: v1alpha1.ProviderConfigSpec{Servers: servers}},
+		}
 		create(t, pc)
 		if diff := cmp.Diff(wantConfig, pc.Spec.ProviderConfigSpec); diff != "" {
 			t.Errorf("-want, +got:\n%s", diff)
@@ -40,12 +43,19 @@ func TestDefaults(t *testing.T) {
 	})
 
 	t.Run("ProviderConfig", func(t *testing.T) {
-		pc := &v1alpha1.ProviderConfig{ObjectMeta: name, Spec: v1alpha1.ProviderConfigSpec{
-			Servers: servers, TLS: &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: v1alpha1.SecretReference{Name: "ca"}}},
-		}}
+		pc := &v1alpha1.ProviderConfig{
+			ObjectMeta: name,
+			Spec: v1alpha1.ProviderConfigSpec{
+				Servers: servers,
+				TLS:     &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: v1alpha1.SecretReference{Name: "ca"}}},
+			},
+		}
 		create(t, pc)
 		want := wantConfig
-		want.TLS = &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: v1alpha1.SecretReference{Name: "ca"}, Key: "ca.crt"}}
+		want.TLS = &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{
+			SecretReference: v1alpha1.SecretReference{Name: "ca"},
+			Key:             "ca.crt",
+		}}
 		if diff := cmp.Diff(want, pc.Spec); diff != "" {
 			t.Errorf("-want, +got:\n%s", diff)
 		}
@@ -93,7 +103,10 @@ func TestEmptyListsSurviveTheTypedClient(t *testing.T) {
 		"Full": {
 			reason: "List items are unchanged after an update by the typed client.",
 			object: `{subnetId: 1, hwAddress: "00:02:12:34:56:78", clientClasses: [gold], optionData: [{code: 6, data: 10.0.0.2, alwaysSend: false}]}`,
-			want:   map[string]any{"clientClasses": []any{"gold"}, "optionData": []any{map[string]any{"code": int64(6), "data": "10.0.0.2", "alwaysSend": false}}},
+			want: map[string]any{
+				"clientClasses": []any{"gold"},
+				"optionData":    []any{map[string]any{"code": int64(6), "data": "10.0.0.2", "alwaysSend": false}},
+			},
 		},
 	}
 	for name, c := range cases {
@@ -125,10 +138,15 @@ func TestEmptyListsSurviveTheTypedClient(t *testing.T) {
 
 func TestTypedEmptyList(t *testing.T) {
 	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-", Namespace: metav1.NamespaceDefault}}
-	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: "10.123.0.0/24", HWAddress: "00:02:12:34:56:78", ClientClasses: []string{}}
+	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{
+		Subnet:        "10.123.0.0/24",
+		HWAddress:     "00:02:12:34:56:78",
+		ClientClasses: []string{},
+	}
 	create(t, r)
 	if r.Spec.ForProvider.ClientClasses == nil || r.Spec.ForProvider.OptionData != nil {
-		t.Errorf("want empty clientClasses and no optionData, got %#v and %#v", r.Spec.ForProvider.ClientClasses, r.Spec.ForProvider.OptionData)
+		t.Errorf("want empty clientClasses and no optionData, got %#v and %#v",
+			r.Spec.ForProvider.ClientClasses, r.Spec.ForProvider.OptionData)
 	}
 }
 

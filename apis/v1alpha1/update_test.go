@@ -31,26 +31,99 @@ func TestKeaReservationUpdate(t *testing.T) {
 		want   string
 		more   bool
 	}{
-		"Same":           {reason: "An update without changes is accepted.", args: args{byPrefix, byPrefix}},
-		"Mutable":        {reason: "ipAddress, hostname and nextServer are mutable.", args: args{byPrefix, `{subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.51, hostname: vm02, nextServer: 10.0.0.5}`}},
-		"IPAddressFound": {reason: "ipAddress may be added, because the provider fills it in from the lease.", args: args{byID, `{subnetId: 1, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.50}`}},
-		"IPAddressGone":  {reason: "ipAddress may be removed, because the provider fills it in again.", args: args{byPrefix, `{subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef"}`}},
-		"Upper":          {reason: "hwAddress may change to the same address in uppercase.", args: args{byID, `{subnetId: 1, hwAddress: "00:02:12:AB:CD:EF"}`}},
-		"Dashes":         {reason: "hwAddress may change to the same address with hyphens.", args: args{byID, `{subnetId: 1, hwAddress: "00-02-12-AB-cd-ef"}`}},
-		"Dots":           {reason: "hwAddress may change to the same address with dots.", args: args{byID, `{subnetId: 1, hwAddress: "0002.12AB.cdef"}`}},
-		"OtherMAC":       {reason: "hwAddress cannot change to a different address.", args: args{byID, `{subnetId: 1, hwAddress: "00:02:12:ab:cd:ee"}`}, want: wantSameMAC},
-		"BadMAC":         {reason: "A malformed new hwAddress violates both the format rule and the immutability rule.", args: args{byID, `{subnetId: 1, hwAddress: "0002.12ab.cd"}`}, want: wantMAC, more: true},
-		"OtherSubnet":    {reason: "subnet cannot change to an unrelated prefix.", args: args{byPrefix, `{subnet: 10.124.0.0/24, hwAddress: "00:02:12:ab:cd:ef"}`}, want: wantSameSubnet},
-		"WiderSubnet":    {reason: "subnet may change to a prefix that contains the current prefix.", args: args{byPrefix, `{subnet: 10.122.0.0/15, hwAddress: "00:02:12:ab:cd:ef"}`}},
-		"NarrowerSubnet": {reason: "subnet may change to a narrower prefix that contains the current ipAddress.", args: args{byPrefix, `{subnet: 10.123.0.0/26, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.50}`}},
-		"WithoutAddress": {reason: "subnet cannot change to a narrower prefix that excludes the current ipAddress.", args: args{byPrefix, `{subnet: 10.123.0.128/25, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.150}`}, want: wantSameSubnet},
-		"NarrowerNoIP":   {reason: "Without ipAddress, subnet cannot change to a narrower prefix.", args: args{noAddress, `{subnet: 10.123.0.0/26, hwAddress: "00:02:12:ab:cd:ef"}`}, want: wantSameSubnet},
-		"OtherSubnetID":  {reason: "subnetId is immutable.", args: args{byID, `{subnetId: 2, hwAddress: "00:02:12:ab:cd:ef"}`}, want: wantSameSubnetID},
-		"PrefixToID":     {reason: "subnet cannot be replaced with subnetId, which could name another subnet.", args: args{byPrefix, byID}, want: wantSameSubnet, more: true},
-		"IDToPrefix":     {reason: "subnetId cannot be replaced with subnet, which could name another subnet.", args: args{byID, byPrefix}, want: wantSameSubnetID, more: true},
-		"NoSubnet":       {reason: "An update must keep either subnet or subnetId.", args: args{byID, `{hwAddress: "00:02:12:ab:cd:ef"}`}, want: wantOneSubnet, more: true},
-		"SecondSubnet":   {reason: "subnet cannot be added to a reservation that has subnetId.", args: args{byID, `{subnetId: 1, subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef"}`}, want: wantOneSubnet, more: true},
-		"BadAddress":     {reason: "The ipAddress rules also apply to updates.", args: args{byPrefix, `{subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.255}`}, want: wantBroadcast},
+		"Same": {reason: "An update without changes is accepted.", args: args{byPrefix, byPrefix}},
+		"Mutable": {
+			reason: "ipAddress, hostname and nextServer are mutable.",
+			args:   args{byPrefix, `{subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.51, hostname: vm02, nextServer: 10.0.0.5}`},
+		},
+		"IPAddressFound": {
+			reason: "ipAddress may be added, because the provider fills it in from the lease.",
+			args:   args{byID, `{subnetId: 1, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.50}`},
+		},
+		"IPAddressGone": {
+			reason: "ipAddress may be removed, because the provider fills it in again.",
+			args:   args{byPrefix, `{subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef"}`},
+		},
+		"Upper": {
+			reason: "hwAddress may change to the same address in uppercase.",
+			args:   args{byID, `{subnetId: 1, hwAddress: "00:02:12:AB:CD:EF"}`},
+		},
+		"Dashes": {
+			reason: "hwAddress may change to the same address with hyphens.",
+			args:   args{byID, `{subnetId: 1, hwAddress: "00-02-12-AB-cd-ef"}`},
+		},
+		"Dots": {
+			reason: "hwAddress may change to the same address with dots.",
+			args:   args{byID, `{subnetId: 1, hwAddress: "0002.12AB.cdef"}`},
+		},
+		"OtherMAC": {
+			reason: "hwAddress cannot change to a different address.",
+			args:   args{byID, `{subnetId: 1, hwAddress: "00:02:12:ab:cd:ee"}`},
+			want:   wantSameMAC,
+		},
+		"BadMAC": {
+			reason: "A malformed new hwAddress violates both the format rule and the immutability rule.",
+			args:   args{byID, `{subnetId: 1, hwAddress: "0002.12ab.cd"}`},
+			want:   wantMAC,
+			more:   true,
+		},
+		"OtherSubnet": {
+			reason: "subnet cannot change to an unrelated prefix.",
+			args:   args{byPrefix, `{subnet: 10.124.0.0/24, hwAddress: "00:02:12:ab:cd:ef"}`},
+			want:   wantSameSubnet,
+		},
+		"WiderSubnet": {
+			reason: "subnet may change to a prefix that contains the current prefix.",
+			args:   args{byPrefix, `{subnet: 10.122.0.0/15, hwAddress: "00:02:12:ab:cd:ef"}`},
+		},
+		"NarrowerSubnet": {
+			reason: "subnet may change to a narrower prefix that contains the current ipAddress.",
+			args:   args{byPrefix, `{subnet: 10.123.0.0/26, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.50}`},
+		},
+		"WithoutAddress": {
+			reason: "subnet cannot change to a narrower prefix that excludes the current ipAddress.",
+			args:   args{byPrefix, `{subnet: 10.123.0.128/25, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.150}`},
+			want:   wantSameSubnet,
+		},
+		"NarrowerNoIP": {
+			reason: "Without ipAddress, subnet cannot change to a narrower prefix.",
+			args:   args{noAddress, `{subnet: 10.123.0.0/26, hwAddress: "00:02:12:ab:cd:ef"}`},
+			want:   wantSameSubnet,
+		},
+		"OtherSubnetID": {
+			reason: "subnetId is immutable.",
+			args:   args{byID, `{subnetId: 2, hwAddress: "00:02:12:ab:cd:ef"}`},
+			want:   wantSameSubnetID,
+		},
+		"PrefixToID": {
+			reason: "subnet cannot be replaced with subnetId, which could name another subnet.",
+			args:   args{byPrefix, byID},
+			want:   wantSameSubnet,
+			more:   true,
+		},
+		"IDToPrefix": {
+			reason: "subnetId cannot be replaced with subnet, which could name another subnet.",
+			args:   args{byID, byPrefix},
+			want:   wantSameSubnetID,
+			more:   true,
+		},
+		"NoSubnet": {
+			reason: "An update must keep either subnet or subnetId.",
+			args:   args{byID, `{hwAddress: "00:02:12:ab:cd:ef"}`},
+			want:   wantOneSubnet,
+			more:   true,
+		},
+		"SecondSubnet": {
+			reason: "subnet cannot be added to a reservation that has subnetId.",
+			args:   args{byID, `{subnetId: 1, subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef"}`},
+			want:   wantOneSubnet,
+			more:   true,
+		},
+		"BadAddress": {
+			reason: "The ipAddress rules also apply to updates.",
+			args:   args{byPrefix, `{subnet: 10.123.0.0/24, hwAddress: "00:02:12:ab:cd:ef", ipAddress: 10.123.0.255}`},
+			want:   wantBroadcast,
+		},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -72,13 +145,35 @@ func TestKeaSubnetUpdate(t *testing.T) {
 		args   args
 		want   string
 	}{
-		"Wider":     {reason: "subnet may change to a prefix that contains the current prefix.", args: args{plain, `{subnet: 10.64.2.0/23}`}},
-		"Narrower":  {reason: "subnet cannot change to a narrower prefix, because clients may use the removed addresses.", args: args{plain, `{subnet: 10.64.3.0/25}`}, want: wantWider},
-		"Elsewhere": {reason: "Devices with reservations would get their old addresses in the new network.", args: args{plain, `{subnet: 10.64.4.0/24}`}, want: wantWider},
-		"HostBits":  {reason: "Kea accepts host bits, so a spec can be copied from its configuration.", args: args{plain, `{subnet: 10.64.3.0/23}`}},
-		"SetID":     {reason: "subnetId may be added, which is the remedy if the computed ID is in use.", args: args{plain, withID}},
-		"OtherID":   {reason: "subnetId is immutable, because leases and reservations refer to the ID.", args: args{withID, `{subnet: 10.64.3.0/24, subnetId: 6}`}, want: wantSameNetID},
-		"NoID":      {reason: "subnetId cannot be removed, because a later update could then set another ID.", args: args{withID, plain}, want: wantSameNetID},
+		"Wider": {
+			reason: "subnet may change to a prefix that contains the current prefix.",
+			args:   args{plain, `{subnet: 10.64.2.0/23}`},
+		},
+		"Narrower": {
+			reason: "subnet cannot change to a narrower prefix, because clients may use the removed addresses.",
+			args:   args{plain, `{subnet: 10.64.3.0/25}`},
+			want:   wantWider,
+		},
+		"Elsewhere": {
+			reason: "Devices with reservations would get their old addresses in the new network.",
+			args:   args{plain, `{subnet: 10.64.4.0/24}`},
+			want:   wantWider,
+		},
+		"HostBits": {
+			reason: "Kea accepts host bits, so a spec can be copied from its configuration.",
+			args:   args{plain, `{subnet: 10.64.3.0/23}`},
+		},
+		"SetID": {reason: "subnetId may be added, which is the remedy if the computed ID is in use.", args: args{plain, withID}},
+		"OtherID": {
+			reason: "subnetId is immutable, because leases and reservations refer to the ID.",
+			args:   args{withID, `{subnet: 10.64.3.0/24, subnetId: 6}`},
+			want:   wantSameNetID,
+		},
+		"NoID": {
+			reason: "subnetId cannot be removed, because a later update could then set another ID.",
+			args:   args{withID, plain},
+			want:   wantSameNetID,
+		},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -100,10 +195,30 @@ func TestProviderConfigRefUpdate(t *testing.T) {
 		status     map[string]any
 		want       string
 	}{
-		"NotHeld":       {reason: "providerConfigRef may change before the reservation exists in Kea.", kind: v1alpha1.KeaReservationKind, spec: device},
-		"Held":          {reason: "providerConfigRef is immutable once the reservation exists in Kea.", kind: v1alpha1.KeaReservationKind, spec: device, status: map[string]any{"ipAddress": "10.123.0.50"}, want: "providerConfigRef is immutable once the reservation exists in Kea"},
-		"SubnetNotHeld": {reason: "providerConfigRef may change before the subnet exists in Kea.", kind: v1alpha1.KeaSubnetKind, spec: network},
-		"SubnetHeld":    {reason: "providerConfigRef is immutable once the subnet exists in Kea.", kind: v1alpha1.KeaSubnetKind, spec: network, status: map[string]any{"subnetId": int64(5)}, want: "providerConfigRef is immutable once the subnet exists in Kea"},
+		"NotHeld": {
+			reason: "providerConfigRef may change before the reservation exists in Kea.",
+			kind:   v1alpha1.KeaReservationKind,
+			spec:   device,
+		},
+		"Held": {
+			reason: "providerConfigRef is immutable once the reservation exists in Kea.",
+			kind:   v1alpha1.KeaReservationKind,
+			spec:   device,
+			status: map[string]any{"ipAddress": "10.123.0.50"},
+			want:   "providerConfigRef is immutable once the reservation exists in Kea",
+		},
+		"SubnetNotHeld": {
+			reason: "providerConfigRef may change before the subnet exists in Kea.",
+			kind:   v1alpha1.KeaSubnetKind,
+			spec:   network,
+		},
+		"SubnetHeld": {
+			reason: "providerConfigRef is immutable once the subnet exists in Kea.",
+			kind:   v1alpha1.KeaSubnetKind,
+			spec:   network,
+			status: map[string]any{"subnetId": int64(5)},
+			want:   "providerConfigRef is immutable once the subnet exists in Kea",
+		},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

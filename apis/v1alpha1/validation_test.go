@@ -183,7 +183,8 @@ func checkResponse(t *testing.T, err error, c check) {
 	messages := causes(err)
 	has := slices.ContainsFunc(messages, func(m string) bool { return strings.Contains(m, c.want) })
 	if !has || (len(messages) > 1) != c.more {
-		t.Errorf("%s\nwant a message with %q (and others: %t), got %d:\n%s", c.reason, c.want, c.more, len(messages), strings.Join(messages, "\n"))
+		t.Errorf("%s\nwant a message with %q (and others: %t), got %d:\n%s",
+			c.reason, c.want, c.more, len(messages), strings.Join(messages, "\n"))
 	}
 	for _, internal := range []string{"no such", "type conversion", "evaluation error", "failed rule", "unexpected"} {
 		if strings.Contains(err.Error(), internal) {

@@ -157,9 +157,14 @@ func TestDoctorMistakes(t *testing.T) {
 // TestDoctorWithoutHooks checks a Kea with only a Unix socket and no hook library, and then applies the printed setup.
 func TestDoctorWithoutHooks(t *testing.T) {
 	t.Parallel()
-	server := startServing(t, testenv.KeaOptions{SocketOnly: true, Hooks: []string{}, Subnets: []testenv.Subnet{
-		{ID: 1, Prefix: "10.1.0.0/24", Reservations: []object{{"duid": "01:02:03", "ip-address": "10.1.0.5"}}},
-	}, Extra: object{"host-reservation-identifiers": []string{"client-id"}}})
+	server := startServing(t, testenv.KeaOptions{
+		SocketOnly: true,
+		Hooks:      []string{},
+		Subnets: []testenv.Subnet{
+			{ID: 1, Prefix: "10.1.0.0/24", Reservations: []object{{"duid": "01:02:03", "ip-address": "10.1.0.5"}}},
+		},
+		Extra: object{"host-reservation-identifiers": []string{"client-id"}},
+	})
 	found := doctorFinds(t, 1, "control-sockets hooks reservation-settings ignored-reservations", "--kea-url", server.URL)
 	expectFinding(t, found["hooks"], findings.Error, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds)
 	expectFinding(t, found["snapshot"], findings.OK, "1 subnet, 1 reservation")
@@ -178,7 +183,11 @@ func TestDoctorWithoutHooks(t *testing.T) {
 	maps.DeleteFunc(file.Dhcp4, func(name string, _ any) bool { return strings.Contains(block, `"`+name+`":`) })
 	rest, _ := json.Marshal(file.Dhcp4)
 	block = strings.NewReplacer("/etc/kea", server.Dir, "0.0.0.0", "127.0.0.1", "8000", strconv.Itoa(server.Port)).Replace(block)
-	for name, content := range map[string]string{filepath.Base(server.Config): `{"Dhcp4": {` + block + string(rest[1:]) + "}", "crossplane-user": "u", "crossplane-password": "p"} {
+	for name, content := range map[string]string{
+		filepath.Base(server.Config): `{"Dhcp4": {` + block + string(rest[1:]) + "}",
+		"crossplane-user":            "u",
+		"crossplane-password":        "p",
+	} {
 		if err := os.WriteFile(filepath.Join(server.Dir, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -219,10 +228,14 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 		"GlobalRouterInPool": {nil, options("routers", "10.123.0.100"), "subnet-problems", findings.Error, "inside pool"},
 		"RouterOutside":      {subnet(options("routers", "10.9.0.1")), nil, "subnet-problems", findings.Error, "outside 10.123.0.0/24"},
 		"ReservedRouter":     {subnet(options("routers", "10.123.0.100"), host(1, "10.123.0.100")), nil, "reservation-problems", findings.Warning, "router"},
-		"BroadcastInPool":    {[]testenv.Subnet{{ID: 1, Prefix: "10.1.0.0/24", Pools: []string{"10.1.0.128/25"}}}, nil, "subnet-problems", findings.Warning, "broadcast"},
-		"ReservedBroadcast":  {subnet(nil, host(1, "10.123.0.255")), nil, "reservation-problems", findings.Error, "broadcast"},
-		"TwoDomains":         {subnet(options("domain-name", "a, b")), nil, "options", findings.Error, "takes one domain"},
-		"GlobalTwoDomains":   {nil, options("domain-name", "a, b"), "options", findings.Error, "the global level"},
+		"BroadcastInPool": {[]testenv.Subnet{{
+			ID:     1,
+			Prefix: "10.1.0.0/24",
+			Pools:  []string{"10.1.0.128/25"},
+		}}, nil, "subnet-problems", findings.Warning, "broadcast"},
+		"ReservedBroadcast": {subnet(nil, host(1, "10.123.0.255")), nil, "reservation-problems", findings.Error, "broadcast"},
+		"TwoDomains":        {subnet(options("domain-name", "a, b")), nil, "options", findings.Error, "takes one domain"},
+		"GlobalTwoDomains":  {nil, options("domain-name", "a, b"), "options", findings.Error, "the global level"},
 		"GlobalAndSubnet": {
 			subnet(nil, host(1, "10.123.0.5")), object{"reservations-global": true, "reservations": []object{host(2, "10.123.0.5")}},
 			"duplicate-addresses", findings.Error, "both globally and in a subnet",
@@ -403,9 +416,14 @@ func TestDoctorDHCPv6(t *testing.T) {
 	subnet := testenv.DefaultSubnet6()
 	subnet.Reservations = []map[string]any{{"duid": "00:03:00:01:02:00:00:00:00:01", "ip-addresses": []string{"2001:db8:123::10"}}}
 	dhcp4 := startServing(t, testenv.KeaOptions{})
-	dhcp6 := startServing(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}, Extra: map[string]any{
-		"host-reservation-identifiers": []string{"hw-address"}, "mac-sources": []string{"rfc6939"},
-	}})
+	dhcp6 := startServing(t, testenv.KeaOptions{
+		DHCPv6:  true,
+		Subnets: []testenv.Subnet{subnet},
+		Extra: map[string]any{
+			"host-reservation-identifiers": []string{"hw-address"},
+			"mac-sources":                  []string{"rfc6939"},
+		},
+	})
 	found := doctorFinds(t, 1, "ignored-reservations", "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL)
 	expectFinding(t, found["dhcp6 hooks"], findings.OK)
 	expectFinding(t, found["dhcp6 snapshot"], findings.OK, "1 subnet, 1 reservation")

@@ -45,12 +45,23 @@ Subnet 10.123.0.0/24 on kea1
 		t.Run(name, func(t *testing.T) {
 			subnet := testenv.DefaultSubnet()
 			subnet.Reservations = []object{
-				{"hw-address": explained, "ip-address": "10.123.0.5", "hostname": "vm1", "user-context": object{"crossplane": object{"cluster": "c1", "resource": "dhcp/vm1"}}},
+				{
+					"hw-address":   explained,
+					"ip-address":   "10.123.0.5",
+					"hostname":     "vm1",
+					"user-context": object{"crossplane": object{"cluster": "c1", "resource": "dhcp/vm1"}},
+				},
 				{"client-id": "01:" + explained, "ip-address": "10.123.0.6"},
 			}
-			o := testenv.KeaOptions{SocketOnly: true, Hooks: hooks, Subnets: []testenv.Subnet{subnet}, Extra: object{
-				"reservations-global": true, "reservations": []object{{"hw-address": explained, "ip-address": "10.123.0.7"}},
-			}}
+			o := testenv.KeaOptions{
+				SocketOnly: true,
+				Hooks:      hooks,
+				Subnets:    []testenv.Subnet{subnet},
+				Extra: object{
+					"reservations-global": true,
+					"reservations":        []object{{"hw-address": explained, "ip-address": "10.123.0.7"}},
+				},
+			}
 			relay := testenv.NewRelay(t, 1)
 			relay.Configure(0, &o)
 			server := testenv.StartKea(t, o)
@@ -150,7 +161,10 @@ func TestExplainNoAddress(t *testing.T) {
 			}
 		}
 	}
-	send(t, server, "reservation-add", object{"operation-target": "memory", "reservation": object{"subnet-id": 1, "hw-address": explained, "ip-address": "10.123.0.50"}})
+	send(t, server, "reservation-add", object{
+		"operation-target": "memory",
+		"reservation":      object{"subnet-id": 1, "hw-address": explained, "ip-address": "10.123.0.50"},
+	})
 	expect(0, explained, "Next request: no address", other, "is full")
 	send(t, server, "lease4-del", object{"ip-address": "10.123.0.50"})
 	expect(0, explained, "Next request: 10.123.0.50")

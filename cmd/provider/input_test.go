@@ -19,7 +19,10 @@ func TestCommandLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	subnet := testenv.DefaultSubnet()
-	subnet.Extra = object{"relay": object{"ip-addresses": []string{"192.0.2.1"}}, "option-data": []object{{"name": "domain-name", "data": "a.test, b.test"}}}
+	subnet.Extra = object{
+		"relay":       object{"ip-addresses": []string{"192.0.2.1"}},
+		"option-data": []object{{"name": "domain-name", "data": "a.test, b.test"}},
+	}
 	server := startServing(t, testenv.KeaOptions{Subnets: []testenv.Subnet{subnet}})
 	const setup = `
 ln -s "$PROGRAM" provider; ln -s "$PROGRAM" kubectl-kea

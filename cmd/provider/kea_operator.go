@@ -57,7 +57,9 @@ func withDotEnvHint(err error, fromFile []string) error {
 		return nil
 	}
 	words := regexp.MustCompile(`\w+`).FindAllString(err.Error(), -1)
-	mentioned := slices.DeleteFunc(fromFile, func(name string) bool { return !slices.Contains(words, name) || name != strings.ToUpper(name) })
+	mentioned := slices.DeleteFunc(fromFile, func(name string) bool {
+		return !slices.Contains(words, name) || name != strings.ToUpper(name)
+	})
 	if len(mentioned) == 0 {
 		return err
 	}

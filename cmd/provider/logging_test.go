@@ -82,7 +82,14 @@ func TestChangesAreNotSampled(t *testing.T) {
 // TestLogLevels checks that each level hides the lower ones, and that problems remain visible at warn.
 func TestLogLevels(t *testing.T) {
 	all := []string{"debug detail", "info change", "warn failure", "warn warning", "error crash"}
-	for name, want := range map[string][]string{"debug": all, "": all[1:], "INFO": all[1:], "warn": all[2:], "warning": all[2:], "error": all[4:]} {
+	for name, want := range map[string][]string{
+		"debug":   all,
+		"":        all[1:],
+		"INFO":    all[1:],
+		"warn":    all[2:],
+		"warning": all[2:],
+		"error":   all[4:],
+	} {
 		level, err := logLevel(name, false)
 		if err != nil {
 			t.Fatal(err)

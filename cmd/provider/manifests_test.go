@@ -26,7 +26,11 @@ func TestManifests(t *testing.T) {
 		// unlike handles the fields in which this manifest is expected to differ.
 		unlike func(*corev1.PodSpec)
 	}{
-		"Crossplane": {reason: "The DeploymentRuntimeConfig should use only flags that the provider accepts.", file: "cluster/crossplane/deploymentruntimeconfig.yaml", unlike: func(*corev1.PodSpec) {}},
+		"Crossplane": {
+			reason: "The DeploymentRuntimeConfig should use only flags that the provider accepts.",
+			file:   "cluster/crossplane/deploymentruntimeconfig.yaml",
+			unlike: func(*corev1.PodSpec) {},
+		},
 		"Standalone": {
 			reason: "The standalone pod should match the Crossplane pod, except for the fields that Crossplane fills in.",
 			file:   "cluster/standalone/deployment.yaml",

@@ -215,15 +215,26 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 		controllers[k] = lifecycle.Setup(mgr, g, o, k)
 	}
 	return composition.Setup(mgr, g, composition.Options{
-		Logger: log, Policy: policy, Families: families, Controllers: controllers, Shard: shard,
-		MaxRemovalPercent: c.MaxRemovalPercent, MaxConcurrentReconciles: c.MaxConcurrentReconciles, SyncInterval: c.Sync,
+		Logger:                  log,
+		Policy:                  policy,
+		Families:                families,
+		Controllers:             controllers,
+		Shard:                   shard,
+		MaxRemovalPercent:       c.MaxRemovalPercent,
+		MaxConcurrentReconciles: c.MaxConcurrentReconciles,
+		SyncInterval:            c.Sync,
 	})
 }
 
 func (c *startCommand) options(log logging.Logger) (lifecycle.Options, error) {
 	o := lifecycle.Options{
-		Logger: log, Poll: c.Poll, Workers: c.MaxConcurrentReconciles, PerSecond: c.MaxReconcileRate,
-		ManagementPolicies: c.EnableManagementPolicies, Metrics: lifecycle.NewMetrics(), CountInterval: c.PollStateMetric,
+		Logger:             log,
+		Poll:               c.Poll,
+		Workers:            c.MaxConcurrentReconciles,
+		PerSecond:          c.MaxReconcileRate,
+		ManagementPolicies: c.EnableManagementPolicies,
+		Metrics:            lifecycle.NewMetrics(),
+		CountInterval:      c.PollStateMetric,
 	}
 	metrics.Registry.MustRegister(o.Metrics)
 	if c.EnableChangeLogs {

@@ -16,13 +16,31 @@ func TestFlags(t *testing.T) {
 		check  func(*startCommand) bool
 		failed bool
 	}{
-		"Defaults": {reason: "By default, management policies are enabled and the poll interval is 30m.", check: func(c *startCommand) bool { return c.EnableManagementPolicies && c.Poll == 30*time.Minute }},
-		"Flags":    {reason: "Flags need no command before them.", args: []string{"--debug", "--poll=1m"}, check: func(c *startCommand) bool { return c.Debug && c.Poll == time.Minute }},
-		"Negated":  {reason: "The prefix --no- disables a flag that is enabled by default.", args: []string{"--no-enable-management-policies"}, check: func(c *startCommand) bool { return !c.EnableManagementPolicies }},
-		"ChangeLogs": {reason: "Change logs are turned on as in other providers.", args: []string{"--enable-changelogs"}, check: func(c *startCommand) bool {
-			return c.EnableChangeLogs && c.ChangeLogsSocketPath == "/var/run/changelogs/changelogs.sock"
-		}},
-		"Shard":      {reason: "Every configuration is served unless a selector says otherwise.", check: func(c *startCommand) bool { return c.ProviderConfigSelector == "" }},
+		"Defaults": {
+			reason: "By default, management policies are enabled and the poll interval is 30m.",
+			check:  func(c *startCommand) bool { return c.EnableManagementPolicies && c.Poll == 30*time.Minute },
+		},
+		"Flags": {
+			reason: "Flags need no command before them.",
+			args:   []string{"--debug", "--poll=1m"},
+			check:  func(c *startCommand) bool { return c.Debug && c.Poll == time.Minute },
+		},
+		"Negated": {
+			reason: "The prefix --no- disables a flag that is enabled by default.",
+			args:   []string{"--no-enable-management-policies"},
+			check:  func(c *startCommand) bool { return !c.EnableManagementPolicies },
+		},
+		"ChangeLogs": {
+			reason: "Change logs are turned on as in other providers.",
+			args:   []string{"--enable-changelogs"},
+			check: func(c *startCommand) bool {
+				return c.EnableChangeLogs && c.ChangeLogsSocketPath == "/var/run/changelogs/changelogs.sock"
+			},
+		},
+		"Shard": {
+			reason: "Every configuration is served unless a selector says otherwise.",
+			check:  func(c *startCommand) bool { return c.ProviderConfigSelector == "" },
+		},
 		"Unknown":    {reason: "An unknown flag is an error.", args: []string{"--pol=1m"}, failed: true},
 		"NoDuration": {reason: "A --poll value that is not a duration is an error.", args: []string{"--poll=often"}, failed: true},
 	}

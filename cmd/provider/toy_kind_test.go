@@ -48,12 +48,14 @@ func (l *KeaToyList) DeepCopyObject() runtime.Object {
 }
 
 var toyInfo = lifecycle.Info{
-	Name: "KeaToy", CRD: gate.Managed(v1alpha1.SchemeGroupVersion.WithResource("keatoys").GroupResource()),
+	Name:       "KeaToy",
+	CRD:        gate.Managed(v1alpha1.SchemeGroupVersion.WithResource("keatoys").GroupResource()),
 	Definition: bytes.ReplaceAll(bytes.ReplaceAll(charts.CRD(v1alpha1.KeaReservationGroupResource), []byte("KeaReservation"), []byte("KeaToy")), []byte("keareservation"), []byte("keatoy")),
 	New:        func() lifecycle.Resource { return &KeaToy{} },
 	NewList:    func() client.ObjectList { return &KeaToyList{} },
 
-	Family: kea.DHCPv4, Object: lifecycle.Reservation,
+	Family: kea.DHCPv4,
+	Object: lifecycle.Reservation,
 }
 
 type toyKind struct{}
@@ -160,7 +162,11 @@ func (k toyKind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Res
 				return managed.ExternalCreation{}, nil
 			}
 			marker := ownership.WithMark(nil, ownership.Owner{Cluster: set.Cluster, Resource: lifecycle.Name(r), Kind: toyInfo.Name}, nil)
-			return managed.ExternalCreation{}, server.Client().AddReservation(ctx, kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: device, UserContext: marker})
+			return managed.ExternalCreation{}, server.Client().AddReservation(ctx, kea.TargetMemory, kea.Reservation{
+				SubnetID:    1,
+				Identifier:  device,
+				UserContext: marker,
+			})
 		},
 		DisconnectFn: func(context.Context) error {
 			scope.Close()

@@ -97,5 +97,6 @@ func relay(conn net.Conn, m *dhcpv4.DHCPv4, subnet netip.Prefix, want dhcpv4.Mes
 			return nil, fmt.Errorf("cannot reach Kea's DHCP port: %w: run hack/kea down and hack/kea up", err)
 		}
 	}
-	return nil, fmt.Errorf("Kea did not answer the %s: check that it has the subnet %s, with a free address or a reservation for %s", m.MessageType(), subnet, m.ClientHWAddr)
+	return nil, fmt.Errorf("Kea did not answer the %s: check that it has the subnet %s, with a free address or a reservation for %s",
+		m.MessageType(), subnet, m.ClientHWAddr)
 }

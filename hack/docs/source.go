@@ -127,7 +127,12 @@ func (s *source) flags(command string) table {
 			continue
 		}
 		name := cmp.Or(tag.Get("name"), strings.ToLower(wordBoundary.ReplaceAllString(f.Names[0].Name, "$1-$2")))
-		out = append(out, []string{code("--" + name), code(strings.Split(tag.Get("env"), ",")...), code(tag.Get("default")), prose(tag.Get("help"))})
+		out = append(out, []string{
+			code("--" + name),
+			code(strings.Split(tag.Get("env"), ",")...),
+			code(tag.Get("default")),
+			prose(tag.Get("help")),
+		})
 	}
 	return out
 }

@@ -113,7 +113,12 @@ func pushChart(ctx context.Context, c chart, repository string) (string, error) 
 		}
 		descriptors[i] = *d
 	}
-	m, err := json.Marshal(v1.Manifest{SchemaVersion: 2, MediaType: types.OCIManifestSchema1, Config: descriptors[0], Layers: descriptors[1:]})
+	m, err := json.Marshal(v1.Manifest{
+		SchemaVersion: 2,
+		MediaType:     types.OCIManifestSchema1,
+		Config:        descriptors[0],
+		Layers:        descriptors[1:],
+	})
 	if err != nil {
 		return "", fmt.Errorf("cannot encode the chart's manifest: %w", err)
 	}

@@ -104,10 +104,16 @@ func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.Name
 	for _, k := range kinds {
 		needs = append(needs, gate.ToManage(k.Info().CRD))
 	}
-	c := doctor.Cluster{Kinds: kinds, Account: account, Needs: slices.Concat(needs, []gate.Need{gate.ToGetNamespaces, gate.ToWatchNamespaces}, networkconfiguration.Needs())}
+	c := doctor.Cluster{
+		Kinds:   kinds,
+		Account: account,
+		Needs:   slices.Concat(needs, []gate.Need{gate.ToGetNamespaces, gate.ToWatchNamespaces}, networkconfiguration.Needs()),
+	}
 	for _, k := range kinds {
 		isOwn := func(crd gate.CRD) bool { return crd.GroupResource() == k.Info().CRD.GroupResource() }
-		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool { return !k.Info().IsRequired(spec) && slices.ContainsFunc(n.CRDs, isOwn) })
+		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool {
+			return !k.Info().IsRequired(spec) && slices.ContainsFunc(n.CRDs, isOwn)
+		})
 	}
 	if c.Kube, err = kubernetes.NewForConfig(cfg); err == nil {
 		c.CRDs, err = extclient.NewForConfig(cfg)

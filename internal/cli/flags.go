@@ -28,7 +28,9 @@ func (f CompositionFlags) Policy(settings environment.Settings) (composition.Pol
 		return composition.Policy{}, fmt.Errorf("cannot use --default-provider-config %q: %w", f.DefaultProviderConfig, err)
 	}
 	return composition.Policy{
-		DefaultConfig: ref, StrictProvider: f.StrictProvider || settings.StrictDefaults, ManageSubnets: ptr.Deref(f.ManageSubnets, settings.HasServers()),
+		DefaultConfig:  ref,
+		StrictProvider: f.StrictProvider || settings.StrictDefaults,
+		ManageSubnets:  ptr.Deref(f.ManageSubnets, settings.HasServers()),
 	}, nil
 }
 

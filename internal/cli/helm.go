@@ -61,7 +61,8 @@ func applyCRDs(ctx context.Context, c client.Client) error {
 		}
 		for _, owner := range crd.GetOwnerReferences() {
 			if owner.Kind == "ProviderRevision" || owner.Kind == "ManagedResourceDefinition" {
-				return fmt.Errorf("the CustomResourceDefinition %s belongs to the %s %s: Crossplane runs the provider in this cluster, so upgrade its package instead, see docs/upgrade.md", crd.GetName(), owner.Kind, owner.Name)
+				return fmt.Errorf("the CustomResourceDefinition %s belongs to the %s %s: Crossplane runs the provider in this cluster, so upgrade its package instead, see docs/upgrade.md",
+					crd.GetName(), owner.Kind, owner.Name)
 			}
 		}
 		return nil

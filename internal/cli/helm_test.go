@@ -123,13 +123,19 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	reservation6.Spec.ForProvider.Subnet = "2001:db8:123::/64"
 	reservation6.Spec.ForProvider.HWAddress = "00:02:12:34:56:78"
 	objects := []client.Object{reservation, reservation6, subnet, config, cluster}
-	pod := &corev1.Pod{ObjectMeta: meta("provider-kea"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "provider", Image: "provider-kea"}}}}
+	pod := &corev1.Pod{
+		ObjectMeta: meta("provider-kea"),
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "provider", Image: "provider-kea"}}},
+	}
 	pod.Labels = map[string]string{"app.kubernetes.io/name": "provider-kea"}
 	lease := &coordinationv1.Lease{ObjectMeta: meta(leadership.LeaseName)}
-	deployment := &appsv1.Deployment{ObjectMeta: meta("provider-kea"), Spec: appsv1.DeploymentSpec{
-		Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},
-		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: *pod.Spec.DeepCopy()},
-	}}
+	deployment := &appsv1.Deployment{
+		ObjectMeta: meta("provider-kea"),
+		Spec: appsv1.DeploymentSpec{
+			Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},
+			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: *pod.Spec.DeepCopy()},
+		},
+	}
 	deployment.Finalizers = []string{others}
 	deployment.Spec.Replicas = new(int32(0))
 	for _, o := range append([]client.Object{deployment, pod, lease}, objects...) {
@@ -196,7 +202,11 @@ func TestRemoveOtherFinalizers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reservation := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", Finalizers: []string{managed.FinalizerName}}}
+	reservation := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
+		Namespace:  "ns",
+		Name:       "a",
+		Finalizers: []string{managed.FinalizerName},
+	}}
 	for range 10 { // The kinds are visited in random order.
 		c := fake.NewClientBuilder().WithScheme(s).WithObjects(reservation.DeepCopy()).WithInterceptorFuncs(interceptor.Funcs{
 			List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {

@@ -111,7 +111,8 @@ func existingResources(ctx context.Context, t *connection.CommandTarget, o impor
 	LimitGarbage()
 	stored, err := plan.ReadResources(ctx, t, o.Kinds)
 	if kerrors.IsForbidden(err) {
-		notef("caution: objects without an ownership marker are imported even if a resource manages them: %s", kea.Printable(err.Error(), kea.MaxMessage))
+		notef("caution: objects without an ownership marker are imported even if a resource manages them: %s",
+			kea.Printable(err.Error(), kea.MaxMessage))
 		return nil, nil
 	}
 	referenced := connection.Ref{Kind: o.ProviderConfig.Kind, Name: o.ProviderConfig.Name}.In(o.Namespace)
@@ -126,7 +127,11 @@ func existingResources(ctx context.Context, t *connection.CommandTarget, o impor
 // options returns the options that the flags select. read is the provider configuration of the
 // servers.
 func (c *ImportCommand) options(read connection.Ref) (importer.Options, error) {
-	o := importer.Options{Namespace: c.Namespace, Manage: c.Manage, ProviderConfig: xpv2.ProviderConfigReference{Kind: read.Kind, Name: read.Name}}
+	o := importer.Options{
+		Namespace:      c.Namespace,
+		Manage:         c.Manage,
+		ProviderConfig: xpv2.ProviderConfigReference{Kind: read.Kind, Name: read.Name},
+	}
 	if c.Namespace != "" && len(validation.IsDNS1123Label(c.Namespace)) > 0 {
 		return o, fmt.Errorf("cannot use --namespace %q: write up to 63 lowercase letters, digits and hyphens, such as dhcp", c.Namespace)
 	}
@@ -141,7 +146,8 @@ func (c *ImportCommand) options(read connection.Ref) (importer.Options, error) {
 	case c.Namespace == "":
 		o.Namespace = read.Namespace
 	case c.Namespace != read.Namespace:
-		return o, fmt.Errorf("resources in namespace %s cannot use %s: omit --namespace, or name another provider configuration with --config-ref", c.Namespace, read.Path())
+		return o, fmt.Errorf("resources in namespace %s cannot use %s: omit --namespace, or name another provider configuration with --config-ref",
+			c.Namespace, read.Path())
 	}
 	for _, text := range c.Subnet {
 		ref, err := importer.ParseSubnet(text)

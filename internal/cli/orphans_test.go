@@ -27,9 +27,17 @@ func TestOrphansRef(t *testing.T) {
 		want   connection.Ref
 		err    string
 	}{
-		"All":         {reason: "An empty flag selects all provider configurations."},
-		"Cluster":     {reason: "A ClusterProviderConfig is selected by kind and name.", text: "ClusterProviderConfig/a", want: connection.Ref{Kind: "ClusterProviderConfig", Name: "a"}},
-		"Namespaced":  {reason: "A ProviderConfig is selected by kind, namespace and name.", text: "ProviderConfig/ns/a", want: connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}},
+		"All": {reason: "An empty flag selects all provider configurations."},
+		"Cluster": {
+			reason: "A ClusterProviderConfig is selected by kind and name.",
+			text:   "ClusterProviderConfig/a",
+			want:   connection.Ref{Kind: "ClusterProviderConfig", Name: "a"},
+		},
+		"Namespaced": {
+			reason: "A ProviderConfig is selected by kind, namespace and name.",
+			text:   "ProviderConfig/ns/a",
+			want:   connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"},
+		},
 		"NoNamespace": {reason: "A ProviderConfig without a namespace is rejected.", text: "ProviderConfig/a", err: help},
 		"TooMuch":     {reason: "A ClusterProviderConfig with a namespace is rejected.", text: "ClusterProviderConfig/ns/a", err: help},
 		"NoKind":      {reason: "A name without a kind is rejected.", text: "a", err: help},
@@ -51,17 +59,25 @@ func TestPrintOrphans(t *testing.T) {
 	config := connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}
 	orphans := []providerconfig.Orphan{
 		{
-			Config: config, Kind: keareservation.V4.Info(),
+			Config: config,
+			Kind:   keareservation.V4.Info(),
 			Orphan: lifecycle.Orphan{
-				Resource: "ns/vm01", Store: kea.Store{Server: "kea1", Place: kea.TargetMemory},
-				Object: lifecycle.Object{SubnetID: 1, Device: kea.HWAddress("00:02:12:34:56:78"), Addresses: []netip.Addr{netip.MustParseAddr("10.123.0.50")}},
+				Resource: "ns/vm01",
+				Store:    kea.Store{Server: "kea1", Place: kea.TargetMemory},
+				Object: lifecycle.Object{
+					SubnetID:  1,
+					Device:    kea.HWAddress("00:02:12:34:56:78"),
+					Addresses: []netip.Addr{netip.MustParseAddr("10.123.0.50")},
+				},
 			},
 		},
 		{
-			Config: config, Kind: keareservation.V4.Info(),
+			Config: config,
+			Kind:   keareservation.V4.Info(),
 			Orphan: lifecycle.Orphan{
-				Resource: "ns/\x1b[2J\nvm02", Store: kea.Store{Server: "kea1", Place: kea.TargetDatabase},
-				Object: lifecycle.Object{SubnetID: 2, Device: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}},
+				Resource: "ns/\x1b[2J\nvm02",
+				Store:    kea.Store{Server: "kea1", Place: kea.TargetDatabase},
+				Object:   lifecycle.Object{SubnetID: 2, Device: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}},
 			},
 		},
 	}
@@ -82,16 +98,29 @@ ProviderConfig/ns/a   ns/ [2J vm02     client-id=01:aa     -             2      
 func TestOrphansOutput(t *testing.T) {
 	t.Parallel()
 	subnets := providerconfig.Orphans{Subnets: []providerconfig.Orphan{{
-		Config: connection.DefaultRef, Reservations: 2, Leases: 3,
+		Config:       connection.DefaultRef,
+		Reservations: 2,
+		Leases:       3,
 		Orphan: lifecycle.Orphan{
-			Object: lifecycle.Object{SubnetID: 7, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.3.0/24")}}, Resource: "ns/web", Store: kea.Store{Server: "kea1"},
+			Object:   lifecycle.Object{SubnetID: 7, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.3.0/24")}},
+			Resource: "ns/web",
+			Store:    kea.Store{Server: "kea1"},
 		},
 	}}}
 	const header = "PROVIDER-CONFIG NAMESPACE/NAME SUBNET SUBNET-ID SERVER RESERVATIONS LEASES"
-	held := providerconfig.Orphans{Held: []providerconfig.Orphan{{Config: connection.DefaultRef, Kind: keareservation.V4.Info(), Orphan: lifecycle.Orphan{
-		Resource: "ns/vm01", Object: lifecycle.Object{Device: kea.HWAddress("02:00:00:00:00:01"), SubnetID: 1}, Store: kea.Store{Server: "kea1", Place: kea.TargetMemory},
-		HeldUntil: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC),
-	}}}}
+	held := providerconfig.Orphans{Held: []providerconfig.Orphan{{
+		Config: connection.DefaultRef,
+		Kind:   keareservation.V4.Info(),
+		Orphan: lifecycle.Orphan{
+			Resource: "ns/vm01",
+			Object: lifecycle.Object{
+				Device:   kea.HWAddress("02:00:00:00:00:01"),
+				SubnetID: 1,
+			},
+			Store:     kea.Store{Server: "kea1", Place: kea.TargetMemory},
+			HeldUntil: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC),
+		},
+	}}}
 	const heldTable = "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE RELEASE-AT " +
 		"ClusterProviderConfig/default ns/vm01 02:00:00:00:00:01 - 1 kea1 memory 2030-01-02T03:04:05Z"
 	unreadable := providerconfig.Orphans{SubnetsErr: errors.New("forbidden")}
@@ -108,8 +137,13 @@ func TestOrphansOutput(t *testing.T) {
 		"HeldFlag":          {held: true, orphans: held, stdout: heldTable},
 		"HeldFlagNone":      {held: true, orphans: subnets, stderr: "No held reservations found."},
 		"FlagNone":          {flag: true, stderr: "No orphaned subnets found."},
-		"Flag":              {flag: true, orphans: subnets, stdout: header + " ClusterProviderConfig/default ns/web 10.64.3.0/24 7 kea1 2 3", stderr: "keeps serving"},
-		"FlagUnreadable":    {flag: true, orphans: unreadable, stdout: header, fails: true},
+		"Flag": {
+			flag:    true,
+			orphans: subnets,
+			stdout:  header + " ClusterProviderConfig/default ns/web 10.64.3.0/24 7 kea1 2 3",
+			stderr:  "keeps serving",
+		},
+		"FlagUnreadable": {flag: true, orphans: unreadable, stdout: header, fails: true},
 	}
 	for name, tc := range cases {
 		var stdout, stderr strings.Builder

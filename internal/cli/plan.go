@@ -122,7 +122,13 @@ func withServers(ctx context.Context, t *connection.CommandTarget, o plan.Option
 const maxProblems = 50
 
 func (c *PlanCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (manifests manifest.Manifests, err error) {
-	o := manifest.Options{Kinds: kinds, Recursive: c.Recursive, Stdin: os.Stdin, Namespace: c.Namespace, EnforceNamespace: c.Namespace != ""}
+	o := manifest.Options{
+		Kinds:            kinds,
+		Recursive:        c.Recursive,
+		Stdin:            os.Stdin,
+		Namespace:        c.Namespace,
+		EnforceNamespace: c.Namespace != "",
+	}
 	if cluster != nil {
 		o.Stored = cluster.Stored
 		if o.Namespace, err = ContextNamespace(c.Namespace, "--namespace"); err != nil {

@@ -47,7 +47,8 @@ const (
 func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.CommandTarget, error) {
 	flags := f.connectionFlags()
 	if names := flags.Names(); f.ProviderConfig != "" && len(names) > 0 {
-		return nil, fmt.Errorf("cannot combine --provider-config with %s: the provider configuration contains the servers and their credentials", strings.Join(names, ", "))
+		return nil, fmt.Errorf("cannot combine --provider-config with %s: the provider configuration contains the servers and their credentials",
+			strings.Join(names, ", "))
 	}
 	ref, err := parseConfigFlag(f.ProviderConfig)
 	if err != nil {
@@ -96,8 +97,15 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 
 func (f *targetFlags) connectionFlags() environment.Flags {
 	return environment.Flags{
-		URLs: f.KeaURL, DHCP6URLs: f.KeaDHCP6URL, Username: f.Username, PasswordFile: f.PasswordFile,
-		CAFile: f.CAFile, CertFile: f.CertFile, KeyFile: f.KeyFile, ServerName: f.TLSServerName, Insecure: f.InsecureSkipTLSVerify,
+		URLs:         f.KeaURL,
+		DHCP6URLs:    f.KeaDHCP6URL,
+		Username:     f.Username,
+		PasswordFile: f.PasswordFile,
+		CAFile:       f.CAFile,
+		CertFile:     f.CertFile,
+		KeyFile:      f.KeyFile,
+		ServerName:   f.TLSServerName,
+		Insecure:     f.InsecureSkipTLSVerify,
 	}
 }
 

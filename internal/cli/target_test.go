@@ -45,9 +45,16 @@ func TestTarget(t *testing.T) {
 	}{
 		"URLs":      {targetFlags{KeaURL: []string{"http://a:8000", "B:8001/"}}, "", "kea1 http://a:8000 :, kea2 http://b:8001 :, Auto 10s"},
 		"Variables": {targetFlags{}, "KEA_HOST=a KEA_BASIC_AUTH_USERNAME=u KEA_BASIC_AUTH_PASSWORD=s3cret KEA_PRIMARY_RETRIES=2", "kea1 http://a:8000 u:s3cret, Auto 10s"},
-		"File":      {targetFlags{KeaURL: []string{"http://a:1"}, Username: "u", PasswordFile: "password"}, "", "kea1 http://a:1 u:s3cret, Auto 10s"},
+		"File": {targetFlags{
+			KeaURL:       []string{"http://a:1"},
+			Username:     "u",
+			PasswordFile: "password",
+		}, "", "kea1 http://a:1 u:s3cret, Auto 10s"},
 		"Mixed": {
-			targetFlags{KeaURL: []string{"http://a:1"}, Username: "u"}, "KEA_BASIC_AUTH_PASSWORD=s3cret KEA_HOSTS_STORAGE=memory KEA_TIMEOUT_SECONDS=3",
+			targetFlags{
+				KeaURL:   []string{"http://a:1"},
+				Username: "u",
+			}, "KEA_BASIC_AUTH_PASSWORD=s3cret KEA_HOSTS_STORAGE=memory KEA_TIMEOUT_SECONDS=3",
 			"kea1 http://a:1 u:s3cret, Memory 3s",
 		},
 	} {
@@ -76,22 +83,34 @@ func TestTargetErrors(t *testing.T) {
 		flags     targetFlags
 		env, want string
 	}{
-		"Nothing":          {targetFlags{}, "", "no Kea server is selected: add --kea-url"},
-		"OnlyLogin":        {targetFlags{Username: "u"}, "", "no Kea server is selected for --username"},
-		"TwoSources":       {targetFlags{KeaURL: plain}, "KEA_URL=http://b", "--kea-url and KEA_URL are both set"},
-		"Secondary":        {targetFlags{KeaURL: plain}, "KEA_SECONDARY_URLS=http://b", "--kea-url and KEA_SECONDARY_URLS are both set"},
-		"TwoPasswords":     {targetFlags{KeaURL: plain, Username: "u", PasswordFile: "password"}, "KEA_BASIC_AUTH_PASSWORD=s3cret", "--password-file and KEA_BASIC_AUTH_PASSWORD are both set"},
-		"ConfigAndFlags":   {targetFlags{KeaURL: plain, Username: "u", ProviderConfig: "ClusterProviderConfig/a"}, "", "cannot combine --provider-config with --kea-url, --username"},
-		"ConfigFormat":     {targetFlags{ProviderConfig: "default"}, "", "write ClusterProviderConfig/<name>"},
-		"PasswordInURL":    {targetFlags{KeaURL: []string{"http://a", "http://u:s3cret@b"}}, "", "--kea-url is invalid: the URL contains credentials: move them to --username and KEA_BASIC_AUTH_PASSWORD"},
-		"Comma":            {targetFlags{KeaURL: []string{"http://a,http://b"}}, "", "repeat the flag"},
-		"EmptyURL":         {targetFlags{KeaURL: []string{""}}, "KEA_URL=http://b", "exactly one URL"},
-		"NoUsername":       {targetFlags{KeaURL: plain, PasswordFile: "password"}, "", "--password-file has no effect because --username is not set"},
-		"UnusedPassword":   {targetFlags{KeaURL: plain}, "KEA_BASIC_AUTH_PASSWORD=s3cret", "KEA_BASIC_AUTH_PASSWORD has no effect because --username is not set"},
-		"NoPasswordFile":   {targetFlags{KeaURL: plain, Username: "u", PasswordFile: "none"}, "", "cannot read --password-file"},
-		"CAWithoutTLS":     {targetFlags{KeaURL: plain, CAFile: "ca.crt"}, "", "--ca-file has no effect because no server URL starts with https://"},
-		"InsecureNoTLS":    {targetFlags{KeaURL: plain, InsecureSkipTLSVerify: true}, "", "--insecure-skip-tls-verify has no effect"},
-		"InsecureWithCA":   {targetFlags{KeaURL: secure, InsecureSkipTLSVerify: true, CAFile: "ca.crt"}, "", "--ca-file has no effect with --insecure-skip-tls-verify"},
+		"Nothing":    {targetFlags{}, "", "no Kea server is selected: add --kea-url"},
+		"OnlyLogin":  {targetFlags{Username: "u"}, "", "no Kea server is selected for --username"},
+		"TwoSources": {targetFlags{KeaURL: plain}, "KEA_URL=http://b", "--kea-url and KEA_URL are both set"},
+		"Secondary":  {targetFlags{KeaURL: plain}, "KEA_SECONDARY_URLS=http://b", "--kea-url and KEA_SECONDARY_URLS are both set"},
+		"TwoPasswords": {targetFlags{
+			KeaURL:       plain,
+			Username:     "u",
+			PasswordFile: "password",
+		}, "KEA_BASIC_AUTH_PASSWORD=s3cret", "--password-file and KEA_BASIC_AUTH_PASSWORD are both set"},
+		"ConfigAndFlags": {targetFlags{
+			KeaURL:         plain,
+			Username:       "u",
+			ProviderConfig: "ClusterProviderConfig/a",
+		}, "", "cannot combine --provider-config with --kea-url, --username"},
+		"ConfigFormat":   {targetFlags{ProviderConfig: "default"}, "", "write ClusterProviderConfig/<name>"},
+		"PasswordInURL":  {targetFlags{KeaURL: []string{"http://a", "http://u:s3cret@b"}}, "", "--kea-url is invalid: the URL contains credentials: move them to --username and KEA_BASIC_AUTH_PASSWORD"},
+		"Comma":          {targetFlags{KeaURL: []string{"http://a,http://b"}}, "", "repeat the flag"},
+		"EmptyURL":       {targetFlags{KeaURL: []string{""}}, "KEA_URL=http://b", "exactly one URL"},
+		"NoUsername":     {targetFlags{KeaURL: plain, PasswordFile: "password"}, "", "--password-file has no effect because --username is not set"},
+		"UnusedPassword": {targetFlags{KeaURL: plain}, "KEA_BASIC_AUTH_PASSWORD=s3cret", "KEA_BASIC_AUTH_PASSWORD has no effect because --username is not set"},
+		"NoPasswordFile": {targetFlags{KeaURL: plain, Username: "u", PasswordFile: "none"}, "", "cannot read --password-file"},
+		"CAWithoutTLS":   {targetFlags{KeaURL: plain, CAFile: "ca.crt"}, "", "--ca-file has no effect because no server URL starts with https://"},
+		"InsecureNoTLS":  {targetFlags{KeaURL: plain, InsecureSkipTLSVerify: true}, "", "--insecure-skip-tls-verify has no effect"},
+		"InsecureWithCA": {targetFlags{
+			KeaURL:                secure,
+			InsecureSkipTLSVerify: true,
+			CAFile:                "ca.crt",
+		}, "", "--ca-file has no effect with --insecure-skip-tls-verify"},
 		"InvalidCA":        {targetFlags{KeaURL: secure, CAFile: "password"}, "", `cannot use --ca-file "password": the data is not in PEM format`},
 		"CertificateAlone": {targetFlags{KeaURL: secure, CertFile: "tls.crt"}, "", "--cert-file and --key-file must be set together"},
 		"TLSSecret":        {targetFlags{KeaURL: secure}, "KEA_TLS_SECRET_NAME=a POD_NAMESPACE=b", "requires a cluster"},
@@ -118,7 +137,10 @@ func TestTargetTLS(t *testing.T) {
 	}
 	// The server's self-signed certificate also serves as the CA and as the client certificate.
 	file := filepath.Join(t.TempDir(), "all.pem")
-	blocks := append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...)
+	blocks := append(pem.EncodeToMemory(&pem.Block{
+		Type:  "CERTIFICATE",
+		Bytes: server.Certificate().Raw,
+	}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...)
 	if err := os.WriteFile(file, blocks, 0o600); err != nil {
 		t.Fatal(err)
 	}

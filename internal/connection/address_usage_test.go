@@ -31,9 +31,14 @@ func startUsage(t *testing.T, server *keatest.Server, configurationLimit int) (*
 	t.Helper()
 	sets := NewSets()
 	ctx, cancel := context.WithCancel(t.Context())
-	t.Cleanup(func() { cancel(); sets.Wait() })
+	t.Cleanup(func() {
+		cancel()
+		sets.Wait()
+	})
 	set, _, err := sets.Open(ctx, ref, servers.Config{
-		Interval: usageInterval, ConfigurationLimit: configurationLimit, Servers: []servers.ServerConfig{{Name: "kea1", Kea: server.ClientConfig()}},
+		Interval:           usageInterval,
+		ConfigurationLimit: configurationLimit,
+		Servers:            []servers.ServerConfig{{Name: "kea1", Kea: server.ClientConfig()}},
 	}, "a")
 	if err != nil {
 		t.Fatal(err)
@@ -142,7 +147,11 @@ func TestAddressUsageLimit(t *testing.T) {
 		}
 		last := subnets[maxUsageSubnets]
 		server := keatest.NewOffline(t, keatest.Options{Subnets: subnets})
-		server.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: last.ID, Identifier: kea.HWAddress("02:00:00:00:00:01"), IPAddress: last.Prefix.Addr().Next()})
+		server.PutReservation(kea.TargetMemory, kea.Reservation{
+			SubnetID:   last.ID,
+			Identifier: kea.HWAddress("02:00:00:00:00:01"),
+			IPAddress:  last.Prefix.Addr().Next(),
+		})
 		u, _ := startUsage(t, server, 0)
 		got := scrapeUsage(t, u)
 		if fullest := fmt.Sprint(got["a outside-pools "+last.Prefix.String()]); len(got) != maxUsageSubnets || fullest != "[254 253 0 1]" {

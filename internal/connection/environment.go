@@ -161,7 +161,8 @@ func (e Environment) ReadFiles() (map[string][]byte, error) {
 			_, err = pairOf(cert, key)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("cannot use KEA_TLS_CERT_FILE %q as tls.crt with KEA_TLS_KEY_FILE %q as tls.key: %w", e.CertFile, e.KeyFile, err)
+			return nil, fmt.Errorf("cannot use KEA_TLS_CERT_FILE %q as tls.crt with KEA_TLS_KEY_FILE %q as tls.key: %w",
+				e.CertFile, e.KeyFile, err)
 		}
 		data[corev1.TLSCertKey] = cert
 		data[corev1.TLSPrivateKeyKey] = key

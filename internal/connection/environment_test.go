@@ -55,9 +55,13 @@ func TestEnvironmentRecipients(t *testing.T) {
 		"Named":    {wantLogin: true},
 		"NotAsked": {change: func(_ *Environment, s *spec) { s.Credentials.Source = xpv2.CredentialsSourceNone }},
 		"Tenant":   {namespace: "team", wantErr: "a ProviderConfig cannot use the provider's environment"},
-		"OtherURL": {change: func(_ *Environment, s *spec) { s.Servers[0].URL += ".example" }, wantErr: "sent only to the servers in KEA_URL"},
+		"OtherURL": {
+			change:  func(_ *Environment, s *spec) { s.Servers[0].URL += ".example" },
+			wantErr: "sent only to the servers in KEA_URL",
+		},
 		"PlainHTTP": {
-			change: func(_ *Environment, s *spec) { s.Servers[0].URL = "http://kea1.example:8000" }, wantErr: "sent only to the servers in KEA_URL",
+			change:  func(_ *Environment, s *spec) { s.Servers[0].URL = "http://kea1.example:8000" },
+			wantErr: "sent only to the servers in KEA_URL",
 		},
 		"AddedServer": {
 			change: func(_ *Environment, s *spec) {
@@ -66,7 +70,8 @@ func TestEnvironmentRecipients(t *testing.T) {
 			wantErr: "sent only to the servers in KEA_URL",
 		},
 		"Unverified": {
-			change: func(_ *Environment, s *spec) { s.Servers[0].TLS = &v1alpha1.TLS{InsecureSkipVerify: true} }, wantErr: "tls must contain only",
+			change:  func(_ *Environment, s *spec) { s.Servers[0].TLS = &v1alpha1.TLS{InsecureSkipVerify: true} },
+			wantErr: "tls must contain only",
 		},
 		"BothUnverified": {
 			change: func(e *Environment, s *spec) {
@@ -79,7 +84,9 @@ func TestEnvironmentRecipients(t *testing.T) {
 			change: func(_ *Environment, s *spec) {
 				ref := &v1alpha1.SecretReference{Name: environmentKey(&s.Servers[0]).Name}
 				s.Servers = append(s.Servers, v1alpha1.Server{
-					Name: "kea2", URL: "https://other.example", Credentials: &v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: ref},
+					Name:        "kea2",
+					URL:         "https://other.example",
+					Credentials: &v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: ref},
 				})
 			},
 			wantErr: "not a valid Secret name",
@@ -121,19 +128,31 @@ func TestEnvironmentCertificates(t *testing.T) {
 		wantCA     bool
 		wantErr    string
 	}{
-		"Files":         {env: Environment{CAFile: certFile, CertFile: certFile, KeyFile: keyFile}, wantCert: fileCert, wantCA: true},
-		"FallbackNames": {env: Environment{CertFile: filepath.Join(dir, "a.pem"), KeyFile: filepath.Join(dir, "b.pem")}, wantCert: fileCert},
-		"MissingCA":     {env: Environment{CAFile: filepath.Join(dir, "ca.crt")}, wantErr: "KEA_TLS_CA_FILE"},
-		"KeyAsCA":       {env: Environment{CAFile: keyFile}, wantErr: "the data is a private key"},
-		"CertAsKey":     {env: Environment{CertFile: certFile, KeyFile: certFile}, wantErr: "KEA_TLS_KEY_FILE"},
+		"Files": {env: Environment{CAFile: certFile, CertFile: certFile, KeyFile: keyFile}, wantCert: fileCert, wantCA: true},
+		"FallbackNames": {
+			env:      Environment{CertFile: filepath.Join(dir, "a.pem"), KeyFile: filepath.Join(dir, "b.pem")},
+			wantCert: fileCert,
+		},
+		"MissingCA": {env: Environment{CAFile: filepath.Join(dir, "ca.crt")}, wantErr: "KEA_TLS_CA_FILE"},
+		"KeyAsCA":   {env: Environment{CAFile: keyFile}, wantErr: "the data is a private key"},
+		"CertAsKey": {env: Environment{CertFile: certFile, KeyFile: certFile}, wantErr: "KEA_TLS_KEY_FILE"},
 		"SecretWins": {
 			env:        Environment{CertFile: certFile, KeyFile: keyFile, TLSSecret: secret},
-			secretData: map[string][]byte{"tls.crt": secretCert, "tls.key": secretKey}, wantCert: secretCert,
+			secretData: map[string][]byte{"tls.crt": secretCert, "tls.key": secretKey},
+			wantCert:   secretCert,
 		},
-		"SecretWithCA":     {env: Environment{TLSSecret: secret}, secretData: map[string][]byte{"ca.crt": secretCert}, wantCA: true},
-		"SecretMissing":    {env: Environment{TLSSecret: secret}, wantErr: "KEA_TLS_SECRET_NAME: cannot get Secret ns/tls"},
-		"SecretEmpty":      {env: Environment{TLSSecret: secret}, secretData: map[string][]byte{"ca": secretCert}, wantErr: "contains no certificate"},
-		"SecretWithoutKey": {env: Environment{TLSSecret: secret}, secretData: map[string][]byte{"tls.crt": secretCert}, wantErr: "only one of the keys"},
+		"SecretWithCA":  {env: Environment{TLSSecret: secret}, secretData: map[string][]byte{"ca.crt": secretCert}, wantCA: true},
+		"SecretMissing": {env: Environment{TLSSecret: secret}, wantErr: "KEA_TLS_SECRET_NAME: cannot get Secret ns/tls"},
+		"SecretEmpty": {
+			env:        Environment{TLSSecret: secret},
+			secretData: map[string][]byte{"ca": secretCert},
+			wantErr:    "contains no certificate",
+		},
+		"SecretWithoutKey": {
+			env:        Environment{TLSSecret: secret},
+			secretData: map[string][]byte{"tls.crt": secretCert},
+			wantErr:    "only one of the keys",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

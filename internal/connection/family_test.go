@@ -20,7 +20,10 @@ import (
 func TestResolveDHCP6(t *testing.T) {
 	const url4, url6 = "http://kea1.example.com:8000", "http://kea1.example.com:8006"
 	secret := func(name string) *v1alpha1.Credentials {
-		return &v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: "ns", Name: name}}
+		return &v1alpha1.Credentials{
+			Source:    xpv2.CredentialsSourceSecret,
+			SecretRef: &v1alpha1.SecretReference{Namespace: "ns", Name: name},
+		}
 	}
 	environment := &v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}
 	onlyExampleOrg, err := ParseAllowedHosts([]string{"*.example.org"})
@@ -39,10 +42,16 @@ func TestResolveDHCP6(t *testing.T) {
 		"MissingSecret": {shared: secret("a"), own: secret("missing"), want4: "a"},
 		"ForbiddenHost": {shared: secret("a"), namespace: "ns", network: DialSettings{TenantHosts: onlyExampleOrg}},
 		"Environment": {
-			shared: environment, network: DialSettings{Environment: Environment{URLs: []string{url4}, DHCP6URLs: []string{url6}, Username: "env"}},
-			want4: "env", want6: "env",
+			shared:  environment,
+			network: DialSettings{Environment: Environment{URLs: []string{url4}, DHCP6URLs: []string{url6}, Username: "env"}},
+			want4:   "env",
+			want6:   "env",
 		},
-		"NotInEnvironment": {shared: environment, network: DialSettings{Environment: Environment{URLs: []string{url4}, Username: "env"}}, want4: "env"},
+		"NotInEnvironment": {
+			shared:  environment,
+			network: DialSettings{Environment: Environment{URLs: []string{url4}, Username: "env"}},
+			want4:   "env",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			target := &CommandTarget{Ref: Ref{Namespace: tc.namespace}, Network: tc.network}

@@ -46,9 +46,15 @@ func FuzzSecrets(f *testing.F) {
 	f.Fuzz(func(t *testing.T, namespace, of, name, key string, content []byte) {
 		secret := v1alpha1.SecretReference{Namespace: of, Name: name}
 		spec := &v1alpha1.ProviderConfigSpec{
-			Servers:     []v1alpha1.Server{{Name: "kea1", URL: "https://kea1.example.com"}, {Name: "kea2", URL: "https://kea2.example.com"}},
+			Servers: []v1alpha1.Server{
+				{Name: "kea1", URL: "https://kea1.example.com"},
+				{Name: "kea2", URL: "https://kea2.example.com"},
+			},
 			Credentials: v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &secret},
-			TLS:         &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: secret, Key: key}, ClientCertificateSecretRef: &secret},
+			TLS: &v1alpha1.TLS{
+				CASecretRef:                &v1alpha1.SecretKeyReference{SecretReference: secret, Key: key},
+				ClientCertificateSecretRef: &secret,
+			},
 		}
 		names := SecretNames(spec, namespace)
 		const planted = "planted-secret"
@@ -58,7 +64,13 @@ func FuzzSecrets(f *testing.F) {
 			if namespace != "" && n.Namespace != namespace {
 				t.Errorf("a ProviderConfig in %q reads %s", namespace, n)
 			}
-			found[n] = Secret{Data: map[string][]byte{keyUsername: content, keyPassword: content, key: content, "tls.crt": content, "tls.key": content}}
+			found[n] = Secret{Data: map[string][]byte{
+				keyUsername: content,
+				keyPassword: content,
+				key:         content,
+				"tls.crt":   content,
+				"tls.key":   content,
+			}}
 		}
 		if len(names) > 1 {
 			t.Errorf("one Secret has the names %v", names)

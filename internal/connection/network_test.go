@@ -28,13 +28,40 @@ func TestUnusedProxy(t *testing.T) {
 		used   bool
 		want   string
 	}{
-		"None":       {reason: "No advice is given if the environment sets no proxy.", url: "http://kea.example.com:8000"},
-		"HTTP":       {reason: "The advice names the variable and omits the proxy's password.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea.example.com:8000", want: "HTTP_PROXY" + advice},
-		"LowerCase":  {reason: "The advice names a lowercase variable in lowercase.", env: map[string]string{"https_proxy": proxy}, url: "https://kea.example.com:8000", want: "https_proxy" + advice},
-		"OtherOne":   {reason: "No advice is given if the proxy is for another URL scheme.", env: map[string]string{"HTTPS_PROXY": proxy}, url: "http://kea.example.com:8000"},
-		"NoProxy":    {reason: "No advice is given if NO_PROXY excludes the server.", env: map[string]string{"HTTP_PROXY": proxy, "NO_PROXY": ".example.com"}, url: "http://kea.example.com:8000"},
-		"Loopback":   {reason: "No advice is given for a loopback address, which is never proxied.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://127.0.0.1:8000"},
-		"Used":       {reason: "No advice is given if the flag is set.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea.example.com:8000", used: true},
+		"None": {reason: "No advice is given if the environment sets no proxy.", url: "http://kea.example.com:8000"},
+		"HTTP": {
+			reason: "The advice names the variable and omits the proxy's password.",
+			env:    map[string]string{"HTTP_PROXY": proxy},
+			url:    "http://kea.example.com:8000",
+			want:   "HTTP_PROXY" + advice,
+		},
+		"LowerCase": {
+			reason: "The advice names a lowercase variable in lowercase.",
+			env:    map[string]string{"https_proxy": proxy},
+			url:    "https://kea.example.com:8000",
+			want:   "https_proxy" + advice,
+		},
+		"OtherOne": {
+			reason: "No advice is given if the proxy is for another URL scheme.",
+			env:    map[string]string{"HTTPS_PROXY": proxy},
+			url:    "http://kea.example.com:8000",
+		},
+		"NoProxy": {
+			reason: "No advice is given if NO_PROXY excludes the server.",
+			env:    map[string]string{"HTTP_PROXY": proxy, "NO_PROXY": ".example.com"},
+			url:    "http://kea.example.com:8000",
+		},
+		"Loopback": {
+			reason: "No advice is given for a loopback address, which is never proxied.",
+			env:    map[string]string{"HTTP_PROXY": proxy},
+			url:    "http://127.0.0.1:8000",
+		},
+		"Used": {
+			reason: "No advice is given if the flag is set.",
+			env:    map[string]string{"HTTP_PROXY": proxy},
+			url:    "http://kea.example.com:8000",
+			used:   true,
+		},
 		"Unreadable": {reason: "No advice is given for an invalid URL.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea:x"},
 	}
 	for name, tc := range cases {
@@ -63,32 +90,112 @@ func TestAllowedHosts(t *testing.T) {
 		refused bool
 	}{
 		"Default": {
-			reason: "The default pattern allows all addresses except loopback, unspecified, link-local and cloud metadata addresses.", patterns: []string{"*"},
-			host: "kea.example.com",
+			reason:   "The default pattern allows all addresses except loopback, unspecified, link-local and cloud metadata addresses.",
+			patterns: []string{"*"},
+			host:     "kea.example.com",
 			addresses: map[string]bool{
-				"10.0.0.1": true, "2001:db8::1": true, "100.64.0.1": true, "fd00::1": true,
-				"127.0.0.1": false, "127.9.9.9": false, "::1": false, "0.0.0.0": false, "::": false,
-				"169.254.169.254": false, "169.254.1.1": false, "fe80::1": false, "fe80::1%eth0": false, "febf::1": false,
-				"fd00:ec2::254": false, "fd20:ce::254": false, "100.100.100.200": false, "168.63.129.16": false, "192.0.0.192": false,
-				"::ffff:169.254.169.254": false, "::ffff:127.0.0.1": false, "64:ff9b::a9fe:a9fe": false, "64:ff9b::a00:1": true,
+				"10.0.0.1":               true,
+				"2001:db8::1":            true,
+				"100.64.0.1":             true,
+				"fd00::1":                true,
+				"127.0.0.1":              false,
+				"127.9.9.9":              false,
+				"::1":                    false,
+				"0.0.0.0":                false,
+				"::":                     false,
+				"169.254.169.254":        false,
+				"169.254.1.1":            false,
+				"fe80::1":                false,
+				"fe80::1%eth0":           false,
+				"febf::1":                false,
+				"fd00:ec2::254":          false,
+				"fd20:ce::254":           false,
+				"100.100.100.200":        false,
+				"168.63.129.16":          false,
+				"192.0.0.192":            false,
+				"::ffff:169.254.169.254": false,
+				"::ffff:127.0.0.1":       false,
+				"64:ff9b::a9fe:a9fe":     false,
+				"64:ff9b::a00:1":         true,
 			},
 		},
-		"MetadataByURL": {reason: "A metadata address in the URL is refused before connecting.", patterns: []string{"*"}, host: "169.254.169.254", addresses: map[string]bool{"169.254.169.254": false}, refused: true},
+		"MetadataByURL": {
+			reason:    "A metadata address in the URL is refused before connecting.",
+			patterns:  []string{"*"},
+			host:      "169.254.169.254",
+			addresses: map[string]bool{"169.254.169.254": false},
+			refused:   true,
+		},
 		"MetadataAsIPv6": {
-			reason: "An IPv4-mapped metadata address in the URL is refused before connecting.", patterns: []string{"*"}, host: "::ffff:a9fe:a9fe", addresses: map[string]bool{"::ffff:a9fe:a9fe": false}, refused: true,
+			reason:    "An IPv4-mapped metadata address in the URL is refused before connecting.",
+			patterns:  []string{"*"},
+			host:      "::ffff:a9fe:a9fe",
+			addresses: map[string]bool{"::ffff:a9fe:a9fe": false},
+			refused:   true,
 		},
-		"ListedAddress": {reason: "A loopback address is allowed only if it is listed.", patterns: []string{"*", "127.0.0.1"}, host: "localhost", addresses: map[string]bool{"127.0.0.1": true, "127.0.0.2": false, "::1": false, "10.0.0.1": true}},
-		"Name":          {reason: "A listed host name matches regardless of case and a trailing dot.", patterns: []string{"Kea.example.com"}, host: "kea.Example.com.", addresses: map[string]bool{"10.0.0.1": true, "169.254.169.254": false}},
-		"OtherName":     {reason: "A subdomain of a listed host name is refused.", patterns: []string{"kea.example.com"}, host: "evil.kea.example.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true},
-		"Wildcard":      {reason: "A wildcard matches subdomains at any depth.", patterns: []string{"*.kea.example.com"}, host: "a.b.kea.example.com", addresses: map[string]bool{"10.0.0.1": true}},
+		"ListedAddress": {
+			reason:    "A loopback address is allowed only if it is listed.",
+			patterns:  []string{"*", "127.0.0.1"},
+			host:      "localhost",
+			addresses: map[string]bool{"127.0.0.1": true, "127.0.0.2": false, "::1": false, "10.0.0.1": true},
+		},
+		"Name": {
+			reason:    "A listed host name matches regardless of case and a trailing dot.",
+			patterns:  []string{"Kea.example.com"},
+			host:      "kea.Example.com.",
+			addresses: map[string]bool{"10.0.0.1": true, "169.254.169.254": false},
+		},
+		"OtherName": {
+			reason:    "A subdomain of a listed host name is refused.",
+			patterns:  []string{"kea.example.com"},
+			host:      "evil.kea.example.com",
+			addresses: map[string]bool{"10.0.0.1": false},
+			refused:   true,
+		},
+		"Wildcard": {
+			reason:    "A wildcard matches subdomains at any depth.",
+			patterns:  []string{"*.kea.example.com"},
+			host:      "a.b.kea.example.com",
+			addresses: map[string]bool{"10.0.0.1": true},
+		},
 		"WildcardItself": {
-			reason: "A wildcard does not match a name that only ends with the same characters.", patterns: []string{"*.example.com"}, host: "badexample.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true,
+			reason:    "A wildcard does not match a name that only ends with the same characters.",
+			patterns:  []string{"*.example.com"},
+			host:      "badexample.com",
+			addresses: map[string]bool{"10.0.0.1": false},
+			refused:   true,
 		},
-		"Prefix":            {reason: "An address inside a listed prefix is allowed.", patterns: []string{"10.0.0.0/8"}, host: "10.1.2.3", addresses: map[string]bool{"10.1.2.3": true}},
-		"OtherAddress":      {reason: "An address outside the listed prefixes is refused.", patterns: []string{"10.0.0.0/8"}, host: "192.0.2.1", addresses: map[string]bool{"192.0.2.1": false}, refused: true},
-		"PrefixOfName":      {reason: "If prefixes are listed, a host name is checked by its resolved addresses.", patterns: []string{"10.0.0.0/8"}, host: "kea", addresses: map[string]bool{"10.0.0.1": true, "192.0.2.1": false}},
-		"NumberIsNoAddress": {reason: "A host written as a decimal number is checked by its resolved address.", patterns: []string{"*"}, host: "2852039166", addresses: map[string]bool{"169.254.169.254": false}},
-		"None":              {reason: "Without a pattern nothing is allowed.", host: "kea.example.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true},
+		"Prefix": {
+			reason:    "An address inside a listed prefix is allowed.",
+			patterns:  []string{"10.0.0.0/8"},
+			host:      "10.1.2.3",
+			addresses: map[string]bool{"10.1.2.3": true},
+		},
+		"OtherAddress": {
+			reason:    "An address outside the listed prefixes is refused.",
+			patterns:  []string{"10.0.0.0/8"},
+			host:      "192.0.2.1",
+			addresses: map[string]bool{"192.0.2.1": false},
+			refused:   true,
+		},
+		"PrefixOfName": {
+			reason:    "If prefixes are listed, a host name is checked by its resolved addresses.",
+			patterns:  []string{"10.0.0.0/8"},
+			host:      "kea",
+			addresses: map[string]bool{"10.0.0.1": true, "192.0.2.1": false},
+		},
+		"NumberIsNoAddress": {
+			reason:    "A host written as a decimal number is checked by its resolved address.",
+			patterns:  []string{"*"},
+			host:      "2852039166",
+			addresses: map[string]bool{"169.254.169.254": false},
+		},
+		"None": {
+			reason:    "Without a pattern nothing is allowed.",
+			host:      "kea.example.com",
+			addresses: map[string]bool{"10.0.0.1": false},
+			refused:   true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -97,7 +204,10 @@ func TestAllowedHosts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			cfg := servers.Config{Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: "http://" + bracketed(tc.host) + ":8000"}}}}
+			cfg := servers.Config{Servers: []servers.ServerConfig{{
+				Name: "kea1",
+				Kea:  kea.Config{URL: "http://" + bracketed(tc.host) + ":8000"},
+			}}}
 			DialSettings{TenantHosts: h}.Apply(Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "kea"}, &cfg)
 			s := cfg.Servers[0]
 			if _, forbidden := errors.AsType[*kea.ForbiddenError](s.Err); forbidden != tc.refused {
@@ -149,14 +259,33 @@ func TestSendsPasswordInClear(t *testing.T) {
 		own    *v1alpha1.Credentials
 		want   bool
 	}{
-		"Plain":    {reason: "A password over plain http can be read.", url: "http://kea.example.com:8000", common: login, want: true},
-		"Own":      {reason: "A server's own password is sent in clear text over http.", url: "http://10.0.0.1:8000", own: &login, want: true},
-		"NotSent":  {reason: "A server with credentials source None is sent no password.", url: "http://10.0.0.1:8000", common: login, own: &v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone}},
-		"FromEnv":  {reason: "A password from the environment is sent in clear text over http.", url: "http://10.0.0.1:8000", common: v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}, want: true},
-		"TLS":      {reason: "A password is not sent in clear text over https.", url: "https://kea.example.com:8000", common: login},
-		"None":     {reason: "No password is sent if no credentials are configured.", url: "http://kea.example.com:8000"},
-		"Loopback": {reason: "A password sent to a loopback address does not leave the machine.", url: "http://127.0.0.1:8000", common: login},
-		"Local":    {reason: "A password sent to localhost does not leave the machine.", url: "http://localhost:8000", common: login},
+		"Plain": {reason: "A password over plain http can be read.", url: "http://kea.example.com:8000", common: login, want: true},
+		"Own": {
+			reason: "A server's own password is sent in clear text over http.",
+			url:    "http://10.0.0.1:8000",
+			own:    &login,
+			want:   true,
+		},
+		"NotSent": {
+			reason: "A server with credentials source None is sent no password.",
+			url:    "http://10.0.0.1:8000",
+			common: login,
+			own:    &v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone},
+		},
+		"FromEnv": {
+			reason: "A password from the environment is sent in clear text over http.",
+			url:    "http://10.0.0.1:8000",
+			common: v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment},
+			want:   true,
+		},
+		"TLS":  {reason: "A password is not sent in clear text over https.", url: "https://kea.example.com:8000", common: login},
+		"None": {reason: "No password is sent if no credentials are configured.", url: "http://kea.example.com:8000"},
+		"Loopback": {
+			reason: "A password sent to a loopback address does not leave the machine.",
+			url:    "http://127.0.0.1:8000",
+			common: login,
+		},
+		"Local": {reason: "A password sent to localhost does not leave the machine.", url: "http://localhost:8000", common: login},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

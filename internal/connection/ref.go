@@ -42,7 +42,8 @@ func ParseRef(s string) (Ref, error) {
 	kind, name, _ := strings.Cut(strings.TrimSpace(s), "/")
 	known := kind == v1alpha1.ProviderConfigKind || kind == v1alpha1.ClusterProviderConfigKind
 	if !known || len(validation.IsDNS1123Subdomain(name)) > 0 {
-		return Ref{}, fmt.Errorf("use the format <Kind>/<name>, for example %s/default or %s/default", v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind)
+		return Ref{}, fmt.Errorf("use the format <Kind>/<name>, for example %s/default or %s/default",
+			v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind)
 	}
 	return Ref{Kind: kind, Name: name}, nil
 }

@@ -18,11 +18,30 @@ func TestRefOf(t *testing.T) {
 		in     *xpv2.ProviderConfigReference
 		want   Ref
 	}{
-		"Cluster":    {reason: "A ClusterProviderConfig has no namespace.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}, want: Ref{Kind: "ClusterProviderConfig", Name: "a"}},
-		"Namespaced": {reason: "A ProviderConfig is looked up in the namespace of the referring resource.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: "a"}, want: Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}},
-		"None":       {reason: "A missing reference defaults to the ClusterProviderConfig named default.", want: Ref{Kind: "ClusterProviderConfig", Name: "default"}},
-		"NoKind":     {reason: "A missing kind defaults to ClusterProviderConfig.", in: &xpv2.ProviderConfigReference{Name: "a"}, want: Ref{Kind: "ClusterProviderConfig", Name: "a"}},
-		"NoName":     {reason: "A missing name defaults to the name default.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind}, want: Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "default"}},
+		"Cluster": {
+			reason: "A ClusterProviderConfig has no namespace.",
+			in:     &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"},
+			want:   Ref{Kind: "ClusterProviderConfig", Name: "a"},
+		},
+		"Namespaced": {
+			reason: "A ProviderConfig is looked up in the namespace of the referring resource.",
+			in:     &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: "a"},
+			want:   Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"},
+		},
+		"None": {
+			reason: "A missing reference defaults to the ClusterProviderConfig named default.",
+			want:   Ref{Kind: "ClusterProviderConfig", Name: "default"},
+		},
+		"NoKind": {
+			reason: "A missing kind defaults to ClusterProviderConfig.",
+			in:     &xpv2.ProviderConfigReference{Name: "a"},
+			want:   Ref{Kind: "ClusterProviderConfig", Name: "a"},
+		},
+		"NoName": {
+			reason: "A missing name defaults to the name default.",
+			in:     &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind},
+			want:   Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "default"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -49,14 +68,26 @@ func TestParseRef(t *testing.T) {
 		want   Ref
 		err    string
 	}{
-		"Cluster":    {reason: "A ClusterProviderConfig reference is parsed.", in: "ClusterProviderConfig/default", want: Ref{Kind: "ClusterProviderConfig", Name: "default"}},
-		"Namespaced": {reason: "A ProviderConfig reference is parsed without a namespace.", in: "ProviderConfig/kea", want: Ref{Kind: "ProviderConfig", Name: "kea"}},
-		"Blanks":     {reason: "Surrounding whitespace is ignored.", in: " ProviderConfig/kea\n", want: Ref{Kind: "ProviderConfig", Name: "kea"}},
-		"Empty":      {reason: "An empty value is rejected and does not mean the default.", err: remedy},
-		"NoKind":     {reason: "A name without a kind is rejected.", in: "default", err: remedy},
-		"OtherKind":  {reason: "A kind that is not a provider configuration is rejected.", in: "Secret/default", err: remedy},
-		"NoName":     {reason: "A kind without a name is rejected.", in: "ProviderConfig/", err: remedy},
-		"NotAName":   {reason: "A name that contains a slash is rejected.", in: "ProviderConfig/ns/kea", err: remedy},
+		"Cluster": {
+			reason: "A ClusterProviderConfig reference is parsed.",
+			in:     "ClusterProviderConfig/default",
+			want:   Ref{Kind: "ClusterProviderConfig", Name: "default"},
+		},
+		"Namespaced": {
+			reason: "A ProviderConfig reference is parsed without a namespace.",
+			in:     "ProviderConfig/kea",
+			want:   Ref{Kind: "ProviderConfig", Name: "kea"},
+		},
+		"Blanks": {
+			reason: "Surrounding whitespace is ignored.",
+			in:     " ProviderConfig/kea\n",
+			want:   Ref{Kind: "ProviderConfig", Name: "kea"},
+		},
+		"Empty":     {reason: "An empty value is rejected and does not mean the default.", err: remedy},
+		"NoKind":    {reason: "A name without a kind is rejected.", in: "default", err: remedy},
+		"OtherKind": {reason: "A kind that is not a provider configuration is rejected.", in: "Secret/default", err: remedy},
+		"NoName":    {reason: "A kind without a name is rejected.", in: "ProviderConfig/", err: remedy},
+		"NotAName":  {reason: "A name that contains a slash is rejected.", in: "ProviderConfig/ns/kea", err: remedy},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -83,12 +83,13 @@ type resolver struct {
 
 func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, string) {
 	cfg := servers.Config{
-		Storage: servers.Storage(spec.Hosts.Storage),
-		Shared:  spec.Hosts.Shared, DHCP4Only: spec.Hosts.DHCP4Only,
-		Persist:  spec.Hosts.Persist == v1alpha1.HostPersistenceConfigWrite,
-		Release:  servers.Release{Delay: spec.Release.Delay.Duration, ExpireLease: spec.Release.ExpireLease},
-		Interval: spec.SnapshotInterval.Duration,
-		Memory:   snapshot.OwnMemory,
+		Storage:   servers.Storage(spec.Hosts.Storage),
+		Shared:    spec.Hosts.Shared,
+		DHCP4Only: spec.Hosts.DHCP4Only,
+		Persist:   spec.Hosts.Persist == v1alpha1.HostPersistenceConfigWrite,
+		Release:   servers.Release{Delay: spec.Release.Delay.Duration, ExpireLease: spec.Release.ExpireLease},
+		Interval:  spec.SnapshotInterval.Duration,
+		Memory:    snapshot.OwnMemory,
 	}
 	if r.namespace != "" {
 		cfg.Memory = snapshot.TenantMemory
@@ -105,10 +106,20 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		}
 		login, loginSecrets, loginErr := r.part(loginPart)
 		secure, tlsSecrets, tlsErr := r.part(tlsPart)
-		out := servers.ServerConfig{Name: s.Name, Kea: kea.Config{
-			Family: r.family, URL: s.URL, Timeout: spec.Timeout.Duration, TLS: secure.TLS, CAHint: secure.CAHint,
-			Username: login.Username, Password: login.Password, OtherLogins: login.OtherLogins, LoginHint: login.LoginHint,
-		}}
+		out := servers.ServerConfig{
+			Name: s.Name,
+			Kea: kea.Config{
+				Family:      r.family,
+				URL:         s.URL,
+				Timeout:     spec.Timeout.Duration,
+				TLS:         secure.TLS,
+				CAHint:      secure.CAHint,
+				Username:    login.Username,
+				Password:    login.Password,
+				OtherLogins: login.OtherLogins,
+				LoginHint:   login.LoginHint,
+			},
+		}
 		switch {
 		case loginErr != nil && (tlsErr == nil || tlsErr.Kept || !loginErr.Kept):
 			out.Err = loginErr

@@ -32,20 +32,72 @@ func TestResolveServers(t *testing.T) {
 		without string // the name of a Secret that does not exist
 		second  reached
 	}{
-		"Common":        {reason: "A server without overrides uses the common credentials and TLS settings.", second: common},
-		"Credentials":   {reason: "A server's own credentials replace the common credentials but not the TLS settings.", server: v1alpha1.Server{Credentials: basic("", "login2")}, second: reached{Username: "second", Password: "other", ServerName: "kea.example", TLS: true, CA: true, Certificate: true}},
-		"NoCredentials": {reason: "A server with credentials source None uses no credentials.", server: v1alpha1.Server{Credentials: &v1alpha1.Credentials{Source: "None"}}, second: reached{ServerName: "kea.example", TLS: true, CA: true, Certificate: true}},
-		"TLS":           {reason: "TLS settings are replaced as a whole.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{CASecretRef: &ca, ServerName: "kea2.example"}}, second: reached{Username: "provider", Password: "s3cret", ServerName: "kea2.example", TLS: true, CA: true}},
-		"TLSDefaults":   {reason: "Empty TLS settings on a server replace the common settings with the defaults.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{}}, second: reached{Username: "provider", Password: "s3cret", TLS: true}},
-		"Insecure":      {reason: "A server can skip certificate verification.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{InsecureSkipVerify: true}}, second: reached{Username: "provider", Password: "s3cret", TLS: true, Insecure: true}},
-		"Missing":       {reason: "A missing credentials Secret affects only the server that uses it.", server: v1alpha1.Server{Credentials: basic("", "login2")}, without: "login2", second: broken("cannot get Secret ns/login2: not found: create the Secret, or correct the reference")},
-		"WrongKeys":     {reason: "A Secret without the username key affects only the server that uses it.", server: v1alpha1.Server{Credentials: basic("", "ca")}, second: broken("key username in Secret ns/ca is missing or empty: set the key; the Secret contains bundle")},
-		"MissingCA":     {reason: "A missing CA Secret affects only the server that uses it.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: secretRef("", "ca2"), Key: "ca.crt"}}}, second: broken("cannot get Secret ns/ca2: not found: create the Secret, or correct the reference")},
-		"WrongClient":   {reason: "An invalid client certificate affects only the server that uses it.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}}}, second: broken("cannot use the client certificate in Secret ns/bad: tls.crt: the data is not in PEM format: use a file that contains a -----BEGIN line")},
-		"Client":        {reason: "A server can have a client certificate without a CA.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &client}}, second: reached{Username: "provider", Password: "s3cret", TLS: true, Certificate: true}},
-		"BothWrong":     {reason: "A credentials error is reported before a TLS error.", server: v1alpha1.Server{Credentials: basic("", "no"), TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}}}, second: broken("cannot get Secret ns/no: not found: create the Secret, or correct the reference")},
+		"Common": {reason: "A server without overrides uses the common credentials and TLS settings.", second: common},
+		"Credentials": {
+			reason: "A server's own credentials replace the common credentials but not the TLS settings.",
+			server: v1alpha1.Server{Credentials: basic("", "login2")},
+			second: reached{Username: "second", Password: "other", ServerName: "kea.example", TLS: true, CA: true, Certificate: true},
+		},
+		"NoCredentials": {
+			reason: "A server with credentials source None uses no credentials.",
+			server: v1alpha1.Server{Credentials: &v1alpha1.Credentials{Source: "None"}},
+			second: reached{ServerName: "kea.example", TLS: true, CA: true, Certificate: true},
+		},
+		"TLS": {
+			reason: "TLS settings are replaced as a whole.",
+			server: v1alpha1.Server{TLS: &v1alpha1.TLS{CASecretRef: &ca, ServerName: "kea2.example"}},
+			second: reached{Username: "provider", Password: "s3cret", ServerName: "kea2.example", TLS: true, CA: true},
+		},
+		"TLSDefaults": {
+			reason: "Empty TLS settings on a server replace the common settings with the defaults.",
+			server: v1alpha1.Server{TLS: &v1alpha1.TLS{}},
+			second: reached{Username: "provider", Password: "s3cret", TLS: true},
+		},
+		"Insecure": {
+			reason: "A server can skip certificate verification.",
+			server: v1alpha1.Server{TLS: &v1alpha1.TLS{InsecureSkipVerify: true}},
+			second: reached{Username: "provider", Password: "s3cret", TLS: true, Insecure: true},
+		},
+		"Missing": {
+			reason:  "A missing credentials Secret affects only the server that uses it.",
+			server:  v1alpha1.Server{Credentials: basic("", "login2")},
+			without: "login2",
+			second:  broken("cannot get Secret ns/login2: not found: create the Secret, or correct the reference"),
+		},
+		"WrongKeys": {
+			reason: "A Secret without the username key affects only the server that uses it.",
+			server: v1alpha1.Server{Credentials: basic("", "ca")},
+			second: broken("key username in Secret ns/ca is missing or empty: set the key; the Secret contains bundle"),
+		},
+		"MissingCA": {
+			reason: "A missing CA Secret affects only the server that uses it.",
+			server: v1alpha1.Server{TLS: &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{
+				SecretReference: secretRef("", "ca2"),
+				Key:             "ca.crt",
+			}}},
+			second: broken("cannot get Secret ns/ca2: not found: create the Secret, or correct the reference"),
+		},
+		"WrongClient": {
+			reason: "An invalid client certificate affects only the server that uses it.",
+			server: v1alpha1.Server{TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}}},
+			second: broken("cannot use the client certificate in Secret ns/bad: tls.crt: the data is not in PEM format: use a file that contains a -----BEGIN line"),
+		},
+		"Client": {
+			reason: "A server can have a client certificate without a CA.",
+			server: v1alpha1.Server{TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &client}},
+			second: reached{Username: "provider", Password: "s3cret", TLS: true, Certificate: true},
+		},
+		"BothWrong": {
+			reason: "A credentials error is reported before a TLS error.",
+			server: v1alpha1.Server{
+				Credentials: basic("", "no"),
+				TLS:         &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}},
+			},
+			second: broken("cannot get Secret ns/no: not found: create the Secret, or correct the reference"),
+		},
 		"Foreign": {
-			reason: "A ProviderConfig reads Secrets of its own namespace only.", server: v1alpha1.Server{Credentials: basic("other", "login")},
+			reason: "A ProviderConfig reads Secrets of its own namespace only.",
+			server: v1alpha1.Server{Credentials: basic("other", "login")},
 			second: broken("cannot read Secret other/login: a ProviderConfig can only read Secrets in its own namespace: remove namespace from the reference, or use a ClusterProviderConfig"),
 		},
 	}
@@ -53,8 +105,14 @@ func TestResolveServers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := secretsIn(t, "ns")
-			s[types.NamespacedName{Namespace: "ns", Name: "login2"}] = Secret{Data: map[string][]byte{"username": []byte("second"), "password": []byte("other")}}
-			s[types.NamespacedName{Namespace: "ns", Name: "bad"}] = Secret{Data: map[string][]byte{"tls.crt": []byte("a"), "tls.key": []byte("b")}}
+			s[types.NamespacedName{Namespace: "ns", Name: "login2"}] = Secret{Data: map[string][]byte{
+				"username": []byte("second"),
+				"password": []byte("other"),
+			}}
+			s[types.NamespacedName{Namespace: "ns", Name: "bad"}] = Secret{Data: map[string][]byte{
+				"tls.crt": []byte("a"),
+				"tls.key": []byte("b"),
+			}}
 			delete(s, types.NamespacedName{Namespace: "ns", Name: tc.without})
 			spec := specOf("")
 			tc.server.Name = "kea2"

@@ -34,7 +34,8 @@ func specOf(namespace string) *v1alpha1.ProviderConfigSpec {
 		SnapshotInterval: metav1.Duration{Duration: time.Minute},
 		TLS: &v1alpha1.TLS{
 			CASecretRef:                &v1alpha1.SecretKeyReference{SecretReference: secretRef(namespace, "ca"), Key: "bundle"},
-			ClientCertificateSecretRef: &client, ServerName: "kea.example",
+			ClientCertificateSecretRef: &client,
+			ServerName:                 "kea.example",
 		},
 	}
 }
@@ -73,13 +74,38 @@ func TestSecretNames(t *testing.T) {
 		namespace string
 		want      []string
 	}{
-		"None":     {reason: "A spec without Secret references reads no Secrets.", spec: &v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1"}}}},
-		"Cluster":  {reason: "A ClusterProviderConfig reads any namespace.", spec: specOf("a"), want: []string{"a/login", "a/ca", "a/client"}},
-		"Own":      {reason: "A ProviderConfig reads its own namespace, named or not.", spec: specOf(""), namespace: "b", want: []string{"b/login", "b/ca", "b/client"}},
-		"OwnNamed": {reason: "A ProviderConfig may name its own namespace in a Secret reference.", spec: specOf("b"), namespace: "b", want: []string{"b/login", "b/ca", "b/client"}},
-		"Foreign":  {reason: "A ProviderConfig reads no other namespace.", spec: specOf("a"), namespace: "b"},
-		"Common":   {reason: "A Secret that several servers use is read once.", spec: with(v1alpha1.Server{Name: "kea1"}, v1alpha1.Server{Name: "kea3"}), want: []string{"a/login", "a/ca", "a/client"}},
-		"Both":     {reason: "A server's own Secrets are read in addition to the common Secrets.", spec: with(v1alpha1.Server{Name: "kea1"}, own), want: []string{"a/login", "a/ca", "a/client", "a/login2"}},
+		"None": {
+			reason: "A spec without Secret references reads no Secrets.",
+			spec:   &v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1"}}},
+		},
+		"Cluster": {
+			reason: "A ClusterProviderConfig reads any namespace.",
+			spec:   specOf("a"),
+			want:   []string{"a/login", "a/ca", "a/client"},
+		},
+		"Own": {
+			reason:    "A ProviderConfig reads its own namespace, named or not.",
+			spec:      specOf(""),
+			namespace: "b",
+			want:      []string{"b/login", "b/ca", "b/client"},
+		},
+		"OwnNamed": {
+			reason:    "A ProviderConfig may name its own namespace in a Secret reference.",
+			spec:      specOf("b"),
+			namespace: "b",
+			want:      []string{"b/login", "b/ca", "b/client"},
+		},
+		"Foreign": {reason: "A ProviderConfig reads no other namespace.", spec: specOf("a"), namespace: "b"},
+		"Common": {
+			reason: "A Secret that several servers use is read once.",
+			spec:   with(v1alpha1.Server{Name: "kea1"}, v1alpha1.Server{Name: "kea3"}),
+			want:   []string{"a/login", "a/ca", "a/client"},
+		},
+		"Both": {
+			reason: "A server's own Secrets are read in addition to the common Secrets.",
+			spec:   with(v1alpha1.Server{Name: "kea1"}, own),
+			want:   []string{"a/login", "a/ca", "a/client", "a/login2"},
+		},
 		"Override": {reason: "A common Secret that no server uses is not read.", spec: with(own), want: []string{"a/login2"}},
 	}
 	for name, tc := range cases {
@@ -249,12 +275,31 @@ func TestFingerprint(t *testing.T) {
 		change func(*v1alpha1.ProviderConfigSpec, Secrets)
 		same   bool
 	}{
-		"Nothing":   {reason: "The same spec and Secrets have the same fingerprint.", change: func(*v1alpha1.ProviderConfigSpec, Secrets) {}, same: true},
-		"Password":  {reason: "A rotated password changes the fingerprint.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login].Data["password"] = []byte("new") }},
-		"Missing":   {reason: "A deleted Secret changes the fingerprint.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { delete(s, login) }},
-		"Forbidden": {reason: "A Secret that can no longer be read changes the fingerprint.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login] = Secret{Err: errors.New("no")} }},
-		"URL":       {reason: "A changed server URL changes the fingerprint.", change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Servers[0].URL = "http://kea" }},
-		"Timeout":   {reason: "A changed timeout changes the fingerprint.", change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Timeout.Duration++ }},
+		"Nothing": {
+			reason: "The same spec and Secrets have the same fingerprint.",
+			change: func(*v1alpha1.ProviderConfigSpec, Secrets) {},
+			same:   true,
+		},
+		"Password": {
+			reason: "A rotated password changes the fingerprint.",
+			change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login].Data["password"] = []byte("new") },
+		},
+		"Missing": {
+			reason: "A deleted Secret changes the fingerprint.",
+			change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { delete(s, login) },
+		},
+		"Forbidden": {
+			reason: "A Secret that can no longer be read changes the fingerprint.",
+			change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login] = Secret{Err: errors.New("no")} },
+		},
+		"URL": {
+			reason: "A changed server URL changes the fingerprint.",
+			change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Servers[0].URL = "http://kea" },
+		},
+		"Timeout": {
+			reason: "A changed timeout changes the fingerprint.",
+			change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Timeout.Duration++ },
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -109,7 +109,8 @@ func (s Secrets) lookup(r v1alpha1.SecretReference, namespace, key string) ([]by
 func (s Secrets) value(r v1alpha1.SecretReference, namespace, key string) ([]byte, error) {
 	v, found, err := s.lookup(r, namespace, key)
 	if err == nil && (!found || len(v) == 0) {
-		err = fmt.Errorf("key %s in Secret %s is missing or empty: set the key%s", key, nameOf(r, namespace), s.otherKeys(r, namespace, key))
+		err = fmt.Errorf("key %s in Secret %s is missing or empty: set the key%s",
+			key, nameOf(r, namespace), s.otherKeys(r, namespace, key))
 	}
 	return v, err
 }
@@ -141,7 +142,8 @@ func (s Secrets) login(r v1alpha1.SecretReference, namespace string) ([]kea.Logi
 	}
 	// Kea requires a user name, but accepts an empty password.
 	if lineOf(username) == "" {
-		return nil, fmt.Errorf("cannot use key %s in Secret %s: the value is only a newline: set it to the user name", keyUsername, nameOf(r, namespace))
+		return nil, fmt.Errorf("cannot use key %s in Secret %s: the value is only a newline: set it to the user name",
+			keyUsername, nameOf(r, namespace))
 	}
 	password, found, err := s.lookup(r, namespace, keyPassword)
 	if err == nil && !found {

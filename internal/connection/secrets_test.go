@@ -28,18 +28,39 @@ func TestLogins(t *testing.T) {
 		"CRLF":            {"A trailing CRLF is removed.", "kea\r\n", "s3cret\r\n", []kea.Login{{Username: "kea", Password: "s3cret"}}},
 		"EmptyPassword":   {"An empty password is allowed.", "kea", "", []kea.Login{{Username: "kea"}}},
 		"NewlinePassword": {"A password that is only a newline is empty.", "kea", "\n", []kea.Login{{Username: "kea"}}},
-		"UTF-16":          {"UTF-16 with a byte-order mark is decoded, and the raw bytes are tried next.", "\xfe\xff\x00k", utf16, []kea.Login{{Username: "k", Password: "s3cret"}, {Username: "\u00fe\u00ff\x00k", Password: kea.ReadFromFile("\xff\xfes\x003\x00c\x00r\x00e\x00t\x00")}}},
-		"NoMark":          {"UTF-16 without a byte-order mark is decoded, and the raw bytes are tried next.", "k\x00e\x00a\x00", "s\x003\x00", []kea.Login{{Username: "kea", Password: "s3"}, {Username: "k\x00e\x00a\x00", Password: "s\x003\x00"}}},
-		"TwoNewlines":     {"A password with two trailing newlines is tried with one newline and then with none.", "kea", "s3cret\n\n", []kea.Login{{Username: "kea", Password: "s3cret\n"}, {Username: "kea", Password: "s3cret"}}},
-		"Blanks":          {"A password with spaces is tried unchanged and then as its first word.", "kea", " my s3cret ", []kea.Login{{Username: "kea", Password: " my s3cret "}, {Username: "kea", Password: "my"}}},
-		"Notepad":         {"A username with a byte-order mark is tried without the mark and then as Kea reads it.", "\ufeffkea", "s3cret", []kea.Login{{Username: "kea", Password: "s3cret"}, {Username: "ï»¿kea", Password: "s3cret"}}},
-		"Umlaut":          {"A non-ASCII password is also tried with each byte as one character, as Kea reads it.", "kea", "grün", []kea.Login{{Username: "kea", Password: "grün"}, {Username: "kea", Password: "gr\u00c3\u00bcn"}}},
+		"UTF-16": {"UTF-16 with a byte-order mark is decoded, and the raw bytes are tried next.", "\xfe\xff\x00k", utf16, []kea.Login{
+			{Username: "k", Password: "s3cret"},
+			{Username: "\u00fe\u00ff\x00k", Password: kea.ReadFromFile("\xff\xfes\x003\x00c\x00r\x00e\x00t\x00")},
+		}},
+		"NoMark": {"UTF-16 without a byte-order mark is decoded, and the raw bytes are tried next.", "k\x00e\x00a\x00", "s\x003\x00", []kea.Login{
+			{Username: "kea", Password: "s3"},
+			{Username: "k\x00e\x00a\x00", Password: "s\x003\x00"},
+		}},
+		"TwoNewlines": {"A password with two trailing newlines is tried with one newline and then with none.", "kea", "s3cret\n\n", []kea.Login{
+			{Username: "kea", Password: "s3cret\n"},
+			{Username: "kea", Password: "s3cret"},
+		}},
+		"Blanks": {"A password with spaces is tried unchanged and then as its first word.", "kea", " my s3cret ", []kea.Login{
+			{Username: "kea", Password: " my s3cret "},
+			{Username: "kea", Password: "my"},
+		}},
+		"Notepad": {"A username with a byte-order mark is tried without the mark and then as Kea reads it.", "\ufeffkea", "s3cret", []kea.Login{
+			{Username: "kea", Password: "s3cret"},
+			{Username: "ï»¿kea", Password: "s3cret"},
+		}},
+		"Umlaut": {"A non-ASCII password is also tried with each byte as one character, as Kea reads it.", "kea", "grün", []kea.Login{
+			{Username: "kea", Password: "grün"},
+			{Username: "kea", Password: "gr\u00c3\u00bcn"},
+		}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := secretsIn(t, "ns")
-			s[types.NamespacedName{Namespace: "ns", Name: "login"}] = Secret{Data: map[string][]byte{"username": []byte(tc.username), "password": []byte(tc.password)}}
+			s[types.NamespacedName{Namespace: "ns", Name: "login"}] = Secret{Data: map[string][]byte{
+				"username": []byte(tc.username),
+				"password": []byte(tc.password),
+			}}
 			cfg, _ := Resolve(specOf("ns"), "", s)
 			k := cfg.Servers[0].Kea
 			if diff := cmp.Diff(tc.want, append([]kea.Login{{Username: k.Username, Password: k.Password}}, k.OtherLogins...)); diff != "" {

@@ -114,8 +114,15 @@ func (s *pagingServer) RoundTrip(r *http.Request) (*http.Response, error) {
 		answer = all[next]
 	}
 	return &http.Response{
-		StatusCode: http.StatusOK, Status: "200 OK", Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1, Request: r,
-		Header: http.Header{"Content-Type": {"application/json"}}, ContentLength: int64(len(answer)), Body: io.NopCloser(bytes.NewReader(answer)),
+		StatusCode:    http.StatusOK,
+		Status:        "200 OK",
+		Proto:         "HTTP/1.1",
+		ProtoMajor:    1,
+		ProtoMinor:    1,
+		Request:       r,
+		Header:        http.Header{"Content-Type": {"application/json"}},
+		ContentLength: int64(len(answer)),
+		Body:          io.NopCloser(bytes.NewReader(answer)),
 	}, nil
 }
 
@@ -163,7 +170,11 @@ func BenchmarkSets(b *testing.B) {
 	pages := newFleetPages(*benchHosts)
 	servers := make([]*pagingServer, *benchSets)
 	for i := range servers {
-		servers[i] = &pagingServer{kea: keatest.NewOffline(b, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/8")}}), pages: pages, sent: map[string]int{}}
+		servers[i] = &pagingServer{
+			kea:   keatest.NewOffline(b, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/8")}}),
+			pages: pages,
+			sent:  map[string]int{},
+		}
 	}
 	for b.Loop() {
 		measureSets(b, servers)
@@ -191,7 +202,12 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	for i, s := range keas {
 		name := fmt.Sprintf("kea%02d", i)
 		ref := Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name}
-		cfg := servers.Config{Interval: benchInterval, Cluster: "c1", Storage: servers.StorageAuto, Servers: []servers.ServerConfig{{Name: name, Kea: kea.Config{URL: "http://" + name + ":8000", Transport: s}}}}
+		cfg := servers.Config{
+			Interval: benchInterval,
+			Cluster:  "c1",
+			Storage:  servers.StorageAuto,
+			Servers:  []servers.ServerConfig{{Name: name, Kea: kea.Config{URL: "http://" + name + ":8000", Transport: s}}},
+		}
 		if _, _, err := sets.Open(ctx, ref, cfg, name); err != nil {
 			b.Fatal(err)
 		}
@@ -205,10 +221,13 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	after := usageNow()
 	reservations := len(keas) * *benchHosts
 	report := func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
-	report("%d sets of %d host reservations and as many leases: %d reservations, %d cores, Go %s", len(keas), *benchHosts, reservations, runtime.NumCPU(), strings.TrimPrefix(runtime.Version(), "go"))
+	report("%d sets of %d host reservations and as many leases: %d reservations, %d cores, Go %s",
+		len(keas), *benchHosts, reservations, runtime.NumCPU(), strings.TrimPrefix(runtime.Version(), "go"))
 	report("all read after %.1f s, %.1f s of CPU: %.2f s for each set", took.Seconds(), cpu.Seconds(), cpu.Seconds()/float64(len(keas)))
-	report("heap of the sets %.0f MB: %.0f bytes for each reservation", mb(after.heap-before.heap), float64(after.heap-before.heap)/float64(reservations))
-	report("resident: %.0f MB before (%.0f MB of it the pages that the servers send), %.0f MB after, at most %.0f MB", rss, pages(keas), resident("VmRSS"), resident("VmHWM"))
+	report("heap of the sets %.0f MB: %.0f bytes for each reservation",
+		mb(after.heap-before.heap), float64(after.heap-before.heap)/float64(reservations))
+	report("resident: %.0f MB before (%.0f MB of it the pages that the servers send), %.0f MB after, at most %.0f MB",
+		rss, pages(keas), resident("VmRSS"), resident("VmHWM"))
 
 	sent := sentBy(keas)
 	time.Sleep(*benchRest) // The idle cost is measured over real time.
@@ -221,7 +240,8 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	// The count is fractional because some snapshots are incomplete. A listing ends with an empty
 	// page.
 	snapshots := float64(commands["reservation-get-page"]+commands["lease4-get-page"]) / float64(len(keas[0].pages.hosts)+len(keas[0].pages.leases)+2)
-	report("at rest for %s: %.2f %% of one core, %.3f s of CPU for each of %.1f snapshots", benchRest, 100*rested.Seconds()/time.Since(after.at).Seconds(), rested.Seconds()/snapshots, snapshots)
+	report("at rest for %s: %.2f %% of one core, %.3f s of CPU for each of %.1f snapshots",
+		benchRest, 100*rested.Seconds()/time.Since(after.at).Seconds(), rested.Seconds()/snapshots, snapshots)
 	total := 0
 	for _, name := range slices.Sorted(maps.Keys(commands)) {
 		if n := commands[name]; n > 0 {
@@ -231,7 +251,8 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	}
 	report("  all %.0f commands an hour: %.3f for each reservation", float64(total)/hours, float64(total)/hours/float64(reservations))
 	end := usageNow()
-	report("at the end, while some are read: heap of the sets %.0f MB, resident %.0f MB, at most %.0f MB", mb(end.heap-before.heap), resident("VmRSS"), resident("VmHWM"))
+	report("at the end, while some are read: heap of the sets %.0f MB, resident %.0f MB, at most %.0f MB",
+		mb(end.heap-before.heap), resident("VmRSS"), resident("VmHWM"))
 }
 
 // isRead reports whether all servers of a set have been read completely.

@@ -30,7 +30,10 @@ import (
 var ref = Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}
 
 func serverAt(url string) servers.Config {
-	return servers.Config{Interval: time.Second, Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: url, Timeout: time.Minute}}}}
+	return servers.Config{
+		Interval: time.Second,
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: url, Timeout: time.Minute}}},
+	}
 }
 
 // listen counts how often all that use the provider configuration were notified.
@@ -323,11 +326,17 @@ func TestGauges(t *testing.T) {
 	}
 	sets := NewSets()
 	ctx, cancel := context.WithCancel(t.Context())
-	defer func() { cancel(); sets.Wait() }()
-	opened, _, err := sets.Open(ctx, ref, servers.Config{Interval: time.Second, Servers: []servers.ServerConfig{
-		{Name: "kea1", Kea: server.ClientConfig()},
-		{Name: "kea2", Kea: server.ClientConfig(), Err: errors.New("it cannot be used")},
-	}}, "a")
+	defer func() {
+		cancel()
+		sets.Wait()
+	}()
+	opened, _, err := sets.Open(ctx, ref, servers.Config{
+		Interval: time.Second,
+		Servers: []servers.ServerConfig{
+			{Name: "kea1", Kea: server.ClientConfig()},
+			{Name: "kea2", Kea: server.ClientConfig(), Err: errors.New("it cannot be used")},
+		},
+	}, "a")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -335,10 +344,18 @@ func TestGauges(t *testing.T) {
 	broken := Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "broken"}
 	sets.Fail(broken, errors.New("no Secret"))
 	notReady := func(name string, reason xpv2.ConditionReason) ResourceCondition {
-		return ResourceCondition{Kind: v1alpha1.KeaReservationKind, Config: Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name}, Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason}
+		return ResourceCondition{
+			Kind:   v1alpha1.KeaReservationKind,
+			Config: Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name},
+			Type:   xpv2.TypeReady,
+			Status: corev1.ConditionFalse,
+			Reason: reason,
+		}
 	}
 	sets.SetConditions(v1alpha1.KeaReservationKind, map[ResourceCondition]int{
-		notReady("a", v1alpha1.ReasonAwaitingLease): 3, notReady("missing", v1alpha1.ReasonAwaitingLease): 1, notReady("missing too", v1alpha1.ReasonAwaitingLease): 1,
+		notReady("a", v1alpha1.ReasonAwaitingLease):           3,
+		notReady("missing", v1alpha1.ReasonAwaitingLease):     1,
+		notReady("missing too", v1alpha1.ReasonAwaitingLease): 1,
 	})
 
 	got := gauges(t, sets)
@@ -433,9 +450,14 @@ func TestSetsSharing(t *testing.T) {
 	sets := NewSets()
 	named := func(name string) Ref { return Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name} }
 	for name, url := range map[string]string{
-		"a": "http://kea1.invalid:8000", "same": "http://kea1.invalid:8000", "slash": "HTTP://KEA1.invalid:8000/",
-		"port": "http://kea1.invalid:8001", "path": "http://kea1.invalid:8000/kea2", "other": "http://kea2.invalid:8000",
-		"plain": "http://kea3.invalid", "written": "http://kea3.invalid:80/",
+		"a":       "http://kea1.invalid:8000",
+		"same":    "http://kea1.invalid:8000",
+		"slash":   "HTTP://KEA1.invalid:8000/",
+		"port":    "http://kea1.invalid:8001",
+		"path":    "http://kea1.invalid:8000/kea2",
+		"other":   "http://kea2.invalid:8000",
+		"plain":   "http://kea3.invalid",
+		"written": "http://kea3.invalid:80/",
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel() // It is about the configuration alone.

@@ -41,7 +41,11 @@ func ParseShard(selector string) (Shard, error) {
 	}
 	written := make([]string, 0, len(parsed))
 	for _, r := range parsed {
-		written = append(written, strings.Join([]string{r.Key(), operatorOf(r), strings.Join(slices.Sorted(slices.Values(r.ValuesUnsorted())), ",")}, " "))
+		written = append(written, strings.Join([]string{
+			r.Key(),
+			operatorOf(r),
+			strings.Join(slices.Sorted(slices.Values(r.ValuesUnsorted())), ","),
+		}, " "))
 	}
 	slices.Sort(written)
 	sum := sha256.Sum256([]byte(strings.Join(written, "\n")))

@@ -45,15 +45,31 @@ func TestShardServes(t *testing.T) {
 		ref    Ref
 		want   string // the one of the three shards
 	}{
-		"Labelled":   {reason: "A configuration is served by the shard that its labels name.", ref: cluster("a"), want: a},
-		"Other":      {reason: "A configuration labelled for shard b is not served by shard a.", ref: cluster("b"), want: b},
-		"Rest":       {reason: "A notin selector serves the configurations that the other shards do not select.", ref: cluster("c"), want: rest},
+		"Labelled": {reason: "A configuration is served by the shard that its labels name.", ref: cluster("a"), want: a},
+		"Other":    {reason: "A configuration labelled for shard b is not served by shard a.", ref: cluster("b"), want: b},
+		"Rest": {
+			reason: "A notin selector serves the configurations that the other shards do not select.",
+			ref:    cluster("c"),
+			want:   rest,
+		},
 		"Unlabelled": {reason: "A configuration without labels is served by the notin shard.", ref: cluster("unlabelled"), want: rest},
-		"Namespaced": {reason: "A ProviderConfig is not the ClusterProviderConfig of its name.", ref: Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "b"}, want: a},
-		"Missing":    {reason: "A configuration that does not exist is treated as having no labels.", ref: cluster("missing"), want: rest},
-		"Elsewhere":  {reason: "A ProviderConfig with the same name in another namespace does not determine the shard.", ref: Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "other", Name: "b"}, want: rest},
-		"None":       {reason: "An empty reference is served by the notin shard.", want: rest},
-		"Unknown":    {reason: "A reference to an unknown kind is served by the notin shard.", ref: Ref{Kind: "Secret", Name: "a"}, want: rest},
+		"Namespaced": {
+			reason: "A ProviderConfig is not the ClusterProviderConfig of its name.",
+			ref:    Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "b"},
+			want:   a,
+		},
+		"Missing": {reason: "A configuration that does not exist is treated as having no labels.", ref: cluster("missing"), want: rest},
+		"Elsewhere": {
+			reason: "A ProviderConfig with the same name in another namespace does not determine the shard.",
+			ref:    Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "other", Name: "b"},
+			want:   rest,
+		},
+		"None": {reason: "An empty reference is served by the notin shard.", want: rest},
+		"Unknown": {
+			reason: "A reference to an unknown kind is served by the notin shard.",
+			ref:    Ref{Kind: "Secret", Name: "a"},
+			want:   rest,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -83,12 +99,22 @@ func TestShardLeaseName(t *testing.T) {
 		a, b   string
 		same   bool
 	}{
-		"Same":     {reason: "Identical selectors have the same Lease name.", a: "shard=a", b: "shard=a", same: true},
-		"Spelling": {reason: "Selectors that mean the same should have one Lease.", a: "shard in (b,a), x!=y", b: "x notin (y),shard in (a, b)", same: true},
-		"Equals":   {reason: "Selectors with == and with a single-value in have the same Lease name.", a: "shard==a", b: "shard in (a)", same: true},
-		"Value":    {reason: "Selectors with different values have different Lease names.", a: "shard=a", b: "shard=b"},
-		"Rest":     {reason: "A selector and its negation have different Lease names.", a: "shard=a", b: "shard!=a"},
-		"Exists":   {reason: "Selectors for the presence and the absence of a label have different Lease names.", a: "shard", b: "!shard"},
+		"Same": {reason: "Identical selectors have the same Lease name.", a: "shard=a", b: "shard=a", same: true},
+		"Spelling": {
+			reason: "Selectors that mean the same should have one Lease.",
+			a:      "shard in (b,a), x!=y",
+			b:      "x notin (y),shard in (a, b)",
+			same:   true,
+		},
+		"Equals": {
+			reason: "Selectors with == and with a single-value in have the same Lease name.",
+			a:      "shard==a",
+			b:      "shard in (a)",
+			same:   true,
+		},
+		"Value":  {reason: "Selectors with different values have different Lease names.", a: "shard=a", b: "shard=b"},
+		"Rest":   {reason: "A selector and its negation have different Lease names.", a: "shard=a", b: "shard!=a"},
+		"Exists": {reason: "Selectors for the presence and the absence of a label have different Lease names.", a: "shard", b: "!shard"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -66,7 +66,11 @@ func decodeAnswer(req request, raw []byte, out any) error {
 		return tooLarge(req.Command, req.maxAnswer())
 	}
 	if err != nil {
-		return &MalformedError{Command: req.Command, Reason: "it is not valid Kea JSON or is truncated: check that the URL points to " + req.family.Daemon() + "'s control socket", cause: err}
+		return &MalformedError{
+			Command: req.Command,
+			Reason:  "it is not valid Kea JSON or is truncated: check that the URL points to " + req.family.Daemon() + "'s control socket",
+			cause:   err,
+		}
 	}
 	if err := a.failure(req); err != nil {
 		return err
@@ -147,5 +151,9 @@ func (a *answer) failure(req request) error {
 
 // shapeError returns the error for arguments that are valid JSON with an unexpected structure.
 func shapeError(command string, cause error) error {
-	return &MalformedError{Command: command, Reason: "its arguments have an unexpected format: check that the URL points to Kea 3.0 or newer", cause: cause}
+	return &MalformedError{
+		Command: command,
+		Reason:  "its arguments have an unexpected format: check that the URL points to Kea 3.0 or newer",
+		cause:   cause,
+	}
 }

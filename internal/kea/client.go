@@ -178,8 +178,11 @@ func NewClient(cfg Config) (*Client, error) {
 	t := newTransport(cfg, u, c.timeout)
 	c.recordAddress(t)
 	c.pool = &pool{
-		host: c.host, port: strings.TrimLeft(cmp.Or(u.Port(), c.impliedPort), "0"), proxied: usesProxy(t.Proxy, u),
-		template: t, disconnected: cfg.Disconnected,
+		host:         c.host,
+		port:         strings.TrimLeft(cmp.Or(u.Port(), c.impliedPort), "0"),
+		proxied:      usesProxy(t.Proxy, u),
+		template:     t,
+		disconnected: cfg.Disconnected,
 	}
 	if literal, err := netip.ParseAddr(u.Hostname()); err == nil {
 		c.address.Store(&literal)

@@ -105,10 +105,15 @@ func TestBasicAuthentication(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got string
-			c := newClient(t, kea.Config{URL: "http://kea.test", Username: tc.username, Password: tc.password, Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
-				got = r.Header.Get("Authorization")
-				return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(goodAnswer)), Request: r}, nil
-			})})
+			c := newClient(t, kea.Config{
+				URL:      "http://kea.test",
+				Username: tc.username,
+				Password: tc.password,
+				Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+					got = r.Header.Get("Authorization")
+					return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(goodAnswer)), Request: r}, nil
+				}),
+			})
 			if _, err := c.Version(t.Context()); err != nil || got != tc.want {
 				t.Errorf("%s got %q, %v, want %q", tc.reason, got, err, tc.want)
 			}
@@ -118,9 +123,12 @@ func TestBasicAuthentication(t *testing.T) {
 
 // answering is a server that answers every command with body.
 func answering(body string) kea.Config {
-	return kea.Config{URL: "http://kea.test", Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
-		return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(body)), Request: r}, nil
-	})}
+	return kea.Config{
+		URL: "http://kea.test",
+		Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(body)), Request: r}, nil
+		}),
+	}
 }
 
 type roundTripper func(*http.Request) (*http.Response, error)
@@ -245,7 +253,9 @@ func TestProxy(t *testing.T) {
 	t.Setenv("NO_PROXY", "")
 	for _, use := range []bool{false, true} {
 		c, err := kea.NewClient(kea.Config{
-			URL: "http://192.0.2.1:8000", Proxy: use, Timeout: 5 * time.Second,
+			URL:          "http://192.0.2.1:8000",
+			Proxy:        use,
+			Timeout:      5 * time.Second,
 			CheckAddress: func(netip.Addr) error { return &kea.ForbiddenError{Reason: "asked"} },
 		})
 		if err != nil {

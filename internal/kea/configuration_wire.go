@@ -150,8 +150,10 @@ func (c *wireClass) class() Class {
 	// Kea returns 0.0.0.0 for a class without next-server.
 	hasServer := c.NextServer != "" && c.NextServer != "0.0.0.0"
 	return Class{
-		OnlyAdditional: c.OnlyAdditional, Tested: c.Test+c.TemplateTest != "",
-		Boots: c.BootFileName != "" || hasServer || c.Options.boots, BootFileOption: c.Options.bootFile,
+		OnlyAdditional: c.OnlyAdditional,
+		Tested:         c.Test+c.TemplateTest != "",
+		Boots:          c.BootFileName != "" || hasServer || c.Options.boots,
+		BootFileOption: c.Options.bootFile,
 	}
 }
 
@@ -192,7 +194,12 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 			w.Networks[i].Subnets = w.Networks[i].Subnets6
 		}
 	}
-	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
+	out := Configuration{
+		HostDatabases:   w.HostsDatabases,
+		Identifiers:     w.Identifiers,
+		AddressesUnique: w.Unique,
+		Subnets:         map[uint32]SubnetPolicy{},
+	}
 	out.Backend = len(w.Control.Databases) > 0
 	out.ServerAddresses = w.serverAddresses()
 	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
@@ -207,8 +214,10 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 	out.Selectors = map[uint32]Selector{}
 	out.ClassPools = map[uint32][]Pool{}
 	out.Globals = Globals{
-		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
-		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
+		Defaults:          w.defaults(),
+		Authoritative:     w.Authoritative != nil && *w.Authoritative,
+		Classes:           map[string]Class{},
+		EarlyLookup:       w.EarlyLookup,
 		OptionDefinitions: append([]OptionDefinition{}, w.Definitions...),
 		LeaseDatabase:     w.Leases.database(machine),
 	}
@@ -308,7 +317,9 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 // over returns the inherited policy, overridden by the values that this level sets.
 func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
 	for to, from := range map[*bool]*bool{
-		&p.ReservationsGlobal: w.Global, &p.ReservationsInSubnet: w.InSubnet, &p.ReservationsOutOfPool: w.OutOfPool,
+		&p.ReservationsGlobal:    w.Global,
+		&p.ReservationsInSubnet:  w.InSubnet,
+		&p.ReservationsOutOfPool: w.OutOfPool,
 	} {
 		if from != nil {
 			*to = *from

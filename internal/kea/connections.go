@@ -98,13 +98,16 @@ func (s *slot) dial(ctx context.Context, network, address string) (net.Conn, err
 		return nil, err
 	}
 	budgets.connected(s)
-	return &trackedConn{Conn: conn, ended: func(byServer bool) {
-		for _, p := range budgets.disconnected(s, byServer) {
-			if p.disconnected != nil {
-				p.disconnected()
+	return &trackedConn{
+		Conn: conn,
+		ended: func(byServer bool) {
+			for _, p := range budgets.disconnected(s, byServer) {
+				if p.disconnected != nil {
+					p.disconnected()
+				}
 			}
-		}
-	}}, nil
+		},
+	}, nil
 }
 
 // close closes the slot's connection. It also cancels a dial or TLS handshake, which net/http would continue

@@ -30,7 +30,10 @@ func richReal(o *testenv.KeaOptions) {
 		map[string]any{"name": "container", "code": 222, "type": "empty", "encapsulate": "inner"},
 		map[string]any{"name": "number", "code": 223, "type": "uint8", "encapsulate": "inner"},
 	}
-	o.Extra["client-classes"] = []any{map[string]any{"name": "gold", "option-data": []any{map[string]any{"code": 222, "csv-format": false, "data": "010107"}}}}
+	o.Extra["client-classes"] = []any{map[string]any{
+		"name":        "gold",
+		"option-data": []any{map[string]any{"code": 222, "csv-format": false, "data": "010107"}},
+	}}
 	o.SharedNetworks = map[string]map[string]any{"shared": {"reservations-out-of-pool": true, "option-data": options}}
 	a := &o.Subnets[0]
 	b := &o.Subnets[1]
@@ -76,8 +79,11 @@ func contractConfiguration(t *testing.T, st stand) {
 
 	got, err := st.start(t, setup{}).Configuration(t.Context())
 	want := kea.Configuration{
-		HostDatabases: databases, Identifiers: []string{"hw-address", "duid", "circuit-id", "client-id"}, AddressesUnique: true,
-		NetworkMembers: members, SameHAServerNames: true,
+		HostDatabases:     databases,
+		Identifiers:       []string{"hw-address", "duid", "circuit-id", "client-id"},
+		AddressesUnique:   true,
+		NetworkMembers:    members,
+		SameHAServerNames: true,
 		Subnets: map[uint32]kea.SubnetPolicy{
 			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsInSubnet: true},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsInSubnet: true},
@@ -95,9 +101,19 @@ func contractConfiguration(t *testing.T, st stand) {
 		"option-data": [{"code": 230, "csv-format": false, "data": ""}]}}`), 0)
 	hidden := option("vendor-encapsulated-options", 43, false, "")
 	want = kea.Configuration{
-		HostDatabases: databases, Identifiers: []string{"hw-address", "flex-id"}, NetworkMembers: members, SameHAServerNames: true,
+		HostDatabases:     databases,
+		Identifiers:       []string{"hw-address", "flex-id"},
+		NetworkMembers:    members,
+		SameHAServerNames: true,
 		Subnets: map[uint32]kea.SubnetPolicy{
-			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsGlobal: true, ReservationsInSubnet: true, ReservationsOutOfPool: true, Pools: pools},
+			subnetA: {
+				Prefix:                prefix("10.123.0.0/24"),
+				Options:               optionsOfA,
+				ReservationsGlobal:    true,
+				ReservationsInSubnet:  true,
+				ReservationsOutOfPool: true,
+				Pools:                 pools,
+			},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsOutOfPool: true},
 		},
 		OpaqueOptions: []kea.ConfiguredOption{

@@ -114,10 +114,13 @@ func contractProbe(t *testing.T, st stand) {
 		setup  setup
 		want   kea.Capabilities
 	}{
-		"Default":  {"A server with all required hook libraries reports none as missing.", setup{}, kea.Capabilities{HostBackend: database}},
-		"Backend":  {"A host back end is detected even without a database.", setup{hostBackend: true}, kea.Capabilities{HostBackend: true}},
-		"Cache":    {"The host cache is detected.", setup{hostCache: true}, kea.Capabilities{HostBackend: database, HostCache: true}},
-		"NoLeases": {"A missing lease_cmds hook library is reported.", setup{missingHooks: []string{kea.HookLeaseCmds}}, kea.Capabilities{HostBackend: database, MissingHooks: []string{kea.HookLeaseCmds}}},
+		"Default": {"A server with all required hook libraries reports none as missing.", setup{}, kea.Capabilities{HostBackend: database}},
+		"Backend": {"A host back end is detected even without a database.", setup{hostBackend: true}, kea.Capabilities{HostBackend: true}},
+		"Cache":   {"The host cache is detected.", setup{hostCache: true}, kea.Capabilities{HostBackend: database, HostCache: true}},
+		"NoLeases": {"A missing lease_cmds hook library is reported.", setup{missingHooks: []string{kea.HookLeaseCmds}}, kea.Capabilities{
+			HostBackend:  database,
+			MissingHooks: []string{kea.HookLeaseCmds},
+		}},
 		"None": {
 			"All missing hook libraries are reported.", setup{missingHooks: []string{kea.HookLeaseCmds, kea.HookHostCmds, kea.HookSubnetCmds}},
 			kea.Capabilities{HostBackend: database, MissingHooks: []string{kea.HookHostCmds, kea.HookSubnetCmds, kea.HookLeaseCmds}},

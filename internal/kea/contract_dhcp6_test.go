@@ -45,7 +45,9 @@ func fakeDualStack(t *testing.T) dualStack {
 	b.ReservationsGlobal = new(true)
 	b.OptionData = []kea.OptionData{{Code: 94, CSVFormat: new(false), Data: "0102"}}
 	k := keatest.New(t, keatest.Options{
-		DHCPv6: true, Database: database, Subnets: []keatest.SubnetConfig{keatest.Subnet(subnetA, "2001:db8:123::/64"), b},
+		DHCPv6:     true,
+		Database:   database,
+		Subnets:    []keatest.SubnetConfig{keatest.Subnet(subnetA, "2001:db8:123::/64"), b},
 		OptionDefs: []keatest.OptionDef{{Name: "rack", Code: 1000, Type: "string"}},
 	})
 	s := newDualStack(t, k.URL, keatest.New(t, keatest.Options{Database: database}).URL, k.Restart)
@@ -56,13 +58,21 @@ func fakeDualStack(t *testing.T) dualStack {
 func realDualStack(t *testing.T) dualStack {
 	t.Helper()
 	database := testenv.StartPostgres(t)
-	b := testenv.Subnet{ID: subnetB, Prefix: "2001:DB8:0124:0::/64", SharedNetwork: "shared", Extra: map[string]any{
-		"reservations-global": true, "option-data": []any{map[string]any{"code": 94, "csv-format": false, "data": "0102"}},
-		"pd-pools": []any{map[string]any{"prefix": "2001:db8:124:0:1::", "prefix-len": 80, "delegated-len": 96}},
-	}}
+	b := testenv.Subnet{
+		ID:            subnetB,
+		Prefix:        "2001:DB8:0124:0::/64",
+		SharedNetwork: "shared",
+		Extra: map[string]any{
+			"reservations-global": true,
+			"option-data":         []any{map[string]any{"code": 94, "csv-format": false, "data": "0102"}},
+			"pd-pools":            []any{map[string]any{"prefix": "2001:db8:124:0:1::", "prefix-len": 80, "delegated-len": 96}},
+		},
+	}
 	k := testenv.StartKea(t, testenv.KeaOptions{
-		DHCPv6: true, Postgres: database, Subnets: []testenv.Subnet{testenv.DefaultSubnet6(), b},
-		Extra: map[string]any{"option-def": []any{map[string]any{"name": "rack", "code": 1000, "type": "string"}}},
+		DHCPv6:   true,
+		Postgres: database,
+		Subnets:  []testenv.Subnet{testenv.DefaultSubnet6(), b},
+		Extra:    map[string]any{"option-def": []any{map[string]any{"name": "rack", "code": 1000, "type": "string"}}},
 	})
 	s := newDualStack(t, k.URL, testenv.StartKea(t, testenv.KeaOptions{Postgres: database}).URL, func() { k.Restart(t) })
 	s.database = database
@@ -143,8 +153,19 @@ func (s dualStack) roundTrip(t *testing.T) {
 	r.Hostname = "vm6"
 	r.ClientClasses = []string{"a"}
 	r.UserContext = map[string]any{"k": "v"}
-	r.OptionData = []kea.OptionData{{Name: "dns-servers", Code: 23, Space: "dhcp6", Data: "2001:DB8::53", AlwaysSend: new(false), NeverSend: new(false), CSVFormat: new(true)}}
-	r.Extra = map[string]json.RawMessage{"prefixes": []byte(`["2001:db8:9000::/56"]`), "excluded-prefixes": []byte(`["2001:db8:9000:1::/64"]`)}
+	r.OptionData = []kea.OptionData{{
+		Name:       "dns-servers",
+		Code:       23,
+		Space:      "dhcp6",
+		Data:       "2001:DB8::53",
+		AlwaysSend: new(false),
+		NeverSend:  new(false),
+		CSVFormat:  new(true),
+	}}
+	r.Extra = map[string]json.RawMessage{
+		"prefixes":          []byte(`["2001:db8:9000::/56"]`),
+		"excluded-prefixes": []byte(`["2001:db8:9000:1::/64"]`),
+	}
 	bare := host6(hw1)
 	s.mustAdd(t, s.target, r, bare)
 	s.wantHolders(t, ip6(11), r.Identifier)
@@ -227,7 +248,10 @@ func (s dualStack) otherDaemon(t *testing.T) {
 func (s dualStack) configuration(t *testing.T) {
 	prefixB := netip.MustParsePrefix("2001:db8:124::/64")
 	subnets, err := s.Subnets(t.Context())
-	want := []kea.Subnet{{ID: subnetA, Prefix: netip.MustParsePrefix("2001:db8:123::/64")}, {ID: subnetB, Prefix: prefixB, SharedNetwork: "shared"}}
+	want := []kea.Subnet{
+		{ID: subnetA, Prefix: netip.MustParsePrefix("2001:db8:123::/64")},
+		{ID: subnetB, Prefix: prefixB, SharedNetwork: "shared"},
+	}
 	if err != nil || !slices.Equal(subnets, want) {
 		t.Errorf("Subnets: got %v, %v", subnets, err)
 	}
@@ -239,7 +263,8 @@ func (s dualStack) configuration(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !slices.Equal(c.Identifiers, []string{"hw-address", "duid"}) || !slices.Equal(c.MACSources, []string{"any"}) || !c.AddressesUnique || len(c.HostDatabases) != 1 {
-		t.Errorf("got the identifiers %v, mac-sources %v, unique %t and databases %v", c.Identifiers, c.MACSources, c.AddressesUnique, c.HostDatabases)
+		t.Errorf("got the identifiers %v, mac-sources %v, unique %t and databases %v",
+			c.Identifiers, c.MACSources, c.AddressesUnique, c.HostDatabases)
 	}
 	if a, b := c.Subnets[subnetA], c.Subnets[subnetB]; !a.ReservationsInSubnet || a.ReservationsGlobal || !b.ReservationsGlobal || b.Prefix != prefixB {
 		t.Errorf("got the subnets %+v", c.Subnets)
@@ -320,7 +345,14 @@ func (s dualStack) options(t *testing.T) {
 			t.Errorf("%s: got %+v, %v; want the code %d", d.Name, got.OptionData, err, d.Code)
 		}
 	}
-	for name, data := range map[string]string{"preference": "5", "dns-servers": "2001:db8::53", "domain-search": "a.b", "bootfile-url": "a", "oro": "5", "nii": "1,2,3"} {
+	for name, data := range map[string]string{
+		"preference":    "5",
+		"dns-servers":   "2001:db8::53",
+		"domain-search": "a.b",
+		"bootfile-url":  "a",
+		"oro":           "5",
+		"nii":           "1,2,3",
+	} {
 		for _, text := range []string{"", data, "," + data, data + ",", data + ",," + data} {
 			o := kea.OptionData{Name: name, Space: "dhcp6", Data: text, NeverSend: new(text == "")}
 			if _, accepted, err := reread(kea.TargetDatabase, o); accepted && (err == nil) != (o.Unreadable() == "") {
@@ -393,7 +425,11 @@ func (s dualStack) subnets(t *testing.T) {
 	wantClass(t, "AddSubnets", s.AddSubnets(t.Context(), both), "ok")
 	wantClass(t, "the temporary network", s.DissolveTemporaryNetwork(t.Context()), "not found")
 	sent := map[string]int{}
-	poller, err := kea.NewClient(kea.Config{URL: s.url, Family: kea.DHCPv6, Observe: func(command string, _ time.Duration, _ error) { sent[command]++ }})
+	poller, err := kea.NewClient(kea.Config{
+		URL:     s.url,
+		Family:  kea.DHCPv6,
+		Observe: func(command string, _ time.Duration, _ error) { sent[command]++ },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,11 +31,24 @@ func TestHighAvailabilityStatus(t *testing.T) {
 			pair := testenv.StartKeaPair(t, mode, o, o)
 			names := []string{"kea1", "kea2"}
 			for i, k := range pair {
-				awaitHA(t, k, kea.HAStatus{Mode: mode, ServerName: names[i], Role: roles[i], State: mode, PeerName: names[1-i], PeerState: mode})
+				awaitHA(t, k, kea.HAStatus{
+					Mode:       mode,
+					ServerName: names[i],
+					Role:       roles[i],
+					State:      mode,
+					PeerName:   names[1-i],
+					PeerState:  mode,
+				})
 			}
 			pair[1].Stop()
 			awaitHA(t, pair[0], kea.HAStatus{
-				Mode: mode, ServerName: "kea1", Role: "primary", State: "partner-down", PeerName: "kea2", PeerState: "unavailable", PeerInterrupted: true,
+				Mode:            mode,
+				ServerName:      "kea1",
+				Role:            "primary",
+				State:           "partner-down",
+				PeerName:        "kea2",
+				PeerState:       "unavailable",
+				PeerInterrupted: true,
 			})
 		})
 	}
@@ -68,7 +81,9 @@ func TestHighAvailability(t *testing.T) {
 	k := testenv.StartKea(t, testenv.KeaOptions{
 		Hooks: []string{testenv.HookHostCmds, testenv.HookLeaseCmds, testenv.HookHA},
 		HookParameters: map[string]any{testenv.HookHA: map[string]any{"high-availability": []any{map[string]any{
-			"this-server-name": "kea1", "mode": "hot-standby", "peers": []any{peer("kea1", "primary", listener), peer("kea2", "standby", freePort(t))},
+			"this-server-name": "kea1",
+			"mode":             "hot-standby",
+			"peers":            []any{peer("kea1", "primary", listener), peer("kea2", "standby", freePort(t))},
 		}}}},
 	})
 	s, err := newClient(t, kea.Config{URL: k.URL}).Status(t.Context())

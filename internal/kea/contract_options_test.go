@@ -15,8 +15,13 @@ import (
 // option returns an option in the form that Kea returns.
 func option(name string, code uint16, csv bool, data string) kea.OptionData {
 	return kea.OptionData{
-		Name: name, Code: code, Space: "dhcp4", Data: data,
-		AlwaysSend: new(false), NeverSend: new(false), CSVFormat: &csv,
+		Name:       name,
+		Code:       code,
+		Space:      "dhcp4",
+		Data:       data,
+		AlwaysSend: new(false),
+		NeverSend:  new(false),
+		CSVFormat:  &csv,
 	}
 }
 
@@ -45,13 +50,27 @@ func contractOptions(t *testing.T, st stand) {
 		},
 		"Twice": {
 			"Kea keeps duplicate option entries.",
-			[]kea.OptionData{{Name: "routers", Data: "10.123.0.1"}, {Name: "routers", Data: "10.123.0.1"}, {Name: "routers", Data: "10.123.0.1", AlwaysSend: new(true)}},
+			[]kea.OptionData{
+				{Name: "routers", Data: "10.123.0.1"},
+				{Name: "routers", Data: "10.123.0.1"},
+				{Name: "routers", Data: "10.123.0.1", AlwaysSend: new(true)},
+			},
 			[]kea.OptionData{option("routers", 3, true, "10.123.0.1"), option("routers", 3, true, "10.123.0.1"), always},
 		},
 		"Hexadecimal": {
 			"Kea returns binary data as uppercase hexadecimal, whichever notation was sent.",
-			[]kea.OptionData{{Code: 230, Data: "0xcafe"}, {Code: 231, Data: "ca:fe"}, {Code: 232, Data: "ca fe"}, {Code: 233, Data: "'foo'"}},
-			[]kea.OptionData{option("", 230, false, "CAFE"), option("", 231, false, "CAFE"), option("", 232, false, "CAFE"), option("", 233, false, "666F6F")},
+			[]kea.OptionData{
+				{Code: 230, Data: "0xcafe"},
+				{Code: 231, Data: "ca:fe"},
+				{Code: 232, Data: "ca fe"},
+				{Code: 233, Data: "'foo'"},
+			},
+			[]kea.OptionData{
+				option("", 230, false, "CAFE"),
+				option("", 231, false, "CAFE"),
+				option("", 232, false, "CAFE"),
+				option("", 233, false, "666F6F"),
+			},
 		},
 		"DefinedAsHexadecimal": {
 			"csv-format false stays.",
@@ -61,7 +80,10 @@ func contractOptions(t *testing.T, st stand) {
 		"Text": {
 			"Data in text stays as it was written: blanks, case, final dots and zeros.",
 			[]kea.OptionData{
-				{Name: "domain-name-servers", Data: "10.0.0.2,10.0.0.3 ,  10.0.0.4"}, {Name: "domain-search", Data: "A.Example.COM,b.example.com."},
+				{
+					Name: "domain-name-servers",
+					Data: "10.0.0.2,10.0.0.3 ,  10.0.0.4",
+				}, {Name: "domain-search", Data: "A.Example.COM,b.example.com."},
 				{Name: "interface-mtu", Data: "01500"},
 			},
 			[]kea.OptionData{

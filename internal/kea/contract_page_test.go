@@ -122,7 +122,11 @@ func addLeases(t *testing.T, s *server) []kea.Lease {
 		args string
 		want kea.Lease
 	}{
-		{`"hostname": "Mixed.Case", "client-id": "01:02"`, kea.Lease{Hostname: "mixed.case", ClientID: "01:02", ValidLifetime: 2 * time.Hour}},
+		{`"hostname": "Mixed.Case", "client-id": "01:02"`, kea.Lease{
+			Hostname:      "mixed.case",
+			ClientID:      "01:02",
+			ValidLifetime: 2 * time.Hour,
+		}},
 		{`"expire": 1700003600, "valid-lft": 3600`, kea.Lease{CLTT: time.Unix(1700000000, 0).UTC(), ValidLifetime: time.Hour}},
 		{`"valid-lft": 4294967295`, kea.Lease{ValidLifetime: kea.InfiniteLifetime}},
 		{`"state": 1`, kea.Lease{State: kea.LeaseStateDeclined, ValidLifetime: 2 * time.Hour}},
@@ -281,7 +285,10 @@ func contractPageForm(t *testing.T, st stand) {
 	full.NextServer = "10.0.0.9"
 	full.ClientClasses = []string{"a", "b"}
 	full.OptionData = []kea.OptionData{option("domain-name-servers", 6, true, "10.0.0.2"), option("", 230, false, "E9")}
-	full.UserContext = map[string]any{"crossplane": map[string]any{"cluster": "c1", "resource": "ns/a", "manages": []any{"hostname"}}, "note": []any{"x", json.Number("1")}}
+	full.UserContext = map[string]any{
+		"crossplane": map[string]any{"cluster": "c1", "resource": "ns/a", "manages": []any{"hostname"}},
+		"note":       []any{"x", json.Number("1")},
+	}
 	s.mustAdd(t, s.target, host(hw1, "10.123.0.51"), full, host(kea.HWAddress("00:00:00:00:00:0a"), ""))
 	_, _, raw := s.answer(t, "reservation-get-page", `{"limit": 10}`)
 	var page struct {
@@ -296,7 +303,8 @@ func contractPageForm(t *testing.T, st stand) {
 			t.Errorf("it is written in another form: %s", raw)
 			continue
 		}
-		_, _, single := s.answer(t, "reservation-get", fmt.Sprintf(`{"subnet-id": 1, "identifier-type": "hw-address", "identifier": %q, "operation-target": %q}`, listed.Identifier, s.target))
+		_, _, single := s.answer(t, "reservation-get", fmt.Sprintf(`{"subnet-id": 1, "identifier-type": "hw-address", "identifier": %q, "operation-target": %q}`,
+			listed.Identifier, s.target))
 		if alone, ok := kea.ParseHost(single); !ok || alone != listed {
 			t.Errorf("by itself it is %s, in a page %s", single, raw)
 		}

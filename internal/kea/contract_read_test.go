@@ -119,11 +119,24 @@ func full() kea.Reservation {
 	r.ServerHostname = "boot.example"
 	r.BootFileName = "/boot/file"
 	r.OptionData = []kea.OptionData{
-		{Name: "domain-name-servers", Code: 6, Space: "dhcp4", Data: "10.0.0.2, 10.0.0.3",
-			AlwaysSend: new(false), NeverSend: new(false), CSVFormat: new(true)},
-		{Code: 222, Space: "dhcp4", Data: "0102",
-			AlwaysSend: new(true), NeverSend: new(true), CSVFormat: new(false),
-			Extra: extra("user-context", `{"x":1}`)},
+		{
+			Name:       "domain-name-servers",
+			Code:       6,
+			Space:      "dhcp4",
+			Data:       "10.0.0.2, 10.0.0.3",
+			AlwaysSend: new(false),
+			NeverSend:  new(false),
+			CSVFormat:  new(true),
+		},
+		{
+			Code:       222,
+			Space:      "dhcp4",
+			Data:       "0102",
+			AlwaysSend: new(true),
+			NeverSend:  new(true),
+			CSVFormat:  new(false),
+			Extra:      extra("user-context", `{"x":1}`),
+		},
 	}
 	r.UserContext = map[string]any{
 		"crossplane": map[string]any{"cluster": "6a7f", "resource": "ns/name"},
@@ -189,27 +202,63 @@ func contractText(t *testing.T, st stand) {
 // Identifiers are returned in canonical form, and unset fields decode as zero values.
 func contractDefaults(t *testing.T, st stand) {
 	cases := map[string]struct{ sent, want kea.Reservation }{
-		"HWAddress":        {kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:AB")}, kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:ab")}},
-		"ShortHWAddress":   {kea.Reservation{Identifier: kea.HWAddress("00:00:01")}, kea.Reservation{Identifier: kea.HWAddress("00:00:01")}},
-		"ColonlessAddress": {kea.Reservation{Identifier: kea.HWAddress("000000000004")}, kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:04")}},
-		"DUID":             {kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeDUID, Value: "01:02:AA:BB"}}, kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeDUID, Value: "01:02:aa:bb"}}},
-		"ClientID":         {kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01:aa:bb"}}, kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AABB"}}},
-		"CircuitID":        {kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeCircuitID, Value: "aabb"}}, kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeCircuitID, Value: "AABB"}}},
-		"FlexID":           {kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeFlexID, Value: "'abc'"}}, kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeFlexID, Value: "616263"}}},
-		"NextServer":       {kea.Reservation{Identifier: hw1, NextServer: "0.0.0.0"}, kea.Reservation{Identifier: hw1}},
+		"HWAddress": {
+			kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:AB")},
+			kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:ab")},
+		},
+		"ShortHWAddress": {
+			kea.Reservation{Identifier: kea.HWAddress("00:00:01")},
+			kea.Reservation{Identifier: kea.HWAddress("00:00:01")},
+		},
+		"ColonlessAddress": {
+			kea.Reservation{Identifier: kea.HWAddress("000000000004")},
+			kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:04")},
+		},
+		"DUID": {
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeDUID, Value: "01:02:AA:BB"}},
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeDUID, Value: "01:02:aa:bb"}},
+		},
+		"ClientID": {
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01:aa:bb"}},
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AABB"}},
+		},
+		"CircuitID": {
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeCircuitID, Value: "aabb"}},
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeCircuitID, Value: "AABB"}},
+		},
+		"FlexID": {
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeFlexID, Value: "'abc'"}},
+			kea.Reservation{Identifier: kea.Identifier{Type: kea.TypeFlexID, Value: "616263"}},
+		},
+		"NextServer": {kea.Reservation{Identifier: hw1, NextServer: "0.0.0.0"}, kea.Reservation{Identifier: hw1}},
 		"OptionByName": {
 			kea.Reservation{Identifier: hw1, OptionData: []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2"}}},
-			kea.Reservation{Identifier: hw1, OptionData: []kea.OptionData{{
-				Name: "domain-name-servers", Code: 6, Space: "dhcp4", Data: "10.0.0.2",
-				AlwaysSend: new(false), NeverSend: new(false), CSVFormat: new(true),
-			}}},
+			kea.Reservation{
+				Identifier: hw1,
+				OptionData: []kea.OptionData{{
+					Name:       "domain-name-servers",
+					Code:       6,
+					Space:      "dhcp4",
+					Data:       "10.0.0.2",
+					AlwaysSend: new(false),
+					NeverSend:  new(false),
+					CSVFormat:  new(true),
+				}},
+			},
 		},
 		"OptionByCode": {
 			kea.Reservation{Identifier: hw1, OptionData: []kea.OptionData{{Code: 222, Data: "0102"}}},
-			kea.Reservation{Identifier: hw1, OptionData: []kea.OptionData{{
-				Code: 222, Space: "dhcp4", Data: "0102",
-				AlwaysSend: new(false), NeverSend: new(false), CSVFormat: new(false),
-			}}},
+			kea.Reservation{
+				Identifier: hw1,
+				OptionData: []kea.OptionData{{
+					Code:       222,
+					Space:      "dhcp4",
+					Data:       "0102",
+					AlwaysSend: new(false),
+					NeverSend:  new(false),
+					CSVFormat:  new(false),
+				}},
+			},
 		},
 	}
 	for name, tc := range cases {

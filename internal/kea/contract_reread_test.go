@@ -66,7 +66,10 @@ func contractUnreadable(t *testing.T, st stand) {
 	ctx := t.Context()
 	bad := host(hw1, "10.123.0.51")
 	bad.OptionData = []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2,"}}
-	good := []kea.Reservation{host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52"), host(kea.HWAddress("00:00:00:00:00:03"), "10.123.0.53")}
+	good := []kea.Reservation{
+		host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52"),
+		host(kea.HWAddress("00:00:00:00:00:03"), "10.123.0.53"),
+	}
 	s.mustAdd(t, s.target, good[0], bad, good[1])
 
 	_, err := s.Reservation(ctx, s.target, subnetA, hw1)

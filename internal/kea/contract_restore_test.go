@@ -37,8 +37,12 @@ func TestPauseKeepsDHCPDisabled(t *testing.T) {
 	awaitPair := func() {
 		for i, k := range pair {
 			awaitHA(t, k, kea.HAStatus{
-				Mode: testenv.HotStandby, ServerName: names[i], Role: roles[i], State: testenv.HotStandby,
-				PeerName: names[1-i], PeerState: testenv.HotStandby,
+				Mode:       testenv.HotStandby,
+				ServerName: names[i],
+				Role:       roles[i],
+				State:      testenv.HotStandby,
+				PeerName:   names[1-i],
+				PeerState:  testenv.HotStandby,
 			})
 		}
 	}
@@ -125,23 +129,36 @@ func TestSubnetDigests(t *testing.T) {
 			changes, marked bool
 		}{
 			{"a reservation", func() error {
-				return s.AddReservation(ctx, kea.TargetMemory, kea.Reservation{SubnetID: 30, Identifier: kea.HWAddress("02:00:00:00:00:01")})
+				return s.AddReservation(ctx, kea.TargetMemory, kea.Reservation{
+					SubnetID:   30,
+					Identifier: kea.HWAddress("02:00:00:00:00:01"),
+				})
 			}, false, false},
 			{"an equal update", func() error { return s.UpdateSubnet(ctx, subnet) }, false, false},
-			{"a boot file", func() error { subnet.BootFileName = "a"; return s.UpdateSubnet(ctx, subnet) }, true, false},
+			{"a boot file", func() error {
+				subnet.BootFileName = "a"
+				return s.UpdateSubnet(ctx, subnet)
+			}, true, false},
 			{"a marker", func() error {
 				subnet.UserContext = map[string]any{kea.MarkerKey: map[string]any{"cluster": "c1"}}
 				return s.UpdateSubnet(ctx, subnet)
 			}, true, true},
-			{"a save and a restart", func() error { defer s.restart(); return s.WriteConfig(ctx) }, false, true},
+			{"a save and a restart", func() error {
+				defer s.restart()
+				return s.WriteConfig(ctx)
+			}, false, true},
 			{"a shared network", func() error { return s.AddToSharedNetwork(ctx, "shared", 30) }, false, true},
-			{"a save and a restart of a member", func() error { defer s.restart(); return s.WriteConfig(ctx) }, false, true},
+			{"a save and a restart of a member", func() error {
+				defer s.restart()
+				return s.WriteConfig(ctx)
+			}, false, true},
 		} {
 			before := digests()
 			wantClass(t, step.name, step.run(), "ok")
 			after := digests()
 			if changed := before[30] != after[30]; changed != step.changes || after[30].Marked != step.marked {
-				t.Errorf("%s, %s: changed %t and marked %t, want %t and %t", name, step.name, changed, after[30].Marked, step.changes, step.marked)
+				t.Errorf("%s, %s: changed %t and marked %t, want %t and %t",
+					name, step.name, changed, after[30].Marked, step.changes, step.marked)
 			}
 			if before[subnetA] != after[subnetA] || before[subnetB] != after[subnetB] {
 				t.Errorf("%s, %s: the digest of another subnet changed", name, step.name)

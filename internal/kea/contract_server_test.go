@@ -105,9 +105,15 @@ func contractMissingHooks(t *testing.T, st stand) {
 		run  func() error
 	}{
 		"reservation-get-page": {kea.HookHostCmds, func() error { return firstError(s.ReservationPages(t.Context(), 10)) }},
-		"reservation-del":      {kea.HookHostCmds, func() error { _, err := s.ProbeDatabase(t.Context()); return err }},
-		"subnet4-list":         {kea.HookSubnetCmds, func() error { _, err := s.Subnets(t.Context()); return err }},
-		"lease4-get-page":      {kea.HookLeaseCmds, func() error { return firstError(s.LeasePages(t.Context(), 10)) }},
+		"reservation-del": {kea.HookHostCmds, func() error {
+			_, err := s.ProbeDatabase(t.Context())
+			return err
+		}},
+		"subnet4-list": {kea.HookSubnetCmds, func() error {
+			_, err := s.Subnets(t.Context())
+			return err
+		}},
+		"lease4-get-page": {kea.HookLeaseCmds, func() error { return firstError(s.LeasePages(t.Context(), 10)) }},
 	}
 	for command, tc := range cases {
 		var got *kea.UnsupportedError
@@ -152,7 +158,12 @@ func contractBasicAuth(t *testing.T, st stand) {
 func contractLoginInUTF8(t *testing.T, st stand) {
 	s := st.start(t, setup{username: "admin", password: "grün"})
 	asRead := kea.Login{Username: "admin", Password: "gr\u00c3\u00bcn"}
-	c := newClient(t, kea.Config{URL: s.url, Username: "admin", Password: "grün", OtherLogins: []kea.Login{{Username: "admin", Password: "wr0ng"}, asRead}})
+	c := newClient(t, kea.Config{
+		URL:         s.url,
+		Username:    "admin",
+		Password:    "grün",
+		OtherLogins: []kea.Login{{Username: "admin", Password: "wr0ng"}, asRead},
+	})
 	for range 2 {
 		_, err := c.Version(t.Context())
 		wantClass(t, "another login that Kea accepts", err, "ok")

@@ -191,7 +191,9 @@ func realSubnets(o setup) []testenv.Subnet {
 	}
 	return []testenv.Subnet{
 		{
-			ID: subnetA, Prefix: "10.123.0.0/24", Pools: []string{"10.123.0.64/28", "10.123.0.100 - 10.123.0.200"},
+			ID:     subnetA,
+			Prefix: "10.123.0.0/24",
+			Pools:  []string{"10.123.0.64/28", "10.123.0.100 - 10.123.0.200"},
 			Extra: map[string]any{
 				"reservations-in-subnet": true,
 				"option-data": []any{

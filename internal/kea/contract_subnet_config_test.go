@@ -32,9 +32,12 @@ func fullSubnet() kea.SubnetConfig {
 	s := subnetConfig(21, "10.21.0.0/24")
 	s.Pools = []kea.PoolConfig{
 		{
-			Range: pool("10.21.0.100", "10.21.0.200"), OptionData: []kea.OptionData{option("routers", 3, true, "10.21.0.2")},
-			ClientClasses: []string{"b", "a", " b "}, AdditionalClasses: []string{"x", "x"}, UserContext: map[string]any{"p": json.Number("1")},
-			Extra: extra("pool-id", "7"),
+			Range:             pool("10.21.0.100", "10.21.0.200"),
+			OptionData:        []kea.OptionData{option("routers", 3, true, "10.21.0.2")},
+			ClientClasses:     []string{"b", "a", " b "},
+			AdditionalClasses: []string{"x", "x"},
+			UserContext:       map[string]any{"p": json.Number("1")},
+			Extra:             extra("pool-id", "7"),
 		},
 		{Range: pool("10.21.0.9", "10.21.0.9")},
 		{Range: pool("10.21.0.64", "10.21.0.79")},
@@ -150,8 +153,10 @@ func contractAddSubnet(t *testing.T, st stand) {
 			s.ValidLifetime = new(uint32(10))
 			s.MinValidLifetime = new(uint32(20))
 		}), "rejected"},
-		"NextServer":    {"Kea rejects a next-server that is not an IP address.", with(func(s *kea.SubnetConfig) { s.NextServer = "tftp" }), "rejected"},
-		"UnknownOption": {"Kea rejects an option name without a definition.", with(func(s *kea.SubnetConfig) { s.OptionData = []kea.OptionData{{Name: "nonesuch", Data: "1"}} }), "rejected"},
+		"NextServer": {"Kea rejects a next-server that is not an IP address.", with(func(s *kea.SubnetConfig) { s.NextServer = "tftp" }), "rejected"},
+		"UnknownOption": {"Kea rejects an option name without a definition.", with(func(s *kea.SubnetConfig) {
+			s.OptionData = []kea.OptionData{{Name: "nonesuch", Data: "1"}}
+		}), "rejected"},
 		"UnknownMember": {"Kea rejects an unknown member, which the client sends unchanged.", with(func(s *kea.SubnetConfig) { s.Extra = extra("foo", "1") }), "rejected"},
 		"Reservations":  {"Kea rejects a subnet that contains a reservations member.", with(func(s *kea.SubnetConfig) { s.Extra = extra("reservations", "[]") }), "rejected"},
 	}
@@ -187,7 +192,8 @@ func contractOverlappingSubnets(t *testing.T, st stand) {
 		config.OptionData = []kea.OptionData{{Name: "routers", Data: fmt.Sprintf("10.0.0.%d", step.id)}}
 		wantClass(t, step.prefix, s.AddSubnets(t.Context(), []kea.SubnetConfig{config}), "ok")
 		if got := offered(t, client, netip.MustParseAddr("10.20.0.0"), 3)[3]; !slices.Equal(got, []byte{10, 0, 0, step.wantedRouter}) {
-			t.Errorf("with %s, a client of 10.20.0.0/24 gets the router %v, want that of the subnet with id %d", step.prefix, got, step.wantedRouter)
+			t.Errorf("with %s, a client of 10.20.0.0/24 gets the router %v, want that of the subnet with id %d",
+				step.prefix, got, step.wantedRouter)
 		}
 	}
 }
@@ -276,10 +282,18 @@ func (s *server) sharedNetwork(t *testing.T) {
 	}{
 		{"No such shared network.", func() error { return s.AddToSharedNetwork(t.Context(), "nonesuch", subnetA) }, "not found"},
 		{"No such subnet.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", unknownSubnet) }, "not found"},
-		{"A subnet outside any shared network can be added to a shared network.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", subnetA) }, "ok"},
-		{"Adding a subnet to its shared network again is rejected.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", subnetA) }, "rejected"},
-		{"A subnet can be removed from its shared network.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA) }, "ok"},
-		{"Removing a subnet that is not in the shared network returns not found.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA) }, "not found"},
+		{"A subnet outside any shared network can be added to a shared network.", func() error {
+			return s.AddToSharedNetwork(t.Context(), "shared", subnetA)
+		}, "ok"},
+		{"Adding a subnet to its shared network again is rejected.", func() error {
+			return s.AddToSharedNetwork(t.Context(), "shared", subnetA)
+		}, "rejected"},
+		{"A subnet can be removed from its shared network.", func() error {
+			return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA)
+		}, "ok"},
+		{"Removing a subnet that is not in the shared network returns not found.", func() error {
+			return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA)
+		}, "not found"},
 		{"No such shared network.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "nonesuch", subnetA) }, "not found"},
 	} {
 		wantClass(t, step.reason, step.run(), step.want)
@@ -388,11 +402,14 @@ func contractSubnetWithoutLeases(t *testing.T, st stand) {
 	if st.target != kea.TargetDatabase || st.mySQL {
 		return // One lease database is enough.
 	}
-	s := st.start(t, setup{survivesOutage: true, more: more{real: func(o *testenv.KeaOptions) {
-		leases := maps.Clone(o.Extra["hosts-database"].(map[string]any))
-		delete(leases, "readonly")
-		o.Extra["lease-database"] = leases
-	}}})
+	s := st.start(t, setup{
+		survivesOutage: true,
+		more: more{real: func(o *testenv.KeaOptions) {
+			leases := maps.Clone(o.Extra["hosts-database"].(map[string]any))
+			delete(leases, "readonly")
+			o.Extra["lease-database"] = leases
+		}},
+	})
 	wantClass(t, "with its leases", s.AddSubnet(t.Context(), subnetConfig(20, "10.20.0.0/24")), "ok")
 	if s.fake != nil {
 		for _, command := range []string{"subnet4-add", "subnet4-del", "network4-add", "network4-del"} {

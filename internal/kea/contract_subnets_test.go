@@ -115,19 +115,46 @@ func contractSubnetOptions(t *testing.T, st stand) {
 		{"Network", "A shared network's option overrides the global option.", list{{Name: dns, Data: "10.0.0.3, 10.0.0.4"}}, nil, addresses(1), addresses(3, 4)},
 		{"Subnet", "A subnet's option overrides the shared network's option.", list{{Name: dns, Data: "10.0.0.3"}}, list{{Name: dns, Data: "10.0.0.5"}}, addresses(1), addresses(5)},
 		{"Code", "An option is recognized by its code.", nil, list{{Code: 3, Data: "10.0.0.6"}}, addresses(6), addresses(2)},
-		{"Hexadecimal", "Addresses in hexadecimal option data are decoded.", nil, list{{Name: dns, CSVFormat: new(false), Data: "0a0000070a000008"}}, addresses(1), addresses(7, 8)},
+		{"Hexadecimal", "Addresses in hexadecimal option data are decoded.", nil, list{{
+			Name:      dns,
+			CSVFormat: new(false),
+			Data:      "0a0000070a000008",
+		}}, addresses(1), addresses(7, 8)},
 		{"Empty", "An empty option hides what is inherited.", nil, list{{Name: routers}, {Code: 6, CSVFormat: new(false)}}, addresses(), addresses()},
 		{"NeverSend", "Kea sends the routers option despite never-send.", nil, list{{Name: routers, Data: "10.0.0.9", NeverSend: new(true)}}, addresses(9), addresses(2)},
 		{"NeverSendEmpty", "A never-send option without data hides the inherited option.", nil, list{{Name: routers, NeverSend: new(true)}}, addresses(), addresses(2)},
-		{"Class", "An option that is restricted to a client class is ignored.", nil, list{{Name: routers, Data: "10.0.0.10", ClientClasses: []string{"gold"}}}, addresses(1), addresses(2)},
+		{"Class", "An option that is restricted to a client class is ignored.", nil, list{{
+			Name:          routers,
+			Data:          "10.0.0.10",
+			ClientClasses: []string{"gold"},
+		}}, addresses(1), addresses(2)},
 		{
 			"ClassFirst", "An unrestricted entry applies even after an entry for a client class.", nil,
-			list{{Name: routers, Data: "10.0.0.10", ClientClasses: []string{"gold"}}, {Name: routers, Data: "10.0.0.11"}}, addresses(11), addresses(2),
+			list{
+				{Name: routers, Data: "10.0.0.10", ClientClasses: []string{"gold"}},
+				{Name: routers, Data: "10.0.0.11"},
+			}, addresses(11), addresses(2),
 		},
-		{"ClassOfAll", "An option for the class ALL applies.", nil, list{{Name: routers, Data: "10.0.0.12", ClientClasses: []string{"gold", "ALL"}}}, addresses(12), addresses(2)},
-		{"ClassOfReserved", "An option for the class KNOWN applies to a device with a reservation.", nil, list{{Name: routers, Data: "10.0.0.15", ClientClasses: []string{"KNOWN"}}}, addresses(15), addresses(2)},
-		{"Twice", "The first of two entries for an option applies.", nil, list{{Name: routers, Data: "10.0.0.13"}, {Name: routers, Data: "10.0.0.14"}}, addresses(13), addresses(2)},
-		{"Space", "An option with the same code in another option space is ignored.", nil, list{{Code: 3, Space: "vendor-4491", CSVFormat: new(false), Data: "0a00000f"}}, addresses(1), addresses(2)},
+		{"ClassOfAll", "An option for the class ALL applies.", nil, list{{
+			Name:          routers,
+			Data:          "10.0.0.12",
+			ClientClasses: []string{"gold", "ALL"},
+		}}, addresses(12), addresses(2)},
+		{"ClassOfReserved", "An option for the class KNOWN applies to a device with a reservation.", nil, list{{
+			Name:          routers,
+			Data:          "10.0.0.15",
+			ClientClasses: []string{"KNOWN"},
+		}}, addresses(15), addresses(2)},
+		{"Twice", "The first of two entries for an option applies.", nil, list{
+			{Name: routers, Data: "10.0.0.13"},
+			{Name: routers, Data: "10.0.0.14"},
+		}, addresses(13), addresses(2)},
+		{"Space", "An option with the same code in another option space is ignored.", nil, list{{
+			Code:      3,
+			Space:     "vendor-4491",
+			CSVFormat: new(false),
+			Data:      "0a00000f",
+		}}, addresses(1), addresses(2)},
 	}
 	var fake []keatest.SubnetConfig
 	var subnets []testenv.Subnet

@@ -88,7 +88,9 @@ func stands(t *testing.T) []stand {
 		{"keatest/memory", kea.TargetMemory, func(t *testing.T, o setup) *server { return startFake(t, o, false) }, false},
 		{"keatest/database", kea.TargetDatabase, func(t *testing.T, o setup) *server { return startFake(t, o, true) }, false},
 		{"kea/memory", kea.TargetMemory, func(t *testing.T, o setup) *server { return startReal(t, o, nil) }, false},
-		{"kea/postgresql", kea.TargetDatabase, func(t *testing.T, o setup) *server { return startReal(t, o, postgres{first.NewDatabase(t)}) }, false},
+		{"kea/postgresql", kea.TargetDatabase, func(t *testing.T, o setup) *server {
+			return startReal(t, o, postgres{first.NewDatabase(t)})
+		}, false},
 		{"kea/mysql", kea.TargetDatabase, func(t *testing.T, o setup) *server {
 			mysql.Empty(t)
 			return startReal(t, o, mariadb{mysql})

@@ -72,7 +72,12 @@ func contractClientCertificate(t *testing.T, st stand) {
 		wantClass(t, "with a client certificate and basic authentication", err, "ok")
 		_, err = newClient(t, kea.Config{URL: both.url, TLS: known.clientConfig(true)}).Version(t.Context())
 		wantClass(t, "with a client certificate alone", err, "unauthorized")
-		_, err = newClient(t, kea.Config{URL: both.url, TLS: known.clientConfig(false), Username: "admin", Password: password}).Version(t.Context())
+		_, err = newClient(t, kea.Config{
+			URL:      both.url,
+			TLS:      known.clientConfig(false),
+			Username: "admin",
+			Password: password,
+		}).Version(t.Context())
 		wantClass(t, "with basic authentication alone", err, "unreachable")
 	}
 	_, err = newClient(t, kea.Config{URL: s.url, TLS: known.clientConfig(false)}).Version(t.Context())

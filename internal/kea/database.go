@@ -64,12 +64,15 @@ func (c *Client) ProbeDatabase(ctx context.Context) (bool, error) {
 
 // deleteProbe returns nil if there is a database that Kea can write to.
 func (c *Client) deleteProbe(ctx context.Context) error {
-	err := c.run(ctx, request{Command: commandDelete, Arguments: map[string]any{
-		memberSubnetID:       probeSubnetID,
-		memberIdentifierType: memberFlexID,
-		memberIdentifier:     probeFlexID,
-		memberTarget:         TargetDatabase,
-	}}, nil)
+	err := c.run(ctx, request{
+		Command: commandDelete,
+		Arguments: map[string]any{
+			memberSubnetID:       probeSubnetID,
+			memberIdentifierType: memberFlexID,
+			memberIdentifier:     probeFlexID,
+			memberTarget:         TargetDatabase,
+		},
+	}, nil)
 	if errors.Is(err, ErrNotFound) {
 		return nil
 	}

@@ -39,9 +39,14 @@ var copiedMembers = []string{
 
 func (s *SubnetConfig) lifetimes() map[string]**uint32 {
 	return map[string]**uint32{
-		MemberValidLifetime: &s.ValidLifetime, MemberMinValidLifetime: &s.MinValidLifetime,
-		MemberMaxValidLifetime: &s.MaxValidLifetime, "renew-timer": &s.RenewTimer, "rebind-timer": &s.RebindTimer,
-		MemberPreferredLifetime: &s.PreferredLifetime, "min-preferred-lifetime": &s.MinPreferredLifetime, "max-preferred-lifetime": &s.MaxPreferredLifetime,
+		MemberValidLifetime:      &s.ValidLifetime,
+		MemberMinValidLifetime:   &s.MinValidLifetime,
+		MemberMaxValidLifetime:   &s.MaxValidLifetime,
+		"renew-timer":            &s.RenewTimer,
+		"rebind-timer":           &s.RebindTimer,
+		MemberPreferredLifetime:  &s.PreferredLifetime,
+		"min-preferred-lifetime": &s.MinPreferredLifetime,
+		"max-preferred-lifetime": &s.MaxPreferredLifetime,
 	}
 }
 
@@ -128,9 +133,15 @@ type wireDefaults struct {
 
 func (w *wireDefaults) defaults() Defaults {
 	s := SubnetConfig{
-		ValidLifetime: w.ValidLifetime, MinValidLifetime: w.MinValidLifetime, MaxValidLifetime: w.MaxValidLifetime,
-		PreferredLifetime: w.Preferred, MinPreferredLifetime: w.MinPreferred, MaxPreferredLifetime: w.MaxPreferred,
-		RenewTimer: w.RenewTimer, RebindTimer: w.RebindTimer, Extra: map[string]stdjson.RawMessage{},
+		ValidLifetime:        w.ValidLifetime,
+		MinValidLifetime:     w.MinValidLifetime,
+		MaxValidLifetime:     w.MaxValidLifetime,
+		PreferredLifetime:    w.Preferred,
+		MinPreferredLifetime: w.MinPreferred,
+		MaxPreferredLifetime: w.MaxPreferred,
+		RenewTimer:           w.RenewTimer,
+		RebindTimer:          w.RebindTimer,
+		Extra:                map[string]stdjson.RawMessage{},
 	}
 	// In the order of copiedMembers.
 	for i, raw := range []stdjson.RawMessage{

@@ -26,7 +26,10 @@ func TestMACInDHCPv6(t *testing.T) {
 	}{
 		{"DUID-LL", "52:54:00:00:00:01", relay6.Device{DUID: relay6.LinkLayerDUID("52:54:00:00:00:01"), IAID: 7}, true},
 		{"DUID-LLT", "52:54:00:00:00:02", relay6.Device{DUID: "00:01:00:01:2a:00:00:00:52:54:00:00:00:02"}, true},
-		{"DUID-EN with option 79", "52:54:00:00:00:03", relay6.Device{DUID: "00:02:00:00:ab:11:03:03", Option79: "52:54:00:00:00:03"}, true},
+		{"DUID-EN with option 79", "52:54:00:00:00:03", relay6.Device{
+			DUID:     "00:02:00:00:ab:11:03:03",
+			Option79: "52:54:00:00:00:03",
+		}, true},
 		{"DUID-EN", "52:54:00:00:00:04", relay6.Device{DUID: "00:02:00:00:ab:11:04:04"}, false},
 	} {
 		address = address.Next()

@@ -89,9 +89,12 @@ func resolveTo(t *testing.T, addresses []netip.Addr) {
 	go answerDNS(server, addresses)
 
 	original := net.DefaultResolver
-	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "udp", server.LocalAddr().String())
-	}}
+	net.DefaultResolver = &net.Resolver{
+		PreferGo: true,
+		Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "udp", server.LocalAddr().String())
+		},
+	}
 	t.Cleanup(func() {
 		net.DefaultResolver = original
 		_ = server.Close()

@@ -60,28 +60,66 @@ type Hook struct {
 // clientSettings are the members of the global level, shared networks and subnets that affect clients,
 // with kea-dhcp4's defaults. "" stands for a member that is not set by default (TestImportDefaults).
 var clientSettings = map[string]string{
-	MemberValidLifetime: "7200", MemberMinValidLifetime: "", MemberMaxValidLifetime: "", "renew-timer": "", "rebind-timer": "",
-	"calculate-tee-times": "false", "t1-percent": "0.5", "t2-percent": "0.875", "offer-lifetime": "0",
-	"adaptive-lease-time-threshold": "", "allocator": `"iterative"`,
-	"next-server": `"0.0.0.0"`, "server-hostname": "", "boot-file-name": "",
-	"authoritative": "false", "match-client-id": "true", "echo-client-id": "true",
-	"relay": `{"ip-addresses":[]}`, "interface": "", memberClientClasses: "", "evaluate-additional-classes": "",
-	"4o6-interface": "", "4o6-interface-id": "", "4o6-subnet": "",
-	"reservations-global": "false", "reservations-in-subnet": "true", "reservations-out-of-pool": "false",
-	"early-global-reservations-lookup": "false", "ip-reservations-unique": "true",
-	"host-reservation-identifiers": `["hw-address","duid","circuit-id","client-id"]`,
-	"ddns-send-updates":            "true", "ddns-override-no-update": "false", "ddns-override-client-update": "false",
-	"ddns-update-on-renew": "false", "ddns-replace-client-name": `"never"`, "ddns-generated-prefix": `"myhost"`,
-	"ddns-qualifying-suffix": "", "ddns-conflict-resolution-mode": `"check-with-dhcid"`,
-	"ddns-ttl": "", "ddns-ttl-percent": "", "ddns-ttl-min": "", "ddns-ttl-max": "",
-	"hostname-char-set": `"[^A-Za-z0-9.-]"`, "hostname-char-replacement": "",
-	MemberPreferredLifetime: "", "min-preferred-lifetime": "", "max-preferred-lifetime": "",
-	"pd-pools": "", "pd-allocator": `"iterative"`, "interface-id": "", "rapid-commit": "false",
-	memberUserContext: "",
+	MemberValidLifetime:                "7200",
+	MemberMinValidLifetime:             "",
+	MemberMaxValidLifetime:             "",
+	"renew-timer":                      "",
+	"rebind-timer":                     "",
+	"calculate-tee-times":              "false",
+	"t1-percent":                       "0.5",
+	"t2-percent":                       "0.875",
+	"offer-lifetime":                   "0",
+	"adaptive-lease-time-threshold":    "",
+	"allocator":                        `"iterative"`,
+	"next-server":                      `"0.0.0.0"`,
+	"server-hostname":                  "",
+	"boot-file-name":                   "",
+	"authoritative":                    "false",
+	"match-client-id":                  "true",
+	"echo-client-id":                   "true",
+	"relay":                            `{"ip-addresses":[]}`,
+	"interface":                        "",
+	memberClientClasses:                "",
+	"evaluate-additional-classes":      "",
+	"4o6-interface":                    "",
+	"4o6-interface-id":                 "",
+	"4o6-subnet":                       "",
+	"reservations-global":              "false",
+	"reservations-in-subnet":           "true",
+	"reservations-out-of-pool":         "false",
+	"early-global-reservations-lookup": "false",
+	"ip-reservations-unique":           "true",
+	"host-reservation-identifiers":     `["hw-address","duid","circuit-id","client-id"]`,
+	"ddns-send-updates":                "true",
+	"ddns-override-no-update":          "false",
+	"ddns-override-client-update":      "false",
+	"ddns-update-on-renew":             "false",
+	"ddns-replace-client-name":         `"never"`,
+	"ddns-generated-prefix":            `"myhost"`,
+	"ddns-qualifying-suffix":           "",
+	"ddns-conflict-resolution-mode":    `"check-with-dhcid"`,
+	"ddns-ttl":                         "",
+	"ddns-ttl-percent":                 "",
+	"ddns-ttl-min":                     "",
+	"ddns-ttl-max":                     "",
+	"hostname-char-set":                `"[^A-Za-z0-9.-]"`,
+	"hostname-char-replacement":        "",
+	MemberPreferredLifetime:            "",
+	"min-preferred-lifetime":           "",
+	"max-preferred-lifetime":           "",
+	"pd-pools":                         "",
+	"pd-allocator":                     `"iterative"`,
+	"interface-id":                     "",
+	"rapid-commit":                     "false",
+	memberUserContext:                  "",
 }
 
 // defaults6 contains the defaults in which kea-dhcp6 differs from clientSettings.
-var defaults6 = map[string]string{"calculate-tee-times": "true", "t2-percent": "0.8", "host-reservation-identifiers": `["hw-address","duid"]`}
+var defaults6 = map[string]string{
+	"calculate-tee-times":          "true",
+	"t2-percent":                   "0.8",
+	"host-reservation-identifiers": `["hw-address","duid"]`,
+}
 
 // Effective returns the settings that affect the clients of a subnet and differ from Kea's defaults, whichever
 // level sets them. network is the subnet's shared network, or "". The result omits the user-context.
@@ -179,7 +217,9 @@ func (w *wireDetails) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 
 func (w *wireDetails) document(withHosts bool) (*Document, error) {
 	out := &Document{
-		Networks: map[string]Level{}, SharedNetworks: map[string]SharedNetwork{}, Subnets: map[uint32]SubnetConfig{},
+		Networks:       map[string]Level{},
+		SharedNetworks: map[string]SharedNetwork{},
+		Subnets:        map[uint32]SubnetConfig{},
 	}
 	var global struct {
 		wireContent

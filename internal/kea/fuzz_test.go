@@ -44,9 +44,18 @@ func FuzzAnswer(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		c := newClient(t, answering(string(body)))
 		runs := reads(t.Context(), c)
-		runs["Status"] = func() error { _, err := c.Status(t.Context()); return err }
-		runs["ProbeDatabase"] = func() error { _, err := c.ProbeDatabase(t.Context()); return err }
-		runs["Instance"] = func() error { _, err := c.Instance(t.Context()); return err }
+		runs["Status"] = func() error {
+			_, err := c.Status(t.Context())
+			return err
+		}
+		runs["ProbeDatabase"] = func() error {
+			_, err := c.ProbeDatabase(t.Context())
+			return err
+		}
+		runs["Instance"] = func() error {
+			_, err := c.Instance(t.Context())
+			return err
+		}
 		runs["AddReservation"] = func() error { return c.AddReservation(t.Context(), kea.TargetMemory, host(hw1, "10.0.0.1")) }
 		for name, run := range runs {
 			err := run()
@@ -131,7 +140,10 @@ func FuzzSubnets(f *testing.F) {
 		if class(err1) != class(err2) {
 			t.Errorf("got %v and %v", err1, err2)
 		}
-		membership := cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses", "NetworkMembers"), cmpopts.IgnoreFields(kea.Outline{}, "SharedNetwork")}
+		membership := cmp.Options{
+			cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses", "NetworkMembers"),
+			cmpopts.IgnoreFields(kea.Outline{}, "SharedNetwork"),
+		}
 		if diff := cmp.Diff(alone, shared, compare, membership); err1 == nil && diff != "" {
 			t.Errorf("-alone +shared:\n%s", diff)
 		}

@@ -133,19 +133,25 @@ type hostList = entries[Host]
 
 func newHostList(command string, limit int, kind string) hostList {
 	p := new(hostParser)
-	return hostList{command: command, limit: limit, kind: kind, name: nameHost, parse: func(raw []byte) (Host, error) {
-		if len(raw) > maxHost {
-			return Host{}, fmt.Errorf("it is larger than %s", size(maxHost))
-		}
-		if h, ok := p.parse(raw); ok {
-			return h, nil
-		}
-		var r Reservation
-		if err := r.UnmarshalJSON(raw); err != nil {
-			return Host{}, err
-		}
-		return HostOf(&r), nil
-	}}
+	return hostList{
+		command: command,
+		limit:   limit,
+		kind:    kind,
+		name:    nameHost,
+		parse: func(raw []byte) (Host, error) {
+			if len(raw) > maxHost {
+				return Host{}, fmt.Errorf("it is larger than %s", size(maxHost))
+			}
+			if h, ok := p.parse(raw); ok {
+				return h, nil
+			}
+			var r Reservation
+			if err := r.UnmarshalJSON(raw); err != nil {
+				return Host{}, err
+			}
+			return HostOf(&r), nil
+		},
+	}
 }
 
 // nameHost describes an unparsable host for an error message, by its hardware address and subnet-id

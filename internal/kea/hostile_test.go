@@ -36,10 +36,13 @@ func (e *endless) Read(p []byte) (int, error) {
 // hostile returns a server whose response to the n-th command is body(n).
 func hostile(body func(n int) io.Reader) kea.Config {
 	n := 0
-	return kea.Config{URL: "http://kea.test", Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
-		n++
-		return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(body(n)), Request: r}, nil
-	})}
+	return kea.Config{
+		URL: "http://kea.test",
+		Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+			n++
+			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(body(n)), Request: r}, nil
+		}),
+	}
 }
 
 // TestHostile checks that the cost of any response is bounded, and that the error names the limit.

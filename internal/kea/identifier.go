@@ -40,7 +40,11 @@ const (
 
 // identifierTypes maps each type to its name in Kea.
 var identifierTypes = [...]string{
-	TypeHWAddress: memberHWAddress, TypeClientID: memberClientID, TypeDUID: memberDUID, TypeCircuitID: memberCircuitID, TypeFlexID: memberFlexID,
+	TypeHWAddress: memberHWAddress,
+	TypeClientID:  memberClientID,
+	TypeDUID:      memberDUID,
+	TypeCircuitID: memberCircuitID,
+	TypeFlexID:    memberFlexID,
 }
 
 // String returns Kea's name for the type, such as "client-id", or "" for the zero value.
@@ -101,7 +105,10 @@ func ParseExternalName(name string) (Identifier, error) {
 // identifierBytes contains the lengths that Kea accepts in every store (contract test Identifiers).
 // Kea also stores a shorter flex-id, but its flex_id hook library never matches a client with it.
 var identifierBytes = map[IdentifierType]struct{ least, most int }{
-	TypeClientID: {1, 255}, TypeDUID: {3, 130}, TypeCircuitID: {1, 128}, TypeFlexID: {3, 128},
+	TypeClientID:  {1, 255},
+	TypeDUID:      {3, 130},
+	TypeCircuitID: {1, 128},
+	TypeFlexID:    {3, 128},
 }
 
 // ParseIdentifier parses an identifier other than a hardware address. The value consists of whole
@@ -121,7 +128,8 @@ func ParseIdentifier(typeName, value string) (Identifier, error) {
 		return Identifier{}, fmt.Errorf("cannot read %q as a %s: write whole hexadecimal bytes, as in 01:02:03:aa, or text in single quotes", value, t)
 	}
 	if len(raw) < length.least || len(raw) > length.most {
-		return Identifier{}, fmt.Errorf("cannot use %q as a %s: it has %d bytes, but must have %d to %d", value, t, len(raw), length.least, length.most)
+		return Identifier{}, fmt.Errorf("cannot use %q as a %s: it has %d bytes, but must have %d to %d",
+			value, t, len(raw), length.least, length.most)
 	}
 	if t == TypeDUID {
 		return Identifier{t, withColons(raw)}, nil

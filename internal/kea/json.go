@@ -224,7 +224,11 @@ func (l *entries[T]) add(raw []byte) {
 	}
 	l.last = append(l.last[:0], raw...)
 	if v, err := l.parse(raw); err != nil {
-		l.unreadable = append(l.unreadable, &MalformedError{Command: l.command, Reason: l.name(raw) + " has an unexpected format", cause: err})
+		l.unreadable = append(l.unreadable, &MalformedError{
+			Command: l.command,
+			Reason:  l.name(raw) + " has an unexpected format",
+			cause:   err,
+		})
 	} else {
 		l.parsed = append(l.parsed, v)
 	}

@@ -233,7 +233,14 @@ func (c *Client) leases(ctx context.Context, command string, args map[string]any
 	var answer struct {
 		Leases leaseList `json:"leases"`
 	}
-	answer.Leases = leaseList{command: c.family.Name(command), limit: limit, kind: "leases", parse: c.family.leaseParser(), name: nameLease, parsed: previous[:0]}
+	answer.Leases = leaseList{
+		command: c.family.Name(command),
+		limit:   limit,
+		kind:    "leases",
+		parse:   c.family.leaseParser(),
+		name:    nameLease,
+		parsed:  previous[:0],
+	}
 	err := c.run(ctx, request{Command: command, Arguments: args, limit: pageAnswer + int64(limit)*leaseAnswer, took: took}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):

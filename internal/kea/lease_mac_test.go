@@ -35,7 +35,11 @@ func TestLeaseMACInDHCPv6(t *testing.T) {
 	var o testenv.KeaOptions
 	address := func(i int) netip.Addr { return netip.MustParseAddr(fmt.Sprintf("2001:db8:%d::10", i+1)) }
 	for i := range len(cases) + 1 {
-		o.Subnets = append(o.Subnets, testenv.Subnet{ID: i + 1, Prefix: netip.PrefixFrom(address(i), 64).Masked().String(), Pools: []string{address(i).String() + "/128"}})
+		o.Subnets = append(o.Subnets, testenv.Subnet{
+			ID:     i + 1,
+			Prefix: netip.PrefixFrom(address(i), 64).Masked().String(),
+			Pools:  []string{address(i).String() + "/128"},
+		})
 	}
 	relay := relay6.New(t, &o)
 	s := &server{url: testenv.StartKea(t, o).URL}

@@ -45,47 +45,68 @@ func TestSortByUse(t *testing.T) {
 		want         string
 		guess        bool
 	}{
-		"RebootWithinCache":  {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 15)}, want: "10.0.0.100"},
-		"FirmwareCameFirst":  {leases: []kea.Lease{lease("10.0.0.100", firmware, 0), lease("10.0.0.101", system, 1)}, want: "10.0.0.101"},
-		"SameSecond":         {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 0)}, want: "10.0.0.100"},
-		"TimesShowTheOrder":  {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 16)}, want: "10.0.0.101"},
-		"NoEvidence":         {leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", firmware, 1)}, want: "10.0.0.100", guess: true},
-		"NoHint":             {leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", text+":32", 1)}, want: "10.0.0.101", guess: true},
+		"RebootWithinCache": {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 15)}, want: "10.0.0.100"},
+		"FirmwareCameFirst": {leases: []kea.Lease{lease("10.0.0.100", firmware, 0), lease("10.0.0.101", system, 1)}, want: "10.0.0.101"},
+		"SameSecond":        {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 0)}, want: "10.0.0.100"},
+		"TimesShowTheOrder": {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 16)}, want: "10.0.0.101"},
+		"NoEvidence": {
+			leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", firmware, 1)},
+			want:   "10.0.0.100",
+			guess:  true,
+		},
+		"NoHint": {
+			leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", text+":32", 1)},
+			want:   "10.0.0.101",
+			guess:  true,
+		},
 		"CopiesOnTwoServers": {leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.100", text, 1)}, want: "10.0.0.100"},
 		"Reinstalled": {
 			leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", reinstalled, 1), lease("10.0.0.102", firmware, 2)},
-			want:   "10.0.0.101", guess: true,
+			want:   "10.0.0.101",
+			guess:  true,
 		},
 		"NoRequestSinceClientIDsAreIgnored": {
 			leases:    []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 1)},
-			ignoresID: true, want: "10.0.0.100",
+			ignoresID: true,
+			want:      "10.0.0.100",
 		},
 		"RequestSinceClientIDsAreIgnored": {
 			leases:    []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", "", 1)},
-			ignoresID: true, want: "10.0.0.101",
+			ignoresID: true,
+			want:      "10.0.0.101",
 		},
 		"NoClientIDs": {
 			leases:    []kea.Lease{lease("10.0.0.100", "", 0), lease("10.0.0.101", "", 1)},
-			ignoresID: true, want: "10.0.0.101", guess: true,
+			ignoresID: true,
+			want:      "10.0.0.101",
+			guess:     true,
 		},
 		"CacheDisabled": {
 			leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 1)},
-			cache:  kea.LeaseCache{Threshold: new(0.0)}, want: "10.0.0.101",
+			cache:  kea.LeaseCache{Threshold: new(0.0)},
+			want:   "10.0.0.101",
 		},
 		"LongerCache": {
 			leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 20)},
-			cache:  kea.LeaseCache{Threshold: new(0.4)}, want: "10.0.0.100",
+			cache:  kea.LeaseCache{Threshold: new(0.4)},
+			want:   "10.0.0.100",
 		},
 		"MaxAgeLimitsCache": {
 			leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 2)},
-			cache:  kea.LeaseCache{MaxAge: new(uint32(60))}, want: "10.0.0.101",
+			cache:  kea.LeaseCache{MaxAge: new(uint32(60))},
+			want:   "10.0.0.101",
 		},
 		"DUIDOfNetworkd": {leases: []kea.Lease{lease("fd00::1", networkdDUID, 0), lease("fd00::2", firmwareDUID, 1)}, want: "fd00::1"},
 		"DUIDInClientID": {
 			leases: []kea.Lease{lease("fd00::1", systemDUID, 0), lease("fd00::2", firmwareDUID, 1)},
-			ipv4:   []kea.Lease{lease("10.0.0.100", system, 0)}, want: "fd00::1",
+			ipv4:   []kea.Lease{lease("10.0.0.100", system, 0)},
+			want:   "fd00::1",
 		},
-		"NoEvidenceInDHCPv6": {leases: []kea.Lease{lease("fd00::1", systemDUID, 0), lease("fd00::2", firmwareDUID, 1)}, want: "fd00::1", guess: true},
+		"NoEvidenceInDHCPv6": {
+			leases: []kea.Lease{lease("fd00::1", systemDUID, 0), lease("fd00::2", firmwareDUID, 1)},
+			want:   "fd00::1",
+			guess:  true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

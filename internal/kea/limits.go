@@ -71,17 +71,26 @@ func (e *LimitError) Error() string {
 
 // tooLarge returns the error for an answer with too many bytes.
 func tooLarge(command string, limit int64) error {
-	return &LimitError{Command: command, Reason: fmt.Sprintf("it is larger than %s, which exceeds the provider's limit: check that the URL points to a Kea server, and split a very large configuration across servers", size(limit))}
+	return &LimitError{
+		Command: command,
+		Reason:  fmt.Sprintf("it is larger than %s, which exceeds the provider's limit: check that the URL points to a Kea server, and split a very large configuration across servers", size(limit)),
+	}
 }
 
 // tooMany returns the error for a list with too many entries.
 func tooMany(command, kind string, limit int) error {
-	return &LimitError{Command: command, Reason: fmt.Sprintf("it has more than %d %s, which exceeds the provider's limit: check that the URL points to a Kea server, and split a very large configuration across servers", limit, kind)}
+	return &LimitError{
+		Command: command,
+		Reason:  fmt.Sprintf("it has more than %d %s, which exceeds the provider's limit: check that the URL points to a Kea server, and split a very large configuration across servers", limit, kind),
+	}
 }
 
 // endless returns the error for a listing with more than maxPages pages.
 func endless(command string) error {
-	return &LimitError{Command: command, Reason: fmt.Sprintf("the listing has more than %d pages: the URL must point directly to a single Kea server, not to a load balancer or cache", maxPages)}
+	return &LimitError{
+		Command: command,
+		Reason:  fmt.Sprintf("the listing has more than %d pages: the URL must point directly to a single Kea server, not to a load balancer or cache", maxPages),
+	}
 }
 
 // size formats a number of bytes for messages.

@@ -108,12 +108,22 @@ func (c *Client) SharedNetwork(ctx context.Context, name string) (SharedNetwork,
 // sharedNetwork converts a network whose subnets are normalized.
 func (w *wireNetwork) sharedNetwork(name string) SharedNetwork {
 	out := SharedNetwork{
-		Name: name, Authoritative: w.Authoritative, Selector: w.selector(), ClientClasses: w.lists().Admitted,
-		HAServerName: w.Context.name(), Defaults: w.defaults(), RapidCommit: w.RapidCommit != nil && *w.RapidCommit,
+		Name:          name,
+		Authoritative: w.Authoritative,
+		Selector:      w.selector(),
+		ClientClasses: w.lists().Admitted,
+		HAServerName:  w.Context.name(),
+		Defaults:      w.defaults(),
+		RapidCommit:   w.RapidCommit != nil && *w.RapidCommit,
 	}
 	for i := range w.Subnets {
 		member := &w.Subnets[i]
-		out.Members = append(out.Members, NetworkMember{ID: member.ID, Prefix: member.Prefix, Interface: member.Interface, RapidCommit: *cmp.Or(member.RapidCommit, &out.RapidCommit)})
+		out.Members = append(out.Members, NetworkMember{
+			ID:          member.ID,
+			Prefix:      member.Prefix,
+			Interface:   member.Interface,
+			RapidCommit: *cmp.Or(member.RapidCommit, &out.RapidCommit),
+		})
 	}
 	return out
 }

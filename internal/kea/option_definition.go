@@ -42,8 +42,11 @@ func (d *OptionDefinition) UnmarshalJSON(raw []byte) error {
 		return fmt.Errorf("cannot read an option definition: %w", err)
 	}
 	*d = OptionDefinition{
-		Code: wire.Code, Name: wire.Name, Space: cmp.Or(wire.Space, DefaultSpace),
-		Container: wire.Type == "empty", Encapsulates: wire.Encapsulate,
+		Code:         wire.Code,
+		Name:         wire.Name,
+		Space:        cmp.Or(wire.Space, DefaultSpace),
+		Container:    wire.Type == "empty",
+		Encapsulates: wire.Encapsulate,
 	}
 	if !wire.Array {
 		d.MaxValues = strings.Count(wire.RecordTypes, ",") + 1

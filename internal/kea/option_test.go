@@ -19,16 +19,36 @@ func TestWhole(t *testing.T) {
 		data      string
 		csvFormat *bool
 	}{
-		"Comma":      {"Text with a comma is sent as bytes, because Kea would truncate the text at the comma.", kea.OptionData{Name: "root-path", Data: "10.0.0.5:/srv,ro"}, "'10.0.0.5:/srv,ro'", new(false)},
-		"ByCode":     {"Text with a comma is also sent as bytes if the option is identified by its code.", kea.OptionData{Code: 17, Data: "10.0.0.5:/srv,ro"}, "'10.0.0.5:/srv,ro'", new(false)},
-		"Escaped":    {"An escaped comma is unescaped and sent as bytes, because a database would truncate the text.", kea.OptionData{Name: "root-path", Data: `a\,b`}, "'a,b'", new(false)},
-		"NoComma":    {"Text without a comma is unchanged.", kea.OptionData{Name: "root-path", Data: "10.0.0.5:/srv"}, "10.0.0.5:/srv", nil},
-		"List":       {"A comma-separated address list is unchanged.", kea.OptionData{Name: "domain-name-servers", Data: "10.0.0.2,10.0.0.3"}, "10.0.0.2,10.0.0.3", nil},
-		"Search":     {"Space-separated search domains are joined with commas.", kea.OptionData{Name: "domain-search", Data: "a.example b.example"}, "a.example, b.example", nil},
-		"Domains":    {"Space-separated domains are joined with commas in other domain list options too.", kea.OptionData{Code: 141, Data: "a.example b.example"}, "a.example, b.example", nil},
-		"Bytes":      {"Data with csv-format false is unchanged.", kea.OptionData{Name: "root-path", Data: "'a,b'", CSVFormat: new(false)}, "'a,b'", new(false)},
-		"OtherSpace": {"An option in another option space is unchanged.", kea.OptionData{Code: 17, Space: "vendor-4491", Data: "a,b"}, "a,b", nil},
-		"OwnOption":  {"A custom option of unknown type is unchanged.", kea.OptionData{Code: 230, Data: "a,b"}, "a,b", nil},
+		"Comma": {"Text with a comma is sent as bytes, because Kea would truncate the text at the comma.", kea.OptionData{
+			Name: "root-path",
+			Data: "10.0.0.5:/srv,ro",
+		}, "'10.0.0.5:/srv,ro'", new(false)},
+		"ByCode":  {"Text with a comma is also sent as bytes if the option is identified by its code.", kea.OptionData{Code: 17, Data: "10.0.0.5:/srv,ro"}, "'10.0.0.5:/srv,ro'", new(false)},
+		"Escaped": {"An escaped comma is unescaped and sent as bytes, because a database would truncate the text.", kea.OptionData{Name: "root-path", Data: `a\,b`}, "'a,b'", new(false)},
+		"NoComma": {"Text without a comma is unchanged.", kea.OptionData{
+			Name: "root-path",
+			Data: "10.0.0.5:/srv",
+		}, "10.0.0.5:/srv", nil},
+		"List": {"A comma-separated address list is unchanged.", kea.OptionData{
+			Name: "domain-name-servers",
+			Data: "10.0.0.2,10.0.0.3",
+		}, "10.0.0.2,10.0.0.3", nil},
+		"Search": {"Space-separated search domains are joined with commas.", kea.OptionData{
+			Name: "domain-search",
+			Data: "a.example b.example",
+		}, "a.example, b.example", nil},
+		"Domains": {"Space-separated domains are joined with commas in other domain list options too.", kea.OptionData{Code: 141, Data: "a.example b.example"}, "a.example, b.example", nil},
+		"Bytes": {"Data with csv-format false is unchanged.", kea.OptionData{
+			Name:      "root-path",
+			Data:      "'a,b'",
+			CSVFormat: new(false),
+		}, "'a,b'", new(false)},
+		"OtherSpace": {"An option in another option space is unchanged.", kea.OptionData{
+			Code:  17,
+			Space: "vendor-4491",
+			Data:  "a,b",
+		}, "a,b", nil},
+		"OwnOption": {"A custom option of unknown type is unchanged.", kea.OptionData{Code: 230, Data: "a,b"}, "a,b", nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

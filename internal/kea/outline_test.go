@@ -49,11 +49,18 @@ func TestOutlines(t *testing.T) {
 		return kea.ClassLists{Admitted: []string{admitted}, Additional: []string{additional}}
 	}
 	want := kea.Configuration{
-		VolatileLeases: true, NetworkClasses: map[string]kea.ClassLists{"floor": lists("n", "na")},
+		VolatileLeases: true,
+		NetworkClasses: map[string]kea.ClassLists{"floor": lists("n", "na")},
 		Outlines: map[uint32]kea.Outline{
-			1: {ClassLists: lists("s", "sa"), Pools: []kea.PoolOutline{
-				{ClassLists: lists("p", "pa"), Range: kea.Pool{First: netip.MustParseAddr("10.1.0.10"), Last: netip.MustParseAddr("10.1.0.19")}},
-			}},
+			1: {
+				ClassLists: lists("s", "sa"),
+				Pools: []kea.PoolOutline{
+					{
+						ClassLists: lists("p", "pa"),
+						Range:      kea.Pool{First: netip.MustParseAddr("10.1.0.10"), Last: netip.MustParseAddr("10.1.0.19")},
+					},
+				},
+			},
 			2: {SharedNetwork: "floor", MatchClientID: true},
 			3: {SharedNetwork: "floor"},
 		},

@@ -41,12 +41,25 @@ func TestReason(t *testing.T) {
 		err   error
 		want  string
 	}{
-		"Proxy":       {false, op("proxyconnect", op("dial", syscall.ECONNREFUSED)), "proxy"},
-		"NoSuchHost":  {false, op("dial", &net.DNSError{Err: "no such host", Name: "x", Server: "10.0.0.53:53", IsNotFound: true}), "not known to DNS"},
-		"DNSDown":     {false, op("dial", &net.DNSError{Err: "timeout", Name: "x", Server: "10.0.0.53:53", IsTimeout: true}), "check the cluster's DNS"},
-		"UnknownCA":   {true, certificate(x509.UnknownAuthorityError{}), "unknown CA"},
-		"Expired":     {true, certificate(x509.CertificateInvalidError{Cert: named, Reason: x509.Expired}), "its certificate has expired"},
-		"ExpiredCA":   {true, certificate(x509.CertificateInvalidError{Cert: authority, Reason: x509.Expired}), "the CA certificate that signed its certificate has expired"},
+		"Proxy": {false, op("proxyconnect", op("dial", syscall.ECONNREFUSED)), "proxy"},
+		"NoSuchHost": {false, op("dial", &net.DNSError{
+			Err:        "no such host",
+			Name:       "x",
+			Server:     "10.0.0.53:53",
+			IsNotFound: true,
+		}), "not known to DNS"},
+		"DNSDown": {false, op("dial", &net.DNSError{
+			Err:       "timeout",
+			Name:      "x",
+			Server:    "10.0.0.53:53",
+			IsTimeout: true,
+		}), "check the cluster's DNS"},
+		"UnknownCA": {true, certificate(x509.UnknownAuthorityError{}), "unknown CA"},
+		"Expired":   {true, certificate(x509.CertificateInvalidError{Cert: named, Reason: x509.Expired}), "its certificate has expired"},
+		"ExpiredCA": {true, certificate(x509.CertificateInvalidError{
+			Cert:   authority,
+			Reason: x509.Expired,
+		}), "the CA certificate that signed its certificate has expired"},
 		"OtherName":   {true, certificate(x509.HostnameError{Certificate: named, Host: "x"}), "does not match the URL"},
 		"NoName":      {true, certificate(x509.HostnameError{Certificate: authority, Host: "x"}), "issue a certificate that lists the URL's host"},
 		"NoServer":    {true, certificate(x509.CertificateInvalidError{Reason: x509.IncompatibleUsage}), "does not verify"},

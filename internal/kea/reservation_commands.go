@@ -157,7 +157,12 @@ func (c *Client) DeleteReservation(ctx context.Context, target OperationTarget, 
 
 // byIdentifier returns the arguments that name a host.
 func byIdentifier(target OperationTarget, subnetID uint32, id Identifier) map[string]any {
-	return map[string]any{memberSubnetID: subnetID, memberIdentifierType: id.Type.String(), memberIdentifier: id.Value, memberTarget: target}
+	return map[string]any{
+		memberSubnetID:       subnetID,
+		memberIdentifierType: id.Type.String(),
+		memberIdentifier:     id.Value,
+		memberTarget:         target,
+	}
 }
 
 // checkTarget rejects unknown targets. Kea would treat an empty target as "default".

@@ -117,7 +117,10 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor,
 	*list = newHostList(command, int(min(limit, maxPage)), memberHosts) //nolint:gosec // Bounded by maxPage.
 	list.parsed = previous[:0]
 	err = c.run(ctx, request{
-		Command: command, Arguments: args, limit: min(pageAnswer+int64(list.limit)*hostAnswer, hostsAnswer), took: &page.Took,
+		Command:   command,
+		Arguments: args,
+		limit:     min(pageAnswer+int64(list.limit)*hostAnswer, hostsAnswer),
+		took:      &page.Took,
 	}, &answer)
 	if errors.Is(err, ErrNotFound) {
 		return ReservationPage{Took: page.Took}, from, false, nil

@@ -65,7 +65,11 @@ func (c *Client) Subnets(ctx context.Context) ([]Subnet, error) {
 	var answer struct {
 		Subnets []Subnet `json:"subnets"`
 	}
-	err := c.run(ctx, request{Command: command, limit: subnetsAnswer, entries: upTo[*Subnet](maxSubnets, c.family.Name(command), "subnets")}, &answer)
+	err := c.run(ctx, request{
+		Command: command,
+		limit:   subnetsAnswer,
+		entries: upTo[*Subnet](maxSubnets, c.family.Name(command), "subnets"),
+	}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return nil, nil

@@ -63,7 +63,11 @@ func (c *Client) UpdateSubnet(ctx context.Context, s SubnetConfig) error {
 const noSuchSubnet = "Can't find subnet"
 
 func (c *Client) writeSubnet(ctx context.Context, command string, s SubnetConfig) error {
-	return c.run(ctx, request{Command: command, Arguments: map[string]any{c.family.Name("subnet4"): []SubnetConfig{s.AsKept()}}, effect: once}, nil)
+	return c.run(ctx, request{
+		Command:   command,
+		Arguments: map[string]any{c.family.Name("subnet4"): []SubnetConfig{s.AsKept()}},
+		effect:    once,
+	}, nil)
 }
 
 // DeleteSubnet deletes a subnet and its host reservations in memory, even if the subnet is in use
@@ -139,7 +143,11 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 
 // dissolve deletes the temporary network and keeps its members. Deleting the members could delete
 // other subnets with the same IDs.
-var dissolve = request{Command: "network4-del", Arguments: map[string]string{memberName: TemporaryNetwork, "subnets-action": "keep"}, effect: once}
+var dissolve = request{
+	Command:   "network4-del",
+	Arguments: map[string]string{memberName: TemporaryNetwork, "subnets-action": "keep"},
+	effect:    once,
+}
 
 // DissolveTemporaryNetwork deletes the TemporaryNetwork and keeps its members as plain subnets
 // (network4-del). It returns ErrNotFound if the network does not exist.

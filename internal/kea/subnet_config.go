@@ -95,7 +95,14 @@ func (s SubnetConfig) Clone() SubnetConfig {
 	for _, seconds := range s.lifetimes() {
 		*seconds = clonePointer(*seconds)
 	}
-	for _, flag := range []**bool{&s.MatchClientID, &s.Authoritative, &s.RapidCommit, &s.ReservationsGlobal, &s.ReservationsInSubnet, &s.ReservationsOutOfPool} {
+	for _, flag := range []**bool{
+		&s.MatchClientID,
+		&s.Authoritative,
+		&s.RapidCommit,
+		&s.ReservationsGlobal,
+		&s.ReservationsInSubnet,
+		&s.ReservationsOutOfPool,
+	} {
 		*flag = clonePointer(*flag)
 	}
 	s.RelayAddresses = slices.Clone(s.RelayAddresses)

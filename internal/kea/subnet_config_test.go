@@ -83,13 +83,16 @@ func TestAddSubnetsFaults(t *testing.T) {
 	}{
 		"None":            {"AddSubnets disables DHCP, adds and dissolves the temporary network, and enables DHCP.", keatest.Fault{Command: "none"}, "ok", []string{disable + " -> 0", add + subnet + " -> 0", del + " -> 0", enable + " -> 0"}},
 		"DisableRejected": {"No subnet is added if Kea rejects dhcp-disable.", keatest.Fault{Command: disable, Kind: keatest.Reject}, "rejected", []string{disable + " -> Reject", enable + " -> 0"}},
-		"DisableLost":     {"DHCP is enabled again if the response to dhcp-disable is lost.", keatest.Fault{Command: disable, Kind: keatest.LoseAnswer}, "unreachable", []string{disable + " -> 0 LoseAnswer", enable + " -> 0"}},
-		"AddRejected":     {"Cleanup runs even if Kea rejects network4-add.", keatest.Fault{Command: add, Kind: keatest.Reject}, "rejected", []string{disable + " -> 0", add + subnet + " -> Reject", del + " -> 3", enable + " -> 0"}},
-		"AddLost":         {"Cleanup runs if the response to network4-add is lost.", keatest.Fault{Command: add, Kind: keatest.LoseAnswer}, "unreachable", []string{disable + " -> 0", add + subnet + " -> 0 LoseAnswer", del + " -> 0", enable + " -> 0"}},
-		"AddHangs":        {"Cleanup commands have their own timeout if network4-add hangs.", keatest.Fault{Command: add, Kind: keatest.Hang}, "unreachable", []string{disable + " -> 0", add + subnet + " -> Hang", del + " -> 3", enable + " -> 0"}},
-		"AddForbidden":    {"Cleanup runs even if the account may not run network4-add.", keatest.Fault{Command: add, Kind: keatest.Forbidden}, "unauthorized", []string{disable + " -> 0", add + subnet + " -> Forbidden", del + " -> 3", enable + " -> 0"}},
-		"DissolveFails":   {"DHCP is enabled again even if network4-del fails.", keatest.Fault{Command: del, Kind: keatest.Reject}, "rejected", []string{disable + " -> 0", add + subnet + " -> 0", del + " -> Reject", enable + " -> 0"}},
-		"EnableFails":     {"A failure of dhcp-enable is returned as an error.", keatest.Fault{Command: enable, Kind: keatest.Refuse}, "unreachable", []string{disable + " -> 0", add + subnet + " -> 0", del + " -> 0", enable + " -> Refuse"}},
+		"DisableLost": {"DHCP is enabled again if the response to dhcp-disable is lost.", keatest.Fault{
+			Command: disable,
+			Kind:    keatest.LoseAnswer,
+		}, "unreachable", []string{disable + " -> 0 LoseAnswer", enable + " -> 0"}},
+		"AddRejected":   {"Cleanup runs even if Kea rejects network4-add.", keatest.Fault{Command: add, Kind: keatest.Reject}, "rejected", []string{disable + " -> 0", add + subnet + " -> Reject", del + " -> 3", enable + " -> 0"}},
+		"AddLost":       {"Cleanup runs if the response to network4-add is lost.", keatest.Fault{Command: add, Kind: keatest.LoseAnswer}, "unreachable", []string{disable + " -> 0", add + subnet + " -> 0 LoseAnswer", del + " -> 0", enable + " -> 0"}},
+		"AddHangs":      {"Cleanup commands have their own timeout if network4-add hangs.", keatest.Fault{Command: add, Kind: keatest.Hang}, "unreachable", []string{disable + " -> 0", add + subnet + " -> Hang", del + " -> 3", enable + " -> 0"}},
+		"AddForbidden":  {"Cleanup runs even if the account may not run network4-add.", keatest.Fault{Command: add, Kind: keatest.Forbidden}, "unauthorized", []string{disable + " -> 0", add + subnet + " -> Forbidden", del + " -> 3", enable + " -> 0"}},
+		"DissolveFails": {"DHCP is enabled again even if network4-del fails.", keatest.Fault{Command: del, Kind: keatest.Reject}, "rejected", []string{disable + " -> 0", add + subnet + " -> 0", del + " -> Reject", enable + " -> 0"}},
+		"EnableFails":   {"A failure of dhcp-enable is returned as an error.", keatest.Fault{Command: enable, Kind: keatest.Refuse}, "unreachable", []string{disable + " -> 0", add + subnet + " -> 0", del + " -> 0", enable + " -> Refuse"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -120,8 +123,14 @@ func TestAddSubnetsEnds(t *testing.T) {
 	})
 	admitted := 0
 	asked := 0
-	cfg.Admit = func(context.Context) (func(error), error) { admitted++; return func(error) {}, nil }
-	cfg.MayWrite = func() error { asked++; return nil }
+	cfg.Admit = func(context.Context) (func(error), error) {
+		admitted++
+		return func(error) {}, nil
+	}
+	cfg.MayWrite = func() error {
+		asked++
+		return nil
+	}
 	err := newClient(t, cfg).AddSubnets(ctx, []kea.SubnetConfig{subnetConfig(20, "10.20.0.0/24")})
 	if err != nil && !errors.Is(err, context.Canceled) {
 		t.Errorf("AddSubnets: %v", err)

@@ -252,7 +252,8 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return &UnauthorizedError{Command: command, Status: status, Hint: c.loginHint, PlainHTTP: !c.https, Family: c.family}
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		return &UnreachableError{Reason: fmt.Sprintf("the proxy in front of Kea got no response from Kea (HTTP %d): check that %s is running and that the proxy forwards to it", status, c.family.Daemon())}
+		return &UnreachableError{Reason: fmt.Sprintf("the proxy in front of Kea got no response from Kea (HTTP %d): check that %s is running and that the proxy forwards to it",
+			status, c.family.Daemon())}
 	case http.StatusBadRequest:
 		return c.badRequest(command, answer)
 	case http.StatusRequestTimeout:

@@ -110,17 +110,44 @@ func TestMissingLists(t *testing.T) {
 func reads(ctx context.Context, c *kea.Client) map[string]func() error {
 	ip := host(hw1, "10.123.0.51").IPAddress
 	return map[string]func() error{
-		"Subnets":               func() error { _, err := c.Subnets(ctx); return err },
-		"SubnetConfig":          func() error { _, err := c.SubnetConfig(ctx, subnetA); return err },
-		"SubnetOptions":         func() error { _, err := c.SubnetOptions(ctx, subnetA); return err },
-		"Reservation":           func() error { _, err := c.Reservation(ctx, kea.TargetMemory, subnetA, hw1); return err },
-		"ReservationsByAddress": func() error { _, err := c.ReservationsByAddress(ctx, kea.TargetMemory, subnetA, ip); return err },
-		"ReservationsByID":      func() error { _, err := c.ReservationsByID(ctx, hw1); return err },
-		"ReservationPages":      func() error { return firstError(c.ReservationPages(ctx, 1)) },
-		"Configuration":         func() error { _, err := c.Configuration(ctx); return err },
-		"Probe":                 func() error { _, err := c.Probe(ctx); return err },
-		"LeasesByHWAddress":     func() error { _, err := c.LeasesOf(ctx, hw1); return err },
-		"LeasePages":            func() error { return firstError(c.LeasePages(ctx, 1)) },
+		"Subnets": func() error {
+			_, err := c.Subnets(ctx)
+			return err
+		},
+		"SubnetConfig": func() error {
+			_, err := c.SubnetConfig(ctx, subnetA)
+			return err
+		},
+		"SubnetOptions": func() error {
+			_, err := c.SubnetOptions(ctx, subnetA)
+			return err
+		},
+		"Reservation": func() error {
+			_, err := c.Reservation(ctx, kea.TargetMemory, subnetA, hw1)
+			return err
+		},
+		"ReservationsByAddress": func() error {
+			_, err := c.ReservationsByAddress(ctx, kea.TargetMemory, subnetA, ip)
+			return err
+		},
+		"ReservationsByID": func() error {
+			_, err := c.ReservationsByID(ctx, hw1)
+			return err
+		},
+		"ReservationPages": func() error { return firstError(c.ReservationPages(ctx, 1)) },
+		"Configuration": func() error {
+			_, err := c.Configuration(ctx)
+			return err
+		},
+		"Probe": func() error {
+			_, err := c.Probe(ctx)
+			return err
+		},
+		"LeasesByHWAddress": func() error {
+			_, err := c.LeasesOf(ctx, hw1)
+			return err
+		},
+		"LeasePages": func() error { return firstError(c.LeasePages(ctx, 1)) },
 	}
 }
 
@@ -225,7 +252,10 @@ func TestTimeouts(t *testing.T) {
 }
 
 func TestConnectionRefused(t *testing.T) {
-	wantReason(t, "no listener", kea.Config{URL: "http://127.0.0.1:" + portOf(t, freePort(t)), Advice: "ask for help"}, "connection refused", "; ask for help")
+	wantReason(t, "no listener", kea.Config{
+		URL:    "http://127.0.0.1:" + portOf(t, freePort(t)),
+		Advice: "ask for help",
+	}, "connection refused", "; ask for help")
 }
 
 // refuse is a network in which nothing listens.
@@ -243,7 +273,10 @@ func (page) RoundTrip(*http.Request) (*http.Response, error) {
 func TestPorts(t *testing.T) {
 	const rest = ": add the port of Kea's control socket, such as :8000"
 	wantReason(t, "no port", kea.Config{URL: "http://kea.example", Transport: refuse{}}, "connection refused", "which means 80"+rest)
-	wantReason(t, "no port, with TLS", kea.Config{URL: "https://kea.example", Transport: refuse{}}, "connection refused", "which means 443"+rest)
+	wantReason(t, "no port, with TLS", kea.Config{
+		URL:       "https://kea.example",
+		Transport: refuse{},
+	}, "connection refused", "which means 443"+rest)
 	if _, err := newClient(t, kea.Config{URL: "http://kea.example", Transport: page{}}).Version(t.Context()); err == nil || !strings.Contains(err.Error(), "which means 80"+rest) {
 		t.Errorf("no port, and a web server at that of the scheme: %v", err)
 	}
@@ -315,7 +348,13 @@ func (s *staleServer) connection(conn net.Conn, first bool) {
 		if first && n == 1 {
 			return
 		}
-		resp := &http.Response{StatusCode: http.StatusOK, ProtoMajor: 1, ProtoMinor: 1, ContentLength: int64(len(goodAnswer)), Body: io.NopCloser(strings.NewReader(goodAnswer))}
+		resp := &http.Response{
+			StatusCode:    http.StatusOK,
+			ProtoMajor:    1,
+			ProtoMinor:    1,
+			ContentLength: int64(len(goodAnswer)),
+			Body:          io.NopCloser(strings.NewReader(goodAnswer)),
+		}
 		if resp.Write(conn) != nil {
 			return
 		}
@@ -329,7 +368,10 @@ func TestStaleConnection(t *testing.T) {
 		want   string
 		sent   int
 	}{
-		"Read": {"A read is repeated once, on a new connection.", func(c *kea.Client) error { _, err := c.Version(t.Context()); return err }, "ok", 3},
+		"Read": {"A read is repeated once, on a new connection.", func(c *kea.Client) error {
+			_, err := c.Version(t.Context())
+			return err
+		}, "ok", 3},
 		"Write": {"A write is never repeated: it may have worked.", func(c *kea.Client) error {
 			return c.AddReservation(t.Context(), kea.TargetMemory, host(hw1, ""))
 		}, "unreachable", 2},

@@ -96,10 +96,14 @@ func TestReadOnlyAccount(t *testing.T) {
 		wantClass(t, name, run(), want)
 	}
 	for command, err := range map[string]error{
-		"reservation-add":    c.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: hw1, IPAddress: ip}),
-		"reservation-update": c.UpdateReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: hw1, IPAddress: ip}),
-		"reservation-del":    c.DeleteReservation(t.Context(), kea.TargetMemory, 1, hw1),
-		"config-write":       c.WriteConfig(t.Context()),
+		"reservation-add": c.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: hw1, IPAddress: ip}),
+		"reservation-update": c.UpdateReservation(t.Context(), kea.TargetMemory, kea.Reservation{
+			SubnetID:   1,
+			Identifier: hw1,
+			IPAddress:  ip,
+		}),
+		"reservation-del": c.DeleteReservation(t.Context(), kea.TargetMemory, 1, hw1),
+		"config-write":    c.WriteConfig(t.Context()),
 	} {
 		want := "Kea forbids " + command + " (HTTP 403): if the URL points to the high-availability hook's listener, " +
 			"use the URL of kea-dhcp4's control socket instead; otherwise allow the account to run this command"

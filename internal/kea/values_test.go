@@ -53,13 +53,31 @@ func TestLeaseActive(t *testing.T) {
 		at     time.Duration
 		want   bool
 	}{
-		"Running":        {"A lease is active before its expiry time.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour - time.Second, true},
-		"JustOver":       {"A lease is not active at its expiry time.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour, false},
-		"Infinite":       {"An infinite lease never expires.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime}, 200 * 365 * 24 * time.Hour, true},
-		"AlmostInfinite": {"A lease with the longest finite lifetime is active.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime - time.Second}, time.Hour, true},
-		"Declined":       {"A declined lease is not active.", kea.Lease{CLTT: start, ValidLifetime: time.Hour, State: kea.LeaseStateDeclined}, 0, false},
-		"Reclaimed":      {"A reclaimed lease is not active.", kea.Lease{CLTT: start, ValidLifetime: time.Hour, State: kea.LeaseStateExpiredReclaimed}, 0, false},
-		"Released":       {"A released lease is not active.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime, State: kea.LeaseStateReleased}, 0, false},
+		"Running":  {"A lease is active before its expiry time.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour - time.Second, true},
+		"JustOver": {"A lease is not active at its expiry time.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour, false},
+		"Infinite": {"An infinite lease never expires.", kea.Lease{
+			CLTT:          start,
+			ValidLifetime: kea.InfiniteLifetime,
+		}, 200 * 365 * 24 * time.Hour, true},
+		"AlmostInfinite": {"A lease with the longest finite lifetime is active.", kea.Lease{
+			CLTT:          start,
+			ValidLifetime: kea.InfiniteLifetime - time.Second,
+		}, time.Hour, true},
+		"Declined": {"A declined lease is not active.", kea.Lease{
+			CLTT:          start,
+			ValidLifetime: time.Hour,
+			State:         kea.LeaseStateDeclined,
+		}, 0, false},
+		"Reclaimed": {"A reclaimed lease is not active.", kea.Lease{
+			CLTT:          start,
+			ValidLifetime: time.Hour,
+			State:         kea.LeaseStateExpiredReclaimed,
+		}, 0, false},
+		"Released": {"A released lease is not active.", kea.Lease{
+			CLTT:          start,
+			ValidLifetime: kea.InfiniteLifetime,
+			State:         kea.LeaseStateReleased,
+		}, 0, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -107,7 +125,9 @@ func TestReservationJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := kea.Reservation{
-		SubnetID: 3, Identifier: kea.HWAddress("00:00:00:00:00:ab"), Extra: extra("new", `{"a":[1]}`),
+		SubnetID:    3,
+		Identifier:  kea.HWAddress("00:00:00:00:00:ab"),
+		Extra:       extra("new", `{"a":[1]}`),
 		OptionData:  []kea.OptionData{{Code: 6, Extra: extra("newer", "1.50")}},
 		UserContext: map[string]any{"n": json.Number("12345678901234567890")},
 	}

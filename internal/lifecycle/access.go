@@ -203,7 +203,10 @@ func enqueueOnAccess(en *enqueuer) handler.EventHandler {
 	return handler.Funcs{UpdateFunc: func(_ context.Context, e event.UpdateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 		changed := !equality.Semantic.DeepEqual(accessOf(e.ObjectOld), accessOf(e.ObjectNew)) || !slices.Equal(formerClusters(e.ObjectOld), formerClusters(e.ObjectNew))
 		if changed {
-			en.notify(connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: e.ObjectNew.GetName()}, mirror.Changes{Everything: true})
+			en.notify(connection.Ref{
+				Kind: v1alpha1.ClusterProviderConfigKind,
+				Name: e.ObjectNew.GetName(),
+			}, mirror.Changes{Everything: true})
 		}
 	}}
 }

@@ -25,7 +25,10 @@ import (
 // limited is a provider configuration that namespaces of team web may use for some subnets.
 func limited(subnets ...string) *v1alpha1.ClusterProviderConfig {
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
-	pc.Spec.Access = []v1alpha1.Access{{Namespaces: &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "web"}}, Subnets: subnets}}
+	pc.Spec.Access = []v1alpha1.Access{{
+		Namespaces: &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "web"}},
+		Subnets:    subnets,
+	}}
 	return pc
 }
 
@@ -94,9 +97,18 @@ func TestServes(t *testing.T) {
 		reason string
 		want   []string
 	}{
-		"":                {reason: "Without a shard selector, every resource is reconciled.", want: []string{"of-a", "of-b", "of-missing"}},
-		"shard=a":         {reason: "A shard reconciles only the resources whose provider configuration matches its selector.", want: []string{"of-a"}},
-		"shard notin (a)": {reason: "A missing provider configuration is treated as having no labels.", want: []string{"of-b", "of-missing"}},
+		"": {
+			reason: "Without a shard selector, every resource is reconciled.",
+			want:   []string{"of-a", "of-b", "of-missing"},
+		},
+		"shard=a": {
+			reason: "A shard reconciles only the resources whose provider configuration matches its selector.",
+			want:   []string{"of-a"},
+		},
+		"shard notin (a)": {
+			reason: "A missing provider configuration is treated as having no labels.",
+			want:   []string{"of-b", "of-missing"},
+		},
 	}
 	for selector, tc := range cases {
 		t.Run(selector, func(t *testing.T) {
@@ -129,7 +141,10 @@ func TestServes(t *testing.T) {
 // TestStateMetrics: the metrics are those of crossplane-runtime's recorder, whose dashboards people have.
 func TestStateMetrics(t *testing.T) {
 	named := func(name string, conditions ...xpv2.Condition) *thing {
-		return newThing(func(r *thing) { r.Name = name; r.SetConditions(conditions...) })
+		return newThing(func(r *thing) {
+			r.Name = name
+			r.SetConditions(conditions...)
+		})
 	}
 	o := Options{Families: connection.NewFamilies(), Metrics: NewMetrics()}
 	all := listerOf(t, named("new"), named("waits", xpv2.Unavailable(), xpv2.ReconcileSuccess()), named("fine", xpv2.Available(), xpv2.ReconcileSuccess()))

@@ -31,8 +31,12 @@ func SetWarnings(r Resource, reason xpv2.ConditionReason, messages []string) {
 		return
 	}
 	r.SetConditions(xpv2.Condition{
-		Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), ObservedGeneration: r.GetGeneration(),
-		Reason: reason, Message: kea.Printable(strings.Join(messages, "; "), kea.MaxMessage),
+		Type:               v1alpha1.TypeWarning,
+		Status:             corev1.ConditionTrue,
+		LastTransitionTime: metav1.Now(),
+		ObservedGeneration: r.GetGeneration(),
+		Reason:             reason,
+		Message:            kea.Printable(strings.Join(messages, "; "), kea.MaxMessage),
 	})
 }
 
@@ -47,7 +51,12 @@ func Unavailable(reason, message string) xpv2.Condition {
 // Replicated returns the condition that reports whether the object is up to date on every server. outdated
 // describes each server on which it is not.
 func Replicated(outdated []string) xpv2.Condition {
-	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
+	c := xpv2.Condition{
+		Type:               v1alpha1.TypeReplicated,
+		Status:             corev1.ConditionTrue,
+		LastTransitionTime: metav1.Now(),
+		Reason:             v1alpha1.ReasonOnEveryServer,
+	}
 	if len(outdated) == 0 {
 		return c
 	}
@@ -58,7 +67,12 @@ func Replicated(outdated []string) xpv2.Condition {
 
 // NotReplicated returns the Replicated condition of a resource whose spec cannot be applied.
 func NotReplicated() xpv2.Condition {
-	return xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionUnknown, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonNotReserved}
+	return xpv2.Condition{
+		Type:               v1alpha1.TypeReplicated,
+		Status:             corev1.ConditionUnknown,
+		LastTransitionTime: metav1.Now(),
+		Reason:             v1alpha1.ReasonNotReserved,
+	}
 }
 
 // SetConditions sets conditions for the current generation of a resource.

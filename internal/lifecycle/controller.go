@@ -37,8 +37,16 @@ type kindController struct {
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k ControllerKind) *kindController {
 	return &kindController{
-		kind: k, lister: lister, reader: reader, sets: o.Families.Of(k.Info().Family), usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
-		enqueuer: newEnqueuer(k.Info().Name, lister), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
+		kind:           k,
+		lister:         lister,
+		reader:         reader,
+		sets:           o.Families.Of(k.Info().Family),
+		usage:          o.Usage,
+		labels:         o.Namespaces.labelsOf,
+		shard:          o.Shard,
+		enqueuer:       newEnqueuer(k.Info().Name, lister),
+		limit:          newReconcileLimit(o.PerSecond),
+		started:        time.Now(),
 		packageDeleted: func() bool { return false },
 	}
 }

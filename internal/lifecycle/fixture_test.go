@@ -37,7 +37,13 @@ type thing = v1alpha1.KeaReservation
 
 // newThing returns a resource that nothing has been done about.
 func newThing(changes ...func(*thing)) *thing {
-	r := &thing{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", UID: "1", Generation: 3, CreationTimestamp: metav1.NewTime(time.Now().Add(-time.Hour).Truncate(time.Second))}}
+	r := &thing{ObjectMeta: metav1.ObjectMeta{
+		Namespace:         "ns",
+		Name:              "a",
+		UID:               "1",
+		Generation:        3,
+		CreationTimestamp: metav1.NewTime(time.Now().Add(-time.Hour).Truncate(time.Second)),
+	}}
 	r.Spec.ForProvider.HWAddress = "00:02:12:34:56:78"
 	r.Spec.ForProvider.Subnet = "10.123.0.0/24"
 	r.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
@@ -81,7 +87,11 @@ func (e *fakeExternal) Observe(_ context.Context, mg Resource) (managed.External
 	if !e.missing && !e.differs && !meta.WasDeleted(r) {
 		r.SetConditions(e.ready.WithObservedGeneration(r.Generation))
 	}
-	return managed.ExternalObservation{ResourceExists: !e.missing, ResourceUpToDate: !e.differs, ResourceLateInitialized: e.lateInit}, e.observeErr
+	return managed.ExternalObservation{
+		ResourceExists:          !e.missing,
+		ResourceUpToDate:        !e.differs,
+		ResourceLateInitialized: e.lateInit,
+	}, e.observeErr
 }
 
 func (e *fakeExternal) write(call string, r *thing) error {
@@ -126,11 +136,15 @@ type thingKind struct {
 }
 
 func things(l *fakeExternal) *thingKind {
-	return &thingKind{external: l, info: Info{
-		Name: v1alpha1.KeaReservationKind, CRD: gate.Managed(v1alpha1.KeaReservationGroupResource),
-		New:     func() Resource { return &thing{} },
-		NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
-	}}
+	return &thingKind{
+		external: l,
+		info: Info{
+			Name:    v1alpha1.KeaReservationKind,
+			CRD:     gate.Managed(v1alpha1.KeaReservationGroupResource),
+			New:     func() Resource { return &thing{} },
+			NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
+		},
+	}
 }
 
 func (k *thingKind) Info() *Info                          { return &k.info }
@@ -146,8 +160,10 @@ func (k *thingKind) Restore(_ context.Context, _ Env, r Resource) (bool, error) 
 func (*thingKind) Past(r Resource) Past {
 	reason := r.GetCondition(xpv2.TypeReady).Reason
 	return Past{
-		Existed: r.(*thing).Status.AtProvider.IPAddress != "", WriteStarted: !meta.GetExternalCreatePending(r).IsZero(),
-		Blocked: reason == v1alpha1.ReasonAddressConflict, Denied: reason == v1alpha1.ReasonNotAllowed,
+		Existed:      r.(*thing).Status.AtProvider.IPAddress != "",
+		WriteStarted: !meta.GetExternalCreatePending(r).IsZero(),
+		Blocked:      reason == v1alpha1.ReasonAddressConflict,
+		Denied:       reason == v1alpha1.ReasonNotAllowed,
 	}
 }
 
@@ -224,13 +240,28 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 		},
 	}).Build()
 	ctx, stop := context.WithCancel(context.Background())
-	t.Cleanup(func() { stop(); p.sets.Wait() })
-	cfg := servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: p.kea.ClientConfig()}}}
+	t.Cleanup(func() {
+		stop()
+		p.sets.Wait()
+	})
+	cfg := servers.Config{
+		Storage:  servers.StorageAuto,
+		Interval: 30 * time.Second,
+		Cluster:  "c1",
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: p.kea.ClientConfig()}},
+	}
 	if _, _, err := p.sets.Open(ctx, connection.DefaultRef, cfg, "1"); err != nil {
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	o := Options{Logger: &p.log, Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Families: connection.Families{DHCP4: p.sets}, Usage: fakeUsage{}}
+	o := Options{
+		Logger:             &p.log,
+		Poll:               30 * time.Minute,
+		ManagementPolicies: true,
+		Metrics:            NewMetrics(),
+		Families:           connection.Families{DHCP4: p.sets},
+		Usage:              fakeUsage{},
+	}
 	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t), things(l)), p, p)
 	p.metrics = o.Metrics
 	return p

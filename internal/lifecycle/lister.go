@@ -46,9 +46,10 @@ type Lister struct {
 // NewLister returns the lister of a kind.
 func NewLister(informers cache.Informers, k ControllerKind) *Lister {
 	return &Lister{
-		informers: informers, empty: k.Info().New(),
-		byConfig: cached.NewIndex("config", func(r Resource) []string { return []string{connection.RefOf(r).Key()} }),
-		byTopic:  cached.NewIndex("topic", k.Topics),
+		informers: informers,
+		empty:     k.Info().New(),
+		byConfig:  cached.NewIndex("config", func(r Resource) []string { return []string{connection.RefOf(r).Key()} }),
+		byTopic:   cached.NewIndex("topic", k.Topics),
 		byController: cached.NewIndex("controller", func(r Resource) []string {
 			if c := metav1.GetControllerOfNoCopy(r); c != nil {
 				return []string{string(c.UID)}

@@ -134,7 +134,13 @@ func countConditions(kind *Info, all []Resource) map[connection.ResourceConditio
 	for _, r := range all {
 		for _, t := range types {
 			if c := r.GetCondition(t); t != v1alpha1.TypeWarning || c.Status == corev1.ConditionTrue {
-				out[connection.ResourceCondition{Kind: kind.Name, Config: connection.RefOf(r), Type: t, Status: c.Status, Reason: c.Reason}]++
+				out[connection.ResourceCondition{
+					Kind:   kind.Name,
+					Config: connection.RefOf(r),
+					Type:   t,
+					Status: c.Status,
+					Reason: c.Reason,
+				}]++
 			}
 		}
 	}

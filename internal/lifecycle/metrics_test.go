@@ -82,7 +82,13 @@ func TestCountConditions(t *testing.T) {
 	for c, n := range countConditions(&Info{}, all) {
 		got[string(c.Type)+"/"+string(c.Status)+"/"+string(c.Reason)] = n
 	}
-	want := map[string]int{"Ready/Unknown/": 1, "Ready/True/Available": 2, "Synced/Unknown/": 3, "Replicated/Unknown/": 3, "Warning/True/OptionProblem": 1}
+	want := map[string]int{
+		"Ready/Unknown/":             1,
+		"Ready/True/Available":       2,
+		"Synced/Unknown/":            3,
+		"Replicated/Unknown/":        3,
+		"Warning/True/OptionProblem": 1,
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("countConditions(...): -want, +got:\n%s", diff)
 	}

@@ -21,7 +21,11 @@ func TestEventLimits(t *testing.T) {
 		p := &fixture{}
 		r := newThing()
 		recorder := newQuietRecorder(p)
-		for _, e := range []event.Event{event.Normal("UpdatedExternalResource", ""), Adopted(r, "subnet"), event.Warning("Failed", errors.New("boom"))} {
+		for _, e := range []event.Event{
+			event.Normal("UpdatedExternalResource", ""),
+			Adopted(r, "subnet"),
+			event.Warning("Failed", errors.New("boom")),
+		} {
 			for range 100 {
 				recorder.WithAnnotations().Event(r, e)
 			}

@@ -53,8 +53,11 @@ func ReconcileOnce(ctx context.Context, k ControllerKind, all Finder, mg Resourc
 		return out, &SpecError{err}
 	}
 	scope := Scope{
-		Servers: set, Grant: grant, CheckNew: func() error { return nil },
-		Admits: func(Resource) bool { return true }, MayUse: func(Resource, netip.Prefix) bool { return true },
+		Servers:  set,
+		Grant:    grant,
+		CheckNew: func() error { return nil },
+		Admits:   func(Resource) bool { return true },
+		MayUse:   func(Resource, netip.Prefix) bool { return true },
 	}
 	open := func(context.Context, Resource) (Scope, error) { return scope, nil }
 	external, err := k.Connect(ctx, Env{Sets: noSets, All: all, OpenScope: open, Recorder: outcomeRecorder{&out}}, mg)

@@ -34,7 +34,11 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 	log := o.Logger.WithValues("controller", managed.ControllerName(c.kind.Info().Name))
 	patching := &patchingClient{Client: kube, kind: c.kind, written: cached.NewWrites()}
 	connector := &trackedConnector{
-		env: c.env(newQuietRecorder(oneTime)), kind: c.kind, kube: patching, locks: &c.locks, policiesEnabled: o.ManagementPolicies,
+		env:             c.env(newQuietRecorder(oneTime)),
+		kind:            c.kind,
+		kube:            patching,
+		locks:           &c.locks,
+		policiesEnabled: o.ManagementPolicies,
 	}
 
 	options := []managed.ReconcilerOption{
@@ -65,8 +69,11 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		options = append(options, managed.WithChangeLogger(o.ChangeLogger))
 	}
 	return &scheduler{
-		kindController: c, written: patching.written, poll: o.Poll, failures: newFailureLog(o.Logger, c.kind.Info().Name),
-		reconciler: managed.NewReconciler(clientManager{client: patching}, resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name)), options...),
+		kindController: c,
+		written:        patching.written,
+		poll:           o.Poll,
+		failures:       newFailureLog(o.Logger, c.kind.Info().Name),
+		reconciler:     managed.NewReconciler(clientManager{client: patching}, resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name)), options...),
 	}
 }
 

@@ -35,144 +35,219 @@ func TestReconcile(t *testing.T) {
 		want string
 	}{
 		"Create": {
-			reason: "The finalizer and the annotation come before the create, and the status after it.", it: newThing(), config: config(),
+			reason:   "The finalizer and the annotation come before the create, and the status after it.",
+			it:       newThing(),
+			config:   config(),
 			external: fakeExternal{missing: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun; polled",
 		},
 		"CreateWithAddress": {
-			reason: "A late-initialized address is written in the same patch as the finalizer and the annotation.", it: newThing(), config: config(),
+			reason:   "A late-initialized address is written in the same patch as the finalizer and the annotation.",
+			it:       newThing(),
+			config:   config(),
 			external: fakeExternal{missing: true, lateInit: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun 10.123.0.50; polled",
 		},
 		"Comes": {
-			reason: "A resource that already has the finalizer and the annotation needs only a status write.", it: newThing(protected, begun), config: config(),
+			reason:   "A resource that already has the finalizer and the annotation needs only a status write.",
+			it:       newThing(protected, begun),
+			config:   config(),
 			external: fakeExternal{missing: true, ready: ready},
 			want:     "observe create observe; status; Ready=Available Synced=ReconcileSuccess; begun; polled",
 		},
 		"FilledInLate": {
-			reason: "An address that is late-initialized during Create is written afterwards.", it: newThing(protected, begun), config: config(),
+			reason:   "An address that is late-initialized during Create is written afterwards.",
+			it:       newThing(protected, begun),
+			config:   config(),
 			external: fakeExternal{missing: true, lateInitOnWrite: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun 10.123.0.60; polled",
 		},
 		"CreateFails": {
-			reason: "After a failed create, the Ready reason is Creating.", it: newThing(protected, begun), config: config(),
+			reason:   "After a failed create, the Ready reason is Creating.",
+			it:       newThing(protected, begun),
+			config:   config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable(), err: boom},
 			want:     "observe create; status; Ready=Creating Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
 		},
 		"CreateBlocked": {
-			reason: "If a create is blocked, Ready reports the blocking reason instead of Creating.", it: newThing(protected, begun), config: config(),
+			reason:   "If a create is blocked, Ready reports the blocking reason instead of Creating.",
+			it:       newThing(protected, begun),
+			config:   config(),
 			external: fakeExternal{missing: true, ready: conflict, err: boom},
 			want:     "observe create; status; Ready=AddressConflict Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
 		},
 		"NotReadBack": {
-			reason: "A resource that is not Ready after Create is requeued soon.", it: newThing(protected, begun), config: config(),
+			reason:   "A resource that is not Ready after Create is requeued soon.",
+			it:       newThing(protected, begun),
+			config:   config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable()},
 			want:     "observe create; status; Ready=Creating Synced=ReconcileSuccess; begun; soon",
 		},
 		"Update": {
-			reason: "A successful update records an event.", it: newThing(protected, existed), config: config(),
+			reason:   "A successful update records an event.",
+			it:       newThing(protected, existed),
+			config:   config(),
 			external: fakeExternal{differs: true, ready: ready},
 			want:     "observe update observe; status; Ready=Available Synced=ReconcileSuccess; ; polled UpdatedExternalResource",
 		},
 		"Drift": {
-			reason: "A resource that was already Ready needs no second run.", config: config(),
+			reason:   "A resource that was already Ready needs no second run.",
+			config:   config(),
 			it:       newThing(protected, existed, func(r *thing) { r.SetConditions(ready) }),
 			external: fakeExternal{differs: true, ready: ready},
 			want:     "observe update; status; Ready=Available Synced=ReconcileSuccess; ; polled UpdatedExternalResource",
 		},
 		"Adopt": {
-			reason: "The annotation also precedes a first Update.", it: newThing(), config: config(),
+			reason:   "The annotation also precedes a first Update.",
+			it:       newThing(),
+			config:   config(),
 			external: fakeExternal{differs: true, ready: ready},
 			want:     "observe update observe; patch status; Ready=Available Synced=ReconcileSuccess; begun; polled UpdatedExternalResource",
 		},
 		"CreateAgain": {
-			reason: "A resource whose status shows an object needs no annotation.", it: newThing(protected, existed), config: config(),
+			reason:   "A resource whose status shows an object needs no annotation.",
+			it:       newThing(protected, existed),
+			config:   config(),
 			external: fakeExternal{missing: true, ready: ready},
 			want:     "observe create observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 		"CreateHasNoEffect": {
-			reason: "The reconciler runs at most twice, and then backs off.", it: newThing(protected, begun), config: config(),
+			reason:   "The reconciler runs at most twice, and then backs off.",
+			it:       newThing(protected, begun),
+			config:   config(),
 			external: fakeExternal{missing: true, ineffective: true, ready: ready},
 			want:     "observe create observe create; status; Ready=Available Synced=ReconcileSuccess; begun; soon",
 		},
 		"AccessGranted": {
-			reason: "An old NotAllowed condition must not suppress the finalizer before Create.", it: newThing(denied), config: config(),
+			reason:   "An old NotAllowed condition must not suppress the finalizer before Create.",
+			it:       newThing(denied),
+			config:   config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable(), err: boom},
 			want:     "observe create; patch status; Ready=Creating Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
 		},
 		"StillPaused": {
-			reason: "A paused resource causes no write when the provider starts.", config: config(),
-			it:   newThing(may(), func(r *thing) { r.SetConditions(xpv2.ReconcilePaused().WithObservedGeneration(r.Generation)) }),
-			want: "; ; Ready= Synced=ReconcilePaused; no finalizer; never",
+			reason: "A paused resource causes no write when the provider starts.",
+			config: config(),
+			it:     newThing(may(), func(r *thing) { r.SetConditions(xpv2.ReconcilePaused().WithObservedGeneration(r.Generation)) }),
+			want:   "; ; Ready= Synced=ReconcilePaused; no finalizer; never",
 		},
 		"Nothing": {
-			reason: "An up-to-date resource causes only one status write.", it: newThing(protected, existed), config: config(), external: fakeExternal{ready: ready},
-			want: "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
+			reason:   "An up-to-date resource causes only one status write.",
+			it:       newThing(protected, existed),
+			config:   config(),
+			external: fakeExternal{ready: ready},
+			want:     "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 		"NoUpdates": {
-			reason: "Update is not called if the management policies forbid it.", it: newThing(protected, existed, may(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate)), config: config(),
+			reason:   "Update is not called if the management policies forbid it.",
+			it:       newThing(protected, existed, may(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate)),
+			config:   config(),
 			external: fakeExternal{differs: true},
 			want:     "observe; status; Ready= Synced=ReconcileSuccess; ; polled",
 		},
 		"Absent": {
-			reason: "An observe-only resource reports an error if the external resource does not exist.", it: newThing(may(xpv2.ManagementActionObserve)), config: config(),
+			reason:   "An observe-only resource reports an error if the external resource does not exist.",
+			it:       newThing(may(xpv2.ManagementActionObserve)),
+			config:   config(),
 			external: fakeExternal{missing: true},
 			want:     "observe; status; Ready= Synced=ReconcileError observe failed: external resource does not exist; no finalizer; polled CannotObserveExternalResource",
 		},
 		"Denied": {
-			reason: "A resource that is NotAllowed gets no finalizer.", it: newThing(), config: config(),
+			reason:   "A resource that is NotAllowed gets no finalizer.",
+			it:       newThing(),
+			config:   config(),
 			external: fakeExternal{ready: Unavailable(string(v1alpha1.ReasonNotAllowed), "")},
 			want:     "observe; status; Ready=NotAllowed Synced=ReconcileSuccess; no finalizer; polled",
 		},
 		"Paused": {
-			reason: "A paused resource is not observed or requeued.", it: newThing(may()), config: config(),
-			want: "; status; Ready= Synced=ReconcilePaused; no finalizer; never ReconciliationPaused",
+			reason: "A paused resource is not observed or requeued.",
+			it:     newThing(may()),
+			config: config(),
+			want:   "; status; Ready= Synced=ReconcilePaused; no finalizer; never ReconciliationPaused",
 		},
 		"UnknownPolicies": {
-			reason: "Unsupported management policies are named in the Synced condition.", it: newThing(may(xpv2.ManagementActionCreate)), config: config(),
-			want: "; status; Ready= Synced=ReconcileError `spec.managementPolicies` is set to a value([Create]) which is not supported. Check docs for supported policies; no finalizer; never CannotUseInvalidManagementPolicy",
+			reason: "Unsupported management policies are named in the Synced condition.",
+			it:     newThing(may(xpv2.ManagementActionCreate)),
+			config: config(),
+			want:   "; status; Ready= Synced=ReconcileError `spec.managementPolicies` is set to a value([Create]) which is not supported. Check docs for supported policies; no finalizer; never CannotUseInvalidManagementPolicy",
 		},
 		"NoConfig": {
-			reason: "A missing provider configuration is reported and retried soon.", it: newThing(),
-			want: `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; no finalizer; soon CannotConnectToProvider`,
+			reason: "A missing provider configuration is reported and retried soon.",
+			it:     newThing(),
+			want:   `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; no finalizer; soon CannotConnectToProvider`,
 		},
 		"Closing": {
-			reason: "A configuration that is being deleted accepts no new users.", it: newThing(protected), config: config(closing),
-			want: `; status; Ready=ReconcileError Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted; ; soon CannotConnectToProvider`,
+			reason: "A configuration that is being deleted accepts no new users.",
+			it:     newThing(protected),
+			config: config(closing),
+			want:   `; status; Ready=ReconcileError Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted; ; soon CannotConnectToProvider`,
 		},
 		"ClosingUsed": {
-			reason: "A configuration that is being deleted still serves its existing users.", it: newThing(protected, existed), config: config(closing), external: fakeExternal{ready: ready},
-			want: "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
+			reason:   "A configuration that is being deleted still serves its existing users.",
+			it:       newThing(protected, existed),
+			config:   config(closing),
+			external: fakeExternal{ready: ready},
+			want:     "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 
 		"Delete": {
-			reason: "After a successful Delete, one patch removes the finalizer.", it: newThing(protected, existed, deleted), config: config(),
-			want: "observe delete; patch; gone; never DeletedExternalResource",
+			reason: "After a successful Delete, one patch removes the finalizer.",
+			it:     newThing(protected, existed, deleted),
+			config: config(),
+			want:   "observe delete; patch; gone; never DeletedExternalResource",
 		},
-		"DeleteAbsent": {reason: "No event is recorded if the external resource is already absent.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{missing: true}, want: "observe; patch; gone; never"},
-		"DeleteLater":  {reason: "A conflict error during deletion requeues the resource without a status write or an event.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{observeErr: errConflict}, want: "observe; ; Ready= Synced=; ; soon"},
+		"DeleteAbsent": {
+			reason:   "No event is recorded if the external resource is already absent.",
+			it:       newThing(protected, existed, deleted),
+			config:   config(),
+			external: fakeExternal{missing: true},
+			want:     "observe; patch; gone; never",
+		},
+		"DeleteLater": {
+			reason:   "A conflict error during deletion requeues the resource without a status write or an event.",
+			it:       newThing(protected, existed, deleted),
+			config:   config(),
+			external: fakeExternal{observeErr: errConflict},
+			want:     "observe; ; Ready= Synced=; ; soon",
+		},
 		"DeleteFails": {
-			reason: "A failed Delete is reported in the Synced condition and in an event.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{err: boom},
-			want: "observe delete; status; Ready=Deleting Synced=ReconcileError delete failed: cannot reach Kea; ; soon CannotDeleteExternalResource",
+			reason:   "A failed Delete is reported in the Synced condition and in an event.",
+			it:       newThing(protected, existed, deleted),
+			config:   config(),
+			external: fakeExternal{err: boom},
+			want:     "observe delete; status; Ready=Deleting Synced=ReconcileError delete failed: cannot reach Kea; ; soon CannotDeleteExternalResource",
 		},
-		"DeleteUntouched": {reason: "A resource that was never created in Kea is deleted without Kea or a provider configuration.", it: newThing(protected, deleted), want: "; patch; gone; never"},
+		"DeleteUntouched": {
+			reason: "A resource that was never created in Kea is deleted without Kea or a provider configuration.",
+			it:     newThing(protected, deleted),
+			want:   "; patch; gone; never",
+		},
 		"DeleteKept": {
-			reason: "Without the Delete policy, the resource is deleted and its object stays in Kea.", it: newThing(protected, existed, deleted, may(xpv2.ManagementActionObserve)), want: "; patch; gone; never",
+			reason: "Without the Delete policy, the resource is deleted and its object stays in Kea.",
+			it:     newThing(protected, existed, deleted, may(xpv2.ManagementActionObserve)),
+			want:   "; patch; gone; never",
 		},
 		"DeleteWithoutConfig": {
-			reason: "A resource that may exist in Kea keeps its finalizer while its provider configuration is missing.", it: newThing(protected, begun, deleted),
-			want: `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; begun; soon CannotConnectToProvider`,
+			reason: "A resource that may exist in Kea keeps its finalizer while its provider configuration is missing.",
+			it:     newThing(protected, begun, deleted),
+			want:   `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; begun; soon CannotConnectToProvider`,
 		},
-		"DeleteDenied": {reason: "A resource that is NotAllowed and was never created is deleted without a provider configuration.", it: newThing(protected, begun, denied, deleted), want: "; patch; gone; never"},
+		"DeleteDenied": {
+			reason: "A resource that is NotAllowed and was never created is deleted without a provider configuration.",
+			it:     newThing(protected, begun, denied, deleted),
+			want:   "; patch; gone; never",
+		},
 		"DeleteInOrder": {
-			reason: "Delete is not called until the other finalizers are removed.", config: config(),
-			it:   newThing(protected, existed, deleted, func(r *thing) { r.Finalizers = append(r.Finalizers, "example.com/other") }),
-			want: "observe; ; Ready= Synced=; ; soon",
+			reason: "Delete is not called until the other finalizers are removed.",
+			config: config(),
+			it:     newThing(protected, existed, deleted, func(r *thing) { r.Finalizers = append(r.Finalizers, "example.com/other") }),
+			want:   "observe; ; Ready= Synced=; ; soon",
 		},
 		"DeleteOthers": {
-			reason: "A deleted resource without the provider's finalizer is ignored.", config: config(),
-			it:   newThing(existed, deleted, func(r *thing) { r.Finalizers = []string{"example.com/other"} }),
-			want: "; ; Ready= Synced=; no finalizer; never",
+			reason: "A deleted resource without the provider's finalizer is ignored.",
+			config: config(),
+			it:     newThing(existed, deleted, func(r *thing) { r.Finalizers = []string{"example.com/other"} }),
+			want:   "; ; Ready= Synced=; no finalizer; never",
 		},
 	}
 	for name, tc := range cases {
@@ -205,7 +280,8 @@ func describe(r *thing) string {
 		return "gone"
 	}
 	synced := r.GetCondition(xpv2.TypeSynced)
-	out := strings.TrimSpace(fmt.Sprintf("Ready=%s Synced=%s %s", r.GetCondition(xpv2.TypeReady).Reason, synced.Reason, synced.Message)) + ";"
+	out := strings.TrimSpace(fmt.Sprintf("Ready=%s Synced=%s %s",
+		r.GetCondition(xpv2.TypeReady).Reason, synced.Reason, synced.Message)) + ";"
 	if !meta.GetExternalCreatePending(r).IsZero() {
 		out += " begun"
 	}
@@ -228,11 +304,18 @@ func TestWritesOnce(t *testing.T) {
 		meanwhile func(p *fixture, r *thing)
 		want      int
 	}{
-		"Same":   {reason: "An unchanged status is not written again.", meanwhile: func(*fixture, *thing) {}},
-		"Failed": {reason: "The status is written again after a write with an unknown outcome.", meanwhile: func(p *fixture, r *thing) { p.r.written.Add(r, errors.New("timeout")) }, want: 1},
-		"Refused": {reason: "The status is not written again after a write that the API server rejected.", meanwhile: func(p *fixture, r *thing) {
-			p.r.written.Add(r, kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("changed")))
-		}},
+		"Same": {reason: "An unchanged status is not written again.", meanwhile: func(*fixture, *thing) {}},
+		"Failed": {
+			reason:    "The status is written again after a write with an unknown outcome.",
+			meanwhile: func(p *fixture, r *thing) { p.r.written.Add(r, errors.New("timeout")) },
+			want:      1,
+		},
+		"Refused": {
+			reason: "The status is not written again after a write that the API server rejected.",
+			meanwhile: func(p *fixture, r *thing) {
+				p.r.written.Add(r, kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("changed")))
+			},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -260,7 +343,8 @@ func TestBehind(t *testing.T) {
 		later.ResourceVersion = "1000"
 		p.r.written.Add(later, nil)
 		if res, err := p.reconcile(t); err != nil || when(res) != "soon" || len(l.calls) > 0 {
-			t.Errorf("The cache gets the write later: others have their turn, and the backoff goes on.\nReconcile(...): %s, %v after %q", when(res), err, l.calls)
+			t.Errorf("The cache gets the write later: others have their turn, and the backoff goes on.\nReconcile(...): %s, %v after %q",
+				when(res), err, l.calls)
 		}
 	})
 }
@@ -278,13 +362,54 @@ func TestObservedGeneration(t *testing.T) {
 		ready, synced xpv2.Condition
 		has, want     int64
 	}{
-		"UpToDate":    {reason: "observedGeneration advances when Kea matches the current generation.", ready: ready(xpv2.Available(), generation), synced: done, has: 2, want: 3},
-		"First":       {reason: "observedGeneration is set on the first successful reconcile.", ready: ready(xpv2.Available(), generation), synced: done, has: -1, want: 3},
-		"Unreachable": {reason: "observedGeneration does not advance if Kea was not compared with the current generation.", ready: ready(xpv2.Available(), generation-1), synced: failed, has: 2, want: 2},
-		"NotWritten":  {reason: "observedGeneration does not advance if the write to Kea failed, even though Ready is True.", ready: ready(xpv2.Available(), generation), synced: failed, has: 2, want: 2},
-		"Blocked":     {reason: "observedGeneration advances if Ready reports a problem that a user must fix.", ready: ready(conflict, generation), synced: failed, has: 2, want: 3},
-		"Failed":      {reason: "observedGeneration does not advance if the resource is unavailable and the reconcile failed.", ready: ready(xpv2.Unavailable(), generation), synced: failed, has: 2, want: 2},
-		"Stored":      {reason: "A status from an earlier version gets observedGeneration with the next status write.", ready: ready(xpv2.Available(), generation), synced: done, want: 3},
+		"UpToDate": {
+			reason: "observedGeneration advances when Kea matches the current generation.",
+			ready:  ready(xpv2.Available(), generation),
+			synced: done,
+			has:    2,
+			want:   3,
+		},
+		"First": {
+			reason: "observedGeneration is set on the first successful reconcile.",
+			ready:  ready(xpv2.Available(), generation),
+			synced: done,
+			has:    -1,
+			want:   3,
+		},
+		"Unreachable": {
+			reason: "observedGeneration does not advance if Kea was not compared with the current generation.",
+			ready:  ready(xpv2.Available(), generation-1),
+			synced: failed,
+			has:    2,
+			want:   2,
+		},
+		"NotWritten": {
+			reason: "observedGeneration does not advance if the write to Kea failed, even though Ready is True.",
+			ready:  ready(xpv2.Available(), generation),
+			synced: failed,
+			has:    2,
+			want:   2,
+		},
+		"Blocked": {
+			reason: "observedGeneration advances if Ready reports a problem that a user must fix.",
+			ready:  ready(conflict, generation),
+			synced: failed,
+			has:    2,
+			want:   3,
+		},
+		"Failed": {
+			reason: "observedGeneration does not advance if the resource is unavailable and the reconcile failed.",
+			ready:  ready(xpv2.Unavailable(), generation),
+			synced: failed,
+			has:    2,
+			want:   2,
+		},
+		"Stored": {
+			reason: "A status from an earlier version gets observedGeneration with the next status write.",
+			ready:  ready(xpv2.Available(), generation),
+			synced: done,
+			want:   3,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -21,8 +21,12 @@ func TestRefusedWrite(t *testing.T) {
 		err      error
 		reported bool
 	}{
-		"OptimisticLock":       {kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("modified")), false},
-		"WebhookWithReason":    {&kerrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusConflict, Reason: "in use", Message: "denied"}}, true},
+		"OptimisticLock": {kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("modified")), false},
+		"WebhookWithReason": {&kerrors.StatusError{ErrStatus: metav1.Status{
+			Code:    http.StatusConflict,
+			Reason:  "in use",
+			Message: "denied",
+		}}, true},
 		"WebhookWithoutReason": {&kerrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusConflict, Message: "denied"}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -58,8 +58,12 @@ type restorer struct {
 
 func newRestorer(c *kindController, o Options, env Env) *restorer {
 	return &restorer{
-		kindController: c, env: env, policiesEnabled: o.ManagementPolicies, changeLogger: o.ChangeLogger, log: o.Logger,
-		pending: map[connection.Ref]mirror.Changes{},
+		kindController:  c,
+		env:             env,
+		policiesEnabled: o.ManagementPolicies,
+		changeLogger:    o.ChangeLogger,
+		log:             o.Logger,
+		pending:         map[connection.Ref]mirror.Changes{},
 	}
 }
 

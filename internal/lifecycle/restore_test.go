@@ -118,7 +118,10 @@ func TestRestoreWaitsForFirstSnapshots(t *testing.T) {
 		fx := newRestoreFixture(t, newThing(protected, existed), &fakeExternal{}, func() { restored.Store(true) })
 		slow := keatest.NewOffline(t, keatest.Options{})
 		slow.Fail(keatest.Fault{Kind: keatest.Hang})
-		cfg := servers.Config{Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}, {Name: "kea2", Kea: slow.ClientConfig()}}}
+		cfg := servers.Config{
+			Interval: time.Minute,
+			Servers:  []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}, {Name: "kea2", Kea: slow.ClientConfig()}},
+		}
 		if _, _, err := fx.sets.Open(t.Context(), connection.DefaultRef, cfg, "2"); err != nil {
 			t.Fatal(err)
 		}

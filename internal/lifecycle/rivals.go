@@ -33,7 +33,13 @@ type Rivals struct {
 // RivalsOf returns the rivals of a resource. By default, they all name the same object.
 func (e Env) RivalsOf(k ControllerKind, r Resource) Rivals {
 	key := k.ExternalKey(r)
-	return Rivals{Kind: k, Self: r, All: e.All.With(key), Sets: e.Sets, SameObject: func(other Resource) bool { return k.ExternalKey(other) == key }}
+	return Rivals{
+		Kind:       k,
+		Self:       r,
+		All:        e.All.With(key),
+		Sets:       e.Sets,
+		SameObject: func(other Resource) bool { return k.ExternalKey(other) == key },
+	}
 }
 
 // Adoption reports whether the adopt annotation of Self applies. If several resources have the

@@ -141,7 +141,8 @@ func (c *kindController) scopeNow(ctx context.Context, r Resource) (s Scope, ok 
 
 func (c *kindController) scope(ctx context.Context, r Resource, servers *servers.Set, grant ownership.Grant) Scope {
 	return Scope{
-		Servers: servers, Grant: grant,
+		Servers: servers,
+		Grant:   grant,
 		CheckNew: func() error {
 			if !IsNewUser(c.kind, r) {
 				return nil
@@ -193,7 +194,8 @@ func isConfigMissing(err error) bool {
 func configOf(ctx context.Context, c client.Reader, ref connection.Ref) (resource.ProviderConfig, error) {
 	pc := ref.Empty()
 	if pc == nil {
-		return nil, fmt.Errorf("cannot use spec.providerConfigRef.kind %q: it must be %s or %s", ref.Kind, v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind)
+		return nil, fmt.Errorf("cannot use spec.providerConfigRef.kind %q: it must be %s or %s",
+			ref.Kind, v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind)
 	}
 	err := c.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy)
 	if kerrors.IsNotFound(err) {

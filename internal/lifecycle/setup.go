@@ -129,8 +129,9 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{
-			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(),
-			NewQueue: fairqueue.Options{Limit: c.limit.Limiter, BackendOf: c.backendOf, Workers: o.Workers}.New,
+			MaxConcurrentReconciles: o.Workers,
+			RateLimiter:             ratelimiter.NewController(),
+			NewQueue:                fairqueue.Options{Limit: c.limit.Limiter, BackendOf: c.backendOf, Workers: o.Workers}.New,
 		}).
 		Watches(c.kind.Info().New(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).

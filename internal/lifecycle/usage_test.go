@@ -20,14 +20,43 @@ func TestIsNew(t *testing.T) {
 		it            *thing
 		counts, isNew bool
 	}{
-		"Waits":          {reason: "A resource with the finalizer is a user, and is new until its creation starts.", it: newThing(protected), counts: true, isNew: true},
-		"Reserved":       {reason: "A resource that was created in Kea is an existing user.", it: newThing(protected, existed), counts: true},
-		"Creating":       {reason: "A resource whose creation has started is an existing user.", it: newThing(protected, begun), counts: true},
-		"NoFinalizer":    {reason: "A resource without the finalizer is not a user.", it: newThing(), isNew: true},
-		"FinalizerTaken": {reason: "A resource whose finalizer was removed is not a user, even if it was created in Kea.", it: newThing(existed), isNew: true},
-		"NotAllowed":     {reason: "A resource that is NotAllowed and was never created is not a user.", it: newThing(protected, denied), isNew: true},
-		"Revoked":        {reason: "A resource that is NotAllowed is still a user if it was created in Kea.", it: newThing(protected, denied, existed), counts: true},
-		"Forged":         {reason: "The external-create-pending annotation does not make a NotAllowed resource a user, because a tenant can set it.", it: newThing(protected, denied, begun), isNew: true},
+		"Waits": {
+			reason: "A resource with the finalizer is a user, and is new until its creation starts.",
+			it:     newThing(protected),
+			counts: true,
+			isNew:  true,
+		},
+		"Reserved": {
+			reason: "A resource that was created in Kea is an existing user.",
+			it:     newThing(protected, existed),
+			counts: true,
+		},
+		"Creating": {
+			reason: "A resource whose creation has started is an existing user.",
+			it:     newThing(protected, begun),
+			counts: true,
+		},
+		"NoFinalizer": {reason: "A resource without the finalizer is not a user.", it: newThing(), isNew: true},
+		"FinalizerTaken": {
+			reason: "A resource whose finalizer was removed is not a user, even if it was created in Kea.",
+			it:     newThing(existed),
+			isNew:  true,
+		},
+		"NotAllowed": {
+			reason: "A resource that is NotAllowed and was never created is not a user.",
+			it:     newThing(protected, denied),
+			isNew:  true,
+		},
+		"Revoked": {
+			reason: "A resource that is NotAllowed is still a user if it was created in Kea.",
+			it:     newThing(protected, denied, existed),
+			counts: true,
+		},
+		"Forged": {
+			reason: "The external-create-pending annotation does not make a NotAllowed resource a user, because a tenant can set it.",
+			it:     newThing(protected, denied, begun),
+			isNew:  true,
+		},
 	}
 	k := things(nil)
 	for name, tc := range cases {

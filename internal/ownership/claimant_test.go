@@ -22,24 +22,38 @@ func TestDecide(t *testing.T) {
 		want     ownership.Verdict
 		allowed  bool
 	}{
-		"Own":                {claimant{}, marker("c1", "web/a"), ownership.Own, true},
-		"FormerCluster":      {claimant{Grant: ownership.Grant{FormerClusters: []string{"c0"}}}, marker("c0", "web/a"), ownership.Own, true},
-		"Inherited":          {claimant{Grant: ownership.Grant{Inherits: []string{"web/b"}}}, sibling, ownership.Own, true},
-		"InheritedInRebuild": {claimant{Grant: ownership.Grant{FormerClusters: []string{"c0"}, Inherits: []string{"web/b"}}}, marker("c0", "web/b"), ownership.Own, true},
-		"FormerSibling":      {claimant{Grant: ownership.Grant{FormerClusters: []string{"c0"}}}, marker("c0", "web/b"), ownership.OwnedBySibling, false},
-		"UnlistedCluster":    {claimant{Takeover: ownership.TakeAny, Grant: ownership.Grant{Inherits: []string{"web/b"}}}, marker("c0", "web/b"), ownership.OwnedByAnother, false},
-		"Unowned":            {claimant{Takeover: ownership.TakeUnmarked}, nil, ownership.Unowned, true},
-		"UnownedDenied":      {claimant{Adopt: true}, nil, ownership.AdoptionDenied, false},
-		"MarkerLost":         {claimant{Managed: true}, nil, ownership.Unowned, true},
-		"HeldButTaken":       {claimant{Managed: true, Takeover: ownership.TakeAny}, other, ownership.OwnedByAnother, false},
-		"Sibling":            {claimant{}, sibling, ownership.OwnedBySibling, false},
-		"OtherCluster":       {claimant{Takeover: ownership.TakeAny}, marker("c2", "web/a"), ownership.OwnedByAnother, false},
-		"UnreadableMarker":   {claimant{Takeover: ownership.TakeAny}, map[string]any{"crossplane": 1}, ownership.OwnedByAnother, false},
-		"TakenOver":          {claimant{Adopt: true, Takeover: ownership.TakeAny}, other, ownership.TakenOver, true},
-		"Protected":          {claimant{Adopt: true, Takeover: ownership.TakeAny, Protected: []string{"db/a"}}, other, ownership.OwnedByAnother, false},
-		"ProtectedElsewhere": {claimant{Adopt: true, Takeover: ownership.TakeAny, Protected: []string{"db/a"}}, marker("c2", "db/a"), ownership.TakenOver, true},
-		"TakeoverDenied":     {claimant{Adopt: true, Takeover: ownership.TakeUnmarked}, other, ownership.TakeoverDenied, false},
-		"AdoptionDenied":     {claimant{Adopt: true}, other, ownership.AdoptionDenied, false},
+		"Own":           {claimant{}, marker("c1", "web/a"), ownership.Own, true},
+		"FormerCluster": {claimant{Grant: ownership.Grant{FormerClusters: []string{"c0"}}}, marker("c0", "web/a"), ownership.Own, true},
+		"Inherited":     {claimant{Grant: ownership.Grant{Inherits: []string{"web/b"}}}, sibling, ownership.Own, true},
+		"InheritedInRebuild": {claimant{Grant: ownership.Grant{
+			FormerClusters: []string{"c0"},
+			Inherits:       []string{"web/b"},
+		}}, marker("c0", "web/b"), ownership.Own, true},
+		"FormerSibling": {claimant{Grant: ownership.Grant{FormerClusters: []string{"c0"}}}, marker("c0", "web/b"), ownership.OwnedBySibling, false},
+		"UnlistedCluster": {claimant{
+			Takeover: ownership.TakeAny,
+			Grant:    ownership.Grant{Inherits: []string{"web/b"}},
+		}, marker("c0", "web/b"), ownership.OwnedByAnother, false},
+		"Unowned":          {claimant{Takeover: ownership.TakeUnmarked}, nil, ownership.Unowned, true},
+		"UnownedDenied":    {claimant{Adopt: true}, nil, ownership.AdoptionDenied, false},
+		"MarkerLost":       {claimant{Managed: true}, nil, ownership.Unowned, true},
+		"HeldButTaken":     {claimant{Managed: true, Takeover: ownership.TakeAny}, other, ownership.OwnedByAnother, false},
+		"Sibling":          {claimant{}, sibling, ownership.OwnedBySibling, false},
+		"OtherCluster":     {claimant{Takeover: ownership.TakeAny}, marker("c2", "web/a"), ownership.OwnedByAnother, false},
+		"UnreadableMarker": {claimant{Takeover: ownership.TakeAny}, map[string]any{"crossplane": 1}, ownership.OwnedByAnother, false},
+		"TakenOver":        {claimant{Adopt: true, Takeover: ownership.TakeAny}, other, ownership.TakenOver, true},
+		"Protected": {claimant{
+			Adopt:     true,
+			Takeover:  ownership.TakeAny,
+			Protected: []string{"db/a"},
+		}, other, ownership.OwnedByAnother, false},
+		"ProtectedElsewhere": {claimant{
+			Adopt:     true,
+			Takeover:  ownership.TakeAny,
+			Protected: []string{"db/a"},
+		}, marker("c2", "db/a"), ownership.TakenOver, true},
+		"TakeoverDenied": {claimant{Adopt: true, Takeover: ownership.TakeUnmarked}, other, ownership.TakeoverDenied, false},
+		"AdoptionDenied": {claimant{Adopt: true}, other, ownership.AdoptionDenied, false},
 	}
 	for name, tc := range cases {
 		tc.claimant.Owner = ownership.Owner{Cluster: "c1", Resource: "web/a"}

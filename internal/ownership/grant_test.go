@@ -29,15 +29,50 @@ func TestGrantAllows(t *testing.T) {
 		take    ownership.Takeover
 		allowed bool
 	}{
-		"Zero":       {reason: "Without limits everything is allowed.", subnet: "10.64.0.0/24", take: ownership.TakeAny, allowed: true},
-		"NoRules":    {reason: "A limited grant without rules allows no subnet.", grant: limited(), subnet: "10.64.0.0/24"},
-		"AnySubnet":  {reason: "A rule without prefixes allows every subnet.", grant: limited(inside(ownership.TakeUnmarked)), subnet: "10.64.0.0/24", take: ownership.TakeUnmarked, allowed: true},
-		"Same":       {reason: "A subnet equal to a rule's prefix is allowed.", grant: limited(inside(ownership.TakeNothing, "10.64.0.0/24")), subnet: "10.64.0.0/24", allowed: true},
-		"Inside":     {reason: "A subnet inside a rule's prefix is allowed.", grant: limited(inside(ownership.TakeNothing, "10.64.0.0/16")), subnet: "10.64.255.0/24", allowed: true},
-		"Larger":     {reason: "A subnet wider than a rule's prefix is not allowed.", grant: limited(inside(ownership.TakeAny, "10.64.0.0/24")), subnet: "10.64.0.0/16"},
-		"Beside":     {reason: "A subnet outside a rule's prefix is not allowed.", grant: limited(inside(ownership.TakeAny, "10.64.0.0/24")), subnet: "10.64.1.0/24"},
-		"MostCounts": {reason: "The most permissive matching rule applies.", grant: limited(inside(ownership.TakeNothing), inside(ownership.TakeAny, "10.64.0.0/16"), inside(ownership.TakeUnmarked)), subnet: "10.64.0.0/24", take: ownership.TakeAny, allowed: true},
-		"OfOthers":   {reason: "The takeover level of a rule for another subnet does not apply.", grant: limited(inside(ownership.TakeNothing), inside(ownership.TakeAny, "10.65.0.0/16")), subnet: "10.64.0.0/24", allowed: true},
+		"Zero":    {reason: "Without limits everything is allowed.", subnet: "10.64.0.0/24", take: ownership.TakeAny, allowed: true},
+		"NoRules": {reason: "A limited grant without rules allows no subnet.", grant: limited(), subnet: "10.64.0.0/24"},
+		"AnySubnet": {
+			reason:  "A rule without prefixes allows every subnet.",
+			grant:   limited(inside(ownership.TakeUnmarked)),
+			subnet:  "10.64.0.0/24",
+			take:    ownership.TakeUnmarked,
+			allowed: true,
+		},
+		"Same": {
+			reason:  "A subnet equal to a rule's prefix is allowed.",
+			grant:   limited(inside(ownership.TakeNothing, "10.64.0.0/24")),
+			subnet:  "10.64.0.0/24",
+			allowed: true,
+		},
+		"Inside": {
+			reason:  "A subnet inside a rule's prefix is allowed.",
+			grant:   limited(inside(ownership.TakeNothing, "10.64.0.0/16")),
+			subnet:  "10.64.255.0/24",
+			allowed: true,
+		},
+		"Larger": {
+			reason: "A subnet wider than a rule's prefix is not allowed.",
+			grant:  limited(inside(ownership.TakeAny, "10.64.0.0/24")),
+			subnet: "10.64.0.0/16",
+		},
+		"Beside": {
+			reason: "A subnet outside a rule's prefix is not allowed.",
+			grant:  limited(inside(ownership.TakeAny, "10.64.0.0/24")),
+			subnet: "10.64.1.0/24",
+		},
+		"MostCounts": {
+			reason:  "The most permissive matching rule applies.",
+			grant:   limited(inside(ownership.TakeNothing), inside(ownership.TakeAny, "10.64.0.0/16"), inside(ownership.TakeUnmarked)),
+			subnet:  "10.64.0.0/24",
+			take:    ownership.TakeAny,
+			allowed: true,
+		},
+		"OfOthers": {
+			reason:  "The takeover level of a rule for another subnet does not apply.",
+			grant:   limited(inside(ownership.TakeNothing), inside(ownership.TakeAny, "10.65.0.0/16")),
+			subnet:  "10.64.0.0/24",
+			allowed: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

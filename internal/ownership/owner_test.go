@@ -20,13 +20,30 @@ func TestOwnerOf(t *testing.T) {
 		want   ownership.Owner
 		marked bool
 	}{
-		"NoHost":     {reason: "A nil reservation has no marker."},
-		"None":       {reason: "A reservation without user-context has no mark.", host: with(nil)},
-		"Others":     {reason: "Other keys in user-context are not a marker.", host: with(map[string]any{"note": "x"})},
-		"Ours":       {reason: "A mark names cluster and resource.", host: with(map[string]any{"crossplane": map[string]any{"cluster": "c1", "resource": "ns/vm01", "manages": []any{"hostname"}}}), want: ownership.Owner{Cluster: "c1", Resource: "ns/vm01"}, marked: true},
-		"NoObject":   {reason: "A marker that is not an object has an unknown owner.", host: with(map[string]any{"crossplane": "?"}), marked: true},
-		"Null":       {reason: "A null marker has an unknown owner.", host: with(map[string]any{"crossplane": nil}), marked: true},
-		"OtherTypes": {reason: "A marker whose cluster and resource are not strings has an unknown owner.", host: with(map[string]any{"crossplane": map[string]any{"cluster": 1, "resource": 2}}), marked: true},
+		"NoHost": {reason: "A nil reservation has no marker."},
+		"None":   {reason: "A reservation without user-context has no mark.", host: with(nil)},
+		"Others": {reason: "Other keys in user-context are not a marker.", host: with(map[string]any{"note": "x"})},
+		"Ours": {
+			reason: "A mark names cluster and resource.",
+			host: with(map[string]any{"crossplane": map[string]any{
+				"cluster":  "c1",
+				"resource": "ns/vm01",
+				"manages":  []any{"hostname"},
+			}}),
+			want:   ownership.Owner{Cluster: "c1", Resource: "ns/vm01"},
+			marked: true,
+		},
+		"NoObject": {
+			reason: "A marker that is not an object has an unknown owner.",
+			host:   with(map[string]any{"crossplane": "?"}),
+			marked: true,
+		},
+		"Null": {reason: "A null marker has an unknown owner.", host: with(map[string]any{"crossplane": nil}), marked: true},
+		"OtherTypes": {
+			reason: "A marker whose cluster and resource are not strings has an unknown owner.",
+			host:   with(map[string]any{"crossplane": map[string]any{"cluster": 1, "resource": 2}}),
+			marked: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

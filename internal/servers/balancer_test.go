@@ -67,7 +67,10 @@ func TestBalancer(t *testing.T) {
 				b.backends[1].Restart() // It gets a different PID.
 			}
 			b.n.Store(2)
-			set := run(t, Config{Interval: 300 * time.Millisecond, Servers: []ServerConfig{{Name: "kea", Kea: kea.Config{URL: b.start(t)}}}})
+			set := run(t, Config{
+				Interval: 300 * time.Millisecond,
+				Servers:  []ServerConfig{{Name: "kea", Kea: kea.Config{URL: b.start(t)}}},
+			})
 			await := func(want error) {
 				t.Helper()
 				testenv.Eventually(t, fmt.Sprint("the server's error to be ", want), func(context.Context) error {

@@ -31,7 +31,14 @@ func newFixture6(t *testing.T) *fixture {
 func ip6(n int) netip.Addr { return netip.MustParseAddr(fmt.Sprintf("2001:db8:123::%d", n)) }
 
 func lease6(n int, duid string, mac kea.Identifier) kea.Lease {
-	return kea.Lease{IPAddress: ip6(n), DUID: duid, HWAddress: mac, SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour}
+	return kea.Lease{
+		IPAddress:     ip6(n),
+		DUID:          duid,
+		HWAddress:     mac,
+		SubnetID:      1,
+		CLTT:          time.Now().Truncate(time.Second),
+		ValidLifetime: time.Hour,
+	}
 }
 
 func (fx *fixture) view(device kea.Identifier, addresses ...netip.Addr) mirror.View {
@@ -60,12 +67,16 @@ func TestOtherDaemonIsNotAnEmptyServer(t *testing.T) {
 					k := keatest.NewOffline(t, keatest.Options{DHCPv6: family != kea.DHCPv6})
 					client := k.ClientConfig()
 					client.Family = family
-					client.Transport = &scripted{RoundTripper: k, sent: map[string]int{}, reply: func(command string, _ int) string {
-						if hidden && command == "list-commands" {
-							return `[{"result": 0, "arguments": ["reservation-get", "subnet4-list", "subnet6-list", "lease4-get-page", "lease6-get-page"]}]`
-						}
-						return ""
-					}}
+					client.Transport = &scripted{
+						RoundTripper: k,
+						sent:         map[string]int{},
+						reply: func(command string, _ int) string {
+							if hidden && command == "list-commands" {
+								return `[{"result": 0, "arguments": ["reservation-get", "subnet4-list", "subnet6-list", "lease4-get-page", "lease6-get-page"]}]`
+							}
+							return ""
+						},
+					}
 					fx.config.Servers = []ServerConfig{{Name: "kea1", Kea: client}}
 					fx.start()
 					fx.tick(3 * mirror.SubnetGrace)
@@ -164,7 +175,14 @@ func TestDHCPv6ChangeIsLoggedWithItsKind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set.LogChange(Change{Kind: "KeaReservation6", Resource: "ns/vm", Operation: OperationCreate, Servers: []string{"kea1"}, Address: "2001:db8:123::1,2001:db8:123::2", Device: r.Identifier})
+	set.LogChange(Change{
+		Kind:      "KeaReservation6",
+		Resource:  "ns/vm",
+		Operation: OperationCreate,
+		Servers:   []string{"kea1"},
+		Address:   "2001:db8:123::1,2001:db8:123::2",
+		Device:    r.Identifier,
+	})
 	for _, want := range []string{"kind=KeaReservation6", "address=2001:db8:123::1,2001:db8:123::2"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the log lacks %q: %s", want, &out)
@@ -178,7 +196,11 @@ func TestMarkerOfTheOtherFamilyIsNotAnOrphan(t *testing.T) {
 		fx := newFixture6(t)
 		for i, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
 			r := kea.Reservation{SubnetID: 1, Identifier: machine(i).Identifier}
-			r.UserContext = ownership.WithMark(nil, ownership.Owner{Cluster: fx.config.Cluster, Resource: "ns/" + family.String(), Kind: ownership.KindOf(family)}, nil)
+			r.UserContext = ownership.WithMark(nil, ownership.Owner{
+				Cluster:  fx.config.Cluster,
+				Resource: "ns/" + family.String(),
+				Kind:     ownership.KindOf(family),
+			}, nil)
 			fx.keas[0].PutReservation(kea.TargetMemory, r)
 		}
 		fx.start()

@@ -19,7 +19,8 @@ type sameServerError struct {
 
 // Error names the other server and the remedy.
 func (e *sameServerError) Error() string {
-	return fmt.Sprintf("the URL reaches the same %s process as server %s: correct the URL, or remove this server from %s", e.family.Daemon(), e.first, serversField(e.family))
+	return fmt.Sprintf("the URL reaches the same %s process as server %s: correct the URL, or remove this server from %s",
+		e.family.Daemon(), e.first, serversField(e.family))
 }
 
 // checkDistinct returns an error if an earlier server of the configuration is the same process.

@@ -75,8 +75,9 @@ func (fx *fixture) takeNotified() mirror.Changes {
 // machine returns the i-th of many reservations.
 func machine(i int) kea.Reservation {
 	return kea.Reservation{
-		SubnetID: 1, Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:02:%02x:%02x", i>>8, i&0xff)),
-		IPAddress: netip.AddrFrom4([4]byte{10, 64, byte(1 + i>>8), byte(i)}),
+		SubnetID:   1,
+		Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:02:%02x:%02x", i>>8, i&0xff)),
+		IPAddress:  netip.AddrFrom4([4]byte{10, 64, byte(1 + i>>8), byte(i)}),
 	}
 }
 

@@ -40,7 +40,8 @@ func TestHostileServer(t *testing.T) {
 			if command != "reservation-get-page" {
 				return ""
 			}
-			return fmt.Sprintf(page, fmt.Sprintf(`{"hw-address": "02:00:00:00:00:%02x", "subnet-id": 1, "hostname": "%s"}`, n, strings.Repeat("x", 60000)), n)
+			return fmt.Sprintf(page, fmt.Sprintf(`{"hw-address": "02:00:00:00:00:%02x", "subnet-id": 1, "hostname": "%s"}`,
+				n, strings.Repeat("x", 60000)), n)
 		}, "take more than 1 MiB of memory, which is the limit for each server: use a ClusterProviderConfig", 18},
 		"Leases": {"A server whose leases exceed the memory limit is marked Down.", func(command string, n int) string {
 			if command != "lease4-get-page" {
@@ -129,7 +130,10 @@ func TestChangingTexts(t *testing.T) {
 				})
 				for i := range resources {
 					r := machine(i)
-					r.UserContext = ownership.WithMark(nil, ownership.Owner{Cluster: fx.config.Cluster, Resource: fmt.Sprintf("ns/vm%d", i)}, nil)
+					r.UserContext = ownership.WithMark(nil, ownership.Owner{
+						Cluster:  fx.config.Cluster,
+						Resource: fmt.Sprintf("ns/vm%d", i),
+					}, nil)
 					fx.keas[0].PutReservation(kea.TargetMemory, r)
 				}
 				fx.tick(10 * time.Second)
@@ -142,7 +146,8 @@ func TestChangingTexts(t *testing.T) {
 				time.Sleep(time.Minute)
 				synctest.Wait()
 				if announced.Load() > tc.announced || enqueued.Load() > 0 {
-					t.Errorf("%s It was announced %d times, want %d at most, and enqueued %d resources; %d commands", tc.reason, announced.Load(), tc.announced, enqueued.Load(), h.commands(tc.command))
+					t.Errorf("%s It was announced %d times, want %d at most, and enqueued %d resources; %d commands",
+						tc.reason, announced.Load(), tc.announced, enqueued.Load(), h.commands(tc.command))
 				}
 			})
 		})

@@ -43,7 +43,8 @@ func TestDistanceKeepsInterval(t *testing.T) {
 		fx.putMany(10)
 		d := startDistant(fx, time.Second, time.Millisecond)
 		if every, st := fx.set.All()[0].loop.snapshots.every(), fx.set.Servers()[0]; every != fx.config.Interval || st.SnapshotInterval != 0 {
-			t.Errorf("with a distant Kea, the interval is %s and the status has %s, want %s and 0", every, st.SnapshotInterval, fx.config.Interval)
+			t.Errorf("with a distant Kea, the interval is %s and the status has %s, want %s and 0",
+				every, st.SnapshotInterval, fx.config.Interval)
 		}
 
 		d.mu.Lock()
@@ -52,7 +53,8 @@ func TestDistanceKeepsInterval(t *testing.T) {
 		fx.keas[0].PutReservation(kea.TargetMemory, machine(10))
 		fx.tick(time.Minute + 30*time.Second)
 		if every, st := fx.set.All()[0].loop.snapshots.every(), fx.set.Servers()[0]; every <= 2*fx.config.Interval || st.SnapshotInterval != every.Round(intervalPrecision) {
-			t.Errorf("with a slow Kea, the interval is %s and the status has %s, want a longer interval in both", every, st.SnapshotInterval)
+			t.Errorf("with a slow Kea, the interval is %s and the status has %s, want a longer interval in both",
+				every, st.SnapshotInterval)
 		}
 	})
 }

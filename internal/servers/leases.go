@@ -48,7 +48,12 @@ type leasePoller struct {
 
 func newLeasePoller(name string, current func() *settings, m *mirror.Mirror, source *snapshot.Source, health *monitor) *leasePoller {
 	return &leasePoller{
-		name: name, settings: current, mirror: m, source: source, monitor: health, lookups: newLookups(1),
+		name:     name,
+		settings: current,
+		mirror:   m,
+		source:   source,
+		monitor:  health,
+		lookups:  newLookups(1),
 		awaiting: awaitingLease{added: make(chan struct{}, 1), devices: map[mirror.Key]bool{}},
 	}
 }

@@ -33,15 +33,48 @@ func TestLeaseChecks(t *testing.T) {
 		interval time.Duration
 		want     time.Duration
 	}{
-		"Waits":         {"Leases are checked once a second for a device that has just begun to wait.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 30 * time.Second, time.Second},
-		"New":           {"A new device is checked after the minimum gap, because it may already have a lease.", leaseChecks{ended: now, changed: subnets(1), active: now}, true, 30 * time.Second, minGap},
-		"NewAndMany":    {"For a new device, the gap is at least twice the duration of the last check.", leaseChecks{ended: now, active: now, took: time.Second}, true, 30 * time.Second, 2 * time.Second},
-		"Interval":      {"A longer snapshot interval lengthens the gap.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 5 * time.Minute, 10 * time.Second},
-		"ShortInterval": {"The gap is never shorter than 200 ms.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 3 * time.Second, minGap},
-		"ManySubnets":   {"The gap grows with the number of subnets, to at most 20 commands a second.", leaseChecks{ended: now, changed: subnets(40), active: now}, false, 30 * time.Second, 2 * time.Second},
-		"Idle":          {"The gap grows with the idle time.", leaseChecks{ended: now, changed: subnets(1), active: now.Add(-2 * time.Minute)}, false, 30 * time.Second, 2 * time.Second},
-		"IdleForLong":   {"The gap never exceeds the heartbeat interval.", leaseChecks{ended: now, changed: subnets(1), active: now.Add(-time.Hour)}, false, 30 * time.Second, 5 * time.Second},
-		"Expensive":     {"Reading the leases of a large fleet takes a quarter of the time at most.", leaseChecks{ended: now, changed: subnets(1), active: now, took: 600 * time.Millisecond}, false, 30 * time.Second, 2400 * time.Millisecond},
+		"Waits": {"Leases are checked once a second for a device that has just begun to wait.", leaseChecks{
+			ended:   now,
+			changed: subnets(1),
+			active:  now,
+		}, false, 30 * time.Second, time.Second},
+		"New": {"A new device is checked after the minimum gap, because it may already have a lease.", leaseChecks{
+			ended:   now,
+			changed: subnets(1),
+			active:  now,
+		}, true, 30 * time.Second, minGap},
+		"NewAndMany": {"For a new device, the gap is at least twice the duration of the last check.", leaseChecks{ended: now, active: now, took: time.Second}, true, 30 * time.Second, 2 * time.Second},
+		"Interval": {"A longer snapshot interval lengthens the gap.", leaseChecks{
+			ended:   now,
+			changed: subnets(1),
+			active:  now,
+		}, false, 5 * time.Minute, 10 * time.Second},
+		"ShortInterval": {"The gap is never shorter than 200 ms.", leaseChecks{
+			ended:   now,
+			changed: subnets(1),
+			active:  now,
+		}, false, 3 * time.Second, minGap},
+		"ManySubnets": {"The gap grows with the number of subnets, to at most 20 commands a second.", leaseChecks{
+			ended:   now,
+			changed: subnets(40),
+			active:  now,
+		}, false, 30 * time.Second, 2 * time.Second},
+		"Idle": {"The gap grows with the idle time.", leaseChecks{
+			ended:   now,
+			changed: subnets(1),
+			active:  now.Add(-2 * time.Minute),
+		}, false, 30 * time.Second, 2 * time.Second},
+		"IdleForLong": {"The gap never exceeds the heartbeat interval.", leaseChecks{
+			ended:   now,
+			changed: subnets(1),
+			active:  now.Add(-time.Hour),
+		}, false, 30 * time.Second, 5 * time.Second},
+		"Expensive": {"Reading the leases of a large fleet takes a quarter of the time at most.", leaseChecks{
+			ended:   now,
+			changed: subnets(1),
+			active:  now,
+			took:    600 * time.Millisecond,
+		}, false, 30 * time.Second, 2400 * time.Millisecond},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -55,7 +88,13 @@ func TestLeaseChecks(t *testing.T) {
 // lease gives the i-th machine a lease on the first server.
 func (fx *fixture) lease(i int) {
 	r := machine(i)
-	fx.keas[0].AddLease(kea.Lease{HWAddress: r.Identifier, IPAddress: r.IPAddress, SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour})
+	fx.keas[0].AddLease(kea.Lease{
+		HWAddress:     r.Identifier,
+		IPAddress:     r.IPAddress,
+		SubnetID:      1,
+		CLTT:          time.Now().Truncate(time.Second),
+		ValidLifetime: time.Hour,
+	})
 }
 
 // awaitLease makes the i-th machine wait for a lease on the first server.
@@ -88,12 +127,16 @@ func TestLookAtOnce(t *testing.T) {
 				fx := newFixture(t, 1)
 				fx.putMany(hosts)
 				var slow atomic.Bool
-				h := &scripted{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
-					if strings.HasSuffix(command, "get-page") && slow.Load() {
-						time.Sleep(takes)
-					}
-					return ""
-				}}
+				h := &scripted{
+					RoundTripper: fx.config.Servers[0].Kea.Transport,
+					sent:         map[string]int{},
+					reply: func(command string, _ int) string {
+						if strings.HasSuffix(command, "get-page") && slow.Load() {
+							time.Sleep(takes)
+						}
+						return ""
+					},
+				}
 				fx.config.Servers[0].Kea.Transport = h
 				fx.lease(hosts)
 				fx.start()

@@ -47,10 +47,16 @@ func TestExclusively(t *testing.T) {
 				synctest.Wait()
 
 				release := make(chan struct{})
-				go holder.Exclusively(func() error { <-release; return nil })
+				go holder.Exclusively(func() error {
+					<-release
+					return nil
+				})
 				synctest.Wait()
 				var ran atomic.Bool
-				go other.Exclusively(func() error { ran.Store(true); return nil })
+				go other.Exclusively(func() error {
+					ran.Store(true)
+					return nil
+				})
 				synctest.Wait()
 				if waited := !ran.Load(); waited != tc.waits {
 					t.Errorf("the other set waited: %t, want %t", waited, tc.waits)

@@ -49,8 +49,11 @@ type loop struct {
 
 func newLoop(s *Server) *loop {
 	return &loop{
-		server: s, snapshots: newSnapshots(s),
-		tickNow: make(chan struct{}, 1), disconnects: make(chan struct{}, 1), probed: make(chan struct{}),
+		server:      s,
+		snapshots:   newSnapshots(s),
+		tickNow:     make(chan struct{}, 1),
+		disconnects: make(chan struct{}, 1),
+		probed:      make(chan struct{}),
 	}
 }
 

@@ -41,7 +41,9 @@ func newMonitor(cfg ServerConfig, current func() *settings, n *notifier) *monito
 		name += " at " + url
 	}
 	return &monitor{
-		name: name, settings: current, notifier: n,
+		name:          name,
+		settings:      current,
+		notifier:      n,
 		status:        ServerStatus{Name: cfg.Name, URL: url, Initial: true},
 		announcements: rate.NewLimiter(rate.Every(5*time.Second), 10),
 	}

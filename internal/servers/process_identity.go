@@ -25,8 +25,11 @@ type process struct {
 // Kea reports whole seconds and the answer takes time to arrive.
 func processOf(st kea.Status, asked, answered time.Time) process {
 	return process{
-		pid: st.PID, boot: span{asked.Add(-st.Uptime - time.Second), answered.Add(-st.Uptime)},
-		reload: answered.Add(-st.Reload), uptime: min(st.Uptime, st.Reload), asked: asked,
+		pid:    st.PID,
+		boot:   span{asked.Add(-st.Uptime - time.Second), answered.Add(-st.Uptime)},
+		reload: answered.Add(-st.Reload),
+		uptime: min(st.Uptime, st.Reload),
+		asked:  asked,
 	}
 }
 

@@ -234,7 +234,10 @@ func TestRestartOfRealKea(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			prefix := [...]string{kea.DHCPv4: "10.64.0.0/24", kea.DHCPv6: "2001:db8::/64"}[tc.family]
-			k := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: tc.family == kea.DHCPv6, Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}})
+			k := testenv.StartKea(t, testenv.KeaOptions{
+				DHCPv6:  tc.family == kea.DHCPv6,
+				Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}},
+			})
 			address := k.URL
 			if tc.proxied {
 				target, _ := url.Parse(k.URL)
@@ -244,7 +247,10 @@ func TestRestartOfRealKea(t *testing.T) {
 				t.Cleanup(proxy.Close)
 				address = proxy.URL
 			}
-			set := run(t, Config{Interval: time.Hour, Servers: []ServerConfig{{Name: "kea", Kea: kea.Config{URL: address, Family: tc.family}}}})
+			set := run(t, Config{
+				Interval: time.Hour,
+				Servers:  []ServerConfig{{Name: "kea", Kea: kea.Config{URL: address, Family: tc.family}}},
+			})
 			awaitSnapshot := func(after time.Time) {
 				testenv.Eventually(t, "a snapshot", func(context.Context) error {
 					if st := set.Servers()[0]; !st.LastRead.After(after) {

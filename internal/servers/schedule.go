@@ -137,8 +137,14 @@ func (s state) nextTick(now time.Time) time.Time {
 func (l *loop) state() state {
 	s := l.server
 	out := state{
-		tick: l.tick, usable: s.CheckUsable() == nil, interval: s.current.Load().interval, snapshotEvery: l.snapshots.every(),
-		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: l.lastEnqueue, unsaved: s.nextSave(saveDelay), poll: l.watch.due,
+		tick:          l.tick,
+		usable:        s.CheckUsable() == nil,
+		interval:      s.current.Load().interval,
+		snapshotEvery: l.snapshots.every(),
+		lastSnapshot:  s.mirror.LastSnapshot(s.Name),
+		enqueued:      l.lastEnqueue,
+		unsaved:       s.nextSave(saveDelay),
+		poll:          l.watch.due,
 	}
 	if out.usable {
 		out.poll = l.watch.next(l.tick.ended)

@@ -85,11 +85,19 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 		return fmt.Errorf("cannot use server %s: %w", cfg.Name, err)
 	}
 	next := &settings{
-		url: cfg.Kea.URL, endpoint: endpointOf(cfg.Kea.URL), client: client,
-		persist: c.Persist && len(s.restorers) > 0, interval: c.Interval, err: cfg.Err,
+		url:      cfg.Kea.URL,
+		endpoint: endpointOf(cfg.Kea.URL),
+		client:   client,
+		persist:  c.Persist && len(s.restorers) > 0,
+		interval: c.Interval,
+		err:      cfg.Err,
 		reading: snapshot.Options{
-			Client: client, Storage: c.Storage, DHCP4Only: c.DHCP4Only, ProbeInterval: c.Interval,
-			Once: cfg.Kea.ReadOnly, WithoutHooks: cfg.Kea.ReadOnly && c.WithoutHooks,
+			Client:             client,
+			Storage:            c.Storage,
+			DHCP4Only:          c.DHCP4Only,
+			ProbeInterval:      c.Interval,
+			Once:               cfg.Kea.ReadOnly,
+			WithoutHooks:       cfg.Kea.ReadOnly && c.WithoutHooks,
 			Memory:             cmp.Or(c.Memory, snapshot.OwnMemory),
 			ConfigurationLimit: cmp.Or(c.ConfigurationLimit, snapshot.RoutineConfigurationLimit),
 		},

@@ -35,13 +35,17 @@ func TestSnapshotEvery(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newFixture(t, 1)
 				fx.putMany(tc.hosts)
-				h := &scripted{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
-					time.Sleep(tc.way)
-					if command == "reservation-get-page" {
-						time.Sleep(tc.takes)
-					}
-					return ""
-				}}
+				h := &scripted{
+					RoundTripper: fx.config.Servers[0].Kea.Transport,
+					sent:         map[string]int{},
+					reply: func(command string, _ int) string {
+						time.Sleep(tc.way)
+						if command == "reservation-get-page" {
+							time.Sleep(tc.takes)
+						}
+						return ""
+					},
+				}
 				fx.config.Servers[0].Kea.Transport = narrow{h, tc.comes}
 				fx.config.Servers[0].Kea.Timeout = 10 * time.Second
 				fx.start()
@@ -102,23 +106,30 @@ func TestUntilTried(t *testing.T) {
 		after   time.Duration
 		left    bool
 	}{
-		"Large":      {"Resources wait for the first snapshot while pages keep arriving.", 2, nil, 8 * time.Second, true},
-		"Read":       {"Resources do not wait once the first snapshot is complete.", 1, nil, 30 * time.Second, false},
-		"SlowStart":  {"Resources still wait after 6s if the only server has not answered.", 1, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, true},
-		"Hanging":    {"Resources no longer wait after 31s if the only server has not answered.", 1, &keatest.Fault{Kind: keatest.Hang}, 31 * time.Second, false},
-		"OneOfTwo":   {"Resources do not wait for a hanging server once another server has been read.", 2, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, false},
-		"HangsLater": {"Resources stop waiting for a server that hangs during its first snapshot.", 2, &keatest.Fault{Command: "lease4-get-page", Kind: keatest.Hang}, 25 * time.Second, false},
+		"Large":     {"Resources wait for the first snapshot while pages keep arriving.", 2, nil, 8 * time.Second, true},
+		"Read":      {"Resources do not wait once the first snapshot is complete.", 1, nil, 30 * time.Second, false},
+		"SlowStart": {"Resources still wait after 6s if the only server has not answered.", 1, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, true},
+		"Hanging":   {"Resources no longer wait after 31s if the only server has not answered.", 1, &keatest.Fault{Kind: keatest.Hang}, 31 * time.Second, false},
+		"OneOfTwo":  {"Resources do not wait for a hanging server once another server has been read.", 2, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, false},
+		"HangsLater": {"Resources stop waiting for a server that hangs during its first snapshot.", 2, &keatest.Fault{
+			Command: "lease4-get-page",
+			Kind:    keatest.Hang,
+		}, 25 * time.Second, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newFixture(t, tc.servers)
 				fx.config.Servers[0].Kea.Timeout = time.Minute
-				fx.config.Servers[0].Kea.Transport = &scripted{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
-					if strings.HasSuffix(command, "get-page") {
-						time.Sleep(takes)
-					}
-					return ""
-				}}
+				fx.config.Servers[0].Kea.Transport = &scripted{
+					RoundTripper: fx.config.Servers[0].Kea.Transport,
+					sent:         map[string]int{},
+					reply: func(command string, _ int) string {
+						if strings.HasSuffix(command, "get-page") {
+							time.Sleep(takes)
+						}
+						return ""
+					},
+				}
 				fx.putMany(hosts)
 				if tc.fault != nil {
 					fx.keas[0].Fail(*tc.fault)

@@ -43,8 +43,10 @@ type removal struct {
 // reset empties the record.
 func (u *unsaved) reset() {
 	*u = unsaved{
-		sequence: u.sequence, writes: map[mirror.Key]uint64{},
-		removals: map[mirror.Key]removal{}, savedRemovals: map[mirror.Key]removal{},
+		sequence:      u.sequence,
+		writes:        map[mirror.Key]uint64{},
+		removals:      map[mirror.Key]removal{},
+		savedRemovals: map[mirror.Key]removal{},
 	}
 }
 

@@ -27,7 +27,8 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 		missing = append(missing, sub.Prefix)
 	}
 	if len(missing) > 0 {
-		out = append(out, fmt.Sprintf("Kea no longer lists %s: its configuration may not have arrived yet", findings.FirstFew(findings.SortedPrefixes(missing))))
+		out = append(out, fmt.Sprintf("Kea no longer lists %s: its configuration may not have arrived yet",
+			findings.FirstFew(findings.SortedPrefixes(missing))))
 	}
 	return append(out, findings.SharedPoolWarnings(s.forComparison())...)
 }
@@ -53,8 +54,12 @@ func (s *Server) forComparison() (own *findings.Server, all []*findings.Server) 
 		one := own
 		if other != s {
 			one = &findings.Server{
-				Name: other.Name, Family: own.Family, Shared: own.Shared, HA: other.HA(),
-				Err: other.CheckUsable(), Configuration: s.mirror.Settings(other.Name).Configuration,
+				Name:          other.Name,
+				Family:        own.Family,
+				Shared:        own.Shared,
+				HA:            other.HA(),
+				Err:           other.CheckUsable(),
+				Configuration: s.mirror.Settings(other.Name).Configuration,
 			}
 		}
 		all = append(all, one)
@@ -75,11 +80,21 @@ func (s *Server) forComparison() (own *findings.Server, all []*findings.Server) 
 func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 	r := s.Result()
 	return &findings.Server{
-		Name: s.Name, Family: s.set.Family(), Persist: s.Persists(), Shared: s.set.IsShared(), SharesDatabase: s.sharedDatabase.Load(),
-		Capabilities: r.Capabilities, HA: s.HA(), ClockAhead: r.ClockAhead, Storage: storage,
-		Configuration: r.Configuration, ConfigurationErr: r.ConfigurationErr,
-		UnreadableRows: r.UnreadableRows, Unparsable: r.Unparsable,
-		Disabled: s.loop.lastStatus.Disabled, SocketErrors: s.loop.lastStatus.SocketErrors,
+		Name:             s.Name,
+		Family:           s.set.Family(),
+		Persist:          s.Persists(),
+		Shared:           s.set.IsShared(),
+		SharesDatabase:   s.sharedDatabase.Load(),
+		Capabilities:     r.Capabilities,
+		HA:               s.HA(),
+		ClockAhead:       r.ClockAhead,
+		Storage:          storage,
+		Configuration:    r.Configuration,
+		ConfigurationErr: r.ConfigurationErr,
+		UnreadableRows:   r.UnreadableRows,
+		Unparsable:       r.Unparsable,
+		Disabled:         s.loop.lastStatus.Disabled,
+		SocketErrors:     s.loop.lastStatus.SocketErrors,
 	}
 }
 

@@ -68,11 +68,35 @@ func TestWindow(t *testing.T) {
 		within, dhcpWait time.Duration
 		mostInFlight     int
 	}{
-		"Near":        {delay: 100 * time.Microsecond, takes: fast, within: near, dhcpWait: 2 * time.Millisecond, mostInFlight: minWindow},
-		"SameRegion":  {delay: 4 * time.Millisecond, takes: fast, within: near * 3 / 2, dhcpWait: 5 * time.Millisecond, mostInFlight: kea.MaxConnections},
-		"Distant":     {delay: 20 * time.Millisecond, takes: fast, within: near * 3 / 2, dhcpWait: 3 * time.Millisecond, mostInFlight: kea.MaxConnections},
-		"VeryDistant": {delay: 200 * time.Millisecond, takes: fast, within: 9 * time.Second, dhcpWait: time.Millisecond, mostInFlight: kea.MaxConnections},
-		"DistantSlow": {delay: 20 * time.Millisecond, takes: 10 * time.Millisecond, within: 25 * time.Second, dhcpWait: 100 * time.Millisecond, mostInFlight: 6},
+		"Near": {delay: 100 * time.Microsecond, takes: fast, within: near, dhcpWait: 2 * time.Millisecond, mostInFlight: minWindow},
+		"SameRegion": {
+			delay:        4 * time.Millisecond,
+			takes:        fast,
+			within:       near * 3 / 2,
+			dhcpWait:     5 * time.Millisecond,
+			mostInFlight: kea.MaxConnections,
+		},
+		"Distant": {
+			delay:        20 * time.Millisecond,
+			takes:        fast,
+			within:       near * 3 / 2,
+			dhcpWait:     3 * time.Millisecond,
+			mostInFlight: kea.MaxConnections,
+		},
+		"VeryDistant": {
+			delay:        200 * time.Millisecond,
+			takes:        fast,
+			within:       9 * time.Second,
+			dhcpWait:     time.Millisecond,
+			mostInFlight: kea.MaxConnections,
+		},
+		"DistantSlow": {
+			delay:        20 * time.Millisecond,
+			takes:        10 * time.Millisecond,
+			within:       25 * time.Second,
+			dhcpWait:     100 * time.Millisecond,
+			mostInFlight: 6,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -62,9 +62,13 @@ func newCertificate(tb testing.TB, issuer *Certificate, name string, options []C
 		}
 	}
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-2 * time.Hour), NotAfter: time.Now().Add(time.Hour),
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, DNSNames: []string{"kea.example"},
+		Subject:     pkix.Name{CommonName: name},
+		NotBefore:   time.Now().Add(-2 * time.Hour),
+		NotAfter:    time.Now().Add(time.Hour),
+		KeyUsage:    x509.KeyUsageDigitalSignature,
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		DNSNames:    []string{"kea.example"},
 	}
 	for _, change := range options {
 		change(template)
@@ -81,9 +85,10 @@ func newCertificate(tb testing.TB, issuer *Certificate, name string, options []C
 	rawKey, err := x509.MarshalPKCS8PrivateKey(key)
 	must(err)
 	return &Certificate{
-		Certificate: parsed, Key: key,
-		PEM:    string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw})),
-		KeyPEM: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: rawKey})),
+		Certificate: parsed,
+		Key:         key,
+		PEM:         string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw})),
+		KeyPEM:      string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: rawKey})),
 	}
 }
 
@@ -114,5 +119,10 @@ func (c *Certificate) IssueFiles(tb testing.TB, dir string) *KeaTLS {
 			tb.Fatal(err)
 		}
 	}
-	return &KeaTLS{CA: filepath.Join(dir, "ca.crt"), Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key"), RequireClientCertificate: true}
+	return &KeaTLS{
+		CA:                       filepath.Join(dir, "ca.crt"),
+		Cert:                     filepath.Join(dir, "tls.crt"),
+		Key:                      filepath.Join(dir, "tls.key"),
+		RequireClientCertificate: true,
+	}
 }

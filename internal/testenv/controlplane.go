@@ -99,7 +99,8 @@ func startAPIServer(bin, dir string, crdPaths, featureGates []string) (*envtest.
 	}
 	if _, err := env.Start(); err != nil {
 		// A failed Start leaves the processes that it had already started running.
-		return nil, fmt.Errorf("cannot start a Kubernetes API server: run hack/kubernetes up to see the cause: %w", errors.Join(err, env.Stop()))
+		return nil, fmt.Errorf("cannot start a Kubernetes API server: run hack/kubernetes up to see the cause: %w",
+			errors.Join(err, env.Stop()))
 	}
 	return env, nil
 }

@@ -122,10 +122,16 @@ func (k *Kea) Kill() {
 }
 
 // Hang suspends Kea. Its sockets still accept connections, but nothing responds.
-func (k *Kea) Hang(tb testing.TB) { tb.Helper(); k.hang(tb, true) }
+func (k *Kea) Hang(tb testing.TB) {
+	tb.Helper()
+	k.hang(tb, true)
+}
 
 // Resume continues a suspended Kea with its memory intact.
-func (k *Kea) Resume(tb testing.TB) { tb.Helper(); k.hang(tb, false) }
+func (k *Kea) Resume(tb testing.TB) {
+	tb.Helper()
+	k.hang(tb, false)
+}
 
 func (k *Kea) hang(tb testing.TB, hang bool) {
 	tb.Helper()

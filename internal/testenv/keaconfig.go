@@ -168,7 +168,8 @@ func daemonConfig(o KeaOptions, dir string, port int) map[string]any {
 		"subnet" + o.version(): subnets,
 		"shared-networks":      networks,
 		"loggers": []any{map[string]any{ // Kea.Log reads the standard output.
-			"name": "kea-dhcp" + o.version(), "severity": "INFO",
+			"name":           "kea-dhcp" + o.version(),
+			"severity":       "INFO",
 			"output-options": []any{map[string]any{"output": "stdout", "flush": true}},
 		}},
 	}
@@ -209,8 +210,10 @@ func controlSocket(o KeaOptions, dir string, port int) map[string]any {
 	out := map[string]any{"socket-type": "http", "socket-address": o.address(), "socket-port": port}
 	if o.Username != "" {
 		out["authentication"] = map[string]any{
-			"type": "basic", "realm": "kea", "directory": dir,
-			"clients": []any{map[string]any{"user-file": UserFile, "password-file": PasswordFile}},
+			"type":      "basic",
+			"realm":     "kea",
+			"directory": dir,
+			"clients":   []any{map[string]any{"user-file": UserFile, "password-file": PasswordFile}},
 		}
 	}
 	if t := o.TLS; t != nil {

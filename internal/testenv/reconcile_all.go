@@ -26,7 +26,8 @@ import (
 func ReconcileAll(tb testing.TB, c client.Client, namespace string, kinds ...schema.GroupVersionKind) (diff string) {
 	tb.Helper()
 	token := rand.Text()
-	request := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata": {"annotations": {%q: %q}}}`, meta.AnnotationKeyReconcileRequestedAt, token))
+	request := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata": {"annotations": {%q: %q}}}`,
+		meta.AnnotationKeyReconcileRequestedAt, token))
 	var all []unstructured.Unstructured
 	for _, kind := range kinds {
 		list := &unstructured.UnstructuredList{}

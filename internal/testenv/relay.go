@@ -53,7 +53,10 @@ func NewRelay(tb testing.TB, servers int) *Relay {
 	r := &Relay{conn: conn, asked: map[uint32]chan []byte{}}
 	var reading sync.WaitGroup
 	reading.Go(r.read)
-	tb.Cleanup(func() { _ = r.conn.Close(); reading.Wait() })
+	tb.Cleanup(func() {
+		_ = r.conn.Close()
+		reading.Wait()
+	})
 	for range servers {
 		port, err := freeDHCPPort()
 		if err != nil {
@@ -189,7 +192,11 @@ func (r *Relay) send(device net.HardwareAddr, subnet, has netip.Addr, kind byte,
 	for _, s := range r.servers {
 		_, _ = r.conn.WriteTo(m, s) // One that is down does not answer.
 	}
-	return answers, func() { r.mu.Lock(); delete(r.asked, number); r.mu.Unlock() }
+	return answers, func() {
+		r.mu.Lock()
+		delete(r.asked, number)
+		r.mu.Unlock()
+	}
 }
 
 // read dispatches responses until the relay is closed.

@@ -56,9 +56,14 @@ func ask(t *testing.T, k *Kea, c *http.Client, command string, arguments map[str
 
 func addHost(t *testing.T, k *Kea, c *http.Client, ip, target string) {
 	t.Helper()
-	got := ask(t, k, c, "reservation-add", map[string]any{"operation-target": target, "reservation": map[string]any{
-		"subnet-id": 1, "hw-address": "00:02:12:34:56:" + ip[len(ip)-2:], "ip-address": ip,
-	}})
+	got := ask(t, k, c, "reservation-add", map[string]any{
+		"operation-target": target,
+		"reservation": map[string]any{
+			"subnet-id":  1,
+			"hw-address": "00:02:12:34:56:" + ip[len(ip)-2:],
+			"ip-address": ip,
+		},
+	})
 	if got.Result != 0 {
 		t.Fatalf("reservation-add: want result 0, got %+v", got)
 	}
@@ -140,11 +145,16 @@ func TestKeaWithEveryOption(t *testing.T) {
 	ca := NewCA(t, "ca")
 	unique := false
 	k := StartKea(t, KeaOptions{
-		Username: "admin", Password: "secret",
+		Username:    "admin",
+		Password:    "secret",
 		TLS:         ca.IssueFiles(t, t.TempDir()),
 		HostsUnique: &unique,
 		Subnets: []Subnet{
-			{ID: 1, Prefix: "10.123.0.0/24", Reservations: []map[string]any{{"hw-address": "00:02:12:34:56:99", "ip-address": "10.123.0.99"}}},
+			{
+				ID:           1,
+				Prefix:       "10.123.0.0/24",
+				Reservations: []map[string]any{{"hw-address": "00:02:12:34:56:99", "ip-address": "10.123.0.99"}},
+			},
 			{ID: 2, Prefix: "10.124.0.0/24", SharedNetwork: "both", Pools: []string{"10.124.0.10 - 10.124.0.20"}},
 			{ID: 3, Prefix: "10.125.0.0/24", SharedNetwork: "both", Extra: map[string]any{"valid-lifetime": 60}},
 		},
@@ -152,7 +162,10 @@ func TestKeaWithEveryOption(t *testing.T) {
 		HookParameters: map[string]any{HookHA: ha(t)},
 		Extra:          map[string]any{"multi-threading": map[string]any{"enable-multi-threading": true}},
 	})
-	c := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: ca.Pool(), Certificates: ca.Issue(t, "client").TLS()}}}
+	c := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{
+		RootCAs:      ca.Pool(),
+		Certificates: ca.Issue(t, "client").TLS(),
+	}}}
 	defer c.CloseIdleConnections()
 
 	if n := hosts(t, k, c); n != 1 {
@@ -189,7 +202,9 @@ func ha(t *testing.T) map[string]any {
 		peers = append(peers, map[string]any{"name": fmt.Sprintf("kea%d", i+1), "role": role, "url": "http://" + loopback(port) + "/"})
 	}
 	return map[string]any{"high-availability": []any{map[string]any{
-		"this-server-name": "kea1", "mode": "hot-standby", "peers": peers,
+		"this-server-name": "kea1",
+		"mode":             "hot-standby",
+		"peers":            peers,
 	}}}
 }
 
@@ -224,9 +239,13 @@ func TestControlPlaneCollectsGarbage(t *testing.T) {
 	if err := c.Create(t.Context(), owner); err != nil {
 		t.Fatal(err)
 	}
-	owned := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "owned", OwnerReferences: []metav1.OwnerReference{
-		{APIVersion: "v1", Kind: "ConfigMap", Name: owner.Name, UID: owner.UID},
-	}}}
+	owned := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "default",
+		Name:      "owned",
+		OwnerReferences: []metav1.OwnerReference{
+			{APIVersion: "v1", Kind: "ConfigMap", Name: owner.Name, UID: owner.UID},
+		},
+	}}
 	if err := c.Create(t.Context(), owned); err != nil {
 		t.Fatal(err)
 	}

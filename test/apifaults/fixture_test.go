@@ -89,7 +89,12 @@ func (fx *fixture) ip(s string) netip.Addr { return ip(inFamily(fx.kind.family, 
 func (fx *fixture) foreignReservations() []kea.Reservation {
 	foreign := []kea.Reservation{
 		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:01"), IPAddress: fx.ip("10.123.0.90"), Hostname: "theirs"},
-		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:02"), IPAddress: fx.ip("10.123.0.91"), UserContext: map[string]any{"crossplane": map[string]any{"cluster": "c2", "resource": "ns/a"}}},
+		{
+			SubnetID:    1,
+			Identifier:  kea.HWAddress("00:02:00:00:00:02"),
+			IPAddress:   fx.ip("10.123.0.91"),
+			UserContext: map[string]any{"crossplane": map[string]any{"cluster": "c2", "resource": "ns/a"}},
+		},
 		{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeDUID, Value: mac}, IPAddress: fx.ip("10.123.0.92")},
 	}
 	if fx.kind.family == kea.DHCPv6 {
@@ -238,7 +243,8 @@ func (fx *fixture) state() []string {
 			} `json:"status"`
 		}
 		fx.must(json.Unmarshal(fx.json(mg), &parts))
-		out = append(out, fmt.Sprintf("%s %s %q %s %s", mg.GetName(), meta.GetExternalName(mg), mg.GetFinalizers(), parts.Spec, parts.Status.AtProvider))
+		out = append(out, fmt.Sprintf("%s %s %q %s %s",
+			mg.GetName(), meta.GetExternalName(mg), mg.GetFinalizers(), parts.Spec, parts.Status.AtProvider))
 		for _, c := range parts.Status.Conditions {
 			out = append(out, fmt.Sprintf("%s %s=%s %s %s", mg.GetName(), c.Type, c.Status, c.Reason, c.Message))
 		}

@@ -47,27 +47,37 @@ func TestWritesWhileUnavailable(t *testing.T) {
 		happen func(fx *fixture)
 	}{
 		"Restarted": {reason: "A restart changes nothing for the resource.", happen: func(fx *fixture) { bringBack(fx.keas...) }},
-		"OneUnavailable": {reason: "The outage of one of two servers causes no write if both servers have the reservation.", happen: func(fx *fixture) {
-			makeUnavailable(fx.keas[1])
-			fx.pass(5 * time.Minute)
-			bringBack(fx.keas[1])
-		}},
-		"Edited": {reason: "An error that the status already reports is not written again.", happen: func(fx *fixture) {
-			makeUnavailable(fx.keas...)
-			edit(fx, "a", hostname(new("b")))
-			fx.pass(time.Minute)
-			fx.writes = nil
-			fx.pass(5 * time.Minute)
-			fx.counting = false
-			edit(fx, "a", hostname(nil))
-			bringBack(fx.keas...)
-		}},
-		"RestoreFails": {reason: "A missing Secret does not block the restore of an existing reservation.", single: true, happen: func(fx *fixture) {
-			fx.provider.sets.Fail(connection.DefaultRef, errors.New("no Secret"))
-			fx.counting = false
-			fx.keas[0].Restart()
-			fx.keas[0].Fail(keatest.Fault{Kind: keatest.Hang, Command: "reservation-add", Times: 3})
-		}},
+		"OneUnavailable": {
+			reason: "The outage of one of two servers causes no write if both servers have the reservation.",
+			happen: func(fx *fixture) {
+				makeUnavailable(fx.keas[1])
+				fx.pass(5 * time.Minute)
+				bringBack(fx.keas[1])
+			},
+		},
+		"Edited": {
+			reason: "An error that the status already reports is not written again.",
+			happen: func(fx *fixture) {
+				makeUnavailable(fx.keas...)
+				edit(fx, "a", hostname(new("b")))
+				fx.pass(time.Minute)
+				fx.writes = nil
+				fx.pass(5 * time.Minute)
+				fx.counting = false
+				edit(fx, "a", hostname(nil))
+				bringBack(fx.keas...)
+			},
+		},
+		"RestoreFails": {
+			reason: "A missing Secret does not block the restore of an existing reservation.",
+			single: true,
+			happen: func(fx *fixture) {
+				fx.provider.sets.Fail(connection.DefaultRef, errors.New("no Secret"))
+				fx.counting = false
+				fx.keas[0].Restart()
+				fx.keas[0].Fail(keatest.Fault{Kind: keatest.Hang, Command: "reservation-add", Times: 3})
+			},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -70,8 +70,12 @@ func (fx *fixture) startProvider() {
 	})
 	var err error
 	p.controller, err = fx.kind.newController(intercepted, fx, lifecycle.Options{
-		Logger: logging.NewNopLogger(), Poll: 10 * time.Minute, ManagementPolicies: true,
-		Metrics: lifecycle.NewMetrics(), Families: families, Usage: users.NewTracker(nil),
+		Logger:             logging.NewNopLogger(),
+		Poll:               10 * time.Minute,
+		ManagementPolicies: true,
+		Metrics:            lifecycle.NewMetrics(),
+		Families:           families,
+		Usage:              users.NewTracker(nil),
 	})
 	if err != nil {
 		fx.t.Fatal(err)

@@ -31,12 +31,15 @@ func TestSuccessorWithoutFinalizer(t *testing.T) {
 				defer fx.provider.end()
 				fx.counting = true
 				fx.at = 1
-				fx.fault = &fault{lasts: time.Hour, answer: func(_ *fixture, w write) error {
-					if w.name == "b" {
-						return errWebhook
-					}
-					return w.do()
-				}}
+				fx.fault = &fault{
+					lasts: time.Hour,
+					answer: func(_ *fixture, w write) error {
+						if w.name == "b" {
+							return errWebhook
+						}
+						return w.do()
+					},
+				}
 				steps(tc.create("b"), deleteA)(fx)
 				fx.pass(time.Minute)
 				if got := tc.kind.owned(fx, 0); len(got) != 1 {

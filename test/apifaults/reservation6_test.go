@@ -15,15 +15,19 @@ import (
 // reservations6 runs the scripts of KeaReservation, whose steps adapt to the fixture's family, and
 // the scripts for what only DHCPv6 has.
 var reservations6 = kind{
-	name: v1alpha1.KeaReservation6Kind, family: kea.DHCPv6,
+	name:          v1alpha1.KeaReservation6Kind,
+	family:        kea.DHCPv6,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaReservation6List{} },
 	newController: controllerOf(keareservation.V6),
 	commands:      "reservation-",
 	owned:         ownedReservations,
 	scripts: append(reservationScripts(), script{
-		name: "RestorePrefix", what: "Kea loses an adopted reservation with two addresses and a delegated prefix while the spec changes.",
-		before: steps(reserveWithPrefix, reserve("a")), act: steps(stopProvider, restartKeas, update(hostname(new("b")))),
-		want: "ns/a 10.123.0.61 10.123.0.60 2001:db8:9000::/56 without 2001:db8:9000::/64 b", ready: v1alpha1.ReasonReserved,
+		name:   "RestorePrefix",
+		what:   "Kea loses an adopted reservation with two addresses and a delegated prefix while the spec changes.",
+		before: steps(reserveWithPrefix, reserve("a")),
+		act:    steps(stopProvider, restartKeas, update(hostname(new("b")))),
+		want:   "ns/a 10.123.0.61 10.123.0.60 2001:db8:9000::/56 without 2001:db8:9000::/64 b",
+		ready:  v1alpha1.ReasonReserved,
 	}),
 }
 

@@ -31,56 +31,93 @@ var reservations = kind{
 
 func reservationScripts() []script {
 	return []script{{
-		name: "Create", what: "A reservation is created.",
-		act:  reserve("a", address("10.123.0.50")),
-		want: "ns/a 10.123.0.50", ready: v1alpha1.ReasonReserved,
+		name:  "Create",
+		what:  "A reservation is created.",
+		act:   reserve("a", address("10.123.0.50")),
+		want:  "ns/a 10.123.0.50",
+		ready: v1alpha1.ReasonReserved,
 	}, {
-		name: "Pin", what: "A leased address is pinned.",
-		before: lease("10.123.0.50"), act: reserve("a"),
-		want: "ns/a 10.123.0.50", ready: v1alpha1.ReasonReserved,
+		name:   "Pin",
+		what:   "A leased address is pinned.",
+		before: lease("10.123.0.50"),
+		act:    reserve("a"),
+		want:   "ns/a 10.123.0.50",
+		ready:  v1alpha1.ReasonReserved,
 	}, {
-		name: "Expected", what: "A NetworkConfiguration creates the resource with the leased address.",
-		before: lease("10.123.0.50"), act: reserve("a", expected("10.123.0.50")),
-		want: "ns/a 10.123.0.50", ready: v1alpha1.ReasonReserved,
+		name:   "Expected",
+		what:   "A NetworkConfiguration creates the resource with the leased address.",
+		before: lease("10.123.0.50"),
+		act:    reserve("a", expected("10.123.0.50")),
+		want:   "ns/a 10.123.0.50",
+		ready:  v1alpha1.ReasonReserved,
 	}, {
-		name: "ExpectedAnother", what: "The device has leased a different address in the meantime.",
-		before: lease("10.123.0.51"), act: reserve("a", expected("10.123.0.50")),
-		want: "ns/a 10.123.0.51", ready: v1alpha1.ReasonReserved,
+		name:   "ExpectedAnother",
+		what:   "The device has leased a different address in the meantime.",
+		before: lease("10.123.0.51"),
+		act:    reserve("a", expected("10.123.0.50")),
+		want:   "ns/a 10.123.0.51",
+		ready:  v1alpha1.ReasonReserved,
 	}, {
-		name: "Adopt", what: "An unowned reservation is adopted.",
-		before: reserveByHand, act: reserve("a"),
-		want: "ns/a 10.123.0.60 by-hand", ready: v1alpha1.ReasonReserved,
+		name:   "Adopt",
+		what:   "An unowned reservation is adopted.",
+		before: reserveByHand,
+		act:    reserve("a"),
+		want:   "ns/a 10.123.0.60 by-hand",
+		ready:  v1alpha1.ReasonReserved,
 	}, {
-		name: "AdoptAnnotated", what: "The adopt annotation changes the address of an unowned reservation.",
-		before: reserveByHand, act: reserve("a", address("10.123.0.50"), withAdoptAnnotation),
-		want: "ns/a 10.123.0.50 by-hand", ready: v1alpha1.ReasonReserved,
+		name:   "AdoptAnnotated",
+		what:   "The adopt annotation changes the address of an unowned reservation.",
+		before: reserveByHand,
+		act:    reserve("a", address("10.123.0.50"), withAdoptAnnotation),
+		want:   "ns/a 10.123.0.50 by-hand",
+		ready:  v1alpha1.ReasonReserved,
 	}, {
-		name: "Update", what: "The hostname changes.",
-		before: reserve("a", address("10.123.0.50")), act: update(hostname(new("b"))),
-		want: "ns/a 10.123.0.50 b", ready: v1alpha1.ReasonReserved,
+		name:   "Update",
+		what:   "The hostname changes.",
+		before: reserve("a", address("10.123.0.50")),
+		act:    update(hostname(new("b"))),
+		want:   "ns/a 10.123.0.50 b",
+		ready:  v1alpha1.ReasonReserved,
 	}, {
-		name: "MoveAddress", what: "The address changes.",
-		before: reserve("a", address("10.123.0.50")), act: update(address("10.123.0.51")),
-		want: "ns/a 10.123.0.51", ready: v1alpha1.ReasonReserved,
+		name:   "MoveAddress",
+		what:   "The address changes.",
+		before: reserve("a", address("10.123.0.50")),
+		act:    update(address("10.123.0.51")),
+		want:   "ns/a 10.123.0.51",
+		ready:  v1alpha1.ReasonReserved,
 	}, {
-		name: "Refusal", what: "Kea refuses a new option, and keeps the reservation.",
+		name:   "Refusal",
+		what:   "Kea refuses a new option, and keeps the reservation.",
 		before: reserve("a", address("10.123.0.50")),
 		act:    update(withRefusedOptions),
-		want:   "ns/a 10.123.0.50", ready: v1alpha1.ReasonRefused,
+		want:   "ns/a 10.123.0.50",
+		ready:  v1alpha1.ReasonRefused,
 	}, {
-		name: "Rename", what: "The resource is deleted, and a new resource without an address inherits the reservation.",
-		before: reserve("a", address("10.123.0.50")), act: steps(deleteA, reserve("b")),
-		want: "ns/b 10.123.0.50", ready: v1alpha1.ReasonReserved, never: "reservation-del",
+		name:   "Rename",
+		what:   "The resource is deleted, and a new resource without an address inherits the reservation.",
+		before: reserve("a", address("10.123.0.50")),
+		act:    steps(deleteA, reserve("b")),
+		want:   "ns/b 10.123.0.50",
+		ready:  v1alpha1.ReasonReserved,
+		never:  "reservation-del",
 	}, {
-		name: "RenameAndDelete", what: "The new resource is deleted 10 s after a rename.",
-		before: reserve("a", address("10.123.0.50")), act: steps(deleteA, reserve("b"), settle, deleteB),
+		name:   "RenameAndDelete",
+		what:   "The new resource is deleted 10 s after a rename.",
+		before: reserve("a", address("10.123.0.50")),
+		act:    steps(deleteA, reserve("b"), settle, deleteB),
 	}, {
-		name: "Delete", what: "The reservation is deleted.",
-		before: reserve("a", address("10.123.0.50")), act: deleteA,
+		name:   "Delete",
+		what:   "The reservation is deleted.",
+		before: reserve("a", address("10.123.0.50")),
+		act:    deleteA,
 	}, {
-		name: "CatchUp", what: "A server returns after missing an update.", servers: 2,
-		before: steps(reserve("a", address("10.123.0.50")), whileKea2IsDown(update(address("10.123.0.51")))), act: kea2Returns,
-		want: "ns/a 10.123.0.51", ready: v1alpha1.ReasonReserved,
+		name:    "CatchUp",
+		what:    "A server returns after missing an update.",
+		servers: 2,
+		before:  steps(reserve("a", address("10.123.0.50")), whileKea2IsDown(update(address("10.123.0.51")))),
+		act:     kea2Returns,
+		want:    "ns/a 10.123.0.51",
+		ready:   v1alpha1.ReasonReserved,
 	}}
 }
 
@@ -109,7 +146,10 @@ func reserve(name string, changes ...func(resource.Managed)) func(*fixture) {
 		}
 		if fx.kind.family == kea.DHCPv6 {
 			mg = &v1alpha1.KeaReservation6{
-				Spec: v1alpha1.KeaReservation6Spec{ForProvider: v1alpha1.KeaReservation6Parameters{Subnet: "2001:db8:123::/64", HWAddress: mac}},
+				Spec: v1alpha1.KeaReservation6Spec{ForProvider: v1alpha1.KeaReservation6Parameters{
+					Subnet:    "2001:db8:123::/64",
+					HWAddress: mac,
+				}},
 			}
 		}
 		for _, change := range changes {
@@ -161,7 +201,13 @@ func expected(a string) func(resource.Managed) {
 // lease returns a step that gives the device a lease on all servers.
 func lease(a string) func(*fixture) {
 	return func(fx *fixture) {
-		l := kea.Lease{HWAddress: kea.HWAddress(mac), IPAddress: fx.ip(a), SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour}
+		l := kea.Lease{
+			HWAddress:     kea.HWAddress(mac),
+			IPAddress:     fx.ip(a),
+			SubnetID:      1,
+			CLTT:          time.Now().Truncate(time.Second),
+			ValidLifetime: time.Hour,
+		}
 		if l.IPAddress.Is6() {
 			l.DUID = "00:03:00:01:" + mac
 		}
@@ -174,7 +220,12 @@ func lease(a string) func(*fixture) {
 // reserveByHand puts an unowned reservation for the device into each server's configuration file.
 func reserveByHand(fx *fixture) {
 	for _, k := range fx.keas {
-		k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: fx.ip("10.123.0.60"), Hostname: "by-hand"})
+		k.PutReservation(kea.TargetMemory, kea.Reservation{
+			SubnetID:   1,
+			Identifier: kea.HWAddress(mac),
+			IPAddress:  fx.ip("10.123.0.60"),
+			Hostname:   "by-hand",
+		})
 		k.KeepInFile()
 	}
 }

@@ -20,7 +20,13 @@ func TestWritesDuringShortage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t, &reservations, 1)
 		other := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:09"), IPAddress: ip("10.123.0.93")}
-		fx.keas[0].AddLease(kea.Lease{HWAddress: other.Identifier, IPAddress: other.IPAddress, SubnetID: 1, CLTT: time.Now(), ValidLifetime: 24 * time.Hour})
+		fx.keas[0].AddLease(kea.Lease{
+			HWAddress:     other.Identifier,
+			IPAddress:     other.IPAddress,
+			SubnetID:      1,
+			CLTT:          time.Now(),
+			ValidLifetime: 24 * time.Hour,
+		})
 		allocate := func(first string) func(resource.Managed) {
 			return func(mg resource.Managed) {
 				mg.(*v1alpha1.KeaReservation).Spec.ForProvider.Allocate = &v1alpha1.Allocation{First: first, Last: "10.123.0.93"}

@@ -25,54 +25,89 @@ var subnets = kind{
 	commands:      "subnet4-",
 	owned:         ownedSubnets,
 	scripts: []script{{
-		name: "Create", what: "A subnet is created.",
-		act:  createSubnet("a"),
-		want: "ns/a 169083008 routers=10.20.0.1", ready: xpv2.ReasonAvailable,
+		name:  "Create",
+		what:  "A subnet is created.",
+		act:   createSubnet("a"),
+		want:  "ns/a 169083008 routers=10.20.0.1",
+		ready: xpv2.ReasonAvailable,
 	}, {
-		name: "Adopt", what: "An unowned subnet is adopted with its ID and settings.",
-		before: addSubnetByHand(nil), act: createSubnet("a"),
-		want: "ns/a 7 routers=10.20.0.1 by-hand.efi", ready: xpv2.ReasonAvailable, never: "subnet4-del",
+		name:   "Adopt",
+		what:   "An unowned subnet is adopted with its ID and settings.",
+		before: addSubnetByHand(nil),
+		act:    createSubnet("a"),
+		want:   "ns/a 7 routers=10.20.0.1 by-hand.efi",
+		ready:  xpv2.ReasonAvailable,
+		never:  "subnet4-del",
 	}, {
-		name: "AdoptAnnotated", what: "The adopt annotation takes over another cluster's subnet.",
+		name:   "AdoptAnnotated",
+		what:   "The adopt annotation takes over another cluster's subnet.",
 		before: addSubnetByHand(ownership.WithMark(nil, ownership.Owner{Cluster: "c2", Resource: "ns/a"}, nil)),
 		act:    createSubnet("a", withAdoptAnnotation),
-		want:   "ns/a 7 routers=10.20.0.1 by-hand.efi", ready: xpv2.ReasonAvailable, never: "subnet4-del",
+		want:   "ns/a 7 routers=10.20.0.1 by-hand.efi",
+		ready:  xpv2.ReasonAvailable,
+		never:  "subnet4-del",
 	}, {
-		name: "Update", what: "An option changes.",
-		before: createSubnet("a"), act: update(router("10.20.0.2")),
-		want: "ns/a 169083008 routers=10.20.0.2", ready: xpv2.ReasonAvailable, never: "subnet4-del",
+		name:   "Update",
+		what:   "An option changes.",
+		before: createSubnet("a"),
+		act:    update(router("10.20.0.2")),
+		want:   "ns/a 169083008 routers=10.20.0.2",
+		ready:  xpv2.ReasonAvailable,
+		never:  "subnet4-del",
 	}, {
-		name: "Refusal", what: "Kea refuses a new option, and keeps the subnet.",
+		name:   "Refusal",
+		what:   "Kea refuses a new option, and keeps the subnet.",
 		before: createSubnet("a"),
 		act:    update(subnetOption(refusedOptions[0])),
-		want:   "ns/a 169083008 routers=10.20.0.1", ready: v1alpha1.ReasonRefused, never: "subnet4-del",
+		want:   "ns/a 169083008 routers=10.20.0.1",
+		ready:  v1alpha1.ReasonRefused,
+		never:  "subnet4-del",
 	}, {
-		name: "Rename", what: "The resource is deleted, and a new resource inherits the subnet.",
-		before: steps(addSubnetByHand(nil), createSubnet("a")), act: steps(deleteA, createSubnet("b")),
-		want: "ns/b 7 routers=10.20.0.1 by-hand.efi", ready: xpv2.ReasonAvailable, never: "subnet4-del",
+		name:   "Rename",
+		what:   "The resource is deleted, and a new resource inherits the subnet.",
+		before: steps(addSubnetByHand(nil), createSubnet("a")),
+		act:    steps(deleteA, createSubnet("b")),
+		want:   "ns/b 7 routers=10.20.0.1 by-hand.efi",
+		ready:  xpv2.ReasonAvailable,
+		never:  "subnet4-del",
 	}, {
-		name: "RenameSlowly", what: "The new resource waits for 10 s until the old resource is deleted.",
-		before: steps(addSubnetByHand(nil), createSubnet("a")), act: steps(createSubnet("b"), settle, deleteA),
-		want: "ns/b 7 routers=10.20.0.1 by-hand.efi", ready: xpv2.ReasonAvailable, never: "subnet4-del",
+		name:   "RenameSlowly",
+		what:   "The new resource waits for 10 s until the old resource is deleted.",
+		before: steps(addSubnetByHand(nil), createSubnet("a")),
+		act:    steps(createSubnet("b"), settle, deleteA),
+		want:   "ns/b 7 routers=10.20.0.1 by-hand.efi",
+		ready:  xpv2.ReasonAvailable,
+		never:  "subnet4-del",
 	}, {
-		name: "RenameAndDelete", what: "The new resource is deleted 10 s after a rename.",
-		before: createSubnet("a"), act: steps(deleteA, createSubnet("b"), settle, deleteB),
+		name:   "RenameAndDelete",
+		what:   "The new resource is deleted 10 s after a rename.",
+		before: createSubnet("a"),
+		act:    steps(deleteA, createSubnet("b"), settle, deleteB),
 	}, {
-		name: "Delete", what: "The subnet is deleted.",
-		before: createSubnet("a"), act: deleteA,
+		name:   "Delete",
+		what:   "The subnet is deleted.",
+		before: createSubnet("a"),
+		act:    deleteA,
 	}, {
-		name: "CreateAndDelete", what: "The resource is deleted 10 s after its creation. A 30 s fault keeps its status empty until then.",
-		act: steps(createSubnet("a"), settle, deleteA),
+		name: "CreateAndDelete",
+		what: "The resource is deleted 10 s after its creation. A 30 s fault keeps its status empty until then.",
+		act:  steps(createSubnet("a"), settle, deleteA),
 	}, {
-		name: "CatchUp", what: "A server returns after missing an update.", servers: 2,
-		before: steps(createSubnet("a"), whileKea2IsDown(update(router("10.20.0.2")))), act: kea2Returns,
-		want: "ns/a 169083008 routers=10.20.0.2", ready: xpv2.ReasonAvailable, never: "subnet4-del",
+		name:    "CatchUp",
+		what:    "A server returns after missing an update.",
+		servers: 2,
+		before:  steps(createSubnet("a"), whileKea2IsDown(update(router("10.20.0.2")))),
+		act:     kea2Returns,
+		want:    "ns/a 169083008 routers=10.20.0.2",
+		ready:   xpv2.ReasonAvailable,
+		never:   "subnet4-del",
 	}},
 }
 
 // subnets6 runs the scripts of KeaSubnet, whose steps adapt to the fixture's family.
 var subnets6 = kind{
-	name: v1alpha1.KeaSubnet6Kind, family: kea.DHCPv6,
+	name:          v1alpha1.KeaSubnet6Kind,
+	family:        kea.DHCPv6,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaSubnet6List{} },
 	newController: controllerOf(keasubnet.V6),
 	commands:      "subnet6-",
@@ -98,11 +133,17 @@ func ownedSubnets(fx *fixture, server int) (out []string) {
 func createSubnet(name string, changes ...func(resource.Managed)) func(*fixture) {
 	return func(fx *fixture) {
 		var mg resource.ModernManaged = &v1alpha1.KeaSubnet{Spec: v1alpha1.KeaSubnetSpec{
-			ForProvider: v1alpha1.KeaSubnetParameters{Subnet: prefix, Pools: []v1alpha1.SubnetPool{{First: "10.20.0.100", Last: "10.20.0.200"}}},
+			ForProvider: v1alpha1.KeaSubnetParameters{
+				Subnet: prefix,
+				Pools:  []v1alpha1.SubnetPool{{First: "10.20.0.100", Last: "10.20.0.200"}},
+			},
 		}}
 		if fx.kind.family == kea.DHCPv6 {
 			mg = &v1alpha1.KeaSubnet6{Spec: v1alpha1.KeaSubnet6Spec{
-				ForProvider: v1alpha1.KeaSubnet6Parameters{Subnet: fx.prefix().String(), Pools: []v1alpha1.SubnetPool6{{Pool: "2001:db8:20::100 - 2001:db8:20::200"}}},
+				ForProvider: v1alpha1.KeaSubnet6Parameters{
+					Subnet: fx.prefix().String(),
+					Pools:  []v1alpha1.SubnetPool6{{Pool: "2001:db8:20::100 - 2001:db8:20::200"}},
+				},
 			}}
 		}
 		router("10.20.0.1")(mg)

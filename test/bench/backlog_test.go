@@ -173,5 +173,8 @@ func (w *world) powerCut() []row {
 	took := time.Since(start)
 	stop()
 	w.quiet()
-	return []row{{what: "Time to restore all reservations after both restart", got: fmt.Sprintf("%s (the first after %s)", seconds(took), seconds(first))}}
+	return []row{{
+		what: "Time to restore all reservations after both restart",
+		got:  fmt.Sprintf("%s (the first after %s)", seconds(took), seconds(first)),
+	}}
 }

@@ -139,7 +139,8 @@ func drawPanel(out *strings.Builder, left, top int, title string, bars []bar) {
 		x := left + labelWidth
 		width := max(1, int(longestBar*b.value/largest))
 		text(left, i+1, "", b.label)
-		fmt.Fprintf(out, "<rect class=%q x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\"/>\n", b.class, x, top+(i+1)*lineHeight, width, barHeight)
+		fmt.Fprintf(out, "<rect class=%q x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\"/>\n",
+			b.class, x, top+(i+1)*lineHeight, width, barHeight)
 		text(x+width+gap, i+1, "", strconv.FormatFloat(b.value, 'f', -1, 64))
 	}
 }

@@ -72,14 +72,18 @@ func populatedSubnets(n int) []testenv.Subnet {
 	subnets := []testenv.Subnet{{ID: 1, Prefix: prefix}}
 	for i := range n {
 		subnets[0].Reservations = append(subnets[0].Reservations, object{
-			"hw-address": macOf(i), "ip-address": addressOf(i), "hostname": fmt.Sprintf("vm%d.example.com", i),
+			"hw-address": macOf(i),
+			"ip-address": addressOf(i),
+			"hostname":   fmt.Sprintf("vm%d.example.com", i),
 		})
 	}
 	for i := range n / 50 {
 		network := fmt.Sprintf("10.%d.%d.", i>>8, i&255)
 		subnets = append(subnets, testenv.Subnet{
-			ID: 2 + i, Prefix: network + "0/24", Pools: []string{network + "100 - " + network + "200"},
-			Extra: object{"option-data": []object{{"name": "routers", "data": network + "1"}}},
+			ID:     2 + i,
+			Prefix: network + "0/24",
+			Pools:  []string{network + "100 - " + network + "200"},
+			Extra:  object{"option-data": []object{{"name": "routers", "data": network + "1"}}},
 		})
 	}
 	return subnets

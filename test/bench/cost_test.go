@@ -129,9 +129,14 @@ func (c *cost) addProvider(s sample) {
 // since returns what was spent since an earlier cost of the same processes.
 func (c *cost) since(before cost) cost {
 	return cost{
-		at: before.at, writes: minus(c.writes, before.writes), conflicts: c.conflicts - before.conflicts,
-		commands: minus(c.commands, before.commands), waited: c.waited - before.waited,
-		reconciles: c.reconciles - before.reconciles, queued: c.queued, cpu: minus(c.cpu, before.cpu),
+		at:         before.at,
+		writes:     minus(c.writes, before.writes),
+		conflicts:  c.conflicts - before.conflicts,
+		commands:   minus(c.commands, before.commands),
+		waited:     c.waited - before.waited,
+		reconciles: c.reconciles - before.reconciles,
+		queued:     c.queued,
+		cpu:        minus(c.cpu, before.cpu),
 	}
 }
 

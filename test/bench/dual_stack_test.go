@@ -74,7 +74,12 @@ func (w *world) addDHCPv6(n int) {
 	defer k.http.CloseIdleConnections()
 	w.parallel(n, workers, func(ctx context.Context, i int) error {
 		return k.do(ctx, "lease6-add", object{
-			"ip-address": address6Of(i), "duid": "00:03:00:01:" + macOf(i), "iaid": 1, "hw-address": macOf(i), "subnet-id": 1, "valid-lft": 86400,
+			"ip-address": address6Of(i),
+			"duid":       "00:03:00:01:" + macOf(i),
+			"iaid":       1,
+			"hw-address": macOf(i),
+			"subnet-id":  1,
+			"valid-lft":  86400,
 		})
 	})
 

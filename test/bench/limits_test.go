@@ -158,11 +158,18 @@ func (w *world) rawAdds(n int) float64 {
 	c := newKeaClient(k.URL)
 	defer c.http.CloseIdleConnections()
 	return w.rate(n, func(ctx context.Context, i int) error {
-		return c.do(ctx, "reservation-add", object{"operation-target": "memory", "reservation": object{
-			"subnet-id": 1, "hw-address": macOf(i), "ip-address": addressOf(i),
-			"user-context": object{"crossplane": object{
-				"cluster": "00000000-0000-0000-0000-000000000000", "manages": []string{}, "resource": fmt.Sprintf("%s/%s", namespace, nameOf(i)),
-			}},
-		}})
+		return c.do(ctx, "reservation-add", object{
+			"operation-target": "memory",
+			"reservation": object{
+				"subnet-id":  1,
+				"hw-address": macOf(i),
+				"ip-address": addressOf(i),
+				"user-context": object{"crossplane": object{
+					"cluster":  "00000000-0000-0000-0000-000000000000",
+					"manages":  []string{},
+					"resource": fmt.Sprintf("%s/%s", namespace, nameOf(i)),
+				}},
+			},
+		})
 	})
 }

@@ -128,7 +128,10 @@ func (w *world) profile(step string) func() {
 	var wg sync.WaitGroup
 	wg.Go(func() { w.saveProfiles(stop, w.plainHTTP, provider, step) })
 	wg.Go(func() { w.saveProfiles(stop, w.apiHTTP, w.apiURL(), step+"-apiserver") })
-	return func() { close(stop); wg.Wait() }
+	return func() {
+		close(stop)
+		wg.Wait()
+	}
 }
 
 // saveProfiles saves the profiles of the program at url until stop is closed.

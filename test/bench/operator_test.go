@@ -100,7 +100,9 @@ func (w *world) pin(pid, first, n int) pinning {
 	perMachine := func(seconds float64) float64 { return 1000 * seconds / float64(n) }
 	rss, _, _ := memory(pid)
 	return pinning{
-		rate: float64(n) / took.Seconds(), writes: each(spent.writes, n), memory: fmt.Sprintf("%.0f", rss),
+		rate:   float64(n) / took.Seconds(),
+		writes: each(spent.writes, n),
+		memory: fmt.Sprintf("%.0f", rss),
 		cpu: fmt.Sprintf("%.1f (API server %.1f, etcd %.1f)", perMachine(cpuSeconds(pid)-cpu),
 			perMachine(spent.cpu[apiServerProgram]), perMachine(spent.cpu[etcdProgram])),
 	}

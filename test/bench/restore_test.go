@@ -34,8 +34,18 @@ type situation struct {
 
 var situations = []situation{
 	{time: "Near Kea: restore", start: "Near Kea: time until the first add", offers: "Near Kea: mean DHCPOFFER delay"},
-	{time: "Distant Kea: restore", start: "Distant Kea: time until the first add", offers: "Distant Kea: mean DHCPOFFER delay", distant: true},
-	{time: "Leases lost: restore", start: "Leases lost: time until the first add", offers: "Leases lost: mean DHCPOFFER delay", losesLeases: true},
+	{
+		time:    "Distant Kea: restore",
+		start:   "Distant Kea: time until the first add",
+		offers:  "Distant Kea: mean DHCPOFFER delay",
+		distant: true,
+	},
+	{
+		time:        "Leases lost: restore",
+		start:       "Leases lost: time until the first add",
+		offers:      "Leases lost: mean DHCPOFFER delay",
+		losesLeases: true,
+	},
 }
 
 // A keaLink is a link that records when it delivers each reservation-add.
@@ -129,7 +139,11 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 		w.kea.Start(w.b)
 	}
 	if len(adds) < w.made {
-		return []row{{what: s.time, got: fmt.Sprintf("stuck after %d reservations", len(adds))}, {what: s.start, got: notMeasured}, {what: s.offers, got: notMeasured}}
+		return []row{
+			{what: s.time, got: fmt.Sprintf("stuck after %d reservations", len(adds))},
+			{what: s.start, got: notMeasured},
+			{what: s.offers, got: notMeasured},
+		}
 	}
 	var sum, worst time.Duration
 	for _, d := range delays {
@@ -139,7 +153,10 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 	return []row{
 		{what: s.time, got: fmt.Sprintf("%.2f s", adds[w.made-1].Sub(adds[0]).Seconds())},
 		{what: s.start, got: fmt.Sprintf("%.2f s", max(0, adds[0].Sub(restarted).Seconds()))},
-		{what: s.offers, got: fmt.Sprintf("%.1f ms (longest of %d: %d ms)", 1000*sum.Seconds()/float64(len(delays)), len(delays), worst.Milliseconds())},
+		{
+			what: s.offers,
+			got:  fmt.Sprintf("%.1f ms (longest of %d: %d ms)", 1000*sum.Seconds()/float64(len(delays)), len(delays), worst.Milliseconds()),
+		},
 	}
 }
 

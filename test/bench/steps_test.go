@@ -39,15 +39,25 @@ func (w *world) pinned(n int, l limits) []row {
 	rss, file, peak := memory(w.provider.pid())
 	rate := float64(n) / took.Seconds()
 	return []row{
-		{what: "New machines pinned per second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), limit: fmt.Sprintf("%.0f", l.baseline())},
+		{
+			what:  "New machines pinned per second",
+			got:   fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()),
+			limit: fmt.Sprintf("%.0f", l.baseline()),
+		},
 		{what: "Neighbor's wait during a mass creation", got: seconds(wait())},
 		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.baseline())},
 		{what: "Time until half of the new machines are Ready", got: seconds(ready[n/2].Sub(start))},
 		{what: "API writes per new machine", got: each(spent.writes, n)},
 		{what: "API write conflicts per new machine", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n))},
 		{what: "Kea commands per new machine", got: each(spent.commands, n)},
-		{what: "Provider CPU per new machine, ms", got: fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram])},
-		{what: "API server and etcd CPU per new machine, ms", got: fmt.Sprintf("%.1f", 1000*(spent.cpu[apiServerProgram]+spent.cpu[etcdProgram])/float64(n))},
+		{
+			what: "Provider CPU per new machine, ms",
+			got:  fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram]),
+		},
+		{
+			what: "API server and etcd CPU per new machine, ms",
+			got:  fmt.Sprintf("%.1f", 1000*(spent.cpu[apiServerProgram]+spent.cpu[etcdProgram])/float64(n)),
+		},
 		{what: "Kea CPU per new machine, ms", got: fmt.Sprintf("%.1f", 1000*spent.cpu[keaProgram]/float64(n))},
 		{what: "Resident memory after pinning, MB", got: fmt.Sprintf("%.0f (program %.0f, peak %.0f)", rss, file, peak)},
 		{what: "Resident memory of the other programs, MB", got: w.otherMemory()},
@@ -68,7 +78,11 @@ func (w *world) rest() []row {
 	hours := resting.Hours()
 	return []row{
 		{what: "Idle: Kea commands per machine and hour", got: each(perHour(spent.commands, hours), w.made)},
-		{what: "Idle: share of Kea's time", got: fmt.Sprintf("%.2f%% (Kea's CPU: %.2f%%)", 100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds())},
+		{
+			what: "Idle: share of Kea's time",
+			got: fmt.Sprintf("%.2f%% (Kea's CPU: %.2f%%)",
+				100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds()),
+		},
 		{what: "Idle: API writes", got: counted(spent.writes)},
 		{what: "Idle: provider CPU, share of one core", got: fmt.Sprintf("%.2f%%", 100*spent.cpu[providerProgram]/resting.Seconds())},
 		{what: "Idle: resident memory, MB", got: fmt.Sprintf("%.0f", mean)},
@@ -152,9 +166,15 @@ func (w *world) waiting(n int) []row {
 	all := slices.MaxFunc(w.awaitReady(first, n), time.Time.Compare).Sub(start)
 	now := w.quiet()
 	return []row{
-		{what: "Time from lease to Ready, p50 / p99",
-			got: fmt.Sprintf("%s / %s (%d machines, %d leases per second)", seconds(percentile(took, 50)), seconds(percentile(took, 99)), n, leasesPerSecond)},
-		{what: fmt.Sprintf("Time until Ready when %d machines get their leases at once", n), got: fmt.Sprintf("%s, %.1f per second", seconds(all), float64(n)/all.Seconds())},
+		{
+			what: "Time from lease to Ready, p50 / p99",
+			got: fmt.Sprintf("%s / %s (%d machines, %d leases per second)",
+				seconds(percentile(took, 50)), seconds(percentile(took, 99)), n, leasesPerSecond),
+		},
+		{
+			what: fmt.Sprintf("Time until Ready when %d machines get their leases at once", n),
+			got:  fmt.Sprintf("%s, %.1f per second", seconds(all), float64(n)/all.Seconds()),
+		},
 		{what: "API writes per waiting machine, before its lease", got: each(made.since(before).writes, n)},
 		{what: "API writes per waiting machine, after its lease", got: each(now.since(made).writes, n)},
 		{what: "Kea commands per waiting machine, after its lease", got: each(now.since(made).commands, n)},
@@ -210,7 +230,10 @@ func (w *world) newWhileWoken() []row {
 	took := w.awaitReady(w.make(1), 1)[0].Sub(start)
 	spent := w.spentSince(before)
 	return []row{
-		{what: "Time to pin one machine while all resources are enqueued", got: fmt.Sprintf("%s (%.0f reconciles in all)", seconds(took), spent.reconciles)},
+		{
+			what: "Time to pin one machine while all resources are enqueued",
+			got:  fmt.Sprintf("%s (%.0f reconciles in all)", seconds(took), spent.reconciles),
+		},
 		{what: "API writes per enqueued resource", got: each(spent.writes, w.made)},
 	}
 }
@@ -244,7 +267,11 @@ func (w *world) lostMemory(l limits) []row {
 	spent := w.spentSince(before)
 	raw := float64(w.made) / l.add
 	return []row{
-		{what: "Time to restore all reservations after a Kea restart", got: seconds(took), limit: fmt.Sprintf("%.1f s at %.0f reservation-add a second", raw, l.add)},
+		{
+			what:  "Time to restore all reservations after a Kea restart",
+			got:   seconds(took),
+			limit: fmt.Sprintf("%.1f s at %.0f reservation-add a second", raw, l.add),
+		},
 		{what: "Restore rate as a share of Kea's baseline", got: fmt.Sprintf("%.0f%%", 100*raw/took.Seconds())},
 		{what: "Kea commands per restored reservation", got: each(spent.commands, w.made)},
 		{what: "API writes per restored reservation", got: each(spent.writes, w.made)},

@@ -82,7 +82,9 @@ var number = regexp.MustCompile(`[\d.]+`)
 
 // median combines several reports. Each row contains the median value, followed by the range.
 func median(reports []*report) *report {
-	sorted := slices.SortedStableFunc(slices.Values(reports), func(a, b *report) int { return cmp.Compare(a.limits.baseline(), b.limits.baseline()) })
+	sorted := slices.SortedStableFunc(slices.Values(reports), func(a, b *report) int {
+		return cmp.Compare(a.limits.baseline(), b.limits.baseline())
+	})
 	if len(sorted) == 1 {
 		return sorted[0]
 	}
@@ -227,7 +229,11 @@ func TestUpdate(t *testing.T) {
 | Environment | a | b | 2 cores (CPU) |
 `,
 	} {
-		r := &report{machines: machines, about: "2 cores (CPU)", rows: []row{{what: "Rate", got: "7 (all in 3 s) [6 to 8]"}, {what: "Unlisted", got: "9"}}}
+		r := &report{
+			machines: machines,
+			about:    "2 cores (CPU)",
+			rows:     []row{{what: "Rate", got: "7 (all in 3 s) [6 to 8]"}, {what: "Unlisted", got: "9"}},
+		}
 		if diff := gocmp.Diff(want+otherSection, r.update(page+otherSection)); diff != "" {
 			t.Errorf("update() for %d machines: -want, +got:\n%s", machines, diff)
 		}

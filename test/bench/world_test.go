@@ -99,9 +99,14 @@ func (w *world) keaOptions() testenv.KeaOptions {
 	return testenv.KeaOptions{
 		Subnets: []testenv.Subnet{
 			{ID: 1, Prefix: prefix},
-			{ID: 2, Prefix: probed, Pools: []string{"10.250.1.0 - 10.250.250.0"}, Extra: map[string]any{
-				"relay": map[string]any{"ip-addresses": []string{"127.0.0.1"}},
-			}},
+			{
+				ID:     2,
+				Prefix: probed,
+				Pools:  []string{"10.250.1.0 - 10.250.250.0"},
+				Extra: map[string]any{
+					"relay": map[string]any{"ip-addresses": []string{"127.0.0.1"}},
+				},
+			},
 		},
 		DHCPPort:  w.keaPort,
 		RelayPort: w.relayPort,

@@ -66,7 +66,13 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 	}
 	for _, s := range f.liveSubnets(family) {
 		for _, d := range slices.Concat(s.machines, s.reservations) {
-			out = append(out, pinned{config: s.config, name: s.network.memberName(d), id: byMAC(d), subnetID: s.network.id(), addresses: []netip.Addr{s.network.addressOf(d)}})
+			out = append(out, pinned{
+				config:    s.config,
+				name:      s.network.memberName(d),
+				id:        byMAC(d),
+				subnetID:  s.network.id(),
+				addresses: []netip.Addr{s.network.addressOf(d)},
+			})
 		}
 	}
 	for i, p := range out {
@@ -76,7 +82,13 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 	}
 	if family == kea.DHCPv4 {
 		for _, m := range f.registered() {
-			out = append(out, pinned{config: m.config, name: m.name(), id: byMAC(m.device), subnetID: bootSubnetID, addresses: []netip.Addr{m.address}})
+			out = append(out, pinned{
+				config:    m.config,
+				name:      m.name(),
+				id:        byMAC(m.device),
+				subnetID:  bootSubnetID,
+				addresses: []netip.Addr{m.address},
+			})
 		}
 	}
 	return out
@@ -200,14 +212,16 @@ func describe(r kea.Reservation, managesHostname bool) string {
 	if !managesHostname {
 		r.Hostname = ""
 	}
-	return fmt.Sprintf("%s %d %s %s ours", r.Identifier, r.SubnetID, slices.SortedFunc(slices.Values(r.Addresses()), netip.Addr.Compare), r.Hostname)
+	return fmt.Sprintf("%s %d %s %s ours",
+		r.Identifier, r.SubnetID, slices.SortedFunc(slices.Values(r.Addresses()), netip.Addr.Compare), r.Hostname)
 }
 
 func wantedResources(all []pinned) []string {
 	var out []string
 	for _, p := range all {
 		namespace, _, _ := strings.Cut(p.name, "/")
-		out = append(out, fmt.Sprintf("%s %s %s %s %s", namespace, p.id.identifier().ExternalName(), p.config, p.addresses, cmp.Or(p.state, "Ready")))
+		out = append(out, fmt.Sprintf("%s %s %s %s %s",
+			namespace, p.id.identifier().ExternalName(), p.config, p.addresses, cmp.Or(p.state, "Ready")))
 	}
 	return out
 }

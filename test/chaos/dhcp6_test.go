@@ -40,7 +40,10 @@ func newReservation6(name, config, prefix string, id identity, addresses ...stri
 	mg.Spec.ProviderConfigReference = referenceTo(config)
 	hwAddress, identifier := id.inSpec()
 	mg.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
-		Subnet: prefix, HWAddress: hwAddress, Identifier: (*v1alpha1.Identifier6)(identifier), IPAddresses: addresses,
+		Subnet:      prefix,
+		HWAddress:   hwAddress,
+		Identifier:  (*v1alpha1.Identifier6)(identifier),
+		IPAddresses: addresses,
 	}
 	return mg
 }

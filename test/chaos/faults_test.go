@@ -80,11 +80,18 @@ func (h *webhook) kill() {
 	_ = h.client.Create(ctx, &admissionv1.ValidatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: "chaos"},
 		Webhooks: []admissionv1.ValidatingWebhook{{
-			Name: "chaos.example.org", ClientConfig: admissionv1.WebhookClientConfig{URL: &url},
-			FailurePolicy: &fail, SideEffects: &none, AdmissionReviewVersions: []string{"v1"},
+			Name:                    "chaos.example.org",
+			ClientConfig:            admissionv1.WebhookClientConfig{URL: &url},
+			FailurePolicy:           &fail,
+			SideEffects:             &none,
+			AdmissionReviewVersions: []string{"v1"},
 			Rules: []admissionv1.RuleWithOperations{{
 				Operations: []admissionv1.OperationType{admissionv1.OperationAll},
-				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status", "keareservation6s", "keareservation6s/status", "keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status"}},
+				Rule: admissionv1.Rule{
+					APIGroups:   []string{v1alpha1.Group},
+					APIVersions: []string{"*"},
+					Resources:   []string{"keareservations", "keareservations/status", "keareservation6s", "keareservation6s/status", "keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status"},
+				},
 			}},
 		}},
 	}) // The API server may be unavailable.

@@ -142,7 +142,11 @@ func (fx *fixture) link(name, to string) *link {
 // static lists unowned reservations in every server's configuration file.
 var static = []map[string]any{
 	{"hw-address": "00:ff:00:00:00:01", "ip-address": "10.123.200.1", "hostname": "router"},
-	{"hw-address": "00:ff:00:00:00:02", "ip-address": "10.123.200.2", "option-data": []any{map[string]any{"name": "domain-name-servers", "data": "10.0.0.1"}}},
+	{
+		"hw-address":  "00:ff:00:00:00:02",
+		"ip-address":  "10.123.200.2",
+		"option-data": []any{map[string]any{"name": "domain-name-servers", "data": "10.0.0.1"}},
+	},
 	{"hw-address": "00:ff:00:00:00:04", "ip-address": addressOf(staticInPool).String()},
 }
 
@@ -159,7 +163,12 @@ func keaOptions(family kea.Family) testenv.KeaOptions {
 		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet6, Pools: []string{"2001:db8:123::fe:0/120"}, Reservations: static6}}
 		types = identifierTypes6
 	} else {
-		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}}
+		o.Subnets = []testenv.Subnet{{
+			ID:           1,
+			Prefix:       subnet,
+			Pools:        []string{addressRange{first: poolFirst}.String()},
+			Reservations: static,
+		}}
 		o.Subnets = append(o.Subnets, bootSubnet())
 	}
 	for _, n := range handMade {
@@ -206,14 +215,25 @@ func (fx *fixture) startKeas() {
 		fx.addServer(&server{Kea: pair[1], name: "kea2" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		o.Postgres = postgres
 		o.Extra["hosts-database"] = postgres.HostsDatabase(survives)
-		fx.addServer(&server{Kea: testenv.StartKea(fx.t, relayed(o, postgresConfig, 0)), name: "kea3" + suffix, family: family, config: postgresConfig, store: kea.TargetDatabase})
+		fx.addServer(&server{
+			Kea:    testenv.StartKea(fx.t, relayed(o, postgresConfig, 0)),
+			name:   "kea3" + suffix,
+			family: family,
+			config: postgresConfig,
+			store:  kea.TargetDatabase,
+		})
 	}
 	maria := testenv.StartMariaDB(fx.t)
 	o := keaOptions(kea.DHCPv4)
 	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: maria.Start, end: maria.Kill}, maria}
 	o.MariaDB = maria
 	o.Extra["hosts-database"] = maria.HostsDatabase(survives)
-	fx.addServer(&server{Kea: testenv.StartKea(fx.t, relayed(o, mysqlConfig, 0)), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase})
+	fx.addServer(&server{
+		Kea:    testenv.StartKea(fx.t, relayed(o, mysqlConfig, 0)),
+		name:   "kea4",
+		config: mysqlConfig,
+		store:  kea.TargetDatabase,
+	})
 }
 
 // addServer makes a running Kea server a target of faults and checks.
@@ -238,7 +258,10 @@ func (fx *fixture) serversIn(family kea.Family) []*server {
 
 // survives keeps Kea running while its database is unavailable. By default, Kea exits.
 var survives = map[string]any{
-	"on-fail": "serve-retry-continue", "max-reconnect-tries": 1000, "reconnect-wait-time": 500, "retry-on-startup": true,
+	"on-fail":             "serve-retry-continue",
+	"max-reconnect-tries": 1000,
+	"reconnect-wait-time": 500,
+	"retry-on-startup":    true,
 }
 
 // recordUnmanaged adds an unowned reservation to each database, and records everything that the
@@ -248,7 +271,10 @@ func (fx *fixture) recordUnmanaged() {
 	for _, s := range fx.keas {
 		if s.store == kea.TargetDatabase {
 			err := s.client.AddReservation(fx.t.Context(), kea.TargetDatabase, kea.Reservation{
-				SubnetID: 1, Identifier: kea.HWAddress("00:ff:00:00:00:03"), IPAddress: addressIn(s.family, 51203), Hostname: "printer",
+				SubnetID:    1,
+				Identifier:  kea.HWAddress("00:ff:00:00:00:03"),
+				IPAddress:   addressIn(s.family, 51203),
+				Hostname:    "printer",
 				UserContext: map[string]any{"owner": "office"},
 			})
 			if err != nil {

@@ -64,10 +64,12 @@ func (r *reserved) object(name string) client.Object {
 
 func newFleet() fleet {
 	return fleet{
-		configs: firstConfigs(), machines: map[string]*machine{}, reservations: map[string]*reserved{},
-		leased:  map[kea.Family]map[int]identity{kea.DHCPv4: {}, kea.DHCPv6: {}},
-		subnets: map[network]*managedSubnet{},
-		booted:  map[int]*bootedMachine{},
+		configs:      firstConfigs(),
+		machines:     map[string]*machine{},
+		reservations: map[string]*reserved{},
+		leased:       map[kea.Family]map[int]identity{kea.DHCPv4: {}, kea.DHCPv6: {}},
+		subnets:      map[network]*managedSubnet{},
+		booted:       map[int]*bootedMachine{},
 	}
 }
 

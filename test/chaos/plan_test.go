@@ -47,9 +47,18 @@ type shape struct {
 // Consecutive rounds use different devices.
 func round(n int) shape {
 	return shape{
-		first: firstDevice + n%rounds*numbersPerRound, fleet: 20, start: time.Second, length: roundLength,
-		change: 500 * time.Millisecond, fault: 2 * time.Second, faults: allFaults(), moves: true, contends: true,
-		subnetChange: time.Second, rangeChange: 500 * time.Millisecond, boot: 4 * time.Second,
+		first:        firstDevice + n%rounds*numbersPerRound,
+		fleet:        20,
+		start:        time.Second,
+		length:       roundLength,
+		change:       500 * time.Millisecond,
+		fault:        2 * time.Second,
+		faults:       allFaults(),
+		moves:        true,
+		contends:     true,
+		subnetChange: time.Second,
+		rangeChange:  500 * time.Millisecond,
+		boot:         4 * time.Second,
 	}
 }
 

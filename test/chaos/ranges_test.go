@@ -100,7 +100,10 @@ func (fx *fixture) allocate(args []string) error {
 	r := newReservation(args[0], args[1], subnet, id, netip.Addr{})
 	r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{}
 	if first != poolFirst {
-		r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{First: addressOf(first).String(), Last: addressOf(first + rangeSize - 1).String()}
+		r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{
+			First: addressOf(first).String(),
+			Last:  addressOf(first + rangeSize - 1).String(),
+		}
 	}
 	return fx.createObject(r)
 }

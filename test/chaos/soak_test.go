@@ -30,8 +30,12 @@ const maxFleet = 10_000
 func soak(fleet int, length time.Duration) shape {
 	start := time.Duration(fleet) * 30 * time.Millisecond
 	return shape{
-		first: firstDevice, fleet: fleet, start: start, length: start + length,
-		change: 100 * time.Minute / time.Duration(fleet), fault: time.Minute,
+		first:  firstDevice,
+		fleet:  fleet,
+		start:  start,
+		length: start + length,
+		change: 100 * time.Minute / time.Duration(fleet),
+		fault:  time.Minute,
 		faults: slices.DeleteFunc(allFaults(), func(f fault) bool {
 			return strings.HasPrefix(f.on, "provider1") || strings.HasPrefix(f.on, "provider2") || f.on == "apiserver"
 		}),
@@ -99,7 +103,8 @@ func (fx *fixture) sample(ctx context.Context, from time.Duration) []sample {
 		}
 		s.at = time.Since(began)
 		out = append(out, s)
-		fmt.Printf("soak: %4.0f min: process %d, %.0f MB resident, %.0f goroutines, %.0f file descriptors\n", s.at.Minutes(), s.pid, s.resident, s.goroutines, s.descriptors)
+		fmt.Printf("soak: %4.0f min: process %d, %.0f MB resident, %.0f goroutines, %.0f file descriptors\n",
+			s.at.Minutes(), s.pid, s.resident, s.goroutines, s.descriptors)
 	}
 }
 

@@ -49,7 +49,8 @@ func (f fleet) wantedSubnets(k *server) []string {
 			for _, o := range p.OptionData {
 				options = append(options, o.Name+"="+o.Data)
 			}
-			out = append(out, fmt.Sprintf("%s belongs to %s: %s-%s %s", n.prefix(), s.name, p.Pools[0].First, p.Pools[0].Last, sortedList(options)))
+			out = append(out, fmt.Sprintf("%s belongs to %s: %s-%s %s",
+				n.prefix(), s.name, p.Pools[0].First, p.Pools[0].Last, sortedList(options)))
 		}
 	}
 	return out

@@ -89,15 +89,20 @@ func (n network) memberName(device int) string { return fmt.Sprintf("%s/vm%d", n
 func (n network) inFile() testenv.Subnet {
 	option := func(name, data string) []any { return []any{map[string]any{"name": name, "data": data}} }
 	pdPools := []any{map[string]any{"prefix": fmt.Sprintf("2001:db8:a%03x::", byte(n)), "prefix-len": 48, "delegated-len": 56}}
-	return testenv.Subnet{ID: int(n.id()), Prefix: n.prefix().String(), Extra: map[string]any{
-		"option-data":  option(byFamily(n, "domain-name", "domain-search"), "office.example"),
-		"t1-percent":   0.25,
-		"user-context": map[string]any{"site": "office"},
-		"pools": []any{map[string]any{
-			"pool": fmt.Sprintf("%s-%s", n.host(poolStart), n.host(poolStart+5)), "option-data": option(byFamily(n, "time-servers", "nis-servers"), n.host(37).String()),
-		}},
-		byFamily(n, "boot-file-name", "pd-pools"): byFamily[any](n, "office.efi", pdPools),
-	}}
+	return testenv.Subnet{
+		ID:     int(n.id()),
+		Prefix: n.prefix().String(),
+		Extra: map[string]any{
+			"option-data":  option(byFamily(n, "domain-name", "domain-search"), "office.example"),
+			"t1-percent":   0.25,
+			"user-context": map[string]any{"site": "office"},
+			"pools": []any{map[string]any{
+				"pool":        fmt.Sprintf("%s-%s", n.host(poolStart), n.host(poolStart+5)),
+				"option-data": option(byFamily(n, "time-servers", "nis-servers"), n.host(37).String()),
+			}},
+			byFamily(n, "boot-file-name", "pd-pools"): byFamily[any](n, "office.efi", pdPools),
+		},
+	}
 }
 
 // The host numbers of a network's router and of the first address of its pool.
@@ -130,7 +135,10 @@ func (s *managedSubnet) parameters() v1alpha1.KeaSubnetParameters {
 		Pools:  []v1alpha1.SubnetPool{{First: n.host(poolStart).String(), Last: n.host(poolStart + 10 + s.revision).String()}},
 		OptionData: []v1alpha1.OptionData{
 			{Name: n.routerOption(), Data: n.host(router).String()},
-			{Name: byFamily(n, "domain-name-servers", "dns-servers"), Data: fmt.Sprintf(byFamily(n, "10.0.53.%d", "2001:db8:53::%d"), 1+s.revision)},
+			{
+				Name: byFamily(n, "domain-name-servers", "dns-servers"),
+				Data: fmt.Sprintf(byFamily(n, "10.0.53.%d", "2001:db8:53::%d"), 1+s.revision),
+			},
 		},
 	}
 	if s.refused {
@@ -147,7 +155,9 @@ func (s *managedSubnet) setParameters(mg resource.ModernManaged) {
 		mg.Spec.ForProvider = p
 	case *v1alpha1.KeaSubnet6:
 		mg.Spec.ForProvider = v1alpha1.KeaSubnet6Parameters{
-			Subnet: p.Subnet, Pools: []v1alpha1.SubnetPool6{{Pool: p.Pools[0].First + "-" + p.Pools[0].Last}}, OptionData: convert.Each(p.OptionData, convert.ToOption6),
+			Subnet:     p.Subnet,
+			Pools:      []v1alpha1.SubnetPool6{{Pool: p.Pools[0].First + "-" + p.Pools[0].Last}},
+			OptionData: convert.Each(p.OptionData, convert.ToOption6),
 		}
 	}
 }

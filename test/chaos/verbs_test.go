@@ -90,7 +90,10 @@ func onTarget(do func(target) error) func(*fixture, []string) error {
 	}
 }
 
-func kill(t target) error { t.kill(); return nil }
+func kill(t target) error {
+	t.kill()
+	return nil
+}
 
 func onFreezer(do func(freezer)) func(*fixture, []string) error {
 	return onTarget(func(t target) error {
@@ -217,7 +220,11 @@ func (fx *fixture) settleLeases(families ...kea.Family) error {
 func (s *server) command(ctx context.Context, name string, arguments map[string]any) (result int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	body, err := json.Marshal(map[string]any{"command": s.family.Name(name), "service": []string{s.family.Name("dhcp4")}, "arguments": arguments})
+	body, err := json.Marshal(map[string]any{
+		"command":   s.family.Name(name),
+		"service":   []string{s.family.Name("dhcp4")},
+		"arguments": arguments,
+	})
 	if err != nil {
 		return 0, err
 	}

@@ -114,5 +114,6 @@ func (w *world) installFunction(t *testing.T, name string) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("cannot push %s: %v\n%s", name, err, out)
 	}
-	apply(t, fmt.Sprintf("apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec: {package: %q}\n", function.GroupVersion(), function.Kind, name, ref))
+	apply(t, fmt.Sprintf("apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec: {package: %q}\n",
+		function.GroupVersion(), function.Kind, name, ref))
 }

@@ -67,7 +67,10 @@ func (h *debianHost) start() (stop func()) {
 	if err := cmd.Start(); err != nil {
 		h.t.Fatal(err)
 	}
-	stop = sync.OnceFunc(func() { cmd.Process.Signal(os.Interrupt); cmd.Wait() })
+	stop = sync.OnceFunc(func() {
+		cmd.Process.Signal(os.Interrupt)
+		cmd.Wait()
+	})
 	h.t.Cleanup(stop)
 	testenv.Eventually(h.t, "Kea to start", func(context.Context) error {
 		if log := h.run("cat log"); !regexp.MustCompile(`DHCP[46]_STARTED`).MatchString(log) {

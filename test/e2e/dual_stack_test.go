@@ -101,7 +101,10 @@ spec:
 	})
 	kubectl(t, "-n", name, "wait", "dualstackhost/vm04", "--for=condition=Ready", "--timeout="+testenv.Patience.String())
 	reported := kubectl(t, "-n", name, "get", "dualstackhost/vm04", "-o", "jsonpath={.status.ipv6Address} {.status.ipv4Address}")
-	leased, err := relay.Lease(relay6.Device{DUID: relay6.LinkLayerDUID("00:02:12:34:56:7e"), IAID: 1}, netip.MustParseAddr("2001:db8:66::1"), testenv.Patience)
+	leased, err := relay.Lease(relay6.Device{
+		DUID: relay6.LinkLayerDUID("00:02:12:34:56:7e"),
+		IAID: 1,
+	}, netip.MustParseAddr("2001:db8:66::1"), testenv.Patience)
 	if err != nil || !strings.HasPrefix(reported, leased.String()+" 10.72.0.") {
 		t.Errorf("the DualStackHost reports %q, and its machine leased %s: %v", reported, leased, err)
 	}

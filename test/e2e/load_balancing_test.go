@@ -41,9 +41,13 @@ func startBalanced(t *testing.T) *balancedPair {
 	options := func(address string) testenv.KeaOptions {
 		return testenv.KeaOptions{
 			Interfaces: []string{p.wire.serverEnd + "/" + address},
-			Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.77.0.0/24", Extra: map[string]any{
-				"pools": []any{half("10.77.0.100 - 10.77.0.149", "kea1"), half("10.77.0.150 - 10.77.0.199", "kea2")},
-			}}},
+			Subnets: []testenv.Subnet{{
+				ID:     1,
+				Prefix: "10.77.0.0/24",
+				Extra: map[string]any{
+					"pools": []any{half("10.77.0.100 - 10.77.0.149", "kea1"), half("10.77.0.150 - 10.77.0.199", "kea2")},
+				},
+			}},
 			// By default, the survivor takes over only after a minute and eleven unanswered clients.
 			MaxResponseDelay:  2 * time.Second,
 			MaxUnackedClients: new(0),

@@ -65,9 +65,16 @@ func startPair(t *testing.T, w *world) (*wire, [2]*pairMember) {
 	var options [2]testenv.KeaOptions
 	for i := range options {
 		options[i] = testenv.KeaOptions{
-			Address: api, Username: username, Password: password, Interfaces: []string{ends[i]},
+			Address:    api,
+			Username:   username,
+			Password:   password,
+			Interfaces: []string{ends[i]},
 			// Partners need equal subnet-ids: leases are replicated with theirs.
-			Subnets: []testenv.Subnet{{ID: 1, Prefix: pairSubnet, Pools: []string{fmt.Sprintf("10.124.0.100 - 10.124.0.%d", 100+pairPool-1)}}},
+			Subnets: []testenv.Subnet{{
+				ID:     1,
+				Prefix: pairSubnet,
+				Pools:  []string{fmt.Sprintf("10.124.0.100 - 10.124.0.%d", 100+pairPool-1)},
+			}},
 			// By default, the standby takes over only after a minute and eleven unanswered clients.
 			MaxResponseDelay:  2 * time.Second,
 			MaxUnackedClients: new(0),

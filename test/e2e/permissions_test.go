@@ -39,7 +39,8 @@ func verbs(table string) map[string]string {
 // metrics reads the provider's metrics through the API server.
 func (w *world) metrics(t *testing.T) map[string]float64 {
 	t.Helper()
-	text := kubectl(t, "get", "--raw", fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:8080/proxy/metrics", crossplaneNamespace, w.thePod(t).Name))
+	text := kubectl(t, "get", "--raw", fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:8080/proxy/metrics",
+		crossplaneNamespace, w.thePod(t).Name))
 	out := map[string]float64{}
 	for s := bufio.NewScanner(strings.NewReader(text)); s.Scan(); {
 		var value float64

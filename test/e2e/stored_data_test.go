@@ -218,7 +218,10 @@ func keaContent(t *testing.T, dhcp4, dhcp6 *testenv.Kea) func(context.Context) (
 	if err := errors.Join(err4, err6); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { at4.Close(); at6.Close() })
+	t.Cleanup(func() {
+		at4.Close()
+		at6.Close()
+	})
 	return func(ctx context.Context) (string, error) {
 		all := map[string]json.Marshaler{}
 		var err error

@@ -128,7 +128,10 @@ func TestChartSettings(t *testing.T) {
 		"ReleaseWithServers": {
 			reason: "With kea.servers, kea.release should set spec.release.",
 			values: `kea: {` + servers + `, release: {delay: 8760h, expireLease: "true"}}`,
-			want:   map[string]string{"ClusterProviderConfig/default spec release": `{delay: 8760h, expireLease: true}`, env + "KEA_RELEASE_DELAY": `null`},
+			want: map[string]string{
+				"ClusterProviderConfig/default spec release": `{delay: 8760h, expireLease: true}`,
+				env + "KEA_RELEASE_DELAY":                    `null`,
+			},
 		},
 		"ReleaseAlone": {
 			reason:  "Without servers, kea.release should be reported.",

@@ -50,14 +50,25 @@ func TestTenantHosts(t *testing.T) {
 		t.Skipf("this system has one loopback address only: %v", err)
 	}
 	var asked atomic.Bool
-	server := &httptest.Server{Listener: l, Config: &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked.Store(true) })}}
+	server := &httptest.Server{
+		Listener: l,
+		Config:   &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked.Store(true) })},
+	}
 	server.Start()
 	t.Cleanup(server.Close)
 	fx := bareFixture(t, server.URL)
-	tenants := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"}, Spec: fx.config().Spec.ProviderConfigSpec}
+	tenants := &v1alpha1.ProviderConfig{
+		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"},
+		Spec:       fx.config().Spec.ProviderConfigSpec,
+	}
 	fx.create(tenants)
 	fx.cleanUpAfterTest(tenants)
-	fx.await(tenants, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonHostNotAllowed, Message: "a ProviderConfig may not connect to the host "})
+	fx.await(tenants, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonHostNotAllowed,
+		Message: "a ProviderConfig may not connect to the host ",
+	})
 	if asked.Load() {
 		t.Error("it was connected to")
 	}

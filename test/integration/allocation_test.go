@@ -165,7 +165,12 @@ func TestAllocationInFullRange(t *testing.T) {
 	fx.checkVersions("while the lease of the deleted reservation was active", versions)
 	equal(t, "the number of writes to Kea", fx.writes(), writes)
 
-	fx.command("lease4-update", object{"ip-address": addressOf(14), "hw-address": macOf(1), "valid-lft": 60, "expire": time.Now().Unix() + 1})
+	fx.command("lease4-update", object{
+		"ip-address": addressOf(14),
+		"hw-address": macOf(1),
+		"valid-lft":  60,
+		"expire":     time.Now().Unix() + 1,
+	})
 	fx.awaitAddress(second, addressOf(14))
 
 	third := fx.allocating(3, between(10, 14))
@@ -208,13 +213,21 @@ func TestAllocationWithoutUsablePool(t *testing.T) {
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
 		{ID: 1, Prefix: subnet},
 		{ID: 2, Prefix: "10.124.0.0/24", Pools: []string{"10.124.0.100 - 10.124.0.200"}, Extra: object{"reservations-out-of-pool": true}},
-		{ID: 3, Prefix: "10.125.0.0/24", Extra: object{"pools": []object{{"pool": "10.125.0.64/26", "client-classes": []string{"phones"}}}}},
+		{
+			ID:     3,
+			Prefix: "10.125.0.0/24",
+			Extra:  object{"pools": []object{{"pool": "10.125.0.64/26", "client-classes": []string{"phones"}}}},
+		},
 	}})
 	withHostname := func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = &r.Name }
 	noPool := fx.allocating(1, fromPools, withHostname)
 	outOfPool := fx.allocating(2, fromPools, withHostname, inSubnet("10.124.0.0/24"))
 	guarded := fx.allocating(3, fromPools, withHostname, inSubnet("10.125.0.0/24"))
-	for r, cause := range map[*v1alpha1.KeaReservation]string{noPool: "has no pool", outOfPool: "reservations-out-of-pool is true", guarded: "client class"} {
+	for r, cause := range map[*v1alpha1.KeaReservation]string{
+		noPool:    "has no pool",
+		outOfPool: "reservations-out-of-pool is true",
+		guarded:   "client class",
+	} {
 		fx.await(r, notReady(v1alpha1.ReasonNoFreeAddress, cause)...)
 		contains(t, "the message of "+r.Name, r.GetCondition(xpv2.TypeReady).Message, "set spec.forProvider.allocate.first and last")
 	}
@@ -235,12 +248,20 @@ func TestAllocationSkipsInfrastructure(t *testing.T) {
 	option := func(name, ip string) []object { return []object{{"name": name, "data": ip}} }
 	const prefix = "127.0.0.0/28" // The provider reaches Kea at 127.0.0.1.
 	fx := newFixture(t, testenv.KeaOptions{
-		Extra:          object{"next-server": "127.0.0.2", "option-data": option("domain-name-servers", "127.0.0.3")},
-		SharedNetworks: map[string]object{"link": {"option-data": option("routers", "127.0.0.4"), "relay": object{"ip-addresses": []string{"127.0.0.5"}}}},
-		Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix, SharedNetwork: "link", Extra: object{
-			"option-data": option("ntp-servers", "127.0.0.6"),
-			"pools":       []object{{"pool": "127.0.0.0 - 127.0.0.8", "option-data": option("routers", "127.0.0.7")}},
-		}}},
+		Extra: object{"next-server": "127.0.0.2", "option-data": option("domain-name-servers", "127.0.0.3")},
+		SharedNetworks: map[string]object{"link": {
+			"option-data": option("routers", "127.0.0.4"),
+			"relay":       object{"ip-addresses": []string{"127.0.0.5"}},
+		}},
+		Subnets: []testenv.Subnet{{
+			ID:            1,
+			Prefix:        prefix,
+			SharedNetwork: "link",
+			Extra: object{
+				"option-data": option("ntp-servers", "127.0.0.6"),
+				"pools":       []object{{"pool": "127.0.0.0 - 127.0.0.8", "option-data": option("routers", "127.0.0.7")}},
+			},
+		}},
 	})
 	fx.awaitAddress(fx.allocating(1, fromPools, inSubnet(prefix)), "127.0.0.8")
 	fx.await(fx.allocating(2, fromPools, inSubnet(prefix)), notReady(v1alpha1.ReasonNoFreeAddress, "1 reserved, 0 leased")...)
@@ -274,7 +295,10 @@ func TestAllocationSkipsNamedAddresses(t *testing.T) {
 	}
 	pc := fx.clusterConfig()
 	edit(fx, pc, func(pc *v1alpha1.ClusterProviderConfig) {
-		pc.Spec.Access = []v1alpha1.Access{{Namespaces: only(fx.namespace)}, {Namespaces: only(tenant.namespace), Subnets: []string{"10.99.0.0/24"}}}
+		pc.Spec.Access = []v1alpha1.Access{
+			{Namespaces: only(fx.namespace)},
+			{Namespaces: only(tenant.namespace), Subnets: []string{"10.99.0.0/24"}},
+		}
 	})
 	fx.await(pc, isReady)
 	outside := tenant.numbered(10)

@@ -80,7 +80,8 @@ func (fx *fixture) describe(ctx context.Context, config client.Object) string {
 		fmt.Fprintf(out, "event of %s %s: %s: %s\n", e.InvolvedObject.Kind, e.InvolvedObject.Name, e.Reason, e.Message)
 	}
 	if fx.provider != nil {
-		fmt.Fprintf(out, "the provider's last log lines about the namespace:\n%s", tail(strings.Join(fx.provider.linesAbout(fx.namespace), ""), maxLines))
+		fmt.Fprintf(out, "the provider's last log lines about the namespace:\n%s",
+			tail(strings.Join(fx.provider.linesAbout(fx.namespace), ""), maxLines))
 	}
 	return out.String()
 }

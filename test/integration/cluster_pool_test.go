@@ -36,9 +36,13 @@ func borrowCluster(t *testing.T) *cluster {
 	default:
 		pooled = startCluster(t, allCRDs...)
 		pooled.allow("provider-kea", clusterRole(t).Rules...)
-		pooled.allow("activated-kinds", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Verbs: crossplaneVerbs, Resources: []string{
-			"keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status", "keareservation6s", "keareservation6s/status",
-		}})
+		pooled.allow("activated-kinds", rbacv1.PolicyRule{
+			APIGroups: []string{v1alpha1.Group},
+			Verbs:     crossplaneVerbs,
+			Resources: []string{
+				"keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status", "keareservation6s", "keareservation6s/status",
+			},
+		})
 	}
 	c := &cluster{environment: &environment{client: pooled.client}, t: t, plane: pooled.plane, kubeconfig: pooled.kubeconfig}
 	t.Cleanup(func() {

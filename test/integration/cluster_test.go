@@ -83,13 +83,25 @@ func startCluster(t *testing.T, crds ...string) *cluster {
 	}
 	// The rules of the ClusterRole that Crossplane's RBAC manager makes.
 	c.allow("crossplane:provider:"+revisionName+":system",
-		rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Verbs: crossplaneVerbs, Resources: []string{
-			"clusterproviderconfigs", "clusterproviderconfigs/status", "keareservations", "keareservations/status",
-			"providerconfigs", "providerconfigs/status",
-		}},
+		rbacv1.PolicyRule{
+			APIGroups: []string{v1alpha1.Group},
+			Verbs:     crossplaneVerbs,
+			Resources: []string{
+				"clusterproviderconfigs", "clusterproviderconfigs/status", "keareservations", "keareservations/status",
+				"providerconfigs", "providerconfigs/status",
+			},
+		},
 		rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Verbs: []string{"update"}, Resources: []string{"*/finalizers"}},
-		rbacv1.PolicyRule{APIGroups: []string{"", "coordination.k8s.io"}, Verbs: []string{"*"}, Resources: []string{"secrets", "configmaps", "events", "leases"}},
-		rbacv1.PolicyRule{APIGroups: []string{extv1.GroupName}, Verbs: []string{"get", "list", "watch"}, Resources: []string{"customresourcedefinitions"}},
+		rbacv1.PolicyRule{
+			APIGroups: []string{"", "coordination.k8s.io"},
+			Verbs:     []string{"*"},
+			Resources: []string{"secrets", "configmaps", "events", "leases"},
+		},
+		rbacv1.PolicyRule{
+			APIGroups: []string{extv1.GroupName},
+			Verbs:     []string{"get", "list", "watch"},
+			Resources: []string{"customresourcedefinitions"},
+		},
 	)
 	return c
 }
@@ -131,7 +143,11 @@ func crdFiles(names []string) []string {
 
 func (c *cluster) install(files ...string) {
 	c.t.Helper()
-	_, err := envtest.InstallCRDs(c.plane.Config, envtest.CRDInstallOptions{Paths: crdFiles(files), ErrorIfPathMissing: true, MaxTime: testenv.Patience})
+	_, err := envtest.InstallCRDs(c.plane.Config, envtest.CRDInstallOptions{
+		Paths:              crdFiles(files),
+		ErrorIfPathMissing: true,
+		MaxTime:            testenv.Patience,
+	})
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -31,7 +31,11 @@ func TestSecrets(t *testing.T) {
 	first := testenv.NewCA(t, "first")
 	second := testenv.NewCA(t, "second")
 	files := t.TempDir()
-	fx := newFixture(t, testenv.KeaOptions{Username: user, Password: before, TLS: first.IssueFiles(t, files)}, func(c *v1alpha1.ClusterProviderConfig) {
+	fx := newFixture(t, testenv.KeaOptions{
+		Username: user,
+		Password: before,
+		TLS:      first.IssueFiles(t, files),
+	}, func(c *v1alpha1.ClusterProviderConfig) {
 		secret := func(name string) v1alpha1.SecretReference {
 			return v1alpha1.SecretReference{Namespace: c.Name, Name: name}
 		}
@@ -78,7 +82,11 @@ func (fx *fixture) secret(name string, data map[string]string) *corev1.Secret {
 		fx.t.Fatal(err)
 	}
 	o := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name, Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: string(applied)}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:   fx.namespace,
+			Name:        name,
+			Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: string(applied)},
+		},
 		StringData: data,
 	}
 	fx.create(o)
@@ -89,7 +97,10 @@ func (fx *fixture) secret(name string, data map[string]string) *corev1.Secret {
 func (fx *fixture) credentials(pc interface {
 	GetSpec() *v1alpha1.ProviderConfigSpec
 }) {
-	pc.GetSpec().Credentials = v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: fx.namespace, Name: "login"}}
+	pc.GetSpec().Credentials = v1alpha1.Credentials{
+		Source:    xpv2.CredentialsSourceSecret,
+		SecretRef: &v1alpha1.SecretReference{Namespace: fx.namespace, Name: "login"},
+	}
 }
 
 // checkUntold makes sure that secret texts, plain or in base64, are nowhere in what the provider writes.
@@ -99,7 +110,11 @@ func (fx *fixture) checkUntold(secrets ...string) {
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	told := map[string]string{"the log": fx.provider.log(), "the metrics": metrics, "the change log": fmt.Sprint(shared.changes.of(fx.namespace))}
+	told := map[string]string{
+		"the log":        fx.provider.log(),
+		"the metrics":    metrics,
+		"the change log": fmt.Sprint(shared.changes.of(fx.namespace)),
+	}
 	for _, l := range []client.ObjectList{&corev1.EventList{}, &v1alpha1.KeaReservationList{}, &v1alpha1.ClusterProviderConfigList{}} {
 		if err := fx.client.List(fx.t.Context(), l); err != nil {
 			fx.t.Fatal(err)

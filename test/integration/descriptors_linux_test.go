@@ -52,7 +52,11 @@ func TestManyConfigurations(t *testing.T) {
 			config.Spec.Servers[0].URL = strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)
 		}
 		fx.create(config)
-		all[i] = fx.reservation(config.Name, params{Subnet: prefix, HWAddress: macOf(i), IPAddress: fmt.Sprintf("10.123.%d.%d", i/200, 1+i%200)})
+		all[i] = fx.reservation(config.Name, params{
+			Subnet:    prefix,
+			HWAddress: macOf(i),
+			IPAddress: fmt.Sprintf("10.123.%d.%d", i/200, 1+i%200),
+		})
 		all[i].Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name}
 		fx.create(all[i])
 	}

@@ -59,7 +59,11 @@ func TestOverdueHoldOfFormerCluster(t *testing.T) {
 	s := newSuite(t, &shared.environment, lifecycleKinds[0])
 	for n, left := range []time.Duration{-time.Hour, time.Hour} {
 		hold := ownership.Hold{Since: time.Now().Add(-2 * time.Hour), Until: time.Now().Add(left)}
-		s.put(kea.Reservation{Identifier: kea.HWAddress(macOf(n)), IPAddress: addr(addressOf(50 + n)), UserContext: ownership.WithHold(s.marked(fmt.Sprint("prod/vm", n)), hold)})
+		s.put(kea.Reservation{
+			Identifier:  kea.HWAddress(macOf(n)),
+			IPAddress:   addr(addressOf(50 + n)),
+			UserContext: ownership.WithHold(s.marked(fmt.Sprint("prod/vm", n)), hold),
+		})
 	}
 	r := s.static("new", addressOf(50))
 	s.create(r)
@@ -77,7 +81,10 @@ func TestErrorNamesURLOfProviderConfig(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx := bareFixture(t, "http://"+address+"?token=secret")
-	fx.create(&v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: fx.namespace}, Spec: fx.config().Spec.ProviderConfigSpec})
+	fx.create(&v1alpha1.ProviderConfig{
+		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: fx.namespace},
+		Spec:       fx.config().Spec.ProviderConfigSpec,
+	})
 	n := fx.network("web", v1alpha1.KeaSubnetParameters{})
 	n.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind
 	fx.create(n)

@@ -162,7 +162,10 @@ func (fx *dualStack) writesSince(version string) (writes int) {
 	fx.t.Helper()
 	latest := strings.Fields(fx.versions())
 	for i, list := range dualStackLists() {
-		w, err := fx.client.Watch(fx.t.Context(), list, &client.ListOptions{Namespace: fx.namespace, Raw: &metav1.ListOptions{ResourceVersion: version}})
+		w, err := fx.client.Watch(fx.t.Context(), list, &client.ListOptions{
+			Namespace: fx.namespace,
+			Raw:       &metav1.ListOptions{ResourceVersion: version},
+		})
 		if err != nil {
 			fx.t.Fatal(err)
 		}
@@ -226,7 +229,8 @@ func TestDualStack(t *testing.T) {
 	fx.awaitPhase(opaque.nc, vitistack.PhaseReady)
 	contains(t, "IPv6Reserved", fx.awaitIPv6(opaque, vitistack.ReasonIPv6AwaitingLease), "link-layer DUID", "option 79", "identifier")
 	named := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{
-		Namespace: fx.namespace, Name: "named",
+		Namespace:   fx.namespace,
+		Name:        "named",
 		Labels:      map[string]string{expand.LabelNetworkConfiguration: opaque.name},
 		Annotations: map[string]string{expand.AnnotationMACAddress: opaque.mac},
 	}}
@@ -271,7 +275,11 @@ func TestDualStack(t *testing.T) {
 	nn.Status.IPv6Prefix = "2001:db8:124::/64"
 	fx.setPrefix(nn, subnet)
 	fx.awaitIPv6(networkd, vitistack.ReasonIPv6SubnetNotFound)
-	raw6.mustAsk("subnet6-add", object{"subnet6": []object{{"id": 2, "subnet": nn.Status.IPv6Prefix, "pools": []object{{"pool": "2001:db8:124::100/120"}}}}})
+	raw6.mustAsk("subnet6-add", object{"subnet6": []object{{
+		"id":     2,
+		"subnet": nn.Status.IPv6Prefix,
+		"pools":  []object{{"pool": "2001:db8:124::100/120"}},
+	}}})
 	fx.awaitIPv6(networkd, vitistack.ReasonIPv6AwaitingLease)
 	equal(t, "ipv6Addresses during the move", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
 

@@ -128,7 +128,12 @@ func TestEnvironment(t *testing.T) {
 
 	// Without the variables, the object and the reservation remain.
 	restart()
-	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSecretUnusable, Message: "runs without KEA_URL"})
+	fx.await(config, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonSecretUnusable,
+		Message: "runs without KEA_URL",
+	})
 	awaitSpec("the unchanged provider configuration")
 	awaitReservation()
 

@@ -147,7 +147,8 @@ func (s *failingSite) awaitWorking(p *prometheusServer) {
 	s.t.Helper()
 	s.awaitBoot()
 	s.await(s.clusterConfig(), isReady, allServe)
-	p.await(s.t, `provider_kea_server_serving{config=%q} unless on () ALERTS{config=~"%[1]s|%s",alertname!="KeaCommandsFail"}`, s.namespace, s.configLabel)
+	p.await(s.t, `provider_kea_server_serving{config=%q} unless on () ALERTS{config=~"%[1]s|%s",alertname!="KeaCommandsFail"}`,
+		s.namespace, s.configLabel)
 }
 
 // awaitCondition waits until the subject has a condition, or no longer has it. A provider configuration must list the

@@ -222,7 +222,10 @@ func misconfigure(mistake func(*failingSite, *v1alpha1.ProviderConfigSpec)) func
 }
 
 func wrongSecret(s *failingSite, spec *v1alpha1.ProviderConfigSpec) {
-	spec.Credentials = v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: s.namespace, Name: "typo"}}
+	spec.Credentials = v1alpha1.Credentials{
+		Source:    xpv2.CredentialsSourceSecret,
+		SecretRef: &v1alpha1.SecretReference{Namespace: s.namespace, Name: "typo"},
+	}
 }
 
 func wrongPassword(_ *failingSite, spec *v1alpha1.ProviderConfigSpec) {

@@ -22,7 +22,10 @@ func TestFairness(t *testing.T) {
 	const crowd = 100 // The provider of the tests has 64 workers.
 	tenant := func() (*fixture, func(n int) *v1alpha1.KeaReservation) {
 		fx := newFixture(t, testenv.KeaOptions{})
-		pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "tenant"}, Spec: fx.config().Spec.ProviderConfigSpec}
+		pc := &v1alpha1.ProviderConfig{
+			ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "tenant"},
+			Spec:       fx.config().Spec.ProviderConfigSpec,
+		}
 		pc.Spec.Timeout = metav1.Duration{Duration: 5 * time.Minute}
 		fx.create(pc)
 		fx.cleanUpAfterTest(pc)

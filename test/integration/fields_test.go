@@ -20,10 +20,19 @@ import (
 func TestFields(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), OptionData: []kea.OptionData{{Code: 222, Data: "cafe", CSVFormat: new(false)}}})
+	fx.put(kea.Reservation{
+		Identifier: kea.HWAddress(mac),
+		IPAddress:  addr("10.123.0.60"),
+		OptionData: []kea.OptionData{{Code: 222, Data: "cafe", CSVFormat: new(false)}},
+	})
 	r := fx.created(fx.reservation("vm01", params{
-		HWAddress: "00-02-12-34-56-78", Hostname: new("vm01.example.com"), NextServer: new("10.0.0.5"), ServerHostname: new("boot"), BootFileName: new("aéb.pxe"),
-		ClientClasses: []string{"two", "one"}, OptionData: []v1alpha1.OptionData{
+		HWAddress:      "00-02-12-34-56-78",
+		Hostname:       new("vm01.example.com"),
+		NextServer:     new("10.0.0.5"),
+		ServerHostname: new("boot"),
+		BootFileName:   new("aéb.pxe"),
+		ClientClasses:  []string{"two", "one"},
+		OptionData: []v1alpha1.OptionData{
 			{Name: "domain-name-servers", Data: "10.0.0.2"},
 			{Code: new(int32(43)), Data: "010107", CSVFormat: new(false)}, // Kea does not return its content.
 		},
@@ -42,7 +51,12 @@ func TestFields(t *testing.T) {
 	edit(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "dns-servers", Data: "10.0.0.2"}}
 	})
-	fx.await(r, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonRefused, Message: "definition for the option 'dhcp4.dns-servers' does not exist"})
+	fx.await(r, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonRefused,
+		Message: "definition for the option 'dhcp4.dns-servers' does not exist",
+	})
 	equal(t, "the address", fx.observed(mac).IPAddress, addr("10.123.0.60"))
 	fx.checkQuiet(r)
 }

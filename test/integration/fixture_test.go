@@ -120,7 +120,10 @@ func (fx *fixture) reservation(name string, p v1alpha1.KeaReservationParameters)
 
 // numbered returns the n-th KeaReservation with a fixed address, without creating it.
 func (fx *fixture) numbered(n int) *v1alpha1.KeaReservation {
-	return fx.reservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{HWAddress: macOf(n), IPAddress: fmt.Sprintf("10.123.0.%d", n)})
+	return fx.reservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{
+		HWAddress: macOf(n),
+		IPAddress: fmt.Sprintf("10.123.0.%d", n),
+	})
 }
 
 func macOf(n int) string { return fmt.Sprintf("00:02:12:34:%02x:%02x", 0x57+n/256, n%256) }
@@ -201,7 +204,8 @@ func differs(o conditioned, want []is) error {
 	for _, w := range want {
 		c := o.GetCondition(w.Type)
 		if c.Status != w.Status || (w.Reason != "" && c.Reason != w.Reason) || !strings.Contains(c.Message, w.Message) || c.ObservedGeneration != o.GetGeneration() {
-			errs = append(errs, fmt.Errorf("%s is %s %s %q, observed at %d of %d", w.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, o.GetGeneration()))
+			errs = append(errs, fmt.Errorf("%s is %s %s %q, observed at %d of %d",
+				w.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, o.GetGeneration()))
 		}
 	}
 	return errors.Join(errs...)

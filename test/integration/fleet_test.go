@@ -63,7 +63,8 @@ func (fx *fixture) checkVersions(during string, before map[string]string) {
 		}
 	}
 	if written > 0 {
-		fx.t.Errorf("%s, %d of %d KeaReservations were written to that need nothing, one of them so, -before, +now:\n%s", during, written, len(before), diff)
+		fx.t.Errorf("%s, %d of %d KeaReservations were written to that need nothing, one of them so, -before, +now:\n%s",
+			during, written, len(before), diff)
 	}
 }
 

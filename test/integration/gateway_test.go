@@ -89,7 +89,11 @@ func TestGatewayOnlyInV1alpha2(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, allCRDs...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Verbs: crossplaneVerbs, Resources: []string{"keasubnets", "keasubnets/status"}})
+	c.allow("subnets", rbacv1.PolicyRule{
+		APIGroups: []string{v1alpha1.Group},
+		Verbs:     crossplaneVerbs,
+		Resources: []string{"keasubnets", "keasubnets/status"},
+	})
 	var o testenv.KeaOptions
 	relay := testenv.NewRelay(t, 1)
 	relay.Configure(0, &o)

@@ -46,10 +46,22 @@ func TestIdentifiers(t *testing.T) {
 		sends               testenv.DHCPOption
 		want                is
 	}{
-		{v1alpha1.IdentifierTypeClientID, "010203AA", "client-id=01:02:03:aa", testenv.DHCPOption{Code: optionClientID, Data: []byte{1, 2, 3, 0xaa}}, matches},
-		{v1alpha1.IdentifierTypeDUID, "0x000300AB", "duid=00:03:00:ab", testenv.DHCPOption{Code: optionClientID, Data: withDUID(0, 3, 0, 0xab)}, matches},
-		{v1alpha1.IdentifierTypeCircuitID, "'e/1'", "circuit-id=65:2f:31", testenv.DHCPOption{Code: optionRelayAgent, Data: []byte("\x01\x03e/1")}, unknown},
-		{v1alpha1.IdentifierTypeFlexID, "76:6D:31", "flex-id=76:6d:31", testenv.DHCPOption{Code: optionHostname, Data: []byte("vm1")}, unknown},
+		{v1alpha1.IdentifierTypeClientID, "010203AA", "client-id=01:02:03:aa", testenv.DHCPOption{
+			Code: optionClientID,
+			Data: []byte{1, 2, 3, 0xaa},
+		}, matches},
+		{v1alpha1.IdentifierTypeDUID, "0x000300AB", "duid=00:03:00:ab", testenv.DHCPOption{
+			Code: optionClientID,
+			Data: withDUID(0, 3, 0, 0xab),
+		}, matches},
+		{v1alpha1.IdentifierTypeCircuitID, "'e/1'", "circuit-id=65:2f:31", testenv.DHCPOption{
+			Code: optionRelayAgent,
+			Data: []byte("\x01\x03e/1"),
+		}, unknown},
+		{v1alpha1.IdentifierTypeFlexID, "76:6D:31", "flex-id=76:6d:31", testenv.DHCPOption{
+			Code: optionHostname,
+			Data: []byte("vm1"),
+		}, unknown},
 	} {
 		r := fx.byIdentifier(string(c.kind), c.kind, c.value, params{Allocate: new(between(10+i, 10+i))})
 		fx.awaitAddress(r, addressOf(10+i))

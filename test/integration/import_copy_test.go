@@ -31,20 +31,49 @@ func withRelay(t *testing.T, o testenv.KeaOptions) (*fixture, *testenv.Relay) {
 func TestImportSelfContained(t *testing.T) {
 	t.Parallel()
 	option := func(name, data string) object { return object{"name": name, "data": data} }
-	o := testenv.KeaOptions{SocketOnly: true, Hooks: []string{}, Subnets: []testenv.Subnet{
-		{ID: 11, Prefix: "10.1.0.0/24", Pools: []string{"10.1.0.100-10.1.0.100"}, Extra: object{"option-data": []object{option("routers", "10.1.0.1")}},
-			Reservations: []object{{"hw-address": macOf(1), "ip-address": "10.1.0.5", "hostname": "vm1", "user-context": object{"rack": 4}}}},
-		{ID: 12, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.100-10.2.0.100"}, SharedNetwork: "floor"},
-	}, SharedNetworks: map[string]object{
-		"floor": {"valid-lifetime": 900, "boot-file-name": "floor.efi", "option-data": []object{option("domain-name-servers", "10.2.0.53")}},
-	}, Extra: object{
-		"valid-lifetime": 4000, "renew-timer": 300, "rebind-timer": 600, "next-server": "10.0.0.69", "boot-file-name": "global.efi", "authoritative": true,
-		"option-def":     []object{{"name": "site", "code": 230, "type": "string"}},
-		"client-classes": []object{{"name": "everyone", "test": "member('ALL')", "option-data": []object{option("ntp-servers", "10.0.0.124")}}},
-		"option-data": []object{
-			option("domain-name-servers", "10.0.0.53, 10.0.0.54"), option("domain-name", "example.com"), option("ntp-servers", "10.0.0.123"), option("site", "a"),
+	o := testenv.KeaOptions{
+		SocketOnly: true,
+		Hooks:      []string{},
+		Subnets: []testenv.Subnet{
+			{
+				ID:     11,
+				Prefix: "10.1.0.0/24",
+				Pools:  []string{"10.1.0.100-10.1.0.100"},
+				Extra:  object{"option-data": []object{option("routers", "10.1.0.1")}},
+				Reservations: []object{{
+					"hw-address":   macOf(1),
+					"ip-address":   "10.1.0.5",
+					"hostname":     "vm1",
+					"user-context": object{"rack": 4},
+				}},
+			},
+			{ID: 12, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.100-10.2.0.100"}, SharedNetwork: "floor"},
 		},
-	}}
+		SharedNetworks: map[string]object{
+			"floor": {
+				"valid-lifetime": 900,
+				"boot-file-name": "floor.efi",
+				"option-data":    []object{option("domain-name-servers", "10.2.0.53")},
+			},
+		},
+		Extra: object{
+			"valid-lifetime": 4000,
+			"renew-timer":    300,
+			"rebind-timer":   600,
+			"next-server":    "10.0.0.69",
+			"boot-file-name": "global.efi",
+			"authoritative":  true,
+			"option-def":     []object{{"name": "site", "code": 230, "type": "string"}},
+			"client-classes": []object{{
+				"name":        "everyone",
+				"test":        "member('ALL')",
+				"option-data": []object{option("ntp-servers", "10.0.0.124")},
+			}},
+			"option-data": []object{
+				option("domain-name-servers", "10.0.0.53, 10.0.0.54"), option("domain-name", "example.com"), option("ntp-servers", "10.0.0.123"), option("site", "a"),
+			},
+		},
+	}
 	oldRelay := testenv.NewRelay(t, 1)
 	oldRelay.Configure(0, &o)
 	old := testenv.StartKea(t, o)
@@ -103,7 +132,11 @@ func TestImportManaged(t *testing.T) {
 	contains(t, "the notes", backup.stderr, "spec.formerClusterUIDs")
 	runFor(t, 0, backup.stdout, "plan", "--kea-url", fx.kea.URL, "--prune", "-f", "-") // Status 0 means no changes.
 
-	other, otherRelay := withRelay(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{"10.123.0.20-10.123.0.29"}}}})
+	other, otherRelay := withRelay(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{
+		ID:     1,
+		Prefix: subnet,
+		Pools:  []string{"10.123.0.20-10.123.0.29"},
+	}}})
 	runFor(t, 1, backup.stdout, "plan", "--kea-url", other.kea.URL, "-f", "-")
 	runFor(t, 0, backup.stdout, "plan", "--kea-url", other.kea.URL, "-f", "-", "--fail-on=blocked")
 	runFor(t, 1, backup.stdout, "plan", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}}).URL, "-f", "-", "--fail-on=blocked")

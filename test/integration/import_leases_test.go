@@ -56,14 +56,23 @@ func TestImportLeases(t *testing.T) {
 // TestImportLeasesSkips covers the leases that must not become reservations, and a hostile hostname.
 func TestImportLeasesSkips(t *testing.T) {
 	t.Parallel()
-	fx := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
-		{ID: 1, Prefix: "10.1.0.0/24", Pools: []string{"10.1.0.10-10.1.0.99"}, SharedNetwork: "lan", Reservations: []object{
-			{"hw-address": macOf(2), "ip-address": "10.1.0.2"}, {"hw-address": macOf(99), "ip-address": "10.1.0.13"},
-			{"client-id": "01:" + macOf(4), "hostname": "printer"},
-		}},
-		{ID: 2, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.10-10.2.0.99"}, SharedNetwork: "lan"},
-		{ID: 3, Prefix: "10.3.0.0/24", Pools: []string{"10.3.0.10-10.3.0.99"}, Extra: object{"reservations-out-of-pool": true}},
-	}})}
+	fx := &fixture{
+		t: t,
+		kea: testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
+			{
+				ID:            1,
+				Prefix:        "10.1.0.0/24",
+				Pools:         []string{"10.1.0.10-10.1.0.99"},
+				SharedNetwork: "lan",
+				Reservations: []object{
+					{"hw-address": macOf(2), "ip-address": "10.1.0.2"}, {"hw-address": macOf(99), "ip-address": "10.1.0.13"},
+					{"client-id": "01:" + macOf(4), "hostname": "printer"},
+				},
+			},
+			{ID: 2, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.10-10.2.0.99"}, SharedNetwork: "lan"},
+			{ID: 3, Prefix: "10.3.0.0/24", Pools: []string{"10.3.0.10-10.3.0.99"}, Extra: object{"reservations-out-of-pool": true}},
+		}}),
+	}
 	leases := []struct {
 		address string
 		device  int
@@ -81,8 +90,12 @@ func TestImportLeasesSkips(t *testing.T) {
 	}
 	for _, l := range leases {
 		fx.mustAsk("lease4-add", object{
-			"ip-address": l.address, "hw-address": macOf(l.device), "client-id": "01:" + macOf(l.device), "hostname": "WWW\n---\nkind: $(id)",
-			"valid-lft": 3600, "expire": time.Now().Add(time.Hour - l.age).Unix(),
+			"ip-address": l.address,
+			"hw-address": macOf(l.device),
+			"client-id":  "01:" + macOf(l.device),
+			"hostname":   "WWW\n---\nkind: $(id)",
+			"valid-lft":  3600,
+			"expire":     time.Now().Add(time.Hour - l.age).Unix(),
 		})
 	}
 	got := runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
@@ -107,10 +120,21 @@ func TestImportLeasesCautions(t *testing.T) {
 	ipv6 := testenv.DefaultSubnet6()
 	ipv4.Reservations = []object{{"circuit-id": "'port1'", "hostname": "rack1"}, {"circuit-id": "'port2'", "ip-address": "10.123.0.2"}}
 	ipv4.Extra = object{"option-data": []object{{"name": "domain-name", "data": "guest.test", "client-classes": []string{"UNKNOWN"}}}}
-	ipv6.Extra = object{"pd-pools": []object{{"prefix": "2001:db8:200::", "prefix-len": 48, "delegated-len": 56, "client-classes": []string{"UNKNOWN"}}}}
-	dhcp4 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{ipv4}, Extra: object{
-		"client-classes": []object{{"name": "install", "test": "member('KNOWN')", "boot-file-name": "install.efi"}},
-	}})}
+	ipv6.Extra = object{"pd-pools": []object{{
+		"prefix":         "2001:db8:200::",
+		"prefix-len":     48,
+		"delegated-len":  56,
+		"client-classes": []string{"UNKNOWN"},
+	}}}
+	dhcp4 := &fixture{
+		t: t,
+		kea: testenv.StartKea(t, testenv.KeaOptions{
+			Subnets: []testenv.Subnet{ipv4},
+			Extra: object{
+				"client-classes": []object{{"name": "install", "test": "member('KNOWN')", "boot-file-name": "install.efi"}},
+			},
+		}),
+	}
 	dhcp6 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{ipv6}})}
 	dhcp4.mustAsk("lease4-add", object{"ip-address": "10.123.0.2", "hw-address": mac})
 	dhcp6.mustAsk("lease6-add", object{"ip-address": "2001:db8:123::100", "duid": "00:02:00:00:ab:11:73:00", "iaid": 1})

@@ -134,7 +134,11 @@ func edgeSubnets(t *testing.T) (out []kea.SubnetConfig) {
 		out = append(out, kea.SubnetConfig{OptionData: options}, kea.SubnetConfig{Pools: []kea.PoolConfig{{Range: pool(1).Range, OptionData: options}}})
 	}
 	for _, classes := range edgeClassLists() {
-		out = append(out, kea.SubnetConfig{Pools: []kea.PoolConfig{{Range: pool(1).Range, ClientClasses: classes, AdditionalClasses: classes}}})
+		out = append(out, kea.SubnetConfig{Pools: []kea.PoolConfig{{
+			Range:             pool(1).Range,
+			ClientClasses:     classes,
+			AdditionalClasses: classes,
+		}}})
 	}
 	return out
 }
@@ -240,8 +244,13 @@ func TestImportRules(t *testing.T) {
 			t.Fatal(err)
 		}
 		check(r, fx.reservation("imported", *spec.(*params)), fx.reservation("literal", params{
-			HWAddress: mac, Hostname: &r.Hostname, NextServer: &r.NextServer, ServerHostname: &r.ServerHostname, BootFileName: &r.BootFileName,
-			ClientClasses: r.ClientClasses, OptionData: literalOptions(r.OptionData),
+			HWAddress:      mac,
+			Hostname:       &r.Hostname,
+			NextServer:     &r.NextServer,
+			ServerHostname: &r.ServerHostname,
+			BootFileName:   &r.BootFileName,
+			ClientClasses:  r.ClientClasses,
+			OptionData:     literalOptions(r.OptionData),
 		}), omitted)
 	}
 }

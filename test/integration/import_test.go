@@ -246,14 +246,20 @@ func TestImportLoadBalancingPair(t *testing.T) {
 	// Each server has its own value of name, and its own ID for one subnet.
 	options := func(name string, id int, hosts ...object) testenv.KeaOptions {
 		return testenv.KeaOptions{Subnets: []testenv.Subnet{
-			{ID: 1, Prefix: subnet, Reservations: append(hosts, host(1, "same"), host(2, name)), Extra: object{
-				"server-hostname": name, "boot-file-name": "same",
-				"option-data": []object{{"name": "routers", "data": "10.123.0.254"}, {"name": "domain-name", "data": name}},
-				"pools": []object{
-					{"pool": "10.123.0.100-10.123.0.149", "client-classes": []string{"HA_kea1"}},
-					{"pool": "10.123.0.150-10.123.0.199", "client-classes": []string{"HA_kea2"}},
+			{
+				ID:           1,
+				Prefix:       subnet,
+				Reservations: append(hosts, host(1, "same"), host(2, name)),
+				Extra: object{
+					"server-hostname": name,
+					"boot-file-name":  "same",
+					"option-data":     []object{{"name": "routers", "data": "10.123.0.254"}, {"name": "domain-name", "data": name}},
+					"pools": []object{
+						{"pool": "10.123.0.100-10.123.0.149", "client-classes": []string{"HA_kea1"}},
+						{"pool": "10.123.0.150-10.123.0.199", "client-classes": []string{"HA_kea2"}},
+					},
 				},
-			}},
+			},
 			{ID: 2, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.100-10.2.0.199"}},
 			{ID: id, Prefix: "10.3.0.0/24", Reservations: []object{{"hw-address": mac, "ip-address": "10.3.0.10"}}},
 			{ID: id + 10, Prefix: fmt.Sprintf("10.%d.0.0/24", id+10)},
@@ -335,12 +341,21 @@ func TestImportDualStack(t *testing.T) {
 	s4.Reservations = []object{{"hw-address": macOf(1), "ip-address": "10.123.0.10"}}
 	s6.Reservations = []object{
 		{
-			"hw-address": macOf(1), "ip-addresses": []string{"2001:DB8:123:0::11", "2001:db8:123::10"}, "hostname": "vm1", "client-classes": []string{"lab"},
-			"option-data": []object{{"name": "dns-servers", "data": "2001:db8::53"}, {"code": 4000, "data": "0102", "csv-format": false}},
+			"hw-address":     macOf(1),
+			"ip-addresses":   []string{"2001:DB8:123:0::11", "2001:db8:123::10"},
+			"hostname":       "vm1",
+			"client-classes": []string{"lab"},
+			"option-data": []object{
+				{"name": "dns-servers", "data": "2001:db8::53"},
+				{"code": 4000, "data": "0102", "csv-format": false},
+			},
 		},
 		{
-			"duid": "00:03:00:01:" + macOf(2), "ip-addresses": []string{"2001:db8:123::20"}, "hostname": "router",
-			"prefixes": []string{"2001:db8:9000::/56"}, "excluded-prefixes": []string{"2001:db8:9000:1::/64"},
+			"duid":              "00:03:00:01:" + macOf(2),
+			"ip-addresses":      []string{"2001:db8:123::20"},
+			"hostname":          "router",
+			"prefixes":          []string{"2001:db8:9000::/56"},
+			"excluded-prefixes": []string{"2001:db8:9000:1::/64"},
 		},
 		{"hw-address": macOf(3), "prefixes": []string{"2001:db8:9100::/56"}},
 	}
@@ -380,12 +395,19 @@ func TestImportDualStack(t *testing.T) {
 		t.Fatal(err)
 	}
 	owner := ownership.Owner{Cluster: string(system.UID), Resource: fx.namespace + "/gone", Kind: ownership.KindOf(kea.DHCPv6)}
-	(&fixture{t: t, kea: kea6}).command("reservation-add", object{"operation-target": "memory", "reservation": object{
-		"subnet-id": 1, "duid": "01:02:03", "ip-addresses": []string{"2001:db8:123::40"}, "user-context": ownership.WithMark(nil, owner, nil),
-	}})
+	(&fixture{t: t, kea: kea6}).command("reservation-add", object{
+		"operation-target": "memory",
+		"reservation": object{
+			"subnet-id":    1,
+			"duid":         "01:02:03",
+			"ip-addresses": []string{"2001:db8:123::40"},
+			"user-context": ownership.WithMark(nil, owner, nil),
+		},
+	})
 	table := strings.Join(strings.Fields(run(0, "", "orphans", stored).stdout), " ")
 	equal(t, "the orphans", table, "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE KIND "+
-		fmt.Sprintf("ClusterProviderConfig/%s %s duid=01:02:03 2001:db8:123::40 1 kea1 memory KeaReservation6", fx.namespace, owner.Resource))
+		fmt.Sprintf("ClusterProviderConfig/%s %s duid=01:02:03 2001:db8:123::40 1 kea1 memory KeaReservation6",
+			fx.namespace, owner.Resource))
 
 	// This URL reaches kea-dhcp4, which must not count as an empty kea-dhcp6.
 	unreadable := []string{"--kea-url", fx.kea.URL, "--kea-dhcp6-url", strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)}

@@ -89,7 +89,12 @@ func TestExternalDNS(t *testing.T) {
 	ipv4 := fx.reservation("web", params{HWAddress: macOf(4), Hostname: new("web"), Allocate: &v1alpha1.Allocation{}})
 	ipv6 := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "web"}}
 	ipv6.Spec.ProviderConfigReference = ipv4.Spec.ProviderConfigReference.DeepCopy()
-	ipv6.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{Subnet: "2001:db8:123::/64", HWAddress: macOf(4), Hostname: new("web"), IPAddresses: []string{"2001:db8:123::4"}}
+	ipv6.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
+		Subnet:      "2001:db8:123::/64",
+		HWAddress:   macOf(4),
+		Hostname:    new("web"),
+		IPAddresses: []string{"2001:db8:123::4"},
+	}
 	for _, r := range []client.Object{fx.numbered(1), paused, fx.reservation("waiting", params{HWAddress: macOf(3), Hostname: new("waiting")}), ipv4, ipv6} {
 		fx.create(r)
 	}

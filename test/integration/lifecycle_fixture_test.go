@@ -144,7 +144,10 @@ func (s *suite) addDependent() (awaitInKea func()) {
 	r, check := s.kind.dependent(s.fixture)
 	s.create(r)
 	s.await(r, isReady, isSynced)
-	return func() { s.t.Helper(); testenv.Eventually(s.t, "the dependent object in Kea", check) }
+	return func() {
+		s.t.Helper()
+		testenv.Eventually(s.t, "the dependent object in Kea", check)
+	}
 }
 
 func (s *suite) update(r lifecycle.Resource, changes ...change) {
@@ -300,7 +303,10 @@ func (s *suite) awaitResourceEvent(r lifecycle.Resource, reason, text string) {
 	s.t.Helper()
 	testenv.Eventually(s.t, "the event "+reason, func(ctx context.Context) error {
 		events := &corev1.EventList{}
-		err := s.client.List(ctx, events, client.InNamespace(r.GetNamespace()), client.MatchingFields{"reason": reason, "involvedObject.name": r.GetName()})
+		err := s.client.List(ctx, events, client.InNamespace(r.GetNamespace()), client.MatchingFields{
+			"reason":              reason,
+			"involvedObject.name": r.GetName(),
+		})
 		if err == nil && (len(events.Items) == 0 || !strings.Contains(events.Items[0].Message, text)) {
 			err = fmt.Errorf("the events are %v", events.Items)
 		}

@@ -88,7 +88,8 @@ var lifecycleKinds = []lifecycleKind{
 // subnetKind adapts a KeaSubnet to the suite.
 func subnetKind() lifecycleKind {
 	return lifecycleKind{
-		name: v1alpha1.KeaSubnetKind, dialect: dialect4,
+		name:    v1alpha1.KeaSubnetKind,
+		dialect: dialect4,
 		resource: func(fx *fixture, name string) lifecycle.Resource {
 			return fx.network(name, v1alpha1.KeaSubnetParameters{})
 		},
@@ -106,8 +107,12 @@ func subnetKind() lifecycleKind {
 		},
 		write: func(ctx context.Context, c *kea.Client, o keaObject) error {
 			s := kea.SubnetConfig{
-				ID: networkID, Prefix: netip.MustParsePrefix("10.64.3.0/24"),
-				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
+				ID:           networkID,
+				Prefix:       netip.MustParsePrefix("10.64.3.0/24"),
+				BootFileName: o.bootFile,
+				NextServer:   o.nextServer,
+				OptionData:   o.options,
+				UserContext:  o.userContext,
 			}
 			return addOrUpdateSubnet(ctx, c, s)
 		},
@@ -120,11 +125,14 @@ func subnetKind() lifecycleKind {
 				return err
 			}
 		},
-		orphans:      func(s v1alpha1.ProviderConfigStatus) int64 { return s.OrphanSubnets },
-		orphanFlags:  []string{"--subnets"},
-		orphanHeader: "SUBNET SUBNET-ID SERVER RESERVATIONS LEASES", orphanRow: "10.64.3.0/24 171967360 kea1 1 0",
-		orphansMetric: "provider_kea_orphan_subnets", conditionsMetric: "provider_kea_keasubnet_conditions",
-		objectsMetric: "provider_kea_subnets", objectsInEmptyKea: 1,
+		orphans:           func(s v1alpha1.ProviderConfigStatus) int64 { return s.OrphanSubnets },
+		orphanFlags:       []string{"--subnets"},
+		orphanHeader:      "SUBNET SUBNET-ID SERVER RESERVATIONS LEASES",
+		orphanRow:         "10.64.3.0/24 171967360 kea1 1 0",
+		orphansMetric:     "provider_kea_orphan_subnets",
+		conditionsMetric:  "provider_kea_keasubnet_conditions",
+		objectsMetric:     "provider_kea_subnets",
+		objectsInEmptyKea: 1,
 	}
 }
 
@@ -143,9 +151,13 @@ func subnet6Kind() lifecycleKind {
 	resourceFor := func(prefix string) func(*fixture, string) lifecycle.Resource {
 		return func(fx *fixture, name string) lifecycle.Resource {
 			like := fx.network(name, v1alpha1.KeaSubnetParameters{})
-			return &v1alpha1.KeaSubnet6{ObjectMeta: like.ObjectMeta, Spec: v1alpha1.KeaSubnet6Spec{
-				ManagedResourceSpec: like.Spec.ManagedResourceSpec, ForProvider: v1alpha1.KeaSubnet6Parameters{Subnet: prefix},
-			}}
+			return &v1alpha1.KeaSubnet6{
+				ObjectMeta: like.ObjectMeta,
+				Spec: v1alpha1.KeaSubnet6Spec{
+					ManagedResourceSpec: like.Spec.ManagedResourceSpec,
+					ForProvider:         v1alpha1.KeaSubnet6Parameters{Subnet: prefix},
+				},
+			}
 		}
 	}
 	bootFileOf := func(seconds uint32) string {
@@ -189,8 +201,11 @@ func subnet6Kind() lifecycleKind {
 	}
 	k.write = func(ctx context.Context, c *kea.Client, o keaObject) error {
 		s := kea.SubnetConfig{
-			ID: id, Prefix: netip.MustParsePrefix(prefix),
-			PreferredLifetime: new(preferredSeconds[o.bootFile]), OptionData: o.options, UserContext: o.userContext,
+			ID:                id,
+			Prefix:            netip.MustParsePrefix(prefix),
+			PreferredLifetime: new(preferredSeconds[o.bootFile]),
+			OptionData:        o.options,
+			UserContext:       o.userContext,
 		}
 		if o.nextServer != "" {
 			s.Extra = map[string]json.RawMessage{"pd-pools": json.RawMessage(pdPools)}
@@ -222,7 +237,9 @@ func addOrUpdateSubnet(ctx context.Context, c *kea.Client, s kea.SubnetConfig) e
 // reservationKind adapts a KeaReservation to the suite. p must reserve 10.123.0.50 for the device.
 func reservationKind(variant string, device kea.Identifier, p params) lifecycleKind {
 	return lifecycleKind{
-		name: v1alpha1.KeaReservationKind, variant: variant, dialect: dialect4,
+		name:      v1alpha1.KeaReservationKind,
+		variant:   variant,
+		dialect:   dialect4,
 		resource:  func(fx *fixture, name string) lifecycle.Resource { return fx.reservation(name, *p.DeepCopy()) },
 		unrelated: func(fx *fixture, _ string) lifecycle.Resource { return fx.numbered(60) },
 		setBootFile: func(r lifecycle.Resource, name string) {
@@ -240,19 +257,26 @@ func reservationKind(variant string, device kea.Identifier, p params) lifecycleK
 		},
 		write: func(ctx context.Context, c *kea.Client, o keaObject) error {
 			r := kea.Reservation{
-				SubnetID: 1, Identifier: device, IPAddress: addr("10.123.0.50"),
-				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
+				SubnetID:     1,
+				Identifier:   device,
+				IPAddress:    addr("10.123.0.50"),
+				BootFileName: o.bootFile,
+				NextServer:   o.nextServer,
+				OptionData:   o.options,
+				UserContext:  o.userContext,
 			}
 			return addOrUpdate(ctx, c, r)
 		},
 		remove: func(ctx context.Context, c *kea.Client) error {
 			return c.DeleteReservation(ctx, kea.TargetMemory, 1, device)
 		},
-		writeCommands: []string{"reservation-add", "reservation-update"},
-		orphans:       func(s v1alpha1.ProviderConfigStatus) int64 { return s.Orphans },
-		orphanHeader:  "HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE", orphanRow: device.ExternalName() + " 10.123.0.50 1 kea1 memory",
-		orphansMetric: "provider_kea_orphans", conditionsMetric: "provider_kea_keareservation_conditions",
-		objectsMetric: "provider_kea_reservations",
+		writeCommands:    []string{"reservation-add", "reservation-update"},
+		orphans:          func(s v1alpha1.ProviderConfigStatus) int64 { return s.Orphans },
+		orphanHeader:     "HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE",
+		orphanRow:        device.ExternalName() + " 10.123.0.50 1 kea1 memory",
+		orphansMetric:    "provider_kea_orphans",
+		conditionsMetric: "provider_kea_keareservation_conditions",
+		objectsMetric:    "provider_kea_reservations",
 	}
 }
 
@@ -327,13 +351,19 @@ func verbatim(bootFile string) string { return bootFile }
 
 var (
 	dialect4 = dialect{
-		bootFileField: "boot-file-name", bootFileSpec: "bootFileName", refusedOption: v1alpha1.OptionData{Name: "ntp-servers", Data: refusalText},
-		opaqueOption: kea.OptionData{Code: optionVendor, CSVFormat: new(false), Data: vendorData},
-		inSpec:       verbatim, inFile: verbatim,
+		bootFileField: "boot-file-name",
+		bootFileSpec:  "bootFileName",
+		refusedOption: v1alpha1.OptionData{Name: "ntp-servers", Data: refusalText},
+		opaqueOption:  kea.OptionData{Code: optionVendor, CSVFormat: new(false), Data: vendorData},
+		inSpec:        verbatim,
+		inFile:        verbatim,
 	}
 	dialect6 = dialect{
-		bootFileField: "hostname", bootFileSpec: "hostname", refusedOption: v1alpha1.OptionData{Name: "dns-servers", Data: refusalText},
-		opaqueOption: kea.OptionData{Code: 94, CSVFormat: new(false), Data: "0102"}, // s46-cont-mape
-		inSpec:       verbatim, inFile: verbatim,
+		bootFileField: "hostname",
+		bootFileSpec:  "hostname",
+		refusedOption: v1alpha1.OptionData{Name: "dns-servers", Data: refusalText},
+		opaqueOption:  kea.OptionData{Code: 94, CSVFormat: new(false), Data: "0102"}, // s46-cont-mape
+		inSpec:        verbatim,
+		inFile:        verbatim,
 	}
 )

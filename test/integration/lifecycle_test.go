@@ -410,7 +410,12 @@ func testConnectionSecret(s *suite) {
 	r := s.addReady("web", func(_ *suite, r lifecycle.Resource) {
 		r.SetWriteConnectionSecretToReference(&xpv2.LocalSecretReference{Name: "details"})
 	})
-	s.await(r, is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNoConnectionDetails, Message: "spec.writeConnectionSecretToRef"})
+	s.await(r, is{
+		Type:    v1alpha1.TypeWarning,
+		Status:  corev1.ConditionTrue,
+		Reason:  v1alpha1.ReasonNoConnectionDetails,
+		Message: "spec.writeConnectionSecretToRef",
+	})
 	s.awaitStill(r)
 	if err := s.client.Get(s.t.Context(), s.key("details"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
 		s.t.Errorf("getting the Secret returned %v, want NotFound", err)

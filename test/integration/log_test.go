@@ -38,7 +38,10 @@ func (fx *fixture) awaitAdoptionEvent(name string) (found corev1.Event) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "the adoption event of "+name, func(ctx context.Context) error {
 		events := &corev1.EventList{}
-		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{"reason": "AdoptedExternalResource", "involvedObject.name": name})
+		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{
+			"reason":              "AdoptedExternalResource",
+			"involvedObject.name": name,
+		})
 		if err == nil && (len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "Deleting this resource deletes")) {
 			err = fmt.Errorf("the events are %v", events.Items)
 		}

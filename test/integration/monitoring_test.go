@@ -88,7 +88,11 @@ func (fx *fixture) addMonitoredDHCPv6() {
 	subnet.Reservations = []map[string]any{{"hw-address": other, "ip-addresses": []string{taken}}}
 	server := testenv.StartKea(fx.t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}})
 	(&fixture{t: fx.t, kea: server}).command("lease6-add", map[string]any{
-		"ip-address": "2001:db8:123::101", "duid": "00:03:00:01:" + mac, "iaid": 1, "hw-address": mac, "subnet-id": subnet.ID,
+		"ip-address": "2001:db8:123::101",
+		"duid":       "00:03:00:01:" + mac,
+		"iaid":       1,
+		"hw-address": mac,
+		"subnet-id":  subnet.ID,
 	})
 	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: server.URL}}}

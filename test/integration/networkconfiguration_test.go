@@ -23,7 +23,9 @@ import (
 func (fx *fixture) networkNamespace(prefix string) *crds.NetworkNamespace {
 	fx.t.Helper()
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
-		Namespace: fx.namespace, Name: "net", Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + fx.namespace},
+		Namespace:   fx.namespace,
+		Name:        "net",
+		Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + fx.namespace},
 	}}
 	nn.Spec.DatacenterIdentifier = "dc1"
 	nn.Spec.SupervisorIdentifier = "sv1"
@@ -48,7 +50,10 @@ func (fx *fixture) networkConfiguration(name string, macs ...string) *vitistack.
 	nc.Spec.Name = name
 	nc.Spec.Provider = "kea"
 	for i, mac := range macs {
-		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, crds.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: mac})
+		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, crds.NetworkConfigurationInterface{
+			Name:       fmt.Sprintf("eth%d", i),
+			MacAddress: mac,
+		})
 	}
 	return nc
 }

@@ -44,8 +44,11 @@ func TestManagedNetworks(t *testing.T) {
 	const hw, first, second = "00:02:12:00:00:0a", "10.65.0.0/24", "10.66.0.0/24"
 	fx := newFixture(t, testenv.KeaOptions{})
 	fx.command("subnet4-add", object{"subnet4": []object{{
-		"id": 7, "subnet": first, "valid-lifetime": 4000, "pools": []object{{"pool": "10.65.0.4 - 10.65.0.254"}},
-		"option-data": []object{{"name": "routers", "data": "10.65.0.1"}},
+		"id":             7,
+		"subnet":         first,
+		"valid-lifetime": 4000,
+		"pools":          []object{{"pool": "10.65.0.4 - 10.65.0.254"}},
+		"option-data":    []object{{"name": "routers", "data": "10.65.0.1"}},
 	}}})
 	nn := fx.networkNamespace(first)
 	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })

@@ -25,9 +25,20 @@ func (c *cluster) checkOldUsages() {
 	crd := &extv1.CustomResourceDefinition{
 		ObjectMeta: metav1.ObjectMeta{Name: "providerconfigusages." + v1alpha1.Group},
 		Spec: extv1.CustomResourceDefinitionSpec{
-			Group: v1alpha1.Group, Scope: extv1.NamespaceScoped,
-			Names:    extv1.CustomResourceDefinitionNames{Kind: kind, ListKind: kind + "List", Plural: "providerconfigusages", Singular: "providerconfigusage"},
-			Versions: []extv1.CustomResourceDefinitionVersion{{Name: v1alpha1.SchemeGroupVersion.Version, Served: true, Storage: true, Schema: &extv1.CustomResourceValidation{OpenAPIV3Schema: &extv1.JSONSchemaProps{Type: "object"}}}},
+			Group: v1alpha1.Group,
+			Scope: extv1.NamespaceScoped,
+			Names: extv1.CustomResourceDefinitionNames{
+				Kind:     kind,
+				ListKind: kind + "List",
+				Plural:   "providerconfigusages",
+				Singular: "providerconfigusage",
+			},
+			Versions: []extv1.CustomResourceDefinitionVersion{{
+				Name:    v1alpha1.SchemeGroupVersion.Version,
+				Served:  true,
+				Storage: true,
+				Schema:  &extv1.CustomResourceValidation{OpenAPIV3Schema: &extv1.JSONSchemaProps{Type: "object"}},
+			}},
 		},
 	}
 	if _, err := envtest.InstallCRDs(c.plane.Config, envtest.CRDInstallOptions{CRDs: []*extv1.CustomResourceDefinition{crd}, MaxTime: testenv.Patience}); err != nil {

@@ -65,13 +65,16 @@ func TestGlobalReservations(t *testing.T) {
 		fields["boot-file-name"] = "global.efi"
 		return fields
 	}
-	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{"reservations-global": true, "reservations": []object{
-		global(1, object{"ip-address": addressOf(11)}),
-		global(2, object{"hostname": "by-hand", "option-data": []object{{"name": "domain-name", "data": "example.org"}}}),
-		global(3, object{"ip-address": addressOf(13)}),
-		global(4, object{"option-data": []object{{"code": 43, "csv-format": false, "data": "0102"}}}),
-		global(5, object{"ip-address": addressOf(15)}),
-	}}})
+	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{
+		"reservations-global": true,
+		"reservations": []object{
+			global(1, object{"ip-address": addressOf(11)}),
+			global(2, object{"hostname": "by-hand", "option-data": []object{{"name": "domain-name", "data": "example.org"}}}),
+			global(3, object{"ip-address": addressOf(13)}),
+			global(4, object{"option-data": []object{{"code": 43, "csv-format": false, "data": "0102"}}}),
+			global(5, object{"ip-address": addressOf(15)}),
+		},
+	}})
 	hides := warned(v1alpha1.ReasonHidesReservation, "the global reservation of")
 
 	t.Log("The address of a stopped machine is reserved at once.")
@@ -124,9 +127,12 @@ func (s relayedSite) markerOf(name string) object {
 
 func TestHidingFollowsAdoptionPolicy(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{"reservations-global": true, "reservations": []object{
-		{"hw-address": macOf(1), "boot-file-name": "global.efi"},
-	}}}, func(pc *v1alpha1.ClusterProviderConfig) {
+	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{
+		"reservations-global": true,
+		"reservations": []object{
+			{"hw-address": macOf(1), "boot-file-name": "global.efi"},
+		},
+	}}, func(pc *v1alpha1.ClusterProviderConfig) {
 		pc.Spec.Access = []v1alpha1.Access{{Adopt: v1alpha1.TakeoverNever}}
 	})
 	s.await(s.apply(1, params{IPAddress: addressOf(11)}), notReady(v1alpha1.ReasonNotAllowed, "may not hide")...)
@@ -157,7 +163,12 @@ func TestReservationsOfOtherIdentifiersAndSubnets(t *testing.T) {
 		{"client-id": "01:" + macOf(1), "ip-address": addressOf(11), "boot-file-name": "own.efi"},
 		{"client-id": "01:" + macOf(2), "boot-file-name": "own.efi"},
 	}
-	sibling := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", SharedNetwork: "floor", Reservations: []object{{"hw-address": macOf(3), "ip-address": "10.124.0.13"}}}
+	sibling := testenv.Subnet{
+		ID:            2,
+		Prefix:        "10.124.0.0/24",
+		SharedNetwork: "floor",
+		Reservations:  []object{{"hw-address": macOf(3), "ip-address": "10.124.0.13"}},
+	}
 	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{own, sibling}})
 
 	t.Log("A stopped machine keeps the address and boot file of its client-id.")

@@ -28,7 +28,12 @@ func TestPairReplicates(t *testing.T) {
 	r := p.reservation("vm01", params{HWAddress: mac, Hostname: new("vm01")})
 	p.create(r)
 	// Kea replicates leases of DHCP traffic, and not those that are added by command.
-	(&fixture{t: t, kea: p.kea2.Kea}).command("lease4-add", object{"ip-address": "10.123.0.150", "hw-address": mac, "subnet-id": p.kea2.subnetID, "valid-lft": 3600})
+	(&fixture{t: t, kea: p.kea2.Kea}).command("lease4-add", object{
+		"ip-address": "10.123.0.150",
+		"hw-address": mac,
+		"subnet-id":  p.kea2.subnetID,
+		"valid-lft":  3600,
+	})
 	p.await(r, replicated...)
 	for i, m := range p.members() {
 		equal(t, "the address on "+m.name, m.address(mac), addr("10.123.0.150"))

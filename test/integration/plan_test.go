@@ -77,7 +77,12 @@ func TestPlanThenApply(t *testing.T) {
 	scenario := plantest.New(plantest.Options{Seed: 1, Cluster: string(system.UID), Namespace: fx.namespace, Config: fx.namespace})
 	scenario.Fill(t, fx.at, kea.TargetMemory)
 	for _, l := range scenario.Leases {
-		lease := map[string]any{"ip-address": l.IPAddress.String(), "hw-address": l.HWAddress.Value, "subnet-id": l.SubnetID, "valid-lft": 3600}
+		lease := map[string]any{
+			"ip-address": l.IPAddress.String(),
+			"hw-address": l.HWAddress.Value,
+			"subnet-id":  l.SubnetID,
+			"valid-lft":  3600,
+		}
 		if l.ClientID != "" {
 			lease["client-id"] = l.ClientID
 		}
@@ -168,7 +173,12 @@ func TestPlanCluster(t *testing.T) {
 	contains(t, "the plan for an unknown IPv6 subnet", strings.Join(actionsOf(planReport(t, 1, "", bothDaemons...)), "\n"), "waiting NetworkConfiguration vm1")
 	setIPv6Prefix("2001:db8:123::/64")
 	const duid = "00:02:00:00:ab:11:00:00:00:02"
-	kea6.command("lease6-add", object{"ip-address": "2001:db8:123::101", "duid": "00:03:00:01:" + macOf(1), "iaid": 1, "hw-address": macOf(1)})
+	kea6.command("lease6-add", object{
+		"ip-address": "2001:db8:123::101",
+		"duid":       "00:03:00:01:" + macOf(1),
+		"iaid":       1,
+		"hw-address": macOf(1),
+	})
 	kea6.command("lease6-add", object{"ip-address": "2001:db8:123::102", "duid": duid, "iaid": 1})
 	fx.command("lease4-update", object{"ip-address": "10.123.0.112", "hw-address": macOf(2), "client-id": "ff:00:00:00:01:" + duid})
 	var planned []string
@@ -177,7 +187,8 @@ func TestPlanCluster(t *testing.T) {
 			planned = append(planned, fmt.Sprint(e.Action, " ", strings.TrimSuffix(e.Object, " in 2001:db8:123::/64")))
 		}
 	}
-	equal(t, "the KeaReservation6s", strings.Join(planned, ", "), fmt.Sprintf("create %s, create duid=%s, waiting %s, waiting %s", macOf(1), duid, macOf(3), macOf(4)))
+	equal(t, "the KeaReservation6s", strings.Join(planned, ", "), fmt.Sprintf("create %s, create duid=%s, waiting %s, waiting %s",
+		macOf(1), duid, macOf(3), macOf(4)))
 	kea6.kea.Stop()
 	contains(t, "the plan without kea-dhcp6", strings.Join(actionsOf(planReport(t, 2, "", bothDaemons...)), "\n"),
 		"unknown NetworkConfiguration vm1", "create KeaReservation vm3-000212345703")
@@ -199,7 +210,11 @@ func TestPlanCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	mac4 := kea.HWAddress(macOf(4))
-	child := expand.Application{MAC: mac4, Identifier: mac4, Name: "vm4-000212345704"}.Manifest(&vm4, &expand.Target{Network: nn.Name, Subnet: subnet, Config: connection.DefaultRef})
+	child := expand.Application{
+		MAC:        mac4,
+		Identifier: mac4,
+		Name:       "vm4-000212345704",
+	}.Manifest(&vm4, &expand.Target{Network: nn.Name, Subnet: subnet, Config: connection.DefaultRef})
 	testenv.Eventually(t, "the CRD to be served", func(ctx context.Context) error { return fx.client.Create(ctx, child) })
 	checkAllocation("the plan for a stored KeaReservation")
 	if err := fx.client.Delete(t.Context(), child); err != nil {

@@ -146,7 +146,10 @@ func (s *site) etcd(method string, request map[string][]byte) []struct{ Key, Val
 
 // restoreEtcd restores the stored objects with their UIDs, after a deletion and two edits.
 func restoreEtcd(s *site) {
-	backup := s.etcd("range", map[string][]byte{"key": []byte("/registry/kea.crossplane.io/"), "range_end": []byte("/registry/kea.crossplane.io0")})
+	backup := s.etcd("range", map[string][]byte{
+		"key":       []byte("/registry/kea.crossplane.io/"),
+		"range_end": []byte("/registry/kea.crossplane.io0"),
+	})
 	s.delete(s.reservationOf(printer))
 	edit(s.fixture, s.reservationOf(vm2), withAddress("10.70.0.3"))
 	edit(s.fixture, s.keaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("later.0") })
@@ -223,7 +226,9 @@ func restoreLostAdoptedSubnet(s *site) {
 	s.restore(backup)
 	n := s.network("net", subnetParams{})
 	s.await(n, is{
-		Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSettingsUnknown,
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonSettingsUnknown,
 		Message: "(pools, evaluateAdditionalClasses, option 3 (routers), option 6 (domain-name-servers))",
 	})
 	subnets, err := s.at.Subnets(s.t.Context())

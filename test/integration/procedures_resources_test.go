@@ -33,7 +33,8 @@ const compositionPage = "../examples/composition/README.md"
 
 // preventAdoption creates and deletes the KeaSubnet that a Network would compose for the hand-made subnet.
 func preventAdoption(s *site) {
-	s.run(fmt.Sprintf("kubectl patch clusterproviderconfig %s --type=merge --patch='%s'", s.namespace, s.quoted(compositionPage, "access:", "default", s.namespace)))
+	s.run(fmt.Sprintf("kubectl patch clusterproviderconfig %s --type=merge --patch='%s'",
+		s.namespace, s.quoted(compositionPage, "access:", "default", s.namespace)))
 	s.awaitUsable()
 	n := s.network("shop", subnetParams{Subnet: subnet, Pools: poolIn("10.123.0")})
 	n.Labels = map[string]string{"crossplane.io/composite": "shop"}

@@ -77,7 +77,10 @@ func newSite(t *testing.T, own *cluster) *site {
 	s.boot(sitePrefix)
 	s.awaitManaged()
 	edit(s.fixture, s.keaSubnet(), func(n *v1alpha1.KeaSubnet) {
-		n.Spec.ForProvider.OptionData = append(n.Spec.ForProvider.OptionData, v1alpha1.OptionData{Name: "domain-name-servers", Data: "10.0.0.53"})
+		n.Spec.ForProvider.OptionData = append(n.Spec.ForProvider.OptionData, v1alpha1.OptionData{
+			Name: "domain-name-servers",
+			Data: "10.0.0.53",
+		})
 	})
 	edit(s.fixture, s.reservationOf(vm1), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("vm1") })
 	s.awaitManaged()
@@ -88,12 +91,22 @@ func newSite(t *testing.T, own *cluster) *site {
 func (s *site) startKea(o testenv.KeaOptions) {
 	s.t.Helper()
 	o.Subnets = []testenv.Subnet{testenv.DefaultSubnet()}
-	o.Subnets[0].Reservations = []object{{"hw-address": camera, "ip-address": "10.123.0.9", "hostname": "camera", "boot-file-name": "camera.0"}}
+	o.Subnets[0].Reservations = []object{{
+		"hw-address":     camera,
+		"ip-address":     "10.123.0.9",
+		"hostname":       "camera",
+		"boot-file-name": "camera.0",
+	}}
 	o.Subnets[0].Pools = []string{"10.123.0.50-10.123.0.99", "10.123.0.150-10.123.0.250"}
 	o.Subnets[0].Extra = object{"option-data": []object{{"name": "routers", "data": "10.123.0.1"}}}
 	o.Extra = object{"client-classes": []object{
 		{"name": "ipxeclients"}, {"name": "ueficlients"},
-		{"name": "biosclients", "test": "member('ALL')", "only-in-additional-list": true, "option-data": []object{{"name": "boot-file-name", "data": "bios.0"}}},
+		{
+			"name":                    "biosclients",
+			"test":                    "member('ALL')",
+			"only-in-additional-list": true,
+			"option-data":             []object{{"name": "boot-file-name", "data": "bios.0"}},
+		},
 	}}
 	s.relay = testenv.NewRelay(s.t, 1)
 	s.relay.Configure(0, &o)
@@ -310,7 +323,8 @@ func (before siteState) differences(after, changes siteState) error {
 	for key := range keys {
 		want, expected := changes[key]
 		if got := after[key]; expected != (got != before[key]) || expected && (!strings.Contains(got, want) || want == removed && got != "") {
-			errs = append(errs, fmt.Errorf("%s (a change is expected: %t, to %q)\nbefore: %s\nafter:  %s", key, expected, want, before[key], got))
+			errs = append(errs, fmt.Errorf("%s (a change is expected: %t, to %q)\nbefore: %s\nafter:  %s",
+				key, expected, want, before[key], got))
 		}
 	}
 	return errors.Join(errs...)

@@ -72,7 +72,12 @@ func TestProviderRestart(t *testing.T) {
 	c.provider.stop()
 	for target, fx := range fixtures {
 		edit(fx, fleets[target][0], withAddress("10.123.0.99"))
-		fx.mustAsk("reservation-del", object{"subnet-id": 1, "identifier-type": "hw-address", "identifier": macOf(11), "operation-target": target})
+		fx.mustAsk("reservation-del", object{
+			"subnet-id":        1,
+			"identifier-type":  "hw-address",
+			"identifier":       macOf(11),
+			"operation-target": target,
+		})
 	}
 	c.start()
 	for target, fx := range fixtures {

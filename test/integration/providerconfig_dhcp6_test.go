@@ -61,7 +61,12 @@ func TestDHCP6Servers(t *testing.T) {
 		c.Spec.Servers[0].URL = kea6.URL
 		c.Spec.DHCP6.Servers[0].URL = kea6.URL
 	})
-	fx.await(config, isDHCP6Ready, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonUnexpectedAnswer, Message: "the server is kea-dhcp6"})
+	fx.await(config, isDHCP6Ready, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonUnexpectedAnswer,
+		Message: "the server is kea-dhcp6",
+	})
 	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = fx.kea.URL })
 	fx.await(config, isReady, isHealthy, isDHCP6Ready)
 	fx.await(r6, isReady, isSynced)
@@ -103,7 +108,12 @@ func TestDHCP6Servers(t *testing.T) {
 		t.Fatal(err)
 	}
 	marker := map[string]any{"cluster": string(system.UID), "resource": fx.namespace + "/gone", "kind": v1alpha1.KeaReservation6Kind}
-	orphan := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(other), IPAddress: addr("2001:db8:123::51"), UserContext: map[string]any{"crossplane": marker}}
+	orphan := kea.Reservation{
+		SubnetID:    1,
+		Identifier:  kea.HWAddress(other),
+		IPAddress:   addr("2001:db8:123::51"),
+		UserContext: map[string]any{"crossplane": marker},
+	}
 	if err := at6.AddReservation(t.Context(), kea.TargetMemory, orphan); err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +125,10 @@ func TestDHCP6Servers(t *testing.T) {
 	r6 = fx.staticIPv6()
 	fx.create(r6)
 	fx.await(r6, isReady)
-	orphans, err := providerconfig.OrphanLister{Kinds: controller.Kinds, Reader: fx.client}.List(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
+	orphans, err := providerconfig.OrphanLister{
+		Kinds:  controller.Kinds,
+		Reader: fx.client,
+	}.List(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
 	if got := orphans.Reservations; err != nil || len(got) != 1 || got[0].Kind.Name != v1alpha1.KeaReservation6Kind || got[0].Device != orphan.Identifier {
 		t.Errorf("the orphans are %+v (error: %v), want the KeaReservation6 of %s", got, err, other)
 	}
@@ -139,7 +152,9 @@ func rulesBeforeDHCP6(t *testing.T) []rbacv1.PolicyRule {
 	t.Helper()
 	rules := clusterRole(t).Rules
 	for i := range rules {
-		rules[i].Resources = slices.DeleteFunc(rules[i].Resources, func(r string) bool { return r == v1alpha1.KeaReservation6GroupResource.Resource })
+		rules[i].Resources = slices.DeleteFunc(rules[i].Resources, func(r string) bool {
+			return r == v1alpha1.KeaReservation6GroupResource.Resource
+		})
 	}
 	return rules
 }
@@ -171,7 +186,9 @@ func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
 	// The help texts describe both daemons.
 	metrics = regexp.MustCompile(`(?m)^# HELP .*$`).ReplaceAllString(metrics, "")
 	for name, text := range map[string]string{
-		"the log": c.provider.log(), "the metrics": metrics, "the conditions": fmt.Sprint(config.Status.Conditions),
+		"the log":        c.provider.log(),
+		"the metrics":    metrics,
+		"the conditions": fmt.Sprint(config.Status.Conditions),
 	} {
 		for _, word := range []string{"reservation6", "subnet6", "dhcp6"} {
 			if i := strings.Index(strings.ToLower(text), word); i >= 0 {
@@ -188,8 +205,9 @@ func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
 	r6 := fx.staticIPv6()
 	fx.create(r6)
 	c.allow("keareservation6s", rbacv1.PolicyRule{
-		APIGroups: []string{v1alpha1.Group}, Resources: []string{"keareservation6s", "keareservation6s/status"},
-		Verbs: []string{"get", "list", "watch", "update", "patch", "create", "delete"},
+		APIGroups: []string{v1alpha1.Group},
+		Resources: []string{"keareservation6s", "keareservation6s/status"},
+		Verbs:     []string{"get", "list", "watch", "update", "patch", "create", "delete"},
 	})
 	fx.await(r6, isReady, isSynced)
 	fx.await(config, isDHCP6Ready)
@@ -231,7 +249,11 @@ func (fx *fixture) setDHCP6URL(url string) {
 // staticIPv6 returns a KeaReservation6 with a fixed address, without creating it.
 func (fx *fixture) staticIPv6() *v1alpha1.KeaReservation6 {
 	r := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "static-ipv6"}}
-	r.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{Subnet: testenv.DefaultSubnet6().Prefix, HWAddress: mac, IPAddresses: []string{"2001:db8:123::50"}}
+	r.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
+		Subnet:      testenv.DefaultSubnet6().Prefix,
+		HWAddress:   mac,
+		IPAddresses: []string{"2001:db8:123::50"},
+	}
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
 	return r
 }

@@ -26,7 +26,12 @@ func TestProviderConfigDeletion(t *testing.T) {
 	first := fx.created(fx.numbered(11))
 	second := fx.created(fx.numbered(12))
 	inUse := func(users string) is {
-		return is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: users + " this configuration: delete the resources"}
+		return is{
+			Type:    "Terminating",
+			Status:  corev1.ConditionTrue,
+			Reason:  "InUse",
+			Message: users + " this configuration: delete the resources",
+		}
 	}
 	fx.delete(config)
 	fx.await(config, isReady, inUse("2 KeaReservations use"))
@@ -35,7 +40,10 @@ func TestProviderConfigDeletion(t *testing.T) {
 	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "because it is being deleted"})
 	// As the message says to find them.
 	users := &v1alpha1.KeaReservationList{}
-	fields := client.MatchingFields{"spec.providerConfigRef.kind": v1alpha1.ClusterProviderConfigKind, "spec.providerConfigRef.name": config.Name}
+	fields := client.MatchingFields{
+		"spec.providerConfigRef.kind": v1alpha1.ClusterProviderConfigKind,
+		"spec.providerConfigRef.name": config.Name,
+	}
 	if err := fx.client.List(t.Context(), users, fields); err != nil || len(users.Items) != 3 {
 		t.Errorf("the API server selects %d KeaReservations by their configuration: %v", len(users.Items), err)
 	}
@@ -55,7 +63,10 @@ func TestNamespaceDeletion(t *testing.T) {
 	login := map[string]string{"username": "provider", "password": "s3cret-Wai4ahxu"}
 	fx := newFixture(t, testenv.KeaOptions{Username: login["username"], Password: login["password"]})
 	fx.secret("login", login)
-	config := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"}, Spec: fx.config().Spec.ProviderConfigSpec}
+	config := &v1alpha1.ProviderConfig{
+		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"},
+		Spec:       fx.config().Spec.ProviderConfigSpec,
+	}
 	fx.credentials(config)
 	fx.create(config)
 	for n := range 5 {

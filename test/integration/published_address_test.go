@@ -122,7 +122,11 @@ func TestReloadWhileBlocked(t *testing.T) {
 			o := subnetWithID(1)
 			relay := testenv.NewRelay(t, 1)
 			o.Subnets[0].Reservations = []map[string]any{
-				{"hw-address": mac, "ip-address": addressOf(40), "boot-file-name": "file.pxe"}, {"hw-address": other, "ip-address": addressOf(41)},
+				{
+					"hw-address":     mac,
+					"ip-address":     addressOf(40),
+					"boot-file-name": "file.pxe",
+				}, {"hw-address": other, "ip-address": addressOf(41)},
 			}
 			relay.Configure(0, &o)
 			fx := newFixture(t, o)
@@ -174,7 +178,10 @@ func TestAllocationWhileBackupIsDown(t *testing.T) {
 				o := testenv.KeaOptions{
 					Hooks: []string{testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds, testenv.HookHA},
 					HookParameters: map[string]any{testenv.HookHA: object{"high-availability": []any{object{
-						"this-server-name": role, "mode": testenv.HotStandby, "heartbeat-delay": 500, "peers": peers,
+						"this-server-name": role,
+						"mode":             testenv.HotStandby,
+						"heartbeat-delay":  500,
+						"peers":            peers,
 					}}}},
 				}
 				relay.Configure(i, &o)

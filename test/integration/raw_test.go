@@ -115,7 +115,10 @@ func (fx *fixture) putHost(target, hw, ip string, more object) {
 // rawHost returns a host reservation of subnet 1 as Kea writes it, or errNoHost.
 func (fx *fixture) rawHost(ctx context.Context, target, hw string) (string, error) {
 	a, err := fx.ask(ctx, "reservation-get", object{
-		"subnet-id": 1, "identifier-type": "hw-address", "identifier": hw, "operation-target": target,
+		"subnet-id":        1,
+		"identifier-type":  "hw-address",
+		"identifier":       hw,
+		"operation-target": target,
 	})
 	switch {
 	case err != nil:

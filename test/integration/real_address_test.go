@@ -36,7 +36,13 @@ func (fx *dualStack) bootInterface(mac, duid string, iaid uint32, age time.Durat
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	fx.ask6("lease6-update", object{"ip-address": address, "duid": duid, "iaid": iaid, "valid-lft": 3600, "expire": time.Now().Add(time.Hour - age).Unix()})
+	fx.ask6("lease6-update", object{
+		"ip-address": address,
+		"duid":       duid,
+		"iaid":       iaid,
+		"valid-lft":  3600,
+		"expire":     time.Now().Add(time.Hour - age).Unix(),
+	})
 	return address
 }
 

@@ -53,7 +53,12 @@ func (fx *fixture) ageLease(hw, address string) {
 	fx.t.Helper()
 	const lifetime = 2 * time.Hour
 	expires := time.Now().Add(lifetime / 2)
-	fx.command("lease4-update", object{"ip-address": address, "hw-address": hw, "valid-lft": int(lifetime.Seconds()), "expire": expires.Unix()})
+	fx.command("lease4-update", object{
+		"ip-address": address,
+		"hw-address": hw,
+		"valid-lft":  int(lifetime.Seconds()),
+		"expire":     expires.Unix(),
+	})
 }
 
 // prune deletes resources and waits until they are gone.
@@ -410,7 +415,12 @@ func TestReleaseOnReturningServer(t *testing.T) {
 	p := newPair(t, &shared.environment)
 	edit(p.fixture, p.clusterConfig(), releasing(15*time.Second, true))
 	for _, m := range []*member{p.kea1, p.kea2} {
-		(&fixture{t: t, kea: m.Kea}).mustAsk("lease4-add", object{"ip-address": addressOf(100), "hw-address": macOf(1041), "subnet-id": m.subnetID, "valid-lft": 3600})
+		(&fixture{t: t, kea: m.Kea}).mustAsk("lease4-add", object{
+			"ip-address": addressOf(100),
+			"hw-address": macOf(1041),
+			"subnet-id":  m.subnetID,
+			"valid-lft":  3600,
+		})
 	}
 	p.awaitSnapshots(4)
 	r := p.created(p.reservation("vm1", params{HWAddress: macOf(1041)}))

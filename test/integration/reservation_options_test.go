@@ -52,7 +52,12 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 	}
 	for i := range machines {
 		m := &machines[i]
-		m.resource = fx.reservation(fmt.Sprint("vm", i), params{Subnet: prefix, HWAddress: macOf(i), IPAddress: m.ip, OptionData: []v1alpha1.OptionData{good}})
+		m.resource = fx.reservation(fmt.Sprint("vm", i), params{
+			Subnet:     prefix,
+			HWAddress:  macOf(i),
+			IPAddress:  m.ip,
+			OptionData: []v1alpha1.OptionData{good},
+		})
 		fx.create(m.resource)
 		fx.await(m.resource, isReady)
 		edit(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = m.options })
@@ -88,10 +93,18 @@ func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
 	t.Parallel()
 	const prefix, bootFileName = "10.67.0.0/24", 67
 	class := func(name, file string) object {
-		return object{"name": name, "test": "member('ALL')", "only-in-additional-list": true, "option-data": []object{{"code": bootFileName, "data": file}}}
+		return object{
+			"name":                    name,
+			"test":                    "member('ALL')",
+			"only-in-additional-list": true,
+			"option-data":             []object{{"code": bootFileName, "data": file}},
+		}
 	}
 	relay := testenv.NewRelay(t, 1)
-	options := testenv.KeaOptions{Extra: object{"client-classes": []object{class("biosclients", "undionly.kpxe"), class("ipxeclients", "boot.ipxe")}}}
+	options := testenv.KeaOptions{Extra: object{"client-classes": []object{
+		class("biosclients", "undionly.kpxe"),
+		class("ipxeclients", "boot.ipxe"),
+	}}}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
 	nn := fx.networkNamespace(prefix)
@@ -100,7 +113,12 @@ func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
 
 	r := fx.reservation("vm01", params{Subnet: prefix, HWAddress: mac, IPAddress: "10.67.0.1"})
 	fx.create(r)
-	fx.await(r, isReady, is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonRouterAddress, Message: "10.67.0.1"})
+	fx.await(r, isReady, is{
+		Type:    v1alpha1.TypeWarning,
+		Status:  corev1.ConditionTrue,
+		Reason:  v1alpha1.ReasonRouterAddress,
+		Message: "10.67.0.1",
+	})
 
 	edit(fx, r, withAddress("10.67.0.2"))
 	fx.await(r, isReady, isSynced)
@@ -119,7 +137,11 @@ func TestSubnetTextOptionsAreSentWhole(t *testing.T) {
 	fx := newFixture(t, options)
 	n := fx.network("net", v1alpha1.KeaSubnetParameters{
 		OptionData: []v1alpha1.OptionData{{Name: "root-path", Data: "10.0.0.5:/srv,ro"}},
-		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.9", Last: "10.64.3.9", OptionData: []v1alpha1.OptionData{{Name: "boot-file-name", Data: "a,b"}}}},
+		Pools: []v1alpha1.SubnetPool{{
+			First:      "10.64.3.9",
+			Last:       "10.64.3.9",
+			OptionData: []v1alpha1.OptionData{{Name: "boot-file-name", Data: "a,b"}},
+		}},
 	})
 	fx.create(n)
 	fx.await(n, isReady, isSynced)

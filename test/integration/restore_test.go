@@ -31,7 +31,10 @@ func TestRestoreAndAPIServer(t *testing.T) {
 // Without the API server, the provider exits. A restarted Kea then serves a machine only with ConfigWrite.
 func testOnlyPersistenceSurvivesOutage(t *testing.T, c *cluster, proxy *apiProxy) {
 	var checks []func()
-	for persist, want := range map[v1alpha1.HostPersistence]string{v1alpha1.HostPersistenceNever: "10.123.0.100", v1alpha1.HostPersistenceConfigWrite: "10.123.0.7"} {
+	for persist, want := range map[v1alpha1.HostPersistence]string{
+		v1alpha1.HostPersistenceNever:       "10.123.0.100",
+		v1alpha1.HostPersistenceConfigWrite: "10.123.0.7",
+	} {
 		relay := testenv.NewRelay(t, 1)
 		options := testenv.KeaOptions{}
 		relay.Configure(0, &options)
@@ -76,7 +79,11 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 		fx.lease(macOf(i+1), all[i].Spec.ForProvider.IPAddress)
 		fx.create(all[i])
 	}
-	denied := fx.created(fx.reservation("denied", v1alpha1.KeaReservationParameters{Subnet: otherSubnet, HWAddress: macOf(100), IPAddress: "10.124.0.9"}))
+	denied := fx.created(fx.reservation("denied", v1alpha1.KeaReservationParameters{
+		Subnet:    otherSubnet,
+		HWAddress: macOf(100),
+		IPAddress: "10.124.0.9",
+	}))
 	fx.awaitEach("Ready", all, has(isReady, isSynced))
 
 	paused := all[0]
@@ -95,7 +102,9 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	fx.await(paused, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
 	fx.await(observed, isReady, isSynced)
 	fx.await(denied, notReady(v1alpha1.ReasonNotAllowed, "")...)
-	fx.awaitEach("a lease in the status", restored, func(r *v1alpha1.KeaReservation) error { return errorIf(r.Status.AtProvider.Lease == nil, "no lease") })
+	fx.awaitEach("a lease in the status", restored, func(r *v1alpha1.KeaReservation) error {
+		return errorIf(r.Status.AtProvider.Lease == nil, "no lease")
+	})
 	fx.awaitSnapshots(2)
 
 	proxy.stalled.Lock()
@@ -122,7 +131,9 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 
 	resume()
 	fx.await(displaced, notReady(v1alpha1.ReasonAddressConflict, macOf(200))...)
-	fx.awaitEach("no lease in the status", restored, func(r *v1alpha1.KeaReservation) error { return errorIf(r.Status.AtProvider.Lease != nil, "a lease") })
+	fx.awaitEach("no lease in the status", restored, func(r *v1alpha1.KeaReservation) error {
+		return errorIf(r.Status.AtProvider.Lease != nil, "a lease")
+	})
 	fx.awaitEach("Ready", restored, has(isReady, isSynced))
 	equal(t, "the writes to the restarted Kea", fx.keaWrites(), 2*len(restored))
 }

@@ -134,7 +134,9 @@ func TestReusedPrefix(t *testing.T) {
 }
 
 func reuseBothPrefixes(fx *reuse) {
-	edit(fx.fixture, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
+	edit(fx.fixture, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{}
+	})
 	fx.network.Status.IPv6Prefix = lab6
 	fx.setPrefix(fx.network, reusedPrefix)
 	generated6 := fx.keaSubnet6(fx.network.Name, "")
@@ -156,7 +158,11 @@ func reuseBothPrefixes(fx *reuse) {
 
 func reuseSharedPrefix(fx *reuse) {
 	fx.reassign()
-	printer := fx.reservation("printer", v1alpha1.KeaReservationParameters{Subnet: reusedPrefix, HWAddress: macOf(2), IPAddress: "10.20.0.50"})
+	printer := fx.reservation("printer", v1alpha1.KeaReservationParameters{
+		Subnet:    reusedPrefix,
+		HWAddress: macOf(2),
+		IPAddress: "10.20.0.50",
+	})
 	printer.Namespace = fx.next.namespace
 	fx.create(printer)
 	fx.await(printer, isReady, isSynced)

@@ -31,7 +31,10 @@ func TestSharedDatabase(t *testing.T) {
 	equal(t, "writes to Kea while nothing happens", fx.writes()-writes, 0)
 	fx.checkVersions("while nothing happened", versions)
 	fx.mustAsk("reservation-del", object{
-		"subnet-id": 1, "identifier-type": "hw-address", "identifier": macOf(2), "operation-target": inDatabase,
+		"subnet-id":        1,
+		"identifier-type":  "hw-address",
+		"identifier":       macOf(2),
+		"operation-target": inDatabase,
 	})
 	fx.awaitStored(macOf(2), "10.123.0.2")
 }

@@ -73,7 +73,12 @@ func TestReadOnlyDatabase(t *testing.T) {
 	r := fx.static("vm01", "10.123.0.50")
 	fx.create(r)
 	pc := fx.config()
-	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonDatabaseReadOnly, Message: "hosts.storage to Memory"})
+	fx.await(pc, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonDatabaseReadOnly,
+		Message: "hosts.storage to Memory",
+	})
 	edit(fx, pc, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
 	fx.await(pc, isReady)
 	fx.await(r, isReady, isSynced)
@@ -85,7 +90,8 @@ func TestReadOnlyDatabase(t *testing.T) {
 func TestHostCache(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{
-		Hooks: []string{testenv.HookHostCache, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds}, Postgres: postgres(t),
+		Hooks:    []string{testenv.HookHostCache, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds},
+		Postgres: postgres(t),
 	}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.DHCP4Only = true })
 	fx.putHost(inDatabase, mac, "10.123.0.60", object{"hostname": "by-hand"})
 	fx.kea.Restart(t)

@@ -73,7 +73,10 @@ func hasWarning(reason xpv2.ConditionReason, message string) is {
 // TestSubnet6WithMachine follows a subnet and its reservation on a kea-dhcp6 that has no other subnet.
 func TestSubnet6WithMachine(t *testing.T) {
 	t.Parallel()
-	fx, relay := newRelayed6(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}, Extra: object{"preferred-lifetime": 3000, "renew-timer": 1000}})
+	fx, relay := newRelayed6(t, testenv.KeaOptions{
+		Subnets: []testenv.Subnet{},
+		Extra:   object{"preferred-lifetime": 3000, "renew-timer": 1000},
+	})
 	r := fx.reservation6("vm", macOf(1), "2001:db8:66::10")
 	r.Spec.ForProvider.Subnet = lab6
 	fx.create(r)
@@ -132,7 +135,14 @@ func TestSubnet6WithMachine(t *testing.T) {
 	fx.await(fx.clusterConfig(), isDHCP6Ready, is{Type: v1alpha1.TypeDHCP6Healthy, Status: corev1.ConditionTrue})
 
 	t.Log("The deletion waits for the leases of addresses and of prefixes.")
-	fx.command("lease6-add", object{"ip-address": "2001:db8:9000::", "type": "IA_PD", "prefix-len": 56, "duid": device6(2).DUID, "iaid": 1, "subnet-id": id})
+	fx.command("lease6-add", object{
+		"ip-address": "2001:db8:9000::",
+		"type":       "IA_PD",
+		"prefix-len": 56,
+		"duid":       device6(2).DUID,
+		"iaid":       1,
+		"subnet-id":  id,
+	})
 	fx.delete(r)
 	fx.awaitGone(r)
 	fx.delete(s)
@@ -149,15 +159,28 @@ func TestSubnet6WithMachine(t *testing.T) {
 
 // handMade6 returns subnets with the settings that a KeaSubnet6 has no fields for.
 func handMade6() testenv.KeaOptions {
-	return testenv.KeaOptions{SharedNetworks: map[string]object{"floor": {"rapid-commit": true}}, Subnets: []testenv.Subnet{
-		{ID: 7, Prefix: lab6, Pools: []string{"2001:db8:66::100/120"}, Extra: object{
-			"pd-pools":     []object{{"prefix": "2001:db8:9000::", "prefix-len": 48, "delegated-len": 56}},
-			"interface-id": "port-1", "rapid-commit": true, "comment": "lab", "ddns-qualifying-suffix": "example.com",
-			"preferred-lifetime": 2000, "min-preferred-lifetime": 1000, "relay": object{"ip-addresses": []string{"2001:db8:ff::1"}},
-		}},
-		{ID: 8, Prefix: "2001:db8:68::/64", Pools: []string{"2001:db8:68::100/120"}, SharedNetwork: "floor"},
-		{ID: 9, Prefix: "2001:db8:69::/64", SharedNetwork: "floor"},
-	}}
+	return testenv.KeaOptions{
+		SharedNetworks: map[string]object{"floor": {"rapid-commit": true}},
+		Subnets: []testenv.Subnet{
+			{
+				ID:     7,
+				Prefix: lab6,
+				Pools:  []string{"2001:db8:66::100/120"},
+				Extra: object{
+					"pd-pools":               []object{{"prefix": "2001:db8:9000::", "prefix-len": 48, "delegated-len": 56}},
+					"interface-id":           "port-1",
+					"rapid-commit":           true,
+					"comment":                "lab",
+					"ddns-qualifying-suffix": "example.com",
+					"preferred-lifetime":     2000,
+					"min-preferred-lifetime": 1000,
+					"relay":                  object{"ip-addresses": []string{"2001:db8:ff::1"}},
+				},
+			},
+			{ID: 8, Prefix: "2001:db8:68::/64", Pools: []string{"2001:db8:68::100/120"}, SharedNetwork: "floor"},
+			{ID: 9, Prefix: "2001:db8:69::/64", SharedNetwork: "floor"},
+		},
+	}
 }
 
 func TestSubnet6Adoption(t *testing.T) {
@@ -343,7 +366,9 @@ func TestPlanSubnet6OfNetwork(t *testing.T) {
 	nn.Status.IPv6Prefix = lab6
 	fx.setPrefix(nn, subnet)
 	fx.add(&dualStackMachine{name: "vm", mac: macOf(1)})
-	edit(fx.fixture, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
+	edit(fx.fixture, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{}
+	})
 	got := runFor(t, 1, "", "plan", "-n", fx.namespace, "--manage-subnets", kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
 	contains(t, "the plan", got.stdout, "KeaSubnet6", "2001:db8:66::1000-2001:db8:66::ffff", "KeaReservation6")
 }

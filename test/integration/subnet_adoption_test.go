@@ -18,12 +18,18 @@ import (
 func TestHandWrittenSubnet(t *testing.T) {
 	t.Parallel()
 	const id, prefix = 20, "10.20.0.7/24"
-	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: id, Prefix: prefix, Extra: object{
-		"comment": "office",
-		"pools":   []object{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "client-classes": []string{"KNOWN"}}},
-	}}}})
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {
+		ID:     id,
+		Prefix: prefix,
+		Extra: object{
+			"comment": "office",
+			"pools":   []object{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "client-classes": []string{"KNOWN"}}},
+		},
+	}}})
 	n := fx.createdSubnet("office", subnetParams{
-		Subnet: prefix, DDNSTTLPercent: new(0.3333333333), DDNSQualifyingSuffix: new("büro.example"),
+		Subnet:               prefix,
+		DDNSTTLPercent:       new(0.3333333333),
+		DDNSQualifyingSuffix: new("büro.example"),
 		Pools: []v1alpha1.SubnetPool{
 			{Pool: "10.20.0.100 - 10.20.0.200", OptionData: []v1alpha1.OptionData{{Name: "interface-mtu", Data: "9000"}}},
 			{Pool: "10.20.0.16/28"},
@@ -50,7 +56,12 @@ func TestHandWrittenSubnet(t *testing.T) {
 
 	// A spec that cannot be applied must not keep the subnet away, or change it when it returns.
 	edit(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[1].Pool = "10.20.0.0/25" })
-	fx.await(n, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonRefused, Message: "overlaps pool 10.20.0.100-10.20.0.200"})
+	fx.await(n, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonRefused,
+		Message: "overlaps pool 10.20.0.100-10.20.0.200",
+	})
 	fx.command("subnet4-del", object{"id": id})
 	awaitSubnet(t, fx.at, id, true)
 	check()
@@ -59,11 +70,14 @@ func TestHandWrittenSubnet(t *testing.T) {
 func TestAdoptionNamesReplacedPools(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{
-		ID: 1, Prefix: "10.64.3.0/24", Pools: []string{"10.64.3.50-10.64.3.99", "10.64.3.150-10.64.3.250"},
-		Extra: object{"option-data": []object{{"name": "routers", "data": "10.64.3.254"}}},
+		ID:     1,
+		Prefix: "10.64.3.0/24",
+		Pools:  []string{"10.64.3.50-10.64.3.99", "10.64.3.150-10.64.3.250"},
+		Extra:  object{"option-data": []object{{"name": "routers", "data": "10.64.3.254"}}},
 	}}})
 	fx.createdSubnet("web", subnetParams{
-		Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}, OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
+		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}},
+		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
 	})
 	contains(t, "the event", fx.awaitAdoptionEvent("web").Message,
 		"pool 10.64.3.50-10.64.3.99 (now removed)", "pool 10.64.3.150-10.64.3.250 (now 10.64.3.100-10.64.3.200)", "10.64.3.254 (now 10.64.3.1)")

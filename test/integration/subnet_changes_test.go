@@ -44,8 +44,9 @@ func TestSubnetChanges(t *testing.T) {
 		return []v1alpha1.SubnetPool{{First: first, Last: last}}
 	}
 	n := fx.network("web", v1alpha1.KeaSubnetParameters{
-		Pools: pool("10.64.3.100", "10.64.3.110"), ValidLifetime: &metav1.Duration{Duration: time.Hour},
-		OptionData: []v1alpha1.OptionData{{Code: new(int32(optionVendor)), CSVFormat: new(false), Data: vendorData}},
+		Pools:         pool("10.64.3.100", "10.64.3.110"),
+		ValidLifetime: &metav1.Duration{Duration: time.Hour},
+		OptionData:    []v1alpha1.OptionData{{Code: new(int32(optionVendor)), CSVFormat: new(false), Data: vendorData}},
 	})
 	fx.create(n)
 	fx.await(n, isReady, isSynced)
@@ -133,12 +134,19 @@ func TestSubnetObstacles(t *testing.T) {
 			"phones", v1alpha1.KeaSubnetParameters{Subnet: phones.Prefix}, v1alpha1.ReasonOpaqueOption, "vendor-encapsulated-options",
 			func(n *v1alpha1.KeaSubnet) {
 				edit(fx, n, func(n *v1alpha1.KeaSubnet) {
-					n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Code: new(int32(optionVendor)), CSVFormat: new(false), Data: vendorData}}
+					n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{
+						Code:      new(int32(optionVendor)),
+						CSVFormat: new(false),
+						Data:      vendorData,
+					}}
 				})
 			},
 		},
 		{
-			"network", v1alpha1.KeaSubnetParameters{Subnet: "10.74.0.0/24", SharedNetworkName: new("floor-1")}, v1alpha1.ReasonSharedNetworkNotFound, "server kea2 has no shared network floor-1",
+			"network", v1alpha1.KeaSubnetParameters{
+				Subnet:            "10.74.0.0/24",
+				SharedNetworkName: new("floor-1"),
+			}, v1alpha1.ReasonSharedNetworkNotFound, "server kea2 has no shared network floor-1",
 			func(*v1alpha1.KeaSubnet) {
 				(&fixture{t: t, kea: second.Kea}).command("network4-add", object{"shared-networks": []object{{"name": "floor-1", "subnet4": []object{}}}})
 			},
@@ -148,7 +156,10 @@ func TestSubnetObstacles(t *testing.T) {
 			func(*v1alpha1.KeaSubnet) {}, // The case before has added it.
 		},
 		{
-			"left", v1alpha1.KeaSubnetParameters{Subnet: "10.75.0.0/24", SubnetID: new(int64(99))}, v1alpha1.ReasonSubnetIDInUse, "server kea2 still has 1 reservation under subnet-id 99",
+			"left", v1alpha1.KeaSubnetParameters{
+				Subnet:   "10.75.0.0/24",
+				SubnetID: new(int64(99)),
+			}, v1alpha1.ReasonSubnetIDInUse, "server kea2 still has 1 reservation under subnet-id 99",
 			func(*v1alpha1.KeaSubnet) {
 				if err := second.at.DeleteReservation(t.Context(), kea.TargetDatabase, 99, left.Identifier); err != nil {
 					t.Fatal(err)

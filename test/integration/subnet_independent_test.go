@@ -30,7 +30,12 @@ func TestIndependentServersSharePool(t *testing.T) {
 	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
 	})
-	warning := is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonPoolAddresses, Message: "kea1 and kea2 " + problem}
+	warning := is{
+		Type:    v1alpha1.TypeWarning,
+		Status:  corev1.ConditionTrue,
+		Reason:  v1alpha1.ReasonPoolAddresses,
+		Message: "kea1 and kea2 " + problem,
+	}
 	fx.await(n, append([]is{warning}, replicated...)...)
 	equal(t, "the address that the second server gives to another device",
 		awaitLeaseIn(t, relays[1], macOf(2), "10.64.3.1"), awaitLeaseIn(t, relays[0], macOf(1), "10.64.3.1"))

@@ -23,9 +23,15 @@ func TestInfiniteLifetime(t *testing.T) {
 	fx := newFixture(t, o)
 	infinite := &metav1.Duration{Duration: kea.InfiniteLifetime}
 	n := fx.createdSubnet("web", subnetParams{
-		Subnet: "10.70.0.0/24", Pools: []v1alpha1.SubnetPool{{Pool: "10.70.0.128/26"}},
-		ValidLifetime: infinite, MinValidLifetime: infinite, MaxValidLifetime: infinite,
-		RenewTimer: infinite, RebindTimer: infinite, DDNSTTLMin: infinite, DDNSTTLMax: infinite,
+		Subnet:           "10.70.0.0/24",
+		Pools:            []v1alpha1.SubnetPool{{Pool: "10.70.0.128/26"}},
+		ValidLifetime:    infinite,
+		MinValidLifetime: infinite,
+		MaxValidLifetime: infinite,
+		RenewTimer:       infinite,
+		RebindTimer:      infinite,
+		DDNSTTLMin:       infinite,
+		DDNSTTLMax:       infinite,
 	})
 	fx.await(n, isReady, isSynced)
 	offer, err := relay.Offer(mac, addr("10.70.0.1"), testenv.Patience)

@@ -57,7 +57,15 @@ func connect(t *testing.T, relay *testenv.Relay, hws ...string) *devices {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	var asking sync.WaitGroup
-	d := &devices{relay: relay, has: map[string]netip.Addr{}, renewed: map[string]int{}, stop: func() { cancel(); asking.Wait() }}
+	d := &devices{
+		relay:   relay,
+		has:     map[string]netip.Addr{},
+		renewed: map[string]int{},
+		stop: func() {
+			cancel()
+			asking.Wait()
+		},
+	}
 	t.Cleanup(d.stop)
 	for _, hw := range hws {
 		asking.Go(func() {
@@ -185,7 +193,11 @@ func TestSubnetPair(t *testing.T) {
 			p.create(n)
 			var machines []*v1alpha1.KeaReservation
 			for i := range reserved {
-				machines = append(machines, p.reservation("vm"+i[15:], params{HWAddress: i, Subnet: "10.64.3.0/24", IPAddress: reserved[i].String()}))
+				machines = append(machines, p.reservation("vm"+i[15:], params{
+					HWAddress: i,
+					Subnet:    "10.64.3.0/24",
+					IPAddress: reserved[i].String(),
+				}))
 				p.create(machines[len(machines)-1])
 			}
 			p.await(n, replicated...)
@@ -227,7 +239,11 @@ func TestSubnetPair(t *testing.T) {
 			d.stop()
 			p.checkHA()
 
-			one := kea.SubnetConfig{ID: networkID, Prefix: netip.MustParsePrefix("10.64.3.0/24"), Pools: []kea.PoolConfig{{Range: kea.Pool{First: addr("10.64.3.100"), Last: addr("10.64.3.200")}}}}
+			one := kea.SubnetConfig{
+				ID:     networkID,
+				Prefix: netip.MustParsePrefix("10.64.3.0/24"),
+				Pools:  []kea.PoolConfig{{Range: kea.Pool{First: addr("10.64.3.100"), Last: addr("10.64.3.200")}}},
+			}
 			if err := p.kea1.at.AddSubnet(t.Context(), one); err != nil {
 				t.Fatal(err)
 			}
@@ -250,7 +266,9 @@ func TestSubnetAdoptedByPair(t *testing.T) {
 	t.Parallel()
 	p, relay := servingPair(t, testenv.LoadBalancing)
 	p.command("subnet4-add", object{"subnet4": []object{{
-		"id": 7, "subnet": "10.64.3.0/24", "pools": []object{{"pool": "10.64.3.4 - 10.64.3.254", "pool-id": 1}},
+		"id":     7,
+		"subnet": "10.64.3.0/24",
+		"pools":  []object{{"pool": "10.64.3.4 - 10.64.3.254", "pool-id": 1}},
 	}}})
 	n := p.network("web", v1alpha1.KeaSubnetParameters{})
 	p.create(n)
@@ -295,7 +313,12 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	p.await(p.config(), someServe, is{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
 	n := p.network("web", v1alpha1.KeaSubnetParameters{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}})
 	p.create(n)
-	p.await(n, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonAwaitingServer, Message: "server kea2 cannot be reached"})
+	p.await(n, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonAwaitingServer,
+		Message: "server kea2 cannot be reached",
+	})
 	awaitSubnet(t, p.kea1.at, networkID, false)
 	cut.Store(false)
 	p.await(n, replicated...)

@@ -31,7 +31,8 @@ func poolUpTo(last int) subnetParams {
 func (fx *fixture) plannedWarnings(t *testing.T, p subnetParams, keas ...*testenv.Kea) string {
 	t.Helper()
 	manifest := fmt.Sprintf(`{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "KeaSubnet", "metadata": {"name": "web", "namespace": %q},
-		"spec": {"forProvider": {"subnet": "10.64.3.0/24", "pools": [{"first": %q, "last": %q}]}}}`, fx.namespace, p.Pools[0].First, p.Pools[0].Last)
+		"spec": {"forProvider": {"subnet": "10.64.3.0/24", "pools": [{"first": %q, "last": %q}]}}}`,
+		fx.namespace, p.Pools[0].First, p.Pools[0].Last)
 	args := []string{"-f", "-"}
 	for _, k := range keas {
 		args = append(args, "--kea-url", k.URL)

@@ -183,7 +183,9 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	func() {
 		stalled.Lock()
 		defer stalled.Unlock()
-		testenv.Eventually(t, "a waiting heartbeat for each server", func(context.Context) error { return errorIf(heartbeats.Load() < 2, "a snapshot is running") })
+		testenv.Eventually(t, "a waiting heartbeat for each server", func(context.Context) error {
+			return errorIf(heartbeats.Load() < 2, "a snapshot is running")
+		})
 		p.kea1.Restart(t)
 		p.kea2.Restart(t)
 		p.kea1.AwaitHAState(t, testenv.HotStandby)
@@ -283,7 +285,10 @@ func TestDeleteSubnetWithHeldReservation(t *testing.T) {
 			fx.await(n, isReady)
 			owner, _ := ownership.MarkOf(fx.inKea(n).UserContext)
 			owner.Resource = fx.namespace + "/deleted"
-			marker := ownership.WithHold(ownership.WithMark(nil, owner, nil), ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)})
+			marker := ownership.WithHold(ownership.WithMark(nil, owner, nil), ownership.Hold{
+				Since: time.Now(),
+				Until: time.Now().Add(time.Hour),
+			})
 			held := kea.Reservation{SubnetID: networkID, Identifier: kea.HWAddress(mac), IPAddress: addr("10.64.3.10"), UserContext: marker}
 			if err := fx.at.AddReservation(t.Context(), target, held); err != nil {
 				t.Fatal(err)

@@ -241,13 +241,23 @@ func TestSubnetWarnings(t *testing.T) {
 	bootPool := poolIn("10.8.0")
 	bootPool[0].EvaluateAdditionalClasses = []string{"pxe"}
 	nobody := fx.createdSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})
-	known := fx.createdSubnet("known", subnetParams{Subnet: "10.4.0.0/24", Pools: poolIn("10.4.0"), ClientClasses: []string{"KNOWN", "UNKNOWN"}})
+	known := fx.createdSubnet("known", subnetParams{
+		Subnet:        "10.4.0.0/24",
+		Pools:         poolIn("10.4.0"),
+		ClientClasses: []string{"KNOWN", "UNKNOWN"},
+	})
 	pooled := fx.createdSubnet("pooled", subnetParams{Subnet: "10.6.0.0/24", Pools: poolIn("10.6.0"), OptionData: routers("10.6.0.100")})
 	outside := fx.createdSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
 	boot := fx.createdSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
 	nested := fx.createdSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
-	cut := fx.createdSubnet("cut", subnetParams{Subnet: "10.9.0.0/24", OptionData: []v1alpha1.OptionData{{Name: "domain-name", Data: "a.example,b.example"}}})
-	empty := fx.createdSubnet("empty", subnetParams{Subnet: "10.10.0.0/24", OptionData: []v1alpha1.OptionData{{Name: "routers", NeverSend: new(true)}}})
+	cut := fx.createdSubnet("cut", subnetParams{
+		Subnet:     "10.9.0.0/24",
+		OptionData: []v1alpha1.OptionData{{Name: "domain-name", Data: "a.example,b.example"}},
+	})
+	empty := fx.createdSubnet("empty", subnetParams{
+		Subnet:     "10.10.0.0/24",
+		OptionData: []v1alpha1.OptionData{{Name: "routers", NeverSend: new(true)}},
+	})
 
 	fx.await(nobody, notReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], warned(v1alpha1.ReasonUndefinedClass, "typo"))
 	fx.await(known, notReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools")[0])
@@ -281,7 +291,12 @@ func TestRefusedAdoptedSubnet(t *testing.T) {
 	pools := []object{{"pool": "10.5.0.100 - 10.5.0.150", "client-classes": []string{"KNOWN"}}}
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 5, Prefix: "10.5.0.0/24", Extra: object{"pools": pools}}}})
 	router := v1alpha1.OptionData{Name: "routers", Data: "10.5.0.1"}
-	n := fx.createdSubnet("web", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), BootFileName: new("a"), OptionData: []v1alpha1.OptionData{router}})
+	n := fx.createdSubnet("web", subnetParams{
+		Subnet:       "10.5.0.0/24",
+		Pools:        poolIn("10.5.0"),
+		BootFileName: new("a"),
+		OptionData:   []v1alpha1.OptionData{router},
+	})
 	fx.await(n, replicated...)
 	check := func(context.Context) error {
 		c := fx.inKea(n)

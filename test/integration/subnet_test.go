@@ -71,7 +71,11 @@ func TestNetworkWithMachines(t *testing.T) {
 	fx := newFixture(t, testenv.KeaOptions{})
 	var machines []*v1alpha1.KeaReservation
 	for n := range 3 {
-		machines = append(machines, fx.reservation(fmt.Sprintf("vm%d", n), params{HWAddress: macOf(n), Subnet: "10.64.3.0/24", IPAddress: fmt.Sprintf("10.64.3.%d", 10+n)}))
+		machines = append(machines, fx.reservation(fmt.Sprintf("vm%d", n), params{
+			HWAddress: macOf(n),
+			Subnet:    "10.64.3.0/24",
+			IPAddress: fmt.Sprintf("10.64.3.%d", 10+n),
+		}))
 		fx.create(machines[n])
 	}
 	n := fx.network("web", v1alpha1.KeaSubnetParameters{
@@ -97,7 +101,12 @@ func TestNetworkWithMachines(t *testing.T) {
 	fx.checkSubnetQuiet(n)
 
 	for i := range 12 {
-		fx.command("lease4-add", object{"ip-address": fmt.Sprintf("10.64.3.%d", 100+i), "hw-address": macOf(100 + i), "subnet-id": id, "valid-lft": 3600})
+		fx.command("lease4-add", object{
+			"ip-address": fmt.Sprintf("10.64.3.%d", 100+i),
+			"hw-address": macOf(100 + i),
+			"subnet-id":  id,
+			"valid-lft":  3600,
+		})
 	}
 	fx.delete(n)
 	left := func(message string) is {

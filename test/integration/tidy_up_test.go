@@ -72,7 +72,12 @@ func TestTidyUp(t *testing.T) {
 	}
 
 	run("kubectl delete secret login --namespace=" + fx.namespace)
-	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSecretUnusable, Message: "/login: not found"})
+	fx.await(config, is{
+		Type:    xpv2.TypeReady,
+		Status:  corev1.ConditionFalse,
+		Reason:  v1alpha1.ReasonSecretUnusable,
+		Message: "/login: not found",
+	})
 	late := fx.numbered(99)
 	fx.create(late)
 	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "for anything new: cannot get Secret"})

@@ -112,7 +112,10 @@ func postgres(t *testing.T) *testenv.Postgres {
 			t.Fatal(err)
 		}
 		postgresOnce.db = db
-		postgresOnce.stop = func() { stop(); _ = os.RemoveAll(dir) }
+		postgresOnce.stop = func() {
+			stop()
+			_ = os.RemoveAll(dir)
+		}
 	}
 	return postgresOnce.db.NewDatabase(t)
 }

@@ -36,7 +36,9 @@ func (fx *fixture) protectReservations() (release func()) {
 		var review admissionv1.AdmissionReview
 		if json.NewDecoder(r.Body).Decode(&review) == nil {
 			review.Response = &admissionv1.AdmissionResponse{
-				UID: review.Request.UID, Allowed: released.Load(), Result: &metav1.Status{Code: http.StatusConflict, Reason: inUse},
+				UID:     review.Request.UID,
+				Allowed: released.Load(),
+				Result:  &metav1.Status{Code: http.StatusConflict, Reason: inUse},
 			}
 			_ = json.NewEncoder(w).Encode(review)
 		}
@@ -55,7 +57,10 @@ webhooks:
   namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[1]s}}
   rules: [{apiGroups: [kea.crossplane.io], apiVersions: ["*"], resources: [keareservations], operations: [DELETE]}]
   clientConfig: {url: %q, caBundle: %q}
-`, fx.namespace, webhook.URL, base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: webhook.Certificate().Raw}))))
+`, fx.namespace, webhook.URL, base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{
+		Type:  "CERTIFICATE",
+		Bytes: webhook.Certificate().Raw,
+	}))))
 	testenv.Eventually(fx.t, "the webhook to be active", func(ctx context.Context) error {
 		err := fx.client.DeleteAllOf(ctx, &v1alpha1.KeaReservation{}, client.InNamespace(fx.namespace), client.DryRunAll)
 		if err == nil || !strings.Contains(err.Error(), inUse) {
@@ -81,7 +86,10 @@ func TestProtectedByUsage(t *testing.T) {
 	edit(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nil })
 	testenv.Eventually(t, "an event about the refusal", func(ctx context.Context) error {
 		events := &corev1.EventList{}
-		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{"reason": "CannotChangeKeaReservations", "involvedObject.name": nc.Name})
+		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{
+			"reason":              "CannotChangeKeaReservations",
+			"involvedObject.name": nc.Name,
+		})
 		if err == nil && !slices.ContainsFunc(events.Items, func(e corev1.Event) bool { return strings.Contains(e.Message, inUse) }) {
 			err = fmt.Errorf("the events are %v", events.Items)
 		}
@@ -89,6 +97,9 @@ func TestProtectedByUsage(t *testing.T) {
 	})
 	fx.awaitInKea(macOf(201), "10.123.0.110")
 	release()
-	fx.awaitGone(&v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "vm01-" + strings.ReplaceAll(macOf(201), ":", "")}})
+	fx.awaitGone(&v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
+		Namespace: fx.namespace,
+		Name:      "vm01-" + strings.ReplaceAll(macOf(201), ":", ""),
+	}})
 	equal(t, "Kea has the reservation", fx.observed(macOf(201)) != nil, false)
 }

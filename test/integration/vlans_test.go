@@ -22,8 +22,16 @@ func TestInterfacesInTwoVLANs(t *testing.T) {
 	macs := []string{"52:54:00:67:00:20", "52:54:00:67:00:30"}
 	var o4, o6 testenv.KeaOptions
 	for _, id := range vlans {
-		o4.Subnets = append(o4.Subnets, testenv.Subnet{ID: id, Prefix: fmt.Sprintf("10.%d.0.0/24", id), Pools: []string{fmt.Sprintf("10.%d.0.100/32", id)}})
-		o6.Subnets = append(o6.Subnets, testenv.Subnet{ID: id, Prefix: fmt.Sprintf("2001:db8:%d::/64", id), Pools: []string{fmt.Sprintf("2001:db8:%d::100/128", id)}})
+		o4.Subnets = append(o4.Subnets, testenv.Subnet{
+			ID:     id,
+			Prefix: fmt.Sprintf("10.%d.0.0/24", id),
+			Pools:  []string{fmt.Sprintf("10.%d.0.100/32", id)},
+		})
+		o6.Subnets = append(o6.Subnets, testenv.Subnet{
+			ID:     id,
+			Prefix: fmt.Sprintf("2001:db8:%d::/64", id),
+			Pools:  []string{fmt.Sprintf("2001:db8:%d::100/128", id)},
+		})
 	}
 	fx := &dualStack{relay: testenv.NewRelay(t, 1), relay6: relay6.New(t, &o6)}
 	fx.relay.Configure(0, &o4)

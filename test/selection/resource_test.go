@@ -79,15 +79,21 @@ func (r *resource) String() string {
 // reconcile takes a new snapshot of Kea, and then follows the controller until the plan has no steps.
 func (r *resource) reconcile(ctx context.Context, config kea.Config) (apply.Observation, error) {
 	set, err := servers.New(servers.Config{
-		Servers: []servers.ServerConfig{{Name: "kea", Kea: config}}, Storage: servers.StorageMemory,
-		Interval: time.Hour, Cluster: "cluster", Restorers: []servers.NewRestorer{apply.NewRestorer},
+		Servers:   []servers.ServerConfig{{Name: "kea", Kea: config}},
+		Storage:   servers.StorageMemory,
+		Interval:  time.Hour,
+		Cluster:   "cluster",
+		Restorers: []servers.NewRestorer{apply.NewRestorer},
 	})
 	if err != nil {
 		return apply.Observation{}, err
 	}
 	ctx, stop := context.WithCancel(ctx)
 	var running sync.WaitGroup
-	defer func() { stop(); running.Wait() }()
+	defer func() {
+		stop()
+		running.Wait()
+	}()
 	running.Go(func() { set.Run(ctx) })
 	set.AwaitTried(ctx)
 

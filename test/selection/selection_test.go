@@ -35,7 +35,8 @@ func TestReservationHarmsNoMachine(t *testing.T) {
 					result = "exempt"
 				} else if len(last.violations) > 0 {
 					result = "failed"
-					t.Errorf("%s\n%s\nfor machine %d, %s\n%s", strings.Join(last.violations, "\n"), s.Site, last.target, last.resource, describe(rounds))
+					t.Errorf("%s\n%s\nfor machine %d, %s\n%s",
+						strings.Join(last.violations, "\n"), s.Site, last.target, last.resource, describe(rounds))
 				} else if last.mayBeIgnored() {
 					result = "passed with the warning MayBeIgnored"
 				}
@@ -46,7 +47,8 @@ func TestReservationHarmsNoMachine(t *testing.T) {
 			for _, n := range sites {
 				total += n
 			}
-			t.Logf("%d sites, %.1f%% exempt: %v; final states: %v", total, 100*float64(sites["complex exempt"])/float64(total), sites, states)
+			t.Logf("%d sites, %.1f%% exempt: %v; final states: %v",
+				total, 100*float64(sites["complex exempt"])/float64(total), sites, states)
 		})
 	}
 }
@@ -80,7 +82,9 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 	// Allowance: a lease in another subnet of the shared network cannot be pinned, and a lease can reveal
 	// a host that blocks the pin. Kea also leases the globally reserved addresses of other machines. The
 	// state must then change.
-	reservedGlobally := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool { return h.SubnetID == 0 && h.HasAddress(leased) && !m.Sends(h.Identifier) })
+	reservedGlobally := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool {
+		return h.SubnetID == 0 && h.HasAddress(leased) && !m.Sends(h.Identifier)
+	})
 	mustPin := r.spec.Subnet.Prefix.Contains(leased) && first.exemption == "" && !reservedGlobally && !first.mayBeIgnored()
 	// Allowance: a DHCPv6 lease that Kea has reused shows the holder's MAC only after a renewal.
 	if !slices.ContainsFunc(second.leases, func(l kea.Lease) bool {
@@ -321,7 +325,8 @@ func describe(rounds []*round) string {
 	var lines []string
 	for n, r := range rounds {
 		o := r.observed
-		lines = append(lines, fmt.Sprintf("round %d: %s %v %q, warnings %v %s", n+1, o.State, o.Addresses, o.Message, o.Cautions, r.exemption))
+		lines = append(lines, fmt.Sprintf("round %d: %s %v %q, warnings %v %s",
+			n+1, o.State, o.Addresses, o.Message, o.Cautions, r.exemption))
 		if o.Observed != nil {
 			lines = append(lines, "observed "+selectiontest.DescribeHost(*o.Observed))
 		}

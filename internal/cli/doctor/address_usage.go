@@ -49,7 +49,11 @@ func (u Usage) subnets() []SubnetUsage {
 // Check returns the check for subnets that are nearly full. A full subnet is only a warning, because the check
 // full-pools reports the error if DHCP clients are affected.
 func (u Usage) Check() findings.SetCheck {
-	return findings.SetCheck{Code: codeUsage, Run: u.check, Success: fmt.Sprintf("every IPv4 subnet is less than %d%% full", findings.FullPercent)}
+	return findings.SetCheck{
+		Code:    codeUsage,
+		Run:     u.check,
+		Success: fmt.Sprintf("every IPv4 subnet is less than %d%% full", findings.FullPercent),
+	}
 }
 
 func (u Usage) check(read []*findings.Server) []findings.Finding {
@@ -62,21 +66,26 @@ func (u Usage) check(read []*findings.Server) []findings.Finding {
 	}
 	if unknown := findings.SortedPrefixes(u.unknown); len(unknown) > 0 {
 		out = append(out, findings.Finding{
-			Severity: findings.Skipped, Items: unknown, NamesItems: true,
-			Message: "the pools or the leases of " + findings.FirstFew(unknown) + " could not be read",
+			Severity:   findings.Skipped,
+			Items:      unknown,
+			NamesItems: true,
+			Message:    "the pools or the leases of " + findings.FirstFew(unknown) + " could not be read",
 		})
 	}
 	var full []string
 	for _, s := range u.counted {
 		if s.UsedShare() >= findings.FullPercent/100.0 {
-			full = append(full, fmt.Sprintf("%s: %d of %d addresses are free (%d reserved, %d leased)", s.Subnet, s.Free(), s.Total, s.Reserved, s.Leased))
+			full = append(full, fmt.Sprintf("%s: %d of %d addresses are free (%d reserved, %d leased)",
+				s.Subnet, s.Free(), s.Total, s.Reserved, s.Leased))
 		}
 	}
 	if len(full) > 0 {
 		out = append(out, findings.Finding{
-			Severity: findings.Warning, Items: full,
-			Message: fmt.Sprintf("at least %d%% of a subnet's allocatable addresses are in use (%s)", findings.FullPercent, findings.Count(len(full), "subnet")),
-			Remedy:  "enlarge a pool, add a pool, or delete unused reservations",
+			Severity: findings.Warning,
+			Items:    full,
+			Message: fmt.Sprintf("at least %d%% of a subnet's allocatable addresses are in use (%s)",
+				findings.FullPercent, findings.Count(len(full), "subnet")),
+			Remedy: "enlarge a pool, add a pool, or delete unused reservations",
 		})
 	}
 	return out

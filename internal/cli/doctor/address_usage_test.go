@@ -19,7 +19,9 @@ var subnet = netip.MustParsePrefix("10.0.0.0/24")
 
 func usageWith(total, reserved, leased uint64) Usage {
 	return Usage{counted: []allocation.SubnetUsage{{
-		Subnet: subnet, Scope: allocation.InPools, Usage: allocation.Usage{Total: total, Reserved: reserved, Leased: leased},
+		Subnet: subnet,
+		Scope:  allocation.InPools,
+		Usage:  allocation.Usage{Total: total, Reserved: reserved, Leased: leased},
 	}}}
 }
 
@@ -30,11 +32,20 @@ func TestUsageFindings(t *testing.T) {
 		want   findings.Severity
 		text   string
 	}{
-		"BelowLimit":   {usage: usageWith(100, 80, 9), want: findings.OK},
-		"AtLimit":      {usage: usageWith(100, 80, 10), want: findings.Warning, text: "10.0.0.0/24: 10 of 100 addresses are free (80 reserved, 10 leased)"},
+		"BelowLimit": {usage: usageWith(100, 80, 9), want: findings.OK},
+		"AtLimit": {
+			usage: usageWith(100, 80, 10),
+			want:  findings.Warning,
+			text:  "10.0.0.0/24: 10 of 100 addresses are free (80 reserved, 10 leased)",
+		},
 		"NoAddresses":  {usage: usageWith(0, 0, 0), want: findings.OK},
 		"UnknownPools": {usage: Usage{unknown: []netip.Prefix{subnet}}, want: findings.Skipped, text: "10.0.0.0/24"},
-		"UnreadServer": {usage: usageWith(100, 0, 0), server: findings.Server{Name: "kea2", Err: errors.New("down")}, want: findings.Skipped, text: "kea2"},
+		"UnreadServer": {
+			usage:  usageWith(100, 0, 0),
+			server: findings.Server{Name: "kea2", Err: errors.New("down")},
+			want:   findings.Skipped,
+			text:   "kea2",
+		},
 	} {
 		got := slices.DeleteFunc(findings.Check([]*findings.Server{&tc.server}, tc.usage.Check()), func(f findings.Finding) bool { return f.Code != codeUsage })
 		if len(got) != 1 || got[0].Severity != tc.want || !strings.Contains(fmt.Sprint(got[0].Message, got[0].Items), tc.text) {

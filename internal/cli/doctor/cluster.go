@@ -46,7 +46,11 @@ func (c Cluster) Check(ctx context.Context) []findings.Finding {
 	if err != nil {
 		return []findings.Finding{
 			{Code: codeCRDs, Severity: findings.Skipped, Message: err.Error()},
-			{Code: codePermissions, Severity: findings.Skipped, Message: "the required permissions depend on the installed CRDs, which could not be read"},
+			{
+				Code:     codePermissions,
+				Severity: findings.Skipped,
+				Message:  "the required permissions depend on the installed CRDs, which could not be read",
+			},
 		}
 	}
 	return append(c.crdFindings(missing), c.checkPermissions(ctx, gate.Permissions(c.Needs, missing))...)
@@ -62,8 +66,13 @@ func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
 			continue
 		}
 		f := findings.Finding{
-			Code: codeCRDs, Severity: findings.Error, Message: "the cluster does not serve " + name, Items: []string{name}, NamesItems: true,
-			Remedy: crd.Remedy, Paste: "kubectl get customresourcedefinition " + name,
+			Code:       codeCRDs,
+			Severity:   findings.Error,
+			Message:    "the cluster does not serve " + name,
+			Items:      []string{name},
+			NamesItems: true,
+			Remedy:     crd.Remedy,
+			Paste:      "kubectl get customresourcedefinition " + name,
 		}
 		if slices.ContainsFunc(c.Kinds, func(k lifecycle.Kind) bool {
 			return k.Info().CRD.GroupResource() == crd.GroupResource() && k.Info().Object == lifecycle.Subnet
@@ -78,8 +87,11 @@ func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
 	}
 	if len(optional) > 0 {
 		out = append(out, findings.Finding{
-			Code: codeCRDs, Severity: findings.Info, Items: optional, NamesItems: true,
-			Message: "the cluster does not serve " + findings.FirstFew(optional) + ", which only VitiStack needs",
+			Code:       codeCRDs,
+			Severity:   findings.Info,
+			Items:      optional,
+			NamesItems: true,
+			Message:    "the cluster does not serve " + findings.FirstFew(optional) + ", which only VitiStack needs",
 		})
 	}
 	return out
@@ -89,8 +101,10 @@ func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission)
 	accounts, self, err := c.accounts(ctx)
 	if err != nil {
 		return []findings.Finding{{
-			Code: codePermissions, Severity: findings.Skipped, Message: err.Error(),
-			Remedy: "install the provider, or name its ServiceAccount with --service-account NAMESPACE/NAME",
+			Code:     codePermissions,
+			Severity: findings.Skipped,
+			Message:  err.Error(),
+			Remedy:   "install the provider, or name its ServiceAccount with --service-account NAMESPACE/NAME",
 		}}
 	}
 	var out []findings.Finding

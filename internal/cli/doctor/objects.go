@@ -21,8 +21,9 @@ func ObjectChecks(ctx context.Context, kinds lifecycle.Kinds, set *servers.Set) 
 	from := imports.NewSource(set, nil)
 	for _, k := range kinds.In(set.Family()) {
 		out = append(out, findings.SetCheck{
-			Code: objectsCode(k.Info().Object), Success: fmt.Sprintf("a %s would report no further problem", k.Info().Name),
-			Run: func([]*findings.Server) []findings.Finding { return checkKind(ctx, k, &from) },
+			Code:    objectsCode(k.Info().Object),
+			Success: fmt.Sprintf("a %s would report no further problem", k.Info().Name),
+			Run:     func([]*findings.Server) []findings.Finding { return checkKind(ctx, k, &from) },
 		})
 	}
 	return out
@@ -36,8 +37,14 @@ func checkKind(ctx context.Context, k lifecycle.Kind, from *imports.Source) []fi
 		items[p.Harmful] = append(items[p.Harmful], kea.Printable(p.Subject+": "+p.Message, kea.MaxMessage))
 	}
 	out := slices.Concat(
-		findings.Listing(items[true], "problem", findings.Finding{Severity: findings.Error, Message: fmt.Sprintf("%ss have settings that harm clients", object)}),
-		findings.Listing(items[false], "problem", findings.Finding{Severity: findings.Warning, Message: fmt.Sprintf("%ss may not work as intended", object)}),
+		findings.Listing(items[true], "problem", findings.Finding{
+			Severity: findings.Error,
+			Message:  fmt.Sprintf("%ss have settings that harm clients", object),
+		}),
+		findings.Listing(items[false], "problem", findings.Finding{
+			Severity: findings.Warning,
+			Message:  fmt.Sprintf("%ss may not work as intended", object),
+		}),
 	)
 	skipped := func(message string) {
 		out = append(out, findings.Finding{Severity: findings.Skipped, Message: message})

@@ -58,11 +58,23 @@ func TestResult(t *testing.T) {
 }
 
 func TestPrint(t *testing.T) {
-	report := Report{Result: Failed, Summary: Summary{Error: 1, Warning: 1, OK: 1}, Findings: []findings.Finding{
-		{Code: "full-pools", Server: "kea1", Severity: findings.Error, Message: "full", Items: strings.Fields("a b c d e f g"), Remedy: "enlarge", Paste: "{}"},
-		{Code: "ha-partner", Severity: findings.Warning, Message: "x\x1b[2J\ny", Items: []string{"x"}, NamesItems: true},
-		{Code: codeCRDs, Severity: findings.OK, Message: "served"},
-	}}
+	report := Report{
+		Result:  Failed,
+		Summary: Summary{Error: 1, Warning: 1, OK: 1},
+		Findings: []findings.Finding{
+			{
+				Code:     "full-pools",
+				Server:   "kea1",
+				Severity: findings.Error,
+				Message:  "full",
+				Items:    strings.Fields("a b c d e f g"),
+				Remedy:   "enlarge",
+				Paste:    "{}",
+			},
+			{Code: "ha-partner", Severity: findings.Warning, Message: "x\x1b[2J\ny", Items: []string{"x"}, NamesItems: true},
+			{Code: codeCRDs, Severity: findings.OK, Message: "served"},
+		},
+	}
 	const want = `Server kea1
   ERROR    full-pools            full
            - a

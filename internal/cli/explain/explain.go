@@ -113,7 +113,12 @@ func (e explainer) readable() (out []*findings.Server) {
 }
 
 func (e explainer) device(read []*findings.Server, device kea.Identifier) Device {
-	d := Device{Identifier: printable(device.String()), Daemon: findings.Daemon(e.set.Family()), Answers: []Answer{}, Leases: []ServerLeases{}}
+	d := Device{
+		Identifier: printable(device.String()),
+		Daemon:     findings.Daemon(e.set.Family()),
+		Answers:    []Answer{},
+		Leases:     []ServerLeases{},
+	}
 	for _, s := range read {
 		t := tracesOf(s, device)
 		explained := map[[2]string]bool{}
@@ -162,7 +167,12 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 			if findings.AnswersNobody(s) {
 				prediction = nil
 			}
-			a := Answer{Servers: []string{s.Name}, Client: identifiers(client.Identifiers), Offers: []Offer{}, Reservations: []Reservation{}}
+			a := Answer{
+				Servers:      []string{s.Name},
+				Client:       identifiers(client.Identifiers),
+				Offers:       []Offer{},
+				Reservations: []Reservation{},
+			}
 			a.Subnets = append(a.Subnets, site.Subnets[0].Prefix)
 			for _, o := range prediction {
 				o.Pools = e.freePools(s, o)
@@ -228,7 +238,8 @@ func (e explainer) noteSelection(s *findings.Server, sub selection.Subnet) bool 
 	}
 	for _, other := range s.Subnets {
 		if own := (kea.Subnet{ID: sub.ID, Prefix: sub.Prefix, SharedNetwork: c.Outlines[sub.ID].SharedNetwork}); findings.Hides(other, own, c.Selectors[sub.ID]) {
-			e.note("Kea selects the enclosing subnet %s for the clients that it admits. The answer for %s does not apply to them.", other.Prefix, sub.Prefix)
+			e.note("Kea selects the enclosing subnet %s for the clients that it admits. The answer for %s does not apply to them.",
+				other.Prefix, sub.Prefix)
 		}
 	}
 	outline := c.Outlines[sub.ID]
@@ -290,8 +301,12 @@ func (d *Device) add(a Answer) {
 func (e explainer) reservation(v selection.Verdict) Reservation {
 	h := v.Host
 	out := Reservation{
-		Identifier: printable(h.Identifier.String()), SubnetID: h.SubnetID, Addresses: h.Addresses(), Hostname: printable(h.Hostname),
-		Used: v.Used, Reason: v.Reason,
+		Identifier: printable(h.Identifier.String()),
+		SubnetID:   h.SubnetID,
+		Addresses:  h.Addresses(),
+		Hostname:   printable(h.Hostname),
+		Used:       v.Used,
+		Reason:     v.Reason,
 	}
 	if owner, marked := ownership.OwnerOf(h); marked {
 		hold, _ := ownership.HoldOf(h.UserContext)
@@ -301,7 +316,12 @@ func (e explainer) reservation(v selection.Verdict) Reservation {
 }
 
 func (e explainer) lease(l kea.Lease) Lease {
-	out := Lease{Address: l.IPAddress, Client: identifiers(slices.Collect(l.Identifiers())), Active: l.Active(e.now), Declined: l.State == kea.LeaseStateDeclined}
+	out := Lease{
+		Address:  l.IPAddress,
+		Client:   identifiers(slices.Collect(l.Identifiers())),
+		Active:   l.Active(e.now),
+		Declined: l.State == kea.LeaseStateDeclined,
+	}
 	if end, ends := l.Expires(); ends {
 		out.Expires = end.UTC().Truncate(time.Second)
 	}

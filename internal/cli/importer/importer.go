@@ -114,7 +114,8 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 	for _, set := range sets {
 		for _, status := range set.Servers() {
 			if status.Err != nil {
-				result.Unread = append(result.Unread, fmt.Errorf("cannot read server %s: %w", ofDaemon(set.Family(), status.Name), connection.ErrorWithURL(status)))
+				result.Unread = append(result.Unread, fmt.Errorf("cannot read server %s: %w",
+					ofDaemon(set.Family(), status.Name), connection.ErrorWithURL(status)))
 			}
 		}
 		if from := imports.NewSource(set, o.Subnets); len(from.Servers) > 0 {

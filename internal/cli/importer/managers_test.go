@@ -36,7 +36,11 @@ func importOne(t *testing.T, o Options, r kea.Reservation) (Result, string) {
 	r.Identifier = cmp.Or(r.Identifier, kea.HWAddress("02:00:00:00:00:01"))
 	r.IPAddress = netip.MustParseAddr("10.0.0.1")
 	k.PutReservation(kea.TargetMemory, r)
-	config := servers.Config{Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
+	config := servers.Config{
+		Storage:  servers.StorageAuto,
+		Interval: time.Minute,
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
+	}
 	set, err := servers.ReadOnce(t.Context(), config, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -137,7 +141,8 @@ func TestIdentifiers(t *testing.T) {
 	vm.Name = "vm"
 	vm.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
 	vm.Spec.ForProvider = v1alpha1.KeaReservationParameters{
-		Subnet: "10.0.0.0/24", Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeCircuitID, Value: "'ab'"},
+		Subnet:     "10.0.0.0/24",
+		Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeCircuitID, Value: "'ab'"},
 	}
 	for device, want := range map[kea.Identifier]string{
 		{Type: kea.TypeClientID, Value: "616263"}: "KeaReservations: 1, skipped: 0",

@@ -72,7 +72,8 @@ func (r Result) WriteNotes(to io.Writer) error {
 	for _, kind := range r.Kinds {
 		put(out, fmt.Sprintf("%ss: %d, ", kind, manifests[kind]))
 	}
-	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d, dependencies that are not in the manifests: %d\n", counts[imports.Skipped], counts[imports.Omitted], r.Dependencies))
+	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d, dependencies that are not in the manifests: %d\n",
+		counts[imports.Skipped], counts[imports.Omitted], r.Dependencies))
 	return flush(out)
 }
 

@@ -27,10 +27,19 @@ var lookAlikes = []string{
 // TestTextStaysText checks that both formats reproduce any text, and print only printable characters.
 func TestTextStaysText(t *testing.T) {
 	check := func(t rapid.TB, text string) {
-		want := newManifest(Options{}, v1alpha1.KeaSubnetKind, imports.Spec{Name: "a", ForProvider: &v1alpha1.KeaSubnetParameters{
-			Comment: &text, ClientClasses: []string{text, text}, EvaluateAdditionalClasses: []string{}, Relay: &v1alpha1.SubnetRelay{},
-			Pools: []v1alpha1.SubnetPool{{OptionData: []v1alpha1.OptionData{{Data: text, ClientClasses: []string{text}}, {Code: new(int32(1))}}}},
-		}})
+		want := newManifest(Options{}, v1alpha1.KeaSubnetKind, imports.Spec{
+			Name: "a",
+			ForProvider: &v1alpha1.KeaSubnetParameters{
+				Comment:                   &text,
+				ClientClasses:             []string{text, text},
+				EvaluateAdditionalClasses: []string{},
+				Relay:                     &v1alpha1.SubnetRelay{},
+				Pools: []v1alpha1.SubnetPool{{OptionData: []v1alpha1.OptionData{
+					{Data: text, ClientClasses: []string{text}},
+					{Code: new(int32(1))},
+				}}},
+			},
+		})
 		var asYAML, asJSON strings.Builder
 		r := Result{Manifests: []*Manifest{want}}
 		if err := errors.Join(r.WriteYAML(&asYAML), r.WriteJSON(&asJSON)); err != nil {

@@ -173,11 +173,15 @@ func (d *decoder) decodeMetadata(value any) (metav1.ObjectMeta, []string) {
 		problems = append(problems, "metadata: "+strings.TrimPrefix(strings.TrimPrefix(err.Error(), "strict decoding error: "), "json: "))
 	}
 	out := metav1.ObjectMeta{
-		Name: in.Name, Namespace: cmp.Or(in.Namespace, d.Namespace, metav1.NamespaceDefault),
-		Labels: in.Labels, Annotations: in.Annotations, OwnerReferences: in.OwnerReferences,
+		Name:            in.Name,
+		Namespace:       cmp.Or(in.Namespace, d.Namespace, metav1.NamespaceDefault),
+		Labels:          in.Labels,
+		Annotations:     in.Annotations,
+		OwnerReferences: in.OwnerReferences,
 	}
 	if d.EnforceNamespace && out.Namespace != d.Namespace {
-		problems = append(problems, fmt.Sprintf("metadata.namespace is %s, but --namespace is %s: omit one of them", out.Namespace, d.Namespace))
+		problems = append(problems, fmt.Sprintf("metadata.namespace is %s, but --namespace is %s: omit one of them",
+			out.Namespace, d.Namespace))
 	}
 	if out.Name == "" {
 		return out, append(problems, "metadata.name: required field is missing")

@@ -188,7 +188,10 @@ func duplicates(objects []Object) (problems []Problem) {
 	for i, o := range objects {
 		key := KeyOf(o.Resource)
 		if j, defined := first[key]; defined {
-			problems = append(problems, Problem{Source: o.Source, Message: fmt.Sprintf("%s is also defined in %s: rename or remove one of them", key, objects[j].Source)})
+			problems = append(problems, Problem{
+				Source:  o.Source,
+				Message: fmt.Sprintf("%s is also defined in %s: rename or remove one of them", key, objects[j].Source),
+			})
 			continue
 		}
 		first[key] = i

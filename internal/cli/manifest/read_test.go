@@ -74,7 +74,11 @@ func TestRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	stored := &v1alpha1.KeaReservation{}
-	stored.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24", HWAddress: "02:00:00:00:00:02", Hostname: new("not valid")}
+	stored.Spec.ForProvider = v1alpha1.KeaReservationParameters{
+		Subnet:    "10.0.0.0/24",
+		HWAddress: "02:00:00:00:00:02",
+		Hostname:  new("not valid"),
+	}
 	inCluster := Options{Stored: map[Key]lifecycle.Resource{{v1alpha1.KeaReservationKind, "default", "a"}: stored}}
 	cases := map[string]struct {
 		input   string
@@ -108,22 +112,33 @@ func TestRead(t *testing.T) {
 		"NullAndStatus":    {input: host("a", "hostname: null") + "status: {anything: 1}", want: []string{first + a}},
 		"MergeKey":         {input: host("a", "hostname: x", "<<: {hostname: z}"), want: []string{first + a}},
 		"DefaultNamespace": {input: host("a"), options: Options{Namespace: "dhcp"}, want: []string{first + "KeaReservation dhcp/a"}},
-		"OwnNamespace":     {input: host("a, namespace: web"), options: Options{Namespace: "dhcp"}, want: []string{first + "KeaReservation web/a"}},
+		"OwnNamespace": {
+			input:   host("a, namespace: web"),
+			options: Options{Namespace: "dhcp"},
+			want:    []string{first + "KeaReservation web/a"},
+		},
 
 		"Empty": {input: "# nothing\n---\n", want: []string{"the input contains no objects: check the argument of -f"}},
 		"OtherNamespace": {
-			input: host("a, namespace: web"), options: Options{Namespace: "dhcp", EnforceNamespace: true},
-			want: []string{line(3) + "KeaReservation a: metadata.namespace is web, but --namespace is dhcp: omit one of them"},
+			input:   host("a, namespace: web"),
+			options: Options{Namespace: "dhcp", EnforceNamespace: true},
+			want:    []string{line(3) + "KeaReservation a: metadata.namespace is web, but --namespace is dhcp: omit one of them"},
 		},
 		"Syntax": {
 			input: host("a") + "---\nkind: x\n\tname: y\n",
 			want:  []string{"<stdin>:9 (document 2): invalid YAML: line 10: found a tab character that violates indentation"},
 		},
-		"DuplicateKey": {input: host("a", "subnet: 10.0.1.0/24"), want: []string{first + `invalid YAML: line 8: key "subnet" already set in map`}},
-		"Separator":    {input: "--- kind: x\n", want: []string{first + "invalid document separator: start a new line after ---"}},
-		"BrokenJSON":   {input: jsonHost("a") + "\n{\"kind\"", want: []string{"<stdin>:2 (document 2): invalid JSON: unexpected EOF"}},
-		"NotAnObject":  {input: "- a\n- b\n", want: []string{first + "the document is a list: it must be a Kubernetes object with apiVersion and kind"}},
-		"NoKind":       {input: "replicas: 2", want: []string{first + "apiVersion and kind must be set"}},
+		"DuplicateKey": {
+			input: host("a", "subnet: 10.0.1.0/24"),
+			want:  []string{first + `invalid YAML: line 8: key "subnet" already set in map`},
+		},
+		"Separator":  {input: "--- kind: x\n", want: []string{first + "invalid document separator: start a new line after ---"}},
+		"BrokenJSON": {input: jsonHost("a") + "\n{\"kind\"", want: []string{"<stdin>:2 (document 2): invalid JSON: unexpected EOF"}},
+		"NotAnObject": {
+			input: "- a\n- b\n",
+			want:  []string{first + "the document is a list: it must be a Kubernetes object with apiVersion and kind"},
+		},
+		"NoKind": {input: "replicas: 2", want: []string{first + "apiVersion and kind must be set"}},
 		"DHCPv6": {
 			input: host("a") + "---\n" + host6("ipAddresses: ['2001:DB8::1', '2001:db8::2']"),
 			want:  []string{first + a, "<stdin>:9 (document 2): KeaReservation6 default/a"},
@@ -169,7 +184,10 @@ func TestRead(t *testing.T) {
 				fieldIn(10) + "optionData: must be of type array, not object",
 			},
 		},
-		"Range":  {input: host("a", "optionData: [{code: 255}]"), want: []string{field + "optionData[0].code: should be less than or equal to 254"}},
+		"Range": {
+			input: host("a", "optionData: [{code: 255}]"),
+			want:  []string{field + "optionData[0].code: should be less than or equal to 254"},
+		},
 		"NoSpec": {input: header + "metadata: {name: a}", want: []string{first + "KeaReservation a: spec: required field is missing"}},
 		"Rule": {
 			input: host("a", "ipAddress: 10.0.0.255"),
@@ -187,8 +205,9 @@ func TestRead(t *testing.T) {
 		},
 		// The unchanged hostname is accepted, although a new resource could not have it.
 		"Update": {
-			input: host("a", "hostname: not valid"), options: inCluster,
-			want: []string{fieldIn(7) + "hwAddress is immutable: for a different client, create another KeaReservation"},
+			input:   host("a", "hostname: not valid"),
+			options: inCluster,
+			want:    []string{fieldIn(7) + "hwAddress is immutable: for a different client, create another KeaReservation"},
 		},
 	}
 	for name, tc := range cases {
@@ -270,7 +289,13 @@ func TestLargeList(t *testing.T) {
 
 func TestPaths(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for name, text := range map[string]string{"d/b.yml": host("b"), "d/a.json": jsonHost("a"), "d/notes.txt": host("notes"), "d/sub/c.yaml": host("c"), "e/f/g.yaml": host("g")} {
+	for name, text := range map[string]string{
+		"d/b.yml":      host("b"),
+		"d/a.json":     jsonHost("a"),
+		"d/notes.txt":  host("notes"),
+		"d/sub/c.yaml": host("c"),
+		"e/f/g.yaml":   host("g"),
+	} {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}

@@ -25,7 +25,10 @@ func host6(name string, n int, fields string) string {
 // newKea6 returns a kea-dhcp6 whose subnet has the same ID as that of newKea. Device n has the
 // address 2001:db8::n, and owners[n-1] as its owner.
 func newKea6(t *testing.T, owners ...string) *keatest.Server {
-	k := keatest.NewOffline(t, keatest.Options{DHCPv6: true, Subnets: []keatest.SubnetConfig{subnetWithFreePool("2001:db8::/64", "2001:db8::ffff")}})
+	k := keatest.NewOffline(t, keatest.Options{
+		DHCPv6:  true,
+		Subnets: []keatest.SubnetConfig{subnetWithFreePool("2001:db8::/64", "2001:db8::ffff")},
+	})
 	for i, owner := range owners {
 		r := existing(i+1, "", owner)
 		if mark, marked := ownership.MarkOf(r.UserContext); marked {

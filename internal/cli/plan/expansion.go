@@ -76,7 +76,11 @@ func (e *expansion) remark(kind string, o client.Object, action Action, message 
 	if message == "" {
 		return
 	}
-	entry := &Entry{Action: action, Reference: Reference{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()}, Message: printable(message)}
+	entry := &Entry{
+		Action:    action,
+		Reference: Reference{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()},
+		Message:   printable(message),
+	}
 	if action == Unchanged {
 		entry.Message, entry.Warnings = "", []string{entry.Message}
 	}

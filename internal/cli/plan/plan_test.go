@@ -54,7 +54,11 @@ func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server
 
 func tryPlan(t testing.TB, text string, o plan.Options, keas ...*keatest.Server) (*plan.Report, error) {
 	t.Helper()
-	manifests, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Kinds: controller.Kinds, Stdin: strings.NewReader(text), Namespace: "dhcp"})
+	manifests, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{
+		Kinds:     controller.Kinds,
+		Stdin:     strings.NewReader(text),
+		Namespace: "dhcp",
+	})
 	if err != nil {
 		t.Fatalf("%#v", err)
 	}
@@ -100,7 +104,12 @@ func device(n int) string { return fmt.Sprintf("02:00:00:00:%02x:%02x", n>>8, n&
 // existing returns the reservation of device n, with the address 10.0.0.n. owner has the form
 // "cluster:namespace/name", or is empty.
 func existing(n int, hostname, owner string) kea.Reservation {
-	r := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(device(n)), IPAddress: netip.AddrFrom4([4]byte{10, 0, byte(n >> 8), byte(n)}), Hostname: hostname}
+	r := kea.Reservation{
+		SubnetID:   1,
+		Identifier: kea.HWAddress(device(n)),
+		IPAddress:  netip.AddrFrom4([4]byte{10, 0, byte(n >> 8), byte(n)}),
+		Hostname:   hostname,
+	}
 	if uid, name, marked := strings.Cut(owner, ":"); marked {
 		r.UserContext = ownership.WithMark(nil, ownership.Owner{Cluster: uid, Resource: name}, nil)
 	}
@@ -134,9 +143,14 @@ func TestOutput(t *testing.T) {
 		c, err := kea.NewClient(keas[0].ClientConfig())
 		if err == nil {
 			err = c.AddSubnet(t.Context(), kea.SubnetConfig{
-				ID: 7, Prefix: netip.MustParsePrefix("10.0.4.0/24"), UserContext: existing(0, "", "c1:dhcp/net").UserContext, RenewTimer: new(uint32(600)),
-				Pools: []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.0.4.10"), Last: netip.MustParseAddr("10.0.4.99")},
-					OptionData: []kea.OptionData{{Name: "tftp-server-name", Data: "a.example"}, {Name: "boot-file-name", Data: "kept"}}}},
+				ID:          7,
+				Prefix:      netip.MustParsePrefix("10.0.4.0/24"),
+				UserContext: existing(0, "", "c1:dhcp/net").UserContext,
+				RenewTimer:  new(uint32(600)),
+				Pools: []kea.PoolConfig{{
+					Range:      kea.Pool{First: netip.MustParseAddr("10.0.4.10"), Last: netip.MustParseAddr("10.0.4.99")},
+					OptionData: []kea.OptionData{{Name: "tftp-server-name", Data: "a.example"}, {Name: "boot-file-name", Data: "kept"}},
+				}},
 				OptionData: []kea.OptionData{{Name: "routers", Data: "10.0.4.1"}},
 			})
 		}
@@ -171,9 +185,20 @@ func TestOutput(t *testing.T) {
 		status int
 	}{
 		"actions": {
-			servers: [][]kea.Reservation{{existing(2, "old\x1b[2J", ""), existing(3, "", "c1:dhcp/moves"), existing(4, "", "c1:dhcp/same"), existing(5, "printer", "")}},
+			servers: [][]kea.Reservation{{
+				existing(2, "old\x1b[2J", ""),
+				existing(3, "", "c1:dhcp/moves"),
+				existing(4, "", "c1:dhcp/same"),
+				existing(5, "printer", ""),
+			}},
 			prepare: func(_ *testing.T, keas []*keatest.Server) {
-				keas[0].AddLease(kea.Lease{SubnetID: 1, HWAddress: kea.HWAddress(device(8)), IPAddress: netip.MustParseAddr("10.0.0.108"), CLTT: time.Now(), ValidLifetime: time.Hour})
+				keas[0].AddLease(kea.Lease{
+					SubnetID:      1,
+					HWAddress:     kea.HWAddress(device(8)),
+					IPAddress:     netip.MustParseAddr("10.0.0.108"),
+					CLTT:          time.Now(),
+					ValidLifetime: time.Hour,
+				})
 			},
 			manifests: host("new", 1, "ipAddress: 10.0.0.1, hostname: vm1") + host("adopts", 2, "hostname: vm2") + host("moves", 3, "ipAddress: 10.0.0.108") +
 				host("same", 4, "") + host("taken", 6, "ipAddress: 10.0.0.5") + host("no-lease", 7, "") + "{apiVersion: v1, kind: Secret}",
@@ -186,7 +211,8 @@ func TestOutput(t *testing.T) {
 			status: 1,
 		},
 		"widened-subnet": {
-			servers: [][]kea.Reservation{nil}, prepare: ownSubnet,
+			servers:   [][]kea.Reservation{nil},
+			prepare:   ownSubnet,
 			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.0/23, renewTimer: 15m, pools: [{first: 10.0.4.10, last: 10.0.5.99, optionData: [{name: tftp-server-name, data: b.example}]}], optionData: [{name: routers, data: 10.0.4.2}]"),
 			status:    1,
 		},
@@ -238,7 +264,11 @@ func TestOutput(t *testing.T) {
 			status:    1,
 		},
 		"observe-only": {
-			servers:   [][]kea.Reservation{{existing(1, "vm1", ""), existing(2, "vm2", "c2:x/y"), {SubnetID: 1, Identifier: kea.HWAddress(device(3)), Hostname: "vm3"}}},
+			servers: [][]kea.Reservation{{
+				existing(1, "vm1", ""),
+				existing(2, "vm2", "c2:x/y"),
+				{SubnetID: 1, Identifier: kea.HWAddress(device(3)), Hostname: "vm3"},
+			}},
 			manifests: resource("KeaSubnet", "net", "subnet: 10.0.0.0/24", observe) + host("a", 1, "hostname: other", observe) + host("b", 2, "", observe) + host("c", 3, "", observe),
 		},
 		"policies": {
@@ -249,55 +279,86 @@ func TestOutput(t *testing.T) {
 			status: 1,
 		},
 		"all-elsewhere": {
-			servers: [][]kea.Reservation{nil}, status: 2,
+			servers:   [][]kea.Reservation{nil},
+			status:    2,
 			manifests: host("a", 1, "", "providerConfigRef: {kind: ClusterProviderConfig, name: lab}") + host("b", 2, "", "providerConfigRef: {kind: ProviderConfig, name: lab}"),
 		},
 		"one-other-configuration": {
-			servers: [][]kea.Reservation{nil}, manifests: host("a", 1, "ipAddress: 10.0.0.1", "providerConfigRef: {kind: ClusterProviderConfig, name: lab}"), status: 1,
+			servers:   [][]kea.Reservation{nil},
+			manifests: host("a", 1, "ipAddress: 10.0.0.1", "providerConfigRef: {kind: ClusterProviderConfig, name: lab}"),
+			status:    1,
 		},
 		"prune": {
 			servers: [][]kea.Reservation{{
 				existing(1, "", "c1:dhcp/stays"), existing(2, "", "c1:dhcp/old-name"), existing(3, "", "c1:dhcp/removed"), existing(4, "", "c2:dhcp/foreign"),
 			}},
-			prepare: ownSubnet, prune: true, status: 1,
+			prepare:   ownSubnet,
+			prune:     true,
+			status:    1,
 			manifests: host("stays", 1, "") + host("new-name", 2, "") + host("reuses-address", 5, "ipAddress: 10.0.0.3"),
 		},
 		"prune-subnet-in-use": {
-			servers: [][]kea.Reservation{{inOwnSubnet}}, prepare: ownSubnet, prune: true, status: 1, manifests: inSubnet("vm", "10.0.4.0/24"),
+			servers:   [][]kea.Reservation{{inOwnSubnet}},
+			prepare:   ownSubnet,
+			prune:     true,
+			status:    1,
+			manifests: inSubnet("vm", "10.0.4.0/24"),
 		},
 		"refused-edits": {
-			servers: [][]kea.Reservation{{existing(1, "", "c1:dhcp/new-mac"), inOwnSubnet}}, prepare: ownSubnet, status: 2,
+			servers:   [][]kea.Reservation{{existing(1, "", "c1:dhcp/new-mac"), inOwnSubnet}},
+			prepare:   ownSubnet,
+			status:    2,
 			manifests: host("new-mac", 2, "ipAddress: 10.0.0.1") + inSubnet("vm", "10.0.0.0/24") + resource("KeaSubnet", "net", "subnet: 10.0.9.0/24"),
 		},
 		"widened-with-reservation": {
-			servers: [][]kea.Reservation{{inOwnSubnet}}, prepare: ownSubnet, status: 1,
+			servers:   [][]kea.Reservation{{inOwnSubnet}},
+			prepare:   ownSubnet,
+			status:    1,
 			manifests: inSubnet("vm", "10.0.4.0/23") + resource("KeaSubnet", "net", "subnet: 10.0.4.0/23"),
 		},
 		"widened-without-reservation": {
-			servers: [][]kea.Reservation{{inOwnSubnet}}, prepare: ownSubnet, status: 1,
+			servers:   [][]kea.Reservation{{inOwnSubnet}},
+			prepare:   ownSubnet,
+			status:    1,
 			manifests: inSubnet("vm", "10.0.4.0/24") + resource("KeaSubnet", "net", "subnet: 10.0.4.0/23"),
 		},
 		// Of the four leases, one stays in the pool and one is reserved.
 		"smaller-pool": {
-			servers: [][]kea.Reservation{{inOwnSubnet}}, status: 1,
+			servers: [][]kea.Reservation{{inOwnSubnet}},
+			status:  1,
 			prepare: func(t *testing.T, keas []*keatest.Server) {
 				ownSubnet(t, keas)
 				for _, n := range []int{10, 90, 91, 92} {
-					keas[0].AddLease(kea.Lease{SubnetID: 7, HWAddress: kea.HWAddress(device(n)), IPAddress: netip.AddrFrom4([4]byte{10, 0, 4, byte(n)}), CLTT: time.Now(), ValidLifetime: time.Hour})
+					keas[0].AddLease(kea.Lease{
+						SubnetID:      7,
+						HWAddress:     kea.HWAddress(device(n)),
+						IPAddress:     netip.AddrFrom4([4]byte{10, 0, 4, byte(n)}),
+						CLTT:          time.Now(),
+						ValidLifetime: time.Hour,
+					})
 				}
 			},
 			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.0/24, pools: [{first: 10.0.4.10, last: 10.0.4.50}]"),
 		},
 		"servers-differ": {
-			servers:   [][]kea.Reservation{{existing(1, "", "c1:dhcp/a"), existing(2, "old", "c1:dhcp/b")}, {existing(2, "older", "c1:dhcp/b")}},
+			servers: [][]kea.Reservation{
+				{existing(1, "", "c1:dhcp/a"), existing(2, "old", "c1:dhcp/b")},
+				{existing(2, "older", "c1:dhcp/b")},
+			},
 			manifests: host("a", 1, "") + host("b", 2, "hostname: new"),
 			status:    1,
 		},
 		"one-server-down": {
-			servers: [][]kea.Reservation{{existing(1, "", "c1:dhcp/a")}, nil}, prepare: down(1), manifests: host("a", 1, ""), status: 2,
+			servers:   [][]kea.Reservation{{existing(1, "", "c1:dhcp/a")}, nil},
+			prepare:   down(1),
+			manifests: host("a", 1, ""),
+			status:    2,
 		},
 		"only-server-down": {
-			servers: [][]kea.Reservation{nil}, prepare: down(0), manifests: host("a", 1, "") + resource("KeaSubnet", "net", "subnet: 10.0.0.0/24"), status: 2,
+			servers:   [][]kea.Reservation{nil},
+			prepare:   down(0),
+			manifests: host("a", 1, "") + resource("KeaSubnet", "net", "subnet: 10.0.0.0/24"),
+			status:    2,
 		},
 	}
 	for name, tc := range cases {
@@ -358,7 +419,8 @@ func TestCommandsPerReservation(t *testing.T) {
 			manifests := ""
 			for i := 1; i <= n; i++ {
 				k.PutReservation(kea.TargetMemory, existing(i, "", fmt.Sprint("c1:dhcp/h", i)))
-				manifests += resource("KeaReservation", fmt.Sprint("h", i), fmt.Sprintf("subnetId: 1, hwAddress: '%s', ipAddress: %s", device(i), existing(i+1, "", "").IPAddress))
+				manifests += resource("KeaReservation", fmt.Sprint("h", i), fmt.Sprintf("subnetId: 1, hwAddress: '%s', ipAddress: %s",
+					device(i), existing(i+1, "", "").IPAddress))
 			}
 			if got := planOf(t, manifests, nil, k).Summary[plan.Change]; got != n {
 				t.Errorf("want %d changes, got %d", n, got)

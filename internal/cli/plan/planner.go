@@ -42,9 +42,13 @@ type planner struct {
 
 func newPlanner(o Options, k lifecycle.Kind) *planner {
 	return &planner{
-		Options: o, kind: k, set: o.serversOf(k.Info().Family),
-		rivals: map[mirror.Topic][]lifecycle.Resource{}, claimants: map[mirror.Topic][]lifecycle.Resource{},
-		dependents: map[mirror.Topic][]*item{}, grants: map[string]ownership.Grant{},
+		Options:    o,
+		kind:       k,
+		set:        o.serversOf(k.Info().Family),
+		rivals:     map[mirror.Topic][]lifecycle.Resource{},
+		claimants:  map[mirror.Topic][]lifecycle.Resource{},
+		dependents: map[mirror.Topic][]*item{},
+		grants:     map[string]ownership.Grant{},
 	}
 }
 
@@ -151,7 +155,14 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 	if _, invalid := errors.AsType[*lifecycle.SpecError](err); invalid {
 		mg.SetConditions(xpv2.ReconcileError(err))
 	}
-	result := reconciled{resource: mg, object: p.kind.Describe(mg), observed: p.kind.Past(mg).Existed, write: run.Write, outcome: outcome, err: err}
+	result := reconciled{
+		resource: mg,
+		object:   p.kind.Describe(mg),
+		observed: p.kind.Past(mg).Existed,
+		write:    run.Write,
+		outcome:  outcome,
+		err:      err,
+	}
 	entry := result.entry(it.entry.Reference)
 	reasonChanged := entry.Reason != it.entry.Reason
 	it.entry.update(entry)

@@ -93,7 +93,10 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 
 	ctx, cancel := context.WithCancel(t.Context())
 	sets := controller.Kinds.NewFamilies().DHCP4
-	defer func() { cancel(); sets.Wait() }()
+	defer func() {
+		cancel()
+		sets.Wait()
+	}()
 	set, _, err := sets.Open(ctx, connection.DefaultRef, configOf(cluster, keas...), "1")
 	if err != nil {
 		t.Fatal(err)

@@ -39,7 +39,8 @@ func (o Options) prune(others []lifecycle.Resource, items []*item, all markers, 
 	case len(pruned) == 0:
 		return others
 	case !o.Prune:
-		report.note("The files do not mention %s. Add --prune to see what deleting such resources would do.", findings.Count(len(pruned), "managed resource"))
+		report.note("The files do not mention %s. Add --prune to see what deleting such resources would do.",
+			findings.Count(len(pruned), "managed resource"))
 		return others
 	case o.Cluster == nil:
 		report.note("Without a cluster, the deletions include resources that other files or controllers define. Add --namespace or --kubeconfig to exclude them.")

@@ -28,7 +28,11 @@ import (
 // clusterWith returns a cluster that stores one reservation with a Ready condition.
 func clusterWith(t *testing.T, text string, ready xpv2.Condition) *plan.Cluster {
 	t.Helper()
-	in, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Kinds: controller.Kinds, Stdin: strings.NewReader(text), Namespace: "dhcp"})
+	in, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{
+		Kinds:     controller.Kinds,
+		Stdin:     strings.NewReader(text),
+		Namespace: "dhcp",
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +92,11 @@ func TestAllocationAndStoredAddress(t *testing.T) {
 		want    plan.Action
 	}{
 		"LostByKea": {planned: allocates, want: plan.Blocked},
-		"MovesAway": {inKea: []kea.Reservation{existing(1, "", "c1:dhcp/a")}, planned: allocates + host("a", 1, "ipAddress: 10.0.0.9"), want: plan.Create},
+		"MovesAway": {
+			inKea:   []kea.Reservation{existing(1, "", "c1:dhcp/a")},
+			planned: allocates + host("a", 1, "ipAddress: 10.0.0.9"),
+			want:    plan.Create,
+		},
 	} {
 		in := clusterWith(t, stored, xpv2.Available())
 		for _, r := range in.Stored {
@@ -122,8 +130,11 @@ func TestPruneInCluster(t *testing.T) {
 		// want is the message of the deletion, or "" if there is none.
 		want string
 	}{
-		"Deleted":        {stored: host("a", 1, ""), want: "the object is deleted from Kea"},
-		"NoDelete":       {stored: host("a", 1, "", "managementPolicies: [Observe, Create, Update, LateInitialize]"), want: "the object stays in Kea, because spec.managementPolicies does not allow Delete"},
+		"Deleted": {stored: host("a", 1, ""), want: "the object is deleted from Kea"},
+		"NoDelete": {
+			stored: host("a", 1, "", "managementPolicies: [Observe, Create, Update, LateInitialize]"),
+			want:   "the object stays in Kea, because spec.managementPolicies does not allow Delete",
+		},
 		"OtherNamespace": {stored: host("a", 1, ""), namespace: "web"},
 		"OtherServers":   {stored: host("a", 1, "", "providerConfigRef: {kind: ProviderConfig, name: lab}")},
 		"Generated":      {stored: host("a, ownerReferences: [{apiVersion: v1, kind: X, name: x, uid: x, controller: true}]", 1, "")},
@@ -149,7 +160,10 @@ func TestPruneWhileKeaIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := newKea(t, "10.0.0.0/24", existing(1, "", "c1:dhcp/a"))
 		k.Fail(keatest.Fault{Kind: keatest.Hang})
-		report, err := tryPlan(t, host("b", 2, ""), plan.Options{Cluster: clusterWith(t, host("a", 1, ""), xpv2.Available()), Prune: true}, k)
+		report, err := tryPlan(t, host("b", 2, ""), plan.Options{
+			Cluster: clusterWith(t, host("a", 1, ""), xpv2.Available()),
+			Prune:   true,
+		}, k)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -47,7 +47,8 @@ func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) 
 	}
 	version := vitistack.NetworkNamespaceVersion(&crd)
 	if version == "" {
-		return nil, fmt.Errorf("the CRD %s serves none of the supported versions %v: upgrade the provider", name, vitistack.NetworkNamespaceVersions)
+		return nil, fmt.Errorf("the CRD %s serves none of the supported versions %v: upgrade the provider",
+			name, vitistack.NetworkNamespaceVersions)
 	}
 	vitistack.AddNetworkNamespaces(kube.Scheme(), version)
 
@@ -92,10 +93,14 @@ type source struct {
 
 func newSource(o Options, v *VitiStack, family kea.Family) *source {
 	s := &source{
-		Options: o, family: family, planned: map[netip.Prefix]bool{},
-		networks: map[string][]vitistack.NetworkNamespace{}, machines: map[client.ObjectKey]*vitistack.NetworkConfiguration{},
-		machinesByMAC:     map[kea.Identifier][]*vitistack.NetworkConfiguration{},
-		reservationsByMAC: map[kea.Identifier][]expand.Child{}, reservationsByOwner: map[types.UID][]expand.Child{},
+		Options:             o,
+		family:              family,
+		planned:             map[netip.Prefix]bool{},
+		networks:            map[string][]vitistack.NetworkNamespace{},
+		machines:            map[client.ObjectKey]*vitistack.NetworkConfiguration{},
+		machinesByMAC:       map[kea.Identifier][]*vitistack.NetworkConfiguration{},
+		reservationsByMAC:   map[kea.Identifier][]expand.Child{},
+		reservationsByOwner: map[types.UID][]expand.Child{},
 	}
 	for _, nn := range v.networks {
 		s.networks[nn.Namespace] = append(s.networks[nn.Namespace], *nn)

@@ -89,7 +89,13 @@ func (p Policy) AssignmentOf(family kea.Family, nc *vitistack.NetworkConfigurati
 	var at network.NamespaceTarget
 	at, s.Waiting, s.Wrong = network.Policy{Strict: p.StrictNetworks, Config: p.Config}.TargetIn(family, nn)
 	if s.Waiting == "" && s.Wrong == "" {
-		s.Target = &Target{Family: family, Network: nn.Name, Prefix: network.PrefixOf(family, nn), Subnet: at.Prefix.String(), Config: at.Config}
+		s.Target = &Target{
+			Family:  family,
+			Network: nn.Name,
+			Prefix:  network.PrefixOf(family, nn),
+			Subnet:  at.Prefix.String(),
+			Config:  at.Config,
+		}
 	}
 	if s.Target != nil && family == kea.DHCPv4 {
 		s.Target.Allocate, s.Ignored = allocates(nn)

@@ -39,13 +39,20 @@ func TestAssignmentOf(t *testing.T) {
 		"ProviderUnsetStrict": {
 			reason: "A strict policy refuses a NetworkConfiguration without a provider",
 			args:   args{policy: strict, nc: Machine("vm", nil), networks: dhcp},
-			want:   expand.Assignment{Ours: true, Wrong: "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"},
+			want: expand.Assignment{
+				Ours:  true,
+				Wrong: "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea",
+			},
 		},
 		"ProviderUnsetStrictStatic": {
 			reason: "A strict policy does not refuse a NetworkConfiguration in a static network, which another component serves",
-			args: args{policy: strict, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Allocation("static", "")),
-			}},
+			args: args{
+				policy: strict,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Allocation("static", "")),
+				},
+			},
 		},
 		"ProviderUnsetStrictNoNetwork": {
 			reason: "A strict policy waits for the NetworkNamespace, which determines the responsible provider",
@@ -55,13 +62,20 @@ func TestAssignmentOf(t *testing.T) {
 		"AllocationUnsetStrict": {
 			reason: "A strict policy refuses a NetworkNamespace without an allocation",
 			args:   args{policy: strict, nc: Machine("vm", nil, Provider("kea")), networks: one},
-			want: expand.Assignment{Ours: true, Wrong: "NetworkNamespace net has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: " +
-				"set its spec.ipAllocation.type to dhcp"},
+			want: expand.Assignment{
+				Ours: true,
+				Wrong: "NetworkNamespace net has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: " +
+					"set its spec.ipAllocation.type to dhcp",
+			},
 		},
 		"AllocationUnknownStrict": {
 			reason: "A strict policy does not require spec.ipAllocation if the CRD is too old to have the field",
-			args:   args{policy: expand.Policy{Strict: true, Config: ClusterConfig("default")}, nc: Machine("vm", nil, Provider("kea")), networks: one},
-			want:   placed(At("10.0.0.0/24")),
+			args: args{
+				policy:   expand.Policy{Strict: true, Config: ClusterConfig("default")},
+				nc:       Machine("vm", nil, Provider("kea")),
+				networks: one,
+			},
+			want: placed(At("10.0.0.0/24")),
 		},
 		"ProviderKea": {
 			reason: "The provider's case and the space around it do not matter",
@@ -70,23 +84,41 @@ func TestAssignmentOf(t *testing.T) {
 		},
 		"Pending": {
 			reason: "Nothing starts in a network that is not ready",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Provisioning("Pending")),
-			}},
-			want: expand.Assignment{Ours: true, Waiting: "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending"},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Provisioning("Pending")),
+				},
+			},
+			want: expand.Assignment{
+				Ours:    true,
+				Waiting: "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending",
+			},
 		},
 		"ProvisioningError": {
 			reason: "A provisioning error of the NetworkNamespace may be temporary, so the NetworkConfiguration waits",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "", 0, Provisioning("Error")),
-			}},
-			want: expand.Assignment{Ours: true, Waiting: "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Error"},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "", 0, Provisioning("Error")),
+				},
+			},
+			want: expand.Assignment{
+				Ours:    true,
+				Waiting: "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Error",
+			},
 		},
 		"Provisioned": {
 			reason: "A network that is ready is used",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Provisioning("Ready")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Provisioning("Ready")),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"ProviderOther": {
@@ -95,63 +127,99 @@ func TestAssignmentOf(t *testing.T) {
 		},
 		"Static": {
 			reason: "A network with static addresses is not ours",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Allocation("static", "")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Allocation("static", "")),
+				},
+			},
 		},
 		"StaticForKea": {
 			reason: "A network with static addresses is not ours, even if the NetworkConfiguration says so",
-			args: args{policy: byDefault, nc: Machine("vm", nil, Provider("kea")), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Allocation("static", "kea")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil, Provider("kea")),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Allocation("static", "kea")),
+				},
+			},
 		},
 		"OtherDHCP": {
 			reason: "A network that another DHCP server serves is not ours, but that may be a typing error",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "kae")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "kae")),
+				},
+			},
 			want: expand.Assignment{Unserved: "no reservation is created: NetworkNamespace net names the unknown DHCP server kae in spec.ipAllocation.provider. " +
 				"If Kea serves this network, set that field or this NetworkConfiguration's spec.provider to kea"},
 		},
 		"OtherDHCPForKea": {
 			reason: "The NetworkConfiguration's provider overrides the DHCP server that the NetworkNamespace names",
-			args: args{policy: byDefault, nc: Machine("vm", nil, Provider("kea")), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "nam")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil, Provider("kea")),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "nam")),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"UntypedForKea": {
 			reason: "An empty allocation type means DHCP",
-			args: args{policy: byDefault, nc: Machine("vm", nil, Provider("kea")), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Allocation("", "nam")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil, Provider("kea")),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Allocation("", "nam")),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"Manual": {
 			reason: "A manually provisioned network is not served by Kea unless its allocation type is DHCP",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, ProvisionedBy("manual")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, ProvisionedBy("manual")),
+				},
+			},
 		},
 		"ManualWithDHCP": {
 			reason: "A manually provisioned network with allocation type DHCP is served by Kea",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, ProvisionedBy("manual"), Allocation("dhcp", "")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, ProvisionedBy("manual"), Allocation("dhcp", "")),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"NAM": {
 			reason: "VitiStack's own provisioning leaves the addresses to DHCP",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, ProvisionedBy("nam")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, ProvisionedBy("nam")),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"DHCP": {
 			reason: "A network that Kea serves is ours",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Allocation("DHCP", "Kea ")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Allocation("DHCP", "Kea ")),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"NoNetwork": {
@@ -162,13 +230,20 @@ func TestAssignmentOf(t *testing.T) {
 		"NamedMissing": {
 			reason: "A named NetworkNamespace that does not exist is not replaced by another NetworkNamespace",
 			args:   args{policy: byDefault, nc: Machine("vm", nil, InNetwork("other")), networks: one},
-			want:   expand.Assignment{Ours: true, Waiting: "waiting for NetworkNamespace other, which does not exist: create it or correct spec.networkNamespaceName"},
+			want: expand.Assignment{
+				Ours:    true,
+				Waiting: "waiting for NetworkNamespace other, which does not exist: create it or correct spec.networkNamespaceName",
+			},
 		},
 		"Named": {
 			reason: "spec.networkNamespaceName selects one of several NetworkNamespaces",
-			args: args{policy: byDefault, nc: Machine("vm", nil, InNetwork("net")), networks: []vitistack.NetworkNamespace{
-				Network("older", "10.9.0.0/24", 0), Network("net", "10.0.0.0/24", 5),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil, InNetwork("net")),
+				networks: []vitistack.NetworkNamespace{
+					Network("older", "10.9.0.0/24", 0), Network("net", "10.0.0.0/24", 5),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"NamedAsTyped": {
@@ -178,63 +253,95 @@ func TestAssignmentOf(t *testing.T) {
 		},
 		"Several": {
 			reason: "Without spec.networkNamespaceName, the oldest NetworkNamespace is used and the choice is reported",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("a", "10.9.0.0/24", 5), Network("net", "10.0.0.0/24", 0),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("a", "10.9.0.0/24", 5), Network("net", "10.0.0.0/24", 0),
+				},
+			},
 			want: expand.Assignment{
-				Ours: true, Target: At("10.0.0.0/24"),
-				Guess: "namespace ns has several NetworkNamespaces: using the oldest, net. Set spec.networkNamespaceName to choose one",
+				Ours:   true,
+				Target: At("10.0.0.0/24"),
+				Guess:  "namespace ns has several NetworkNamespaces: using the oldest, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"VLAN": {
 			reason: "An interface named vlan<ID> by kubevirt-operator selects the NetworkNamespace with that VLAN",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")), networks: []vitistack.NetworkNamespace{
-				Network("a", "10.9.0.0/24", 0, VLAN(2100)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")),
+				networks: []vitistack.NetworkNamespace{
+					Network("a", "10.9.0.0/24", 0, VLAN(2100)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"SeveralVLANs": {
 			reason: "If several NetworkNamespaces have the interface's VLAN, the oldest is used and the choice is reported",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")), networks: []vitistack.NetworkNamespace{
-				Network("a", "10.9.0.0/24", 0), Network("b", "10.8.0.0/24", 7, VLAN(2200)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")),
+				networks: []vitistack.NetworkNamespace{
+					Network("a", "10.9.0.0/24", 0), Network("b", "10.8.0.0/24", 7, VLAN(2200)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
+				},
+			},
 			want: expand.Assignment{
-				Ours: true, Target: At("10.0.0.0/24"),
-				Guess: "namespace ns has several NetworkNamespaces: using the oldest, net. Set spec.networkNamespaceName to choose one",
+				Ours:   true,
+				Target: At("10.0.0.0/24"),
+				Guess:  "namespace ns has several NetworkNamespaces: using the oldest, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"UnknownVLAN": {
 			reason: "An interface name that matches no NetworkNamespace's VLAN is ignored",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan0")), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", []string{MAC1}, InterfaceNames("vlan0")),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"VLANNamed": {
 			reason: "spec.networkNamespaceName takes precedence over the VLAN in the interface name",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), InNetwork("net")), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), InNetwork("net")),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
+				},
+			},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"VLANAndAddress": {
 			reason: "The network that contains the machine's address takes precedence over the VLAN in the interface name",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), WithStatus(Reported(Addressed("10.0.0.5"), Confirmed))), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.9/23", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), WithStatus(Reported(Addressed("10.0.0.5"), Confirmed))),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.9/23", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
+				},
+			},
 			want: expand.Assignment{
-				Ours: true, Target: &expand.Target{Network: "net", Prefix: "10.0.0.9/23", Subnet: "10.0.0.0/23", Config: ClusterConfig("default")},
-				Guess: "namespace ns has several NetworkNamespaces: using the one that contains the machine's address, net. Set spec.networkNamespaceName to choose one",
+				Ours:   true,
+				Target: &expand.Target{Network: "net", Prefix: "10.0.0.9/23", Subnet: "10.0.0.0/23", Config: ClusterConfig("default")},
+				Guess:  "namespace ns has several NetworkNamespaces: using the one that contains the machine's address, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"OldestAndAddress": {
 			reason: "The network that contains the machine's address takes precedence over an older network",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, WithStatus(Reported(Addressed("10.0.0.5")))), networks: []vitistack.NetworkNamespace{
-				Network("a", "10.9.0.0/24", 0), Network("net", "10.0.0.0/24", 5),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", []string{MAC1}, WithStatus(Reported(Addressed("10.0.0.5")))),
+				networks: []vitistack.NetworkNamespace{
+					Network("a", "10.9.0.0/24", 0), Network("net", "10.0.0.0/24", 5),
+				},
+			},
 			want: expand.Assignment{
-				Ours: true, Target: At("10.0.0.0/24"),
-				Guess: "namespace ns has several NetworkNamespaces: using the one that contains the machine's address, net. Set spec.networkNamespaceName to choose one",
+				Ours:   true,
+				Target: At("10.0.0.0/24"),
+				Guess:  "namespace ns has several NetworkNamespaces: using the one that contains the machine's address, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"NoPrefix": {
@@ -244,40 +351,67 @@ func TestAssignmentOf(t *testing.T) {
 		},
 		"HostBits": {
 			reason: "The subnet is the prefix without host bits",
-			args:   args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.9/24", 0)}},
-			want:   placed(&expand.Target{Network: "net", Prefix: "10.0.0.9/24", Subnet: "10.0.0.0/24", Config: ClusterConfig("default")}),
+			args: args{
+				policy:   byDefault,
+				nc:       Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.9/24", 0)},
+			},
+			want: placed(&expand.Target{Network: "net", Prefix: "10.0.0.9/24", Subnet: "10.0.0.0/24", Config: ClusterConfig("default")}),
 		},
 		"PrefixNotIPv4": {
 			reason: "A status.ipv4Prefix that is not an IPv4 prefix is reported as an error",
 			args:   args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{Network("net", "fd00::/64", 0)}},
-			want: expand.Assignment{Ours: true, Wrong: `status.ipv4Prefix of NetworkNamespace net is "fd00::/64": ` +
-				"it must be an IPv4 prefix, for example 10.123.0.0/24"},
+			want: expand.Assignment{
+				Ours: true,
+				Wrong: `status.ipv4Prefix of NetworkNamespace net is "fd00::/64": ` +
+					"it must be an IPv4 prefix, for example 10.123.0.0/24",
+			},
 		},
 		"Annotation": {
 			reason: "A NetworkNamespace can name the provider configuration",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Annotated("ProviderConfig/kea")),
-			}},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Annotated("ProviderConfig/kea")),
+				},
+			},
 			want: placed(&expand.Target{
-				Network: "net", Prefix: "10.0.0.0/24", Subnet: "10.0.0.0/24",
-				Config: connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "kea"},
+				Network: "net",
+				Prefix:  "10.0.0.0/24",
+				Subnet:  "10.0.0.0/24",
+				Config:  connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "kea"},
 			}),
 		},
 		"AnnotationMalformed": {
 			reason: "A malformed annotation is reported, with what to write instead",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Annotated("Secret/kea")),
-			}},
-			want: expand.Assignment{Ours: true, Wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "Secret/kea": ` +
-				"use the format <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Annotated("Secret/kea")),
+				},
+			},
+			want: expand.Assignment{
+				Ours: true,
+				Wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "Secret/kea": ` +
+					"use the format <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default",
+			},
 		},
 		"AnnotationEmpty": {
 			reason: "An empty annotation is malformed, and does not mean the default",
-			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
-				Network("net", "10.0.0.0/24", 0, Annotated("")),
-			}},
-			want: expand.Assignment{Ours: true, Wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "": ` +
-				"use the format <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
+			args: args{
+				policy: byDefault,
+				nc:     Machine("vm", nil),
+				networks: []vitistack.NetworkNamespace{
+					Network("net", "10.0.0.0/24", 0, Annotated("")),
+				},
+			},
+			want: expand.Assignment{
+				Ours: true,
+				Wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "": ` +
+					"use the format <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default",
+			},
 		},
 	}
 	for name, tc := range cases {

@@ -44,16 +44,27 @@ func TestAttachmentsOf(t *testing.T) {
 		"VLANWithoutMAC": {names: []string{"vlan20", "vlan30"}, macs: []string{MAC1, ""}, want: "net20: vlan20; net30: vlan30"},
 		"KeaComesFirst":  {names: []string{"vlan40", "vlan30"}, want: "net30: vlan30; static: vlan40"},
 		"OnlyTheInterfaceWithAnAddressStays": {
-			names: []string{"vlan20", "vlan30"}, addresses: []string{"10.20.0.5"}, want: "net20: vlan20; net30: vlan30",
+			names:     []string{"vlan20", "vlan30"},
+			addresses: []string{"10.20.0.5"},
+			want:      "net20: vlan20; net30: vlan30",
 		},
 		"PinnedInOtherVLAN": {
-			names: []string{"vlan20", "vlan30"}, addresses: []string{"10.20.0.5", "10.20.0.6"}, want: "net20: vlan20 vlan30", guess: addAgain,
+			names:     []string{"vlan20", "vlan30"},
+			addresses: []string{"10.20.0.5", "10.20.0.6"},
+			want:      "net20: vlan20 vlan30",
+			guess:     addAgain,
 		},
 		"IPv6PinnedInOtherVLAN": {
-			names: []string{"vlan20", "vlan30"}, addresses: []string{"10.20.0.5", "2001:db8:20::6"}, want: "net20: vlan20 vlan30", guess: addAgain,
+			names:     []string{"vlan20", "vlan30"},
+			addresses: []string{"10.20.0.5", "2001:db8:20::6"},
+			want:      "net20: vlan20 vlan30",
+			guess:     addAgain,
 		},
 		"NewInterfaceFollowsMachine": {
-			names: []string{"eth0", "eth1"}, addresses: []string{"10.30.0.5"}, want: "net30: eth0 eth1", guess: setName,
+			names:     []string{"eth0", "eth1"},
+			addresses: []string{"10.30.0.5"},
+			want:      "net30: eth0 eth1",
+			guess:     setName,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

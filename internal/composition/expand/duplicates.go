@@ -52,7 +52,8 @@ func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text
 		return text, false
 	}
 	if oldest := s.oldestRival(at, mac); keeper == nil && oldest != nil && lifecycle.Older(oldest, s.Machine) {
-		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: give each machine a unique MAC address", mac, oldest.Namespace, oldest.Name), false
+		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: give each machine a unique MAC address",
+			mac, oldest.Namespace, oldest.Name), false
 	}
 	return "", false
 }
@@ -75,11 +76,14 @@ func (c *OtherChild) text(mac kea.Identifier, wanted bool) string {
 	kind := KindOf(keareservation.Parse(c.Child).Family)
 	switch {
 	case !wanted:
-		return fmt.Sprintf("%s is still used by %s %s of NetworkConfiguration %s: waiting for that %s to be deleted", mac, kind, lifecycle.Name(c), c.Owner.Name, kind)
+		return fmt.Sprintf("%s is still used by %s %s of NetworkConfiguration %s: waiting for that %s to be deleted",
+			mac, kind, lifecycle.Name(c), c.Owner.Name, kind)
 	case PastOf(c.Child).HasAddress:
-		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: give each machine a unique MAC address", mac, c.GetNamespace(), c.Owner.Name)
+		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: give each machine a unique MAC address",
+			mac, c.GetNamespace(), c.Owner.Name)
 	}
-	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a %s for it: give each machine a unique MAC address", mac, c.GetNamespace(), c.Owner.Name, kind)
+	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a %s for it: give each machine a unique MAC address",
+		mac, c.GetNamespace(), c.Owner.Name, kind)
 }
 
 // wants reports whether a NetworkConfiguration is a rival for a device in a target.

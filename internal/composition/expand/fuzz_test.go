@@ -50,7 +50,13 @@ func FuzzInterfaces(f *testing.F) {
 
 // FuzzNetwork checks that a network yields either a target with a masked IPv4 prefix or a reason.
 func FuzzNetwork(f *testing.F) {
-	for _, seed := range [][2]string{{"10.0.0.9/24", "ClusterProviderConfig/a"}, {" 10.0.0.0/8 ", ""}, {"::/0", "ProviderConfig/a"}, {"x", "x"}, {"", "ProviderConfig/"}} {
+	for _, seed := range [][2]string{
+		{"10.0.0.9/24", "ClusterProviderConfig/a"},
+		{" 10.0.0.0/8 ", ""},
+		{"::/0", "ProviderConfig/a"},
+		{"x", "x"},
+		{"", "ProviderConfig/"},
+	} {
 		f.Add(seed[0], seed[1], seed[1] != "")
 	}
 	f.Fuzz(func(t *testing.T, prefix, config string, annotated bool) {

@@ -42,7 +42,8 @@ func gatewayOf(nn *vitistack.NetworkNamespace, prefix netip.Prefix) (netip.Addr,
 	default:
 		return gateway, nil
 	}
-	return netip.Addr{}, fmt.Errorf("%s is %q, which is %s: set it to the router's address in %s, or remove it", fieldGateway, text, problem, prefix)
+	return netip.Addr{}, fmt.Errorf("%s is %q, which is %s: set it to the router's address in %s, or remove it",
+		fieldGateway, text, problem, prefix)
 }
 
 // GatewayWarning returns a message if a network's existing KeaSubnet does not use the gateway that the

@@ -47,30 +47,48 @@ func TestNewSubnetWithGateway(t *testing.T) {
 		conversionData = `{"networkProvisioning":{"value":{"provider":%q,"manual":{"ipv4CIDR":"10.20.0.0/24","ipv4Gateway":"10.20.0.254"}}}}`
 		fromTemplate   = "routers=0.1 0.4-0.254"
 	)
-	routersByCode := v1alpha1.SubnetTemplate{Router: new(int32(0)), OptionData: []v1alpha1.OptionData{
-		{Code: new(int32(3)), Data: "10.20.0.9"},
-		{Name: "domain-name", Data: "lab"},
-	}}
+	routersByCode := v1alpha1.SubnetTemplate{
+		Router: new(int32(0)),
+		OptionData: []v1alpha1.OptionData{
+			{Code: new(int32(3)), Data: "10.20.0.9"},
+			{Name: "domain-name", Data: "lab"},
+		},
+	}
 	cases := map[string]struct {
 		nn        *vitistack.NetworkNamespace
 		template  v1alpha1.SubnetTemplate
 		want, err string
 	}{
-		"NoGateway":            {nn: withGateway(""), want: fromTemplate},
-		"BelowPool":            {nn: withGateway("10.20.0.2"), want: "routers=0.2 0.4-0.254"},
-		"FirstOfPool":          {nn: withGateway("10.20.0.4"), want: "routers=0.4 0.5-0.254"},
-		"MiddleOfPool":         {nn: withGateway("10.20.0.100"), want: "routers=0.100 0.4-0.99 0.101-0.254"},
-		"LastOfPool":           {nn: withGateway(" 10.20.0.254 "), want: "routers=0.254 0.4-0.253"},
-		"V1alpha1":             {nn: withConversionData(fmt.Sprintf(conversionData, "manual")), want: "routers=0.254 0.4-0.253"},
-		"OtherProvisioner":     {nn: withConversionData(fmt.Sprintf(conversionData, "nam")), want: fromTemplate},
-		"NoProvisioning":       {nn: withConversionData(`{"networkProvisioning":{"value":null}}`), want: fromTemplate},
-		"TemplateRouterInPool": {nn: withGateway(""), template: v1alpha1.SubnetTemplate{Router: new(int32(-2))}, want: "routers=0.254 0.4-0.253"},
-		"TemplateRouterUnused": {nn: withGateway("10.20.0.2"), template: v1alpha1.SubnetTemplate{Router: new(int32(256))}, want: "routers=0.2 0.4-0.254"},
+		"NoGateway":        {nn: withGateway(""), want: fromTemplate},
+		"BelowPool":        {nn: withGateway("10.20.0.2"), want: "routers=0.2 0.4-0.254"},
+		"FirstOfPool":      {nn: withGateway("10.20.0.4"), want: "routers=0.4 0.5-0.254"},
+		"MiddleOfPool":     {nn: withGateway("10.20.0.100"), want: "routers=0.100 0.4-0.99 0.101-0.254"},
+		"LastOfPool":       {nn: withGateway(" 10.20.0.254 "), want: "routers=0.254 0.4-0.253"},
+		"V1alpha1":         {nn: withConversionData(fmt.Sprintf(conversionData, "manual")), want: "routers=0.254 0.4-0.253"},
+		"OtherProvisioner": {nn: withConversionData(fmt.Sprintf(conversionData, "nam")), want: fromTemplate},
+		"NoProvisioning":   {nn: withConversionData(`{"networkProvisioning":{"value":null}}`), want: fromTemplate},
+		"TemplateRouterInPool": {
+			nn:       withGateway(""),
+			template: v1alpha1.SubnetTemplate{Router: new(int32(-2))},
+			want:     "routers=0.254 0.4-0.253",
+		},
+		"TemplateRouterUnused": {
+			nn:       withGateway("10.20.0.2"),
+			template: v1alpha1.SubnetTemplate{Router: new(int32(256))},
+			want:     "routers=0.2 0.4-0.254",
+		},
 		"TemplateOptionInPool": {nn: withGateway(""), template: routersByCode, want: "=0.9 domain-name=lab 0.4-0.8 0.10-0.254"},
 		"TemplateOptionUnused": {nn: withGateway("10.20.0.2"), template: routersByCode, want: "routers=0.2 domain-name=lab 0.4-0.254"},
 
-		"WholePool":         {nn: withGateway("10.20.0.9"), template: v1alpha1.SubnetTemplate{Pool: &v1alpha1.PoolTemplate{First: 9, Last: 9}}, err: "too small"},
-		"Invalid":           {nn: withGateway("10.20.0.254/24"), err: "which is not an IPv4 address: set it to the router's address in 10.20.0.0/24"},
+		"WholePool": {
+			nn:       withGateway("10.20.0.9"),
+			template: v1alpha1.SubnetTemplate{Pool: &v1alpha1.PoolTemplate{First: 9, Last: 9}},
+			err:      "too small",
+		},
+		"Invalid": {
+			nn:  withGateway("10.20.0.254/24"),
+			err: "which is not an IPv4 address: set it to the router's address in 10.20.0.0/24",
+		},
 		"IPv6":              {nn: withGateway("::ffff:10.20.0.254"), err: "not an IPv4 address"},
 		"Outside":           {nn: withGateway("10.20.1.1"), err: "outside the network"},
 		"NetworkAddress":    {nn: withGateway("10.20.0.0"), err: "the network address"},
@@ -131,7 +149,12 @@ func TestGatewayWarning(t *testing.T) {
 	generated := subnetOf(nil, "net", prefix)
 	generated.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "routers", Data: "10.20.0.1"}}
 	adopted := subnetOf(nil, "net", prefix)
-	adopted.Status.AtProvider.OptionData = []v1alpha1.OptionObservation{{Name: "routers", Code: new(int32(3)), Space: "dhcp4", Data: "10.20.0.1"}}
+	adopted.Status.AtProvider.OptionData = []v1alpha1.OptionObservation{{
+		Name:  "routers",
+		Code:  new(int32(3)),
+		Space: "dhcp4",
+		Data:  "10.20.0.1",
+	}}
 	shared := generated.DeepCopy()
 	shared.Namespace = "elsewhere"
 	cases := map[string]struct {

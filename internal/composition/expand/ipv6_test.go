@@ -69,7 +69,11 @@ func leasedAs(id string) []kea.Lease {
 // ends in 9 and the DHCPv6 IAID.
 func networkd(mac, duid string, iaid4, iaid6 uint32) []kea.Lease {
 	return []kea.Lease{
-		{IPAddress: netip.MustParseAddr("10.0.0.9"), HWAddress: kea.HWAddress(mac), ClientID: fmt.Sprintf("ff:00:00:00:%02x:%s", iaid4, duid)},
+		{
+			IPAddress: netip.MustParseAddr("10.0.0.9"),
+			HWAddress: kea.HWAddress(mac),
+			ClientID:  fmt.Sprintf("ff:00:00:00:%02x:%s", iaid4, duid),
+		},
 		{IPAddress: netip.MustParseAddr(fmt.Sprintf("2001:db8:1::9%d", iaid6)), DUID: duid, IAID: iaid6, CLTT: Epoch},
 	}
 }
@@ -119,19 +123,33 @@ func TestDecideIPv6(t *testing.T) {
 		"SubnetMissing": {subnet: missing},
 		"IPv6Only":      {network: noIPv4, subnet: found, want: []string{byMAC}},
 
-		"NoLease":               {subnet: found, want: []string{byMAC}},
-		"LeaseShowsMAC":         {subnet: found, leasedAs: MAC1, want: []string{byMAC}},
-		"ClientIDShowsDUID":     {subnet: found, leasedAs: duid1, want: []string{byDUID1}},
-		"DUIDAppearsLater":      {subnet: found, leasedAs: duid1, children: child("", Waiting), want: []string{byDUID1, "remove"}},
-		"WaitingDUIDIsKept":     {subnet: found, children: child(duid1, Waiting)},
-		"ReservedMACIsKept":     {subnet: found, leasedAs: duid1, children: child("", WithAddress, Leased("2001:db8:1::5"))},
-		"ReservedDUIDIsKept":    {subnet: found, leasedAs: MAC1, children: child(duid1, WithAddress)},
-		"CloneGetsItsOwnDUID":   {subnet: found, leasedAs: duid2, children: child(duid1, Unready(v1alpha1.ReasonOwnedByAnother, "")), want: []string{byDUID2, "remove"}},
-		"UserNamesDUID":         {subnet: found, children: append(child("", Waiting), child(duid1, Orphaned, Moved)...), want: []string{"update duid=" + duid1, "remove"}},
-		"DeletedWhileOff":       {subnet: found, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
-		"DeletedAfterReinstall": {subnet: found, leasedAs: duid2, children: child(duid1, WithAddress, Terminating), want: []string{byDUID2}},
-		"DeletedDuringOutage":   {subnet: unknown, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
-		"RestoredFromBackup":    {subnet: found, leasedAs: MAC1, children: child(duid1, WithAddress, namesake), want: []string{byDUID1}},
+		"NoLease":            {subnet: found, want: []string{byMAC}},
+		"LeaseShowsMAC":      {subnet: found, leasedAs: MAC1, want: []string{byMAC}},
+		"ClientIDShowsDUID":  {subnet: found, leasedAs: duid1, want: []string{byDUID1}},
+		"DUIDAppearsLater":   {subnet: found, leasedAs: duid1, children: child("", Waiting), want: []string{byDUID1, "remove"}},
+		"WaitingDUIDIsKept":  {subnet: found, children: child(duid1, Waiting)},
+		"ReservedMACIsKept":  {subnet: found, leasedAs: duid1, children: child("", WithAddress, Leased("2001:db8:1::5"))},
+		"ReservedDUIDIsKept": {subnet: found, leasedAs: MAC1, children: child(duid1, WithAddress)},
+		"CloneGetsItsOwnDUID": {
+			subnet:   found,
+			leasedAs: duid2,
+			children: child(duid1, Unready(v1alpha1.ReasonOwnedByAnother, "")),
+			want:     []string{byDUID2, "remove"},
+		},
+		"UserNamesDUID": {
+			subnet:   found,
+			children: append(child("", Waiting), child(duid1, Orphaned, Moved)...),
+			want:     []string{"update duid=" + duid1, "remove"},
+		},
+		"DeletedWhileOff": {subnet: found, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
+		"DeletedAfterReinstall": {
+			subnet:   found,
+			leasedAs: duid2,
+			children: child(duid1, WithAddress, Terminating),
+			want:     []string{byDUID2},
+		},
+		"DeletedDuringOutage": {subnet: unknown, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
+		"RestoredFromBackup":  {subnet: found, leasedAs: MAC1, children: child(duid1, WithAddress, namesake), want: []string{byDUID1}},
 
 		"OutageRemovesNothing":   {subnet: unknown, children: child(duid1, WithAddress)},
 		"EmptyKeaRemovesNothing": {subnet: missing, children: child(duid1, WithAddress)},
@@ -140,18 +158,50 @@ func TestDecideIPv6(t *testing.T) {
 		"InvalidPrefix":          {network: DualStack("10.0.0.0/24"), subnet: found, children: child("", WithAddress)},
 		"PrefixThatKeaLacks":     {network: DualStack(otherPrefix6), subnet: missing, children: child("", WithAddress)},
 		"PrefixRemoved":          {network: singleStack, children: child("", WithAddress), want: []string{"remove under guard"}},
-		"NetworkBecomesStatic":   {network: Allocation("static", ""), children: child(duid1, WithAddress), want: []string{"remove under guard"}},
-		"MACRemoved":             {subnet: found, children: append(child("", WithAddress), Reservation6(vm, At(prefix6), MAC2, duid2, WithAddress)), want: []string{"remove"}},
-		"OtherSpelling":          {network: DualStack("2001:DB8:1:0::1/64"), subnet: found, children: child("", WithAddress)},
-		"WiderPrefix":            {network: DualStack("2001:db8:1::/56"), subnet: found, children: child(duid1, WithAddress), want: []string{"update duid=" + duid1}},
-		"MoveKeepsOldAddress":    {network: DualStack(otherPrefix6), subnet: found, children: child("", WithAddress), want: []string{byMAC}},
+		"NetworkBecomesStatic": {
+			network:  Allocation("static", ""),
+			children: child(duid1, WithAddress),
+			want:     []string{"remove under guard"},
+		},
+		"MACRemoved": {
+			subnet:   found,
+			children: append(child("", WithAddress), Reservation6(vm, At(prefix6), MAC2, duid2, WithAddress)),
+			want:     []string{"remove"},
+		},
+		"OtherSpelling": {network: DualStack("2001:DB8:1:0::1/64"), subnet: found, children: child("", WithAddress)},
+		"WiderPrefix": {
+			network:  DualStack("2001:db8:1::/56"),
+			subnet:   found,
+			children: child(duid1, WithAddress),
+			want:     []string{"update duid=" + duid1},
+		},
+		"MoveKeepsOldAddress": {
+			network:  DualStack(otherPrefix6),
+			subnet:   found,
+			children: child("", WithAddress),
+			want:     []string{byMAC},
+		},
 		"MoveIsDone": {
-			network: DualStack(otherPrefix6), subnet: found, want: []string{"remove under guard"},
+			network:  DualStack(otherPrefix6),
+			subnet:   found,
+			want:     []string{"remove under guard"},
 			children: append(child("", WithAddress), Reservation6(vm, At(otherPrefix6), MAC1, "", WithAddress, Moved)),
 		},
-		"MoveToAliasKeepsDUID":     {subnet: found, children: reservations{Reservation6(vm, otherConfig, MAC1, duid1, WithAddress)}, want: []string{byDUID1}},
-		"MoveAwayFromDHCP6Waits":   {subnet: none, ipv4Waiting: true, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)}},
-		"MoveAwayFromDHCP6IsDone":  {subnet: none, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)}, want: []string{"remove under guard"}},
+		"MoveToAliasKeepsDUID": {
+			subnet:   found,
+			children: reservations{Reservation6(vm, otherConfig, MAC1, duid1, WithAddress)},
+			want:     []string{byDUID1},
+		},
+		"MoveAwayFromDHCP6Waits": {
+			subnet:      none,
+			ipv4Waiting: true,
+			children:    reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)},
+		},
+		"MoveAwayFromDHCP6IsDone": {
+			subnet:   none,
+			children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)},
+			want:     []string{"remove under guard"},
+		},
 		"MoveDuringOutageIsNotRun": {subnet: unknown, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -223,8 +273,11 @@ func TestFollowLeases(t *testing.T) {
 		"SettingsWouldBeLost":   {one, leasedAs(duid2), reservations{named}, nil},
 		"SuccessorIsBlocked":    {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonOwnedByAnother)}, nil},
 		"SuccessorAwaitsOld":    {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonAddressConflict)}, []string{"remove"}},
-		"OldIsBeingDeleted":     {one, nil, reservations{child(MAC1, duid1, WithAddress, Terminating), successor(v1alpha1.ReasonAddressConflict)}, nil},
-		"DeletedByUser":         {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Terminating)}, []string{"create duid=" + duid2 + " []"}},
+		"OldIsBeingDeleted": {one, nil, reservations{
+			child(MAC1, duid1, WithAddress, Terminating),
+			successor(v1alpha1.ReasonAddressConflict),
+		}, nil},
+		"DeletedByUser": {one, leasedAs(duid2), reservations{child(MAC1, duid1, WithAddress, Terminating)}, []string{"create duid=" + duid2 + " []"}},
 	} {
 		nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
 		policy, s := situation6(t, cluster6{cluster{tc.machine, nn, tc.children}, expand.SubnetFound, tc.leases})

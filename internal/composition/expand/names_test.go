@@ -84,8 +84,12 @@ func TestApplyConfiguration(t *testing.T) {
 			},
 			"annotations": map[string]any{"crossplane.io/external-name": MAC1},
 			"ownerReferences": []any{map[string]any{
-				"apiVersion": "vitistack.io/v1alpha1", "kind": "NetworkConfiguration", "name": "vm", "uid": "ns/vm",
-				"controller": true, "blockOwnerDeletion": false,
+				"apiVersion":         "vitistack.io/v1alpha1",
+				"kind":               "NetworkConfiguration",
+				"name":               "vm",
+				"uid":                "ns/vm",
+				"controller":         true,
+				"blockOwnerDeletion": false,
 			}},
 		},
 		"spec": map[string]any{

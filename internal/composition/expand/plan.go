@@ -131,11 +131,17 @@ func (out *AttachmentPlan) create(mac kea.Identifier, s *Situation) {
 	name := NewName(s, mac)
 	if observed := s.Named[name]; observed != nil {
 		out.Blocked[mac] = Blocker{Message: fmt.Sprintf(
-			"%s %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name", KindOf(at.Family), observed.GetName())}
+			"%s %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
+			KindOf(at.Family), observed.GetName())}
 		return
 	}
 	out.Apply = append(out.Apply, Application{
-		MAC: mac, Name: name, Identifier: s.identifierFor(mac, at), IsNew: true, Allocate: s.mayAllocate(mac, at), Addresses: s.initialAddresses(mac, at),
+		MAC:        mac,
+		Name:       name,
+		Identifier: s.identifierFor(mac, at),
+		IsNew:      true,
+		Allocate:   s.mayAllocate(mac, at),
+		Addresses:  s.initialAddresses(mac, at),
 	})
 }
 

@@ -49,7 +49,10 @@ func TestDecide(t *testing.T) {
 	younger := Machine("younger", []string{MAC1}, Created("other", 5))
 	youngerWants := []expand.Rival{{Machine: younger, Assignment: expand.Assignment{Ours: true, Target: here}}}
 	youngerHasAddress := []expand.OtherChild{{Reservation(younger, here, MAC1, WithAddress), younger}}
-	duplicate := expand.Blocker{Duplicate: true, Message: MAC1 + " belongs to NetworkConfiguration other/younger, which has it reserved: give each machine a unique MAC address"}
+	duplicate := expand.Blocker{
+		Duplicate: true,
+		Message:   MAC1 + " belongs to NetworkConfiguration other/younger, which has it reserved: give each machine a unique MAC address",
+	}
 
 	old := Reservation(one, there, MAC1, WithAddress)
 	next := func(o ...ReservationOption) *v1alpha1.KeaReservation {
@@ -79,17 +82,28 @@ func TestDecide(t *testing.T) {
 		},
 		"Outdated": {
 			reason: "Only an outdated KeaReservation is applied",
-			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(outdated, second), Owned: []expand.Child{outdated, second}},
-			want:   want{ours: true, apply: []string{first.Name}},
+			s: expand.Situation{
+				Machine:  both,
+				Networks: networks,
+				Named:    Named(outdated, second),
+				Owned:    []expand.Child{outdated, second},
+			},
+			want: want{ours: true, apply: []string{first.Name}},
 		},
 		"OutdatedMoved": {
-			reason: "An outdated KeaReservation that was created for a move keeps its name", s: alone(next(Unlabelled)),
-			want: want{ours: true, apply: []string{next().Name}},
+			reason: "An outdated KeaReservation that was created for a move keeps its name",
+			s:      alone(next(Unlabelled)),
+			want:   want{ours: true, apply: []string{next().Name}},
 		},
 		"Leftover": {
 			reason: "A device that is gone from the spec loses its reservation",
-			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(first, second), Owned: []expand.Child{first, second, leftover}},
-			want:   want{ours: true, remove: []gone{{leftover.Name, false}}},
+			s: expand.Situation{
+				Machine:  both,
+				Networks: networks,
+				Named:    Named(first, second),
+				Owned:    []expand.Child{first, second, leftover},
+			},
+			want: want{ours: true, remove: []gone{{leftover.Name, false}}},
 		},
 		"LostByCRD": {
 			reason: "The removal of a device that disappears without a spec edit is indirect",
@@ -97,65 +111,114 @@ func TestDecide(t *testing.T) {
 				Machine: Machine("vm", nil, WithStatus(Reported(Addressed("10.0.0.5"))), func(nc *vitistack.NetworkConfiguration) {
 					nc.Status.Conditions = []metav1.Condition{{Type: "Ready"}}
 				}),
-				Networks: networks, Owned: []expand.Child{Reservation(one, here, MAC1, WithAddress)},
+				Networks: networks,
+				Owned:    []expand.Child{Reservation(one, here, MAC1, WithAddress)},
 			},
 			want: want{ours: true, remove: []gone{{first.Name, true}}},
 		},
 		"Wider": {
 			reason: "A network that has become wider keeps its reservations",
 			s: expand.Situation{
-				Machine: one, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.9/23", 0)}, Named: Named(Reservation(one, here, MAC1, WithAddress)),
-				Owned: []expand.Child{Reservation(one, here, MAC1, WithAddress)},
+				Machine:  one,
+				Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.9/23", 0)},
+				Named:    Named(Reservation(one, here, MAC1, WithAddress)),
+				Owned:    []expand.Child{Reservation(one, here, MAC1, WithAddress)},
 			},
 			want: want{ours: true, apply: []string{first.Name}},
 		},
 		"Move": {
-			reason: "A move to another network creates a second KeaReservation and keeps the first", s: alone(old),
-			want: want{ours: true, apply: []string{expand.NewName(&expand.Situation{Machine: one, Owned: []expand.Child{old}}, kea.HWAddress(MAC1))}},
+			reason: "A move to another network creates a second KeaReservation and keeps the first",
+			s:      alone(old),
+			want: want{
+				ours:  true,
+				apply: []string{expand.NewName(&expand.Situation{Machine: one, Owned: []expand.Child{old}}, kea.HWAddress(MAC1))},
+			},
 		},
-		"MoveAwaits":   {reason: "The old KeaReservation is kept while the new KeaReservation waits for a lease", s: alone(old, next(Waiting)), want: want{ours: true}},
-		"MoveReserved": {reason: "The old KeaReservation is removed once the new KeaReservation has an address", s: alone(old, next(WithAddress)), want: want{ours: true, remove: []gone{{old.Name, true}}}},
+		"MoveAwaits": {
+			reason: "The old KeaReservation is kept while the new KeaReservation waits for a lease",
+			s:      alone(old, next(Waiting)),
+			want:   want{ours: true},
+		},
+		"MoveReserved": {
+			reason: "The old KeaReservation is removed once the new KeaReservation has an address",
+			s:      alone(old, next(WithAddress)),
+			want:   want{ours: true, remove: []gone{{old.Name, true}}},
+		},
 		"MoveInUse": {
-			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use", want: want{ours: true},
-			s: alone(Reservation(one, there, MAC1, Unready(v1alpha1.ReasonAddressConflict, ""), Leased("10.1.0.5")), next(Waiting)),
+			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use",
+			want:   want{ours: true},
+			s:      alone(Reservation(one, there, MAC1, Unready(v1alpha1.ReasonAddressConflict, ""), Leased("10.1.0.5")), next(Waiting)),
 		},
-		"MoveNothing": {reason: "An old KeaReservation without an address is removed immediately during a move", s: alone(Reservation(one, there, MAC1, Waiting), next(Waiting)), want: want{ours: true, remove: []gone{{old.Name, false}}}},
+		"MoveNothing": {
+			reason: "An old KeaReservation without an address is removed immediately during a move",
+			s:      alone(Reservation(one, there, MAC1, Waiting), next(Waiting)),
+			want:   want{ours: true, remove: []gone{{old.Name, false}}},
+		},
 		"MoveBack": {
-			reason: "A move back keeps the original KeaReservation and removes the other KeaReservations", s: alone(next(), Reservation(one, here, MAC1, WithAddress), Reservation(one, there, MAC1, Moved)),
-			want: want{ours: true, remove: []gone{{next().Name, false}, {Reservation(one, there, MAC1, Moved).Name, false}}},
+			reason: "A move back keeps the original KeaReservation and removes the other KeaReservations",
+			s:      alone(next(), Reservation(one, here, MAC1, WithAddress), Reservation(one, there, MAC1, Moved)),
+			want:   want{ours: true, remove: []gone{{next().Name, false}, {Reservation(one, there, MAC1, Moved).Name, false}}},
 		},
 		"MoveByEdit": {
-			reason: "The removal after a user names another network is not indirect", want: want{ours: true, remove: []gone{{old.Name, false}}},
-			s: expand.Situation{Machine: Machine("vm", []string{MAC1}, InNetwork("net")), Networks: networks, Owned: []expand.Child{Reservation(one, there, MAC1, WithAddress, Unlabelled), next(WithAddress)}},
+			reason: "The removal after a user names another network is not indirect",
+			want:   want{ours: true, remove: []gone{{old.Name, false}}},
+			s: expand.Situation{
+				Machine:  Machine("vm", []string{MAC1}, InNetwork("net")),
+				Networks: networks,
+				Owned:    []expand.Child{Reservation(one, there, MAC1, WithAddress, Unlabelled), next(WithAddress)},
+			},
 		},
 		"Alias": {
-			reason: "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation", s: alone(aliased, next(refused)), owner: "ns/" + aliased.Name,
-			want: want{ours: true, remove: []gone{{aliased.Name, true}}},
+			reason: "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation",
+			s:      alone(aliased, next(refused)),
+			owner:  "ns/" + aliased.Name,
+			want:   want{ours: true, remove: []gone{{aliased.Name, true}}},
 		},
-		"AliasUnknown": {reason: "The plan removes nothing and is marked as unsure while the reservation's owner is unknown", s: alone(aliased, next(refused)), want: want{ours: true, unsure: true}},
+		"AliasUnknown": {
+			reason: "The plan removes nothing and is marked as unsure while the reservation's owner is unknown",
+			s:      alone(aliased, next(refused)),
+			want:   want{ours: true, unsure: true},
+		},
 		"OwnedByThird": {
-			reason: "The old KeaReservation is kept if a third resource owns the reservation in the new network", s: alone(aliased, next(refused)), owner: "ns/another",
-			want: want{ours: true},
+			reason: "The old KeaReservation is kept if a third resource owns the reservation in the new network",
+			s:      alone(aliased, next(refused)),
+			owner:  "ns/another",
+			want:   want{ours: true},
 		},
 		"OwnedByOldElsewhere": {
-			reason: "The old KeaReservation is kept if its marker is on a leftover reservation in another subnet", s: alone(old, next(refused)), owner: "ns/" + old.Name,
-			want: want{ours: true},
+			reason: "The old KeaReservation is kept if its marker is on a leftover reservation in another subnet",
+			s:      alone(old, next(refused)),
+			owner:  "ns/" + old.Name,
+			want:   want{ours: true},
 		},
 		"Namesake": {
-			reason: "A KeaReservation of a deleted NetworkConfiguration with the same name is left to the garbage collector and replaced", s: expand.Situation{Machine: one, Networks: networks, Named: Named(Reservation(Machine("vm", nil, func(nc *vitistack.NetworkConfiguration) { nc.UID = "before" }), here, MAC1))},
+			reason: "A KeaReservation of a deleted NetworkConfiguration with the same name is left to the garbage collector and replaced",
+			s: expand.Situation{
+				Machine:  one,
+				Networks: networks,
+				Named:    Named(Reservation(Machine("vm", nil, func(nc *vitistack.NetworkConfiguration) { nc.UID = "before" }), here, MAC1)),
+			},
 			want: want{ours: true, apply: []string{"vm-020000000001-c4bb6719"}},
 		},
 		"Leaving": {
 			reason: "A terminating KeaReservation is not deleted again, and is replaced under a new name",
-			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(leaving, second), Owned: []expand.Child{leaving, second}},
-			want:   want{ours: true, apply: []string{"vm-020000000001-c4bb6719"}},
+			s: expand.Situation{
+				Machine:  both,
+				Networks: networks,
+				Named:    Named(leaving, second),
+				Owned:    []expand.Child{leaving, second},
+			},
+			want: want{ours: true, apply: []string{"vm-020000000001-c4bb6719"}},
 		},
 		"Foreign": {
 			reason: "A reservation with another controller is not touched",
 			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(foreign, second), Owned: []expand.Child{second}},
-			want: want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): {
-				Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
-			}}},
+			want: want{
+				ours: true,
+				blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): {
+					Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
+				}},
+			},
 		},
 		"ForgedInOtherNamespace": {
 			reason: "An owner reference from another namespace is ignored",
@@ -169,32 +232,58 @@ func TestDecide(t *testing.T) {
 		},
 		"OrphanElsewhere": {
 			reason: "An orphaned KeaReservation in another subnet is neither adopted nor deleted",
-			s:      expand.Situation{Machine: one, Networks: networks, Named: Named(Reservation(one, there, MAC1, Orphaned)), Orphans: []expand.Child{Reservation(one, there, MAC1, Orphaned)}},
-			want: want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): {
-				Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
-			}}},
+			s: expand.Situation{
+				Machine:  one,
+				Networks: networks,
+				Named:    Named(Reservation(one, there, MAC1, Orphaned)),
+				Orphans:  []expand.Child{Reservation(one, there, MAC1, Orphaned)},
+			},
+			want: want{
+				ours: true,
+				blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): {
+					Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
+				}},
+			},
 		},
 		"OlderWants": {
 			reason: "A machine keeps its KeaReservation when an older NetworkConfiguration lists the same MAC address",
 			s: expand.Situation{
-				Machine: younger, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Named: Named(youngerHasAddress[0].Child),
-				Owned:  []expand.Child{youngerHasAddress[0].Child},
-				Rivals: []expand.Rival{{Machine: one, Assignment: expand.Assignment{Ours: true, Target: here}}},
+				Machine:  younger,
+				Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)},
+				Named:    Named(youngerHasAddress[0].Child),
+				Owned:    []expand.Child{youngerHasAddress[0].Child},
+				Rivals:   []expand.Rival{{Machine: one, Assignment: expand.Assignment{Ours: true, Target: here}}},
 			},
 			want: want{ours: true},
 		},
 		"Duplicate": {
 			reason: "A waiting KeaReservation yields to another machine's reservation, and other devices are unaffected",
-			s:      expand.Situation{Machine: both, Networks: networks, Rivals: youngerWants, Others: youngerHasAddress, Named: Named(first), Owned: []expand.Child{first}},
+			s: expand.Situation{
+				Machine:  both,
+				Networks: networks,
+				Rivals:   youngerWants,
+				Others:   youngerHasAddress,
+				Named:    Named(first),
+				Owned:    []expand.Child{first},
+			},
 			want: want{
-				ours: true, apply: []string{second.Name}, remove: []gone{{first.Name, false}},
+				ours:    true,
+				apply:   []string{second.Name},
+				remove:  []gone{{first.Name, false}},
 				blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate},
 			},
 		},
 		"DuplicateInNewPlace": {
 			reason: "A move is blocked if another machine has reserved the MAC address in the new network",
-			s:      expand.Situation{Machine: one, Networks: networks, Rivals: youngerWants, Others: youngerHasAddress, Named: Named(old), Owned: []expand.Child{old}},
-			want:   want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate}},
+			s: expand.Situation{
+				Machine:  one,
+				Networks: networks,
+				Rivals:   youngerWants,
+				Others:   youngerHasAddress,
+				Named:    Named(old),
+				Owned:    []expand.Child{old},
+			},
+			want: want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate}},
 		},
 		"Homeless": {
 			reason: "While the network is not known, reservations of devices that are still there stay",
@@ -204,15 +293,21 @@ func TestDecide(t *testing.T) {
 		"NotOurs": {
 			reason: "The KeaReservations are removed when a user assigns the machine to another provider",
 			s: expand.Situation{
-				Machine: Machine("vm", []string{MAC1}, Provider("other")), Networks: networks,
-				Named: Named(first), Owned: []expand.Child{first, leaving},
+				Machine:  Machine("vm", []string{MAC1}, Provider("other")),
+				Networks: networks,
+				Named:    Named(first),
+				Owned:    []expand.Child{first, leaving},
 			},
 			want: want{remove: []gone{{first.Name, false}}},
 		},
 		"NotOursByNetwork": {
 			reason: "When the network becomes static, all KeaReservations are removed, and only removals of reserved addresses are indirect",
-			s:      expand.Situation{Machine: one, Networks: static, Owned: []expand.Child{Reservation(one, here, MAC1, WithAddress), Reservation(one, here, MAC2)}},
-			want:   want{remove: []gone{{first.Name, true}, {second.Name, false}}},
+			s: expand.Situation{
+				Machine:  one,
+				Networks: static,
+				Owned:    []expand.Child{Reservation(one, here, MAC1, WithAddress), Reservation(one, here, MAC2)},
+			},
+			want: want{remove: []gone{{first.Name, true}, {second.Name, false}}},
 		},
 	}
 	for name, tc := range cases {

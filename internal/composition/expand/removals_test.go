@@ -32,7 +32,10 @@ func TestRecreates(t *testing.T) {
 		"Moved":     {"A KeaReservation is not recreated in a network that the machine has left.", []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)}, nil, nil, false},
 		"GivenAway": {"A KeaReservation is not recreated if another component serves the machine.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0, Allocation("static", ""))}, nil, nil, false},
 		"Duplicate": {"A KeaReservation is not recreated if the device has another KeaReservation.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, []*v1alpha1.KeaReservation{Reservation(vm, here, MAC1, Moved)}, nil, false},
-		"Contested": {"A KeaReservation is not recreated if an older machine claims the MAC address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, []expand.Rival{{Machine: other, Assignment: expand.Assignment{Ours: true, Target: here}}}, false},
+		"Contested": {"A KeaReservation is not recreated if an older machine claims the MAC address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, []expand.Rival{{
+			Machine:    other,
+			Assignment: expand.Assignment{Ours: true, Target: here},
+		}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &expand.Situation{Machine: vm, Networks: tc.networks, Owned: expand.Children(append(tc.owned, gone)), Rivals: tc.rivals}

@@ -111,7 +111,9 @@ func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all 
 	}
 	if deleted != nil && mayReplace(nn, deleted) {
 		// A successor in another namespace that has not taken the subnet over may never be allowed to.
-		shared = slices.DeleteFunc(shared, func(s lifecycle.Resource) bool { return s.GetNamespace() != nn.Namespace && !subnetPast(s).Existed })
+		shared = slices.DeleteFunc(shared, func(s lifecycle.Resource) bool {
+			return s.GetNamespace() != nn.Namespace && !subnetPast(s).Existed
+		})
 	}
 	if len(shared) > 0 {
 		return shared[0], nil

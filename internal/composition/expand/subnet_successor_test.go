@@ -64,15 +64,32 @@ func TestSuccessorInOtherNamespace(t *testing.T) {
 		// want has the spec of the replacement, or is nil if there is none.
 		want *v1alpha1.KeaSubnet
 	}{
-		"Reused":     {reason: "The successor adopts the subnet without copying another tenant's spec.", nn: next, all: subnets{deleted}, want: adopterOf(next)},
+		"Reused": {
+			reason: "The successor adopts the subnet without copying another tenant's spec.",
+			nn:     next,
+			all:    subnets{deleted},
+			want:   adopterOf(next),
+		},
 		"NotDeleted": {reason: "A KeaSubnet that stays is shared.", nn: next, all: subnets{adopterOf(old, markObserved)}},
 		"Written":    {reason: "A user's KeaSubnet gets no successor.", nn: next, all: subnets{written}},
 		"Once":       {reason: "An existing successor is not duplicated.", nn: next, all: subnets{deleted, adopterOf(next)}},
-		"Oldest":     {reason: "Only the oldest network creates the successor.", nn: next, networks: networks{older, next}, all: subnets{deleted}},
-		"OwnFirst":   {reason: "A network in the deleted KeaSubnet's namespace takes precedence.", nn: next, networks: networks{old, next}, all: subnets{deleted}},
+		"Oldest": {
+			reason:   "Only the oldest network creates the successor.",
+			nn:       next,
+			networks: networks{older, next},
+			all:      subnets{deleted},
+		},
+		"OwnFirst": {
+			reason:   "A network in the deleted KeaSubnet's namespace takes precedence.",
+			nn:       next,
+			networks: networks{old, next},
+			all:      subnets{deleted},
+		},
 		"Undone": {
 			reason: "A successor that may not take the subnet over does not prevent a replacement in the old namespace.",
-			nn:     old, all: subnets{deleted, adopterOf(next, markBlocked)}, want: deleted,
+			nn:     old,
+			all:    subnets{deleted, adopterOf(next, markBlocked)},
+			want:   deleted,
 		},
 		"UndoneTooLate": {reason: "A subnet that was taken over is shared.", nn: old, all: subnets{deleted, adopterOf(next, markObserved)}},
 	}
@@ -102,14 +119,23 @@ func TestFailedToAdopt(t *testing.T) {
 		s, other *v1alpha1.KeaSubnet
 		want     bool
 	}{
-		"Blocked":     {reason: "Nothing is known about the subnet, so the template applies.", s: adopterOf(next, markBlocked), want: true},
-		"New":         {reason: "A new KeaSubnet may still adopt the subnet.", s: adopterOf(next)},
-		"Observed":    {reason: "The status can restore the subnet.", s: adopterOf(next, markBlocked, markObserved)},
-		"Edited":      {reason: "A user's edits are kept.", s: adopterOf(next, markBlocked, editSpec)},
-		"FromBackup":  {reason: "The template could differ from the settings that were lost.", s: adopterOf(next, markBlocked, fromBackup)},
-		"Shared":      {reason: "Another network's KeaSubnet is not changed.", s: adopterOf(old, markBlocked)},
-		"Predecessor": {reason: "The predecessor can restore the subnet.", s: adopterOf(next, markBlocked), other: adopterOf(old, markObserved, markDeleted)},
-		"Bystander":   {reason: "A KeaSubnet that never had the subnet is no obstacle.", s: adopterOf(next, markBlocked), other: adopterOf(old, markDeleted), want: true},
+		"Blocked":    {reason: "Nothing is known about the subnet, so the template applies.", s: adopterOf(next, markBlocked), want: true},
+		"New":        {reason: "A new KeaSubnet may still adopt the subnet.", s: adopterOf(next)},
+		"Observed":   {reason: "The status can restore the subnet.", s: adopterOf(next, markBlocked, markObserved)},
+		"Edited":     {reason: "A user's edits are kept.", s: adopterOf(next, markBlocked, editSpec)},
+		"FromBackup": {reason: "The template could differ from the settings that were lost.", s: adopterOf(next, markBlocked, fromBackup)},
+		"Shared":     {reason: "Another network's KeaSubnet is not changed.", s: adopterOf(old, markBlocked)},
+		"Predecessor": {
+			reason: "The predecessor can restore the subnet.",
+			s:      adopterOf(next, markBlocked),
+			other:  adopterOf(old, markObserved, markDeleted),
+		},
+		"Bystander": {
+			reason: "A KeaSubnet that never had the subnet is no obstacle.",
+			s:      adopterOf(next, markBlocked),
+			other:  adopterOf(old, markDeleted),
+			want:   true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

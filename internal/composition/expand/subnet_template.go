@@ -137,8 +137,11 @@ func valuesOf6(t v1alpha1.SubnetTemplate6, of netip.Prefix) (v1alpha1.KeaSubnet6
 			"change the template in the provider configuration, or create a KeaSubnet6 for this network", of, pool.First, pool.Last)
 	}
 	return v1alpha1.KeaSubnet6Parameters{
-		Subnet: of.String(), Pools: []v1alpha1.SubnetPool6{{Pool: kea.Pool{First: first, Last: last}.String()}},
-		ValidLifetime: t.ValidLifetime, PreferredLifetime: t.PreferredLifetime, OptionData: slices.Clone(t.OptionData),
+		Subnet:            of.String(),
+		Pools:             []v1alpha1.SubnetPool6{{Pool: kea.Pool{First: first, Last: last}.String()}},
+		ValidLifetime:     t.ValidLifetime,
+		PreferredLifetime: t.PreferredLifetime,
+		OptionData:        slices.Clone(t.OptionData),
 	}, nil
 }
 

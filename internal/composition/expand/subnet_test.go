@@ -54,26 +54,67 @@ func TestTargetOf(t *testing.T) {
 		want   *network.NamespaceTarget
 		wrong  string
 	}{
-		"Annotated":       {reason: "A NetworkNamespace with the annotation gets a KeaSubnet.", nn: networkNamed("net", "10.0.0.0/24", "managed"), want: &ours},
-		"AnnotatedByHand": {reason: "Case and surrounding whitespace in the annotation, and host bits in the prefix, are ignored.", nn: networkNamed("net", " 10.0.0.9/24", " Managed\n"), want: &ours},
-		"NotAnnotated":    {reason: "A NetworkNamespace without the annotation gets no KeaSubnet.", nn: networkNamed("net", "10.0.0.0/24", "")},
-		"Flag":            {reason: "With the flag, a NetworkNamespace gets a KeaSubnet without the annotation.", nn: networkNamed("net", "10.0.0.0/24", ""), all: true, want: &ours},
+		"Annotated": {
+			reason: "A NetworkNamespace with the annotation gets a KeaSubnet.",
+			nn:     networkNamed("net", "10.0.0.0/24", "managed"),
+			want:   &ours,
+		},
+		"AnnotatedByHand": {
+			reason: "Case and surrounding whitespace in the annotation, and host bits in the prefix, are ignored.",
+			nn:     networkNamed("net", " 10.0.0.9/24", " Managed\n"),
+			want:   &ours,
+		},
+		"NotAnnotated": {
+			reason: "A NetworkNamespace without the annotation gets no KeaSubnet.",
+			nn:     networkNamed("net", "10.0.0.0/24", ""),
+		},
+		"Flag": {
+			reason: "With the flag, a NetworkNamespace gets a KeaSubnet without the annotation.",
+			nn:     networkNamed("net", "10.0.0.0/24", ""),
+			all:    true,
+			want:   &ours,
+		},
 		"Mistyped": {
-			reason: "An unknown annotation value is reported, even with the flag.", nn: networkNamed("net", "10.0.0.0/24", "true"), all: true,
-			wrong: `annotation kea.crossplane.io/subnet is "true": set it to managed, or remove it`,
+			reason: "An unknown annotation value is reported, even with the flag.",
+			nn:     networkNamed("net", "10.0.0.0/24", "true"),
+			all:    true,
+			wrong:  `annotation kea.crossplane.io/subnet is "true": set it to managed, or remove it`,
 		},
-		"Static":          {reason: "The annotation on a static network is reported as having no effect.", nn: networkNamed("net", "10.0.0.0/24", "managed", allocation("static", "")), wrong: noEffect},
-		"OtherServer":     {reason: "The annotation on a network of another DHCP server is reported as having no effect.", nn: networkNamed("net", "10.0.0.0/24", "managed", allocation("dhcp", "other")), wrong: noEffect},
-		"FlagStatic":      {reason: "The flag does not apply to a static network.", nn: networkNamed("net", "10.0.0.0/24", "", allocation("static", "")), all: true},
-		"FlagOtherServer": {reason: "The flag does not apply to a network of another DHCP server.", nn: networkNamed("net", "10.0.0.0/24", "", allocation("dhcp", "other")), all: true},
-		"NoPrefix":        {reason: "A NetworkNamespace without a prefix gets no KeaSubnet yet, and no error is reported.", nn: networkNamed("net", "", "managed")},
+		"Static": {
+			reason: "The annotation on a static network is reported as having no effect.",
+			nn:     networkNamed("net", "10.0.0.0/24", "managed", allocation("static", "")),
+			wrong:  noEffect,
+		},
+		"OtherServer": {
+			reason: "The annotation on a network of another DHCP server is reported as having no effect.",
+			nn:     networkNamed("net", "10.0.0.0/24", "managed", allocation("dhcp", "other")),
+			wrong:  noEffect,
+		},
+		"FlagStatic": {
+			reason: "The flag does not apply to a static network.",
+			nn:     networkNamed("net", "10.0.0.0/24", "", allocation("static", "")),
+			all:    true,
+		},
+		"FlagOtherServer": {
+			reason: "The flag does not apply to a network of another DHCP server.",
+			nn:     networkNamed("net", "10.0.0.0/24", "", allocation("dhcp", "other")),
+			all:    true,
+		},
+		"NoPrefix": {
+			reason: "A NetworkNamespace without a prefix gets no KeaSubnet yet, and no error is reported.",
+			nn:     networkNamed("net", "", "managed"),
+		},
 		"InvalidPrefix": {
-			reason: "A status.ipv4Prefix that is not an IPv4 prefix is reported.", nn: networkNamed("net", "fd00::/64", "managed"),
-			wrong: `status.ipv4Prefix of NetworkNamespace net is "fd00::/64": it must be an IPv4 prefix, for example 10.123.0.0/24`,
+			reason: "A status.ipv4Prefix that is not an IPv4 prefix is reported.",
+			nn:     networkNamed("net", "fd00::/64", "managed"),
+			wrong:  `status.ipv4Prefix of NetworkNamespace net is "fd00::/64": it must be an IPv4 prefix, for example 10.123.0.0/24`,
 		},
-		"Deleted": {reason: "A NetworkNamespace that is being deleted gets no KeaSubnet.", nn: networkNamed("net", "10.0.0.0/24", "managed", func(nn *vitistack.NetworkNamespace) {
-			nn.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
-		})},
+		"Deleted": {
+			reason: "A NetworkNamespace that is being deleted gets no KeaSubnet.",
+			nn: networkNamed("net", "10.0.0.0/24", "managed", func(nn *vitistack.NetworkNamespace) {
+				nn.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
+			}),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -115,20 +156,70 @@ func TestFind(t *testing.T) {
 		want   string
 		others []string
 	}{
-		"None":      {reason: "A KeaSubnet with a disjoint prefix is ignored.", all: []lifecycle.Resource{subnetOf(net, "former", "10.0.1.0/24")}},
-		"OtherKea":  {reason: "A KeaSubnet of another provider configuration is ignored.", all: []lifecycle.Resource{otherKea}},
-		"Has":       {reason: "The NetworkNamespace's own KeaSubnet with the same prefix is found.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/24")}, want: "a"},
-		"Shares":    {reason: "Another NetworkNamespace's KeaSubnet with the same prefix is shared.", all: []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/24")}, want: "a"},
-		"Wider":     {reason: "The NetworkNamespace's own narrower KeaSubnet is selected for widening.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.128/25")}, want: "a"},
-		"Narrower":  {reason: "A wider KeaSubnet is reported as an overlap, because a KeaSubnet cannot be narrowed.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/23")}, others: []string{"a"}},
-		"Two":       {reason: "Two KeaSubnets inside the prefix are reported as overlaps, and neither is widened.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.128/25")}, others: []string{"a", "b"}},
-		"Others":    {reason: "Another NetworkNamespace's KeaSubnet is not widened.", all: []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/25")}, others: []string{"a"}},
-		"NoOwner":   {reason: "A KeaSubnet that a user created is not widened.", all: []lifecycle.Resource{subnetOf(nil, "a", "10.0.0.0/25")}, others: []string{"a"}},
-		"Forged":    {reason: "An owner reference from another namespace is ignored.", all: []lifecycle.Resource{elsewhere}, others: []string{"forged"}},
-		"Going":     {reason: "A KeaSubnet that is being deleted is not widened.", all: []lifecycle.Resource{going}, others: []string{"going"}},
-		"Denied":    {reason: "Other owners' KeaSubnets with reason NotAllowed are ignored.", all: []lifecycle.Resource{denied(subnetOf(other, "a", "10.0.0.0/24")), denied(subnetOf(nil, "b", "10.0.0.0/8"))}},
-		"DeniedOwn": {reason: "The NetworkNamespace's own KeaSubnet is used despite reason NotAllowed, because a second one would be denied too.", all: []lifecycle.Resource{denied(subnetOf(net, "a", "10.0.0.0/24"))}, want: "a"},
-		"Several":   {reason: "A KeaSubnet with the exact prefix is used even if another KeaSubnet overlaps it.", all: []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.0/24")}, want: "b"},
+		"None": {
+			reason: "A KeaSubnet with a disjoint prefix is ignored.",
+			all:    []lifecycle.Resource{subnetOf(net, "former", "10.0.1.0/24")},
+		},
+		"OtherKea": {reason: "A KeaSubnet of another provider configuration is ignored.", all: []lifecycle.Resource{otherKea}},
+		"Has": {
+			reason: "The NetworkNamespace's own KeaSubnet with the same prefix is found.",
+			all:    []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/24")},
+			want:   "a",
+		},
+		"Shares": {
+			reason: "Another NetworkNamespace's KeaSubnet with the same prefix is shared.",
+			all:    []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/24")},
+			want:   "a",
+		},
+		"Wider": {
+			reason: "The NetworkNamespace's own narrower KeaSubnet is selected for widening.",
+			all:    []lifecycle.Resource{subnetOf(net, "a", "10.0.0.128/25")},
+			want:   "a",
+		},
+		"Narrower": {
+			reason: "A wider KeaSubnet is reported as an overlap, because a KeaSubnet cannot be narrowed.",
+			all:    []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/23")},
+			others: []string{"a"},
+		},
+		"Two": {
+			reason: "Two KeaSubnets inside the prefix are reported as overlaps, and neither is widened.",
+			all:    []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.128/25")},
+			others: []string{"a", "b"},
+		},
+		"Others": {
+			reason: "Another NetworkNamespace's KeaSubnet is not widened.",
+			all:    []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/25")},
+			others: []string{"a"},
+		},
+		"NoOwner": {
+			reason: "A KeaSubnet that a user created is not widened.",
+			all:    []lifecycle.Resource{subnetOf(nil, "a", "10.0.0.0/25")},
+			others: []string{"a"},
+		},
+		"Forged": {
+			reason: "An owner reference from another namespace is ignored.",
+			all:    []lifecycle.Resource{elsewhere},
+			others: []string{"forged"},
+		},
+		"Going": {
+			reason: "A KeaSubnet that is being deleted is not widened.",
+			all:    []lifecycle.Resource{going},
+			others: []string{"going"},
+		},
+		"Denied": {
+			reason: "Other owners' KeaSubnets with reason NotAllowed are ignored.",
+			all:    []lifecycle.Resource{denied(subnetOf(other, "a", "10.0.0.0/24")), denied(subnetOf(nil, "b", "10.0.0.0/8"))},
+		},
+		"DeniedOwn": {
+			reason: "The NetworkNamespace's own KeaSubnet is used despite reason NotAllowed, because a second one would be denied too.",
+			all:    []lifecycle.Resource{denied(subnetOf(net, "a", "10.0.0.0/24"))},
+			want:   "a",
+		},
+		"Several": {
+			reason: "A KeaSubnet with the exact prefix is used even if another KeaSubnet overlaps it.",
+			all:    []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.0/24")},
+			want:   "b",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -170,15 +261,35 @@ func TestReplacement(t *testing.T) {
 		all      []lifecycle.Resource
 		replaced bool
 	}{
-		"Deleted":          {reason: "A deleted KeaSubnet is replaced while its NetworkNamespace exists.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix))}, replaced: true},
-		"NetworkRecreated": {reason: "A deleted KeaSubnet is replaced even if its owner reference has the UID of a deleted NetworkNamespace.", all: []lifecycle.Resource{deleted(subnetOf(former, "net", prefix))}, replaced: true},
-		"WithoutOwner":     {reason: "The label identifies a generated KeaSubnet.", all: []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix), labeled)}, replaced: true},
-		"DeletedTwice": {
-			reason: "The newest generated KeaSubnet has the latest edits.", replaced: true,
-			all: []lifecycle.Resource{deleted(subnetOf(net, "second", prefix), newer), deleted(subnetOf(net, "net", prefix)), deleted(subnetOf(nil, "written", prefix), newer)},
+		"Deleted": {
+			reason:   "A deleted KeaSubnet is replaced while its NetworkNamespace exists.",
+			all:      []lifecycle.Resource{deleted(subnetOf(net, "net", prefix))},
+			replaced: true,
 		},
-		"HasSuccessor": {reason: "A deleted KeaSubnet is not replaced if another KeaSubnet has its prefix.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)}},
-		"Written":      {reason: "A user's KeaSubnet is not replaced.", all: []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix))}},
+		"NetworkRecreated": {
+			reason:   "A deleted KeaSubnet is replaced even if its owner reference has the UID of a deleted NetworkNamespace.",
+			all:      []lifecycle.Resource{deleted(subnetOf(former, "net", prefix))},
+			replaced: true,
+		},
+		"WithoutOwner": {
+			reason:   "The label identifies a generated KeaSubnet.",
+			all:      []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix), labeled)},
+			replaced: true,
+		},
+		"DeletedTwice": {
+			reason:   "The newest generated KeaSubnet has the latest edits.",
+			replaced: true,
+			all: []lifecycle.Resource{
+				deleted(subnetOf(net, "second", prefix), newer),
+				deleted(subnetOf(net, "net", prefix)),
+				deleted(subnetOf(nil, "written", prefix), newer),
+			},
+		},
+		"HasSuccessor": {
+			reason: "A deleted KeaSubnet is not replaced if another KeaSubnet has its prefix.",
+			all:    []lifecycle.Resource{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)},
+		},
+		"Written": {reason: "A user's KeaSubnet is not replaced.", all: []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix))}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -211,12 +322,26 @@ func TestOwnerRestored(t *testing.T) {
 		reason         string
 		observed, want lifecycle.Resource
 	}{
-		"Complete":        {reason: "A KeaSubnet with its owner reference and label is not updated.", observed: complete},
-		"WithoutOwner":    {reason: "An owner reference that a backup dropped is restored.", observed: labeled(subnetOf(nil, "net", prefix), "net"), want: complete},
-		"WithoutLabel":    {reason: "A KeaSubnet from an earlier release gets the label.", observed: subnetOf(net, "net", prefix), want: complete},
-		"Written":         {reason: "A user's KeaSubnet must not be deleted with the network.", observed: subnetOf(nil, "net", prefix)},
-		"OtherNetwork":    {reason: "A KeaSubnet whose label names another NetworkNamespace is not adopted.", observed: labeled(subnetOf(nil, "net", prefix), "other")},
-		"OtherController": {reason: "A KeaSubnet that has another controller is not adopted.", observed: labeled(subnetOf(networkNamed("other", prefix, ""), "net", prefix), "net")},
+		"Complete": {reason: "A KeaSubnet with its owner reference and label is not updated.", observed: complete},
+		"WithoutOwner": {
+			reason:   "An owner reference that a backup dropped is restored.",
+			observed: labeled(subnetOf(nil, "net", prefix), "net"),
+			want:     complete,
+		},
+		"WithoutLabel": {
+			reason:   "A KeaSubnet from an earlier release gets the label.",
+			observed: subnetOf(net, "net", prefix),
+			want:     complete,
+		},
+		"Written": {reason: "A user's KeaSubnet must not be deleted with the network.", observed: subnetOf(nil, "net", prefix)},
+		"OtherNetwork": {
+			reason:   "A KeaSubnet whose label names another NetworkNamespace is not adopted.",
+			observed: labeled(subnetOf(nil, "net", prefix), "other"),
+		},
+		"OtherController": {
+			reason:   "A KeaSubnet that has another controller is not adopted.",
+			observed: labeled(subnetOf(networkNamed("other", prefix, ""), "net", prefix), "net"),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

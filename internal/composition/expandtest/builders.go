@@ -44,7 +44,9 @@ func At(subnet string) *expand.Target {
 // aged returns the metadata of an object that was created the given seconds after the epoch.
 func aged(namespace, name string, seconds int) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
-		Namespace: namespace, Name: name, UID: types.UID(namespace + "/" + name),
+		Namespace:         namespace,
+		Name:              name,
+		UID:               types.UID(namespace + "/" + name),
 		CreationTimestamp: metav1.NewTime(Epoch.Add(time.Duration(seconds) * time.Second)),
 	}
 }
@@ -142,7 +144,9 @@ type ReservationOption func(*v1alpha1.KeaReservation)
 func Reservation(nc *vitistack.NetworkConfiguration, p *expand.Target, mac string, o ...ReservationOption) *v1alpha1.KeaReservation {
 	name := expand.ReservationName(nc.Name, kea.HWAddress(mac))
 	out := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
-		Namespace: nc.Namespace, Name: name, UID: types.UID(nc.Namespace + "/" + name),
+		Namespace:       nc.Namespace,
+		Name:            name,
+		UID:             types.UID(nc.Namespace + "/" + name),
 		Labels:          expand.LabelsOf(nc, p),
 		Annotations:     map[string]string{"crossplane.io/external-name": mac},
 		OwnerReferences: []metav1.OwnerReference{expand.ControllerRef(nc)},
@@ -173,7 +177,13 @@ func Leased(address string) ReservationOption {
 // Unready sets Ready to False.
 func Unready(reason xpv2.ConditionReason, message string) ReservationOption {
 	return func(r *v1alpha1.KeaReservation) {
-		r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message, LastTransitionTime: metav1.NewTime(Epoch)})
+		r.SetConditions(xpv2.Condition{
+			Type:               xpv2.TypeReady,
+			Status:             corev1.ConditionFalse,
+			Reason:             reason,
+			Message:            message,
+			LastTransitionTime: metav1.NewTime(Epoch),
+		})
 	}
 }
 
@@ -203,7 +213,11 @@ func Moved(r *v1alpha1.KeaReservation) {
 
 // Waiting marks a KeaReservation as waiting for a lease.
 func Waiting(r *v1alpha1.KeaReservation) {
-	r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonAwaitingLease}, xpv2.ReconcileSuccess())
+	r.SetConditions(xpv2.Condition{
+		Type:   xpv2.TypeReady,
+		Status: corev1.ConditionFalse,
+		Reason: v1alpha1.ReasonAwaitingLease,
+	}, xpv2.ReconcileSuccess())
 }
 
 // Interfaces returns an interface for each hardware address.

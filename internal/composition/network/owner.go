@@ -27,5 +27,7 @@ func OwnerExists(ctx context.Context, apiServer client.Reader, kind schema.Group
 	if err := apiServer.List(ctx, found, client.InNamespace(owner.GetNamespace()), client.MatchingFields{metav1.ObjectNameField: owner.GetName()}); err != nil {
 		return false, fmt.Errorf("cannot check that %s %s still exists: %w", kind.Kind, owner.GetName(), err)
 	}
-	return slices.ContainsFunc(found.Items, func(o metav1.PartialObjectMetadata) bool { return o.UID == owner.GetUID() && !meta.WasDeleted(&o) }), nil
+	return slices.ContainsFunc(found.Items, func(o metav1.PartialObjectMetadata) bool {
+		return o.UID == owner.GetUID() && !meta.WasDeleted(&o)
+	}), nil
 }

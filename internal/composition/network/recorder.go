@@ -30,7 +30,9 @@ type warning struct{ reason, message string }
 // NewRecorder returns a Recorder for a kind.
 func NewRecorder(kind string, r event.Recorder, log logs.Logger) *Recorder {
 	return &Recorder{
-		kind: kind, recorder: r, log: logs.NewSummarizer(log, logs.DefaultBurst, logs.DefaultPeriod),
+		kind:     kind,
+		recorder: r,
+		log:      logs.NewSummarizer(log, logs.DefaultBurst, logs.DefaultPeriod),
 		recorded: map[types.NamespacedName]map[warning]bool{},
 	}
 }

@@ -121,7 +121,10 @@ func (r *reconciler) remove(ctx context.Context, observed expand.Child) error {
 	kind := expand.KindOf(keareservation.Parse(observed).Family)
 	// The preconditions make the delete fail if the name now belongs to another object, or if this
 	// duplicate has acquired the address since it was read.
-	err := r.kube.Delete(ctx, observed, client.Preconditions{UID: new(observed.GetUID()), ResourceVersion: new(observed.GetResourceVersion())})
+	err := r.kube.Delete(ctx, observed, client.Preconditions{
+		UID:             new(observed.GetUID()),
+		ResourceVersion: new(observed.GetResourceVersion()),
+	})
 	switch {
 	case kerrors.IsNotFound(err):
 		return nil

@@ -66,9 +66,12 @@ func TestCreateWaitsForCache(t *testing.T) {
 					return c.Get(ctx, k, o)
 				},
 			}).Build()
-			r := &reconciler{kube: kube, children: map[kea.Family]*childKind{
-				kea.DHCPv6: {Controller: &lifecycle.Controller{}},
-			}}
+			r := &reconciler{
+				kube: kube,
+				children: map[kea.Family]*childKind{
+					kea.DHCPv6: {Controller: &lifecycle.Controller{}},
+				},
+			}
 			u := &unstructured.Unstructured{}
 			u.SetGroupVersionKind(v1alpha1.KeaReservation6GroupVersionKind)
 			u.SetName("vm")

@@ -21,7 +21,10 @@ import (
 // interfaces have a reservation. The options change net30.
 func twoVLANs(o ...NetworkOption) (vlan20, vlan30 *expand.Situation) {
 	nc := Machine("vm", []string{MAC1, MAC2}, InterfaceNames("vlan20", "vlan30"))
-	networks := []vitistack.NetworkNamespace{Network("net20", "10.20.0.0/24", 0, VLAN(20)), Network("net30", "10.30.0.0/24", 1, append(o, VLAN(30))...)}
+	networks := []vitistack.NetworkNamespace{
+		Network("net20", "10.20.0.0/24", 0, VLAN(20)),
+		Network("net30", "10.30.0.0/24", 1, append(o, VLAN(30))...),
+	}
 	situation := func(i int, mac string) *expand.Situation {
 		child := Reservation(nc, At(networks[i].Status.IPv4Prefix), mac, WithAddress)
 		return &expand.Situation{Machine: nc, Networks: networks, Index: i, Owned: []expand.Child{child}}
@@ -74,7 +77,9 @@ func TestAttachmentInOtherShard(t *testing.T) {
 	nc := vlan20.Machine
 	kube := sharded(t)
 	r := &reconciler{
-		kube: kube, policy: expand.Policy{Config: ClusterConfig("a")}, now: time.Now,
+		kube:     kube,
+		policy:   expand.Policy{Config: ClusterConfig("a")},
+		now:      time.Now,
 		children: map[kea.Family]*childKind{kea.DHCPv6: {guard: newGuard(10)}},
 	}
 	networks := networksOf{known: map[string][]vitistack.NetworkNamespace{nc.Namespace: vlan20.Networks}}
@@ -84,7 +89,12 @@ func TestAttachmentInOtherShard(t *testing.T) {
 			t.Errorf("%s serves the machine: %t, %v", selector, serves, err)
 		}
 	}
-	ipv6 := &expand.Situation{Machine: nc, Networks: vlan30.Networks, Index: 1, IPv6: &expand.IPv6Situation{IPv4: vlan30, Subnet: expand.SubnetUnknown}}
+	ipv6 := &expand.Situation{
+		Machine:  nc,
+		Networks: vlan30.Networks,
+		Index:    1,
+		IPv6:     &expand.IPv6Situation{IPv4: vlan30, Subnet: expand.SubnetUnknown},
+	}
 	status := statusOf(append(planned(vlan20, nil), planned(vlan30, nil)...), "", Epoch)
 	addIPv6(&status, []*familyPlan{r.plan(t.Context(), ipv6)}, Epoch)
 	if c := meta.FindStatusCondition(status.Conditions, vitistack.ConditionIPv6Reserved); c == nil || !strings.Contains(c.Message, "net30 belongs to another shard") {

@@ -34,8 +34,12 @@ func testReconcileBehind(t *testing.T) {
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(vm).Build()
 	// Assign it to another shard, so that the reconcile stops early.
 	r := &reconciler{
-		vitistack: kube, kube: kube, shard: shardOf(t, "shard=other"), written: cached.NewWrites(),
-		events: network.NewRecorder(vitistack.NetworkConfigurationKind, nil, logging.NewNopLogger()), log: logging.NewNopLogger(),
+		vitistack: kube,
+		kube:      kube,
+		shard:     shardOf(t, "shard=other"),
+		written:   cached.NewWrites(),
+		events:    network.NewRecorder(vitistack.NetworkConfigurationKind, nil, logging.NewNopLogger()),
+		log:       logging.NewNopLogger(),
 	}
 	request := reconcile.Request{NamespacedName: client.ObjectKeyFromObject(vm)}
 	old := vm.DeepCopy()
@@ -85,12 +89,26 @@ func TestWriteStatus(t *testing.T) {
 		"Same":      {reason: "An unchanged status is not written.", phase: vitistack.PhaseReady},
 		"Different": {reason: "A changed status is written.", phase: vitistack.PhaseReconciling, writes: 1},
 		"SameButFailed": {
-			reason: "An unchanged status is written after a failed write, because that write may have been applied.", phase: vitistack.PhaseReady, failed: errors.New("timeout"), writes: 1,
+			reason: "An unchanged status is written after a failed write, because that write may have been applied.",
+			phase:  vitistack.PhaseReady,
+			failed: errors.New("timeout"),
+			writes: 1,
 		},
 		"FailedAndWas": {
-			reason: "The write after a failed write returns a conflict if the object has changed since it was read.", phase: vitistack.PhaseReady, failed: errors.New("timeout"), changed: true, writes: 1, conflict: true,
+			reason:   "The write after a failed write returns a conflict if the object has changed since it was read.",
+			phase:    vitistack.PhaseReady,
+			failed:   errors.New("timeout"),
+			changed:  true,
+			writes:   1,
+			conflict: true,
 		},
-		"Changed": {reason: "No other client's write is undone.", phase: vitistack.PhaseReconciling, changed: true, writes: 1, conflict: true},
+		"Changed": {
+			reason:   "No other client's write is undone.",
+			phase:    vitistack.PhaseReconciling,
+			changed:  true,
+			writes:   1,
+			conflict: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -50,7 +50,9 @@ func TestChanged(t *testing.T) {
 		"UnusedStatus": {"The provider does not read the message of a network", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.Message = "ok" }), false},
 		"Renewal": {
 			"A lease renewal does not trigger a reconcile", ofChildren, child(WithAddress, Leased("10.0.0.5")),
-			child(WithAddress, Leased("10.0.0.5"), func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.Lease.Expires.Time = Epoch.Add(2 * time.Hour) }), false,
+			child(WithAddress, Leased("10.0.0.5"), func(r *v1alpha1.KeaReservation) {
+				r.Status.AtProvider.Lease.Expires.Time = Epoch.Add(2 * time.Hour)
+			}), false,
 		},
 		"Lease":   {"A change of the leased address triggers a reconcile", ofChildren, child(WithAddress, Leased("10.0.0.7")), child(WithAddress, Leased("10.0.0.5")), true},
 		"Address": {"A newly reserved address triggers a reconcile", ofChildren, child(), child(WithAddress), true},

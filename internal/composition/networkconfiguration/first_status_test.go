@@ -36,63 +36,81 @@ func TestUntilWorthReporting(t *testing.T) {
 		unready bool // whether the network is
 		want    time.Duration
 	}{
-		"Created": {reason: "The first status is postponed while a new KeaReservation is not in the cache yet.", macs: []string{MAC1}, want: quietWhileCreating},
+		"Created": {
+			reason: "The first status is postponed while a new KeaReservation is not in the cache yet.",
+			macs:   []string{MAC1},
+			want:   quietWhileCreating,
+		},
 		"Fresh": {
-			reason: "The first status is postponed for a KeaReservation whose creation has just begun.", macs: []string{MAC1}, want: quietWhileCreating - 3*time.Second,
+			reason: "The first status is postponed for a KeaReservation whose creation has just begun.",
+			macs:   []string{MAC1},
+			want:   quietWhileCreating - 3*time.Second,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-3), begun)}
 			},
 		},
 		"Stuck": {
-			reason: "The first status is not postponed for a KeaReservation that is still being created after a minute.", macs: []string{MAC1},
+			reason: "The first status is not postponed for a KeaReservation that is still being created after a minute.",
+			macs:   []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-60), begun)}
 			},
 		},
 		"Queued": {
-			reason: "The first status is postponed longer for a KeaReservation that has not been reconciled yet.", macs: []string{MAC1}, want: quietWhileQueued - time.Minute,
+			reason: "The first status is postponed longer for a KeaReservation that has not been reconciled yet.",
+			macs:   []string{MAC1},
+			want:   quietWhileQueued - time.Minute,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-60))}
 			},
 		},
 		"Forgotten": {
-			reason: "The first status is not postponed for a KeaReservation that has been queued for 30 minutes.", macs: []string{MAC1},
+			reason: "The first status is not postponed for a KeaReservation that has been queued for 30 minutes.",
+			macs:   []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-1800))}
 			},
 		},
 		"OtherClock": {
-			reason: "A creation timestamp in the future does not extend the delay.", macs: []string{MAC1}, want: quietWhileCreating,
+			reason: "A creation timestamp in the future does not extend the delay.",
+			macs:   []string{MAC1},
+			want:   quietWhileCreating,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now+300), begun)}
 			},
 		},
 		"OneOfTwo": {
-			reason: "The first status is postponed while the second device's KeaReservation is being created.", macs: []string{MAC1, MAC2}, want: quietWhileCreating,
+			reason: "The first status is postponed while the second device's KeaReservation is being created.",
+			macs:   []string{MAC1, MAC2},
+			want:   quietWhileCreating,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, WithAddress)}
 			},
 		},
 		"Ready": {
-			reason: "A ready KeaReservation is reported immediately.", macs: []string{MAC1},
+			reason: "A ready KeaReservation is reported immediately.",
+			macs:   []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, WithAddress)}
 			},
 		},
 		"Waits": {
-			reason: "A KeaReservation that waits for a lease is reported immediately.", macs: []string{MAC1},
+			reason: "A KeaReservation that waits for a lease is reported immediately.",
+			macs:   []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now), Unready(v1alpha1.ReasonAwaitingLease, ""))}
 			},
 		},
 		"OneWaits": {
-			reason: "A device that waits for a lease is reported even if another device has no KeaReservation yet.", macs: []string{MAC1, MAC2},
+			reason: "A device that waits for a lease is reported even if another device has no KeaReservation yet.",
+			macs:   []string{MAC1, MAC2},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now), Unready(v1alpha1.ReasonAwaitingLease, ""))}
 			},
 		},
 		"Fails": {
-			reason: "An error is reported.", macs: []string{MAC1},
+			reason: "An error is reported.",
+			macs:   []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now), failing)}
 			},
@@ -101,7 +119,8 @@ func TestUntilWorthReporting(t *testing.T) {
 		"Nameless":  {reason: "An interface without a MAC address is reported immediately.", macs: []string{MAC1, ""}},
 		"NoNetwork": {reason: "A missing NetworkNamespace is reported immediately.", macs: []string{MAC1}, unready: true},
 		"Told": {
-			reason: "An update of an existing status is never postponed.", macs: []string{MAC1},
+			reason: "An update of an existing status is never postponed.",
+			macs:   []string{MAC1},
 			change: func(nc *vitistack.NetworkConfiguration) { nc.Status.Phase = vitistack.PhaseReady },
 		},
 		"NoDevices": {reason: "The status of a machine without interfaces is reported immediately.", macs: nil},

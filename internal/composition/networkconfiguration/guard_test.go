@@ -63,15 +63,31 @@ func TestGuard(t *testing.T) {
 	cases := map[string][]step{
 		"Few": {
 			{reason: "Removals up to the limit of 10% are admitted", machines: 6, want: machines(1, 6)},
-			{reason: "Repeated removals of the same KeaReservations are counted once", after: time.Second, machines: 6, want: machines(1, 6)},
+			{
+				reason:   "Repeated removals of the same KeaReservations are counted once",
+				after:    time.Second,
+				machines: 6,
+				want:     machines(1, 6),
+			},
 			{reason: "The limit resets after a minute", after: time.Minute, from: 7, machines: 12, want: machines(7, 12)},
 		},
 		"Many": {
 			{reason: "Removals above the limit of 10% are held", machines: 60, want: machines(1, 6)},
 			{reason: "Held removals stay held in later minutes", after: 2 * time.Minute, from: 7, machines: 60, before: true},
-			{reason: "A new removal within a minute of a held removal is held, because it may have the same cause", after: 50 * time.Second, from: 61, machines: 61},
+			{
+				reason:   "A new removal within a minute of a held removal is held, because it may have the same cause",
+				after:    50 * time.Second,
+				from:     61,
+				machines: 61,
+			},
 			{reason: "Each held removal extends the hold by a minute", after: 50 * time.Second, from: 62, machines: 62},
-			{reason: "After a minute without held removals, removals up to the limit are admitted again", after: time.Minute, from: 63, machines: 70, want: machines(63, 68)},
+			{
+				reason:   "After a minute without held removals, removals up to the limit are admitted again",
+				after:    time.Minute,
+				from:     63,
+				machines: 70,
+				want:     machines(63, 68),
+			},
 		},
 		"Confirmed": {
 			{reason: "Removals above the limit of 10% are held", machines: 60, want: machines(1, 6)},
@@ -82,7 +98,13 @@ func TestGuard(t *testing.T) {
 			{reason: "Removals that a user requests are never held", machines: 60, byUser: true, want: machines(1, 60)},
 			{reason: "Removals that a user requests do not count toward the limit", from: 61, machines: 66, want: machines(61, 66)},
 			{reason: "Indirect removals above the limit are held", from: 67, machines: 70},
-			{reason: "Removals that a user requests are admitted while other removals are held", from: 71, machines: 80, byUser: true, want: machines(71, 80)},
+			{
+				reason:   "Removals that a user requests are admitted while other removals are held",
+				from:     71,
+				machines: 80,
+				byUser:   true,
+				want:     machines(71, 80),
+			},
 		},
 		"Restart": {
 			{reason: "Removals that were held before a restart stay held", from: 1, machines: 3, before: true},
@@ -122,7 +144,11 @@ func TestGuardCounts(t *testing.T) {
 	vm := Machine("vm", []string{MAC1})
 	other := At("10.0.0.0/24")
 	other.Config = connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "own"}
-	all := []expand.Removal{{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: true}, {Child: Reservation(vm, other, MAC2), Indirect: true}, {Child: Reservation(vm, other, MAC1), Indirect: false}}
+	all := []expand.Removal{
+		{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: true},
+		{Child: Reservation(vm, other, MAC2), Indirect: true},
+		{Child: Reservation(vm, other, MAC1), Indirect: false},
+	}
 	var counted []string
 	count := func(ref connection.Ref) int {
 		counted = append(counted, ref.Key())
@@ -151,7 +177,12 @@ func TestConfirm(t *testing.T) {
 	).Build()
 	own := connection.Ref{Kind: v1alpha1.ProviderConfigKind, Name: "own"}
 	for ref, want := range map[connection.Ref]bool{
-		ClusterConfig("yes"): true, ClusterConfig("no"): false, ClusterConfig("own"): false, own.In("ns"): true, own.In("other"): false, {}: false,
+		ClusterConfig("yes"): true,
+		ClusterConfig("no"):  false,
+		ClusterConfig("own"): false,
+		own.In("ns"):         true,
+		own.In("other"):      false,
+		{}:                   false,
 	} {
 		if got := configConfirms(t.Context(), kube, ref); got != want {
 			t.Errorf("configConfirms(%+v): %t, want %t", ref, got, want)
@@ -165,7 +196,11 @@ func TestWithRemovalsHeld(t *testing.T) {
 	unconfirmed := Machine("held", []string{MAC1})
 	unconfirmed.Status.Conditions = []metav1.Condition{{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}}
 	w := &enqueuer{machines: machinesOf(t, fake.NewClientBuilder().WithScheme(newScheme(t)).WithObjects(unconfirmed, Machine("vm", []string{MAC2})).Build())}
-	for namespace, want := range map[string]requestSet{"": {client.ObjectKeyFromObject(unconfirmed): true}, unconfirmed.Namespace: {client.ObjectKeyFromObject(unconfirmed): true}, "other": {}} {
+	for namespace, want := range map[string]requestSet{
+		"":                    {client.ObjectKeyFromObject(unconfirmed): true},
+		unconfirmed.Namespace: {client.ObjectKeyFromObject(unconfirmed): true},
+		"other":               {},
+	} {
 		if diff := cmp.Diff(want, w.withRemovalsHeld(namespace)); diff != "" {
 			t.Errorf("withRemovalsHeld(%q): -want, +got:\n%s", namespace, diff)
 		}

@@ -60,7 +60,10 @@ func (fx *fixture) refuse(r *v1alpha1.KeaReservation, reason xpv2.ConditionReaso
 	fx.change(r, func() {
 		r.Status.AtProvider.IPAddress = ""
 		r.SetConditions(xpv2.Condition{
-			Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message,
+			Type:               xpv2.TypeReady,
+			Status:             corev1.ConditionFalse,
+			Reason:             reason,
+			Message:            message,
 			LastTransitionTime: metav1.Now(),
 		}, xpv2.ReconcileSuccess())
 	})

@@ -106,6 +106,9 @@ func (r *reconciler) awaitsOwner(ctx context.Context, gone expand.Child) bool {
 	if !ok || !expand.PastOf(gone).CreatedWithAddress || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
 		return false
 	}
-	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: gone.GetNamespace(), Name: name}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)
+	err := r.vitistack.Get(ctx, client.ObjectKey{
+		Namespace: gone.GetNamespace(),
+		Name:      name,
+	}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)
 	return kerrors.IsNotFound(err)
 }

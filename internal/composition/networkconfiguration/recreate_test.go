@@ -33,15 +33,37 @@ func TestAwaitsOwner(t *testing.T) {
 		exists bool
 		want   bool
 	}{
-		"Restored": {reason: "A recently restored KeaReservation waits for its NetworkConfiguration.", gone: restored(), after: time.Second, want: true},
-		"Late":     {reason: "A KeaReservation that was restored an hour ago no longer waits for its NetworkConfiguration.", gone: restored(), after: time.Hour},
-		"Deleted":  {reason: "A KeaReservation whose address was pinned after creation was not restored, so it does not wait.", gone: restored(func(r *v1alpha1.KeaReservation) { r.Generation = 3 }), after: time.Second},
-		"Leased": {reason: "A KeaReservation that the controller created with a leased address was not restored, so it does not wait.", gone: restored(func(r *v1alpha1.KeaReservation) {
-			meta.SetExternalCreatePending(r, Epoch)
-			meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: "10.0.0.5"})
-		}), after: time.Second},
-		"Unnamed": {reason: "A KeaReservation does not wait if its NetworkConfiguration exists.", gone: restored(), after: time.Second, exists: true},
-		"Orphan":  {reason: "A KeaReservation without an owner reference does not wait.", gone: restored(Orphaned), after: time.Second},
+		"Restored": {
+			reason: "A recently restored KeaReservation waits for its NetworkConfiguration.",
+			gone:   restored(),
+			after:  time.Second,
+			want:   true,
+		},
+		"Late": {
+			reason: "A KeaReservation that was restored an hour ago no longer waits for its NetworkConfiguration.",
+			gone:   restored(),
+			after:  time.Hour,
+		},
+		"Deleted": {
+			reason: "A KeaReservation whose address was pinned after creation was not restored, so it does not wait.",
+			gone:   restored(func(r *v1alpha1.KeaReservation) { r.Generation = 3 }),
+			after:  time.Second,
+		},
+		"Leased": {
+			reason: "A KeaReservation that the controller created with a leased address was not restored, so it does not wait.",
+			gone: restored(func(r *v1alpha1.KeaReservation) {
+				meta.SetExternalCreatePending(r, Epoch)
+				meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: "10.0.0.5"})
+			}),
+			after: time.Second,
+		},
+		"Unnamed": {
+			reason: "A KeaReservation does not wait if its NetworkConfiguration exists.",
+			gone:   restored(),
+			after:  time.Second,
+			exists: true,
+		},
+		"Orphan": {reason: "A KeaReservation without an owner reference does not wait.", gone: restored(Orphaned), after: time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			kube := fake.NewClientBuilder().WithScheme(newScheme(t))

@@ -69,7 +69,11 @@ func (r release) install(t *testing.T, plane *testenv.ControlPlane) {
 		newConversionWebhook(t).install(t, plane, func(*extv1.CustomResourceDefinition) {})
 		return
 	}
-	_, err := envtest.InstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: r.crds(t), ErrorIfPathMissing: true, MaxTime: testenv.Patience})
+	_, err := envtest.InstallCRDs(plane.Config, envtest.CRDInstallOptions{
+		Paths:              r.crds(t),
+		ErrorIfPathMissing: true,
+		MaxTime:            testenv.Patience,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +85,11 @@ func deleteAll(t *testing.T, kube client.Client) {
 	t.Helper()
 	testenv.Eventually(t, "no objects", func(ctx context.Context) error {
 		left := 0
-		for _, l := range []client.ObjectList{&vitistack.NetworkConfigurationList{}, &vitistack.NetworkNamespaceList{}, &v1alpha1.KeaReservationList{}} {
+		for _, l := range []client.ObjectList{
+			&vitistack.NetworkConfigurationList{},
+			&vitistack.NetworkNamespaceList{},
+			&v1alpha1.KeaReservationList{},
+		} {
 			n, err := deleteObjects(ctx, kube, l)
 			if err != nil {
 				return err

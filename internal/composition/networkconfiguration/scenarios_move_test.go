@@ -96,7 +96,10 @@ func configChange(fx *fixture) {
 	there := At("10.6.0.0/24")
 	there.Config = connection.Ref{Kind: "ProviderConfig", Namespace: fx.namespace, Name: "other"}
 	again := fx.movedChild(nc, mac, there)
-	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "other"}, again.Spec.ProviderConfigReference)
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{
+		Kind: "ProviderConfig",
+		Name: "other",
+	}, again.Spec.ProviderConfigReference)
 	fx.reserve(again, "10.6.0.9")
 	fx.untilGone(fx.childKey(nc, mac))
 	fx.phase(nc, vitistack.PhaseReady)

@@ -112,7 +112,10 @@ func othersStatus(fx *fixture) {
 	nc := fx.machine("vm", []string{"02:00:00:00:0f:01"})
 	fx.phase(nc, vitistack.PhaseReconciling)
 	other := metav1.Condition{
-		Type: "Attached", Status: metav1.ConditionTrue, Reason: "Other", Message: "another controller's",
+		Type:               "Attached",
+		Status:             metav1.ConditionTrue,
+		Reason:             "Other",
+		Message:            "another controller's",
 		LastTransitionTime: metav1.Now().Rfc3339Copy(),
 	}
 	fx.change(nc, func() { nc.Status.Conditions = append(nc.Status.Conditions, other) })

@@ -58,7 +58,10 @@ func happyPath(fx *fixture) {
 	second := fx.child(nc, "02:00:00:00:01:0a")
 	fx.same("name", "vm-02000000010a", second.Name)
 	fx.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.1.0.0/24", HWAddress: "02:00:00:00:01:0a"}, second.Spec.ForProvider)
-	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ClusterProviderConfig", Name: "default"}, second.Spec.ProviderConfigReference)
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{
+		Kind: "ClusterProviderConfig",
+		Name: "default",
+	}, second.Spec.ProviderConfigReference)
 	fx.same("owners", []metav1.OwnerReference{expand.ControllerRef(nc)}, second.OwnerReferences)
 	fx.same("labels", map[string]string{expand.LabelNetworkConfiguration: nc.Name, expand.LabelNetworkNamespace: nn.Name}, second.Labels)
 	fx.same("finalizers", []string{managed.FinalizerName}, second.Finalizers)

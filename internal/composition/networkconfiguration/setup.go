@@ -111,7 +111,10 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	// Also wait for everything that the KeaReservation controller needs. New KeaReservations carry
 	// a finalizer that only that controller removes.
 	uses := gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)
-	s.need = gate.Need{CRDs: slices.Concat(vitistackCRDs(), []gate.CRD{ours}, uses.CRDs), Permissions: slices.Concat(toServe, uses.Permissions)}
+	s.need = gate.Need{
+		CRDs:        slices.Concat(vitistackCRDs(), []gate.CRD{ours}, uses.CRDs),
+		Permissions: slices.Concat(toServe, uses.Permissions),
+	}
 	g.AddWhileServed(gate.Part{Name: "NetworkConfigurations", Need: s.need, Run: s.run})
 	o.Reservations.Composer = s
 	o.Reservations6.Composer = s

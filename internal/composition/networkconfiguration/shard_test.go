@@ -45,7 +45,12 @@ func shardOf(t *testing.T, selector string) connection.Shard {
 // configuration does not exist, one whose network has no prefix, and one without a network.
 func sharded(t *testing.T) client.Client {
 	t.Helper()
-	networks := map[string]string{"a": "ClusterProviderConfig/a", "b": "ClusterProviderConfig/b", "missing": "ClusterProviderConfig/missing", "unprovisioned": "ClusterProviderConfig/a"}
+	networks := map[string]string{
+		"a":             "ClusterProviderConfig/a",
+		"b":             "ClusterProviderConfig/b",
+		"missing":       "ClusterProviderConfig/missing",
+		"unprovisioned": "ClusterProviderConfig/a",
+	}
 	objects := []client.Object{config("a", "a"), config("b", "b"), Machine("none", []string{MAC1}, Created("none", 0))}
 	for name, ref := range networks {
 		prefix := "10.0.0.0/24"
@@ -129,11 +134,32 @@ func TestShardGetsConfig(t *testing.T) {
 		event    func(handler.EventHandler, queue)
 		want     []string
 	}{
-		"Comes":  {reason: "All machines are enqueued when a provider configuration joins the shard.", selector: a, event: updated(config("a", "b"), config("a", "a")), want: []string{"a", "b", "missing", "none", "unprovisioned"}},
-		"Leaves": {reason: "No machine is enqueued when a provider configuration leaves the shard.", selector: a, event: updated(config("a", "a"), config("a", "b"))},
-		"Stays":  {reason: "No machine is enqueued when a provider configuration stays in the shard.", selector: a, event: updated(config("a", "a"), config("a", "a"))},
-		"Start":  {reason: "A provider configuration in the initial list enqueues nothing, because all machines are enqueued at start-up.", selector: a, event: created(config("a", "a"), true)},
-		"All":    {reason: "Without sharding, a label change enqueues no machine.", selector: "", event: updated(config("a", "b"), config("a", "a"))},
+		"Comes": {
+			reason:   "All machines are enqueued when a provider configuration joins the shard.",
+			selector: a,
+			event:    updated(config("a", "b"), config("a", "a")),
+			want:     []string{"a", "b", "missing", "none", "unprovisioned"},
+		},
+		"Leaves": {
+			reason:   "No machine is enqueued when a provider configuration leaves the shard.",
+			selector: a,
+			event:    updated(config("a", "a"), config("a", "b")),
+		},
+		"Stays": {
+			reason:   "No machine is enqueued when a provider configuration stays in the shard.",
+			selector: a,
+			event:    updated(config("a", "a"), config("a", "a")),
+		},
+		"Start": {
+			reason:   "A provider configuration in the initial list enqueues nothing, because all machines are enqueued at start-up.",
+			selector: a,
+			event:    created(config("a", "a"), true),
+		},
+		"All": {
+			reason:   "Without sharding, a label change enqueues no machine.",
+			selector: "",
+			event:    updated(config("a", "b"), config("a", "a")),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -47,20 +47,78 @@ func TestSharedMAC(t *testing.T) {
 		want    [2]string
 		message string
 	}{
-		"TwoVLANs":          {names: vlans, networks: both, want: [2]string{reserved, nothing}, message: oneOfTwo},
-		"BothShownBefore":   {names: vlans, networks: both, shown: 2, want: [2]string{reserved, nothing}, message: oneOfTwo},
-		"UnknownVLAN":       {names: vlans, networks: networks{net20}, want: [2]string{reserved, nothing}, message: oneOfTwo},
-		"NamedNetwork":      {names: vlans, networks: both, networkName: "net20", want: [2]string{reserved, nothing}, message: "remove spec.networkNamespaceName"},
-		"VLANField":         {names: [2]string{"a", "b"}, vlanFields: [2]string{"20", "30"}, networks: both, want: [2]string{reserved, nothing}, message: "b gets no reservation"},
-		"DottedNames":       {names: [2]string{"eth0.20", "eth0.30"}, networks: both, want: [2]string{reserved, nothing}, message: "eth0.30 gets no reservation"},
-		"Untagged":          {names: [2]string{"eth0", "vlan30"}, networks: networks{unnumbered, net30}, shown: 2, want: [2]string{reserved, nothing}, message: "vlan30 gets no reservation"},
-		"Bond":              {names: [2]string{"bond0", "eth0"}, networks: networks{net20}, want: [2]string{reserved, reserved}, message: "Ready reserved in Kea: 2 of 2"},
-		"Bridge":            {names: [2]string{"br0", "vlan20"}, networks: both, want: [2]string{reserved, reserved}, message: "Ready reserved in Kea: 2 of 2"},
-		"NoEvidence":        {names: vlans, networks: networks{unnumbered}, want: [2]string{reserved, reserved}, message: "Ready reserved in Kea: 2 of 2"},
-		"Recreating":        {names: vlans, networks: both, shown: 1, childless: true, want: [2]string{kept, nothing}, message: "vlan30 gets no reservation"},
-		"RecreatingUpgrade": {names: vlans, networks: both, shown: 2, childless: true, want: [2]string{kept, nothing}, message: "vlan30 gets no reservation"},
-		"NetworkMissing":    {names: vlans, shown: 1, want: [2]string{reserved, nothing}, message: "waiting for a NetworkNamespace"},
-		"Moving":            {names: vlans, networks: networks{net30}, shown: 1, want: [2]string{reserved, nothing}, message: "Reconciling"},
+		"TwoVLANs":        {names: vlans, networks: both, want: [2]string{reserved, nothing}, message: oneOfTwo},
+		"BothShownBefore": {names: vlans, networks: both, shown: 2, want: [2]string{reserved, nothing}, message: oneOfTwo},
+		"UnknownVLAN":     {names: vlans, networks: networks{net20}, want: [2]string{reserved, nothing}, message: oneOfTwo},
+		"NamedNetwork": {
+			names:       vlans,
+			networks:    both,
+			networkName: "net20",
+			want:        [2]string{reserved, nothing},
+			message:     "remove spec.networkNamespaceName",
+		},
+		"VLANField": {
+			names:      [2]string{"a", "b"},
+			vlanFields: [2]string{"20", "30"},
+			networks:   both,
+			want:       [2]string{reserved, nothing},
+			message:    "b gets no reservation",
+		},
+		"DottedNames": {
+			names:    [2]string{"eth0.20", "eth0.30"},
+			networks: both,
+			want:     [2]string{reserved, nothing},
+			message:  "eth0.30 gets no reservation",
+		},
+		"Untagged": {
+			names:    [2]string{"eth0", "vlan30"},
+			networks: networks{unnumbered, net30},
+			shown:    2,
+			want:     [2]string{reserved, nothing},
+			message:  "vlan30 gets no reservation",
+		},
+		"Bond": {
+			names:    [2]string{"bond0", "eth0"},
+			networks: networks{net20},
+			want:     [2]string{reserved, reserved},
+			message:  "Ready reserved in Kea: 2 of 2",
+		},
+		"Bridge": {
+			names:    [2]string{"br0", "vlan20"},
+			networks: both,
+			want:     [2]string{reserved, reserved},
+			message:  "Ready reserved in Kea: 2 of 2",
+		},
+		"NoEvidence": {
+			names:    vlans,
+			networks: networks{unnumbered},
+			want:     [2]string{reserved, reserved},
+			message:  "Ready reserved in Kea: 2 of 2",
+		},
+		"Recreating": {
+			names:     vlans,
+			networks:  both,
+			shown:     1,
+			childless: true,
+			want:      [2]string{kept, nothing},
+			message:   "vlan30 gets no reservation",
+		},
+		"RecreatingUpgrade": {
+			names:     vlans,
+			networks:  both,
+			shown:     2,
+			childless: true,
+			want:      [2]string{kept, nothing},
+			message:   "vlan30 gets no reservation",
+		},
+		"NetworkMissing": {names: vlans, shown: 1, want: [2]string{reserved, nothing}, message: "waiting for a NetworkNamespace"},
+		"Moving": {
+			names:    vlans,
+			networks: networks{net30},
+			shown:    1,
+			want:     [2]string{reserved, nothing},
+			message:  "Reconciling",
+		},
 	} {
 		for _, order := range [][2]int{{0, 1}, {1, 0}} {
 			t.Run(fmt.Sprint(name, order), func(t *testing.T) {
@@ -79,7 +137,11 @@ func TestSharedMAC(t *testing.T) {
 					nc.Status.NetworkInterfaces = append(nc.Status.NetworkInterfaces, vitistack.NetworkConfigurationInterface{NetworkConfigurationInterface: in})
 				}
 				ipv4 := &expand.Situation{Machine: nc, Networks: tc.networks}
-				ipv6 := &expand.Situation{Machine: nc, Networks: tc.networks, IPv6: &expand.IPv6Situation{IPv4: ipv4, Subnet: expand.SubnetFound}}
+				ipv6 := &expand.Situation{
+					Machine:  nc,
+					Networks: tc.networks,
+					IPv6:     &expand.IPv6Situation{IPv4: ipv4, Subnet: expand.SubnetFound},
+				}
 				if !tc.childless {
 					ipv4.Owned = []expand.Child{Reservation(nc, At(prefix4), MAC1, WithAddress, withSubnetOptions)}
 					ipv6.Owned = []expand.Child{Reservation6(nc, At(prefix6), MAC1, "", WithAddress)}
@@ -90,7 +152,8 @@ func TestSharedMAC(t *testing.T) {
 
 				for i, want := range tc.want {
 					in := status.NetworkInterfaces[slices.Index(order[:], i)]
-					got := fmt.Sprintf("%v %s %s %v %t %v %s", in.IPv4Addresses, in.IPv4Subnet, in.IPv4Gateway, in.DNS, in.DHCPReserved, in.IPv6Addresses, in.IPv6Subnet)
+					got := fmt.Sprintf("%v %s %s %v %t %v %s",
+						in.IPv4Addresses, in.IPv4Subnet, in.IPv4Gateway, in.DNS, in.DHCPReserved, in.IPv6Addresses, in.IPv6Subnet)
 					if got != want {
 						t.Errorf("%s: got %q, want %q", in.Name, got, want)
 					}

@@ -108,7 +108,11 @@ func followIPv6Kind(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	fx.same("IPv6Reserved without permission", false, hasCondition(nc))
 	fx.says(log, "keareservation6s", 0)
 
-	allow(fx.T, fx.kube, "ipv6", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keareservation6s"}, Verbs: []string{"*"}})
+	allow(fx.T, fx.kube, "ipv6", rbacv1.PolicyRule{
+		APIGroups: []string{v1alpha1.Group},
+		Resources: []string{"keareservation6s"},
+		Verbs:     []string{"*"},
+	})
 	// The gate reviews an unused permission only every few minutes, or when a CRD changes.
 	installed := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.KeaReservation6GroupResource.String()}}
 	fx.change(installed, func() { installed.Labels = map[string]string{"touched": "true"} })
@@ -142,7 +146,10 @@ func strict(t *testing.T, r release, cfg *rest.Config, kube client.Client) {
 	}
 	fx.reserveAll(ours, map[string]string{"02:00:00:00:51:03": "10.51.0.5"})
 	child := fx.child(ours, "02:00:00:00:51:03")
-	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "kea"}, child.Spec.ProviderConfigReference)
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{
+		Kind: "ProviderConfig",
+		Name: "kea",
+	}, child.Spec.ProviderConfigReference)
 	fx.phase(unset, vitistack.PhaseError, "spec.provider is not set")
 	fx.untilGone(deleted)
 
@@ -260,9 +267,17 @@ func restrictedUser(t *testing.T, plane *testenv.ControlPlane, kube client.Clien
 		t.Fatal(err)
 	}
 	allow(t, kube, "provider",
-		rbacv1.PolicyRule{APIGroups: []string{"apiextensions.k8s.io"}, Resources: []string{"customresourcedefinitions"}, Verbs: []string{"list", "watch"}},
+		rbacv1.PolicyRule{
+			APIGroups: []string{"apiextensions.k8s.io"},
+			Resources: []string{"customresourcedefinitions"},
+			Verbs:     []string{"list", "watch"},
+		},
 		rbacv1.PolicyRule{APIGroups: []string{"kea.crossplane.io"}, Resources: []string{"keareservations"}, Verbs: []string{"*"}},
-		rbacv1.PolicyRule{APIGroups: []string{"kea.crossplane.io"}, Resources: []string{"providerconfigs", "clusterproviderconfigs"}, Verbs: []string{"list", "watch"}},
+		rbacv1.PolicyRule{
+			APIGroups: []string{"kea.crossplane.io"},
+			Resources: []string{"providerconfigs", "clusterproviderconfigs"},
+			Verbs:     []string{"list", "watch"},
+		},
 		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"events"}, Verbs: []string{"create", "patch"}},
 	)
 	return user.Config()

@@ -86,8 +86,12 @@ func withRemovalsHeld(out vitistack.NetworkConfigurationStatus, generation int64
 		return out
 	}
 	meta.SetStatusCondition(&out.Conditions, metav1.Condition{
-		Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue, Reason: reasonTooMany, Message: unconfirmed,
-		ObservedGeneration: generation, LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
+		Type:               expand.ConditionRemovalsHeld,
+		Status:             metav1.ConditionTrue,
+		Reason:             reasonTooMany,
+		Message:            unconfirmed,
+		ObservedGeneration: generation,
+		LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
 	})
 	return out
 }

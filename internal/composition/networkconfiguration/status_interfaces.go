@@ -49,7 +49,8 @@ func keepInterfaces(all []vitistack.NetworkConfigurationInterface, s *expand.Sit
 		out.Name = in.Name
 		out.MacAddress = in.MacAddress
 		out.Vlan = in.Vlan
-		notes = append(notes, fmt.Sprintf("%s gets no reservation, because Kea does not serve NetworkNamespace %s", interfaceName(s.Machine, d.Index), a.Network.Name))
+		notes = append(notes, fmt.Sprintf("%s gets no reservation, because Kea does not serve NetworkNamespace %s",
+			interfaceName(s.Machine, d.Index), a.Network.Name))
 	}
 	return notes
 }

@@ -163,8 +163,11 @@ func (out *deviceReport) followIPv6Lease(s *expand.Situation, r expand.Child, ma
 	isReserved := len(out.allReserved) > 0
 	switch holder := s.DUIDHolder(mac); {
 	case !holder.IsZero() && (!isReserved || !other.IsZero()):
-		*out = deviceReport{lease: lease, waiting: fmt.Sprintf("%s sends the same DUID as %s, and Kea stores one reservation per DUID and subnet: "+
-			"give each interface its own DUID, or enable option 79 on the relay", mac, holder)}
+		*out = deviceReport{
+			lease: lease,
+			waiting: fmt.Sprintf("%s sends the same DUID as %s, and Kea stores one reservation per DUID and subnet: "+
+				"give each interface its own DUID, or enable option 79 on the relay", mac, holder),
+		}
 	case isReserved && !other.IsZero():
 		remedy := "to reserve the leased address instead, delete KeaReservation6 " + r.GetName()
 		if s.CanMove(r) {
@@ -172,8 +175,11 @@ func (out *deviceReport) followIPv6Lease(s *expand.Situation, r expand.Child, ma
 			remedy = "the reserved address moves to the new DUID at the first regular renewal after the old lease has ended: " +
 				"to move it sooner, delete any lease of these two addresses with lease6-del, and restart the machine's DHCPv6 client"
 		}
-		*out = deviceReport{lease: lease, waiting: fmt.Sprintf("%s has leased %s as %s, but %s is reserved for %s; %s",
-			mac, lease, other, out.allReserved[0], expand.IdentifierOf(r), remedy)}
+		*out = deviceReport{
+			lease: lease,
+			waiting: fmt.Sprintf("%s has leased %s as %s, but %s is reserved for %s; %s",
+				mac, lease, other, out.allReserved[0], expand.IdentifierOf(r), remedy),
+		}
 	case out.lease != "":
 		out.lease = lease
 	}

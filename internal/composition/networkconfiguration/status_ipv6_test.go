@@ -49,26 +49,116 @@ func TestIPv6Status(t *testing.T) {
 		condition, message string
 		addresses          []string
 	}{
-		"Reserved":        {subnet: found, child: child("", WithAddress), condition: "True Reserved", message: "1 of 1", addresses: []string{reserved}},
-		"TwoAddresses":    {subnet: found, child: twoAddresses, condition: "True Reserved", addresses: []string{reserved, leased}},
-		"OtherLease":      {subnet: found, child: child("", WithAddress, Leased(leased)), condition: "True Reserved", message: "KeaReservation6's LeaseConfirmed", addresses: []string{leased}},
-		"ChangedDUID":     {subnet: found, child: child("", WithAddress, Leased(reserved)), lease: byDUID, condition: "False NotReserved", message: "moves to the new DUID", addresses: []string{leased}},
-		"ChangedToMAC":    {subnet: found, child: child(duid, WithAddress), lease: byMAC, condition: "False NotReserved", message: "delete KeaReservation6", addresses: []string{leased}},
-		"FirmwareLease":   {subnet: found, child: child(duid, WithAddress, Leased(reserved)), lease: byMAC, condition: "True Reserved", addresses: []string{reserved}},
-		"NoLeaseToPin":    {subnet: found, child: child("", Unready(v1alpha1.ReasonNoLeaseToPin, "no pool")), shown: reserved, condition: "False NotReserved", message: "no pool"},
-		"OtherHost":       {subnet: found, child: child("", WithAddress, Unready(v1alpha1.ReasonOtherReservation, "Kea prefers")), shown: reserved, condition: "False NotReserved", message: "Kea prefers"},
-		"WouldLose":       {subnet: found, child: child("", Unready(v1alpha1.ReasonWouldLoseAddress, "pool")), shown: leased, condition: "False NotReserved", message: "pool", addresses: []string{leased}},
-		"AwaitingLease":   {subnet: found, child: child("", awaiting), shown: reserved, condition: "False AwaitingLease", message: "label kea.crossplane.io/network-configuration=vm and the annotation kea.crossplane.io/mac-address=" + MAC1},
-		"AwaitingDUID":    {subnet: found, child: child(duid, awaiting), condition: "False AwaitingLease", message: "eth0: " + MAC1 + " is waiting for a DHCPv6 lease for duid " + duid},
-		"ClonedDUID":      {subnet: found, child: child(duid, Leased(leased), Unready(v1alpha1.ReasonOwnedByAnother, "owned by vm2")), condition: "False NotReserved", message: "owned by vm2"},
-		"BeingCreated":    {subnet: found},
-		"CannotCreate":    {subnet: found, failed: errors.New("exceeded quota"), condition: "False NotReserved", message: "exceeded quota"},
-		"SubnetMissing":   {subnet: expand.SubnetMissing, condition: "False SubnetNotFound", message: "kea-dhcp6 has no subnet " + prefix},
-		"ServerNotRead":   {subnet: expand.SubnetUnknown, condition: "Unknown AwaitingServer", message: "ClusterProviderConfig default"},
-		"InvalidPrefix":   {prefix: "nonsense", subnet: expand.SubnetMissing, condition: "False NotReserved", message: `status.ipv6Prefix of NetworkNamespace net is "nonsense"`},
-		"RestartInOutage": {subnet: expand.SubnetUnknown, child: child("", WithAddress), condition: "True Reserved", addresses: []string{reserved}},
-		"Unsynced":        {subnet: found, child: child("", unsynced), shown: reserved, condition: "False NotReserved", message: "KeaReservation6 vm-020000000001 is not synced", addresses: []string{reserved}},
-		"Moving":          {prefix: "2001:db8:2::/64", subnet: expand.SubnetMissing, child: child("", WithAddress), condition: "False SubnetNotFound", addresses: []string{reserved}},
+		"Reserved": {
+			subnet:    found,
+			child:     child("", WithAddress),
+			condition: "True Reserved",
+			message:   "1 of 1",
+			addresses: []string{reserved},
+		},
+		"TwoAddresses": {subnet: found, child: twoAddresses, condition: "True Reserved", addresses: []string{reserved, leased}},
+		"OtherLease": {
+			subnet:    found,
+			child:     child("", WithAddress, Leased(leased)),
+			condition: "True Reserved",
+			message:   "KeaReservation6's LeaseConfirmed",
+			addresses: []string{leased},
+		},
+		"ChangedDUID": {
+			subnet:    found,
+			child:     child("", WithAddress, Leased(reserved)),
+			lease:     byDUID,
+			condition: "False NotReserved",
+			message:   "moves to the new DUID",
+			addresses: []string{leased},
+		},
+		"ChangedToMAC": {
+			subnet:    found,
+			child:     child(duid, WithAddress),
+			lease:     byMAC,
+			condition: "False NotReserved",
+			message:   "delete KeaReservation6",
+			addresses: []string{leased},
+		},
+		"FirmwareLease": {
+			subnet:    found,
+			child:     child(duid, WithAddress, Leased(reserved)),
+			lease:     byMAC,
+			condition: "True Reserved",
+			addresses: []string{reserved},
+		},
+		"NoLeaseToPin": {
+			subnet:    found,
+			child:     child("", Unready(v1alpha1.ReasonNoLeaseToPin, "no pool")),
+			shown:     reserved,
+			condition: "False NotReserved",
+			message:   "no pool",
+		},
+		"OtherHost": {
+			subnet:    found,
+			child:     child("", WithAddress, Unready(v1alpha1.ReasonOtherReservation, "Kea prefers")),
+			shown:     reserved,
+			condition: "False NotReserved",
+			message:   "Kea prefers",
+		},
+		"WouldLose": {
+			subnet:    found,
+			child:     child("", Unready(v1alpha1.ReasonWouldLoseAddress, "pool")),
+			shown:     leased,
+			condition: "False NotReserved",
+			message:   "pool",
+			addresses: []string{leased},
+		},
+		"AwaitingLease": {
+			subnet:    found,
+			child:     child("", awaiting),
+			shown:     reserved,
+			condition: "False AwaitingLease",
+			message:   "label kea.crossplane.io/network-configuration=vm and the annotation kea.crossplane.io/mac-address=" + MAC1,
+		},
+		"AwaitingDUID": {
+			subnet:    found,
+			child:     child(duid, awaiting),
+			condition: "False AwaitingLease",
+			message:   "eth0: " + MAC1 + " is waiting for a DHCPv6 lease for duid " + duid,
+		},
+		"ClonedDUID": {
+			subnet:    found,
+			child:     child(duid, Leased(leased), Unready(v1alpha1.ReasonOwnedByAnother, "owned by vm2")),
+			condition: "False NotReserved",
+			message:   "owned by vm2",
+		},
+		"BeingCreated":  {subnet: found},
+		"CannotCreate":  {subnet: found, failed: errors.New("exceeded quota"), condition: "False NotReserved", message: "exceeded quota"},
+		"SubnetMissing": {subnet: expand.SubnetMissing, condition: "False SubnetNotFound", message: "kea-dhcp6 has no subnet " + prefix},
+		"ServerNotRead": {subnet: expand.SubnetUnknown, condition: "Unknown AwaitingServer", message: "ClusterProviderConfig default"},
+		"InvalidPrefix": {
+			prefix:    "nonsense",
+			subnet:    expand.SubnetMissing,
+			condition: "False NotReserved",
+			message:   `status.ipv6Prefix of NetworkNamespace net is "nonsense"`,
+		},
+		"RestartInOutage": {
+			subnet:    expand.SubnetUnknown,
+			child:     child("", WithAddress),
+			condition: "True Reserved",
+			addresses: []string{reserved},
+		},
+		"Unsynced": {
+			subnet:    found,
+			child:     child("", unsynced),
+			shown:     reserved,
+			condition: "False NotReserved",
+			message:   "KeaReservation6 vm-020000000001 is not synced",
+			addresses: []string{reserved},
+		},
+		"Moving": {
+			prefix:    "2001:db8:2::/64",
+			subnet:    expand.SubnetMissing,
+			child:     child("", WithAddress),
+			condition: "False SubnetNotFound",
+			addresses: []string{reserved},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			nc := vm.DeepCopy()
@@ -82,7 +172,11 @@ func TestIPv6Status(t *testing.T) {
 				before.IPv6Subnet = prefix
 				WithStatus(before)(nc)
 			}
-			ipv4 := &expand.Situation{Machine: nc, Networks: []vitistack.NetworkNamespace{nn}, Owned: []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, WithAddress)}}
+			ipv4 := &expand.Situation{
+				Machine:  nc,
+				Networks: []vitistack.NetworkNamespace{nn},
+				Owned:    []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, WithAddress)},
+			}
 			s := &expand.Situation{Machine: nc, Networks: ipv4.Networks, IPv6: &expand.IPv6Situation{IPv4: ipv4, Subnet: tc.subnet}}
 			if tc.child != nil {
 				s.Owned = []expand.Child{tc.child}
@@ -99,7 +193,8 @@ func TestIPv6Status(t *testing.T) {
 				message = c.Message
 			}
 			if condition != tc.condition || !strings.Contains(message, tc.message) || (after > 0) != (condition == "") {
-				t.Errorf("IPv6Reserved is %q with %q, postponed by %s; want %q with %q", condition, message, after, tc.condition, tc.message)
+				t.Errorf("IPv6Reserved is %q with %q, postponed by %s; want %q with %q",
+					condition, message, after, tc.condition, tc.message)
 			}
 			in := status.NetworkInterfaces[0]
 			if !slices.Equal(in.IPv6Addresses, tc.addresses) || len(tc.addresses) > 0 && in.IPv6Subnet != prefix {

@@ -149,7 +149,9 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"RefusedUnsynced": {
 			reason: "The address of a refused KeaReservation that is not synced is not reported as reserved",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{WithAddress, Unready(v1alpha1.ReasonRefused, "Kea refused it"), func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
+			child: []ReservationOption{WithAddress, Unready(v1alpha1.ReasonRefused, "Kea refused it"), func(r *v1alpha1.KeaReservation) {
+				r.SetConditions(xpv2.ReconcileError(errors.New("no")))
+			}},
 			want: want{
 				"Reconciling", "eth0: " + MAC1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
 				Reported(Addressed("10.0.0.5"), routed),
@@ -158,8 +160,10 @@ func TestStatusOfOneDevice(t *testing.T) {
 		"ReadyUnsynced": {
 			reason: "A sync error of a ready KeaReservation does not change the status",
 			nc:     []MachineOption{stale},
-			child:  []ReservationOption{WithAddress, gives, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
-			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
+			child: []ReservationOption{WithAddress, gives, func(r *v1alpha1.KeaReservation) {
+				r.SetConditions(xpv2.ReconcileError(errors.New("no")))
+			}},
+			want: want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"Unsynced": {
 			reason: "The last address is kept, but not reported as reserved, while Kea is unreachable",
@@ -286,8 +290,12 @@ func TestStatusOf(t *testing.T) {
 	later := Epoch.Add(time.Hour)
 	ready := func(status metav1.ConditionStatus, reason, message string, since time.Time) metav1.Condition {
 		return metav1.Condition{
-			Type: "Ready", Status: status, Reason: reason, Message: message,
-			ObservedGeneration: 3, LastTransitionTime: metav1.NewTime(since),
+			Type:               "Ready",
+			Status:             status,
+			Reason:             reason,
+			Message:            message,
+			ObservedGeneration: 3,
+			LastTransitionTime: metav1.NewTime(since),
 		}
 	}
 	generation := func(nc *vitistack.NetworkConfiguration) { nc.Generation = 3 }
@@ -308,7 +316,10 @@ func TestStatusOf(t *testing.T) {
 			reason: "A machine without interfaces is Ready",
 			nc:     Machine("vm", nil, generation),
 			want: want{
-				phase: "Ready", status: "Success", message: "no network interfaces, nothing to reserve", created: later,
+				phase:      "Ready",
+				status:     "Success",
+				message:    "no network interfaces, nothing to reserve",
+				created:    later,
 				conditions: []metav1.Condition{ready("True", "Configured", "no network interfaces, nothing to reserve", later)},
 			},
 		},
@@ -316,7 +327,11 @@ func TestStatusOf(t *testing.T) {
 			reason: "An interface without a MAC address causes phase Reconciling",
 			nc:     Machine("vm", []string{""}, generation),
 			want: want{
-				phase: "Reconciling", status: "InProgress", message: "eth0: waiting for macAddress to be set", created: later, interfaces: 1,
+				phase:      "Reconciling",
+				status:     "InProgress",
+				message:    "eth0: waiting for macAddress to be set",
+				created:    later,
+				interfaces: 1,
 				conditions: []metav1.Condition{ready("False", "Reconciling", "eth0: waiting for macAddress to be set", later)},
 			},
 		},
@@ -327,7 +342,10 @@ func TestStatusOf(t *testing.T) {
 				nc.Status.Conditions = []metav1.Condition{foreign, ready("True", "Configured", "no network interfaces, nothing to reserve", Epoch)}
 			}),
 			want: want{
-				phase: "Ready", status: "Success", message: "no network interfaces, nothing to reserve", created: Epoch,
+				phase:      "Ready",
+				status:     "Success",
+				message:    "no network interfaces, nothing to reserve",
+				created:    Epoch,
 				conditions: []metav1.Condition{foreign, ready("True", "Configured", "no network interfaces, nothing to reserve", Epoch)},
 			},
 		},
@@ -335,8 +353,11 @@ func TestStatusOf(t *testing.T) {
 			reason: "An invalid MAC address causes phase Error, and every interface is still listed",
 			nc:     Machine("vm", []string{"nonsense", ""}, generation),
 			want: want{
-				phase: "Error", status: "Failed", created: later, interfaces: 2,
-				message: `eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: waiting for macAddress to be set`,
+				phase:      "Error",
+				status:     "Failed",
+				created:    later,
+				interfaces: 2,
+				message:    `eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: waiting for macAddress to be set`,
 				conditions: []metav1.Condition{ready("False", "Error",
 					`eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: waiting for macAddress to be set`, later)},
 			},
@@ -347,8 +368,12 @@ func TestStatusOf(t *testing.T) {
 			s := &expand.Situation{Machine: tc.nc, Networks: networks}
 			st := statusOf(planned(s, nil), "", later)
 			got := want{
-				phase: st.Phase, status: st.Status, message: st.Message, created: st.Created.UTC(),
-				conditions: st.Conditions, interfaces: len(st.NetworkInterfaces),
+				phase:      st.Phase,
+				status:     st.Status,
+				message:    st.Message,
+				created:    st.Created.UTC(),
+				conditions: st.Conditions,
+				interfaces: len(st.NetworkInterfaces),
 			}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
 				t.Errorf("\n%s\nstatusOf(...): -want, +got:\n%s", tc.reason, diff)
@@ -380,7 +405,12 @@ func TestStatusOfDuplicates(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			vm := Machine("vm", []string{MAC1}, WithStatus(tc.shows...))
-			s := &expand.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Others: tc.others, Rivals: []expand.Rival{{Machine: other, Assignment: expand.Assignment{Ours: true, Target: At("10.0.0.0/24")}}}}
+			s := &expand.Situation{
+				Machine:  vm,
+				Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)},
+				Others:   tc.others,
+				Rivals:   []expand.Rival{{Machine: other, Assignment: expand.Assignment{Ours: true, Target: At("10.0.0.0/24")}}},
+			}
 			if tc.others == nil {
 				s.Rivals[0].Assignment.Target.Config = ClusterConfig("alias")
 			}

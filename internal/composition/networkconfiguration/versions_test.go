@@ -146,7 +146,8 @@ func (h *conversionWebhook) install(t *testing.T, plane *testenv.ControlPlane, c
 			continue
 		}
 		crd.Spec.Conversion.Webhook.ClientConfig = &extv1.WebhookClientConfig{
-			URL: &url, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: h.Certificate().Raw}),
+			URL:      &url,
+			CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: h.Certificate().Raw}),
 		}
 		change(crd)
 	}

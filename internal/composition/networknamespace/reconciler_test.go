@@ -82,11 +82,24 @@ func TestCacheBehind(t *testing.T) {
 		next   *vitistack.NetworkNamespace
 		answer error
 	}{
-		"Again":      {reason: "A second reconcile creates no second KeaSubnet while the cache lacks the first.", next: b},
-		"AnswerLost": {reason: "No second KeaSubnet is created if the response to the first create request was lost.", next: b, answer: errors.New("connection reset")},
-		"Wider":      {reason: "No second KeaSubnet is created when the prefix becomes wider.", next: networkNamed("b", "10.1.0.0/23", expand.SubnetManaged)},
-		"Older":      {reason: "An older NetworkNamespace with the same prefix shares the new KeaSubnet.", next: networkNamed("a", "10.1.0.0/24", expand.SubnetManaged)},
-		"Overlaps":   {reason: "A network that contains the new KeaSubnet's prefix gets no KeaSubnet.", next: networkNamed("c", "10.1.0.0/16", expand.SubnetManaged)},
+		"Again": {reason: "A second reconcile creates no second KeaSubnet while the cache lacks the first.", next: b},
+		"AnswerLost": {
+			reason: "No second KeaSubnet is created if the response to the first create request was lost.",
+			next:   b,
+			answer: errors.New("connection reset"),
+		},
+		"Wider": {
+			reason: "No second KeaSubnet is created when the prefix becomes wider.",
+			next:   networkNamed("b", "10.1.0.0/23", expand.SubnetManaged),
+		},
+		"Older": {
+			reason: "An older NetworkNamespace with the same prefix shares the new KeaSubnet.",
+			next:   networkNamed("a", "10.1.0.0/24", expand.SubnetManaged),
+		},
+		"Overlaps": {
+			reason: "A network that contains the new KeaSubnet's prefix gets no KeaSubnet.",
+			next:   networkNamed("c", "10.1.0.0/16", expand.SubnetManaged),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -116,10 +129,15 @@ func newLagging(t *testing.T) (*reconciler, *lagging) {
 	sets := connection.NewSets()
 	informers := testenv.Informers()
 	_, _, errOpen := sets.Open(t.Context(), connection.DefaultRef, servers.Config{
-		Storage: servers.StorageAuto, Interval: time.Minute, Cluster: "c1",
-		Servers: []servers.ServerConfig{{Name: "kea1", Kea: keatest.NewOffline(t, keatest.Options{}).ClientConfig()}},
+		Storage:  servers.StorageAuto,
+		Interval: time.Minute,
+		Cluster:  "c1",
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: keatest.NewOffline(t, keatest.Options{}).ClientConfig()}},
 	}, "1")
-	t.Cleanup(func() { sets.Close(connection.DefaultRef); sets.Wait() })
+	t.Cleanup(func() {
+		sets.Close(connection.DefaultRef)
+		sets.Wait()
+	})
 	subnets := lifecycle.NewLister(informers, keasubnet.V4)
 	cache, errCache := cached.AddIndexers(t.Context(), informers, &v1alpha1.KeaSubnet{})
 	if err := errors.Join(errOpen, errCache, subnets.Fill(t.Context())); err != nil {
@@ -129,7 +147,11 @@ func newLagging(t *testing.T) (*reconciler, *lagging) {
 	config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: connection.DefaultRef.Name}}
 	kube := &lagging{Client: fake.NewClientBuilder().WithScheme(newScheme(t, false)).WithObjects(config).Build(), cache: cache}
 	return &reconciler{
-		networks: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc), kube: kube, subnets: subnets,
-		policy: expand.SubnetPolicy{Policy: network.Policy{Config: connection.DefaultRef}}, unread: newUnread(sets), log: logging.NewNopLogger(),
+		networks: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc),
+		kube:     kube,
+		subnets:  subnets,
+		policy:   expand.SubnetPolicy{Policy: network.Policy{Config: connection.DefaultRef}},
+		unread:   newUnread(sets),
+		log:      logging.NewNopLogger(),
 	}, kube
 }

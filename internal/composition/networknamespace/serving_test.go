@@ -55,7 +55,15 @@ func TestServing(t *testing.T) {
 	startManager(t, plane.Config, sets)
 	t.Run("Scenarios", func(t *testing.T) {
 		for name, scenario := range map[string]func(*fixture){
-			"made": made, "adopted": adopted, "wider": wider, "moved": moved, "shared": shared, "overlap": overlap, "later": later, "refused": refused, "denied": denied,
+			"made":    made,
+			"adopted": adopted,
+			"wider":   wider,
+			"moved":   moved,
+			"shared":  shared,
+			"overlap": overlap,
+			"later":   later,
+			"refused": refused,
+			"denied":  denied,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -91,8 +99,11 @@ func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 		t.Fatal(err)
 	}
 	err = Setup(mgr, g, Options{
-		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Sets: sets, Networks: network.NewWatch(mgr),
-		Subnets: lifecycle.NewLister(mgr.GetCache(), keasubnet.V4),
+		Logger:                logging.NewNopLogger(),
+		DefaultProviderConfig: connection.DefaultRef,
+		Sets:                  sets,
+		Networks:              network.NewWatch(mgr),
+		Subnets:               lifecycle.NewLister(mgr.GetCache(), keasubnet.V4),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -139,7 +150,10 @@ func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *ke
 	fx.create(pc)
 	ref := connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.name}
 	_, _, err := fx.sets.Open(context.Background(), ref, servers.Config{
-		Storage: servers.StorageAuto, Interval: time.Hour, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
+		Storage:  servers.StorageAuto,
+		Interval: time.Hour,
+		Cluster:  "c1",
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 	}, "1")
 	if err != nil {
 		fx.Fatal(err)
@@ -152,11 +166,17 @@ func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *ke
 func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 	fx.Helper()
 	// Our type lacks the fields that an object must have.
-	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"datacenterIdentifier": "no-west-az1", "supervisorIdentifier": "test"}}}
+	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
+		"datacenterIdentifier": "no-west-az1",
+		"supervisorIdentifier": "test",
+	}}}
 	u.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))
 	u.SetNamespace(fx.name)
 	u.SetName(name)
-	u.SetAnnotations(map[string]string{expand.AnnotationSubnet: expand.SubnetManaged, "kea.crossplane.io/provider-config": "ClusterProviderConfig/" + fx.name})
+	u.SetAnnotations(map[string]string{
+		expand.AnnotationSubnet:             expand.SubnetManaged,
+		"kea.crossplane.io/provider-config": "ClusterProviderConfig/" + fx.name,
+	})
 	fx.create(u)
 	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: name}}
 	fx.prefix(nn, prefix)
@@ -236,7 +256,10 @@ func made(fx *fixture) {
 	want.OptionData = append(want.OptionData, v1alpha1.OptionData{Name: "domain-name-servers", Data: "10.0.0.2"})
 	fx.same("name", "net", got.Name)
 	fx.same("spec", want, got.Spec.ForProvider)
-	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ClusterProviderConfig", Name: fx.name}, got.Spec.ProviderConfigReference)
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{
+		Kind: "ClusterProviderConfig",
+		Name: fx.name,
+	}, got.Spec.ProviderConfigReference)
 	fx.same("policies", xpv2.ManagementPolicies{"*"}, got.Spec.ManagementPolicies)
 	fx.same("blocks the deletion of its owner", new(false), got.OwnerReferences[0].BlockOwnerDeletion)
 	fx.delete(nn)

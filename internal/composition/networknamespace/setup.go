@@ -68,7 +68,12 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	if err != nil {
 		return err
 	}
-	s := &starter{Options: o, mgr: mgr, unread: newUnread(o.Sets), events: network.NewRecorder(vitistack.NetworkNamespaceKind, recorder, o.Logger)}
+	s := &starter{
+		Options: o,
+		mgr:     mgr,
+		unread:  newUnread(o.Sets),
+		events:  network.NewRecorder(vitistack.NetworkNamespaceKind, recorder, o.Logger),
+	}
 	networks := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...)
 	subnets := expand.SubnetKind(family).Info().CRD
 	networks.Remedy = "" // The controller of NetworkConfigurations reports it.
@@ -106,13 +111,20 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	}
 	family := s.Sets.Family()
 	r := &reconciler{
-		vitistack: networks, networks: networks.Store, kube: s.mgr.GetClient(), subnets: s.Subnets, apiServer: s.mgr.GetAPIReader(),
+		vitistack: networks,
+		networks:  networks.Store,
+		kube:      s.mgr.GetClient(),
+		subnets:   s.Subnets,
+		apiServer: s.mgr.GetAPIReader(),
 		policy: expand.SubnetPolicy{
 			Policy: network.Policy{Strict: s.StrictProvider && networks.HasIPAllocation, Config: s.DefaultProviderConfig},
-			All:    s.ManageSubnets, Family: family,
+			All:    s.ManageSubnets,
+			Family: family,
 		},
 		readsGateways: family == kea.DHCPv4 && networks.HidesProvisioning,
-		unread:        s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerNames[family]),
+		unread:        s.unread,
+		events:        s.events,
+		log:           s.Logger.WithValues("controller", controllerNames[family]),
 	}
 	changed := handler.EnqueueRequestsFromMapFunc(r.concerned)
 	configured := handler.EnqueueRequestsFromMapFunc(r.usersOf)

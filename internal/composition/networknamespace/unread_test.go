@@ -30,12 +30,18 @@ func TestServerDownAtStart(t *testing.T) {
 		k := keatest.NewOffline(t, keatest.Options{})
 		k.Fail(keatest.Fault{Kind: keatest.Refuse})
 		_, _, err := sets.Open(t.Context(), connection.DefaultRef, servers.Config{
-			Storage: servers.StorageAuto, Interval: time.Minute, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
+			Storage:  servers.StorageAuto,
+			Interval: time.Minute,
+			Cluster:  "c1",
+			Servers:  []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 		}, "1")
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer func() { sets.Close(connection.DefaultRef); sets.Wait() }()
+		defer func() {
+			sets.Close(connection.DefaultRef)
+			sets.Wait()
+		}()
 		time.Sleep(time.Minute)
 		nn := reconcile.Request{NamespacedName: types.NamespacedName{Namespace: "ns", Name: "net"}}
 		if u.serversOf(connection.DefaultRef, nn) != nil {

@@ -56,21 +56,24 @@ func releases(t *testing.T) map[string]release {
 	module := func(kind string) string { return filepath.Join(dir, "vitistack.io_"+kind+".yaml") }
 	return map[string]release{
 		"v0.3.5": {
-			networkConfigurations: module("networkconfigurations"), networkNamespaces: module("networknamespaces"),
-			version: "v1alpha1",
-			lacksNC: slices.Concat([]string{"spec.networkNamespaceName"}, added("status")),
+			networkConfigurations: module("networkconfigurations"),
+			networkNamespaces:     module("networknamespaces"),
+			version:               "v1alpha1",
+			lacksNC:               slices.Concat([]string{"spec.networkNamespaceName"}, added("status")),
 			lacksNN: map[string][]string{"v1alpha1": slices.Concat(
 				[]string{"spec.ipAllocation", "spec.ipAllocation.provider", "spec.ipAllocation.type"}, provisioning, []string{"status.provisioningPhase"},
 			)},
 		},
 		"v0.8.70": {
-			networkConfigurations: "testdata/networkconfigurations.yaml", networkNamespaces: "testdata/networknamespaces-v0.8.70.yaml",
-			version: "v1alpha1",
-			lacksNN: map[string][]string{"v1alpha1": slices.Concat(provisioning, []string{"status.clusterIdentifier", "status.provisioningPhase"})},
+			networkConfigurations: "testdata/networkconfigurations.yaml",
+			networkNamespaces:     "testdata/networknamespaces-v0.8.70.yaml",
+			version:               "v1alpha1",
+			lacksNN:               map[string][]string{"v1alpha1": slices.Concat(provisioning, []string{"status.clusterIdentifier", "status.provisioningPhase"})},
 		},
 		"v1.0.0": {
-			networkConfigurations: "testdata/networkconfigurations.yaml", networkNamespaces: "testdata/networknamespaces-v1.0.0.yaml",
-			version: "v1alpha1",
+			networkConfigurations: "testdata/networkconfigurations.yaml",
+			networkNamespaces:     "testdata/networknamespaces-v1.0.0.yaml",
+			version:               "v1alpha1",
 			lacksNN: map[string][]string{
 				"v1alpha1": slices.Concat(provisioning, []string{"status.clusterIdentifier"}),
 				"v1alpha2": {"status.clusterIdentifier", "status.supervisorIdentifier"},

@@ -89,7 +89,8 @@ func (nn *NetworkNamespace) provisioning() (*NetworkProvisioning, error) {
 		} `json:"networkProvisioning"`
 	}
 	if err := json.Unmarshal([]byte(text), &data); err != nil {
-		return nil, fmt.Errorf("cannot read the gateway from annotation %s: %w; correct or remove the annotation", AnnotationConversionData, err)
+		return nil, fmt.Errorf("cannot read the gateway from annotation %s: %w; correct or remove the annotation",
+			AnnotationConversionData, err)
 	}
 	return data.NetworkProvisioning.Value, nil
 }

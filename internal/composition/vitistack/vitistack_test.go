@@ -78,21 +78,28 @@ func TestSchemas(t *testing.T) {
 	}{
 		"v0.3.5":  {reason: "The CRDs of v0.3.5 lack the allocation fields", release: "v0.3.5", want: want{version: "v1alpha1"}},
 		"v0.8.70": {reason: "The CRDs of v0.8.70 have the allocation fields", release: "v0.8.70", want: want{"v1alpha1", true, true}},
-		"v1.0.0":  {reason: "v1alpha1 is preferred while it is served, because VitiStack's operators read that version", release: "v1.0.0", want: want{"v1alpha1", true, true}},
+		"v1.0.0": {
+			reason:  "v1alpha1 is preferred while it is served, because VitiStack's operators read that version",
+			release: "v1.0.0",
+			want:    want{"v1alpha1", true, true},
+		},
 		"NotServed": {
-			reason: "v1alpha2 is used if v1alpha1 is not served", release: "v1.0.0",
-			change: func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Served = false },
-			want:   want{"v1alpha2", true, true},
+			reason:  "v1alpha2 is used if v1alpha1 is not served",
+			release: "v1.0.0",
+			change:  func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Served = false },
+			want:    want{"v1alpha2", true, true},
 		},
 		"NewOnly": {
-			reason: "v1alpha2 is used if the CRD no longer has v1alpha1", release: "v1.0.0",
-			change: func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[1:] },
-			want:   want{"v1alpha2", true, true},
+			reason:  "v1alpha2 is used if the CRD no longer has v1alpha1",
+			release: "v1.0.0",
+			change:  func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[1:] },
+			want:    want{"v1alpha2", true, true},
 		},
 		"Neither": {
-			reason: "No version is selected if the CRD has neither v1alpha1 nor v1alpha2", release: "v0.8.70",
-			change: func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Name = "v1" },
-			want:   want{allocation: true},
+			reason:  "No version is selected if the CRD has neither v1alpha1 nor v1alpha2",
+			release: "v0.8.70",
+			change:  func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Name = "v1" },
+			want:    want{allocation: true},
 		},
 	}
 	for name, tc := range cases {

@@ -68,7 +68,8 @@ func TestSettings(t *testing.T) {
 	for env, want := range map[string]Settings{
 		"KEA_STRICT_DEFAULTS=true": {StrictDefaults: true},
 		server + "KEA_TIMEOUT_SECONDS=30;KEA_DISABLE_KEEPALIVES=true;KEA_STRICT_DEFAULTS=false": {
-			Connection: connection.Environment{URLs: urls, DisableKeepAlives: true}, Timeout: 30 * time.Second,
+			Connection: connection.Environment{URLs: urls, DisableKeepAlives: true},
+			Timeout:    30 * time.Second,
 		},
 		server + "KEA_BASIC_AUTH_USERNAME=kea;KEA_BASIC_AUTH_PASSWORD= p=w ": {
 			Connection: connection.Environment{URLs: urls, Username: "kea", Password: " p=w "},
@@ -77,7 +78,13 @@ func TestSettings(t *testing.T) {
 			Connection: connection.Environment{URLs: urls, TLS: &v1alpha1.TLS{InsecureSkipVerify: true}},
 		},
 		server + "KEA_TLS_ENABLED=true;KEA_TLS_CA_FILE=ca;KEA_TLS_CERT_FILE=crt;KEA_TLS_KEY_FILE=key;KEA_TLS_SERVER_NAME=name": {
-			Connection: connection.Environment{URLs: urls, CAFile: "ca", CertFile: "crt", KeyFile: "key", TLS: &v1alpha1.TLS{ServerName: "name"}},
+			Connection: connection.Environment{
+				URLs:     urls,
+				CAFile:   "ca",
+				CertFile: "crt",
+				KeyFile:  "key",
+				TLS:      &v1alpha1.TLS{ServerName: "name"},
+			},
 		},
 		server + "KEA_TLS_SECRET_NAME=tls;POD_NAMESPACE=pod": {
 			Connection: connection.Environment{URLs: urls, TLSSecret: types.NamespacedName{Namespace: "pod", Name: "tls"}},
@@ -85,19 +92,31 @@ func TestSettings(t *testing.T) {
 		server + "KEA_TLS_SECRET_NAME=tls;KEA_TLS_SECRET_NAMESPACE=other;POD_NAMESPACE=pod": {
 			Connection: connection.Environment{URLs: urls, TLSSecret: types.NamespacedName{Namespace: "other", Name: "tls"}},
 		},
-		server + "KEA_REQUIRE_CLIENT_CLASSES=pxe, uefi,,pxe": {Connection: connection.Environment{URLs: urls}, ClientClasses: []string{"pxe", "uefi"}},
+		server + "KEA_REQUIRE_CLIENT_CLASSES=pxe, uefi,,pxe": {
+			Connection:    connection.Environment{URLs: urls},
+			ClientClasses: []string{"pxe", "uefi"},
+		},
 		server + "KEA_PORT=1;KEA_DHCP6_URL=https://kea;KEA_DHCP6_SECONDARY_URLS=b:8006,;KEA_DHCP6_HOSTS_STORAGE=memory;KEA_DHCP6_HOSTS_PERSIST=ConfigWrite": {
 			Connection: connection.Environment{URLs: []string{"https://kea:1"}, DHCP6URLs: []string{"https://kea", "http://b:8006"}},
 			DHCP6Hosts: Hosts{Storage: v1alpha1.HostStorageMemory, Persist: v1alpha1.HostPersistenceConfigWrite},
 		},
 		server + "KEA_RELEASE_DELAY=1h30m;KEA_RELEASE_EXPIRE_LEASE=true": {
-			Connection: connection.Environment{URLs: urls}, Release: Release{Delay: &metav1.Duration{Duration: 90 * time.Minute}, ExpireLease: new(true)},
+			Connection: connection.Environment{URLs: urls},
+			Release:    Release{Delay: &metav1.Duration{Duration: 90 * time.Minute}, ExpireLease: new(true)},
 		},
-		server + "KEA_RELEASE_DELAY=0":          {Connection: connection.Environment{URLs: urls}, Release: Release{Delay: &metav1.Duration{}}},
+		server + "KEA_RELEASE_DELAY=0": {
+			Connection: connection.Environment{URLs: urls},
+			Release:    Release{Delay: &metav1.Duration{}},
+		},
 		server + "KEA_REQUIRE_CLIENT_CLASSES=,": {Connection: connection.Environment{URLs: urls}, ClientClasses: []string{}},
 		server + "KEA_HOSTS_STORAGE=database;KEA_HOSTS_SHARED=true;KEA_HOSTS_DHCP4_ONLY=false;KEA_HOSTS_PERSIST=ConfigWrite": {
 			Connection: connection.Environment{URLs: urls},
-			Hosts:      Hosts{Storage: v1alpha1.HostStorageDatabase, Shared: new(true), DHCP4Only: new(false), Persist: v1alpha1.HostPersistenceConfigWrite},
+			Hosts: Hosts{
+				Storage:   v1alpha1.HostStorageDatabase,
+				Shared:    new(true),
+				DHCP4Only: new(false),
+				Persist:   v1alpha1.HostPersistenceConfigWrite,
+			},
 		},
 	} {
 		if diff := cmp.Diff(want, mustParse(t, env)); diff != "" {

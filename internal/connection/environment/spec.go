@@ -46,7 +46,10 @@ func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 	spec.Timeout.Duration = cmp.Or(s.Timeout, kea.DefaultTimeout)
 	spec.SnapshotInterval.Duration = defaultSnapshotInterval
 	spec.Hosts = s.Hosts.withDefaults()
-	spec.Release = v1alpha1.Release{Delay: ptr.Deref(s.Release.Delay, metav1.Duration{}), ExpireLease: ptr.Deref(s.Release.ExpireLease, false)}
+	spec.Release = v1alpha1.Release{
+		Delay:       ptr.Deref(s.Release.Delay, metav1.Duration{}),
+		ExpireLease: ptr.Deref(s.Release.ExpireLease, false),
+	}
 	if servers := s.DHCP6Servers(); servers != nil {
 		h := s.DHCP6Hosts.withDefaults()
 		spec.DHCP6 = &v1alpha1.DHCP6{Servers: servers, Hosts: v1alpha1.DHCP6Hosts{Storage: h.Storage, Shared: h.Shared, Persist: h.Persist}}
@@ -57,7 +60,9 @@ func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 
 func (h Hosts) withDefaults() v1alpha1.Hosts {
 	return v1alpha1.Hosts{
-		Storage: cmp.Or(h.Storage, v1alpha1.HostStorageAuto), Persist: cmp.Or(h.Persist, v1alpha1.HostPersistenceNever),
-		Shared: ptr.Deref(h.Shared, false), DHCP4Only: ptr.Deref(h.DHCP4Only, false),
+		Storage:   cmp.Or(h.Storage, v1alpha1.HostStorageAuto),
+		Persist:   cmp.Or(h.Persist, v1alpha1.HostPersistenceNever),
+		Shared:    ptr.Deref(h.Shared, false),
+		DHCP4Only: ptr.Deref(h.DHCP4Only, false),
 	}
 }

@@ -39,34 +39,97 @@ func TestAdoptsFirst(t *testing.T) {
 		want      bool
 		protected []string
 	}{
-		"Older":       {reason: "An older resource with the adopt annotation takes precedence.", rival: adopting("z", someTime.Add(-time.Second), same), want: false},
-		"Younger":     {reason: "A newer resource with the adopt annotation does not take precedence.", rival: adopting("0", someTime.Add(time.Second), same), want: true},
-		"SameTime":    {reason: "If the creation times are equal, the resource whose name sorts first takes precedence.", rival: adopting("0", someTime, same), want: false},
-		"OtherDevice": {reason: "A resource for another device does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }), want: true},
-		"OtherSubnet": {reason: "A resource in another subnet does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Subnet = "10.124.0.0/24" }), want: true},
-		"SameSubnetID": {reason: "An older resource that names the same subnet by ID takes precedence.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
-			mg.Spec.ForProvider.Subnet = ""
-			mg.Spec.ForProvider.SubnetID = new(int64(1))
-			mg.Status.AtProvider.SubnetID = new(int64(1))
-		}), want: false},
-		"Observing":     {reason: "An observe-only resource does not block adoption.", rival: adopting("0", someTime, policies(xpv2.ManagementActionObserve)), want: true},
-		"NotAdopting":   {reason: "A resource without the adopt annotation does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations = nil }), want: true},
-		"Ready":         {reason: "An older resource that is Ready keeps its precedence.", rival: adopting("0", someTime, conditioned(xpv2.Available())), want: false},
-		"Paused":        {reason: "A paused resource does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations["crossplane.io/paused"] = "true" }), want: true},
-		"NotAllowed":    {reason: "A resource that is NotAllowed does not block adoption.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("NotAllowed", ""))), want: true},
-		"InConflict":    {reason: "An older resource with an address conflict does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))), want: true, protected: []string{"ns/0"}},
-		"NotSynced":     {reason: "An older resource whose reconcile fails does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(xpv2.ReconcileError(errors.New("no answer")))), want: true, protected: []string{"ns/0"}},
-		"AboutToCreate": {reason: "An older resource that is about to adopt the reservation takes precedence.", rival: adopting("0", someTime, conditioned(xpv2.Creating(), xpv2.ReconcileSuccess())), want: false},
-		"OtherKea": {reason: "A resource that uses other Kea servers does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
-			mg.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
-		}), want: true},
+		"Older": {
+			reason: "An older resource with the adopt annotation takes precedence.",
+			rival:  adopting("z", someTime.Add(-time.Second), same),
+			want:   false,
+		},
+		"Younger": {
+			reason: "A newer resource with the adopt annotation does not take precedence.",
+			rival:  adopting("0", someTime.Add(time.Second), same),
+			want:   true,
+		},
+		"SameTime": {
+			reason: "If the creation times are equal, the resource whose name sorts first takes precedence.",
+			rival:  adopting("0", someTime, same),
+			want:   false,
+		},
+		"OtherDevice": {
+			reason: "A resource for another device does not block adoption.",
+			rival:  adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }),
+			want:   true,
+		},
+		"OtherSubnet": {
+			reason: "A resource in another subnet does not block adoption.",
+			rival:  adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Subnet = "10.124.0.0/24" }),
+			want:   true,
+		},
+		"SameSubnetID": {
+			reason: "An older resource that names the same subnet by ID takes precedence.",
+			rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
+				mg.Spec.ForProvider.Subnet = ""
+				mg.Spec.ForProvider.SubnetID = new(int64(1))
+				mg.Status.AtProvider.SubnetID = new(int64(1))
+			}),
+			want: false,
+		},
+		"Observing": {
+			reason: "An observe-only resource does not block adoption.",
+			rival:  adopting("0", someTime, policies(xpv2.ManagementActionObserve)),
+			want:   true,
+		},
+		"NotAdopting": {
+			reason: "A resource without the adopt annotation does not block adoption.",
+			rival:  adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations = nil }),
+			want:   true,
+		},
+		"Ready": {
+			reason: "An older resource that is Ready keeps its precedence.",
+			rival:  adopting("0", someTime, conditioned(xpv2.Available())),
+			want:   false,
+		},
+		"Paused": {
+			reason: "A paused resource does not block adoption.",
+			rival:  adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations["crossplane.io/paused"] = "true" }),
+			want:   true,
+		},
+		"NotAllowed": {
+			reason: "A resource that is NotAllowed does not block adoption.",
+			rival:  adopting("0", someTime, conditioned(lifecycle.Unavailable("NotAllowed", ""))),
+			want:   true,
+		},
+		"InConflict": {
+			reason:    "An older resource with an address conflict does not block adoption, but keeps its own reservations.",
+			rival:     adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))),
+			want:      true,
+			protected: []string{"ns/0"},
+		},
+		"NotSynced": {
+			reason:    "An older resource whose reconcile fails does not block adoption, but keeps its own reservations.",
+			rival:     adopting("0", someTime, conditioned(xpv2.ReconcileError(errors.New("no answer")))),
+			want:      true,
+			protected: []string{"ns/0"},
+		},
+		"AboutToCreate": {
+			reason: "An older resource that is about to adopt the reservation takes precedence.",
+			rival:  adopting("0", someTime, conditioned(xpv2.Creating(), xpv2.ReconcileSuccess())),
+			want:   false,
+		},
+		"OtherKea": {
+			reason: "A resource that uses other Kea servers does not block adoption.",
+			rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
+				mg.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
+			}),
+			want: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := adopting("a", someTime, func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.SubnetID = new(int64(1)) })
 			desired, err := environmentOf(connection.NewSets(), cacheOf(t, mg, tc.rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
 			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Others.Protected, tc.protected) {
-				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Protected is %q, %v", tc.reason, desired.Adopt, desired.Others.Protected, err)
+				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Protected is %q, %v",
+					tc.reason, desired.Adopt, desired.Others.Protected, err)
 			}
 		})
 	}
@@ -96,7 +159,8 @@ func TestAdoptsAcrossConfigurations(t *testing.T) {
 	set.AwaitTried(ctx)
 	desired, err := environmentOf(sets, cacheOf(t, mg, rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
 	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Others.Protected, want) {
-		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Protected is %q, %v, want it to take over, and %q protected", desired.Adopt, desired.Others.Protected, err, want)
+		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Protected is %q, %v, want it to take over, and %q protected",
+			desired.Adopt, desired.Others.Protected, err, want)
 	}
 	cancel()
 	sets.Wait()

@@ -67,7 +67,8 @@ func Parse(r lifecycle.Resource) *Reservation {
 		if a, _ := netip.ParseAddr(text); out.Family.Has(a) {
 			out.Addresses = append(out.Addresses, a)
 		} else if out.addressErr == nil {
-			out.addressErr = fmt.Errorf("cannot use %s %q: it must be an %s address", decide.NamesOf(out.Family).AddressField, text, out.Family.Name("IPv4"))
+			out.addressErr = fmt.Errorf("cannot use %s %q: it must be an %s address",
+				decide.NamesOf(out.Family).AddressField, text, out.Family.Name("IPv4"))
 		}
 	}
 	return out
@@ -100,9 +101,13 @@ func (r *Reservation) SetStatus(s Status) {
 // settingsOf6 returns the fields of a KeaReservation6's spec other than its addresses.
 func settingsOf6(p *v1alpha1.KeaReservation6Parameters) v1alpha1.KeaReservationParameters {
 	return v1alpha1.KeaReservationParameters{
-		Subnet: p.Subnet, SubnetID: p.SubnetID, HWAddress: p.HWAddress, Identifier: (*v1alpha1.Identifier)(p.Identifier),
-		Hostname: p.Hostname, ClientClasses: p.ClientClasses,
-		OptionData: convert.Each(p.OptionData, convert.FromOption6),
+		Subnet:        p.Subnet,
+		SubnetID:      p.SubnetID,
+		HWAddress:     p.HWAddress,
+		Identifier:    (*v1alpha1.Identifier)(p.Identifier),
+		Hostname:      p.Hostname,
+		ClientClasses: p.ClientClasses,
+		OptionData:    convert.Each(p.OptionData, convert.FromOption6),
 	}
 }
 
@@ -115,9 +120,14 @@ func newResource(family kea.Family, p v1alpha1.KeaReservationParameters, address
 		return r, &r.Spec.ForProvider
 	}
 	r := &v1alpha1.KeaReservation6{Spec: v1alpha1.KeaReservation6Spec{ForProvider: v1alpha1.KeaReservation6Parameters{
-		Subnet: p.Subnet, SubnetID: p.SubnetID, HWAddress: p.HWAddress, Identifier: (*v1alpha1.Identifier6)(p.Identifier),
-		IPAddresses: convert.Each(addresses, netip.Addr.String), Hostname: p.Hostname, ClientClasses: p.ClientClasses,
-		OptionData: convert.Each(p.OptionData, convert.ToOption6),
+		Subnet:        p.Subnet,
+		SubnetID:      p.SubnetID,
+		HWAddress:     p.HWAddress,
+		Identifier:    (*v1alpha1.Identifier6)(p.Identifier),
+		IPAddresses:   convert.Each(addresses, netip.Addr.String),
+		Hostname:      p.Hostname,
+		ClientClasses: p.ClientClasses,
+		OptionData:    convert.Each(p.OptionData, convert.ToOption6),
 	}}}
 	return r, &r.Spec.ForProvider
 }
@@ -149,7 +159,8 @@ func parseSubnet(family kea.Family, p *v1alpha1.KeaReservationParameters) (kea.S
 	case p.Subnet != "":
 		prefix, err := netip.ParsePrefix(p.Subnet)
 		if err != nil || !family.Has(prefix.Addr()) {
-			return kea.SubnetRef{}, fmt.Errorf("cannot use spec.forProvider.subnet %q: it must be an %s prefix", p.Subnet, family.Name("IPv4"))
+			return kea.SubnetRef{}, fmt.Errorf("cannot use spec.forProvider.subnet %q: it must be an %s prefix",
+				p.Subnet, family.Name("IPv4"))
 		}
 		return kea.SubnetRef{Prefix: prefix.Masked()}, nil
 	case p.SubnetID != nil && *p.SubnetID > 0 && *p.SubnetID < math.MaxUint32:

@@ -38,10 +38,21 @@ type Status struct {
 
 func statusOf4(p *v1alpha1.KeaReservationObservation) Status {
 	s := Status{
-		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier, Addresses: parseAddresses(p.IPAddress),
-		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, Servers: p.Servers,
+		SubnetID:            p.SubnetID,
+		Subnet:              p.Subnet,
+		HWAddress:           p.HWAddress,
+		Identifier:          p.Identifier,
+		Addresses:           parseAddresses(p.IPAddress),
+		Hostname:            p.Hostname,
+		ClientClasses:       p.ClientClasses,
+		OptionData:          p.OptionData,
+		Servers:             p.Servers,
 		ReservationProblems: ptr.Deref(p.Problems, v1alpha1.ReservationProblems{}),
-		NextServer:          p.NextServer, ServerHostname: p.ServerHostname, BootFileName: p.BootFileName, Gateway: p.Gateway, DNSServers: p.DNSServers,
+		NextServer:          p.NextServer,
+		ServerHostname:      p.ServerHostname,
+		BootFileName:        p.BootFileName,
+		Gateway:             p.Gateway,
+		DNSServers:          p.DNSServers,
 	}
 	if l := p.Lease; l != nil {
 		s.Lease = &v1alpha1.Lease6{IPAddress: l.IPAddress, Expires: l.Expires}
@@ -51,9 +62,21 @@ func statusOf4(p *v1alpha1.KeaReservationObservation) Status {
 
 func (s *Status) observation4() v1alpha1.KeaReservationObservation {
 	p := v1alpha1.KeaReservationObservation{
-		SubnetID: s.SubnetID, Subnet: s.Subnet, HWAddress: s.HWAddress, Identifier: s.Identifier, IPAddress: firstText(s.Addresses),
-		Hostname: s.Hostname, ClientClasses: s.ClientClasses, OptionData: s.OptionData, Servers: s.Servers, Problems: s.problems(),
-		NextServer: s.NextServer, ServerHostname: s.ServerHostname, BootFileName: s.BootFileName, Gateway: s.Gateway, DNSServers: s.DNSServers,
+		SubnetID:       s.SubnetID,
+		Subnet:         s.Subnet,
+		HWAddress:      s.HWAddress,
+		Identifier:     s.Identifier,
+		IPAddress:      firstText(s.Addresses),
+		Hostname:       s.Hostname,
+		ClientClasses:  s.ClientClasses,
+		OptionData:     s.OptionData,
+		Servers:        s.Servers,
+		Problems:       s.problems(),
+		NextServer:     s.NextServer,
+		ServerHostname: s.ServerHostname,
+		BootFileName:   s.BootFileName,
+		Gateway:        s.Gateway,
+		DNSServers:     s.DNSServers,
 	}
 	if l := s.Lease; l != nil {
 		p.Lease = &v1alpha1.Lease{IPAddress: l.IPAddress, Expires: l.Expires}
@@ -63,18 +86,35 @@ func (s *Status) observation4() v1alpha1.KeaReservationObservation {
 
 func statusOf6(p *v1alpha1.KeaReservation6Observation) Status {
 	return Status{
-		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier, Addresses: parseAddresses(p.IPAddresses...),
-		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, Servers: p.Servers,
+		SubnetID:            p.SubnetID,
+		Subnet:              p.Subnet,
+		HWAddress:           p.HWAddress,
+		Identifier:          p.Identifier,
+		Addresses:           parseAddresses(p.IPAddresses...),
+		Hostname:            p.Hostname,
+		ClientClasses:       p.ClientClasses,
+		OptionData:          p.OptionData,
+		Servers:             p.Servers,
 		ReservationProblems: ptr.Deref(p.Problems, v1alpha1.ReservationProblems{}),
-		Lease:               p.Lease, DelegatedPrefixes: p.DelegatedPrefixes,
+		Lease:               p.Lease,
+		DelegatedPrefixes:   p.DelegatedPrefixes,
 	}
 }
 
 func (s *Status) observation6() v1alpha1.KeaReservation6Observation {
 	return v1alpha1.KeaReservation6Observation{
-		SubnetID: s.SubnetID, Subnet: s.Subnet, HWAddress: s.HWAddress, Identifier: s.Identifier, IPAddresses: convert.Each(s.Addresses, netip.Addr.String),
-		Hostname: s.Hostname, ClientClasses: s.ClientClasses, OptionData: s.OptionData, Servers: s.Servers, Problems: s.problems(),
-		Lease: s.Lease, DelegatedPrefixes: s.DelegatedPrefixes,
+		SubnetID:          s.SubnetID,
+		Subnet:            s.Subnet,
+		HWAddress:         s.HWAddress,
+		Identifier:        s.Identifier,
+		IPAddresses:       convert.Each(s.Addresses, netip.Addr.String),
+		Hostname:          s.Hostname,
+		ClientClasses:     s.ClientClasses,
+		OptionData:        s.OptionData,
+		Servers:           s.Servers,
+		Problems:          s.problems(),
+		Lease:             s.Lease,
+		DelegatedPrefixes: s.DelegatedPrefixes,
 	}
 }
 
@@ -114,11 +154,17 @@ func (s *Status) setReservation(r *kea.Reservation) {
 	if id := r.Identifier; id.Type == kea.TypeHWAddress {
 		s.HWAddress = convert.Printable(id.Value)
 	} else if !id.IsZero() {
-		s.Identifier = &v1alpha1.IdentifierObservation{Type: v1alpha1.IdentifierType(id.Type.String()), Value: convert.Printable(id.Bytes())}
+		s.Identifier = &v1alpha1.IdentifierObservation{
+			Type:  v1alpha1.IdentifierType(id.Type.String()),
+			Value: convert.Printable(id.Bytes()),
+		}
 	}
 	s.Addresses = r.Addresses()
 	for _, prefix := range r.DelegatedPrefixes() {
-		s.DelegatedPrefixes = append(s.DelegatedPrefixes, v1alpha1.DelegatedPrefix{Prefix: convert.Printable(prefix.Prefix), Excluded: convert.Printable(prefix.Excluded)})
+		s.DelegatedPrefixes = append(s.DelegatedPrefixes, v1alpha1.DelegatedPrefix{
+			Prefix:   convert.Printable(prefix.Prefix),
+			Excluded: convert.Printable(prefix.Excluded),
+		})
 	}
 	for _, f := range textFields(s, r) {
 		*f.status = convert.Printable(*f.kea)

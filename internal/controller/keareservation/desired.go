@@ -43,17 +43,24 @@ func specified(mg *Reservation) (decide.Desired, error) {
 	if err := cmp.Or(mg.subnetErr, mg.deviceErr, err, mg.addressErr); err != nil {
 		return decide.Desired{}, err
 	}
-	desired := decide.Desired{Resource: lifecycle.Name(mg), Spec: decide.Spec{
-		Family: mg.Family, Subnet: mg.Subnet, Device: mg.Device, Addresses: mg.Addresses, Allocation: allocation,
-		Texts: map[string]*string{
-			"hostname":        p.Hostname,
-			"next-server":     p.NextServer,
-			"server-hostname": p.ServerHostname,
-			"boot-file-name":  p.BootFileName,
+	desired := decide.Desired{
+		Resource: lifecycle.Name(mg),
+		Spec: decide.Spec{
+			Family:     mg.Family,
+			Subnet:     mg.Subnet,
+			Device:     mg.Device,
+			Addresses:  mg.Addresses,
+			Allocation: allocation,
+			Texts: map[string]*string{
+				"hostname":        p.Hostname,
+				"next-server":     p.NextServer,
+				"server-hostname": p.ServerHostname,
+				"boot-file-name":  p.BootFileName,
+			},
+			ClientClasses: kea.ClassNames(p.ClientClasses),
+			OptionData:    convert.Each(p.OptionData, convert.OptionOf),
 		},
-		ClientClasses: kea.ClassNames(p.ClientClasses),
-		OptionData:    convert.Each(p.OptionData, convert.OptionOf),
-	}}
+	}
 	if p.NextServer != nil && *p.NextServer == noAddress {
 		desired.Texts["next-server"] = new("")
 	}

@@ -22,8 +22,16 @@ func TestDesiredClasses(t *testing.T) {
 	}{
 		"NotManaged": {reason: "Unset client classes stay unmanaged."},
 		"None":       {reason: "An empty list of client classes stays empty, not unset.", spec: []string{}, want: []string{}},
-		"Twice":      {reason: "Duplicate client classes are removed, and the order is kept.", spec: []string{"b", "a", "b"}, want: []string{"b", "a"}},
-		"Blanks":     {reason: "Whitespace around a client class name is trimmed.", spec: []string{"gold ", "\tgold\n", "a b"}, want: []string{"gold", "a b"}},
+		"Twice": {
+			reason: "Duplicate client classes are removed, and the order is kept.",
+			spec:   []string{"b", "a", "b"},
+			want:   []string{"b", "a"},
+		},
+		"Blanks": {
+			reason: "Whitespace around a client class name is trimmed.",
+			spec:   []string{"gold ", "\tgold\n", "a b"},
+			want:   []string{"gold", "a b"},
+		},
 		"OnlyBlanks": {reason: "A blank client class name is dropped.", spec: []string{" "}, want: []string{}},
 	}
 	for name, tc := range cases {
@@ -54,8 +62,14 @@ func TestDesiredOf(t *testing.T) {
 		p.BootFileName = new("a.pxe")
 		p.ClientClasses = []string{"b", "a"}
 		p.OptionData = []v1alpha1.OptionData{{
-			Name: "routers", Code: new(int32(3)), Space: "dhcp4", Data: "10.123.0.1",
-			AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
+			Name:          "routers",
+			Code:          new(int32(3)),
+			Space:         "dhcp4",
+			Data:          "10.123.0.1",
+			AlwaysSend:    new(true),
+			NeverSend:     new(false),
+			CSVFormat:     new(true),
+			ClientClasses: []string{"a"},
 		}, {Name: "root-path", Data: "10.0.0.5:/srv,ro"}}
 	})
 	desired, err := desiredOf(Parse(mg))
@@ -67,8 +81,14 @@ func TestDesiredOf(t *testing.T) {
 		t.Errorf("desiredOf(...): -want, +got:\n%s", diff)
 	}
 	want := []kea.OptionData{{
-		Name: "routers", Code: 3, Space: "dhcp4", Data: "10.123.0.1",
-		AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
+		Name:          "routers",
+		Code:          3,
+		Space:         "dhcp4",
+		Data:          "10.123.0.1",
+		AlwaysSend:    new(true),
+		NeverSend:     new(false),
+		CSVFormat:     new(true),
+		ClientClasses: []string{"a"},
 	}, {Name: "root-path", Data: "'10.0.0.5:/srv,ro'", CSVFormat: new(false)}}
 	if diff := cmp.Diff(want, desired.OptionData); diff != "" {
 		t.Errorf("desiredOf(...): options: -want, +got:\n%s", diff)

@@ -54,7 +54,14 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resou
 		scope.Close()
 		return nil, err
 	}
-	return &external{environment: c, mg: mg, scope: scope, desired: desired, past: past, conditions: slices.Clone(lifecycle.ConditionsOf(mg.Resource).Conditions)}, nil
+	return &external{
+		environment: c,
+		mg:          mg,
+		scope:       scope,
+		desired:     desired,
+		past:        past,
+		conditions:  slices.Clone(lifecycle.ConditionsOf(mg.Resource).Conditions),
+	}, nil
 }
 
 // desiredAmongOthers is desiredWithPrecedence with all that other resources contribute to the plan.
@@ -160,8 +167,10 @@ func (e *external) Disconnect(context.Context) error {
 // deletion describes the deletion of a resource.
 func (e *external) deletion(mg *Reservation) apply.Deletion {
 	return apply.Deletion{
-		Time: mg.GetDeletionTimestamp().Time, Abandon: lifecycle.Abandoned(mg), KeepsLease: e.machineRemains(mg),
-		Unmarked: e.past.DeletesUnmarked && !e.rivalsInSubnet(mg).ManagedByAnother(),
+		Time:       mg.GetDeletionTimestamp().Time,
+		Abandon:    lifecycle.Abandoned(mg),
+		KeepsLease: e.machineRemains(mg),
+		Unmarked:   e.past.DeletesUnmarked && !e.rivalsInSubnet(mg).ManagedByAnother(),
 	}
 }
 

@@ -26,9 +26,15 @@ func setOf(t *testing.T, k *keatest.Server) (*connection.Sets, *servers.Set) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	sets := lifecycle.Kinds{V4}.NewFamilies().DHCP4
-	t.Cleanup(func() { cancel(); sets.Wait() })
+	t.Cleanup(func() {
+		cancel()
+		sets.Wait()
+	})
 	set, _, err := sets.Open(ctx, connection.DefaultRef, servers.Config{
-		Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
+		Storage:  servers.StorageAuto,
+		Interval: 30 * time.Second,
+		Cluster:  "c1",
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 	}, "1")
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +93,12 @@ func TestAdoptionEvent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				k := keatest.NewOffline(t, keatest.Options{})
-				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, OptionData: tc.options})
+				k.PutReservation(kea.TargetMemory, kea.Reservation{
+					SubnetID:   1,
+					Identifier: kea.HWAddress(apiMAC),
+					IPAddress:  ip50,
+					OptionData: tc.options,
+				})
 				sets, set := setOf(t, k)
 				mg := wanted(tc.change)
 				var events eventLog
@@ -108,7 +119,10 @@ func TestContentLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := keatest.NewOffline(t, keatest.Options{})
 		k.PutReservation(kea.TargetMemory, kea.Reservation{
-			SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, OptionData: []kea.OptionData{{Code: 43, Data: "0104", CSVFormat: new(false)}},
+			SubnetID:   1,
+			Identifier: kea.HWAddress(apiMAC),
+			IPAddress:  ip50,
+			OptionData: []kea.OptionData{{Code: 43, Data: "0104", CSVFormat: new(false)}},
 		})
 		sets, set := setOf(t, k)
 		mg := wanted(address(ip50.String()))

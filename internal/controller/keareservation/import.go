@@ -189,13 +189,21 @@ func (im *importer) importReservation(h *host) error {
 	}
 	im.DependOnContext("reservations", r.UserContext)
 	inMemory := slices.ContainsFunc(h.copies, func(c hostCopy) bool { return c.place == kea.TargetMemory })
-	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(h.hostKey, r.Hostname), ForProvider: spec, Owner: owner, InMemory: inMemory})
+	im.Specs = append(im.Specs, imports.Spec{
+		Name:        reservationName(h.hostKey, r.Hostname),
+		ForProvider: spec,
+		Owner:       owner,
+		InMemory:    inMemory,
+	})
 	return nil
 }
 
 const wouldMove = "the provider would move it from Kea's memory to the hosts-database"
 
-var storageSetting = [...]string{kea.DHCPv4: "hosts.storage (KEA_HOSTS_STORAGE)", kea.DHCPv6: "dhcp6.hosts.storage (KEA_DHCP6_HOSTS_STORAGE)"}
+var storageSetting = [...]string{
+	kea.DHCPv4: "hosts.storage (KEA_HOSTS_STORAGE)",
+	kea.DHCPv6: "dhcp6.hosts.storage (KEA_DHCP6_HOSTS_STORAGE)",
+}
 
 // checkAgreement returns an error unless all copies equal the first.
 func (h *host) checkAgreement(first *kea.Reservation) error {
@@ -253,7 +261,8 @@ func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
 			return false, fmt.Errorf("server %s shares the hosts-database, but has another ID for the subnet and ignores the reservation", s.Name)
 		}
 		if s.State == decide.Pending && !s.Exists {
-			return false, fmt.Errorf("%s: server %s does not have it, and the provider would create it there", imports.ServersDisagree, s.Name)
+			return false, fmt.Errorf("%s: server %s does not have it, and the provider would create it there",
+				imports.ServersDisagree, s.Name)
 		}
 	}
 	for _, step := range o.Steps {

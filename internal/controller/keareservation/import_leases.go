@@ -37,7 +37,8 @@ func (l *activeLease) String() string { return fmt.Sprintf("lease %s of %s", l.I
 func importLeases(ctx context.Context, from *imports.Source, out *imports.Result) error {
 	for _, s := range from.Servers {
 		if !from.Set.Mirror.Settings(s.Name).LeasesKnown || s.Document() == nil {
-			return fmt.Errorf("cannot use --leases, because server %s does not return both its leases and its configuration: load %s, and allow config-get", s.Name, kea.HookLeaseCmds)
+			return fmt.Errorf("cannot use --leases, because server %s does not return both its leases and its configuration: load %s, and allow config-get",
+				s.Name, kea.HookLeaseCmds)
 		}
 	}
 	now := time.Now()
@@ -147,7 +148,9 @@ func (im *importer) noteSideEffects(leases []*activeLease) {
 	}
 	const changes = "a reservation moves a machine from the class UNKNOWN to KNOWN, which can change its options and boot file: check that before you apply the reservations for leases"
 	namesKnown := func(text string) bool { return strings.Contains(strings.ToUpper(text), "KNOWN") }
-	for _, l := range slices.CompactFunc(slices.Clone(leases), func(a, b *activeLease) bool { return a.server == b.server && a.SubnetID == b.SubnetID }) {
+	for _, l := range slices.CompactFunc(slices.Clone(leases), func(a, b *activeLease) bool {
+		return a.server == b.server && a.SubnetID == b.SubnetID
+	}) {
 		d := l.server.Document()
 		subnet := d.Subnets[l.SubnetID]
 		options := slices.Concat(d.Global.Options, d.Networks[l.server.Configuration.Outlines[l.SubnetID].SharedNetwork].Options, subnet.OptionData)
@@ -188,7 +191,10 @@ func (im *importer) importLease(l *activeLease, now time.Time) error {
 		return fmt.Errorf("server %s has no subnet %d that contains the address", l.server.Name, l.SubnetID)
 	}
 	reserved := slices.DeleteFunc(slices.Clone(machine.Site.Hosts), func(h kea.Reservation) bool { return !machine.Sends(h.Identifier) })
-	manager := cmp.Or(im.Managers[imports.Key{Subnet: kea.SubnetRef{Prefix: l.prefix}, Device: l.device}], im.Managers[imports.Key{Subnet: kea.SubnetRef{ID: l.SubnetID}, Device: l.device}])
+	manager := cmp.Or(im.Managers[imports.Key{
+		Subnet: kea.SubnetRef{Prefix: l.prefix},
+		Device: l.device,
+	}], im.Managers[imports.Key{Subnet: kea.SubnetRef{ID: l.SubnetID}, Device: l.device}])
 	switch {
 	case slices.ContainsFunc(reserved, func(h kea.Reservation) bool { return h.HasAddress(l.IPAddress) }):
 		return nil

@@ -27,7 +27,8 @@ func ImportReservation(family kea.Family, r kea.Reservation, prefix netip.Prefix
 	case r.SubnetID == 0:
 		return nil, nil, nil, fmt.Errorf("a %s cannot describe a global reservation", names.Kind)
 	case !r.IPAddress.IsValid() && !managed:
-		return nil, nil, nil, fmt.Errorf("it has no address, and a %s without %s would reserve the address of the client's lease", names.Kind, names.Address)
+		return nil, nil, nil, fmt.Errorf("it has no address, and a %s without %s would reserve the address of the client's lease",
+			names.Kind, names.Address)
 	}
 	var b imports.SpecBuilder[spec]
 	b.Required.HWAddress, b.Required.Identifier = FormatDevice(r.Identifier)

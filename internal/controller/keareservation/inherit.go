@@ -59,7 +59,8 @@ func (e *external) subnetID(mg *Reservation) uint32 {
 // was restored from a backup can be garbage-collected before it has written to Kea.
 func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
 	return lifecycle.HandOver{
-		Rivals: e.rivalsInSubnet(mg), Scope: e.scope,
+		Rivals: e.rivalsInSubnet(mg),
+		Scope:  e.scope,
 		IsMissing: func(ctx context.Context) (bool, error) {
 			o, err := e.read(ctx, false)
 			return err == nil && len(e.desired.Addresses) > 0 && o.Observed == nil && o.State == decide.Pending, err

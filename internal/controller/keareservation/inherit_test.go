@@ -33,16 +33,62 @@ func TestInherits(t *testing.T) {
 		// closing means that the provider configuration is being deleted.
 		closing bool
 	}{
-		"Renamed":        {reason: "A resource with the same device and subnet inherits the reservation.", before: same, after: same, leaves: true, gets: true},
-		"NamedByID":      {reason: "A resource that names the same subnet by ID inherits the reservation.", before: same, after: bySubnetID(1), leaves: true, gets: true},
-		"Closing":        {reason: "A deleted resource has no successor if the provider configuration is being deleted.", before: same, after: same, gets: true, closing: true},
-		"Stays":          {reason: "Nothing is inherited from a resource that is not being deleted.", before: func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = nil }, after: same, leaves: true, gets: false},
-		"OtherNamespace": {reason: "A resource in another namespace does not inherit the reservation.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.Namespace = "other" }},
-		"OtherDevice":    {reason: "A resource for another device does not inherit the reservation.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }},
-		"OtherSubnet":    {reason: "A resource in another subnet does not inherit the reservation.", before: same, after: bySubnetID(2)},
-		"NoSubnet":       {reason: "A resource whose subnet does not exist does not inherit the reservation.", before: same, after: bySubnetID(3)},
-		"DeletedToo":     {reason: "A resource that is also being deleted is not a successor, but may remove the remaining reservation.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = now }, gets: true},
-		"ObservesOnly":   {reason: "An observe-only resource is not a successor.", before: same, after: policies(xpv2.ManagementActionObserve), gets: true},
+		"Renamed": {
+			reason: "A resource with the same device and subnet inherits the reservation.",
+			before: same,
+			after:  same,
+			leaves: true,
+			gets:   true,
+		},
+		"NamedByID": {
+			reason: "A resource that names the same subnet by ID inherits the reservation.",
+			before: same,
+			after:  bySubnetID(1),
+			leaves: true,
+			gets:   true,
+		},
+		"Closing": {
+			reason:  "A deleted resource has no successor if the provider configuration is being deleted.",
+			before:  same,
+			after:   same,
+			gets:    true,
+			closing: true,
+		},
+		"Stays": {
+			reason: "Nothing is inherited from a resource that is not being deleted.",
+			before: func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = nil },
+			after:  same,
+			leaves: true,
+			gets:   false,
+		},
+		"OtherNamespace": {
+			reason: "A resource in another namespace does not inherit the reservation.",
+			before: same,
+			after:  func(mg *v1alpha1.KeaReservation) { mg.Namespace = "other" },
+		},
+		"OtherDevice": {
+			reason: "A resource for another device does not inherit the reservation.",
+			before: same,
+			after:  func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" },
+		},
+		"OtherSubnet": {reason: "A resource in another subnet does not inherit the reservation.", before: same, after: bySubnetID(2)},
+		"NoSubnet": {
+			reason: "A resource whose subnet does not exist does not inherit the reservation.",
+			before: same,
+			after:  bySubnetID(3),
+		},
+		"DeletedToo": {
+			reason: "A resource that is also being deleted is not a successor, but may remove the remaining reservation.",
+			before: same,
+			after:  func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = now },
+			gets:   true,
+		},
+		"ObservesOnly": {
+			reason: "An observe-only resource is not a successor.",
+			before: same,
+			after:  policies(xpv2.ManagementActionObserve),
+			gets:   true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -52,16 +98,30 @@ func TestInherits(t *testing.T) {
 					mg.DeletionTimestamp = now
 					tc.before(mg)
 				})
-				other := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "other"; tc.after(mg) })
-				k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.123.0.0/24"), keatest.Subnet(2, "10.124.0.0/24")}})
-				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:12:34:56:78"), IPAddress: ip("10.123.0.50"), UserContext: map[string]any{
-					"crossplane": map[string]any{"cluster": "c1", "resource": lifecycle.Name(first)},
+				other := wanted(func(mg *v1alpha1.KeaReservation) {
+					mg.Name = "other"
+					tc.after(mg)
+				})
+				k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{
+					keatest.Subnet(1, "10.123.0.0/24"),
+					keatest.Subnet(2, "10.124.0.0/24"),
 				}})
+				k.PutReservation(kea.TargetMemory, kea.Reservation{
+					SubnetID:   1,
+					Identifier: kea.HWAddress("00:02:12:34:56:78"),
+					IPAddress:  ip("10.123.0.50"),
+					UserContext: map[string]any{
+						"crossplane": map[string]any{"cluster": "c1", "resource": lifecycle.Name(first)},
+					},
+				})
 				sets := lifecycle.Kinds{V4}.NewFamilies().DHCP4
 				defer sets.Wait()
 				defer sets.Close(connection.RefOf(first))
 				set, _, err := sets.Open(t.Context(), connection.RefOf(first), servers.Config{
-					Storage: servers.StorageAuto, Interval: time.Hour, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
+					Storage:  servers.StorageAuto,
+					Interval: time.Hour,
+					Cluster:  "c1",
+					Servers:  []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 				}, "1")
 				if err != nil {
 					t.Fatal(err)
@@ -107,7 +167,8 @@ func TestHandOver(t *testing.T) {
 			t.Helper()
 			o, err := e.Observe(t.Context(), first)
 			if got := len(k.Reservations(kea.TargetMemory)); err != nil || o.ResourceExists != exists || got != reservations {
-				t.Errorf("Observe(...): %t, %v with %d reservations in Kea, want %t with %d", o.ResourceExists, err, got, exists, reservations)
+				t.Errorf("Observe(...): %t, %v with %d reservations in Kea, want %t with %d",
+					o.ResourceExists, err, got, exists, reservations)
 			}
 		}
 		expect(true, 0)

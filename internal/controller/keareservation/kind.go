@@ -40,14 +40,17 @@ var _ interface {
 
 func newKind(family kea.Family, resource schema.GroupResource, emptyList client.ObjectList) *kind {
 	k := &kind{info: lifecycle.Info{
-		Name: decide.NamesOf(family).Kind, CRD: gate.Managed(resource), Definition: charts.CRD(resource),
+		Name:       decide.NamesOf(family).Kind,
+		CRD:        gate.Managed(resource),
+		Definition: charts.CRD(resource),
 		New: func() lifecycle.Resource {
 			r, _ := newResource(family, v1alpha1.KeaReservationParameters{}, nil)
 			return r
 		},
 		NewList: func() client.ObjectList { return emptyList.DeepCopyObject().(client.ObjectList) },
 
-		Family: family, Object: lifecycle.Reservation,
+		Family:     family,
+		Object:     lifecycle.Reservation,
 		Conditions: []xpv2.ConditionType{v1alpha1.TypeLeaseConfirmed},
 	}}
 	if family == kea.DHCPv6 {
@@ -138,7 +141,12 @@ func (*kind) Past(r lifecycle.Resource) lifecycle.Past { return Parse(r).Past().
 // Describe implements lifecycle.Kind.
 func (*kind) Describe(r lifecycle.Resource) lifecycle.Object {
 	mg := Parse(r)
-	o := lifecycle.Object{Subnet: mg.Subnet, SubnetID: convert.SubnetID(mg.Status.SubnetID), Device: mg.Device, Options: mg.settings.OptionData}
+	o := lifecycle.Object{
+		Subnet:   mg.Subnet,
+		SubnetID: convert.SubnetID(mg.Status.SubnetID),
+		Device:   mg.Device,
+		Options:  mg.settings.OptionData,
+	}
 	switch {
 	case len(mg.Addresses) > 0:
 		o.Addresses = mg.Addresses

@@ -21,7 +21,11 @@ func TestTopicsOf(t *testing.T) {
 	const device = "id/hw-address/00:02:12:34:56:78"
 	p := v1alpha1.KeaReservationParameters{HWAddress: "00-02-12-34-56-78", Subnet: "10.1.0.0/24"}
 	leased := v1alpha1.KeaReservationObservation{IPAddress: "10.1.0.8", Lease: &v1alpha1.Lease{IPAddress: "10.1.0.9"}}
-	seen := v1alpha1.KeaReservationObservation{IPAddress: "10.1.0.8", SubnetID: new(int64(7)), Servers: []v1alpha1.ServerObservation{{Name: "kea1"}, {Name: "kea2", SubnetID: new(int64(8))}}}
+	seen := v1alpha1.KeaReservationObservation{
+		IPAddress: "10.1.0.8",
+		SubnetID:  new(int64(7)),
+		Servers:   []v1alpha1.ServerObservation{{Name: "kea1"}, {Name: "kea2", SubnetID: new(int64(8))}},
+	}
 	byID := v1alpha1.KeaReservationParameters{HWAddress: p.HWAddress, SubnetID: new(int64(12)), IPAddress: "10.1.0.7"}
 	cases := map[string]struct {
 		reason string
@@ -35,7 +39,10 @@ func TestTopicsOf(t *testing.T) {
 		"Leased":   {"A resource without an address in its spec subscribes to the leased address.", p, leased, "", []mirror.Topic{device, "ip/10.1.0.9", "ip/10.1.0.8", "subnet/10.1.0.0/24"}},
 		"Seen":     {"A resource subscribes to the address and the subnet IDs in its status.", p, seen, v1alpha1.ReasonReserved, []mirror.Topic{device, "ip/10.1.0.8", "subnet/10.1.0.0/24", "subnet/7", "subnet/8"}},
 		"NoSubnet": {"A resource whose subnet is missing subscribes to every subnet change.", p, v1alpha1.KeaReservationObservation{}, v1alpha1.ReasonSubnetNotFound, []mirror.Topic{device, "subnet/10.1.0.0/24", mirror.AnySubnet}},
-		"Invalid":  {"A resource with an invalid spec has no topics.", v1alpha1.KeaReservationParameters{HWAddress: "x", IPAddress: "x"}, v1alpha1.KeaReservationObservation{}, "", nil},
+		"Invalid": {"A resource with an invalid spec has no topics.", v1alpha1.KeaReservationParameters{
+			HWAddress: "x",
+			IPAddress: "x",
+		}, v1alpha1.KeaReservationObservation{}, "", nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -80,15 +87,38 @@ func TestExpectsAddress(t *testing.T) {
 		mg     *v1alpha1.KeaReservation
 		want   bool
 	}{
-		"New":      {reason: "An address copied from a lease counts as expected until it is reserved.", mg: made(pending, expecting), want: true},
-		"Failed":   {reason: "An address copied from a lease still counts as expected after a failed create.", mg: made(pending, expecting, ready("False", xpv2.ReasonCreating)), want: true},
-		"Reserved": {reason: "A reserved address no longer counts as expected.", mg: made(pending, expecting, withAddress, ready("True", v1alpha1.ReasonReserved))},
-		"Lost":     {reason: "An address does not count as expected while Kea lacks the subnet.", mg: made(pending, expecting, ready("False", v1alpha1.ReasonSubnetNotFound))},
-		"Edited":   {reason: "An address that a user changed does not count as expected.", mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.51" })},
-		"Wanted":   {reason: "An address without the expected-address annotation does not count as expected.", mg: made(pending, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.50" })},
-		"Restored": {reason: "The address of a resource restored from a backup does not count as expected.", mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) {
-			r.CreationTimestamp = metav1.NewTime(time.Now().Add(time.Hour))
-		})},
+		"New": {
+			reason: "An address copied from a lease counts as expected until it is reserved.",
+			mg:     made(pending, expecting),
+			want:   true,
+		},
+		"Failed": {
+			reason: "An address copied from a lease still counts as expected after a failed create.",
+			mg:     made(pending, expecting, ready("False", xpv2.ReasonCreating)),
+			want:   true,
+		},
+		"Reserved": {
+			reason: "A reserved address no longer counts as expected.",
+			mg:     made(pending, expecting, withAddress, ready("True", v1alpha1.ReasonReserved)),
+		},
+		"Lost": {
+			reason: "An address does not count as expected while Kea lacks the subnet.",
+			mg:     made(pending, expecting, ready("False", v1alpha1.ReasonSubnetNotFound)),
+		},
+		"Edited": {
+			reason: "An address that a user changed does not count as expected.",
+			mg:     made(pending, expecting, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.51" }),
+		},
+		"Wanted": {
+			reason: "An address without the expected-address annotation does not count as expected.",
+			mg:     made(pending, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.50" }),
+		},
+		"Restored": {
+			reason: "The address of a resource restored from a backup does not count as expected.",
+			mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) {
+				r.CreationTimestamp = metav1.NewTime(time.Now().Add(time.Hour))
+			}),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -31,15 +31,55 @@ func TestPin(t *testing.T) {
 		change   []func(*v1alpha1.KeaReservation)
 		want     string
 	}{
-		"New":      {reason: "The leased address is written to the spec before the reservation is created.", state: decide.Pending, want: "10.123.0.50"},
-		"Lost":     {reason: "The address is written to the spec before a lost reservation is recreated.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began}, want: "10.123.0.50"},
-		"Outage":   {reason: "The address is written to the spec after an error that preceded any create.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){failed}, want: "10.123.0.50"},
-		"Again":    {reason: "The address is not written to the spec before a failed create is retried.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began, failed}},
-		"Made":     {reason: "After a failed create, the address is written to the spec once Kea has the reservation.", state: decide.Reserved, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
-		"Adopted":  {reason: "The address of an existing reservation is written to the spec even after a failed create.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
+		"New": {
+			reason: "The leased address is written to the spec before the reservation is created.",
+			state:  decide.Pending,
+			want:   "10.123.0.50",
+		},
+		"Lost": {
+			reason: "The address is written to the spec before a lost reservation is recreated.",
+			state:  decide.Pending,
+			change: []func(*v1alpha1.KeaReservation){began},
+			want:   "10.123.0.50",
+		},
+		"Outage": {
+			reason: "The address is written to the spec after an error that preceded any create.",
+			state:  decide.Pending,
+			change: []func(*v1alpha1.KeaReservation){failed},
+			want:   "10.123.0.50",
+		},
+		"Again": {
+			reason: "The address is not written to the spec before a failed create is retried.",
+			state:  decide.Pending,
+			change: []func(*v1alpha1.KeaReservation){began, failed},
+		},
+		"Made": {
+			reason:   "After a failed create, the address is written to the spec once Kea has the reservation.",
+			state:    decide.Reserved,
+			observed: observed,
+			change:   []func(*v1alpha1.KeaReservation){began, failed},
+			want:     "10.123.0.50",
+		},
+		"Adopted": {
+			reason:   "The address of an existing reservation is written to the spec even after a failed create.",
+			state:    decide.Pending,
+			observed: observed,
+			change:   []func(*v1alpha1.KeaReservation){began, failed},
+			want:     "10.123.0.50",
+		},
 		"Conflict": {reason: "An address that is in conflict is not written to the spec.", state: decide.AddressConflict},
-		"Observed": {reason: "A leased address is not written to the spec if the management policies forbid reserving it.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){observes}},
-		"Found":    {reason: "A reserved address is written to the spec even if the policies allow only Observe and LateInitialize.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){observes}, want: "10.123.0.50"},
+		"Observed": {
+			reason: "A leased address is not written to the spec if the management policies forbid reserving it.",
+			state:  decide.Pending,
+			change: []func(*v1alpha1.KeaReservation){observes},
+		},
+		"Found": {
+			reason:   "A reserved address is written to the spec even if the policies allow only Observe and LateInitialize.",
+			state:    decide.Pending,
+			observed: observed,
+			change:   []func(*v1alpha1.KeaReservation){observes},
+			want:     "10.123.0.50",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(func(mg *v1alpha1.KeaReservation) {
@@ -49,7 +89,10 @@ func TestPin(t *testing.T) {
 					change(mg)
 				}
 			})
-			o := apply.Observation{Observation: decide.Observation{Plan: decide.Plan{State: tc.state, Addresses: []netip.Addr{address}}, Observed: tc.observed}}
+			o := apply.Observation{Observation: decide.Observation{
+				Plan:     decide.Plan{State: tc.state, Addresses: []netip.Addr{address}},
+				Observed: tc.observed,
+			}}
 			if got := pin(Parse(mg), o); got != (tc.want != "") || mg.Spec.ForProvider.IPAddress != tc.want {
 				t.Errorf("%s\npin(...): %t, %q", tc.reason, got, mg.Spec.ForProvider.IPAddress)
 			}
@@ -67,14 +110,36 @@ func TestUnpins(t *testing.T) {
 		byUser, creates bool
 		want            bool
 	}{
-		"Reserved":        {reason: "A late-initialized address is kept after a successful create.", creates: true},
-		"ByUser":          {reason: "An address that a user set is never cleared.", err: boom, creates: true, byUser: true},
-		"NotAnswered":     {reason: "A late-initialized address is cleared after a failed create, because the lease may have changed.", err: boom, creates: true, want: true},
-		"Conflict":        {reason: "A late-initialized address is cleared if a create finds an address conflict.", err: blocked(decide.AddressConflict), creates: true, want: true},
-		"Refused":         {reason: "A late-initialized address is kept if Kea refuses the create.", err: blocked(decide.Refused), creates: true},
-		"UpdateAnswer":    {reason: "A late-initialized address is kept after an update fails without being blocked.", err: boom},
-		"UpdateConflict":  {reason: "A late-initialized address is cleared if an update finds an address conflict.", err: blocked(decide.AddressConflict), want: true},
-		"UpdateByAnother": {reason: "A late-initialized address is cleared if an update finds another owner.", err: blocked(decide.OwnedByAnother), want: true},
+		"Reserved": {reason: "A late-initialized address is kept after a successful create.", creates: true},
+		"ByUser":   {reason: "An address that a user set is never cleared.", err: boom, creates: true, byUser: true},
+		"NotAnswered": {
+			reason:  "A late-initialized address is cleared after a failed create, because the lease may have changed.",
+			err:     boom,
+			creates: true,
+			want:    true,
+		},
+		"Conflict": {
+			reason:  "A late-initialized address is cleared if a create finds an address conflict.",
+			err:     blocked(decide.AddressConflict),
+			creates: true,
+			want:    true,
+		},
+		"Refused": {
+			reason:  "A late-initialized address is kept if Kea refuses the create.",
+			err:     blocked(decide.Refused),
+			creates: true,
+		},
+		"UpdateAnswer": {reason: "A late-initialized address is kept after an update fails without being blocked.", err: boom},
+		"UpdateConflict": {
+			reason: "A late-initialized address is cleared if an update finds an address conflict.",
+			err:    blocked(decide.AddressConflict),
+			want:   true,
+		},
+		"UpdateByAnother": {
+			reason: "A late-initialized address is cleared if an update finds another owner.",
+			err:    blocked(decide.OwnedByAnother),
+			want:   true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := (&external{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {

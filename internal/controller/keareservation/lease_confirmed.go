@@ -19,7 +19,12 @@ import (
 // address.
 func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	condition := func(status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) xpv2.Condition {
-		return xpv2.Condition{Type: v1alpha1.TypeLeaseConfirmed, Status: status, Reason: reason, LastTransitionTime: metav1.Now()}.WithMessage(bounded(message))
+		return xpv2.Condition{
+			Type:               v1alpha1.TypeLeaseConfirmed,
+			Status:             status,
+			Reason:             reason,
+			LastTransitionTime: metav1.Now(),
+		}.WithMessage(bounded(message))
 	}
 	other := otherLease(o)
 	switch {
@@ -46,7 +51,8 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	case other != nil:
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, twoLeases(*o.Lease, *other, o.IgnoresClientID))
 	case o.Occupant != nil:
-		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s", o.Lease.IPAddress, decide.Occupied(*o.Occupant)))
+		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s",
+			o.Lease.IPAddress, decide.Occupied(*o.Occupant)))
 	default:
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, otherAddress(o))
 	}

@@ -113,5 +113,10 @@ func (r *Reservation) Past() Past {
 
 // common returns the part of the past that all kinds have.
 func (p Past) common() lifecycle.Past {
-	return lifecycle.Past{Existed: p.Existed, WriteStarted: p.WriteStarted, Denied: p.Obstacle == decide.NoAccess, Blocked: p.Obstacle != decide.NoObstacle}
+	return lifecycle.Past{
+		Existed:      p.Existed,
+		WriteStarted: p.WriteStarted,
+		Denied:       p.Obstacle == decide.NoAccess,
+		Blocked:      p.Obstacle != decide.NoObstacle,
+	}
 }

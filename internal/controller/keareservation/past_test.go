@@ -40,15 +40,24 @@ func TestPast(t *testing.T) {
 	const leased = "10.123.0.50"
 	created := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	published := func(r *resource) { r.Status.AtProvider.IPAddress = leased }
-	ready := func(r *resource) { published(r); lifecycle.SetConditions(r, reserved(""), lifecycle.Replicated(nil)) }
+	ready := func(r *resource) {
+		published(r)
+		lifecycle.SetConditions(r, reserved(""), lifecycle.Replicated(nil))
+	}
 	pending := func(r *resource) { meta.SetExternalCreatePending(r, created) }
 	fromBackup := func(r *resource) { meta.SetExternalCreatePending(r, created.Add(-time.Hour)) }
 	annotated := func(key string) func(*resource) {
-		return func(r *resource) { address(leased)(r); meta.AddAnnotations(r, map[string]string{key: leased}) }
+		return func(r *resource) {
+			address(leased)(r)
+			meta.AddAnnotations(r, map[string]string{key: leased})
+		}
 	}
 	expected := annotated(v1alpha1.AnnotationKeyExpectedAddress)
 	edited := func(r *resource) { r.Generation++ }
-	deleted := func(r *resource) { edited(r); r.DeletionTimestamp = new(metav1.NewTime(created)) }
+	deleted := func(r *resource) {
+		edited(r)
+		r.DeletionTimestamp = new(metav1.NewTime(created))
+	}
 	failed := func(r *resource) { r.SetConditions(xpv2.ReconcileError(io.EOF)) }
 	lost := func(r *resource) { r.Status.AtProvider.Problems = &v1alpha1.ReservationProblems{LostAtGeneration: 1} }
 	observeOnly := func(r *resource) { r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve}) }
@@ -79,31 +88,33 @@ func TestPast(t *testing.T) {
 		"ExpectedAddressWritten":  {edits{expected, pending, published, isNotReady(xpv2.ReasonCreating)}, restores + " WriteStarted"},
 		"FromBackup":              {edits{expected, fromBackup}, "MayExist WriteStarted CreatedWithAddress"},
 		"HostWithoutAddress":      {edits{func(r *resource) { r.Status.AtProvider.HWAddress = apiMAC }}, existed},
-		"HostWithIdentifier":      {edits{func(r *resource) { r.Status.AtProvider.Identifier = &v1alpha1.IdentifierObservation{} }}, existed},
-		"Ready":                   {edits{ready, upToDate}, owns + " Current Accepted"},
-		"ReadyForOlderSpec":       {edits{ready, upToDate, edited}, owns},
-		"SecondServerDown":        {edits{ready, upToDate, server(v1alpha1.ServerStateUnknown, 0)}, owns + " Current Accepted"},
-		"OnlyServerDown":          {edits{ready, server(v1alpha1.ServerStateUnknown, 0)}, owns + " Current"},
-		"ServerLacksSubnet":       {edits{ready, server(v1alpha1.ServerStateBlocked, 0), upToDate}, owns + " Current"},
-		"ServerBlocked":           {edits{ready, server(v1alpha1.ServerStateBlocked, 1), upToDate}, restores + " Current"},
-		"ObserveOnly":             {edits{published, observeOnly}, "Existed MayExist HasAddress"},
-		"ReadyObserver":           {edits{ready, unmarked, observeOnly}, "Existed MayExist HasAddress Current"},
-		"FormerObserver":          {edits{ready, unmarked, edited}, restores},
-		"DeletedFormerObserver":   {edits{ready, unmarked, edited, deleted}, restores},
-		"AdoptedWithoutUpdate":    {edits{ready, unmarked}, owns + " Current"},
-		"DeletedWithoutUpdate":    {edits{ready, unmarked, deleted}, owns},
-		"Lost":                    {edits{published, lost}, restores + " Accepted"},
-		"LostForOlderSpec":        {edits{published, lost, edited}, restores},
-		"Deleting":                {edits{published, isNotReady(xpv2.ReasonDeleting)}, owns},
-		"DeletingWithoutAddress":  {edits{isNotReady(xpv2.ReasonDeleting)}, ""},
-		"Drifted":                 {edits{published, isNotReady(xpv2.ReasonUnavailable)}, restores + " Managed"},
-		"Unavailable":             {edits{isNotReady(xpv2.ReasonUnavailable)}, ""},
-		"AddressConflict":         {edits{published, isNotReady(v1alpha1.ReasonAddressConflict)}, restores + " Managed"},
-		"AddressDiffers":          {edits{published, isNotReady(v1alpha1.ReasonAddressDiffers)}, existed + " HasAddress"},
-		"NotAllowed":              {edits{published, isNotReady(v1alpha1.ReasonNotAllowed)}, existed + " HasAddress"},
-		"OwnedByAnother":          {edits{published, isNotReady(v1alpha1.ReasonOwnedByAnother)}, existed + " LastObserved"},
-		"SubnetNotFound":          {edits{published, isNotReady(v1alpha1.ReasonSubnetNotFound)}, existed + " LastObserved"},
-		"ReasonOfNewerVersion":    {edits{published, isNotReady("Newer")}, restores},
+		"HostWithIdentifier": {edits{func(r *resource) {
+			r.Status.AtProvider.Identifier = &v1alpha1.IdentifierObservation{}
+		}}, existed},
+		"Ready":                  {edits{ready, upToDate}, owns + " Current Accepted"},
+		"ReadyForOlderSpec":      {edits{ready, upToDate, edited}, owns},
+		"SecondServerDown":       {edits{ready, upToDate, server(v1alpha1.ServerStateUnknown, 0)}, owns + " Current Accepted"},
+		"OnlyServerDown":         {edits{ready, server(v1alpha1.ServerStateUnknown, 0)}, owns + " Current"},
+		"ServerLacksSubnet":      {edits{ready, server(v1alpha1.ServerStateBlocked, 0), upToDate}, owns + " Current"},
+		"ServerBlocked":          {edits{ready, server(v1alpha1.ServerStateBlocked, 1), upToDate}, restores + " Current"},
+		"ObserveOnly":            {edits{published, observeOnly}, "Existed MayExist HasAddress"},
+		"ReadyObserver":          {edits{ready, unmarked, observeOnly}, "Existed MayExist HasAddress Current"},
+		"FormerObserver":         {edits{ready, unmarked, edited}, restores},
+		"DeletedFormerObserver":  {edits{ready, unmarked, edited, deleted}, restores},
+		"AdoptedWithoutUpdate":   {edits{ready, unmarked}, owns + " Current"},
+		"DeletedWithoutUpdate":   {edits{ready, unmarked, deleted}, owns},
+		"Lost":                   {edits{published, lost}, restores + " Accepted"},
+		"LostForOlderSpec":       {edits{published, lost, edited}, restores},
+		"Deleting":               {edits{published, isNotReady(xpv2.ReasonDeleting)}, owns},
+		"DeletingWithoutAddress": {edits{isNotReady(xpv2.ReasonDeleting)}, ""},
+		"Drifted":                {edits{published, isNotReady(xpv2.ReasonUnavailable)}, restores + " Managed"},
+		"Unavailable":            {edits{isNotReady(xpv2.ReasonUnavailable)}, ""},
+		"AddressConflict":        {edits{published, isNotReady(v1alpha1.ReasonAddressConflict)}, restores + " Managed"},
+		"AddressDiffers":         {edits{published, isNotReady(v1alpha1.ReasonAddressDiffers)}, existed + " HasAddress"},
+		"NotAllowed":             {edits{published, isNotReady(v1alpha1.ReasonNotAllowed)}, existed + " HasAddress"},
+		"OwnedByAnother":         {edits{published, isNotReady(v1alpha1.ReasonOwnedByAnother)}, existed + " LastObserved"},
+		"SubnetNotFound":         {edits{published, isNotReady(v1alpha1.ReasonSubnetNotFound)}, existed + " LastObserved"},
+		"ReasonOfNewerVersion":   {edits{published, isNotReady("Newer")}, restores},
 	} {
 		r := &resource{ObjectMeta: metav1.ObjectMeta{Generation: 1, CreationTimestamp: metav1.NewTime(created)}}
 		for _, edit := range tc.edits {
@@ -118,11 +129,20 @@ func TestPast(t *testing.T) {
 func TestPastValues(t *testing.T) {
 	r := &v1alpha1.KeaReservation{}
 	r.Status.AtProvider = v1alpha1.KeaReservationObservation{
-		SubnetID: subnetID(1), Servers: []v1alpha1.ServerObservation{{Name: "same", SubnetID: subnetID(1)}, {Name: "other", SubnetID: subnetID(2)}, {Name: "none"}},
+		SubnetID: subnetID(1),
+		Servers: []v1alpha1.ServerObservation{
+			{Name: "same", SubnetID: subnetID(1)},
+			{Name: "other", SubnetID: subnetID(2)},
+			{Name: "none"},
+		},
 		Problems: &v1alpha1.ReservationProblems{AddressShortage: &v1alpha1.AddressShortage{Reserved: 1, Leased: 2}},
 	}
 	isNotReady(v1alpha1.ReasonNoFreeAddress)(r)
-	want := decide.Past{History: ownership.History{New: true}, SubnetIDs: map[string]uint32{"other": 2}, Shortage: allocation.Usage{Total: 3, Reserved: 1, Leased: 2}}
+	want := decide.Past{
+		History:   ownership.History{New: true},
+		SubnetIDs: map[string]uint32{"other": 2},
+		Shortage:  allocation.Usage{Total: 3, Reserved: 1, Leased: 2},
+	}
 	if diff := cmp.Diff(want, Parse(r).Past().Past); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}

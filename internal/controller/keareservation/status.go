@@ -91,7 +91,10 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	out.Gateway, out.DNSServers = subnetOptions(last, o)
 	for _, s := range o.Servers {
 		out.Servers = append(out.Servers, v1alpha1.ServerObservation{
-			Name: s.Name, SubnetID: subnetID(s.SubnetID), State: serverState(s), Message: bounded(s.Message),
+			Name:     s.Name,
+			SubnetID: subnetID(s.SubnetID),
+			State:    serverState(s),
+			Message:  bounded(s.Message),
 		})
 	}
 	return out
@@ -138,8 +141,11 @@ func lastSeen(mg *Reservation, servers []decide.ServerPlan) []decide.ServerPlan 
 		for _, last := range mg.Status.Servers {
 			if s.State == decide.Unknown && last.Name == s.Name && last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil {
 				out[i] = decide.ServerPlan{
-					Name: s.Name, State: decide.Reserved, Exists: true, Unavailable: true,
-					SubnetID: convert.SubnetID(last.SubnetID),
+					Name:        s.Name,
+					State:       decide.Reserved,
+					Exists:      true,
+					Unavailable: true,
+					SubnetID:    convert.SubnetID(last.SubnetID),
 				}
 			}
 		}

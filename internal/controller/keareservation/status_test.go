@@ -308,19 +308,44 @@ func TestAtProvider(t *testing.T) {
 		o.Subnet = kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix("10.123.0.0/24")}
 		o.Exists = true
 		o.Observed = &kea.Reservation{
-			SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, Hostname: "a", NextServer: "10.0.0.9", ServerHostname: "boot", BootFileName: "caf\xe9", ClientClasses: []string{"b", "a"},
+			SubnetID:       1,
+			Identifier:     kea.HWAddress(apiMAC),
+			IPAddress:      ip50,
+			Hostname:       "a",
+			NextServer:     "10.0.0.9",
+			ServerHostname: "boot",
+			BootFileName:   "caf\xe9",
+			ClientClasses:  []string{"b", "a"},
 			OptionData: []kea.OptionData{{
-				Name: "routers", Code: 3, Space: "dhcp4", Data: "10.123.0.1",
-				AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
+				Name:          "routers",
+				Code:          3,
+				Space:         "dhcp4",
+				Data:          "10.123.0.1",
+				AlwaysSend:    new(true),
+				NeverSend:     new(false),
+				CSVFormat:     new(true),
+				ClientClasses: []string{"a"},
 			}},
 		}
 	})
 	want := v1alpha1.KeaReservationObservation{
-		Subnet: "10.123.0.0/24", HWAddress: apiMAC, IPAddress: "10.123.0.50",
-		Hostname: "a", NextServer: "10.0.0.9", ServerHostname: "boot", BootFileName: "caf\uFFFD", ClientClasses: []string{"b", "a"},
+		Subnet:         "10.123.0.0/24",
+		HWAddress:      apiMAC,
+		IPAddress:      "10.123.0.50",
+		Hostname:       "a",
+		NextServer:     "10.0.0.9",
+		ServerHostname: "boot",
+		BootFileName:   "caf\uFFFD",
+		ClientClasses:  []string{"b", "a"},
 		OptionData: []v1alpha1.OptionObservation{{
-			Name: "routers", Code: new(int32(3)), Space: "dhcp4", Data: "10.123.0.1",
-			AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
+			Name:          "routers",
+			Code:          new(int32(3)),
+			Space:         "dhcp4",
+			Data:          "10.123.0.1",
+			AlwaysSend:    new(true),
+			NeverSend:     new(false),
+			CSVFormat:     new(true),
+			ClientClasses: []string{"a"},
 		}},
 	}
 	if diff := cmp.Diff(want, new(atProvider(Parse(wanted(policies("*"))), o, someTime)).observation4()); diff != "" {
@@ -338,10 +363,25 @@ func TestFirstSubnetID(t *testing.T) {
 		servers []decide.ServerPlan
 		want    *int64
 	}{
-		"Both":       {reason: "If the servers' subnet IDs differ, the status reports the ID on the first server.", servers: []decide.ServerPlan{server("kea1", 1, false), server("kea2", 7, false)}, want: new(int64(1))},
-		"FirstDown":  {reason: "The status reports the first server's subnet ID even while that server is down.", servers: []decide.ServerPlan{server("kea1", 1, true), server("kea2", 7, false)}, want: new(int64(1))},
-		"FirstLacks": {reason: "The status reports the second server's subnet ID if the first server lacks the subnet.", servers: []decide.ServerPlan{server("kea1", 0, false), server("kea2", 7, false)}, want: new(int64(7))},
-		"NoneHas":    {reason: "The status has no subnet ID if no server has the subnet.", servers: []decide.ServerPlan{server("kea1", 0, false)}},
+		"Both": {
+			reason:  "If the servers' subnet IDs differ, the status reports the ID on the first server.",
+			servers: []decide.ServerPlan{server("kea1", 1, false), server("kea2", 7, false)},
+			want:    new(int64(1)),
+		},
+		"FirstDown": {
+			reason:  "The status reports the first server's subnet ID even while that server is down.",
+			servers: []decide.ServerPlan{server("kea1", 1, true), server("kea2", 7, false)},
+			want:    new(int64(1)),
+		},
+		"FirstLacks": {
+			reason:  "The status reports the second server's subnet ID if the first server lacks the subnet.",
+			servers: []decide.ServerPlan{server("kea1", 0, false), server("kea2", 7, false)},
+			want:    new(int64(7)),
+		},
+		"NoneHas": {
+			reason:  "The status has no subnet ID if no server has the subnet.",
+			servers: []decide.ServerPlan{server("kea1", 0, false)},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -359,7 +399,12 @@ func TestFirstSubnetID(t *testing.T) {
 }
 
 func TestSubnetOptions(t *testing.T) {
-	last := v1alpha1.KeaReservationObservation{SubnetID: new(int64(1)), Subnet: "10.123.0.0/24", Gateway: "10.123.0.254", DNSServers: []string{"10.0.0.3"}}
+	last := v1alpha1.KeaReservationObservation{
+		SubnetID:   new(int64(1)),
+		Subnet:     "10.123.0.0/24",
+		Gateway:    "10.123.0.254",
+		DNSServers: []string{"10.0.0.3"},
+	}
 	subnet := kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix(last.Subnet)}
 	type want struct {
 		Gateway    string
@@ -371,16 +416,38 @@ func TestSubnetOptions(t *testing.T) {
 		options kea.SubnetOptions
 		want    want
 	}{
-		"Unknown": {reason: "Subnet options that cannot be read keep their last values.", subnet: subnet, want: want{"10.123.0.254", []string{"10.0.0.3"}}},
-		"ByID":    {reason: "Unreadable options keep their last values if the prefix is unknown and the subnet ID is unchanged.", subnet: kea.Subnet{ID: 1}, want: want{"10.123.0.254", []string{"10.0.0.3"}}},
-		"Moved":   {reason: "The last options are cleared when the subnet changes.", subnet: kea.Subnet{ID: 2, Prefix: netip.MustParsePrefix("10.124.0.0/24")}},
+		"Unknown": {
+			reason: "Subnet options that cannot be read keep their last values.",
+			subnet: subnet,
+			want:   want{"10.123.0.254", []string{"10.0.0.3"}},
+		},
+		"ByID": {
+			reason: "Unreadable options keep their last values if the prefix is unknown and the subnet ID is unchanged.",
+			subnet: kea.Subnet{ID: 1},
+			want:   want{"10.123.0.254", []string{"10.0.0.3"}},
+		},
+		"Moved": {
+			reason: "The last options are cleared when the subnet changes.",
+			subnet: kea.Subnet{ID: 2, Prefix: netip.MustParsePrefix("10.124.0.0/24")},
+		},
 		"MovedID": {reason: "The last options are cleared if the prefix is unknown and the subnet ID changes.", subnet: kea.Subnet{ID: 2}},
 		"Gone":    {reason: "The last options are cleared if the subnet does not exist."},
-		"None":    {reason: "Options that were removed from the subnet are cleared.", subnet: subnet, options: kea.SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}},
-		"Partly":  {reason: "An unknown option keeps its last value while a known option is updated.", subnet: subnet, options: kea.SubnetOptions{Routers: [][4]byte{ip50.As4()}}, want: want{ip50.String(), []string{"10.0.0.3"}}},
+		"None": {
+			reason:  "Options that were removed from the subnet are cleared.",
+			subnet:  subnet,
+			options: kea.SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}},
+		},
+		"Partly": {
+			reason:  "An unknown option keeps its last value while a known option is updated.",
+			subnet:  subnet,
+			options: kea.SubnetOptions{Routers: [][4]byte{ip50.As4()}},
+			want:    want{ip50.String(), []string{"10.0.0.3"}},
+		},
 		"Some": {
-			reason: "The subnet's first router and its DNS servers are reported.", subnet: subnet,
-			options: kea.SubnetOptions{Routers: [][4]byte{ip50.As4(), ip51.As4()}, DNSServers: [][4]byte{ip51.As4()}}, want: want{ip50.String(), []string{ip51.String()}},
+			reason:  "The subnet's first router and its DNS servers are reported.",
+			subnet:  subnet,
+			options: kea.SubnetOptions{Routers: [][4]byte{ip50.As4(), ip51.As4()}, DNSServers: [][4]byte{ip51.As4()}},
+			want:    want{ip50.String(), []string{ip51.String()}},
 		},
 	}
 	for name, tc := range cases {
@@ -405,13 +472,44 @@ func TestLeaseOf(t *testing.T) {
 		lease  *kea.Lease
 		want   *v1alpha1.Lease6
 	}{
-		"None":     {reason: "The lease is removed from the status if the device has no lease.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
-		"First":    {reason: "A new lease is reported with its expiry time.", lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Renewed":  {reason: "A renewal is not reported until the previously reported expiry time has passed.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}},
-		"Passed":   {reason: "A renewal is reported once the previously reported expiry time has passed.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(-time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Sooner":   {reason: "An expiry time earlier than the reported time is reported immediately.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(2 * time.Hour)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Other":    {reason: "A lease of a different address is reported immediately.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.51", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Infinite": {reason: "An infinite lease has no expiry time.", lease: &kea.Lease{IPAddress: ip50, ValidLifetime: kea.InfiniteLifetime}, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
+		"None": {
+			reason: "The lease is removed from the status if the device has no lease.",
+			before: &v1alpha1.Lease6{IPAddress: "10.123.0.50"},
+		},
+		"First": {
+			reason: "A new lease is reported with its expiry time.",
+			lease:  lease,
+			want:   &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)},
+		},
+		"Renewed": {
+			reason: "A renewal is not reported until the previously reported expiry time has passed.",
+			before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)},
+			lease:  lease,
+			want:   &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)},
+		},
+		"Passed": {
+			reason: "A renewal is reported once the previously reported expiry time has passed.",
+			before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(-time.Minute)},
+			lease:  lease,
+			want:   &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)},
+		},
+		"Sooner": {
+			reason: "An expiry time earlier than the reported time is reported immediately.",
+			before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(2 * time.Hour)},
+			lease:  lease,
+			want:   &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)},
+		},
+		"Other": {
+			reason: "A lease of a different address is reported immediately.",
+			before: &v1alpha1.Lease6{IPAddress: "10.123.0.51", Expires: at(time.Minute)},
+			lease:  lease,
+			want:   &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)},
+		},
+		"Infinite": {
+			reason: "An infinite lease has no expiry time.",
+			lease:  &kea.Lease{IPAddress: ip50, ValidLifetime: kea.InfiniteLifetime},
+			want:   &v1alpha1.Lease6{IPAddress: "10.123.0.50"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -438,15 +536,42 @@ func TestExists(t *testing.T) {
 		o      apply.Observation
 		want   want
 	}{
-		"Absent":         {reason: "A missing reservation is created.", mg: wanted(policies("*")), o: absent},
-		"Drifted":        {reason: "A reservation that has drifted is updated.", mg: wanted(policies("*")), o: drifted, want: want{Exists: true}},
-		"Waiting":        {reason: "A resource that waits for a lease triggers neither a create nor an update.", mg: wanted(policies("*")), o: seen(decide.AwaitingLease, nothing), want: want{true, true}},
-		"Blocked":        {reason: "A blocked resource triggers neither a create nor an update.", mg: wanted(policies("*")), o: seen(decide.AddressConflict, nothing), want: want{true, true}},
-		"ObserveNothing": {reason: "An observe-only resource without a reservation is reported as not existing.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: absent, want: want{false, true}},
-		"ObserveDrifted": {reason: "An observe-only resource is never updated.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: drifted, want: want{true, true}},
+		"Absent": {reason: "A missing reservation is created.", mg: wanted(policies("*")), o: absent},
+		"Drifted": {
+			reason: "A reservation that has drifted is updated.",
+			mg:     wanted(policies("*")),
+			o:      drifted,
+			want:   want{Exists: true},
+		},
+		"Waiting": {
+			reason: "A resource that waits for a lease triggers neither a create nor an update.",
+			mg:     wanted(policies("*")),
+			o:      seen(decide.AwaitingLease, nothing),
+			want:   want{true, true},
+		},
+		"Blocked": {
+			reason: "A blocked resource triggers neither a create nor an update.",
+			mg:     wanted(policies("*")),
+			o:      seen(decide.AddressConflict, nothing),
+			want:   want{true, true},
+		},
+		"ObserveNothing": {
+			reason: "An observe-only resource without a reservation is reported as not existing.",
+			mg:     wanted(policies(xpv2.ManagementActionObserve)),
+			o:      absent,
+			want:   want{false, true},
+		},
+		"ObserveDrifted": {
+			reason: "An observe-only resource is never updated.",
+			mg:     wanted(policies(xpv2.ManagementActionObserve)),
+			o:      drifted,
+			want:   want{true, true},
+		},
 		"MayNotCreate": {
 			reason: "Without the Create policy, an update does not create a missing reservation.",
-			mg:     wanted(policies(xpv2.ManagementActionObserve, xpv2.ManagementActionUpdate)), o: absent, want: want{true, true},
+			mg:     wanted(policies(xpv2.ManagementActionObserve, xpv2.ManagementActionUpdate)),
+			o:      absent,
+			want:   want{true, true},
 		},
 	}
 	for name, tc := range cases {
@@ -469,7 +594,11 @@ func TestSetExternalName(t *testing.T) {
 		"None":    {reason: "A missing external name is set to the hardware address.", missing: true},
 		"Right":   {reason: "An external name in Kea's hardware address format is left unchanged.", name: "00:02:12:34:56:78"},
 		"Spelled": {reason: "An external name in another hardware address format is normalized.", name: "00-02-12-34-56-78", missing: true},
-		"Wrong":   {reason: "An external name with another device's hardware address is an error.", name: "00:02:12:34:56:79", failed: true},
+		"Wrong": {
+			reason: "An external name with another device's hardware address is an error.",
+			name:   "00:02:12:34:56:79",
+			failed: true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -491,9 +620,17 @@ func TestSetExternalName(t *testing.T) {
 func TestRemedyOfMachine(t *testing.T) {
 	byHand := wanted(func(*v1alpha1.KeaReservation) {})
 	machine := wanted(func(mg *v1alpha1.KeaReservation) {
-		mg.OwnerReferences = []metav1.OwnerReference{{APIVersion: "vitistack.io/v1alpha1", Kind: "NetworkConfiguration", Name: "vm", Controller: new(true)}}
+		mg.OwnerReferences = []metav1.OwnerReference{{
+			APIVersion: "vitistack.io/v1alpha1",
+			Kind:       "NetworkConfiguration",
+			Name:       "vm",
+			Controller: new(true),
+		}}
 	})
-	for mg, want := range map[*v1alpha1.KeaReservation]string{byHand: "update spec.forProvider.subnet", machine: "correct status.ipv4Prefix of the machine's NetworkNamespace"} {
+	for mg, want := range map[*v1alpha1.KeaReservation]string{
+		byHand:  "update spec.forProvider.subnet",
+		machine: "correct status.ipv4Prefix of the machine's NetworkNamespace",
+	} {
 		if c, _ := ready(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
 			t.Errorf("ready(...): %q, want %q in it", c.Message, want)
 		}

@@ -35,12 +35,18 @@ func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Pro
 			}
 		}
 		if c := views[0].Config; prefix.Addr().Is4() && !timersAscend(c.RenewTimer, c.RebindTimer, c.ValidLifetime) {
-			out = append(out, imports.Problem{Subject: subject, Message: "the timers must satisfy renew-timer <= rebind-timer <= valid-lifetime, or Kea does not send them"})
+			out = append(out, imports.Problem{
+				Subject: subject,
+				Message: "the timers must satisfy renew-timer <= rebind-timer <= valid-lifetime, or Kea does not send them",
+			})
 		}
 		_, differing := commonConfig(views, nil)
 		for _, o := range differing {
 			if o.Setting != memberPools && o.Setting != kea.MemberComment {
-				out = append(out, imports.Problem{Subject: subject, Message: imports.ServersDisagree + " on " + o.Setting + ": use the same value on all servers"})
+				out = append(out, imports.Problem{
+					Subject: subject,
+					Message: imports.ServersDisagree + " on " + o.Setting + ": use the same value on all servers",
+				})
 			}
 		}
 	})

@@ -45,8 +45,10 @@ func SubnetSpec(spec Spec) (want kea.SubnetConfig, manages []string, err error) 
 			return kea.SubnetConfig{}, nil, fmt.Errorf("spec.forProvider.pools[%d] is not a range of addresses: set either first and last, or pool", i)
 		}
 		want.Pools = append(want.Pools, kea.PoolConfig{
-			Range: addresses, OptionData: convert.Each(p.OptionData, convert.OptionOf),
-			ClientClasses: kea.ClassNames(p.ClientClasses), AdditionalClasses: kea.ClassNames(p.EvaluateAdditionalClasses),
+			Range:             addresses,
+			OptionData:        convert.Each(p.OptionData, convert.OptionOf),
+			ClientClasses:     kea.ClassNames(p.ClientClasses),
+			AdditionalClasses: kea.ClassNames(p.EvaluateAdditionalClasses),
 		})
 	}
 	return want, manages, nil
@@ -78,8 +80,11 @@ func SubnetStatus(s kea.SubnetConfig) Status {
 	out.OtherSettings = otherSettings(members, subnetMembers(out), &room)
 	for _, p := range pools {
 		pool := v1alpha1.SubnetPoolObservation{
-			First: p.Range.First.String(), Last: p.Range.Last.String(), OptionData: convert.Each(p.OptionData, convert.ObservedOption),
-			ClientClasses: convert.AllPrintable(p.ClientClasses), EvaluateAdditionalClasses: convert.AllPrintable(p.AdditionalClasses),
+			First:                     p.Range.First.String(),
+			Last:                      p.Range.Last.String(),
+			OptionData:                convert.Each(p.OptionData, convert.ObservedOption),
+			ClientClasses:             convert.AllPrintable(p.ClientClasses),
+			EvaluateAdditionalClasses: convert.AllPrintable(p.AdditionalClasses),
 		}
 		pool.OtherSettings = otherSettings(p.Members(), poolMembers(pool), &room)
 		out.Pools = append(out.Pools, pool)
@@ -128,8 +133,10 @@ func poolMembers(p v1alpha1.SubnetPoolObservation) kea.Members {
 		return kea.Members{}
 	}
 	return kea.PoolConfig{
-		Range: addresses, OptionData: convert.Each(p.OptionData, convert.OptionFromStatus),
-		ClientClasses: p.ClientClasses, AdditionalClasses: p.EvaluateAdditionalClasses,
+		Range:             addresses,
+		OptionData:        convert.Each(p.OptionData, convert.OptionFromStatus),
+		ClientClasses:     p.ClientClasses,
+		AdditionalClasses: p.EvaluateAdditionalClasses,
 	}.Members()
 }
 

@@ -88,12 +88,17 @@ func newField[T any](name string, spec, status *T, observe func(T)) field {
 			}
 		}
 	}
-	return field{name: name, fromSpec: setter(spec), fromStatus: setter(status), toStatus: func(m kea.Members) {
-		var value T
-		if m.Get(name, &value) {
-			observe(value)
-		}
-	}}
+	return field{
+		name:       name,
+		fromSpec:   setter(spec),
+		fromStatus: setter(status),
+		toStatus: func(m kea.Members) {
+			var value T
+			if m.Get(name, &value) {
+				observe(value)
+			}
+		},
+	}
 }
 
 func flag(name string, spec *bool, status **bool) field {

@@ -33,8 +33,14 @@ func seconds(n time.Duration) *metav1.Duration { return &metav1.Duration{Duratio
 // option has the attributes that Kea fills in, so that it reads back unchanged.
 func option(name string, code int32, data string) []v1alpha1.OptionData {
 	return []v1alpha1.OptionData{{
-		Name: name, Code: &code, Space: "dhcp4", Data: data,
-		AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"KNOWN"},
+		Name:          name,
+		Code:          &code,
+		Space:         "dhcp4",
+		Data:          data,
+		AlwaysSend:    new(true),
+		NeverSend:     new(false),
+		CSVFormat:     new(true),
+		ClientClasses: []string{"KNOWN"},
 	}}
 }
 
@@ -42,23 +48,46 @@ func option(name string, code int32, data string) []v1alpha1.OptionData {
 func specs() map[string]v1alpha1.KeaSubnetParameters {
 	return map[string]v1alpha1.KeaSubnetParameters{
 		"Most": {
-			Subnet: "10.64.3.0/24", SubnetID: new(int64(3)),
+			Subnet:   "10.64.3.0/24",
+			SubnetID: new(int64(3)),
 			Pools: []v1alpha1.SubnetPool{{
-				First: "10.64.3.100", Last: "10.64.3.200", OptionData: option("domain-name", 15, "pool.example"),
-				ClientClasses: []string{"KNOWN"}, EvaluateAdditionalClasses: []string{"uefi"},
+				First:                     "10.64.3.100",
+				Last:                      "10.64.3.200",
+				OptionData:                option("domain-name", 15, "pool.example"),
+				ClientClasses:             []string{"KNOWN"},
+				EvaluateAdditionalClasses: []string{"uefi"},
 			}},
-			OptionData:    option("routers", 3, "10.64.3.1"),
-			ValidLifetime: seconds(4000), MinValidLifetime: seconds(3000), MaxValidLifetime: seconds(5000),
-			RenewTimer: seconds(1000), RebindTimer: seconds(2000),
-			NextServer: new("10.0.0.5"), ServerHostname: new("serveur-été"), BootFileName: new("pxelinux.0"),
-			Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{"10.0.0.1"}}, Interface: new("lo"),
-			ClientClasses: []string{"ALL"}, EvaluateAdditionalClasses: []string{"late"},
-			Authoritative: new(true), MatchClientID: new(false),
-			ReservationsInSubnet: new(true), ReservationsOutOfPool: new(false), ReservationsGlobal: new(true),
-			DDNSSendUpdates: new(false), DDNSOverrideNoUpdate: new(true), DDNSOverrideClientUpdate: new(false), DDNSUpdateOnRenew: new(true),
-			DDNSReplaceClientName: new("when-present"), DDNSGeneratedPrefix: new("host"), DDNSQualifyingSuffix: new("büro.example"),
-			DDNSConflictResolutionMode: new("no-check-with-dhcid"), DDNSTTLPercent: new(1.0), DDNSTTLMin: seconds(60), DDNSTTLMax: seconds(900),
-			HAServerName: new("kea1"), Comment: new("Büro \"A\"\n<1. Stock>"),
+			OptionData:                 option("routers", 3, "10.64.3.1"),
+			ValidLifetime:              seconds(4000),
+			MinValidLifetime:           seconds(3000),
+			MaxValidLifetime:           seconds(5000),
+			RenewTimer:                 seconds(1000),
+			RebindTimer:                seconds(2000),
+			NextServer:                 new("10.0.0.5"),
+			ServerHostname:             new("serveur-été"),
+			BootFileName:               new("pxelinux.0"),
+			Relay:                      &v1alpha1.SubnetRelay{IPAddresses: []string{"10.0.0.1"}},
+			Interface:                  new("lo"),
+			ClientClasses:              []string{"ALL"},
+			EvaluateAdditionalClasses:  []string{"late"},
+			Authoritative:              new(true),
+			MatchClientID:              new(false),
+			ReservationsInSubnet:       new(true),
+			ReservationsOutOfPool:      new(false),
+			ReservationsGlobal:         new(true),
+			DDNSSendUpdates:            new(false),
+			DDNSOverrideNoUpdate:       new(true),
+			DDNSOverrideClientUpdate:   new(false),
+			DDNSUpdateOnRenew:          new(true),
+			DDNSReplaceClientName:      new("when-present"),
+			DDNSGeneratedPrefix:        new("host"),
+			DDNSQualifyingSuffix:       new("büro.example"),
+			DDNSConflictResolutionMode: new("no-check-with-dhcid"),
+			DDNSTTLPercent:             new(1.0),
+			DDNSTTLMin:                 seconds(60),
+			DDNSTTLMax:                 seconds(900),
+			HAServerName:               new("kea1"),
+			Comment:                    new("Büro \"A\"\n<1. Stock>"),
 		},
 		"FixedTTL": {Subnet: "10.64.4.0/24", SubnetID: new(int64(4)), DDNSTTL: seconds(600)},
 	}
@@ -124,12 +153,21 @@ func TestRoundTrip(t *testing.T) {
 func TestSettingsWithoutField(t *testing.T) {
 	t.Parallel()
 	type object = map[string]any
-	server := startKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 20, Prefix: "10.20.0.7/24", Extra: object{
-		"comment": "office", "user-context": object{"site": object{"floor": 3, "name": "Tromsø"}},
-		"allocator": "random", "offer-lifetime": 30, "t1-percent": 0.4, "hostname-char-set": "[^a-z]", "ddns-qualifying-suffix": "",
-		"option-data": []object{{"name": "routers", "data": "10.20.0.1", "comment": "core switch"}},
-		"pools":       []object{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "ddns-send-updates": false}},
-	}}}})
+	server := startKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{
+		ID:     20,
+		Prefix: "10.20.0.7/24",
+		Extra: object{
+			"comment":                "office",
+			"user-context":           object{"site": object{"floor": 3, "name": "Tromsø"}},
+			"allocator":              "random",
+			"offer-lifetime":         30,
+			"t1-percent":             0.4,
+			"hostname-char-set":      "[^a-z]",
+			"ddns-qualifying-suffix": "",
+			"option-data":            []object{{"name": "routers", "data": "10.20.0.1", "comment": "core switch"}},
+			"pools":                  []object{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "ddns-send-updates": false}},
+		},
+	}}})
 	original, err := server.SubnetConfig(t.Context(), 20)
 	if err != nil {
 		t.Fatal(err)
@@ -165,14 +203,23 @@ func TestSubnetFromStatus(t *testing.T) {
 			want:     kea.SubnetConfig{BootFileName: "\xff", OptionData: []kea.OptionData{latin1}},
 		},
 		"Opaque": {
-			reason:   "An option whose data Kea does not return is not restored empty.",
-			observed: kea.SubnetConfig{OptionData: []kea.OptionData{opaque, routers}, Pools: []kea.PoolConfig{{Range: pool, OptionData: []kea.OptionData{opaque}}}},
-			want:     kea.SubnetConfig{OptionData: []kea.OptionData{routers}, Pools: []kea.PoolConfig{{Range: pool}}},
+			reason: "An option whose data Kea does not return is not restored empty.",
+			observed: kea.SubnetConfig{
+				OptionData: []kea.OptionData{opaque, routers},
+				Pools:      []kea.PoolConfig{{Range: pool, OptionData: []kea.OptionData{opaque}}},
+			},
+			want: kea.SubnetConfig{OptionData: []kea.OptionData{routers}, Pools: []kea.PoolConfig{{Range: pool}}},
 		},
 		"TooLarge": {
-			reason:   "The subnet and its pools share one size limit in the status, and settings that still fit are kept.",
-			observed: kea.SubnetConfig{UserContext: large, Pools: []kea.PoolConfig{{Range: pool, UserContext: large, Extra: kea.Members{"pool-id": []byte("7")}}}},
-			want:     kea.SubnetConfig{UserContext: large, Pools: []kea.PoolConfig{{Range: pool, Extra: kea.Members{"pool-id": []byte("7")}}}},
+			reason: "The subnet and its pools share one size limit in the status, and settings that still fit are kept.",
+			observed: kea.SubnetConfig{
+				UserContext: large,
+				Pools:       []kea.PoolConfig{{Range: pool, UserContext: large, Extra: kea.Members{"pool-id": []byte("7")}}},
+			},
+			want: kea.SubnetConfig{
+				UserContext: large,
+				Pools:       []kea.PoolConfig{{Range: pool, Extra: kea.Members{"pool-id": []byte("7")}}},
+			},
 		},
 	}
 	for name, tc := range cases {
@@ -192,7 +239,10 @@ func TestSubnetFromStatus(t *testing.T) {
 // TestInvalidOtherSettings: a status that was edited by hand still restores its typed fields.
 func TestInvalidOtherSettings(t *testing.T) {
 	for _, other := range []string{"", "{", "null", "[1]", `{"valid-lifetime": "long"}`} {
-		got := keasubnet.SubnetFromStatus(keasubnet.Status{KeaSubnetObservation: v1alpha1.KeaSubnetObservation{BootFileName: "a", OtherSettings: other}})
+		got := keasubnet.SubnetFromStatus(keasubnet.Status{KeaSubnetObservation: v1alpha1.KeaSubnetObservation{
+			BootFileName:  "a",
+			OtherSettings: other,
+		}})
 		if diff := cmp.Diff(kea.SubnetConfig{BootFileName: "a"}, got, addresses); diff != "" {
 			t.Errorf("%q: -want +got:\n%s", other, diff)
 		}
@@ -201,7 +251,11 @@ func TestInvalidOtherSettings(t *testing.T) {
 
 func TestPoolNotation(t *testing.T) {
 	want := []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.64.3.64"), Last: netip.MustParseAddr("10.64.3.127")}}}
-	for _, p := range []v1alpha1.SubnetPool{{First: "10.64.3.64", Last: "10.64.3.127"}, {Pool: "10.64.3.64 - 10.64.3.127"}, {Pool: "10.64.3.64/26"}} {
+	for _, p := range []v1alpha1.SubnetPool{
+		{First: "10.64.3.64", Last: "10.64.3.127"},
+		{Pool: "10.64.3.64 - 10.64.3.127"},
+		{Pool: "10.64.3.64/26"},
+	} {
 		got, _, err := keasubnet.SubnetSpec(keasubnet.Spec{KeaSubnetParameters: v1alpha1.KeaSubnetParameters{Pools: []v1alpha1.SubnetPool{p}}})
 		if diff := cmp.Diff(want, got.Pools, addresses); err != nil || diff != "" {
 			t.Errorf("%+v: %v, -want +got:\n%s", p, err, diff)
@@ -212,12 +266,22 @@ func TestPoolNotation(t *testing.T) {
 // TestEmptyValues: an empty value in the spec is managed, and removes the setting in Kea.
 func TestEmptyValues(t *testing.T) {
 	spec := v1alpha1.KeaSubnetParameters{
-		Subnet: "10.64.3.0/24", Comment: new(""), HAServerName: new(""), Interface: new(""), BootFileName: new(""),
-		ClientClasses: []string{}, Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{}},
+		Subnet:        "10.64.3.0/24",
+		Comment:       new(""),
+		HAServerName:  new(""),
+		Interface:     new(""),
+		BootFileName:  new(""),
+		ClientClasses: []string{},
+		Relay:         &v1alpha1.SubnetRelay{IPAddresses: []string{}},
 	}
 	observed := kea.SubnetConfig{
-		ID: 3, Prefix: netip.MustParsePrefix(spec.Subnet), Interface: "eth1", BootFileName: "a", ClientClasses: []string{"KNOWN"},
-		RelayAddresses: []netip.Addr{netip.MustParseAddr("10.0.0.1")}, UserContext: map[string]any{"comment": "a", "ha-server-name": "kea1"},
+		ID:             3,
+		Prefix:         netip.MustParsePrefix(spec.Subnet),
+		Interface:      "eth1",
+		BootFileName:   "a",
+		ClientClasses:  []string{"KNOWN"},
+		RelayAddresses: []netip.Addr{netip.MustParseAddr("10.0.0.1")},
+		UserContext:    map[string]any{"comment": "a", "ha-server-name": "kea1"},
 	}
 	got := plan(t, spec, &observed, kea.SubnetConfig{}).Servers[0].Want
 	if diff := cmp.Diff(kea.SubnetConfig{ID: 3, Prefix: observed.Prefix}, unmarked(got), addresses, cmpopts.EquateEmpty()); diff != "" {

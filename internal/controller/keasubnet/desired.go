@@ -20,7 +20,12 @@ import (
 // error for a spec that the API server rejects.
 func desiredOf(mg lifecycle.Resource) (desired decide.Desired, err error) {
 	p := specOf(mg)
-	desired = decide.Desired{Resource: lifecycle.Name(mg), ID: convert.SubnetID(p.SubnetID), SharedNetwork: p.SharedNetworkName, Past: pastOf(mg).Past}
+	desired = decide.Desired{
+		Resource:      lifecycle.Name(mg),
+		ID:            convert.SubnetID(p.SubnetID),
+		SharedNetwork: p.SharedNetworkName,
+		Past:          pastOf(mg).Past,
+	}
 	if desired.Prefix, err = prefixOf(mg); err != nil {
 		return desired, err
 	}
@@ -46,7 +51,8 @@ func prefixOf(mg lifecycle.Resource) (netip.Prefix, error) {
 	prefix, err := netip.ParsePrefix(text)
 	if err != nil || !family.Has(prefix.Addr()) {
 		example := [...]string{kea.DHCPv4: "10.64.3.0/24", kea.DHCPv6: "2001:db8:66::/64"}[family]
-		return netip.Prefix{}, fmt.Errorf("spec.forProvider.subnet %q is not an %s prefix: use CIDR notation, such as %s", text, family.Name("IPv4"), example)
+		return netip.Prefix{}, fmt.Errorf("spec.forProvider.subnet %q is not an %s prefix: use CIDR notation, such as %s",
+			text, family.Name("IPv4"), example)
 	}
 	return prefix.Masked(), nil
 }

@@ -149,7 +149,8 @@ func (e *external) hasSuccessor() bool {
 // settings are recorded only in the status of the deleted resource.
 func (e *external) handOver() lifecycle.HandOver {
 	return lifecycle.HandOver{
-		Rivals: e.rivals, Scope: e.scope,
+		Rivals: e.rivals,
+		Scope:  e.scope,
 		IsMissing: func(ctx context.Context) (bool, error) {
 			p, err := e.plan(ctx)
 			return err == nil && e.restores(p), err

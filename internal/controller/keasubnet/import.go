@@ -26,9 +26,11 @@ func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Resu
 		switch {
 		case !s.ListsSubnets:
 			listed = false
-			out.Note(imports.Skipped, "all subnets", fmt.Sprintf("server %s does not load %s: add it to hooks-libraries", s.Name, kea.HookSubnetCmds))
+			out.Note(imports.Skipped, "all subnets", fmt.Sprintf("server %s does not load %s: add it to hooks-libraries",
+				s.Name, kea.HookSubnetCmds))
 		case s.Configuration == nil && from.SelfContained:
-			return out, fmt.Errorf("cannot use --self-contained, because the inherited settings of server %s are unknown: %w", s.Name, s.Result().ConfigurationErr)
+			return out, fmt.Errorf("cannot use --self-contained, because the inherited settings of server %s are unknown: %w",
+				s.Name, s.Result().ConfigurationErr)
 		case s.Configuration == nil:
 			out.Note(imports.Omitted, "lifetimes and timers of the subnets outside shared networks on server "+s.Name,
 				fmt.Sprintf("the global values are unknown, so inherited values cannot be recognized: %v", s.Result().ConfigurationErr))
@@ -132,7 +134,10 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	}
 	if decide.ShareLoad(views, bare) && slices.ContainsFunc(config.Pools, func(p kea.PoolConfig) bool { return len(p.ClientClasses) == 0 }) {
 		config.Pools = nil
-		omitted = append(omitted, imports.Omission{Setting: "pools", Reason: "the provider would split a pool without client classes between the load-balancing servers"})
+		omitted = append(omitted, imports.Omission{
+			Setting: "pools",
+			Reason:  "the provider would split a pool without client classes between the load-balancing servers",
+		})
 	}
 	definitions := from.Servers[0].Definitions()
 	spec, unfit, err := ImportSubnet(config, network, inherited, definitions, from.Validate)
@@ -158,7 +163,12 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	out.NoteUnmarkable(from, subject, allOptions(views))
 	parents.addDependencies(out, spec)
 	_, forProvider := newResource(from.Set.Family(), spec)
-	out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: forProvider, Owner: owner, InMemory: true})
+	out.Specs = append(out.Specs, imports.Spec{
+		Name:        "subnet-" + imports.PrefixInName(prefix),
+		ForProvider: forProvider,
+		Owner:       owner,
+		InMemory:    true,
+	})
 	return nil
 }
 

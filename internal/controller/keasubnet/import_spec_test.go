@@ -25,11 +25,13 @@ func TestImportSubnet(t *testing.T) {
 	}{
 		"RedundantBounds": {inKea: `"valid-lifetime":60,"min-valid-lifetime":60,"max-valid-lifetime":60`, want: `,"validLifetime":"1m0s"`},
 		"OwnBound": {
-			inKea: `"valid-lifetime":60,"min-valid-lifetime":30,"max-valid-lifetime":60`, want: `,"validLifetime":"1m0s","minValidLifetime":"30s"`,
+			inKea: `"valid-lifetime":60,"min-valid-lifetime":30,"max-valid-lifetime":60`,
+			want:  `,"validLifetime":"1m0s","minValidLifetime":"30s"`,
 		},
 		"BoundOfInheritedLifetime": {
-			inKea: `"valid-lifetime":60,"min-valid-lifetime":30,"max-valid-lifetime":60`, inherited: []string{"valid-lifetime", "max-valid-lifetime"},
-			want: `,"minValidLifetime":"30s"`,
+			inKea:     `"valid-lifetime":60,"min-valid-lifetime":30,"max-valid-lifetime":60`,
+			inherited: []string{"valid-lifetime", "max-valid-lifetime"},
+			want:      `,"minValidLifetime":"30s"`,
 		},
 		// The lifetime alone would reset the bound.
 		"RejectedBound":   {inKea: `"valid-lifetime":60,"min-valid-lifetime":0`, omitted: "valid-lifetime"},
@@ -39,8 +41,9 @@ func TestImportSubnet(t *testing.T) {
 			omitted: "option 67 (boot-file-name)",
 		},
 		"RejectedPoolClass": {
-			inKea: `"pools":[{"pool":"10.0.0.0/25","client-classes":["a,b"],"evaluate-additional-classes":["c"]}]`,
-			want:  `,"pools":[{"pool":"10.0.0.0/25","evaluateAdditionalClasses":["c"]}]`, omitted: "client-classes of pool 10.0.0.0/25",
+			inKea:   `"pools":[{"pool":"10.0.0.0/25","client-classes":["a,b"],"evaluate-additional-classes":["c"]}]`,
+			want:    `,"pools":[{"pool":"10.0.0.0/25","evaluateAdditionalClasses":["c"]}]`,
+			omitted: "client-classes of pool 10.0.0.0/25",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

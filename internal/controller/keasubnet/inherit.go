@@ -32,7 +32,9 @@ func ownerDeleted(all lifecycle.Finder, rivals lifecycle.Rivals) func(owner stri
 	return func(owner string, subnetID uint32) bool {
 		// The ID finds an owner whose subnet has returned from Kea's configuration file with a former prefix.
 		candidates := slices.Concat(rivals.All, all.With(mirror.SubnetIDTopic(subnetID)))
-		return !slices.ContainsFunc(candidates, func(r lifecycle.Resource) bool { return lifecycle.Name(r) == owner && !meta.WasDeleted(r) })
+		return !slices.ContainsFunc(candidates, func(r lifecycle.Resource) bool {
+			return lifecycle.Name(r) == owner && !meta.WasDeleted(r)
+		})
 	}
 }
 

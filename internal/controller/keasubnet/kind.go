@@ -35,14 +35,17 @@ var _ lifecycle.Pauser = (*kind)(nil)
 
 func newKind(family kea.Family, name string, resource schema.GroupResource, emptyList client.ObjectList) *kind {
 	k := &kind{info: lifecycle.Info{
-		Name: name, CRD: gate.Managed(resource), Definition: charts.CRD(resource),
+		Name:       name,
+		CRD:        gate.Managed(resource),
+		Definition: charts.CRD(resource),
 		New: func() lifecycle.Resource {
 			r, _ := newResource(family, Spec{})
 			return r
 		},
 		NewList: func() client.ObjectList { return emptyList.DeepCopyObject().(client.ObjectList) },
 
-		Family: family, Object: lifecycle.Subnet,
+		Family: family,
+		Object: lifecycle.Subnet,
 
 		Conditions: []xpv2.ConditionType{v1alpha1.TypePersisted},
 		Allows:     func(a v1alpha1.Access) bool { return a.ManageSubnets },

@@ -20,10 +20,16 @@ func TestLostOptionsOf(t *testing.T) {
 		lost, want []string
 		message    string
 	}{
-		"None":     {reason: "An unrelated warning yields no lost options.", message: "the router and the pool overlap"},
-		"Reworded": {reason: "The lost options in the status do not depend on the wording of the warning.", lost: lost, message: "another wording", want: lost},
+		"None": {reason: "An unrelated warning yields no lost options.", message: "the router and the pool overlap"},
+		"Reworded": {
+			reason:  "The lost options in the status do not depend on the wording of the warning.",
+			lost:    lost,
+			message: "another wording",
+			want:    lost,
+		},
 		"EarlierRelease": {
-			reason: "For a status from an earlier release, the lost options are parsed from the warning message.", want: lost,
+			reason: "For a status from an earlier release, the lost options are parsed from the warning message.",
+			want:   lost,
 			message: "the subnet was restored without option 43 (vendor-encapsulated-options) and option 222 of a pool, whose content Kea does not return: " +
 				"set the data in spec.forProvider.optionData, or list the option there with neverSend: true if clients do not need it; the router and the pool overlap",
 		},

@@ -29,18 +29,24 @@ func pastOf(mg lifecycle.Resource) (out past) {
 	last := statusOf(mg)
 	out.obstacle, _ = decide.ObstacleOf(string(lifecycle.ObservedReady(mg).Reason))
 	out.common = lifecycle.Past{
-		Existed: last.SubnetID != nil, WriteStarted: !meta.GetExternalCreatePending(mg).IsZero(),
-		Blocked: out.obstacle != decide.NoObstacle, Denied: out.obstacle == decide.NoAccess,
+		Existed:      last.SubnetID != nil,
+		WriteStarted: !meta.GetExternalCreatePending(mg).IsZero(),
+		Blocked:      out.obstacle != decide.NoObstacle,
+		Denied:       out.obstacle == decide.NoAccess,
 	}
 	// Replicated is Unknown while the subnet is blocked or belongs to another resource.
 	mayManage := out.common.Existed && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown
 	onlyObserved := !last.Marked && (lifecycle.ObserveOnly(mg) || lifecycle.SpecChanged(mg))
 	out.Past = decide.Past{
-		Managed: mayManage && !onlyObserved,
-		History: lifecycle.HistoryOf(mg, out.common),
-		Subnet:  kea.Subnet{ID: convert.SubnetID(last.SubnetID), SharedNetwork: last.SharedNetworkName},
-		Config:  SubnetFromStatus(last), Opaque: lastOpaque(last), SettingsInKea: mg.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea],
-		Inherited: last.InheritedFields, LostOptions: lostOptionsOf(mg), Marked: last.Marked,
+		Managed:       mayManage && !onlyObserved,
+		History:       lifecycle.HistoryOf(mg, out.common),
+		Subnet:        kea.Subnet{ID: convert.SubnetID(last.SubnetID), SharedNetwork: last.SharedNetworkName},
+		Config:        SubnetFromStatus(last),
+		Opaque:        lastOpaque(last),
+		SettingsInKea: mg.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea],
+		Inherited:     last.InheritedFields,
+		LostOptions:   lostOptionsOf(mg),
+		Marked:        last.Marked,
 	}
 	out.Subnet.Prefix, _ = netip.ParsePrefix(last.Subnet)
 	for _, text := range last.OverlappingSubnets {

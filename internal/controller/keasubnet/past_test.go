@@ -27,12 +27,26 @@ func TestPast(t *testing.T) {
 		condition         xpv2.Condition
 		want              result
 	}{
-		"New":          {},
-		"WriteStarted": {pending: true, condition: lifecycle.Replicated([]string{"kea1"}), want: result{common: lifecycle.Past{WriteStarted: true}}},
-		"Replicated":   {observed: true, condition: lifecycle.Replicated(nil), want: result{common: lifecycle.Past{Existed: true}, managed: true}},
+		"New": {},
+		"WriteStarted": {
+			pending:   true,
+			condition: lifecycle.Replicated([]string{"kea1"}),
+			want:      result{common: lifecycle.Past{WriteStarted: true}},
+		},
+		"Replicated": {
+			observed:  true,
+			condition: lifecycle.Replicated(nil),
+			want:      result{common: lifecycle.Past{Existed: true}, managed: true},
+		},
 		"OnlyObserved": {observed: true, condition: lifecycle.NotReplicated(), want: result{common: lifecycle.Past{Existed: true}}},
-		"NotAllowed":   {condition: lifecycle.Unavailable("NotAllowed", ""), want: result{common: lifecycle.Past{Blocked: true, Denied: true}}},
-		"Overlaps":     {condition: lifecycle.Unavailable("SubnetOverlaps", ""), want: result{common: lifecycle.Past{Blocked: true}, anySubnet: true}},
+		"NotAllowed": {
+			condition: lifecycle.Unavailable("NotAllowed", ""),
+			want:      result{common: lifecycle.Past{Blocked: true, Denied: true}},
+		},
+		"Overlaps": {
+			condition: lifecycle.Unavailable("SubnetOverlaps", ""),
+			want:      result{common: lifecycle.Past{Blocked: true}, anySubnet: true},
+		},
 	} {
 		r := &v1alpha1.KeaSubnet{}
 		r.Spec.ForProvider.Subnet = "10.64.0.0/24"

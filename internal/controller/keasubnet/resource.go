@@ -47,18 +47,29 @@ func specOf(r lifecycle.Resource) Spec {
 		return Spec{KeaSubnetParameters: r.(*v1alpha1.KeaSubnet).Spec.ForProvider}
 	}
 	p := &mg.Spec.ForProvider
-	out := Spec{PreferredLifetime: p.PreferredLifetime, KeaSubnetParameters: v1alpha1.KeaSubnetParameters{
-		Subnet: p.Subnet, SubnetID: p.SubnetID, OptionData: convert.Each(p.OptionData, convert.FromOption6),
-		ValidLifetime: p.ValidLifetime, RenewTimer: p.RenewTimer, RebindTimer: p.RebindTimer,
-		Relay: (*v1alpha1.SubnetRelay)(p.Relay), Interface: p.Interface, HAServerName: p.HAServerName,
-	}}
+	out := Spec{
+		PreferredLifetime: p.PreferredLifetime,
+		KeaSubnetParameters: v1alpha1.KeaSubnetParameters{
+			Subnet:        p.Subnet,
+			SubnetID:      p.SubnetID,
+			OptionData:    convert.Each(p.OptionData, convert.FromOption6),
+			ValidLifetime: p.ValidLifetime,
+			RenewTimer:    p.RenewTimer,
+			RebindTimer:   p.RebindTimer,
+			Relay:         (*v1alpha1.SubnetRelay)(p.Relay),
+			Interface:     p.Interface,
+			HAServerName:  p.HAServerName,
+		},
+	}
 	if p.Pools != nil { // An empty list removes the pools.
 		out.Pools = []v1alpha1.SubnetPool{}
 	}
 	for _, pool := range p.Pools {
 		out.Pools = append(out.Pools, v1alpha1.SubnetPool{
-			Pool: pool.Pool, ClientClasses: pool.ClientClasses, EvaluateAdditionalClasses: pool.EvaluateAdditionalClasses,
-			OptionData: convert.Each(pool.OptionData, convert.FromOption6),
+			Pool:                      pool.Pool,
+			ClientClasses:             pool.ClientClasses,
+			EvaluateAdditionalClasses: pool.EvaluateAdditionalClasses,
+			OptionData:                convert.Each(pool.OptionData, convert.FromOption6),
 		})
 	}
 	return out
@@ -72,13 +83,22 @@ func newResource(family kea.Family, p Spec) (_ lifecycle.Resource, forProvider a
 		return r, &r.Spec.ForProvider
 	}
 	r := &v1alpha1.KeaSubnet6{Spec: v1alpha1.KeaSubnet6Spec{ForProvider: v1alpha1.KeaSubnet6Parameters{
-		Subnet: p.Subnet, SubnetID: p.SubnetID, OptionData: convert.Each(p.OptionData, convert.ToOption6),
-		ValidLifetime: p.ValidLifetime, PreferredLifetime: p.PreferredLifetime, RenewTimer: p.RenewTimer, RebindTimer: p.RebindTimer,
-		Relay: (*v1alpha1.SubnetRelay6)(p.Relay), Interface: p.Interface, HAServerName: p.HAServerName,
+		Subnet:            p.Subnet,
+		SubnetID:          p.SubnetID,
+		OptionData:        convert.Each(p.OptionData, convert.ToOption6),
+		ValidLifetime:     p.ValidLifetime,
+		PreferredLifetime: p.PreferredLifetime,
+		RenewTimer:        p.RenewTimer,
+		RebindTimer:       p.RebindTimer,
+		Relay:             (*v1alpha1.SubnetRelay6)(p.Relay),
+		Interface:         p.Interface,
+		HAServerName:      p.HAServerName,
 		Pools: convert.Each(p.Pools, func(pool v1alpha1.SubnetPool) v1alpha1.SubnetPool6 {
 			return v1alpha1.SubnetPool6{
-				Pool: pool.Pool, ClientClasses: pool.ClientClasses, EvaluateAdditionalClasses: pool.EvaluateAdditionalClasses,
-				OptionData: convert.Each(pool.OptionData, convert.ToOption6),
+				Pool:                      pool.Pool,
+				ClientClasses:             pool.ClientClasses,
+				EvaluateAdditionalClasses: pool.EvaluateAdditionalClasses,
+				OptionData:                convert.Each(pool.OptionData, convert.ToOption6),
 			}
 		}),
 	}}}
@@ -91,12 +111,28 @@ func statusOf(r lifecycle.Resource) Status {
 		return Status{KeaSubnetObservation: r.(*v1alpha1.KeaSubnet).Status.AtProvider}
 	}
 	s := &mg.Status.AtProvider
-	return Status{PreferredLifetime: s.PreferredLifetime, KeaSubnetObservation: v1alpha1.KeaSubnetObservation{
-		SubnetID: s.SubnetID, Subnet: s.Subnet, SharedNetworkName: s.SharedNetworkName, Pools: s.Pools, OptionData: s.OptionData,
-		ValidLifetime: s.ValidLifetime, RenewTimer: s.RenewTimer, RebindTimer: s.RebindTimer,
-		Relay: s.Relay, Interface: s.Interface, HAServerName: s.HAServerName, OtherSettings: s.OtherSettings,
-		InheritedFields: s.InheritedFields, LostOptions: s.LostOptions, Marked: s.Marked, OverlappingSubnets: s.OverlappingSubnets, Servers: s.Servers,
-	}}
+	return Status{
+		PreferredLifetime: s.PreferredLifetime,
+		KeaSubnetObservation: v1alpha1.KeaSubnetObservation{
+			SubnetID:           s.SubnetID,
+			Subnet:             s.Subnet,
+			SharedNetworkName:  s.SharedNetworkName,
+			Pools:              s.Pools,
+			OptionData:         s.OptionData,
+			ValidLifetime:      s.ValidLifetime,
+			RenewTimer:         s.RenewTimer,
+			RebindTimer:        s.RebindTimer,
+			Relay:              s.Relay,
+			Interface:          s.Interface,
+			HAServerName:       s.HAServerName,
+			OtherSettings:      s.OtherSettings,
+			InheritedFields:    s.InheritedFields,
+			LostOptions:        s.LostOptions,
+			Marked:             s.Marked,
+			OverlappingSubnets: s.OverlappingSubnets,
+			Servers:            s.Servers,
+		},
+	}
 }
 
 // storeStatus is the inverse of statusOf.
@@ -107,9 +143,23 @@ func storeStatus(r lifecycle.Resource, s Status) {
 		return
 	}
 	mg.Status.AtProvider = v1alpha1.KeaSubnet6Observation{
-		SubnetID: s.SubnetID, Subnet: s.Subnet, SharedNetworkName: s.SharedNetworkName, Pools: s.Pools, OptionData: s.OptionData,
-		ValidLifetime: s.ValidLifetime, PreferredLifetime: s.PreferredLifetime, RenewTimer: s.RenewTimer, RebindTimer: s.RebindTimer,
-		Relay: s.Relay, Interface: s.Interface, HAServerName: s.HAServerName, OtherSettings: s.OtherSettings,
-		InheritedFields: s.InheritedFields, LostOptions: s.LostOptions, Marked: s.Marked, OverlappingSubnets: s.OverlappingSubnets, Servers: s.Servers,
+		SubnetID:           s.SubnetID,
+		Subnet:             s.Subnet,
+		SharedNetworkName:  s.SharedNetworkName,
+		Pools:              s.Pools,
+		OptionData:         s.OptionData,
+		ValidLifetime:      s.ValidLifetime,
+		PreferredLifetime:  s.PreferredLifetime,
+		RenewTimer:         s.RenewTimer,
+		RebindTimer:        s.RebindTimer,
+		Relay:              s.Relay,
+		Interface:          s.Interface,
+		HAServerName:       s.HAServerName,
+		OtherSettings:      s.OtherSettings,
+		InheritedFields:    s.InheritedFields,
+		LostOptions:        s.LostOptions,
+		Marked:             s.Marked,
+		OverlappingSubnets: s.OverlappingSubnets,
+		Servers:            s.Servers,
 	}
 }

@@ -49,7 +49,9 @@ func atProvider(last Status, p decide.Plan) Status {
 	out.Servers = nil
 	for _, s := range p.Servers {
 		out.Servers = append(out.Servers, v1alpha1.SubnetServerObservation{
-			Name: s.Name, State: v1alpha1.SubnetServerState(s.State), Message: kea.Printable(s.Message, kea.MaxMessage),
+			Name:    s.Name,
+			State:   v1alpha1.SubnetServerState(s.State),
+			Message: kea.Printable(s.Message, kea.MaxMessage),
 		})
 	}
 	return out
@@ -94,7 +96,12 @@ func replicated(p decide.Plan) xpv2.Condition {
 
 // persisted returns the condition that reports whether Kea's configuration file contains the subnet.
 func persisted(saved bool) xpv2.Condition {
-	c := xpv2.Condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonWrittenToFile}
+	c := xpv2.Condition{
+		Type:               v1alpha1.TypePersisted,
+		Status:             corev1.ConditionTrue,
+		LastTransitionTime: metav1.Now(),
+		Reason:             v1alpha1.ReasonWrittenToFile,
+	}
 	if saved {
 		return c
 	}

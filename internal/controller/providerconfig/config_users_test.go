@@ -37,7 +37,11 @@ import (
 
 // reservation returns a KeaReservation that is waiting for a lease, with the given changes applied.
 func reservation(changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
-	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "vm01", Finalizers: []string{"finalizer.managedresource.crossplane.io"}}}
+	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
+		Namespace:  "ns",
+		Name:       "vm01",
+		Finalizers: []string{"finalizer.managedresource.crossplane.io"},
+	}}
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}
 	for _, change := range changes {
 		change(r)
@@ -82,7 +86,10 @@ func usageReconcilerOf(t *testing.T, u *users.Tracker, deleted bool, faults inte
 	b = b.WithIndex(&extv1.CustomResourceDefinition{}, metav1.ObjectNameField, func(o client.Object) []string { return []string{o.GetName()} })
 	c := b.Build()
 	return &usageReconciler{
-		configs: newConfigs(c, clusterWide), reader: c, usage: u, recorder: event.NewNopRecorder(),
+		configs:  newConfigs(c, clusterWide),
+		reader:   c,
+		usage:    u,
+		recorder: event.NewNopRecorder(),
 	}, c
 }
 
@@ -159,42 +166,113 @@ func TestRelease(t *testing.T) {
 		after time.Duration
 		err   string
 	}{
-		"Unused":    {reason: "A deleted configuration without users is released.", usage: watched(0)},
-		"Used":      {reason: "A deleted configuration with a user is kept.", usage: watched(1), there: []client.Object{reservation()}, stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute},
-		"UsedLots":  {reason: "The message contains the number of users.", usage: watched(3), there: []client.Object{reservation()}, stays: "3 KeaReservations use this configuration: delete the resources listed by " + list, after: time.Minute},
-		"CacheLags": {reason: "A user that the cache does not have yet counts.", usage: watched(0), there: []client.Object{reservation()}, stays: "KeaReservations use this configuration: delete the resources listed by " + list, after: time.Minute},
+		"Unused": {reason: "A deleted configuration without users is released.", usage: watched(0)},
+		"Used": {
+			reason: "A deleted configuration with a user is kept.",
+			usage:  watched(1),
+			there:  []client.Object{reservation()},
+			stays:  "1 KeaReservation uses this configuration: delete the resources listed by " + list,
+			after:  time.Minute,
+		},
+		"UsedLots": {
+			reason: "The message contains the number of users.",
+			usage:  watched(3),
+			there:  []client.Object{reservation()},
+			stays:  "3 KeaReservations use this configuration: delete the resources listed by " + list,
+			after:  time.Minute,
+		},
+		"CacheLags": {
+			reason: "A user that the cache does not have yet counts.",
+			usage:  watched(0),
+			there:  []client.Object{reservation()},
+			stays:  "KeaReservations use this configuration: delete the resources listed by " + list,
+			after:  time.Minute,
+		},
 		"CacheLost": {reason: "A deleted user that is still in the cache does not block the deletion.", usage: watched(1)},
-		"Unwatched": {reason: "A user blocks the deletion even before the watch has started.", usage: unwatched(), there: []client.Object{reservation()}, stays: "KeaReservations use this configuration: delete the resources listed by " + list, after: 10 * time.Second},
-		"Starting":  {reason: "A configuration without users is released even before the watch has started.", usage: unwatched()},
+		"Unwatched": {
+			reason: "A user blocks the deletion even before the watch has started.",
+			usage:  unwatched(),
+			there:  []client.Object{reservation()},
+			stays:  "KeaReservations use this configuration: delete the resources listed by " + list,
+			after:  10 * time.Second,
+		},
+		"Starting": {reason: "A configuration without users is released even before the watch has started.", usage: unwatched()},
 		"Deleting": {
-			reason: "A user that is being deleted still blocks the deletion.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
-			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.DeletionTimestamp = &deletedAt })},
+			reason: "A user that is being deleted still blocks the deletion.",
+			usage:  watched(1),
+			stays:  "1 KeaReservation uses this configuration: delete the resources listed by " + list,
+			after:  time.Minute,
+			there:  []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.DeletionTimestamp = &deletedAt })},
 		},
-		"OtherConfig": {reason: "A user of another configuration does not block the deletion.", usage: watched(0), there: []client.Object{reservation(named("b"))}},
+		"OtherConfig": {
+			reason: "A user of another configuration does not block the deletion.",
+			usage:  watched(0),
+			there:  []client.Object{reservation(named("b"))},
+		},
 		"OtherKind": {
-			reason: "A user of a ProviderConfig with the same name does not block the deletion.", usage: watched(0),
-			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind })},
+			reason: "A user of a ProviderConfig with the same name does not block the deletion.",
+			usage:  watched(0),
+			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) {
+				r.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind
+			})},
 		},
-		"Refused": {reason: "A resource created after the configuration was deleted does not block the deletion.", usage: watched(1), there: []client.Object{reservation(later)}},
+		"Refused": {
+			reason: "A resource created after the configuration was deleted does not block the deletion.",
+			usage:  watched(1),
+			there:  []client.Object{reservation(later)},
+		},
 		"CameBefore": {
-			reason: "A resource created in the same second as the deletion blocks the deletion.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
-			there: []client.Object{reservation(created(deletedAt.Time))},
+			reason: "A resource created in the same second as the deletion blocks the deletion.",
+			usage:  watched(1),
+			stays:  "1 KeaReservation uses this configuration: delete the resources listed by " + list,
+			after:  time.Minute,
+			there:  []client.Object{reservation(created(deletedAt.Time))},
 		},
 		"NotRefused": {
-			reason: "A resource created after the deletion blocks the deletion if it may have a reservation in Kea.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
-			there: []client.Object{reservation(later, pending)},
+			reason: "A resource created after the deletion blocks the deletion if it may have a reservation in Kea.",
+			usage:  watched(1),
+			stays:  "1 KeaReservation uses this configuration: delete the resources listed by " + list,
+			after:  time.Minute,
+			there:  []client.Object{reservation(later, pending)},
 		},
 		"Forbidden": {
-			reason: "A configuration is kept if the provider may not list its users.", usage: unwatched(), faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)), after: 10 * time.Second,
-			stays: "cannot check whether the configuration is in use, because the provider may not list KeaReservations, or get namespaces: " + gate.ApplyClusterRole,
+			reason: "A configuration is kept if the provider may not list its users.",
+			usage:  unwatched(),
+			faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)),
+			after:  10 * time.Second,
+			stays:  "cannot check whether the configuration is in use, because the provider may not list KeaReservations, or get namespaces: " + gate.ApplyClusterRole,
 		},
-		"NoCRD":     {reason: "A configuration is released if the KeaReservation CRD does not exist.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, ""))},
-		"NotServed": {reason: "A configuration is kept if the KeaReservation CRD exists but is not served.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, "")), there: []client.Object{crd}, err: "cannot list KeaReservations"},
-		"NoAnswer":  {reason: "A configuration is kept if listing its users fails.", usage: watched(0), faults: answers(always, errors.New("no answer")), err: "no answer"},
-		"OldCRD":    {reason: "Without field selector support, a user of another configuration does not block the deletion.", usage: watched(0), faults: answers(selects, kerrors.NewBadRequest("field label not supported")), there: []client.Object{reservation(named("b"))}},
+		"NoCRD": {
+			reason: "A configuration is released if the KeaReservation CRD does not exist.",
+			usage:  unwatched(),
+			faults: answers(always, kerrors.NewNotFound(keaReservations, "")),
+		},
+		"NotServed": {
+			reason: "A configuration is kept if the KeaReservation CRD exists but is not served.",
+			usage:  unwatched(),
+			faults: answers(always, kerrors.NewNotFound(keaReservations, "")),
+			there:  []client.Object{crd},
+			err:    "cannot list KeaReservations",
+		},
+		"NoAnswer": {
+			reason: "A configuration is kept if listing its users fails.",
+			usage:  watched(0),
+			faults: answers(always, errors.New("no answer")),
+			err:    "no answer",
+		},
+		"OldCRD": {
+			reason: "Without field selector support, a user of another configuration does not block the deletion.",
+			usage:  watched(0),
+			faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
+			there:  []client.Object{reservation(named("b"))},
+		},
 		"OldCRDAndUsed": {
-			reason: "Without field selector support, a user is still found and blocks the deletion.", usage: watched(1), faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
-			there: []client.Object{reservation()}, stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
+			reason: "Without field selector support, a user is still found and blocks the deletion.",
+			usage:  watched(1),
+			faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
+			there:  []client.Object{reservation()},
+			stays:  "1 KeaReservation uses this configuration: delete the resources listed by " + list,
+			after:  time.Minute,
 		},
 	}
 	for name, tc := range cases {
@@ -226,8 +304,14 @@ func TestInUseMessage(t *testing.T) {
 		by   []users.KindCount
 		want string
 	}{
-		"Subnet":  {by: []users.KindCount{{Kind: "KeaSubnet", N: 1}}, want: "1 KeaSubnet uses this configuration: delete the resources listed by kubectl get keasubnets"},
-		"Unknown": {by: []users.KindCount{{Kind: "KeaSubnet"}}, want: "KeaSubnets use this configuration: delete the resources listed by kubectl get keasubnets"},
+		"Subnet": {
+			by:   []users.KindCount{{Kind: "KeaSubnet", N: 1}},
+			want: "1 KeaSubnet uses this configuration: delete the resources listed by kubectl get keasubnets",
+		},
+		"Unknown": {
+			by:   []users.KindCount{{Kind: "KeaSubnet"}},
+			want: "KeaSubnets use this configuration: delete the resources listed by kubectl get keasubnets",
+		},
 		"Both": {
 			by:   []users.KindCount{{Kind: "KeaReservation", N: 3}, {Kind: "KeaSubnet", N: 1}},
 			want: "3 KeaReservations and 1 KeaSubnet use this configuration: delete the resources listed by kubectl get keareservations,keasubnets",
@@ -281,8 +365,17 @@ func TestReleaseBarred(t *testing.T) {
 		mg     *v1alpha1.KeaReservation
 		gone   bool
 	}{
-		"Forged":  {reason: "A resource in a namespace without access cannot block the deletion with annotations.", ns: db, mg: reservation(paused, pending), gone: true},
-		"Revoked": {reason: "A resource in a namespace without access blocks the deletion if its status shows a reservation.", ns: db, mg: reservation(paused, withAddress)},
+		"Forged": {
+			reason: "A resource in a namespace without access cannot block the deletion with annotations.",
+			ns:     db,
+			mg:     reservation(paused, pending),
+			gone:   true,
+		},
+		"Revoked": {
+			reason: "A resource in a namespace without access blocks the deletion if its status shows a reservation.",
+			ns:     db,
+			mg:     reservation(paused, withAddress),
+		},
 		"Allowed": {reason: "A resource in a namespace with access blocks the deletion.", ns: web, mg: reservation(paused)},
 	}
 	for name, tc := range cases {
@@ -346,7 +439,8 @@ func TestCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		if pc.Status.Users != users || writes != wantWrites || res.RequeueAfter != after || len(pc.Finalizers) != 1 {
-			t.Errorf("%s\nit has %d users after %d writes, again after %s: want %d, %d, %s", reason, pc.Status.Users, writes, res.RequeueAfter, users, wantWrites, after)
+			t.Errorf("%s\nit has %d users after %d writes, again after %s: want %d, %d, %s",
+				reason, pc.Status.Users, writes, res.RequeueAfter, users, wantWrites, after)
 		}
 	}
 	check("The number of users is not written while it is unknown.", 0, 0, recountInterval)

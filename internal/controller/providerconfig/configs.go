@@ -158,7 +158,8 @@ func (c *cluster) id(ctx context.Context) (string, error) {
 	err := c.reader.Get(ctx, client.ObjectKey{Name: "kube-system"}, ns)
 	switch {
 	case kerrors.IsForbidden(err):
-		return "", fmt.Errorf("cannot get the namespace kube-system, whose UID identifies this cluster in ownership markers: %s: %w", gate.ApplyClusterRole, err)
+		return "", fmt.Errorf("cannot get the namespace kube-system, whose UID identifies this cluster in ownership markers: %s: %w",
+			gate.ApplyClusterRole, err)
 	case err != nil:
 		return "", fmt.Errorf("cannot get the namespace kube-system, whose UID identifies this cluster in ownership markers: %w", err)
 	}

@@ -33,8 +33,11 @@ func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard conn
 		return err
 	}
 	r := &defaultReconciler{
-		client: mgr.GetClient(), reader: mgr.GetAPIReader(), shard: shard, desired: object,
-		log: log.WithValues("providerConfig", connection.DefaultRef.Path()),
+		client:  mgr.GetClient(),
+		reader:  mgr.GetAPIReader(),
+		shard:   shard,
+		desired: object,
+		log:     log.WithValues("providerConfig", connection.DefaultRef.Path()),
 	}
 	isDefault := predicate.NewPredicateFuncs(func(o client.Object) bool { return o.GetName() == object.GetName() })
 	edited := predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{})

@@ -44,7 +44,10 @@ func TestDefaultConfig(t *testing.T) {
 		t.Fatal(err)
 	}
 	const environmentURL, storedURL = "https://environment.example.com", "https://stored.example.com"
-	object, err := desiredDefault(environment.Settings{Connection: connection.Environment{URLs: []string{environmentURL}, Username: "kea"}, ClientClasses: []string{}})
+	object, err := desiredDefault(environment.Settings{
+		Connection:    connection.Environment{URLs: []string{environmentURL}, Username: "kea"},
+		ClientClasses: []string{},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,10 +63,15 @@ func TestDefaultConfig(t *testing.T) {
 		"Outdated":       {stored: &metav1.ObjectMeta{Labels: ours}, wantURL: environmentURL, wantLog: "Updated"},
 		"CreatedByUser":  {stored: &metav1.ObjectMeta{}, wantURL: storedURL, wantLog: "a user manages"},
 		"CreatedJustNow": {stored: &metav1.ObjectMeta{}, outdated: true, wantURL: storedURL},
-		"TakenByHelm":    {stored: &metav1.ObjectMeta{Labels: map[string]string{labelManagedBy: "Helm"}}, wantURL: storedURL, wantLog: "a user manages"},
+		"TakenByHelm": {
+			stored:  &metav1.ObjectMeta{Labels: map[string]string{labelManagedBy: "Helm"}},
+			wantURL: storedURL,
+			wantLog: "a user manages",
+		},
 		"TakenByKubectl": {
 			stored:  &metav1.ObjectMeta{Labels: ours, Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: "{}"}},
-			wantURL: storedURL, wantLog: "a user manages",
+			wantURL: storedURL,
+			wantLog: "a user manages",
 		},
 		"OtherShard": {selector: "shard=b", wantLog: "--provider-config-selector"},
 	}
@@ -138,7 +146,10 @@ func TestDefaultConfig(t *testing.T) {
 	}
 	reconcileAfter(kube.DeleteAllOf(t.Context(), &v1alpha1.ClusterProviderConfig{}))
 
-	pc.Spec.Credentials = v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: "ns", Name: "login"}}
+	pc.Spec.Credentials = v1alpha1.Credentials{
+		Source:    xpv2.CredentialsSourceSecret,
+		SecretRef: &v1alpha1.SecretReference{Namespace: "ns", Name: "login"},
+	}
 	reconcileAfter(kube.Update(t.Context(), pc))
 	if got := pc.Spec.Credentials; got != (v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}) {
 		t.Errorf("an edit of the credentials was not reverted: %+v", got)
@@ -166,8 +177,15 @@ func TestDefaultConfig(t *testing.T) {
 		t.Errorf("spec.dhcp6 without KEA_DHCP6_URL is %+v", pc.Spec.DHCP6)
 	}
 
-	for _, release := range []environment.Release{{Delay: &metav1.Duration{Duration: time.Hour}, ExpireLease: new(true)}, {Delay: &metav1.Duration{}}, {}} {
-		settings := environment.Settings{Connection: connection.Environment{URLs: []string{environmentURL}, Username: "kea"}, Release: release}
+	for _, release := range []environment.Release{
+		{Delay: &metav1.Duration{Duration: time.Hour}, ExpireLease: new(true)},
+		{Delay: &metav1.Duration{}},
+		{},
+	} {
+		settings := environment.Settings{
+			Connection: connection.Environment{URLs: []string{environmentURL}, Username: "kea"},
+			Release:    release,
+		}
 		r.desired, err = desiredDefault(settings)
 		if reconcileAfter(err); pc.Spec.Release != settings.Spec().Release {
 			t.Errorf("spec.release is %+v, want %+v", pc.Spec.Release, settings.Spec().Release)

@@ -38,8 +38,14 @@ func TestDHCP6Reconciler(t *testing.T) {
 	}{
 		"NotConfigured": {wantErr: connection.ErrNoDHCP6.Error()},
 		"MissingSecret": {
-			dhcp6:      &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.invalid:8006", Credentials: basic("ns", "login6")}}},
-			wantWrites: 1, wantReason: v1alpha1.ReasonSecretUnusable, wantErr: "cannot get Secret ns/login6",
+			dhcp6: &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{
+				Name:        "kea1",
+				URL:         "http://kea1.invalid:8006",
+				Credentials: basic("ns", "login6"),
+			}}},
+			wantWrites: 1,
+			wantReason: v1alpha1.ReasonSecretUnusable,
+			wantErr:    "cannot get Secret ns/login6",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -64,7 +70,8 @@ func TestDHCP6Reconciler(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got := pc.GetCondition(v1alpha1.TypeDHCP6Ready).Reason; got != tc.wantReason || writes != tc.wantWrites || kinds.required != (tc.dhcp6 != nil) {
-				t.Errorf("DHCP6Ready is %q after %d writes, want %q after %d; CRD required: %t", got, writes, tc.wantReason, tc.wantWrites, kinds.required)
+				t.Errorf("DHCP6Ready is %q after %d writes, want %q after %d; CRD required: %t",
+					got, writes, tc.wantReason, tc.wantWrites, kinds.required)
 			}
 			if st := pc.Status; pc.GetCondition(xpv2.TypeReady).Reason != "" || pc.GetCondition(v1alpha1.TypeHealthy).Reason != "" || st.Serving != "" || st.ObservedGeneration != 0 {
 				t.Errorf("the status of kea-dhcp4 was changed: %+v", st)

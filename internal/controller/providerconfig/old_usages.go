@@ -29,7 +29,10 @@ func SetupOldUsages(mgr ctrl.Manager, g *gate.Gate) {
 	resource := gate.ProviderConfigUsages.GroupResource()
 	g.AddOnce(gate.Part{
 		Name: "ProviderConfigUsages of older versions",
-		Need: gate.Need{CRDs: []gate.CRD{gate.ProviderConfigUsages}, Permissions: append(gate.MayWatch(resource), gate.May("patch", resource))},
+		Need: gate.Need{
+			CRDs:        []gate.CRD{gate.ProviderConfigUsages},
+			Permissions: append(gate.MayWatch(resource), gate.May("patch", resource)),
+		},
 		Run: func(ctx context.Context, _ gate.CRDs) error {
 			// Sync the cache first, because a controller's sync timeout would make the process
 			// exit.

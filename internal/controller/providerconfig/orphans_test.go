@@ -43,7 +43,9 @@ func withMAC(hw string) func(*v1alpha1.KeaReservation) {
 // markedHost is a reservation of the KeaReservation ns/vm01 of a cluster.
 func markedHost(cluster string) kea.Reservation {
 	return kea.Reservation{
-		SubnetID: 1, Identifier: orphanMAC, IPAddress: netip.MustParseAddr("10.123.0.50"),
+		SubnetID:    1,
+		Identifier:  orphanMAC,
+		IPAddress:   netip.MustParseAddr("10.123.0.50"),
 		UserContext: map[string]any{"crossplane": map[string]any{"cluster": cluster, "resource": "ns/vm01"}},
 	}
 }
@@ -101,7 +103,9 @@ func orphansOf(t *testing.T, u *users.Tracker, before int64, getErr error, objec
 	}
 	c := fake.NewClientBuilder().WithScheme(s).WithObjects(pc).WithObjects(objects...).WithStatusSubresource(pc).WithInterceptorFuncs(faults).Build()
 	return &orphansReconciler{
-		configs: newConfigs(c, clusterWide), sets: connection.NewSets(), usage: u,
+		configs: newConfigs(c, clusterWide),
+		sets:    connection.NewSets(),
+		usage:   u,
 	}, pc, writes
 }
 
@@ -127,27 +131,90 @@ func TestOrphans(t *testing.T) {
 		before         int64
 		want           result
 	}{
-		"Orphan":    {reason: "A marked reservation without its KeaReservation is an orphan.", usage: watched(0), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
-		"Unchanged": {reason: "An unchanged orphan count is not written again.", usage: watched(0), host: markedHost("here"), before: 1, want: result{1, 1, 0, 10 * time.Minute, ""}},
+		"Orphan": {
+			reason: "A marked reservation without its KeaReservation is an orphan.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			want:   result{1, 1, 1, time.Minute, ""},
+		},
+		"Unchanged": {
+			reason: "An unchanged orphan count is not written again.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			before: 1,
+			want:   result{1, 1, 0, 10 * time.Minute, ""},
+		},
 		"Exists": {
-			reason: "A reservation is not an orphan if its KeaReservation exists, in any hardware address format.", usage: watched(0), host: markedHost("here"), before: 1,
-			there: []client.Object{reservation(withMAC(writtenMAC))}, want: result{0, 0, 1, 10 * time.Minute, ""},
+			reason: "A reservation is not an orphan if its KeaReservation exists, in any hardware address format.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			before: 1,
+			there:  []client.Object{reservation(withMAC(writtenMAC))},
+			want:   result{0, 0, 1, 10 * time.Minute, ""},
 		},
 		"OtherConfig": {
-			reason: "A reservation is not an orphan if its KeaReservation uses another provider configuration.", usage: watched(0), host: markedHost("here"),
-			there: []client.Object{reservation(withMAC(writtenMAC), named("b"))}, want: result{0, 0, 0, 10 * time.Minute, ""},
+			reason: "A reservation is not an orphan if its KeaReservation uses another provider configuration.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			there:  []client.Object{reservation(withMAC(writtenMAC), named("b"))},
+			want:   result{0, 0, 0, 10 * time.Minute, ""},
 		},
 		"OtherMAC": {
-			reason: "A reservation is an orphan if the KeaReservation with its owner's name is for another device.", usage: watched(0), host: markedHost("here"),
-			there: []client.Object{reservation(withMAC("00:02:12:34:56:7b"))}, want: result{1, 1, 1, time.Minute, ""},
+			reason: "A reservation is an orphan if the KeaReservation with its owner's name is for another device.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			there:  []client.Object{reservation(withMAC("00:02:12:34:56:7b"))},
+			want:   result{1, 1, 1, time.Minute, ""},
 		},
-		"Abroad":    {reason: "Another cluster's reservation is not counted.", usage: watched(0), host: markedHost("there"), want: result{0, 0, 0, 10 * time.Minute, ""}},
-		"Unwatched": {reason: "Orphans are not counted until the KeaReservations are cached.", usage: unwatched(), host: markedHost("here"), before: 5, want: result{5, unknown, 0, 10 * time.Second, ""}},
-		"Subnets":   {reason: "Counting orphans does not wait for the KeaSubnets to be cached.", usage: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
-		"NoSet":     {reason: "Orphans are not counted while the configuration's server set is not running.", usage: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
-		"Unread":    {reason: "The orphan count does not decrease while a server has not been read.", usage: watched(0), host: markedHost("here"), second: true, before: 5, want: result{5, 5, 0, 10 * time.Minute, ""}},
-		"UnreadNew": {reason: "The orphan count can increase while a server has not been read.", usage: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, time.Minute, ""}},
-		"NoAnswer":  {reason: "A cache error leaves the orphan count in the status unchanged.", usage: watched(0), host: markedHost("here"), getErr: errors.New("no answer"), before: 5, want: result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"}},
+		"Abroad": {
+			reason: "Another cluster's reservation is not counted.",
+			usage:  watched(0),
+			host:   markedHost("there"),
+			want:   result{0, 0, 0, 10 * time.Minute, ""},
+		},
+		"Unwatched": {
+			reason: "Orphans are not counted until the KeaReservations are cached.",
+			usage:  unwatched(),
+			host:   markedHost("here"),
+			before: 5,
+			want:   result{5, unknown, 0, 10 * time.Second, ""},
+		},
+		"Subnets": {
+			reason: "Counting orphans does not wait for the KeaSubnets to be cached.",
+			usage:  watchedAlone(),
+			host:   markedHost("here"),
+			want:   result{1, 1, 1, time.Minute, ""},
+		},
+		"NoSet": {
+			reason: "Orphans are not counted while the configuration's server set is not running.",
+			usage:  watched(0),
+			closed: true,
+			before: 5,
+			want:   result{5, unknown, 0, 10 * time.Minute, ""},
+		},
+		"Unread": {
+			reason: "The orphan count does not decrease while a server has not been read.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			second: true,
+			before: 5,
+			want:   result{5, 5, 0, 10 * time.Minute, ""},
+		},
+		"UnreadNew": {
+			reason: "The orphan count can increase while a server has not been read.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			second: true,
+			want:   result{1, 1, 1, time.Minute, ""},
+		},
+		"NoAnswer": {
+			reason: "A cache error leaves the orphan count in the status unchanged.",
+			usage:  watched(0),
+			host:   markedHost("here"),
+			getErr: errors.New("no answer"),
+			before: 5,
+			want:   result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -176,7 +243,11 @@ func TestOrphans(t *testing.T) {
 // TestHeldReservationsAreCounted checks that a held reservation is an orphan only once it is more than
 // an hour overdue.
 func TestHeldReservationsAreCounted(t *testing.T) {
-	for remaining, want := range map[time.Duration]struct{ held, orphans float64 }{time.Hour: {1, 0}, -59 * time.Minute: {1, 0}, -61 * time.Minute: {0, 1}} {
+	for remaining, want := range map[time.Duration]struct{ held, orphans float64 }{
+		time.Hour:         {1, 0},
+		-59 * time.Minute: {1, 0},
+		-61 * time.Minute: {0, 1},
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			r, pc, _ := orphansOf(t, watched(0), 0, nil)
 			defer runSet(t, r.sets, heldHost("here", time.Now().Add(remaining)), false)()
@@ -204,7 +275,11 @@ func runSet(t *testing.T, sets *connection.Sets, host kea.Reservation, second bo
 	t.Helper()
 	server := keatest.NewOffline(t, keatest.Options{})
 	server.PutReservation(kea.TargetMemory, host)
-	cfg := servers.Config{Cluster: "here", Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: server.ClientConfig()}}}
+	cfg := servers.Config{
+		Cluster:  "here",
+		Interval: time.Minute,
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: server.ClientConfig()}},
+	}
 	if second {
 		cfg.Servers = append(cfg.Servers, servers.ServerConfig{Name: "kea2", Kea: server.ClientConfig(), Err: errors.New("no Secret")})
 	}
@@ -214,7 +289,10 @@ func runSet(t *testing.T, sets *connection.Sets, host kea.Reservation, second bo
 	}
 	synctest.Wait()
 	time.Sleep(time.Second) // Of the bubble's clock.
-	return func() { cancel(); sets.Wait() }
+	return func() {
+		cancel()
+		sets.Wait()
+	}
 }
 
 // TestOrphansGone: the metric of a configuration goes with it.
@@ -269,30 +347,42 @@ func TestOrphanLister(t *testing.T) {
 		err    string
 	}{
 		"Pair": {
-			reason: "Each copy of an orphan is listed, and other clusters' reservations are omitted.", there: []client.Object{config("a", full, pair)},
-			want: []string{"a a/b/c 00:02:12:34:56:7c memory@kea1", "a ns/vm01 00:02:12:34:56:7a memory@kea1", "a ns/vm01 00:02:12:34:56:7a memory@kea2", "a ns/vm01 00:02:12:34:56:7b memory@kea2"},
+			reason: "Each copy of an orphan is listed, and other clusters' reservations are omitted.",
+			there:  []client.Object{config("a", full, pair)},
+			want:   []string{"a a/b/c 00:02:12:34:56:7c memory@kea1", "a ns/vm01 00:02:12:34:56:7a memory@kea1", "a ns/vm01 00:02:12:34:56:7a memory@kea2", "a ns/vm01 00:02:12:34:56:7b memory@kea2"},
 		},
 		"Exists": {
-			reason: "A reservation whose KeaReservation exists is not listed.", there: []client.Object{config("a", pair), reservation(withMAC(writtenMAC))},
-			want: []string{"a ns/vm01 00:02:12:34:56:7b memory@kea1"},
+			reason: "A reservation whose KeaReservation exists is not listed.",
+			there:  []client.Object{config("a", pair), reservation(withMAC(writtenMAC))},
+			want:   []string{"a ns/vm01 00:02:12:34:56:7b memory@kea1"},
 		},
 		"One": {
-			reason: "Only the requested provider configuration is checked.", there: []client.Object{config("a", full), config("b", pair), reservation(withMAC(writtenMAC))}, only: refOf("b"),
-			want: []string{"b ns/vm01 00:02:12:34:56:7b memory@kea1"},
+			reason: "Only the requested provider configuration is checked.",
+			there:  []client.Object{config("a", full), config("b", pair), reservation(withMAC(writtenMAC))},
+			only:   refOf("b"),
+			want:   []string{"b ns/vm01 00:02:12:34:56:7b memory@kea1"},
 		},
 		"Held": {
 			reason: "A held reservation is listed separately, unless it is more than an hour overdue.",
 			there:  []client.Object{config("a", serverWith(heldHost("uid", time.Now())), serverWith(heldHost("uid", time.Now().Add(-2*time.Hour))))},
 			want:   []string{"a ns/vm01 00:02:12:34:56:7a memory@kea2", "held ns/vm01 memory@kea1"},
 		},
-		"Missing": {reason: "Requesting a provider configuration that does not exist is an error.", there: []client.Object{config("a", full)}, only: refOf("b"), err: `cannot find ClusterProviderConfig "b"`},
+		"Missing": {
+			reason: "Requesting a provider configuration that does not exist is an error.",
+			there:  []client.Object{config("a", full)},
+			only:   refOf("b"),
+			err:    `cannot find ClusterProviderConfig "b"`,
+		},
 		"NotGenerated": {
 			reason: "Servers in KEA_URL that were not read must not look free of orphans.",
-			env:    connection.Environment{URLs: []string{"http://kea.example"}}, err: "start the provider once",
+			env:    connection.Environment{URLs: []string{"http://kea.example"}},
+			err:    "start the provider once",
 		},
 		"Refused": {
-			reason: "A ProviderConfig with a forbidden server address is an error, and other configurations are still listed.", there: []client.Object{config("a", pair), tenant, reservation(withMAC(writtenMAC))},
-			want: []string{"a ns/vm01 00:02:12:34:56:7b memory@kea1"}, err: `cannot read server kea1 of ProviderConfig "own": `,
+			reason: "A ProviderConfig with a forbidden server address is an error, and other configurations are still listed.",
+			there:  []client.Object{config("a", pair), tenant, reservation(withMAC(writtenMAC))},
+			want:   []string{"a ns/vm01 00:02:12:34:56:7b memory@kea1"},
+			err:    `cannot read server kea1 of ProviderConfig "own": `,
 		},
 	}
 	for name, tc := range cases {
@@ -307,7 +397,11 @@ func TestOrphanLister(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			orphans, err := OrphanLister{Kinds: controller.Kinds, Reader: c, Network: connection.DialSettings{TenantHosts: hosts, Environment: tc.env}}.List(t.Context(), tc.only)
+			orphans, err := OrphanLister{
+				Kinds:   controller.Kinds,
+				Reader:  c,
+				Network: connection.DialSettings{TenantHosts: hosts, Environment: tc.env},
+			}.List(t.Context(), tc.only)
 			if !hasText(err, tc.err) {
 				t.Errorf("%s\nList(...): error %v, want %q", tc.reason, err, tc.err)
 			}

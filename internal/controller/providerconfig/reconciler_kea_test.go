@@ -39,11 +39,26 @@ func TestBadInputRests(t *testing.T) {
 		fault  keatest.FaultKind
 		want   xpv2.ConditionReason
 	}{
-		"NoSecret":     {reason: "The Secret is missing.", spoil: func(*v1alpha1.ProviderConfigSpec) {}, want: v1alpha1.ReasonSecretUnusable},
-		"Unreachable":  {reason: "Kea refuses the connection.", spoil: func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials }, fault: keatest.Refuse, want: v1alpha1.ReasonUnreachable},
-		"Unauthorized": {reason: "Kea wants other credentials.", spoil: func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials }, fault: keatest.Unauthorized, want: v1alpha1.ReasonUnauthorized},
+		"NoSecret": {
+			reason: "The Secret is missing.",
+			spoil:  func(*v1alpha1.ProviderConfigSpec) {},
+			want:   v1alpha1.ReasonSecretUnusable,
+		},
+		"Unreachable": {
+			reason: "Kea refuses the connection.",
+			spoil:  func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials },
+			fault:  keatest.Refuse,
+			want:   v1alpha1.ReasonUnreachable,
+		},
+		"Unauthorized": {
+			reason: "Kea wants other credentials.",
+			spoil:  func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials },
+			fault:  keatest.Unauthorized,
+			want:   v1alpha1.ReasonUnauthorized,
+		},
 		"NoDatabase": {
-			reason: "Kea has no database.", want: v1alpha1.ReasonNoHostDatabase,
+			reason: "Kea has no database.",
+			want:   v1alpha1.ReasonNoHostDatabase,
 			spoil: func(p *v1alpha1.ProviderConfigSpec) {
 				p.Credentials = noCredentials
 				p.Hosts.Storage = v1alpha1.HostStorageDatabase
@@ -53,7 +68,10 @@ func TestBadInputRests(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
+				pc := &v1alpha1.ClusterProviderConfig{
+					ObjectMeta: metav1.ObjectMeta{Name: "a"},
+					Spec:       v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")},
+				}
 				pc.Spec.SnapshotInterval.Duration = 30 * time.Second
 				tc.spoil(&pc.Spec.ProviderConfigSpec)
 				writes := 0
@@ -78,7 +96,8 @@ func TestBadInputRests(t *testing.T) {
 					t.Fatal(err)
 				}
 				if got := pc.GetCondition(xpv2.TypeReady).Reason; got != tc.want || reconciles > 5 || writes != 1 {
-					t.Errorf("%s\nin an hour it was reconciled %d times, and its status written %d times: %s, want %s", tc.reason, reconciles, writes, got, tc.want)
+					t.Errorf("%s\nin an hour it was reconciled %d times, and its status written %d times: %s, want %s",
+						tc.reason, reconciles, writes, got, tc.want)
 				}
 			})
 		})
@@ -130,7 +149,10 @@ func openOffline(ctx context.Context, t *testing.T, r *reconciler, pc *v1alpha1.
 // accepts reservations, and that they are saved once it recovers.
 func TestNotSaved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
+		pc := &v1alpha1.ClusterProviderConfig{
+			ObjectMeta: metav1.ObjectMeta{Name: "a"},
+			Spec:       v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")},
+		}
 		pc.Spec.Credentials = v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone}
 		pc.Spec.SnapshotInterval.Duration = 30 * time.Second
 		pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
@@ -143,7 +165,11 @@ func TestNotSaved(t *testing.T) {
 		reserve := func(n byte) {
 			t.Helper()
 			desired := reservations.Desired{
-				Spec:     reservations.Spec{Device: kea.HWAddress(fmt.Sprintf("00:02:12:00:00:%02x", n)), Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")}, Addresses: []netip.Addr{netip.AddrFrom4([4]byte{10, 123, 0, n})}},
+				Spec: reservations.Spec{
+					Device:    kea.HWAddress(fmt.Sprintf("00:02:12:00:00:%02x", n)),
+					Subnet:    kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")},
+					Addresses: []netip.Addr{netip.AddrFrom4([4]byte{10, 123, 0, n})},
+				},
 				Resource: fmt.Sprintf("ns/vm%d", n),
 			}
 			if _, err := apply.Apply(ctx, set, desired); err != nil {
@@ -177,7 +203,10 @@ func TestNotSaved(t *testing.T) {
 // regardless of other reconciles, so that the configuration can be recreated.
 func TestClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
+		pc := &v1alpha1.ClusterProviderConfig{
+			ObjectMeta: metav1.ObjectMeta{Name: "a"},
+			Spec:       v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")},
+		}
 		pc.Spec.Credentials = v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone}
 		pc.Spec.SnapshotInterval.Duration = time.Hour
 		exists := true
@@ -200,7 +229,11 @@ func TestClose(t *testing.T) {
 			closed bool
 		}{
 			{reason: "A missing configuration starts the close delay.", again: closeDelay},
-			{reason: "Another reconcile during the close delay neither shortens nor restarts the delay.", passes: 3 * time.Second, again: closeDelay - 3*time.Second},
+			{
+				reason: "Another reconcile during the close delay neither shortens nor restarts the delay.",
+				passes: 3 * time.Second,
+				again:  closeDelay - 3*time.Second,
+			},
 			{reason: "A recreated configuration keeps its server set running.", exists: true},
 			{reason: "A second deletion restarts the close delay.", passes: 8 * time.Second, again: closeDelay},
 			{reason: "The server set is closed after the close delay.", passes: closeDelay, closed: true},

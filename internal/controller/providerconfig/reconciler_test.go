@@ -36,7 +36,10 @@ func specOf(namespace string) *v1alpha1.ProviderConfigSpec {
 
 // basic returns basic authentication credentials from a Secret.
 func basic(namespace, name string) *v1alpha1.Credentials {
-	return &v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: namespace, Name: name}}
+	return &v1alpha1.Credentials{
+		Source:    xpv2.CredentialsSourceSecret,
+		SecretRef: &v1alpha1.SecretReference{Namespace: namespace, Name: name},
+	}
 }
 
 var ref = connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}
@@ -53,7 +56,10 @@ func hasText(err error, text string) bool {
 // because granting the permission causes no event.
 func TestForbiddenSecret(t *testing.T) {
 	t.Parallel()
-	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
+	pc := &v1alpha1.ClusterProviderConfig{
+		ObjectMeta: metav1.ObjectMeta{Name: "a"},
+		Spec:       v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")},
+	}
 	r := newReconciler(t, pc, interceptor.Funcs{
 		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
 			if _, ok := o.(*corev1.Secret); ok {
@@ -90,9 +96,12 @@ func TestSecretOfOneServer(t *testing.T) {
 	t.Parallel()
 	url := keatest.New(t, keatest.Options{}).URL
 	for _, forbidden := range []bool{false, true} {
-		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{
-			{Name: "kea1", URL: url}, {Name: "kea2", URL: url, Credentials: basic("ns", "login")},
-		}}}}
+		pc := &v1alpha1.ClusterProviderConfig{
+			ObjectMeta: metav1.ObjectMeta{Name: "a"},
+			Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{
+				{Name: "kea1", URL: url}, {Name: "kea2", URL: url, Credentials: basic("ns", "login")},
+			}}},
+		}
 		r := newReconciler(t, pc, interceptor.Funcs{
 			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
 				if _, ok := o.(*corev1.Secret); ok && forbidden {
@@ -115,7 +124,10 @@ func TestSecretOfOneServer(t *testing.T) {
 // happens when its namespace is deleted.
 func TestGoneMeanwhile(t *testing.T) {
 	t.Parallel()
-	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
+	pc := &v1alpha1.ClusterProviderConfig{
+		ObjectMeta: metav1.ObjectMeta{Name: "a"},
+		Spec:       v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")},
+	}
 	r := newReconciler(t, pc, interceptor.Funcs{
 		SubResourcePatch: func(_ context.Context, _ client.Client, _ string, o client.Object, _ client.Patch, _ ...client.SubResourcePatchOption) error {
 			return kerrors.NewNotFound(schema.GroupResource{Resource: "clusterproviderconfigs"}, o.GetName())
@@ -158,7 +170,13 @@ func newReconciler(t *testing.T, pc client.Object, faults interceptor.Funcs, mor
 	}
 	c := fake.NewClientBuilder().WithScheme(s).WithObjects(pc).WithObjects(more...).WithStatusSubresource(pc).WithInterceptorFuncs(faults).Build()
 	return &reconciler{
-		log: logging.NewNopLogger(), health: healthLog{log: logging.NewNopLogger()},
-		configs: newConfigs(c, clusterWide), reader: c, sets: controller.Kinds.NewFamilies().DHCP4, usage: unwatched(), running: t.Context(), cluster: &cluster{uid: "here"},
+		log:     logging.NewNopLogger(),
+		health:  healthLog{log: logging.NewNopLogger()},
+		configs: newConfigs(c, clusterWide),
+		reader:  c,
+		sets:    controller.Kinds.NewFamilies().DHCP4,
+		usage:   unwatched(),
+		running: t.Context(),
+		cluster: &cluster{uid: "here"},
 	}
 }

@@ -36,7 +36,10 @@ func TestSecretLost(t *testing.T) {
 	const deleted = "cannot get Secret ns/login: not found: create the Secret, or correct the reference; until then, existing resources keep working but nothing new is created in Kea"
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name} }
 	secret := func() *corev1.Secret {
-		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "login"}, Data: map[string][]byte{"username": []byte("kea"), "password": []byte("s3cret")}}
+		return &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "login"},
+			Data:       map[string][]byte{"username": []byte("kea"), "password": []byte("s3cret")},
+		}
 	}
 	cases := map[string]struct {
 		reason string
@@ -52,16 +55,42 @@ func TestSecretLost(t *testing.T) {
 		after   time.Duration
 		err     string
 	}{
-		"Deleted":          {reason: "Reservations can still be deleted after the Secret of a ClusterProviderConfig is deleted.", message: deleted},
-		"DeletedTenant":    {reason: "Reservations can still be deleted after the Secret of a ProviderConfig is deleted.", tenant: true, message: deleted},
-		"ConfigDeleted":    {reason: "Reservations can still be deleted after both the Secret and the configuration are deleted.", deleted: []client.Object{&v1alpha1.ClusterProviderConfig{ObjectMeta: named("a")}}, message: deleted},
-		"NamespaceDeleted": {reason: "Reservations can still be deleted while the namespace of the Secret is being deleted.", tenant: true, deleted: []client.Object{&corev1.Namespace{ObjectMeta: named("ns")}}, message: deleted},
-		"Unused":           {reason: "A configuration without users stops using the credentials of a deleted Secret.", unused: true, message: strings.TrimSuffix(deleted, setContinues)},
+		"Deleted": {
+			reason:  "Reservations can still be deleted after the Secret of a ClusterProviderConfig is deleted.",
+			message: deleted,
+		},
+		"DeletedTenant": {
+			reason:  "Reservations can still be deleted after the Secret of a ProviderConfig is deleted.",
+			tenant:  true,
+			message: deleted,
+		},
+		"ConfigDeleted": {
+			reason:  "Reservations can still be deleted after both the Secret and the configuration are deleted.",
+			deleted: []client.Object{&v1alpha1.ClusterProviderConfig{ObjectMeta: named("a")}},
+			message: deleted,
+		},
+		"NamespaceDeleted": {
+			reason:  "Reservations can still be deleted while the namespace of the Secret is being deleted.",
+			tenant:  true,
+			deleted: []client.Object{&corev1.Namespace{ObjectMeta: named("ns")}},
+			message: deleted,
+		},
+		"Unused": {
+			reason:  "A configuration without users stops using the credentials of a deleted Secret.",
+			unused:  true,
+			message: strings.TrimSuffix(deleted, setContinues),
+		},
 		"Forbidden": {
-			reason: "A forbidden Secret is read again after a delay, because no event reports a new permission.", answer: kerrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "login", errors.New("no role")), after: permissionDelay,
+			reason:  "A forbidden Secret is read again after a delay, because no event reports a new permission.",
+			answer:  kerrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "login", errors.New("no role")),
+			after:   permissionDelay,
 			message: `cannot get Secret ns/login: secrets "login" is forbidden: no role; until then, existing resources keep working but nothing new is created in Kea`,
 		},
-		"NoAnswer": {reason: "A transient error while reading the Secret is retried, and the configuration stays Ready.", answer: errors.New("no answer"), err: "cannot get Secret ns/login: no answer"},
+		"NoAnswer": {
+			reason: "A transient error while reading the Secret is retried, and the configuration stays Ready.",
+			answer: errors.New("no answer"),
+			err:    "cannot get Secret ns/login: no answer",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -71,7 +100,10 @@ func TestSecretLost(t *testing.T) {
 			spec.Servers[0].URL = server.URL
 			spec.SnapshotInterval.Duration = time.Hour
 			own := ref
-			var pc config = &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *spec}}
+			var pc config = &v1alpha1.ClusterProviderConfig{
+				ObjectMeta: metav1.ObjectMeta{Name: "a"},
+				Spec:       v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *spec},
+			}
 			if tc.tenant {
 				pc = &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a"}, Spec: *spec}
 				own = connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "a"}
@@ -118,7 +150,11 @@ func TestSecretLost(t *testing.T) {
 			set.AwaitTried(ctx)
 			reconcile("", "", 0)
 			desired := reservations.Desired{
-				Spec:     reservations.Spec{Device: kea.HWAddress("00:02:12:00:00:01"), Addresses: []netip.Addr{netip.MustParseAddr("10.123.0.1")}, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")}},
+				Spec: reservations.Spec{
+					Device:    kea.HWAddress("00:02:12:00:00:01"),
+					Addresses: []netip.Addr{netip.MustParseAddr("10.123.0.1")},
+					Subnet:    kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")},
+				},
 				Resource: "ns/vm",
 			}
 			if _, err := apply.Apply(ctx, set, desired); err != nil {
@@ -162,7 +198,8 @@ func TestSecretLost(t *testing.T) {
 			}
 			reconcile("", "", 0)
 			if err := r.sets.CheckNew(own, mirror.DeviceTopic(desired.Device)); err != nil || server.Commands()["version-get"] != probes {
-				t.Errorf("%s\nafter it is back: CheckNew(...): %v; the server was probed again: %t", tc.reason, err, server.Commands()["version-get"] != probes)
+				t.Errorf("%s\nafter it is back: CheckNew(...): %v; the server was probed again: %t",
+					tc.reason, err, server.Commands()["version-get"] != probes)
 			}
 		})
 	}

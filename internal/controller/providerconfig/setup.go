@@ -45,11 +45,23 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 		c := newConfigs(mgr.GetClient(), k)
 		newReconciler := func(sets *connection.Sets, log logging.Logger) *reconciler {
 			return &reconciler{
-				configs: c, reader: mgr.GetAPIReader(), sets: sets, shard: shard, network: network, usage: usage, kinds: g, running: ctx, cluster: cluster,
-				log: log, health: healthLog{log: log},
+				configs: c,
+				reader:  mgr.GetAPIReader(),
+				sets:    sets,
+				shard:   shard,
+				network: network,
+				usage:   usage,
+				kinds:   g,
+				running: ctx,
+				cluster: cluster,
+				log:     log,
+				health:  healthLog{log: log},
 			}
 		}
-		reconcilers := []*reconciler{newReconciler(sets.DHCP4, log), newReconciler(sets.DHCP6, log.WithValues("daemon", connection.DaemonLabel(kea.DHCPv6)))}
+		reconcilers := []*reconciler{
+			newReconciler(sets.DHCP4, log),
+			newReconciler(sets.DHCP6, log.WithValues("daemon", connection.DaemonLabel(kea.DHCPv6))),
+		}
 		g.AddOnce(gate.Part{
 			Name: k.name + "s",
 			Need: gate.ToConnect(k.crd),
@@ -136,7 +148,10 @@ func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *user
 	changed := &queueSource{kind: c.kind.name, delay: usageDelay}
 	usage.Listen(changed.add)
 	r := &usageReconciler{
-		configs: c, reader: mgr.GetAPIReader(), usage: usage, shard: shard,
+		configs:  c,
+		reader:   mgr.GetAPIReader(),
+		usage:    usage,
+		shard:    shard,
 		recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
 	}
 	return ctrl.NewControllerManagedBy(mgr).
@@ -218,7 +233,10 @@ func StripSecret(o any) (any, error) {
 	return &metav1.PartialObjectMetadata{
 		TypeMeta: secret.TypeMeta,
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID, ResourceVersion: secret.ResourceVersion,
+			Namespace:       secret.Namespace,
+			Name:            secret.Name,
+			UID:             secret.UID,
+			ResourceVersion: secret.ResourceVersion,
 		},
 	}, nil
 }

@@ -35,18 +35,40 @@ func shardOf(t *testing.T, selector string) connection.Shard {
 // opened only after handOver when it joins.
 func TestShardEvents(t *testing.T) {
 	labelled := func(shard string, generation int64) *v1alpha1.ClusterProviderConfig {
-		return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "x", Generation: generation, Labels: map[string]string{"shard": shard}}}
+		return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{
+			Name:       "x",
+			Generation: generation,
+			Labels:     map[string]string{"shard": shard},
+		}}
 	}
 	cases := map[string]struct {
 		reason      string
 		before, now *v1alpha1.ClusterProviderConfig
 		delay       time.Duration
 	}{
-		"Leaves":     {reason: "A configuration that leaves the shard is enqueued immediately.", before: labelled("a", 1), now: labelled("b", 1)},
-		"Comes":      {reason: "A configuration that joins the shard is delayed, so that the previous shard can close it first.", before: labelled("b", 1), now: labelled("a", 1), delay: handOver},
-		"ComesEdit":  {reason: "A configuration that joins the shard is delayed even if its spec also changed.", before: labelled("b", 1), now: labelled("a", 2), delay: handOver},
-		"Edited":     {reason: "A change of the spec takes effect at once.", before: labelled("a", 1), now: labelled("a", 2)},
-		"Unlabelled": {reason: "A configuration that loses its shard label is enqueued immediately.", before: labelled("a", 1), now: &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "x", Generation: 1}}},
+		"Leaves": {
+			reason: "A configuration that leaves the shard is enqueued immediately.",
+			before: labelled("a", 1),
+			now:    labelled("b", 1),
+		},
+		"Comes": {
+			reason: "A configuration that joins the shard is delayed, so that the previous shard can close it first.",
+			before: labelled("b", 1),
+			now:    labelled("a", 1),
+			delay:  handOver,
+		},
+		"ComesEdit": {
+			reason: "A configuration that joins the shard is delayed even if its spec also changed.",
+			before: labelled("b", 1),
+			now:    labelled("a", 2),
+			delay:  handOver,
+		},
+		"Edited": {reason: "A change of the spec takes effect at once.", before: labelled("a", 1), now: labelled("a", 2)},
+		"Unlabelled": {
+			reason: "A configuration that loses its shard label is enqueued immediately.",
+			before: labelled("a", 1),
+			now:    &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "x", Generation: 1}},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -142,8 +142,13 @@ func (p *problem) sinceText() string {
 // serverStatus returns the status of a server.
 func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus {
 	out := v1alpha1.ServerStatus{
-		Name: st.Name, State: v1alpha1.ServerHealth(st.State), Version: st.Version, Storage: storageNames[st.Storage],
-		HAState: st.HAState, Message: message, Warnings: st.Warnings,
+		Name:     st.Name,
+		State:    v1alpha1.ServerHealth(st.State),
+		Version:  st.Version,
+		Storage:  storageNames[st.Storage],
+		HAState:  st.HAState,
+		Message:  message,
+		Warnings: st.Warnings,
 	}
 	if !st.Since.IsZero() {
 		// The API server stores whole seconds, so a fraction would look like a change every time.
@@ -160,7 +165,12 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 	}
 	for _, h := range st.HA {
 		out.HA = append(out.HA, v1alpha1.HAStatus{
-			Mode: h.Mode, ServerName: h.ServerName, Role: h.Role, State: h.State, PeerName: h.PeerName, PeerState: h.PeerState,
+			Mode:       h.Mode,
+			ServerName: h.ServerName,
+			Role:       h.Role,
+			State:      h.State,
+			PeerName:   h.PeerName,
+			PeerState:  h.PeerState,
 		})
 	}
 	return out
@@ -305,7 +315,8 @@ func (s *status) addProblem(reason xpv2.ConditionReason, err error, serving bool
 func unusable(spec *v1alpha1.ProviderConfigSpec, reported []v1alpha1.ServerStatus, reason xpv2.ConditionReason, err error) status {
 	ready, healthy := notReady(reason, err.Error())
 	return status{
-		ready: ready, healthy: healthy,
+		ready:   ready,
+		healthy: healthy,
 		servers: lastKnown(spec, reported),
 		serving: servingText(0, len(spec.Servers)),
 	}

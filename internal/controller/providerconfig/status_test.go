@@ -35,18 +35,78 @@ func TestProblems(t *testing.T) {
 		want    xpv2.ConditionReason
 		message string
 	}{
-		"Unreachable":  {reason: "A connection failure is reported as Unreachable.", change: failing(fmt.Errorf("cannot list subnets: %w", &kea.UnreachableError{Reason: "down"})), want: v1alpha1.ReasonUnreachable, message: "cannot list subnets: cannot reach Kea: down"},
-		"Unprobed":     {reason: "A server that has not answered yet is reported as Unreachable.", change: func(st *servers.ServerStatus) { st.State = "" }, want: v1alpha1.ReasonUnreachable, message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded"},
-		"Unauthorized": {reason: "Rejected credentials are reported as Unauthorized.", change: failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}), want: v1alpha1.ReasonUnauthorized, message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password"},
-		"Secret":       {reason: "A missing Secret is reported as SecretUnusable.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: not found: create the Secret, or correct the reference"},
-		"Unsupported":  {reason: "A missing required hook is reported as HookMissing.", change: failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}), want: v1alpha1.ReasonHookMissing, message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands"},
-		"NoDatabase":   {reason: "A missing hosts database is reported as NoHostDatabase.", change: failing(snapshot.ErrNoDatabase), want: v1alpha1.ReasonNoHostDatabase, message: snapshot.ErrNoDatabase.Error()},
-		"ReadOnly":     {reason: "A read-only hosts database is reported as DatabaseReadOnly.", change: failing(snapshot.ErrDatabaseReadOnly), want: v1alpha1.ReasonDatabaseReadOnly, message: snapshot.ErrDatabaseReadOnly.Error()},
-		"NoSubnets":    {reason: "A server that has no subnets yet is reported as NoSubnets.", change: failing(fmt.Errorf("cannot use it: %w", snapshot.ErrNoSubnets)), want: v1alpha1.ReasonNoSubnets, message: "cannot use it: " + snapshot.ErrNoSubnets.Error()},
-		"SubnetsLost":  {reason: "A server that is up but has lost its subnets is reported as NoSubnets.", change: func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }, want: v1alpha1.ReasonNoSubnets, message: servers.ErrSubnetsLost.Error()},
-		"Limit":        {reason: "An answer that exceeds a limit is reported as LimitExceeded.", change: failing(&kea.LimitError{Command: "c", Reason: "no"}), want: v1alpha1.ReasonLimitExceeded, message: "cannot use the answer to c: no"},
-		"Long":         {reason: "A long error message is truncated.", change: failing(errors.New(strings.Repeat("x\n", 5000))), want: v1alpha1.ReasonUnexpectedAnswer, message: strings.Repeat("x ", 2046) + "x…"},
-		"Rejected":     {reason: "Any other error is reported as UnexpectedAnswer.", change: failing(&kea.RejectedError{Command: "c", Text: "no"}), want: v1alpha1.ReasonUnexpectedAnswer, message: "Kea refused c: no"},
+		"Unreachable": {
+			reason:  "A connection failure is reported as Unreachable.",
+			change:  failing(fmt.Errorf("cannot list subnets: %w", &kea.UnreachableError{Reason: "down"})),
+			want:    v1alpha1.ReasonUnreachable,
+			message: "cannot list subnets: cannot reach Kea: down",
+		},
+		"Unprobed": {
+			reason:  "A server that has not answered yet is reported as Unreachable.",
+			change:  func(st *servers.ServerStatus) { st.State = "" },
+			want:    v1alpha1.ReasonUnreachable,
+			message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded",
+		},
+		"Unauthorized": {
+			reason:  "Rejected credentials are reported as Unauthorized.",
+			change:  failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}),
+			want:    v1alpha1.ReasonUnauthorized,
+			message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password",
+		},
+		"Secret": {
+			reason:  "A missing Secret is reported as SecretUnusable.",
+			change:  failing(secretError()),
+			want:    v1alpha1.ReasonSecretUnusable,
+			message: "cannot get Secret ns/login: not found: create the Secret, or correct the reference",
+		},
+		"Unsupported": {
+			reason:  "A missing required hook is reported as HookMissing.",
+			change:  failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}),
+			want:    v1alpha1.ReasonHookMissing,
+			message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands",
+		},
+		"NoDatabase": {
+			reason:  "A missing hosts database is reported as NoHostDatabase.",
+			change:  failing(snapshot.ErrNoDatabase),
+			want:    v1alpha1.ReasonNoHostDatabase,
+			message: snapshot.ErrNoDatabase.Error(),
+		},
+		"ReadOnly": {
+			reason:  "A read-only hosts database is reported as DatabaseReadOnly.",
+			change:  failing(snapshot.ErrDatabaseReadOnly),
+			want:    v1alpha1.ReasonDatabaseReadOnly,
+			message: snapshot.ErrDatabaseReadOnly.Error(),
+		},
+		"NoSubnets": {
+			reason:  "A server that has no subnets yet is reported as NoSubnets.",
+			change:  failing(fmt.Errorf("cannot use it: %w", snapshot.ErrNoSubnets)),
+			want:    v1alpha1.ReasonNoSubnets,
+			message: "cannot use it: " + snapshot.ErrNoSubnets.Error(),
+		},
+		"SubnetsLost": {
+			reason:  "A server that is up but has lost its subnets is reported as NoSubnets.",
+			change:  func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost },
+			want:    v1alpha1.ReasonNoSubnets,
+			message: servers.ErrSubnetsLost.Error(),
+		},
+		"Limit": {
+			reason:  "An answer that exceeds a limit is reported as LimitExceeded.",
+			change:  failing(&kea.LimitError{Command: "c", Reason: "no"}),
+			want:    v1alpha1.ReasonLimitExceeded,
+			message: "cannot use the answer to c: no",
+		},
+		"Long": {
+			reason:  "A long error message is truncated.",
+			change:  failing(errors.New(strings.Repeat("x\n", 5000))),
+			want:    v1alpha1.ReasonUnexpectedAnswer,
+			message: strings.Repeat("x ", 2046) + "x…",
+		},
+		"Rejected": {
+			reason:  "Any other error is reported as UnexpectedAnswer.",
+			change:  failing(&kea.RejectedError{Command: "c", Text: "no"}),
+			want:    v1alpha1.ReasonUnexpectedAnswer,
+			message: "Kea refused c: no",
+		},
 		"HooksMissing": {
 			reason: "Missing optional hooks are reported in a fixed order.",
 			change: func(st *servers.ServerStatus) {
@@ -80,7 +140,8 @@ func TestProblems(t *testing.T) {
 				st.SaveErr = errors.New("worse")
 				st.MissingHooks = []string{"libdhcp_lease_cmds.so"}
 			},
-			want: v1alpha1.ReasonUnexpectedAnswer, message: "bad",
+			want:    v1alpha1.ReasonUnexpectedAnswer,
+			message: "bad",
 		},
 	}
 	for name, tc := range cases {
@@ -141,47 +202,89 @@ func TestStatusOf(t *testing.T) {
 		healthy  condition
 		serving  string
 	}{
-		"One":      {reason: "One working server makes the configuration Ready and Healthy.", statuses: []servers.ServerStatus{fine}, ready: ready, healthy: healthy, serving: "1/1"},
-		"Two":      {reason: "Two working servers make the configuration Ready and Healthy.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Up, nil)}, ready: ready, healthy: healthy, serving: "2/2"},
-		"Warnings": {reason: "Warnings do not affect Ready or Healthy.", statuses: []servers.ServerStatus{with(fine, func(st *servers.ServerStatus) { st.Warnings = []string{"a", "b"} })}, ready: ready, healthy: healthy, serving: "1/1"},
+		"One": {
+			reason:   "One working server makes the configuration Ready and Healthy.",
+			statuses: []servers.ServerStatus{fine},
+			ready:    ready,
+			healthy:  healthy,
+			serving:  "1/1",
+		},
+		"Two": {
+			reason:   "Two working servers make the configuration Ready and Healthy.",
+			statuses: []servers.ServerStatus{fine, server("kea2", servers.Up, nil)},
+			ready:    ready,
+			healthy:  healthy,
+			serving:  "2/2",
+		},
+		"Warnings": {
+			reason:   "Warnings do not affect Ready or Healthy.",
+			statuses: []servers.ServerStatus{with(fine, func(st *servers.ServerStatus) { st.Warnings = []string{"a", "b"} })},
+			ready:    ready,
+			healthy:  healthy,
+			serving:  "1/1",
+		},
 		"OneDown": {
-			reason: "One server is enough to be Ready.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), server("kea2", servers.Up, nil)},
-			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText), serving: "1/2",
+			reason:   "One server is enough to be Ready.",
+			statuses: []servers.ServerStatus{server("kea1", servers.Down, down), server("kea2", servers.Up, nil)},
+			ready:    ready,
+			healthy:  no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText),
+			serving:  "1/2",
 		},
 		"Returning": {
-			reason: "A Returning server does not count as serving.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Returning, down)},
-			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2 is Returning since "+text+": "+downText), serving: "1/2",
+			reason:   "A Returning server does not count as serving.",
+			statuses: []servers.ServerStatus{fine, server("kea2", servers.Returning, down)},
+			ready:    ready,
+			healthy:  no(v1alpha1.ReasonServersNotServing, "server kea2 is Returning since "+text+": "+downText),
+			serving:  "1/2",
 		},
 		"Unprobed": {
-			reason: "A server that has never answered does not count as serving.", statuses: []servers.ServerStatus{fine, {Name: "kea2"}},
-			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2: the server has not answered yet: check that kea-dhcp4 is running and not overloaded"), serving: "1/2",
+			reason:   "A server that has never answered does not count as serving.",
+			statuses: []servers.ServerStatus{fine, {Name: "kea2"}},
+			ready:    ready,
+			healthy:  no(v1alpha1.ReasonServersNotServing, "server kea2: the server has not answered yet: check that kea-dhcp4 is running and not overloaded"),
+			serving:  "1/2",
 		},
 		"OnlyDown": {
-			reason: "The configuration is not Ready if no server is serving.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down)},
-			ready: no(v1alpha1.ReasonUnreachable, "server kea1: "+downText), healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText), serving: "0/1",
+			reason:   "The configuration is not Ready if no server is serving.",
+			statuses: []servers.ServerStatus{server("kea1", servers.Down, down)},
+			ready:    no(v1alpha1.ReasonUnreachable, "server kea1: "+downText),
+			healthy:  no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText),
+			serving:  "0/1",
 		},
 		"AllDown": {
-			reason: "Each server is named; the first gives the reason.", statuses: []servers.ServerStatus{server("kea1", servers.Down, snapshot.ErrNoDatabase), server("kea2", servers.Down, down)},
-			ready:   no(v1alpha1.ReasonNoHostDatabase, "server kea1: "+snapshot.ErrNoDatabase.Error()+"; server kea2: "+downText),
-			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+snapshot.ErrNoDatabase.Error()+"; server kea2 is Down since "+text+": "+downText), serving: "0/2",
+			reason:   "Each server is named; the first gives the reason.",
+			statuses: []servers.ServerStatus{server("kea1", servers.Down, snapshot.ErrNoDatabase), server("kea2", servers.Down, down)},
+			ready:    no(v1alpha1.ReasonNoHostDatabase, "server kea1: "+snapshot.ErrNoDatabase.Error()+"; server kea2: "+downText),
+			healthy:  no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+snapshot.ErrNoDatabase.Error()+"; server kea2 is Down since "+text+": "+downText),
+			serving:  "0/2",
 		},
 		"OnlyUnsaved": {
-			reason: "The configuration is not Ready if its only server cannot save changes.", statuses: []servers.ServerStatus{with(fine, unsaved)},
-			ready: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), healthy: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), serving: "1/1",
+			reason:   "The configuration is not Ready if its only server cannot save changes.",
+			statuses: []servers.ServerStatus{with(fine, unsaved)},
+			ready:    no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText),
+			healthy:  no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText),
+			serving:  "1/1",
 		},
 		"OneUnsaved": {
-			reason: "The configuration is Ready but not Healthy if one of two servers cannot save changes.", statuses: []servers.ServerStatus{with(fine, unsaved), server("kea2", servers.Up, nil)},
-			ready: ready, healthy: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), serving: "2/2",
+			reason:   "The configuration is Ready but not Healthy if one of two servers cannot save changes.",
+			statuses: []servers.ServerStatus{with(fine, unsaved), server("kea2", servers.Up, nil)},
+			ready:    ready,
+			healthy:  no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText),
+			serving:  "2/2",
 		},
 		"AllWithProblems": {
-			reason: "The configuration is not Ready if every server has a problem.", statuses: []servers.ServerStatus{with(fine, subnetless), with(server("kea2", servers.Up, nil), unsaved)},
-			ready:   no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText),
-			healthy: no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText), serving: "1/2",
+			reason:   "The configuration is not Ready if every server has a problem.",
+			statuses: []servers.ServerStatus{with(fine, subnetless), with(server("kea2", servers.Up, nil), unsaved)},
+			ready:    no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText),
+			healthy:  no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText),
+			serving:  "1/2",
 		},
 		"DownAndUnsaved": {
-			reason: "Ready reports the problem of the serving server, not of the server that is down.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), with(server("kea2", servers.Up, nil), unsaved)},
-			ready:   no(v1alpha1.ReasonNotSaved, "server kea2: "+notSavedText),
-			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText+"; server kea2: "+notSavedText), serving: "1/2",
+			reason:   "Ready reports the problem of the serving server, not of the server that is down.",
+			statuses: []servers.ServerStatus{server("kea1", servers.Down, down), with(server("kea2", servers.Up, nil), unsaved)},
+			ready:    no(v1alpha1.ReasonNotSaved, "server kea2: "+notSavedText),
+			healthy:  no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText+"; server kea2: "+notSavedText),
+			serving:  "1/2",
 		},
 	}
 	for name, tc := range cases {
@@ -216,9 +319,29 @@ func TestSecretErrors(t *testing.T) {
 		message, serving string
 		healthy          xpv2.ConditionReason
 	}{
-		"Serves":  {reason: "A server whose Secret is missing keeps serving with its previous credentials.", kept: true, serverStatus: servers.ServerStatus{State: servers.Up}, message: text + "; " + stillUsed, serving: "2/2", healthy: v1alpha1.ReasonSecretUnusable},
-		"Down":    {reason: "A server that is down and whose Secret is missing reports both errors.", kept: true, serverStatus: servers.ServerStatus{State: servers.Down, Err: down}, message: text + "; " + stillUsed + "; " + down.Error(), serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
-		"HadNone": {reason: "A server that is down because its Secret is missing reports the error once.", serverStatus: servers.ServerStatus{State: servers.Down, Err: secretError()}, message: text, serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
+		"Serves": {
+			reason:       "A server whose Secret is missing keeps serving with its previous credentials.",
+			kept:         true,
+			serverStatus: servers.ServerStatus{State: servers.Up},
+			message:      text + "; " + stillUsed,
+			serving:      "2/2",
+			healthy:      v1alpha1.ReasonSecretUnusable,
+		},
+		"Down": {
+			reason:       "A server that is down and whose Secret is missing reports both errors.",
+			kept:         true,
+			serverStatus: servers.ServerStatus{State: servers.Down, Err: down},
+			message:      text + "; " + stillUsed + "; " + down.Error(),
+			serving:      "1/2",
+			healthy:      v1alpha1.ReasonServersNotServing,
+		},
+		"HadNone": {
+			reason:       "A server that is down because its Secret is missing reports the error once.",
+			serverStatus: servers.ServerStatus{State: servers.Down, Err: secretError()},
+			message:      text,
+			serving:      "1/2",
+			healthy:      v1alpha1.ReasonServersNotServing,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -228,7 +351,8 @@ func TestSecretErrors(t *testing.T) {
 			addSecretErrors(statuses, []servers.ServerConfig{{Name: "kea1"}, {Name: "kea2", Err: lostSecret(tc.kept)}})
 			got := statusOf(kea.DHCPv4, statuses)
 			if got.ready.Status != corev1.ConditionTrue || got.healthy.Reason != tc.healthy || got.serving != tc.serving || got.servers[1].Message != tc.message {
-				t.Errorf("%s\nReady is %s, Healthy %s, %s serve, and the server says %q", tc.reason, got.ready.Status, got.healthy.Reason, got.serving, got.servers[1].Message)
+				t.Errorf("%s\nReady is %s, Healthy %s, %s serve, and the server says %q",
+					tc.reason, got.ready.Status, got.healthy.Reason, got.serving, got.servers[1].Message)
 			}
 		})
 	}
@@ -253,10 +377,34 @@ func TestAddProblem(t *testing.T) {
 		why          xpv2.ConditionReason
 		want         string
 	}{
-		"Serves":          {reason: "If only the Secret is missing, Ready reports that existing resources keep working.", serverStatus: servers.ServerStatus{State: servers.Up}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: secret + setContinues},
-		"PasswordChanged": {reason: "If Kea rejects the previous password, Ready reports both the missing Secret and the rejection.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret + "; " + stillUsed + "; " + refused.Error()},
-		"Moved":           {reason: "If the previous credentials were not kept, Ready reports only the missing Secret.", serverStatus: servers.ServerStatus{State: servers.Down, Err: lostSecret(false)}, err: lostSecret(false), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret},
-		"NoPermission":    {reason: "A missing permission is reported before the servers' errors.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: errors.New("no permission"), why: v1alpha1.ReasonNoPermission, want: "no permission; server kea1: " + refused.Error()},
+		"Serves": {
+			reason:       "If only the Secret is missing, Ready reports that existing resources keep working.",
+			serverStatus: servers.ServerStatus{State: servers.Up},
+			err:          lostSecret(true),
+			why:          v1alpha1.ReasonSecretUnusable,
+			want:         secret + setContinues,
+		},
+		"PasswordChanged": {
+			reason:       "If Kea rejects the previous password, Ready reports both the missing Secret and the rejection.",
+			serverStatus: servers.ServerStatus{State: servers.Down, Err: refused},
+			err:          lostSecret(true),
+			why:          v1alpha1.ReasonSecretUnusable,
+			want:         "server kea1: " + secret + "; " + stillUsed + "; " + refused.Error(),
+		},
+		"Moved": {
+			reason:       "If the previous credentials were not kept, Ready reports only the missing Secret.",
+			serverStatus: servers.ServerStatus{State: servers.Down, Err: lostSecret(false)},
+			err:          lostSecret(false),
+			why:          v1alpha1.ReasonSecretUnusable,
+			want:         "server kea1: " + secret,
+		},
+		"NoPermission": {
+			reason:       "A missing permission is reported before the servers' errors.",
+			serverStatus: servers.ServerStatus{State: servers.Down, Err: refused},
+			err:          errors.New("no permission"),
+			why:          v1alpha1.ReasonNoPermission,
+			want:         "no permission; server kea1: " + refused.Error(),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -280,30 +428,51 @@ func TestServerStatus(t *testing.T) {
 	since := time.Date(2026, 1, 2, 3, 4, 5, 999, time.UTC)
 	read := time.Date(2026, 1, 2, 3, 4, 0, 999, time.UTC)
 	got := statusOf(kea.DHCPv4, []servers.ServerStatus{{
-		Name: "kea1", State: servers.Up, Since: since, Version: "3.0.3", Storage: kea.TargetDatabase, HAState: "hot-standby", Warnings: []string{"a", "b"},
+		Name:     "kea1",
+		State:    servers.Up,
+		Since:    since,
+		Version:  "3.0.3",
+		Storage:  kea.TargetDatabase,
+		HAState:  "hot-standby",
+		Warnings: []string{"a", "b"},
 		HA: []kea.HAStatus{
 			{Mode: "hot-standby", ServerName: "hub1", Role: "primary", State: "hot-standby", PeerName: "branch1", PeerState: "hot-standby"},
 			{Mode: "hot-standby", ServerName: "hub2", Role: "standby", State: "partner-down", PeerName: "branch2", PeerInterrupted: true},
 		},
-		LastRead: read, Reservations: 312,
+		LastRead:     read,
+		Reservations: 312,
 	}, {
-		Name: "kea2", State: servers.Down, Since: since, Err: errors.New("down"), LastRead: read,
+		Name:     "kea2",
+		State:    servers.Down,
+		Since:    since,
+		Err:      errors.New("down"),
+		LastRead: read,
 	}, {
 		Name: "kea3",
 	}}).servers
 	want := []v1alpha1.ServerStatus{{
-		Name: "kea1", State: v1alpha1.ServerUp, Since: &metav1.Time{Time: since.Truncate(time.Second)}, Version: "3.0.3", Storage: v1alpha1.HostStorageDatabase,
-		HAState: "hot-standby", Warnings: []string{"a", "b"},
+		Name:     "kea1",
+		State:    v1alpha1.ServerUp,
+		Since:    &metav1.Time{Time: since.Truncate(time.Second)},
+		Version:  "3.0.3",
+		Storage:  v1alpha1.HostStorageDatabase,
+		HAState:  "hot-standby",
+		Warnings: []string{"a", "b"},
 		HA: []v1alpha1.HAStatus{
 			{Mode: "hot-standby", ServerName: "hub1", Role: "primary", State: "hot-standby", PeerName: "branch1", PeerState: "hot-standby"},
 			{Mode: "hot-standby", ServerName: "hub2", Role: "standby", State: "partner-down", PeerName: "branch2"},
 		},
 		Reservations: new(int64(312)),
 	}, {
-		Name: "kea2", State: v1alpha1.ServerDown, Since: &metav1.Time{Time: since.Truncate(time.Second)}, Message: "down",
-		Reservations: new(int64(0)), LastRead: &metav1.Time{Time: read.Truncate(time.Second)},
+		Name:         "kea2",
+		State:        v1alpha1.ServerDown,
+		Since:        &metav1.Time{Time: since.Truncate(time.Second)},
+		Message:      "down",
+		Reservations: new(int64(0)),
+		LastRead:     &metav1.Time{Time: read.Truncate(time.Second)},
 	}, {
-		Name: "kea3", Message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded",
+		Name:    "kea3",
+		Message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded",
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -324,10 +493,22 @@ func TestUntilReport(t *testing.T) {
 		wait     time.Duration
 		one      bool
 	}{
-		"None":    {reason: "The status is not reported early while no server has answered.", statuses: []servers.ServerStatus{{}, {}}},
-		"OneDown": {reason: "The status is not reported early while one server is down and the other has not answered.", statuses: []servers.ServerStatus{server(servers.Down, time.Hour), {}}},
-		"JustNow": {reason: "After the first server starts serving, the status waits briefly for the other server.", statuses: []servers.ServerStatus{{}, server(servers.Up, time.Second)}, wait: unprobedDelay - time.Second, one: true},
-		"LongAgo": {reason: "A new server that hangs does not delay the status if another server has been serving for long.", statuses: []servers.ServerStatus{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}}, one: true},
+		"None": {reason: "The status is not reported early while no server has answered.", statuses: []servers.ServerStatus{{}, {}}},
+		"OneDown": {
+			reason:   "The status is not reported early while one server is down and the other has not answered.",
+			statuses: []servers.ServerStatus{server(servers.Down, time.Hour), {}},
+		},
+		"JustNow": {
+			reason:   "After the first server starts serving, the status waits briefly for the other server.",
+			statuses: []servers.ServerStatus{{}, server(servers.Up, time.Second)},
+			wait:     unprobedDelay - time.Second,
+			one:      true,
+		},
+		"LongAgo": {
+			reason:   "A new server that hangs does not delay the status if another server has been serving for long.",
+			statuses: []servers.ServerStatus{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}},
+			one:      true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -409,8 +590,15 @@ func TestAsReported(t *testing.T) {
 func TestKeepLastKnown(t *testing.T) {
 	t.Parallel()
 	known := v1alpha1.ServerStatus{
-		Name: "kea1", State: v1alpha1.ServerDown, Message: "down", Version: "3.0.3", Storage: v1alpha1.HostStorageMemory, HAState: "hot-standby",
-		HA: []v1alpha1.HAStatus{{Mode: "hot-standby"}}, Reservations: new(int64(7)), LastRead: &metav1.Time{Time: time.Unix(1, 0)},
+		Name:         "kea1",
+		State:        v1alpha1.ServerDown,
+		Message:      "down",
+		Version:      "3.0.3",
+		Storage:      v1alpha1.HostStorageMemory,
+		HAState:      "hot-standby",
+		HA:           []v1alpha1.HAStatus{{Mode: "hot-standby"}},
+		Reservations: new(int64(7)),
+		LastRead:     &metav1.Time{Time: time.Unix(1, 0)},
 	}
 	fresh := v1alpha1.ServerStatus{Name: "kea1", State: v1alpha1.ServerDown, Message: "down"}
 	cases := map[string]struct {
@@ -438,7 +626,14 @@ func TestLastKnown(t *testing.T) {
 	t.Parallel()
 	spec := &v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1"}, {Name: "kea3"}}}
 	got := lastKnown(spec, []v1alpha1.ServerStatus{
-		{Name: "kea1", Version: "3.0.3", State: v1alpha1.ServerDown, Since: &metav1.Time{}, Message: "down", Warnings: []string{"a"}}, {Name: "kea2", Version: "3.0.2"},
+		{
+			Name:     "kea1",
+			Version:  "3.0.3",
+			State:    v1alpha1.ServerDown,
+			Since:    &metav1.Time{},
+			Message:  "down",
+			Warnings: []string{"a"},
+		}, {Name: "kea2", Version: "3.0.2"},
 	})
 	if diff := cmp.Diff([]v1alpha1.ServerStatus{{Name: "kea1", Version: "3.0.3", Warnings: []string{"a"}}}, got); diff != "" {
 		t.Errorf("What is known of the servers there still are stays, what was wrong does not: -want +got:\n%s", diff)

@@ -30,10 +30,14 @@ func (s *Server) configGet(json.RawMessage) answer {
 		}
 	}
 	maps.Copy(daemon, object{
-		"ip-reservations-unique": !o.AddressesNotUnique, "host-reservation-identifiers": identifiers,
-		"interfaces-config": object{"interfaces": []string{"*"}},
-		"hooks-libraries":   o.hookObjects(), "option-def": o.definitionObjects(), "client-classes": o.classObjects(),
-		memberNetworks: s.networkObjects(), o.family().Name(memberSubnets): s.subnetObjects(""),
+		"ip-reservations-unique":       !o.AddressesNotUnique,
+		"host-reservation-identifiers": identifiers,
+		"interfaces-config":            object{"interfaces": []string{"*"}},
+		"hooks-libraries":              o.hookObjects(),
+		"option-def":                   o.definitionObjects(),
+		"client-classes":               o.classObjects(),
+		memberNetworks:                 s.networkObjects(),
+		o.family().Name(memberSubnets): s.subnetObjects(""),
 	})
 	if o.LeaseDatabaseHost != "" {
 		daemon["lease-database"] = object{"type": "postgresql", memberName: "kea", "host": o.LeaseDatabaseHost, "password": "secret"}
@@ -73,7 +77,13 @@ func (o *Options) definitionObjects() []object {
 			space = o.family().Space()
 		}
 		out = append(out, object{
-			memberName: d.Name, "code": d.Code, "space": space, "type": d.Type, "encapsulate": d.Encapsulate, "array": false, "record-types": "",
+			memberName:     d.Name,
+			"code":         d.Code,
+			"space":        space,
+			"type":         d.Type,
+			"encapsulate":  d.Encapsulate,
+			"array":        false,
+			"record-types": "",
 		})
 	}
 	return out

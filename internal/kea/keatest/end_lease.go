@@ -19,9 +19,15 @@ func (s *Server) leaseUpdate(raw json.RawMessage) answer {
 	old, exists := s.leases[args.IPAddress]
 	switch {
 	case s.subnetOf(args.IPAddress) == nil:
-		return answer{Result: resultConflict, Text: fmt.Sprintf("Invalid subnet-id: No IPv4 subnet with subnet-id=%d currently configured.", old.SubnetID)}
+		return answer{
+			Result: resultConflict,
+			Text:   fmt.Sprintf("Invalid subnet-id: No IPv4 subnet with subnet-id=%d currently configured.", old.SubnetID),
+		}
 	case !exists:
-		return answer{Result: resultConflict, Text: fmt.Sprintf("failed to update the lease with address %s - no such lease", args.IPAddress)}
+		return answer{
+			Result: resultConflict,
+			Text:   fmt.Sprintf("failed to update the lease with address %s - no such lease", args.IPAddress),
+		}
 	}
 	delete(s.leases, args.IPAddress)
 	if a := s.leaseAdd(raw); a.Result != resultSuccess {

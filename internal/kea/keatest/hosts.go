@@ -133,8 +133,10 @@ func (o *Options) hostObject(h host) object {
 		options = append(options, o.optionObject(d))
 	}
 	out := object{
-		r.Identifier.Type.String(): r.Identifier.Value, "client-classes": append([]string{}, r.ClientClasses...),
-		memberOptionData: options, "subnet-id": r.SubnetID,
+		r.Identifier.Type.String(): r.Identifier.Value,
+		"client-classes":           append([]string{}, r.ClientClasses...),
+		memberOptionData:           options,
+		"subnet-id":                r.SubnetID,
 	}
 	for _, f := range r.TextFields() {
 		out[f.Name] = *f.Text

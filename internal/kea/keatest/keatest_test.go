@@ -145,11 +145,28 @@ func TestRestartReloadAndSubnets(t *testing.T) {
 		t.Errorf("before: %v, -want +got:\n%s", err, diff)
 	}
 	k.Restart()
-	k.SetHA(kea.HAStatus{Mode: "hot-standby", ServerName: "a", Role: "primary", State: "partner-down", PeerName: "b", PeerState: "unavailable", PeerInterrupted: true})
+	k.SetHA(kea.HAStatus{
+		Mode:            "hot-standby",
+		ServerName:      "a",
+		Role:            "primary",
+		State:           "partner-down",
+		PeerName:        "b",
+		PeerState:       "unavailable",
+		PeerInterrupted: true,
+	})
 	after, err := c.Status(t.Context())
-	want := kea.Status{PID: before.PID + 1, HA: []kea.HAStatus{{
-		Mode: "hot-standby", ServerName: "a", Role: "primary", State: "partner-down", PeerName: "b", PeerState: "unavailable", PeerInterrupted: true,
-	}}}
+	want := kea.Status{
+		PID: before.PID + 1,
+		HA: []kea.HAStatus{{
+			Mode:            "hot-standby",
+			ServerName:      "a",
+			Role:            "primary",
+			State:           "partner-down",
+			PeerName:        "b",
+			PeerState:       "unavailable",
+			PeerInterrupted: true,
+		}},
+	}
 	if diff := cmp.Diff(want, after); err != nil || diff != "" {
 		t.Errorf("after: %v, -want +got:\n%s", err, diff)
 	}

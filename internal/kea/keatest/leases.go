@@ -51,11 +51,21 @@ func (s *Server) leaseAdd(raw json.RawMessage) answer {
 	if args.Expire != nil {
 		begin = *args.Expire - lifetime
 	}
-	s.leases[ip] = lease{prefixBits: args.PrefixBits, Lease: kea.Lease{
-		DUID: strings.ToLower(args.DUID), IAID: args.IAID,
-		IPAddress: ip, HWAddress: kea.HWAddress(strings.ToLower(args.HWAddress)), ClientID: args.ClientID, SubnetID: subnet.ID, State: args.State,
-		CLTT: time.Unix(begin, 0).UTC(), ValidLifetime: time.Duration(lifetime) * time.Second, Hostname: strings.ToLower(args.Hostname),
-	}}
+	s.leases[ip] = lease{
+		prefixBits: args.PrefixBits,
+		Lease: kea.Lease{
+			DUID:          strings.ToLower(args.DUID),
+			IAID:          args.IAID,
+			IPAddress:     ip,
+			HWAddress:     kea.HWAddress(strings.ToLower(args.HWAddress)),
+			ClientID:      args.ClientID,
+			SubnetID:      subnet.ID,
+			State:         args.State,
+			CLTT:          time.Unix(begin, 0).UTC(),
+			ValidLifetime: time.Duration(lifetime) * time.Second,
+			Hostname:      strings.ToLower(args.Hostname),
+		},
+	}
 	s.leasesChanged(subnet.ID)
 	return success(fmt.Sprintf("Lease for address %s, subnet-id %d added.", ip, subnet.ID), nil)
 }
@@ -162,8 +172,15 @@ func leaseList(leases []lease, args object) answer {
 // object returns the lease as Kea writes it.
 func (l lease) object() object {
 	o := object{
-		"cltt": l.CLTT.Unix(), "fqdn-fwd": false, "fqdn-rev": false, "hostname": l.Hostname, kindHWAddress: l.HWAddress.Value, "ip-address": l.IPAddress,
-		"state": l.State, "subnet-id": l.SubnetID, "valid-lft": int64(l.ValidLifetime / time.Second),
+		"cltt":        l.CLTT.Unix(),
+		"fqdn-fwd":    false,
+		"fqdn-rev":    false,
+		"hostname":    l.Hostname,
+		kindHWAddress: l.HWAddress.Value,
+		"ip-address":  l.IPAddress,
+		"state":       l.State,
+		"subnet-id":   l.SubnetID,
+		"valid-lft":   int64(l.ValidLifetime / time.Second),
 	}
 	if l.ClientID != "" {
 		o[kindClientID] = l.ClientID

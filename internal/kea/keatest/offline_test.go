@@ -67,14 +67,20 @@ func TestOfflineHang(t *testing.T) {
 
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
-		go func() { _, err := c.Version(ctx); done <- err }()
+		go func() {
+			_, err := c.Version(ctx)
+			done <- err
+		}()
 		synctest.Wait()
 		cancel()
 		if err := <-done; !errors.Is(err, context.Canceled) {
 			t.Errorf("the context: got %v", err)
 		}
 
-		go func() { _, err := c.Version(t.Context()); done <- err }()
+		go func() {
+			_, err := c.Version(t.Context())
+			done <- err
+		}()
 		synctest.Wait()
 		k.ClearFaults()
 		var unreachable *kea.UnreachableError

@@ -123,7 +123,8 @@ func (s *Server) checkSubnet(r kea.Reservation) error {
 	}
 	for _, a := range r.Addresses() {
 		if !subnet.Prefix.Contains(a) {
-			return fmt.Errorf("specified reservation '%s' is not matching the %s subnet prefix '%s'", a, s.options.family().Name("IPv4"), subnet.Prefix)
+			return fmt.Errorf("specified reservation '%s' is not matching the %s subnet prefix '%s'",
+				a, s.options.family().Name("IPv4"), subnet.Prefix)
 		}
 	}
 	return nil
@@ -415,6 +416,8 @@ func (o *Options) hostPage(page []host, family kea.Family, source int) answer {
 		return noHosts
 	}
 	return success(fmt.Sprintf("%d IPv4 host(s) found.", len(list)), object{
-		memberHosts: list, memberCount: len(list), "next": object{"from": last, "source-index": source},
+		memberHosts: list,
+		memberCount: len(list),
+		"next":      object{"from": last, "source-index": source},
 	})
 }

@@ -35,7 +35,9 @@ func (s *Server) versionGet(json.RawMessage) answer {
 func (s *Server) statusGet(json.RawMessage) answer {
 	seconds := func(since time.Time) int64 { return int64(s.options.Now().Sub(since) / time.Second) }
 	args := object{
-		"pid": s.pid, "uptime": seconds(s.started), "reload": seconds(s.loaded),
+		"pid":        s.pid,
+		"uptime":     seconds(s.started),
+		"reload":     seconds(s.loaded),
 		"dhcp-state": object{"globally-disabled": s.options.Now().Before(s.disabledUntil)},
 	}
 	if len(s.ha) > 0 {
@@ -52,7 +54,10 @@ func haStatus(h kea.HAStatus) object {
 	servers := object{"local": object{"server-name": h.ServerName, "role": h.Role, "state": h.State}}
 	if h.PeerName != "" || h.PeerState != "" {
 		servers["remote"] = object{
-			"server-name": h.PeerName, "last-state": h.PeerState, "communication-interrupted": h.PeerInterrupted, "in-touch": !h.PeerInterrupted,
+			"server-name":               h.PeerName,
+			"last-state":                h.PeerState,
+			"communication-interrupted": h.PeerInterrupted,
+			"in-touch":                  !h.PeerInterrupted,
 		}
 	}
 	return object{"ha-mode": h.Mode, "ha-servers": servers}

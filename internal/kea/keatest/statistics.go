@@ -54,7 +54,10 @@ func (s *Server) statisticGet(raw json.RawMessage) answer {
 	}
 	switch what {
 	case "assigned-" + unit:
-		out[args.Name] = []any{[]any{len(s.leasesWhere(func(l lease) bool { return l.SubnetID == id })), cmp.Or(s.assigned[id], s.instance)}}
+		out[args.Name] = []any{[]any{
+			len(s.leasesWhere(func(l lease) bool { return l.SubnetID == id })),
+			cmp.Or(s.assigned[id], s.instance),
+		}}
 	case "total-" + unit:
 		out[args.Name] = []any{[]any{0, cmp.Or(s.subnetsAt, s.instance)}} // Only the timestamp is simulated.
 	}

@@ -27,14 +27,25 @@ type subnet struct {
 // with their default values.
 var copied = map[kea.Family]map[string]json.RawMessage{
 	kea.DHCPv4: {
-		"4o6-interface": json.RawMessage(`""`), "4o6-interface-id": json.RawMessage(`""`), "4o6-subnet": json.RawMessage(`""`),
-		"allocator": json.RawMessage(`"iterative"`), "cache-threshold": json.RawMessage("0.25"), "calculate-tee-times": json.RawMessage("false"),
-		"store-extended-info": json.RawMessage("false"), "t1-percent": json.RawMessage("0.5"), "t2-percent": json.RawMessage("0.875"),
+		"4o6-interface":       json.RawMessage(`""`),
+		"4o6-interface-id":    json.RawMessage(`""`),
+		"4o6-subnet":          json.RawMessage(`""`),
+		"allocator":           json.RawMessage(`"iterative"`),
+		"cache-threshold":     json.RawMessage("0.25"),
+		"calculate-tee-times": json.RawMessage("false"),
+		"store-extended-info": json.RawMessage("false"),
+		"t1-percent":          json.RawMessage("0.5"),
+		"t2-percent":          json.RawMessage("0.875"),
 	},
 	kea.DHCPv6: {
-		"allocator": json.RawMessage(`"iterative"`), "pd-allocator": json.RawMessage(`"iterative"`), "pd-pools": json.RawMessage("[]"),
-		"cache-threshold": json.RawMessage("0.25"), "calculate-tee-times": json.RawMessage("true"),
-		"store-extended-info": json.RawMessage("false"), "t1-percent": json.RawMessage("0.5"), "t2-percent": json.RawMessage("0.8"),
+		"allocator":           json.RawMessage(`"iterative"`),
+		"pd-allocator":        json.RawMessage(`"iterative"`),
+		"pd-pools":            json.RawMessage("[]"),
+		"cache-threshold":     json.RawMessage("0.25"),
+		"calculate-tee-times": json.RawMessage("true"),
+		"store-extended-info": json.RawMessage("false"),
+		"t1-percent":          json.RawMessage("0.5"),
+		"t2-percent":          json.RawMessage("0.8"),
 	},
 }
 
@@ -60,8 +71,12 @@ func (s *Server) loadSubnets() {
 	}
 	for _, n := range s.options.Subnets {
 		config := kea.SubnetConfig{
-			ID: n.ID, Prefix: n.Prefix, OptionData: n.OptionData,
-			ReservationsGlobal: n.ReservationsGlobal, ReservationsInSubnet: n.ReservationsInSubnet, ReservationsOutOfPool: n.ReservationsOutOfPool,
+			ID:                    n.ID,
+			Prefix:                n.Prefix,
+			OptionData:            n.OptionData,
+			ReservationsGlobal:    n.ReservationsGlobal,
+			ReservationsInSubnet:  n.ReservationsInSubnet,
+			ReservationsOutOfPool: n.ReservationsOutOfPool,
 		}
 		for _, p := range n.Pools {
 			config.Pools = append(config.Pools, kea.PoolConfig{Range: p, OptionData: s.options.PoolOptions[p]})
@@ -209,7 +224,9 @@ func objectOf(members map[string]json.RawMessage) object {
 func (o *Options) levelObject(l Level) object {
 	out := object{memberOptionData: o.optionObjects(l.OptionData)}
 	for name, v := range map[string]*bool{
-		"reservations-global": l.ReservationsGlobal, "reservations-in-subnet": l.ReservationsInSubnet, "reservations-out-of-pool": l.ReservationsOutOfPool,
+		"reservations-global":      l.ReservationsGlobal,
+		"reservations-in-subnet":   l.ReservationsInSubnet,
+		"reservations-out-of-pool": l.ReservationsOutOfPool,
 	} {
 		if v != nil {
 			out[name] = *v
@@ -245,7 +262,8 @@ func (o *Options) parseSubnet(raw json.RawMessage) (kea.SubnetConfig, error) {
 		return n, fmt.Errorf("%w (<string>:1:138)", err)
 	}
 	if *n.MinValidLifetime > *n.ValidLifetime || *n.ValidLifetime > *n.MaxValidLifetime {
-		return n, fmt.Errorf("subnet configuration failed: the value of min-valid-lifetime (%d) is not less than (default) valid-lifetime (%d)", *n.MinValidLifetime, *n.ValidLifetime)
+		return n, fmt.Errorf("subnet configuration failed: the value of min-valid-lifetime (%d) is not less than (default) valid-lifetime (%d)",
+			*n.MinValidLifetime, *n.ValidLifetime)
 	}
 	if p := n.PreferredLifetime; p != nil && (*n.MinPreferredLifetime > *p || *p > *n.MaxPreferredLifetime) {
 		return n, fmt.Errorf("subnet configuration failed: the value of (default) preferred-lifetime (%d) is not between min-preferred-lifetime (%d) and max-preferred-lifetime (%d)",

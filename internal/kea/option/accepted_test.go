@@ -31,25 +31,43 @@ func TestWithAcceptedSpelling(t *testing.T) {
 		unknown, differs int
 	}{
 		"Hex": {
-			reason: "Hexadecimal data is the same in every spelling.",
-			want:   []kea.OptionData{{Code: 222, Data: "0xcafe", CSVFormat: new(false)}}, observed: []kea.OptionData{{Code: 222, Space: "dhcp4", Data: "CAFE", CSVFormat: new(false)}},
+			reason:   "Hexadecimal data is the same in every spelling.",
+			want:     []kea.OptionData{{Code: 222, Data: "0xcafe", CSVFormat: new(false)}},
+			observed: []kea.OptionData{{Code: 222, Space: "dhcp4", Data: "CAFE", CSVFormat: new(false)}},
 		},
-		"Blanks": {reason: "Kea writes a blank after a comma.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2,10.0.0.3"}}, observed: []kea.OptionData{keaDNS}},
+		"Blanks": {
+			reason:   "Kea writes a blank after a comma.",
+			want:     []kea.OptionData{{Code: 6, Data: "10.0.0.2,10.0.0.3"}},
+			observed: []kea.OptionData{keaDNS},
+		},
 		"NeverSend": {
-			reason: "Kea answers an option that it never sends without its data.",
-			want:   []kea.OptionData{{Code: 42, Data: "10.123.0.1", NeverSend: new(true)}}, observed: []kea.OptionData{never}, accepted: []kea.OptionData{never}, unknown: 1,
+			reason:   "Kea answers an option that it never sends without its data.",
+			want:     []kea.OptionData{{Code: 42, Data: "10.123.0.1", NeverSend: new(true)}},
+			observed: []kea.OptionData{never},
+			accepted: []kea.OptionData{never},
+			unknown:  1,
 		},
 		"OneOfTwo": {
-			reason: "Each of two entries for an option is compared with its own accepted form.",
-			want:   []kea.OptionData{{Code: 3, Data: "10.123.0.1"}, otherWant}, observed: []kea.OptionData{keaRouters, other}, accepted: []kea.OptionData{keaRouters, other}, unknown: 1,
+			reason:   "Each of two entries for an option is compared with its own accepted form.",
+			want:     []kea.OptionData{{Code: 3, Data: "10.123.0.1"}, otherWant},
+			observed: []kea.OptionData{keaRouters, other},
+			accepted: []kea.OptionData{keaRouters, other},
+			unknown:  1,
 		},
 		"TwoHidden": {
-			reason: "Each of two entries whose data Kea does not return is compared with its own accepted form.", want: []kea.OptionData{raw("0104"), raw("0105", "gold")},
-			observed: []kea.OptionData{opaque(), change(opaque(), gold)}, accepted: []kea.OptionData{opaque(), change(opaque(), gold)}, unknown: 2,
+			reason:   "Each of two entries whose data Kea does not return is compared with its own accepted form.",
+			want:     []kea.OptionData{raw("0104"), raw("0105", "gold")},
+			observed: []kea.OptionData{opaque(), change(opaque(), gold)},
+			accepted: []kea.OptionData{opaque(), change(opaque(), gold)},
+			unknown:  2,
 		},
 		"Drifted": {
-			reason: "An option that differs from both the desired and the accepted form has drifted.", want: []kea.OptionData{{Code: 3, Data: "10.123.0.9"}},
-			observed: []kea.OptionData{keaRouters}, accepted: []kea.OptionData{change(keaRouters, func(o *kea.OptionData) { o.Data = "10.123.0.8" })}, unknown: 1, differs: 1,
+			reason:   "An option that differs from both the desired and the accepted form has drifted.",
+			want:     []kea.OptionData{{Code: 3, Data: "10.123.0.9"}},
+			observed: []kea.OptionData{keaRouters},
+			accepted: []kea.OptionData{change(keaRouters, func(o *kea.OptionData) { o.Data = "10.123.0.8" })},
+			unknown:  1,
+			differs:  1,
 		},
 	}
 	for name, tc := range cases {
@@ -74,19 +92,46 @@ func TestNotKept(t *testing.T) {
 		want, got []kea.OptionData
 		names     string
 	}{
-		"Missing": {reason: "An option that Kea did not store is reported.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2"}}, got: []kea.OptionData{keaRouters}, names: "option 6"},
-		"ByName":  {reason: "A missing option is reported by name if the spec uses its name.", want: []kea.OptionData{{Name: "routers", Data: "10.0.0.2"}}, got: []kea.OptionData{keaDNS}, names: "option routers"},
-		"Hidden":  {reason: "An option whose data Kea does not return counts as stored.", want: []kea.OptionData{raw("0104")}, got: []kea.OptionData{opaque()}},
+		"Missing": {
+			reason: "An option that Kea did not store is reported.",
+			want:   []kea.OptionData{{Code: 6, Data: "10.0.0.2"}},
+			got:    []kea.OptionData{keaRouters},
+			names:  "option 6",
+		},
+		"ByName": {
+			reason: "A missing option is reported by name if the spec uses its name.",
+			want:   []kea.OptionData{{Name: "routers", Data: "10.0.0.2"}},
+			got:    []kea.OptionData{keaDNS},
+			names:  "option routers",
+		},
+		"Hidden": {
+			reason: "An option whose data Kea does not return counts as stored.",
+			want:   []kea.OptionData{raw("0104")},
+			got:    []kea.OptionData{opaque()},
+		},
 		"Guard": {
-			reason: "PostgreSQL does not keep the client classes of an option.", want: []kea.OptionData{guarded}, got: []kea.OptionData{keaDNS},
-			names: "the flags and client classes of option 6 (domain-name-servers)",
+			reason: "PostgreSQL does not keep the client classes of an option.",
+			want:   []kea.OptionData{guarded},
+			got:    []kea.OptionData{keaDNS},
+			names:  "the flags and client classes of option 6 (domain-name-servers)",
 		},
 		"Flag": {
-			reason: "An always-send flag that Kea did not store is reported.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2", AlwaysSend: new(true)}}, got: []kea.OptionData{keaDNS},
-			names: "the flags and client classes of option 6 (domain-name-servers)",
+			reason: "An always-send flag that Kea did not store is reported.",
+			want:   []kea.OptionData{{Code: 6, Data: "10.0.0.2", AlwaysSend: new(true)}},
+			got:    []kea.OptionData{keaDNS},
+			names:  "the flags and client classes of option 6 (domain-name-servers)",
 		},
-		"OneOfTwo":   {reason: "An option is reported if Kea stored only one of its two entries.", want: []kea.OptionData{{Code: 125, Data: "2234"}, {Code: 125, Data: "3561"}}, got: []kea.OptionData{vendor("2234")}, names: "option 125"},
-		"TwoEntries": {reason: "Nothing is reported if Kea stored both entries of an option.", want: []kea.OptionData{guarded, {Code: 6, Data: "10.0.0.2"}}, got: []kea.OptionData{keaDNS, change(keaDNS, gold)}},
+		"OneOfTwo": {
+			reason: "An option is reported if Kea stored only one of its two entries.",
+			want:   []kea.OptionData{{Code: 125, Data: "2234"}, {Code: 125, Data: "3561"}},
+			got:    []kea.OptionData{vendor("2234")},
+			names:  "option 125",
+		},
+		"TwoEntries": {
+			reason: "Nothing is reported if Kea stored both entries of an option.",
+			want:   []kea.OptionData{guarded, {Code: 6, Data: "10.0.0.2"}},
+			got:    []kea.OptionData{keaDNS, change(keaDNS, gold)},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

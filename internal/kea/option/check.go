@@ -262,7 +262,8 @@ func checkAddresses(e entry) *Problem {
 	}
 	for _, value := range e.values() {
 		if a, err := netip.ParseAddr(strings.TrimSpace(value)); err != nil || a.Is6() != isDHCPv6(e.OptionData) {
-			return e.problem(Warning, "takes only IP addresses of the subnet's family, so Kea refuses %q: list addresses, separated by commas", strings.TrimSpace(value))
+			return e.problem(Warning, "takes only IP addresses of the subnet's family, so Kea refuses %q: list addresses, separated by commas",
+				strings.TrimSpace(value))
 		}
 	}
 	return nil

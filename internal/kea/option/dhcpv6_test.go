@@ -26,7 +26,11 @@ func TestCheckDHCPv6(t *testing.T) {
 		"Repeated":           {desired: []kea.OptionData{named("dns-servers", "::1"), named("dns-servers", "::2")}, want: "more than once"},
 		"CodeOfDHCPv4Option": {desired: []kea.OptionData{{Code: 51, Space: "dhcp6", Data: "example.com"}}},
 		"Suboptions":         {desired: []kea.OptionData{ntpServer("00030003016100")}, observed: []kea.OptionData{ntpServer("")}},
-		"DHCPv4Suboptions":   {desired: []kea.OptionData{ntpServer("0303016100")}, observed: []kea.OptionData{ntpServer("")}, want: "not a sequence of sub-options"},
+		"DHCPv4Suboptions": {
+			desired:  []kea.OptionData{ntpServer("0303016100")},
+			observed: []kea.OptionData{ntpServer("")},
+			want:     "not a sequence of sub-options",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := option.Check(tc.desired, tc.observed, []kea.OptionDefinition{})

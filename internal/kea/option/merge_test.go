@@ -15,11 +15,22 @@ import (
 // Options as Kea answers them.
 var (
 	keaDNS = kea.OptionData{
-		Name: "domain-name-servers", Code: 6, Space: "dhcp4", Data: "10.0.0.2, 10.0.0.3",
-		CSVFormat: new(true), AlwaysSend: new(false), NeverSend: new(false),
+		Name:       "domain-name-servers",
+		Code:       6,
+		Space:      "dhcp4",
+		Data:       "10.0.0.2, 10.0.0.3",
+		CSVFormat:  new(true),
+		AlwaysSend: new(false),
+		NeverSend:  new(false),
 	}
 	keaRouters = kea.OptionData{
-		Name: "routers", Code: 3, Space: "dhcp4", Data: "10.123.0.1", CSVFormat: new(true), AlwaysSend: new(false), NeverSend: new(false),
+		Name:       "routers",
+		Code:       3,
+		Space:      "dhcp4",
+		Data:       "10.123.0.1",
+		CSVFormat:  new(true),
+		AlwaysSend: new(false),
+		NeverSend:  new(false),
 	}
 )
 
@@ -141,7 +152,10 @@ func TestMerge(t *testing.T) {
 		"HiddenReplaced": {
 			reason:   "Of several entries whose data Kea does not return, each is replaced by the one for the same classes.",
 			observed: []kea.OptionData{opaque(), change(opaque(), gold)},
-			want:     []kea.OptionData{{Code: 43, Data: "0104", CSVFormat: new(false)}, {Code: 43, Data: "0105", CSVFormat: new(false), ClientClasses: []string{"gold"}}},
+			want: []kea.OptionData{
+				{Code: 43, Data: "0104", CSVFormat: new(false)},
+				{Code: 43, Data: "0105", CSVFormat: new(false), ClientClasses: []string{"gold"}},
+			},
 			options: []kea.OptionData{
 				{Name: "vendor-encapsulated-options", Code: 43, Data: "0104", CSVFormat: new(false)},
 				{Name: "vendor-encapsulated-options", Code: 43, Data: "0105", CSVFormat: new(false), ClientClasses: []string{"gold"}},
@@ -191,9 +205,14 @@ func TestMerge(t *testing.T) {
 			observed: []kea.OptionData{change(keaDNS, func(o *kea.OptionData) {
 				o.Extra = map[string]json.RawMessage{"user-context": json.RawMessage(`{"a":1}`)}
 			})},
-			want:    []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.9"}},
-			options: []kea.OptionData{{Name: "domain-name-servers", Code: 6, Data: "10.0.0.9", Extra: map[string]json.RawMessage{"user-context": json.RawMessage(`{"a":1}`)}}},
-			marks:   []string{"option-data/dhcp4/domain-name-servers"},
+			want: []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.9"}},
+			options: []kea.OptionData{{
+				Name:  "domain-name-servers",
+				Code:  6,
+				Data:  "10.0.0.9",
+				Extra: map[string]json.RawMessage{"user-context": json.RawMessage(`{"a":1}`)},
+			}},
+			marks: []string{"option-data/dhcp4/domain-name-servers"},
 		},
 	}
 	for name, tc := range cases {
@@ -252,7 +271,10 @@ func TestTextInQuotes(t *testing.T) {
 // although it was accepted so.
 func TestCutText(t *testing.T) {
 	t.Parallel()
-	for _, o := range []kea.OptionData{{Name: "root-path", Code: 17, Data: "/srv,ro"}, {Name: "domain-search", Code: 119, Data: "a.example b.example"}} {
+	for _, o := range []kea.OptionData{
+		{Name: "root-path", Code: 17, Data: "/srv,ro"},
+		{Name: "domain-search", Code: 119, Data: "a.example b.example"},
+	} {
 		want := []kea.OptionData{o.Whole()}
 		o.CSVFormat = new(true)
 		observed := []kea.OptionData{o}

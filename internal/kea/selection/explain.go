@@ -82,7 +82,8 @@ func (r *request) whyNotUsed(h *kea.Reservation, p Prediction) string {
 	case h.SubnetID == globalID:
 		return "reservations-global is false for " + r.ring(p[0].SubnetID)[0].Prefix.String()
 	default:
-		return fmt.Sprintf("the client gets an address of %s, and this reservation belongs to another subnet of the shared network", r.ring(p[0].SubnetID)[0].Prefix)
+		return fmt.Sprintf("the client gets an address of %s, and this reservation belongs to another subnet of the shared network",
+			r.ring(p[0].SubnetID)[0].Prefix)
 	}
 }
 

@@ -43,7 +43,8 @@ func TestAgreesWithKea(t *testing.T) {
 							leases = s.Leases() // A SOLICIT can delete leases, and then offer their addresses from the pool.
 						}
 						if !allows(site, leases, p, got) {
-							t.Fatalf("machine %d got %s, predicted %s\n%s\n%s", i, got, describe(p), s.Site, selectiontest.DescribeLeases(site.Leases))
+							t.Fatalf("machine %d got %s, predicted %s\n%s\n%s",
+								i, got, describe(p), s.Site, selectiontest.DescribeLeases(site.Leases))
 						}
 						exchanges++
 						ambiguous += min(len(p)-1, 1)
@@ -93,7 +94,9 @@ func hasFreeAddress(site selection.Site, o selection.Outcome) bool {
 	sub := site.Subnets[slices.IndexFunc(site.Subnets, func(sub selection.Subnet) bool { return sub.ID == o.SubnetID })]
 	for _, pool := range o.Pools {
 		for a := pool.First; pool.Contains(a); a = a.Next() {
-			reserved := slices.ContainsFunc(site.Hosts, func(h kea.Reservation) bool { return h.SubnetID == sub.ID && h.HasAddress(a) && sub.Honors(a) })
+			reserved := slices.ContainsFunc(site.Hosts, func(h kea.Reservation) bool {
+				return h.SubnetID == sub.ID && h.HasAddress(a) && sub.Honors(a)
+			})
 			if !reserved && !leased(site, a) {
 				return true
 			}

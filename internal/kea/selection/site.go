@@ -52,8 +52,13 @@ func SiteOf(f kea.Family, c *kea.Configuration, subnetID uint32) (Site, bool) {
 	for _, id := range rotated(members, slices.Index(members, subnetID)) {
 		if p, listed := c.Subnets[id]; listed {
 			site.Subnets = append(site.Subnets, Subnet{
-				ID: id, Prefix: p.Prefix, Global: p.ReservationsGlobal, InSubnet: p.ReservationsInSubnet, OutOfPool: p.ReservationsOutOfPool,
-				MatchClientID: c.Outlines[id].MatchClientID, Pools: c.Outlines[id].Pools,
+				ID:            id,
+				Prefix:        p.Prefix,
+				Global:        p.ReservationsGlobal,
+				InSubnet:      p.ReservationsInSubnet,
+				OutOfPool:     p.ReservationsOutOfPool,
+				MatchClientID: c.Outlines[id].MatchClientID,
+				Pools:         c.Outlines[id].Pools,
 			})
 		}
 	}

@@ -65,17 +65,62 @@ func TestGet(t *testing.T) {
 		gone  bool
 		late  bool
 	}{
-		"NotWritten":  {reason: "Get does not wait if no write was recorded.", after: never, want: "999"},
-		"There":       {reason: "Get does not wait if the cache contains the written version.", written: "999", after: never, want: "999"},
-		"Other":       {reason: "Get does not wait if the cache contains a version newer than the write.", written: "998", after: never, want: "999"},
-		"Soon":        {reason: "Get waits until the cache contains the written version.", written: "1000", after: 20 * time.Millisecond, gets: "1000", want: "1000"},
-		"SoonOther":   {reason: "Get stops waiting when the cache receives a version newer than the write.", written: "1000", after: 20 * time.Millisecond, gets: "1003", want: "1003"},
-		"SoonGone":    {reason: "Get returns NotFound if the object is deleted while Get waits.", written: "1000", after: 20 * time.Millisecond, gone: true},
-		"Late":        {reason: "Get returns a conflict if the cache does not catch up in time.", written: "1000", after: never, late: true},
-		"Lost":        {reason: "Get no longer waits for a write that is two minutes old.", written: "1000", ago: 2 * time.Minute, after: never, want: "999"},
-		"NotANumber":  {reason: "Get does not wait for a non-numeric resource version.", written: "x", after: never, want: "999"},
-		"MoreDigits":  {reason: "Resource version 10000 is newer than 1000.", written: "1000", after: 20 * time.Millisecond, gets: "10000", want: "10000"},
-		"FewerDigits": {reason: "Resource version 998 is older than 1000, because versions are compared as numbers.", written: "1000", after: 20 * time.Millisecond, gets: "998", late: true},
+		"NotWritten": {reason: "Get does not wait if no write was recorded.", after: never, want: "999"},
+		"There":      {reason: "Get does not wait if the cache contains the written version.", written: "999", after: never, want: "999"},
+		"Other": {
+			reason:  "Get does not wait if the cache contains a version newer than the write.",
+			written: "998",
+			after:   never,
+			want:    "999",
+		},
+		"Soon": {
+			reason:  "Get waits until the cache contains the written version.",
+			written: "1000",
+			after:   20 * time.Millisecond,
+			gets:    "1000",
+			want:    "1000",
+		},
+		"SoonOther": {
+			reason:  "Get stops waiting when the cache receives a version newer than the write.",
+			written: "1000",
+			after:   20 * time.Millisecond,
+			gets:    "1003",
+			want:    "1003",
+		},
+		"SoonGone": {
+			reason:  "Get returns NotFound if the object is deleted while Get waits.",
+			written: "1000",
+			after:   20 * time.Millisecond,
+			gone:    true,
+		},
+		"Late": {
+			reason:  "Get returns a conflict if the cache does not catch up in time.",
+			written: "1000",
+			after:   never,
+			late:    true,
+		},
+		"Lost": {
+			reason:  "Get no longer waits for a write that is two minutes old.",
+			written: "1000",
+			ago:     2 * time.Minute,
+			after:   never,
+			want:    "999",
+		},
+		"NotANumber": {reason: "Get does not wait for a non-numeric resource version.", written: "x", after: never, want: "999"},
+		"MoreDigits": {
+			reason:  "Resource version 10000 is newer than 1000.",
+			written: "1000",
+			after:   20 * time.Millisecond,
+			gets:    "10000",
+			want:    "10000",
+		},
+		"FewerDigits": {
+			reason:  "Resource version 998 is older than 1000, because versions are compared as numbers.",
+			written: "1000",
+			after:   20 * time.Millisecond,
+			gets:    "998",
+			late:    true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -144,14 +189,35 @@ func TestFailedWrites(t *testing.T) {
 		err     error
 		unknown bool
 	}{
-		"Lost":      {reason: "The outcome of a write is unknown after a connection error.", err: errors.New("connection reset"), unknown: true},
-		"Timeout":   {reason: "The outcome of a write is unknown after a server timeout.", err: kerrors.NewTimeoutError("etcd", 1), unknown: true},
-		"Internal":  {reason: "The outcome of a write is unknown after an internal server error.", err: kerrors.NewInternalError(errors.New("etcd")), unknown: true},
-		"Conflict":  {reason: "A write that fails with Conflict was not applied.", err: kerrors.NewConflict(configMaps, "a", errors.New("changed"))},
-		"Gone":      {reason: "A write that fails with NotFound was not applied.", err: kerrors.NewNotFound(configMaps, "a")},
-		"Forbidden": {reason: "A write that fails with Forbidden was not applied.", err: kerrors.NewForbidden(configMaps, "a", errors.New("no"))},
-		"TooMany":   {reason: "A write that fails with TooManyRequests was not applied.", err: kerrors.NewTooManyRequests("later", 1)},
-		"Wrapped":   {reason: "A write that fails with a wrapped Forbidden error was not applied.", err: fmt.Errorf("cannot: %w", kerrors.NewForbidden(configMaps, "a", errors.New("no")))},
+		"Lost": {
+			reason:  "The outcome of a write is unknown after a connection error.",
+			err:     errors.New("connection reset"),
+			unknown: true,
+		},
+		"Timeout": {
+			reason:  "The outcome of a write is unknown after a server timeout.",
+			err:     kerrors.NewTimeoutError("etcd", 1),
+			unknown: true,
+		},
+		"Internal": {
+			reason:  "The outcome of a write is unknown after an internal server error.",
+			err:     kerrors.NewInternalError(errors.New("etcd")),
+			unknown: true,
+		},
+		"Conflict": {
+			reason: "A write that fails with Conflict was not applied.",
+			err:    kerrors.NewConflict(configMaps, "a", errors.New("changed")),
+		},
+		"Gone": {reason: "A write that fails with NotFound was not applied.", err: kerrors.NewNotFound(configMaps, "a")},
+		"Forbidden": {
+			reason: "A write that fails with Forbidden was not applied.",
+			err:    kerrors.NewForbidden(configMaps, "a", errors.New("no")),
+		},
+		"TooMany": {reason: "A write that fails with TooManyRequests was not applied.", err: kerrors.NewTooManyRequests("later", 1)},
+		"Wrapped": {
+			reason: "A write that fails with a wrapped Forbidden error was not applied.",
+			err:    fmt.Errorf("cannot: %w", kerrors.NewForbidden(configMaps, "a", errors.New("no"))),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

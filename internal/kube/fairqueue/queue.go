@@ -62,12 +62,18 @@ type queue struct {
 
 // New is a value for the option NewQueue of a controller.
 func (o Options) New(name string, backoff workqueue.TypedRateLimiter[reconcile.Request]) kube.Queue {
-	q := &queue{options: o, backoff: backoff, lines: lines{entries: map[reconcile.Request]*entry{}}, running: map[reconcile.Request]string{}}
+	q := &queue{
+		options: o,
+		backoff: backoff,
+		lines:   lines{entries: map[reconcile.Request]*entry{}},
+		running: map[reconcile.Request]string{},
+	}
 	q.changed.L = &q.mu
 	q.open, q.shut = context.WithCancel(context.Background())
 	q.Queue = workqueue.NewTypedRateLimitingQueueWithConfig(backoff, workqueue.TypedRateLimitingQueueConfig[reconcile.Request]{
 		DelayingQueue: workqueue.NewTypedDelayingQueueWithConfig(workqueue.TypedDelayingQueueConfig[reconcile.Request]{
-			Name: name, Queue: workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: &q.lines}),
+			Name:  name,
+			Queue: workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: &q.lines}),
 		}),
 	})
 	return q

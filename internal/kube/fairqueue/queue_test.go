@@ -39,7 +39,11 @@ type workplace struct {
 // newWorkplace starts workers. It must be called in a synctest bubble, whose end they await.
 func newWorkplace(t *testing.T, workers, perSecond int, takes map[string]time.Duration) *workplace {
 	t.Helper()
-	o := Options{Workers: workers, Limit: rate.NewLimiter(rate.Limit(perSecond), 10*perSecond), BackendOf: func(r reconcile.Request) string { return r.Namespace[:1] }}
+	o := Options{
+		Workers:   workers,
+		Limit:     rate.NewLimiter(rate.Limit(perSecond), 10*perSecond),
+		BackendOf: func(r reconcile.Request) string { return r.Namespace[:1] },
+	}
 	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Second, time.Minute)
 	q, _ := o.New("", backoff).(priorityqueue.PriorityQueue[reconcile.Request])
 	w := &workplace{queue: q, takes: takes, running: map[string]int{}, most: map[string]int{}, at: map[reconcile.Request]time.Time{}}
@@ -110,10 +114,25 @@ func TestQueueSharesWorkers(t *testing.T) {
 		// most is how many workers each of these has at the same time.
 		most []int
 	}{
-		"One":     {reason: "One backend gets at most half of the workers.", workers: 16, hanging: []string{"a"}, most: []int{8}},
-		"Two":     {reason: "A second backend gets at most half of the remaining workers.", workers: 16, hanging: []string{"a", "b"}, most: []int{8, 4}},
-		"Few":     {reason: "With two workers, one worker stays free for other backends.", workers: 2, hanging: []string{"a"}, most: []int{1}},
-		"One for": {reason: "A single worker still processes all of a backend's requests.", workers: 1, hanging: []string{"a"}, most: []int{1}},
+		"One": {reason: "One backend gets at most half of the workers.", workers: 16, hanging: []string{"a"}, most: []int{8}},
+		"Two": {
+			reason:  "A second backend gets at most half of the remaining workers.",
+			workers: 16,
+			hanging: []string{"a", "b"},
+			most:    []int{8, 4},
+		},
+		"Few": {
+			reason:  "With two workers, one worker stays free for other backends.",
+			workers: 2,
+			hanging: []string{"a"},
+			most:    []int{1},
+		},
+		"One for": {
+			reason:  "A single worker still processes all of a backend's requests.",
+			workers: 1,
+			hanging: []string{"a"},
+			most:    []int{1},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

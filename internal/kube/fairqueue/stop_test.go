@@ -28,8 +28,10 @@ func TestStopsUnderLoad(t *testing.T) {
 	for range stops {
 		ctx, stop := context.WithCancel(t.Context())
 		c, err := controller.NewUnmanaged("stops-under-load", controller.Options{
-			SkipNameValidation: new(true), MaxConcurrentReconciles: workers, LogConstructor: func(*reconcile.Request) logr.Logger { return logr.Discard() },
-			NewQueue: Options{}.New,
+			SkipNameValidation:      new(true),
+			MaxConcurrentReconciles: workers,
+			LogConstructor:          func(*reconcile.Request) logr.Logger { return logr.Discard() },
+			NewQueue:                Options{}.New,
 			Reconciler: reconcile.Func(func(_ context.Context, r reconcile.Request) (reconcile.Result, error) {
 				if r.Name == strconv.Itoa(requests/2) {
 					stop()

@@ -179,7 +179,8 @@ func waitingText(p Part, missing []CRD) string {
 		names[i] = crd.name()
 		remedies[i] = crd.Remedy
 	}
-	return fmt.Sprintf("Not serving %s: CustomResourceDefinition %s is missing: %s", p.Name, strings.Join(names, ", "), strings.Join(slices.Compact(remedies), "; "))
+	return fmt.Sprintf("Not serving %s: CustomResourceDefinition %s is missing: %s",
+		p.Name, strings.Join(names, ", "), strings.Join(slices.Compact(remedies), "; "))
 }
 
 // CRDs of the provider's own kinds. They may be created shortly after the provider starts.

@@ -60,17 +60,47 @@ func TestSplit(t *testing.T) {
 		crd    *extv1.CustomResourceDefinition
 		found  bool
 	}{
-		"Served":    {reason: "A CRD that serves the required version is found.", need: machines, crd: crdOf(machines), found: true},
-		"NoCRD":     {reason: "A CRD that is not installed is missing.", need: machines},
-		"NoVersion": {reason: "A CRD without the required version is missing.", need: machines, crd: crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[:1] })},
-		"Otherwise": {reason: "A CRD that serves an accepted alternative version is found.", need: either, crd: crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[:1] }), found: true},
-		"NotServed": {reason: "A CRD that lists but does not serve the required version is missing.", need: machines, crd: crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[1].Served = false })},
-		"TooEarly":  {reason: "A CRD that is not established yet is missing.", need: machines, crd: crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Status.Conditions = nil })},
-		"Refused": {reason: "A CRD whose Established condition is False is missing.", need: machines, crd: crdOf(machines, func(crd *extv1.CustomResourceDefinition) {
-			crd.Status.Conditions[0].Status = extv1.ConditionFalse
-		})},
-		"Terminating": {reason: "A terminating CRD is found, because its objects may have finalizers to remove.", need: machines, crd: crdOf(machines, terminating), found: true},
-		"Created":     {reason: "A terminating CRD is missing for a part that would recreate its objects.", need: created, crd: crdOf(machines, terminating)},
+		"Served": {reason: "A CRD that serves the required version is found.", need: machines, crd: crdOf(machines), found: true},
+		"NoCRD":  {reason: "A CRD that is not installed is missing.", need: machines},
+		"NoVersion": {
+			reason: "A CRD without the required version is missing.",
+			need:   machines,
+			crd:    crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[:1] }),
+		},
+		"Otherwise": {
+			reason: "A CRD that serves an accepted alternative version is found.",
+			need:   either,
+			crd:    crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[:1] }),
+			found:  true,
+		},
+		"NotServed": {
+			reason: "A CRD that lists but does not serve the required version is missing.",
+			need:   machines,
+			crd:    crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[1].Served = false }),
+		},
+		"TooEarly": {
+			reason: "A CRD that is not established yet is missing.",
+			need:   machines,
+			crd:    crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.Status.Conditions = nil }),
+		},
+		"Refused": {
+			reason: "A CRD whose Established condition is False is missing.",
+			need:   machines,
+			crd: crdOf(machines, func(crd *extv1.CustomResourceDefinition) {
+				crd.Status.Conditions[0].Status = extv1.ConditionFalse
+			}),
+		},
+		"Terminating": {
+			reason: "A terminating CRD is found, because its objects may have finalizers to remove.",
+			need:   machines,
+			crd:    crdOf(machines, terminating),
+			found:  true,
+		},
+		"Created": {
+			reason: "A terminating CRD is missing for a part that would recreate its objects.",
+			need:   created,
+			crd:    crdOf(machines, terminating),
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -105,14 +135,48 @@ func TestSame(t *testing.T) {
 		now    []*extv1.CustomResourceDefinition
 		want   bool
 	}{
-		"Same":               {reason: "A part continues if its CRDs are unchanged.", racks: racks, now: []*extv1.CustomResourceDefinition{crdOf(machines), crdOf(racks)}, want: true},
-		"Changed":            {reason: "A part stops if a CRD's generation changes, because the part may depend on the schema.", racks: racks, now: []*extv1.CustomResourceDefinition{crdOf(machines, changed), crdOf(racks)}},
-		"Another":            {reason: "A part stops if a CRD is recreated.", racks: racks, now: []*extv1.CustomResourceDefinition{crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.UID = "2" }), crdOf(racks)}},
-		"Gone":               {reason: "A part stops if one of its CRDs is deleted.", racks: racks, now: []*extv1.CustomResourceDefinition{crdOf(racks)}},
-		"Terminating":        {reason: "A part continues while a CRD is terminating.", racks: racks, now: []*extv1.CustomResourceDefinition{crdOf(machines, terminating), crdOf(racks)}, want: true},
-		"GoneAndTerminating": {reason: "A part continues while one CRD is terminating, even if another CRD is already deleted.", racks: racks, now: []*extv1.CustomResourceDefinition{crdOf(machines, terminating)}, want: true},
-		"AllGone":            {reason: "A part stops if all its CRDs are deleted.", racks: racks},
-		"Created":            {reason: "A part stops if a CRD whose objects it creates is terminating.", racks: created, now: []*extv1.CustomResourceDefinition{crdOf(machines), crdOf(racks, terminating)}},
+		"Same": {
+			reason: "A part continues if its CRDs are unchanged.",
+			racks:  racks,
+			now:    []*extv1.CustomResourceDefinition{crdOf(machines), crdOf(racks)},
+			want:   true,
+		},
+		"Changed": {
+			reason: "A part stops if a CRD's generation changes, because the part may depend on the schema.",
+			racks:  racks,
+			now:    []*extv1.CustomResourceDefinition{crdOf(machines, changed), crdOf(racks)},
+		},
+		"Another": {
+			reason: "A part stops if a CRD is recreated.",
+			racks:  racks,
+			now: []*extv1.CustomResourceDefinition{
+				crdOf(machines, func(crd *extv1.CustomResourceDefinition) { crd.UID = "2" }),
+				crdOf(racks),
+			},
+		},
+		"Gone": {
+			reason: "A part stops if one of its CRDs is deleted.",
+			racks:  racks,
+			now:    []*extv1.CustomResourceDefinition{crdOf(racks)},
+		},
+		"Terminating": {
+			reason: "A part continues while a CRD is terminating.",
+			racks:  racks,
+			now:    []*extv1.CustomResourceDefinition{crdOf(machines, terminating), crdOf(racks)},
+			want:   true,
+		},
+		"GoneAndTerminating": {
+			reason: "A part continues while one CRD is terminating, even if another CRD is already deleted.",
+			racks:  racks,
+			now:    []*extv1.CustomResourceDefinition{crdOf(machines, terminating)},
+			want:   true,
+		},
+		"AllGone": {reason: "A part stops if all its CRDs are deleted.", racks: racks},
+		"Created": {
+			reason: "A part stops if a CRD whose objects it creates is terminating.",
+			racks:  created,
+			now:    []*extv1.CustomResourceDefinition{crdOf(machines), crdOf(racks, terminating)},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

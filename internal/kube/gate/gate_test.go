@@ -55,7 +55,12 @@ func runGate(t *testing.T, p Part) (*lines, *reviews) {
 	t.Helper()
 	log := &lines{Logger: logging.NewNopLogger()}
 	answers := &reviews{}
-	g := &Gate{options: Options{Announce: func(string) {}, AskEvery: askEvery}, log: log, ask: make(chan struct{}, 1), changed: make(chan struct{})}
+	g := &Gate{
+		options: Options{Announce: func(string) {}, AskEvery: askEvery},
+		log:     log,
+		ask:     make(chan struct{}, 1),
+		changed: make(chan struct{}),
+	}
 	g.clients.access = &access{reviews: answers}
 	g.AddWhileServed(p)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -137,12 +142,16 @@ func TestPartFails(t *testing.T) {
 func TestAddOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
-		log, _ := runGate(t, Part{Name: "machines", once: true, Run: func(context.Context, CRDs) error {
-			if runs++; runs == 1 {
-				return errors.New("boom")
-			}
-			return nil
-		}})
+		log, _ := runGate(t, Part{
+			Name: "machines",
+			once: true,
+			Run: func(context.Context, CRDs) error {
+				if runs++; runs == 1 {
+					return errors.New("boom")
+				}
+				return nil
+			},
+		})
 		after(time.Hour)
 		want := []string{"Serving machines", "Serving machines failed, trying again: boom", "Serving machines"}
 		if diff := cmp.Diff(want, log.all()); diff != "" {
@@ -157,7 +166,10 @@ func TestRevoked(t *testing.T) {
 		log, answers := runGate(t, Part{
 			Name: "machines",
 			Need: Need{Permissions: []Permission{mayGet}},
-			Run:  func(ctx context.Context, _ CRDs) error { <-ctx.Done(); return nil },
+			Run: func(ctx context.Context, _ CRDs) error {
+				<-ctx.Done()
+				return nil
+			},
 		})
 		lacks := "Missing permissions: get namespaces: " + ApplyClusterRole
 		want := []string{"Serving machines"}
@@ -191,9 +203,17 @@ func TestLacks(t *testing.T) {
 		granted map[Permission]bool
 		want    bool
 	}{
-		"Served":    {reason: "Lacks is false for a kind that is served and may be watched.", crds: []runtime.Object{crdOf(machines)}, granted: may},
-		"Missing":   {reason: "Lacks is true for a kind without a CRD.", granted: may, want: true},
-		"Forbidden": {reason: "Lacks is true for a kind that the provider may not watch.", crds: []runtime.Object{crdOf(machines)}, want: true},
+		"Served": {
+			reason:  "Lacks is false for a kind that is served and may be watched.",
+			crds:    []runtime.Object{crdOf(machines)},
+			granted: may,
+		},
+		"Missing": {reason: "Lacks is true for a kind without a CRD.", granted: may, want: true},
+		"Forbidden": {
+			reason: "Lacks is true for a kind that the provider may not watch.",
+			crds:   []runtime.Object{crdOf(machines)},
+			want:   true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -234,8 +254,11 @@ func TestOptionalCRD(t *testing.T) {
 					crds = extfake.NewSimpleClientset(crdOf(kind))
 				}
 				g := &Gate{
-					options: Options{Announce: func(string) {}, AskEvery: askEvery}, log: log,
-					ask: make(chan struct{}, 1), required: map[string]bool{}, changed: make(chan struct{}),
+					options:  Options{Announce: func(string) {}, AskEvery: askEvery},
+					log:      log,
+					ask:      make(chan struct{}, 1),
+					required: map[string]bool{},
+					changed:  make(chan struct{}),
 				}
 				g.clients.crds = crds
 				g.clients.access = &access{reviews: &reviews{refusesOnly: mayGet.resource.Resource}}

@@ -31,8 +31,9 @@ func TestMissingText(t *testing.T) {
 	lacking := []Permission{May("list", Secrets), May("get", schema.GroupResource{Resource: "namespaces"})}
 	cases := map[string]struct{ reason, revision, want string }{
 		"Crossplane": {
-			reason: "With Crossplane, some permissions come from its RBAC manager, and the others from cluster/rbac.", revision: "provider-kea-1",
-			want: "Missing permissions: get namespaces: apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount. list secrets: check that Crossplane's RBAC manager is running, because it grants these permissions",
+			reason:   "With Crossplane, some permissions come from its RBAC manager, and the others from cluster/rbac.",
+			revision: "provider-kea-1",
+			want:     "Missing permissions: get namespaces: apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount. list secrets: check that Crossplane's RBAC manager is running, because it grants these permissions",
 		},
 		"Standalone": {
 			reason: "Without Crossplane, the remedy for all permissions is to reapply the provider's manifests.",
@@ -72,7 +73,11 @@ func TestPermissionReport(t *testing.T) {
 		want   []string
 	}{
 		"Nothing": {reason: "Nothing is reported if no permission is missing.", looks: []look{{nil, false}, {nil, true}}},
-		"Once":    {reason: "Missing permissions are reported once, grouped by resource.", looks: []look{{all, false}, {all, true}, {all, true}, {all, true}}, want: []string{lacksAll}},
+		"Once": {
+			reason: "Missing permissions are reported once, grouped by resource.",
+			looks:  []look{{all, false}, {all, true}, {all, true}, {all, true}},
+			want:   []string{lacksAll},
+		},
 		"Crossplane": {
 			reason: "A missing permission on the provider's own kinds is attributed to Crossplane's RBAC manager.",
 			looks:  []look{{[]Permission{list}, false}, {[]Permission{list}, true}},

@@ -102,7 +102,10 @@ func (l *Leader) Lock(cfg *rest.Config, namespace, name string) (resourcelock.In
 	// NewResourceLock sets a short timeout in the configuration that it is given. Pass a copy, or
 	// the timeout would abort the watches and long lists of other clients.
 	of, err := leaderelection.NewResourceLock(rest.CopyConfig(cfg), noEvents{}, leaderelection.Options{
-		LeaderElection: true, LeaderElectionNamespace: namespace, LeaderElectionID: name, RenewDeadline: RenewDeadline,
+		LeaderElection:          true,
+		LeaderElectionNamespace: namespace,
+		LeaderElectionID:        name,
+		RenewDeadline:           RenewDeadline,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot set up leader election: %w", err)

@@ -57,15 +57,60 @@ func TestLeadership(t *testing.T) {
 		want   error
 		writes int
 	}{
-		"Renewed":     {reason: "A process may write just after it has renewed the Lease.", after: time.Second, writes: 1},
-		"Frozen":      {reason: "A process that was paused for longer than RenewDeadline must not write.", after: time.Minute, want: errNotLeader, writes: 1},
-		"Slow":        {reason: "RenewDeadline starts when the renewal is sent, not when the response arrives.", lease: lease{takes: 8 * time.Second}, after: 3 * time.Second, want: errNotLeader, writes: 1},
-		"Refused":     {reason: "A process must not write if another replica holds the Lease.", lease: lease{err: conflict}, want: errNotLeader, writes: 1},
-		"LongSince":   {reason: "A process must not write once RenewDeadline has passed without a renewal.", after: RenewDeadline + 1, want: errNotLeader, writes: 1},
-		"GivenBack":   {reason: "A process must not write after it has released the Lease.", after: time.Second, gives: gives, want: errNotLeader, writes: 2},
-		"StillSaving": {reason: "A process may still write while it saves Kea's configuration during shutdown.", ending: 5 * time.Second, gives: gives, want: errNotLeader, writes: 2},
-		"Hangs":       {reason: "The Lease is released even if the last writes to Kea hang.", ending: time.Hour, gives: gives, want: errNotLeader, writes: 2},
-		"GivesLate":   {reason: "A process does not release the Lease after RenewDeadline, because another replica may hold it.", after: RenewDeadline + 1, gives: gives, want: errNotLeader, writes: 1},
+		"Renewed": {reason: "A process may write just after it has renewed the Lease.", after: time.Second, writes: 1},
+		"Frozen": {
+			reason: "A process that was paused for longer than RenewDeadline must not write.",
+			after:  time.Minute,
+			want:   errNotLeader,
+			writes: 1,
+		},
+		"Slow": {
+			reason: "RenewDeadline starts when the renewal is sent, not when the response arrives.",
+			lease:  lease{takes: 8 * time.Second},
+			after:  3 * time.Second,
+			want:   errNotLeader,
+			writes: 1,
+		},
+		"Refused": {
+			reason: "A process must not write if another replica holds the Lease.",
+			lease:  lease{err: conflict},
+			want:   errNotLeader,
+			writes: 1,
+		},
+		"LongSince": {
+			reason: "A process must not write once RenewDeadline has passed without a renewal.",
+			after:  RenewDeadline + 1,
+			want:   errNotLeader,
+			writes: 1,
+		},
+		"GivenBack": {
+			reason: "A process must not write after it has released the Lease.",
+			after:  time.Second,
+			gives:  gives,
+			want:   errNotLeader,
+			writes: 2,
+		},
+		"StillSaving": {
+			reason: "A process may still write while it saves Kea's configuration during shutdown.",
+			ending: 5 * time.Second,
+			gives:  gives,
+			want:   errNotLeader,
+			writes: 2,
+		},
+		"Hangs": {
+			reason: "The Lease is released even if the last writes to Kea hang.",
+			ending: time.Hour,
+			gives:  gives,
+			want:   errNotLeader,
+			writes: 2,
+		},
+		"GivesLate": {
+			reason: "A process does not release the Lease after RenewDeadline, because another replica may hold it.",
+			after:  RenewDeadline + 1,
+			gives:  gives,
+			want:   errNotLeader,
+			writes: 1,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -90,7 +135,8 @@ func TestLeadership(t *testing.T) {
 					}
 				}
 				if got := l.MayWrite(); !errors.Is(got, tc.want) || tc.lease.writes != tc.writes {
-					t.Errorf("%s\nmayWrite(): %v, want %v; the lease was written %d times, want %d", tc.reason, got, tc.want, tc.lease.writes, tc.writes)
+					t.Errorf("%s\nmayWrite(): %v, want %v; the lease was written %d times, want %d",
+						tc.reason, got, tc.want, tc.lease.writes, tc.writes)
 				}
 			})
 		})

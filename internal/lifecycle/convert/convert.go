@@ -37,16 +37,27 @@ func ToOption6(o v1alpha1.OptionData) v1alpha1.OptionData6 {
 // ObservedOption returns an option from Kea for the status.
 func ObservedOption(o kea.OptionData) v1alpha1.OptionObservation {
 	return v1alpha1.OptionObservation{
-		Name: Printable(o.Name), Code: new(int32(o.Code)), Space: Printable(o.Space), Data: Printable(o.Data),
-		AlwaysSend: o.AlwaysSend, NeverSend: o.NeverSend, CSVFormat: o.CSVFormat, ClientClasses: AllPrintable(o.ClientClasses),
+		Name:          Printable(o.Name),
+		Code:          new(int32(o.Code)),
+		Space:         Printable(o.Space),
+		Data:          Printable(o.Data),
+		AlwaysSend:    o.AlwaysSend,
+		NeverSend:     o.NeverSend,
+		CSVFormat:     o.CSVFormat,
+		ClientClasses: AllPrintable(o.ClientClasses),
 	}
 }
 
 // OptionFromStatus is the inverse of ObservedOption.
 func OptionFromStatus(o v1alpha1.OptionObservation) kea.OptionData {
 	out := kea.OptionData{
-		Name: o.Name, Space: o.Space, Data: o.Data,
-		AlwaysSend: o.AlwaysSend, NeverSend: o.NeverSend, CSVFormat: o.CSVFormat, ClientClasses: o.ClientClasses,
+		Name:          o.Name,
+		Space:         o.Space,
+		Data:          o.Data,
+		AlwaysSend:    o.AlwaysSend,
+		NeverSend:     o.NeverSend,
+		CSVFormat:     o.CSVFormat,
+		ClientClasses: o.ClientClasses,
 	}
 	if o.Code != nil {
 		out.Code = uint16(*o.Code) //nolint:gosec // The API server limits the code, or Kea returned it.

@@ -35,8 +35,12 @@ func importOption(o kea.OptionData) v1alpha1.OptionData {
 		return flag
 	}
 	out := v1alpha1.OptionData{
-		Name: o.Name, Data: o.Data, ClientClasses: o.ClientClasses,
-		AlwaysSend: unless(o.AlwaysSend, false), NeverSend: unless(o.NeverSend, false), CSVFormat: unless(o.CSVFormat, true),
+		Name:          o.Name,
+		Data:          o.Data,
+		ClientClasses: o.ClientClasses,
+		AlwaysSend:    unless(o.AlwaysSend, false),
+		NeverSend:     unless(o.NeverSend, false),
+		CSVFormat:     unless(o.CSVFormat, true),
 	}
 	if o.Name == "" {
 		out.Code = new(int32(o.Code))

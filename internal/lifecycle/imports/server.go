@@ -29,7 +29,9 @@ type Server struct {
 func newServer(set *servers.Set, s *servers.Server) *Server {
 	settings := set.Mirror.Settings(s.Name)
 	out := &Server{
-		Server: s, ListsSubnets: settings.SubnetsKnown, Subnets: set.Mirror.Subnets(s.Name),
+		Server:        s,
+		ListsSubnets:  settings.SubnetsKnown,
+		Subnets:       set.Mirror.Subnets(s.Name),
 		Configuration: settings.Configuration,
 	}
 	if !out.ListsSubnets && out.Configuration == nil {

@@ -25,8 +25,11 @@ func TestPick(t *testing.T) {
 	}{
 		"UnusedBeforeExpired": {uses: []allocation.Use{expired, leased, expired, unused, reserved, expired}, want: nth(4)},
 		"ExpiredLast":         {uses: []allocation.Use{leased, reserved, expired, leased}, want: nth(3)},
-		"Full":                {uses: []allocation.Use{leased, reserved, reserved}, usage: allocation.Usage{Total: 3, Reserved: 2, Leased: 1}},
-		"Empty":               {},
+		"Full": {
+			uses:  []allocation.Use{leased, reserved, reserved},
+			usage: allocation.Usage{Total: 3, Reserved: 2, Leased: 1},
+		},
+		"Empty": {},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

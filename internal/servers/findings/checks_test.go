@@ -24,12 +24,25 @@ var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // ten addresses.
 func healthy(name string) *Server {
 	s := &Server{
-		Name: name, URL: "https://" + name + ":8000", HasLogin: true, Persist: true, Storage: kea.TargetMemory, ReadAt: now,
-		Capabilities: kea.Capabilities{Version: "3.0.3"}, Hosts: map[kea.OperationTarget][]kea.Host{},
+		Name:         name,
+		URL:          "https://" + name + ":8000",
+		HasLogin:     true,
+		Persist:      true,
+		Storage:      kea.TargetMemory,
+		ReadAt:       now,
+		Capabilities: kea.Capabilities{Version: "3.0.3"},
+		Hosts:        map[kea.OperationTarget][]kea.Host{},
 		Configuration: &kea.Configuration{
-			Identifiers: []string{"hw-address", "client-id"}, AddressesUnique: true, Document: &kea.Document{},
-			Globals: kea.Globals{Interfaces: []string{"eth0"}, Classes: map[string]kea.Class{"gold": {}, "late": {OnlyAdditional: true}}},
-			Subnets: map[uint32]kea.SubnetPolicy{}, Outlines: map[uint32]kea.Outline{}, Selectors: map[uint32]kea.Selector{},
+			Identifiers:     []string{"hw-address", "client-id"},
+			AddressesUnique: true,
+			Document:        &kea.Document{},
+			Globals: kea.Globals{
+				Interfaces: []string{"eth0"},
+				Classes:    map[string]kea.Class{"gold": {}, "late": {OnlyAdditional: true}},
+			},
+			Subnets:   map[uint32]kea.SubnetPolicy{},
+			Outlines:  map[uint32]kea.Outline{},
+			Selectors: map[uint32]kea.Selector{},
 		},
 	}
 	s.addSubnet(10, "10.0.0.0/24", "10.0.0.100-10.0.0.109")
@@ -116,7 +129,13 @@ func (s *Server) fillMirror() {
 		snapshot.AddHosts(store, hosts)
 	}
 	snapshot.BeginLeases(now).Add(s.Leases)
-	s.Mirror.Commit(snapshot, mirror.Settings{Primary: memory, Database: true, SubnetsKnown: true, LeasesKnown: true, Configuration: s.Configuration}, now)
+	s.Mirror.Commit(snapshot, mirror.Settings{
+		Primary:       memory,
+		Database:      true,
+		SubnetsKnown:  true,
+		LeasesKnown:   true,
+		Configuration: s.Configuration,
+	}, now)
 }
 
 // expect checks the severity and code of every finding that is not OK, and a part of their text.
@@ -150,7 +169,10 @@ func TestCheckOneServer(t *testing.T) {
 		// status is the number of warnings in the status of a provider configuration.
 		status int
 	}{
-		"Healthy": {edit: func(s *Server) { s.reserve(memory, 10, 1, "10.0.0.5"); s.lease(8) }},
+		"Healthy": {edit: func(s *Server) {
+			s.reserve(memory, 10, 1, "10.0.0.5")
+			s.lease(8)
+		}},
 		"PlainPassword": {func(s *Server) {
 			s.URL = "http://kea1"
 			s.PlainPassword = true
@@ -171,7 +193,9 @@ func TestCheckOneServer(t *testing.T) {
 			s.HostsErr = &kea.UnsupportedError{Hook: kea.HookHostCmds}
 		}, "error hooks, skipped snapshot, skipped storage, skipped ignored-reservations, skipped reservation-selection, skipped options, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows",
 			`{"library": "libdhcp_host_cmds.so"}, {"library": "libdhcp_lease_cmds.so"}`, 0},
-		"NoLeases": {func(s *Server) { s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds} }, "skipped reservation-selection, skipped full-pools", "without libdhcp_lease_cmds.so", 0},
+		"NoLeases": {func(s *Server) {
+			s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds}
+		}, "skipped reservation-selection, skipped full-pools", "without libdhcp_lease_cmds.so", 0},
 		"HostCache": {func(s *Server) {
 			s.Capabilities.HostCache = true
 			s.Storage = database
@@ -201,9 +225,15 @@ func TestCheckOneServer(t *testing.T) {
 			"error storage", "read-only", 1},
 		"Backend":        {func(s *Server) { s.Configuration.Backend = true }, "warning storage, info restart", "persist: Never", 1},
 		"SharedDatabase": {func(s *Server) { s.SharesDatabase = true }, "warning storage", "shared: true", 1},
-		"NotSaved":       {func(s *Server) { s.Persist = false; s.reserve(memory, 10, 1, "") }, "info restart", "persist: ConfigWrite", 0},
+		"NotSaved": {func(s *Server) {
+			s.Persist = false
+			s.reserve(memory, 10, 1, "")
+		}, "info restart", "persist: ConfigWrite", 0},
 		"SavingFlattens": {func(s *Server) { s.Persist = false }, "info restart", "removes its comments and replaces each <?include?>", 0},
-		"NotSavedOwned":  {func(s *Server) { s.Persist = false; s.reserve(memory, 10, 1, "", owned) }, "warning restart", "(1 object now)", 0},
+		"NotSavedOwned": {func(s *Server) {
+			s.Persist = false
+			s.reserve(memory, 10, 1, "", owned)
+		}, "warning restart", "(1 object now)", 0},
 		"NotSavedDatabase": {func(s *Server) {
 			s.Persist = false
 			s.Storage = database
@@ -228,8 +258,14 @@ func TestCheckOneServer(t *testing.T) {
 			s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })
 			s.reserve(memory, 10, 1, "")
 		}, "warning reservation-settings, error ignored-reservations", "false for 10.0.0.0/24", 1},
-		"OutsidePool": {func(s *Server) { s.ignorePool(); s.reserve(memory, 10, 1, "10.0.0.5") }, "warning reservation-settings", pasteOutOfPool, 1},
-		"InsidePool": {func(s *Server) { s.ignorePool(); s.reserve(memory, 10, 1, "10.0.0.105") },
+		"OutsidePool": {func(s *Server) {
+			s.ignorePool()
+			s.reserve(memory, 10, 1, "10.0.0.5")
+		}, "warning reservation-settings", pasteOutOfPool, 1},
+		"InsidePool": {func(s *Server) {
+			s.ignorePool()
+			s.reserve(memory, 10, 1, "10.0.0.105")
+		},
 			"warning reservation-settings, error ignored-reservations", "02:00:00:00:00:01 with 10.0.0.105", 1},
 		"GlobalIgnored": {func(s *Server) { s.reserve(memory, 0, 1, "") }, "error ignored-reservations", `"reservations-global": true`, 0},
 		"GlobalUsed": {edit: func(s *Server) {
@@ -237,7 +273,9 @@ func TestCheckOneServer(t *testing.T) {
 			s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsGlobal = true })
 		}},
 		"UnknownSubnet": {func(s *Server) { s.reserve(database, 77, 1, "") }, "warning ignored-reservations", "subnet-id 77", 0},
-		"MatchClientID": {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true }) }, "info match-client-id", "10.0.0.0/24", 0},
+		"MatchClientID": {func(s *Server) {
+			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
+		}, "info match-client-id", "10.0.0.0/24", 0},
 		"MatchClientIDWithReservation": {func(s *Server) {
 			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
 			s.reserve(memory, 10, 1, "10.0.0.5")
@@ -251,9 +289,15 @@ func TestCheckOneServer(t *testing.T) {
 		}, "warning overlapping-subnets", "Kea selects 10.0.0.0/24, not 10.0.1.0/24", 0},
 		"Adjacent": {edit: func(s *Server) { s.addSubnet(1, "10.0.1.0/24") }},
 		"Hidden":   {func(s *Server) { s.addSubnet(1, "10.0.0.0/8") }, "error overlapping-subnets", "10.0.0.0/24 (subnet-id 10) is inside 10.0.0.0/8", 0},
-		"HiddenByGrandparent": {func(s *Server) { s.addSubnet(1, "10.0.0.0/8"); s.addSubnet(20, "10.0.0.0/16") },
+		"HiddenByGrandparent": {func(s *Server) {
+			s.addSubnet(1, "10.0.0.0/8")
+			s.addSubnet(20, "10.0.0.0/16")
+		},
 			"error overlapping-subnets", "10.0.0.0/24 (subnet-id 10) is inside 10.0.0.0/8", 0},
-		"HiddenSibling": {func(s *Server) { s.addSubnet(20, "10.0.0.0/8"); s.addSubnet(30, "10.9.0.0/24") },
+		"HiddenSibling": {func(s *Server) {
+			s.addSubnet(20, "10.0.0.0/8")
+			s.addSubnet(30, "10.9.0.0/24")
+		},
 			"error overlapping-subnets, warning overlapping-subnets", "10.9.0.0/24 (subnet-id 30) is inside 10.0.0.0/8", 0},
 		"SamePrefix": {func(s *Server) { s.addSubnet(11, "10.0.0.0/24") }, "error overlapping-subnets", "(subnet-id 11) is inside", 0},
 		"Nested":     {func(s *Server) { s.addSubnet(20, "10.0.0.0/8") }, "warning overlapping-subnets", "", 0},
@@ -272,9 +316,15 @@ func TestCheckOneServer(t *testing.T) {
 				o.Additional = []string{"late"}
 			})
 		}},
-		"UndefinedGuard": {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"glod"} }) }, "error undefined-classes", `{"name": "glod"`, 0},
-		"OneGuardWorks":  {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"late", "gold"} }) }, "warning undefined-classes", "only-in-additional-list", 0},
-		"PoolGuard":      {func(s *Server) { s.Configuration.Outlines[10].Pools[0].Admitted = []string{"vip"} }, "warning undefined-classes", "admits to pool", 0},
+		"UndefinedGuard": {func(s *Server) {
+			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"glod"} })
+		}, "error undefined-classes", `{"name": "glod"`, 0},
+		"OneGuardWorks": {func(s *Server) {
+			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"late", "gold"} })
+		}, "warning undefined-classes", "only-in-additional-list", 0},
+		"PoolGuard": {func(s *Server) {
+			s.Configuration.Outlines[10].Pools[0].Admitted = []string{"vip"}
+		}, "warning undefined-classes", "admits to pool", 0},
 		"PoolGuardAssigned": {edit: func(s *Server) {
 			s.Configuration.Outlines[10].Pools[0].Admitted = []string{"vip"}
 			s.reserve(memory, 10, 1, "", func(r *kea.Reservation) { r.ClientClasses = []string{"vip"} })
@@ -287,14 +337,30 @@ func TestCheckOneServer(t *testing.T) {
 			s.Configuration.NetworkClasses = map[string]kea.ClassLists{"floor": {Admitted: []string{"x"}}}
 			s.editOutline(10, func(o *kea.Outline) { o.SharedNetwork = "floor" })
 		}, "error undefined-classes", `no client to shared network "floor"`, 0},
-		"KnownOnSubnet": {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"KNOWN"} }) }, "error undefined-classes", "only after Kea has selected", 0},
-		"Closed":        {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{kea.ClosedClass} }) }, "warning undefined-classes", "keeps it closed", 0},
+		"KnownOnSubnet": {func(s *Server) {
+			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"KNOWN"} })
+		}, "error undefined-classes", "only after Kea has selected", 0},
+		"Closed": {func(s *Server) {
+			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{kea.ClosedClass} })
+		}, "warning undefined-classes", "keeps it closed", 0},
 
 		"NearlyFull": {func(s *Server) { s.lease(9) }, "warning full-pools", "9 of 10", 0},
-		"Full":       {func(s *Server) { s.lease(9); s.reserve(memory, 10, 1, "10.0.0.109") }, "error full-pools", "10 of 10 addresses are used, 9 of them leased", 0},
-		"Declined":   {func(s *Server) { s.lease(10); s.Leases[0].State = kea.LeaseStateDeclined }, "error full-pools", "10 of 10", 0},
-		"Expired":    {edit: func(s *Server) { s.lease(10); s.ReadAt = now.Add(2 * time.Hour) }},
-		"LeasedOnce": {edit: func(s *Server) { s.lease(8); s.reserve(memory, 10, 1, "10.0.0.100") }},
+		"Full": {func(s *Server) {
+			s.lease(9)
+			s.reserve(memory, 10, 1, "10.0.0.109")
+		}, "error full-pools", "10 of 10 addresses are used, 9 of them leased", 0},
+		"Declined": {func(s *Server) {
+			s.lease(10)
+			s.Leases[0].State = kea.LeaseStateDeclined
+		}, "error full-pools", "10 of 10", 0},
+		"Expired": {edit: func(s *Server) {
+			s.lease(10)
+			s.ReadAt = now.Add(2 * time.Hour)
+		}},
+		"LeasedOnce": {edit: func(s *Server) {
+			s.lease(8)
+			s.reserve(memory, 10, 1, "10.0.0.100")
+		}},
 		"FreeInNetwork": {func(s *Server) {
 			s.lease(10)
 			s.addSubnet(11, "10.0.1.0/24", "10.0.1.0/25")
@@ -302,31 +368,59 @@ func TestCheckOneServer(t *testing.T) {
 			s.editOutline(11, func(o *kea.Outline) { o.SharedNetwork = "floor" })
 		}, "warning full-pools", "10 of 10", 0},
 
-		"Duplicate": {func(s *Server) { s.reserve(database, 10, 1, "10.0.0.5"); s.reserve(database, 10, 2, "10.0.0.5") },
+		"Duplicate": {func(s *Server) {
+			s.reserve(database, 10, 1, "10.0.0.5")
+			s.reserve(database, 10, 2, "10.0.0.5")
+		},
 			"error duplicate-addresses", `"identifier": "02:00:00:00:00:02", "operation-target": "database"`, 0},
-		"DuplicateOfOwned": {func(s *Server) { s.reserve(memory, 10, 1, "10.0.0.5"); s.reserve(database, 10, 2, "10.0.0.5", owned) },
+		"DuplicateOfOwned": {func(s *Server) {
+			s.reserve(memory, 10, 1, "10.0.0.5")
+			s.reserve(database, 10, 2, "10.0.0.5", owned)
+		},
 			"error duplicate-addresses", `"identifier": "02:00:00:00:00:01", "operation-target": "memory"`, 0},
 		"DuplicateAllowed": {func(s *Server) {
 			s.Configuration.AddressesUnique = false
 			s.reserve(memory, 10, 1, "10.0.0.5")
 			s.reserve(memory, 10, 2, "10.0.0.5")
 		}, "info duplicate-addresses", "10.0.0.5", 0},
-		"OneClientInBothStores": {edit: func(s *Server) { s.reserve(memory, 10, 1, "10.0.0.5"); s.reserve(database, 10, 1, "10.0.0.5") }},
-		"NoAddresses":           {edit: func(s *Server) { s.reserve(memory, 10, 1, ""); s.reserve(memory, 10, 2, "") }},
+		"OneClientInBothStores": {edit: func(s *Server) {
+			s.reserve(memory, 10, 1, "10.0.0.5")
+			s.reserve(database, 10, 1, "10.0.0.5")
+		}},
+		"NoAddresses": {edit: func(s *Server) {
+			s.reserve(memory, 10, 1, "")
+			s.reserve(memory, 10, 2, "")
+		}},
 		"UnreadableRows": {func(s *Server) { s.UnreadableRows = []*kea.UnreadableError{{First: 41, Last: 45}} },
 			"error unreadable-rows", "WHERE host_id BETWEEN 41 AND 45;", 1},
 		"Unparsable": {func(s *Server) { s.Unparsable = 3 }, "warning unreadable-rows", "3 items", 1},
 
-		"PassiveBackup":  {edit: func(s *Server) { s.join("", "passive-backup") }},
-		"Terminated":     {func(s *Server) { s.join("", "terminated") }, "error ha-state", "ha-reset", 0},
-		"PartnerDown":    {func(s *Server) { s.join("", "partner-down") }, "warning ha-state", "alone", 0},
-		"Interrupted":    {func(s *Server) { s.join("", "hot-standby"); s.HA[0].PeerInterrupted = true }, "warning ha-state", "lost contact", 0},
-		"Waiting":        {func(s *Server) { s.join("", "waiting") }, "warning ha-state", "not normal operation", 0},
-		"NamedWithoutHA": {edit: func(s *Server) { s.addSubnet(11, "10.0.1.0/24"); s.nameSubnet(10, "kea1") }},
-		"AllNamed":       {edit: func(s *Server) { s.join("", "hot-standby"); s.nameSubnet(10, "kea1") }},
-		"MixedNames": {func(s *Server) { s.join("", "hot-standby"); s.addSubnet(11, "10.0.1.0/24"); s.nameSubnet(10, "kea1") },
+		"PassiveBackup": {edit: func(s *Server) { s.join("", "passive-backup") }},
+		"Terminated":    {func(s *Server) { s.join("", "terminated") }, "error ha-state", "ha-reset", 0},
+		"PartnerDown":   {func(s *Server) { s.join("", "partner-down") }, "warning ha-state", "alone", 0},
+		"Interrupted": {func(s *Server) {
+			s.join("", "hot-standby")
+			s.HA[0].PeerInterrupted = true
+		}, "warning ha-state", "lost contact", 0},
+		"Waiting": {func(s *Server) { s.join("", "waiting") }, "warning ha-state", "not normal operation", 0},
+		"NamedWithoutHA": {edit: func(s *Server) {
+			s.addSubnet(11, "10.0.1.0/24")
+			s.nameSubnet(10, "kea1")
+		}},
+		"AllNamed": {edit: func(s *Server) {
+			s.join("", "hot-standby")
+			s.nameSubnet(10, "kea1")
+		}},
+		"MixedNames": {func(s *Server) {
+			s.join("", "hot-standby")
+			s.addSubnet(11, "10.0.1.0/24")
+			s.nameSubnet(10, "kea1")
+		},
 			"error ha-server-name", "set for 10.0.0.0/24 but not for 10.0.1.0/24", 1},
-		"HubWithoutNames": {func(s *Server) { s.join("", "hot-standby"); s.join("", "hot-standby") }, "error ha-server-name", "missing for 10.0.0.0/24", 1},
+		"HubWithoutNames": {func(s *Server) {
+			s.join("", "hot-standby")
+			s.join("", "hot-standby")
+		}, "error ha-server-name", "missing for 10.0.0.0/24", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := healthy("kea1")
@@ -354,9 +448,16 @@ func TestCheckSeveralServers(t *testing.T) {
 			a.reserve(memory, 10, 1, "10.0.0.5", owned)
 			b.reserve(database, 10, 1, "10.0.0.5")
 		}},
-		"Subnet": {func(_, b *Server) { b.addSubnet(11, "10.0.1.0/24"); b.reserve(memory, 11, 1, "") },
+		"Subnet": {func(_, b *Server) {
+			b.addSubnet(11, "10.0.1.0/24")
+			b.reserve(memory, 11, 1, "")
+		},
 			"error subnets-differ", "kea1 lacks 10.0.1.0/24, which kea2 has"},
-		"IDs": {func(a, b *Server) { renumber(b); a.reserve(memory, 10, 1, ""); b.reserve(memory, 11, 1, "") },
+		"IDs": {func(a, b *Server) {
+			renumber(b)
+			a.reserve(memory, 10, 1, "")
+			b.reserve(memory, 11, 1, "")
+		},
 			"error subnet-ids-differ", "ID 10 on kea1 and ID 11 on kea2"},
 		"IndependentIDs": {func(a, b *Server) {
 			renumber(b)
@@ -369,7 +470,9 @@ func TestCheckSeveralServers(t *testing.T) {
 			b.HA = nil
 			a.Shared = true
 		}, "error subnet-ids-differ", "shared hosts-database"},
-		"Pools":   {func(_, b *Server) { b.editOutline(10, func(o *kea.Outline) { o.Pools = nil }) }, "warning pools-differ", "no pool on kea2"},
+		"Pools": {func(_, b *Server) {
+			b.editOutline(10, func(o *kea.Outline) { o.Pools = nil })
+		}, "warning pools-differ", "no pool on kea2"},
 		"Missing": {func(_, b *Server) { b.reserve(memory, 10, 1, "") }, "error reservations-differ", "is missing on kea1"},
 		"Fields": {func(a, b *Server) {
 			a.reserve(memory, 10, 1, "10.0.0.5")

@@ -37,7 +37,10 @@ func UnusableClasses(globals kea.Globals, subnet kea.Outline, network []string) 
 	for _, class := range subnet.Admitted {
 		if !early && (class == "KNOWN" || class == "UNKNOWN") {
 			out = append(out, UnusableClass{
-				Class: class, Late: true, Problem: "is assigned only after Kea has selected a subnet", Effect: noClient + " and belongs on the pools",
+				Class:   class,
+				Late:    true,
+				Problem: "is assigned only after Kea has selected a subnet",
+				Effect:  noClient + " and belongs on the pools",
 			})
 		}
 	}
@@ -103,7 +106,8 @@ func checkClasses(s *Server) []Finding {
 			if class.ServesNobody {
 				f = bySeverity[Error]
 			}
-			f.Items = append(f.Items, fmt.Sprintf("%s: client class %q %s, so %s", where, printable(class.Class), class.Problem, class.Effect))
+			f.Items = append(f.Items, fmt.Sprintf("%s: client class %q %s, so %s",
+				where, printable(class.Class), class.Problem, class.Effect))
 			if f.Paste == "" && !c.Globals.Defines(class.Class) {
 				f.Paste = fmt.Sprintf(`{"name": %s, "test": "EXPRESSION"}`, quote(class.Class))
 			}
@@ -119,8 +123,10 @@ func checkClasses(s *Server) []Finding {
 			continue
 		}
 		out = append(out, Finding{
-			Severity: Warning, Message: fmt.Sprintf("%s serves no client, because the provider keeps it closed until the load-balancing partner has it", sub.Prefix),
-			Remedy: "check the conditions of its " + s.either("KeaSubnet", "KeaSubnet6"), Paste: "kubectl get " + s.either("keasubnets", "keasubnet6s") + " --all-namespaces",
+			Severity: Warning,
+			Message:  fmt.Sprintf("%s serves no client, because the provider keeps it closed until the load-balancing partner has it", sub.Prefix),
+			Remedy:   "check the conditions of its " + s.either("KeaSubnet", "KeaSubnet6"),
+			Paste:    "kubectl get " + s.either("keasubnets", "keasubnet6s") + " --all-namespaces",
 		})
 	}
 	for _, severity := range []Severity{Error, Warning} {

@@ -108,9 +108,12 @@ func compareSubnets(p pair) []Finding {
 			message += "; a partner rejects the leases of an unknown subnet, and repeated rejections terminate high availability"
 		}
 		out = append(out, Finding{
-			Severity: p.severity(), Message: message, Items: items, NamesItems: true,
-			Remedy: "add each subnet to the configuration of " + lacks.Name + " with the same ID, as " + has.Family.Name("subnet4-get") + " on " + has.Name + " prints it",
-			Paste:  has.shellCommand("subnet4-get", fmt.Sprintf(`{"id": %d}`, own[missing[0]])),
+			Severity:   p.severity(),
+			Message:    message,
+			Items:      items,
+			NamesItems: true,
+			Remedy:     "add each subnet to the configuration of " + lacks.Name + " with the same ID, as " + has.Family.Name("subnet4-get") + " on " + has.Name + " prints it",
+			Paste:      has.shellCommand("subnet4-get", fmt.Sprintf(`{"id": %d}`, own[missing[0]])),
 		})
 	}
 	return out
@@ -124,8 +127,9 @@ func compareSubnetIDs(p pair) []Finding {
 		}
 	}
 	f := Finding{
-		Severity: Error, Message: fmt.Sprintf("subnet IDs differ between %s", p),
-		Remedy: "give each subnet the same ID in both configurations, and update the leases and database rows that refer to the old ID",
+		Severity: Error,
+		Message:  fmt.Sprintf("subnet IDs differ between %s", p),
+		Remedy:   "give each subnet the same ID in both configurations, and update the leases and database rows that refer to the old ID",
 	}
 	switch {
 	case p.partners:
@@ -160,8 +164,9 @@ func comparePools(p pair) []Finding {
 		}
 	}
 	return Listing(items, "subnet", Finding{
-		Severity: Warning, Message: fmt.Sprintf("pools differ between %s, so clients cannot renew some addresses after a failover", p),
-		Remedy: "use the same pools in both configurations",
+		Severity: Warning,
+		Message:  fmt.Sprintf("pools differ between %s, so clients cannot renew some addresses after a failover", p),
+		Remedy:   "use the same pools in both configurations",
 	})
 }
 
@@ -198,7 +203,8 @@ func compareReservations(p pair) []Finding {
 		}
 	}
 	return Listing(items, "reservation", Finding{
-		Severity: p.severity(), Message: fmt.Sprintf("reservations differ between %s, so a client's answer depends on the server", p),
+		Severity: p.severity(),
+		Message:  fmt.Sprintf("reservations differ between %s, so a client's answer depends on the server", p),
 		Remedy: "make the reservations equal, or let " + p.a.either("KeaReservations", "KeaReservation6s") +
 			" manage them; this command prints the first reservation",
 		Paste: paste,

@@ -39,7 +39,12 @@ func checkConnection(s *Server) []Finding {
 	if _, malformed := errors.AsType[*kea.MalformedError](s.Err); !unreachable && !malformed {
 		return report(Error, "%v (URL %s)", s.Err, s.URL)
 	}
-	return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the URL from this machine", Paste: s.shellCommand("version-get", "")}}
+	return []Finding{{
+		Severity: Error,
+		Message:  s.Err.Error(),
+		Remedy:   "test the URL from this machine",
+		Paste:    s.shellCommand("version-get", ""),
+	}}
 }
 
 func checkTLS(s *Server) []Finding {
@@ -48,8 +53,10 @@ func checkTLS(s *Server) []Finding {
 	case err == nil && kea.IsTLSFailure(s.Err):
 		address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443"))
 		return []Finding{{
-			Severity: Error, Message: s.Err.Error(), Remedy: "show the handshake and the certificate",
-			Paste: "openssl s_client -connect " + ShellQuote(address) + " </dev/null",
+			Severity: Error,
+			Message:  s.Err.Error(),
+			Remedy:   "show the handshake and the certificate",
+			Paste:    "openssl s_client -connect " + ShellQuote(address) + " </dev/null",
 		}}
 	case err != nil, s.Err != nil && !isUnauthorized(s.Err):
 		return report(Skipped, NotRead)
@@ -74,7 +81,12 @@ func checkLogin(s *Server) []Finding {
 	case unauthorized && rejected.Status == http.StatusUnauthorized && !s.HasLogin && rejected.Hint != "":
 		return report(Error, "Kea requires a user name and a password (HTTP 401); %s", rejected.Hint)
 	case unauthorized:
-		return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the credentials; curl asks for the password", Paste: s.shellCommand("version-get", "")}}
+		return []Finding{{
+			Severity: Error,
+			Message:  s.Err.Error(),
+			Remedy:   "test the credentials; curl asks for the password",
+			Paste:    s.shellCommand("version-get", ""),
+		}}
 	case s.Err != nil:
 		return report(Skipped, NotRead)
 	case s.usesSocket():
@@ -109,27 +121,35 @@ func checkControlSockets(s *Server) []Finding {
 	var out []Finding
 	if s.lacksHTTPSocket() {
 		out = append(out, Finding{
-			Severity: Error, Message: "Kea has no HTTP control socket, and the provider cannot use a Unix socket",
-			Remedy: "add an HTTP socket to " + s.file() + "; if a Control Agent serves this Kea, check its URL instead",
-			Paste:  s.httpSocket(), InSetup: true,
+			Severity: Error,
+			Message:  "Kea has no HTTP control socket, and the provider cannot use a Unix socket",
+			Remedy:   "add an HTTP socket to " + s.file() + "; if a Control Agent serves this Kea, check its URL instead",
+			Paste:    s.httpSocket(),
+			InSetup:  true,
 		})
 	}
 	if s.behindAgent() {
 		out = append(out, Finding{
-			Severity: Warning, Message: "Kea has no HTTP control socket of its own, and Kea 3.1.8 and newer have no Control Agent",
-			Remedy: "before you upgrade Kea, add an HTTP socket to " + s.file() + " and use its URL", Paste: s.httpSocket(),
+			Severity: Warning,
+			Message:  "Kea has no HTTP control socket of its own, and Kea 3.1.8 and newer have no Control Agent",
+			Remedy:   "before you upgrade Kea, add an HTTP socket to " + s.file() + " and use its URL",
+			Paste:    s.httpSocket(),
 		})
 	}
 	if s.Configuration.ClearTextLogin {
 		out = append(out, Finding{
-			Severity: Warning, Message: "a control socket has a clear-text user or password, which Kea 3.1 and newer reject at startup",
-			Remedy: "before you upgrade Kea, move each user and password in control-sockets of " + s.file() + " to its own file", Paste: pasteLogin,
+			Severity: Warning,
+			Message:  "a control socket has a clear-text user or password, which Kea 3.1 and newer reject at startup",
+			Remedy:   "before you upgrade Kea, move each user and password in control-sockets of " + s.file() + " to its own file",
+			Paste:    pasteLogin,
 		})
 	}
 	if s.Configuration.UnprotectedSocket {
 		out = append(out, Finding{
-			Severity: Warning, Message: "an HTTP control socket has neither authentication nor TLS, which Kea 3.1 and newer reject at startup",
-			Remedy: "before you upgrade Kea, add authentication to the socket in " + s.file(), Paste: pasteLogin,
+			Severity: Warning,
+			Message:  "an HTTP control socket has neither authentication nor TLS, which Kea 3.1 and newer reject at startup",
+			Remedy:   "before you upgrade Kea, add authentication to the socket in " + s.file(),
+			Paste:    pasteLogin,
 		})
 	}
 	return out
@@ -147,14 +167,17 @@ func checkHooks(s *Server) []Finding {
 		libraries = append(libraries, fmt.Sprintf(`{"library": %q}`, hook))
 	}
 	out := Listing(items, "hook", Finding{
-		Severity: Error, Message: "required hook libraries are not loaded",
-		Remedy: "add them to hooks-libraries in " + s.file() + " and reload Kea; if they are loaded, allow the account their commands",
-		Paste:  strings.Join(libraries, ", "), InSetup: document(s) == "" && s.hookLines() != nil,
+		Severity: Error,
+		Message:  "required hook libraries are not loaded",
+		Remedy:   "add them to hooks-libraries in " + s.file() + " and reload Kea; if they are loaded, allow the account their commands",
+		Paste:    strings.Join(libraries, ", "),
+		InSetup:  document(s) == "" && s.hookLines() != nil,
 	})
 	if s.Capabilities.HostCache && s.Storage == kea.TargetDatabase {
 		out = append(out, Finding{
-			Severity: Warning, Message: kea.HookHostCache + " is loaded, so updates in the hosts-database fail after Kea restarts",
-			Remedy: "remove the library from hooks-libraries unless another hook library needs it",
+			Severity: Warning,
+			Message:  kea.HookHostCache + " is loaded, so updates in the hosts-database fail after Kea restarts",
+			Remedy:   "remove the library from hooks-libraries unless another hook library needs it",
 		})
 	}
 	return out
@@ -184,7 +207,8 @@ func checkClock(s *Server) []Finding {
 		Severity: Warning,
 		Message: fmt.Sprintf("the clock of Kea, or of a proxy in front of Kea, is about %d min %s the provider's",
 			s.ClockAhead.Abs().Round(time.Minute)/time.Minute, direction),
-		Remedy: "synchronize the clocks with NTP", Paste: "timedatectl set-ntp true",
+		Remedy: "synchronize the clocks with NTP",
+		Paste:  "timedatectl set-ntp true",
 	}}
 }
 

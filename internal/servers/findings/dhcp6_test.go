@@ -21,7 +21,10 @@ func healthy6(name string) *Server {
 	s.addSubnet(10, "2001:db8::/64")
 	s.editOutline(10, func(o *kea.Outline) {
 		o.MatchClientID = true // This is the default of a setting that kea-dhcp6 does not have.
-		o.Pools = []kea.PoolOutline{{Range: kea.Pool{First: netip.MustParseAddr("2001:db8::"), Last: netip.MustParseAddr("2001:db8::ffff:ffff:ffff:ffff")}}}
+		o.Pools = []kea.PoolOutline{{Range: kea.Pool{
+			First: netip.MustParseAddr("2001:db8::"),
+			Last:  netip.MustParseAddr("2001:db8::ffff:ffff:ffff:ffff"),
+		}}}
 	})
 	return s
 }
@@ -46,7 +49,9 @@ func TestCheckDHCPv6(t *testing.T) {
 		"NoOption79":      {sources("duid", "ipv6-link-local"), "info mac-sources", "option 79", 0},
 		"OnlyLinkLocal":   {sources("ipv6-link-local"), "warning mac-sources", `"mac-sources": ["any"]`, 1},
 		"NoHWAddress":     {func(a, _ *Server) { a.Configuration.Identifiers = []string{"duid"} }, "error reservation-settings", `["duid","hw-address"]`, 1},
-		"NoDUID":          {func(a, _ *Server) { a.Configuration.Identifiers = []string{"hw-address"} }, "warning reservation-settings", `["hw-address","duid"]`, 1},
+		"NoDUID": {func(a, _ *Server) {
+			a.Configuration.Identifiers = []string{"hw-address"}
+		}, "warning reservation-settings", `["hw-address","duid"]`, 1},
 		"NoHooks": {func(a, _ *Server) { a.Capabilities.MissingHooks = []string{kea.HookSubnetCmds, kea.HookLeaseCmds} },
 			"error hooks", "KeaReservation6s must set ipAddresses", 0},
 		"NotSaved": {func(a, _ *Server) { a.Persist = false }, "info restart", "dhcp6: {hosts: {persist: ConfigWrite}}", 0},

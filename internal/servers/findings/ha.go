@@ -15,7 +15,11 @@ const notHA = "high availability is not configured"
 func checkHAState(s *Server) []Finding {
 	var out []Finding
 	for _, r := range s.HA {
-		f := Finding{Severity: Warning, Message: fmt.Sprintf("%s (%s) is in state %s", r.ServerName, r.Role, r.State), Paste: s.shellCommand("status-get", "")}
+		f := Finding{
+			Severity: Warning,
+			Message:  fmt.Sprintf("%s (%s) is in state %s", r.ServerName, r.Role, r.State),
+			Paste:    s.shellCommand("status-get", ""),
+		}
 		switch {
 		case r.State == "terminated":
 			f.Severity = Error
@@ -53,8 +57,10 @@ func checkHAServerName(s *Server) []Finding {
 	setName := "set ha-server-name (haServerName in a " + s.either("KeaSubnet", "KeaSubnet6") + ") on every subnet"
 	if len(s.HA) > 1 {
 		return naming(without, Finding{
-			Severity: Error, Message: "ha-server-name is missing for %s, and a server with several high-availability relationships serves no clients in such a subnet",
-			Remedy: setName, Paste: `"user-context": {"ha-server-name": "PARTNER_NAME"}`,
+			Severity: Error,
+			Message:  "ha-server-name is missing for %s, and a server with several high-availability relationships serves no clients in such a subnet",
+			Remedy:   setName,
+			Paste:    `"user-context": {"ha-server-name": "PARTNER_NAME"}`,
 		})
 	}
 	with := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName != "" })
@@ -87,7 +93,8 @@ func checkPartners(servers []*Server) []Finding {
 		return report(Skipped, "%s: %s", servers[i].Name, NotRead)
 	}
 	return orPassed(naming(missingPartners(servers), Finding{
-		Severity: Error, Message: "the high-availability partner %s was not given, and Kea does not copy reservations or subnets to a partner",
+		Severity: Error,
+		Message:  "the high-availability partner %s was not given, and Kea does not copy reservations or subnets to a partner",
 		Remedy: "add the URL of the partner's control socket to " +
 			servers[0].either("spec.servers, or with another --kea-url", "spec.dhcp6.servers, or with another --kea-dhcp6-url"),
 	}), "no high-availability partner is missing")

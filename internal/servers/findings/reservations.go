@@ -26,8 +26,11 @@ func checkReservationSettings(s *Server) []Finding {
 	var out []Finding
 	if !s.looksUp(kea.TypeHWAddress) {
 		out = append(out, Finding{
-			Severity: Error, Message: "host-reservation-identifiers does not include hw-address, so Kea ignores all reservations by MAC address",
-			Remedy: "add hw-address in Kea's configuration", Paste: s.identifiersWith(kea.TypeHWAddress), InSetup: document(s) == "",
+			Severity: Error,
+			Message:  "host-reservation-identifiers does not include hw-address, so Kea ignores all reservations by MAC address",
+			Remedy:   "add hw-address in Kea's configuration",
+			Paste:    s.identifiersWith(kea.TypeHWAddress),
+			InSetup:  document(s) == "",
 		})
 	}
 	if s.Family == kea.DHCPv6 && !s.looksUp(kea.TypeDUID) {
@@ -35,7 +38,8 @@ func checkReservationSettings(s *Server) []Finding {
 			Severity: Warning,
 			Message: "host-reservation-identifiers does not include duid, " +
 				"so Kea ignores the reservations of machines whose DHCPv6 requests do not show a MAC address",
-			Remedy: "add duid in Kea's configuration", Paste: s.identifiersWith(kea.TypeDUID),
+			Remedy: "add duid in Kea's configuration",
+			Paste:  s.identifiersWith(kea.TypeDUID),
 		})
 	}
 	notInSubnet := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return !p.ReservationsInSubnet })
@@ -43,11 +47,15 @@ func checkReservationSettings(s *Server) []Finding {
 		return p.ReservationsInSubnet && p.ReservationsOutOfPool && len(p.Pools) > 0
 	})
 	return slices.Concat(out, naming(notInSubnet, Finding{
-		Severity: Warning, Message: "reservations-in-subnet is false for %s, so Kea ignores reservations there",
-		Remedy: "set it to true in Kea's configuration", Paste: pasteInSubnet,
+		Severity: Warning,
+		Message:  "reservations-in-subnet is false for %s, so Kea ignores reservations there",
+		Remedy:   "set it to true in Kea's configuration",
+		Paste:    pasteInSubnet,
 	}), naming(outOfPool, Finding{
-		Severity: Warning, Message: "reservations-out-of-pool is true for %s, so Kea ignores reservations of addresses inside pools there",
-		Remedy: "set it to false in Kea's configuration, or reserve addresses outside the pools", Paste: pasteOutOfPool,
+		Severity: Warning,
+		Message:  "reservations-out-of-pool is true for %s, so Kea ignores reservations of addresses inside pools there",
+		Remedy:   "set it to false in Kea's configuration, or reserve addresses outside the pools",
+		Paste:    pasteOutOfPool,
 	}))
 }
 
@@ -94,7 +102,12 @@ func checkIgnoredReservations(s *Server) []Finding {
 		}
 	}
 	ignored := func(items []string, reason, remedy, paste string) []Finding {
-		return Listing(items, "reservation", Finding{Severity: Error, Message: "Kea ignores reservations because " + reason, Remedy: remedy, Paste: paste})
+		return Listing(items, "reservation", Finding{
+			Severity: Error,
+			Message:  "Kea ignores reservations because " + reason,
+			Remedy:   remedy,
+			Paste:    paste,
+		})
 	}
 	return slices.Concat(
 		ignored(byType, "host-reservation-identifiers lacks their type", "add the type in "+s.file(),
@@ -105,8 +118,9 @@ func checkIgnoredReservations(s *Server) []Finding {
 		ignored(global, "they are global and reservations-global is false in every subnet",
 			"set reservations-global to true in "+s.file(), `"reservations-global": true`),
 		Listing(stray, "reservation", Finding{
-			Severity: Warning, Message: "reservations refer to subnet IDs that this server does not have, and would apply to a new subnet with such an ID",
-			Remedy: "delete the reservations unless another server uses the same hosts-database and has these subnets",
+			Severity: Warning,
+			Message:  "reservations refer to subnet IDs that this server does not have, and would apply to a new subnet with such an ID",
+			Remedy:   "delete the reservations unless another server uses the same hosts-database and has these subnets",
 		}),
 	)
 }
@@ -135,7 +149,10 @@ func checkMatchClientID(s *Server) []Finding {
 	if affected := matching(true); len(affected) > 0 {
 		return naming(affected, f)
 	}
-	return naming(matching(false), Finding{Severity: Info, Message: "match-client-id is true for %s, which matters only once machines with a reservation boot from the network"})
+	return naming(matching(false), Finding{
+		Severity: Info,
+		Message:  "match-client-id is true for %s, which matters only once machines with a reservation boot from the network",
+	})
 }
 
 // checkMACSources reports the usual sources of a hardware address that kea-dhcp6 does not use (Kea ARM,
@@ -210,8 +227,9 @@ func (s *Server) duplicatesOfGlobals(holders map[addressKey][]holder) []Finding 
 		}
 	}
 	return Listing(items, "address", Finding{
-		Severity: Error, Message: "an address is reserved both globally and in a subnet, and only the first client to ask gets it",
-		Remedy: "give one of the two clients another address",
+		Severity: Error,
+		Message:  "an address is reserved both globally and in a subnet, and only the first client to ask gets it",
+		Remedy:   "give one of the two clients another address",
 	})
 }
 
@@ -233,7 +251,8 @@ func (s *Server) duplicatesInSubnets(holders map[addressKey][]holder, duplicated
 	}
 	if c := s.Configuration; c != nil && !c.AddressesUnique {
 		return Listing(items, "address", Finding{
-			Severity: Info, Message: "several clients share a reserved address, which ip-reservations-unique: false allows; only one at a time gets it",
+			Severity: Info,
+			Message:  "several clients share a reserved address, which ip-reservations-unique: false allows; only one at a time gets it",
 		})
 	}
 	// The provider would restore a reservation that it owns, so suggest another one.
@@ -243,8 +262,10 @@ func (s *Server) duplicatesInSubnets(holders map[addressKey][]holder, duplicated
 		h = first[0]
 	}
 	return Listing(items, "address", Finding{
-		Severity: Error, Message: "an address is reserved for several clients" + s.either("; if both rows are in the hosts-database, Kea refuses both clients", ""),
-		Remedy: fmt.Sprintf("decide which client keeps each address; this command deletes the reservation of %s", printable(h.Identifier.String())),
-		Paste:  s.shellCommand("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
+		Severity: Error,
+		Message:  "an address is reserved for several clients" + s.either("; if both rows are in the hosts-database, Kea refuses both clients", ""),
+		Remedy: fmt.Sprintf("decide which client keeps each address; this command deletes the reservation of %s",
+			printable(h.Identifier.String())),
+		Paste: s.shellCommand("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
 	})
 }

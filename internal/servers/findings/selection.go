@@ -31,11 +31,13 @@ func checkSelection(s *Server) []Finding {
 		}
 	}
 	return slices.Concat(Listing(silencing, "reservation", Finding{
-		Severity: Error, Message: "clients get no address because of their own reservation",
-		Remedy: "add an address of the client's subnet to each reservation, or delete the reservation unless it is meant to block the client",
+		Severity: Error,
+		Message:  "clients get no address because of their own reservation",
+		Remedy:   "add an address of the client's subnet to each reservation, or delete the reservation unless it is meant to block the client",
 	}), Listing(hidden, "reservation", Finding{
-		Severity: Warning, Message: "reservations have no effect, because Kea prefers another reservation of the same machine",
-		Remedy: "move the settings that you need to the reservation that Kea uses, and delete the unused reservation",
+		Severity: Warning,
+		Message:  "reservations have no effect, because Kea prefers another reservation of the same machine",
+		Remedy:   "move the settings that you need to the reservation that Kea uses, and delete the unused reservation",
 	}))
 }
 
@@ -50,7 +52,9 @@ func PreferredTo(h *kea.Host, machines ...*selection.Machine) (winner *kea.Reser
 		for _, client := range m.Clients {
 			// The leases of other clients only delay a reservation.
 			site := m.Site
-			site.Leases = slices.DeleteFunc(slices.Clone(site.Leases), func(l kea.Lease) bool { return !slices.ContainsFunc(client.Identifiers, l.BelongsTo) })
+			site.Leases = slices.DeleteFunc(slices.Clone(site.Leases), func(l kea.Lease) bool {
+				return !slices.ContainsFunc(client.Identifiers, l.BelongsTo)
+			})
 			got := selection.Predict(site, client)
 			// Kea also fails to serve a global address if a host without an address hides it. That host is the cause.
 			if !got.Served() && !site.Subnets[0].Prefix.Contains(h.IPAddress) {

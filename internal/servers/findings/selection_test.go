@@ -18,8 +18,12 @@ func TestCheckSelection(t *testing.T) {
 	}
 	lease := func(s *Server, hw, clientID string) {
 		s.Leases = append(s.Leases, kea.Lease{
-			IPAddress: netip.AddrFrom4([4]byte{10, 0, 0, byte(100 + len(s.Leases))}), SubnetID: 10, CLTT: now, ValidLifetime: time.Hour,
-			HWAddress: kea.HWAddress(hw), ClientID: clientID,
+			IPAddress:     netip.AddrFrom4([4]byte{10, 0, 0, byte(100 + len(s.Leases))}),
+			SubnetID:      10,
+			CLTT:          now,
+			ValidLifetime: time.Hour,
+			HWAddress:     kea.HWAddress(hw),
+			ClientID:      clientID,
 		})
 	}
 	twoHosts := func(s *Server, id string) {
@@ -41,9 +45,16 @@ func TestCheckSelection(t *testing.T) {
 			twoHosts(s, "01020000000001")
 			s.Configuration.Identifiers = []string{"client-id", "hw-address"}
 		}, hidden, "Kea uses client-id"},
-		"LinkedByLease":       {func(s *Server) { twoHosts(s, "AABB"); lease(s, mac, "aa:bb") }, hidden, "client-id AABB"},
-		"NotLinked":           {edit: func(s *Server) { twoHosts(s, "AABB") }},
-		"UsedByAnotherClient": {edit: func(s *Server) { twoHosts(s, "AABB"); lease(s, mac, "aa:bb"); lease(s, "02:00:00:00:00:02", "aa:bb") }},
+		"LinkedByLease": {func(s *Server) {
+			twoHosts(s, "AABB")
+			lease(s, mac, "aa:bb")
+		}, hidden, "client-id AABB"},
+		"NotLinked": {edit: func(s *Server) { twoHosts(s, "AABB") }},
+		"UsedByAnotherClient": {edit: func(s *Server) {
+			twoHosts(s, "AABB")
+			lease(s, mac, "aa:bb")
+			lease(s, "02:00:00:00:00:02", "aa:bb")
+		}},
 		"LinkedInAnotherNetwork": {func(s *Server) {
 			twoHosts(s, "AABB")
 			lease(s, mac, "aa:bb")
@@ -65,7 +76,10 @@ func TestCheckSelection(t *testing.T) {
 			}
 			lease(s, "02:00:00:00:00:02", "aa:bb")
 		}},
-		"IgnoredType": {func(s *Server) { twoHosts(s, "01020000000001"); s.Configuration.Identifiers = []string{"hw-address"} },
+		"IgnoredType": {func(s *Server) {
+			twoHosts(s, "01020000000001")
+			s.Configuration.Identifiers = []string{"hw-address"}
+		},
 			"error ignored-reservations", ""},
 		"TwoNetworks": {edit: func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
@@ -80,8 +94,11 @@ func TestCheckSelection(t *testing.T) {
 			s.reserve(memory, 10, 1, "")
 			s.reserve(memory, 11, 1, "10.0.1.5")
 		}, hidden, mac + " in subnet-id 10: Kea uses"},
-		"GlobalUsed":   {edit: func(s *Server) { global(s, "10.0.0.5") }},
-		"GlobalHidden": {func(s *Server) { global(s, "10.0.0.5"); s.reserve(memory, 10, 1, "10.0.0.6") }, hidden, "global reservations: Kea uses"},
+		"GlobalUsed": {edit: func(s *Server) { global(s, "10.0.0.5") }},
+		"GlobalHidden": {func(s *Server) {
+			global(s, "10.0.0.5")
+			s.reserve(memory, 10, 1, "10.0.0.6")
+		}, hidden, "global reservations: Kea uses"},
 		"GlobalAddressOfDHCPv6": {edit: func(s *Server) {
 			s.Family = kea.DHCPv6
 			s.Configuration.Identifiers = []string{"hw-address", "duid"}
@@ -90,10 +107,23 @@ func TestCheckSelection(t *testing.T) {
 			s.reserve(memory, 10, 1, "")
 		}},
 
-		"HidesGlobalAddress": {func(s *Server) { global(s, "10.0.0.5"); s.reserve(memory, 10, 1, "") }, silences, "(1 reservation)"},
-		"PoolForUnknown":     {func(s *Server) { onlyUnknown(s); s.reserve(memory, 10, 1, "") }, silences, mac + " in subnet-id 10"},
-		"GlobalMakesKnown":   {func(s *Server) { onlyUnknown(s); global(s, ""); lease(s, mac, "") }, silences, "global reservations"},
-		"NoPoolAnyway":       {edit: func(s *Server) { s.addSubnet(11, "10.0.1.0/24"); s.reserve(memory, 11, 1, "") }},
+		"HidesGlobalAddress": {func(s *Server) {
+			global(s, "10.0.0.5")
+			s.reserve(memory, 10, 1, "")
+		}, silences, "(1 reservation)"},
+		"PoolForUnknown": {func(s *Server) {
+			onlyUnknown(s)
+			s.reserve(memory, 10, 1, "")
+		}, silences, mac + " in subnet-id 10"},
+		"GlobalMakesKnown": {func(s *Server) {
+			onlyUnknown(s)
+			global(s, "")
+			lease(s, mac, "")
+		}, silences, "global reservations"},
+		"NoPoolAnyway": {edit: func(s *Server) {
+			s.addSubnet(11, "10.0.1.0/24")
+			s.reserve(memory, 11, 1, "")
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := healthy("kea1")
@@ -110,7 +140,14 @@ func BenchmarkCheckSelection(b *testing.B) {
 		for i, a := 0, netip.MustParseAddr("10.1.0.1"); i < n; i, a = i+1, a.Next() {
 			hw := kea.HWAddress(fmt.Sprintf("02:00:00:00:%02x:%02x", i/256, i%256))
 			s.reserve(memory, 11, 0, a.String(), func(r *kea.Reservation) { r.Identifier = hw })
-			s.Leases = append(s.Leases, kea.Lease{IPAddress: a, SubnetID: 11, HWAddress: hw, ClientID: "01:" + hw.Value, CLTT: now, ValidLifetime: time.Hour})
+			s.Leases = append(s.Leases, kea.Lease{
+				IPAddress:     a,
+				SubnetID:      11,
+				HWAddress:     hw,
+				ClientID:      "01:" + hw.Value,
+				CLTT:          now,
+				ValidLifetime: time.Hour,
+			})
 		}
 		s.fillMirror()
 		b.Run(fmt.Sprint(n), func(b *testing.B) {

@@ -77,7 +77,9 @@ func checkSelectors(s *Server) []Finding {
 		}
 	}
 	return Listing(items, "subnet", Finding{
-		Severity: Warning, Message: "subnets list the same relay or interface, and Kea selects only the one with the lowest ID", Remedy: ContestRemedy,
+		Severity: Warning,
+		Message:  "subnets list the same relay or interface, and Kea selects only the one with the lowest ID",
+		Remedy:   ContestRemedy,
 	})
 }
 

@@ -18,7 +18,13 @@ const maxPause = 2 * time.Minute
 func CheckServing(s *Server) []Finding {
 	var out []Finding
 	ignoresAll := func(cause, remedy, paste string) {
-		out = append(out, Finding{Severity: Error, Silent: true, Message: "Kea answers no client, because " + cause, Remedy: remedy, Paste: paste})
+		out = append(out, Finding{
+			Severity: Error,
+			Silent:   true,
+			Message:  "Kea answers no client, because " + cause,
+			Remedy:   remedy,
+			Paste:    paste,
+		})
 	}
 	if s.Configuration != nil && len(s.Configuration.Globals.Interfaces) == 0 {
 		ignoresAll("interfaces-config lists no interface", "list the interfaces that receive DHCP requests in "+s.file(), `"interfaces-config": {"interfaces": ["INTERFACE"]}`)
@@ -33,13 +39,16 @@ func CheckServing(s *Server) []Finding {
 		ignoresAll("high availability or another program keeps DHCP paused", "check dhcp-state and the high-availability state in status-get", "")
 	default:
 		out = append(out, Finding{
-			Severity: Warning, Message: "Kea answers no client at the moment, because high availability or the provider has paused DHCP",
-			Remedy: "check again in a minute",
+			Severity: Warning,
+			Message:  "Kea answers no client at the moment, because high availability or the provider has paused DHCP",
+			Remedy:   "check again in a minute",
 		})
 	}
 	return append(out, Listing(s.SocketErrors, "socket", Finding{
-		Severity: Error, Silent: !s.mayHaveSocket(), Message: "Kea could not open its DHCP sockets when it last loaded its configuration",
-		Remedy: "bring the interface up with an address, free the port, or list only the interfaces in use in interfaces-config, and then reload Kea",
+		Severity: Error,
+		Silent:   !s.mayHaveSocket(),
+		Message:  "Kea could not open its DHCP sockets when it last loaded its configuration",
+		Remedy:   "bring the interface up with an address, free the port, or list only the interfaces in use in interfaces-config, and then reload Kea",
 	})...)
 }
 

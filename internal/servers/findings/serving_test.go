@@ -40,7 +40,9 @@ func TestServingProblems(t *testing.T) {
 		"StuckWaiting":          {paused(3*time.Minute, "waiting"), "keeps DHCP paused", true},
 		"BackupServer":          {paused(time.Hour, "backup"), "", false},
 		"Terminated":            {func(s *Server) { s.HA = []kea.HAStatus{{State: "terminated"}} }, "no longer exchange leases", false},
-		"PartnerNotListed":      {func(s *Server) { s.HA = []kea.HAStatus{{State: "hot-standby", PeerName: "kea2"}} }, "partner kea2", false},
+		"PartnerNotListed": {func(s *Server) {
+			s.HA = []kea.HAStatus{{State: "hot-standby", PeerName: "kea2"}}
+		}, "partner kea2", false},
 	} {
 		s := healthy("kea1")
 		tc.change(s)
@@ -60,7 +62,8 @@ func TestStatusIsDocumented(t *testing.T) {
 	for _, c := range checks {
 		row := regexp.MustCompile("(?m)^\\| `" + c.code + "` \\|.*\\|(.*)\\|$").FindStringSubmatch(string(page))
 		if row == nil || strings.Contains(row[1], "`Healthy`") != c.inHealthy || c.inStatus && !strings.Contains(row[1], "warnings") {
-			t.Errorf("check %s has inHealthy %t and inStatus %t: update its row in docs/reference/commands.md", c.code, c.inHealthy, c.inStatus)
+			t.Errorf("check %s has inHealthy %t and inStatus %t: update its row in docs/reference/commands.md",
+				c.code, c.inHealthy, c.inStatus)
 		}
 	}
 }

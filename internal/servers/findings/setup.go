@@ -31,7 +31,9 @@ func SetupOf(s *Server) (Setup, bool) {
 		lines = append(lines, s.identifiersWith(kea.TypeHWAddress)+",")
 	}
 	return Setup{
-		Daemon: Daemon(s.Family), Server: s.Name, Paste: strings.Join(lines, "\n"),
+		Daemon: Daemon(s.Family),
+		Server: s.Name,
+		Paste:  strings.Join(lines, "\n"),
 		Remedy: fmt.Sprintf("paste this at the start of %q in %s, delete the old entries with the same names, check the file with %s -t, and restart Kea",
 			s.Family.Name("Dhcp4"), s.file(), s.Family.Daemon()),
 	}, len(lines) > 0

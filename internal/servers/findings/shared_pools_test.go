@@ -31,24 +31,59 @@ func TestSharedPools(t *testing.T) {
 		edit func(a, b, c *Server)
 		want string
 	}{
-		"Independent":   {func(_, _, _ *Server) {}, whole},
-		"Overlapping":   {func(_, b, _ *Server) { setPool(b, "10.0.0.108-10.0.0.120") }, "10.0.0.108-10.0.0.109"},
-		"Disjoint":      {func(_, b, _ *Server) { setPool(b, "10.0.0.110-10.0.0.120") }, ""},
-		"OtherClasses":  {func(a, b, _ *Server) { setPool(a, whole, "gold"); setPool(b, whole, "silver") }, whole},
-		"Down":          {func(_, b, _ *Server) { b.Err = io.EOF }, whole},
-		"Partners":      {func(a, b, _ *Server) { partners(a, b) }, ""},
-		"PartnerDown":   {func(a, b, _ *Server) { partners(a, b); b.Err = io.EOF }, ""},
-		"Backup":        {func(a, b, c *Server) { partners(a, c); b.HA = []kea.HAStatus{{ServerName: "b", Role: "backup"}} }, ""},
-		"BesidePair":    {func(a, _, c *Server) { partners(a, c) }, whole},
-		"OtherPair":     {func(a, b, c *Server) { partners(a, c); b.join("d", "hot-standby") }, whole},
-		"SameHANames":   {func(a, b, c *Server) { partners(a, c); b.HA = a.HA }, whole},
-		"TwoPrimaries":  {func(a, b, _ *Server) { a.join("", "passive-backup"); b.join("", "passive-backup") }, whole},
-		"Branches":      {func(a, b, c *Server) { partners(a, c); partners(b, c) }, ""},
-		"HubUnread":     {func(a, b, c *Server) { partners(a, c); partners(b, c); unread(c) }, ""},
-		"SameDatabase":  {func(a, b, _ *Server) { useDatabase(a, "db"); useDatabase(b, "db") }, ""},
-		"OwnDatabases":  {func(a, b, _ *Server) { useDatabase(a, "db1"); useDatabase(b, "db2") }, whole},
-		"OneDatabase":   {func(a, _, _ *Server) { useDatabase(a, "db") }, whole},
-		"UnusableClass": {func(a, b, c *Server) { partners(a, c); setPool(a, whole, "HA_a"); setPool(b, whole, "HA_a") }, ""},
+		"Independent": {func(_, _, _ *Server) {}, whole},
+		"Overlapping": {func(_, b, _ *Server) { setPool(b, "10.0.0.108-10.0.0.120") }, "10.0.0.108-10.0.0.109"},
+		"Disjoint":    {func(_, b, _ *Server) { setPool(b, "10.0.0.110-10.0.0.120") }, ""},
+		"OtherClasses": {func(a, b, _ *Server) {
+			setPool(a, whole, "gold")
+			setPool(b, whole, "silver")
+		}, whole},
+		"Down":     {func(_, b, _ *Server) { b.Err = io.EOF }, whole},
+		"Partners": {func(a, b, _ *Server) { partners(a, b) }, ""},
+		"PartnerDown": {func(a, b, _ *Server) {
+			partners(a, b)
+			b.Err = io.EOF
+		}, ""},
+		"Backup": {func(a, b, c *Server) {
+			partners(a, c)
+			b.HA = []kea.HAStatus{{ServerName: "b", Role: "backup"}}
+		}, ""},
+		"BesidePair": {func(a, _, c *Server) { partners(a, c) }, whole},
+		"OtherPair": {func(a, b, c *Server) {
+			partners(a, c)
+			b.join("d", "hot-standby")
+		}, whole},
+		"SameHANames": {func(a, b, c *Server) {
+			partners(a, c)
+			b.HA = a.HA
+		}, whole},
+		"TwoPrimaries": {func(a, b, _ *Server) {
+			a.join("", "passive-backup")
+			b.join("", "passive-backup")
+		}, whole},
+		"Branches": {func(a, b, c *Server) {
+			partners(a, c)
+			partners(b, c)
+		}, ""},
+		"HubUnread": {func(a, b, c *Server) {
+			partners(a, c)
+			partners(b, c)
+			unread(c)
+		}, ""},
+		"SameDatabase": {func(a, b, _ *Server) {
+			useDatabase(a, "db")
+			useDatabase(b, "db")
+		}, ""},
+		"OwnDatabases": {func(a, b, _ *Server) {
+			useDatabase(a, "db1")
+			useDatabase(b, "db2")
+		}, whole},
+		"OneDatabase": {func(a, _, _ *Server) { useDatabase(a, "db") }, whole},
+		"UnusableClass": {func(a, b, c *Server) {
+			partners(a, c)
+			setPool(a, whole, "HA_a")
+			setPool(b, whole, "HA_a")
+		}, ""},
 		"DelegatedPrefixes": {func(a, b, _ *Server) {
 			setPool(b, "10.0.0.110-10.0.0.120")
 			a.Configuration.PrefixPools = map[uint32][]netip.Prefix{10: {netip.MustParsePrefix("2001:db8::/48")}}

@@ -24,7 +24,8 @@ func checkStorage(s *Server) []Finding {
 	c := s.Configuration
 	if c != nil && s.Storage == kea.TargetDatabase && slices.ContainsFunc(c.HostDatabases, func(d kea.HostDatabase) bool { return d.ReadOnly }) {
 		out = append(out, Finding{
-			Severity: Error, Message: "one of Kea's hosts-databases is read-only",
+			Severity: Error,
+			Message:  "one of Kea's hosts-databases is read-only",
 			Remedy: "Kea writes reservations only to the databases listed before it, and answers every change with an error; " +
 				"make the database writable, or remove it from hosts-databases",
 			Paste: `"readonly": false`,
@@ -32,14 +33,18 @@ func checkStorage(s *Server) []Finding {
 	}
 	if c != nil && c.Backend && s.Persist {
 		out = append(out, Finding{
-			Severity: Warning, Message: s.hostsField() + ".persist: ConfigWrite has no effect, because " + BackendNotSaved,
-			Remedy: "set " + s.hostsField() + ".persist to Never", Paste: s.pasteHosts("persist: Never"),
+			Severity: Warning,
+			Message:  s.hostsField() + ".persist: ConfigWrite has no effect, because " + BackendNotSaved,
+			Remedy:   "set " + s.hostsField() + ".persist to Never",
+			Paste:    s.pasteHosts("persist: Never"),
 		})
 	}
 	if s.SharesDatabase && !s.Shared {
 		out = append(out, Finding{
-			Severity: Warning, Message: "another server uses the same hosts-database",
-			Remedy: "set " + s.hostsField() + ".shared to true, so that each reservation is written once", Paste: s.pasteHosts("shared: true"),
+			Severity: Warning,
+			Message:  "another server uses the same hosts-database",
+			Remedy:   "set " + s.hostsField() + ".shared to true, so that each reservation is written once",
+			Paste:    s.pasteHosts("shared: true"),
 		})
 	}
 	if s.Storage == kea.TargetDatabase {
@@ -55,13 +60,16 @@ func checkRestart(s *Server) []Finding {
 	var out []Finding
 	if c.VolatileLeases {
 		out = append(out, Finding{
-			Severity: Warning, Message: "a restart loses all leases, because lease-database has persist: false",
-			Remedy: "store the leases in a file", Paste: `"lease-database": {"type": "memfile", "persist": true}`,
+			Severity: Warning,
+			Message:  "a restart loses all leases, because lease-database has persist: false",
+			Remedy:   "store the leases in a file",
+			Paste:    `"lease-database": {"type": "memfile", "persist": true}`,
 		})
 	}
 	unsaveable := naming(OpaqueOptions(c), Finding{
-		Severity: Info, Message: "with " + s.hostsField() + ".persist: ConfigWrite, the provider cannot save the configuration, because config-write would erase the content of %s",
-		Remedy: "if you use that setting, define the option with type binary in option-def, or remove the option from Kea's configuration",
+		Severity: Info,
+		Message:  "with " + s.hostsField() + ".persist: ConfigWrite, the provider cannot save the configuration, because config-write would erase the content of %s",
+		Remedy:   "if you use that setting, define the option with type binary in option-def, or remove the option from Kea's configuration",
 	})
 	if s.Family == kea.DHCPv4 && slices.ContainsFunc(c.OpaqueOptions, func(o kea.ConfiguredOption) bool { return o.Option.Code == 43 }) {
 		unsaveable[0].Paste = `{"name": "vendor-encapsulated-options", "code": 43, "type": "binary"}`
@@ -74,7 +82,8 @@ func checkRestart(s *Server) []Finding {
 		out = append(out, naming(ownedSubnets(s), Finding{
 			Severity: Error,
 			Message:  "lease-checks is fix-del or del, so a restart or reload deletes the leases of %s, unless Kea's configuration file contains the subnet, and Kea then assigns addresses that are in use",
-			Remedy:   "set lease-checks to warn in Kea, or set " + s.hostsField() + ".persist to ConfigWrite", Paste: `"sanity-checks": {"lease-checks": "warn"}`,
+			Remedy:   "set lease-checks to warn in Kea, or set " + s.hostsField() + ".persist to ConfigWrite",
+			Paste:    `"sanity-checks": {"lease-checks": "warn"}`,
 		})...)
 	}
 	if s.Persist && len(unsaveable) > 0 {
@@ -84,7 +93,10 @@ func checkRestart(s *Server) []Finding {
 	if s.Storage == kea.TargetDatabase || s.Storage == "" && len(c.HostDatabases) > 0 {
 		objects = "subnets"
 	}
-	lost := Finding{Severity: Info, Message: "a restart or reload loses the " + objects + " that the provider adds, until the provider restores them"}
+	lost := Finding{
+		Severity: Info,
+		Message:  "a restart or reload loses the " + objects + " that the provider adds, until the provider restores them",
+	}
 	lost.Items = ownedInMemory(s)
 	if len(lost.Items) > 0 {
 		lost.Severity = Warning
@@ -139,9 +151,10 @@ func checkUnreadable(s *Server) []Finding {
 	var out []Finding
 	if s.Unparsable > 0 {
 		out = append(out, Finding{
-			Severity: Warning, Message: "some host reservations or leases cannot be parsed and are ignored",
-			Items:  []string{Count(s.Unparsable, "item")},
-			Remedy: "check that the URL points to a supported version of " + s.Family.Daemon(),
+			Severity: Warning,
+			Message:  "some host reservations or leases cannot be parsed and are ignored",
+			Items:    []string{Count(s.Unparsable, "item")},
+			Remedy:   "check that the URL points to a supported version of " + s.Family.Daemon(),
 		})
 	}
 	if len(s.UnreadableRows) == 0 {
@@ -153,9 +166,12 @@ func checkUnreadable(s *Server) []Finding {
 		conditions = append(conditions, fmt.Sprintf("host_id BETWEEN %d AND %d", row.First, row.Last))
 	}
 	return append(out, Finding{
-		Severity: Error, Items: rows, NamesItems: true,
-		Message: fmt.Sprintf("Kea cannot read at least %s in its hosts-database, and does not answer those clients", Count(len(rows), "reservation")),
-		Remedy:  fmt.Sprintf("correct or delete the rows with host_id %s in the hosts table", FirstFew(rows)),
-		Paste:   "SELECT * FROM hosts WHERE " + strings.Join(conditions[:min(len(conditions), MaxNamed)], " OR ") + ";",
+		Severity:   Error,
+		Items:      rows,
+		NamesItems: true,
+		Message: fmt.Sprintf("Kea cannot read at least %s in its hosts-database, and does not answer those clients",
+			Count(len(rows), "reservation")),
+		Remedy: fmt.Sprintf("correct or delete the rows with host_id %s in the hosts table", FirstFew(rows)),
+		Paste:  "SELECT * FROM hosts WHERE " + strings.Join(conditions[:min(len(conditions), MaxNamed)], " OR ") + ";",
 	})
 }

@@ -42,11 +42,14 @@ func checkOverlaps(s *Server) []Finding {
 		enclosing = append(enclosing, inner)
 	}
 	return slices.Concat(Listing(hidden, "subnet", Finding{
-		Severity: Error, Message: "a subnet serves no client, because Kea selects an enclosing subnet with a lower ID",
-		Remedy: "remove one of the subnets, or list the inner subnet's relay agents in that subnet", Paste: `"relay": {"ip-addresses": ["RELAY_ADDRESS"]}`,
+		Severity: Error,
+		Message:  "a subnet serves no client, because Kea selects an enclosing subnet with a lower ID",
+		Remedy:   "remove one of the subnets, or list the inner subnet's relay agents in that subnet",
+		Paste:    `"relay": {"ip-addresses": ["RELAY_ADDRESS"]}`,
 	}), Listing(nested, "subnet", Finding{
-		Severity: Warning, Message: "subnets overlap, and Kea selects by relay, interface, client class and lowest ID, not by the longest prefix",
-		Remedy: "check that the overlap is intended, and that the outer subnet's pools exclude the inner subnet",
+		Severity: Warning,
+		Message:  "subnets overlap, and Kea selects by relay, interface, client class and lowest ID, not by the longest prefix",
+		Remedy:   "check that the overlap is intended, and that the outer subnet's pools exclude the inner subnet",
 	}), checkSelectors(s))
 }
 
@@ -93,8 +96,16 @@ func checkPools(s *Server) []Finding {
 	}
 	const remedy = "enlarge the pool or add a pool; if leases fill the pool, you can also shorten valid-lifetime"
 	return slices.Concat(
-		Listing(exhausted, "pool", Finding{Severity: Error, Message: "a subnet has no free address, so new clients get no answer", Remedy: remedy}),
-		Listing(nearly, "pool", Finding{Severity: Warning, Message: fmt.Sprintf("a pool is at least %d%% full", FullPercent), Remedy: remedy}),
+		Listing(exhausted, "pool", Finding{
+			Severity: Error,
+			Message:  "a subnet has no free address, so new clients get no answer",
+			Remedy:   remedy,
+		}),
+		Listing(nearly, "pool", Finding{
+			Severity: Warning,
+			Message:  fmt.Sprintf("a pool is at least %d%% full", FullPercent),
+			Remedy:   remedy,
+		}),
 	)
 }
 

@@ -30,7 +30,10 @@ func ipOf(n int) netip.Addr {
 func fleetOf(n int) content {
 	c := content{subnets: []kea.Subnet{wide}}
 	for i := range n {
-		c.memory = append(c.memory, host(hwOf(i), ipOf(i), ownedBy(ownership.Owner{Cluster: cluster, Resource: fmt.Sprintf("tenant-a/vm%05d", i)})))
+		c.memory = append(c.memory, host(hwOf(i), ipOf(i), ownedBy(ownership.Owner{
+			Cluster:  cluster,
+			Resource: fmt.Sprintf("tenant-a/vm%05d", i),
+		})))
 		c.leases = append(c.leases, lease(hwOf(i), ipOf(i), noon))
 	}
 	return c

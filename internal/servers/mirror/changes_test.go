@@ -43,9 +43,15 @@ func TestChangesMerge(t *testing.T) {
 	}{
 		{"Merge keeps the cause of each topic.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}, mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}},
 		{"Merging the same cause again keeps the cause.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a"}}, mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}},
-		{"Two different causes clear a topic's cause, so that both resources are notified.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/b", c: "ns/b"}, Servers: true},
+		{"Two different causes clear a topic's cause, so that both resources are notified.", mirror.Changes{
+			Topics:  map[mirror.Topic]string{a: "ns/b", c: "ns/b"},
+			Servers: true,
+		},
 			mirror.Changes{Topics: map[mirror.Topic]string{a: "", b: "ns/a", c: "ns/b"}, Servers: true}},
-		{"A change without a cause clears the topic's cause.", mirror.TopicsChanged(b), mirror.Changes{Topics: map[mirror.Topic]string{a: "", b: "", c: "ns/b"}, Servers: true}},
+		{"A change without a cause clears the topic's cause.", mirror.TopicsChanged(b), mirror.Changes{
+			Topics:  map[mirror.Topic]string{a: "", b: "", c: "ns/b"},
+			Servers: true,
+		}},
 		{"A cleared cause stays cleared after another merge.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/b"}, Everything: true},
 			mirror.Changes{Topics: map[mirror.Topic]string{a: "", b: "", c: "ns/b"}, Servers: true, Everything: true}},
 	} {

@@ -25,13 +25,29 @@ func TestCommit(t *testing.T) {
 	}{
 		"Idle": {
 			reason: "Two equal snapshots report no changes, though a lease was renewed.",
-			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
-			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}, leases: []kea.Lease{lease(mac1, ip(1), noon.Add(time.Minute))}},
+			before: content{
+				subnets: subnets,
+				memory:  []kea.Reservation{host(mac1, ip(1), ownedBy(me))},
+				leases:  []kea.Lease{lease(mac1, ip(1), noon)},
+			},
+			after: content{
+				subnets: subnets,
+				memory:  []kea.Reservation{host(mac1, ip(1), ownedBy(me))},
+				leases:  []kea.Lease{lease(mac1, ip(1), noon.Add(time.Minute))},
+			},
 		},
 		"OtherOrder": {
 			reason: "The order of a listing does not matter.",
-			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1)), host(mac2, ip(2))}, leases: []kea.Lease{lease(mac1, ip(1), noon), lease(mac2, ip(2), noon)}},
-			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac2, ip(2)), host(mac1, ip(1))}, leases: []kea.Lease{lease(mac2, ip(2), noon), lease(mac1, ip(1), noon)}},
+			before: content{
+				subnets: subnets,
+				memory:  []kea.Reservation{host(mac1, ip(1)), host(mac2, ip(2))},
+				leases:  []kea.Lease{lease(mac1, ip(1), noon), lease(mac2, ip(2), noon)},
+			},
+			after: content{
+				subnets: subnets,
+				memory:  []kea.Reservation{host(mac2, ip(2)), host(mac1, ip(1))},
+				leases:  []kea.Lease{lease(mac2, ip(2), noon), lease(mac1, ip(1), noon)},
+			},
 		},
 		"Added": {
 			reason: "A new host changes the topics of its device and its address.",
@@ -78,8 +94,11 @@ func TestCommit(t *testing.T) {
 		"LeaseOver": {
 			reason: "An expired lease that Kea still lists changes the topics of its device and its address.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
-			after:  content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = time.Second })}},
-			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
+			after: content{
+				subnets: subnets,
+				leases:  []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = time.Second })},
+			},
+			want: enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeasePassedOn": {
 			reason: "A lease that passes to another device changes the topics of both devices and the address.",
@@ -96,9 +115,12 @@ func TestCommit(t *testing.T) {
 		"LeaseReclaimed": {
 			reason: "Reclaimed and released leases change no topic.",
 			before: content{subnets: subnets},
-			after: content{subnets: subnets, leases: []kea.Lease{
-				lease(mac1, ip(1), noon, state(kea.LeaseStateExpiredReclaimed)), lease(mac2, ip(2), noon, state(kea.LeaseStateReleased)),
-			}},
+			after: content{
+				subnets: subnets,
+				leases: []kea.Lease{
+					lease(mac1, ip(1), noon, state(kea.LeaseStateExpiredReclaimed)), lease(mac2, ip(2), noon, state(kea.LeaseStateReleased)),
+				},
+			},
 		},
 		"SubnetAdded": {
 			reason: "A new subnet changes the topics of its ID and its prefix.",
@@ -113,27 +135,31 @@ func TestCommit(t *testing.T) {
 		},
 		"Policies": {
 			reason: "A change of a subnet's reservation policy changes the subnet's topics.",
-			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}}, after: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
+			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
+			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			settings: func(s *mirror.Settings) {
 				s.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, ReservationsInSubnet: true}}
 			},
 			want: changes{Subnets: []string{"1:10.1.0.0/24"}},
 		},
 		"LeasesUnknown": {
-			reason: "Losing the lease hook library changes the subnet's topics, not the topics of its leases.",
-			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}}, after: content{subnets: subnets},
+			reason:   "Losing the lease hook library changes the subnet's topics, not the topics of its leases.",
+			before:   content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
+			after:    content{subnets: subnets},
 			settings: func(s *mirror.Settings) { s.LeasesKnown = false },
 			want:     changes{Subnets: []string{"1:10.1.0.0/24"}},
 		},
 		"SubnetsUnknown": {
-			reason: "Losing the subnet hook library affects every resource, because any subnet-id may exist.",
-			before: content{subnets: subnets}, after: content{},
+			reason:   "Losing the subnet hook library affects every resource, because any subnet-id may exist.",
+			before:   content{subnets: subnets},
+			after:    content{},
 			settings: func(s *mirror.Settings) { s.SubnetsKnown = false },
 			want:     changes{Everything: true},
 		},
 		"Primary": {
 			reason: "A change of the primary store changes the subnet's topics and the server status.",
-			before: content{subnets: subnets}, after: content{subnets: subnets},
+			before: content{subnets: subnets},
+			after:  content{subnets: subnets},
 			settings: func(s *mirror.Settings) {
 				s.Primary = kea.TargetDatabase
 				s.Database = true
@@ -167,7 +193,8 @@ func TestCommitPlaces(t *testing.T) {
 	t.Parallel()
 	subnets := []kea.Subnet{subnet1}
 	before := content{
-		subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))},
+		subnets:  subnets,
+		memory:   []kea.Reservation{host(mac1, ip(1), ownedBy(me))},
 		database: []kea.Reservation{host(mac1, ip(1), ownedBy(me)), host(mac2, ip(2), ownedBy(me))},
 	}
 	cases := map[string]struct {
@@ -178,21 +205,29 @@ func TestCommitPlaces(t *testing.T) {
 		tombstones map[kea.Identifier]bool
 	}{
 		"GoneInOne": {
-			reason: "A host that remains in the other store gets no tombstone.", settings: inDatabase,
+			reason:     "A host that remains in the other store gets no tombstone.",
+			settings:   inDatabase,
 			after:      content{subnets: subnets, database: before.database},
 			want:       enqueued([]kea.Identifier{mac1}, ip(1)),
 			tombstones: map[kea.Identifier]bool{mac1: false, mac2: false},
 		},
 		"GoneInBoth": {
-			reason: "A host that disappears from both stores gets a tombstone.", settings: inDatabase,
+			reason:     "A host that disappears from both stores gets a tombstone.",
+			settings:   inDatabase,
 			after:      content{subnets: subnets},
 			want:       enqueued([]kea.Identifier{mac1, mac2}, ip(1), ip(2)),
 			tombstones: map[kea.Identifier]bool{mac1: true, mac2: true},
 		},
 		"NoDatabase": {
-			reason: "When the database is removed, a host that was only in the database gets a tombstone.", settings: inMemory,
-			after:      content{subnets: subnets, memory: before.memory},
-			want:       changes{Subnets: []string{"1:10.1.0.0/24"}, Servers: true, Devices: enqueued([]kea.Identifier{mac1, mac2}).Devices, Addresses: enqueued(nil, ip(1), ip(2)).Addresses},
+			reason:   "When the database is removed, a host that was only in the database gets a tombstone.",
+			settings: inMemory,
+			after:    content{subnets: subnets, memory: before.memory},
+			want: changes{
+				Subnets:   []string{"1:10.1.0.0/24"},
+				Servers:   true,
+				Devices:   enqueued([]kea.Identifier{mac1, mac2}).Devices,
+				Addresses: enqueued(nil, ip(1), ip(2)).Addresses,
+			},
 			tombstones: map[kea.Identifier]bool{mac1: false, mac2: true},
 		},
 	}
@@ -288,5 +323,8 @@ func TestAbandon(t *testing.T) {
 	}
 	// The next snapshot overrides a read that preceded it.
 	checkChanges(t, "The next snapshot is compared with all that was known.", enqueued([]kea.Identifier{mac2}, ip(2)),
-		takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory, noon.Add(2*time.Minute)))
+		takeSnapshot(m, content{
+			subnets: []kea.Subnet{subnet1},
+			memory:  []kea.Reservation{host(mac1, ip(1))},
+		}, inMemory, noon.Add(2*time.Minute)))
 }

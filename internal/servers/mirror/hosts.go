@@ -40,8 +40,11 @@ type hosts struct {
 // newHosts returns an empty list with the given capacity.
 func newHosts(room int) *hosts {
 	return &hosts{
-		byKey: make(map[Key]*entry, room), byAddress: newAddresses(room), subnets: map[uint32]int{},
-		byEmbedded: map[kea.Identifier]map[Key]struct{}{}, held: map[Key]struct{}{},
+		byKey:      make(map[Key]*entry, room),
+		byAddress:  newAddresses(room),
+		subnets:    map[uint32]int{},
+		byEmbedded: map[kea.Identifier]map[Key]struct{}{},
+		held:       map[Key]struct{}{},
 	}
 }
 

@@ -38,17 +38,64 @@ func TestPutHost(t *testing.T) {
 		want      changes
 		tombstone bool
 	}{
-		"Same":         {reason: "A read that matches the mirror changes no topic.", known: mine(), read: mine()},
-		"Found":        {reason: "A new host that a resource reads changes the topic of its address.", read: mine(), cause: cause, want: caused(nil, ip(1))},
-		"Field":        {reason: "The conflict of another resource names the hostname.", known: mine(), read: mine(named("a")), cause: cause, want: caused(nil, ip(1))},
-		"Moved":        {reason: "A host's new address changes the topics of both addresses.", known: mine(), read: new(host(mac1, ip(2), ownedBy(me))), cause: cause, want: caused(nil, ip(1), ip(2))},
-		"TakenOver":    {reason: "A change of owner changes the device's topic.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
-		"Adopted":      {reason: "The adoption of an unmarked host changes the device's topic.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
-		"Removed":      {reason: "A host that a resource removed changes its device and address topics, and gets no tombstone.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
-		"Gone":         {reason: "A host that disappears without a cause gets a tombstone.", known: mine(), want: enqueued([]kea.Identifier{mac1}, ip(1)), tombstone: true},
-		"GoneUnmarked": {reason: "A host without a marker gets no tombstone.", known: new(host(mac1, ip(1))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
-		"GoneAbroad":   {reason: "A host of another cluster gets no tombstone.", known: new(host(mac1, ip(1), ownedBy(abroad))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
-		"NeverThere":   {reason: "A host that never existed gets no tombstone.", want: changes{}},
+		"Same": {reason: "A read that matches the mirror changes no topic.", known: mine(), read: mine()},
+		"Found": {
+			reason: "A new host that a resource reads changes the topic of its address.",
+			read:   mine(),
+			cause:  cause,
+			want:   caused(nil, ip(1)),
+		},
+		"Field": {
+			reason: "The conflict of another resource names the hostname.",
+			known:  mine(),
+			read:   mine(named("a")),
+			cause:  cause,
+			want:   caused(nil, ip(1)),
+		},
+		"Moved": {
+			reason: "A host's new address changes the topics of both addresses.",
+			known:  mine(),
+			read:   new(host(mac1, ip(2), ownedBy(me))),
+			cause:  cause,
+			want:   caused(nil, ip(1), ip(2)),
+		},
+		"TakenOver": {
+			reason: "A change of owner changes the device's topic.",
+			known:  mine(),
+			read:   new(host(mac1, ip(1), ownedBy(other))),
+			cause:  cause,
+			want:   caused([]kea.Identifier{mac1}, ip(1)),
+		},
+		"Adopted": {
+			reason: "The adoption of an unmarked host changes the device's topic.",
+			known:  new(host(mac1, ip(1))),
+			read:   mine(),
+			cause:  cause,
+			want:   caused([]kea.Identifier{mac1}, ip(1)),
+		},
+		"Removed": {
+			reason: "A host that a resource removed changes its device and address topics, and gets no tombstone.",
+			known:  mine(),
+			cause:  cause,
+			want:   caused([]kea.Identifier{mac1}, ip(1)),
+		},
+		"Gone": {
+			reason:    "A host that disappears without a cause gets a tombstone.",
+			known:     mine(),
+			want:      enqueued([]kea.Identifier{mac1}, ip(1)),
+			tombstone: true,
+		},
+		"GoneUnmarked": {
+			reason: "A host without a marker gets no tombstone.",
+			known:  new(host(mac1, ip(1))),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
+		},
+		"GoneAbroad": {
+			reason: "A host of another cluster gets no tombstone.",
+			known:  new(host(mac1, ip(1), ownedBy(abroad))),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
+		},
+		"NeverThere": {reason: "A host that never existed gets no tombstone.", want: changes{}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -92,33 +139,45 @@ func TestPutHolders(t *testing.T) {
 		later   changes
 	}{
 		"Same": {
-			reason: "A read that matches the mirror changes no topic.",
-			known:  []kea.Reservation{host(mac1, ip(1))}, found: []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value},
-			next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
+			reason:  "A read that matches the mirror changes no topic.",
+			known:   []kea.Reservation{host(mac1, ip(1))},
+			found:   []kea.Reservation{host(mac1, ip(1))},
+			holders: []string{mac1.Value},
+			next:    content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"Found": {
-			reason: "A new host changes the topics of its device and its address.",
-			found:  []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value}, want: enqueued([]kea.Identifier{mac1}, ip(1)),
-			next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
+			reason:  "A new host changes the topics of its device and its address.",
+			found:   []kea.Reservation{host(mac1, ip(1))},
+			holders: []string{mac1.Value},
+			want:    enqueued([]kea.Identifier{mac1}, ip(1)),
+			next:    content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"Moved": {
-			reason: "A host that has moved to the address also changes the topic of its former address.",
-			known:  []kea.Reservation{host(mac1, ip(2))}, found: []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value},
-			want: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)), next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
+			reason:  "A host that has moved to the address also changes the topic of its former address.",
+			known:   []kea.Reservation{host(mac1, ip(2))},
+			found:   []kea.Reservation{host(mac1, ip(1))},
+			holders: []string{mac1.Value},
+			want:    enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
+			next:    content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"MovedAway": {
 			reason: "The next snapshot finds the new address of a host that has moved.",
 			known:  []kea.Reservation{host(mac1, ip(1))},
-			next:   content{memory: []kea.Reservation{host(mac1, ip(2))}}, later: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
+			next:   content{memory: []kea.Reservation{host(mac1, ip(2))}},
+			later:  enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
 		},
 		"Gone": {
 			reason: "A host that no longer has the address is reported as removed only by the next snapshot.",
-			known:  []kea.Reservation{host(mac1, ip(1))}, later: enqueued([]kea.Identifier{mac1}, ip(1)),
+			known:  []kea.Reservation{host(mac1, ip(1))},
+			later:  enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"Two": {
-			reason: "Kea can have two hosts with one address (ip-reservations-unique false).",
-			known:  []kea.Reservation{host(mac1, ip(1))}, found: []kea.Reservation{host(mac1, ip(1)), client}, holders: []string{mac1.Value, "01AA"},
-			want: enqueued([]kea.Identifier{client.Identifier}, ip(1)), next: content{memory: []kea.Reservation{host(mac1, ip(1)), client}},
+			reason:  "Kea can have two hosts with one address (ip-reservations-unique false).",
+			known:   []kea.Reservation{host(mac1, ip(1))},
+			found:   []kea.Reservation{host(mac1, ip(1)), client},
+			holders: []string{mac1.Value, "01AA"},
+			want:    enqueued([]kea.Identifier{client.Identifier}, ip(1)),
+			next:    content{memory: []kea.Reservation{host(mac1, ip(1)), client}},
 		},
 	}
 	for name, tc := range cases {
@@ -191,7 +250,10 @@ func TestCanary(t *testing.T) {
 		t.Errorf("Canary(...): %v, want none in memory", k)
 	}
 	sc := m.BeginSnapshot("kea1", noon)
-	fill(sc, content{database: []kea.Reservation{host(mac2, ip(2)), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}}}}, noon)
+	fill(sc, content{database: []kea.Reservation{
+		host(mac2, ip(2)),
+		{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}},
+	}}, noon)
 	if inDB, inMem := sc.Count(kea.TargetDatabase), sc.Count(kea.TargetMemory); inDB != 2 || inMem != 0 {
 		t.Errorf("Count(...): %d in the database and %d in memory, want 2 and 0", inDB, inMem)
 	}

@@ -32,12 +32,16 @@ func TestLeasesByIdentifier(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}}, c.settings)
-			changed := takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{lease(mac1, ip(5), noon, withClientID)}}, c.settings, noon.Add(1))
+			changed := takeSnapshot(m, content{
+				subnets: []kea.Subnet{subnet1},
+				leases:  []kea.Lease{lease(mac1, ip(5), noon, withClientID)},
+			}, c.settings, noon.Add(1))
 			q := about(c.device)
 			q.Addresses = []netip.Addr{ip(5)}
 			views, _ := m.Views([]string{"kea1"}, q, noon)
 			if v := views[0]; len(v.Leases) != c.own || len(v.Occupants) != c.occupants || v.Anonymous != (c.own+c.occupants == 0) {
-				t.Errorf("got %d own and %d other leases (anonymous: %t), want %d and %d", len(v.Leases), len(v.Occupants), v.Anonymous, c.own, c.occupants)
+				t.Errorf("got %d own and %d other leases (anonymous: %t), want %d and %d",
+					len(v.Leases), len(v.Occupants), v.Anonymous, c.own, c.occupants)
 			}
 			if _, notified := changed.Topics[mirror.DeviceTopic(c.device)]; notified != (c.own > 0) {
 				t.Errorf("the new lease enqueues the device: %t, want %t", notified, c.own > 0)

@@ -24,7 +24,10 @@ func (a answer) RoundTrip(r *http.Request) (*http.Response, error) {
 // listed returns a host as a page has it.
 func listed(t *testing.T, host string) []kea.Host {
 	t.Helper()
-	c, err := kea.NewClient(kea.Config{URL: "http://kea.test", Transport: answer(fmt.Sprintf(`[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": 1, "source-index": 0}}}]`, host))})
+	c, err := kea.NewClient(kea.Config{
+		URL:       "http://kea.test",
+		Transport: answer(fmt.Sprintf(`[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": 1, "source-index": 0}}}]`, host)),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,10 +53,15 @@ const leaseMemory = 380
 // newLeases returns an empty list with the given capacity.
 func newLeases(asked time.Time, room int) *leases {
 	return &leases{
-		asked: asked, askedOf: map[kea.Identifier]time.Time{},
-		byAddress: make(leaseTable, room), byDevice: make(map[deviceHash][]netip.Addr, room),
-		subnets: map[uint32]bool{}, ended: leaseTable{}, endedByDevice: map[deviceHash][]netip.Addr{},
-		unreclaimed: leaseTable{}, lastActive: map[netip.Addr]time.Time{},
+		asked:         asked,
+		askedOf:       map[kea.Identifier]time.Time{},
+		byAddress:     make(leaseTable, room),
+		byDevice:      make(map[deviceHash][]netip.Addr, room),
+		subnets:       map[uint32]bool{},
+		ended:         leaseTable{},
+		endedByDevice: map[deviceHash][]netip.Addr{},
+		unreclaimed:   leaseTable{},
+		lastActive:    map[netip.Addr]time.Time{},
 	}
 }
 

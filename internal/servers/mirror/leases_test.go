@@ -36,7 +36,10 @@ func TestLeases(t *testing.T) {
 			leases: []kea.Lease{lease(mac1, ip(2), noon), lease(mac1, ip(1), noon.Add(-time.Minute)), lease(mac2, ip(3), noon)},
 			want:   []string{"10.1.0.1", "10.1.0.2"},
 		},
-		"OtherSubnet": {reason: "A lease in another subnet is not in the view.", leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.SubnetID = 2 })}},
+		"OtherSubnet": {
+			reason: "A lease in another subnet is not in the view.",
+			leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.SubnetID = 2 })},
+		},
 		"Past": {
 			reason: "Released, reclaimed, declined and expired leases are not in the view.",
 			leases: []kea.Lease{
@@ -44,10 +47,26 @@ func TestLeases(t *testing.T) {
 				lease(mac1, ip(3), noon, state(kea.LeaseStateDeclined)), lease(mac1, ip(4), noon.Add(-2*time.Hour)),
 			},
 		},
-		"Again":     {reason: "If an address is listed twice, the last lease applies.", leases: []kea.Lease{lease(mac2, ip(1), noon), lease(mac1, ip(1), noon)}, want: []string{"10.1.0.1"}},
-		"PassedOn":  {reason: "A device loses its lease if the address is listed again for another device.", leases: []kea.Lease{lease(mac1, ip(1), noon), lease(mac2, ip(1), noon)}},
-		"EndsSince": {reason: "A lease that has expired since it was read is not in the view.", leases: []kea.Lease{lease(mac1, ip(1), noon)}, at: time.Hour},
-		"Infinite":  {reason: "An infinite lease never expires.", leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = kea.InfiniteLifetime })}, at: 1000 * time.Hour, want: []string{"10.1.0.1"}},
+		"Again": {
+			reason: "If an address is listed twice, the last lease applies.",
+			leases: []kea.Lease{lease(mac2, ip(1), noon), lease(mac1, ip(1), noon)},
+			want:   []string{"10.1.0.1"},
+		},
+		"PassedOn": {
+			reason: "A device loses its lease if the address is listed again for another device.",
+			leases: []kea.Lease{lease(mac1, ip(1), noon), lease(mac2, ip(1), noon)},
+		},
+		"EndsSince": {
+			reason: "A lease that has expired since it was read is not in the view.",
+			leases: []kea.Lease{lease(mac1, ip(1), noon)},
+			at:     time.Hour,
+		},
+		"Infinite": {
+			reason: "An infinite lease never expires.",
+			leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = kea.InfiniteLifetime })},
+			at:     1000 * time.Hour,
+			want:   []string{"10.1.0.1"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -90,64 +109,88 @@ func TestPutLeases(t *testing.T) {
 		age    time.Duration
 	}{
 		"Renewed": {
-			reason: "A renewal in a device lookup changes no topic.", age: 50 * time.Second, leases: []string{"10.1.0.1"},
+			reason: "A renewal in a device lookup changes no topic.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				return of(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
 			},
 		},
 		"AllRenewed": {
-			reason: "A renewal in a paged read changes no topic.", age: 50 * time.Second, leases: []string{"10.1.0.1"},
+			reason: "A renewal in a paged read changes no topic.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				return all(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
 			},
 		},
 		"RenewedOneOfTwo": {
 			reason: "A renewal changes the topic of a device with two leases, because it shows which lease is in use.",
-			age:    40 * time.Second, leases: []string{"10.1.0.1", "10.1.0.2"}, want: enqueued([]kea.Identifier{mac1}),
+			age:    40 * time.Second,
+			leases: []string{"10.1.0.1", "10.1.0.2"},
+			want:   enqueued([]kea.Identifier{mac1}),
 			do: func(m *mirror.Mirror) mirror.Changes {
 				all(m, 10*time.Second, first, second)
 				return all(m, 20*time.Second, lease(mac1, ip(1), noon.Add(15*time.Second)), second)
 			},
 		},
 		"Other": {
-			reason: "A new address in a device lookup changes the topics of the device and both addresses.", age: 50 * time.Second, leases: []string{"10.1.0.2"}, want: both,
-			do: func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second, second) },
+			reason: "A new address in a device lookup changes the topics of the device and both addresses.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.2"},
+			want:   both,
+			do:     func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second, second) },
 		},
 		"AllOther": {
-			reason: "A new address in a paged read changes the topics of the device and both addresses.", age: 50 * time.Second, leases: []string{"10.1.0.2"}, want: both,
-			do: func(m *mirror.Mirror) mirror.Changes { return all(m, 10*time.Second, second) },
+			reason: "A new address in a paged read changes the topics of the device and both addresses.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.2"},
+			want:   both,
+			do:     func(m *mirror.Mirror) mirror.Changes { return all(m, 10*time.Second, second) },
 		},
 		"None": {
-			reason: "A device lookup without leases removes the device's lease.", age: 50 * time.Second, want: enqueued([]kea.Identifier{mac1}, ip(1)),
-			do: func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second) },
+			reason: "A device lookup without leases removes the device's lease.",
+			age:    50 * time.Second,
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
+			do:     func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second) },
 		},
 		"AskedBefore": {
-			reason: "A device lookup that was requested before the last paged read is ignored.", age: time.Minute, leases: []string{"10.1.0.1"},
-			do: func(m *mirror.Mirror) mirror.Changes { return of(m, -time.Second, second) },
+			reason: "A device lookup that was requested before the last paged read is ignored.",
+			age:    time.Minute,
+			leases: []string{"10.1.0.1"},
+			do:     func(m *mirror.Mirror) mirror.Changes { return of(m, -time.Second, second) },
 		},
 		"Overtaken": {
-			reason: "Of two lookups for a device, the lookup that was requested later wins.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "Of two lookups for a device, the lookup that was requested later wins.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				of(m, 10*time.Second, second)
 				return of(m, 5*time.Second, first)
 			},
 		},
 		"PagesOvertaken": {
-			reason: "A device lookup wins over a paged read that was requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "A device lookup wins over a paged read that was requested earlier.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				of(m, 10*time.Second, second)
 				return all(m, 5*time.Second, first)
 			},
 		},
 		"PagesByPages": {
-			reason: "Of two paged reads, the read that was requested later wins.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "Of two paged reads, the read that was requested later wins.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				all(m, 10*time.Second, second)
 				return all(m, 5*time.Second, first)
 			},
 		},
 		"SnapshotByPages": {
-			reason: "A paged read wins over a snapshot whose leases were requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "A paged read wins over a snapshot whose leases were requested earlier.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
@@ -156,14 +199,19 @@ func TestPutLeases(t *testing.T) {
 			},
 		},
 		"PagesAfter": {
-			reason: "A paged read wins over a device lookup that was requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.1"}, want: both,
+			reason: "A paged read wins over a device lookup that was requested earlier.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.1"},
+			want:   both,
 			do: func(m *mirror.Mirror) mirror.Changes {
 				of(m, 5*time.Second, second)
 				return all(m, 10*time.Second, first)
 			},
 		},
 		"SnapshotOvertaken": {
-			reason: "A device lookup wins over a snapshot whose leases were requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "A device lookup wins over a snapshot whose leases were requested earlier.",
+			age:    50 * time.Second,
+			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
@@ -172,11 +220,17 @@ func TestPutLeases(t *testing.T) {
 			},
 		},
 		"NoneOvertaken": {
-			reason: "An empty device lookup wins over a paged read that was requested earlier.", age: 50 * time.Second,
-			do: func(m *mirror.Mirror) mirror.Changes { of(m, 10*time.Second); return all(m, 5*time.Second, first) },
+			reason: "An empty device lookup wins over a paged read that was requested earlier.",
+			age:    50 * time.Second,
+			do: func(m *mirror.Mirror) mirror.Changes {
+				of(m, 10*time.Second)
+				return all(m, 5*time.Second, first)
+			},
 		},
 		"OtherServer": {
-			reason: "A server without a snapshot has no leases.", age: time.Minute, leases: []string{"10.1.0.1"},
+			reason: "A server without a snapshot has no leases.",
+			age:    time.Minute,
+			leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				c := m.PutLeases("kea2", listing(m, noon, second))
 				c.Merge(m.PutLeasesOf("kea2", mac1, []kea.Lease{second}, noon))
@@ -226,12 +280,31 @@ func TestOccupants(t *testing.T) {
 		at     time.Duration
 		want   []string
 	}{
-		"Own":      {reason: "A device's own lease does not occupy the requested address.", leases: []kea.Lease{lease(mac1, ip(9), noon)}},
-		"Others":   {reason: "Another device's lease occupies the requested address.", leases: []kea.Lease{lease(mac2, ip(9), noon)}, want: []string{"10.1.0.9"}},
-		"Ended":    {reason: "Another device's expired lease does not occupy the address.", leases: []kea.Lease{lease(mac2, ip(9), noon)}, at: time.Hour},
-		"Declined": {reason: "A declined address stays occupied even after the lease's lifetime.", leases: []kea.Lease{declined}, at: 2 * time.Hour, want: []string{"10.1.0.9"}},
-		"Released": {reason: "A released lease does not occupy the address.", leases: []kea.Lease{lease(mac2, ip(9), noon, state(kea.LeaseStateReleased))}},
-		"Else":     {reason: "A lease of another address does not occupy the requested address.", leases: []kea.Lease{lease(mac2, ip(8), noon)}},
+		"Own": {reason: "A device's own lease does not occupy the requested address.", leases: []kea.Lease{lease(mac1, ip(9), noon)}},
+		"Others": {
+			reason: "Another device's lease occupies the requested address.",
+			leases: []kea.Lease{lease(mac2, ip(9), noon)},
+			want:   []string{"10.1.0.9"},
+		},
+		"Ended": {
+			reason: "Another device's expired lease does not occupy the address.",
+			leases: []kea.Lease{lease(mac2, ip(9), noon)},
+			at:     time.Hour,
+		},
+		"Declined": {
+			reason: "A declined address stays occupied even after the lease's lifetime.",
+			leases: []kea.Lease{declined},
+			at:     2 * time.Hour,
+			want:   []string{"10.1.0.9"},
+		},
+		"Released": {
+			reason: "A released lease does not occupy the address.",
+			leases: []kea.Lease{lease(mac2, ip(9), noon, state(kea.LeaseStateReleased))},
+		},
+		"Else": {
+			reason: "A lease of another address does not occupy the requested address.",
+			leases: []kea.Lease{lease(mac2, ip(8), noon)},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

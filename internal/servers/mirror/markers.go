@@ -59,7 +59,13 @@ func (m *Mirror) OverdueHolds(before time.Time) (out []Orphan) {
 	for _, e := range m.matching(func(st *store) map[Key]*entry { return st.byKey }, func(e *entry) bool { return e.foreignHold }) {
 		owner, _ := e.owner()
 		if hold, _ := ownership.HoldOf(e.UserContext()); hold.Until.Before(before) {
-			out = append(out, Orphan{Resource: owner.Resource, Device: e.Identifier, IPAddress: e.IPAddress, SubnetID: e.SubnetID, Store: e.at})
+			out = append(out, Orphan{
+				Resource:  owner.Resource,
+				Device:    e.Identifier,
+				IPAddress: e.IPAddress,
+				SubnetID:  e.SubnetID,
+				Store:     e.at,
+			})
 		}
 	}
 	return out

@@ -32,7 +32,10 @@ func TestMemoryOfHostile(t *testing.T) {
 	const hosts, rounds = 300, 5
 	m := mirror.New(cluster)
 	for round := range rounds {
-		takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}, memory: hostile(round, hosts, subnet1.ID)}, inMemory, noon.Add(time.Duration(round)*time.Minute))
+		takeSnapshot(m, content{
+			subnets: []kea.Subnet{subnet1},
+			memory:  hostile(round, hosts, subnet1.ID),
+		}, inMemory, noon.Add(time.Duration(round)*time.Minute))
 	}
 	tombstone := 0
 	for round := range rounds {
@@ -55,7 +58,10 @@ func TestMemoryOfMissing(t *testing.T) {
 	for round := range rounds {
 		sub := kea.Subnet{ID: uint32(round) + 1, Prefix: subnet2.Prefix}
 		sub.Prefix, _ = ip(0).Prefix(24 + round)
-		takeSnapshot(m, content{subnets: []kea.Subnet{sub}, memory: hostile(round, hosts, sub.ID)}, inMemory, noon.Add(time.Duration(round)*time.Second))
+		takeSnapshot(m, content{
+			subnets: []kea.Subnet{sub},
+			memory:  hostile(round, hosts, sub.ID),
+		}, inMemory, noon.Add(time.Duration(round)*time.Second))
 	}
 	for round := range rounds {
 		for _, r := range hostile(round, hosts, uint32(round)+1) {

@@ -109,7 +109,13 @@ func New(cluster string) *Mirror { return NewOf(kea.DHCPv4, cluster) }
 
 // NewOf is like New for the servers of a family.
 func NewOf(family kea.Family, cluster string) *Mirror {
-	return &Mirror{cluster: cluster, kind: ownership.KindOf(family), family: family, servers: map[string]*server{}, subnetNotes: map[string]subnetNotes{}}
+	return &Mirror{
+		cluster:     cluster,
+		kind:        ownership.KindOf(family),
+		family:      family,
+		servers:     map[string]*server{},
+		subnetNotes: map[string]subnetNotes{},
+	}
 }
 
 // LastSnapshot returns when the last snapshot of a server began, or the zero time if there is none.

@@ -23,7 +23,11 @@ func TestSubnetGrace(t *testing.T) {
 	}
 	standsAt := func(m *mirror.Mirror, at time.Time) stands {
 		views, errs := m.Views([]string{"kea1"}, about(mac1), at)
-		return stands{Err: len(errs) > 0, Found: len(views) > 0 && views[0].SubnetFound && views[0].Host != nil, Missing: len(m.Missing("kea1"))}
+		return stands{
+			Err:     len(errs) > 0,
+			Found:   len(views) > 0 && views[0].SubnetFound && views[0].Host != nil,
+			Missing: len(m.Missing("kea1")),
+		}
 	}
 	steps := map[string][]struct {
 		reason string
@@ -35,7 +39,11 @@ func TestSubnetGrace(t *testing.T) {
 		"Removed": {
 			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
 			{"The grace period starts at the first snapshot that lacks the subnet.", 69 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
-			{"After the grace period, the subnet and its hosts are removed.", 70 * time.Second, without, changes{Subnets: []string{"1:10.1.0.0/24"}, Devices: enqueued([]kea.Identifier{mac1}).Devices, Addresses: enqueued(nil, ip(1)).Addresses}, stands{}},
+			{"After the grace period, the subnet and its hosts are removed.", 70 * time.Second, without, changes{
+				Subnets:   []string{"1:10.1.0.0/24"},
+				Devices:   enqueued([]kea.Identifier{mac1}).Devices,
+				Addresses: enqueued(nil, ip(1)).Addresses,
+			}, stands{}},
 		},
 		"Back": {
 			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
@@ -53,7 +61,11 @@ func TestSubnetGrace(t *testing.T) {
 			{
 				"A subnet whose id has another prefix now is gone at once.", 10 * time.Second,
 				content{subnets: []kea.Subnet{{ID: 1, Prefix: subnet2.Prefix}}},
-				changes{Subnets: []string{"1:10.1.0.0/24", "1:10.2.0.0/24", "2:10.2.0.0/24"}, Devices: enqueued([]kea.Identifier{mac1}).Devices, Addresses: enqueued(nil, ip(1)).Addresses}, stands{Missing: 0},
+				changes{
+					Subnets:   []string{"1:10.1.0.0/24", "1:10.2.0.0/24", "2:10.2.0.0/24"},
+					Devices:   enqueued([]kea.Identifier{mac1}).Devices,
+					Addresses: enqueued(nil, ip(1)).Addresses,
+				}, stands{Missing: 0},
 			},
 		},
 	}
@@ -90,14 +102,27 @@ func TestHostsToReread(t *testing.T) {
 			listed: content{subnets: before.subnets},
 			want:   map[kea.OperationTarget][]mirror.Key{kea.TargetMemory: {key(mac1)}, kea.TargetDatabase: {key(mac1)}},
 		},
-		"Listed":     {reason: "No host is read again if the snapshot lists all hosts.", listed: before, want: map[kea.OperationTarget][]mirror.Key{}},
-		"OtherPlace": {reason: "A host that the database listing lacks is read again even if the memory listing contains it.", listed: content{subnets: before.subnets, memory: before.memory}, want: map[kea.OperationTarget][]mirror.Key{kea.TargetDatabase: {key(mac1)}}},
-		"Read": {
-			reason: "A host that was read individually during the snapshot is not read again.", listed: content{subnets: before.subnets, database: before.database},
-			put:  func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), nil, "") },
-			want: map[kea.OperationTarget][]mirror.Key{},
+		"Listed": {
+			reason: "No host is read again if the snapshot lists all hosts.",
+			listed: before,
+			want:   map[kea.OperationTarget][]mirror.Key{},
 		},
-		"SubnetMissing": {reason: "The hosts of a missing subnet are not read again.", listed: content{subnets: []kea.Subnet{subnet2}}, want: map[kea.OperationTarget][]mirror.Key{}},
+		"OtherPlace": {
+			reason: "A host that the database listing lacks is read again even if the memory listing contains it.",
+			listed: content{subnets: before.subnets, memory: before.memory},
+			want:   map[kea.OperationTarget][]mirror.Key{kea.TargetDatabase: {key(mac1)}},
+		},
+		"Read": {
+			reason: "A host that was read individually during the snapshot is not read again.",
+			listed: content{subnets: before.subnets, database: before.database},
+			put:    func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), nil, "") },
+			want:   map[kea.OperationTarget][]mirror.Key{},
+		},
+		"SubnetMissing": {
+			reason: "The hosts of a missing subnet are not read again.",
+			listed: content{subnets: []kea.Subnet{subnet2}},
+			want:   map[kea.OperationTarget][]mirror.Key{},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -34,16 +34,54 @@ func TestOrphans(t *testing.T) {
 		kea2     []kea.Reservation
 		want     []string
 	}{
-		"Exists":     {reason: "A reservation whose resource exists is not an orphan.", there: []device{{"ns/a", mac1}}, memory: []kea.Reservation{mine}},
-		"Gone":       {reason: "A reservation whose resource does not exist is an orphan.", memory: []kea.Reservation{mine}, want: []string{"memory@kea1 1"}},
-		"OtherName":  {reason: "A reservation is an orphan even if a resource with another name has its device.", there: []device{{"ns/b", mac1}}, memory: []kea.Reservation{mine}, want: []string{"memory@kea1 1"}},
-		"OtherMAC":   {reason: "A reservation is an orphan if its resource now has another device.", there: []device{{"ns/a", mac2}}, memory: []kea.Reservation{mine}, want: []string{"memory@kea1 1"}},
-		"Abroad":     {reason: "A reservation of another cluster is not an orphan.", memory: []kea.Reservation{host(mac1, ip(1), ownedBy(abroad))}},
-		"Unmarked":   {reason: "A reservation without a marker is not an orphan.", memory: []kea.Reservation{host(mac1, ip(1))}},
-		"Unreadable": {reason: "A reservation whose marker names no resource is not an orphan.", memory: []kea.Reservation{host(mac1, ip(1), ownedBy(ownership.Owner{Cluster: cluster}))}},
-		"TwoStores":  {reason: "An orphan is listed once for each store.", memory: []kea.Reservation{mine}, database: []kea.Reservation{mine}, want: []string{"database@kea1 1", "memory@kea1 1"}},
-		"TwoServers": {reason: "An orphan is listed once for each server.", memory: []kea.Reservation{mine}, kea2: []kea.Reservation{mine}, want: []string{"memory@kea1 1", "memory@kea2 1"}},
-		"TwoSubnets": {reason: "An orphan is listed once for each subnet.", memory: []kea.Reservation{mine, elsewhere}, want: []string{"memory@kea1 1", "memory@kea1 2"}},
+		"Exists": {
+			reason: "A reservation whose resource exists is not an orphan.",
+			there:  []device{{"ns/a", mac1}},
+			memory: []kea.Reservation{mine},
+		},
+		"Gone": {
+			reason: "A reservation whose resource does not exist is an orphan.",
+			memory: []kea.Reservation{mine},
+			want:   []string{"memory@kea1 1"},
+		},
+		"OtherName": {
+			reason: "A reservation is an orphan even if a resource with another name has its device.",
+			there:  []device{{"ns/b", mac1}},
+			memory: []kea.Reservation{mine},
+			want:   []string{"memory@kea1 1"},
+		},
+		"OtherMAC": {
+			reason: "A reservation is an orphan if its resource now has another device.",
+			there:  []device{{"ns/a", mac2}},
+			memory: []kea.Reservation{mine},
+			want:   []string{"memory@kea1 1"},
+		},
+		"Abroad": {
+			reason: "A reservation of another cluster is not an orphan.",
+			memory: []kea.Reservation{host(mac1, ip(1), ownedBy(abroad))},
+		},
+		"Unmarked": {reason: "A reservation without a marker is not an orphan.", memory: []kea.Reservation{host(mac1, ip(1))}},
+		"Unreadable": {
+			reason: "A reservation whose marker names no resource is not an orphan.",
+			memory: []kea.Reservation{host(mac1, ip(1), ownedBy(ownership.Owner{Cluster: cluster}))},
+		},
+		"TwoStores": {
+			reason:   "An orphan is listed once for each store.",
+			memory:   []kea.Reservation{mine},
+			database: []kea.Reservation{mine},
+			want:     []string{"database@kea1 1", "memory@kea1 1"},
+		},
+		"TwoServers": {
+			reason: "An orphan is listed once for each server.",
+			memory: []kea.Reservation{mine},
+			kea2:   []kea.Reservation{mine},
+			want:   []string{"memory@kea1 1", "memory@kea2 1"},
+		},
+		"TwoSubnets": {
+			reason: "An orphan is listed once for each subnet.",
+			memory: []kea.Reservation{mine, elsewhere},
+			want:   []string{"memory@kea1 1", "memory@kea1 2"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

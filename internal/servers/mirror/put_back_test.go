@@ -37,54 +37,69 @@ func TestPutBack(t *testing.T) {
 	}{
 		"AsItWas": {
 			reason: "A host that was lost in a restart and restored unchanged needs no read.",
-			before: []func(*mirror.Mirror){start}, added: had, want: true,
+			before: []func(*mirror.Mirror){start},
+			added:  had,
+			want:   true,
 		},
 		"Otherwise": {
 			reason: "A host that is restored with another hostname must be read, because Kea may store it differently.",
-			before: []func(*mirror.Mirror){start}, added: host(mac1, ip(1), ownedBy(me), named("vm2")),
+			before: []func(*mirror.Mirror){start},
+			added:  host(mac1, ip(1), ownedBy(me), named("vm2")),
 		},
 		"OtherOwner": {
 			reason: "A host that is restored with another ownership marker must be read.",
-			before: []func(*mirror.Mirror){start}, added: host(mac1, ip(1), ownedBy(other), named("vm1")),
+			before: []func(*mirror.Mirror){start},
+			added:  host(mac1, ip(1), ownedBy(other), named("vm1")),
 		},
 		"OtherContext": {
 			reason: "A host that is restored with another user-context must be read.",
-			before: []func(*mirror.Mirror){start}, added: host(mac1, ip(1), named("vm1"), func(r *kea.Reservation) {
+			before: []func(*mirror.Mirror){start},
+			added: host(mac1, ip(1), named("vm1"), func(r *kea.Reservation) {
 				ownedBy(me)(r)
 				r.UserContext["site"] = "rack7"
 			}),
 		},
 		"GoneWithoutStart": {
 			reason: "A host that disappeared without a restart must be read.",
-			before: []func(*mirror.Mirror){goes}, added: had,
+			before: []func(*mirror.Mirror){goes},
+			added:  had,
 		},
 		"GoneAgain": {
 			reason: "A restored host that disappears again without a restart must be read.",
-			before: []func(*mirror.Mirror){start, putBack, goes}, added: had,
+			before: []func(*mirror.Mirror){start, putBack, goes},
+			added:  had,
 		},
 		"StartedAgain": {
 			reason: "A restored host that a snapshot has listed needs no read after another restart.",
-			before: []func(*mirror.Mirror){start, putBack, listed, startAgain}, added: had, want: true,
+			before: []func(*mirror.Mirror){start, putBack, listed, startAgain},
+			added:  had,
+			want:   true,
 		},
 		"StartedTwice": {
 			reason: "A host needs no read if Kea restarts twice before the host is restored.",
-			before: []func(*mirror.Mirror){start, startAgain}, added: had, want: true,
+			before: []func(*mirror.Mirror){start, startAgain},
+			added:  had,
+			want:   true,
 		},
 		"StartedAgainUnread": {
 			reason: "A restored host that no snapshot has listed must be read after another restart.",
-			before: []func(*mirror.Mirror){start, putBack, startAgain}, added: had,
+			before: []func(*mirror.Mirror){start, putBack, startAgain},
+			added:  had,
 		},
 		"StartedAfterItWent": {
 			reason: "A host that disappeared before the restart must be read.",
-			before: []func(*mirror.Mirror){goes, startAgain}, added: had,
+			before: []func(*mirror.Mirror){goes, startAgain},
+			added:  had,
 		},
 		"ReadAndGone": {
 			reason: "A host that was read after the restart and then disappeared must be read again.",
-			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), &had, "ns/a") }, goes}, added: had,
+			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), &had, "ns/a") }, goes},
+			added:  had,
 		},
 		"ListedAndGone": {
 			reason: "A host that a snapshot listed after the restart and that then disappeared must be read.",
-			before: []func(*mirror.Mirror){start, listed, goes}, added: had,
+			before: []func(*mirror.Mirror){start, listed, goes},
+			added:  had,
 		},
 		"SnapshotFailed": {
 			reason: "A restored host needs no read even if the first snapshot after the restart failed.",
@@ -92,29 +107,37 @@ func TestPutBack(t *testing.T) {
 				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				sc.SetMemoryLost()
 				m.Abandon(sc)
-			}, start}, added: had, want: true,
+			}, start},
+			added: had,
+			want:  true,
 		},
 		"DatabaseGone": {
 			reason: "A host that was lost with the database rather than with Kea's memory must be read.",
 			before: []func(*mirror.Mirror){func(m *mirror.Mirror) {
 				takeSnapshot(m, content{subnets: full.subnets, database: full.memory}, inDatabase, noon.Add(time.Minute))
-			}, startAgain}, added: had,
+			}, startAgain},
+			added: had,
 		},
 		"SecondSnapshot": {
 			reason: "A host that is restored after a second snapshot still needs no read.",
-			before: []func(*mirror.Mirror){start, goes}, added: had, want: true,
+			before: []func(*mirror.Mirror){start, goes},
+			added:  had,
+			want:   true,
 		},
 		"Forgotten": {
 			reason: "A host whose tombstone was dropped by Forget must be read.",
-			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.Forget(about(mac1), me) }}, added: had,
+			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.Forget(about(mac1), me) }},
+			added:  had,
 		},
 		"ReadMeanwhile": {
 			reason: "A host must be read if a read after the restart found another host for the device.",
-			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), new(host(mac1, ip(1))), "") }}, added: had,
+			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), new(host(mac1, ip(1))), "") }},
+			added:  had,
 		},
 		"NeverThere": {
 			reason: "A host that Kea did not have before the restart must be read.",
-			before: []func(*mirror.Mirror){start}, added: host(mac2, ip(2), ownedBy(other)),
+			before: []func(*mirror.Mirror){start},
+			added:  host(mac2, ip(2), ownedBy(other)),
 		},
 	}
 	for name, tc := range cases {
@@ -127,7 +150,8 @@ func TestPutBack(t *testing.T) {
 			m.SetUnconfirmed(memory, k, nil)
 			ok := m.PutBack(memory, k, tc.added)
 			if ok != tc.want || m.Unconfirmed("kea1", k) == tc.want {
-				t.Errorf("%s\nPutBack(...): %t, unconfirmed after it: %t; want %t, %t", tc.reason, ok, m.Unconfirmed("kea1", k), tc.want, !tc.want)
+				t.Errorf("%s\nPutBack(...): %t, unconfirmed after it: %t; want %t, %t",
+					tc.reason, ok, m.Unconfirmed("kea1", k), tc.want, !tc.want)
 			}
 			v := viewOf(t, m, mac1, noon)
 			if tc.want && (v.Host == nil || v.Host.Hostname != "vm1" || v.Tombstone != nil) {

@@ -41,8 +41,12 @@ func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	snapshot := &Snapshot{
-		mirror: m, server: name, began: now, leases: newLeases(now, 0), stores: map[*store]int{},
-		hosts: map[kea.OperationTarget]*hosts{kea.TargetMemory: newHosts(0), kea.TargetDatabase: newHosts(0)},
+		mirror: m,
+		server: name,
+		began:  now,
+		leases: newLeases(now, 0),
+		stores: map[*store]int{},
+		hosts:  map[kea.OperationTarget]*hosts{kea.TargetMemory: newHosts(0), kea.TargetDatabase: newHosts(0)},
 	}
 	if s, ok := m.servers[name]; ok {
 		s.putSubnets = map[uint32]*kea.Subnet{}
@@ -235,9 +239,15 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	var c Changes
 	snapshot.SetSubnets(last.withPut(snapshot.subnets))
 	next := &server{
-		settings: settings, subnets: last.subnets, missing: last.missing, options: last.options, layouts: last.layouts,
-		stores: map[kea.OperationTarget]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began,
-		maxSize: max(last.maxSize, snapshot.Memory()),
+		settings:     settings,
+		subnets:      last.subnets,
+		missing:      last.missing,
+		options:      last.options,
+		layouts:      last.layouts,
+		stores:       map[kea.OperationTarget]*store{},
+		leases:       snapshot.leases,
+		lastSnapshot: snapshot.began,
+		maxSize:      max(last.maxSize, snapshot.Memory()),
 	}
 	maps.DeleteFunc(next.options, func(id uint32, _ kea.SubnetOptions) bool {
 		_, known := settings.Policies[id]
@@ -293,9 +303,16 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 // firstServer returns the content of a server that was not known before.
 func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 	s := &server{
-		settings: settings, subnets: snapshot.subnets, index: indexOf(snapshot.subnets), missing: map[kea.Subnet]time.Time{}, options: map[uint32]kea.SubnetOptions{},
-		layouts: map[uint32]layout{},
-		stores:  map[kea.OperationTarget]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began, maxSize: snapshot.Memory(),
+		settings:     settings,
+		subnets:      snapshot.subnets,
+		index:        indexOf(snapshot.subnets),
+		missing:      map[kea.Subnet]time.Time{},
+		options:      map[uint32]kea.SubnetOptions{},
+		layouts:      map[uint32]layout{},
+		stores:       map[kea.OperationTarget]*store{},
+		leases:       snapshot.leases,
+		lastSnapshot: snapshot.began,
+		maxSize:      snapshot.Memory(),
 	}
 	for _, place := range settings.places() {
 		s.stores[place] = m.commitStore(snapshot, place, nil, s)
@@ -407,5 +424,8 @@ func (st *store) replaceHosts(lastSnapshot *hosts, s *server) {
 	}
 	// The snapshot settles writes that began before it. For later writes, the single reads are more
 	// reliable.
-	maps.DeleteFunc(st.unconfirmed, func(k Key, _ struct{}) bool { _, again := st.putDuringSnapshot[k]; return !again })
+	maps.DeleteFunc(st.unconfirmed, func(k Key, _ struct{}) bool {
+		_, again := st.putDuringSnapshot[k]
+		return !again
+	})
 }

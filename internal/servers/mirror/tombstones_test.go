@@ -28,7 +28,10 @@ func TestTombstones(t *testing.T) {
 		"Back": {
 			reason: "If a host returns and disappears again, the tombstone contains the newer host.",
 			then: func(m *mirror.Mirror) {
-				takeSnapshot(m, content{subnets: full.subnets, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("new"))}}, inMemory, noon.Add(2*time.Minute))
+				takeSnapshot(m, content{
+					subnets: full.subnets,
+					memory:  []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("new"))},
+				}, inMemory, noon.Add(2*time.Minute))
 				takeSnapshot(m, gone, inMemory, noon.Add(3*time.Minute))
 			},
 			want: "new",
@@ -36,7 +39,10 @@ func TestTombstones(t *testing.T) {
 		"BackUnmarked": {
 			reason: "A host that returns without a marker and disappears again has no tombstone.",
 			then: func(m *mirror.Mirror) {
-				takeSnapshot(m, content{subnets: full.subnets, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory, noon.Add(2*time.Minute))
+				takeSnapshot(m, content{
+					subnets: full.subnets,
+					memory:  []kea.Reservation{host(mac1, ip(1))},
+				}, inMemory, noon.Add(2*time.Minute))
 				takeSnapshot(m, gone, inMemory, noon.Add(3*time.Minute))
 			},
 		},

@@ -24,15 +24,25 @@ func TestUnconfirmed(t *testing.T) {
 		"Marked": {reason: "A write stays unconfirmed until the host is read.", do: mark, want: true},
 		"Read": {
 			reason: "A read of the host clears the unconfirmed state.",
-			do:     func(m *mirror.Mirror) { mark(m); m.PutHost(memory, key(mac1), new(host(mac1, ip(2))), "") },
+			do: func(m *mirror.Mirror) {
+				mark(m)
+				m.PutHost(memory, key(mac1), new(host(mac1, ip(2))), "")
+			},
 		},
 		"ReadAndGone": {
 			reason: "If a read finds no host, the tombstone contains the host from before the write.",
-			do:     func(m *mirror.Mirror) { mark(m); m.PutHost(memory, key(mac1), nil, "ns/a") }, tombstone: "before",
+			do: func(m *mirror.Mirror) {
+				mark(m)
+				m.PutHost(memory, key(mac1), nil, "ns/a")
+			},
+			tombstone: "before",
 		},
 		"Snapshot": {
 			reason: "A snapshot that began after the write clears the unconfirmed state.",
-			do:     func(m *mirror.Mirror) { mark(m); takeSnapshot(m, full, inMemory, noon.Add(time.Minute)) },
+			do: func(m *mirror.Mirror) {
+				mark(m)
+				takeSnapshot(m, full, inMemory, noon.Add(time.Minute))
+			},
 		},
 		"GoneInSnapshot": {
 			reason: "If a later snapshot lacks the host, the tombstone contains the last known host.",
@@ -43,7 +53,8 @@ func TestUnconfirmed(t *testing.T) {
 			tombstone: "known",
 		},
 		"DuringSnapshot": {
-			reason: "A snapshot that began before the write leaves the write unconfirmed.", want: true,
+			reason: "A snapshot that began before the write leaves the write unconfirmed.",
+			want:   true,
 			do: func(m *mirror.Mirror) {
 				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				fill(sc, full, noon.Add(time.Minute))
@@ -52,12 +63,18 @@ func TestUnconfirmed(t *testing.T) {
 			},
 		},
 		"DuringFailedSnapshot": {
-			reason: "A failed snapshot leaves the write unconfirmed.", want: true,
-			do: func(m *mirror.Mirror) { sc := m.BeginSnapshot("kea1", noon.Add(time.Minute)); mark(m); m.Abandon(sc) },
+			reason: "A failed snapshot leaves the write unconfirmed.",
+			want:   true,
+			do: func(m *mirror.Mirror) {
+				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
+				mark(m)
+				m.Abandon(sc)
+			},
 		},
 		"NotThereBefore": {
-			reason: "An unconfirmed write of a new host creates no tombstone.", want: true,
-			do: func(m *mirror.Mirror) { m.SetUnconfirmed(memory, key(mac1), nil) },
+			reason: "An unconfirmed write of a new host creates no tombstone.",
+			want:   true,
+			do:     func(m *mirror.Mirror) { m.SetUnconfirmed(memory, key(mac1), nil) },
 		},
 	}
 	for name, tc := range cases {

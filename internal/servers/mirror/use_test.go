@@ -14,8 +14,12 @@ import (
 func TestUseOfAddress(t *testing.T) {
 	inSubnet := func(id uint32) func(*kea.Reservation) { return func(r *kea.Reservation) { r.SubnetID = id } }
 	c := content{
-		subnets:  []kea.Subnet{subnet1, subnet2},
-		memory:   []kea.Reservation{host(mac1, ip(1)), host(mac1, ip(3), inSubnet(mirror.GlobalSubnetID)), host(mac1, ip(4), inSubnet(subnet2.ID))},
+		subnets: []kea.Subnet{subnet1, subnet2},
+		memory: []kea.Reservation{
+			host(mac1, ip(1)),
+			host(mac1, ip(3), inSubnet(mirror.GlobalSubnetID)),
+			host(mac1, ip(4), inSubnet(subnet2.ID)),
+		},
 		database: []kea.Reservation{host(mac2, ip(2)), host(mac3, ip(5), ownedBy(me))},
 		leases: []kea.Lease{
 			lease(mac1, ip(1), noon), lease(mac2, ip(6), noon.Add(time.Hour)), lease(mac3, ip(7), noon),

@@ -50,8 +50,16 @@ func TestViews(t *testing.T) {
 		}
 	}
 	holders := []kea.Reservation{
-		host(mac1, ip(1), named("vm01")), host(mac2, ip(9)), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(9)},
-		{SubnetID: 2, Identifier: mac3, IPAddress: ip(9)}, {SubnetID: 0, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "02BB"}, IPAddress: ip(9)},
+		host(mac1, ip(1), named("vm01")), host(mac2, ip(9)), {
+			SubnetID:   1,
+			Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"},
+			IPAddress:  ip(9),
+		},
+		{SubnetID: 2, Identifier: mac3, IPAddress: ip(9)}, {
+			SubnetID:   0,
+			Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "02BB"},
+			IPAddress:  ip(9),
+		},
 	}
 	wants := func(last byte) func(*mirror.Query) {
 		return func(i *mirror.Query) { i.Addresses = []netip.Addr{ip(last)} }
@@ -65,70 +73,128 @@ func TestViews(t *testing.T) {
 		want     []seen
 	}{
 		"Memory": {
-			reason: "A server without a database has one view.", settings: inMemory,
-			content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
-			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
+			reason:   "A server without a database has one view.",
+			settings: inMemory,
+			content:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			want:     []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
 		},
 		"Database": {
-			reason: "A server with a database has two views, and the primary store comes first.", settings: inDatabase,
-			content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("copy"))}, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			reason:   "A server with a database has two views, and the primary store comes first.",
+			settings: inDatabase,
+			content: content{
+				subnets:  subnets,
+				memory:   []kea.Reservation{host(mac1, ip(1), named("copy"))},
+				database: []kea.Reservation{host(mac1, ip(1), named("vm01"))},
+			},
 			want: []seen{
 				{Store: "database@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"},
 				{Store: "memory@kea1", SubnetFound: true, SubnetID: 1, Host: "copy"},
 			},
 		},
 		"DatabaseNotWritten": {
-			reason: "The memory view comes first if memory is the primary store.", settings: inDatabase, set: func(s *mirror.Settings) { s.Primary = kea.TargetMemory },
-			content: content{subnets: subnets, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			reason:   "The memory view comes first if memory is the primary store.",
+			settings: inDatabase,
+			set:      func(s *mirror.Settings) { s.Primary = kea.TargetMemory },
+			content:  content{subnets: subnets, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
 			want: []seen{
 				{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1},
 				{Store: "database@kea1", SubnetFound: true, SubnetID: 1, Host: "vm01"},
 			},
 		},
 		"NoSubnet": {
-			reason: "Without the subnet there is nothing in the view.", settings: inMemory,
-			content: content{subnets: []kea.Subnet{subnet2}, memory: []kea.Reservation{{SubnetID: 0, Identifier: mac1}}},
-			want:    []seen{{Store: "memory@kea1", Primary: true}},
+			reason:   "Without the subnet there is nothing in the view.",
+			settings: inMemory,
+			content:  content{subnets: []kea.Subnet{subnet2}, memory: []kea.Reservation{{SubnetID: 0, Identifier: mac1}}},
+			want:     []seen{{Store: "memory@kea1", Primary: true}},
 		},
 		"SubnetID": {
-			reason: "A subnet-id that the server lists is found.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 2}) },
-			content: content{subnets: subnets},
-			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 2}},
+			reason:   "A subnet-id that the server lists is found.",
+			settings: inMemory,
+			change:   func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 2}) },
+			content:  content{subnets: subnets},
+			want:     []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 2}},
 		},
 		"SubnetIDUnknown": {
-			reason: "A subnet-id that the server does not list is not found.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 3}) },
-			content: content{subnets: subnets},
-			want:    []seen{{Store: "memory@kea1", Primary: true}},
+			reason:   "A subnet-id that the server does not list is not found.",
+			settings: inMemory,
+			change:   func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 3}) },
+			content:  content{subnets: subnets},
+			want:     []seen{{Store: "memory@kea1", Primary: true}},
 		},
 		"SubnetsUnknown": {
-			reason: "Where the server cannot list its subnets, a subnet-id is taken as it is.", settings: inMemory, set: func(s *mirror.Settings) { s.SubnetsKnown = false },
-			change:  func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 1}) },
-			content: content{memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
-			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
+			reason:   "Where the server cannot list its subnets, a subnet-id is taken as it is.",
+			settings: inMemory,
+			set:      func(s *mirror.Settings) { s.SubnetsKnown = false },
+			change:   func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 1}) },
+			content:  content{memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			want:     []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
 		},
 		"PrefixUnknown": {
-			reason: "A prefix is not found if the server cannot list its subnets.", settings: inMemory, set: func(s *mirror.Settings) { s.SubnetsKnown = false },
-			content: content{},
-			want:    []seen{{Store: "memory@kea1", Primary: true}},
+			reason:   "A prefix is not found if the server cannot list its subnets.",
+			settings: inMemory,
+			set:      func(s *mirror.Settings) { s.SubnetsKnown = false },
+			content:  content{},
+			want:     []seen{{Store: "memory@kea1", Primary: true}},
 		},
 		"Holders": {
-			reason: "Holders are the subnet's other hosts with the address, excluding global hosts by default.", settings: inMemory, set: global(false),
-			change: wants(9), content: content{subnets: subnets, memory: holders},
-			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{mac2.Value, "01AA"}}},
+			reason:   "Holders are the subnet's other hosts with the address, excluding global hosts by default.",
+			settings: inMemory,
+			set:      global(false),
+			change:   wants(9),
+			content:  content{subnets: subnets, memory: holders},
+			want: []seen{{
+				Store:       "memory@kea1",
+				Primary:     true,
+				SubnetFound: true,
+				SubnetID:    1,
+				Host:        "vm01",
+				Holders:     []string{mac2.Value, "01AA"},
+			}},
 		},
 		"GlobalHolders": {
-			reason: "Global hosts are holders if the subnet enables reservations-global.", settings: inMemory, set: global(true),
-			change: wants(9), content: content{subnets: subnets, memory: holders},
-			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{mac2.Value, "01AA", "02BB"}}},
+			reason:   "Global hosts are holders if the subnet enables reservations-global.",
+			settings: inMemory,
+			set:      global(true),
+			change:   wants(9),
+			content:  content{subnets: subnets, memory: holders},
+			want: []seen{{
+				Store:       "memory@kea1",
+				Primary:     true,
+				SubnetFound: true,
+				SubnetID:    1,
+				Host:        "vm01",
+				Holders:     []string{mac2.Value, "01AA", "02BB"},
+			}},
 		},
 		"OwnAddress": {
-			reason: "Other hosts with the device's current address are holders, but the device's own host is not.", settings: inMemory,
-			change: wants(9), content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("vm01")), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(1)}}},
-			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{"01AA"}}},
+			reason:   "Other hosts with the device's current address are holders, but the device's own host is not.",
+			settings: inMemory,
+			change:   wants(9),
+			content: content{
+				subnets: subnets,
+				memory: []kea.Reservation{
+					host(mac1, ip(1), named("vm01")),
+					{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(1)},
+				},
+			},
+			want: []seen{{
+				Store:       "memory@kea1",
+				Primary:     true,
+				SubnetFound: true,
+				SubnetID:    1,
+				Host:        "vm01",
+				Holders:     []string{"01AA"},
+			}},
 		},
 		"HoldersByPlace": {
-			reason: "Each view has the holders in its store.", settings: inDatabase,
-			change: wants(9), content: content{subnets: subnets, memory: []kea.Reservation{host(mac2, ip(9))}, database: []kea.Reservation{host(mac3, ip(9))}},
+			reason:   "Each view has the holders in its store.",
+			settings: inDatabase,
+			change:   wants(9),
+			content: content{
+				subnets:  subnets,
+				memory:   []kea.Reservation{host(mac2, ip(9))},
+				database: []kea.Reservation{host(mac3, ip(9))},
+			},
 			want: []seen{
 				{Store: "database@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Holders: []string{mac3.Value}},
 				{Store: "memory@kea1", SubnetFound: true, SubnetID: 1, Holders: []string{mac2.Value}},
@@ -166,7 +232,10 @@ func TestViewsOfServers(t *testing.T) {
 		at      time.Time
 		content content
 	}{
-		{"kea2", noon, content{subnets: []kea.Subnet{{ID: 20, Prefix: subnet1.Prefix}}, leases: []kea.Lease{lease(mac1, ip(7), noon, func(l *kea.Lease) { l.SubnetID = 20 })}}},
+		{"kea2", noon, content{
+			subnets: []kea.Subnet{{ID: 20, Prefix: subnet1.Prefix}},
+			leases:  []kea.Lease{lease(mac1, ip(7), noon, func(l *kea.Lease) { l.SubnetID = 20 })},
+		}},
 		{"kea3", noon, content{subnets: []kea.Subnet{subnet1}}},
 		{"kea3", noon.Add(time.Second), content{}},
 	} {
@@ -217,9 +286,12 @@ func TestStores(t *testing.T) {
 func TestCopies(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{
-		subnets:  []kea.Subnet{subnet1},
-		memory:   []kea.Reservation{host(mac1, ip(1), named("copy")), host(mac2, ip(2), named("other device"))},
-		database: []kea.Reservation{host(mac1, ip(1), named("vm01")), {SubnetID: 8, Identifier: mac1, Hostname: "in a subnet that is gone"}},
+		subnets: []kea.Subnet{subnet1},
+		memory:  []kea.Reservation{host(mac1, ip(1), named("copy")), host(mac2, ip(2), named("other device"))},
+		database: []kea.Reservation{
+			host(mac1, ip(1), named("vm01")),
+			{SubnetID: 8, Identifier: mac1, Hostname: "in a subnet that is gone"},
+		},
 	}, inDatabase)
 	var got []string
 	for _, c := range m.Copies("kea1", mac1) {

@@ -19,7 +19,8 @@ import (
 func TestInspectLimit(t *testing.T) {
 	const limit = 100
 	before := &kea.Configuration{Subnets: map[uint32]kea.SubnetPolicy{
-		1: {Prefix: netip.MustParsePrefix("10.1.0.0/24")}, 2: {Prefix: netip.MustParsePrefix("10.9.0.0/24")},
+		1: {Prefix: netip.MustParsePrefix("10.1.0.0/24")},
+		2: {Prefix: netip.MustParsePrefix("10.9.0.0/24")},
 	}}
 	for name, tc := range map[string]struct {
 		hosts     int
@@ -38,7 +39,10 @@ func TestInspectLimit(t *testing.T) {
 				keatest.Subnet(1, "10.1.0.0/24"), keatest.Subnet(2, "10.2.0.0/24"), keatest.Subnet(3, "10.3.0.0/24"),
 			}})
 			for i := range tc.hosts {
-				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:00:00:%02x", i))})
+				k.PutReservation(kea.TargetMemory, kea.Reservation{
+					SubnetID:   1,
+					Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:00:00:%02x", i)),
+				})
 			}
 			s := newTestReader(t, k, Options{ConfigurationLimit: limit})
 			s.inspection.due = tc.restarted

@@ -119,7 +119,12 @@ func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error
 		r.substitute = r.inspection.configuration
 	}
 	if r.Lacks(kea.HookHostCmds) && r.substitute == nil {
-		return Outcome{}, &kea.UnsupportedError{Command: "reservation-get-page", Hook: kea.HookHostCmds, Version: r.Capabilities().Version, Family: r.client().Family()}
+		return Outcome{}, &kea.UnsupportedError{
+			Command: "reservation-get-page",
+			Hook:    kea.HookHostCmds,
+			Version: r.Capabilities().Version,
+			Family:  r.client().Family(),
+		}
 	}
 	draft := r.mirror.BeginSnapshot(r.name, time.Now())
 	if r.memoryLost {
@@ -328,8 +333,13 @@ func (r *Reader) Result() Result {
 		databaseErr = errors.New("the reservations in the hosts-database cannot be read without " + kea.HookHostCmds)
 	}
 	return Result{
-		Capabilities: r.Capabilities(), Configuration: r.inspection.configuration, ConfigurationErr: r.inspection.err,
-		DatabaseUnknown: r.databaseUnknown, Unparsable: r.unparsable, UnreadableRows: r.unreadableRows,
-		ClockAhead: r.client().ClockAhead(), DatabaseErr: databaseErr,
+		Capabilities:     r.Capabilities(),
+		Configuration:    r.inspection.configuration,
+		ConfigurationErr: r.inspection.err,
+		DatabaseUnknown:  r.databaseUnknown,
+		Unparsable:       r.unparsable,
+		UnreadableRows:   r.unreadableRows,
+		ClockAhead:       r.client().ClockAhead(),
+		DatabaseErr:      databaseErr,
 	}
 }

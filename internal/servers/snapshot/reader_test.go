@@ -67,7 +67,9 @@ func TestStorageWithoutConfiguration(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := keatest.NewOffline(t, keatest.Options{
-				Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.1.0.0/24")}, Database: keatest.NewDatabase(), Forbidden: []string{"config-get"},
+				Subnets:   []keatest.SubnetConfig{keatest.Subnet(1, "10.1.0.0/24")},
+				Database:  keatest.NewDatabase(),
+				Forbidden: []string{"config-get"},
 			})
 			if tc.rows {
 				k.PutReservation(kea.TargetDatabase, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("02:00:00:00:00:01")})
@@ -76,7 +78,8 @@ func TestStorageWithoutConfiguration(t *testing.T) {
 			r := newTestReader(t, k, tc.options)
 			o, err := r.Read(t.Context(), time.Hour)
 			if got := r.Result(); err != nil || o.Settings.Primary != tc.want || got.DatabaseUnknown != tc.unknown || got.ConfigurationErr == nil {
-				t.Errorf("Read: storage %q, %v, result %+v; want storage %q and DatabaseUnknown %t", o.Settings.Primary, err, got, tc.want, tc.unknown)
+				t.Errorf("Read: storage %q, %v, result %+v; want storage %q and DatabaseUnknown %t",
+					o.Settings.Primary, err, got, tc.want, tc.unknown)
 			}
 			if n := k.Commands()["reservation-del"]; n > 0 {
 				t.Errorf("reservation-del was sent %d times", n)

@@ -46,9 +46,11 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 		return mirror.Settings{}, err
 	}
 	out := mirror.Settings{
-		Primary: kea.TargetMemory, Database: database,
+		Primary:             kea.TargetMemory,
+		Database:            database,
 		MayServeOtherDaemon: database && (!o.DHCP4Only || o.Client.Family() == kea.DHCPv6),
-		SubnetsKnown:        !r.Lacks(kea.HookSubnetCmds) || r.substitute != nil, LeasesKnown: !r.Lacks(kea.HookLeaseCmds),
+		SubnetsKnown:        !r.Lacks(kea.HookSubnetCmds) || r.substitute != nil,
+		LeasesKnown:         !r.Lacks(kea.HookLeaseCmds),
 	}
 	if r.inspection.configuration != nil {
 		out.Configuration = r.inspection.configuration

@@ -84,7 +84,9 @@ func TestRunFunction(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := &fn{log: logging.NewNopLogger()}
 			rsp, err := f.RunFunction(t.Context(), &fnv1.RunFunctionRequest{
-				Observed: tc.observed, Desired: tc.desired, Input: resource.MustStructJSON(ofHost),
+				Observed: tc.observed,
+				Desired:  tc.desired,
+				Input:    resource.MustStructJSON(ofHost),
 			})
 			if err != nil || len(rsp.GetResults()) > 0 {
 				t.Fatalf("\n%s\nRunFunction(...): unexpected error %v, results %v", tc.reason, err, rsp.GetResults())
@@ -121,7 +123,10 @@ func TestRunFunctionRefuses(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			f := &fn{log: logging.NewNopLogger()}
-			rsp, err := f.RunFunction(t.Context(), &fnv1.RunFunctionRequest{Observed: state(host, nil), Input: resource.MustStructJSON(tc.input)})
+			rsp, err := f.RunFunction(t.Context(), &fnv1.RunFunctionRequest{
+				Observed: state(host, nil),
+				Input:    resource.MustStructJSON(tc.input),
+			})
 			if err != nil || len(rsp.GetResults()) != 1 {
 				t.Fatalf("\n%s\nRunFunction(...): want one result, got error %v, results %v", tc.reason, err, rsp.GetResults())
 			}

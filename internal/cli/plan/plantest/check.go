@@ -155,7 +155,8 @@ func CheckStatus(e *plan.Entry, r lifecycle.Resource) error {
 		ok = ready.Status == corev1.ConditionTrue
 	}
 	if !ok {
-		return fmt.Errorf("%s: the plan said %s %s, but Ready is %s %s %q", e.Name, e.Action, e.Reason, ready.Status, ready.Reason, ready.Message)
+		return fmt.Errorf("%s: the plan said %s %s, but Ready is %s %s %q",
+			e.Name, e.Action, e.Reason, ready.Status, ready.Reason, ready.Message)
 	}
 	return nil
 }

@@ -104,9 +104,12 @@ func (s *Scenario) addSubnet(i int, exists bool) {
 	prefix := netip.PrefixFrom(address(i, 0), 24)
 	if exists {
 		s.Subnets = append(s.Subnets, kea.SubnetConfig{
-			ID: uint32(100 + i), Prefix: prefix, UserContext: s.marker(name, "renew-timer"), RenewTimer: new(uint32(600)), //nolint:gosec // i is small.
-			Pools:      []kea.PoolConfig{{Range: kea.Pool{First: address(i, 100), Last: address(i, 150)}}},
-			OptionData: []kea.OptionData{{Name: "routers", Data: address(i, 1).String()}},
+			ID:          uint32(100 + i),
+			Prefix:      prefix,
+			UserContext: s.marker(name, "renew-timer"),
+			RenewTimer:  new(uint32(600)), //nolint:gosec // i is small.
+			Pools:       []kea.PoolConfig{{Range: kea.Pool{First: address(i, 100), Last: address(i, 150)}}},
+			OptionData:  []kea.OptionData{{Name: "routers", Data: address(i, 1).String()}},
 		})
 	}
 	if !s.chance(80) {
@@ -159,13 +162,22 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 	subnetID, reserved := uint32(100+i), subnetExists && s.chance(60) //nolint:gosec // i is small.
 	if reserved {
 		s.Hosts = append(s.Hosts, kea.Reservation{
-			SubnetID: subnetID, Identifier: device, IPAddress: address(i, 10+j), Hostname: oneOf(s, "", "old", "same"),
-			BootFileName: oneOf(s, "", "pxelinux.0"), UserContext: s.marker(name, "hostname", "boot-file-name"),
+			SubnetID:     subnetID,
+			Identifier:   device,
+			IPAddress:    address(i, 10+j),
+			Hostname:     oneOf(s, "", "old", "same"),
+			BootFileName: oneOf(s, "", "pxelinux.0"),
+			UserContext:  s.marker(name, "hostname", "boot-file-name"),
 		})
 	}
 	if subnetExists && s.chance(40) {
 		s.Leases = append(s.Leases, kea.Lease{
-			SubnetID: subnetID, HWAddress: mac, ClientID: clientID, IPAddress: address(i, 100+j), CLTT: time.Now(), ValidLifetime: time.Hour,
+			SubnetID:      subnetID,
+			HWAddress:     mac,
+			ClientID:      clientID,
+			IPAddress:     address(i, 100+j),
+			CLTT:          time.Now(),
+			ValidLifetime: time.Hour,
 		})
 	}
 	if !s.chance(85) {

@@ -81,7 +81,8 @@ func (a *allocator) watch(before, now lifecycle.Resource) {
 	r := keareservation.Parse(now)
 	for _, address := range slices.Concat(r.Addresses, r.Status.Addresses) {
 		if a.published.IsValid() && a.published != address || (address == a.added) != (a.rival == nil) {
-			a.t.Errorf("%s is published after %v, and the first add was for %s; the commands were %v", address, a.published, a.added, a.sent)
+			a.t.Errorf("%s is published after %v, and the first add was for %s; the commands were %v",
+				address, a.published, a.added, a.sent)
 		}
 		a.published = address
 	}
@@ -158,7 +159,11 @@ func TestAllocationWithoutHook(t *testing.T) {
 			fx.start()
 			defer fx.stop()
 			_, err := apply.Apply(fx.ctx, fx.set, decide.Desired{
-				Spec:     decide.Spec{Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &decide.Allocation{}},
+				Spec: decide.Spec{
+					Subnet:     kea.SubnetRef{ID: 1},
+					Device:     kea.HWAddress("02:00:00:00:00:01"),
+					Allocation: &decide.Allocation{},
+				},
 				Resource: "ns/vm01",
 			})
 			if blocked, ok := errors.AsType[*servers.BlockedError](err); !ok || blocked.State != string(decide.HookMissing) || !strings.Contains(blocked.Message, hook) {
@@ -192,10 +197,17 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 				defer fx.stop()
 				if c.leased {
 					fx.kea.AddLease(kea.Lease{
-						SubnetID: 1, HWAddress: kea.HWAddress("02:00:00:00:00:02"), IPAddress: netip.MustParseAddr(global), CLTT: time.Now(), ValidLifetime: time.Hour,
+						SubnetID:      1,
+						HWAddress:     kea.HWAddress("02:00:00:00:00:02"),
+						IPAddress:     netip.MustParseAddr(global),
+						CLTT:          time.Now(),
+						ValidLifetime: time.Hour,
 					})
 				}
-				desired := decide.Desired{Spec: decide.Spec{Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &decide.Allocation{}}, Resource: "ns/vm01"}
+				desired := decide.Desired{
+					Spec:     decide.Spec{Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &decide.Allocation{}},
+					Resource: "ns/vm01",
+				}
 				if err := apply.Refresh(fx.ctx, fx.set, desired, true); err != nil {
 					t.Fatal(err)
 				}

@@ -18,7 +18,10 @@ import (
 
 // TestCopies is about the reservations that a server may hold for a resource that goes.
 func TestCopies(t *testing.T) {
-	set, err := servers.New(servers.Config{Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: "http://kea1:8000"}}}})
+	set, err := servers.New(servers.Config{
+		Cluster: "c1",
+		Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: "http://kea1:8000"}}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +37,11 @@ func TestCopies(t *testing.T) {
 	snapshot := set.Mirror.BeginSnapshot("kea1", time.Now())
 	snapshot.SetSubnets([]kea.Subnet{{ID: 1, Prefix: prefix}})
 	snapshot.AddHosts(kea.TargetMemory, []kea.Host{host(1, "copy", ""), host(7, "unmarked elsewhere", "")})
-	snapshot.AddHosts(kea.TargetDatabase, []kea.Host{host(1, "another's", "ns/b"), host(8, "in a subnet that is gone", "ns/a"), host(9, "another's elsewhere", "ns/b")})
+	snapshot.AddHosts(kea.TargetDatabase, []kea.Host{
+		host(1, "another's", "ns/b"),
+		host(8, "in a subnet that is gone", "ns/a"),
+		host(9, "another's elsewhere", "ns/b"),
+	})
 	set.Mirror.Commit(snapshot, mirror.Settings{Primary: kea.TargetDatabase, Database: true, SubnetsKnown: true}, time.Now())
 
 	for name, tc := range map[string]struct {
@@ -43,16 +50,21 @@ func TestCopies(t *testing.T) {
 		want   []string
 	}{
 		"InSubnet": {
-			reason: "The copies are the device's reservations in the subnet, whoever owns them, and the resource's own in any subnet.", subnet: prefix,
-			want: []string{"database@kea1 another's", "database@kea1 in a subnet that is gone", "memory@kea1 copy"},
+			reason: "The copies are the device's reservations in the subnet, whoever owns them, and the resource's own in any subnet.",
+			subnet: prefix,
+			want:   []string{"database@kea1 another's", "database@kea1 in a subnet that is gone", "memory@kea1 copy"},
 		},
 		"NoSubnet": {
-			reason: "If the subnet does not exist, the copies are only the reservations with the resource's marker.", subnet: netip.MustParsePrefix("10.2.0.0/24"),
-			want: []string{"database@kea1 in a subnet that is gone"},
+			reason: "If the subnet does not exist, the copies are only the reservations with the resource's marker.",
+			subnet: netip.MustParsePrefix("10.2.0.0/24"),
+			want:   []string{"database@kea1 in a subnet that is gone"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := server{set.All()[0], newExecutor(set, decide.Desired{Spec: decide.Spec{Subnet: kea.SubnetRef{Prefix: tc.subnet}, Device: device}, Resource: "ns/a"})}
+			s := server{set.All()[0], newExecutor(set, decide.Desired{
+				Spec:     decide.Spec{Subnet: kea.SubnetRef{Prefix: tc.subnet}, Device: device},
+				Resource: "ns/a",
+			})}
 			var got []string
 			for _, c := range s.copies() {
 				got = append(got, c.Store.String()+" "+c.Host.Hostname)

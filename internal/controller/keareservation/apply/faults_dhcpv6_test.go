@@ -70,20 +70,28 @@ var conflictRemedies = map[kea.OperationTarget]string{
 // dhcpv6Scripts cover the behavior that only kea-dhcp6 has.
 var dhcpv6Scripts = []script{
 	{
-		name: "RefusedAdd", what: "DHCPv6 only: another client reserves the second address just before the add.", on: onOneDHCPv6Server,
-		act:   []string{"meanwhile reservation-add kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51"},
-		hosts: []string{mac3 + " 10.64.0.51"}, resources: []string{"vm01 AddressConflict" + conflict51},
+		name:      "RefusedAdd",
+		what:      "DHCPv6 only: another client reserves the second address just before the add.",
+		on:        onOneDHCPv6Server,
+		act:       []string{"meanwhile reservation-add kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51"},
+		hosts:     []string{mac3 + " 10.64.0.51"},
+		resources: []string{"vm01 AddressConflict" + conflict51},
 	},
 	{
-		name: "RefusedUpdate", what: "DHCPv6 only: another client reserves a new address just before the update of a host with a delegated prefix.", on: onOneDHCPv6Server,
+		name:   "RefusedUpdate",
+		what:   "DHCPv6 only: another client reserves a new address just before the update of a host with a delegated prefix.",
+		on:     onOneDHCPv6Server,
 		file:   []string{mac + " 10.64.0.50 10.64.0.60 prefix=2001:db8:9000::/56"},
 		before: []string{"want vm01 " + mac + " 10.64.0.50 10.64.0.60 adopt", "kea save"},
 		// If the lookup before an update fails, the provider deletes and adds the host instead.
-		act:   []string{"meanwhile reservation-update|reservation-del kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51 adopt"},
-		hosts: []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"}, resources: []string{"vm01 AddressConflict 10.64.0.50" + conflict51},
+		act:       []string{"meanwhile reservation-update|reservation-del kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51 adopt"},
+		hosts:     []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"},
+		resources: []string{"vm01 AddressConflict 10.64.0.50" + conflict51},
 	},
 	{
-		name: "DeleteWithPrefix", what: "DHCPv6 only: the resource of an adopted host with a delegated prefix is deleted.", on: func(s setup) bool { return s.dhcpv6 },
+		name:   "DeleteWithPrefix",
+		what:   "DHCPv6 only: the resource of an adopted host with a delegated prefix is deleted.",
+		on:     func(s setup) bool { return s.dhcpv6 },
 		file:   []string{mac + " 10.64.0.50 hostname=router site=oslo prefix=2001:db8:9000::/56"},
 		before: []string{"want vm01 " + mac + " 10.64.0.50 adopt"},
 		act:    []string{"delete vm01"},

@@ -35,54 +35,99 @@ type fault struct {
 var faults = []fault{
 	{name: "refused", what: "The connection is refused.", answer: refused},
 	{name: "down", what: "Connections are refused for 45 s.", lasts: outageTime, answer: refused},
-	{name: "hang", what: "Kea neither executes the command nor responds.", answer: func(m *met) (*http.Response, error) {
-		<-m.request.Context().Done()
-		return nil, m.request.Context().Err()
-	}},
-	{name: "stopped", what: "Kea is frozen for 45 s, and then executes the queued commands.", lasts: outageTime, answer: stopped, end: resume},
-	{name: "answer lost", what: "Kea executes the command, and the connection breaks.", answer: func(m *met) (*http.Response, error) {
-		_, _ = m.pass()
-		return nil, io.EOF
-	}},
+	{
+		name: "hang",
+		what: "Kea neither executes the command nor responds.",
+		answer: func(m *met) (*http.Response, error) {
+			<-m.request.Context().Done()
+			return nil, m.request.Context().Err()
+		},
+	},
+	{
+		name:   "stopped",
+		what:   "Kea is frozen for 45 s, and then executes the queued commands.",
+		lasts:  outageTime,
+		answer: stopped,
+		end:    resume,
+	},
+	{
+		name: "answer lost",
+		what: "Kea executes the command, and the connection breaks.",
+		answer: func(m *met) (*http.Response, error) {
+			_, _ = m.pass()
+			return nil, io.EOF
+		},
+	},
 	{name: "401", what: "Kea rejects the credentials.", answer: status(http.StatusUnauthorized)},
 	{name: "401 for a time", what: "Kea rejects the credentials for 45 s.", lasts: outageTime, answer: status(http.StatusUnauthorized)},
 	{name: "403", what: "Kea forbids the command.", answer: status(http.StatusForbidden)},
 	{name: "500", what: "Kea returns HTTP 500.", answer: status(http.StatusInternalServerError)},
 	{name: "500 for a time", what: "Kea returns HTTP 500 for 45 s.", lasts: outageTime, answer: status(http.StatusInternalServerError)},
-	{name: "cut JSON", what: "Kea executes the command, and the response is truncated.", answer: func(m *met) (*http.Response, error) {
-		resp, err := m.pass()
-		if err != nil {
-			return nil, err
-		}
-		body, err := io.ReadAll(resp.Body)
-		return m.reply(http.StatusOK, string(body[:len(body)/2])), err
-	}},
+	{
+		name: "cut JSON",
+		what: "Kea executes the command, and the response is truncated.",
+		answer: func(m *met) (*http.Response, error) {
+			resp, err := m.pass()
+			if err != nil {
+				return nil, err
+			}
+			body, err := io.ReadAll(resp.Body)
+			return m.reply(http.StatusOK, string(body[:len(body)/2])), err
+		},
+	},
 	{name: "wrong JSON", what: "Another service responds with JSON.", answer: text(`{"message": "welcome"}`)},
 	{name: "result 1", what: "Kea refuses the command.", answer: text(`[{"result": 1, "text": "out of memory"}]`)},
-	{name: "result 1 to writes", what: "Kea refuses all writes for 45 s, as with a standby database.", lasts: outageTime, answer: func(m *met) (*http.Response, error) {
-		if !m.writes() {
-			return m.pass()
-		}
-		return m.reply(http.StatusOK, `[{"result": 1, "text": "cannot execute DELETE in a read-only transaction"}]`), nil
-	}},
+	{
+		name:  "result 1 to writes",
+		what:  "Kea refuses all writes for 45 s, as with a standby database.",
+		lasts: outageTime,
+		answer: func(m *met) (*http.Response, error) {
+			if !m.writes() {
+				return m.pass()
+			}
+			return m.reply(http.StatusOK, `[{"result": 1, "text": "cannot execute DELETE in a read-only transaction"}]`), nil
+		},
+	},
 	{name: "result 2", what: "Kea does not know the command.", answer: text(`[{"result": 2, "text": "'it' command not supported."}]`)},
 	{name: "result 3", what: "Kea reports an empty result.", answer: text(`[{"result": 3, "text": "0 IPv4 host(s) found."}]`)},
 	{name: "result 5", what: "Kea reports a fatal error.", answer: text(`[{"result": 5, "text": "fatal"}]`)},
 	{name: "restart", what: "Kea restarts just before the command, and loses its in-memory data.", begin: (*keatest.Server).Restart},
-	{name: "crash", what: "Kea executes the command, and restarts before it responds.", answer: func(m *met) (*http.Response, error) {
-		_, _ = m.pass()
-		m.at.kea.Restart()
-		return nil, io.EOF
-	}},
+	{
+		name: "crash",
+		what: "Kea executes the command, and restarts before it responds.",
+		answer: func(m *met) (*http.Response, error) {
+			_, _ = m.pass()
+			m.at.kea.Restart()
+			return nil, io.EOF
+		},
+	},
 	{name: "reload", what: "Kea reloads its configuration just before the command.", begin: (*keatest.Server).Reload},
-	{name: "database lost", what: "Kea loses its database for 45 s and keeps running (serve-retry-continue).", lasts: outageTime, database: true, begin: (*keatest.Server).LoseDatabase, end: (*keatest.Server).RestoreDatabase},
-	{name: "read-only", what: "A reload makes the database read-only for 45 s.", lasts: outageTime, database: true, begin: readOnly(true), end: readOnly(false)},
-	{name: "provider killed", what: "Kea executes the command, and the provider restarts before it receives the response.", answer: func(m *met) (*http.Response, error) {
-		_, _ = m.pass()
-		m.at.fx.api.killed.Store(true)
-		m.at.fx.kill()
-		return nil, context.Canceled
-	}},
+	{
+		name:     "database lost",
+		what:     "Kea loses its database for 45 s and keeps running (serve-retry-continue).",
+		lasts:    outageTime,
+		database: true,
+		begin:    (*keatest.Server).LoseDatabase,
+		end:      (*keatest.Server).RestoreDatabase,
+	},
+	{
+		name:     "read-only",
+		what:     "A reload makes the database read-only for 45 s.",
+		lasts:    outageTime,
+		database: true,
+		begin:    readOnly(true),
+		end:      readOnly(false),
+	},
+	{
+		name: "provider killed",
+		what: "Kea executes the command, and the provider restarts before it receives the response.",
+		answer: func(m *met) (*http.Response, error) {
+			_, _ = m.pass()
+			m.at.fx.api.killed.Store(true)
+			m.at.fx.kill()
+			return nil, context.Canceled
+		},
+	},
 }
 
 func readOnly(is bool) func(*keatest.Server) {

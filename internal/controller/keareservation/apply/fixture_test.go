@@ -88,11 +88,20 @@ type fixture struct {
 
 func newFixture(t testing.TB) *fixture {
 	fx := &fixture{
-		t: t, fail: t.Errorf, kind: keareservation.V4, servers: 1, databases: 1,
-		options: keatest.Options{Subnets: []keatest.SubnetConfig{keatest.SubnetWithPool(1, "10.64.0.0/16")}},
-		config:  servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster},
-		grants:  map[string]ownership.Grant{}, enqueued: map[string]bool{}, failed: map[string]bool{}, meanwhile: map[string][]string{},
-		observed: map[kea.Store][]string{}, serverStatus: map[string]string{}, reported: map[string]string{},
+		t:            t,
+		fail:         t.Errorf,
+		kind:         keareservation.V4,
+		servers:      1,
+		databases:    1,
+		options:      keatest.Options{Subnets: []keatest.SubnetConfig{keatest.SubnetWithPool(1, "10.64.0.0/16")}},
+		config:       servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster},
+		grants:       map[string]ownership.Grant{},
+		enqueued:     map[string]bool{},
+		failed:       map[string]bool{},
+		meanwhile:    map[string][]string{},
+		observed:     map[kea.Store][]string{},
+		serverStatus: map[string]string{},
+		reported:     map[string]string{},
 	}
 	fx.options.LeaseDatabaseHost = "db" // Otherwise, two servers with the same pool cause a warning.
 	fx.config.Notify = fx.notify

@@ -44,7 +44,10 @@ func MaintainHeld(ctx context.Context, set *servers.Set, existing decide.Others)
 
 // executorOf returns an executor that stands in for the deleted resource of a held reservation.
 func executorOf(set *servers.Set, h mirror.Held) *executor {
-	e := newExecutor(set, decide.Desired{Spec: decide.Spec{Family: set.Family(), Subnet: kea.SubnetRef{ID: h.SubnetID}, Device: h.Identifier}, Resource: h.Resource})
+	e := newExecutor(set, decide.Desired{
+		Spec:     decide.Spec{Family: set.Family(), Subnet: kea.SubnetRef{ID: h.SubnetID}, Device: h.Identifier},
+		Resource: h.Resource,
+	})
 	e.held = &h
 	return e
 }

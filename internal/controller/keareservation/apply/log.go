@@ -115,6 +115,11 @@ func changeOf(set *servers.Set, op servers.Operation, resource string, r kea.Res
 		addresses = append(addresses, a.String())
 	}
 	return servers.Change{
-		Kind: decide.NamesOf(set.Family()).Kind, Resource: resource, Operation: op, Servers: names, Address: strings.Join(addresses, ","), Device: r.Identifier,
+		Kind:      decide.NamesOf(set.Family()).Kind,
+		Resource:  resource,
+		Operation: op,
+		Servers:   names,
+		Address:   strings.Join(addresses, ","),
+		Device:    r.Identifier,
 	}
 }

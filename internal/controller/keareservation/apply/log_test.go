@@ -20,7 +20,8 @@ const (
 
 // changed returns the log line for a change of the reservation of ns/a.
 func changed(operation, names, address string) string {
-	return fmt.Sprintf("Changed Kea kind=KeaReservation resource=ns/a operation=%s servers=[%s] address=%s hwAddress=%s", operation, names, address, loggedMAC)
+	return fmt.Sprintf("Changed Kea kind=KeaReservation resource=ns/a operation=%s servers=[%s] address=%s hwAddress=%s",
+		operation, names, address, loggedMAC)
 }
 
 func newLoggingFixture(t *testing.T) (*fixture, *logstest.Recorder) {
@@ -59,7 +60,11 @@ func TestLogAdoption(t *testing.T) {
 				fx, log := newLoggingFixture(t)
 				fx.options.Database = database
 				fx.startKeas()
-				fx.kea.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(loggedMAC), IPAddress: netip.MustParseAddr("10.64.0.10")})
+				fx.kea.PutReservation(kea.TargetMemory, kea.Reservation{
+					SubnetID:   1,
+					Identifier: kea.HWAddress(loggedMAC),
+					IPAddress:  netip.MustParseAddr("10.64.0.10"),
+				})
 				fx.kea.KeepInFile()
 				for _, step := range []string{"start", "want a " + loggedMAC + " 10.64.0.10", "tick 1m", "kea restart", "tick 1m"} {
 					fx.step(step)

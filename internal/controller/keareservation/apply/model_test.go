@@ -87,7 +87,8 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 		steps := []string{
 			// With the annotation, as others put reservations of these devices with other
 			// addresses.
-			fmt.Sprintf("want vm%d %s%s adopt", ours, device(ours), fields), fmt.Sprintf("want vm%d %s %s%s adopt", ours, device(ours), ip, fields),
+			fmt.Sprintf("want vm%d %s%s adopt",
+				ours, device(ours), fields), fmt.Sprintf("want vm%d %s %s%s adopt", ours, device(ours), ip, fields),
 			fmt.Sprintf("delete vm%d", ours), put, fmt.Sprintf("%s del %s %s", at, store, device(every)),
 			fmt.Sprintf("%s lease %s %s", at, device(every), ip), at + " release " + ip, at + " restart", at + " reload",
 			fmt.Sprintf("%s fail %s %s 1", at, command, fault), at + " fail any Hang", at + " fail any Refuse", at + " heal", "tick 1s", "tick 5s", "tick 30s", "provider restart",

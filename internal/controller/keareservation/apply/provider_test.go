@@ -49,8 +49,12 @@ func (fx *fixture) start() {
 	fx.sets = families.Of(fx.family)
 	fx.sets.Listen(func(_ connection.Ref, c mirror.Changes) { fx.config.Notify(c) })
 	fx.reconciler = lifecycle.NewReconciler(&fx.api, lifecycle.Options{
-		Logger: logging.NewNopLogger(), Poll: time.Hour, ManagementPolicies: true,
-		Metrics: lifecycle.NewMetrics(), Families: families, Usage: users.NewTracker(nil),
+		Logger:             logging.NewNopLogger(),
+		Poll:               time.Hour,
+		ManagementPolicies: true,
+		Metrics:            lifecycle.NewMetrics(),
+		Families:           families,
+		Usage:              users.NewTracker(nil),
 	}, fx.lister, withGrants{fx.kind, fx.grants}, fx)
 	fx.ctx, fx.kill = context.WithCancel(context.Background())
 	fx.configure()
@@ -101,7 +105,11 @@ func (k withGrants) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.
 
 // scopeOf returns the scope of a resource outside a reconcile.
 func (fx *fixture) scopeOf(r lifecycle.Resource) lifecycle.Scope {
-	return lifecycle.Scope{Servers: fx.set, Grant: fx.grants[r.GetName()], MayUse: func(lifecycle.Resource, netip.Prefix) bool { return true }}
+	return lifecycle.Scope{
+		Servers: fx.set,
+		Grant:   fx.grants[r.GetName()],
+		MayUse:  func(lifecycle.Resource, netip.Prefix) bool { return true },
+	}
 }
 
 // Event prints the events about lost content. The conditions show all other problems.
@@ -194,9 +202,14 @@ func (fx *fixture) due() []string {
 
 // restoreAll restores the lost reservations ahead of the reconciles, which report any error.
 func (fx *fixture) restoreAll() {
-	env := lifecycle.Env{Sets: fx.sets, All: fx.lister, Recorder: fx, OpenScope: func(_ context.Context, r lifecycle.Resource) (lifecycle.Scope, error) {
-		return fx.scopeOf(r), nil
-	}}
+	env := lifecycle.Env{
+		Sets:     fx.sets,
+		All:      fx.lister,
+		Recorder: fx,
+		OpenScope: func(_ context.Context, r lifecycle.Resource) (lifecycle.Scope, error) {
+			return fx.scopeOf(r), nil
+		},
+	}
 	for _, name := range fx.names() {
 		if r := fx.api.get(name); !meta.WasDeleted(r) {
 			_, _ = fx.kind.(lifecycle.LossRestorer).Restore(fx.ctx, env, r)

@@ -223,7 +223,9 @@ func (s server) copies() []decide.Copy {
 		}
 		if found && c.Host.SubnetID == sub.ID || marked && s.desired.Grant.IsOwn(o, s.owner) {
 			out = append(out, decide.Copy{
-				Store: c.Store, Primary: c.Store.Place == settings.Primary, Host: c.Host,
+				Store:              c.Store,
+				Primary:            c.Store.Place == settings.Primary,
+				Host:               c.Host,
 				MayHaveOtherFamily: !marked && !s.desired.Adopt && c.Store.Place == kea.TargetDatabase && settings.MayServeOtherDaemon,
 			})
 		}

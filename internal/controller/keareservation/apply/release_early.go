@@ -105,7 +105,9 @@ func (e *executor) releaseEarly(ctx context.Context) (released bool, _ error) {
 			run.Write.Add(h.Server, []dryrun.Field{{Name: "held reservation", Old: h.Identifier.String()}})
 			e.mirror.PutHost(h.Store, k, nil, e.desired.Cause())
 		case e.mirror.HasHost(h.Store, k):
-			sameMachine := slices.ContainsFunc(v.stores, func(s decide.View) bool { return s.Machine != nil && s.Machine.Sends(h.Identifier) })
+			sameMachine := slices.ContainsFunc(v.stores, func(s decide.View) bool {
+				return s.Machine != nil && s.Machine.Sends(h.Identifier)
+			})
 			err = releaseHeld(ctx, e.set, h, sameMachine || e.isNamed(h.Identifier))
 		}
 		if _, waits := errors.AsType[*WaitingError](err); err != nil && !waits {

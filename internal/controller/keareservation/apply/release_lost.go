@@ -42,7 +42,13 @@ func (s server) holdLost(ctx context.Context, c decide.Copy, hold ownership.Hold
 	if hold.Until.IsZero() || s.addressTaken(ctx, c.Host) {
 		return nil
 	}
-	err := s.add(ctx, decide.Step{Server: s.Name, Store: c.Store, Action: decide.Add, Want: decide.WithHold(c.Host, s.desired, s.owner, hold), Restore: true})
+	err := s.add(ctx, decide.Step{
+		Server:  s.Name,
+		Store:   c.Store,
+		Action:  decide.Add,
+		Want:    decide.WithHold(c.Host, s.desired, s.owner, hold),
+		Restore: true,
+	})
 	if _, refused := errors.AsType[*servers.BlockedError](err); refused {
 		return nil // Kea's new configuration rejects the reservation, which must not block the deletion.
 	}

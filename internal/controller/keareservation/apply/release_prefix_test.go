@@ -41,7 +41,9 @@ func TestReleaseKeepsPrefix(t *testing.T) {
 				s := script{file: []string{tc.file}, before: tc.before, act: tc.act, hosts: tc.hosts}
 				got := s.play(newFixture(t), tc.on, nil, place{}, nil)
 				// Kea drops the hosts of other owners from its memory when their subnet is removed.
-				got.wrong = slices.DeleteFunc(got.wrong, func(text string) bool { return name == "SubnetRemoved" && strings.HasPrefix(text, "of others") })
+				got.wrong = slices.DeleteFunc(got.wrong, func(text string) bool {
+					return name == "SubnetRemoved" && strings.HasPrefix(text, "of others")
+				})
 				for _, wrong := range s.check(got, tc.on) {
 					t.Error(wrong)
 				}

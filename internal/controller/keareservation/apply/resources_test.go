@@ -91,8 +91,12 @@ func setSpec(r lifecycle.Resource, p v1alpha1.KeaReservationParameters) {
 		r.Spec.ForProvider = p
 	case *v1alpha1.KeaReservation6:
 		r.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
-			Subnet: p.Subnet, SubnetID: p.SubnetID, HWAddress: p.HWAddress, Hostname: p.Hostname, ClientClasses: p.ClientClasses,
-			OptionData: convert.Each(p.OptionData, convert.ToOption6),
+			Subnet:        p.Subnet,
+			SubnetID:      p.SubnetID,
+			HWAddress:     p.HWAddress,
+			Hostname:      p.Hostname,
+			ClientClasses: p.ClientClasses,
+			OptionData:    convert.Each(p.OptionData, convert.ToOption6),
 		}
 	}
 }

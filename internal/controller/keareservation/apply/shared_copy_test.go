@@ -45,11 +45,14 @@ func TestSharedCopy(t *testing.T) {
 		fx.options.Database = keatest.NewDatabase()
 		fx.startKeas()
 		second := &fx.config.Servers[1].Kea
-		second.Transport = &guard{RoundTripper: second.Transport, before: func() {
-			if len(fx.kea.Reservations(kea.TargetDatabase)) == 0 {
-				t.Error("the copy in memory is removed, and the database has no reservation")
-			}
-		}}
+		second.Transport = &guard{
+			RoundTripper: second.Transport,
+			before: func() {
+				if len(fx.kea.Reservations(kea.TargetDatabase)) == 0 {
+					t.Error("the copy in memory is removed, and the database has no reservation")
+				}
+			},
+		}
 		fx.start()
 		defer fx.stop()
 		fx.step("kea2 put memory 02:00:00:01:00:01 10.64.0.50 hostname=old")

@@ -28,10 +28,22 @@ func (fx *fixture) step(line string) string {
 		fx.startKeas() // The script sets Kea up before the provider starts.
 	}
 	steps := map[string]func([]string){
-		"config": fx.stepConfig, "start": func([]string) { fx.start() }, "provider": fx.stepProvider, "kea": func(words []string) { fx.stepKea(fx.kea, words) }, "kea2": func(words []string) { fx.stepKea(fx.keas[1], words) },
-		"want": fx.stepWant, "expect": fx.stepExpect, "delete": fx.stepDelete, "tick": fx.stepTick, "status": func([]string) { clear(fx.serverStatus) },
-		"routine": fx.stepRoutine, "meanwhile": fx.stepMeanwhile,
-		"configure": fx.stepConfigure, "add": func([]string) { fx.addServer() }, "remove": fx.stepRemove, "set": fx.stepSet,
+		"config":    fx.stepConfig,
+		"start":     func([]string) { fx.start() },
+		"provider":  fx.stepProvider,
+		"kea":       func(words []string) { fx.stepKea(fx.kea, words) },
+		"kea2":      func(words []string) { fx.stepKea(fx.keas[1], words) },
+		"want":      fx.stepWant,
+		"expect":    fx.stepExpect,
+		"delete":    fx.stepDelete,
+		"tick":      fx.stepTick,
+		"status":    func([]string) { clear(fx.serverStatus) },
+		"routine":   fx.stepRoutine,
+		"meanwhile": fx.stepMeanwhile,
+		"configure": fx.stepConfigure,
+		"add":       func([]string) { fx.addServer() },
+		"remove":    fx.stepRemove,
+		"set":       fx.stepSet,
 	}
 	run, ok := steps[verb]
 	if !ok {
@@ -177,7 +189,11 @@ func (fx *fixture) stepConfig(words []string) {
 				s.Pools = append(s.Pools, kea.Pool{First: netip.MustParseAddr(first), Last: netip.MustParseAddr(last)})
 			},
 			"option-def": func() {
-				fx.options.OptionDefs = append(fx.options.OptionDefs, keatest.OptionDef{Name: "own", Code: uint16(number(value)), Type: "string"})
+				fx.options.OptionDefs = append(fx.options.OptionDefs, keatest.OptionDef{
+					Name: "own",
+					Code: uint16(number(value)),
+					Type: "string",
+				})
 			},
 			"subnet": func() {
 				id, prefix, _ := strings.Cut(value, ":")
@@ -267,7 +283,10 @@ func (fx *fixture) grant(s string) ownership.Grant {
 		return g
 	}
 	rule := ownership.Rule{Takeover: map[string]ownership.Takeover{
-		"never": ownership.TakeNothing, "": ownership.TakeUnmarked, "unmarked": ownership.TakeUnmarked, "any": ownership.TakeAny,
+		"never":    ownership.TakeNothing,
+		"":         ownership.TakeUnmarked,
+		"unmarked": ownership.TakeUnmarked,
+		"any":      ownership.TakeAny,
 	}[take]}
 	if prefix != "all" {
 		rule.Prefixes = []netip.Prefix{netip.MustParsePrefix(prefix)}
@@ -401,7 +420,11 @@ func (fx *fixture) host(words []string) kea.Reservation {
 			if !strings.Contains(name, "/") {
 				name = "ns/" + name
 			}
-			r.UserContext = ownership.WithMark(r.UserContext, ownership.Owner{Cluster: owner, Resource: name, Kind: ownership.KindOf(fx.family)}, nil)
+			r.UserContext = ownership.WithMark(r.UserContext, ownership.Owner{
+				Cluster:  owner,
+				Resource: name,
+				Kind:     ownership.KindOf(fx.family),
+			}, nil)
 		case "prefix":
 			r.SetDelegatedPrefixes([]kea.DelegatedPrefix{{Prefix: value}})
 		case "site":
@@ -431,7 +454,13 @@ func (fx *fixture) setContext(r *kea.Reservation, name string, v any) {
 // lease reads MAC IP [client-id=…] [declined] [valid=DURATION].
 func (fx *fixture) lease(words []string) kea.Lease {
 	ip := netip.MustParseAddr(words[1])
-	l := kea.Lease{HWAddress: kea.HWAddress(words[0]), IPAddress: ip, SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour}
+	l := kea.Lease{
+		HWAddress:     kea.HWAddress(words[0]),
+		IPAddress:     ip,
+		SubnetID:      1,
+		CLTT:          time.Now().Truncate(time.Second),
+		ValidLifetime: time.Hour,
+	}
 	if ip.Is6() {
 		l.DUID = "00:03:00:01:" + words[0]
 	}

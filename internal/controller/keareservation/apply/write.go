@@ -206,7 +206,11 @@ func (s server) refuse(step decide.Step, period refusalPeriod, message string) e
 		s.mirror.AddRefusal(step.Store, keyOf(step.Want), step.Want)
 		return &servers.BlockedError{State: string(decide.Refused), Message: message}
 	}
-	s.mirror.PutRefusal(step.Store, keyOf(step.Want), mirror.Refusal{Want: step.Want, Message: message, UntilRestart: period == untilRestart})
+	s.mirror.PutRefusal(step.Store, keyOf(step.Want), mirror.Refusal{
+		Want:         step.Want,
+		Message:      message,
+		UntilRestart: period == untilRestart,
+	})
 	return &servers.BlockedError{State: string(decide.Refused), Message: message}
 }
 

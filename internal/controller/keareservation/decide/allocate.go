@@ -71,9 +71,13 @@ func OfferFrom(subnet netip.Prefix, previous netip.Addr, layouts []kea.Layout, u
 	if last := desired.Past.Shortage; last.Total == usage.Total {
 		usage = last
 	}
-	return Offer{State: NoFreeAddress, Shortage: usage, Message: fmt.Sprintf(
-		"all %d usable addresses in %s are in use (%d reserved, %d leased or declined): %s",
-		usage.Total, where, usage.Reserved, usage.Leased, remedy+rangeFields)}
+	return Offer{
+		State:    NoFreeAddress,
+		Shortage: usage,
+		Message: fmt.Sprintf(
+			"all %d usable addresses in %s are in use (%d reserved, %d leased or declined): %s",
+			usage.Total, where, usage.Reserved, usage.Leased, remedy+rangeFields),
+	}
 }
 
 const rangeFields = "spec.forProvider.allocate.first and last"

@@ -32,17 +32,29 @@ func TestOfferFrom(t *testing.T) {
 		want       netip.Addr
 		message    string
 	}{
-		"LeasedOnSecondServer":  {kea1: uses{ip(10): allocation.Expired, ip(11): allocation.Expired}, kea2: uses{ip(10): allocation.Leased}, want: ip(11)},
+		"LeasedOnSecondServer": {
+			kea1: uses{ip(10): allocation.Expired, ip(11): allocation.Expired},
+			kea2: uses{ip(10): allocation.Leased},
+			want: ip(11),
+		},
 		"ExpiredOnSecondServer": {kea2: uses{ip(11): allocation.Expired}, want: ip(10)},
 		"Named":                 {kea1: uses{ip(11): allocation.Expired}, named: ip(10), want: ip(11)},
 		"Full": {
-			kea1: uses{ip(10): allocation.Leased}, named: ip(11),
+			kea1:    uses{ip(10): allocation.Leased},
+			named:   ip(11),
 			message: "all 2 usable addresses in the pools of 10.123.0.0/24 are in use (1 reserved, 1 leased or declined)",
 		},
-		"RangeOutsideSubnet": {wanted: kea.Pool{First: ip(10), Last: netip.MustParseAddr("10.123.1.1")}, message: "is not inside 10.123.0.0/24"},
-		"OnlyBroadcast":      {wanted: kea.Pool{First: ip(255), Last: ip(255)}, message: "is the network or broadcast address"},
-		"OnlyRestricted":     {wanted: kea.Pool{First: ip(20), Last: ip(21)}, message: "is restricted to a client class"},
-		"FullRange":          {wanted: kea.Pool{First: ip(30), Last: ip(30)}, named: ip(30), message: "free an address, or set a larger range"},
+		"RangeOutsideSubnet": {
+			wanted:  kea.Pool{First: ip(10), Last: netip.MustParseAddr("10.123.1.1")},
+			message: "is not inside 10.123.0.0/24",
+		},
+		"OnlyBroadcast":  {wanted: kea.Pool{First: ip(255), Last: ip(255)}, message: "is the network or broadcast address"},
+		"OnlyRestricted": {wanted: kea.Pool{First: ip(20), Last: ip(21)}, message: "is restricted to a client class"},
+		"FullRange": {
+			wanted:  kea.Pool{First: ip(30), Last: ip(30)},
+			named:   ip(30),
+			message: "free an address, or set a larger range",
+		},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -87,28 +99,68 @@ func TestDecideAllocation(t *testing.T) {
 		step  string
 		shown netip.Addr
 	}{
-		"Offer":         {desired: in(none, offer), state: pending, step: "add 10.123.0.50"},
-		"NoFreeAddress": {desired: in(none, hostname("a"), offered(decide.Offer{State: decide.NoFreeAddress})), state: decide.NoFreeAddress},
+		"Offer": {desired: in(none, offer), state: pending, step: "add 10.123.0.50"},
+		"NoFreeAddress": {
+			desired: in(none, hostname("a"), offered(decide.Offer{State: decide.NoFreeAddress})),
+			state:   decide.NoFreeAddress,
+		},
 		// The address of a reservation that is found during the write is published before the adoption.
 		"OfferOutdated": {view: changes{has(host(ip(33)))}, desired: in(none, offer, mayWithdraw), state: pending, shown: ip(33)},
 
-		"Alone":              {view: changes{own}, desired: in(none, allocates, mayWithdraw), state: reserved, shown: ip(50)},
-		"AllocatedDuplicate": {view: changes{own, duplicate}, desired: in(none, allocates, mayWithdraw), state: pending, step: "remove 10.123.0.50"},
-		"ExplicitDuplicate":  {view: changes{own, duplicate}, desired: in(ip(50), mayWithdraw), state: pending, step: "remove 10.123.0.50"},
-		"AllocatedIsLeased":  {view: changes{own, occupied}, desired: in(none, allocates, mayWithdraw), state: pending, step: "remove 10.123.0.50"},
-		"ExplicitIsLeased":   {view: changes{own, occupied}, desired: in(ip(50), allocates, mayWithdraw), state: reserved, shown: ip(50)},
-		"MoveIsReverted":     {view: changes{own, duplicate}, desired: in(ip(50), published(ip(40))), state: pending, step: "update 10.123.0.40", shown: ip(40)},
+		"Alone": {view: changes{own}, desired: in(none, allocates, mayWithdraw), state: reserved, shown: ip(50)},
+		"AllocatedDuplicate": {
+			view:    changes{own, duplicate},
+			desired: in(none, allocates, mayWithdraw),
+			state:   pending,
+			step:    "remove 10.123.0.50",
+		},
+		"ExplicitDuplicate": {view: changes{own, duplicate}, desired: in(ip(50), mayWithdraw), state: pending, step: "remove 10.123.0.50"},
+		"AllocatedIsLeased": {
+			view:    changes{own, occupied},
+			desired: in(none, allocates, mayWithdraw),
+			state:   pending,
+			step:    "remove 10.123.0.50",
+		},
+		"ExplicitIsLeased": {view: changes{own, occupied}, desired: in(ip(50), allocates, mayWithdraw), state: reserved, shown: ip(50)},
+		"MoveIsReverted": {
+			view:    changes{own, duplicate},
+			desired: in(ip(50), published(ip(40))),
+			state:   pending,
+			step:    "update 10.123.0.40",
+			shown:   ip(40),
+		},
 		"UnmanagedFieldStays": {
 			view:    changes{has(host(ip(50), ownedBy(me), withOptions(keaDNS))), duplicate},
-			desired: in(none, allocates, mayWithdraw), state: pending, step: "update none",
+			desired: in(none, allocates, mayWithdraw),
+			state:   pending,
+			step:    "update none",
 		},
 
-		"PublishedDuplicate": {view: changes{own, duplicate}, desired: in(none, allocates, published(ip(50))), state: conflict, shown: ip(50)},
-		"PublishedIsLeased":  {view: changes{own, occupied}, desired: in(none, allocates, published(ip(50))), state: reserved, shown: ip(50)},
+		"PublishedDuplicate": {
+			view:    changes{own, duplicate},
+			desired: in(none, allocates, published(ip(50))),
+			state:   conflict,
+			shown:   ip(50),
+		},
+		"PublishedIsLeased": {
+			view:    changes{own, occupied},
+			desired: in(none, allocates, published(ip(50))),
+			state:   reserved,
+			shown:   ip(50),
+		},
 		"RestoredFromBackup": {view: changes{own, duplicate}, desired: in(none, allocates), state: conflict, shown: ip(50)},
-		"UnownedDuplicate":   {view: changes{has(host(ip(50))), duplicate}, desired: in(none, allocates, mayWithdraw), state: conflict, shown: ip(50)},
+		"UnownedDuplicate": {
+			view:    changes{has(host(ip(50))), duplicate},
+			desired: in(none, allocates, mayWithdraw),
+			state:   conflict,
+			shown:   ip(50),
+		},
 		"AdoptedIsLeased": {
-			view: changes{has(host(ip(50))), occupied}, desired: in(none, allocates, mayWithdraw), state: pending, step: "update 10.123.0.50", shown: ip(50),
+			view:    changes{has(host(ip(50))), occupied},
+			desired: in(none, allocates, mayWithdraw),
+			state:   pending,
+			step:    "update 10.123.0.50",
+			shown:   ip(50),
 		},
 	}
 	for name, c := range cases {
@@ -120,7 +172,8 @@ func TestDecideAllocation(t *testing.T) {
 			}
 			step := strings.Replace(strings.Join(planOf(o.Plan).Steps, ", "), store+" ", "", 1)
 			if o.State != c.state || step != c.step || shown != c.shown {
-				t.Errorf("got %s %q with the step %q and the address %v, want %s, %q and %v", o.State, o.Message, step, shown, c.state, c.step, c.shown)
+				t.Errorf("got %s %q with the step %q and the address %v, want %s, %q and %v",
+					o.State, o.Message, step, shown, c.state, c.step, c.shown)
 			}
 			if want := o.Address().IsValid() && o.Address() != shown; o.Provisional != want {
 				t.Errorf("Provisional is %t for %v, want %t", o.Provisional, o.Address(), want)

@@ -26,7 +26,10 @@ func decidedCases() []decided {
 	observed := has(host(ip(50), ownedBy(me)))
 	return []decided{
 		{"Reserved", []decide.View{view("memory@kea1", observed, leased)}, in(ip(50)), decide.Reserved, 22},
-		{"ReservedOnPair", []decide.View{view("memory@kea1", observed, leased), view("memory@kea2", observed, leased)}, in(ip(50)), decide.Reserved, 38},
+		{"ReservedOnPair", []decide.View{
+			view("memory@kea1", observed, leased),
+			view("memory@kea2", observed, leased),
+		}, in(ip(50)), decide.Reserved, 38},
 		{"New", []decide.View{view("memory@kea1", leased)}, in(none), decide.Pending, 25},
 	}
 }

@@ -122,7 +122,8 @@ func (s *situation) addMove(c *change) {
 			continue
 		}
 		c.steps = append(c.steps, Step{Server: at.Server, Store: at.Store, Action: Remove, Want: *at.Former})
-		c.differences = append(c.differences, kea.Difference{Text: fmt.Sprintf("the reservation has subnet-id %d, but %s now has subnet-id %d", at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
+		c.differences = append(c.differences, kea.Difference{Text: fmt.Sprintf("the reservation has subnet-id %d, but %s now has subnet-id %d",
+			at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
 	}
 }
 

@@ -57,7 +57,9 @@ func TestDecideAwaitingLease(t *testing.T) {
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", leased(lease(ip(60), noon)))},
 			desired: in(none),
 			want: plan{
-				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.60",
+				State:   decide.Pending,
+				Message: "the reservation is missing",
+				Address: "10.123.0.60",
 				Steps:   []string{"add memory@kea1 10.123.0.60", "add memory@kea2 10.123.0.60"},
 				Servers: []string{"kea1 Pending", "kea2 Pending"},
 			},
@@ -67,9 +69,11 @@ func TestDecideAwaitingLease(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", noHook)},
 			desired: in(none),
 			want: plan{
-				State: decide.HookMissing, Message: "server kea1 does not load libdhcp_lease_cmds.so, so the lease of 00:02:12:34:56:78 cannot be looked up: " +
+				State: decide.HookMissing,
+				Message: "server kea1 does not load libdhcp_lease_cmds.so, so the lease of 00:02:12:34:56:78 cannot be looked up: " +
 					"add the library to hooks-libraries, or set ipAddress",
-				Address: "none", Servers: []string{"kea1 HookMissing"},
+				Address: "none",
+				Servers: []string{"kea1 HookMissing"},
 			},
 		},
 		"HookOnOneOfTwo": {
@@ -83,8 +87,11 @@ func TestDecideAwaitingLease(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", noHook)},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
-				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "the reservation is missing",
+				Address: "10.123.0.50",
+				Steps:   []string{"add memory@kea1 10.123.0.50"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 	})
@@ -99,18 +106,89 @@ func TestDecideAddressInSubnet(t *testing.T) {
 		want    decide.State
 		message string
 	}{
-		"Host":        {reason: "A host address is reserved.", subnet: "10.1.0.0/24", address: "10.1.0.7", want: decide.Pending, message: "the reservation is missing"},
-		"Outside":     {reason: "Kea would not use an address of another subnet.", subnet: "10.1.0.0/24", address: "10.2.0.7", want: decide.AddressNotInSubnet, message: "10.2.0.7 is not inside 10.1.0.0/24"},
-		"Network":     {reason: "No host has the network address.", subnet: "10.1.0.0/24", address: "10.1.0.0", want: decide.AddressNotInSubnet, message: "10.1.0.0 is the network address of 10.1.0.0/24"},
-		"Broadcast":   {reason: "No host has the broadcast address.", subnet: "10.1.0.0/22", address: "10.1.3.255", want: decide.AddressNotInSubnet, message: "10.1.3.255 is the broadcast address of 10.1.0.0/22"},
-		"InnerZero":   {reason: "In a larger subnet a host can have an address that ends in 0.", subnet: "10.1.0.0/22", address: "10.1.1.0", want: decide.Pending, message: "the reservation is missing"},
-		"InnerOnes":   {reason: "In a larger subnet a host can have an address that ends in 255.", subnet: "10.1.0.0/22", address: "10.1.1.255", want: decide.Pending, message: "the reservation is missing"},
-		"Slash30":     {reason: "The broadcast address of a /30 is rejected.", subnet: "10.1.0.0/30", address: "10.1.0.3", want: decide.AddressNotInSubnet, message: "10.1.0.3 is the broadcast address of 10.1.0.0/30"},
-		"Slash31Low":  {reason: "A /31 has no network address, so its first address is usable (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.0", want: decide.Pending, message: "the reservation is missing"},
-		"Slash31High": {reason: "A /31 has no broadcast address, so its last address is usable (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.1", want: decide.Pending, message: "the reservation is missing"},
-		"Slash32":     {reason: "The only address of a /32 is usable.", subnet: "10.1.0.9/32", address: "10.1.0.9", want: decide.Pending, message: "the reservation is missing"},
-		"Slash32Else": {reason: "A /32 has one address.", subnet: "10.1.0.9/32", address: "10.1.0.8", want: decide.AddressNotInSubnet, message: "10.1.0.8 is not inside 10.1.0.9/32"},
-		"Unknown":     {reason: "If the subnet's prefix is unknown, validating the address is left to Kea.", address: "10.1.0.0", want: decide.Pending, message: "the reservation is missing"},
+		"Host": {
+			reason:  "A host address is reserved.",
+			subnet:  "10.1.0.0/24",
+			address: "10.1.0.7",
+			want:    decide.Pending,
+			message: "the reservation is missing",
+		},
+		"Outside": {
+			reason:  "Kea would not use an address of another subnet.",
+			subnet:  "10.1.0.0/24",
+			address: "10.2.0.7",
+			want:    decide.AddressNotInSubnet,
+			message: "10.2.0.7 is not inside 10.1.0.0/24",
+		},
+		"Network": {
+			reason:  "No host has the network address.",
+			subnet:  "10.1.0.0/24",
+			address: "10.1.0.0",
+			want:    decide.AddressNotInSubnet,
+			message: "10.1.0.0 is the network address of 10.1.0.0/24",
+		},
+		"Broadcast": {
+			reason:  "No host has the broadcast address.",
+			subnet:  "10.1.0.0/22",
+			address: "10.1.3.255",
+			want:    decide.AddressNotInSubnet,
+			message: "10.1.3.255 is the broadcast address of 10.1.0.0/22",
+		},
+		"InnerZero": {
+			reason:  "In a larger subnet a host can have an address that ends in 0.",
+			subnet:  "10.1.0.0/22",
+			address: "10.1.1.0",
+			want:    decide.Pending,
+			message: "the reservation is missing",
+		},
+		"InnerOnes": {
+			reason:  "In a larger subnet a host can have an address that ends in 255.",
+			subnet:  "10.1.0.0/22",
+			address: "10.1.1.255",
+			want:    decide.Pending,
+			message: "the reservation is missing",
+		},
+		"Slash30": {
+			reason:  "The broadcast address of a /30 is rejected.",
+			subnet:  "10.1.0.0/30",
+			address: "10.1.0.3",
+			want:    decide.AddressNotInSubnet,
+			message: "10.1.0.3 is the broadcast address of 10.1.0.0/30",
+		},
+		"Slash31Low": {
+			reason:  "A /31 has no network address, so its first address is usable (RFC 3021).",
+			subnet:  "10.1.0.0/31",
+			address: "10.1.0.0",
+			want:    decide.Pending,
+			message: "the reservation is missing",
+		},
+		"Slash31High": {
+			reason:  "A /31 has no broadcast address, so its last address is usable (RFC 3021).",
+			subnet:  "10.1.0.0/31",
+			address: "10.1.0.1",
+			want:    decide.Pending,
+			message: "the reservation is missing",
+		},
+		"Slash32": {
+			reason:  "The only address of a /32 is usable.",
+			subnet:  "10.1.0.9/32",
+			address: "10.1.0.9",
+			want:    decide.Pending,
+			message: "the reservation is missing",
+		},
+		"Slash32Else": {
+			reason:  "A /32 has one address.",
+			subnet:  "10.1.0.9/32",
+			address: "10.1.0.8",
+			want:    decide.AddressNotInSubnet,
+			message: "10.1.0.8 is not inside 10.1.0.9/32",
+		},
+		"Unknown": {
+			reason:  "If the subnet's prefix is unknown, validating the address is left to Kea.",
+			address: "10.1.0.0",
+			want:    decide.Pending,
+			message: "the reservation is missing",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -137,7 +215,9 @@ func TestDecideLeaseOutsideSubnet(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", leased(lease(netip.MustParseAddr("10.9.0.5"), noon))), view("memory@kea2")},
 			desired: in(none),
 			want: plan{
-				State: decide.AddressNotInSubnet, Message: "10.9.0.5 is not inside 10.123.0.0/24", Address: "10.9.0.5",
+				State:   decide.AddressNotInSubnet,
+				Message: "10.9.0.5 is not inside 10.123.0.0/24",
+				Address: "10.9.0.5",
 				Servers: []string{"kea1 AddressNotInSubnet", "kea2 Pending"},
 			},
 		},

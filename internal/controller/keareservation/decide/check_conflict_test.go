@@ -49,8 +49,12 @@ func TestDecideConflict(t *testing.T) {
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 AddressConflict"),
 		},
 		"ClientID": {
-			reason:  "A host without a hardware address is named by the identifier that it has.",
-			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AABB"}, IPAddress: ip(50)}))},
+			reason: "A host without a hardware address is named by the identifier that it has.",
+			views: []decide.View{view("memory@kea1", observedOn(kea.Reservation{
+				SubnetID:   1,
+				Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AABB"},
+				IPAddress:  ip(50),
+			}))},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for client-id 01AABB"+fromFile, nil, "kea1 AddressConflict"),
 		},
@@ -77,8 +81,11 @@ func TestDecideConflict(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)}))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
-				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "the reservation is missing",
+				Address: "10.123.0.50",
+				Steps:   []string{"add memory@kea1 10.123.0.50"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 		"OnOneOfTwo": {

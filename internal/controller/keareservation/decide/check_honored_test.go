@@ -25,7 +25,10 @@ func TestDecideHonored(t *testing.T) {
 	}
 	ignored := func(message string) plan {
 		return plan{
-			State: decide.IgnoredByKea, Message: "Kea ignores the reservation: " + message, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+			State:   decide.IgnoredByKea,
+			Message: "Kea ignores the reservation: " + message,
+			Address: "10.123.0.50",
+			Servers: []string{"kea1 IgnoredByKea"},
 		}
 	}
 	fine := plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
@@ -68,29 +71,43 @@ func TestDecideHonored(t *testing.T) {
 			want:    plan{State: decide.Reserved, Address: "10.123.0.49", Servers: []string{"kea1 Reserved"}},
 		},
 		"NeverSend": {
-			reason:  "neverSend on the routers option is reported as ignored, because Kea always sends that option.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "option-data/dhcp4/routers"), withOptions(kea.OptionData{Name: "routers", Code: 3, NeverSend: new(true)}))))},
+			reason: "neverSend on the routers option is reported as ignored, because Kea always sends that option.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "option-data/dhcp4/routers"), withOptions(kea.OptionData{
+				Name:      "routers",
+				Code:      3,
+				NeverSend: new(true),
+			}))))},
 			desired: in(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
 			want: plan{
-				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+				State:   decide.IgnoredByKea,
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 IgnoredByKea"},
 				Message: "option routers is sent even though neverSend is set: remove the entry; to withhold the option from some clients, set it in Kea only for client classes that exclude them",
 			},
 		},
 		"NoDevice": {
-			reason:  "The all-zero hardware address is reported as ignored, because no device has it.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("00:00:00:00:00:00") })))},
+			reason: "The all-zero hardware address is reported as ignored, because no device has it.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) {
+				r.Identifier = kea.HWAddress("00:00:00:00:00:00")
+			})))},
 			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
 			want: plan{
-				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+				State:   decide.IgnoredByKea,
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 IgnoredByKea"},
 				Message: "no device has the hardware address 00:00:00:00:00:00: delete this KeaReservation, and create a new one with the device's real hardware address",
 			},
 		},
 		"Multicast": {
-			reason:  "The message explains that no device has a multicast hardware address.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("bb:00:00:00:00:01") })))},
+			reason: "The message explains that no device has a multicast hardware address.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) {
+				r.Identifier = kea.HWAddress("bb:00:00:00:00:01")
+			})))},
 			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("bb:00:00:00:00:01") }),
 			want: plan{
-				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+				State:   decide.IgnoredByKea,
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 IgnoredByKea"},
 				Message: "no device has the hardware address bb:00:00:00:00:01, because an odd first byte makes it a multicast address: " +
 					"delete this KeaReservation, and create a new one with the device's real hardware address",
 			},
@@ -102,7 +119,9 @@ func TestDecideHonored(t *testing.T) {
 			},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 Reserved", "kea2 IgnoredByKea"},
+				State:   decide.IgnoredByKea,
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 Reserved", "kea2 IgnoredByKea"},
 				Message: "on server kea2: Kea ignores the reservation: reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration",
 			},
 		},
@@ -111,8 +130,11 @@ func TestDecideHonored(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", identifiers("client-id"))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
-				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "the reservation is missing",
+				Address: "10.123.0.50",
+				Steps:   []string{"add memory@kea1 10.123.0.50"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 	})
@@ -129,20 +151,34 @@ func TestDecideOccupant(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"Leased": {
-			reason:  "The note says which device has the address for now.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), HWAddress: otherMAC, CLTT: noon, ValidLifetime: time.Hour}))},
+			reason: "The note says which device has the address for now.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{
+				IPAddress:     ip(50),
+				HWAddress:     otherMAC,
+				CLTT:          noon,
+				ValidLifetime: time.Hour,
+			}))},
 			desired: in(ip(50)),
 			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79, so this device cannot get that address" + untilLeaseEnds),
 		},
 		"NoHardwareAddress": {
-			reason:  "A lease without a hardware address is reported as leased to another device.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), CLTT: noon, ValidLifetime: time.Hour}))},
+			reason: "A lease without a hardware address is reported as leased to another device.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{
+				IPAddress:     ip(50),
+				CLTT:          noon,
+				ValidLifetime: time.Hour,
+			}))},
 			desired: in(ip(50)),
 			want:    reserved("10.123.0.50 is leased to another device, so this device cannot get that address" + untilLeaseEnds),
 		},
 		"Declined": {
-			reason:  "A declined address is not offered for a while.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), State: kea.LeaseStateDeclined, CLTT: noon, ValidLifetime: time.Hour}))},
+			reason: "A declined address is not offered for a while.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{
+				IPAddress:     ip(50),
+				State:         kea.LeaseStateDeclined,
+				CLTT:          noon,
+				ValidLifetime: time.Hour,
+			}))},
 			desired: in(ip(50)),
 			want:    reserved("10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds),
 		},

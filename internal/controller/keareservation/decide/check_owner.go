@@ -14,7 +14,12 @@ import (
 func (s *situation) verdict(r *kea.Reservation) ownership.Verdict {
 	d := &s.desired
 	return ownership.Claimant{
-		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Protected: d.Others.Protected, Managed: d.Past.Managed,
+		Owner:     s.owner,
+		Grant:     d.Grant,
+		Takeover:  s.takeover,
+		Adopt:     d.Adopt,
+		Protected: d.Others.Protected,
+		Managed:   d.Past.Managed,
 	}.Decide(r.UserContext)
 }
 
@@ -83,14 +88,21 @@ func checkUnmarked(s *situation) *finding {
 	for _, server := range s.servers {
 		what := s.on(server) + fmt.Sprintf("Kea has a reservation of %s in %s", s.desired.Device, s.desired.Subnet)
 		if slices.ContainsFunc(server.hosts(), denied) {
-			return &finding{state: AdoptionNotAllowed, server: server.name(),
-				message: what + " already, and this namespace may take over no reservation that exists already" + s.annotationIgnored("")}
+			return &finding{
+				state:   AdoptionNotAllowed,
+				server:  server.name(),
+				message: what + " already, and this namespace may take over no reservation that exists already" + s.annotationIgnored(""),
+			}
 		}
 		// A reservation that another store hides gives the device no address.
 		r := server.inForce()
 		if r != nil && unmarked(r) && s.moves(r) {
-			return &finding{state: AddressDiffers, server: server.name(),
-				message: what + fmt.Sprintf(" that belongs to no resource, with the address %s, not %s", listText(r.Addresses()), listText(s.addresses))}
+			return &finding{
+				state:  AddressDiffers,
+				server: server.name(),
+				message: what + fmt.Sprintf(" that belongs to no resource, with the address %s, not %s",
+					listText(r.Addresses()), listText(s.addresses)),
+			}
 		}
 	}
 	return nil
@@ -102,8 +114,12 @@ func checkPromised(s *situation) *finding {
 	if !s.desired.LateInitialized || s.promised == nil || slices.Equal(s.promised, s.addresses) {
 		return nil
 	}
-	return &finding{state: AddressDiffers, message: fmt.Sprintf(
-		"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved", s.desired.Device, s.desired.Subnet, listText(s.promised), listText(s.addresses))}
+	return &finding{
+		state: AddressDiffers,
+		message: fmt.Sprintf(
+			"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved",
+			s.desired.Device, s.desired.Subnet, listText(s.promised), listText(s.addresses)),
+	}
 }
 
 // moves reports whether a reservation would change its address without the adopt annotation.

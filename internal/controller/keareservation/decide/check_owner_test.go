@@ -29,8 +29,10 @@ func TestDecideOwner(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(sibling))))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.OwnedBySibling, Message: "the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to KeaReservation " + sibling.Resource,
-				Address: "10.123.0.50", Servers: []string{"kea1 OwnedBySibling"},
+				State:   decide.OwnedBySibling,
+				Message: "the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to KeaReservation " + sibling.Resource,
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 OwnedBySibling"},
 			},
 		},
 		"Inherited": {
@@ -40,8 +42,11 @@ func TestDecideOwner(t *testing.T) {
 				i.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{}}, Inherits: []string{sibling.Resource}}
 			}),
 			want: plan{
-				State: decide.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.51",
-				Steps: []string{"update memory@kea1 10.123.0.51"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "the ownership marker is missing or differs",
+				Address: "10.123.0.51",
+				Steps:   []string{"update memory@kea1 10.123.0.51"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 		"OtherCluster": {
@@ -52,8 +57,10 @@ func TestDecideOwner(t *testing.T) {
 				"kea1 OwnedByAnother"),
 		},
 		"Unreadable": {
-			reason:  "An unreadable marker is treated as an unknown owner.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) { r.UserContext = map[string]any{"crossplane": "?"} })))},
+			reason: "An unreadable marker is treated as an unknown owner.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) {
+				r.UserContext = map[string]any{"crossplane": "?"}
+			})))},
 			desired: in(ip(50)),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to an owner this provider does not know",
 				"kea1 OwnedByAnother"),
@@ -63,17 +70,25 @@ func TestDecideOwner(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(vm02))))},
 			desired: in(ip(50), adopt),
 			want: plan{
-				State: decide.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
-				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "the ownership marker is missing or differs",
+				Address: "10.123.0.50",
+				Steps:   []string{"update memory@kea1 10.123.0.50"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 		"UnreadableAdopted": {
-			reason:  "The adopt annotation takes over a reservation with an unreadable marker.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) { r.UserContext = map[string]any{"crossplane": "?"} })))},
+			reason: "The adopt annotation takes over a reservation with an unreadable marker.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) {
+				r.UserContext = map[string]any{"crossplane": "?"}
+			})))},
 			desired: in(ip(50), adopt),
 			want: plan{
-				State: decide.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
-				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "the ownership marker is missing or differs",
+				Address: "10.123.0.50",
+				Steps:   []string{"update memory@kea1 10.123.0.50"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 		"FormerCluster": {
@@ -81,8 +96,11 @@ func TestDecideOwner(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(ownership.Owner{Cluster: "c0", Resource: me.Resource}))))},
 			desired: in(ip(50), formerly("c0")),
 			want: plan{
-				State: decide.Pending, Message: "ip-address 10.123.0.51, wanted 10.123.0.50; the ownership marker is missing or differs", Address: "10.123.0.50",
-				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "ip-address 10.123.0.51, wanted 10.123.0.50; the ownership marker is missing or differs",
+				Address: "10.123.0.50",
+				Steps:   []string{"update memory@kea1 10.123.0.50"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 		"OtherOfFormerCluster": {

@@ -29,8 +29,10 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", noSubnet(other))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
-				Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"},
+				State:   decide.SubnetNotFound,
+				Message: "server kea1 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 SubnetNotFound"},
 			},
 		},
 		"NoneAtAll": {
@@ -38,8 +40,10 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", noSubnet())},
 			desired: in(none),
 			want: plan{
-				State: decide.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: none",
-				Address: "none", Servers: []string{"kea1 SubnetNotFound"},
+				State:   decide.SubnetNotFound,
+				Message: "server kea1 has no 10.123.0.0/24; its subnets are: none",
+				Address: "none",
+				Servers: []string{"kea1 SubnetNotFound"},
 			},
 		},
 		"Many": {
@@ -51,7 +55,8 @@ func TestDecideSubnet(t *testing.T) {
 				Message: "server kea1 has no subnet-id 99; its subnets are: 10.0.0.0/16 (subnet-id 1), 10.1.0.0/16 (subnet-id 2), 10.2.0.0/16 (subnet-id 3), " +
 					"10.3.0.0/16 (subnet-id 4), 10.4.0.0/16 (subnet-id 5), 10.5.0.0/16 (subnet-id 6), 10.6.0.0/16 (subnet-id 7), " +
 					"10.7.0.0/16 (subnet-id 8), 10.8.0.0/16 (subnet-id 9), 10.9.0.0/16 (subnet-id 10), and 2 more",
-				Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"},
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 SubnetNotFound"},
 			},
 		},
 		"HookMissing": {
@@ -59,9 +64,11 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", unlisted)},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.HookMissing, Message: "server kea1 does not load libdhcp_subnet_cmds.so, so 10.123.0.0/24 cannot be looked up: " +
+				State: decide.HookMissing,
+				Message: "server kea1 does not load libdhcp_subnet_cmds.so, so 10.123.0.0/24 cannot be looked up: " +
 					"add the library to hooks-libraries, or identify the subnet by subnetId",
-				Address: "10.123.0.50", Servers: []string{"kea1 HookMissing"},
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 HookMissing"},
 			},
 		},
 		"OnOneOfTwo": {
@@ -69,8 +76,11 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", noSubnet(other)), view("memory@kea2")},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
-				Steps: []string{"add memory@kea2 10.123.0.50"}, Servers: []string{"kea2 Pending", "kea1 SubnetNotFound"},
+				State:   decide.Pending,
+				Message: "the reservation is missing",
+				Address: "10.123.0.50",
+				Steps:   []string{"add memory@kea2 10.123.0.50"},
+				Servers: []string{"kea2 Pending", "kea1 SubnetNotFound"},
 			},
 		},
 		"OnNeitherOfTwo": {
@@ -78,8 +88,10 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", unlisted), view("memory@kea2", noSubnet(other))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.SubnetNotFound, Message: "server kea2 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
-				Address: "10.123.0.50", Servers: []string{"kea1 HookMissing", "kea2 SubnetNotFound"},
+				State:   decide.SubnetNotFound,
+				Message: "server kea2 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 HookMissing", "kea2 SubnetNotFound"},
 			},
 		},
 		"OtherID": {
@@ -89,7 +101,9 @@ func TestDecideSubnet(t *testing.T) {
 			},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
+				State:   decide.Pending,
+				Message: "the reservation is missing",
+				Address: "10.123.0.50",
 				Steps:   []string{"add memory@kea1 10.123.0.50", "add memory@kea2 10.123.0.50"},
 				Servers: []string{"kea1 Pending", "kea2 Pending"},
 			},

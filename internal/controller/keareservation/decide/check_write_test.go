@@ -32,8 +32,11 @@ func TestDecideOpaque(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque())))), view("memory@kea2", has(host(ip(50))))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
-				Steps: []string{"update memory@kea2 10.123.0.50"}, Servers: []string{"kea1 Reserved", "kea2 Pending"},
+				State:   decide.Pending,
+				Message: "the ownership marker is missing or differs",
+				Address: "10.123.0.50",
+				Steps:   []string{"update memory@kea2 10.123.0.50"},
+				Servers: []string{"kea1 Reserved", "kea2 Pending"},
 			},
 		},
 		"MarkOnlyOnOneOfTwoAfter": {
@@ -42,15 +45,22 @@ func TestDecideOpaque(t *testing.T) {
 				view("memory@kea1", has(host(ip(50), withOptions(opaque())))), view("memory@kea2", has(host(ip(50), ownedBy(me)))),
 			},
 			desired: in(ip(50)),
-			want:    plan{State: decide.Reserved, Message: "on server kea1: " + note, Address: "10.123.0.50", Servers: []string{"kea1 Reserved", "kea2 Reserved"}},
+			want: plan{
+				State:   decide.Reserved,
+				Message: "on server kea1: " + note,
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 Reserved", "kea2 Reserved"},
+			},
 		},
 		"Field": {
 			reason:  "A field is not updated if the update would erase an opaque option.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque()))))},
 			desired: in(ip(50), hostname("vm01")),
 			want: plan{
-				State: decide.OpaqueOption, Message: message("hostname none, wanted vm01; the ownership marker is missing or differs"),
-				Address: "10.123.0.50", Servers: []string{"kea1 OpaqueOption"},
+				State:   decide.OpaqueOption,
+				Message: message("hostname none, wanted vm01; the ownership marker is missing or differs"),
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 OpaqueOption"},
 			},
 		},
 		"OnOneOfTwo": {
@@ -58,7 +68,8 @@ func TestDecideOpaque(t *testing.T) {
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(51), ownedBy(me), withOptions(opaque()))))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.OpaqueOption, Address: "10.123.0.50",
+				State:   decide.OpaqueOption,
+				Address: "10.123.0.50",
 				Message: "on server kea2: " + message("ip-address 10.123.0.51, wanted 10.123.0.50"),
 				Servers: []string{"kea1 Pending", "kea2 OpaqueOption"},
 			},
@@ -68,7 +79,10 @@ func TestDecideOpaque(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque()))))},
 			desired: in(ip(50), setsIt),
 			want: plan{
-				State: decide.Pending, Address: "10.123.0.50", Servers: []string{"kea1 Pending"}, Steps: []string{"update memory@kea1 10.123.0.50"},
+				State:   decide.Pending,
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 Pending"},
+				Steps:   []string{"update memory@kea1 10.123.0.50"},
 				Message: "option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0104 (csv-format false); " +
 					"the ownership marker is missing or differs",
 			},
@@ -78,8 +92,10 @@ func TestDecideOpaque(t *testing.T) {
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, has(host(ip(50), withOptions(opaque()))))},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.OpaqueOption, Message: message("the reservation is in memory but not in the database"),
-				Address: "10.123.0.50", Servers: []string{"kea1 OpaqueOption"},
+				State:   decide.OpaqueOption,
+				Message: message("the reservation is in memory but not in the database"),
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 OpaqueOption"},
 			},
 		},
 		"CopyBeside": {
@@ -89,8 +105,10 @@ func TestDecideOpaque(t *testing.T) {
 			},
 			desired: in(ip(50)),
 			want: plan{
-				State: decide.OpaqueOption, Message: message("a copy in memory hides the reservation in the database"),
-				Address: "10.123.0.50", Servers: []string{"kea1 OpaqueOption"},
+				State:   decide.OpaqueOption,
+				Message: message("a copy in memory hides the reservation in the database"),
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 OpaqueOption"},
 			},
 		},
 	})
@@ -112,7 +130,10 @@ func TestDecideRefusal(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
 			desired: in(ip(50), hostname("a")),
 			want: plan{
-				State: decide.Refused, Message: "cannot update the reservation: Kea says no", Address: "10.123.0.50", Servers: []string{"kea1 Refused"},
+				State:   decide.Refused,
+				Message: "cannot update the reservation: Kea says no",
+				Address: "10.123.0.50",
+				Servers: []string{"kea1 Refused"},
 			},
 		},
 		"Other": {
@@ -120,8 +141,11 @@ func TestDecideRefusal(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
 			desired: in(ip(50), hostname("b")),
 			want: plan{
-				State: decide.Pending, Message: "hostname none, wanted b; the ownership marker is missing or differs", Address: "10.123.0.50",
-				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+				State:   decide.Pending,
+				Message: "hostname none, wanted b; the ownership marker is missing or differs",
+				Address: "10.123.0.50",
+				Steps:   []string{"update memory@kea1 10.123.0.50"},
+				Servers: []string{"kea1 Pending"},
 			},
 		},
 		"NoLongerWanted": {
@@ -137,7 +161,9 @@ func TestDecideRefusal(t *testing.T) {
 			},
 			desired: in(ip(50), hostname("a")),
 			want: plan{
-				State: decide.Refused, Message: "on server kea2: cannot update the reservation: Kea says no", Address: "10.123.0.50",
+				State:   decide.Refused,
+				Message: "on server kea2: cannot update the reservation: Kea says no",
+				Address: "10.123.0.50",
 				Servers: []string{"kea1 Pending", "kea2 Refused"},
 			},
 		},
@@ -176,8 +202,11 @@ func TestDecidePending(t *testing.T) {
 			want:    pending("the reservation is missing", "add memory@kea1 10.123.0.50"),
 		},
 		"CopyBeside": {
-			reason:  "A copy in memory that hides the reservation in the database is removed.",
-			views:   []decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50))))},
+			reason: "A copy in memory that hides the reservation in the database is removed.",
+			views: []decide.View{
+				view("database@kea1", has(host(ip(50), ownedBy(me)))),
+				view("memory@kea1", notPrimary, has(host(ip(50)))),
+			},
 			desired: in(ip(50)),
 			want:    pending(hidden, "remove memory@kea1 10.123.0.50"),
 		},
@@ -188,14 +217,20 @@ func TestDecidePending(t *testing.T) {
 			want:    pending("the reservation is in memory but not in the database", "add database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyOtherAddress": {
-			reason:  "If memory and database differ, the address in memory is kept because Kea uses it.",
-			views:   []decide.View{view("database@kea1", has(host(ip(51), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50))))},
+			reason: "If memory and database differ, the address in memory is kept because Kea uses it.",
+			views: []decide.View{
+				view("database@kea1", has(host(ip(51), ownedBy(me)))),
+				view("memory@kea1", notPrimary, has(host(ip(50)))),
+			},
 			desired: in(none),
 			want:    pending("ip-address 10.123.0.51, wanted 10.123.0.50; "+hidden, "update database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyInDatabase": {
-			reason:  "A copy in the database hides nothing, so it stays.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("database@kea1", notPrimary, has(host(ip(51))))},
+			reason: "A copy in the database hides nothing, so it stays.",
+			views: []decide.View{
+				view("memory@kea1", has(host(ip(50), ownedBy(me)))),
+				view("database@kea1", notPrimary, has(host(ip(51)))),
+			},
 			desired: in(ip(50)),
 			want:    plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}},
 		},
@@ -204,17 +239,26 @@ func TestDecidePending(t *testing.T) {
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2")},
 			desired: in(none),
 			want: plan{
-				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
-				Steps: []string{"add memory@kea2 10.123.0.50"}, Servers: []string{"kea1 Reserved", "kea2 Pending"},
+				State:   decide.Pending,
+				Message: "the reservation is missing",
+				Address: "10.123.0.50",
+				Steps:   []string{"add memory@kea2 10.123.0.50"},
+				Servers: []string{"kea1 Reserved", "kea2 Pending"},
 			},
 		},
 		"TwoAddresses": {
-			reason:  "If two servers reserve different addresses, the address on the first server is used.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2", has(host(ip(51), ownedBy(me))))},
+			reason: "If two servers reserve different addresses, the address on the first server is used.",
+			views: []decide.View{
+				view("memory@kea1", has(host(ip(50), ownedBy(me)))),
+				view("memory@kea2", has(host(ip(51), ownedBy(me)))),
+			},
 			desired: in(none),
 			want: plan{
-				State: decide.Pending, Message: "ip-address 10.123.0.51, wanted 10.123.0.50", Address: "10.123.0.50",
-				Steps: []string{"update memory@kea2 10.123.0.50"}, Servers: []string{"kea1 Reserved", "kea2 Pending"},
+				State:   decide.Pending,
+				Message: "ip-address 10.123.0.51, wanted 10.123.0.50",
+				Address: "10.123.0.50",
+				Steps:   []string{"update memory@kea2 10.123.0.50"},
+				Servers: []string{"kea1 Reserved", "kea2 Pending"},
 			},
 		},
 	})

@@ -42,7 +42,8 @@ func inMemory(f kea.Family) string {
 // problem is known in advance.
 func unfitForDatabase(r kea.Reservation, f kea.Family) string {
 	if n := len(strings.Join(r.ClientClasses, ",")); n > maxClassBytes {
-		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s", n, maxClassBytes, inMemory(f))
+		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s",
+			n, maxClassBytes, inMemory(f))
 	}
 	for _, o := range r.OptionData {
 		if n := rawBytes(o); n > maxRawBytes && f == kea.DHCPv4 {

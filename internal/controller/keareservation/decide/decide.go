@@ -131,13 +131,19 @@ func checkSubnet(s *situation) *finding {
 	}
 	for _, v := range s.views {
 		if v.Primary && v.Settings.SubnetsKnown {
-			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; its subnets are: %s",
-				ServerLabel(s.desired.Family, v.Server), s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant))}
+			return &finding{
+				state: SubnetNotFound,
+				message: fmt.Sprintf("server %s has no %s; its subnets are: %s",
+					ServerLabel(s.desired.Family, v.Server), s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant)),
+			}
 		}
 	}
-	return &finding{state: HookMissing, message: fmt.Sprintf("server %s does not load %s, so %s cannot be looked up: "+
-		"add the library to hooks-libraries, or identify the subnet by subnetId",
-		ServerLabel(s.desired.Family, firstServer(s.views)), kea.HookSubnetCmds, s.desired.Subnet)}
+	return &finding{
+		state: HookMissing,
+		message: fmt.Sprintf("server %s does not load %s, so %s cannot be looked up: "+
+			"add the library to hooks-libraries, or identify the subnet by subnetId",
+			ServerLabel(s.desired.Family, firstServer(s.views)), kea.HookSubnetCmds, s.desired.Subnet),
+	}
 }
 
 // checkSharedSubnet finds servers that share a database but use different ids for the subnet. The
@@ -145,9 +151,13 @@ func checkSubnet(s *situation) *finding {
 func checkSharedSubnet(s *situation) *finding {
 	for _, server := range s.misnumbered {
 		first := s.servers[firstWith(s.servers, server.primary.Store)]
-		return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + fmt.Sprintf(
-			"Kea ignores the reservation: this server has %s with subnet-id %d, but the shared hosts-database uses subnet-id %d from server %s: give the subnet the same id on all servers",
-			s.desired.Subnet, server.primary.Subnet.ID, first.primary.Subnet.ID, first.name())}
+		return &finding{
+			state:  IgnoredByKea,
+			server: server.name(),
+			message: s.on(server) + fmt.Sprintf(
+				"Kea ignores the reservation: this server has %s with subnet-id %d, but the shared hosts-database uses subnet-id %d from server %s: give the subnet the same id on all servers",
+				s.desired.Subnet, server.primary.Subnet.ID, first.primary.Subnet.ID, first.name()),
+		}
 	}
 	return nil
 }
@@ -222,8 +232,13 @@ func checkConflict(s *situation) *finding {
 	for _, server := range s.servers {
 		for _, a := range s.addresses {
 			if holder := server.holder(a); holder != nil {
-				return &finding{state: AddressConflict, server: server.name(), steps: s.restoreLastGood(),
-					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, s.describe(holder), s.conflictRemedy(server, holder))}
+				return &finding{
+					state:  AddressConflict,
+					server: server.name(),
+					steps:  s.restoreLastGood(),
+					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s",
+						a, s.describe(holder), s.conflictRemedy(server, holder)),
+				}
 			}
 		}
 	}
@@ -242,8 +257,12 @@ func checkPublished(s *situation) *finding {
 			other := s.owner
 			other.Resource = s.desired.Others.PublishedBy(server.primary.Subnet, a)
 			if other.Resource != "" {
-				return &finding{state: AddressConflict, steps: s.restoreLastGood(), message: fmt.Sprintf("%s is in the status of %s: %s",
-					a, other.NameFor(s.owner, "KeaReservation"), moveRemedy(s.desired.names()))}
+				return &finding{
+					state: AddressConflict,
+					steps: s.restoreLastGood(),
+					message: fmt.Sprintf("%s is in the status of %s: %s",
+						a, other.NameFor(s.owner, "KeaReservation"), moveRemedy(s.desired.names())),
+				}
 			}
 		}
 	}
@@ -286,9 +305,13 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 func checkOpaque(s *situation) *finding {
 	for _, c := range s.changes {
 		if lost := s.opaqueIn(c); len(lost) > 0 && (c.server.primary.Host == nil || !onlyMark(c.differences)) {
-			return &finding{state: OpaqueOption, server: c.server.name(), message: s.on(c.server) +
-				fmt.Sprintf("Kea does not return the content of %s, and updating the reservation would erase that content (%s): %s",
-					kea.OptionName(lost[0]), c.what(), opaqueRemedy)}
+			return &finding{
+				state:  OpaqueOption,
+				server: c.server.name(),
+				message: s.on(c.server) +
+					fmt.Sprintf("Kea does not return the content of %s, and updating the reservation would erase that content (%s): %s",
+						kea.OptionName(lost[0]), c.what(), opaqueRemedy),
+			}
 		}
 	}
 	return nil
@@ -313,8 +336,13 @@ func checkSharedRow(s *situation) *finding {
 	state, _ := sharedRowState(s.desired.Family)
 	for _, c := range s.changes {
 		if c.updatesSharedRow() {
-			return &finding{state: state, server: c.server.name(), message: s.on(c.server) + fmt.Sprintf(
-				"Kea's hosts-database has an unowned reservation of %s in %s that differs from the spec: %s", s.desired.Device, s.desired.Subnet, c.what())}
+			return &finding{
+				state:  state,
+				server: c.server.name(),
+				message: s.on(c.server) + fmt.Sprintf(
+					"Kea's hosts-database has an unowned reservation of %s in %s that differs from the spec: %s",
+					s.desired.Device, s.desired.Subnet, c.what()),
+			}
 		}
 	}
 	return nil
@@ -329,8 +357,12 @@ func (c change) updatesSharedRow() bool {
 func checkRefusal(s *situation) *finding {
 	for _, c := range s.changes {
 		if c.refused() {
-			return &finding{state: Refused, server: c.server.name(), steps: s.restoreLastGood(),
-				message: s.on(c.server) + c.server.primary.Refusal.Message}
+			return &finding{
+				state:   Refused,
+				server:  c.server.name(),
+				steps:   s.restoreLastGood(),
+				message: s.on(c.server) + c.server.primary.Refusal.Message,
+			}
 		}
 	}
 	return nil

@@ -67,17 +67,31 @@ func TestDecideTogether(t *testing.T) {
 		change  func(*decide.Desired)
 		want    decide.State
 	}{
-		"OwnedByAnother": {reason: "Another owner on one server blocks the write on all servers.", trouble: has(host(ip(50), ownedBy(vm02))), want: decide.OwnedByAnother},
+		"OwnedByAnother": {
+			reason:  "Another owner on one server blocks the write on all servers.",
+			trouble: has(host(ip(50), ownedBy(vm02))),
+			want:    decide.OwnedByAnother,
+		},
 		"AddressNotInSubnet": {
-			reason: "An address outside the subnet on one server blocks the write on all servers.", want: decide.AddressNotInSubnet,
+			reason: "An address outside the subnet on one server blocks the write on all servers.",
+			want:   decide.AddressNotInSubnet,
 			trouble: func(v *decide.View) {
 				v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24")
 			},
 		},
-		"AddressConflict": {reason: "An address conflict on one server blocks the write on all servers.", trouble: observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}), want: decide.AddressConflict},
-		"OpaqueOption":    {reason: "An option that would be erased on one server blocks the write on all servers.", trouble: has(host(ip(51), ownedBy(me), withOptions(opaque()))), want: decide.OpaqueOption},
+		"AddressConflict": {
+			reason:  "An address conflict on one server blocks the write on all servers.",
+			trouble: observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}),
+			want:    decide.AddressConflict,
+		},
+		"OpaqueOption": {
+			reason:  "An option that would be erased on one server blocks the write on all servers.",
+			trouble: has(host(ip(51), ownedBy(me), withOptions(opaque()))),
+			want:    decide.OpaqueOption,
+		},
 		"Refused": {
-			reason: "A refusal by one server blocks the write on all servers.", want: decide.Refused,
+			reason: "A refusal by one server blocks the write on all servers.",
+			want:   decide.Refused,
 			trouble: func(v *decide.View) {
 				v.Refusal = &mirror.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
 			},
@@ -88,7 +102,12 @@ func TestDecideTogether(t *testing.T) {
 			for _, views := range [][]decide.View{
 				{view("memory@kea1", tc.trouble), view("memory@kea2")},
 				{view("memory@kea1"), view("memory@kea2", tc.trouble)},
-				{view("database@kea1"), view("memory@kea1", notPrimary), view("database@kea2", tc.trouble), view("memory@kea2", notPrimary)},
+				{
+					view("database@kea1"),
+					view("memory@kea1", notPrimary),
+					view("database@kea2", tc.trouble),
+					view("memory@kea2", notPrimary),
+				},
 			} {
 				p := decide.Decide(views, in(ip(50)), me)
 				if p.State != tc.want || len(p.Steps) != 0 {
@@ -108,19 +127,49 @@ func TestPlanDifference(t *testing.T) {
 		address       byte
 		want, ofField string
 	}{
-		"None":     {reason: "An up-to-date reservation has no difference.", observed: host(ip(50), ownedBy(me)), address: 50},
-		"Missing":  {reason: "A missing reservation has no difference to report.", address: 50},
-		"Address":  {reason: "A difference names the observed and the desired value.", observed: host(ip(51), ownedBy(me)), address: 50, want: "ip-address 10.123.0.51, wanted 10.123.0.50", ofField: "ip-address 10.123.0.51, wanted 10.123.0.50"},
-		"Mark":     {reason: "The marker is reported if it is the only difference.", observed: host(ip(50)), address: 50, want: "the ownership marker is missing or differs"},
-		"Hostname": {reason: "The marker is not reported if a field also differs.", observed: host(ip(50), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname("b"), want: "hostname a, wanted b", ofField: "hostname a, wanted b"},
-		"NoValue":  {reason: "An empty value is reported as none.", observed: host(none, ownedBy(me, "hostname"), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname(""), want: "ip-address none, wanted 10.123.0.50; hostname a, wanted none", ofField: "ip-address none, wanted 10.123.0.50; hostname a, wanted none"},
+		"None":    {reason: "An up-to-date reservation has no difference.", observed: host(ip(50), ownedBy(me)), address: 50},
+		"Missing": {reason: "A missing reservation has no difference to report.", address: 50},
+		"Address": {
+			reason:   "A difference names the observed and the desired value.",
+			observed: host(ip(51), ownedBy(me)),
+			address:  50,
+			want:     "ip-address 10.123.0.51, wanted 10.123.0.50",
+			ofField:  "ip-address 10.123.0.51, wanted 10.123.0.50",
+		},
+		"Mark": {
+			reason:   "The marker is reported if it is the only difference.",
+			observed: host(ip(50)),
+			address:  50,
+			want:     "the ownership marker is missing or differs",
+		},
+		"Hostname": {
+			reason:   "The marker is not reported if a field also differs.",
+			observed: host(ip(50), func(r *kea.Reservation) { r.Hostname = "a" }),
+			address:  50,
+			change:   hostname("b"),
+			want:     "hostname a, wanted b",
+			ofField:  "hostname a, wanted b",
+		},
+		"NoValue": {
+			reason:   "An empty value is reported as none.",
+			observed: host(none, ownedBy(me, "hostname"), func(r *kea.Reservation) { r.Hostname = "a" }),
+			address:  50,
+			change:   hostname(""),
+			want:     "ip-address none, wanted 10.123.0.50; hostname a, wanted none",
+			ofField:  "ip-address none, wanted 10.123.0.50; hostname a, wanted none",
+		},
 		"Classes": {
-			reason: "A difference in client classes lists all observed and desired classes.", address: 50, observed: host(ip(50), ownedBy(me, "client-classes"), func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} }),
-			change: func(i *decide.Desired) { i.ClientClasses = []string{"b"} },
-			want:   "client-classes a,b, wanted b", ofField: "client-classes a,b, wanted b",
+			reason:   "A difference in client classes lists all observed and desired classes.",
+			address:  50,
+			observed: host(ip(50), ownedBy(me, "client-classes"), func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} }),
+			change:   func(i *decide.Desired) { i.ClientClasses = []string{"b"} },
+			want:     "client-classes a,b, wanted b",
+			ofField:  "client-classes a,b, wanted b",
 		},
 		"Boot": {
-			reason: "Every text field that differs is reported.", address: 50, observed: host(ip(50), ownedBy(me, "boot-file-name", "next-server", "server-hostname")),
+			reason:   "Every text field that differs is reported.",
+			address:  50,
+			observed: host(ip(50), ownedBy(me, "boot-file-name", "next-server", "server-hostname")),
 			change: func(i *decide.Desired) {
 				i.Texts["next-server"] = new("10.0.0.7")
 				i.Texts["server-hostname"] = new("s")
@@ -130,22 +179,33 @@ func TestPlanDifference(t *testing.T) {
 			ofField: "next-server none, wanted 10.0.0.7; server-hostname none, wanted s; boot-file-name none, wanted f",
 		},
 		"Option": {
-			reason: "Only the options that differ are reported.", address: 50,
-			observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)), change: options(kea.OptionData{Code: 6, Data: "10.0.0.9", AlwaysSend: new(true)}),
-			want:    "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
-			ofField: "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
+			reason:   "Only the options that differ are reported.",
+			address:  50,
+			observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)),
+			change:   options(kea.OptionData{Code: 6, Data: "10.0.0.9", AlwaysSend: new(true)}),
+			want:     "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
+			ofField:  "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
 		},
 		"OptionAdded": {
-			reason: "A missing option is described with the values from the spec.", address: 50,
+			reason:   "A missing option is described with the values from the spec.",
+			address:  50,
 			observed: host(ip(50), ownedBy(me, "option-data/vendor-4491/2"), withOptions(keaRouters)),
-			change:   options(kea.OptionData{Code: 2, Space: "vendor-4491", Data: "10.0.0.9", NeverSend: new(true), ClientClasses: []string{"gold", "vip"}}),
-			want:     "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
-			ofField:  "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
+			change: options(kea.OptionData{
+				Code:          2,
+				Space:         "vendor-4491",
+				Data:          "10.0.0.9",
+				NeverSend:     new(true),
+				ClientClasses: []string{"gold", "vip"},
+			}),
+			want:    "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
+			ofField: "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
 		},
 		"OptionNoLongerWanted": {
-			reason: "An option that was removed from the spec is reported as wanted none.", address: 50, observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)),
-			want:    "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
-			ofField: "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
+			reason:   "An option that was removed from the spec is reported as wanted none.",
+			address:  50,
+			observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)),
+			want:     "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
+			ofField:  "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
 		},
 	}
 	for name, tc := range cases {
@@ -169,7 +229,8 @@ func TestPlanDifference(t *testing.T) {
 func TestPlanDifferenceOfTwo(t *testing.T) {
 	t.Parallel()
 	for name, first := range map[string]*kea.Reservation{
-		"AsWanted": host(ip(50), ownedBy(me)), "OpaqueUnmarked": host(ip(50), withOptions(opaque())),
+		"AsWanted":       host(ip(50), ownedBy(me)),
+		"OpaqueUnmarked": host(ip(50), withOptions(opaque())),
 	} {
 		p := decide.Decide([]decide.View{
 			view("memory@kea1", has(first)), view("memory@kea2", has(host(ip(51), ownedBy(me)))),

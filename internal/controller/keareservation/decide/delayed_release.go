@@ -84,7 +84,9 @@ func WithoutHosts(views []View, released []kea.Reservation) []View {
 	}
 	without := func(hosts []kea.Reservation) []kea.Reservation {
 		return slices.DeleteFunc(slices.Clone(hosts), func(h kea.Reservation) bool {
-			return slices.ContainsFunc(released, func(r kea.Reservation) bool { return r.SubnetID == h.SubnetID && r.Identifier == h.Identifier })
+			return slices.ContainsFunc(released, func(r kea.Reservation) bool {
+				return r.SubnetID == h.SubnetID && r.Identifier == h.Identifier
+			})
 		})
 	}
 	out := slices.Clone(views)

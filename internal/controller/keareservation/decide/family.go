@@ -20,12 +20,24 @@ type Names struct {
 
 var names = [...]Names{
 	kea.DHCPv4: {
-		Kind: "KeaReservation", Address: "ipAddress", AddressField: "spec.forProvider.ipAddress", AnotherAddress: "another spec.forProvider.ipAddress",
-		PrefixField: "status.ipv4Prefix", ServersField: "spec.servers", HostsField: "spec.hosts", DNSOption: "domain-name-servers",
+		Kind:           "KeaReservation",
+		Address:        "ipAddress",
+		AddressField:   "spec.forProvider.ipAddress",
+		AnotherAddress: "another spec.forProvider.ipAddress",
+		PrefixField:    "status.ipv4Prefix",
+		ServersField:   "spec.servers",
+		HostsField:     "spec.hosts",
+		DNSOption:      "domain-name-servers",
 	},
 	kea.DHCPv6: {
-		Kind: "KeaReservation6", Address: "ipAddresses", AddressField: "spec.forProvider.ipAddresses", AnotherAddress: "another address in spec.forProvider.ipAddresses",
-		PrefixField: "status.ipv6Prefix", ServersField: "spec.dhcp6.servers", HostsField: "spec.dhcp6.hosts", DNSOption: "dns-servers",
+		Kind:           "KeaReservation6",
+		Address:        "ipAddresses",
+		AddressField:   "spec.forProvider.ipAddresses",
+		AnotherAddress: "another address in spec.forProvider.ipAddresses",
+		PrefixField:    "status.ipv6Prefix",
+		ServersField:   "spec.dhcp6.servers",
+		HostsField:     "spec.dhcp6.hosts",
+		DNSOption:      "dns-servers",
 	},
 }
 

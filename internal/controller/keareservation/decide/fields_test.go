@@ -38,31 +38,58 @@ func TestDecideFields(t *testing.T) {
 				i.OptionData = []kea.OptionData{{Code: 6, Data: "10.0.0.9"}}
 			},
 			want: kea.Reservation{
-				SubnetID: 1, Identifier: mac, IPAddress: ip(50), Hostname: "a", NextServer: "10.0.0.7", ServerHostname: "boot", BootFileName: "x.efi",
-				ClientClasses: []string{"gold"}, OptionData: []kea.OptionData{{Code: 6, Data: "10.0.0.9"}},
-				UserContext: marked(me, "boot-file-name", "client-classes", "hostname", "next-server", "option-data/dhcp4/6", "server-hostname"),
+				SubnetID:       1,
+				Identifier:     mac,
+				IPAddress:      ip(50),
+				Hostname:       "a",
+				NextServer:     "10.0.0.7",
+				ServerHostname: "boot",
+				BootFileName:   "x.efi",
+				ClientClasses:  []string{"gold"},
+				OptionData:     []kea.OptionData{{Code: 6, Data: "10.0.0.9"}},
+				UserContext:    marked(me, "boot-file-name", "client-classes", "hostname", "next-server", "option-data/dhcp4/6", "server-hostname"),
 			},
 		},
 		"OthersSurvive": {
 			reason: "Fields that the spec does not set are preserved, including unknown keys in the marker.",
 			observed: &kea.Reservation{
-				SubnetID: 1, Identifier: mac, Hostname: "a", BootFileName: "caf\xe9", ClientClasses: []string{"gold"}, OptionData: []kea.OptionData{keaDNS},
-				UserContext: map[string]any{"note": "keep", "crossplane": map[string]any{"cluster": me.Cluster, "resource": me.Resource, "since": "2024"}},
-				Extra:       map[string]json.RawMessage{"new-member": json.RawMessage(`1`)},
+				SubnetID:      1,
+				Identifier:    mac,
+				Hostname:      "a",
+				BootFileName:  "caf\xe9",
+				ClientClasses: []string{"gold"},
+				OptionData:    []kea.OptionData{keaDNS},
+				UserContext: map[string]any{
+					"note":       "keep",
+					"crossplane": map[string]any{"cluster": me.Cluster, "resource": me.Resource, "since": "2024"},
+				},
+				Extra: map[string]json.RawMessage{"new-member": json.RawMessage(`1`)},
 			},
 			change: func(*decide.Desired) {},
 			want: kea.Reservation{
-				SubnetID: 1, Identifier: mac, IPAddress: ip(50), Hostname: "a", BootFileName: "caf\xe9", ClientClasses: []string{"gold"},
-				OptionData:  []kea.OptionData{keaDNS},
-				UserContext: map[string]any{"note": "keep", "crossplane": map[string]any{"cluster": me.Cluster, "resource": me.Resource, "since": "2024"}},
-				Extra:       map[string]json.RawMessage{"new-member": json.RawMessage(`1`)},
+				SubnetID:      1,
+				Identifier:    mac,
+				IPAddress:     ip(50),
+				Hostname:      "a",
+				BootFileName:  "caf\xe9",
+				ClientClasses: []string{"gold"},
+				OptionData:    []kea.OptionData{keaDNS},
+				UserContext: map[string]any{
+					"note":       "keep",
+					"crossplane": map[string]any{"cluster": me.Cluster, "resource": me.Resource, "since": "2024"},
+				},
+				Extra: map[string]json.RawMessage{"new-member": json.RawMessage(`1`)},
 			},
 		},
 		"NoLongerWanted": {
 			reason: "A field that was managed and no longer is gets Kea's default; one that was not managed stays.",
 			observed: &kea.Reservation{
-				SubnetID: 1, Identifier: mac, Hostname: "ours", BootFileName: "theirs", ClientClasses: []string{"gold"},
-				UserContext: marked(me, "hostname", "client-classes"),
+				SubnetID:      1,
+				Identifier:    mac,
+				Hostname:      "ours",
+				BootFileName:  "theirs",
+				ClientClasses: []string{"gold"},
+				UserContext:   marked(me, "hostname", "client-classes"),
 			},
 			change: func(*decide.Desired) {},
 			want:   kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), BootFileName: "theirs", UserContext: marked(me)},
@@ -77,10 +104,23 @@ func TestDecideFields(t *testing.T) {
 			want: kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me, "client-classes", "hostname")},
 		},
 		"TakenOver": {
-			reason:   "A field that only the former owner managed keeps its value.",
-			observed: &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "theirs", NextServer: "10.0.0.7", UserContext: marked(vm02, "hostname")},
-			change:   adopt,
-			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), Hostname: "theirs", NextServer: "10.0.0.7", UserContext: marked(me)},
+			reason: "A field that only the former owner managed keeps its value.",
+			observed: &kea.Reservation{
+				SubnetID:    1,
+				Identifier:  mac,
+				Hostname:    "theirs",
+				NextServer:  "10.0.0.7",
+				UserContext: marked(vm02, "hostname"),
+			},
+			change: adopt,
+			want: kea.Reservation{
+				SubnetID:    1,
+				Identifier:  mac,
+				IPAddress:   ip(50),
+				Hostname:    "theirs",
+				NextServer:  "10.0.0.7",
+				UserContext: marked(me),
+			},
 		},
 	}
 	for name, tc := range cases {
@@ -156,7 +196,10 @@ func TestDecideTombstone(t *testing.T) {
 func TestRemovedCopyWarning(t *testing.T) {
 	t.Parallel()
 	inMemory := host(ip(50), func(r *kea.Reservation) { r.Hostname = "by-hand" })
-	p := decide.Decide([]decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(inMemory))}, in(ip(50)), me)
+	p := decide.Decide([]decide.View{
+		view("database@kea1", has(host(ip(50), ownedBy(me)))),
+		view("memory@kea1", notPrimary, has(inMemory)),
+	}, in(ip(50)), me)
 	want := []string{"removed the copy in memory that hid the reservation in the database; the copy differed: hostname by-hand, wanted none"}
 	if diff := cmp.Diff(want, p.Warnings); diff != "" {
 		t.Errorf("warnings: -want, +got:\n%s", diff)

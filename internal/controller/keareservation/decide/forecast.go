@@ -43,7 +43,9 @@ func (s serverViews) forecasts(device kea.Identifier) (out []forecast) {
 // have none, and need no prediction of what is hidden.
 func (s serverViews) hasOtherHosts(device kea.Identifier) bool {
 	m := s.primary.Machine
-	return m != nil && slices.ContainsFunc(m.Site.Hosts, func(h kea.Reservation) bool { return h.SubnetID != s.primary.Subnet.ID || h.Identifier != device })
+	return m != nil && slices.ContainsFunc(m.Site.Hosts, func(h kea.Reservation) bool {
+		return h.SubnetID != s.primary.Subnet.ID || h.Identifier != device
+	})
 }
 
 func (f forecast) predict() selection.Prediction { return selection.Predict(f.site, f.client) }

@@ -71,7 +71,10 @@ func (s *situation) showsExisting(v View) bool {
 // accessWarnings reports an existing reservation that checkIdentifierAllowed would refuse as a new one.
 func accessWarnings(s *situation) []Warning {
 	if problem := s.overreach(); problem != "" {
-		return []Warning{{Reason: "OutsideAccess", Message: problem + ": identify the device by hwAddress, or ask the administrator to list the type"}}
+		return []Warning{{
+			Reason:  "OutsideAccess",
+			Message: problem + ": identify the device by hwAddress, or ask the administrator to list the type",
+		}}
 	}
 	return nil
 }

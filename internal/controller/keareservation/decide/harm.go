@@ -32,8 +32,12 @@ func checkSilenced(s *situation) *finding {
 			if host == nil || !f.silenced() || f.with(c.want).predict().Served() && !c.server.isTaken(s.addresses...) {
 				continue
 			}
-			found = cmp.Or(found, &finding{state: WouldLoseAddress, server: c.server.name(), message: s.on(c.server) +
-				"the reservation leaves the device without an answer from Kea: set " + s.desired.names().AddressField + " to a free address outside the pools"})
+			found = cmp.Or(found, &finding{
+				state:  WouldLoseAddress,
+				server: c.server.name(),
+				message: s.on(c.server) +
+					"the reservation leaves the device without an answer from Kea: set " + s.desired.names().AddressField + " to a free address outside the pools",
+			})
 			if !unmarked(host) && s.managesAll(c) {
 				found.steps = append(found.steps, Step{Server: c.server.name(), Store: c.server.primary.Store, Action: Remove, Want: *host})
 			}
@@ -81,8 +85,11 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 		}
 		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + cmp.Or(s.ignored(c.server), skipped, f.whyHarmful())}
 	case f.predict().Served() && !after.predict().Served() && !slices.Equal(s.addresses, s.desired.Past.Published):
-		return &finding{steps: s.restoreLastGood(), message: fmt.Sprintf(
-			"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...))}
+		return &finding{
+			steps: s.restoreLastGood(),
+			message: fmt.Sprintf(
+				"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...)),
+		}
 	default:
 		return nil
 	}
@@ -159,6 +166,9 @@ func allocationWarnings(s *situation) []Warning {
 	if s.desired.Allocation == nil || !s.address.IsValid() || !s.servers[0].primary.Anonymous || leased || !s.desired.Device.EmbeddedMAC().IsZero() {
 		return nil
 	}
-	return []Warning{{Reason: "IdentifierProblem", Message: fmt.Sprintf("Kea's leases do not show the %s, so a device that is already running moves to the allocated address at its next renewal: "+
-		"to keep its current address, set spec.forProvider.ipAddress to that address; to clear this warning, remove spec.forProvider.allocate", s.desired.Device.Type)}}
+	return []Warning{{
+		Reason: "IdentifierProblem",
+		Message: fmt.Sprintf("Kea's leases do not show the %s, so a device that is already running moves to the allocated address at its next renewal: "+
+			"to keep its current address, set spec.forProvider.ipAddress to that address; to clear this warning, remove spec.forProvider.allocate", s.desired.Device.Type),
+	}}
 }

@@ -98,7 +98,10 @@ func (s *situation) mayNotHide(server serverViews, h *kea.Reservation) *finding 
 	case ownedByOther(h, s.owner, s.desired.Grant):
 		return s.otherReservation(server, h, "")
 	case unmarked(h) && takeover == ownership.TakeNothing:
-		return &finding{state: AdoptionNotAllowed, message: s.uses(server, h) + ", and this namespace may not hide it" + s.annotationIgnored("")}
+		return &finding{
+			state:   AdoptionNotAllowed,
+			message: s.uses(server, h) + ", and this namespace may not hide it" + s.annotationIgnored(""),
+		}
 	default:
 		return nil
 	}
@@ -154,9 +157,15 @@ func (s *situation) losesReserved(c change) *finding {
 		case !f.subnet.Prefix.Contains(a):
 			return s.otherReservation(c.server, h, "its address is outside "+s.desired.Subnet.String())
 		case named:
-			return &finding{state: AddressDiffers, message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, listText(s.addresses))}
+			return &finding{
+				state:   AddressDiffers,
+				message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, listText(s.addresses)),
+			}
 		default:
-			return &finding{state: OtherReservation, message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, f.untilFree(a))}
+			return &finding{
+				state:   OtherReservation,
+				message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, f.untilFree(a)),
+			}
 		}
 	}
 	return nil
@@ -278,7 +287,11 @@ func hidingWarnings(s *situation) (out []Warning) {
 			continue
 		}
 		for _, h := range s.hidden(server, false) {
-			w := Warning{Reason: "HidesReservation", IsFinding: true, Message: "this reservation hides " + s.nameOther(server, h) + ", so edits there have no effect: make them in this resource"}
+			w := Warning{
+				Reason:    "HidesReservation",
+				IsFinding: true,
+				Message:   "this reservation hides " + s.nameOther(server, h) + ", so edits there have no effect: make them in this resource",
+			}
 			if !slices.Contains(out, w) {
 				out = append(out, w)
 			}

@@ -26,8 +26,11 @@ func checkDevice(s *situation) *finding {
 	if d.IsGroup() {
 		problem += ", because an odd first byte makes it a multicast address"
 	}
-	return &finding{state: IgnoredByKea, message: problem + ": " +
-		"delete this " + s.desired.names().Kind + ", and create a new one with the device's real hardware address"}
+	return &finding{
+		state: IgnoredByKea,
+		message: problem + ": " +
+			"delete this " + s.desired.names().Kind + ", and create a new one with the device's real hardware address",
+	}
 }
 
 // checkHonored finds that Kea stores the reservation but ignores all or part of it (Kea ARM, "Host
@@ -42,8 +45,12 @@ func checkHonored(s *situation) *finding {
 			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + "Kea ignores the reservation: " + message}
 		}
 		if h := s.preferred(server); h != nil && server.inForce() != nil {
-			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) +
-				"Kea ignores the reservation: " + s.uses(server, h) + ": " + s.remedyFor(server, h)}
+			return &finding{
+				state:  IgnoredByKea,
+				server: server.name(),
+				message: s.on(server) +
+					"Kea ignores the reservation: " + s.uses(server, h) + ": " + s.remedyFor(server, h),
+			}
 		}
 	}
 	return nil
@@ -125,7 +132,8 @@ func (s *situation) leaseAmong(leasesOf func(*View) []kea.Lease) *kea.Lease {
 // Occupied explains what happens to a device whose reserved address is leased or declined.
 func Occupied(l kea.Lease) string {
 	if l.State == kea.LeaseStateDeclined {
-		return fmt.Sprintf("%s was declined by a client that found the address in use, and Kea withholds it %s", l.IPAddress, UntilLeaseEnds(l))
+		return fmt.Sprintf("%s was declined by a client that found the address in use, and Kea withholds it %s",
+			l.IPAddress, UntilLeaseEnds(l))
 	}
 	return fmt.Sprintf("%s is leased to %s, so this device cannot get that address %s", l.IPAddress, leaseHolder(l), UntilLeaseEnds(l))
 }

@@ -178,9 +178,16 @@ func (m *model) views(i decide.Desired) []decide.View {
 func drawModel(t *rapid.T) *model {
 	m := &model{stores: map[kea.Store]*modelStore{}}
 	for _, server := range []string{"kea1", "kea2"}[:rapid.IntRange(1, 2).Draw(t, "servers")] {
-		for _, name := range rapid.SampledFrom([][]string{{"memory"}, {"memory", "database"}, {"database", "memory"}}).Draw(t, "stores, the primary one first") {
+		for _, name := range rapid.SampledFrom([][]string{
+			{"memory"},
+			{"memory", "database"},
+			{"database", "memory"},
+		}).Draw(t, "stores, the primary one first") {
 			at := kea.Store{Server: server, Place: kea.OperationTarget(name)}
-			m.stores[at] = &modelStore{primary: len(m.order) == 0 || m.order[len(m.order)-1].Server != server, hosts: map[hostKey]*kea.Reservation{}}
+			m.stores[at] = &modelStore{
+				primary: len(m.order) == 0 || m.order[len(m.order)-1].Server != server,
+				hosts:   map[hostKey]*kea.Reservation{},
+			}
 			m.order = append(m.order, at)
 			m.drawHosts(t, at)
 		}

@@ -109,7 +109,12 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		o.Observed = withoutContested(o.Observed, desired)
 		o.Exists = o.Observed != nil
 	}
-	s := situation{desired: Desired{Spec: Spec{Family: desired.Family, Device: desired.Device}, Rights: Rights{Grant: desired.Grant}}, owner: owner, views: available, servers: byServer(available)}
+	s := situation{
+		desired: Desired{Spec: Spec{Family: desired.Family, Device: desired.Device}, Rights: Rights{Grant: desired.Grant}},
+		owner:   owner,
+		views:   available,
+		servers: byServer(available),
+	}
 	s.setAddresses(o.Addresses)
 	o.Occupant = s.occupant()
 	o.Unattributed = s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
@@ -118,7 +123,9 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		s.setAddresses(o.Observed.Addresses())
 		if f := cmp.Or(checkDevice(&s), checkHonored(&s)); f != nil {
 			o.Ignored = f.message
-			o.Outranked = slices.ContainsFunc(s.servers, func(server serverViews) bool { return s.ignored(server) == "" && s.preferred(server) != nil })
+			o.Outranked = slices.ContainsFunc(s.servers, func(server serverViews) bool {
+				return s.ignored(server) == "" && s.preferred(server) != nil
+			})
 		}
 	}
 	return o

@@ -26,7 +26,11 @@ func TestObserve(t *testing.T) {
 		Occupant    kea.Identifier
 	}
 	inPool := func(v *decide.View) {
-		v.Policy = &kea.SubnetPolicy{ReservationsInSubnet: true, ReservationsOutOfPool: true, Pools: []kea.Pool{{First: ip(50), Last: ip(59)}}}
+		v.Policy = &kea.SubnetPolicy{
+			ReservationsInSubnet:  true,
+			ReservationsOutOfPool: true,
+			Pools:                 []kea.Pool{{First: ip(50), Last: ip(59)}},
+		}
 	}
 	const ignored = "Kea ignores the reservation: reservations-out-of-pool is true for 10.123.0.0/24, and 10.123.0.50 is inside a pool: " +
 		"set it to false in Kea's configuration, or choose an address outside the pools"
@@ -67,14 +71,19 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.OwnedByAnother, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"Identifiers": {
-			reason:  "A reservation is not ignored if host-reservation-identifiers includes hw-address.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Settings.Identifiers = []string{"hw-address"} })},
+			reason: "A reservation is not ignored if host-reservation-identifiers includes hw-address.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) {
+				v.Settings.Identifiers = []string{"hw-address"}
+			})},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyInForce": {
-			reason:  "The observed reservation is what Kea uses: a copy in memory before the one in the database.",
-			views:   []decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(51))))},
+			reason: "The observed reservation is what Kea uses: a copy in memory before the one in the database.",
+			views: []decide.View{
+				view("database@kea1", has(host(ip(50), ownedBy(me)))),
+				view("memory@kea1", notPrimary, has(host(ip(51)))),
+			},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
@@ -85,8 +94,11 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyInDatabase": {
-			reason:  "The reservation in memory is observed instead of a copy in the database.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("database@kea1", notPrimary, has(host(ip(51))))},
+			reason: "The reservation in memory is observed instead of a copy in the database.",
+			views: []decide.View{
+				view("memory@kea1", has(host(ip(50), ownedBy(me)))),
+				view("database@kea1", notPrimary, has(host(ip(51)))),
+			},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
@@ -117,7 +129,14 @@ func TestObserve(t *testing.T) {
 			reason:  "The observed reservation is ignored by Kea.",
 			views:   []decide.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
 			desired: in(ip(50)),
-			want:    seen{State: decide.IgnoredByKea, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
+			want: seen{
+				State:       decide.IgnoredByKea,
+				Exists:      true,
+				Observed:    "10.123.0.50",
+				SubnetID:    1,
+				LeasesKnown: true,
+				Ignored:     ignored,
+			},
 		},
 		"IgnoredNow": {
 			reason:  "Whether Kea ignores the reservation depends on the observed address, not the desired address.",
@@ -126,8 +145,11 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
 		},
 		"Occupied": {
-			reason:  "Another device's lease of the desired address is reported.",
-			views:   []decide.View{view("memory@kea1"), view("memory@kea2", func(v *decide.View) { v.Occupants = []kea.Lease{{IPAddress: ip(50), HWAddress: otherMAC}} })},
+			reason: "Another device's lease of the desired address is reported.",
+			views: []decide.View{
+				view("memory@kea1"),
+				view("memory@kea2", func(v *decide.View) { v.Occupants = []kea.Lease{{IPAddress: ip(50), HWAddress: otherMAC}} }),
+			},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Pending, SubnetID: 1, LeasesKnown: true, Occupant: otherMAC},
 		},
@@ -135,7 +157,14 @@ func TestObserve(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			o := decide.Observe(tc.views, tc.desired, me)
-			got := seen{State: o.State, Exists: o.Exists, SubnetID: o.Subnet.ID, Leases: len(o.Leases), LeasesKnown: o.LeasesKnown, Ignored: o.Ignored}
+			got := seen{
+				State:       o.State,
+				Exists:      o.Exists,
+				SubnetID:    o.Subnet.ID,
+				Leases:      len(o.Leases),
+				LeasesKnown: o.LeasesKnown,
+				Ignored:     o.Ignored,
+			}
 			if o.Observed != nil {
 				got.Observed = text(o.Observed.IPAddress)
 			}
@@ -210,8 +239,11 @@ func TestAddress(t *testing.T) {
 			want:    found{Address: "10.123.0.61", FromLease: true},
 		},
 		"NewestFirst": {
-			reason:  "The newest lease is used when it is on the first server.",
-			views:   []decide.View{view("memory@kea1", leased(lease(ip(60), noon))), view("memory@kea2", leased(lease(ip(61), noon.Add(-time.Second))))},
+			reason: "The newest lease is used when it is on the first server.",
+			views: []decide.View{
+				view("memory@kea1", leased(lease(ip(60), noon))),
+				view("memory@kea2", leased(lease(ip(61), noon.Add(-time.Second)))),
+			},
 			desired: in(none),
 			want:    found{Address: "10.123.0.60", FromLease: true},
 		},

@@ -152,7 +152,10 @@ func (s *situation) withoutSubnet(v View) string {
 // serverPlan returns the state of one server, given the finding over all of them.
 func (s *situation) serverPlan(c change, f *finding) ServerPlan {
 	out := ServerPlan{
-		Name: c.server.name(), SubnetID: c.server.primary.Subnet.ID, State: Reserved, Exists: len(c.server.hosts()) > 0,
+		Name:     c.server.name(),
+		SubnetID: c.server.primary.Subnet.ID,
+		State:    Reserved,
+		Exists:   len(c.server.hosts()) > 0,
 	}
 	switch {
 	case f.state != Reserved && f.state != Pending && (f.server == "" || f.server == out.Name):

@@ -30,9 +30,17 @@ func TestRemains(t *testing.T) {
 		wasReserved bool
 		want        []string
 	}{
-		"Marked":      {reason: "Only copies with the owner's marker remain to be removed.", want: []string{"database@kea1"}},
-		"WasReserved": {reason: "Unmarked copies also remain to be removed if the owner previously had the reservation.", wasReserved: true, want: []string{"memory@kea1", "database@kea1"}},
-		"Formerly":    {reason: "Copies marked with a former UID of the cluster also remain to be removed.", grant: ownership.Grant{FormerClusters: []string{"c0"}}, want: []string{"database@kea1", "memory@kea3"}},
+		"Marked": {reason: "Only copies with the owner's marker remain to be removed.", want: []string{"database@kea1"}},
+		"WasReserved": {
+			reason:      "Unmarked copies also remain to be removed if the owner previously had the reservation.",
+			wasReserved: true,
+			want:        []string{"memory@kea1", "database@kea1"},
+		},
+		"Formerly": {
+			reason: "Copies marked with a former UID of the cluster also remain to be removed.",
+			grant:  ownership.Grant{FormerClusters: []string{"c0"}},
+			want:   []string{"database@kea1", "memory@kea3"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -69,12 +69,17 @@ func TestSettingWarnings(t *testing.T) {
 			i.policy.BootFileOption = true
 			i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "a.efi"}))
 		}, ""},
-		"OtherFileInKea": {func(i *input) { i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "b.efi"})) }, "from an unmanaged option"},
+		"OtherFileInKea": {func(i *input) {
+			i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "b.efi"}))
+		}, "from an unmanaged option"},
 
 		"UndefinedClass": {func(i *input) { forClass(i, "typo") }, `UndefinedClass option domain-name names client class "typo"`},
 		"DefinedClass":   {func(i *input) { forClass(i, "ipxe") }, ""},
 		"BuiltInClass":   {func(i *input) { forClass(i, "KNOWN") }, ""},
-		"AssignedClass":  {func(i *input) { forClass(i, "gold"); i.ClientClasses = []string{"gold"} }, ""},
+		"AssignedClass": {func(i *input) {
+			forClass(i, "gold")
+			i.ClientClasses = []string{"gold"}
+		}, ""},
 
 		"DUID":             {duid("00:03:00:01:02:00:00:00:00:0a"), ""},
 		"ClientIDWithDUID": {duid("ff:00:00:00:07:00:03:00:01:02:00:00:00:00:0a"), "with the duid 00:03:00:01:02:00:00:00:00:0a"},
@@ -87,8 +92,9 @@ func TestSettingWarnings(t *testing.T) {
 			configured := func(v *decide.View) {
 				v.Host = i.host
 				v.Settings.Configuration = &kea.Configuration{
-					Subnets: map[uint32]kea.SubnetPolicy{1: i.policy}, Outlines: map[uint32]kea.Outline{1: i.outline},
-					Globals: kea.Globals{Classes: map[string]kea.Class{"ipxe": i.class}},
+					Subnets:  map[uint32]kea.SubnetPolicy{1: i.policy},
+					Outlines: map[uint32]kea.Outline{1: i.outline},
+					Globals:  kea.Globals{Classes: map[string]kea.Class{"ipxe": i.class}},
 				}
 			}
 			views := []decide.View{view("memory@kea1"), view("memory@kea2", configured), view("memory@kea3", configured)}

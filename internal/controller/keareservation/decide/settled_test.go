@@ -27,8 +27,11 @@ func TestDecideSpelling(t *testing.T) {
 	fine := plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
 	update := func(message string) plan {
 		return plan{
-			State: decide.Pending, Message: message, Address: "10.123.0.50",
-			Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+			State:   decide.Pending,
+			Message: message,
+			Address: "10.123.0.50",
+			Steps:   []string{"update memory@kea1 10.123.0.50"},
+			Servers: []string{"kea1 Pending"},
 		}
 	}
 	runDecide(t, map[string]decideCase{

@@ -27,8 +27,11 @@ func TestSharedStore(t *testing.T) {
 		state  decide.State
 		steps  []string
 	}{
-		"Missing":     {"A reservation is added to a shared database only once.", []decide.View{shared("kea1"), shared("kea2")}, decide.Pending, []string{"add shared database through kea1"}},
-		"Unavailable": {"The shared database is written through the second server if the first server is unavailable.", []decide.View{shared("kea1", unavailable), shared("kea2")}, decide.Pending, []string{"add shared database through kea2"}},
+		"Missing": {"A reservation is added to a shared database only once.", []decide.View{shared("kea1"), shared("kea2")}, decide.Pending, []string{"add shared database through kea1"}},
+		"Unavailable": {"The shared database is written through the second server if the first server is unavailable.", []decide.View{
+			shared("kea1", unavailable),
+			shared("kea2"),
+		}, decide.Pending, []string{"add shared database through kea2"}},
 		"Copies": {
 			"Copies in memory are removed from each server separately.",
 			[]decide.View{

@@ -63,11 +63,22 @@ func withOptions(options ...kea.OptionData) func(*kea.Reservation) {
 // Options as Kea answers them.
 var (
 	keaDNS = kea.OptionData{
-		Name: "domain-name-servers", Code: 6, Space: "dhcp4", Data: "10.0.0.2, 10.0.0.3",
-		CSVFormat: new(true), AlwaysSend: new(false), NeverSend: new(false),
+		Name:       "domain-name-servers",
+		Code:       6,
+		Space:      "dhcp4",
+		Data:       "10.0.0.2, 10.0.0.3",
+		CSVFormat:  new(true),
+		AlwaysSend: new(false),
+		NeverSend:  new(false),
 	}
 	keaRouters = kea.OptionData{
-		Name: "routers", Code: 3, Space: "dhcp4", Data: "10.123.0.1", CSVFormat: new(true), AlwaysSend: new(false), NeverSend: new(false),
+		Name:       "routers",
+		Code:       3,
+		Space:      "dhcp4",
+		Data:       "10.123.0.1",
+		CSVFormat:  new(true),
+		AlwaysSend: new(false),
+		NeverSend:  new(false),
 	}
 )
 
@@ -120,7 +131,15 @@ func store(name string) kea.Store {
 // view returns the view of a primary store that has the subnet and no host.
 func view(name string, change ...func(*decide.View)) decide.View {
 	v := decide.View{
-		View: mirror.View{Server: store(name).Server, Store: store(name), Primary: true, Subnet: subnet, SubnetFound: true, Subnets: []kea.Subnet{subnet}, Settings: mirror.Settings{SubnetsKnown: true, LeasesKnown: true}},
+		View: mirror.View{
+			Server:      store(name).Server,
+			Store:       store(name),
+			Primary:     true,
+			Subnet:      subnet,
+			SubnetFound: true,
+			Subnets:     []kea.Subnet{subnet},
+			Settings:    mirror.Settings{SubnetsKnown: true, LeasesKnown: true},
+		},
 	}
 	for _, c := range change {
 		c(&v)

@@ -80,7 +80,8 @@ func clientIDAsDUID(desired Desired) string {
 	default:
 		return ""
 	}
-	return fmt.Sprintf("%s is a DHCPv4 client-id and not a DUID, so it matches no client: delete this resource, and create a new one with %s", desired.Device, correct)
+	return fmt.Sprintf("%s is a DHCPv4 client-id and not a DUID, so it matches no client: delete this resource, and create a new one with %s",
+		desired.Device, correct)
 }
 
 // competingBootFile explains that the device also gets option 67 from Kea's configuration, or returns "".

@@ -240,7 +240,11 @@ func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, 
 func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network string) {
 	keepSubnet(s, managedSubnet{Config: has, SharedNetwork: network}, true)
 	e.set.Mirror.PutSubnetOwner(s.Name, has)
-	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, kea.Subnet{ID: has.ID, Prefix: has.Prefix.Masked(), SharedNetwork: network}, false, e.desired.Cause()))
+	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, kea.Subnet{
+		ID:            has.ID,
+		Prefix:        has.Prefix.Masked(),
+		SharedNetwork: network,
+	}, false, e.desired.Cause()))
 }
 
 // undo reverts a step, which may have failed halfway or before it changed anything.

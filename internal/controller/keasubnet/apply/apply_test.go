@@ -109,11 +109,16 @@ func (r recorder) RoundTrip(req *http.Request) (*http.Response, error) {
 func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pair, stop func()) {
 	t.Helper()
 	p = &pair{t: t, mode: mode, desired: decide.Desired{Prefix: prefix, Resource: "web/web"}}
-	config := servers.Config{Storage: servers.StorageAuto, Interval: interval, Cluster: "c1", Notify: func(c mirror.Changes) {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.changes.Merge(c)
-	}}
+	config := servers.Config{
+		Storage:  servers.StorageAuto,
+		Interval: interval,
+		Cluster:  "c1",
+		Notify: func(c mirror.Changes) {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.changes.Merge(c)
+		},
+	}
 	config.Restorers = []servers.NewRestorer{apply.NewRestorer}
 	for i := range p.keas {
 		p.keas[i] = keatest.NewOffline(t, keatest.Options{})
@@ -134,7 +139,10 @@ func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pai
 	var running sync.WaitGroup
 	running.Go(func() { p.set.Run(ctx) })
 	p.pass(0)
-	return p, func() { cancel(); running.Wait() }
+	return p, func() {
+		cancel()
+		running.Wait()
+	}
 }
 
 // setState sets the state of high availability on both servers.
@@ -208,7 +216,10 @@ func (p *pair) has() string {
 
 // boots gives the desired subnet a boot file, and a vendor option that Kea does not return.
 func (p *pair) boots(file string) {
-	p.desired.Want = kea.SubnetConfig{BootFileName: file, OptionData: []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCC" + fmt.Sprintf("%02X", file[0])}}}
+	p.desired.Want = kea.SubnetConfig{
+		BootFileName: file,
+		OptionData:   []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCC" + fmt.Sprintf("%02X", file[0])}},
+	}
 	p.desired.Manages = []string{"boot-file-name"}
 }
 
@@ -261,8 +272,11 @@ func TestEveryFault(t *testing.T) {
 		do   func(*pair)
 		want string
 	}{
-		add:    {func(p *pair) { p.reconcile() }, "a a"},
-		update: {func(p *pair) { p.boots("b"); p.reconcile() }, "b b"},
+		add: {func(p *pair) { p.reconcile() }, "a a"},
+		update: {func(p *pair) {
+			p.boots("b")
+			p.reconcile()
+		}, "b b"},
 		remove: {func(p *pair) { p.err = apply.Delete(p.t.Context(), p.set, p.desired, false) }, "none none"},
 	}
 	for mode, bad := range bad {
@@ -363,7 +377,8 @@ func TestServerUnavailable(t *testing.T) {
 				p.setState(p.mode)
 				p.pass(2 * interval)
 				if got := p.has(); got != "a a" || p.plan.State != decide.Served {
-					t.Errorf("%s\nafter its return, the servers have %q, and the subnet is %s %q", tc.reason, got, p.plan.State, p.plan.Message)
+					t.Errorf("%s\nafter its return, the servers have %q, and the subnet is %s %q",
+						tc.reason, got, p.plan.State, p.plan.Message)
 				}
 			})
 		})
@@ -486,7 +501,13 @@ func TestRelease(t *testing.T) {
 		p.keas[0].PutReservation(kea.TargetMemory, r)
 	}
 	lease := func(p *pair, n byte) {
-		p.keas[1].AddLease(kea.Lease{IPAddress: netip.AddrFrom4([4]byte{10, 64, 3, n}), SubnetID: id, HWAddress: device(n), ValidLifetime: time.Hour, CLTT: time.Now()})
+		p.keas[1].AddLease(kea.Lease{
+			IPAddress:     netip.AddrFrom4([4]byte{10, 64, 3, n}),
+			SubnetID:      id,
+			HWAddress:     device(n),
+			ValidLifetime: time.Hour,
+			CLTT:          time.Now(),
+		})
 	}
 	cases := map[string]struct {
 		reason    string
@@ -497,12 +518,24 @@ func TestRelease(t *testing.T) {
 		"Empty": {reason: "A subnet without leases or reservations is deleted.", leave: func(*pair) {}},
 		"Leases": {
 			reason: "Active leases and unowned reservations block the deletion, and each is counted once across servers.",
-			leave:  func(p *pair) { lease(p, 101); lease(p, 102); host(p, 10, nil) },
-			want:   []string{"1 unowned reservation (02:00:00:00:00:0a)", "2 active leases (10.64.3.101, 10.64.3.102)", "kea.crossplane.io/confirm-removals"},
+			leave: func(p *pair) {
+				lease(p, 101)
+				lease(p, 102)
+				host(p, 10, nil)
+			},
+			want: []string{"1 unowned reservation (02:00:00:00:00:0a)", "2 active leases (10.64.3.101, 10.64.3.102)", "kea.crossplane.io/confirm-removals"},
 		},
-		"Confirmed": {reason: "The confirm-removals annotation allows deleting a subnet with leases and unowned reservations.", leave: func(p *pair) { lease(p, 101); host(p, 10, nil) }, confirmed: true},
+		"Confirmed": {
+			reason: "The confirm-removals annotation allows deleting a subnet with leases and unowned reservations.",
+			leave: func(p *pair) {
+				lease(p, 101)
+				host(p, 10, nil)
+			},
+			confirmed: true,
+		},
 		"Marked": {
-			reason: "Reservations owned by resources of any cluster block the deletion despite the confirm-removals annotation.", confirmed: true,
+			reason:    "Reservations owned by resources of any cluster block the deletion despite the confirm-removals annotation.",
+			confirmed: true,
 			leave: func(p *pair) {
 				host(p, 10, &ownership.Owner{Cluster: "c2", Resource: "db/vm"})
 				host(p, 11, &ownership.Owner{Cluster: "c1", Resource: "web/vm"})

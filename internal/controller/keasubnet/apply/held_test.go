@@ -24,7 +24,9 @@ func TestReleaseWithHeldReservation(t *testing.T) {
 			fx.create(5)
 			marker := ownership.WithMark(nil, ownership.Owner{Cluster: cluster, Resource: "web/vm"}, nil)
 			fx.must(fx.admin.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{
-				SubnetID: id, Identifier: kea.HWAddress("00:02:12:34:56:7d"), IPAddress: netip.MustParseAddr("10.5.0.10"),
+				SubnetID:    id,
+				Identifier:  kea.HWAddress("00:02:12:34:56:7d"),
+				IPAddress:   netip.MustParseAddr("10.5.0.10"),
 				UserContext: ownership.WithHold(marker, ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)}),
 			}))
 			fx.pass(2 * interval)

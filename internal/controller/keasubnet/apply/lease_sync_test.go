@@ -62,7 +62,10 @@ func TestRestoreOpensWithoutSync(t *testing.T) {
 					p.keas[0].Fail(keatest.Fault{Command: "ha-sync", Kind: tc.fault})
 				}
 				if tc.interrupted {
-					must(admin.UpdateSubnet(t.Context(), decide.Closed(before, ownership.Owner{Cluster: "c1", Resource: p.desired.Resource})))
+					must(admin.UpdateSubnet(t.Context(), decide.Closed(before, ownership.Owner{
+						Cluster:  "c1",
+						Resource: p.desired.Resource,
+					})))
 					_, err = apply.Apply(t.Context(), p.set, p.desired)
 					must(err)
 				} else {

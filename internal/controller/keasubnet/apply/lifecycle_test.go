@@ -27,7 +27,8 @@ func TestRefusedOnPair(t *testing.T) {
 				p.pass(2 * interval)
 				p.reconcile()
 				if got := p.has(); p.plan.State != decide.Refused || p.writes != 1 || got != "none none" {
-					t.Errorf("the subnet is %s after %d writes, and the servers have %q; want Refused after one write", p.plan.State, p.writes, got)
+					t.Errorf("the subnet is %s after %d writes, and the servers have %q; want Refused after one write",
+						p.plan.State, p.writes, got)
 				}
 
 				p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
@@ -46,7 +47,12 @@ func TestOrphans(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
 		defer stop()
-		for i, owner := range []ownership.Owner{{}, {Cluster: "c1", Resource: "web/gone"}, {Cluster: "c1", Resource: "web/exists"}, {Cluster: "c2", Resource: "web/gone"}} {
+		for i, owner := range []ownership.Owner{
+			{},
+			{Cluster: "c1", Resource: "web/gone"},
+			{Cluster: "c1", Resource: "web/exists"},
+			{Cluster: "c2", Resource: "web/gone"},
+		} {
 			config := kea.SubnetConfig{ID: uint32(10 + i), Prefix: netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 70, byte(i), 0}), 24)}
 			if owner.Resource != "" {
 				config.UserContext = ownership.WithMark(nil, owner, nil)

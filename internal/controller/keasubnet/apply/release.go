@@ -111,7 +111,9 @@ func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confi
 // heldIn returns the held reservations that the servers have in the subnet.
 func (e *executor) heldIn(subnets []ownedSubnet) []mirror.Held {
 	return slices.DeleteFunc(e.set.Mirror.Held(), func(h mirror.Held) bool {
-		return h.Lost || !slices.ContainsFunc(subnets, func(o ownedSubnet) bool { return o.server.Name == h.Server && o.subnet.ID == h.SubnetID })
+		return h.Lost || !slices.ContainsFunc(subnets, func(o ownedSubnet) bool {
+			return o.server.Name == h.Server && o.subnet.ID == h.SubnetID
+		})
 	})
 }
 
@@ -170,7 +172,11 @@ func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing 
 		}
 		if !found || v.Config == nil {
 			if kept, ok := keptSubnet(s, id); ok && e.isOwn(kept.Config) {
-				lost = append(lost, ownedSubnet{s, kea.Subnet{ID: id, Prefix: kept.Config.Prefix.Masked(), SharedNetwork: kept.SharedNetwork}, kept.Config})
+				lost = append(lost, ownedSubnet{s, kea.Subnet{
+					ID:            id,
+					Prefix:        kept.Config.Prefix.Masked(),
+					SharedNetwork: kept.SharedNetwork,
+				}, kept.Config})
 			}
 			continue
 		}
@@ -219,7 +225,9 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 		// A hold that the mirror lacks blocks the deletion until the next snapshot, because deleteHeld would miss it.
 		hosts = slices.DeleteFunc(hosts, func(r kea.Reservation) bool {
 			_, stillHeld := ownership.HoldOf(r.UserContext)
-			return stillHeld && slices.ContainsFunc(held, func(h mirror.Held) bool { return h.Server == o.server.Name && h.Identifier == r.Identifier })
+			return stillHeld && slices.ContainsFunc(held, func(h mirror.Held) bool {
+				return h.Server == o.server.Name && h.Identifier == r.Identifier
+			})
 		})
 		left.add(contentOf(hosts, nil))
 	}
@@ -227,7 +235,8 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 		for _, o := range slices.Concat(own, lost) { // The mirror has no leases of delegated prefixes.
 			leases, err := o.server.Client().LeasesIn(ctx, o.subnet.ID)
 			if err != nil {
-				return fmt.Errorf("cannot read the leases in %s from server %s: %w; to delete the subnet regardless of its leases, %s", o.subnet.Prefix, o.server.Name, err, confirm)
+				return fmt.Errorf("cannot read the leases in %s from server %s: %w; to delete the subnet regardless of its leases, %s",
+					o.subnet.Prefix, o.server.Name, err, confirm)
 			}
 			left.add(contentOf(nil, leases))
 		}
@@ -267,7 +276,12 @@ func contentOf(hosts []kea.Reservation, leases []kea.Lease) mirror.Content {
 	var out mirror.Content
 	for i := range hosts {
 		owner, marked := ownership.OwnerOf(&hosts[i])
-		out.Hosts = append(out.Hosts, mirror.HostContent{Device: hosts[i].Identifier, Address: hosts[i].IPAddress, Owner: owner, Marked: marked})
+		out.Hosts = append(out.Hosts, mirror.HostContent{
+			Device:  hosts[i].Identifier,
+			Address: hosts[i].IPAddress,
+			Owner:   owner,
+			Marked:  marked,
+		})
 	}
 	for _, l := range leases {
 		if l.Active(time.Now()) {

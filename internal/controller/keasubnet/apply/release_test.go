@@ -35,7 +35,13 @@ func TestReleaseAfterRestart(t *testing.T) {
 				p.boots("a")
 				p.reconcile()
 				if tc.leased {
-					p.keas[0].AddLease(kea.Lease{IPAddress: prefix.Addr().Next(), SubnetID: id, HWAddress: kea.HWAddress("02:00:00:00:00:01"), ValidLifetime: time.Hour, CLTT: time.Now()})
+					p.keas[0].AddLease(kea.Lease{
+						IPAddress:     prefix.Addr().Next(),
+						SubnetID:      id,
+						HWAddress:     kea.HWAddress("02:00:00:00:00:01"),
+						ValidLifetime: time.Hour,
+						CLTT:          time.Now(),
+					})
 					if tc.provider {
 						p.desired.Past.Subnet.ID = id
 						apply.Forget(p.set, p.desired) // A new provider knows nothing.
@@ -97,7 +103,13 @@ func TestReleaseLeasesUnknown(t *testing.T) {
 			k.Configure(func(o *keatest.Options) { o.MissingHooks = []string{keatest.HookLeaseCmds} })
 		},
 		"Unreadable": func(k *keatest.Server) {
-			k.AddUnreadableLease(kea.Lease{IPAddress: prefix.Addr().Next(), SubnetID: id, HWAddress: kea.HWAddress("02:00:00:00:00:01"), ValidLifetime: time.Hour, CLTT: time.Now()})
+			k.AddUnreadableLease(kea.Lease{
+				IPAddress:     prefix.Addr().Next(),
+				SubnetID:      id,
+				HWAddress:     kea.HWAddress("02:00:00:00:00:01"),
+				ValidLifetime: time.Hour,
+				CLTT:          time.Now(),
+			})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -127,11 +139,21 @@ func TestRemains(t *testing.T) {
 		prepare func(*pair)
 		want    bool
 	}{
-		"NeverCreated":      {prepare: func(*pair) {}},
-		"Created":           {prepare: (*pair).reconcile, want: true},
-		"OwnedByAnother":    {prepare: func(p *pair) { p.reconcile(); p.desired.Resource = "web/other" }},
-		"AboutToBeRestored": {prepare: func(p *pair) { p.reconcile(); p.keas[0].Restart(); p.keas[1].Restart() }, want: true},
-		"Unreachable":       {prepare: func(p *pair) { p.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse}) }, want: true},
+		"NeverCreated": {prepare: func(*pair) {}},
+		"Created":      {prepare: (*pair).reconcile, want: true},
+		"OwnedByAnother": {prepare: func(p *pair) {
+			p.reconcile()
+			p.desired.Resource = "web/other"
+		}},
+		"AboutToBeRestored": {
+			prepare: func(p *pair) {
+				p.reconcile()
+				p.keas[0].Restart()
+				p.keas[1].Restart()
+			},
+			want: true,
+		},
+		"Unreachable": {prepare: func(p *pair) { p.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse}) }, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -51,8 +51,11 @@ type restorer struct {
 // NewRestorer returns the restorer of a server's subnets, for servers.Config.
 func NewRestorer(s *servers.Server) servers.Restorer {
 	return &restorer{
-		server: s, kept: map[uint32]managedSubnet{}, deleted: map[uint32]bool{}, deleting: map[uint32]ownership.Owner{},
-		watch: newWatch(),
+		server:   s,
+		kept:     map[uint32]managedSubnet{},
+		deleted:  map[uint32]bool{},
+		deleting: map[uint32]ownership.Owner{},
+		watch:    newWatch(),
 	}
 }
 
@@ -313,7 +316,12 @@ func (r *restorer) join(ctx context.Context, name string, members []kea.SubnetCo
 		if err = errors.Join(err, r.server.Client().AddToSharedNetwork(ctx, name, c.ID)); servers.IsUnavailable(err) {
 			break
 		}
-		network.Members = append(network.Members, kea.NetworkMember{ID: c.ID, Prefix: c.Prefix, Interface: c.Interface, RapidCommit: c.RapidCommit != nil && *c.RapidCommit})
+		network.Members = append(network.Members, kea.NetworkMember{
+			ID:          c.ID,
+			Prefix:      c.Prefix,
+			Interface:   c.Interface,
+			RapidCommit: c.RapidCommit != nil && *c.RapidCommit,
+		})
 	}
 	return err
 }

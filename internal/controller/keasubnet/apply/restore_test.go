@@ -42,8 +42,12 @@ func newStandalone(t *testing.T, options keatest.Options, persist bool) *standal
 	t.Helper()
 	fx := &standalone{t: t, kea: keatest.NewOffline(t, options), stop: func() {}}
 	fx.config = servers.Config{
-		Servers: []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}}, Storage: servers.StorageAuto,
-		Interval: interval, Cluster: "c1", Persist: persist, Restorers: []servers.NewRestorer{apply.NewRestorer},
+		Servers:   []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}},
+		Storage:   servers.StorageAuto,
+		Interval:  interval,
+		Cluster:   "c1",
+		Persist:   persist,
+		Restorers: []servers.NewRestorer{apply.NewRestorer},
 		Notify: func(c mirror.Changes) {
 			fx.mu.Lock()
 			defer fx.mu.Unlock()
@@ -73,7 +77,10 @@ func (fx *standalone) restartProvider() {
 	var running sync.WaitGroup
 	running.Go(func() { set.Run(ctx) })
 	fx.set = set
-	fx.stop = func() { cancel(); running.Wait() }
+	fx.stop = func() {
+		cancel()
+		running.Wait()
+	}
 	fx.pass(0)
 }
 
@@ -205,8 +212,14 @@ func TestNothingToSave(t *testing.T) {
 // that the save which follows enqueues the resource.
 func TestNotSavedUntilSaved(t *testing.T) {
 	for name, unsave := range map[string]func(*standalone, uint32){
-		"ProviderRestarted": func(fx *standalone, _ uint32) { fx.restartProvider(); fx.observe(1) },
-		"PersistToggled":    func(fx *standalone, _ uint32) { fx.setPersist(false); fx.setPersist(true) },
+		"ProviderRestarted": func(fx *standalone, _ uint32) {
+			fx.restartProvider()
+			fx.observe(1)
+		},
+		"PersistToggled": func(fx *standalone, _ uint32) {
+			fx.setPersist(false)
+			fx.setPersist(true)
+		},
 		"EditedInKea": func(fx *standalone, id uint32) {
 			fx.edit(id, func(c *kea.SubnetConfig) { c.BootFileName = "by-hand" })
 			fx.pass(2 * interval)
@@ -312,16 +325,22 @@ func TestDeletedBeforeSave(t *testing.T) {
 	}{
 		"Returns":       {},
 		"NeverObserved": {before: func(fx *standalone, _ uint32) { fx.restartProvider() }},
-		"CreatedAgain": {after: func(fx *standalone, _ uint32) {
-			desired, _ := numbered(1)
-			desired.Want.BootFileName = "a"
-			desired.Manages = []string{"boot-file-name"}
-			_, err := apply.Apply(fx.t.Context(), fx.set, desired)
-			fx.must(err)
-		}, want: true},
-		"MarkerRemoved": {after: func(fx *standalone, id uint32) {
-			fx.edit(id, func(c *kea.SubnetConfig) { c.UserContext = nil })
-		}, want: true},
+		"CreatedAgain": {
+			after: func(fx *standalone, _ uint32) {
+				desired, _ := numbered(1)
+				desired.Want.BootFileName = "a"
+				desired.Manages = []string{"boot-file-name"}
+				_, err := apply.Apply(fx.t.Context(), fx.set, desired)
+				fx.must(err)
+			},
+			want: true,
+		},
+		"MarkerRemoved": {
+			after: func(fx *standalone, id uint32) {
+				fx.edit(id, func(c *kea.SubnetConfig) { c.UserContext = nil })
+			},
+			want: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -413,7 +432,10 @@ func TestRestoreOmitsOpaqueOptions(t *testing.T) {
 		options := []kea.OptionData{{Code: 43, CSVFormat: new(false)}, {Code: 3, Data: "10.1.0.1"}}
 		pool := kea.Pool{First: netip.MustParseAddr("10.1.0.10"), Last: netip.MustParseAddr("10.1.0.20")}
 		apply.KeepSubnet(fx.set.All()[0], kea.SubnetConfig{
-			ID: id, Prefix: desired.Prefix, OptionData: options, Pools: []kea.PoolConfig{{Range: pool, OptionData: options}},
+			ID:         id,
+			Prefix:     desired.Prefix,
+			OptionData: options,
+			Pools:      []kea.PoolConfig{{Range: pool, OptionData: options}},
 		}, "")
 		fx.pass(interval)
 		got, err := fx.admin.SubnetConfig(t.Context(), id)
@@ -442,7 +464,8 @@ func TestInterruptedRestore(t *testing.T) {
 			fx.config.Restorers = tc.restorers
 			fx.restartProvider()
 			if got := fx.set.Mirror.Subnets("kea1"); len(got) != 1 || got[0].SharedNetwork != tc.want || fx.saves() > 0 {
-				t.Errorf("with %d restorers, got the subnets %v and %d saves, want the shared network %q and none", len(tc.restorers), got, fx.saves(), tc.want)
+				t.Errorf("with %d restorers, got the subnets %v and %d saves, want the shared network %q and none",
+					len(tc.restorers), got, fx.saves(), tc.want)
 			}
 		}
 	})

@@ -69,7 +69,8 @@ func (s *situation) source(v *View) *View {
 func checkHook(s *situation) *finding {
 	for _, v := range s.available {
 		if v.HookMissing {
-			return &finding{HookMissing, fmt.Sprintf("server %s cannot change its subnets: add %s to hooks-libraries of its %s", v.Server, kea.HookSubnetCmds, kea.FamilyOf(s.desired.Prefix.Addr()).Daemon())}
+			return &finding{HookMissing, fmt.Sprintf("server %s cannot change its subnets: add %s to hooks-libraries of its %s",
+				v.Server, kea.HookSubnetCmds, kea.FamilyOf(s.desired.Prefix.Addr()).Daemon())}
 		}
 	}
 	return nil
@@ -84,7 +85,8 @@ func checkIDs(s *situation) *finding {
 		switch {
 		case !ok:
 		case has.ID != s.id:
-			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s and ID %d on server %s: give it the same ID in both configurations", s.id, first, has.ID, v.Server)}
+			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s and ID %d on server %s: give it the same ID in both configurations",
+				s.id, first, has.ID, v.Server)}
 		case s.desired.ID != 0 && has.ID != s.desired.ID:
 			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s: set spec.forProvider.subnetId to that ID, or omit it", has.ID, v.Server)}
 		case first == "":
@@ -103,7 +105,8 @@ func checkOverlaps(s *situation) *finding {
 		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
 			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) && !slices.Contains(accepted, other.Prefix) {
-				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, s.name(other), other.ID, s.desired.Prefix)}
+				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s",
+					v.Server, s.name(other), other.ID, s.desired.Prefix)}
 			}
 		}
 	}
@@ -124,7 +127,8 @@ func checkPrefixPools(s *situation) *finding {
 					continue
 				}
 				if i := slices.IndexFunc(v.All(), func(other kea.Subnet) bool { return other.ID == id }); i >= 0 {
-					return &finding{Overlaps, fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s", v.Server, s.name(v.All()[i]), id, s.desired.Prefix)}
+					return &finding{Overlaps, fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s",
+						v.Server, s.name(v.All()[i]), id, s.desired.Prefix)}
 				}
 			}
 		}
@@ -159,7 +163,8 @@ func checkIDInUse(s *situation) *finding {
 		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
 			if other.ID == s.id && own.ID != s.id {
-				return &finding{IDInUse, fmt.Sprintf("server %s has %s under subnet-id %d: set another spec.forProvider.subnetId", v.Server, s.name(other), s.id)}
+				return &finding{IDInUse, fmt.Sprintf("server %s has %s under subnet-id %d: set another spec.forProvider.subnetId",
+					v.Server, s.name(other), s.id)}
 			}
 		}
 	}

@@ -87,139 +87,216 @@ func TestDecide(t *testing.T) {
 	}{
 		"New": {
 			reason:  "A new subnet is made on every server.",
-			desired: newDesired(), views: []decide.View{on("kea1", nil), on("kea2", nil)}, want: decide.Pending, steps: []string{"kea1", "kea2"},
+			desired: newDesired(),
+			views:   []decide.View{on("kea1", nil), on("kea2", nil)},
+			want:    decide.Pending,
+			steps:   []string{"kea1", "kea2"},
 		},
 		"SettingsUnknown": {
 			reason:  "A lost subnet is not created empty if its settings were only in Kea and in a status that is gone.",
-			desired: newDesired(settingsInKea), views: []decide.View{on("kea1", nil)}, want: decide.SettingsUnknown, message: "(pools, relay)",
+			desired: newDesired(settingsInKea),
+			views:   []decide.View{on("kea1", nil)},
+			want:    decide.SettingsUnknown,
+			message: "(pools, relay)",
 		},
 		"SettingsInStatus": {
 			reason:  "A lost subnet is restored from the status.",
 			desired: newDesired(settingsInKea, func(d *decide.Desired) { d.Past.Subnet = kea.Subnet{ID: 7, Prefix: prefix} }),
-			views:   []decide.View{on("kea1", nil)}, want: decide.Pending, steps: []string{"kea1"},
+			views:   []decide.View{on("kea1", nil)},
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
 		},
 		"SettingsOnOtherServer": {
 			reason:  "A lost subnet is copied from another server.",
-			desired: newDesired(settingsInKea), views: []decide.View{on("kea1", nil), on("kea2", has(id, &me))}, want: decide.Pending, steps: []string{"kea1"},
+			desired: newDesired(settingsInKea),
+			views:   []decide.View{on("kea1", nil), on("kea2", has(id, &me))},
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
 		},
 		"StandbyFirst": {
 			reason:  "The active server gets the subnet last, because its partner refuses leases of an unknown subnet.",
-			desired: newDesired(), want: decide.Pending, steps: []string{"kea2", "kea1"},
-			views: []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), paired(on("kea2", nil), "b", "standby", "hot-standby", "a")},
+			desired: newDesired(),
+			want:    decide.Pending,
+			steps:   []string{"kea2", "kea1"},
+			views: []decide.View{
+				paired(on("kea1", nil), "a", "primary", "hot-standby", "b"),
+				paired(on("kea2", nil), "b", "standby", "hot-standby", "a"),
+			},
 		},
 		"PartnerDown": {
 			reason:  "In the partner-down state, the subnet is written without waiting for the partner.",
-			desired: newDesired(), want: decide.Pending, steps: []string{"kea1"},
-			views: []decide.View{paired(on("kea1", nil), "a", "primary", "partner-down", "b"), unavailable(on("kea2", nil))},
+			desired: newDesired(),
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
+			views:   []decide.View{paired(on("kea1", nil), "a", "primary", "partner-down", "b"), unavailable(on("kea2", nil))},
 		},
 		"PartnerUnavailable": {
 			reason:  "Nothing is written while the HA partner is running but the provider cannot reach it.",
-			desired: newDesired(), want: decide.AwaitingServer, message: "server kea2 cannot be reached",
-			views: []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), unavailable(on("kea2", nil))},
+			desired: newDesired(),
+			want:    decide.AwaitingServer,
+			message: "server kea2 cannot be reached",
+			views:   []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), unavailable(on("kea2", nil))},
 		},
 		"PartnerLacksIt": {
 			reason:  "A subnet that only the standby has is not served while the provider cannot reach the primary.",
-			desired: newDesired(), want: decide.AwaitingServer, message: "server kea1 cannot be reached",
-			views: []decide.View{unavailable(on("kea1", nil)), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
+			desired: newDesired(),
+			want:    decide.AwaitingServer,
+			message: "server kea1 cannot be reached",
+			views:   []decide.View{unavailable(on("kea1", nil)), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
 		},
 		"PartnerHasIt": {
 			reason:  "An unreachable partner is assumed to still have the subnet that it had at the last read.",
-			desired: newDesired(), want: decide.Served,
-			views: []decide.View{unavailable(on("kea1", nil, other(id, prefix.String()))), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
+			desired: newDesired(),
+			want:    decide.Served,
+			views: []decide.View{
+				unavailable(on("kea1", nil, other(id, prefix.String()))),
+				paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a"),
+			},
 		},
 		"SharedLoad": {
 			reason:  "With load balancing, the first server gets the subnet closed to clients until the second server has the subnet.",
-			desired: newDesired(), want: decide.Pending, steps: []string{"kea2", "kea1", "kea2"},
-			views: []decide.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", nil), "b", "a")},
+			desired: newDesired(),
+			want:    decide.Pending,
+			steps:   []string{"kea2", "kea1", "kea2"},
+			views:   []decide.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", nil), "b", "a")},
 		},
 		"SharedLoadBegun": {
 			reason:  "A subnet that was left closed to clients is opened after the other server has the subnet.",
-			desired: newDesired(), want: decide.Pending, steps: []string{"kea1", "kea2"},
-			views: []decide.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", new(decide.Closed(*has(id, &me), me))), "b", "a")},
+			desired: newDesired(),
+			want:    decide.Pending,
+			steps:   []string{"kea1", "kea2"},
+			views:   []decide.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", new(decide.Closed(*has(id, &me), me))), "b", "a")},
 		},
 		"PartnerUnknown": {
 			reason:  "A partner that the provider does not know of would lack the subnet.",
-			desired: newDesired(), want: decide.AwaitingServer, message: "b, the partner of a server, is not in spec.servers",
-			views: []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b")},
+			desired: newDesired(),
+			want:    decide.AwaitingServer,
+			message: "b, the partner of a server, is not in spec.servers",
+			views:   []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b")},
 		},
 		"OtherUnavailable": {
 			reason:  "A server that is no partner gets the subnet when it returns.",
-			desired: newDesired(), want: decide.Pending, steps: []string{"kea1"}, views: []decide.View{on("kea1", nil), unavailable(on("kea2", nil))},
+			desired: newDesired(),
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
+			views:   []decide.View{on("kea1", nil), unavailable(on("kea2", nil))},
 		},
 		"Served": {
 			reason:  "Nothing is written if the subnet matches the spec on every server.",
-			desired: newDesired(), want: decide.Served, views: []decide.View{on("kea1", has(id, &me)), on("kea2", has(id, &me))},
+			desired: newDesired(),
+			want:    decide.Served,
+			views:   []decide.View{on("kea1", has(id, &me)), on("kea2", has(id, &me))},
 		},
 		"Adopted": {
 			reason:  "An existing unmarked subnet is marked and copied to the servers that lack it.",
-			desired: newDesired(), want: decide.Pending, steps: []string{"kea1", "kea2"}, views: []decide.View{on("kea1", has(id, nil)), on("kea2", nil)},
+			desired: newDesired(),
+			want:    decide.Pending,
+			steps:   []string{"kea1", "kea2"},
+			views:   []decide.View{on("kea1", has(id, nil)), on("kea2", nil)},
 		},
 		"Overlaps": {
 			reason:  "A subnet that overlaps another subnet on any server is not created.",
-			desired: newDesired(), want: decide.Overlaps, message: "server kea2 has 10.64.0.0/16 (subnet-id 7)",
-			views: []decide.View{on("kea1", nil), on("kea2", nil, other(7, "10.64.0.0/16"))},
+			desired: newDesired(),
+			want:    decide.Overlaps,
+			message: "server kea2 has 10.64.0.0/16 (subnet-id 7)",
+			views:   []decide.View{on("kea1", nil), on("kea2", nil, other(7, "10.64.0.0/16"))},
 		},
 		"OverlapsUnavailable": {
 			reason:  "The overlap check includes the last known subnets of an unreachable server.",
-			desired: newDesired(), want: decide.Overlaps, message: "server kea2",
-			views: []decide.View{on("kea1", nil), unavailable(on("kea2", nil, other(7, "10.64.3.128/25")))},
+			desired: newDesired(),
+			want:    decide.Overlaps,
+			message: "server kea2",
+			views:   []decide.View{on("kea1", nil), unavailable(on("kea2", nil, other(7, "10.64.3.128/25")))},
 		},
 		"IDsDiffer": {
 			reason:  "The subnet must have the same ID on every server, because leases refer to the ID.",
-			desired: newDesired(), want: decide.IDsDiffer, message: "ID 5 on server kea1 and ID 7 on server kea2",
-			views: []decide.View{on("kea1", has(5, nil)), on("kea2", has(7, nil))},
+			desired: newDesired(),
+			want:    decide.IDsDiffer,
+			message: "ID 5 on server kea1 and ID 7 on server kea2",
+			views:   []decide.View{on("kea1", has(5, nil)), on("kea2", has(7, nil))},
 		},
 		"OtherIDAsked": {
 			reason:  "The id of a subnet cannot be changed.",
-			desired: newDesired(func(desired *decide.Desired) { desired.ID = 9 }), want: decide.IDsDiffer, message: "ID 5 on server kea1",
-			views: []decide.View{on("kea1", has(5, nil))},
+			desired: newDesired(func(desired *decide.Desired) { desired.ID = 9 }),
+			want:    decide.IDsDiffer,
+			message: "ID 5 on server kea1",
+			views:   []decide.View{on("kea1", has(5, nil))},
 		},
 		"IDInUse": {
 			reason:  "An ID that another subnet uses is rejected.",
-			desired: newDesired(func(desired *decide.Desired) { desired.ID = 7 }), want: decide.IDInUse, message: "server kea2 has 10.9.0.0/16 under subnet-id 7",
-			views: []decide.View{on("kea1", nil), on("kea2", nil, other(7, "10.9.0.0/16"))},
+			desired: newDesired(func(desired *decide.Desired) { desired.ID = 7 }),
+			want:    decide.IDInUse,
+			message: "server kea2 has 10.9.0.0/16 under subnet-id 7",
+			views:   []decide.View{on("kea1", nil), on("kea2", nil, other(7, "10.9.0.0/16"))},
 		},
 		"Left": {
 			reason:  "A new subnet does not get an ID that still has reservations of a former subnet.",
-			desired: newDesired(), want: decide.IDInUse, message: "still has 2 reservations under subnet-id 171967360",
-			views: []decide.View{func() decide.View { v := on("kea1", nil); v.Left = "2 reservations"; return v }()},
+			desired: newDesired(),
+			want:    decide.IDInUse,
+			message: "still has 2 reservations under subnet-id 171967360",
+			views: []decide.View{func() decide.View {
+				v := on("kea1", nil)
+				v.Left = "2 reservations"
+				return v
+			}()},
 		},
 		"Restored": {
 			reason:  "Reservations left under the resource's own subnet ID do not block restoring the subnet.",
-			desired: newDesired(func(desired *decide.Desired) { desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix} }), want: decide.Pending, steps: []string{"kea1"},
-			views: []decide.View{func() decide.View { v := on("kea1", nil); v.Left = "2 reservations"; return v }()},
+			desired: newDesired(func(desired *decide.Desired) { desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix} }),
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
+			views: []decide.View{func() decide.View {
+				v := on("kea1", nil)
+				v.Left = "2 reservations"
+				return v
+			}()},
 		},
 		"Owned": {
 			reason:  "A subnet that another KeaSubnet owns is not changed, and the message names the owner.",
-			desired: newDesired(), want: decide.OwnedByAnother, message: "KeaSubnet db/web", views: []decide.View{on("kea1", has(id, &theirs))},
+			desired: newDesired(),
+			want:    decide.OwnedByAnother,
+			message: "KeaSubnet db/web",
+			views:   []decide.View{on("kea1", has(id, &theirs))},
 		},
 		"Inherited": {
 			reason:  "A subnet left by a deleted resource in the same namespace is inherited.",
-			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(r string) bool { return r == "web/old" } }), want: decide.Pending, steps: []string{"kea1"},
-			views: []decide.View{on("kea1", has(id, &ownership.Owner{Cluster: "c1", Resource: "web/old"}))},
+			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(r string) bool { return r == "web/old" } }),
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
+			views:   []decide.View{on("kea1", has(id, &ownership.Owner{Cluster: "c1", Resource: "web/old"}))},
 		},
 		"LeftByOthers": {
 			reason:  "A subnet left by a deleted resource in another namespace is not taken over without the adopt annotation.",
-			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(string) bool { return true } }), want: decide.OwnedByAnother,
-			views: []decide.View{on("kea1", has(id, &theirs))},
+			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(string) bool { return true } }),
+			want:    decide.OwnedByAnother,
+			views:   []decide.View{on("kea1", has(id, &theirs))},
 		},
 		"TakenOver": {
 			reason:  "The adopt annotation takes over a subnet that another resource owns.",
-			desired: newDesired(func(desired *decide.Desired) { desired.Adopt = true }), want: decide.Pending, steps: []string{"kea1"}, views: []decide.View{on("kea1", has(id, &theirs))},
+			desired: newDesired(func(desired *decide.Desired) { desired.Adopt = true }),
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
+			views:   []decide.View{on("kea1", has(id, &theirs))},
 		},
 		"NotAllowed": {
 			reason:  "The NotAllowed message does not depend on the subnets in Kea.",
-			desired: newDesired(func(desired *decide.Desired) { desired.Grant.Limited = true }), want: decide.NotAllowed, message: "namespace web may not manage 10.64.3.0/24",
-			views: []decide.View{on("kea1", has(id, &theirs))},
+			desired: newDesired(func(desired *decide.Desired) { desired.Grant.Limited = true }),
+			want:    decide.NotAllowed,
+			message: "namespace web may not manage 10.64.3.0/24",
+			views:   []decide.View{on("kea1", has(id, &theirs))},
 		},
 		"HookMissing": {
 			reason:  "All servers must be able to change their subnets.",
-			desired: newDesired(), want: decide.HookMissing, message: "server kea2 cannot change its subnets",
-			views: []decide.View{on("kea1", nil), {Server: "kea2", HookMissing: true}},
+			desired: newDesired(),
+			want:    decide.HookMissing,
+			message: "server kea2 cannot change its subnets",
+			views:   []decide.View{on("kea1", nil), {Server: "kea2", HookMissing: true}},
 		},
 		"NetworkNotFound": {
 			reason:  "The shared network must exist on every server before the first write.",
-			desired: newDesired(func(desired *decide.Desired) { desired.SharedNetwork = &network }), want: decide.NetworkNotFound, message: "server kea2 has no shared network floor-1",
+			desired: newDesired(func(desired *decide.Desired) { desired.SharedNetwork = &network }),
+			want:    decide.NetworkNotFound,
+			message: "server kea2 has no shared network floor-1",
 			views: []decide.View{func() decide.View {
 				v := on("kea1", nil)
 				v.Networks = map[string]kea.SharedNetwork{network: {}}
@@ -232,10 +309,16 @@ func TestDecide(t *testing.T) {
 				desired.Want.BootFileName = "a"
 				desired.Manages = []string{"boot-file-name"}
 			}),
-			want: decide.OpaqueOption, message: "content of option 43 (vendor-encapsulated-options)",
+			want:    decide.OpaqueOption,
+			message: "content of option 43 (vendor-encapsulated-options)",
 			views: []decide.View{on("kea1", func() *kea.SubnetConfig {
 				c := has(id, nil)
-				c.OptionData = []kea.OptionData{{Name: "vendor-encapsulated-options", Code: 43, Space: kea.DefaultSpace, CSVFormat: new(false)}}
+				c.OptionData = []kea.OptionData{{
+					Name:      "vendor-encapsulated-options",
+					Code:      43,
+					Space:     kea.DefaultSpace,
+					CSVFormat: new(false),
+				}}
 				return c
 			}())},
 		},
@@ -245,7 +328,9 @@ func TestDecide(t *testing.T) {
 				desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
 				desired.Prefix = netip.MustParsePrefix("10.64.2.0/23")
 			}),
-			want: decide.Pending, steps: []string{"kea1"}, views: []decide.View{on("kea1", has(id, &me))},
+			want:  decide.Pending,
+			steps: []string{"kea1"},
+			views: []decide.View{on("kea1", has(id, &me))},
 		},
 	}
 	for name, tc := range cases {
@@ -303,7 +388,12 @@ func TestDecideSharedNetwork(t *testing.T) {
 
 func TestIDOf(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]uint32{"10.20.0.0/24": 169083008, "0.0.0.0/0": 1 << 31, "10.0.0.0/31": 10<<24 + 1, "10.0.0.5/32": 10<<24 + 5} {
+	for text, want := range map[string]uint32{
+		"10.20.0.0/24": 169083008,
+		"0.0.0.0/0":    1 << 31,
+		"10.0.0.0/31":  10<<24 + 1,
+		"10.0.0.5/32":  10<<24 + 5,
+	} {
 		if got := decide.IDOf(netip.MustParsePrefix(text)); got != want {
 			t.Errorf("IDOf(%s): %d, want %d", text, got, want)
 		}
@@ -338,31 +428,45 @@ func TestPools(t *testing.T) {
 	}{
 		"AsAsked": {
 			reason:  "A single server gets the pools unchanged.",
-			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))), views: alone, want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")},
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))),
+			views:   alone,
+			want:    []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")},
 		},
 		"Divided": {
 			reason:  "A pool is split between load-balancing servers, so that they do not lease the same address.",
-			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))), views: balanced(nil, nil), want: halves.Pools,
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))),
+			views:   balanced(nil, nil),
+			want:    halves.Pools,
 		},
 		"Adopted": {
 			reason:  "An unmanaged pool is split when the subnet is copied to the second load-balancing server.",
-			desired: newDesired(), views: balanced(whole, nil), want: halves.Pools,
+			desired: newDesired(),
+			views:   balanced(whole, nil),
+			want:    halves.Pools,
 		},
 		"AdoptedInPart": {
 			reason:  "An unmanaged pool that is already split on one server is also split on the other server.",
-			desired: newDesired(), views: balanced(whole, halves), want: halves.Pools,
+			desired: newDesired(),
+			views:   balanced(whole, halves),
+			want:    halves.Pools,
 		},
 		"AdoptedOnBoth": {
 			reason:  "An unmanaged pool that both servers have is not split, because devices would change addresses.",
-			desired: newDesired(), views: balanced(whole, whole), want: whole.Pools,
+			desired: newDesired(),
+			views:   balanced(whole, whole),
+			want:    whole.Pools,
 		},
 		"DividedByUser": {
 			reason:  "A pool with client classes is not split.",
-			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200", "HA_b"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200", "HA_b")},
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200", "HA_b"))),
+			views:   balanced(nil, nil),
+			want:    []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200", "HA_b")},
 		},
 		"OneAddress": {
 			reason:  "A pool with a single address is assigned to the primary server.",
-			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.100"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.100", "HA_a")},
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.100"))),
+			views:   balanced(nil, nil),
+			want:    []kea.PoolConfig{pool("10.64.3.100", "10.64.3.100", "HA_a")},
 		},
 	}
 	for name, tc := range cases {
@@ -403,7 +507,9 @@ func TestFields(t *testing.T) {
 	}{
 		"Same": {
 			reason: "Values that Kea copied from the global level cause no update.",
-			before: newDesired(), now: newDesired(), kept: func(s *kea.SubnetConfig) {
+			before: newDesired(),
+			now:    newDesired(),
+			kept: func(s *kea.SubnetConfig) {
 				s.ValidLifetime = hour
 				s.MinValidLifetime = hour
 				s.MaxValidLifetime = hour
@@ -411,34 +517,43 @@ func TestFields(t *testing.T) {
 		},
 		"Removed": {
 			reason: "A field removed from the spec is reset to Kea's default, and unmanaged fields are kept.",
-			before: manage(kea.SubnetConfig{BootFileName: "a", ClientClasses: []string{"x"}}, "boot-file-name", "client-classes"), now: newDesired(),
-			kept: func(s *kea.SubnetConfig) { s.ServerHostname = "b" }, want: &kea.SubnetConfig{ServerHostname: "b"},
+			before: manage(kea.SubnetConfig{BootFileName: "a", ClientClasses: []string{"x"}}, "boot-file-name", "client-classes"),
+			now:    newDesired(),
+			kept:   func(s *kea.SubnetConfig) { s.ServerHostname = "b" },
+			want:   &kea.SubnetConfig{ServerHostname: "b"},
 		},
 		"LifetimeRemoved": {
 			reason: "Removing the valid lifetime also removes the minimum and maximum that Kea copied from it.",
-			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: newDesired(),
+			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"),
+			now:    newDesired(),
 			kept: func(s *kea.SubnetConfig) {
 				s.MinValidLifetime = hour
 				s.MaxValidLifetime = hour
-			}, want: &kea.SubnetConfig{},
+			},
+			want: &kea.SubnetConfig{},
 		},
 		"LifetimeChanged": {
 			reason: "Increasing the valid lifetime removes the minimum and maximum that Kea copied from the old value.",
-			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: manage(kea.SubnetConfig{ValidLifetime: day}, "valid-lifetime"),
+			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"),
+			now:    manage(kea.SubnetConfig{ValidLifetime: day}, "valid-lifetime"),
 			kept: func(s *kea.SubnetConfig) {
 				s.MinValidLifetime = hour
 				s.MaxValidLifetime = hour
-			}, want: &kea.SubnetConfig{ValidLifetime: day},
+			},
+			want: &kea.SubnetConfig{ValidLifetime: day},
 		},
 		"ContentNotReturned": {
 			reason: "An option whose data Kea does not return is not rewritten if the marker shows that the data is current.",
-			before: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}), now: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}),
-			kept: func(s *kea.SubnetConfig) { s.OptionData[0].Data = "" },
+			before: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}),
+			now:    manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}),
+			kept:   func(s *kea.SubnetConfig) { s.OptionData[0].Data = "" },
 		},
 		"ContentChanged": {
 			reason: "An option whose data Kea does not return is rewritten when the data in the spec changes.",
-			before: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}), now: manage(kea.SubnetConfig{OptionData: []kea.OptionData{others}}),
-			kept: func(s *kea.SubnetConfig) { s.OptionData[0].Data = "" }, want: &kea.SubnetConfig{OptionData: []kea.OptionData{others}},
+			before: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}),
+			now:    manage(kea.SubnetConfig{OptionData: []kea.OptionData{others}}),
+			kept:   func(s *kea.SubnetConfig) { s.OptionData[0].Data = "" },
+			want:   &kea.SubnetConfig{OptionData: []kea.OptionData{others}},
 		},
 	}
 	for name, tc := range cases {
@@ -470,7 +585,11 @@ func TestIDOf6(t *testing.T) {
 	if len(seen) != 1<<16 {
 		t.Errorf("the /64s of one /48 have %d different IDs, want %d", len(seen), 1<<16)
 	}
-	for prefix, want := range map[string]uint32{"2001:db8:66::/64": 308290418, "2001:db8:66::7/64": 308290418, "2001:db8:66::/48": 702549467} {
+	for prefix, want := range map[string]uint32{
+		"2001:db8:66::/64":  308290418,
+		"2001:db8:66::7/64": 308290418,
+		"2001:db8:66::/48":  702549467,
+	} {
 		if got := decide.IDOf(netip.MustParsePrefix(prefix)); got != want {
 			t.Errorf("%s has the ID %d, want %d", prefix, got, want)
 		}

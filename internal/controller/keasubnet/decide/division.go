@@ -368,9 +368,12 @@ func (s *situation) imbalanceWarnings(v *View) []Warning {
 		total := new(big.Int).Add(own, addressesOf(shares, kea.HAClass(peers[1-i])))
 		hasUnderQuarter := new(big.Int).Mul(own, big.NewInt(4)).Cmp(total) < 0
 		if hasUnderQuarter {
-			return []Warning{{Reason: reasonPoolAddresses, Message: fmt.Sprintf(
-				"load-balancing server %s serves half of the clients, but has only %s of %s pool addresses: "+
-					"add addresses to spec.forProvider.pools, or list one pool per server with the client class HA_<server>", peer, own, total)}}
+			return []Warning{{
+				Reason: reasonPoolAddresses,
+				Message: fmt.Sprintf(
+					"load-balancing server %s serves half of the clients, but has only %s of %s pool addresses: "+
+						"add addresses to spec.forProvider.pools, or list one pool per server with the client class HA_<server>", peer, own, total),
+			}}
 		}
 	}
 	return nil

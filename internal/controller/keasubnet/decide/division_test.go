@@ -128,7 +128,12 @@ func TestDivisionAfterRestart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			desired := withPools(t, "100-159")
-			desired.Past = decide.Past{Managed: true, Marked: true, Subnet: kea.Subnet{ID: id, Prefix: prefix}, Config: *dividedSubnet(t, current)}
+			desired.Past = decide.Past{
+				Managed: true,
+				Marked:  true,
+				Subnet:  kea.Subnet{ID: id, Prefix: prefix},
+				Config:  *dividedSubnet(t, current),
+			}
 			if got := divisionOf(converged(t, views, desired)); got != current {
 				t.Errorf("got %s, want %s", got, current)
 			}

@@ -131,7 +131,8 @@ func checkHAName(s *situation) *finding {
 		}
 		wasNamed := existed && v.knows(v.HAName(before, formerNetwork))
 		if otherName, unnamed := v.otherHANames(s.id); v.knows(name) && !wasNamed && otherName == "" && unnamed {
-			return &finding{Refused, fmt.Sprintf("shared network %q has an ha-server-name, but the other subnets of server %s have none, %s", network, v.Server, mixAdvice)}
+			return &finding{Refused, fmt.Sprintf("shared network %q has an ha-server-name, but the other subnets of server %s have none, %s",
+				network, v.Server, mixAdvice)}
 		}
 	}
 	return nil

@@ -45,7 +45,11 @@ func (s *situation) lastGoodSteps() []Step {
 // the administrator may have changed the others in the file.
 func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 	d := s.desired
-	good := Desired{Prefix: d.Prefix, Want: d.Past.Config.Clone(), Manages: slices.DeleteFunc(slices.Clone(d.Manages), func(name string) bool { return name == fieldPools })}
+	good := Desired{
+		Prefix:  d.Prefix,
+		Want:    d.Past.Config.Clone(),
+		Manages: slices.DeleteFunc(slices.Clone(d.Manages), func(name string) bool { return name == fieldPools }),
+	}
 	good.Want.OptionData = slices.DeleteFunc(good.Want.OptionData, func(o kea.OptionData) bool {
 		return !slices.ContainsFunc(d.Want.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) })
 	})
@@ -56,7 +60,13 @@ func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 		if _, marked := ownership.MarkOf(v.Config.UserContext); marked {
 			continue
 		}
-		step := Step{Server: v.Server, Old: v.Config, Want: merged(*v.Config, s.id, good, s.owner, nil), From: v.network(d), To: v.network(d)}
+		step := Step{
+			Server: v.Server,
+			Old:    v.Config,
+			Want:   merged(*v.Config, s.id, good, s.owner, nil),
+			From:   v.network(d),
+			To:     v.network(d),
+		}
 		if slices.Contains(d.Manages, fieldPools) {
 			// The pools stay out of the marker, or their hand-made settings would count as managed.
 			step.Want.Pools = good.Want.Pools

@@ -36,7 +36,10 @@ func TestReopen(t *testing.T) {
 	})
 	configs := map[string]*kea.SubnetConfig{}
 	plan := func(d decide.Desired) decide.Plan {
-		return decide.Decide([]decide.View{peers(on("kea1", configs["kea1"]), "a", "b"), peers(on("kea2", configs["kea2"]), "b", "a")}, d, me)
+		return decide.Decide([]decide.View{
+			peers(on("kea1", configs["kea1"]), "a", "b"),
+			peers(on("kea2", configs["kea2"]), "b", "a"),
+		}, d, me)
 	}
 	run := func(steps []decide.Step) {
 		for _, step := range steps {
@@ -110,7 +113,8 @@ func TestLostOptions(t *testing.T) {
 		p := decide.Decide(tc.views, tc.desired, me)
 		restored := p.Servers[0].Want
 		if p.State != tc.state || hasEmptyOption(restored) || slices.ContainsFunc(p.Steps, func(s decide.Step) bool { return hasEmptyOption(s.Want) }) {
-			t.Errorf("%s: the subnet is %s, want %s without an empty option; it is restored as %+v by %+v", name, p.State, tc.state, restored, p.Steps)
+			t.Errorf("%s: the subnet is %s, want %s without an empty option; it is restored as %+v by %+v",
+				name, p.State, tc.state, restored, p.Steps)
 		}
 		if got := decide.Decide([]decide.View{on("kea1", &restored)}, tc.desired, me).LostOptions; !slices.Equal(got, tc.lost) {
 			t.Errorf("%s: after the restore, the lost options are %q, want %q", name, got, tc.lost)

@@ -55,7 +55,12 @@ func (s *situation) optionWarnings(v *View) []Warning {
 	}
 	var out []Warning
 	for _, problem := range problems {
-		out = append(out, Warning{Reason: reasonOptionProblem, IsFinding: true, Message: problem.Message, Ineffective: problem.Severity != option.Warning})
+		out = append(out, Warning{
+			Reason:      reasonOptionProblem,
+			IsFinding:   true,
+			Message:     problem.Message,
+			Ineffective: problem.Severity != option.Warning,
+		})
 	}
 	return out
 }

@@ -12,7 +12,13 @@ import (
 
 // Verdict decides whether the resource, whose marker is owner, may manage an existing subnet.
 func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig) ownership.Verdict {
-	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Protected: desired.Protected, Managed: desired.Past.Managed}
+	c := ownership.Claimant{
+		Owner:     owner,
+		Grant:     desired.Grant,
+		Adopt:     desired.Adopt,
+		Protected: desired.Protected,
+		Managed:   desired.Past.Managed,
+	}
 	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
 	if marked, _ := ownership.MarkOf(existing.UserContext); desired.inherits(c, marked, existing.ID) {
 		c.Grant.Inherits = []string{marked.Resource}
@@ -56,13 +62,15 @@ func checkOwner(s *situation) *finding {
 	var remedy string
 	switch s.desired.Verdict(s.owner, *v.Config) {
 	case ownership.OwnedBySibling:
-		remedy = fmt.Sprintf("if this %s replaces that one, delete the old one; the subnet stays in Kea and this %[1]s inherits it", KindOf(s.desired.Prefix))
+		remedy = fmt.Sprintf("if this %s replaces that one, delete the old one; the subnet stays in Kea and this %[1]s inherits it",
+			KindOf(s.desired.Prefix))
 	case ownership.OwnedByAnother:
 		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead`
 	default:
 		remedy = "this namespace may not take it over; choose another prefix, or ask the administrator of the provider configuration to allow it in spec.access with adopt: Any"
 	}
-	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s", v.Server, owner.NameFor(s.owner, KindOf(s.desired.Prefix)), remedy)}
+	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s",
+		v.Server, owner.NameFor(s.owner, KindOf(s.desired.Prefix)), remedy)}
 }
 
 // retained returns the fields that only a predecessor has managed. base is the observed subnet.

@@ -87,7 +87,11 @@ func TestPoolChanges(t *testing.T) {
 		"JoinedWithOpen": {"10-20 classes=a; 100-200", []step{{spec: "10-200", want: "10-200"}}},
 		"DividedAndJoined": {"100-200" + own, []step{
 			{spec: "100-200", balanced: true, want: "100-150 classes=HA_a" + own + "; 151-200 classes=HA_b" + own},
-			{spec: "100-250", balanced: true, want: "100-150 classes=HA_a" + own + "; 151-225 classes=HA_b" + own + "; 226-250 classes=HA_a" + own},
+			{
+				spec:     "100-250",
+				balanced: true,
+				want:     "100-150 classes=HA_a" + own + "; 151-225 classes=HA_b" + own + "; 226-250 classes=HA_a" + own,
+			},
 			{spec: "10-21", balanced: true, want: "10-15 classes=HA_a" + own + "; 16-21 classes=HA_b" + own},
 			{spec: "100-200", balanced: true, want: "100-150 classes=HA_a" + own + "; 151-200 classes=HA_b" + own},
 			{spec: "100-120", balanced: true, want: "100-110 classes=HA_a" + own + "; 111-120 classes=HA_b" + own},
@@ -121,7 +125,11 @@ func TestPoolChanges(t *testing.T) {
 		}},
 		"Options": {"100-200 routers=10.64.3.1", []step{
 			{spec: "100-200 domain-name=a", want: "100-200 routers=10.64.3.1 domain-name=a"},
-			{spec: "100-103 domain-name=b", balanced: true, want: "100-101 classes=HA_a routers=10.64.3.1 domain-name=b; 102-103 classes=HA_b routers=10.64.3.1 domain-name=b"},
+			{
+				spec:     "100-103 domain-name=b",
+				balanced: true,
+				want:     "100-101 classes=HA_a routers=10.64.3.1 domain-name=b; 102-103 classes=HA_b routers=10.64.3.1 domain-name=b",
+			},
 			{spec: "100-200", want: "100-200 routers=10.64.3.1"},
 		}},
 	}

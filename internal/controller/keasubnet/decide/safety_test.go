@@ -23,8 +23,9 @@ type site struct {
 func newSite() *site {
 	v := on("kea1", nil, other(1, "10.1.0.0/24"))
 	v.Configuration = &kea.Configuration{
-		Globals: kea.Globals{Defaults: lifetime(4000), Classes: map[string]kea.Class{"late": {OnlyAdditional: true}}},
-		Subnets: map[uint32]kea.SubnetPolicy{1: {}}, Selectors: map[uint32]kea.Selector{},
+		Globals:   kea.Globals{Defaults: lifetime(4000), Classes: map[string]kea.Class{"late": {OnlyAdditional: true}}},
+		Subnets:   map[uint32]kea.SubnetPolicy{1: {}},
+		Selectors: map[uint32]kea.Selector{},
 	}
 	v.Networks = map[string]kea.SharedNetwork{}
 	return &site{view: v, desired: newDesired()}
@@ -70,7 +71,11 @@ func (s *site) asHub() {
 
 func (s *site) asTenant(reach ownership.Reach) {
 	rule := ownership.Rule{Prefixes: []netip.Prefix{netip.MustParsePrefix("10.64.0.0/16")}, Takeover: ownership.TakeUnmarked, Reach: reach}
-	s.desired.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{rule}, Others: []netip.Prefix{netip.MustParsePrefix("10.99.0.0/16")}}
+	s.desired.Grant = ownership.Grant{
+		Limited: true,
+		Rules:   []ownership.Rule{rule},
+		Others:  []netip.Prefix{netip.MustParsePrefix("10.99.0.0/16")},
+	}
 }
 
 func (s *site) decide() decide.Plan { return decide.Decide([]decide.View{s.view}, s.desired, me) }
@@ -93,31 +98,64 @@ func TestSafetyChecks(t *testing.T) {
 		// text is part of the message, or else the reason of the only warning.
 		text string
 	}{
-		"UnknownHAName":         {func(s *site) { s.inPair(); s.wants(decide.FieldHAServer, named("x")) }, decide.Refused, "one of a, b"},
-		"UnknownHANameExists":   {func(s *site) { s.inPair(); s.has("", named("x")) }, decide.Served, "HAServerName"},
-		"UnknownHANameRestored": {func(s *site) { s.inPair(); s.had(named("x")) }, decide.Pending, ""},
-		"HubWithoutName":        {func(s *site) { s.asHub() }, decide.Refused, "several high-availability relationships"},
-		"HubWithName":           {func(s *site) { s.asHub(); s.wants(decide.FieldHAServer, named("d")) }, decide.Pending, ""},
-		"HubWithNetworksName":   {func(s *site) { s.asHub(); s.joins(kea.SharedNetwork{HAServerName: "d"}) }, decide.Pending, ""},
-		"NetworkCreatesMix":     {func(s *site) { s.inPair(); s.joins(kea.SharedNetwork{HAServerName: "a"}) }, decide.Refused, "all subnets or on none"},
-		"MixExists":             {func(s *site) { s.inPair(); s.has("", named("a")) }, decide.Served, "HAServerName"},
+		"UnknownHAName": {func(s *site) {
+			s.inPair()
+			s.wants(decide.FieldHAServer, named("x"))
+		}, decide.Refused, "one of a, b"},
+		"UnknownHANameExists": {func(s *site) {
+			s.inPair()
+			s.has("", named("x"))
+		}, decide.Served, "HAServerName"},
+		"UnknownHANameRestored": {func(s *site) {
+			s.inPair()
+			s.had(named("x"))
+		}, decide.Pending, ""},
+		"HubWithoutName": {func(s *site) { s.asHub() }, decide.Refused, "several high-availability relationships"},
+		"HubWithName": {func(s *site) {
+			s.asHub()
+			s.wants(decide.FieldHAServer, named("d"))
+		}, decide.Pending, ""},
+		"HubWithNetworksName": {func(s *site) {
+			s.asHub()
+			s.joins(kea.SharedNetwork{HAServerName: "d"})
+		}, decide.Pending, ""},
+		"NetworkCreatesMix": {func(s *site) {
+			s.inPair()
+			s.joins(kea.SharedNetwork{HAServerName: "a"})
+		}, decide.Refused, "all subnets or on none"},
+		"MixExists": {func(s *site) {
+			s.inPair()
+			s.has("", named("a"))
+		}, decide.Served, "HAServerName"},
 
 		"AuthoritativeDiffers": {func(s *site) {
 			s.has("", kea.SubnetConfig{Authoritative: new(false)})
 			s.joins(kea.SharedNetwork{Authoritative: new(true)})
 		}, decide.Refused, "authoritative"},
 		"AuthoritativeUnset": {func(s *site) { s.joins(kea.SharedNetwork{Authoritative: new(true)}) }, decide.Pending, ""},
-		"InterfaceOfMember":  {func(s *site) { s.has("", eth("eth0")); s.joins(kea.SharedNetwork{Members: foreign}) }, decide.Refused, `uses "eth1"`},
+		"InterfaceOfMember": {func(s *site) {
+			s.has("", eth("eth0"))
+			s.joins(kea.SharedNetwork{Members: foreign})
+		}, decide.Refused, `uses "eth1"`},
 		"MemberChangesInterface": {func(s *site) {
 			s.has("floor", eth("eth1"))
 			s.view.Networks["floor"] = kea.SharedNetwork{Selector: kea.Selector{Interface: "eth1"}}
 			s.wants("interface", eth("eth0"))
 		}, decide.Refused, `uses "eth1"`},
 
-		"RelayOfOtherEntry":  {func(s *site) { s.asTenant(ownership.Reach{}); s.wants("relay", relayed("10.99.0.1")) }, decide.NotAllowed, "relays"},
-		"OwnRelay":           {func(s *site) { s.asTenant(ownership.Reach{}); s.wants("relay", relayed("10.64.9.1")) }, decide.Pending, ""},
+		"RelayOfOtherEntry": {func(s *site) {
+			s.asTenant(ownership.Reach{})
+			s.wants("relay", relayed("10.99.0.1"))
+		}, decide.NotAllowed, "relays"},
+		"OwnRelay": {func(s *site) {
+			s.asTenant(ownership.Reach{})
+			s.wants("relay", relayed("10.64.9.1"))
+		}, decide.Pending, ""},
 		"RelayWithoutAccess": {func(s *site) { s.wants("relay", relayed("10.1.0.1")) }, decide.Pending, ""},
-		"RelayRestored":      {func(s *site) { s.asTenant(ownership.Reach{}); s.had(relayed("10.1.0.1")) }, decide.Pending, ""},
+		"RelayRestored": {func(s *site) {
+			s.asTenant(ownership.Reach{})
+			s.had(relayed("10.1.0.1"))
+		}, decide.Pending, ""},
 		"RelayUnverifiable": {func(s *site) {
 			s.asTenant(ownership.Reach{})
 			s.view.Configuration = nil
@@ -127,19 +165,28 @@ func TestSafetyChecks(t *testing.T) {
 			s.asTenant(ownership.Reach{})
 			s.joins(kea.SharedNetwork{Selector: kea.Selector{Relays: relayed("10.1.0.1").RelayAddresses}})
 		}, decide.NotAllowed, "relay 10.1.0.1"},
-		"Interface": {func(s *site) { s.asTenant(ownership.Reach{}); s.wants("interface", eth("eth0")) }, decide.NotAllowed, "interfaces"},
+		"Interface": {func(s *site) {
+			s.asTenant(ownership.Reach{})
+			s.wants("interface", eth("eth0"))
+		}, decide.NotAllowed, "interfaces"},
 		"InterfaceAllowed": {func(s *site) {
 			s.asTenant(ownership.Reach{Interfaces: []string{"eth0"}})
 			s.wants("interface", eth("eth0"))
 		}, decide.Pending, ""},
 
-		"NestedExists": {func(s *site) { s.has("", kea.SubnetConfig{}); s.view.Subnets[0] = other(1, "10.64.3.0/25") }, decide.Served, ""},
+		"NestedExists": {func(s *site) {
+			s.has("", kea.SubnetConfig{})
+			s.view.Subnets[0] = other(1, "10.64.3.0/25")
+		}, decide.Served, ""},
 		"NestedRestored": {func(s *site) {
 			s.had(kea.SubnetConfig{})
 			s.view.Subnets[0] = other(1, "10.64.3.0/25")
 			s.desired.Past.Overlaps = []netip.Prefix{s.view.Subnets[0].Prefix}
 		}, decide.Pending, ""},
-		"NestedWhileLost": {func(s *site) { s.had(kea.SubnetConfig{}); s.view.Subnets[0] = other(1, "10.64.3.0/25") }, decide.Overlaps, "10.64.3.0/25"},
+		"NestedWhileLost": {func(s *site) {
+			s.had(kea.SubnetConfig{})
+			s.view.Subnets[0] = other(1, "10.64.3.0/25")
+		}, decide.Overlaps, "10.64.3.0/25"},
 		"WidenedOverOther": {func(s *site) {
 			s.has("", kea.SubnetConfig{})
 			s.had(kea.SubnetConfig{})
@@ -147,19 +194,33 @@ func TestSafetyChecks(t *testing.T) {
 			s.desired.Prefix = netip.MustParsePrefix("10.64.2.0/23")
 		}, decide.Overlaps, "10.64.2.0/24"},
 
-		"BuiltInClass": {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"ALL", "VENDOR_CLASS_x"}}) }, decide.Served, ""},
+		"BuiltInClass": {func(s *site) {
+			s.has("", kea.SubnetConfig{ClientClasses: []string{"ALL", "VENDOR_CLASS_x"}})
+		}, decide.Served, ""},
 		"NetworksClass": {func(s *site) {
 			s.has("floor", kea.SubnetConfig{})
 			s.joins(kea.SharedNetwork{ClientClasses: []string{"typo"}})
 		}, decide.Served, "UndefinedClass"},
-		"ForeignID": {func(s *site) { s.asTenant(ownership.Reach{}); s.desired.ID = 1 }, decide.IDInUse, "has a subnet outside this namespace's access"},
+		"ForeignID": {func(s *site) {
+			s.asTenant(ownership.Reach{})
+			s.desired.ID = 1
+		}, decide.IDInUse, "has a subnet outside this namespace's access"},
 		"UndefinedOptionClass": {func(s *site) {
 			s.has("", kea.SubnetConfig{})
-			s.wants("option-data", kea.SubnetConfig{OptionData: []kea.OptionData{{Name: "boot-file-name", Data: "a.efi", ClientClasses: []string{"typo"}}}})
+			s.wants("option-data", kea.SubnetConfig{OptionData: []kea.OptionData{{
+				Name:          "boot-file-name",
+				Data:          "a.efi",
+				ClientClasses: []string{"typo"},
+			}}})
 		}, decide.Pending, "UndefinedClass"},
-		"AdditionalGuard": {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"late"}}) }, decide.Served, "UndefinedClass"},
+		"AdditionalGuard": {func(s *site) {
+			s.has("", kea.SubnetConfig{ClientClasses: []string{"late"}})
+		}, decide.Served, "UndefinedClass"},
 		"BroadcastInPool": {func(s *site) {
-			s.has("", kea.SubnetConfig{Pools: []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.64.3.128"), Last: kea.LastAddress(prefix)}}}})
+			s.has("", kea.SubnetConfig{Pools: []kea.PoolConfig{{Range: kea.Pool{
+				First: netip.MustParseAddr("10.64.3.128"),
+				Last:  kea.LastAddress(prefix),
+			}}}})
 		}, decide.Served, "PoolAddresses"},
 	}
 	for name, tc := range cases {
@@ -202,19 +263,39 @@ func TestInherited(t *testing.T) {
 		// after a restart. An empty one is left to Kea.
 		written, restored string
 	}{
-		"New":               {func(*site) {}, "", ""},
-		"NewMember":         {func(s *site) { s.joins(kea.SharedNetwork{Defaults: lifetime(600)}) }, "600", "600"},
-		"EqualsGlobal":      {func(s *site) { s.has("", lasting(4000)) }, "none", ""},
-		"Own":               {func(s *site) { s.has("", lasting(500)) }, "none", "500"},
-		"OwnJoins":          {func(s *site) { s.has("", lasting(500)); s.joins(kea.SharedNetwork{Defaults: lifetime(600)}) }, "500", "500"},
-		"MemberOwnsGlobal":  {func(s *site) { s.has("floor", lasting(4000)); s.joins(kea.SharedNetwork{Defaults: lifetime(600)}) }, "none", "4000"},
-		"InSpec":            {func(s *site) { s.wants(kea.MemberValidLifetime, lasting(4000)) }, "4000", "4000"},
-		"LostInherited":     {func(s *site) { s.had(lasting(900), all...) }, "", ""},
-		"LostOwn":           {func(s *site) { s.had(lasting(900)) }, "900", "900"},
-		"CreatedFollows":    {func(s *site) { s.has("", lasting(900)); created(s); s.had(lasting(900), all...) }, "4000", ""},
-		"CreatedThenEdited": {func(s *site) { s.has("", lasting(500)); created(s); s.had(lasting(900), all...) }, "none", "500"},
-		"AdoptedStays":      {func(s *site) { s.has("", lasting(900)); s.had(lasting(900), all...) }, "none", "900"},
-		"GlobalUnknown":     {func(s *site) { s.has("", lasting(4000)); s.view.Configuration = nil }, "none", "4000"},
+		"New":          {func(*site) {}, "", ""},
+		"NewMember":    {func(s *site) { s.joins(kea.SharedNetwork{Defaults: lifetime(600)}) }, "600", "600"},
+		"EqualsGlobal": {func(s *site) { s.has("", lasting(4000)) }, "none", ""},
+		"Own":          {func(s *site) { s.has("", lasting(500)) }, "none", "500"},
+		"OwnJoins": {func(s *site) {
+			s.has("", lasting(500))
+			s.joins(kea.SharedNetwork{Defaults: lifetime(600)})
+		}, "500", "500"},
+		"MemberOwnsGlobal": {func(s *site) {
+			s.has("floor", lasting(4000))
+			s.joins(kea.SharedNetwork{Defaults: lifetime(600)})
+		}, "none", "4000"},
+		"InSpec":        {func(s *site) { s.wants(kea.MemberValidLifetime, lasting(4000)) }, "4000", "4000"},
+		"LostInherited": {func(s *site) { s.had(lasting(900), all...) }, "", ""},
+		"LostOwn":       {func(s *site) { s.had(lasting(900)) }, "900", "900"},
+		"CreatedFollows": {func(s *site) {
+			s.has("", lasting(900))
+			created(s)
+			s.had(lasting(900), all...)
+		}, "4000", ""},
+		"CreatedThenEdited": {func(s *site) {
+			s.has("", lasting(500))
+			created(s)
+			s.had(lasting(900), all...)
+		}, "none", "500"},
+		"AdoptedStays": {func(s *site) {
+			s.has("", lasting(900))
+			s.had(lasting(900), all...)
+		}, "none", "900"},
+		"GlobalUnknown": {func(s *site) {
+			s.has("", lasting(4000))
+			s.view.Configuration = nil
+		}, "none", "4000"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -249,7 +330,10 @@ func TestSettingsKept(t *testing.T) {
 
 	heir := newSite()
 	heir.has("", kea.SubnetConfig{BootFileName: "a"})
-	heir.view.Config.UserContext = ownership.WithMark(nil, ownership.Owner{Cluster: me.Cluster, Resource: "web/old"}, []string{"boot-file-name"})
+	heir.view.Config.UserContext = ownership.WithMark(nil, ownership.Owner{
+		Cluster:  me.Cluster,
+		Resource: "web/old",
+	}, []string{"boot-file-name"})
 	heir.desired.IsGone = func(string) bool { return true }
 	if got := written(heir).BootFileName; got != "a" {
 		t.Errorf("a renamed resource changes its predecessor's boot file to %q", got)

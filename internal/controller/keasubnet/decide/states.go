@@ -58,13 +58,19 @@ var states = map[State]Info{
 	IDInUse:        {Reason: "SubnetIDInUse", Retried: true},
 	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "choose another prefix, or remove the other subnet"},
 	NetworkNotFound: {
-		Reason: "SharedNetworkNotFound", Remedy: "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName", Retried: true,
+		Reason:  "SharedNetworkNotFound",
+		Remedy:  "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName",
+		Retried: true,
 	},
 	SettingsUnknown: {
-		Reason: "SettingsUnknown", Retried: true,
-		Remedy: "add the subnet to Kea again, or add the settings to spec.forProvider and then remove the annotation kea.crossplane.io/settings-in-kea",
+		Reason:  "SettingsUnknown",
+		Retried: true,
+		Remedy:  "add the subnet to Kea again, or add the settings to spec.forProvider and then remove the annotation kea.crossplane.io/settings-in-kea",
 	},
-	OpaqueOption: {Reason: "OpaqueOption", Remedy: "a change would erase it: set its data in spec.forProvider.optionData, as hexadecimal digits with csvFormat: false, or remove it in Kea"},
+	OpaqueOption: {
+		Reason: "OpaqueOption",
+		Remedy: "a change would erase it: set its data in spec.forProvider.optionData, as hexadecimal digits with csvFormat: false, or remove it in Kea",
+	},
 }
 
 // InfoOf returns the Info of a state, or the zero Info for an unknown state.

@@ -53,5 +53,6 @@ func checkSettingsKnown(s *situation) *finding {
 	if s.desired.Past.SettingsInKea == "" || s.desired.Past.Subnet.ID != 0 || s.desired.ObserveOnly || s.firstWithSubnet() != nil {
 		return nil
 	}
-	return &finding{SettingsUnknown, fmt.Sprintf("Kea has lost the subnet, and neither the spec nor the status contains these settings (%s)", s.desired.Past.SettingsInKea)}
+	return &finding{SettingsUnknown, fmt.Sprintf("Kea has lost the subnet, and neither the spec nor the status contains these settings (%s)",
+		s.desired.Past.SettingsInKea)}
 }

@@ -17,11 +17,16 @@ func TestUnmanagedSettings(t *testing.T) {
 	t.Parallel()
 	first := prefix.Addr().Next()
 	complete := v1alpha1.KeaSubnetParameters{
-		Subnet: prefix.String(), Pools: []v1alpha1.SubnetPool{{First: first.String(), Last: first.String()}},
-		Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{"192.0.2.1"}}, Interface: new("eth1"),
-		ClientClasses: []string{"known"}, EvaluateAdditionalClasses: []string{"boot"},
-		NextServer: new("192.0.2.2"), ServerHostname: new("tftp"), BootFileName: new("boot.0"),
-		OptionData: []v1alpha1.OptionData{{Name: "domain-name", Data: "example.com"}},
+		Subnet:                    prefix.String(),
+		Pools:                     []v1alpha1.SubnetPool{{First: first.String(), Last: first.String()}},
+		Relay:                     &v1alpha1.SubnetRelay{IPAddresses: []string{"192.0.2.1"}},
+		Interface:                 new("eth1"),
+		ClientClasses:             []string{"known"},
+		EvaluateAdditionalClasses: []string{"boot"},
+		NextServer:                new("192.0.2.2"),
+		ServerHostname:            new("tftp"),
+		BootFileName:              new("boot.0"),
+		OptionData:                []v1alpha1.OptionData{{Name: "domain-name", Data: "example.com"}},
 	}
 	inKea, _, err := keasubnet.SubnetSpec(keasubnet.Spec{KeaSubnetParameters: complete})
 	if err != nil {

@@ -72,14 +72,25 @@ func (s *situation) selectorWarnings(v *View) (out []Warning) {
 	}
 	outline := v.Config.Outline()
 	outline.SharedNetwork = v.network(s.desired)
-	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface, InterfaceID: v.Config.InterfaceID}.Or(v.Networks[outline.SharedNetwork].Selector)
+	selector := kea.Selector{
+		Relays:      v.Config.RelayAddresses,
+		Interface:   v.Config.Interface,
+		InterfaceID: v.Config.InterfaceID,
+	}.Or(v.Networks[outline.SharedNetwork].Selector)
 	if problem := findings.UnlistedInterface(v.Configuration.Globals, selector.Interface); problem != "" {
-		out = append(out, Warning{Reason: reasonMayBeIgnored, Message: fmt.Sprintf(
-			"on server %s, %s: add the interface in Kea's configuration file, or correct the subnet's interface", v.Server, problem)})
+		out = append(out, Warning{
+			Reason: reasonMayBeIgnored,
+			Message: fmt.Sprintf(
+				"on server %s, %s: add the interface in Kea's configuration file, or correct the subnet's interface", v.Server, problem),
+		})
 	}
 	if contest, found := findings.ContestOf(v.Configuration, kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix.Masked()}, selector, outline); found {
-		out = append(out, Warning{Reason: reasonMayBeIgnored, IsFinding: true, Message: fmt.Sprintf(
-			"on server %s, %s: %s", v.Server, contest.Describe(s.name), findings.ContestRemedy)})
+		out = append(out, Warning{
+			Reason:    reasonMayBeIgnored,
+			IsFinding: true,
+			Message: fmt.Sprintf(
+				"on server %s, %s: %s", v.Server, contest.Describe(s.name), findings.ContestRemedy),
+		})
 	}
 	return out
 }
@@ -89,10 +100,14 @@ func leaseWarnings(v *View) []Warning {
 	if !v.Unsaved || v.Configuration == nil || !v.Configuration.DropsLeases {
 		return nil
 	}
-	return []Warning{{Reason: reasonLeasesLost, IsFinding: true, Message: fmt.Sprintf(
-		"server %s has lease-checks: fix-del or del, so unless its configuration file contains the subnet, a restart or reload deletes the subnet's leases "+
-			"and Kea assigns addresses that are in use: set lease-checks to warn in Kea's sanity-checks, "+
-			"or set spec.hosts.persist to ConfigWrite in the provider configuration", v.Server)}}
+	return []Warning{{
+		Reason:    reasonLeasesLost,
+		IsFinding: true,
+		Message: fmt.Sprintf(
+			"server %s has lease-checks: fix-del or del, so unless its configuration file contains the subnet, a restart or reload deletes the subnet's leases "+
+				"and Kea assigns addresses that are in use: set lease-checks to warn in Kea's sanity-checks, "+
+				"or set spec.hosts.persist to ConfigWrite in the provider configuration", v.Server),
+	}}
 }
 
 // classWarnings reports client classes that no client can be a member of.
@@ -104,7 +119,8 @@ func (s *situation) classWarnings(v *View) []Warning {
 	outline.SharedNetwork = v.network(s.desired)
 	var out []Warning
 	for _, c := range findings.UnusableClasses(v.Configuration.Globals, outline, v.Networks[outline.SharedNetwork].ClientClasses) {
-		message := fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea", c.Class, c.Problem, v.Server, c.Effect)
+		message := fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea",
+			c.Class, c.Problem, v.Server, c.Effect)
 		if c.Late {
 			message = fmt.Sprintf("Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: "+
 				"set the class on the pools instead", c.Class)
@@ -129,7 +145,10 @@ func (s *situation) networkWarnings(v *View) []Warning {
 		out = append(out, Warning{Reason: reasonNetwork, Message: fmt.Sprintf("on server %s, %s", v.Server, conflict)})
 	}
 	for _, problem := range s.overreach(v, *v.Config, network) {
-		out = append(out, Warning{Reason: reasonOutsideAccess, Message: problem + ": remove the setting, or ask the administrator to list it"})
+		out = append(out, Warning{
+			Reason:  reasonOutsideAccess,
+			Message: problem + ": remove the setting, or ask the administrator to list it",
+		})
 	}
 	return out
 }
@@ -147,9 +166,11 @@ func (s *situation) routerWarnings(v *View) []Warning {
 	for _, router := range routers {
 		message := ""
 		if i := slices.IndexFunc(v.Config.Pools, func(p kea.PoolConfig) bool { return p.Range.Contains(router) }); i >= 0 {
-			message = fmt.Sprintf("router %s is inside pool %s, so Kea can lease its address to a client: exclude the address from the pool", router, v.Config.Pools[i].Range)
+			message = fmt.Sprintf("router %s is inside pool %s, so Kea can lease its address to a client: exclude the address from the pool",
+				router, v.Config.Pools[i].Range)
 		} else if !v.Config.Prefix.Contains(router) {
-			message = fmt.Sprintf("router %s is outside %s, so clients cannot reach it: set the routers option to an address in the subnet", router, v.Config.Prefix.Masked())
+			message = fmt.Sprintf("router %s is outside %s, so clients cannot reach it: set the routers option to an address in the subnet",
+				router, v.Config.Prefix.Masked())
 		}
 		if message != "" {
 			out = append(out, Warning{Reason: reasonRouterAddress, Message: message, Router: router})
@@ -242,8 +263,11 @@ func (s *situation) lifetimeWarnings(v *View) (out []Warning) {
 	c := v.Config.WithLifetimesOf(kea.SubnetConfig{}.WithDefaults(v.parentOf(v.network(s.desired))))
 	check := func(name string, seconds *uint32, limitName string, limit *uint32, effect string) {
 		if seconds != nil && limit != nil && *seconds > *limit {
-			out = append(out, Warning{Reason: reasonLifetimes, Message: fmt.Sprintf(
-				"%s (%ds) exceeds %s (%ds), so %s: set both in spec.forProvider", name, *seconds, limitName, *limit, effect)})
+			out = append(out, Warning{
+				Reason: reasonLifetimes,
+				Message: fmt.Sprintf(
+					"%s (%ds) exceeds %s (%ds), so %s: set both in spec.forProvider", name, *seconds, limitName, *limit, effect),
+			})
 		}
 	}
 	check("renewTimer", c.RenewTimer, "validLifetime", c.ValidLifetime, "leases expire before clients renew them")
@@ -264,9 +288,12 @@ func (s *situation) bootWarnings(v *View) []Warning {
 			class := v.Configuration.Globals.Classes[name]
 			// Kea evaluates an ordinary class for every client anyway.
 			if class.Boots && class.OnlyAdditional && !slices.Contains(v.Config.AdditionalClasses, name) {
-				return []Warning{{Reason: reasonBootClasses, Message: fmt.Sprintf(
-					"boot class %q is evaluated only for a pool, so clients with a reservation outside that pool get no boot file from it: "+
-						"list the class in spec.forProvider.evaluateAdditionalClasses", name)}}
+				return []Warning{{
+					Reason: reasonBootClasses,
+					Message: fmt.Sprintf(
+						"boot class %q is evaluated only for a pool, so clients with a reservation outside that pool get no boot file from it: "+
+							"list the class in spec.forProvider.evaluateAdditionalClasses", name),
+				}}
 			}
 		}
 	}
@@ -279,9 +306,13 @@ func (s *situation) nestingWarnings(v *View) []Warning {
 	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface, InterfaceID: v.Config.InterfaceID}
 	for _, other := range v.Subnets {
 		if findings.Hides(other, own, selector) {
-			return []Warning{{Reason: reasonNestedSubnet, IsFinding: true, Message: fmt.Sprintf(
-				"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
-					"set spec.forProvider.relay, or remove one of the subnets", v.Server, s.name(other))}}
+			return []Warning{{
+				Reason:    reasonNestedSubnet,
+				IsFinding: true,
+				Message: fmt.Sprintf(
+					"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
+						"set spec.forProvider.relay, or remove one of the subnets", v.Server, s.name(other)),
+			}}
 		}
 	}
 	return nil

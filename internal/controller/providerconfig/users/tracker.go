@@ -59,9 +59,13 @@ type user struct {
 // tracker does not wait for such a kind, because the permission may never be granted. lacks may be nil.
 func NewTracker(lacks func(gate.CRD) bool) *Tracker {
 	return &Tracker{
-		lacks:   lacks,
-		counted: map[string]bool{}, configs: map[user]unique.Handle[connection.Ref]{}, counts: map[connection.Ref]map[string]int64{},
-		beginning: map[connection.Ref]int{}, closed: map[connection.Ref]types.UID{}, listed: map[connection.Ref]time.Time{},
+		lacks:     lacks,
+		counted:   map[string]bool{},
+		configs:   map[user]unique.Handle[connection.Ref]{},
+		counts:    map[connection.Ref]map[string]int64{},
+		beginning: map[connection.Ref]int{},
+		closed:    map[connection.Ref]types.UID{},
+		listed:    map[connection.Ref]time.Time{},
 	}
 }
 

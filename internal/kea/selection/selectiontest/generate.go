@@ -196,7 +196,12 @@ func (g generator) addHost(subnetID uint32, id kea.Identifier, sub Subnet) {
 	}
 	n := len(g.Hosts) + 1
 	name := fmt.Sprintf("h%d", n)
-	h := kea.Reservation{SubnetID: subnetID, Identifier: id, Hostname: name, OptionData: []kea.OptionData{{Code: hostOption[g.Family], Data: name}}}
+	h := kea.Reservation{
+		SubnetID:   subnetID,
+		Identifier: id,
+		Hostname:   name,
+		OptionData: []kea.OptionData{{Code: hostOption[g.Family], Data: name}},
+	}
 	a := g.address(sub)
 	if g.Percent(65) && !slices.ContainsFunc(g.Hosts, func(h kea.Reservation) bool { return h.SubnetID == subnetID && h.HasAddress(a) }) {
 		h.IPAddress = a
@@ -221,7 +226,13 @@ func (g generator) addOldLeases(m Machine) {
 	}
 	for range Pick(g.Dice, 0, 0, 0, 1, 1, 2) {
 		sub := Pick(g.Dice, g.Reachable(m)...)
-		l := kea.Lease{IPAddress: g.address(sub), SubnetID: sub.ID, HWAddress: m.Identifier(kea.TypeHWAddress), CLTT: time.Now().Add(-time.Minute), ValidLifetime: time.Hour}
+		l := kea.Lease{
+			IPAddress:     g.address(sub),
+			SubnetID:      sub.ID,
+			HWAddress:     m.Identifier(kea.TypeHWAddress),
+			CLTT:          time.Now().Add(-time.Minute),
+			ValidLifetime: time.Hour,
+		}
 		if g.Family == kea.DHCPv6 {
 			l.DUID = m.Identifier(kea.TypeDUID).Value
 			l.IAID = m.IAID

@@ -99,7 +99,11 @@ func start(t *testing.T, f kea.Family) *Server {
 		// The site sets the state of each expired lease. A timer would change it, and a seed would not be repeatable.
 		"expired-leases-processing": map[string]any{"reclaim-timer-wait-time": 0, "flush-reclaimed-timer-wait-time": 0},
 		// Thousands of sites would fill the log.
-		"loggers": []any{map[string]any{"name": f.Daemon(), "severity": "ERROR", "output-options": []any{map[string]any{"output": "stdout"}}}},
+		"loggers": []any{map[string]any{
+			"name":           f.Daemon(),
+			"severity":       "ERROR",
+			"output-options": []any{map[string]any{"output": "stdout"}},
+		}},
 	}}
 	if f == kea.DHCPv6 {
 		s.relay6 = relay6.New(t, &o)
@@ -149,8 +153,11 @@ func (s *Server) command(name string, arguments map[string]any) {
 func (s *Server) writeLease(command string, l kea.Lease) {
 	s.t.Helper()
 	arguments := map[string]any{
-		"ip-address": l.IPAddress, "subnet-id": l.SubnetID, "state": l.State,
-		"valid-lft": l.ValidLifetime / time.Second, "expire": l.CLTT.Add(l.ValidLifetime).Unix(),
+		"ip-address": l.IPAddress,
+		"subnet-id":  l.SubnetID,
+		"state":      l.State,
+		"valid-lft":  l.ValidLifetime / time.Second,
+		"expire":     l.CLTT.Add(l.ValidLifetime).Unix(),
 	}
 	if !l.HWAddress.IsZero() {
 		arguments["hw-address"] = l.HWAddress.Value

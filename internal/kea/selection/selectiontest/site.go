@@ -137,14 +137,19 @@ func (s *Site) configuration() map[string]any {
 		subnets, networks = nil, []any{merged(s.Network, map[string]any{"name": "shared", key: subnets})}
 	}
 	return merged(s.Settings, map[string]any{
-		key: append(subnets, s.subnetConfiguration(controlSubnet(s.Family))), "shared-networks": append([]any{}, networks...),
-		"reservations": s.reservations(0), "client-classes": []any{map[string]any{"name": hostClass}},
+		key:               append(subnets, s.subnetConfiguration(controlSubnet(s.Family))),
+		"shared-networks": append([]any{}, networks...),
+		"reservations":    s.reservations(0),
+		"client-classes":  []any{map[string]any{"name": hostClass}},
 	})
 }
 
 func (s *Site) subnetConfiguration(sub Subnet) map[string]any {
 	return merged(sub.Settings, map[string]any{
-		"id": sub.ID, "subnet": sub.Prefix, "pools": append([]Pool{}, sub.Pools...), "reservations": s.reservations(sub.ID),
+		"id":           sub.ID,
+		"subnet":       sub.Prefix,
+		"pools":        append([]Pool{}, sub.Pools...),
+		"reservations": s.reservations(sub.ID),
 	})
 }
 
@@ -197,14 +202,16 @@ func (s *Site) String() string {
 
 // DescribeHost describes a host in one line.
 func DescribeHost(h kea.Reservation) string {
-	return fmt.Sprintf("host %q in subnet %d: %s, addresses %v, prefixes %v, classes %v", h.Hostname, h.SubnetID, h.Identifier, h.Addresses(), h.DelegatedPrefixes(), h.ClientClasses)
+	return fmt.Sprintf("host %q in subnet %d: %s, addresses %v, prefixes %v, classes %v",
+		h.Hostname, h.SubnetID, h.Identifier, h.Addresses(), h.DelegatedPrefixes(), h.ClientClasses)
 }
 
 // DescribeLeases describes leases, one per line.
 func DescribeLeases(leases []kea.Lease) string {
 	var lines []string
 	for _, l := range leases {
-		lines = append(lines, fmt.Sprintf("lease %s: %v IAID %d, state %d, expired: %t", l.IPAddress, slices.Collect(l.Identifiers()), l.IAID, l.State, Expired(l)))
+		lines = append(lines, fmt.Sprintf("lease %s: %v IAID %d, state %d, expired: %t",
+			l.IPAddress, slices.Collect(l.Identifiers()), l.IAID, l.State, Expired(l)))
 	}
 	return strings.Join(lines, "\n")
 }

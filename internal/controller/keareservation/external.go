@@ -104,7 +104,8 @@ func (e *external) Observe(ctx context.Context, _ lifecycle.Resource) (managed.E
 		remains, err := e.remains(ctx, mg)
 		return managed.ExternalObservation{ResourceExists: remains}, err
 	}
-	o, err := e.read(ctx, lifecycle.Allows(mg, xpv2.ManagementActionCreate))
+	mayAdd := lifecycle.Allows(mg, xpv2.ManagementActionCreate)
+	o, err := e.read(ctx, mayAdd)
 	if err != nil {
 		return managed.ExternalObservation{}, err
 	}
@@ -132,12 +133,12 @@ func (e *external) Observe(ctx context.Context, _ lifecycle.Resource) (managed.E
 
 // Create adds the reservation to every server.
 func (e *external) Create(ctx context.Context, _ lifecycle.Resource) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.applySpec(ctx, e.mg, true)
+	return managed.ExternalCreation{}, e.applySpec(ctx, xpv2.ManagementActionCreate)
 }
 
 // Update adopts or corrects the reservation, and restores it on the servers that lost it.
 func (e *external) Update(ctx context.Context, _ lifecycle.Resource) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.applySpec(ctx, e.mg, false)
+	return managed.ExternalUpdate{}, e.applySpec(ctx, xpv2.ManagementActionUpdate)
 }
 
 // Delete removes or holds the reservation on every server, unless a successor inherits it.
@@ -186,28 +187,33 @@ func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
 	}
 }
 
-// read observes the reservation, without access to Kea if the resource may not use its subnet. adds
+// read observes the reservation, without access to Kea if the resource may not use its subnet. mayAdd
 // tells Refresh that a missing reservation is added next. Server errors are hidden from a resource
 // whose rights are not known yet.
-func (e *external) read(ctx context.Context, adds bool) (apply.Observation, error) {
+func (e *external) read(ctx context.Context, mayAdd bool) (apply.Observation, error) {
 	grant := e.desired.Grant
 	subnet := e.desired.Subnet
 	if grant.Denies(subnet) {
 		return apply.Observation{Observation: decide.Observe(nil, e.desired, ownership.Owner{})}, nil
 	}
-	err := apply.Refresh(ctx, e.scope.Servers, e.desired, adds)
+	err := apply.Refresh(ctx, e.scope.Servers, e.desired, mayAdd)
 	var o apply.Observation
 	if err == nil {
 		o, err = apply.Observe(e.scope.Servers, e.desired)
 	}
-	if err != nil && grant.NeedsPrefix(subnet) && !e.scope.Servers.Allows(subnet, grant) {
+	if err == nil {
+		return o, nil
+	}
+	rightsUnknown := grant.NeedsPrefix(subnet) && !e.scope.Servers.Allows(subnet, grant)
+	if rightsUnknown {
 		err = fmt.Errorf("cannot tell the prefix of %s now, and whether this namespace may use it: name the subnet by prefix", subnet)
 	}
 	return o, err
 }
 
-// applySpec writes the reservation and reads it back into the status, even if the write fails.
-func (e *external) applySpec(ctx context.Context, mg *Reservation, creating bool) error {
+// applySpec creates or updates the reservation, and reads it back into the status even if the write fails.
+func (e *external) applySpec(ctx context.Context, action xpv2.ManagementAction) error {
+	mg := e.mg
 	desired := e.desired
 	desired.Addresses = mg.Addresses
 	desired.LateInitialized = e.pinned
@@ -221,24 +227,27 @@ func (e *external) applySpec(ctx context.Context, mg *Reservation, creating bool
 	for _, text := range result.Warnings {
 		e.Recorder.Event(mg.Resource, lifecycle.ContentLost(text))
 	}
-	if e.unpins(err, creating) {
+	if e.unpins(err, action == xpv2.ManagementActionCreate) {
 		mg.SetAddresses(nil)
 		desired.Addresses = nil
 	}
 
 	desired.LateInitialized = false
-	if o, readErr := apply.Observe(e.scope.Servers, desired); readErr == nil && !result.Unconfirmed {
-		o.Servers = lastSeen(mg, o.Servers)
-		e.setStatus(mg, o, afterWrite)
-		keepTransitions(mg, e.conditions)
-		if !result.Adopted {
-			e.reportUnmarkedAdoption(mg, o) // The write may have found a reservation that Observe did not know.
-		}
-		if err == nil {
-			pin(mg, o)
-		}
+	o, readErr := apply.Observe(e.scope.Servers, desired)
+	if readErr != nil || result.Unconfirmed {
+		return err
 	}
-	return err
+	o.Servers = lastSeen(mg, o.Servers)
+	e.setStatus(mg, o, afterWrite)
+	keepTransitions(mg, e.conditions)
+	if !result.Adopted {
+		e.reportUnmarkedAdoption(mg, o) // The write may have found a reservation that Observe did not know.
+	}
+	if err != nil {
+		return err
+	}
+	pin(mg, o)
+	return nil
 }
 
 // setStatus puts an observation into the status, and records an event for newly lost options.
@@ -256,32 +265,53 @@ func (e *external) stopWaiting() {
 	}
 }
 
-// exists reports whether there is something to observe, update or leave alone. A reservation that
-// waits or is blocked is no reason to create one.
+// exists reports whether there is something to observe, update or leave alone. If it returns false, the
+// reconciler calls Create, or reports that an observed reservation is missing.
 func exists(mg *Reservation, o apply.Observation, past Past) bool {
-	switch {
-	case o.State == decide.NotAllowed:
+	if o.State == decide.NotAllowed {
 		return true
-	case lifecycle.ObserveOnly(mg):
-		return o.Observed != nil
-	case o.State != decide.Pending && !o.State.LacksLease(), len(o.Steps) == 0:
-		return true
-	case o.State.LacksLease() && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
-		// It would never get its address.
-		return true
-	case o.Observed != nil:
-		return true
-	case (past.LastObserved != nil || past.Existed && past.Obstacle == decide.NoLease) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
-		// A lost reservation is restored like any other difference: the resource was created long
-		// ago, and stays Ready meanwhile.
-		return true
-	default:
-		return !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	}
+	if o.Observed != nil {
+		return true
+	}
+	if lifecycle.ObserveOnly(mg) {
+		return false
+	}
+	return !needsCreate(mg, o, past)
 }
 
-// upToDate reports whether there is nothing to update. Without a reservation in Kea, an update would be a
-// create.
+// needsCreate reports whether Create must add a reservation that Kea lacks. A reservation that is blocked, or
+// that waits with nothing to write, needs no Create.
+func needsCreate(mg *Reservation, o apply.Observation, past Past) bool {
+	if !lifecycle.Allows(mg, xpv2.ManagementActionCreate) || len(o.Steps) == 0 {
+		return false
+	}
+	mayUpdate := lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
+	if mayUpdate && wasLost(past) {
+		// Update restores a lost reservation like any other difference, so the resource stays Ready meanwhile.
+		return false
+	}
+	if o.State.LacksLease() {
+		return mayUpdate // Otherwise, the reservation would never get its address.
+	}
+	return o.State == decide.Pending
+}
+
+// wasLost reports whether a reservation that Kea lacks was created earlier, with or without an address.
+func wasLost(past Past) bool {
+	if past.LastObserved != nil {
+		return true
+	}
+	return past.Existed && past.Obstacle == decide.NoLease
+}
+
+// upToDate reports whether there is nothing to update.
 func upToDate(mg *Reservation, o apply.Observation) bool {
-	return len(o.Steps) == 0 && !o.Releases || lifecycle.ObserveOnly(mg) || (o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate))
+	if lifecycle.ObserveOnly(mg) {
+		return true
+	}
+	if o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate) {
+		return true // Without a reservation in Kea, an update would be a create.
+	}
+	return len(o.Steps) == 0 && !o.Releases
 }

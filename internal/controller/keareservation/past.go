@@ -3,6 +3,8 @@
 package keareservation
 
 import (
+	"slices"
+
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -27,8 +29,9 @@ type Past struct {
 	Current bool
 
 	// Existed means that Kea had a reservation, with or without an address, at the last observation.
+	Existed bool
 	// MayExist is false if the resource cannot have written a reservation.
-	Existed, MayExist bool
+	MayExist bool
 	// HasAddress means that Kea has reserved an address for the resource, even if the spec is blocked.
 	HasAddress bool
 	// DeletesUnmarked means that the reservation is deleted with the resource even if it has no marker.
@@ -47,68 +50,41 @@ type Past struct {
 // Past derives the past of a resource. No other code draws conclusions from a stored reason. The finalizer is
 // no evidence, because the resources of a NetworkConfiguration are created with it.
 func (r *Reservation) Past() Past {
-	status := &r.Status
 	ready := lifecycle.ObservedReady(r)
 	reason, _ := decide.EvidenceOf(string(ready.Reason))
-	out := Past{Obstacle: reason.Obstacle, Service: reason.Service, Current: ready.ObservedGeneration == r.GetGeneration()}
-	out.Published = status.Addresses
-	out.LostOptions = status.LostOptions
+	stored := storedReservation{Reservation: r, ready: ready, reason: reason}
 
-	var upToDate, differs, conflicts bool
-	for _, s := range status.Servers {
-		upToDate = upToDate || s.State == v1alpha1.ServerStateReserved
-		differs = differs || s.State != v1alpha1.ServerStateReserved && s.State != v1alpha1.ServerStateUnknown
-		// A server that has the subnet is blocked by a reservation that the resource has only observed.
-		conflicts = conflicts || s.State == v1alpha1.ServerStateBlocked && s.SubnetID != nil
-		if id := convert.SubnetID(s.SubnetID); id != 0 && id != convert.SubnetID(status.SubnetID) {
-			if out.SubnetIDs == nil {
-				out.SubnetIDs = map[string]uint32{}
-			}
-			out.SubnetIDs[s.Name] = id
-		}
+	past := Past{
+		Past: decide.Past{
+			Managed:      stored.managesReservation(),
+			WriteStarted: stored.writeStarted(),
+			Published:    r.Status.Addresses,
+			MayWithdraw:  stored.mayWithdraw(),
+			SubnetIDs:    stored.differingSubnetIDs(),
+			LostOptions:  r.Status.LostOptions,
+		},
+		Obstacle:           reason.Obstacle,
+		Service:            reason.Service,
+		Current:            stored.isCurrent(),
+		Existed:            stored.existed(),
+		MayExist:           stored.mayExist(),
+		HasAddress:         stored.hasAddress(),
+		DeletesUnmarked:    stored.deletesUnmarked(),
+		CreateFailed:       stored.createFailed(),
+		ExpectsAddress:     stored.expectsAddress(),
+		CreatedWithAddress: stored.createdWithAddress(),
 	}
-
-	published := len(status.Addresses) > 0
-	manages := !lifecycle.ObserveOnly(r)
-	out.Existed = published || status.HWAddress != "" || status.Identifier != nil
-	// An observer is Ready although no server is up to date, because the reservation lacks its marker.
-	mayHaveOnlyObserved := differs && !upToDate && lifecycle.SpecChanged(r.Resource)
-	if published && manages {
-		out.DeletesUnmarked = reason.Claim == decide.Deletes && !conflicts && !mayHaveOnlyObserved
-		out.Managed = out.DeletesUnmarked || reason.Claim == decide.Overwrites
+	past.History = lifecycle.HistoryOf(r, past.common())
+	if stored.restoresReservation() {
+		past.LastObserved = r.Status.reservation()
 	}
-	// While the subnet is missing, an address in the status is only a record for a later restore.
-	out.HasAddress = ready.Status == corev1.ConditionTrue || published && reason.Obstacle != decide.OtherOwner && reason.Obstacle != decide.NoSubnet
-	if (published || len(status.DelegatedPrefixes) > 0) && manages && reason.Claim != decide.NoClaim {
-		out.LastObserved = status.reservation()
+	if stored.keaAcceptedSpec() {
+		past.Accepted = r.Status.reservation()
 	}
-	if lost := status.LostAtGeneration; lost != 0 && lost == r.GetGeneration() || out.Current && upToDate && !differs {
-		out.Accepted = status.reservation()
+	if past.Current {
+		past.Shortage = shortageOf(r.Status.AddressShortage)
 	}
-	if out.Current {
-		out.Shortage = shortageOf(status.AddressShortage)
-	}
-
-	// The composition controller sets external-create-pending together with the expected address, before any
-	// write. A resource from a backup has both annotations too, but its address is long established.
-	pending := !meta.GetExternalCreatePending(r).IsZero()
-	restored := lifecycle.IsRestored(r)
-	expected := r.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress]
-	awaitsFirstWrite := expected != "" && !restored && reason.PrecedesWrite && !out.Existed
-	out.ExpectsAddress = awaitsFirstWrite && len(r.Addresses) == 1 && firstText(r.Addresses) == expected
-	out.WriteStarted = pending && !awaitsFirstWrite
-	out.MayExist = out.Existed || pending || len(r.Addresses) > 0
-	out.MayWithdraw = manages && (out.Existed || pending && !restored)
-	out.CreateFailed = pending && r.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
-	out.History = lifecycle.HistoryOf(r, out.common())
-
-	specEdits := r.GetGeneration() - 1
-	if meta.WasDeleted(r) {
-		specEdits-- // The API server increments the generation when it sets the deletion timestamp.
-	}
-	composed := expected != "" || r.GetAnnotations()[AnnotationInitialAddresses] != ""
-	out.CreatedWithAddress = len(r.Addresses) > 0 && specEdits <= 0 && (restored || !composed)
-	return out
+	return past
 }
 
 // common returns the part of the past that all kinds have.
@@ -119,4 +95,189 @@ func (p Past) common() lifecycle.Past {
 		Denied:       p.Obstacle == decide.NoAccess,
 		Blocked:      p.Obstacle != decide.NoObstacle,
 	}
+}
+
+// A storedReservation is a resource with its last observed Ready condition. Each method derives one fact of the past.
+type storedReservation struct {
+	*Reservation
+
+	ready xpv2.Condition
+	// reason is what the reason of the Ready condition implies.
+	reason decide.Evidence
+}
+
+func (s storedReservation) isCurrent() bool {
+	return s.ready.ObservedGeneration == s.GetGeneration()
+}
+
+func (s storedReservation) publishesAddress() bool {
+	return len(s.Status.Addresses) > 0
+}
+
+func (s storedReservation) existed() bool {
+	return s.publishesAddress() || s.Status.HWAddress != "" || s.Status.Identifier != nil
+}
+
+func (s storedReservation) mayExist() bool {
+	return s.existed() || s.createPending() || len(s.Addresses) > 0
+}
+
+func (s storedReservation) hasAddress() bool {
+	if s.ready.Status == corev1.ConditionTrue {
+		return true
+	}
+	switch s.reason.Obstacle {
+	case decide.OtherOwner:
+		return false
+	case decide.NoSubnet:
+		return false // The address in the status is only a record for a later restore.
+	default:
+		return s.publishesAddress()
+	}
+}
+
+// managesReservation reports whether the resource corrects its reservation even without an ownership marker.
+func (s storedReservation) managesReservation() bool {
+	if !s.publishesAddress() || lifecycle.ObserveOnly(s.Resource) {
+		return false
+	}
+	return s.reason.Claim == decide.Overwrites || s.deletesUnmarked()
+}
+
+func (s storedReservation) deletesUnmarked() bool {
+	if !s.publishesAddress() || lifecycle.ObserveOnly(s.Resource) {
+		return false
+	}
+	if s.reason.Claim != decide.Deletes {
+		return false
+	}
+	return !s.mayHaveOnlyObserved()
+}
+
+// mayHaveOnlyObserved reports whether the status may describe a reservation that the resource never adopted.
+func (s storedReservation) mayHaveOnlyObserved() bool {
+	if slices.ContainsFunc(s.Status.Servers, isBlockedByReservation) {
+		return true
+	}
+	// An observer is Ready although no server is up to date, because the reservation lacks its marker.
+	// The management policies are part of the spec, so the resource may have been an observer.
+	allServersDiffer := s.anyServerDiffers() && !s.anyServerUpToDate()
+	return allServersDiffer && lifecycle.SpecChanged(s.Resource)
+}
+
+// restoresReservation reports whether the resource restores the reservation in its status if Kea loses it.
+func (s storedReservation) restoresReservation() bool {
+	if lifecycle.ObserveOnly(s.Resource) || s.reason.Claim == decide.NoClaim {
+		return false
+	}
+	return s.publishesAddress() || len(s.Status.DelegatedPrefixes) > 0
+}
+
+// keaAcceptedSpec reports whether the reservation in the status is Kea's form of the current spec.
+func (s storedReservation) keaAcceptedSpec() bool {
+	lostAt := s.Status.LostAtGeneration
+	if lostAt != 0 && lostAt == s.GetGeneration() {
+		return true // The reservation was up to date when Kea lost it.
+	}
+	return s.isCurrent() && s.anyServerUpToDate() && !s.anyServerDiffers()
+}
+
+func (s storedReservation) anyServerUpToDate() bool {
+	return slices.ContainsFunc(s.Status.Servers, func(server v1alpha1.ServerObservation) bool {
+		return server.State == v1alpha1.ServerStateReserved
+	})
+}
+
+func (s storedReservation) anyServerDiffers() bool {
+	return slices.ContainsFunc(s.Status.Servers, func(server v1alpha1.ServerObservation) bool {
+		return server.State != v1alpha1.ServerStateReserved && server.State != v1alpha1.ServerStateUnknown
+	})
+}
+
+// isBlockedByReservation reports whether a server is blocked although it has the subnet.
+func isBlockedByReservation(server v1alpha1.ServerObservation) bool {
+	return server.State == v1alpha1.ServerStateBlocked && server.SubnetID != nil
+}
+
+// differingSubnetIDs returns, by server, the subnet-ids that differ from status.atProvider.subnetId.
+func (s storedReservation) differingSubnetIDs() map[string]uint32 {
+	var ids map[string]uint32
+	for _, server := range s.Status.Servers {
+		id := convert.SubnetID(server.SubnetID)
+		if id == 0 || id == convert.SubnetID(s.Status.SubnetID) {
+			continue
+		}
+		if ids == nil {
+			ids = map[string]uint32{}
+		}
+		ids[server.Name] = id
+	}
+	return ids
+}
+
+// createPending reports whether the resource has the annotation external-create-pending.
+func (s storedReservation) createPending() bool {
+	return !meta.GetExternalCreatePending(s.Resource).IsZero()
+}
+
+func (s storedReservation) createFailed() bool {
+	return s.createPending() && s.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
+}
+
+func (s storedReservation) writeStarted() bool {
+	return s.createPending() && !s.awaitsFirstWrite()
+}
+
+func (s storedReservation) mayWithdraw() bool {
+	if lifecycle.ObserveOnly(s.Resource) {
+		return false
+	}
+	if s.existed() {
+		return true
+	}
+	// The annotation of a resource from a backup describes the original's write, whose address is established.
+	return s.createPending() && !lifecycle.IsRestored(s.Resource)
+}
+
+// expectedAddress returns the leased address with which the composition controller created the resource, or "".
+func (s storedReservation) expectedAddress() string {
+	return s.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress]
+}
+
+// awaitsFirstWrite reports whether the resource was created with an expected address and has written nothing.
+// The composition controller sets external-create-pending together with that address, before any write.
+func (s storedReservation) awaitsFirstWrite() bool {
+	if s.expectedAddress() == "" {
+		return false
+	}
+	if lifecycle.IsRestored(s.Resource) {
+		return false // A resource from a backup has both annotations too, but its address is long established.
+	}
+	return s.reason.PrecedesWrite && !s.existed()
+}
+
+func (s storedReservation) expectsAddress() bool {
+	if !s.awaitsFirstWrite() {
+		return false
+	}
+	return len(s.Addresses) == 1 && firstText(s.Addresses) == s.expectedAddress()
+}
+
+func (s storedReservation) createdWithAddress() bool {
+	if len(s.Addresses) == 0 || s.specWasEdited() {
+		return false
+	}
+	if lifecycle.IsRestored(s.Resource) {
+		return true
+	}
+	addressIsComposed := s.expectedAddress() != "" || s.GetAnnotations()[AnnotationInitialAddresses] != ""
+	return !addressIsComposed
+}
+
+func (s storedReservation) specWasEdited() bool {
+	edits := s.GetGeneration() - 1
+	if meta.WasDeleted(s.Resource) {
+		edits-- // The API server increments the generation when it sets the deletion timestamp.
+	}
+	return edits > 0
 }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package selection checks on random sites that a reservation harms no machine, and that its state is
-// true. It judges only by DHCP exchanges with a real Kea, before and after the provider's writes:
+// Package selection checks on random sites that a reservation harms no machine, and that its status is
+// true. It runs the provider's reconciler with an in-memory API server. It judges only by the stored resource,
+// and by DHCP exchanges with a real Kea before and after the provider's writes:
 //
 //   - (a) No other machine's answer changes.
 //   - (b) The machine keeps its answer, and every setting that the spec does not name.
-//   - (c) In the state Reserved, the machine gets the published address and the settings of the spec.
-//   - (d) In the state AwaitingLease, the machine can get a lease, and that lease is then pinned.
+//   - (c) With the reason Reserved, the machine gets the published address and the settings of the spec.
+//   - (d) With the reason AwaitingLease, the machine can get a lease, and that lease is then pinned.
 //   - (e) Only an address in the spec renumbers the machine.
 //   - (f) A correct spec on a simple site is not blocked and has no warning.
 //

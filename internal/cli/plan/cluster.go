@@ -51,12 +51,20 @@ func ReadResources(ctx context.Context, t *connection.CommandTarget, kinds lifec
 	stored := map[manifest.Key]lifecycle.Resource{}
 	for _, k := range kinds {
 		err := list(ctx, t.Kube, k.Info().Name+"s", k.Info().NewList(), func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r })
-		// A user without the servers of a family needs no permission for its kinds, nor for an optional kind.
-		if err != nil && (t.Of(k.Info().Family) != nil && k.Info().IsRequired(&t.Spec.ProviderConfigSpec) || !kerrors.IsForbidden(err)) {
+		if kerrors.IsForbidden(err) && !needsKind(t, k) {
+			continue
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
 	return stored, nil
+}
+
+// needsKind reports whether the user must be allowed to list a kind. A user needs no permission for the
+// kinds of a family without servers, nor for an optional kind.
+func needsKind(t *connection.CommandTarget, k lifecycle.Kind) bool {
+	return t.Of(k.Info().Family) != nil && k.Info().IsRequired(&t.Spec.ProviderConfigSpec)
 }
 
 func (c *Cluster) readAccess(ctx context.Context, t *connection.CommandTarget) error {

@@ -49,7 +49,7 @@ func (o Options) warnOfDuplicates(items []*item, others []lifecycle.Resource) {
 		}
 	}
 	for _, r := range others {
-		if connection.RefOf(r) == o.Config && !lifecycle.ObserveOnly(r) && !meta.WasDeleted(r) && r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue {
+		if connection.RefOf(r) == o.Config && managesObject(r) {
 			k := o.Kinds.Of(r)
 			add(r, byObject(k, k.Describe(r)))
 		}
@@ -70,6 +70,14 @@ func (o Options) warnOfDuplicates(items []*item, others []lifecycle.Resource) {
 	}
 }
 
+// managesObject reports whether a stored resource is in charge of an existing object in Kea.
+func managesObject(r lifecycle.Resource) bool {
+	if lifecycle.ObserveOnly(r) || meta.WasDeleted(r) {
+		return false
+	}
+	return r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+}
+
 // linkConflicts adds to each blocked entry the planned resource that is in its way, so that the
 // report names both files. The controllers have already decided that there is a conflict.
 func linkConflicts(items []*item) {
@@ -77,7 +85,7 @@ func linkConflicts(items []*item) {
 		return
 	}
 	holders := map[claim]*item{}
-	subnets := []*item(nil)
+	var subnets []*item
 	for _, it := range items {
 		if it.entry.Action == Blocked || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource) {
 			continue

@@ -98,14 +98,18 @@ func (r reconciled) addWrite(e *Entry) {
 func (r reconciled) addReadiness(e *Entry) {
 	ready := r.resource.GetCondition(xpv2.TypeReady)
 	observes := lifecycle.ObserveOnly(r.resource) && ready.Reason != v1alpha1.ReasonNotAllowed
+	lacksAddress := ready.Reason == v1alpha1.ReasonAwaitingLease || ready.Reason == v1alpha1.ReasonNoLeaseToPin
 	switch {
 	case ready.Status == corev1.ConditionTrue:
 		if ready.Message != "" {
 			e.Warnings = append(e.Warnings, ready.Message)
 		}
-	case ready.Reason == v1alpha1.ReasonIgnoredByKea, observes && r.observed && ready.Reason != v1alpha1.ReasonAwaitingLease && ready.Reason != v1alpha1.ReasonNoLeaseToPin:
+	case ready.Reason == v1alpha1.ReasonIgnoredByKea:
 		e.Warnings = append(e.Warnings, string(ready.Reason)+": "+ready.Message)
-	case observes && r.observed: // A reservation without an address.
+	case observes && r.observed:
+		if !lacksAddress { // An observed reservation needs no address.
+			e.Warnings = append(e.Warnings, string(ready.Reason)+": "+ready.Message)
+		}
 	case observes && ready.Reason != v1alpha1.ReasonSubnetNotFound:
 		e.Action = Blocked
 		e.Reason = string(xpv2.ReasonUnavailable)
@@ -127,8 +131,11 @@ func (r reconciled) addReadiness(e *Entry) {
 }
 
 func (r reconciled) addWarnings(e *Entry) {
-	if c := r.resource.GetCondition(v1alpha1.TypeWarning); c.Status == corev1.ConditionTrue && !slices.Contains(e.Warnings, string(v1alpha1.ReasonIgnoredByKea)+": "+c.Message) {
-		e.Warnings = append(e.Warnings, c.Message)
+	if c := r.resource.GetCondition(v1alpha1.TypeWarning); c.Status == corev1.ConditionTrue {
+		reportedByReady := slices.Contains(e.Warnings, string(v1alpha1.ReasonIgnoredByKea)+": "+c.Message)
+		if !reportedByReady {
+			e.Warnings = append(e.Warnings, c.Message)
+		}
 	}
 	for _, text := range slices.Concat(r.write.Warnings, r.outcome.Warnings) {
 		if !slices.Contains(e.Warnings, printable(text)) { // The Warning condition also reports lost options.
@@ -140,9 +147,17 @@ func (r reconciled) addWarnings(e *Entry) {
 	}
 	// A lease matters to the plan only if the write is about to compete with it.
 	lease := r.resource.GetCondition(v1alpha1.TypeLeaseConfirmed)
-	competing := []xpv2.ConditionReason{v1alpha1.ReasonAddressInUse, v1alpha1.ReasonAddressDeclined, v1alpha1.ReasonOtherLease, v1alpha1.ReasonTwoLeases}
-	isPart := func(warning string) bool { return strings.Contains(lease.Message, warning) }
-	if len(e.Servers) > 0 && slices.Contains(competing, lease.Reason) && !slices.ContainsFunc(e.Warnings, isPart) {
+	competing := []xpv2.ConditionReason{
+		v1alpha1.ReasonAddressInUse,
+		v1alpha1.ReasonAddressDeclined,
+		v1alpha1.ReasonOtherLease,
+		v1alpha1.ReasonTwoLeases,
+	}
+	if len(e.Servers) == 0 || !slices.Contains(competing, lease.Reason) {
+		return
+	}
+	isReported := slices.ContainsFunc(e.Warnings, func(warning string) bool { return strings.Contains(lease.Message, warning) })
+	if !isReported {
 		e.Warnings = append(e.Warnings, lease.Message)
 	}
 }

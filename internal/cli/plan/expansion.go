@@ -82,7 +82,8 @@ func (e *expansion) remark(kind string, o client.Object, action Action, message 
 		Message:   printable(message),
 	}
 	if action == Unchanged {
-		entry.Message, entry.Warnings = "", []string{entry.Message}
+		entry.Warnings = []string{entry.Message}
+		entry.Message = ""
 	}
 	// The attachments of a machine can have the same problem.
 	for _, earlier := range slices.Backward(e.remarks) {
@@ -107,7 +108,9 @@ func (e *expansion) expand(c composition.Policy) error {
 	from := newSource(e.Options, e.stack, kea.DHCPv4)
 	from6 := newSource(e.Options, e.stack, kea.DHCPv6)
 	for _, s := range subnets6 {
-		from6.planned[expand.SubnetPrefix(s)] = from6.planned[expand.SubnetPrefix(s)] || connection.RefOf(s) == e.Config && !meta.WasDeleted(s)
+		if connection.RefOf(s) == e.Config && !meta.WasDeleted(s) {
+			from6.planned[expand.SubnetPrefix(s)] = true
+		}
 	}
 	for _, nc := range e.stack.machines {
 		if meta.WasDeleted(nc) {
@@ -146,7 +149,8 @@ func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.
 		case expand.SubnetUnknown:
 			remark(Unknown, "no kea-dhcp6 server could be read, so the reservations in "+at.Subnet+" cannot be planned")
 		case expand.SubnetMissing:
-			remark(Waiting, "kea-dhcp6 has no subnet "+at.Subnet+": create a KeaSubnet6, set spec.dhcp6.subnetTemplate in the provider configuration, or correct status.ipv6Prefix of NetworkNamespace "+at.Network)
+			remark(Waiting, "kea-dhcp6 has no subnet "+at.Subnet+": create a KeaSubnet6, "+
+				"set spec.dhcp6.subnetTemplate in the provider configuration, or correct status.ipv6Prefix of NetworkNamespace "+at.Network)
 		case expand.SubnetFound, expand.NoDHCPv6:
 		}
 		for _, mac := range s.Attachment().MACs() {
@@ -173,12 +177,12 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 	template := expand.TemplatesOf(e.Cluster.config)
 	set := e.serversOf(policy.Family)
 	for _, nn := range e.stack.networks {
-		// The template of another provider configuration is unknown.
-		if config, _ := policy.ConfigOf(nn); policy.Family == kea.DHCPv6 && (config != e.Config || set == nil || template.IPv6 == nil) {
+		if policy.Family == kea.DHCPv6 && !e.plansIPv6Subnet(policy, nn) {
 			continue
 		}
 		at, wrong := policy.TargetOf(nn)
-		if e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, wrong); at == nil {
+		e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, wrong)
+		if at == nil {
 			continue
 		}
 		p := policy.Decide(nn, *at, e.stack.networks, subnets)
@@ -201,7 +205,7 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 			e.create(p.Replacement)
 		case p.Create != "":
 			s := expand.AdoptingSubnet(nn, p.Create, *at)
-			err := error(nil)
+			var err error
 			if isMissing {
 				s, err = expand.NewSubnet(nn, p.Create, *at, template)
 			}
@@ -218,6 +222,14 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 	return subnets
 }
 
+// plansIPv6Subnet reports whether the plan covers the KeaSubnet6 of a network.
+func (e *expansion) plansIPv6Subnet(policy expand.SubnetPolicy, nn *vitistack.NetworkNamespace) bool {
+	if config, _ := policy.ConfigOf(nn); config != e.Config {
+		return false // The template of another provider configuration is unknown.
+	}
+	return e.Servers6 != nil && expand.TemplatesOf(e.Cluster.config).IPv6 != nil
+}
+
 // hasSubnet reports whether any server has a prefix.
 func hasSubnet(set *servers.Set, prefix netip.Prefix) bool {
 	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
@@ -229,7 +241,8 @@ func hasSubnet(set *servers.Set, prefix netip.Prefix) bool {
 func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) error {
 	for _, a := range p.Apply {
 		at := p.Assignment.Target
-		r, err := a.Applied(nc, at, e.Cluster.Stored[manifest.Key{Kind: expand.KindOf(at.Family), Namespace: nc.Namespace, Name: a.Name}])
+		key := manifest.Key{Kind: expand.KindOf(at.Family), Namespace: nc.Namespace, Name: a.Name}
+		r, err := a.Applied(nc, at, e.Cluster.Stored[key])
 		if err != nil {
 			return err
 		}

@@ -65,7 +65,8 @@ func (o *Options) inferConfig(items []*item, report *Report) {
 		return
 	}
 	ref := connection.RefOf(items[0].resource)
-	if ref != o.Config && !slices.ContainsFunc(items, func(it *item) bool { return connection.RefOf(it.resource) != ref }) {
+	usesAnother := func(it *item) bool { return connection.RefOf(it.resource) != ref }
+	if ref != o.Config && !slices.ContainsFunc(items, usesAnother) {
 		o.Config = ref
 		report.note("The plan assumes that the selected servers are those of %s, which all manifests use.", printable(ref.Path()))
 	}
@@ -149,7 +150,8 @@ func likeliestCluster(byKey markers, planned map[manifest.Key]bool) string {
 	named := map[string]int{}
 	for key, markers := range byKey {
 		for _, m := range markers {
-			if all[m.Owner.Cluster]++; planned[key] {
+			all[m.Owner.Cluster]++
+			if planned[key] {
 				named[m.Owner.Cluster]++
 			}
 		}

@@ -113,7 +113,8 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 		}
 	}
 	others = o.prune(others, items, markers, report)
-	if len(items) > 0 && !slices.ContainsFunc(items, func(it *item) bool { return connection.RefOf(it.resource) == o.Config }) {
+	usesConfig := func(it *item) bool { return connection.RefOf(it.resource) == o.Config }
+	if len(items) > 0 && !slices.ContainsFunc(items, usesConfig) {
 		report.Complete = false
 		report.note("No resource uses %s. To plan resources of another provider configuration, add --provider-config %s.",
 			o.Config.Path(), printable(connection.RefOf(items[0].resource).Path()))
@@ -233,11 +234,20 @@ func (o Options) newReport() *Report {
 	}
 	r.namesServers = map[string]bool{}
 	for _, k := range o.Kinds {
-		// Servers that share a hosts-database receive one write of a reservation.
-		set := o.serversOf(k.Info().Family)
-		r.namesServers[k.Info().Name] = set != nil && len(set.All()) > 1 && (k.Info().Object != lifecycle.Reservation || !set.IsShared())
+		r.namesServers[k.Info().Name] = o.writesToEachServer(k)
 	}
 	return r
+}
+
+// writesToEachServer reports whether the objects of a kind are written separately to several servers.
+func (o Options) writesToEachServer(k lifecycle.Kind) bool {
+	set := o.serversOf(k.Info().Family)
+	if set == nil || len(set.All()) <= 1 {
+		return false
+	}
+	// Servers that share a hosts-database receive one write of a reservation.
+	isWrittenOnce := k.Info().Object == lifecycle.Reservation && set.IsShared()
+	return !isWrittenOnce
 }
 
 // addServers adds the servers of one family.

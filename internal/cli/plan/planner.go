@@ -64,15 +64,27 @@ func (p *planner) With(topic mirror.Topic) []lifecycle.Resource {
 // exist but are not planned.
 func (p *planner) run(ctx context.Context, items []*item, others []lifecycle.Resource) {
 	for _, r := range others {
-		p.index(r)
+		if p.isOwnKind(r) {
+			p.index(r)
+		}
 	}
 	// Resources with the adopt annotation come first, because they would take over the objects that
 	// their rivals had just written.
-	for _, adopts := range []bool{true, false} {
-		for _, it := range items {
-			if lifecycle.Adopts(it.resource) == adopts && p.index(it.resource) && it.entry.Action == "" {
-				p.enqueue(it)
-			}
+	var adopting, rest []*item
+	for _, it := range items {
+		if !p.isOwnKind(it.resource) {
+			continue
+		}
+		if lifecycle.Adopts(it.resource) {
+			adopting = append(adopting, it)
+		} else {
+			rest = append(rest, it)
+		}
+	}
+	for _, it := range slices.Concat(adopting, rest) {
+		p.index(it.resource)
+		if it.entry.Action == "" {
+			p.enqueue(it)
 		}
 	}
 	p.drain(ctx)
@@ -95,22 +107,23 @@ func (p *planner) drain(ctx context.Context) {
 	}
 }
 
-// index reports whether a resource has the planner's kind, and lets With find the resource if so.
-func (p *planner) index(mg lifecycle.Resource) bool {
-	if lifecycle.KindName(mg) != p.kind.Info().Name {
-		return false
-	}
+func (p *planner) isOwnKind(mg lifecycle.Resource) bool {
+	return lifecycle.KindName(mg) == p.kind.Info().Name
+}
+
+// index lets With find a resource of the planner's kind.
+func (p *planner) index(mg lifecycle.Resource) {
 	key := p.kind.ExternalKey(mg)
 	p.rivals[key] = append(p.rivals[key], mg)
-	if subnet, err := p.kind.Subnet(mg); err != nil || p.grantOf(mg.GetNamespace()).Denies(subnet) {
-		return true // A resource cannot claim addresses in a subnet that it may not use.
+	subnet, err := p.kind.Subnet(mg)
+	if err != nil || p.grantOf(mg.GetNamespace()).Denies(subnet) {
+		return // A resource cannot claim addresses in a subnet that it may not use.
 	}
 	for _, topic := range p.kind.Topics(mg) {
 		if topic != key && !topic.IsSubnet() {
 			p.claimants[topic] = append(p.claimants[topic], mg)
 		}
 	}
-	return true
 }
 
 // endClaim removes a resource from the claimants of an address that its write has reserved or freed.
@@ -167,11 +180,17 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 	reasonChanged := entry.Reason != it.entry.Reason
 	it.entry.update(entry)
 	it.object = result.object
-	it.overridesFile = it.overridesFile || run.Write.OverridesFile
+	if run.Write.OverridesFile {
+		it.overridesFile = true
+	}
 	it.reconciles++
 
-	if contested && (len(run.Write.Servers) > 0 || lifecycle.Adopts(mg) && reasonChanged) {
-		p.wake(key)
+	if contested {
+		wrote := len(run.Write.Servers) > 0
+		adoptionChanged := reasonChanged && lifecycle.Adopts(mg)
+		if wrote || adoptionChanged {
+			p.wake(key)
+		}
 	}
 	for topic := range run.Write.Changes.Topics {
 		if !topic.IsSubnet() { // Pruning removes subnets before any reconcile.

@@ -17,8 +17,14 @@ var formats = []struct {
 	action          Action
 	symbol, summary string
 }{
-	{Create, "+", "to create"}, {Adopt, ">", "to adopt"}, {Change, "~", "to change"}, {Delete, "-", "to delete"},
-	{Blocked, "!", "blocked"}, {Unknown, "?", "unknown"}, {Waiting, ".", "waiting"}, {Skipped, " ", "skipped"},
+	{Create, "+", "to create"},
+	{Adopt, ">", "to adopt"},
+	{Change, "~", "to change"},
+	{Delete, "-", "to delete"},
+	{Blocked, "!", "blocked"},
+	{Unknown, "?", "unknown"},
+	{Waiting, ".", "waiting"},
+	{Skipped, " ", "skipped"},
 	{Unchanged, "=", "unchanged"},
 }
 
@@ -62,7 +68,7 @@ func (r *Report) details(e *Entry) (lines []string) {
 		lines = append(lines, e.Object)
 	}
 	for _, f := range e.Changes {
-		text := changeText(f, e.Action == Create)
+		text := changeText(f, e.Action)
 		if len(f.Servers) < len(e.Servers) {
 			text += " (on " + strings.Join(f.Servers, ", ") + ")"
 		}
@@ -83,8 +89,8 @@ func (r *Report) details(e *Entry) (lines []string) {
 	return lines
 }
 
-func changeText(f dryrun.Field, isNew bool) string {
-	if isNew {
+func changeText(f dryrun.Field, action Action) string {
+	if action == Create {
 		return f.Name + ": " + valueText(f.New)
 	}
 	return f.Name + ": " + valueText(f.Old) + " -> " + valueText(f.New)

@@ -22,8 +22,14 @@ import (
 
 // isPrunable reports whether a resource that the files do not mention would be deleted by pruning.
 func (o Options) isPrunable(r lifecycle.Resource) bool {
-	return (o.Namespace == "" || r.GetNamespace() == o.Namespace) &&
-		(o.Cluster == nil || connection.RefOf(r) == o.Config && metav1.GetControllerOfNoCopy(r) == nil && !meta.WasDeleted(r))
+	if o.Namespace != "" && r.GetNamespace() != o.Namespace {
+		return false
+	}
+	if o.Cluster == nil {
+		return true // The resource is only a placeholder for an ownership marker.
+	}
+	hasController := metav1.GetControllerOfNoCopy(r) != nil
+	return connection.RefOf(r) == o.Config && !hasController && !meta.WasDeleted(r)
 }
 
 // prune plans the deletion of the resources that the files do not mention, and returns the resources that remain.
@@ -52,9 +58,10 @@ func (o Options) prune(others []lifecycle.Resource, items []*item, all markers, 
 	}
 	// Reservations are deleted before their subnets.
 	order := func(key manifest.Key) int { return -slices.Index(o.Kinds, o.Kinds.Named(key.Kind)) }
-	for _, key := range slices.SortedFunc(maps.Keys(pruned), func(a, b manifest.Key) int {
+	inDeletionOrder := func(a, b manifest.Key) int {
 		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	}) {
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(pruned), inDeletionOrder) {
 		it := o.newItem(pruned[key], nil)
 		o.planDeletion(it, all, successors[it.kind.ExternalKey(it.resource)])
 		report.Entries = append(report.Entries, it.entry)
@@ -78,15 +85,8 @@ func (o Options) planDeletion(it *item, all markers, rivals []*item) {
 		clusters = append(clusters, o.Cluster.config.FormerClusterUIDs...)
 	}
 	owned := all.owned(manifest.KeyOf(r), clusters...)
-	inherits := func(rival *item) bool {
-		subnet := rival.kind.Describe(rival.resource).Subnet
-		return rival.kind == it.kind && rival.resource.GetNamespace() == r.GetNamespace() && connection.RefOf(rival.resource) == o.Config &&
-			lifecycle.Allows(rival.resource, xpv2.ManagementActionUpdate) &&
-			slices.ContainsFunc(owned, func(m marker) bool {
-				return subnet.ID == m.SubnetID || subnet.Prefix.IsValid() && subnet.Prefix == m.Subnet.Prefix
-			})
-	}
-	switch successor := slices.IndexFunc(rivals, inherits); {
+	successor := slices.IndexFunc(rivals, func(rival *item) bool { return o.inherits(rival, it, owned) })
+	switch {
 	case successor >= 0:
 		e.RenamedTo = &rivals[successor].entry.Reference
 		e.Message = "renamed to " + lifecycle.Name(rivals[successor].resource) + ", which inherits the object in Kea"
@@ -98,7 +98,8 @@ func (o Options) planDeletion(it *item, all markers, rivals []*item) {
 	case len(owned) == 0:
 		e.Message = "the resource has no marked object to delete from Kea"
 	default:
-		if err := it.kind.PlanDeletion(set, r, convert.Each(owned, func(m marker) lifecycle.Marked { return m.Marked })); err != nil {
+		objects := convert.Each(owned, func(m marker) lifecycle.Marked { return m.Marked })
+		if err := it.kind.PlanDeletion(set, r, objects); err != nil {
 			e.Action = Blocked
 			e.Reason = string(xpv2.ReasonDeleting)
 			e.Message = printable(err.Error())
@@ -110,4 +111,20 @@ func (o Options) planDeletion(it *item, all markers, rivals []*item) {
 			e.Message += " after spec.release.delay, " + delay.String()
 		}
 	}
+}
+
+// inherits reports whether a planned resource takes over one of the objects that a pruned resource owns.
+func (o Options) inherits(rival, pruned *item, owned []marker) bool {
+	r := rival.resource
+	if rival.kind != pruned.kind || r.GetNamespace() != pruned.resource.GetNamespace() {
+		return false
+	}
+	if connection.RefOf(r) != o.Config || !lifecycle.Allows(r, xpv2.ManagementActionUpdate) {
+		return false
+	}
+	subnet := rival.kind.Describe(r).Subnet
+	return slices.ContainsFunc(owned, func(m marker) bool {
+		samePrefix := subnet.Prefix.IsValid() && subnet.Prefix == m.Subnet.Prefix
+		return samePrefix || subnet.ID == m.SubnetID
+	})
 }

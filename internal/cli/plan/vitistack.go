@@ -76,7 +76,7 @@ func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) 
 	return v, nil
 }
 
-// source implements compose.IPv6Source for the objects that a plan has read. It finds the
+// source implements expand.IPv6Source for the objects that a plan has read. It finds the
 // reservations of one family.
 type source struct {
 	Options

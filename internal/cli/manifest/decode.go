@@ -44,7 +44,8 @@ func (d *decoder) report(source Source, message string) {
 }
 
 func (d *decoder) decode(doc document) {
-	doc, d.origin = doc.asJSON(), doc.origin
+	d.origin = doc.origin
+	doc = doc.asJSON()
 	var value any
 	err := doc.err
 	if err == nil {
@@ -72,7 +73,8 @@ func toJSON(doc document) ([]byte, error) {
 	if err == nil {
 		return text, nil
 	}
-	message := strings.Join(strings.Fields(strings.NewReplacer("yaml: ", "", "unmarshal errors:", "").Replace(err.Error())), " ")
+	message := strings.NewReplacer("yaml: ", "", "unmarshal errors:", "").Replace(err.Error())
+	message = strings.Join(strings.Fields(message), " ")
 	message = yamlLine.ReplaceAllStringFunc(message, func(match string) string {
 		n, _ := strconv.Atoi(strings.Trim(match, "line :"))
 		return fmt.Sprintf("line %d:", doc.source.Line+n-1)
@@ -90,11 +92,11 @@ func (d *decoder) decodeValue(source Source, value any) {
 	version, _ := object["apiVersion"].(string)
 	group, _, _ := strings.Cut(version, "/")
 	switch {
-	case version == "" && strings.EqualFold(strings.TrimSuffix(filepath.Base(source.File), filepath.Ext(source.File)), "kustomization"):
+	case version == "" && isKustomization(source.File):
 		d.out.OtherKinds[cmp.Or(kind, "Kustomization")]++ // Kustomize requires neither field.
 	case kind == "" || version == "":
 		d.report(source, "apiVersion and kind must be set")
-	case strings.HasSuffix(kind, listKind) && (kind == listKind || object["items"] != nil || group == v1alpha1.Group):
+	case isList(object, group, kind):
 		d.decodeList(source, object, version, strings.TrimSuffix(kind, listKind))
 	case d.schemas[kind] != nil && version != apiVersion:
 		d.report(source, fmt.Sprintf("unknown apiVersion %q for kind %s: use %s", version, kind, apiVersion))
@@ -105,6 +107,23 @@ func (d *decoder) decodeValue(source Source, value any) {
 	default:
 		d.out.OtherKinds[kind]++
 	}
+}
+
+func isKustomization(file string) bool {
+	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
+	return strings.EqualFold(name, "kustomization")
+}
+
+// isList reports whether an object is a List or a typed list. In other API groups, the kind of an
+// ordinary object may also end in "List".
+func isList(object map[string]any, group, kind string) bool {
+	if kind == listKind {
+		return true
+	}
+	if !strings.HasSuffix(kind, listKind) {
+		return false
+	}
+	return group == v1alpha1.Group || object["items"] != nil
 }
 
 // decodeList decodes the items of a List. The items of a typed list, such as a KeaSubnetList, may
@@ -149,7 +168,12 @@ func (d *decoder) decodeResource(source Source, object map[string]any, kind stri
 	}
 	slices.Sort(problems)
 	for _, p := range slices.Compact(problems) {
-		d.problems = append(d.problems, Problem{source, strings.TrimSpace(kind+" "+meta.Name) + ": " + p, p, d.origin})
+		d.problems = append(d.problems, Problem{
+			Source:  source,
+			Message: strings.TrimSpace(kind+" "+meta.Name) + ": " + p,
+			path:    p,
+			origin:  d.origin,
+		})
 	}
 }
 

@@ -50,8 +50,12 @@ func (b *budget) admitYAML(d document) error {
 	if d.isJSON {
 		return nil
 	}
-	if err := checkValues(d); err != nil || !bytes.ContainsRune(d.text, '&') || !bytes.ContainsRune(d.text, '*') {
+	if err := checkValues(d); err != nil {
 		return err
+	}
+	mayHaveAliases := bytes.ContainsRune(d.text, '&') && bytes.ContainsRune(d.text, '*')
+	if !mayHaveAliases {
+		return nil
 	}
 	var root yaml.Node
 	_ = yaml.Unmarshal(d.text, &root) // The conversion reports invalid YAML.

@@ -71,11 +71,13 @@ func fieldAt(node *yaml.Node, path string) location {
 	for {
 		if rest, isIndex := strings.CutPrefix(path, "["); isIndex {
 			number, rest, _ := strings.Cut(rest, "]")
-			i, err := strconv.Atoi(number)
-			if err != nil || node.Kind != yaml.SequenceNode || i < 0 || i >= len(node.Content) {
+			item := itemAt(node, number)
+			if item == nil {
 				return out
 			}
-			node, path, out.line = node.Content[i], strings.TrimPrefix(rest, "."), node.Content[i].Line
+			out.line = item.Line
+			node = item
+			path = strings.TrimPrefix(rest, ".")
 			continue
 		}
 		key, value := memberAt(node, path)
@@ -83,21 +85,56 @@ func fieldAt(node *yaml.Node, path string) location {
 			return out
 		}
 		path = path[len(key.Value):]
-		out = location{key.Line, node.Style == yaml.FlowStyle && key != node.Content[0] && value.Value == "" && value.Tag == "!!null" && strings.HasPrefix(path, ": unknown field")}
+		isUnknown := strings.HasPrefix(path, ": unknown field")
+		out = location{line: key.Line, followsComma: isUnknown && isBareKeyAfterComma(node, key, value)}
 		node = value
 		path = strings.TrimPrefix(path, ".")
 	}
 }
 
+// isBareKeyAfterComma reports whether a member is like b in {name: a, b}.
+func isBareKeyAfterComma(mapping, key, value *yaml.Node) bool {
+	if mapping.Style != yaml.FlowStyle || key == mapping.Content[0] {
+		return false
+	}
+	return value.Value == "" && value.Tag == "!!null"
+}
+
+// itemAt returns the item of a sequence with an index, or nil if there is none.
+func itemAt(node *yaml.Node, index string) *yaml.Node {
+	if node.Kind != yaml.SequenceNode {
+		return nil
+	}
+	i, err := strconv.Atoi(index)
+	if err != nil || i < 0 || i >= len(node.Content) {
+		return nil
+	}
+	return node.Content[i]
+}
+
 // memberAt returns the member of a mapping with the longest name that begins a path.
 func memberAt(node *yaml.Node, path string) (key, value *yaml.Node) {
-	for i := 0; node.Kind == yaml.MappingNode && i+1 < len(node.Content); i += 2 {
+	if node.Kind != yaml.MappingNode {
+		return nil, nil
+	}
+	for i := 0; i+1 < len(node.Content); i += 2 {
 		name := node.Content[i].Value
-		rest, begins := strings.CutPrefix(path, name)
-		if begins && name != "" && (rest == "" || strings.ContainsRune(".[: ", rune(rest[0]))) && (key == nil || len(name) > len(key.Value)) {
+		if !beginsWithField(path, name) {
+			continue
+		}
+		if key == nil || len(name) > len(key.Value) {
 			key = node.Content[i]
 			value = node.Content[i+1]
 		}
 	}
 	return key, value
+}
+
+// beginsWithField reports whether a path begins with a name, followed by a separator or by nothing.
+func beginsWithField(path, name string) bool {
+	rest, begins := strings.CutPrefix(path, name)
+	if !begins || name == "" {
+		return false
+	}
+	return rest == "" || strings.ContainsRune(".[: ", rune(rest[0]))
 }

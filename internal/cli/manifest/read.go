@@ -56,7 +56,12 @@ func (o Object) CheckUpdate(k lifecycle.Kind, stored lifecycle.Resource) (proble
 	delete(object, "metadata")
 	delete(object, "status")
 	for _, message := range s.validate(object, unstructured(stored)) {
-		problems = append(problems, Problem{o.Source, k.Info().Name + " " + o.Resource.GetName() + ": " + message, message, o.origin})
+		problems = append(problems, Problem{
+			Source:  o.Source,
+			Message: k.Info().Name + " " + o.Resource.GetName() + ": " + message,
+			path:    message,
+			origin:  o.origin,
+		})
 	}
 	return problems
 }
@@ -131,7 +136,7 @@ func Read(paths []string, o Options) (Manifests, error) {
 	running.Wait()
 
 	out := Manifests{OtherKinds: map[string]int{}}
-	problems := []Problem(nil)
+	var problems []Problem
 	for _, d := range decoders {
 		out.Objects = append(out.Objects, d.out.Objects...)
 		problems = append(problems, d.problems...)

@@ -76,7 +76,8 @@ func loadSchema(definition []byte, path []string) (s *schema, err error) {
 	if s.structural, err = structuralschema.NewStructural(&props); err != nil {
 		return nil, err
 	}
-	s.rules = sync.OnceValue(func() *cel.Validator { return cel.NewValidator(s.structural, len(path) == 0, celconfig.PerCallLimit) })
+	isResourceRoot := len(path) == 0
+	s.rules = sync.OnceValue(func() *cel.Validator { return cel.NewValidator(s.structural, isResourceRoot, celconfig.PerCallLimit) })
 	s.openAPI, _, err = validation.NewSchemaValidator(&props)
 	return s, err
 }
@@ -84,7 +85,10 @@ func loadSchema(definition []byte, path []string) (s *schema, err error) {
 // validate applies the defaults to an object without metadata and status, and returns its problems. stored is the
 // object in the cluster, or nil. As in the API server, an unchanged value is accepted even if a newer rule rejects it.
 func (s *schema) validate(object, stored map[string]any) (problems []string) {
-	for _, path := range pruning.PruneWithOptions(object, s.structural, false, structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}) {
+	const isResourceRoot = false
+	trackPaths := structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}
+	unknownFields := pruning.PruneWithOptions(object, s.structural, isResourceRoot, trackPaths)
+	for _, path := range unknownFields {
 		// A value of the wrong type has no known fields, and is reported below.
 		if parent, name := parentOf(s.structural, path); parent.Type == "object" {
 			problems = append(problems, path+": unknown field: "+suggest(parent.Properties, name))

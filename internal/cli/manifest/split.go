@@ -102,15 +102,18 @@ func splitJSON(file string, data []byte) (out []document, ok bool) {
 		return nil, false
 	}
 	decoder := json.NewDecoder(bytes.NewReader(data))
-	for line, counted := 1, 0; len(out) <= maxDocuments; {
+	line := 1
+	counted := 0 // The line breaks before this offset are included in line.
+	for len(out) <= maxDocuments {
 		start := len(data) - len(bytes.TrimLeft(data[decoder.InputOffset():], " \t\r\n"))
-		line = line + bytes.Count(data[counted:start], []byte("\n"))
+		line += bytes.Count(data[counted:start], []byte("\n"))
 		counted = start
 		d := document{source: Source{File: file, Document: len(out) + 1, Line: line}, isJSON: true}
-		switch err := decoder.Decode(&struct{}{}); {
+		err := decoder.Decode(&struct{}{})
+		switch {
 		case errors.Is(err, io.EOF):
 			return out, true
-		case err != nil && (len(out) == 0 || len(out) == 1 && data[start] != '{'):
+		case err != nil && mayBeYAML(len(out), data[start:]):
 			return nil, false
 		case err != nil:
 			d.err = fmt.Errorf("invalid JSON: %w", err)
@@ -120,6 +123,15 @@ func splitJSON(file string, data []byte) (out []document, ok bool) {
 		out = append(out, d)
 	}
 	return out, true
+}
+
+// mayBeYAML reports whether a file may be YAML, given the number of JSON objects at its start and the
+// rest, which is invalid JSON. The first document of a YAML file may be a JSON object.
+func mayBeYAML(objects int, rest []byte) bool {
+	if objects == 0 {
+		return true
+	}
+	return objects == 1 && rest[0] != '{'
 }
 
 // splitYAML splits a file at the lines that begin with "---", and drops the empty documents.
@@ -135,7 +147,8 @@ func splitYAML(file string, data []byte) (out []document) {
 		start = offset
 	}
 	for line := range bytes.Lines(data) {
-		if number++; len(out) > maxDocuments {
+		number++
+		if len(out) > maxDocuments {
 			break
 		}
 		rest, separates := bytes.CutPrefix(line, []byte("---"))
@@ -166,7 +179,11 @@ func hidesDocument(data []byte) bool {
 // isBlank reports whether a line of YAML is empty or a comment.
 func isBlank(line []byte) bool {
 	line = bytes.TrimSpace(line)
-	return len(line) == 0 || line[0] == '#' && !bytes.ContainsRune(line, '\r')
+	if len(line) == 0 {
+		return true
+	}
+	// The YAML parser ends a comment at a carriage return.
+	return line[0] == '#' && !bytes.ContainsRune(line, '\r')
 }
 
 // largeDocument is the size in bytes from which the items of a List are decoded separately.
@@ -174,14 +191,21 @@ const largeDocument = 64 << 10
 
 // itemsOf returns the items of a List in JSON, or nil if the document is not a valid List.
 func itemsOf(d document) []json.RawMessage {
+	if d.err != nil {
+		return nil
+	}
+	hasTinyItems := bytes.Count(d.text, []byte(",")) > len(d.text)/8
+	if hasTinyItems {
+		return nil // The List is not split, so that checkValues refuses it.
+	}
 	var list struct {
 		APIVersion string            `json:"apiVersion"`
 		Kind       string            `json:"kind"`
 		Items      []json.RawMessage `json:"items"`
 	}
-	// Unlike encoding/json, this decoder does not take "Items" for "items". A List of tiny items is not split,
-	// so that checkValues refuses it.
-	if d.err != nil || bytes.Count(d.text, []byte(",")) > len(d.text)/8 || kjson.Unmarshal(d.text, &list) != nil || list.APIVersion == "" || list.Kind != listKind {
+	// Unlike encoding/json, this decoder does not take "Items" for "items".
+	err := kjson.Unmarshal(d.text, &list)
+	if err != nil || list.APIVersion == "" || list.Kind != listKind {
 		return nil
 	}
 	return list.Items

@@ -34,7 +34,8 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 		}
 		read := e.readable()
 		for _, device := range append(q.devices(read), q.revealedDUIDs(all, read)...) {
-			if d := e.device(read, device); len(d.Answers)+len(d.Others) > 0 || slices.ContainsFunc(d.Leases, func(s ServerLeases) bool { return len(s.Leases) > 0 }) {
+			d := e.device(read, device)
+			if !d.isEmpty() {
 				r.Devices = append(r.Devices, d)
 			}
 		}
@@ -48,21 +49,28 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 		all = append(all, read...)
 	}
 	for _, ref := range q.Subnets {
-		has := func(s *findings.Server) bool {
-			return len(Question{Subnets: []kea.SubnetRef{ref}}.subnets(s, traces{})) > 0
+		hasSubnet := func(s *findings.Server) bool {
+			return slices.ContainsFunc(s.Subnets, func(sub kea.Subnet) bool { return refersTo(ref, sub) })
 		}
-		if r.Complete && !slices.ContainsFunc(all, has) {
+		if r.Complete && !slices.ContainsFunc(all, hasSubnet) {
 			return nil, fmt.Errorf("no server has %s: correct --subnet", ref)
 		}
 	}
-	switch {
-	case len(r.Devices) > 0 || len(all) == 0:
-	case q.Address.IsValid():
+	if len(r.Devices) > 0 || len(all) == 0 {
+		return r, nil
+	}
+	if q.Address.IsValid() {
 		r.note("No reservation or lease of a client was found for %s.", q.Address)
-	default:
+	} else {
 		r.note("No reservation or lease was found for %s. To see what it would get in a subnet, add --subnet.", q.Device)
 	}
 	return r, nil
+}
+
+// isEmpty reports whether a device has no answer, reservation or lease to show.
+func (d *Device) isEmpty() bool {
+	hasLeases := slices.ContainsFunc(d.Leases, func(s ServerLeases) bool { return len(s.Leases) > 0 })
+	return len(d.Answers) == 0 && len(d.Others) == 0 && !hasLeases
 }
 
 func (r *Report) note(format string, args ...any) {
@@ -180,13 +188,15 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 					a.Offers = append(a.Offers, Offer{o.Address, convert.Each(o.Pools, kea.Pool.String)})
 				}
 			}
-			for _, used := range []bool{true, false} {
-				for _, v := range verdicts {
-					if v.Used == used {
-						a.Reservations = append(a.Reservations, e.reservation(v))
-					}
+			var unused []Reservation
+			for _, v := range verdicts {
+				if v.Used {
+					a.Reservations = append(a.Reservations, e.reservation(v))
+				} else {
+					unused = append(unused, e.reservation(v))
 				}
 			}
+			a.Reservations = append(a.Reservations, unused...)
 			out = append(out, a)
 		}
 	}
@@ -214,7 +224,10 @@ func (e explainer) clientsOf(machine *selection.Machine) []selection.Client {
 	for _, c := range machine.Clients {
 		mac := c.Identifier(kea.TypeHWAddress)
 		for _, id := range c.Identifiers {
-			if id != mac && id != e.Device && !slices.ContainsFunc(machine.Site.Leases, func(l kea.Lease) bool { return l.BelongsTo(id) }) {
+			if id == mac || id == e.Device {
+				continue
+			}
+			if !slices.ContainsFunc(machine.Site.Leases, func(l kea.Lease) bool { return l.BelongsTo(id) }) {
 				e.note("No lease shows %s. The machine matches that identifier only if it sends it.", id)
 			}
 		}
@@ -236,13 +249,14 @@ func (e explainer) noteSelection(s *findings.Server, sub selection.Subnet) bool 
 	if text := findings.LostContest(c, kea.Subnet{ID: sub.ID, Prefix: sub.Prefix}); text != "" {
 		e.note("%s. The answer for %s does not apply to them.", text, sub.Prefix)
 	}
+	outline := c.Outlines[sub.ID]
+	own := kea.Subnet{ID: sub.ID, Prefix: sub.Prefix, SharedNetwork: outline.SharedNetwork}
 	for _, other := range s.Subnets {
-		if own := (kea.Subnet{ID: sub.ID, Prefix: sub.Prefix, SharedNetwork: c.Outlines[sub.ID].SharedNetwork}); findings.Hides(other, own, c.Selectors[sub.ID]) {
+		if findings.Hides(other, own, c.Selectors[sub.ID]) {
 			e.note("Kea selects the enclosing subnet %s for the clients that it admits. The answer for %s does not apply to them.",
 				other.Prefix, sub.Prefix)
 		}
 	}
-	outline := c.Outlines[sub.ID]
 	network := c.NetworkClasses[outline.SharedNetwork].Admitted
 	for _, u := range findings.UnusableClasses(c.Globals, outline, network) {
 		if u.ServesNobody {
@@ -270,8 +284,13 @@ func (e explainer) noteAssumptions(s *findings.Server, machine *selection.Machin
 		}
 	}
 	for _, h := range s.AllHosts() {
-		inSite := h.SubnetID == 0 || slices.ContainsFunc(machine.Site.Subnets, func(sub selection.Subnet) bool { return sub.ID == h.SubnetID })
-		if t := h.Identifier.Type; inSite && !t.InLeases() && !machine.Sends(h.Identifier) && slices.Contains(machine.Site.Identifiers, t.String()) {
+		inSite := isGlobal(h) || slices.ContainsFunc(machine.Site.Subnets, func(sub selection.Subnet) bool { return sub.ID == h.SubnetID })
+		t := h.Identifier.Type
+		if !inSite || t.InLeases() {
+			continue
+		}
+		isLookedUp := slices.Contains(machine.Site.Identifiers, t.String())
+		if isLookedUp && !machine.Sends(h.Identifier) {
 			e.note("The answer assumes that no reservation by %s matches the client, because leases do not show that identifier.", t)
 			return
 		}
@@ -282,20 +301,30 @@ func (e explainer) noteAssumptions(s *findings.Server, machine *selection.Machin
 func (d *Device) add(a Answer) {
 	for i := range d.Answers {
 		known := &d.Answers[i]
-		if !reflect.DeepEqual([]any{known.Client, known.Offers, known.Reservations}, []any{a.Client, a.Offers, a.Reservations}) {
+		if !sameResult(*known, a) {
 			continue
 		}
-		switch hasServer, hasSubnet := slices.Contains(known.Servers, a.Servers[0]), slices.Contains(known.Subnets, a.Subnets[0]); {
-		case hasServer && !hasSubnet:
-			known.Subnets = append(known.Subnets, a.Subnets[0])
-		case !hasServer && hasSubnet:
-			known.Servers = append(known.Servers, a.Servers[0])
-		case !hasServer:
+		hasServer := slices.Contains(known.Servers, a.Servers[0])
+		hasSubnet := slices.Contains(known.Subnets, a.Subnets[0])
+		if !hasServer && !hasSubnet {
 			continue
+		}
+		if !hasServer {
+			known.Servers = append(known.Servers, a.Servers[0])
+		}
+		if !hasSubnet {
+			known.Subnets = append(known.Subnets, a.Subnets[0])
 		}
 		return
 	}
 	d.Answers = append(d.Answers, a)
+}
+
+// sameResult reports whether two answers are equal except for their servers and subnets.
+func sameResult(a, b Answer) bool {
+	return reflect.DeepEqual(a.Client, b.Client) &&
+		reflect.DeepEqual(a.Offers, b.Offers) &&
+		reflect.DeepEqual(a.Reservations, b.Reservations)
 }
 
 func (e explainer) reservation(v selection.Verdict) Reservation {
@@ -310,7 +339,12 @@ func (e explainer) reservation(v selection.Verdict) Reservation {
 	}
 	if owner, marked := ownership.OwnerOf(h); marked {
 		hold, _ := ownership.HoldOf(h.UserContext)
-		out.Owner = &Owner{printable(cmp.Or(owner.Kind, e.kind)), printable(owner.Resource), printable(owner.Cluster), hold.Until}
+		out.Owner = &Owner{
+			Kind:      printable(cmp.Or(owner.Kind, e.kind)),
+			Resource:  printable(owner.Resource),
+			Cluster:   printable(owner.Cluster),
+			HeldUntil: hold.Until,
+		}
 	}
 	return out
 }

@@ -17,11 +17,17 @@ import (
 func (r *Report) Print(to io.Writer) error {
 	w := bufio.NewWriter(to)
 	line := func(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) } // Flush returns the first error.
-	reservations := func(label string, all []Reservation) {
+	reservations := func(unusedLabel string, all []Reservation) {
 		for _, h := range all {
-			line("  %-13s %s", map[bool]string{true: "Uses:", false: label}[h.Used], h)
+			label := unusedLabel
+			conjunction := "because "
+			if h.Used {
+				label = "Uses:"
+				conjunction = "but "
+			}
+			line("  %-13s %s", label, h)
 			if h.Reason != "" {
-				line("  %-13s %s", "", map[bool]string{true: "but ", false: "because "}[h.Used]+h.Reason)
+				line("  %-13s %s", "", conjunction+h.Reason)
 			}
 		}
 	}

@@ -28,7 +28,8 @@ func ParseQuestion(text string) (Question, error) {
 	id, err := kea.ParseExternalName(text)
 	if err != nil && !strings.Contains(text, "=") {
 		return Question{}, fmt.Errorf("cannot explain %q: write a MAC address, an IP address, or an identifier such as client-id=01:52:54:00:12:34:56 or duid=00:03:00:01:52:54:00:12:34:56", text)
-	} else if err != nil {
+	}
+	if err != nil {
 		return Question{}, fmt.Errorf("cannot explain %q: %w", text, err)
 	}
 	return Question{Device: id}, nil
@@ -49,7 +50,7 @@ func (q Question) devices(servers []*findings.Server) (out []kea.Identifier) {
 	}
 	for _, s := range servers {
 		for _, h := range s.AllHosts() {
-			if slices.Contains(h.Addresses(), q.Address) || q.Address.Is6() && delegates(h.Reservation(), q.Address) {
+			if reserves(h, q.Address) {
 				add(h.Identifier)
 			}
 		}
@@ -69,17 +70,24 @@ func (q Question) revealedDUIDs(dhcp4, dhcp6 []*findings.Server) (out []kea.Iden
 	for _, s := range dhcp4 {
 		for _, l := range tracesOf(s, q.Device).leases {
 			duid := l.Identifier(kea.TypeDUID)
-			isLinked := func(s *findings.Server) bool {
-				t := tracesOf(s, q.Device)
-				return slices.ContainsFunc(t.leases, func(l kea.Lease) bool { return l.BelongsTo(duid) }) ||
-					slices.ContainsFunc(t.hosts, func(h *kea.Host) bool { return h.Identifier == duid })
+			if duid.IsZero() || duid == q.Device || slices.Contains(out, duid) {
+				continue
 			}
-			if !duid.IsZero() && duid != q.Device && !slices.Contains(out, duid) && !slices.ContainsFunc(dhcp6, isLinked) {
+			isLinked := func(s *findings.Server) bool { return tracesOf(s, q.Device).hasIdentifier(duid) }
+			if !slices.ContainsFunc(dhcp6, isLinked) {
 				out = append(out, duid)
 			}
 		}
 	}
 	return out
+}
+
+// reserves reports whether a host reserves an address, directly or as part of a delegated prefix.
+func reserves(h *kea.Host, a netip.Addr) bool {
+	if slices.Contains(h.Addresses(), a) {
+		return true
+	}
+	return a.Is6() && delegates(h.Reservation(), a)
 }
 
 func delegates(r kea.Reservation, a netip.Addr) bool {
@@ -117,31 +125,60 @@ func tracesOf(s *findings.Server, device kea.Identifier) (t traces) {
 	return t
 }
 
+// hasIdentifier reports whether one of the leases or reservations has an identifier.
+func (t traces) hasIdentifier(id kea.Identifier) bool {
+	return slices.ContainsFunc(t.leases, func(l kea.Lease) bool { return l.BelongsTo(id) }) ||
+		slices.ContainsFunc(t.hosts, func(h *kea.Host) bool { return h.Identifier == id })
+}
+
+// inSubnet reports whether one of the leases or reservations is in a subnet. A global reservation is in
+// the subnets that contain its address.
+func (t traces) inSubnet(sub kea.Subnet) bool {
+	if slices.ContainsFunc(t.leases, func(l kea.Lease) bool { return l.SubnetID == sub.ID }) {
+		return true
+	}
+	return slices.ContainsFunc(t.hosts, func(h *kea.Host) bool {
+		if h.SubnetID == sub.ID {
+			return true
+		}
+		return isGlobal(h) && sub.Prefix.Contains(h.IPAddress)
+	})
+}
+
+func isGlobal(h *kea.Host) bool { return h.SubnetID == 0 }
+
 // maxGlobalSubnets limits the subnets that are shown only because they look up a device's global reservation.
 const maxGlobalSubnets = 5
 
 // subnets returns the IDs of the subnets that concern a device.
-func (q Question) subnets(s *findings.Server, t traces) (out []uint32) {
-	where := func(matches func(kea.Subnet) bool) {
-		for _, sub := range s.Subnets {
-			if matches(sub) {
-				out = append(out, sub.ID)
-			}
-		}
+func (q Question) subnets(s *findings.Server, t traces) []uint32 {
+	if len(q.Subnets) > 0 {
+		return subnetIDs(s, q.namesSubnet)
 	}
-	where(func(sub kea.Subnet) bool {
-		if len(q.Subnets) > 0 {
-			return slices.Contains(q.Subnets, kea.SubnetRef{Prefix: sub.Prefix}) || slices.Contains(q.Subnets, kea.SubnetRef{ID: sub.ID})
+	if ids := subnetIDs(s, t.inSubnet); len(ids) > 0 {
+		return ids
+	}
+	if s.Configuration == nil || !slices.ContainsFunc(t.hosts, isGlobal) {
+		return nil
+	}
+	ids := subnetIDs(s, func(sub kea.Subnet) bool { return s.Configuration.Subnets[sub.ID].ReservationsGlobal })
+	return ids[:min(len(ids), maxGlobalSubnets)]
+}
+
+func (q Question) namesSubnet(sub kea.Subnet) bool {
+	return slices.ContainsFunc(q.Subnets, func(ref kea.SubnetRef) bool { return refersTo(ref, sub) })
+}
+
+func refersTo(ref kea.SubnetRef, sub kea.Subnet) bool {
+	return ref == kea.SubnetRef{Prefix: sub.Prefix} || ref == kea.SubnetRef{ID: sub.ID}
+}
+
+// subnetIDs returns the IDs of a server's matching subnets.
+func subnetIDs(s *findings.Server, matches func(kea.Subnet) bool) (out []uint32) {
+	for _, sub := range s.Subnets {
+		if matches(sub) {
+			out = append(out, sub.ID)
 		}
-		return slices.ContainsFunc(t.leases, func(l kea.Lease) bool { return l.SubnetID == sub.ID }) ||
-			slices.ContainsFunc(t.hosts, func(h *kea.Host) bool {
-				return h.SubnetID == sub.ID || h.SubnetID == 0 && sub.Prefix.Contains(h.IPAddress)
-			})
-	})
-	if len(out) == 0 && len(q.Subnets) == 0 && s.Configuration != nil && slices.ContainsFunc(t.hosts, func(h *kea.Host) bool { return h.SubnetID == 0 }) {
-		where(func(sub kea.Subnet) bool {
-			return len(out) < maxGlobalSubnets && s.Configuration.Subnets[sub.ID].ReservationsGlobal
-		})
 	}
 	return out
 }

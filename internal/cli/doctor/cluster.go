@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	authnv1 "k8s.io/api/authentication/v1"
+	corev1 "k8s.io/api/core/v1"
 	extclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -74,11 +75,9 @@ func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
 			Remedy:     crd.Remedy,
 			Paste:      "kubectl get customresourcedefinition " + name,
 		}
-		if slices.ContainsFunc(c.Kinds, func(k lifecycle.Kind) bool {
-			return k.Info().CRD.GroupResource() == crd.GroupResource() && k.Info().Object == lifecycle.Subnet
-		}) {
+		if c.isSubnetCRD(crd) {
 			f.Severity = findings.Warning
-			f.Message = f.Message + ", so the provider manages only reservations"
+			f.Message += ", so the provider manages only reservations"
 		}
 		out = append(out, f)
 	}
@@ -95,6 +94,12 @@ func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
 		})
 	}
 	return out
+}
+
+func (c Cluster) isSubnetCRD(crd gate.CRD) bool {
+	return slices.ContainsFunc(c.Kinds, func(k lifecycle.Kind) bool {
+		return k.Info().CRD.GroupResource() == crd.GroupResource() && k.Info().Object == lifecycle.Subnet
+	})
 }
 
 func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission) []findings.Finding {
@@ -114,7 +119,8 @@ func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission)
 			subject = types.NamespacedName{}
 		}
 		f := findings.Finding{Code: codePermissions}
-		switch missing, err := gate.MissingPermissions(ctx, c.Kube.AuthorizationV1(), subject, needed); {
+		missing, err := gate.MissingPermissions(ctx, c.Kube.AuthorizationV1(), subject, needed)
+		switch {
 		case err != nil:
 			f.Severity = findings.Skipped
 			f.Message = err.Error()
@@ -146,14 +152,8 @@ var revisionAccount = regexp.MustCompile(`^(.+-)?provider-kea-[0-9a-f]{12}$`)
 // accounts returns the provider's ServiceAccounts. self is true if the client is that account, which
 // may review only its own permissions.
 func (c Cluster) accounts(ctx context.Context) (accounts []types.NamespacedName, self bool, err error) {
-	// If this review fails, the client is treated as any other user.
-	if me, err := c.Kube.AuthenticationV1().SelfSubjectReviews().Create(ctx, &authnv1.SelfSubjectReview{}, metav1.CreateOptions{}); err == nil {
-		rest, isAccount := strings.CutPrefix(me.Status.UserInfo.Username, "system:serviceaccount:")
-		namespace, name, _ := strings.Cut(rest, ":")
-		own := types.NamespacedName{Namespace: namespace, Name: name}
-		if isAccount && (own == c.Account || c.Account.Name == "" && (name == accountName || revisionAccount.MatchString(name))) {
-			return []types.NamespacedName{own}, true, nil
-		}
+	if own, ok := c.clientAccount(ctx); ok && c.isProviderAccount(own) {
+		return []types.NamespacedName{own}, true, nil
 	}
 	if c.Account.Name != "" {
 		return []types.NamespacedName{c.Account}, false, nil
@@ -162,16 +162,41 @@ func (c Cluster) accounts(ctx context.Context) (accounts []types.NamespacedName,
 	if err != nil {
 		return nil, false, fmt.Errorf("cannot search for the provider's ServiceAccount: %w", err)
 	}
-	for _, matches := range []func(string) bool{func(name string) bool { return name == accountName }, revisionAccount.MatchString} {
-		for i := range list.Items {
-			if a := &list.Items[i]; matches(a.Name) {
-				accounts = append(accounts, types.NamespacedName{Namespace: a.Namespace, Name: a.Name})
-			}
-		}
-		if len(accounts) > 0 {
-			slices.SortFunc(accounts, func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) })
-			return accounts, false, nil
+	accounts = accountsNamed(list, func(name string) bool { return name == accountName })
+	if len(accounts) == 0 {
+		accounts = accountsNamed(list, revisionAccount.MatchString)
+	}
+	if len(accounts) == 0 {
+		return nil, false, errors.New("the cluster has no ServiceAccount named " + accountName)
+	}
+	return accounts, false, nil
+}
+
+// clientAccount returns the ServiceAccount that the client authenticates as, or false for any other user.
+func (c Cluster) clientAccount(ctx context.Context) (types.NamespacedName, bool) {
+	review, err := c.Kube.AuthenticationV1().SelfSubjectReviews().Create(ctx, &authnv1.SelfSubjectReview{}, metav1.CreateOptions{})
+	if err != nil {
+		return types.NamespacedName{}, false // The client is treated as any other user.
+	}
+	rest, isAccount := strings.CutPrefix(review.Status.UserInfo.Username, "system:serviceaccount:")
+	namespace, name, _ := strings.Cut(rest, ":")
+	return types.NamespacedName{Namespace: namespace, Name: name}, isAccount
+}
+
+func (c Cluster) isProviderAccount(account types.NamespacedName) bool {
+	if c.Account.Name != "" {
+		return account == c.Account
+	}
+	return account.Name == accountName || revisionAccount.MatchString(account.Name)
+}
+
+// accountsNamed returns the ServiceAccounts with a matching name, sorted by namespace and name.
+func accountsNamed(list *corev1.ServiceAccountList, matches func(name string) bool) (out []types.NamespacedName) {
+	for i := range list.Items {
+		if a := &list.Items[i]; matches(a.Name) {
+			out = append(out, types.NamespacedName{Namespace: a.Namespace, Name: a.Name})
 		}
 	}
-	return nil, false, errors.New("the cluster has no ServiceAccount named " + accountName)
+	slices.SortFunc(out, func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) })
+	return out
 }

@@ -32,16 +32,21 @@ func ObjectChecks(ctx context.Context, kinds lifecycle.Kinds, set *servers.Set) 
 func checkKind(ctx context.Context, k lifecycle.Kind, from *imports.Source) []findings.Finding {
 	object := k.Info().Object
 	problems, err := k.Check(ctx, from)
-	items := map[bool][]string{}
+	var harmful, harmless []string
 	for _, p := range problems {
-		items[p.Harmful] = append(items[p.Harmful], kea.Printable(p.Subject+": "+p.Message, kea.MaxMessage))
+		text := kea.Printable(p.Subject+": "+p.Message, kea.MaxMessage)
+		if p.Harmful {
+			harmful = append(harmful, text)
+		} else {
+			harmless = append(harmless, text)
+		}
 	}
 	out := slices.Concat(
-		findings.Listing(items[true], "problem", findings.Finding{
+		findings.Listing(harmful, "problem", findings.Finding{
 			Severity: findings.Error,
 			Message:  fmt.Sprintf("%ss have settings that harm clients", object),
 		}),
-		findings.Listing(items[false], "problem", findings.Finding{
+		findings.Listing(harmless, "problem", findings.Finding{
 			Severity: findings.Warning,
 			Message:  fmt.Sprintf("%ss may not work as intended", object),
 		}),

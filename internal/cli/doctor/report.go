@@ -59,7 +59,8 @@ func Servers(t *connection.CommandTarget, set *servers.Set) []*findings.Server {
 	for _, server := range set.All() {
 		s := server.ForChecks()
 		s.Persist = t.Servers.Persist
-		c := t.Servers.Servers[slices.IndexFunc(t.Servers.Servers, func(c servers.ServerConfig) bool { return c.Name == s.Name })]
+		i := slices.IndexFunc(t.Servers.Servers, func(c servers.ServerConfig) bool { return c.Name == s.Name })
+		c := t.Servers.Servers[i]
 		s.URL = c.Kea.URL
 		s.HasLogin = c.Kea.Username != "" && c.Kea.Password != ""
 		if !t.Stored && !strings.Contains(c.Kea.Username, ":") { // A password may follow a colon.
@@ -102,7 +103,13 @@ func NewReport(daemons []Daemon, usage Usage, cluster []findings.Finding) Report
 	for _, f := range r.Findings {
 		counts[f.Severity]++
 	}
-	r.Summary = Summary{counts[findings.Error], counts[findings.Warning], counts[findings.Info], counts[findings.OK], counts[findings.Skipped]}
+	r.Summary = Summary{
+		Error:   counts[findings.Error],
+		Warning: counts[findings.Warning],
+		Info:    counts[findings.Info],
+		OK:      counts[findings.OK],
+		Skipped: counts[findings.Skipped],
+	}
 	switch {
 	case slices.ContainsFunc(all, func(s *findings.Server) bool { return s.Err != nil || s.SnapshotErr != nil }):
 		r.Result = Incomplete
@@ -182,7 +189,8 @@ func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
 	for _, f := range all {
 		if f.Severity == findings.Skipped && strings.HasSuffix(f.Message, findings.NotRead) {
 			c := cause{f.Daemon, f.Server, f.Message}
-			if counts[c]++; counts[c] > 1 {
+			counts[c]++
+			if counts[c] > 1 {
 				out[positions[c]].Code = findings.Count(counts[c], "check")
 				continue
 			}

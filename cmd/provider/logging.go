@@ -57,7 +57,10 @@ type levelCore struct {
 
 // Enabled implements zapcore.Core.
 func (c levelCore) Enabled(l zapcore.Level) bool {
-	return l >= c.level || l == zapcore.InfoLevel && c.level == zapcore.WarnLevel
+	if l == zapcore.InfoLevel && c.level == zapcore.WarnLevel {
+		return true // Write may raise the line to warn.
+	}
+	return l >= c.level
 }
 
 // With implements zapcore.Core.
@@ -111,5 +114,6 @@ func newChangeLogger(socket string) (managed.ChangeLogger, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot use --changelogs-socket-path %q: specify the absolute path of a Unix socket: %w", socket, err)
 	}
-	return managed.NewGRPCChangeLogger(changelogs.NewChangeLogServiceClient(conn), managed.WithProviderVersion("provider-kea:"+programVersion())), nil
+	service := changelogs.NewChangeLogServiceClient(conn)
+	return managed.NewGRPCChangeLogger(service, managed.WithProviderVersion("provider-kea:"+programVersion())), nil
 }

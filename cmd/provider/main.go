@@ -110,7 +110,10 @@ func withArgumentHint(ctx *kong.Context, err error) error {
 
 // reportsByStatus reports whether the selected command reserves exit status 1 for its findings.
 func reportsByStatus(ctx *kong.Context) bool {
-	return ctx != nil && ctx.Selected() != nil && slices.Contains([]string{"doctor", "explain", "import", "plan"}, ctx.Selected().Name)
+	if ctx == nil || ctx.Selected() == nil {
+		return false
+	}
+	return slices.Contains([]string{"doctor", "explain", "import", "plan"}, ctx.Selected().Name)
 }
 
 // version is set by the linker in release builds. Use programVersion, which works in every build.

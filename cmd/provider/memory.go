@@ -37,7 +37,9 @@ func releaseWhenQuiet(ctx context.Context, read func() heapUsage, release func()
 		}
 		now := read()
 		worthwhile := max(minRelease, now.live/10)
-		if quiet := now.allocated-before.allocated < worthwhile/4; quiet && now.held > now.live+worthwhile {
+		isQuiet := now.allocated-before.allocated < worthwhile/4
+		hasUnusedMemory := now.held > now.live+worthwhile
+		if isQuiet && hasUnusedMemory {
 			release()
 		}
 		before = now

@@ -134,8 +134,14 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 	if err := c.setup(ctx, mgr, log, kinds, sets, shard, network, policy); err != nil {
 		return err
 	}
-	log.Info("Starting", "version", programVersion(), "poll", c.Poll.String(), "default-provider-config", c.Composition.DefaultProviderConfig, "provider-config-selector", c.ProviderConfigSelector,
-		"manage-subnets", policy.ManageSubnets, "strict-provider", policy.StrictProvider)
+	log.Info("Starting",
+		"version", programVersion(),
+		"poll", c.Poll.String(),
+		"default-provider-config", c.Composition.DefaultProviderConfig,
+		"provider-config-selector", c.ProviderConfigSelector,
+		"manage-subnets", policy.ManageSubnets,
+		"strict-provider", policy.StrictProvider,
+	)
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("cannot run the controllers: %w", err)
 	}

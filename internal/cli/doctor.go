@@ -70,8 +70,11 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	report := doctor.NewReport(daemons, usage, cluster)
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
-	} else if err = report.Print(os.Stdout); t.Kube == nil {
-		notef("No cluster was checked. Add --kubeconfig FILE to check its CRDs and permissions.")
+	} else {
+		err = report.Print(os.Stdout)
+		if t.Kube == nil {
+			notef("No cluster was checked. Add --kubeconfig FILE to check its CRDs and permissions.")
+		}
 	}
 	switch {
 	case err != nil:
@@ -88,7 +91,8 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 // account returns the ServiceAccount in the flag, or the zero value.
 func (c *DoctorCommand) account() (types.NamespacedName, error) {
 	namespace, name, _ := strings.Cut(c.ServiceAccount, "/")
-	if c.ServiceAccount != "" && len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0 {
+	isValid := len(validation.IsDNS1123Label(namespace)) == 0 && len(validation.IsDNS1123Subdomain(name)) == 0
+	if c.ServiceAccount != "" && !isValid {
 		return types.NamespacedName{}, fmt.Errorf("cannot use --service-account %q: write <namespace>/<name>", c.ServiceAccount)
 	}
 	return types.NamespacedName{Namespace: namespace, Name: name}, nil
@@ -110,10 +114,11 @@ func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.Name
 		Needs:   slices.Concat(needs, []gate.Need{gate.ToGetNamespaces, gate.ToWatchNamespaces}, networkconfiguration.Needs()),
 	}
 	for _, k := range kinds {
+		if k.Info().IsRequired(spec) {
+			continue
+		}
 		isOwn := func(crd gate.CRD) bool { return crd.GroupResource() == k.Info().CRD.GroupResource() }
-		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool {
-			return !k.Info().IsRequired(spec) && slices.ContainsFunc(n.CRDs, isOwn)
-		})
+		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool { return slices.ContainsFunc(n.CRDs, isOwn) })
 	}
 	if c.Kube, err = kubernetes.NewForConfig(cfg); err == nil {
 		c.CRDs, err = extclient.NewForConfig(cfg)

@@ -180,7 +180,10 @@ func awaitPodsExited(ctx context.Context, c client.Client, namespace string) err
 // removeFinalizer removes a finalizer from all objects of a kind. A kind that is not installed is not an
 // error.
 func removeFinalizer(ctx context.Context, c client.Client, gvk schema.GroupVersionKind, finalizer string) error {
-	const pageSize, writers = 1000, 16
+	const (
+		pageSize = 1000
+		writers  = 16
+	)
 	empty := &metav1.PartialObjectMetadataList{}
 	empty.SetGroupVersionKind(gvk)
 	g, ctx := errgroup.WithContext(ctx)

@@ -54,7 +54,8 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	options.SelfContained = c.SelfContained
 	options.IncludeManaged = c.IncludeManaged
 	options.Leases = c.Leases
-	if target.DHCP6 == nil && slices.ContainsFunc(options.Subnets, func(ref kea.SubnetRef) bool { return ref.Prefix.Addr().Is6() }) {
+	isIPv6 := func(ref kea.SubnetRef) bool { return ref.Prefix.Addr().Is6() }
+	if target.DHCP6 == nil && slices.ContainsFunc(options.Subnets, isIPv6) {
 		return errors.New("cannot use an IPv6 prefix in --subnet without a kea-dhcp6 server: add --kea-dhcp6-url URL, or use a provider configuration with spec.dhcp6")
 	}
 	if target.Kube != nil {
@@ -74,7 +75,7 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 		}
 		defer set.Close()
 		sets = append(sets, set)
-		serverCount = serverCount + len(set.All())
+		serverCount += len(set.All())
 	}
 	progress := newProgressLine()
 	progress.show("Checking the subnets and reservations")
@@ -94,14 +95,17 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	default:
 		err = result.WriteYAML(os.Stdout)
 	}
-	switch err = errors.Join(err, result.WriteNotes(os.Stderr)); {
-	case err == nil && len(result.Unread) > 0:
+	err = errors.Join(err, result.WriteNotes(os.Stderr))
+	switch {
+	case err != nil:
+		return err
+	case len(result.Unread) > 0:
 		return fmt.Errorf("the import is incomplete, because %d of %d servers could not be read: run %s doctor with the same servers",
 			len(result.Unread), serverCount, ProgramName())
-	case err == nil && result.Partial:
+	case result.Partial:
 		return errors.New("the import is incomplete, because the hosts-database could not be read: load " + kea.HookHostCmds + " in Kea")
 	default:
-		return err
+		return nil
 	}
 }
 
@@ -117,7 +121,9 @@ func existingResources(ctx context.Context, t *connection.CommandTarget, o impor
 	}
 	referenced := connection.Ref{Kind: o.ProviderConfig.Kind, Name: o.ProviderConfig.Name}.In(o.Namespace)
 	for _, r := range stored {
-		if ref := connection.RefOf(r); ref == referenced || t.Stored && ref == t.Ref {
+		ref := connection.RefOf(r)
+		usesReadServers := t.Stored && ref == t.Ref
+		if usesReadServers || ref == referenced {
 			out = append(out, r)
 		}
 	}
@@ -142,7 +148,7 @@ func (c *ImportCommand) options(read connection.Ref) (importer.Options, error) {
 			return o, fmt.Errorf("cannot use --config-ref %q: %w", c.ConfigRef, err)
 		}
 		o.ProviderConfig = xpv2.ProviderConfigReference{Kind: ref.Kind, Name: ref.Name}
-	case read.Namespace == "":
+	case read.Namespace == "": // Every namespace can refer to a ClusterProviderConfig.
 	case c.Namespace == "":
 		o.Namespace = read.Namespace
 	case c.Namespace != read.Namespace:

@@ -54,18 +54,19 @@ func (c *OrphansCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 // the error that came with the orphans.
 func (c *OrphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.Orphans, listErr error) error {
 	var note string
+	subnetsComplete := listErr == nil && orphans.SubnetsErr == nil
 	switch {
 	case c.Held && len(orphans.Held) == 0 && listErr == nil:
 		note = "No held reservations found."
 	case c.Held:
-		listErr = errors.Join(printOrphans(stdout, orphans.Held, true), listErr)
-	case c.Subnets && len(orphans.Subnets) == 0 && listErr == nil && orphans.SubnetsErr == nil:
+		listErr = errors.Join(printOrphans(stdout, orphans.Held, withReleaseTime), listErr)
+	case c.Subnets && len(orphans.Subnets) == 0 && subnetsComplete:
 		note = "No orphaned subnets found."
 	case c.Subnets:
 		listErr = errors.Join(printOrphanSubnets(stdout, orphans.Subnets), listErr, orphans.SubnetsErr)
 		note = "An orphaned subnet keeps serving its clients, and may have been left in Kea on purpose. Deleting it ends its leases."
 	case len(orphans.Reservations) > 0 || listErr != nil:
-		listErr = errors.Join(printOrphans(stdout, orphans.Reservations, false), listErr)
+		listErr = errors.Join(printOrphans(stdout, orphans.Reservations, withoutReleaseTime), listErr)
 	case len(orphans.Subnets) == 0:
 		note = "No orphans found."
 	}
@@ -87,18 +88,29 @@ func (c *OrphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.
 // ref returns the provider configuration in the flag; the zero Ref means all.
 func (c *OrphansCommand) ref() (connection.Ref, error) { return parseConfigFlag(c.ProviderConfig) }
 
+// releaseColumn selects whether a table of reservations has the column RELEASE-AT.
+type releaseColumn bool
+
+const (
+	withoutReleaseTime releaseColumn = false
+	withReleaseTime    releaseColumn = true
+)
+
 // printOrphans prints a table with a line for each reservation. The column KIND appears only if there
-// are DHCPv6 orphans, so that scripts written for IPv4 keep working. held adds the column RELEASE-AT.
-func printOrphans(to io.Writer, orphans []providerconfig.Orphan, held bool) error {
+// are DHCPv6 orphans, so that scripts written for IPv4 keep working.
+func printOrphans(to io.Writer, orphans []providerconfig.Orphan, release releaseColumn) error {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
 	showsKind := slices.ContainsFunc(orphans, func(o providerconfig.Orphan) bool { return o.Kind.Family == kea.DHCPv6 })
-	column := func(shown bool, text string) string {
-		if !shown {
-			return ""
+	optionalColumns := func(releaseAt, kind string) (text string) {
+		if release == withReleaseTime {
+			text += "\t" + releaseAt
 		}
-		return "\t" + text
+		if showsKind {
+			text += "\t" + kind
+		}
+		return text
 	}
-	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tHW-ADDRESS\tADDRESS\tSUBNET-ID\tSERVER\tSTORE"+column(held, "RELEASE-AT")+column(showsKind, "KIND"))
+	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tHW-ADDRESS\tADDRESS\tSUBNET-ID\tSERVER\tSTORE"+optionalColumns("RELEASE-AT", "KIND"))
 	for _, o := range orphans {
 		address := "-"
 		if len(o.Addresses) > 0 {
@@ -106,9 +118,10 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan, held bool) erro
 		}
 		// Anyone who may write to Kea can choose the text of a marker.
 		resource := kea.Printable(o.Resource, maxResource)
+		device := kea.Printable(o.Device.ExternalName(), kea.MaxMessage)
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s%s\n",
-			configName(o.Config), resource, kea.Printable(o.Device.ExternalName(), kea.MaxMessage), address, o.SubnetID, o.Store.Server, o.Store.Place,
-			column(held, o.HeldUntil.UTC().Format(time.RFC3339))+column(showsKind, o.Kind.Name))
+			configName(o.Config), resource, device, address, o.SubnetID, o.Store.Server, o.Store.Place,
+			optionalColumns(o.HeldUntil.UTC().Format(time.RFC3339), o.Kind.Name))
 		err = errors.Join(err, rowErr)
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {

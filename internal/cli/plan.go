@@ -75,7 +75,8 @@ func (c *PlanCommand) planFiles(ctx context.Context, t *connection.CommandTarget
 	if err != nil {
 		return nil, err
 	}
-	if !c.Prune && !slices.ContainsFunc(manifests.Objects, func(m manifest.Object) bool { return o.Kinds.Of(m.Resource).Info().Family == kea.DHCPv6 }) {
+	isDHCPv6 := func(m manifest.Object) bool { return o.Kinds.Of(m.Resource).Info().Family == kea.DHCPv6 }
+	if !c.Prune && !slices.ContainsFunc(manifests.Objects, isDHCPv6) {
 		t.DHCP6 = nil // The plan must not depend on servers that it does not need.
 	}
 	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) { return plan.Files(ctx, o, manifests) })
@@ -155,7 +156,9 @@ func (c *PlanCommand) print(report *plan.Report) (err error) {
 		return err
 	case !report.Complete:
 		return statusIncomplete
-	case c.FailOn == "changes" && report.HasChanges(), report.Summary[plan.Blocked] > 0:
+	case report.Summary[plan.Blocked] > 0:
+		return statusFindings
+	case c.FailOn == "changes" && report.HasChanges():
 		return statusFindings
 	default:
 		return nil

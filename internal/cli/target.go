@@ -85,7 +85,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 		return providerconfig.LoadTarget(ctx, kube, network, ref)
 	}
 	t := &connection.CommandTarget{Ref: connection.DefaultRef, Spec: settings.Spec(), Network: network}
-	if err := resolveUnstored(ctx, t, use == clusterAlways || kubeconfigPath() != "" || kubeContext != ""); err != nil {
+	if err := resolveUnstored(ctx, t, use); err != nil {
 		return nil, err
 	}
 	nameFlagsInHints(t)
@@ -110,8 +110,9 @@ func (f *targetFlags) connectionFlags() environment.Flags {
 }
 
 // resolveUnstored resolves a target whose servers come from flags or variables.
-func resolveUnstored(ctx context.Context, t *connection.CommandTarget, withCluster bool) error {
-	if withCluster {
+func resolveUnstored(ctx context.Context, t *connection.CommandTarget, use clusterUse) error {
+	isClusterNamed := kubeconfigPath() != "" || kubeContext != ""
+	if use == clusterAlways || isClusterNamed {
 		kube, err := newClient()
 		if err != nil {
 			return err
@@ -152,7 +153,8 @@ func parseConfigFlag(value string) (connection.Ref, error) {
 		namespace, name, _ = strings.Cut(name, "/")
 	}
 	ref, err := connection.ParseRef(kind + "/" + name)
-	if err != nil || (kind == v1alpha1.ProviderConfigKind && namespace == "") {
+	lacksNamespace := kind == v1alpha1.ProviderConfigKind && namespace == ""
+	if err != nil || lacksNamespace {
 		return connection.Ref{}, fmt.Errorf("cannot use --provider-config %q: write ClusterProviderConfig/<name> or ProviderConfig/<namespace>/<name>", value)
 	}
 	return ref.In(namespace), nil

@@ -130,7 +130,9 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 	}
 	for _, from := range sources {
 		all := unreadContent(from)
-		result.Partial = result.Partial || slices.ContainsFunc(from.Servers, func(s *imports.Server) bool { return s.Result().DatabaseErr != nil })
+		if slices.ContainsFunc(from.Servers, func(s *imports.Server) bool { return s.Result().DatabaseErr != nil }) {
+			result.Partial = true
+		}
 		before := len(result.Manifests)
 		for _, k := range o.Kinds.In(from.Set.Family()) {
 			imported, err := result.addKind(ctx, k, from, o)
@@ -202,7 +204,7 @@ func (r *Result) restoreName(m *Manifest, owner ownership.Owner) string {
 	namespace, name, _ := strings.Cut(owner.Resource, "/")
 	key := manifest.Key{Kind: m.Kind, Namespace: namespace, Name: name}
 	switch {
-	case len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0:
+	case len(validation.IsDNS1123Label(namespace)) > 0 || len(validation.IsDNS1123Subdomain(name)) > 0:
 		return fmt.Sprintf("its ownership marker names %q, which is not a valid namespace and name", owner.Resource)
 	case r.names[key]:
 		return "the ownership marker of another object also names " + owner.Resource + ": export the two objects separately with --subnet"
@@ -251,7 +253,8 @@ func (r *Result) addCautions(o Options) {
 		caution("managed objects", "the management policies of "+findings.FirstFew(r.guessed)+" are unknown, so deleting such a resource also deletes "+
 			"its object in Kea: to keep an object, set managementPolicies without Delete")
 	}
-	if o.SelfContained && !o.Manage && len(r.Manifests) > len(r.names) {
+	hasUnownedObjects := len(r.Manifests) > len(r.names)
+	if o.SelfContained && !o.Manage && hasUnownedObjects {
 		caution("--self-contained", "the resources only observe Kea: add --manage to create the objects in another Kea")
 	}
 }
@@ -293,15 +296,19 @@ func unreadContent(from imports.Source) (out imports.Result) {
 			out.Note(imports.Skipped, "host_id "+row.Rows()+" of the hosts-database"+on, "Kea cannot read the row: "+row.Remedy)
 		}
 		if read.Unparsable > 0 {
-			out.Note(imports.Skipped, fmt.Sprintf("%d reservations or leases%s", read.Unparsable, on), "they cannot be parsed: check that the server is a supported version of "+from.Set.Family().Daemon())
+			out.Note(imports.Skipped, fmt.Sprintf("%d reservations or leases%s", read.Unparsable, on),
+				"they cannot be parsed: check that the server is a supported version of "+from.Set.Family().Daemon())
 		}
 		if read.DatabaseErr != nil {
 			out.Note(imports.Skipped, "the hosts-database"+on, read.DatabaseErr.Error())
 		}
+		missing := read.Capabilities.MissingHooks
+		lacksRequiredHook := slices.ContainsFunc(missing, func(hook string) bool { return hook != kea.HookLeaseCmds })
 		if caution := findings.VersionCaution(read.Capabilities.Version); caution != "" {
 			out.Note(imports.Caution, "server "+s.Name, caution)
-		} else if missing := read.Capabilities.MissingHooks; slices.ContainsFunc(missing, func(hook string) bool { return hook != kea.HookLeaseCmds }) && s.Configuration != nil {
-			out.Note(imports.Caution, "server "+s.Name, "it was read with config-get, because it lacks "+strings.Join(missing, ", ")+": load the libraries before you apply the manifests")
+		} else if lacksRequiredHook && s.Configuration != nil {
+			out.Note(imports.Caution, "server "+s.Name,
+				"it was read with config-get, because it lacks "+strings.Join(missing, ", ")+": load the libraries before you apply the manifests")
 		}
 		if read.DatabaseUnknown {
 			out.Note(imports.Caution, "server "+s.Name, "it may have an empty hosts-database, to which the provider would move the managed reservations")
@@ -321,8 +328,11 @@ func managersOf(k lifecycle.Kind, existing []lifecycle.Resource) map[imports.Key
 		// A subnet can be known by both its prefix and its ID.
 		o := k.Describe(r)
 		for _, subnet := range []kea.SubnetRef{o.Subnet, {ID: o.SubnetID}} {
+			if subnet == (kea.SubnetRef{}) {
+				continue
+			}
 			key := imports.Key{Subnet: subnet, Device: o.Device}
-			if other := oldest[key]; subnet != (kea.SubnetRef{}) && (other == nil || lifecycle.Older(r, other)) {
+			if other := oldest[key]; other == nil || lifecycle.Older(r, other) {
 				oldest[key] = r
 				names[key] = lifecycle.Name(r)
 			}

@@ -79,24 +79,43 @@ func relay(conn net.Conn, m *dhcpv4.DHCPv4, subnet netip.Prefix, want dhcpv4.Mes
 		// Kea then responds to the source port. RFC 8357 defines no value, but Kea 3.0.3 requires two bytes.
 		dhcpv4.OptGeneric(dhcpv4.RelaySourcePortSubOption, []byte{0, 0}),
 	))
-	buffer := make([]byte, 1500)
 	for range attempts {
-		_, err := conn.Write(m.ToBytes())
-		for err = errors.Join(err, conn.SetReadDeadline(time.Now().Add(retryAfter))); err == nil; {
-			var n int
-			n, err = conn.Read(buffer)
-			switch response, invalid := dhcpv4.FromBytes(buffer[:n]); {
-			case invalid != nil:
-			case response.MessageType() == want:
-				return response, nil
-			case response.MessageType() == dhcpv4.MessageTypeNak:
-				return nil, fmt.Errorf("Kea refused the address %s with a NAK: run the command again", m.RequestedIPAddress())
-			}
+		response, err := exchange(conn, m, want)
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			continue
 		}
-		if !errors.Is(err, os.ErrDeadlineExceeded) {
+		if err != nil {
 			return nil, fmt.Errorf("cannot reach Kea's DHCP port: %w: run hack/kea down and hack/kea up", err)
 		}
+		if response.MessageType() == dhcpv4.MessageTypeNak {
+			return nil, fmt.Errorf("Kea refused the address %s with a NAK: run the command again", m.RequestedIPAddress())
+		}
+		return response, nil
 	}
 	return nil, fmt.Errorf("Kea did not answer the %s: check that it has the subnet %s, with a free address or a reservation for %s",
 		m.MessageType(), subnet, m.ClientHWAddr)
+}
+
+// exchange sends a message once, and waits up to retryAfter for a response of the wanted type or a NAK.
+func exchange(conn net.Conn, m *dhcpv4.DHCPv4, want dhcpv4.MessageType) (*dhcpv4.DHCPv4, error) {
+	if _, err := conn.Write(m.ToBytes()); err != nil {
+		return nil, err
+	}
+	if err := conn.SetReadDeadline(time.Now().Add(retryAfter)); err != nil {
+		return nil, err
+	}
+	buffer := make([]byte, 1500)
+	for {
+		n, err := conn.Read(buffer)
+		if err != nil {
+			return nil, err
+		}
+		response, err := dhcpv4.FromBytes(buffer[:n])
+		if err != nil {
+			continue // The packet is not a DHCP message.
+		}
+		if response.MessageType() == want || response.MessageType() == dhcpv4.MessageTypeNak {
+			return response, nil
+		}
+	}
 }

@@ -80,7 +80,8 @@ func (s *source) fields(subject string) table {
 		return out
 	}
 	last := make([]string, len(rows[0]))
-	last[0], last[len(last)-1] = "Other fields", "As in a "+ipv4Kind+": "+strings.Join(same, ", ")+"."
+	last[0] = "Other fields"
+	last[len(last)-1] = "As in a " + ipv4Kind + ": " + strings.Join(same, ", ") + "."
 	return append(out, last)
 }
 
@@ -92,7 +93,8 @@ func (s *source) allFields(kind, path string) table {
 	w := fieldWalker{rows: table{{"Field", "Type", "Required", "Default", "Description"}}, listed: map[string]schema{}}
 	// Most tables contain the same DHCP options, which only the first table describes.
 	options := s.schemas["KeaReservation"].Properties["spec"].Properties["forProvider"].Properties["optionData"].Items
-	if options != nil && (kind != "KeaReservation" || path != "spec.forProvider") {
+	isFirstTable := kind == "KeaReservation" && path == "spec.forProvider"
+	if options != nil && !isFirstTable {
 		w.listed["KeaReservation.spec.forProvider.optionData[]"] = *options
 	}
 	w.walk("", object)
@@ -139,7 +141,7 @@ func (w *fieldWalker) add(path string, field schema, required string) {
 		return // Conditions have their own page.
 	}
 	if field.Items != nil {
-		path = path + "[]"
+		path += "[]"
 		field = *field.Items
 	}
 	if len(field.Properties) == 0 {

@@ -58,6 +58,7 @@ func readSource(root string) (*source, error) {
 }
 
 func (s *source) add(f *ast.File) {
+	definesCommands := f.Name.Name == "main" || f.Name.Name == "cli"
 	for node := range ast.Preorder(f) {
 		switch node := node.(type) {
 		case *ast.GenDecl:
@@ -65,7 +66,7 @@ func (s *source) add(f *ast.File) {
 				s.constants = append(s.constants, node)
 			}
 		case *ast.TypeSpec:
-			if fields, ok := node.Type.(*ast.StructType); ok && (f.Name.Name == "main" || f.Name.Name == "cli") {
+			if fields, ok := node.Type.(*ast.StructType); ok && definesCommands {
 				s.commands[node.Name.Name] = fields
 			}
 		case *ast.CallExpr:
@@ -204,7 +205,8 @@ func (s *source) metrics(prefix string) table {
 		}
 	}
 	for _, k := range controller.Kinds {
-		if name, help, labels := connection.ConditionsMetric(k.Info().Name); strings.HasPrefix(name, prefix) {
+		name, help, labels := connection.ConditionsMetric(k.Info().Name)
+		if strings.HasPrefix(name, prefix) {
 			rows = append(rows, []string{code(name), code(labels...), prose(help)})
 		}
 	}

@@ -32,7 +32,7 @@ func writeArchive(ctx context.Context, tree, goos, program, archive string) erro
 	name := "provider-kea"
 	pack := packTar
 	if goos == "windows" {
-		name = name + ".exe"
+		name += ".exe"
 		pack = packZip
 	}
 	var out bytes.Buffer

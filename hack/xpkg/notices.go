@@ -45,8 +45,10 @@ func notices(ctx context.Context, tree, goos string) ([]byte, error) {
 		fields := strings.SplitN(strings.TrimSpace(line), " ", 4)
 		module := fields[0]
 		version := fields[1]
+		importPath := fields[2]
 		root := fields[3]
-		for dir := path.Clean("." + strings.TrimPrefix(fields[2], module)); !read[module+" "+dir]; dir = path.Dir(dir) {
+		packageDir := path.Clean("." + strings.TrimPrefix(importPath, module))
+		for dir := packageDir; !read[module+" "+dir]; dir = path.Dir(dir) {
 			read[module+" "+dir] = true
 			entries, err := os.ReadDir(filepath.Join(root, dir))
 			if err != nil {

@@ -34,7 +34,10 @@ const (
 func runtimeImage(p v1.Platform, program []byte, licenses []archivedFile, labels map[string]string) (v1.Image, error) {
 	var layers []v1.Layer
 	// The program comes last, so that the other layers can be reused across provider versions.
-	for _, f := range slices.Concat([]archivedFile{{rootsPath, 0o644, caRoots()}}, licenses, []archivedFile{{programPath, 0o755, program}}) {
+	files := []archivedFile{{rootsPath, 0o644, caRoots()}}
+	files = append(files, licenses...)
+	files = append(files, archivedFile{programPath, 0o755, program})
+	for _, f := range files {
 		l, err := layer(f.name, int64(f.mode), f.content)
 		if err != nil {
 			return nil, err

@@ -33,7 +33,8 @@ func writeSchemas(tree, folder string) error {
 			if err != nil {
 				return err
 			}
-			if err := os.WriteFile(filepath.Join(folder, crd.Spec.Names.Singular+"_"+version.Name+".json"), schema, 0o644); err != nil { //nolint:gosec // The schema is public.
+			name := crd.Spec.Names.Singular + "_" + version.Name + ".json"
+			if err := os.WriteFile(filepath.Join(folder, name), schema, 0o644); err != nil { //nolint:gosec // The schema is public.
 				return err
 			}
 		}

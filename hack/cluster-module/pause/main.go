@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command pause does nothing until it is asked to end. It is process 1 of a pod
+// Command pause waits for SIGINT or SIGTERM. It is process 1 of a pod
 // and of the cluster's node: it keeps their namespaces alive, and reaps the
 // processes that others leave behind.
 package main
@@ -22,7 +22,7 @@ func main() {
 	}
 }
 
-// reap removes every child that has ended. One signal may stand for several.
+// reap collects every child that has exited. One SIGCHLD may stand for several children.
 func reap() {
 	for {
 		if pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil); pid <= 0 || err != nil {

@@ -72,6 +72,6 @@ func write(keys, folder string) (err error) {
 	if err := sigstore.Initialize(context.Background(), "file://"+filepath.Join(dir, "repository"), signed["root.json"]); err != nil {
 		return err
 	}
-	// It names the repository, which is gone when Crossplane starts.
+	// remote.json refers to the temporary repository, which is deleted before Crossplane starts.
 	return os.Remove(filepath.Join(folder, "remote.json")) //nolint:gosec // hack/cluster names the folder.
 }

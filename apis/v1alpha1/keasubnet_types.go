@@ -127,7 +127,7 @@ type KeaSubnetParameters struct {
 
 	// The first rule on Pools checks that first <= last. The second counts the pools that share an
 	// address with each pool, which must be that pool alone (or none, if the pool is reversed). Both
-	// skip pools in Kea's notation, which package subnet checks before it writes to Kea.
+	// skip pools in Kea's notation, which package keasubnet/decide checks before a write to Kea.
 
 	// Pools lists the address ranges for clients without a reservation, in any order. The ranges
 	// must not overlap. An empty list removes all pools. Kea does not renew a lease whose address

@@ -148,8 +148,14 @@ func TestAdmissionPolicyExample(t *testing.T) {
 			verb := cmp.Or(tc.verb, use)
 			err := try(t.Context(), tc.namespace, tc.config, verb, tc.object)
 			text := "namespace " + tc.namespace + " may not " + verb + " "
-			if (err != nil) != tc.refused || tc.refused && !strings.Contains(err.Error(), text) {
-				t.Errorf("%s\nwant it refused (%t) with %q, got: %v", tc.reason, tc.refused, text, err)
+			if !tc.refused {
+				if err != nil {
+					t.Errorf("%s\nwant no error, got: %v", tc.reason, err)
+				}
+				return
+			}
+			if err == nil || !strings.Contains(err.Error(), text) {
+				t.Errorf("%s\nwant an error with %q, got: %v", tc.reason, text, err)
 			}
 		})
 	}

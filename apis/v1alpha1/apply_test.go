@@ -32,9 +32,10 @@ type step struct {
 	want    any
 }
 
-func play(t *testing.T, kind, name string, steps []step, got func(map[string]any) any) {
+// applySteps applies the steps to one object, and compares the result of got after each step.
+func applySteps(t *testing.T, kind, name string, steps []step, got func(map[string]any) any) {
 	t.Helper()
-	t.Cleanup(func() { // so that the test may run again (-count)
+	t.Cleanup(func() { // With -count, the next run uses the same name.
 		u := fromYAML(t, kind, "{}")
 		u.SetName(name)
 		if err := kube.Delete(context.Background(), u); err != nil {
@@ -80,7 +81,7 @@ func TestManagersShareServers(t *testing.T) {
 			want:    map[string]string{"kea1": "https://kea1:8000"},
 		},
 	}
-	play(t, v1alpha1.ClusterProviderConfigKind, "shared", steps, func(o map[string]any) any {
+	applySteps(t, v1alpha1.ClusterProviderConfigKind, "shared", steps, func(o map[string]any) any {
 		servers, _, err := unstructured.NestedSlice(o, "spec", "servers")
 		if err != nil {
 			t.Fatal(err)
@@ -104,7 +105,7 @@ func TestNotSeenYet(t *testing.T) {
 		v1alpha1.ProviderConfigKind:        config,
 		v1alpha1.ClusterProviderConfigKind: config,
 	} {
-		play(t, kind, "not-seen", []step{{reason: kind, manager: "one", object: spec, want: int64(-1)}}, func(o map[string]any) any {
+		applySteps(t, kind, "not-seen", []step{{reason: kind, manager: "one", object: spec, want: int64(-1)}}, func(o map[string]any) any {
 			u := &unstructured.Unstructured{Object: o}
 			if err := kube.Get(t.Context(), client.ObjectKeyFromObject(u), u); err != nil {
 				t.Fatal(err)
@@ -156,7 +157,7 @@ func TestManagersShareForProvider(t *testing.T) {
 			want:    map[string]any{"subnetId": int64(1), "hwAddress": mac, "clientClasses": []any{"bronze"}, "nextServer": "10.0.0.5"},
 		},
 	}
-	play(t, v1alpha1.KeaReservationKind, "shared", steps, forProvider(t))
+	applySteps(t, v1alpha1.KeaReservationKind, "shared", steps, forProvider(t))
 
 	// The list of classes is atomic, because its order matters to Kea.
 	const classes = `forProvider: {clientClasses: [gold]}`

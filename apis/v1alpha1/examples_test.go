@@ -26,8 +26,7 @@ import (
 // TestExamplesApply checks that the API server accepts every example unchanged, and that the
 // examples do not conflict with each other.
 func TestExamplesApply(t *testing.T) {
-	// The examples' Secrets are in Crossplane's namespace, which a cluster with
-	// Crossplane has.
+	// The examples' Secrets are in the namespace that Crossplane's installation creates.
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "crossplane-system"}}
 	if err := kube.Create(t.Context(), namespace); client.IgnoreAlreadyExists(err) != nil {
 		t.Fatal(err)

@@ -27,37 +27,37 @@ func TestKeaReservationAllocate(t *testing.T) {
 	}
 }
 
-// identified returns a spec with an identifier and additional fields in YAML.
-func identified(kind, value, fields string) string {
+// specWithIdentifier returns a spec with an identifier and additional fields in YAML.
+func specWithIdentifier(kind, value, fields string) string {
 	return fmt.Sprintf("{subnetId: 1, identifier: {type: %s, value: %q}, %s}", kind, value, fields)
 }
 
 func TestKeaReservationIdentifier(t *testing.T) {
 	const wantBytes, wantAddress, allocate = "whole hexadecimal bytes", "set ipAddress or allocate", "allocate: {}"
 	cases := map[string]check{
-		"Colons":            {object: identified("client-id", "01:02:03:aa", "")},
-		"Prefixed":          {object: identified("duid", "0x0003AB", "")},
-		"Text":              {object: identified("circuit-id", "'eth0/1'", "ipAddress: 10.123.0.9")},
-		"HalfByte":          {object: identified("client-id", "010", ""), want: wantBytes},
-		"HalfByteInColons":  {object: identified("client-id", "1:02", ""), want: wantBytes},
-		"Unquoted":          {object: identified("client-id", "eth0", ""), want: wantBytes},
-		"Empty":             {object: identified("client-id", "", ""), want: wantBytes},
-		"ShortDUID":         {object: identified("duid", "00:03", ""), want: "at least 3 bytes"},
-		"ShortPrefixedDUID": {object: identified("duid", "0x0003", ""), want: "at least 3 bytes"},
-		"ShortTextDUID":     {object: identified("duid", "'ab'", ""), want: "at least 3 bytes"},
-		"ShortFlexID":       {object: identified("flex-id", "'ab'", allocate), want: "at least 3 bytes"},
-		"UnknownType":       {object: identified("remote-id", "01", allocate), want: "Unsupported value"},
-		"CircuitIDAlone":    {object: identified("circuit-id", "01", ""), want: wantAddress},
-		"FlexIDAlone":       {object: identified("flex-id", "010203", ""), want: wantAddress},
+		"Colons":            {object: specWithIdentifier("client-id", "01:02:03:aa", "")},
+		"Prefixed":          {object: specWithIdentifier("duid", "0x0003AB", "")},
+		"Text":              {object: specWithIdentifier("circuit-id", "'eth0/1'", "ipAddress: 10.123.0.9")},
+		"HalfByte":          {object: specWithIdentifier("client-id", "010", ""), want: wantBytes},
+		"HalfByteInColons":  {object: specWithIdentifier("client-id", "1:02", ""), want: wantBytes},
+		"Unquoted":          {object: specWithIdentifier("client-id", "eth0", ""), want: wantBytes},
+		"Empty":             {object: specWithIdentifier("client-id", "", ""), want: wantBytes},
+		"ShortDUID":         {object: specWithIdentifier("duid", "00:03", ""), want: "at least 3 bytes"},
+		"ShortPrefixedDUID": {object: specWithIdentifier("duid", "0x0003", ""), want: "at least 3 bytes"},
+		"ShortTextDUID":     {object: specWithIdentifier("duid", "'ab'", ""), want: "at least 3 bytes"},
+		"ShortFlexID":       {object: specWithIdentifier("flex-id", "'ab'", allocate), want: "at least 3 bytes"},
+		"UnknownType":       {object: specWithIdentifier("remote-id", "01", allocate), want: "Unsupported value"},
+		"CircuitIDAlone":    {object: specWithIdentifier("circuit-id", "01", ""), want: wantAddress},
+		"FlexIDAlone":       {object: specWithIdentifier("flex-id", "010203", ""), want: wantAddress},
 		"WithHWAddress": {
-			object: identified("client-id", "01", `hwAddress: "00:02:12:34:56:78"`),
+			object: specWithIdentifier("client-id", "01", `hwAddress: "00:02:12:34:56:78"`),
 			want:   "set exactly one of hwAddress",
 		},
 	}
 	for kind, most := range map[string]int{"client-id": 255, "duid": 130, "circuit-id": 128, "flex-id": 128} {
 		longest := strings.Repeat("ab:", most-1) + "ab"
-		cases["Longest-"+kind] = check{object: identified(kind, longest, allocate)}
-		cases["TooLong-"+kind] = check{object: identified(kind, longest+":ab", allocate), want: "value is too long"}
+		cases["Longest-"+kind] = check{object: specWithIdentifier(kind, longest, allocate)}
+		cases["TooLong-"+kind] = check{object: specWithIdentifier(kind, longest+":ab", allocate), want: "value is too long"}
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) { try(t, reservation(t, c.object), c) })
@@ -65,12 +65,12 @@ func TestKeaReservationIdentifier(t *testing.T) {
 }
 
 func TestKeaReservationIdentifierUpdate(t *testing.T) {
-	u := reservation(t, identified("client-id", "01:02:03", ""))
+	u := reservation(t, specWithIdentifier("client-id", "01:02:03", ""))
 	create(t, u)
 	for name, c := range map[string]check{
-		"OtherFields": {object: identified("client-id", "01:02:03", "allocate: {}, hostname: vm01")},
-		"OtherValue":  {object: identified("client-id", "01:02:04", ""), want: "identifier is immutable"},
-		"OtherType":   {object: identified("duid", "01:02:03", ""), want: "identifier is immutable"},
+		"OtherFields": {object: specWithIdentifier("client-id", "01:02:03", "allocate: {}, hostname: vm01")},
+		"OtherValue":  {object: specWithIdentifier("client-id", "01:02:04", ""), want: "identifier is immutable"},
+		"OtherType":   {object: specWithIdentifier("duid", "01:02:03", ""), want: "identifier is immutable"},
 		"HWAddress":   {object: `{subnetId: 1, hwAddress: "00:02:12:34:56:78"}`, want: "cannot replace each other"},
 	} {
 		t.Run(name, func(t *testing.T) {

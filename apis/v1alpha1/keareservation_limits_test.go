@@ -23,7 +23,7 @@ const (
 	wantNextServer   = "nextServer must not be 255.255.255.255: use the address of the boot server, such as 10.0.0.5"
 )
 
-// The limits of DHCP's header fields are bytes, and so are those of Kea. Each was tried on Kea 3.0.3.
+// DHCP and Kea limit the header fields in bytes, not in characters. Each limit was verified on Kea 3.0.3.
 func TestKeaReservationBootFieldLimits(t *testing.T) {
 	e := func(n int) string { return strings.Repeat("é", n) } // two bytes each
 	cases := map[string]check{
@@ -73,7 +73,7 @@ func TestKeaReservationBootFieldLimits(t *testing.T) {
 	}
 }
 
-// How many bytes of them are kept depends on where Kea keeps reservations.
+// The total length of the class names that Kea can store depends on the storage of the reservations.
 func TestKeaReservationClientClassNames(t *testing.T) {
 	cases := map[string]check{
 		"Many": {
@@ -90,7 +90,7 @@ func TestKeaReservationClientClassNames(t *testing.T) {
 			object: `["a\0b"]`,
 			want:   wantClassName,
 		},
-		"Inner":     {reason: "Kea keeps a blank inside a name.", object: `["a b"]`},
+		"Inner":     {reason: "A class name may contain a space, which Kea preserves.", object: `["a b"]`},
 		"Leading":   {reason: "A class name may have a leading space, which Kea removes.", object: `[" a"]`},
 		"Trailing":  {reason: "A class name may have a trailing space, which Kea removes.", object: `["a "]`},
 		"LineBreak": {reason: "A class name may have a trailing newline, which Kea removes.", object: `["a\n"]`},

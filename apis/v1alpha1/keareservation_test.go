@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Messages that several tests want. Each tells what to write instead.
+// Error messages that several tests expect. Each message states the remedy.
 const (
 	wantOneSubnet = "set exactly one of subnet (such as 10.123.0.0/24) and subnetId (such as 1)"
 	wantMAC       = "hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78"
@@ -36,7 +36,7 @@ func TestKeaReservationSubnetAndDevice(t *testing.T) {
 			want:   wantOneSubnet,
 		},
 		"SubnetIDZero": {
-			reason: "Kea keeps 0 for global reservations.",
+			reason: "Subnet ID 0 is rejected, because Kea uses it for global reservations.",
 			object: `{subnetId: 0, hwAddress: "00:02:12:34:56:78"}`,
 			want:   "greater than or equal to 1",
 		},
@@ -73,7 +73,7 @@ func TestKeaReservationHWAddressSyntax(t *testing.T) {
 		"ColonedQuads": {reason: "A MAC address with colons between groups of four digits is accepted.", object: "0002:12ab:cdef"},
 		"Mixed":        {reason: "A MAC address with mixed separators is rejected.", object: "00:02-12:ab:cd:ef", want: wantMAC},
 		"FiveBytes":    {reason: "A MAC address of five bytes is rejected.", object: "00:02:12:ab:cd", want: wantMAC},
-		"EightBytes":   {reason: "An EUI-64 is no Ethernet address.", object: "00:02:12:ff:fe:ab:cd:ef", want: wantMAC},
+		"EightBytes":   {reason: "An EUI-64 is rejected, because it is not an Ethernet address.", object: "00:02:12:ff:fe:ab:cd:ef", want: wantMAC},
 		"InfiniBand": {
 			reason: "A 20-byte InfiniBand address is rejected.",
 			object: "80:00:02:08:fe:80:00:00:00:00:00:00:00:02:c9:03:00:00:00:01",
@@ -175,12 +175,12 @@ func TestKeaReservationOtherFields(t *testing.T) {
 			object: `hostname: "cafe\u0301"`,
 		},
 		"HostnameLabelBytes": {
-			reason: "The limit of a label is in bytes.",
+			reason: "The length of a hostname label is counted in bytes.",
 			object: `hostname: ` + strings.Repeat("é", 32),
 			want:   wantHostname,
 		},
 		"HostnameBytes": {
-			reason: "The limit of a name is in bytes.",
+			reason: "The length of a hostname is counted in bytes.",
 			object: `hostname: ` + strings.Repeat("é.", 85),
 			want:   "hostname must not exceed 253 bytes",
 		},
@@ -222,7 +222,7 @@ func TestKeaReservationOtherFields(t *testing.T) {
 			reason: "An option may have both a name and a code.",
 			object: `optionData: [{name: routers, code: 3, data: 10.0.0.1}]`,
 		},
-		"OptionNoData": {reason: "There are options without data.", object: `optionData: [{name: rapid-commit}]`},
+		"OptionNoData": {reason: "An option without data is accepted.", object: `optionData: [{name: rapid-commit}]`},
 		"OptionByNeither": {
 			reason: "An option without a name or a code is rejected.",
 			object: `optionData: [{data: 10.0.0.2}]`,

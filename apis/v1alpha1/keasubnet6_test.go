@@ -18,12 +18,12 @@ func TestKeaSubnet6(t *testing.T) {
 	cases := map[string]check{
 		"UniqueLocal": {reason: "Any spelling and host bits are accepted.", object: `subnet: "FD00:0:0:1::7/64"`},
 		"IPv4": {
-			reason: "An IPv4 prefix is rejected once, although it has a pool.",
+			reason: "An IPv4 prefix causes no additional error for its pool.",
 			object: `subnet: 10.0.0.0/24, pools: [{pool: "2001:db8::/80"}]`,
 			want:   wantPrefix,
 		},
-		"LinkLocal": {reason: "Kea would accept a link-local prefix.", object: `subnet: "fe80::/64"`, want: wantPrefix},
-		"Multicast": {reason: "Kea would accept a multicast prefix.", object: `subnet: "ff02::/64"`, want: wantPrefix},
+		"LinkLocal": {reason: "A link-local prefix is rejected, although Kea would accept it.", object: `subnet: "fe80::/64"`, want: wantPrefix},
+		"Multicast": {reason: "A multicast prefix is rejected, although Kea would accept it.", object: `subnet: "ff02::/64"`, want: wantPrefix},
 		"Pools": {
 			reason: "A pool is a prefix or a range.",
 			object: lab + `pools: [{pool: "2001:db8:66:0:1::/80"}, {pool: "2001:db8:66::1 - 2001:DB8:66::ff"}]`,
@@ -32,7 +32,7 @@ func TestKeaSubnet6(t *testing.T) {
 			reason: "32 pools stay within the CEL cost budget.",
 			object: lab + "pools: [" + strings.Repeat(`{pool: "2001:db8:66::1-2001:db8:66::ff"},`, 32) + "]",
 		},
-		"PoolAddress": {reason: "A single address is no pool.", object: lab + `pools: [{pool: "2001:db8:66::1"}]`, want: wantPool},
+		"PoolAddress": {reason: "A single address is rejected as a pool.", object: lab + `pools: [{pool: "2001:db8:66::1"}]`, want: wantPool},
 		"PoolIPv4":    {reason: "An IPv4 pool is rejected.", object: lab + `pools: [{pool: 10.0.0.0/24}]`, want: wantPool},
 		"PoolWider": {
 			reason: "A pool must not be wider than the subnet.",

@@ -30,7 +30,7 @@ const (
 	wantRelay         = "a relay address must be an IPv4 address, such as 10.0.0.1"
 )
 
-// subnet makes a KeaSubnet out of the YAML of its forProvider.
+// subnet returns a KeaSubnet with forProvider in YAML.
 func subnet(t *testing.T, forProvider string) *unstructured.Unstructured {
 	t.Helper()
 	return fromYAML(t, v1alpha1.KeaSubnetKind, "forProvider: "+forProvider)
@@ -55,7 +55,7 @@ func TestKeaSubnetPrefix(t *testing.T) {
 		"None": {reason: "A KeaSubnet without subnet is rejected.", object: `{subnetId: 1}`, want: "subnet: Required value"},
 		"ID":   {reason: "Kea's largest subnet ID is accepted.", object: `{subnet: 10.64.3.0/24, subnetId: 4294967294}`},
 		"IDZero": {
-			reason: "Kea keeps 0 for global reservations.",
+			reason: "Subnet ID 0 is rejected, because Kea uses it for global reservations.",
 			object: `{subnet: 10.64.3.0/24, subnetId: 0}`,
 			want:   "greater than or equal to 1",
 		},
@@ -250,7 +250,7 @@ func TestKeaSubnetPoolNotation(t *testing.T) {
 			want:   wantPoolText,
 		},
 		"BadLength": {reason: "A pool prefix length above 32 is rejected.", object: `{pool: 10.64.3.0/33}`, want: wantPoolText},
-		"IPv6":      {reason: "Pools are IPv4.", object: `{pool: "2001:db8::/64"}`, want: wantPoolText},
+		"IPv6":      {reason: "An IPv6 pool is rejected.", object: `{pool: "2001:db8::/64"}`, want: wantPoolText},
 		"Empty":     {reason: "An empty pool string is rejected.", object: `{pool: ""}`, want: wantPoolText},
 		"Both": {
 			reason: "The field pool cannot be combined with first and last.",
@@ -265,8 +265,8 @@ func TestKeaSubnetPoolNotation(t *testing.T) {
 	}
 }
 
-// TestUndecodableValues: one stored object that the Go types cannot decode would stop the
-// controller's cache. Fields that are declared as int-or-string must therefore store only strings.
+// TestUndecodableValues checks that fields that are declared as int-or-string store only strings. One
+// stored object that the Go types cannot decode would stop the controller's cache.
 func TestUndecodableValues(t *testing.T) {
 	for _, value := range []string{"4000", "0", "-1", "4000.5", "1e30", "true", "[1h]", "{}"} {
 		for _, fields := range []string{"validLifetime: %s", "ddnsTtl: %s", "optionData: [{code: 26, data: %s}]"} {
@@ -303,13 +303,13 @@ func TestKeaSubnetTimes(t *testing.T) {
 		"Fraction": {reason: "A lifetime must be a whole number of seconds.", object: `validLifetime: 1500ms`, want: valid},
 		"NoUnit":   {reason: "A lifetime without a unit is rejected.", object: `validLifetime: "3600"`, want: valid},
 		"Number": {
-			reason: "Kea's configuration has seconds, which the Go type cannot decode.",
+			reason: "A number of seconds, as in Kea's configuration, is rejected, because the Go type cannot decode it.",
 			object: `validLifetime: 4000`,
 			want:   valid,
 		},
 		"Days": {reason: "The Go type cannot decode days.", object: `validLifetime: 1d`, want: valid},
 		"NumberBetween": {
-			reason: "The rules that compare times skip a number.",
+			reason: "A number causes no additional error from the rules that compare durations.",
 			object: `minValidLifetime: 1h, validLifetime: 4000, maxValidLifetime: 2h, renewTimer: 5m`,
 			want:   valid,
 		},

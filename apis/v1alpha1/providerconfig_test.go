@@ -26,8 +26,8 @@ const (
 	wantLifetime      = "validLifetime must be a duration of at least 1s, for example 1h"
 )
 
-// bothKinds tries a spec as a ProviderConfig and as a ClusterProviderConfig.
-func bothKinds(t *testing.T, spec string, c check) {
+// tryBothKinds tries a spec as a ProviderConfig and as a ClusterProviderConfig.
+func tryBothKinds(t *testing.T, spec string, c check) {
 	t.Helper()
 	for _, kind := range []string{v1alpha1.ProviderConfigKind, v1alpha1.ClusterProviderConfigKind} {
 		try(t, fromYAML(t, kind, spec), c)
@@ -89,10 +89,10 @@ func TestProviderConfigServers(t *testing.T) {
 		},
 	}
 	for name, c := range cases {
-		t.Run(name, func(t *testing.T) { bothKinds(t, "servers: ["+c.object+"]", c) })
+		t.Run(name, func(t *testing.T) { tryBothKinds(t, "servers: ["+c.object+"]", c) })
 	}
 	t.Run("LeftOut", func(t *testing.T) {
-		bothKinds(t, "{}", check{reason: "At least one server is required.", want: "spec.servers: Required value"})
+		tryBothKinds(t, "{}", check{reason: "At least one server is required.", want: "spec.servers: Required value"})
 	})
 }
 
@@ -139,7 +139,7 @@ func TestProviderConfigServerURL(t *testing.T) {
 		},
 	}
 	for name, c := range cases {
-		t.Run(name, func(t *testing.T) { bothKinds(t, fmt.Sprintf(`servers: [{name: kea1, url: "%s"}]`, c.object), c) })
+		t.Run(name, func(t *testing.T) { tryBothKinds(t, fmt.Sprintf(`servers: [{name: kea1, url: "%s"}]`, c.object), c) })
 	}
 }
 
@@ -298,7 +298,7 @@ func TestProviderConfigOtherFields(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			bothKinds(t, "{servers: [{name: kea1, url: 'http://kea1:8000'}], "+c.object+"}", c)
+			tryBothKinds(t, "{servers: [{name: kea1, url: 'http://kea1:8000'}], "+c.object+"}", c)
 		})
 	}
 }
@@ -326,7 +326,7 @@ func TestEnvironmentCredentials(t *testing.T) {
 	})
 }
 
-// TestSubnetTemplate: each field may be left out.
+// TestSubnetTemplate checks the validation of spec.subnetTemplate, whose fields are all optional.
 func TestSubnetTemplate(t *testing.T) {
 	cases := map[string]check{
 		"Empty": {reason: "An empty subnetTemplate is accepted.", object: `{}`},
@@ -386,8 +386,8 @@ func TestSubnetTemplate(t *testing.T) {
 	}
 }
 
-// TestProviderConfigServerSettings: what a server has of its own is checked as the
-// common settings are.
+// TestProviderConfigServerSettings checks that a server's own credentials and TLS settings are validated
+// like the common settings.
 func TestProviderConfigServerSettings(t *testing.T) {
 	cases := map[string]check{
 		"CredentialsEmpty": {reason: "A server may have an empty credentials object.", object: `credentials: {}`},
@@ -433,7 +433,7 @@ func TestProviderConfigServerSettings(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			common := `credentials: {source: Secret, secretRef: {namespace: default, name: kea}}, tls: {serverName: kea}`
-			bothKinds(t, "{servers: [{name: kea1, url: 'http://kea1:8000', "+c.object+"}, {name: kea2, url: 'http://kea2:8000'}], "+common+"}", c)
+			tryBothKinds(t, "{servers: [{name: kea1, url: 'http://kea1:8000', "+c.object+"}, {name: kea2, url: 'http://kea2:8000'}], "+common+"}", c)
 		})
 	}
 	t.Run("Eight", func(t *testing.T) {
@@ -442,12 +442,12 @@ func TestProviderConfigServerSettings(t *testing.T) {
 		for i := range 8 {
 			servers = append(servers, fmt.Sprintf("{name: kea%d, url: 'http://kea%d:8000', %s}", i, i, own))
 		}
-		bothKinds(t, "servers: ["+strings.Join(servers, ", ")+"]", check{reason: "Eight servers may each have their own credentials and TLS settings."})
+		tryBothKinds(t, "servers: ["+strings.Join(servers, ", ")+"]", check{reason: "Eight servers may each have their own credentials and TLS settings."})
 	})
 }
 
-// A ProviderConfig has a namespace to read Secrets from. A ClusterProviderConfig
-// has none.
+// A ProviderConfig reads Secrets from its own namespace. A ClusterProviderConfig has no namespace, so
+// its references must name one.
 func TestProviderConfigSecretNamespace(t *testing.T) {
 	refs := map[string]string{
 		"credentials.secretRef":          `credentials: {source: Secret, secretRef: {name: kea%s}}`,

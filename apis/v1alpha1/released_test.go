@@ -19,8 +19,8 @@ import (
 // programs written for it still compile. The list was generated with go/types. Do not add newer
 // identifiers.
 
-// copied requires the methods that every released struct has.
-func copied[T any, P interface {
+// deepCopied requires the methods that every released struct has.
+func deepCopied[T any, P interface {
 	*T
 	DeepCopy() *T
 	DeepCopyInto(*T)
@@ -37,23 +37,23 @@ var (
 	text   *string
 	at     *metav1.Time
 
-	releasedSecret      = copied(v1alpha1.SecretReference{Name: "", Namespace: ""})
-	releasedCredentials = copied(v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone, SecretRef: &releasedSecret})
-	releasedKey         = copied(v1alpha1.SecretKeyReference{SecretReference: releasedSecret, Key: ""})
-	releasedTLS         = copied(v1alpha1.TLS{
+	releasedSecret      = deepCopied(v1alpha1.SecretReference{Name: "", Namespace: ""})
+	releasedCredentials = deepCopied(v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone, SecretRef: &releasedSecret})
+	releasedKey         = deepCopied(v1alpha1.SecretKeyReference{SecretReference: releasedSecret, Key: ""})
+	releasedTLS         = deepCopied(v1alpha1.TLS{
 		CASecretRef:                &releasedKey,
 		ClientCertificateSecretRef: &releasedSecret,
 		ServerName:                 "",
 		InsecureSkipVerify:         false,
 	})
-	releasedServers = []v1alpha1.Server{copied(v1alpha1.Server{
+	releasedServers = []v1alpha1.Server{deepCopied(v1alpha1.Server{
 		Name:        "",
 		URL:         "",
 		Credentials: &releasedCredentials,
 		TLS:         &releasedTLS,
 	})}
-	releasedHosts  = copied(v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Shared: false, Persist: v1alpha1.HostPersistenceNever})
-	releasedConfig = copied(v1alpha1.ProviderConfigSpec{
+	releasedHosts  = deepCopied(v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Shared: false, Persist: v1alpha1.HostPersistenceNever})
+	releasedConfig = deepCopied(v1alpha1.ProviderConfigSpec{
 		Servers:          releasedServers,
 		Hosts:            releasedHosts,
 		Credentials:      releasedCredentials,
@@ -61,28 +61,28 @@ var (
 		Timeout:          metav1.Duration{},
 		SnapshotInterval: metav1.Duration{},
 	})
-	releasedAccess = copied(v1alpha1.Access{
-		Namespaces: new(copied(v1alpha1.NamespaceSelector{
+	releasedAccess = deepCopied(v1alpha1.Access{
+		Namespaces: new(deepCopied(v1alpha1.NamespaceSelector{
 			MatchLabels: map[string]string{},
 			MatchExpressions: []v1alpha1.NamespaceExpression{
-				copied(v1alpha1.NamespaceExpression{Key: "", Operator: metav1.LabelSelectorOpIn, Values: []string{}}),
+				deepCopied(v1alpha1.NamespaceExpression{Key: "", Operator: metav1.LabelSelectorOpIn, Values: []string{}}),
 			},
 		})),
 		Subnets: []string{},
 		Adopt:   v1alpha1.TakeoverAny,
 	})
-	releasedConfigStatus = copied(v1alpha1.ProviderConfigStatus{
+	releasedConfigStatus = deepCopied(v1alpha1.ProviderConfigStatus{
 		ProviderConfigStatus: xpv2.ProviderConfigStatus{},
 		Serving:              "",
 		Orphans:              *new(int64),
-		Servers: []v1alpha1.ServerStatus{copied(v1alpha1.ServerStatus{
+		Servers: []v1alpha1.ServerStatus{deepCopied(v1alpha1.ServerStatus{
 			Name:    "",
 			State:   v1alpha1.ServerUp,
 			Since:   at,
 			Version: "",
 			Storage: v1alpha1.HostStorageAuto,
 			HAState: "",
-			HA: []v1alpha1.HAStatus{copied(v1alpha1.HAStatus{
+			HA: []v1alpha1.HAStatus{deepCopied(v1alpha1.HAStatus{
 				Mode:       "",
 				ServerName: "",
 				Role:       "",
@@ -97,14 +97,14 @@ var (
 		})},
 	})
 
-	releasedParameters = copied(v1alpha1.KeaReservationParameters{
+	releasedParameters = deepCopied(v1alpha1.KeaReservationParameters{
 		Subnet:        "",
 		SubnetID:      number,
 		HWAddress:     "",
 		IPAddress:     "",
 		Hostname:      text,
 		ClientClasses: []string{},
-		OptionData: []v1alpha1.OptionData{copied(v1alpha1.OptionData{
+		OptionData: []v1alpha1.OptionData{deepCopied(v1alpha1.OptionData{
 			Name:          "",
 			Code:          code,
 			Space:         "",
@@ -118,14 +118,14 @@ var (
 		ServerHostname: text,
 		BootFileName:   text,
 	})
-	releasedObservation = copied(v1alpha1.KeaReservationObservation{
+	releasedObservation = deepCopied(v1alpha1.KeaReservationObservation{
 		SubnetID:      number,
 		Subnet:        "",
 		HWAddress:     "",
 		IPAddress:     "",
 		Hostname:      "",
 		ClientClasses: []string{},
-		OptionData: []v1alpha1.OptionObservation{copied(v1alpha1.OptionObservation{
+		OptionData: []v1alpha1.OptionObservation{deepCopied(v1alpha1.OptionObservation{
 			Name:          "",
 			Code:          code,
 			Space:         "",
@@ -140,8 +140,8 @@ var (
 		BootFileName:   "",
 		Gateway:        "",
 		DNSServers:     []string{},
-		Lease:          new(copied(v1alpha1.Lease{IPAddress: "", Expires: at})),
-		Servers: []v1alpha1.ServerObservation{copied(v1alpha1.ServerObservation{
+		Lease:          new(deepCopied(v1alpha1.Lease{IPAddress: "", Expires: at})),
+		Servers: []v1alpha1.ServerObservation{deepCopied(v1alpha1.ServerObservation{
 			Name:     "",
 			SubnetID: number,
 			State:    v1alpha1.ServerStateReserved,
@@ -149,26 +149,26 @@ var (
 		})},
 	})
 
-	releasedReservation = copied(v1alpha1.KeaReservation{
+	releasedReservation = deepCopied(v1alpha1.KeaReservation{
 		TypeMeta:   metav1.TypeMeta{},
 		ObjectMeta: metav1.ObjectMeta{},
-		Spec:       copied(v1alpha1.KeaReservationSpec{ManagedResourceSpec: xpv2.ManagedResourceSpec{}, ForProvider: releasedParameters}),
-		Status: copied(v1alpha1.KeaReservationStatus{
+		Spec:       deepCopied(v1alpha1.KeaReservationSpec{ManagedResourceSpec: xpv2.ManagedResourceSpec{}, ForProvider: releasedParameters}),
+		Status: deepCopied(v1alpha1.KeaReservationStatus{
 			ManagedResourceStatus: xpv2.ManagedResourceStatus{},
 			AtProvider:            releasedObservation,
 		}),
 	})
-	releasedProviderConfig = copied(v1alpha1.ProviderConfig{
+	releasedProviderConfig = deepCopied(v1alpha1.ProviderConfig{
 		TypeMeta:   metav1.TypeMeta{},
 		ObjectMeta: metav1.ObjectMeta{},
 		Spec:       releasedConfig,
 		Status:     releasedConfigStatus,
 	})
-	releasedClusterProviderConfig = copied(v1alpha1.ClusterProviderConfig{
+	releasedClusterProviderConfig = deepCopied(v1alpha1.ClusterProviderConfig{
 		TypeMeta:   metav1.TypeMeta{},
 		ObjectMeta: metav1.ObjectMeta{},
 		Status:     releasedConfigStatus,
-		Spec: copied(v1alpha1.ClusterProviderConfigSpec{
+		Spec: deepCopied(v1alpha1.ClusterProviderConfigSpec{
 			ProviderConfigSpec: releasedConfig,
 			Access:             []v1alpha1.Access{releasedAccess},
 			FormerClusterUIDs:  []string{},
@@ -177,17 +177,17 @@ var (
 )
 
 var _ = []client.ObjectList{
-	new(copied(v1alpha1.KeaReservationList{
+	new(deepCopied(v1alpha1.KeaReservationList{
 		TypeMeta: metav1.TypeMeta{},
 		ListMeta: metav1.ListMeta{},
 		Items:    []v1alpha1.KeaReservation{releasedReservation},
 	})),
-	new(copied(v1alpha1.ProviderConfigList{
+	new(deepCopied(v1alpha1.ProviderConfigList{
 		TypeMeta: metav1.TypeMeta{},
 		ListMeta: metav1.ListMeta{},
 		Items:    []v1alpha1.ProviderConfig{releasedProviderConfig},
 	})),
-	new(copied(v1alpha1.ClusterProviderConfigList{
+	new(deepCopied(v1alpha1.ClusterProviderConfigList{
 		TypeMeta: metav1.TypeMeta{},
 		ListMeta: metav1.ListMeta{},
 		Items:    []v1alpha1.ClusterProviderConfig{releasedClusterProviderConfig},
@@ -234,7 +234,7 @@ var (
 
 // TestReleasedConstants checks the values that users' manifests, statuses and alerts depend on.
 func TestReleasedConstants(t *testing.T) {
-	same(t, map[string]string{
+	expectConstants(t, map[string]string{
 		v1alpha1.Group:                     "kea.crossplane.io",
 		v1alpha1.KeaReservationKind:        "KeaReservation",
 		v1alpha1.ProviderConfigKind:        "ProviderConfig",
@@ -242,38 +242,38 @@ func TestReleasedConstants(t *testing.T) {
 		v1alpha1.AnnotationKeyAbandon:      "kea.crossplane.io/abandon",
 		v1alpha1.AnnotationKeyAdopt:        "kea.crossplane.io/adopt",
 	})
-	same(t, map[v1alpha1.HostPersistence]v1alpha1.HostPersistence{
+	expectConstants(t, map[v1alpha1.HostPersistence]v1alpha1.HostPersistence{
 		v1alpha1.HostPersistenceConfigWrite: "ConfigWrite",
 		v1alpha1.HostPersistenceNever:       "Never",
 	})
-	same(t, map[v1alpha1.HostStorage]v1alpha1.HostStorage{
+	expectConstants(t, map[v1alpha1.HostStorage]v1alpha1.HostStorage{
 		v1alpha1.HostStorageAuto:     "Auto",
 		v1alpha1.HostStorageDatabase: "Database",
 		v1alpha1.HostStorageMemory:   "Memory",
 	})
-	same(t, map[v1alpha1.ServerHealth]v1alpha1.ServerHealth{
+	expectConstants(t, map[v1alpha1.ServerHealth]v1alpha1.ServerHealth{
 		v1alpha1.ServerDown:      "Down",
 		v1alpha1.ServerReturning: "Returning",
 		v1alpha1.ServerUp:        "Up",
 	})
-	same(t, map[v1alpha1.ServerState]v1alpha1.ServerState{
+	expectConstants(t, map[v1alpha1.ServerState]v1alpha1.ServerState{
 		v1alpha1.ServerStateAbsent:    "Absent",
 		v1alpha1.ServerStateBlocked:   "Blocked",
 		v1alpha1.ServerStateOutOfDate: "OutOfDate",
 		v1alpha1.ServerStateReserved:  "Reserved",
 		v1alpha1.ServerStateUnknown:   "Unknown",
 	})
-	same(t, map[v1alpha1.Takeover]v1alpha1.Takeover{
+	expectConstants(t, map[v1alpha1.Takeover]v1alpha1.Takeover{
 		v1alpha1.TakeoverAny:      "Any",
 		v1alpha1.TakeoverNever:    "Never",
 		v1alpha1.TakeoverUnmarked: "Unmarked",
 	})
-	same(t, map[xpv2.ConditionType]xpv2.ConditionType{
+	expectConstants(t, map[xpv2.ConditionType]xpv2.ConditionType{
 		v1alpha1.TypeHealthy:        "Healthy",
 		v1alpha1.TypeLeaseConfirmed: "LeaseConfirmed",
 		v1alpha1.TypeReplicated:     "Replicated",
 	})
-	same(t, map[xpv2.ConditionReason]xpv2.ConditionReason{
+	expectConstants(t, map[xpv2.ConditionReason]xpv2.ConditionReason{
 		v1alpha1.ReasonAddressConflict:    "AddressConflict",
 		v1alpha1.ReasonAddressDeclined:    "AddressDeclined",
 		v1alpha1.ReasonAddressDiffers:     "AddressDiffers",
@@ -314,8 +314,8 @@ func TestReleasedConstants(t *testing.T) {
 	})
 }
 
-// same fails for each constant that differs from its expected value.
-func same[T ~string](t *testing.T, constants map[T]T) {
+// expectConstants reports an error for each constant that differs from its expected value.
+func expectConstants[T ~string](t *testing.T, constants map[T]T) {
 	t.Helper()
 	for got, want := range constants {
 		if got != want {

@@ -30,8 +30,8 @@ func TestEveryFieldIsExplained(t *testing.T) {
 		}
 		t.Run(crd.Spec.Names.Kind, func(t *testing.T) {
 			schema := crd.Spec.Versions[0].Schema.OpenAPIV3Schema
-			delete(schema.Properties, "metadata") // Kubernetes' own
-			if fields := explained(t, strings.ToLower(crd.Spec.Names.Kind), schema); fields < 5 {
+			delete(schema.Properties, "metadata") // Kubernetes describes this field.
+			if fields := checkDescriptions(t, strings.ToLower(crd.Spec.Names.Kind), schema); fields < 5 {
 				t.Errorf("want all fields looked at, got %d", fields)
 			}
 		})
@@ -51,23 +51,23 @@ func readCRD(t *testing.T, file string) *apiextensionsv1.CustomResourceDefinitio
 	return crd
 }
 
-// explained checks a field and its descendants, and returns their number.
-func explained(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) int {
+// checkDescriptions checks a field and its descendants, and returns their number.
+func checkDescriptions(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) int {
 	t.Helper()
 	if strings.TrimSpace(schema.Description) == "" {
 		t.Errorf("%s: want a description, write one at the field's Go type", path)
 	}
-	rulesAreUsable(t, path, schema)
+	checkRules(t, path, schema)
 	fields := 1
 	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
 		property := schema.Properties[name]
-		fields += explained(t, path+"."+name, &property)
+		fields += checkDescriptions(t, path+"."+name, &property)
 	}
 	if schema.Items != nil && schema.Items.Schema != nil {
 		if len(schema.Items.Schema.Properties) > 0 {
-			fields += explained(t, path+"[]", schema.Items.Schema)
+			fields += checkDescriptions(t, path+"[]", schema.Items.Schema)
 		} else {
-			rulesAreUsable(t, path+"[]", schema.Items.Schema)
+			checkRules(t, path+"[]", schema.Items.Schema)
 		}
 	}
 	return fields
@@ -75,7 +75,7 @@ func explained(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProp
 
 var comparesNetworks = regexp.MustCompile(`(^|[^a-z])(ip|cidr)\([a-zA-Z.]*\)(\.masked\(\))?(\.ip\(\))? *[!=]=|[!=]= *(ip|cidr)\(`)
 
-func rulesAreUsable(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) {
+func checkRules(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) {
 	t.Helper()
 	for _, rule := range schema.XValidations {
 		if rule.Message == "" {
@@ -98,8 +98,8 @@ func TestStatusTakesWhatKeaReturns(t *testing.T) {
 			if len(at.Properties) < 5 {
 				t.Fatalf("want atProvider's fields, got %d", len(at.Properties))
 			}
-			delete(at.Properties, "servers") // its states are ours, not Kea's
-			unrestricted(t, "atProvider", &at)
+			delete(at.Properties, "servers") // The provider defines these states, so they may be validated.
+			expectNoValidation(t, "atProvider", &at)
 		})
 	}
 }
@@ -124,8 +124,8 @@ func properties(t *testing.T, resource, part string) map[string]apiextensionsv1.
 	return crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties[part].Properties
 }
 
-// unrestricted checks that a field and its descendants accept any value of their type.
-func unrestricted(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) {
+// expectNoValidation checks that a field and its descendants accept any value of their type.
+func expectNoValidation(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) {
 	t.Helper()
 	free := apiextensionsv1.JSONSchemaProps{
 		Description:  schema.Description,
@@ -140,9 +140,9 @@ func unrestricted(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaP
 		t.Errorf("%s: want no validation: -want, +got:\n%s", path, diff)
 	}
 	for name, property := range schema.Properties {
-		unrestricted(t, path+"."+name, &property)
+		expectNoValidation(t, path+"."+name, &property)
 	}
 	if schema.Items != nil && schema.Items.Schema != nil {
-		unrestricted(t, path+"[]", schema.Items.Schema)
+		expectNoValidation(t, path+"[]", schema.Items.Schema)
 	}
 }

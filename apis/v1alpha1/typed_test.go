@@ -88,7 +88,7 @@ func TestEmptyListsSurviveTheTypedClient(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		object string
-		want   map[string]any // the lists that the API server holds
+		want   map[string]any // the lists that the API server stores
 	}{
 		"Empty": {
 			reason: "Empty lists stay empty after an update by the typed client.",

@@ -185,8 +185,8 @@ func TestKeaSubnetUpdate(t *testing.T) {
 	}
 }
 
-// TestProviderConfigRefUpdate: another configuration is another Kea, and what the
-// first one holds would stay there.
+// TestProviderConfigRefUpdate checks that providerConfigRef is immutable once the object exists in Kea.
+// A change would leave the object behind on the previous servers.
 func TestProviderConfigRefUpdate(t *testing.T) {
 	const device, network = `{subnetId: 1, hwAddress: "00:02:12:ab:cd:ef"}`, `{subnet: 10.64.3.0/24}`
 	cases := map[string]struct {

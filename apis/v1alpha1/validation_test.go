@@ -59,7 +59,7 @@ func run(m *testing.M) (code int, err error) {
 		return 0, err
 	}
 	defer stop()
-	cp.Config.QPS = -1 // hundreds of requests, and nobody to be considerate of
+	cp.Config.QPS = -1 // The tests send hundreds of requests, and are the server's only client.
 
 	scheme := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {

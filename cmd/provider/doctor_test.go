@@ -64,8 +64,8 @@ func runDoctor(t *testing.T, status int, arguments ...string) (stdout, stderr st
 	return runCommand(t, status, append([]string{"doctor"}, arguments...)...)
 }
 
-// serving returns the options of a Kea that listens for DHCP requests.
-func serving(t *testing.T, o testenv.KeaOptions) testenv.KeaOptions {
+// withDHCPListener returns the options of a Kea that listens for DHCP requests.
+func withDHCPListener(t *testing.T, o testenv.KeaOptions) testenv.KeaOptions {
 	t.Helper()
 	if o.DHCPv6 {
 		relay6.New(t, &o)
@@ -77,12 +77,12 @@ func serving(t *testing.T, o testenv.KeaOptions) testenv.KeaOptions {
 
 func startServing(t *testing.T, o testenv.KeaOptions) *testenv.Kea {
 	t.Helper()
-	return testenv.StartKea(t, serving(t, o))
+	return testenv.StartKea(t, withDHCPListener(t, o))
 }
 
-// doctorFinds runs the command with -o json, and checks the codes of its errors. It returns the
-// first finding of each code. The codes of kea-dhcp6 have the prefix "dhcp6 " there.
-func doctorFinds(t *testing.T, status int, errors string, arguments ...string) map[string]findings.Finding {
+// expectDoctorErrors runs doctor with -o json, and checks the codes of its errors. It returns the
+// first finding of each code. In that map, the codes of kea-dhcp6 have the prefix "dhcp6 ".
+func expectDoctorErrors(t *testing.T, status int, errors string, arguments ...string) map[string]findings.Finding {
 	t.Helper()
 	stdout, _ := runDoctor(t, status, append([]string{"-o", "json"}, arguments...)...)
 	var report doctor.Report
@@ -141,14 +141,14 @@ func TestDoctorMistakes(t *testing.T) {
 	if !strings.Contains(notes, "No cluster was checked") {
 		t.Errorf("the notes do not mention the cluster: %q", notes)
 	}
-	found := doctorFinds(t, 1, "overlapping-subnets undefined-classes duplicate-addresses", "--kea-url", server.URL)
+	found := expectDoctorErrors(t, 1, "overlapping-subnets undefined-classes duplicate-addresses", "--kea-url", server.URL)
 	expectFinding(t, found["storage"], findings.OK, "hosts-database")
 	expectFinding(t, found["duplicate-addresses"], findings.Error, "10.1.0.50", "02:00:00:00:00:01", "02:00:00:00:00:02")
 	if out, err := exec.Command("sh", "-c", found["duplicate-addresses"].Paste).CombinedOutput(); err != nil {
 		t.Fatalf("the remedy failed: %v\n%s", err, out)
 	}
 	database.Exec(t, "INSERT INTO hosts (dhcp_identifier, dhcp_identifier_type, dhcp4_subnet_id) VALUES (decode('ab', 'hex'), 1, 1)")
-	found = doctorFinds(t, 1, "overlapping-subnets undefined-classes unreadable-rows", "--kea-url", server.URL)
+	found = expectDoctorErrors(t, 1, "overlapping-subnets undefined-classes unreadable-rows", "--kea-url", server.URL)
 	if rows := database.Exec(t, found["unreadable-rows"].Paste); !strings.Contains(rows, `\xab`) {
 		t.Errorf("the remedy does not select the unreadable row: %q", rows)
 	}
@@ -165,7 +165,7 @@ func TestDoctorWithoutHooks(t *testing.T) {
 		},
 		Extra: object{"host-reservation-identifiers": []string{"client-id"}},
 	})
-	found := doctorFinds(t, 1, "control-sockets hooks reservation-settings ignored-reservations", "--kea-url", server.URL)
+	found := expectDoctorErrors(t, 1, "control-sockets hooks reservation-settings ignored-reservations", "--kea-url", server.URL)
 	expectFinding(t, found["hooks"], findings.Error, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds)
 	expectFinding(t, found["snapshot"], findings.OK, "1 subnet, 1 reservation")
 	expectFinding(t, found["ignored-reservations"], findings.Error, "10.1.0.5")
@@ -198,9 +198,9 @@ func TestDoctorWithoutHooks(t *testing.T) {
 		{"--kea-url", server.URL},
 		{"--kea-url", "http://127.0.0.1:" + strconv.Itoa(server.Port), "--username", "u", "--password-file", filepath.Join(server.Dir, "crossplane-password")},
 	} {
-		expectFinding(t, doctorFinds(t, 1, "ignored-reservations", arguments...)["control-sockets"], findings.OK)
+		expectFinding(t, expectDoctorErrors(t, 1, "ignored-reservations", arguments...)["control-sockets"], findings.OK)
 	}
-	expectFinding(t, doctorFinds(t, 2, "connection", "--kea-url", server.URL+"x")["connection"], findings.Error, "the socket does not exist", "socat")
+	expectFinding(t, expectDoctorErrors(t, 2, "connection", "--kea-url", server.URL+"x")["connection"], findings.Error, "the socket does not exist", "socat")
 }
 
 type object = map[string]any
@@ -261,7 +261,7 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 				status = 1
 				errors = tc.code
 			}
-			expectFinding(t, doctorFinds(t, status, errors, "--kea-url", server.URL)[tc.code], tc.severity, tc.text)
+			expectFinding(t, expectDoctorErrors(t, status, errors, "--kea-url", server.URL)[tc.code], tc.severity, tc.text)
 		})
 	}
 }
@@ -281,21 +281,21 @@ func send(t *testing.T, server *testenv.Kea, command string, arguments object) {
 
 func TestDoctorNotServing(t *testing.T) {
 	t.Parallel()
-	expectFinding(t, doctorFinds(t, 1, "serving", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{Interfaces: []string{}}).URL)["serving"], findings.Error, "no interface")
+	expectFinding(t, expectDoctorErrors(t, 1, "serving", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{Interfaces: []string{}}).URL)["serving"], findings.Error, "no interface")
 	server := startServing(t, testenv.KeaOptions{})
 	send(t, server, "dhcp-disable", object{})
-	if out, err := exec.Command("sh", "-c", doctorFinds(t, 1, "serving", "--kea-url", server.URL)["serving"].Paste).CombinedOutput(); err != nil {
+	if out, err := exec.Command("sh", "-c", expectDoctorErrors(t, 1, "serving", "--kea-url", server.URL)["serving"].Paste).CombinedOutput(); err != nil {
 		t.Fatalf("the remedy failed: %v\n%s", err, out)
 	}
-	doctorFinds(t, 0, "", "--kea-url", server.URL)
+	expectDoctorErrors(t, 0, "", "--kea-url", server.URL)
 }
 
-// TestDatabaseWithoutHook checks that the commands say that they cannot see the hosts-database.
+// TestDatabaseWithoutHook checks that the commands report that they cannot read the hosts-database.
 func TestDatabaseWithoutHook(t *testing.T) {
 	t.Parallel()
 	server := startServing(t, testenv.KeaOptions{Hooks: []string{}, Postgres: testenv.StartPostgres(t)})
 	const unseen = "hosts-database cannot be read without " + testenv.HookHostCmds
-	expectFinding(t, doctorFinds(t, 1, "hooks", "--kea-url", server.URL)["duplicate-addresses"], findings.Skipped, unseen)
+	expectFinding(t, expectDoctorErrors(t, 1, "hooks", "--kea-url", server.URL)["duplicate-addresses"], findings.Skipped, unseen)
 	for _, command := range [][]string{{"import"}, {"explain", "10.123.0.5"}} {
 		if _, notes := runCommand(t, 2, append(command, "--kea-url", server.URL)...); !strings.Contains(notes, unseen) {
 			t.Errorf("%s does not mention the database", command[0])
@@ -326,11 +326,11 @@ func TestDoctorConnection(t *testing.T) {
 	if !strings.Contains(text, "10.4.0.0/24 and 2 more") || !strings.Contains(wrong, "ERROR    login") || strings.Contains(text+wrong+notes, "s3cret") {
 		t.Error("want a shortened list, a login error and no password in the reports")
 	}
-	if got := doctorFinds(t, 0, "", login("right-s3cret", server.URL)...)["match-client-id"].Items; len(got) != len(subnets) {
+	if got := expectDoctorErrors(t, 0, "", login("right-s3cret", server.URL)...)["match-client-id"].Items; len(got) != len(subnets) {
 		t.Errorf("want all subnets in the JSON, got %q", got)
 	}
-	doctorFinds(t, 2, "tls", login("right-s3cret", strings.Replace(server.URL, "http:", "https:", 1))...)
-	doctorFinds(t, 2, "connection", login("right-s3cret", server.URL, server.URL+"/again")...)
+	expectDoctorErrors(t, 2, "tls", login("right-s3cret", strings.Replace(server.URL, "http:", "https:", 1))...)
+	expectDoctorErrors(t, 2, "connection", login("right-s3cret", server.URL, server.URL+"/again")...)
 	if _, notes := runDoctor(t, 2, "--kea-url", server.URL, "--service-account", "provider-kea"); !strings.Contains(notes, "<namespace>/<name>") {
 		t.Errorf("want a usage error, got %q", notes)
 	}
@@ -380,7 +380,7 @@ func TestDoctorControlSockets(t *testing.T) {
 				socket["authentication"] = json.RawMessage(strings.Replace(tc.authentication, "/etc/kea", dir, 1))
 			}
 			server := startServing(t, testenv.KeaOptions{Port: port, Extra: map[string]any{"control-sockets": []any{socket}}})
-			found := doctorFinds(t, 0, "", "--kea-url", server.URL, "--username", user, "--password-file", filepath.Join(dir, "crossplane-password"))
+			found := expectDoctorErrors(t, 0, "", "--kea-url", server.URL, "--username", user, "--password-file", filepath.Join(dir, "crossplane-password"))
 			expectFinding(t, found["control-sockets"], tc.severity, tc.message)
 			if strings.Contains(fmt.Sprint(found), "s3cret") {
 				t.Errorf("the report contains the credentials: %v", found)
@@ -394,18 +394,18 @@ func TestDoctorPair(t *testing.T) {
 	reserved := testenv.DefaultSubnet()
 	reserved.Reservations = []map[string]any{{"hw-address": "02:00:00:00:00:01", "ip-address": "10.123.0.50"}}
 	pair := testenv.StartKeaPair(t, testenv.HotStandby,
-		serving(t, testenv.KeaOptions{Subnets: []testenv.Subnet{reserved, {ID: 2, Prefix: "10.2.0.0/24"}, {ID: 3, Prefix: "10.3.0.0/24"}}}),
-		serving(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 20, Prefix: "10.2.0.0/24"}}}))
+		withDHCPListener(t, testenv.KeaOptions{Subnets: []testenv.Subnet{reserved, {ID: 2, Prefix: "10.2.0.0/24"}, {ID: 3, Prefix: "10.3.0.0/24"}}}),
+		withDHCPListener(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 20, Prefix: "10.2.0.0/24"}}}))
 	both := []string{"--kea-url", pair[0].URL, "--kea-url", pair[1].URL}
-	found := doctorFinds(t, 1, "subnets-differ subnet-ids-differ reservations-differ", both...)
+	found := expectDoctorErrors(t, 1, "subnets-differ subnet-ids-differ reservations-differ", both...)
 	for code, want := range map[string]string{"subnets-differ": "10.3.0.0/24", "reservations-differ": "10.123.0.50"} {
 		if out, err := exec.Command("sh", "-c", found[code].Paste).CombinedOutput(); err != nil || !strings.Contains(string(out), want) {
 			t.Errorf("the remedy of %s does not print %s: %v\n%s", code, want, err, out)
 		}
 	}
-	expectFinding(t, doctorFinds(t, 1, "ha-partner", both[:2]...)["subnets-differ"], findings.Skipped, "kea2")
+	expectFinding(t, expectDoctorErrors(t, 1, "ha-partner", both[:2]...)["subnets-differ"], findings.Skipped, "kea2")
 	pair[1].Kill()
-	found = doctorFinds(t, 2, "connection", both...)
+	found = expectDoctorErrors(t, 2, "connection", both...)
 	expectFinding(t, found["version"], findings.OK)
 	expectFinding(t, found["reservations-differ"], findings.Skipped, "kea2")
 }
@@ -424,7 +424,7 @@ func TestDoctorDHCPv6(t *testing.T) {
 			"mac-sources":                  []string{"rfc6939"},
 		},
 	})
-	found := doctorFinds(t, 1, "ignored-reservations", "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL)
+	found := expectDoctorErrors(t, 1, "ignored-reservations", "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL)
 	expectFinding(t, found["dhcp6 hooks"], findings.OK)
 	expectFinding(t, found["dhcp6 snapshot"], findings.OK, "1 subnet, 1 reservation")
 	expectFinding(t, found["dhcp6 mac-sources"], findings.Info, "does not include duid")
@@ -432,7 +432,7 @@ func TestDoctorDHCPv6(t *testing.T) {
 	expectFinding(t, found["dhcp6 ignored-reservations"], findings.Error, "2001:db8:123::10")
 	expectFinding(t, found["ignored-reservations"], findings.OK)
 
-	found = doctorFinds(t, 2, "connection connection", "--kea-url", dhcp6.URL, "--kea-dhcp6-url", dhcp4.URL)
+	found = expectDoctorErrors(t, 2, "connection connection", "--kea-url", dhcp6.URL, "--kea-dhcp6-url", dhcp4.URL)
 	expectFinding(t, found["connection"], findings.Error, "the server is kea-dhcp6")
 	expectFinding(t, found["dhcp6 connection"], findings.Error, "the server is kea-dhcp4")
 }
@@ -453,10 +453,10 @@ func testDoctorCluster(t *testing.T, plane *testenv.ControlPlane) {
 		return added, []string{"--kea-url", server.URL, "--kubeconfig", file}
 	}
 	admin, asAdmin := addUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}})
-	found := doctorFinds(t, 1, "crds crds crds", asAdmin...)
+	found := expectDoctorErrors(t, 1, "crds crds crds", asAdmin...)
 	expectFinding(t, found["permissions"], findings.Skipped, "no ServiceAccount")
 	// Only a target with kea-dhcp6 servers needs the KeaReservation6 CRD.
-	doctorFinds(t, 2, "connection crds crds crds crds", append([]string{"--kea-dhcp6-url", server.URL + "/dhcp6"}, asAdmin...)...)
+	expectDoctorErrors(t, 2, "connection crds crds crds crds", append([]string{"--kea-dhcp6-url", server.URL + "/dhcp6"}, asAdmin...)...)
 
 	commandLine, err := admin.Kubectl()
 	if err != nil {
@@ -469,17 +469,17 @@ func testDoctorCluster(t *testing.T, plane *testenv.ControlPlane) {
 	} {
 		testenv.Eventually(t, "kubectl "+arguments[0], func(context.Context) error {
 			if _, stderr, err := commandLine.Run(arguments...); err != nil {
-				said, _ := io.ReadAll(stderr)
-				return fmt.Errorf("%w: %s", err, said)
+				output, _ := io.ReadAll(stderr)
+				return fmt.Errorf("%w: %s", err, output)
 			}
 			return nil
 		})
 	}
 	_, asProvider := addUser(envtest.User{Name: "system:serviceaccount:provider-kea:provider-kea"})
 	for _, arguments := range [][]string{asAdmin, asProvider} {
-		expectFinding(t, doctorFinds(t, 0, "", arguments...)["permissions"], findings.OK, "provider-kea/provider-kea")
+		expectFinding(t, expectDoctorErrors(t, 0, "", arguments...)["permissions"], findings.OK, "provider-kea/provider-kea")
 	}
-	found = doctorFinds(t, 1, "permissions", append(asAdmin, "--service-account", "default/other")...)
+	found = expectDoctorErrors(t, 1, "permissions", append(asAdmin, "--service-account", "default/other")...)
 	expectFinding(t, found["permissions"], findings.Error, "watch secrets", "delete keareservations.kea.crossplane.io")
 
 	// A provider configuration also determines the storage, and may refer to a missing Secret.
@@ -492,7 +492,7 @@ func testDoctorCluster(t *testing.T, plane *testenv.ControlPlane) {
 	if _, stderr, err := commandLine.Run("apply", "-f", config); err != nil {
 		t.Fatalf("%v: %s", err, stderr)
 	}
-	found = doctorFinds(t, 2, "storage connection", append([]string{"--provider-config", "ClusterProviderConfig/lab"}, asAdmin[2:]...)...)
+	found = expectDoctorErrors(t, 2, "storage connection", append([]string{"--provider-config", "ClusterProviderConfig/lab"}, asAdmin[2:]...)...)
 	expectFinding(t, found["storage"], findings.Error, "no hosts-database")
 	expectFinding(t, found["crds"], findings.OK)
 }

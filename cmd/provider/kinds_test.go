@@ -45,8 +45,8 @@ func TestToyProcess(t *testing.T) {
 	os.Exit(0)
 }
 
-// TestNewKind checks that the controllers and the commands need no other knowledge of a kind than its entry in
-// controller.Kinds.
+// TestNewKind checks that an entry in controller.Kinds is all that the controllers and the commands need to
+// support a kind.
 func TestNewKind(t *testing.T) {
 	t.Parallel()
 	const (
@@ -92,7 +92,9 @@ func TestNewKind(t *testing.T) {
 		}
 	}
 	scheme := runtime.NewScheme()
-	_, _ = v1alpha1.AddToScheme(scheme), addToy(scheme) // Neither can fail.
+	// Neither call can fail.
+	_ = v1alpha1.AddToScheme(scheme)
+	_ = addToy(scheme)
 	kube, err := client.New(plane.Config, client.Options{Scheme: scheme})
 	if err != nil {
 		t.Fatal(err)
@@ -128,7 +130,7 @@ func TestNewKind(t *testing.T) {
 		return fmt.Errorf("the conditions are %v", toy.Status.Conditions)
 	})
 	testenv.Eventually(t, "the metrics count the KeaToy", func(ctx context.Context) error {
-		return hasMetric(ctx, metrics, `provider_kea_keatoy_conditions{`)
+		return checkMetric(ctx, metrics, `provider_kea_keatoy_conditions{`)
 	})
 	if err := provider.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
@@ -146,8 +148,8 @@ func TestNewKind(t *testing.T) {
 	run("orphans", 0, "default/toy", mac)
 }
 
-// hasMetric returns an error unless a line of the metrics at an address begins with a prefix.
-func hasMetric(ctx context.Context, address, prefix string) error {
+// checkMetric returns an error unless a line of the metrics at an address begins with a prefix.
+func checkMetric(ctx context.Context, address, prefix string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/metrics", http.NoBody)
 	if err != nil {
 		return err

@@ -13,11 +13,11 @@ import (
 	"go.uber.org/zap/zapcore"
 )
 
-// counting is a value that counts how often it is encoded.
-type counting struct{ times *int }
+// encodingCounter is a value that counts how often it is encoded.
+type encodingCounter struct{ times *int }
 
 // MarshalLogObject implements zapcore.ObjectMarshaler.
-func (c counting) MarshalLogObject(e zapcore.ObjectEncoder) error {
+func (c encodingCounter) MarshalLogObject(e zapcore.ObjectEncoder) error {
 	*c.times++
 	e.AddString("name", "vm01")
 	return nil
@@ -29,7 +29,7 @@ func TestFieldsAreEncodedWhenLogged(t *testing.T) {
 	out := &bytes.Buffer{}
 	times := 0
 	log := newLogger(out, zapcore.InfoLevel)
-	of := log.WithName("provider-kea").WithValues("object", counting{&times}).WithValues("reconcileID", "17")
+	of := log.WithName("provider-kea").WithValues("object", encodingCounter{&times}).WithValues("reconcileID", "17")
 	of.V(1).Info("a detail")
 	if times != 0 || out.Len() != 0 {
 		t.Fatalf("what is not logged was encoded %d times, and has written %q", times, out)

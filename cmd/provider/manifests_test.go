@@ -19,22 +19,22 @@ import (
 
 // TestManifests checks that all installation methods run the same pod, with flags that exist.
 func TestManifests(t *testing.T) {
-	packaged := deployed(t, "cluster/crossplane/deploymentruntimeconfig.yaml")
+	packaged := readPodSpec(t, "cluster/crossplane/deploymentruntimeconfig.yaml")
 	cases := map[string]struct {
 		reason string
 		file   string
-		// unlike handles the fields in which this manifest is expected to differ.
-		unlike func(*corev1.PodSpec)
+		// normalize handles the fields in which this manifest is expected to differ.
+		normalize func(*corev1.PodSpec)
 	}{
 		"Crossplane": {
-			reason: "The DeploymentRuntimeConfig should use only flags that the provider accepts.",
-			file:   "cluster/crossplane/deploymentruntimeconfig.yaml",
-			unlike: func(*corev1.PodSpec) {},
+			reason:    "The DeploymentRuntimeConfig should use only flags that the provider accepts.",
+			file:      "cluster/crossplane/deploymentruntimeconfig.yaml",
+			normalize: func(*corev1.PodSpec) {},
 		},
 		"Standalone": {
 			reason: "The standalone pod should match the Crossplane pod, except for the fields that Crossplane fills in.",
 			file:   "cluster/standalone/deployment.yaml",
-			unlike: func(s *corev1.PodSpec) {
+			normalize: func(s *corev1.PodSpec) {
 				c := &s.Containers[0]
 				s.ServiceAccountName = ""
 				c.Name = "package-runtime"
@@ -46,7 +46,7 @@ func TestManifests(t *testing.T) {
 		"ChangeLogs": {
 			reason: "The change log example should match the Crossplane pod, except for the sidecar, volume, user ID and flag.",
 			file:   "examples/deploymentruntimeconfig-changelogs.yaml",
-			unlike: func(s *corev1.PodSpec) {
+			normalize: func(s *corev1.PodSpec) {
 				c := &s.Containers[0]
 				s.SecurityContext.RunAsUser = nil
 				s.Volumes = nil
@@ -58,7 +58,7 @@ func TestManifests(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := deployed(t, tc.file)
+			got := readPodSpec(t, tc.file)
 			p, err := kong.New(&commandLine{})
 			if err != nil {
 				t.Fatal(err)
@@ -66,7 +66,7 @@ func TestManifests(t *testing.T) {
 			if _, err := p.Parse(got.Containers[0].Args); err != nil {
 				t.Errorf("%s\nParse(%q): %v", tc.reason, got.Containers[0].Args, err)
 			}
-			tc.unlike(got)
+			tc.normalize(got)
 			if diff := cmp.Diff(packaged, got); diff != "" {
 				t.Errorf("%s\n%s: -with Crossplane, +there:\n%s", tc.reason, tc.file, diff)
 			}
@@ -74,8 +74,8 @@ func TestManifests(t *testing.T) {
 	}
 }
 
-// deployed reads the pod spec of a Deployment or a DeploymentRuntimeConfig.
-func deployed(t *testing.T, file string) *corev1.PodSpec {
+// readPodSpec reads the pod spec of a Deployment or a DeploymentRuntimeConfig.
+func readPodSpec(t *testing.T, file string) *corev1.PodSpec {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(testenv.Root(), file))
 	if err != nil {

@@ -42,7 +42,7 @@ func TestReleaseWhenQuiet(t *testing.T) {
 	}
 }
 
-// TestReadHeap checks that the runtime's metrics show garbage, and no longer do after a release.
+// TestReadHeap checks that the runtime's metrics include garbage until the memory is released.
 func TestReadHeap(t *testing.T) {
 	const size = 8 * minRelease
 	before := readHeap()

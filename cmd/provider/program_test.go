@@ -88,8 +88,14 @@ func TestProgramOutput(t *testing.T) {
 			if status := cmd.ProcessState.ExitCode(); !tc.succeeds && status != cmp.Or(tc.status, 1) {
 				t.Errorf("the exit status is %d, want %d", status, cmp.Or(tc.status, 1))
 			}
-			if (err == nil) != tc.succeeds || !strings.Contains(out, tc.want) || strings.Count(out, "\n") != 1 || strings.Contains(out, "s3cret") {
-				t.Errorf("want one line with %q, got the result %v and the output:\n%s", tc.want, err, out)
+			if succeeded := err == nil; succeeded != tc.succeeds {
+				t.Errorf("want success (%t), got the result %v and the output:\n%s", tc.succeeds, err, out)
+			}
+			if !strings.Contains(out, tc.want) || strings.Count(out, "\n") != 1 {
+				t.Errorf("want one line with %q, got the output:\n%s", tc.want, out)
+			}
+			if strings.Contains(out, "s3cret") {
+				t.Errorf("the output contains the password:\n%s", out)
 			}
 		})
 	}
@@ -110,7 +116,9 @@ func TestHelp(t *testing.T) {
 		_, example, _ := strings.Cut(string(out), "Example:\n\n")
 		example, _, _ = strings.Cut(example, "\n")
 		words := strings.Fields(example)
-		if !strings.HasPrefix(string(out), "Usage: provider-kea "+command.Name) || len(words) < 2 || words[0] != "provider-kea" || words[1] != command.Name {
+		hasUsage := strings.HasPrefix(string(out), "Usage: provider-kea "+command.Name)
+		hasExample := len(words) >= 2 && words[0] == "provider-kea" && words[1] == command.Name
+		if !hasUsage || !hasExample {
 			t.Fatalf("the help lacks the name or an example:\n%s", out)
 		}
 		if _, err := newParser().Parse(words[1:]); err != nil {

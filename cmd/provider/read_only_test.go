@@ -159,7 +159,9 @@ func testCommandsSendNoWrites(t *testing.T, plane *testenv.ControlPlane) {
 				sent := append(proxy.take(), proxy6.take()...)
 				out := stdout.String() + stderr.String()
 				// The exit status depends on the findings, but a command that fails prints no results.
-				if err != nil && stdout.Len() == 0 || !slices.Contains(sent, "lease4-get-page") || !slices.Contains(sent, "lease6-get-page") {
+				failed := err != nil && stdout.Len() == 0
+				readBoth := slices.Contains(sent, "lease4-get-page") && slices.Contains(sent, "lease6-get-page")
+				if failed || !readBoth {
 					t.Errorf("provider %s did not read both servers: %v after the commands %v:\n%s", args, err, sent, out)
 				}
 				if writes := slices.DeleteFunc(sent, readCommand.MatchString); len(writes) > 0 {

@@ -28,8 +28,8 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 	}
 	kubectl := func(args ...string) (string, error) {
 		stdout, stderr, err := commandLine.Run(args...)
-		said, _ := io.ReadAll(io.MultiReader(stderr, stdout)) // Warnings go to stderr.
-		return strings.TrimSpace(string(said)), err
+		output, _ := io.ReadAll(io.MultiReader(stderr, stdout)) // Warnings go to stderr.
+		return strings.TrimSpace(string(output)), err
 	}
 	for _, args := range [][]string{
 		{"apply", "--server-side", "-k", filepath.Join(testenv.Root(), "cluster", "standalone")},
@@ -39,8 +39,8 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 		{"-n", "team", "create", "rolebinding", "editor", "--clusterrole=edit", "--user=editor"},
 		{"-n", "team", "create", "rolebinding", "owner", "--clusterrole=admin", "--user=owner"},
 	} {
-		if said, err := kubectl(args...); err != nil {
-			t.Fatalf("kubectl %q: %v\n%s", args, err, said)
+		if output, err := kubectl(args...); err != nil {
+			t.Fatalf("kubectl %q: %v\n%s", args, err, output)
 		}
 	}
 
@@ -165,7 +165,7 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 			want:   "no",
 		},
 		"Admin": {
-			reason: "An admin may do what an editor may.",
+			reason: "An admin has the permissions of an editor.",
 			as:     "owner",
 			do:     "delete keareservations -n team",
 			want:   "yes",
@@ -175,9 +175,9 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 		t.Run(name, func(t *testing.T) {
 			args := append([]string{"auth", "can-i", "--as=" + tc.as}, strings.Fields(tc.do)...)
 			testenv.Eventually(t, tc.reason, func(context.Context) error { // Role aggregation is asynchronous.
-				said, _ := kubectl(args...) // kubectl exits with an error when the answer is no.
-				if answer := said[strings.LastIndex(said, "\n")+1:]; answer != tc.want {
-					return fmt.Errorf("kubectl %q: want %s, got:\n%s", args, tc.want, said)
+				output, _ := kubectl(args...) // kubectl exits with an error when the answer is no.
+				if answer := output[strings.LastIndex(output, "\n")+1:]; answer != tc.want {
+					return fmt.Errorf("kubectl %q: want %s, got:\n%s", args, tc.want, output)
 				}
 				return nil
 			})

@@ -21,7 +21,7 @@ func TestFlags(t *testing.T) {
 			check:  func(c *startCommand) bool { return c.EnableManagementPolicies && c.Poll == 30*time.Minute },
 		},
 		"Flags": {
-			reason: "Flags need no command before them.",
+			reason: "The flags of start are accepted without the command name.",
 			args:   []string{"--debug", "--poll=1m"},
 			check:  func(c *startCommand) bool { return c.Debug && c.Poll == time.Minute },
 		},
@@ -38,7 +38,7 @@ func TestFlags(t *testing.T) {
 			},
 		},
 		"Shard": {
-			reason: "Every configuration is served unless a selector says otherwise.",
+			reason: "Without a selector, every provider configuration is reconciled.",
 			check:  func(c *startCommand) bool { return c.ProviderConfigSelector == "" },
 		},
 		"Unknown":    {reason: "An unknown flag is an error.", args: []string{"--pol=1m"}, failed: true},

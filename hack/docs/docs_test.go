@@ -80,7 +80,10 @@ func TestLinks(t *testing.T) {
 		}
 	}
 	for _, l := range docPath.FindAllStringSubmatch(codeText(t)+releasedLinks, -1) {
-		if text, ok := all[l[1]]; !ok || l[2] != "" && !slices.Contains(anchors(text), l[2]) {
+		text, pageExists := all[l[1]]
+		anchor := l[2]
+		anchorExists := anchor == "" || slices.Contains(anchors(text), anchor)
+		if !pageExists || !anchorExists {
 			t.Errorf("the code, a manifest or a released version refers to %s, which does not exist", l[0])
 		}
 	}
@@ -143,7 +146,11 @@ func hasField(t reflect.Type, path []string) bool {
 	for i := range t.NumField() {
 		f := t.Field(i)
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if name == path[0] && hasField(f.Type, path[1:]) || name == "" && f.Anonymous && hasField(f.Type, path) {
+		if name == path[0] && hasField(f.Type, path[1:]) {
+			return true
+		}
+		isInline := name == "" && f.Anonymous
+		if isInline && hasField(f.Type, path) {
 			return true
 		}
 	}
@@ -163,8 +170,8 @@ var (
 	sourceName = regexp.MustCompile(`^(provider_kea_\w+|[A-Z][a-z]+([A-Z][a-z]+)+)$`)
 )
 
-// others are names that belong to Crossplane, Kubernetes and Helm.
-var others = []string{
+// externalNames are names that belong to Crossplane, Kubernetes and Helm.
+var externalNames = []string{
 	"--enable-signature-verification", "--force-conflicts", "--server-side", "--take-ownership",
 	"CannotConnectToProvider", "CannotObserveExternalResource", "CannotCreateExternalResource", "CannotUpdateExternalResource", "CannotDeleteExternalResource",
 	"UnpackPackage", "ErrImagePull", "ImagePullBackOff", "CrashLoopBackOff",
@@ -192,12 +199,12 @@ func TestNames(t *testing.T) {
 				path := strings.Split(index.ReplaceAllString(name, ""), ".")
 				exists = slices.ContainsFunc(kinds, func(kind any) bool { return hasField(reflect.TypeOf(kind), path) })
 			case flagName.MatchString(name):
-				exists = slices.Contains(append(others, flags...), flagName.FindString(name))
+				exists = slices.Contains(append(externalNames, flags...), flagName.FindString(name))
 			case filePath.MatchString(name):
 				_, err := os.Stat(filepath.Join(root, name))
 				exists = err == nil
 			case sourceName.MatchString(name):
-				exists = slices.Contains(others, name) || strings.Contains(sourceText, name)
+				exists = slices.Contains(externalNames, name) || strings.Contains(sourceText, name)
 			}
 			if !exists {
 				t.Errorf("%s: there is no %s", page, name)

@@ -118,8 +118,10 @@ func TestPack(t *testing.T) {
 
 func TestIndex(t *testing.T) {
 	i := index(t)
-	if a, b := digestOf(t, i), digestOf(t, index(t)); a != b {
-		t.Errorf("the same has digest %s once, and then %s", a, b)
+	first := digestOf(t, i)
+	second := digestOf(t, index(t))
+	if first != second {
+		t.Errorf("two builds have different digests: %s and %s", first, second)
 	}
 	m, err := i.IndexManifest()
 	if err != nil {
@@ -222,7 +224,8 @@ func TestTarballs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want, got := digestOf(t, index(t)), digestOf(t, again); want != got {
+	want := digestOf(t, index(t))
+	if got := digestOf(t, again); got != want {
 		t.Errorf("want digest %s, got %s", want, got)
 	}
 }

@@ -16,7 +16,7 @@ func TestImportOptions(t *testing.T) {
 	for name, tc := range map[string]struct {
 		flags ImportCommand
 		read  connection.Ref
-		// want is a part of the error, or of the namespace, the provider configuration and the subnets.
+		// want is a substring of the error, or else of the formatted namespace, provider configuration and subnets.
 		want string
 	}{
 		"Default": {read: connection.DefaultRef, want: `"" ClusterProviderConfig/default []`},

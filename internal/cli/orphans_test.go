@@ -46,14 +46,23 @@ func TestOrphansRef(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got, err := (&OrphansCommand{ProviderConfig: tc.text}).ref()
-			if diff := cmp.Diff(tc.want, got); diff != "" || (err == nil) != (tc.err == "") || err != nil && !strings.Contains(err.Error(), tc.err) {
-				t.Errorf("%s\nref(%q): %v; -want, +got:\n%s", tc.reason, tc.text, err, diff)
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s\nref(%q): -want, +got:\n%s", tc.reason, tc.text, diff)
+			}
+			if tc.err == "" {
+				if err != nil {
+					t.Errorf("%s\nref(%q): want no error, got %v", tc.reason, tc.text, err)
+				}
+				return
+			}
+			if err == nil || !strings.Contains(err.Error(), tc.err) {
+				t.Errorf("%s\nref(%q): want an error with %q, got %v", tc.reason, tc.text, tc.err, err)
 			}
 		})
 	}
 }
 
-// TestPrintOrphans: a reservation is a line, whatever its mark has in it.
+// TestPrintOrphans checks that each reservation is printed on one line, whatever its ownership marker contains.
 func TestPrintOrphans(t *testing.T) {
 	t.Parallel()
 	config := connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}
@@ -82,7 +91,7 @@ func TestPrintOrphans(t *testing.T) {
 		},
 	}
 	var got strings.Builder
-	if err := printOrphans(&got, orphans, false); err != nil {
+	if err := printOrphans(&got, orphans, withoutReleaseTime); err != nil {
 		t.Fatal(err)
 	}
 	want := `PROVIDER-CONFIG       NAMESPACE/NAME   HW-ADDRESS          ADDRESS       SUBNET-ID   SERVER   STORE

@@ -87,7 +87,7 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 	}
 }
 
-// TestBackupKeepsPolicies: a resource without the policy Delete must not gain it through a backup.
+// TestBackupKeepsPolicies checks that a resource without the policy Delete does not gain it through a backup.
 func TestBackupKeepsPolicies(t *testing.T) {
 	marked := kea.Reservation{UserContext: ownership.WithMark(nil, ownership.Owner{Cluster: "c1", Resource: "dhcp/vm"}, nil)}
 	vm := &v1alpha1.KeaReservation{}
@@ -105,7 +105,7 @@ func TestBackupKeepsPolicies(t *testing.T) {
 }
 
 // TestExportOfAnotherCluster checks that an object is attributed to the cluster in its marker, even if a local
-// resource has the same name, and that the marker's text cannot leave its comment.
+// resource has the same name, and that the marker's text cannot break out of its YAML comment.
 func TestExportOfAnotherCluster(t *testing.T) {
 	marked := kea.Reservation{UserContext: ownership.WithMark(nil, ownership.Owner{Cluster: "c2\nkind: Secret", Resource: "dhcp/vm"}, nil)}
 	vm := &v1alpha1.KeaReservation{}

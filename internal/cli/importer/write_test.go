@@ -82,7 +82,8 @@ func TestEmptyList(t *testing.T) {
 
 func TestNoteIsOneLine(t *testing.T) {
 	note := imports.Note{Kind: imports.Skipped, Subject: "a\nb", Reason: "\x1b[2J\xff"}
-	if got, want := note.String(), "skipped: a b:  [2J\ufffd"; got != want {
+	const want = "skipped: a b:  [2J\ufffd"
+	if got := note.String(); got != want {
 		t.Errorf("String() = %q, want %q", got, want)
 	}
 }

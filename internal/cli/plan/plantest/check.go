@@ -99,7 +99,11 @@ func CheckContent(report *plan.Report, server string, before, after Content) err
 			continue
 		}
 		old, existed := before[e.Object]
-		if existed && e.Action == plan.Create || !existed && len(e.Servers) == 1 && (e.Action == plan.Adopt || e.Action == plan.Change) {
+		createsExisting := existed && e.Action == plan.Create
+		updates := e.Action == plan.Adopt || e.Action == plan.Change
+		// With several servers, an update also copies the object to the servers that lack it.
+		updatesMissing := !existed && updates && len(e.Servers) == 1
+		if createsExisting || updatesMissing {
 			errs = append(errs, fmt.Errorf("%s: the action is %s, but Kea had %v", e.Name, e.Action, old))
 		}
 		fields := map[string]string{}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package plantest generates random scenarios, and checks that the provider did what a plan said.
+// Package plantest generates random scenarios, and checks that the provider did what a plan predicted.
 // It works with both keatest and the real Kea.
 package plantest
 
@@ -46,7 +46,10 @@ type Scenario struct {
 	random  *rand.Rand
 }
 
-const subnetCount, hostsPerSubnet = 4, 8
+const (
+	subnetCount    = 4
+	hostsPerSubnet = 8
+)
 
 // New returns the scenario of a seed.
 func New(o Options) *Scenario {
@@ -83,7 +86,11 @@ func (s *Scenario) marker(name string, manages ...string) map[string]any {
 }
 
 func (s *Scenario) addResource(r lifecycle.Resource, name string) {
-	const observe, create, update = xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate
+	const (
+		observe = xpv2.ManagementActionObserve
+		create  = xpv2.ManagementActionCreate
+		update  = xpv2.ManagementActionUpdate
+	)
 	r.SetNamespace(s.options.Namespace)
 	r.SetName(name)
 	r.SetProviderConfigReference(&xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: s.options.Config})
@@ -104,10 +111,10 @@ func (s *Scenario) addSubnet(i int, exists bool) {
 	prefix := netip.PrefixFrom(address(i, 0), 24)
 	if exists {
 		s.Subnets = append(s.Subnets, kea.SubnetConfig{
-			ID:          uint32(100 + i),
+			ID:          uint32(100 + i), //nolint:gosec // i is small.
 			Prefix:      prefix,
 			UserContext: s.marker(name, "renew-timer"),
-			RenewTimer:  new(uint32(600)), //nolint:gosec // i is small.
+			RenewTimer:  new(uint32(600)),
 			Pools:       []kea.PoolConfig{{Range: kea.Pool{First: address(i, 100), Last: address(i, 150)}}},
 			OptionData:  []kea.OptionData{{Name: "routers", Data: address(i, 1).String()}},
 		})
@@ -159,7 +166,8 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 	name := fmt.Sprintf("host%d-%d", i, j)
 	mac := kea.HWAddress(fmt.Sprintf("02:77:00:00:%02x:%02x", i, j))
 	device, clientID := s.device(mac)
-	subnetID, reserved := uint32(100+i), subnetExists && s.chance(60) //nolint:gosec // i is small.
+	subnetID := uint32(100 + i) //nolint:gosec // i is small.
+	reserved := subnetExists && s.chance(60)
 	if reserved {
 		s.Hosts = append(s.Hosts, kea.Reservation{
 			SubnetID:     subnetID,

@@ -55,7 +55,8 @@ func allocates(nn *vitistack.NetworkNamespace) (on bool, invalid string) {
 // predecessor of its KeaReservation has an address to hand over. Kea may lack that reservation
 // after a restore from a backup, and an allocation would then give the machine a different address.
 func (s *Situation) mayAllocate(mac kea.Identifier, at *Target) bool {
-	return at.Allocate && !slices.ContainsFunc(s.predecessors(mac, at), func(r Child) bool { return len(AddressesOf(r).Pinned) > 0 })
+	handsOverAddress := func(r Child) bool { return len(AddressesOf(r).Pinned) > 0 }
+	return at.Allocate && !slices.ContainsFunc(s.predecessors(mac, at), handsOverAddress)
 }
 
 // followAllocation plans the change that makes a KeaReservation follow its network's annotation.
@@ -67,8 +68,11 @@ func (out *AttachmentPlan) followAllocation(child Child, allocate bool) {
 		return
 	}
 	current := r.Spec.ForProvider.Allocate
-	isOurs := current != nil && *current == v1alpha1.Allocation{} && r.Annotations[annotationAllocateFromNetwork] != ""
-	if allocate && current == nil || !allocate && isOurs {
-		out.Allocations = append(out.Allocations, AllocationChange{r, allocate})
+	hasDefaultRange := current != nil && *current == v1alpha1.Allocation{}
+	setByProvider := hasDefaultRange && r.Annotations[annotationAllocateFromNetwork] != ""
+	turnsOn := allocate && current == nil
+	turnsOff := !allocate && setByProvider
+	if turnsOn || turnsOff {
+		out.Allocations = append(out.Allocations, AllocationChange{KeaReservation: r, Allocate: allocate})
 	}
 }

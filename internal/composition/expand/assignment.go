@@ -73,7 +73,7 @@ func (p Policy) AssignmentOf(family kea.Family, nc *vitistack.NetworkConfigurati
 	}
 	nn := a.Network
 	if nn == nil {
-		return Assignment{Ours: true, Waiting: missing(nc)}
+		return Assignment{Ours: true, Waiting: missingNetworkMessage(nc)}
 	}
 	if ours, unserved := servedByKea(nc, nn); !ours {
 		return Assignment{Unserved: unserved}
@@ -140,7 +140,7 @@ func IsInside(address, prefix string) bool {
 	return errA == nil && errP == nil && p.Contains(a)
 }
 
-func missing(nc *vitistack.NetworkConfiguration) string {
+func missingNetworkMessage(nc *vitistack.NetworkConfiguration) string {
 	if name := NetworkNameOf(nc); name != "" {
 		return fmt.Sprintf("waiting for NetworkNamespace %s, which does not exist: create it or correct spec.networkNamespaceName", name)
 	}

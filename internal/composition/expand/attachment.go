@@ -108,14 +108,18 @@ func (c networkChoice) networkOf(d Device) (*vitistack.NetworkNamespace, string)
 		nn, _ := c.oldest(func(nn *vitistack.NetworkNamespace) bool { return name == "" || nn.Name == name })
 		return nn, ""
 	}
-	chosen, of := c.oldest(func(nn *vitistack.NetworkNamespace) bool {
+	sharesNetwork := func(other Device) bool {
+		sameMAC := !d.MAC.IsZero() && other.MAC == d.MAC
+		return sameMAC || other.Name == d.Name
+	}
+	chosen, candidates := c.oldest(func(nn *vitistack.NetworkNamespace) bool {
 		return slices.ContainsFunc(c.devices, func(other Device) bool {
-			return (other.Name == d.Name || !d.MAC.IsZero() && other.MAC == d.MAC) && isNamedAfter(other.Name, nn)
+			return sharesNetwork(other) && isNamedAfter(other.Name, nn)
 		})
 	})
 	addresses := reportedAddress(LastReported(c.nc)[d.MAC])
 	if chosen == nil {
-		chosen, of = c.oldest(func(*vitistack.NetworkNamespace) bool { return true })
+		chosen, candidates = c.oldest(func(*vitistack.NetworkNamespace) bool { return true })
 		if len(addresses) == 0 {
 			addresses = c.addressesWithoutVLAN()
 		}
@@ -129,7 +133,7 @@ func (c networkChoice) networkOf(d Device) (*vitistack.NetworkNamespace, string)
 		return current, c.guess(d, current, "the one that contains the machine's address",
 			"To release that address and move the interface, remove the interface from the spec and add it again")
 	}
-	if of == 1 {
+	if candidates == 1 {
 		return chosen, ""
 	}
 	return chosen, c.guess(d, chosen, "the oldest",
@@ -140,9 +144,13 @@ func (c networkChoice) networkOf(d Device) (*vitistack.NetworkNamespace, string)
 // interfaces, so a machine whose interfaces name different networks gets the other remedy.
 func (c networkChoice) guess(d Device, chosen *vitistack.NetworkNamespace, why, remedy string) string {
 	text := fmt.Sprintf("namespace %s has several NetworkNamespaces: using %s, %s", c.nc.Namespace, why, chosen.Name)
-	if slices.ContainsFunc(c.devices, func(other Device) bool {
-		return other.Name != d.Name && (c.namesVLAN(other.Name) || c.namesVLAN(d.Name))
-	}) {
+	mayBeInOtherNetwork := func(other Device) bool {
+		if other.Name == d.Name {
+			return false
+		}
+		return c.namesVLAN(other.Name) || c.namesVLAN(d.Name)
+	}
+	if slices.ContainsFunc(c.devices, mayBeInOtherNetwork) {
 		return fmt.Sprintf("%s, for interface %s. %s", text, d.Name, remedy)
 	}
 	return text + ". Set spec.networkNamespaceName to choose one"
@@ -172,30 +180,30 @@ func reportedAddress(in *vitistack.NetworkConfigurationInterface) []string {
 }
 
 // oldest returns the oldest network that matches, or nil, and the number of matches.
-func (c networkChoice) oldest(matches func(*vitistack.NetworkNamespace) bool) (oldest *vitistack.NetworkNamespace, of int) {
+func (c networkChoice) oldest(matches func(*vitistack.NetworkNamespace) bool) (oldest *vitistack.NetworkNamespace, count int) {
 	for i := range c.networks {
 		nn := &c.networks[i]
 		if !matches(nn) {
 			continue
 		}
-		of++
+		count++
 		if oldest == nil || lifecycle.Older(nn, oldest) {
 			oldest = nn
 		}
 	}
-	return oldest, of
+	return oldest, count
 }
 
 // namesVLAN reports whether an interface is named after the VLAN of any network.
 func (c networkChoice) namesVLAN(name string) bool {
-	_, of := c.oldest(func(nn *vitistack.NetworkNamespace) bool { return isNamedAfter(name, nn) })
-	return of > 0
+	_, count := c.oldest(func(nn *vitistack.NetworkNamespace) bool { return isNamedAfter(name, nn) })
+	return count > 0
 }
 
 // isSelectedByName reports whether a network is the only one that an interface is named after. nn may be nil.
 func (c networkChoice) isSelectedByName(d Device, nn *vitistack.NetworkNamespace) bool {
-	named, of := c.oldest(func(other *vitistack.NetworkNamespace) bool { return isNamedAfter(d.Name, other) })
-	return of == 1 && named == nn
+	named, count := c.oldest(func(other *vitistack.NetworkNamespace) bool { return isNamedAfter(d.Name, other) })
+	return count == 1 && named == nn
 }
 
 func isNamedAfter(name string, nn *vitistack.NetworkNamespace) bool {

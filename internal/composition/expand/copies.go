@@ -32,7 +32,9 @@ func Controls(nc *vitistack.NetworkConfiguration, r Child) bool {
 // no longer has a controller. This happens after a deletion with --cascade=orphan, or a restore
 // from a backup without owner references.
 func OrphanOf(nc *vitistack.NetworkConfiguration, r Child) bool {
-	return metav1.GetControllerOf(r) == nil && r.GetNamespace() == nc.Namespace && r.GetLabels()[LabelNetworkConfiguration] == LabelValue(nc.Name)
+	return metav1.GetControllerOf(r) == nil &&
+		r.GetNamespace() == nc.Namespace &&
+		r.GetLabels()[LabelNetworkConfiguration] == LabelValue(nc.Name)
 }
 
 // ControllerOf returns the name of the NetworkConfiguration in a KeaReservation's controller
@@ -50,7 +52,11 @@ func ControllerOf(r Child) (string, bool) {
 // same name, for example after a restore from a backup.
 func IsNamesake(nc *vitistack.NetworkConfiguration, r Child) bool {
 	name, ok := ControllerOf(r)
-	return ok && name == nc.Name && r.GetNamespace() == nc.Namespace && !Controls(nc, r)
+	if !ok {
+		return false
+	}
+	namesMachine := name == nc.Name && r.GetNamespace() == nc.Namespace
+	return namesMachine && !Controls(nc, r)
 }
 
 // upToDate reports whether a KeaReservation has the desired subnet and metadata.
@@ -61,8 +67,13 @@ func upToDate(r Child, nc *vitistack.NetworkConfiguration, at *Target) bool {
 		}
 	}
 	c := metav1.GetControllerOf(r)
-	return c != nil && c.UID == nc.UID && !ptr.Deref(c.BlockOwnerDeletion, true) &&
-		meta.GetExternalName(r) == IdentifierOf(r).ExternalName() && AddressesOf(r).Subnet == at.Subnet
+	if c == nil || c.UID != nc.UID {
+		return false
+	}
+	if ptr.Deref(c.BlockOwnerDeletion, true) {
+		return false // See ControllerRef.
+	}
+	return meta.GetExternalName(r) == IdentifierOf(r).ExternalName() && AddressesOf(r).Subnet == at.Subnet
 }
 
 // Copies are a NetworkConfiguration's KeaReservations for one device. There is normally one. While
@@ -87,15 +98,18 @@ func copiesOf(s *Situation, mac kea.Identifier, at *Target) Copies {
 	var out Copies
 	var here []Child
 	for _, r := range slices.Concat(s.Owned, s.Orphans) {
+		if HWAddressOf(r) != mac || meta.WasDeleted(r) {
+			continue
+		}
 		owned := Controls(s.Machine, r)
+		if !owned && !OrphanOf(s.Machine, r) {
+			continue
+		}
 		switch {
-		case HWAddressOf(r) != mac || !owned && !OrphanOf(s.Machine, r):
-		case !s.IsWanted(r, at):
-			if owned && !meta.WasDeleted(r) {
-				out.Old = append(out.Old, r)
-			}
-		case !meta.WasDeleted(r):
+		case s.IsWanted(r, at):
 			here = append(here, r)
+		case owned:
+			out.Old = append(out.Old, r)
 		}
 	}
 	ByPrecedence(here)
@@ -113,15 +127,27 @@ func copiesOf(s *Situation, mac kea.Identifier, at *Target) Copies {
 // IsWanted reports whether a KeaReservation is in a target and has the identifier that its device
 // needs there.
 func (s *Situation) IsWanted(r Child, at *Target) bool {
-	return InTarget(r, at) && (s.IPv6 == nil || IdentifierOf(r) == s.identifierFor(HWAddressOf(r), at))
+	if !InTarget(r, at) {
+		return false
+	}
+	return s.IPv6 == nil || IdentifierOf(r) == s.identifierFor(HWAddressOf(r), at)
 }
 
 // predecessors returns a device's KeaReservations in a target that are being deleted or await
 // garbage collection. They hand their reservation over to the device's next KeaReservation.
 func (s *Situation) predecessors(mac kea.Identifier, at *Target) []Child {
-	return slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r Child) bool {
-		return HWAddressOf(r) != mac || !InTarget(r, at) || !meta.WasDeleted(r) && !IsNamesake(s.Machine, r)
-	})
+	var out []Child
+	for _, r := range slices.Concat(s.Owned, s.Orphans, s.Namesakes) {
+		if HWAddressOf(r) == mac && InTarget(r, at) && s.isLeaving(r) {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// isLeaving reports whether a KeaReservation is being deleted or awaits garbage collection.
+func (s *Situation) isLeaving(r Child) bool {
+	return meta.WasDeleted(r) || IsNamesake(s.Machine, r)
 }
 
 // ByPrecedence sorts the KeaReservations of one device: those that have the address first, then
@@ -172,7 +198,10 @@ func isHostAddress(text string, subnet netip.Prefix) bool {
 		return false
 	}
 	// Only an IPv4 subnet that is larger than a /31 has a network and a broadcast address.
-	return address.Is6() || subnet.Bits() > 30 || address != subnet.Addr() && address != kea.LastAddress(subnet)
+	if address.Is6() || subnet.Bits() > 30 {
+		return true
+	}
+	return address != subnet.Addr() && address != kea.LastAddress(subnet)
 }
 
 // PastOf returns the past of a KeaReservation.

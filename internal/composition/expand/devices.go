@@ -77,7 +77,7 @@ func macOf(in *crds.NetworkConfigurationInterface) (kea.Identifier, error) {
 // is shorter is treated as a typing error.
 const eui64Bytes = 8
 
-// IsOtherLink reports whether the interface has the hardware address of another link type than
+// IsOtherLink reports whether the interface has the hardware address of a link type other than
 // Ethernet, such as InfiniBand.
 func (d Device) IsOtherLink() bool {
 	length, ok := errors.AsType[*kea.LengthError](d.Err)

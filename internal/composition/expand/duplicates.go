@@ -48,10 +48,13 @@ func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text
 		wanted := s.wants(first.Owner, at, mac)
 		return first.text(mac, wanted), wanted && keeper != nil
 	}
-	if text, decided := s.ipv4Precedence(mac); keeper == nil && decided {
+	if keeper != nil {
+		return "", false
+	}
+	if text, decided := s.ipv4Precedence(mac); decided {
 		return text, false
 	}
-	if oldest := s.oldestRival(at, mac); keeper == nil && oldest != nil && lifecycle.Older(oldest, s.Machine) {
+	if oldest := s.oldestRival(at, mac); oldest != nil && lifecycle.Older(oldest, s.Machine) {
 		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: give each machine a unique MAC address",
 			mac, oldest.Namespace, oldest.Name), false
 	}
@@ -63,7 +66,13 @@ func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text
 func (s *Situation) FirstOther(at *Target, mac kea.Identifier) *OtherChild {
 	var first *OtherChild
 	for i, r := range s.Others {
-		if HWAddressOf(r.Child) == mac && InTarget(r.Child, at) && (first == nil || PastOf(r.Child).HasAddress && !PastOf(first.Child).HasAddress) {
+		if HWAddressOf(r.Child) != mac || !InTarget(r.Child, at) {
+			continue
+		}
+		if PastOf(r.Child).HasAddress {
+			return &s.Others[i]
+		}
+		if first == nil {
 			first = &s.Others[i]
 		}
 	}
@@ -95,7 +104,10 @@ func (s *Situation) wants(nc *vitistack.NetworkConfiguration, at *Target, mac ke
 func (s *Situation) oldestRival(at *Target, mac kea.Identifier) *vitistack.NetworkConfiguration {
 	var first *vitistack.NetworkConfiguration
 	for _, r := range s.Rivals {
-		if r.wants(at, mac) && (first == nil || lifecycle.Older(r.Machine, first)) {
+		if !r.wants(at, mac) {
+			continue
+		}
+		if first == nil || lifecycle.Older(r.Machine, first) {
 			first = r.Machine
 		}
 	}
@@ -104,9 +116,15 @@ func (s *Situation) oldestRival(at *Target, mac kea.Identifier) *vitistack.Netwo
 
 // wants reports whether a rival needs a reservation for the same device in the same target.
 func (r Rival) wants(at *Target, mac kea.Identifier) bool {
-	p := r.Assignment.Target
-	return r.Assignment.Ours && p != nil && !meta.WasDeleted(r.Machine) &&
-		p.Subnet == at.Subnet && p.Config == at.Config && slices.Contains(MACsOf(r.Machine), mac) && !slices.Contains(r.Elsewhere, mac)
+	if !r.Assignment.Ours || meta.WasDeleted(r.Machine) {
+		return false
+	}
+	target := r.Assignment.Target
+	sameTarget := target != nil && target.Subnet == at.Subnet && target.Config == at.Config
+	if !sameTarget {
+		return false
+	}
+	return slices.Contains(MACsOf(r.Machine), mac) && !slices.Contains(r.Elsewhere, mac)
 }
 
 // IsContested reports whether another NetworkConfiguration wants the same device in a

@@ -104,7 +104,10 @@ func (p Policy) IPv6SituationOf(from IPv6Source, ipv4 *Situation) (*Situation, e
 // deleted KeaReservation6 is created even while kea-dhcp6 is down, because the deletion waits only
 // ten minutes for it.
 func (s *Situation) mayCreate(mac kea.Identifier, at *Target) bool {
-	return s.IPv6 == nil || s.IPv6.Subnet == SubnetFound || s.IPv6.Subnet != NoDHCPv6 && len(s.predecessors(mac, at)) > 0
+	if s.IPv6 == nil || s.IPv6.Subnet == SubnetFound {
+		return true
+	}
+	return s.IPv6.Subnet != NoDHCPv6 && len(s.predecessors(mac, at)) > 0
 }
 
 // identifierFor returns the identifier under which a device is to be reserved in a target. In
@@ -117,8 +120,8 @@ func (s *Situation) identifierFor(mac kea.Identifier, at *Target) kea.Identifier
 	}
 	leasedAs := s.newIdentifier(mac)
 	candidates := s.candidates(mac, at)
-	isLeaving := func(r Child) bool { return meta.WasDeleted(r) || IsNamesake(s.Machine, r) }
-	if i := slices.IndexFunc(candidates, func(r Child) bool { return !isLeaving(r) && ownsAddress(r) }); i >= 0 {
+	keepsAddress := func(r Child) bool { return !s.isLeaving(r) && ownsAddress(r) }
+	if i := slices.IndexFunc(candidates, keepsAddress); i >= 0 {
 		if s.movesNow(candidates[i]) {
 			return leasedAs
 		}
@@ -127,14 +130,16 @@ func (s *Situation) identifierFor(mac kea.Identifier, at *Target) kea.Identifier
 	if i := slices.IndexFunc(candidates, ownsAddress); i >= 0 {
 		// A user deletes a KeaReservation6 that cannot move, to reserve the leased address instead.
 		r := candidates[i]
-		if isObsolete := Controls(s.Machine, r) && AddressesOf(r).Lease == "" && !leasedAs.IsZero(); !isObsolete {
+		isObsolete := Controls(s.Machine, r) && AddressesOf(r).Lease == "" && !leasedAs.IsZero()
+		if !isObsolete {
 			return IdentifierOf(r)
 		}
 	}
 	if !leasedAs.IsZero() {
 		return leasedAs
 	}
-	if i := slices.IndexFunc(candidates, func(r Child) bool { return !isLeaving(r) && IdentifierOf(r) != mac }); i >= 0 {
+	namesDUID := func(r Child) bool { return !s.isLeaving(r) && IdentifierOf(r) != mac }
+	if i := slices.IndexFunc(candidates, namesDUID); i >= 0 {
 		return IdentifierOf(candidates[i])
 	}
 	return mac
@@ -143,9 +148,15 @@ func (s *Situation) identifierFor(mac kea.Identifier, at *Target) kea.Identifier
 // candidates returns the KeaReservation6s that can decide a device's identifier in a target, by
 // precedence. The subnet suffices, because another provider configuration may point to the same servers.
 func (s *Situation) candidates(mac kea.Identifier, at *Target) []Child {
-	out := slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r Child) bool {
-		return HWAddressOf(r) != mac || !InTarget(r, at) && !fits(r, at)
-	})
+	var out []Child
+	for _, r := range slices.Concat(s.Owned, s.Orphans, s.Namesakes) {
+		if HWAddressOf(r) != mac {
+			continue
+		}
+		if InTarget(r, at) || fits(r, at) {
+			out = append(out, r)
+		}
+	}
 	ByPrecedence(out)
 	return out
 }
@@ -154,11 +165,25 @@ func (s *Situation) candidates(mac kea.Identifier, at *Target) []Child {
 // lease of its own identifier has ended. They do not move to a hardware address, because that lease may
 // be the firmware's. A reservation with other settings does not move, because it would lose them.
 func (s *Situation) CanMove(r Child) bool {
-	observed := &r.(*v1alpha1.KeaReservation6).Status.AtProvider
-	hasSettings := observed.Hostname != "" || len(observed.ClientClasses)+len(observed.OptionData)+len(observed.DelegatedPrefixes) > 0
 	_, other := s.LeaseOf(r)
-	return other.Type == kea.TypeDUID && other == s.newIdentifier(HWAddressOf(r)) &&
-		PastOf(r).HasAddress && !hasSettings && Controls(s.Machine, r) && !meta.WasDeleted(r) && lifecycle.Allows(r, xpv2.ManagementActionDelete)
+	hasNewDUID := other.Type == kea.TypeDUID && other == s.newIdentifier(HWAddressOf(r))
+	if !hasNewDUID {
+		return false
+	}
+	if !PastOf(r).HasAddress || hasSettings(r.(*v1alpha1.KeaReservation6)) {
+		return false
+	}
+	// A move deletes the KeaReservation6 and its reservation.
+	return Controls(s.Machine, r) && !meta.WasDeleted(r) && lifecycle.Allows(r, xpv2.ManagementActionDelete)
+}
+
+// hasSettings reports whether a reservation in Kea contains more than an identifier and addresses.
+func hasSettings(r *v1alpha1.KeaReservation6) bool {
+	observed := &r.Status.AtProvider
+	return observed.Hostname != "" ||
+		len(observed.ClientClasses) > 0 ||
+		len(observed.OptionData) > 0 ||
+		len(observed.DelegatedPrefixes) > 0
 }
 
 // movesNow reports whether a KeaReservation6 is to be replaced by one for its interface's new DUID.
@@ -166,12 +191,16 @@ func (s *Situation) CanMove(r Child) bool {
 // only be running a rescue system. The new DUID must also have been in use since that lease ended,
 // because a machine that shuts down may release its lease while a rescue system's lease remains.
 func (s *Situation) movesNow(r Child) bool {
+	if AddressesOf(r).Lease != "" || !s.CanMove(r) {
+		return false
+	}
 	ended := r.GetCondition(v1alpha1.TypeLeaseConfirmed).LastTransitionTime.Time
 	if seen := s.IPv6.lastActive[r.GetName()]; !seen.IsZero() && seen.Before(ended) {
 		// The machine may have renewed before the provider noticed the end. Kea records whole seconds.
 		ended = seen.Truncate(time.Second)
 	}
-	return AddressesOf(r).Lease == "" && s.CanMove(r) && !s.IPv6.Leases[HWAddressOf(r)][0].CLTT.Before(ended)
+	newLease := s.IPv6.Leases[HWAddressOf(r)][0]
+	return !newLease.CLTT.Before(ended)
 }
 
 // initialAddresses returns the addresses of a device's new KeaReservation6, or nil if that resource
@@ -204,7 +233,11 @@ func awaitsAddressesOf(next, old Child) bool {
 
 // ownsAddress reports whether a KeaReservation has an address that no other resource has reserved.
 func ownsAddress(r Child) bool {
-	return PastOf(r).HasAddress || len(AddressesOf(r).Pinned) > 0 && PastOf(r).Obstacle != decide.OtherOwner
+	past := PastOf(r)
+	if past.HasAddress {
+		return true
+	}
+	return len(AddressesOf(r).Pinned) > 0 && past.Obstacle != decide.OtherOwner
 }
 
 // dropWithoutSuccessor plans the removal of the KeaReservation6s of a machine that is now in a
@@ -213,7 +246,11 @@ func ownsAddress(r Child) bool {
 func (out *AttachmentPlan) dropWithoutSuccessor(s *Situation) {
 	at := out.Assignment.Target
 	ipv4 := s.IPv6.ipv4Target
-	if ipv4 == nil || out.Assignment.Wrong != "" || s.IPv6.Subnet == SubnetUnknown || s.IPv6.Subnet == SubnetFound {
+	if ipv4 == nil || out.Assignment.Wrong != "" {
+		return
+	}
+	mayHaveSubnet := s.IPv6.Subnet == SubnetUnknown || s.IPv6.Subnet == SubnetFound
+	if mayHaveSubnet {
 		return
 	}
 	for _, r := range s.Owned {
@@ -222,7 +259,8 @@ func (out *AttachmentPlan) dropWithoutSuccessor(s *Situation) {
 			continue
 		}
 		current := copiesOf(s.IPv6.IPv4, HWAddressOf(r), ipv4).Current
-		if !MayHaveAddress(r) || current != nil && IsReady(current) {
+		hasMoved := current != nil && IsReady(current)
+		if hasMoved || !MayHaveAddress(r) {
 			out.drop(r, !chosenByUser(s.Machine, r, ipv4))
 		}
 	}

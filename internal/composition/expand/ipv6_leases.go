@@ -33,10 +33,17 @@ func (s *IPv6Situation) addLeases(from IPv6Source, at *Target, macs []kea.Identi
 				all = append(all, from.Leases(at, duid)...)
 			}
 		}
-		leases := slices.DeleteFunc(all, func(l kea.Lease) bool {
-			return !slices.ContainsFunc(own, l.IsNamedBy) &&
-				(len(macs) > 1 && !l.BelongsTo(mac) || slices.ContainsFunc(ipv4Leases(l.Identifier(kea.TypeDUID)), l.IsNamedBy))
-		})
+		mayBelongToOtherInterface := func(l kea.Lease) bool {
+			if slices.ContainsFunc(own, l.IsNamedBy) {
+				return false
+			}
+			if len(macs) > 1 && !l.BelongsTo(mac) {
+				return true
+			}
+			// The DHCPv4 client-id of another interface may name the lease.
+			return slices.ContainsFunc(ipv4Leases(l.Identifier(kea.TypeDUID)), l.IsNamedBy)
+		}
+		leases := slices.DeleteFunc(all, mayBelongToOtherInterface)
 		if len(leases) == 0 {
 			continue
 		}
@@ -73,7 +80,10 @@ func (s *Situation) newIdentifier(mac kea.Identifier) kea.Identifier {
 	}
 	duid := leases[0].Identifier(kea.TypeDUID)
 	namesDUID := func(r Child) bool {
-		return HWAddressOf(r) == mac && IdentifierOf(r) == duid && !meta.WasDeleted(r) && PastOf(r).Obstacle != decide.OtherOwner
+		if HWAddressOf(r) != mac || IdentifierOf(r) != duid {
+			return false
+		}
+		return !meta.WasDeleted(r) && PastOf(r).Obstacle != decide.OtherOwner
 	}
 	if s.IPv6.reservedByDUID[mac] || slices.ContainsFunc(slices.Concat(s.Owned, s.Orphans), namesDUID) {
 		return duid
@@ -92,12 +102,18 @@ func (s *Situation) DUIDHolder(mac kea.Identifier) kea.Identifier {
 	duid := leases[0].Identifier(kea.TypeDUID)
 	var holder kea.Identifier
 	for _, m := range s.Attachment().MACs() {
-		sends := len(s.IPv6.Leases[m]) > 0 && s.IPv6.Leases[m][0].BelongsTo(duid)
-		if slices.ContainsFunc(s.Owned, func(r Child) bool { return HWAddressOf(r) == m && ownsAddress(r) && (sends || IdentifierOf(r) == duid) }) {
+		sendsDUID := len(s.IPv6.Leases[m]) > 0 && s.IPv6.Leases[m][0].BelongsTo(duid)
+		hasAddressForDUID := func(r Child) bool {
+			if HWAddressOf(r) != m || !ownsAddress(r) {
+				return false
+			}
+			return sendsDUID || IdentifierOf(r) == duid
+		}
+		if slices.ContainsFunc(s.Owned, hasAddressForDUID) {
 			holder = m
 			break
 		}
-		if sends && holder.IsZero() {
+		if sendsDUID && holder.IsZero() {
 			holder = m
 		}
 	}
@@ -115,8 +131,11 @@ func (s *Situation) LeaseOf(r Child) (address string, other kea.Identifier) {
 	in := AddressesOf(r)
 	isReported := func(l kea.Lease) bool { return l.IPAddress.String() == in.Lease }
 	for _, l := range s.IPv6.Leases[mac] {
-		switch address := l.IPAddress.String(); {
-		case !IsInside(address, in.Subnet):
+		address := l.IPAddress.String()
+		if !IsInside(address, in.Subnet) {
+			continue
+		}
+		switch {
 		case l.BelongsTo(IdentifierOf(r)) || slices.Contains(in.Reserved, address):
 			return address, kea.Identifier{}
 		case in.Lease == "" || !l.BelongsTo(mac): // The firmware's lease does not displace an active lease.

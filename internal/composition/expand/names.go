@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -21,9 +20,9 @@ import (
 // enough to keep the names in a cluster distinct.
 const hashLength = 16
 
-// moreLength is the number of hexadecimal digits in the suffix that makes a name unique. It can be
+// suffixLength is the number of hexadecimal digits in the suffix that makes a name unique. It can be
 // short because a device has few KeaReservations, and a network few KeaSubnets.
-const moreLength = 8
+const suffixLength = 8
 
 // ReservationName returns the name of a device's KeaReservation. The name is deterministic so that
 // a KeaReservation that has not reached the cache yet is not created twice.
@@ -67,7 +66,7 @@ func NewName(s *Situation, mac kea.Identifier) string {
 			taken[r.GetName()] = r.GetUID()
 		}
 	}
-	if observed := s.Named[first]; observed != nil && (meta.WasDeleted(observed) || IsNamesake(s.Machine, observed)) {
+	if observed := s.Named[first]; observed != nil && s.isLeaving(observed) {
 		taken[first] = observed.GetUID()
 	}
 	if taken[first] == "" {
@@ -76,7 +75,7 @@ func NewName(s *Situation, mac kea.Identifier) string {
 	// The suffix changes only when the set of taken names does, so a KeaReservation that has not
 	// reached the cache yet is not created twice.
 	sum := sha256.Sum256(fmt.Append(nil, taken))
-	return shortened(first, validation.DNS1123SubdomainMaxLength-1-moreLength) + "-" + hex.EncodeToString(sum[:])[:moreLength]
+	return shortened(first, validation.DNS1123SubdomainMaxLength-1-suffixLength) + "-" + hex.EncodeToString(sum[:])[:suffixLength]
 }
 
 // LabelValue shortens an object name to fit in a label value.

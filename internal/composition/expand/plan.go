@@ -102,12 +102,12 @@ func (out *AttachmentPlan) decideFor(mac kea.Identifier, s *Situation) {
 	if text, yield := OtherUser(s, mac, at, c.Current); text != "" {
 		out.Blocked[mac] = Blocker{Duplicate: true, Message: text}
 		if yield && Controls(s.Machine, c.Current) {
-			out.drop(c.Current, false)
+			out.drop(c.Current, unguarded)
 		}
 		return
 	}
 	for _, r := range c.Duplicates {
-		out.drop(r, false)
+		out.drop(r, unguarded)
 	}
 	switch {
 	case c.Current == nil:
@@ -152,20 +152,24 @@ func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 	owner := ""
 	if c.Current != nil && len(c.Old) > 0 && PastOf(c.Current).Obstacle == decide.OtherOwner {
 		owner = s.MarkedBy[mac]
-		out.Unsure = out.Unsure || owner == ""
+		if owner == "" {
+			out.Unsure = true
+		}
 	}
 	for _, r := range c.Old {
 		if s.IPv6 != nil && s.movesNow(r) && awaitsAddressesOf(c.Current, r) {
-			out.drop(r, false)
+			out.drop(r, unguarded)
 			continue
 		}
 		// The old and the new KeaReservation can refer to the same reservation in Kea: two provider
 		// configurations may point to one server, or a subnet may have a new prefix under the same
 		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so
 		// waiting for it would never end.
-		isGone := PastOf(r).Obstacle == decide.NoSubnet
-		isSame := owner == r.GetNamespace()+"/"+r.GetName() && (fits(r, at) || isGone)
-		if isSame || !MayHaveAddress(r) || c.Current != nil && IsReady(c.Current) {
+		ownsMarker := owner == r.GetNamespace()+"/"+r.GetName()
+		lostSubnet := PastOf(r).Obstacle == decide.NoSubnet
+		blocksMove := ownsMarker && (fits(r, at) || lostSubnet)
+		hasMoved := c.Current != nil && IsReady(c.Current)
+		if blocksMove || hasMoved || !MayHaveAddress(r) {
 			out.drop(r, !chosenByUser(s.Machine, r, at))
 		}
 	}
@@ -180,11 +184,15 @@ func (out *AttachmentPlan) prune(s *Situation, macs []kea.Identifier) {
 	}
 }
 
+// unguarded is the argument of drop for a removal that the guard does not limit. See Removal.Indirect.
+const unguarded = false
+
 // drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that has
 // no address, because nothing is lost with it.
 func (out *AttachmentPlan) drop(r Child, indirect bool) {
-	indirect = indirect && PastOf(r).HasAddress
-	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.Remove, func(observed Removal) bool { return observed.Child == r }) {
-		out.Remove = append(out.Remove, Removal{r, indirect})
+	isPlanned := slices.ContainsFunc(out.Remove, func(planned Removal) bool { return planned.Child == r })
+	if isPlanned || meta.WasDeleted(r) {
+		return
 	}
+	out.Remove = append(out.Remove, Removal{Child: r, Indirect: indirect && PastOf(r).HasAddress})
 }

@@ -31,7 +31,8 @@ func isFromNetwork(r Child, at *Target) bool {
 // an edit of its spec. This happens when the field is dropped from the CRD, which leaves the
 // generation unchanged.
 func droppedWithoutEdit(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool {
-	if held := apimeta.FindStatusCondition(nc.Status.Conditions, ConditionRemovalsHeld); held != nil && held.ObservedGeneration == nc.Generation {
+	held := apimeta.FindStatusCondition(nc.Status.Conditions, ConditionRemovalsHeld)
+	if held != nil && held.ObservedGeneration == nc.Generation {
 		return true
 	}
 	ready := apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
@@ -45,14 +46,23 @@ func (p Policy) Recreates(s *Situation, mac kea.Identifier, gone Child) bool {
 		return false
 	}
 	c := p.AssignmentOf(s.Family(), s.Machine, a)
-	if !c.Ours || c.Target == nil {
-		// If the target is unknown, wait: the network will most likely return unchanged. A network
-		// that is ready without an IPv6 prefix is a single-stack network.
-		return c.Ours && (s.IPv6 == nil || s.IPv6.ipv4Target == nil || c.Wrong != "")
-	}
-	if s.IPv6 != nil && (s.IPv6.Subnet == NoDHCPv6 || s.identifierFor(mac, c.Target) != IdentifierOf(gone)) {
+	if !c.Ours {
 		return false
 	}
-	other, _ := OtherUser(s, mac, c.Target, nil)
-	return InTarget(gone, c.Target) && other == "" && copiesOf(s, mac, c.Target).Current == nil
+	if c.Target == nil {
+		// If the target is unknown, wait: the network will most likely return unchanged. A network
+		// that is ready without an IPv6 prefix is a single-stack network.
+		isSingleStack := s.IPv6 != nil && s.IPv6.ipv4Target != nil && c.Wrong == ""
+		return !isSingleStack
+	}
+	if s.IPv6 != nil && s.IPv6.Subnet == NoDHCPv6 {
+		return false
+	}
+	if s.IPv6 != nil && s.identifierFor(mac, c.Target) != IdentifierOf(gone) {
+		return false
+	}
+	if blocker, _ := OtherUser(s, mac, c.Target, nil); blocker != "" {
+		return false
+	}
+	return InTarget(gone, c.Target) && copiesOf(s, mac, c.Target).Current == nil
 }

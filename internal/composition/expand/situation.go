@@ -101,8 +101,13 @@ func (p Policy) SituationsOf(from Source, nc *vitistack.NetworkConfiguration) ([
 
 func (s *Situation) addOwned(from Source, a Attachment) {
 	for _, r := range from.ControlledBy(s.Machine) {
-		// A KeaReservation that names no interface was written by a user, whatever its owner is.
-		if mac := HWAddressOf(r); !mac.IsZero() && (a.has(mac) || s.Index == 0 && !slices.Contains(a.Elsewhere, mac)) {
+		mac := HWAddressOf(r)
+		if mac.IsZero() {
+			continue // A KeaReservation that names no interface was written by a user, whatever its owner is.
+		}
+		// The first attachment also handles the devices that the machine no longer lists.
+		fallsToFirst := s.Index == 0 && !slices.Contains(a.Elsewhere, mac)
+		if a.has(mac) || fallsToFirst {
 			s.Owned = append(s.Owned, r)
 		}
 	}
@@ -143,8 +148,11 @@ func (s *Situation) addNamed(from Source, name string) error {
 // another NetworkConfiguration controls. It ignores an owner reference to an object that does not exist.
 func (s *Situation) addSameMAC(from Source, mac kea.Identifier) error {
 	for _, observed := range from.ReservationsWith(mac) {
+		if s.AddOwn(observed) {
+			continue
+		}
 		name, controlled := ControllerOf(observed)
-		if s.AddOwn(observed) || !controlled {
+		if !controlled {
 			continue
 		}
 		if IsNamesake(s.Machine, observed) {

@@ -95,8 +95,13 @@ func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all 
 	var deleted lifecycle.Resource
 	for _, s := range all {
 		prefix := SubnetPrefix(s)
+		if !prefix.Overlaps(at.Prefix) || connection.RefOf(s) != at.Config {
+			continue
+		}
+		if subnetPast(s).Denied && !controlsSubnet(nn, s) {
+			continue
+		}
 		switch {
-		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, subnetPast(s).Denied && !controlsSubnet(nn, s):
 		case prefix != at.Prefix:
 			others = append(others, s)
 		case !meta.WasDeleted(s) && controlsSubnet(nn, s):
@@ -105,7 +110,9 @@ func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all 
 			shared = append(shared, s)
 		case deleted == nil:
 			deleted = s
-		case mayReplace(nn, s) && (!mayReplace(nn, deleted) || lifecycle.Older(deleted, s)):
+		case mayReplace(nn, s) && !mayReplace(nn, deleted):
+			deleted = s
+		case mayReplace(nn, s) && lifecycle.Older(deleted, s):
 			deleted = s // The newest KeaSubnet has the latest edits.
 		}
 	}
@@ -118,13 +125,21 @@ func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all 
 	if len(shared) > 0 {
 		return shared[0], nil
 	}
-	if len(others) == 1 && controlsSubnet(nn, others[0]) && !meta.WasDeleted(others[0]) && at.Prefix.Bits() < SubnetPrefix(others[0]).Bits() {
+	if len(others) == 1 && mayWiden(nn, others[0], at.Prefix) {
 		return others[0], nil
 	}
 	if deleted != nil {
 		return deleted, nil
 	}
 	return nil, others
+}
+
+// mayWiden reports whether a NetworkNamespace may widen a KeaSubnet to a prefix that overlaps it.
+func mayWiden(nn *vitistack.NetworkNamespace, s lifecycle.Resource, to netip.Prefix) bool {
+	if !controlsSubnet(nn, s) || meta.WasDeleted(s) {
+		return false
+	}
+	return to.Bits() < SubnetPrefix(s).Bits()
 }
 
 // PrefixOf parses a prefix and clears its host bits. For invalid text it returns the zero Prefix,
@@ -141,8 +156,11 @@ func PrefixOf(text string) netip.Prefix {
 // generated for a NetworkNamespace of this name and has lost its owner reference. A reference from
 // another namespace is forged.
 func controlsSubnet(nn *vitistack.NetworkNamespace, s lifecycle.Resource) bool {
+	if s.GetNamespace() != nn.Namespace {
+		return false
+	}
 	orphaned := metav1.GetControllerOfNoCopy(s) == nil && s.GetLabels()[LabelNetworkNamespace] == LabelValue(nn.Name)
-	return (metav1.IsControlledBy(s, nn) || orphaned) && s.GetNamespace() == nn.Namespace
+	return metav1.IsControlledBy(s, nn) || orphaned
 }
 
 // A SubnetPlan says what to do for a network. At most one field is set. If none is set, another
@@ -166,7 +184,7 @@ func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Namespac
 	case observed != nil && mayReplace(nn, observed):
 		return SubnetPlan{Replacement: replacementOf(observed, nn, subnetName(nn, at, all, observed.GetUID()), at)}
 	case observed != nil && needsSuccessor(observed):
-		return p.succeed(observed, nn, at, networks, all)
+		return p.planSuccessor(observed, nn, at, networks, all)
 	case observed != nil:
 		return SubnetPlan{Existing: observed}
 	case len(others) > 0:
@@ -187,7 +205,7 @@ func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.Namespa
 			continue
 		}
 		// An older NetworkNamespace that already has a KeaSubnet was denied the subnet; see findSubnet.
-		if has, _ := findSubnet(other, at, all); has == nil || needsSuccessor(has) {
+		if existing, _ := findSubnet(other, at, all); existing == nil || needsSuccessor(existing) {
 			return false
 		}
 	}
@@ -196,18 +214,19 @@ func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.Namespa
 
 // hasTarget reports whether a NetworkNamespace needs a KeaSubnet in a target.
 func (p SubnetPolicy) hasTarget(nn *vitistack.NetworkNamespace, at network.NamespaceTarget) bool {
-	its, _ := p.TargetOf(nn)
-	return its != nil && *its == at
+	target, _ := p.TargetOf(nn)
+	return target != nil && *target == at
 }
 
 // subnetName returns the name of a new KeaSubnet, which normally is the name of its NetworkNamespace.
 // If another KeaSubnet has that name, subnetName appends a hash of the target and of the KeaSubnet that
 // is replaced, if any. The hash is deterministic, so a stale cache cannot cause a second KeaSubnet.
 func subnetName(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []lifecycle.Resource, replaced types.UID) string {
-	if !slices.ContainsFunc(all, func(s lifecycle.Resource) bool { return s.GetNamespace() == nn.Namespace && s.GetName() == nn.Name }) {
+	takesName := func(s lifecycle.Resource) bool { return s.GetNamespace() == nn.Namespace && s.GetName() == nn.Name }
+	if !slices.ContainsFunc(all, takesName) {
 		return nn.Name
 	}
 	sum := sha256.Sum256([]byte(nn.Name + " " + at.Config.Key() + " " + at.Prefix.String() + string(replaced)))
-	short := nn.Name[:min(len(nn.Name), validation.DNS1123SubdomainMaxLength-1-moreLength)]
-	return strings.TrimRight(short, "-.") + "-" + hex.EncodeToString(sum[:])[:moreLength]
+	short := nn.Name[:min(len(nn.Name), validation.DNS1123SubdomainMaxLength-1-suffixLength)]
+	return strings.TrimRight(short, "-.") + "-" + hex.EncodeToString(sum[:])[:suffixLength]
 }

@@ -34,10 +34,10 @@ func needsSuccessor(s lifecycle.Resource) bool {
 	return generated && meta.WasDeleted(s)
 }
 
-// succeed returns the plan for a network whose KeaSubnet is being deleted in another namespace. The
+// planSuccessor returns the plan for a network whose KeaSubnet is being deleted in another namespace. The
 // successor adopts the subnet as Kea has it, and reports if spec.access forbids that. A NetworkNamespace
 // in the deleted KeaSubnet's own namespace takes precedence.
-func (p SubnetPolicy) succeed(deleted lifecycle.Resource, nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) SubnetPlan {
+func (p SubnetPolicy) planSuccessor(deleted lifecycle.Resource, nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) SubnetPlan {
 	replaces := func(other *vitistack.NetworkNamespace) bool {
 		return mayReplace(other, deleted) && p.hasTarget(other, at)
 	}

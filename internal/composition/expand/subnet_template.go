@@ -56,12 +56,12 @@ var defaultClasses = []string{"ipxeclients", "biosclients", "ueficlients"}
 
 // valuesOf applies a template to a network. gateway replaces the template's routers, unless it is the zero
 // Addr. valuesOf returns an error if the pool or the router lies outside the network.
-func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix, gateway netip.Addr) (v1alpha1.KeaSubnetParameters, error) {
-	options, err := optionsOf(t, of, gateway)
+func valuesOf(t v1alpha1.SubnetTemplate, prefix netip.Prefix, gateway netip.Addr) (v1alpha1.KeaSubnetParameters, error) {
+	options, err := optionsOf(t, prefix, gateway)
 	if err != nil {
 		return v1alpha1.KeaSubnetParameters{}, err
 	}
-	pools, err := poolsOf(t, of, routersIn(options))
+	pools, err := poolsOf(t, prefix, routersIn(options))
 	if err != nil {
 		return v1alpha1.KeaSubnetParameters{}, err
 	}
@@ -70,7 +70,7 @@ func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix, gateway netip.Addr) (v
 		classes = defaultClasses
 	}
 	return v1alpha1.KeaSubnetParameters{
-		Subnet:        of.String(),
+		Subnet:        prefix.String(),
 		ValidLifetime: ptr.To(ptr.Deref(t.ValidLifetime, metav1.Duration{Duration: keaOperatorLifetime})),
 		Pools:         pools,
 		// The classes of a pool would not apply to reserved addresses outside that pool.
@@ -81,7 +81,7 @@ func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix, gateway netip.Addr) (v
 }
 
 // optionsOf returns the options of a network, beginning with its router.
-func optionsOf(t v1alpha1.SubnetTemplate, of netip.Prefix, gateway netip.Addr) ([]v1alpha1.OptionData, error) {
+func optionsOf(t v1alpha1.SubnetTemplate, prefix netip.Prefix, gateway netip.Addr) ([]v1alpha1.OptionData, error) {
 	options := slices.Clone(t.OptionData)
 	if gateway.IsValid() {
 		return withRouter(gateway, slices.DeleteFunc(options, isRouters)), nil
@@ -90,10 +90,10 @@ func optionsOf(t v1alpha1.SubnetTemplate, of netip.Prefix, gateway netip.Addr) (
 	if offset == 0 {
 		return options, nil
 	}
-	router := addressIn(of, offset)
+	router := addressIn(prefix, offset)
 	if !router.IsValid() {
 		return nil, fmt.Errorf("%s has no address at offset %d for spec.subnetTemplate.router: "+
-			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, offset)
+			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", prefix, offset)
 	}
 	return withRouter(router, options), nil
 }
@@ -104,9 +104,9 @@ func withRouter(router netip.Addr, options []v1alpha1.OptionData) []v1alpha1.Opt
 
 // poolsOf returns the template's pool in a network, without the addresses of the routers. Leasing such an
 // address would take the network down. A router in the middle splits the pool.
-func poolsOf(t v1alpha1.SubnetTemplate, of netip.Prefix, routers []netip.Addr) ([]v1alpha1.SubnetPool, error) {
+func poolsOf(t v1alpha1.SubnetTemplate, prefix netip.Prefix, routers []netip.Addr) ([]v1alpha1.SubnetPool, error) {
 	offsets := ptr.Deref(t.Pool, keaOperatorPool)
-	rest := kea.Pool{First: addressIn(of, offsets.First), Last: addressIn(of, offsets.Last)}
+	rest := kea.Pool{First: addressIn(prefix, offsets.First), Last: addressIn(prefix, offsets.Last)}
 	var pools []v1alpha1.SubnetPool
 	addUnlessEmpty := func(first, last netip.Addr) {
 		if first.IsValid() && !last.Less(first) {
@@ -122,22 +122,22 @@ func poolsOf(t v1alpha1.SubnetTemplate, of netip.Prefix, routers []netip.Addr) (
 	addUnlessEmpty(rest.First, rest.Last)
 	if len(pools) == 0 {
 		return nil, fmt.Errorf("%s is too small for spec.subnetTemplate.pool {first: %d, last: %d}: "+
-			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, offsets.First, offsets.Last)
+			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", prefix, offsets.First, offsets.Last)
 	}
 	return pools, nil
 }
 
 // valuesOf6 is valuesOf for IPv6.
-func valuesOf6(t v1alpha1.SubnetTemplate6, of netip.Prefix) (v1alpha1.KeaSubnet6Parameters, error) {
+func valuesOf6(t v1alpha1.SubnetTemplate6, prefix netip.Prefix) (v1alpha1.KeaSubnet6Parameters, error) {
 	pool := ptr.Deref(t.Pool, defaultPool6)
-	first := addressIn(of, pool.First)
-	last := addressIn(of, pool.Last)
+	first := addressIn(prefix, pool.First)
+	last := addressIn(prefix, pool.Last)
 	if !first.IsValid() || last.Less(first) {
 		return v1alpha1.KeaSubnet6Parameters{}, fmt.Errorf("%s has no addresses for spec.dhcp6.subnetTemplate.pool {first: %d, last: %d}: "+
-			"change the template in the provider configuration, or create a KeaSubnet6 for this network", of, pool.First, pool.Last)
+			"change the template in the provider configuration, or create a KeaSubnet6 for this network", prefix, pool.First, pool.Last)
 	}
 	return v1alpha1.KeaSubnet6Parameters{
-		Subnet:            of.String(),
+		Subnet:            prefix.String(),
 		Pools:             []v1alpha1.SubnetPool6{{Pool: kea.Pool{First: first, Last: last}.String()}},
 		ValidLifetime:     t.ValidLifetime,
 		PreferredLifetime: t.PreferredLifetime,
@@ -147,14 +147,14 @@ func valuesOf6(t v1alpha1.SubnetTemplate6, of netip.Prefix) (v1alpha1.KeaSubnet6
 
 // addressIn returns the address at a template's offset, or the zero Addr if the offset lies outside
 // the network.
-func addressIn(of netip.Prefix, n int32) netip.Addr {
-	from := of.Masked().Addr()
+func addressIn(prefix netip.Prefix, n int32) netip.Addr {
+	from := prefix.Masked().Addr()
 	distance := int64(n)
 	if n < 0 {
-		from = kea.LastAddress(of)
-		distance = distance + 1
+		from = kea.LastAddress(prefix)
+		distance++
 	}
-	if a := kea.Offset(from, big.NewInt(distance)); of.Contains(a) {
+	if a := kea.Offset(from, big.NewInt(distance)); prefix.Contains(a) {
 		return a
 	}
 	return netip.Addr{}

@@ -110,6 +110,12 @@ type Networks struct {
 	stop  context.CancelFunc
 }
 
+// isRunningFor reports whether the cache still runs, and was started for this generation of the CRD. The
+// caller must hold Watch.mu.
+func (n *Networks) isRunningFor(crd *extv1.CustomResourceDefinition) bool {
+	return n.users > 0 && n.crd.UID == crd.UID && n.crd.Generation == crd.Generation
+}
+
 // Open returns the cache for a version of the CRD, and keeps it running until the context ends. It does not
 // wait for the cache to fill, which never happens while a conversion webhook is down.
 func (w *Watch) Open(ctx context.Context, crds gate.CRDs) (*Networks, error) {
@@ -117,7 +123,7 @@ func (w *Watch) Open(ctx context.Context, crds gate.CRDs) (*Networks, error) {
 	defer w.mu.Unlock()
 	n := w.current
 	crd := crds[vitistack.NetworkNamespaceResource]
-	if n == nil || n.users == 0 || n.crd.UID != crd.UID || n.crd.Generation != crd.Generation {
+	if n == nil || !n.isRunningFor(crd) {
 		var err error
 		if n, err = w.start(context.WithoutCancel(ctx), crd); err != nil {
 			return nil, fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
@@ -128,7 +134,8 @@ func (w *Watch) Open(ctx context.Context, crds gate.CRDs) (*Networks, error) {
 	context.AfterFunc(ctx, func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if n.users--; n.users == 0 {
+		n.users--
+		if n.users == 0 {
 			n.stop()
 		}
 	})

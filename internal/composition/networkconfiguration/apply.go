@@ -59,7 +59,13 @@ func (r *reconciler) changeAllocation(ctx context.Context, c expand.AllocationCh
 }
 
 func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfiguration, at *expand.Target, a expand.Application) error {
-	err := r.send(ctx, at.Family, a.Manifest(nc, at), a.IsNew)
+	manifest := a.Manifest(nc, at)
+	var err error
+	if a.IsNew {
+		err = r.create(ctx, at.Family, manifest)
+	} else {
+		err = r.kube.Apply(ctx, client.ApplyConfigurationFromUnstructured(manifest), client.FieldOwner(fieldOwner), client.ForceOwnership)
+	}
 	switch {
 	case kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return nil // The NetworkConfiguration is about to be deleted too.
@@ -74,24 +80,23 @@ func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfigurati
 	return nil
 }
 
-// send creates or applies a KeaReservation. A new one is created rather than applied, which is
-// cheaper for the API server, and already carries crossplane-runtime's finalizer, which saves a
-// write. Later applies use the same field manager and fields but omit the finalizer, because they
-// could otherwise put it back on an object that is being deleted.
-func (r *reconciler) send(ctx context.Context, family kea.Family, u *unstructured.Unstructured, isNew bool) error {
-	if isNew {
-		u.SetFinalizers([]string{managed.FinalizerName})
-		if err := r.addExpectedAddress(ctx, family, u); err != nil {
-			return err
-		}
-		err := r.kube.Create(ctx, u, client.FieldOwner(fieldOwner))
-		if err == nil && family == kea.DHCPv6 {
-			// The machine's new KeaReservation has usually enqueued the machine again by now.
-			cached.AwaitCreated(ctx, r.kube, client.ObjectKeyFromObject(u), expand.NewChild(family))
-		}
+// create creates a KeaReservation, which is cheaper for the API server than applying it. The new
+// object already carries crossplane-runtime's finalizer, which saves a write. Later applies use the
+// same field manager and fields but omit the finalizer, because they could otherwise put it back on an
+// object that is being deleted.
+func (r *reconciler) create(ctx context.Context, family kea.Family, u *unstructured.Unstructured) error {
+	u.SetFinalizers([]string{managed.FinalizerName})
+	if err := r.addExpectedAddress(ctx, family, u); err != nil {
 		return err
 	}
-	return r.kube.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(fieldOwner), client.ForceOwnership)
+	if err := r.kube.Create(ctx, u, client.FieldOwner(fieldOwner)); err != nil {
+		return err
+	}
+	if family == kea.DHCPv6 {
+		// The machine's new KeaReservation has usually enqueued the machine again by now.
+		cached.AwaitCreated(ctx, r.kube, client.ObjectKeyFromObject(u), expand.NewChild(family))
+	}
+	return nil
 }
 
 // addExpectedAddress pins a new KeaReservation to the device's leased address, if that is known,

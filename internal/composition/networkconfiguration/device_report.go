@@ -127,7 +127,10 @@ func targetReport(s *expand.Situation, p expand.AttachmentPlan, here expand.Chil
 func showsAddressOfOther(s *expand.Situation, at *expand.Target, mac kea.Identifier) bool {
 	other := s.FirstOther(at, mac)
 	shown := expand.LastReported(s.Machine)[mac]
-	return other != nil && shown != nil && slices.ContainsFunc(expand.AddressesOf(other.Child).Reserved, func(address string) bool {
+	if other == nil || shown == nil {
+		return false
+	}
+	return slices.ContainsFunc(expand.AddressesOf(other.Child).Reserved, func(address string) bool {
 		return slices.Contains(shown.IPv4Addresses, address) || slices.Contains(shown.IPv6Addresses, address)
 	})
 }

@@ -62,7 +62,7 @@ func (w *enqueuer) onNetworkConfiguration() handler.Funcs {
 		c := requestSet{}
 		for _, v := range versions {
 			if nc, ok := v.(*vitistack.NetworkConfiguration); ok {
-				w.withRivals(c, nc)
+				w.addWithRivals(c, nc)
 			}
 		}
 		c.enqueue(q)
@@ -86,7 +86,7 @@ func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 		nn := versions[0]
 		for _, nc := range w.machines.in(nn.GetNamespace()) {
 			if name := expand.NetworkNameOf(nc); name == "" || name == nn.GetName() {
-				w.withRivals(c, nc)
+				w.addWithRivals(c, nc)
 			}
 		}
 		c.enqueue(q)
@@ -94,11 +94,11 @@ func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 	return handlerFuncs(add)
 }
 
-// onKeaReservation enqueues the NetworkConfigurations found by usersOf. If the KeaReservation is
+// onKeaReservation enqueues the NetworkConfigurations found by addUsers. If the KeaReservation is
 // deleted, gains or loses its address, or changes owner, it also enqueues every
 // NetworkConfiguration with the same hardware address.
 func (w *enqueuer) onKeaReservation() handler.Funcs {
-	rivals := func(c requestSet, o client.Object) {
+	addRivals := func(c requestSet, o client.Object) {
 		if r, ok := o.(expand.Child); ok {
 			c.add(w.machines.withMAC(expand.HWAddressOf(r))...)
 		}
@@ -106,15 +106,15 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 	return handler.Funcs{
 		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) {
 			c := requestSet{}
-			w.usersOf(c, e.Object)
+			w.addUsers(c, e.Object)
 			c.enqueue(q)
 		},
 		UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) {
 			c := requestSet{}
-			w.usersOf(c, e.ObjectNew)
-			w.usersOf(c, e.ObjectOld)
-			if !sameAssignment(e.ObjectOld, e.ObjectNew) {
-				rivals(c, e.ObjectNew)
+			w.addUsers(c, e.ObjectNew)
+			w.addUsers(c, e.ObjectOld)
+			if !samePrecedence(e.ObjectOld, e.ObjectNew) {
+				addRivals(c, e.ObjectNew)
 			}
 			if gainedAddress(e.ObjectOld, e.ObjectNew) {
 				c.enqueueReserved(q)
@@ -124,31 +124,38 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 		},
 		DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) {
 			c := requestSet{}
-			w.usersOf(c, e.Object)
-			rivals(c, e.Object)
+			w.addUsers(c, e.Object)
+			addRivals(c, e.Object)
 			c.enqueue(q)
 		},
 	}
 }
 
-// sameAssignment reports whether two versions of a KeaReservation have the same precedence over
+// samePrecedence reports whether two versions of a KeaReservation have the same precedence over
 // rivals for its hardware address.
-func sameAssignment(a, b client.Object) bool {
+func samePrecedence(a, b client.Object) bool {
 	x, okX := a.(expand.Child)
 	y, okY := b.(expand.Child)
-	return okX && okY && expand.PastOf(x).HasAddress == expand.PastOf(y).HasAddress && equality.Semantic.DeepEqual(x.GetOwnerReferences(), y.GetOwnerReferences())
+	if !okX || !okY {
+		return false
+	}
+	return expand.PastOf(x).HasAddress == expand.PastOf(y).HasAddress &&
+		equality.Semantic.DeepEqual(x.GetOwnerReferences(), y.GetOwnerReferences())
 }
 
 // gainedAddress reports whether a KeaReservation has gone from no reserved address to having one.
 func gainedAddress(before, now client.Object) bool {
 	x, okX := before.(expand.Child)
 	y, okY := now.(expand.Child)
-	return okX && okY && len(expand.AddressesOf(x).Reserved) == 0 && len(expand.AddressesOf(y).Reserved) > 0
+	if !okX || !okY {
+		return false
+	}
+	return len(expand.AddressesOf(x).Reserved) == 0 && len(expand.AddressesOf(y).Reserved) > 0
 }
 
-// usersOf adds the NetworkConfigurations that control a KeaReservation, may adopt it or need its
+// addUsers adds the NetworkConfigurations that control a KeaReservation, may adopt it or need its
 // name.
-func (w *enqueuer) usersOf(c requestSet, o client.Object) {
+func (w *enqueuer) addUsers(c requestSet, o client.Object) {
 	r, ok := o.(expand.Child)
 	if !ok {
 		return
@@ -164,8 +171,8 @@ func (w *enqueuer) usersOf(c requestSet, o client.Object) {
 	}
 }
 
-// withRivals adds a NetworkConfiguration and all others that share a hardware address with it.
-func (w *enqueuer) withRivals(c requestSet, nc *vitistack.NetworkConfiguration) {
+// addWithRivals adds a NetworkConfiguration and all others that share a hardware address with it.
+func (w *enqueuer) addWithRivals(c requestSet, nc *vitistack.NetworkConfiguration) {
 	c.add(nc)
 	for _, mac := range expand.MACsOf(nc) {
 		c.add(w.machines.withMAC(mac)...)
@@ -227,8 +234,12 @@ func sameNetworkConfiguration(a, b *vitistack.NetworkConfiguration) bool {
 // sameNetworkNamespace ignores the status fields that the provider does not read, because each
 // change enqueues every machine in the namespace.
 func sameNetworkNamespace(a, b *vitistack.NetworkNamespace) bool {
-	return sameMeta(a, b) && a.Generation == b.Generation && a.Status.IPv4Prefix == b.Status.IPv4Prefix && a.Status.IPv6Prefix == b.Status.IPv6Prefix &&
-		a.Status.VlanID == b.Status.VlanID && a.Status.ProvisioningPhase == b.Status.ProvisioningPhase
+	return sameMeta(a, b) &&
+		a.Generation == b.Generation &&
+		a.Status.IPv4Prefix == b.Status.IPv4Prefix &&
+		a.Status.IPv6Prefix == b.Status.IPv6Prefix &&
+		a.Status.VlanID == b.Status.VlanID &&
+		a.Status.ProvisioningPhase == b.Status.ProvisioningPhase
 }
 
 // sameKeaReservation compares only the fields that affect a NetworkConfiguration's status, so that
@@ -238,15 +249,20 @@ func sameKeaReservation(a, b expand.Child) bool {
 	y := expand.AddressesOf(b)
 	gatewayA, dnsA := subnetOptionsOf(a)
 	gatewayB, dnsB := subnetOptionsOf(b)
-	return sameMeta(a, b) && a.GetGeneration() == b.GetGeneration() &&
+	return sameMeta(a, b) &&
+		a.GetGeneration() == b.GetGeneration() &&
 		equality.Semantic.DeepEqual(a.GetOwnerReferences(), b.GetOwnerReferences()) &&
-		slices.Equal(x.Reserved, y.Reserved) && x.Lease == y.Lease &&
-		gatewayA == gatewayB && slices.Equal(dnsA, dnsB) &&
+		slices.Equal(x.Reserved, y.Reserved) &&
+		x.Lease == y.Lease &&
+		gatewayA == gatewayB &&
+		slices.Equal(dnsA, dnsB) &&
 		a.GetCondition(xpv2.TypeReady).Equal(b.GetCondition(xpv2.TypeReady)) &&
 		a.GetCondition(xpv2.TypeSynced).Status == b.GetCondition(xpv2.TypeSynced).Status
 }
 
 func sameMeta(a, b client.Object) bool {
-	return a.GetUID() == b.GetUID() && meta.WasDeleted(a) == meta.WasDeleted(b) &&
-		maps.Equal(a.GetLabels(), b.GetLabels()) && maps.Equal(a.GetAnnotations(), b.GetAnnotations())
+	return a.GetUID() == b.GetUID() &&
+		meta.WasDeleted(a) == meta.WasDeleted(b) &&
+		maps.Equal(a.GetLabels(), b.GetLabels()) &&
+		maps.Equal(a.GetAnnotations(), b.GetAnnotations())
 }

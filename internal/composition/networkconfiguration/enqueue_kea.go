@@ -37,11 +37,11 @@ func (r *reconciler) addRevealed(requests requestSet, ref connection.Ref, change
 		}
 	}
 	for _, l := range changes.Renewed {
-		reports := func(in vitistack.NetworkConfigurationInterface) bool {
+		showsLease := func(in vitistack.NetworkConfigurationInterface) bool {
 			return slices.Contains(in.IPv6Addresses, l.IPAddress.String())
 		}
 		for _, nc := range r.machinesWith(ref, l.Identifier(kea.TypeDUID)) {
-			if !apimeta.IsStatusConditionTrue(nc.Status.Conditions, vitistack.ConditionIPv6Reserved) || !slices.ContainsFunc(nc.Status.NetworkInterfaces, reports) {
+			if !isIPv6Reserved(nc) || !slices.ContainsFunc(nc.Status.NetworkInterfaces, showsLease) {
 				requests.add(nc)
 			}
 		}
@@ -63,26 +63,37 @@ func (r *reconciler) machinesWith(ref connection.Ref, duid kea.Identifier) (out 
 // addUnreserved adds the machines that lack an IPv6 reservation, if the servers or the subnet of a
 // dual-stack network in their namespace have changed.
 func (r *reconciler) addUnreserved(requests requestSet, networks toolscache.Store, ref connection.Ref, changes mirror.Changes) {
-	all := changes.Everything || changes.Servers
-	if _, subnets := changes.Topics[mirror.AnySubnet]; !all && !subnets {
+	affectsAll := changes.Everything || changes.Servers
+	_, anySubnetChanged := changes.Topics[mirror.AnySubnet]
+	if !affectsAll && !anySubnetChanged {
 		return
 	}
 	namespaces := map[string]bool{}
 	for _, o := range networks.List() {
-		if nn, ok := o.(*vitistack.NetworkNamespace); ok {
-			at, _, _ := network.Policy{Config: r.policy.Config}.TargetIn(kea.DHCPv6, nn)
-			if _, changed := changes.Topics[mirror.PrefixTopic(at.Prefix)]; at.Config == ref && (all || changed) {
-				namespaces[nn.Namespace] = true
-			}
+		nn, ok := o.(*vitistack.NetworkNamespace)
+		if !ok {
+			continue
+		}
+		at, _, _ := network.Policy{Config: r.policy.Config}.TargetIn(kea.DHCPv6, nn)
+		if at.Config != ref {
+			continue
+		}
+		_, subnetChanged := changes.Topics[mirror.PrefixTopic(at.Prefix)]
+		if affectsAll || subnetChanged {
+			namespaces[nn.Namespace] = true
 		}
 	}
+	lacksAddress := func(in vitistack.NetworkConfigurationInterface) bool { return len(in.IPv6Addresses) == 0 }
 	for namespace := range namespaces {
 		for _, nc := range r.machines.in(namespace) {
 			// The condition does not cover an interface whose own network has no DHCPv6 yet.
-			if !apimeta.IsStatusConditionTrue(nc.Status.Conditions, vitistack.ConditionIPv6Reserved) ||
-				slices.ContainsFunc(nc.Status.NetworkInterfaces, func(in vitistack.NetworkConfigurationInterface) bool { return len(in.IPv6Addresses) == 0 }) {
+			if !isIPv6Reserved(nc) || slices.ContainsFunc(nc.Status.NetworkInterfaces, lacksAddress) {
 				requests.add(nc)
 			}
 		}
 	}
+}
+
+func isIPv6Reserved(nc *vitistack.NetworkConfiguration) bool {
+	return apimeta.IsStatusConditionTrue(nc.Status.Conditions, vitistack.ConditionIPv6Reserved)
 }

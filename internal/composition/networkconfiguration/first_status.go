@@ -36,17 +36,23 @@ func untilCreated(plans []*familyPlan, now time.Time) time.Duration {
 	for _, p := range plans {
 		s := p.situation
 		at := p.Assignment.Target
-		if at == nil || p.err != nil || s.IPv6 != nil && s.IPv6.Subnet != expand.SubnetFound {
+		if at == nil || p.err != nil {
+			return 0
+		}
+		if s.IPv6 != nil && s.IPv6.Subnet != expand.SubnetFound {
 			return 0
 		}
 		for _, r := range deviceReports(p) {
 			switch {
-			case r.invalid != "" || r.waiting != "" && r.waiting != creatingMessage(r.device.MAC):
+			case r.invalid != "":
 				return 0
-			case r.waiting != "":
-				here, _ := ownReservations(s, at, r.device.MAC)
-				rest = max(rest, untilOverdue(here, now))
+			case r.waiting == "":
+				continue
+			case r.waiting != creatingMessage(r.device.MAC):
+				return 0
 			}
+			here, _ := ownReservations(s, at, r.device.MAC)
+			rest = max(rest, untilOverdue(here, now))
 		}
 	}
 	return rest

@@ -98,10 +98,10 @@ func newGuard(percent int) *guard {
 	return &guard{percent: percent, budgets: map[connection.Ref]*budget{}}
 }
 
-// split divides a NetworkConfiguration's removals into admitted and unconfirmed. before is true if its
+// split divides a NetworkConfiguration's removals into admitted and unconfirmed. alreadyHeld is true if its
 // status already reports unconfirmed removals, which wait until the user confirms them. count returns
 // the number of KeaReservations that use a provider configuration.
-func (g *guard) split(all []expand.Removal, before bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, unconfirmed []expand.Removal) {
+func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, unconfirmed []expand.Removal) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, r := range all {
@@ -115,7 +115,7 @@ func (g *guard) split(all []expand.Removal, before bool, now time.Time, confirme
 			b = &budget{ends: now.Add(removalWindow), limit: limitOf(count(ref), g.percent), removed: map[types.UID]bool{}}
 			g.budgets[ref] = b
 		}
-		if before {
+		if alreadyHeld {
 			b.close(now)
 		}
 		if b.admit(r.GetUID(), now) {
@@ -151,12 +151,13 @@ func (g *guard) unconfirmedText(s *expand.Situation, p expand.AttachmentPlan) st
 
 // causeOf describes the change that caused the unconfirmed removals.
 func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
+	isListed := slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child))
 	switch {
 	case !p.Assignment.Ours:
 		return "the NetworkNamespace no longer uses Kea"
-	case s.IPv6 != nil && p.Assignment.Target == nil && slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child)):
+	case s.IPv6 != nil && p.Assignment.Target == nil && isListed:
 		return "the NetworkNamespace has no status.ipv6Prefix"
-	case p.Assignment.Target == nil || !slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child)):
+	case p.Assignment.Target == nil || !isListed:
 		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
 	}
 	return "the NetworkConfiguration moved to " + p.Assignment.Target.String()

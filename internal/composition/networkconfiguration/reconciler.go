@@ -64,9 +64,8 @@ type reconciler struct {
 	log      logging.Logger
 	skipped  skipLog
 
-	// allocation is true if the NetworkConfiguration CRD has the allocation fields (see
-	// vitistack.HasAllocationFields).
-	allocation bool
+	// hasAllocationFields is the result of vitistack.HasAllocationFields for the installed CRD.
+	hasAllocationFields bool
 
 	now func() time.Time
 }
@@ -84,7 +83,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	nc := &vitistack.NetworkConfiguration{}
-	switch err := r.written.Get(ctx, r.vitistack, req.NamespacedName, nc, client.UnsafeDisableDeepCopy); {
+	err := r.written.Get(ctx, r.vitistack, req.NamespacedName, nc, client.UnsafeDisableDeepCopy)
+	switch {
 	case kerrors.IsNotFound(err):
 		r.forget(req.NamespacedName)
 		return reconcile.Result{}, nil
@@ -97,11 +97,11 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 
 	// Read the networks once, so that the shard check and the plan see the same state.
 	networks := newNetworksOf(r.vitistack)
-	has, err := r.serves(ctx, nc, networks)
+	inShard, err := r.serves(ctx, nc, networks)
 	switch {
 	case err != nil:
 		return reconcile.Result{}, err
-	case !has:
+	case !inShard:
 		// Another shard has taken over. It learns of unconfirmed removals from the status.
 		r.forget(req.NamespacedName)
 		return reconcile.Result{}, nil
@@ -116,7 +116,9 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 		plans[i] = r.plan(ctx, s)
 	}
 	after, err := r.execute(ctx, plans)
-	if slices.ContainsFunc(plans, func(p *familyPlan) bool { return p.Unsure }) && after == 0 && err == nil {
+	willRetry := after != 0 || err != nil
+	isUnsure := slices.ContainsFunc(plans, func(p *familyPlan) bool { return p.Unsure })
+	if isUnsure && !willRetry {
 		after = unsureRetry
 	}
 	if kerrors.IsConflict(err) {
@@ -150,8 +152,11 @@ type familyPlan struct {
 // mayReplaceOrAdopt reports whether the plan applies a KeaReservation while the machine has a deleted or
 // orphaned KeaReservation.
 func (p *familyPlan) mayReplaceOrAdopt() bool {
+	if len(p.Apply) == 0 {
+		return false
+	}
 	deleted := func(r expand.Child) bool { return meta.WasDeleted(r) }
-	return len(p.Apply) > 0 && (len(p.situation.Orphans) > 0 || slices.ContainsFunc(p.situation.Owned, deleted))
+	return len(p.situation.Orphans) > 0 || slices.ContainsFunc(p.situation.Owned, deleted)
 }
 
 // plan returns the plan for a situation after the guard has checked its removals.
@@ -160,7 +165,8 @@ func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan 
 	if meta.WasDeleted(s.Machine) {
 		return out
 	}
-	if at := out.Assignment.Target; at != nil && s.IPv6 != nil && s.IPv6.Subnet == expand.SubnetUnknown {
+	dhcp6Unread := s.IPv6 != nil && s.IPv6.Subnet == expand.SubnetUnknown
+	if at := out.Assignment.Target; at != nil && dhcp6Unread {
 		serves, err := r.shard.Serves(ctx, r.kube, at.Config)
 		out.otherShard = err == nil && !serves
 	}
@@ -202,7 +208,8 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 		unconfirmed = cmp.Or(unconfirmed, p.unconfirmed)
 		err = errors.Join(err, p.err)
 		// Conflicts are retried shortly and need no event.
-		events = append(events, eventsOf(p.situation, p.AttachmentPlan, p.unconfirmed, resource.Ignore(kerrors.IsConflict, p.err))...)
+		failed := resource.Ignore(kerrors.IsConflict, p.err)
+		events = append(events, eventsOf(p.situation, p.AttachmentPlan, p.unconfirmed, failed)...)
 		if p.situation.IPv6 == nil {
 			ipv4 = append(ipv4, p)
 		} else if p.Assignment.Ours {
@@ -216,7 +223,8 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 		return 0, errors.Join(err, r.reportUnconfirmed(ctx, nc, unconfirmed))
 	}
 
-	if after := untilWorthReporting(ipv4, r.now()); after > 0 && err == nil && unconfirmed == "" {
+	hasProblem := err != nil || unconfirmed != ""
+	if after := untilWorthReporting(ipv4, r.now()); after > 0 && !hasProblem {
 		return after, nil
 	}
 	status := statusOf(ipv4, unconfirmed, r.now())
@@ -225,7 +233,7 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	} else {
 		inError.configs.Delete(client.ObjectKeyFromObject(nc))
 	}
-	if !r.allocation {
+	if !r.hasAllocationFields {
 		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
 	}
 	var after time.Duration
@@ -245,7 +253,8 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 // serve. It changes nothing else in the NetworkConfiguration.
 func (r *reconciler) reportUnconfirmed(ctx context.Context, nc *vitistack.NetworkConfiguration, unconfirmed string) error {
 	// After a write with an unknown outcome, the condition may exist although the cache lacks it.
-	if unconfirmed == "" && !removalsHeld(nc) && !r.written.IsUnknown(client.ObjectKeyFromObject(nc)) {
+	mayHaveCondition := removalsHeld(nc) || r.written.IsUnknown(client.ObjectKeyFromObject(nc))
+	if unconfirmed == "" && !mayHaveCondition {
 		return nil
 	}
 	return r.writeStatus(ctx, nc, withRemovalsHeld(*nc.Status.DeepCopy(), nc.Generation, unconfirmed, r.now()))

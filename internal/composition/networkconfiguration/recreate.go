@@ -87,14 +87,21 @@ func (r *reconciler) recreates(ctx context.Context, gone expand.Child) bool {
 		return false // The controller did not create this KeaReservation.
 	}
 	for _, nc := range r.machines.withMAC(mac) {
-		if !expand.Controls(nc, gone) && !expand.IsNamesake(nc, gone) && !expand.OrphanOf(nc, gone) {
+		createdForMachine := expand.Controls(nc, gone) || expand.IsNamesake(nc, gone) || expand.OrphanOf(nc, gone)
+		if !createdForMachine {
 			continue
 		}
+		if meta.WasDeleted(nc) {
+			return false
+		}
 		situations, err := r.situationsOf(ctx, nc, newNetworksOf(r.vitistack))
+		if err != nil {
+			return true
+		}
 		isRecreated := func(s *expand.Situation) bool {
 			return s.Family() == keareservation.Parse(gone).Family && r.policy.Recreates(s, mac, gone)
 		}
-		return !meta.WasDeleted(nc) && (err != nil || slices.ContainsFunc(situations, isRecreated))
+		return slices.ContainsFunc(situations, isRecreated)
 	}
 	return r.awaitsOwner(ctx, gone)
 }
@@ -103,7 +110,12 @@ func (r *reconciler) recreates(ctx context.Context, gone expand.Child) bool {
 // NetworkConfiguration was not yet. Backups are restored one kind at a time.
 func (r *reconciler) awaitsOwner(ctx context.Context, gone expand.Child) bool {
 	name, ok := expand.ControllerOf(gone)
-	if !ok || !expand.PastOf(gone).CreatedWithAddress || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
+	if !ok {
+		return false
+	}
+	age := r.now().Sub(gone.GetCreationTimestamp().Time)
+	recentlyRestored := expand.PastOf(gone).CreatedWithAddress && age <= restoreTime
+	if !recentlyRestored {
 		return false
 	}
 	err := r.vitistack.Get(ctx, client.ObjectKey{

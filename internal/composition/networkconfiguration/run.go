@@ -62,7 +62,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	}
 	g.Go(func() error { return machineCache.Start(ctx) })
 	r := s.newReconciler(vitistackReader{machineCache, networks}, machines{byIndex}, children)
-	r.allocation = vitistack.HasAllocationFields(crds[vitistack.NetworkConfigurationResource])
+	r.hasAllocationFields = vitistack.HasAllocationFields(crds[vitistack.NetworkConfigurationResource])
 	c, err := s.newController(machineCache, networks, r)
 	if err != nil {
 		return err
@@ -134,15 +134,20 @@ func (s *starter) newReconciler(reader vitistackReader, ncs machines, children m
 func (s *starter) newController(machineCache cache.Cache, networks *network.Networks, r *reconciler) (controller.Controller, error) {
 	w := &enqueuer{vitistack: r.vitistack, machines: r.machines, policy: r.policy, shard: s.options.Shard}
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
+	sharedMachines := cached.SharedCache{Cache: machineCache}
+	resyncedOrChanged := predicate.Or(repeated, changed(sameNetworkConfiguration))
 	sources := []source.Source{
-		source.Kind[client.Object](cached.SharedCache{Cache: machineCache}, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), predicate.Or(repeated, changed(sameNetworkConfiguration))),
+		source.Kind[client.Object](sharedMachines, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), resyncedOrChanged),
 		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, w.onNetworkNamespace(), changed(sameNetworkNamespace)),
 		source.Kind[client.Object](shared, &v1alpha1.KeaReservation{}, w.onKeaReservation(), changed(sameKeaReservation)),
 		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),
 	}
 	if r.children[kea.DHCPv6] != nil {
-		sources = append(sources, &s.keaChanges, source.Kind[client.Object](shared, &v1alpha1.KeaReservation6{}, w.onKeaReservation(), changed(sameKeaReservation)))
+		sources = append(sources,
+			&s.keaChanges,
+			source.Kind[client.Object](shared, &v1alpha1.KeaReservation6{}, w.onKeaReservation(), changed(sameKeaReservation)),
+		)
 	}
 	o := controller.Options{Reconciler: r, MaxConcurrentReconciles: s.options.MaxConcurrentReconciles, RateLimiter: s.options.RateLimiter}
 	return network.NewController(s.mgr, controllerName, o, sources...)

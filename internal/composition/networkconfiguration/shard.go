@@ -33,7 +33,9 @@ func (w *enqueuer) onProviderConfig() handler.Funcs {
 	return handlerFuncs(func(q queue, versions ...client.Object) {
 		pc := versions[0]
 		w.withRemovalsHeld(pc.GetNamespace()).enqueue(q)
-		if len(versions) > 1 && w.shard.Has(pc.GetLabels()) && !w.shard.Has(versions[1].GetLabels()) {
+		isUpdate := len(versions) > 1
+		joinedShard := isUpdate && w.shard.Has(pc.GetLabels()) && !w.shard.Has(versions[1].GetLabels())
+		if joinedShard {
 			c := requestSet{}
 			c.add(w.machines.in(pc.GetNamespace())...)
 			c.enqueue(q)

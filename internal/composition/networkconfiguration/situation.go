@@ -38,7 +38,7 @@ func (r *reconciler) situationsOf(ctx context.Context, nc *vitistack.NetworkConf
 	return append(ipv4, ipv6...), nil
 }
 
-// caches is the compose.Source of one reconcile and family.
+// caches is the expand.Source of one reconcile and family.
 type caches struct {
 	r        *reconciler
 	ctx      context.Context
@@ -119,7 +119,11 @@ func (c caches) LastActive(at *expand.Target, address netip.Addr) time.Time {
 // cachedConfig returns a provider configuration, or nil if it does not exist.
 func cachedConfig(ctx context.Context, cache client.Reader, ref connection.Ref) client.Object {
 	pc := ref.Empty()
-	if pc == nil || cache.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy) != nil {
+	if pc == nil {
+		return nil
+	}
+	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
+	if err := cache.Get(ctx, key, pc, client.UnsafeDisableDeepCopy); err != nil {
 		return nil
 	}
 	return pc

@@ -99,6 +99,7 @@ func interfaceStatus(in *crds.NetworkConfigurationInterface, r deviceReport, pre
 	case address != "":
 		out.IPv4Addresses = []string{address}
 	case !r.keep || before == nil:
+		// There is no earlier address to keep.
 	case len(before.IPv4Addresses) > 0 && !expand.IsInside(before.IPv4Addresses[0], prefix):
 		// The device is not known to have joined its new network yet.
 		out.IPv4Addresses = before.IPv4Addresses

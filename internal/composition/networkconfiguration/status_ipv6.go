@@ -25,9 +25,8 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 	after := untilCreated(plans, now)
 	// After a restart of the provider, the last report is more accurate than "unknown".
 	last := meta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionIPv6Reserved)
-	isStarting := last != nil && last.Reason == vitistack.ReasonIPv6SubnetNotFound && slices.ContainsFunc(plans, func(p *familyPlan) bool {
-		return p.situation.IPv6.Subnet == expand.SubnetUnknown && len(p.situation.Owned) == 0 && !p.otherShard
-	})
+	subnetWasMissing := last != nil && last.Reason == vitistack.ReasonIPv6SubnetNotFound
+	isStarting := subnetWasMissing && slices.ContainsFunc(plans, (*familyPlan).awaitsFirstRead)
 
 	before := expand.LastReported(nc)
 	for _, p := range plans {
@@ -51,6 +50,12 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 		meta.SetStatusCondition(&status.Conditions, c)
 	}
 	return after
+}
+
+// awaitsFirstRead reports whether an attachment without KeaReservation6s waits for this process to read
+// kea-dhcp6.
+func (p *familyPlan) awaitsFirstRead() bool {
+	return p.situation.IPv6.Subnet == expand.SubnetUnknown && len(p.situation.Owned) == 0 && !p.otherShard
 }
 
 // setIPv6 sets the IPv6 fields of an interface. at and before may be nil.
@@ -161,14 +166,17 @@ func waitingReason(reports []deviceReport) string {
 func (out *deviceReport) followIPv6Lease(s *expand.Situation, r expand.Child, mac kea.Identifier) {
 	lease, other := s.LeaseOf(r)
 	isReserved := len(out.allReserved) > 0
-	switch holder := s.DUIDHolder(mac); {
-	case !holder.IsZero() && (!isReserved || !other.IsZero()):
+	leasedAsOther := !other.IsZero()
+	isServed := isReserved && !leasedAsOther
+	holder := s.DUIDHolder(mac)
+	switch {
+	case !holder.IsZero() && !isServed:
 		*out = deviceReport{
 			lease: lease,
 			waiting: fmt.Sprintf("%s sends the same DUID as %s, and Kea stores one reservation per DUID and subnet: "+
 				"give each interface its own DUID, or enable option 79 on the relay", mac, holder),
 		}
-	case isReserved && !other.IsZero():
+	case isReserved && leasedAsOther:
 		remedy := "to reserve the leased address instead, delete KeaReservation6 " + r.GetName()
 		if s.CanMove(r) {
 			// Kea does not record an early renewal of an existing lease (Kea ARM, "Lease Caching").

@@ -78,7 +78,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, fmt.Errorf("cannot get NetworkNamespace: %w", err)
 	}
 	warnings, err := r.reconcile(ctx, nn)
-	switch err = lifecycle.WriteError(err); {
+	err = lifecycle.WriteError(err)
+	switch {
 	case errors.Is(ctx.Err(), context.Canceled), kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return reconcile.Result{}, nil
 	case kerrors.IsConflict(err), kerrors.IsAlreadyExists(err):
@@ -98,10 +99,13 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 		return nil, nil
 	}
 	templates, err := r.templatesOf(ctx, nn)
-	switch {
-	case err != nil || !ptr.Deref(templates, expand.SubnetTemplates{}).Cover(r.policy.Family):
+	if err != nil {
 		return nil, err
-	case wrong != "":
+	}
+	if !ptr.Deref(templates, expand.SubnetTemplates{}).Cover(r.policy.Family) {
+		return nil, nil
+	}
+	if wrong != "" {
 		return warning(reasonMisconfigured, wrong), nil
 	}
 	set := r.unread.serversOf(at.Config, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
@@ -117,7 +121,8 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
 	// although its name is taken.
 	all := r.subnets.All()
-	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
+	p := r.policy.Decide(nn, *at, r.allNetworks(), all)
+	switch {
 	case p.Existing != nil && expand.FailedToAdopt(nn, p.Existing, *at, all) && !subnetExists(ctx, set, at.Prefix):
 		with, err := expand.FromTemplate(nn, p.Existing, *at, *templates)
 		if err != nil {
@@ -185,7 +190,9 @@ func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace,
 func (r *reconciler) awaitCached(ctx context.Context, s lifecycle.Resource) {
 	const poll, limit = 2 * time.Millisecond, 10 * time.Second
 	_ = wait.PollUntilContextTimeout(ctx, poll, limit, true, func(ctx context.Context) (bool, error) {
-		return r.kube.Get(ctx, client.ObjectKeyFromObject(s), expand.SubnetKind(r.policy.Family).Info().New(), client.UnsafeDisableDeepCopy) == nil, nil
+		into := expand.SubnetKind(r.policy.Family).Info().New()
+		err := r.kube.Get(ctx, client.ObjectKeyFromObject(s), into, client.UnsafeDisableDeepCopy)
+		return err == nil, nil
 	})
 }
 
@@ -213,7 +220,8 @@ func (r *reconciler) templatesOf(ctx context.Context, nn *vitistack.NetworkNames
 	}
 	var pc v1alpha1.ClusterProviderConfig
 	var err error
-	if key := (client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}); ref.Kind == v1alpha1.ClusterProviderConfigKind {
+	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
+	if ref.Kind == v1alpha1.ClusterProviderConfigKind {
 		err = r.kube.Get(ctx, key, &pc)
 	} else {
 		var namespaced v1alpha1.ProviderConfig

@@ -126,7 +126,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		events:        s.events,
 		log:           s.Logger.WithValues("controller", controllerNames[family]),
 	}
-	changed := handler.EnqueueRequestsFromMapFunc(r.concerned)
+	changed := handler.EnqueueRequestsFromMapFunc(r.overlappingNetworks)
 	configured := handler.EnqueueRequestsFromMapFunc(r.usersOf)
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
 	c, err := network.NewController(s.mgr, controllerNames[family], controller.Options{Reconciler: r, RateLimiter: s.RateLimiter},
@@ -145,9 +145,9 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	return nil
 }
 
-// concerned returns the NetworkNamespaces whose prefix overlaps with that of a changed
+// overlappingNetworks returns the NetworkNamespaces whose prefix overlaps the prefix of a changed
 // NetworkNamespace or KeaSubnet.
-func (r *reconciler) concerned(_ context.Context, o client.Object) []reconcile.Request {
+func (r *reconciler) overlappingNetworks(_ context.Context, o client.Object) []reconcile.Request {
 	var out []reconcile.Request
 	var prefix netip.Prefix
 	switch o := o.(type) {

@@ -37,7 +37,7 @@ func newUnread(sets *connection.Sets) *unread {
 // when the servers change. The same applies if another process serves the configuration, because it
 // may move to this process.
 func (u *unread) serversOf(ref connection.Ref, nn reconcile.Request) *servers.Set {
-	if set := u.read(ref); set != nil {
+	if set := u.serversIfRead(ref); set != nil {
 		return set
 	}
 	u.mu.Lock()
@@ -46,12 +46,17 @@ func (u *unread) serversOf(ref connection.Ref, nn reconcile.Request) *servers.Se
 	}
 	u.waiting[ref][nn] = true
 	u.mu.Unlock()
-	return u.read(ref) // The last server may have been read just now.
+	return u.serversIfRead(ref) // The last server may have been read just now.
 }
 
-func (u *unread) read(ref connection.Ref) *servers.Set {
+// serversIfRead is serversOf without the registration for a later enqueue.
+func (u *unread) serversIfRead(ref connection.Ref) *servers.Set {
 	set, running := u.sets.Running(ref)
-	if !running || !set.Probed() || !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !set.Mirror.LastSnapshot(s.Name).IsZero() }) {
+	if !running || !set.Probed() {
+		return nil
+	}
+	wasRead := func(s *servers.Server) bool { return !set.Mirror.LastSnapshot(s.Name).IsZero() }
+	if !slices.ContainsFunc(set.All(), wasRead) {
 		return nil
 	}
 	return set

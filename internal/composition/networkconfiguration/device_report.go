@@ -27,8 +27,9 @@ type deviceReport struct {
 	// allReserved lists reserved and the further addresses that a KeaReservation6 may have.
 	allReserved []string
 
-	// reason is the reason of the KeaReservation's Ready condition.
-	reason xpv2.ConditionReason
+	// awaitsLease means that the KeaReservation waits for a lease that the device can get. lacksSubnet
+	// means that Kea does not have the KeaReservation's subnet.
+	awaitsLease, lacksSubnet bool
 
 	// keep means that the problem does not invalidate the last reported address.
 	keep bool
@@ -101,7 +102,8 @@ func macReport(s *expand.Situation, p expand.AttachmentPlan, mac kea.Identifier,
 	}
 	// Report the address in the old target until the device has one in the new target.
 	before.waiting = r.waiting
-	before.reason = r.reason
+	before.awaitsLease = r.awaitsLease
+	before.lacksSubnet = r.lacksSubnet
 	before.subnet = expand.AddressesOf(old).Subnet
 	return before
 }
@@ -162,22 +164,29 @@ func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) 
 	ready := r.GetCondition(xpv2.TypeReady)
 	unsynced := r.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
 	// The lease's expiry is ignored because it can be stale: renewals are not written to the status.
-	out := deviceReport{lease: in.Lease, reason: ready.Reason, waiting: conditionText(r, mac, ready)}
+	out := deviceReport{
+		lease:       in.Lease,
+		awaitsLease: past.Obstacle == decide.NoLease && past.Service != decide.NotServed,
+		lacksSubnet: past.Obstacle == decide.NoSubnet,
+		waiting:     conditionText(r, mac, ready),
+	}
 	out.gateway, out.nameservers = subnetOptionsOf(r)
+	awaitsServer := ready.Reason == v1alpha1.ReasonAwaitingServer
+	awaitsAllocation := awaitsServer || ready.Reason == v1alpha1.ReasonNoFreeAddress
 	switch {
 	case expand.IsReady(r) && len(in.Reserved) > 0:
 		out.allReserved = in.Reserved
 		out.waiting = ""
-	case ready.Reason == v1alpha1.ReasonAwaitingLease && s.IPv6 != nil:
+	case out.awaitsLease && s.IPv6 != nil:
 		out.waiting = awaitingIPv6Lease(s.Machine, r, mac)
-	case ready.Reason == v1alpha1.ReasonAwaitingLease:
+	case out.awaitsLease:
 		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
 	case past.Obstacle == decide.OtherOwner && expand.IdentifierOf(r) != mac:
 		// Cloned machines can share a DUID, so the lease may belong to the other machine.
 		out.lease = ""
-	case !unsynced && (ready.Reason == v1alpha1.ReasonNoFreeAddress || ready.Reason == v1alpha1.ReasonAwaitingServer):
+	case awaitsAllocation && !unsynced:
 		// The message refers to fields of the KeaReservation, so name that resource.
-		out.keep = ready.Reason == v1alpha1.ReasonAwaitingServer
+		out.keep = awaitsServer
 		out.waiting = fmt.Sprintf("%s is waiting for KeaReservation %s to allocate an address: %s", mac, r.GetName(), ready.Message)
 	case past.Service == decide.NotServed:
 		out.keep = in.Lease != ""

@@ -3,11 +3,13 @@
 package networkconfiguration
 
 import (
+	"slices"
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // How long a NetworkConfiguration's first status may be postponed. quietWhileCreating applies once the
@@ -65,8 +67,15 @@ func untilOverdue(r expand.Child, now time.Time) time.Duration {
 		return quietWhileCreating
 	}
 	quiet := quietWhileCreating
-	if r.GetCondition(xpv2.TypeReady).Reason == "" && r.GetCondition(xpv2.TypeSynced).Reason == "" {
+	if !wasReconciled(r) {
 		quiet = quietWhileQueued
 	}
 	return min(quiet, quiet-now.Sub(r.GetCreationTimestamp().Time))
+}
+
+// wasReconciled reports whether the provider has written the status of a KeaReservation.
+func wasReconciled(r expand.Child) bool {
+	return slices.ContainsFunc(lifecycle.ConditionsOf(r).Conditions, func(c xpv2.Condition) bool {
+		return c.Type == xpv2.TypeReady || c.Type == xpv2.TypeSynced
+	})
 }

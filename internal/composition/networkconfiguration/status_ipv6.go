@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -155,8 +154,11 @@ func awaitingIPv6Lease(nc *vitistack.NetworkConfiguration, r expand.Child, mac k
 // a subnet, or "".
 func waitingReason(reports []deviceReport) string {
 	for i := range reports {
-		if reason := reports[i].reason; reason == v1alpha1.ReasonAwaitingLease || reason == v1alpha1.ReasonSubnetNotFound {
-			return string(reason)
+		switch {
+		case reports[i].awaitsLease:
+			return vitistack.ReasonIPv6AwaitingLease
+		case reports[i].lacksSubnet:
+			return vitistack.ReasonIPv6SubnetNotFound
 		}
 	}
 	return ""

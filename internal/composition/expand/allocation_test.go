@@ -17,7 +17,7 @@ import (
 
 type reservations = []expand.Child
 
-// cluster is a compose.Source with one NetworkConfiguration.
+// cluster is an expand.Source with one NetworkConfiguration.
 type cluster struct {
 	machine  *vitistack.NetworkConfiguration
 	network  vitistack.NetworkNamespace

@@ -32,7 +32,7 @@ func TestAssignmentOf(t *testing.T) {
 		want   expand.Assignment
 	}{
 		"ProviderUnset": {
-			reason: "A NetworkConfiguration without a provider is ours by default",
+			reason: "A NetworkConfiguration without a provider is served by default",
 			args:   args{policy: byDefault, nc: Machine("vm", nil), networks: one},
 			want:   placed(At("10.0.0.0/24")),
 		},
@@ -78,12 +78,12 @@ func TestAssignmentOf(t *testing.T) {
 			want: placed(At("10.0.0.0/24")),
 		},
 		"ProviderKea": {
-			reason: "The provider's case and the space around it do not matter",
+			reason: "Case and surrounding whitespace in spec.provider are ignored",
 			args:   args{policy: strict, nc: Machine("vm", nil, Provider(" KEA ")), networks: dhcp},
 			want:   placed(At("10.0.0.0/24")),
 		},
 		"Pending": {
-			reason: "Nothing starts in a network that is not ready",
+			reason: "A NetworkConfiguration waits until its network is ready",
 			args: args{
 				policy: byDefault,
 				nc:     Machine("vm", nil),
@@ -122,11 +122,11 @@ func TestAssignmentOf(t *testing.T) {
 			want: placed(At("10.0.0.0/24")),
 		},
 		"ProviderOther": {
-			reason: "A NetworkConfiguration of another provider is not ours",
+			reason: "A NetworkConfiguration of another provider is not served",
 			args:   args{policy: byDefault, nc: Machine("vm", nil, Provider("static-ip-operator")), networks: one},
 		},
 		"Static": {
-			reason: "A network with static addresses is not ours",
+			reason: "A network with static addresses is not served",
 			args: args{
 				policy: byDefault,
 				nc:     Machine("vm", nil),
@@ -136,7 +136,7 @@ func TestAssignmentOf(t *testing.T) {
 			},
 		},
 		"StaticForKea": {
-			reason: "A network with static addresses is not ours, even if the NetworkConfiguration says so",
+			reason: "A network with static addresses is not served, even if the NetworkConfiguration names Kea",
 			args: args{
 				policy: byDefault,
 				nc:     Machine("vm", nil, Provider("kea")),
@@ -146,7 +146,7 @@ func TestAssignmentOf(t *testing.T) {
 			},
 		},
 		"OtherDHCP": {
-			reason: "A network that another DHCP server serves is not ours, but that may be a typing error",
+			reason: "A network of another DHCP server is not served, and is reported because the name may be a typing error",
 			args: args{
 				policy: byDefault,
 				nc:     Machine("vm", nil),
@@ -201,7 +201,7 @@ func TestAssignmentOf(t *testing.T) {
 			want: placed(At("10.0.0.0/24")),
 		},
 		"NAM": {
-			reason: "VitiStack's own provisioning leaves the addresses to DHCP",
+			reason: "A network that VitiStack provisions uses DHCP",
 			args: args{
 				policy: byDefault,
 				nc:     Machine("vm", nil),
@@ -212,7 +212,7 @@ func TestAssignmentOf(t *testing.T) {
 			want: placed(At("10.0.0.0/24")),
 		},
 		"DHCP": {
-			reason: "A network that Kea serves is ours",
+			reason: "A network whose allocation selects Kea is served",
 			args: args{
 				policy: byDefault,
 				nc:     Machine("vm", nil),
@@ -384,7 +384,7 @@ func TestAssignmentOf(t *testing.T) {
 			}),
 		},
 		"AnnotationMalformed": {
-			reason: "A malformed annotation is reported, with what to write instead",
+			reason: "A malformed annotation is reported with the expected format",
 			args: args{
 				policy: byDefault,
 				nc:     Machine("vm", nil),

@@ -31,7 +31,7 @@ func TestAttachmentsOf(t *testing.T) {
 	for name, tc := range map[string]struct {
 		names, macs []string
 		network     string
-		// addresses are in the status, by interface.
+		// addresses lists the address of each interface in the status.
 		addresses   []string
 		want, guess string
 	}{

@@ -174,7 +174,7 @@ func TestOtherUser(t *testing.T) {
 			others: of(younger, here, Terminating),
 			want:   stillText,
 		},
-		"ChildElse": {reason: "A reservation in another subnet is not in the way", others: of(younger, At("10.1.0.0/24"), WithAddress)},
+		"ChildElse": {reason: "A reservation in another subnet is not a conflict", others: of(younger, At("10.1.0.0/24"), WithAddress)},
 		"OtherDevice": {
 			reason: "A KeaReservation for another MAC address is not a conflict",
 			others: []expand.OtherChild{{Reservation(younger, here, MAC2, WithAddress), younger}},

@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// withGateway returns a manually provisioned NetworkNamespace as v1alpha2 has it.
+// withGateway returns a manually provisioned NetworkNamespace in its v1alpha2 form.
 func withGateway(gateway string) *vitistack.NetworkNamespace {
 	nn := networkNamed("net", "", "")
 	nn.Spec.NetworkProvisioning = &vitistack.NetworkProvisioning{

@@ -26,7 +26,7 @@ const (
 	duid1, duid2          = "00:02:00:00:ab:11:00:01", "00:02:00:00:ab:11:00:02"
 )
 
-// cluster6 is a compose.IPv6Source.
+// cluster6 is an expand.IPv6Source.
 type cluster6 struct {
 	cluster
 
@@ -228,7 +228,7 @@ func TestDecideIPv6(t *testing.T) {
 	}
 }
 
-// TestFollowLeases checks which identifier and addresses follow from the leases of the interfaces.
+// TestFollowLeases checks which identifier and addresses the leases of the interfaces select.
 func TestFollowLeases(t *testing.T) {
 	const reserved = "2001:db8:1::5"
 	one := Machine("vm", []string{MAC1})

@@ -108,7 +108,7 @@ func TestNewName(t *testing.T) {
 	for _, name := range []string{"vm", strings.Repeat("a", 253)} {
 		s := &expand.Situation{Machine: Machine(name, []string{MAC1})}
 		names := map[string]bool{}
-		for range 3 { // in as many places
+		for range 3 { // The device has KeaReservations in up to three targets.
 			got := expand.NewName(s, kea.HWAddress(MAC1))
 			if errs := validation.IsDNS1123Subdomain(got); len(errs) > 0 || names[got] {
 				t.Errorf("newName() = %q: it is taken or invalid: %v", got, errs)
@@ -134,7 +134,7 @@ func TestMACIn(t *testing.T) {
 		"Short":     {"A suffix of five bytes is not a MAC address.", "vm-0200000000", kea.Identifier{}},
 		"Long":      {"A suffix of eight bytes is not a MAC address.", "vm-0200000000010203", kea.Identifier{}},
 		"Word":      {"A suffix that is not hexadecimal is not a MAC address.", "vm-reservation", kea.Identifier{}},
-		"NoDash":    {"A name that a user chose may be the digits alone; reservationName decides whether it is wanted.", "020000000001", kea.HWAddress(MAC1)},
+		"NoDash":    {"A name that consists only of the digits contains a MAC address.", "020000000001", kea.HWAddress(MAC1)},
 		"Empty":     {"An empty name contains no MAC address.", "", kea.Identifier{}},
 	} {
 		t.Run(name, func(t *testing.T) {

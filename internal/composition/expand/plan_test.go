@@ -17,14 +17,14 @@ import (
 )
 
 func TestDecide(t *testing.T) {
-	type gone struct {
-		name string
-		read bool // and not a user's doing
+	type removal struct {
+		name     string
+		indirect bool
 	}
 	type want struct {
 		ours    bool
 		apply   []string
-		remove  []gone
+		remove  []removal
 		blocked map[kea.Identifier]expand.Blocker
 		unsure  bool
 	}
@@ -71,7 +71,7 @@ func TestDecide(t *testing.T) {
 		want   want
 	}{
 		"New": {
-			reason: "Each device gets a reservation, and each only one",
+			reason: "Each device gets exactly one KeaReservation",
 			s:      expand.Situation{Machine: both, Networks: networks},
 			want:   want{ours: true, apply: []string{first.Name, second.Name}},
 		},
@@ -96,14 +96,14 @@ func TestDecide(t *testing.T) {
 			want:   want{ours: true, apply: []string{next().Name}},
 		},
 		"Leftover": {
-			reason: "A device that is gone from the spec loses its reservation",
+			reason: "A device that is removed from the spec loses its reservation",
 			s: expand.Situation{
 				Machine:  both,
 				Networks: networks,
 				Named:    Named(first, second),
 				Owned:    []expand.Child{first, second, leftover},
 			},
-			want: want{ours: true, remove: []gone{{leftover.Name, false}}},
+			want: want{ours: true, remove: []removal{{leftover.Name, false}}},
 		},
 		"LostByCRD": {
 			reason: "The removal of a device that disappears without a spec edit is indirect",
@@ -114,7 +114,7 @@ func TestDecide(t *testing.T) {
 				Networks: networks,
 				Owned:    []expand.Child{Reservation(one, here, MAC1, WithAddress)},
 			},
-			want: want{ours: true, remove: []gone{{first.Name, true}}},
+			want: want{ours: true, remove: []removal{{first.Name, true}}},
 		},
 		"Wider": {
 			reason: "A network that has become wider keeps its reservations",
@@ -142,7 +142,7 @@ func TestDecide(t *testing.T) {
 		"MoveReserved": {
 			reason: "The old KeaReservation is removed once the new KeaReservation has an address",
 			s:      alone(old, next(WithAddress)),
-			want:   want{ours: true, remove: []gone{{old.Name, true}}},
+			want:   want{ours: true, remove: []removal{{old.Name, true}}},
 		},
 		"MoveInUse": {
 			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use",
@@ -152,16 +152,16 @@ func TestDecide(t *testing.T) {
 		"MoveNothing": {
 			reason: "An old KeaReservation without an address is removed immediately during a move",
 			s:      alone(Reservation(one, there, MAC1, Waiting), next(Waiting)),
-			want:   want{ours: true, remove: []gone{{old.Name, false}}},
+			want:   want{ours: true, remove: []removal{{old.Name, false}}},
 		},
 		"MoveBack": {
 			reason: "A move back keeps the original KeaReservation and removes the other KeaReservations",
 			s:      alone(next(), Reservation(one, here, MAC1, WithAddress), Reservation(one, there, MAC1, Moved)),
-			want:   want{ours: true, remove: []gone{{next().Name, false}, {Reservation(one, there, MAC1, Moved).Name, false}}},
+			want:   want{ours: true, remove: []removal{{next().Name, false}, {Reservation(one, there, MAC1, Moved).Name, false}}},
 		},
 		"MoveByEdit": {
 			reason: "The removal after a user names another network is not indirect",
-			want:   want{ours: true, remove: []gone{{old.Name, false}}},
+			want:   want{ours: true, remove: []removal{{old.Name, false}}},
 			s: expand.Situation{
 				Machine:  Machine("vm", []string{MAC1}, InNetwork("net")),
 				Networks: networks,
@@ -172,7 +172,7 @@ func TestDecide(t *testing.T) {
 			reason: "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation",
 			s:      alone(aliased, next(refused)),
 			owner:  "ns/" + aliased.Name,
-			want:   want{ours: true, remove: []gone{{aliased.Name, true}}},
+			want:   want{ours: true, remove: []removal{{aliased.Name, true}}},
 		},
 		"AliasUnknown": {
 			reason: "The plan removes nothing and is marked as unsure while the reservation's owner is unknown",
@@ -211,7 +211,7 @@ func TestDecide(t *testing.T) {
 			want: want{ours: true, apply: []string{"vm-020000000001-c4bb6719"}},
 		},
 		"Foreign": {
-			reason: "A reservation with another controller is not touched",
+			reason: "A KeaReservation with another controller is not changed",
 			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(foreign, second), Owned: []expand.Child{second}},
 			want: want{
 				ours: true,
@@ -269,7 +269,7 @@ func TestDecide(t *testing.T) {
 			want: want{
 				ours:    true,
 				apply:   []string{second.Name},
-				remove:  []gone{{first.Name, false}},
+				remove:  []removal{{first.Name, false}},
 				blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate},
 			},
 		},
@@ -286,9 +286,9 @@ func TestDecide(t *testing.T) {
 			want: want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate}},
 		},
 		"Homeless": {
-			reason: "While the network is not known, reservations of devices that are still there stay",
+			reason: "While the network is unknown, devices that are still in the spec keep their KeaReservations",
 			s:      expand.Situation{Machine: both, Named: Named(first, second), Owned: []expand.Child{first, leftover}},
-			want:   want{ours: true, remove: []gone{{leftover.Name, false}}},
+			want:   want{ours: true, remove: []removal{{leftover.Name, false}}},
 		},
 		"NotOurs": {
 			reason: "The KeaReservations are removed when a user assigns the machine to another provider",
@@ -298,7 +298,7 @@ func TestDecide(t *testing.T) {
 				Named:    Named(first),
 				Owned:    []expand.Child{first, leaving},
 			},
-			want: want{remove: []gone{{first.Name, false}}},
+			want: want{remove: []removal{{first.Name, false}}},
 		},
 		"NotOursByNetwork": {
 			reason: "When the network becomes static, all KeaReservations are removed, and only removals of reserved addresses are indirect",
@@ -307,7 +307,7 @@ func TestDecide(t *testing.T) {
 				Networks: static,
 				Owned:    []expand.Child{Reservation(one, here, MAC1, WithAddress), Reservation(one, here, MAC2)},
 			},
-			want: want{remove: []gone{{first.Name, true}, {second.Name, false}}},
+			want: want{remove: []removal{{first.Name, true}, {second.Name, false}}},
 		},
 	}
 	for name, tc := range cases {
@@ -319,9 +319,9 @@ func TestDecide(t *testing.T) {
 				got.apply = append(got.apply, a.Name)
 			}
 			for _, r := range p.Remove {
-				got.remove = append(got.remove, gone{r.GetName(), r.Indirect})
+				got.remove = append(got.remove, removal{r.GetName(), r.Indirect})
 			}
-			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{}, expand.Blocker{}, gone{}), cmpopts.EquateEmpty()); diff != "" {
+			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{}, expand.Blocker{}, removal{}), cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("\n%s\ndecide(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})

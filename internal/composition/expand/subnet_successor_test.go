@@ -61,7 +61,7 @@ func TestSuccessorInOtherNamespace(t *testing.T) {
 		nn       *vitistack.NetworkNamespace
 		networks networks
 		all      subnets
-		// want has the spec of the replacement, or is nil if there is none.
+		// want is a KeaSubnet with the expected spec, or nil if no replacement is expected.
 		want *v1alpha1.KeaSubnet
 	}{
 		"Reused": {
@@ -70,7 +70,7 @@ func TestSuccessorInOtherNamespace(t *testing.T) {
 			all:    subnets{deleted},
 			want:   adopterOf(next),
 		},
-		"NotDeleted": {reason: "A KeaSubnet that stays is shared.", nn: next, all: subnets{adopterOf(old, markObserved)}},
+		"NotDeleted": {reason: "A KeaSubnet that is not being deleted is shared.", nn: next, all: subnets{adopterOf(old, markObserved)}},
 		"Written":    {reason: "A user's KeaSubnet gets no successor.", nn: next, all: subnets{written}},
 		"Once":       {reason: "An existing successor is not duplicated.", nn: next, all: subnets{deleted, adopterOf(next)}},
 		"Oldest": {
@@ -131,7 +131,7 @@ func TestFailedToAdopt(t *testing.T) {
 			other:  adopterOf(old, markObserved, markDeleted),
 		},
 		"Bystander": {
-			reason: "A KeaSubnet that never had the subnet is no obstacle.",
+			reason: "A KeaSubnet that never observed the subnet does not prevent the use of the template.",
 			s:      adopterOf(next, markBlocked),
 			other:  adopterOf(old, markDeleted),
 			want:   true,

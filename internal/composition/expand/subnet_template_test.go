@@ -55,7 +55,7 @@ func TestValuesOf(t *testing.T) {
 			want:     byDefault("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1"),
 		},
 		"Everything": {
-			reason: "Each field of the template takes the place of a default.",
+			reason: "Each field of the template overrides a default.",
 			of:     "10.64.3.0/24",
 			template: v1alpha1.SubnetTemplate{
 				ValidLifetime:             &metav1.Duration{Duration: time.Hour},
@@ -146,7 +146,7 @@ func TestWiden(t *testing.T) {
 			observed: classesOnPool(byDefault("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1")),
 			want:     classesOnPool(byDefault("10.64.2.0/23", "10.64.2.4", "10.64.3.254", "10.64.2.1")),
 		},
-		"Edited": {reason: "A pool that a user has set stays.", observed: edited, want: wider},
+		"Edited": {reason: "A pool that a user has set is not changed.", observed: edited, want: wider},
 		"Router": {reason: "The pool does not grow if it would include the router's address, 10.64.3.1.", observed: other, want: below},
 		"Adopted": {
 			reason:   "Widening an adopted KeaSubnet changes only its prefix.",

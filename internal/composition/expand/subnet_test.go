@@ -25,7 +25,8 @@ func target(prefix string) network.NamespaceTarget {
 	return network.NamespaceTarget{Config: connection.DefaultRef, Prefix: netip.MustParsePrefix(prefix)}
 }
 
-// networkNamed returns a NetworkNamespace of a prefix; annotated, if value is not "".
+// networkNamed returns a NetworkNamespace with a prefix. Unless value is "", it is the value of the
+// subnet annotation.
 func networkNamed(name, prefix, value string, change ...func(*vitistack.NetworkNamespace)) *vitistack.NetworkNamespace {
 	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID(name)}}
 	nn.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))
@@ -126,7 +127,7 @@ func TestTargetOf(t *testing.T) {
 	}
 }
 
-// subnetOf returns a KeaSubnet that a NetworkNamespace controls; no one if that is nil.
+// subnetOf returns a KeaSubnet that a NetworkNamespace controls. If nn is nil, the KeaSubnet has no owner.
 func subnetOf(nn *vitistack.NetworkNamespace, name, prefix string) *v1alpha1.KeaSubnet {
 	s := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}}
 	s.Spec.ForProvider.Subnet = prefix
@@ -257,7 +258,7 @@ func TestReplacement(t *testing.T) {
 	newer := func(s *v1alpha1.KeaSubnet) { s.CreationTimestamp = metav1.Unix(60, 0) }
 	cases := map[string]struct {
 		reason string
-		// all starts with the KeaSubnet that is replaced, if one is.
+		// If a replacement is expected, the first element of all is the replaced KeaSubnet.
 		all      []lifecycle.Resource
 		replaced bool
 	}{

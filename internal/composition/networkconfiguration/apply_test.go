@@ -52,7 +52,7 @@ func TestRemoveAsRead(t *testing.T) {
 }
 
 // TestCreateWaitsForCache checks that the next reconcile finds a new KeaReservation6 in the cache, and
-// that a cache that stays behind blocks the worker for only a second.
+// that a cache that stays stale blocks the worker for only a second.
 func TestCreateWaitsForCache(t *testing.T) {
 	t.Parallel()
 	for lag, want := range map[time.Duration]time.Duration{0: 0, 50 * time.Millisecond: 50 * time.Millisecond, time.Hour: time.Second} {

@@ -81,7 +81,7 @@ func TestWriteStatus(t *testing.T) {
 		phase string
 		// failed is the error of the last write.
 		failed error
-		// changed means that another client has written since it was read.
+		// changed means that another client has written the object since it was read.
 		changed  bool
 		writes   int
 		conflict bool
@@ -103,7 +103,7 @@ func TestWriteStatus(t *testing.T) {
 			conflict: true,
 		},
 		"Changed": {
-			reason:   "No other client's write is undone.",
+			reason:   "A write by another client is not overwritten.",
 			phase:    vitistack.PhaseReconciling,
 			changed:  true,
 			writes:   1,

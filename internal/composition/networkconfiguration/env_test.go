@@ -175,7 +175,7 @@ func (fx *fixture) create(o client.Object) {
 	}
 }
 
-// network creates a NetworkNamespace. One without a prefix is not ready yet.
+// network creates a NetworkNamespace. If prefix is "", the network is not ready yet.
 func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 	fx.Helper()
 	nn := &vitistack.NetworkNamespace{ObjectMeta: fx.meta(name)}
@@ -262,7 +262,7 @@ func (fx *fixture) eventually(what string, check func() error) {
 	testenv.Eventually(fx, what, func(context.Context) error { return check() })
 }
 
-// until waits until an object satisfies is.
+// until waits until an object satisfies a predicate.
 func until[T client.Object](fx *fixture, o T, what string, is func(T) bool) {
 	fx.Helper()
 	fx.eventually(what, func() error {

@@ -29,12 +29,12 @@ func TestUntilWorthReporting(t *testing.T) {
 	failing := func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no answer"))) }
 	const now = 2000 // seconds after the epoch
 	cases := map[string]struct {
-		reason  string
-		macs    []string
-		has     func(*vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation
-		change  func(*vitistack.NetworkConfiguration)
-		unready bool // whether the network is
-		want    time.Duration
+		reason    string
+		macs      []string
+		has       func(*vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation
+		change    func(*vitistack.NetworkConfiguration)
+		noNetwork bool
+		want      time.Duration
 	}{
 		"Created": {
 			reason: "The first status is postponed while a new KeaReservation is not in the cache yet.",
@@ -117,7 +117,7 @@ func TestUntilWorthReporting(t *testing.T) {
 		},
 		"Invalid":   {reason: "An invalid MAC address is reported immediately.", macs: []string{MAC1, "nonsense"}},
 		"Nameless":  {reason: "An interface without a MAC address is reported immediately.", macs: []string{MAC1, ""}},
-		"NoNetwork": {reason: "A missing NetworkNamespace is reported immediately.", macs: []string{MAC1}, unready: true},
+		"NoNetwork": {reason: "A missing NetworkNamespace is reported immediately.", macs: []string{MAC1}, noNetwork: true},
 		"Told": {
 			reason: "An update of an existing status is never postponed.",
 			macs:   []string{MAC1},
@@ -132,7 +132,7 @@ func TestUntilWorthReporting(t *testing.T) {
 				tc.change(vm)
 			}
 			s := &expand.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}}
-			if tc.unready {
+			if tc.noNetwork {
 				s.Networks = nil
 			}
 			if tc.has != nil {

@@ -46,11 +46,11 @@ func TestGuard(t *testing.T) {
 	type step struct {
 		reason    string
 		after     time.Duration
-		machines  int // m1 to …
-		from      int // the first of them; 0 is 1
+		machines  int // number of the last machine
+		from      int // number of the first machine; 0 means 1
 		byUser    bool
 		confirmed bool
-		before    bool // the status says that removals were unconfirmed
+		before    bool // the status already reports unconfirmed removals
 		want      []string
 	}
 	machines := func(from, to int) []string {

@@ -29,7 +29,7 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
 		macs     []string
-		reserved bool // mac1
+		reserved bool // whether MAC1 has a reservation
 		networks []vitistack.NetworkNamespace
 		want     want
 	}{

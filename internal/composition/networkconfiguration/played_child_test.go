@@ -75,14 +75,14 @@ func playReleases(ctx context.Context, kube client.WithWatch) {
 	release := func() {
 		w, err := kube.Watch(ctx, &v1alpha1.KeaReservationList{})
 		if err != nil {
-			return // The CRD is not there.
+			return // The CRD is not installed.
 		}
 		defer w.Stop()
 		for e := range w.ResultChan() {
 			if r, ok := e.Object.(*v1alpha1.KeaReservation); ok && meta.WasDeleted(r) && meta.FinalizerExists(r, managed.FinalizerName) {
 				without := r.DeepCopy()
 				meta.RemoveFinalizer(without, managed.FinalizerName)
-				_ = kube.Patch(ctx, without, client.MergeFromWithOptions(r, client.MergeFromWithOptimisticLock{})) // Another event follows a conflict.
+				_ = kube.Patch(ctx, without, client.MergeFromWithOptions(r, client.MergeFromWithOptimisticLock{})) // After a conflict, the next event retries.
 			}
 		}
 	}
@@ -122,7 +122,7 @@ func (fx *fixture) reserveAll(nc *vitistack.NetworkConfiguration, addresses map[
 	fx.phase(nc, vitistack.PhaseReady)
 }
 
-// phase waits until a NetworkConfiguration has a phase, the status fields that go with it, and a
+// phase waits until a NetworkConfiguration has a phase, the matching status fields, and a
 // message that contains all texts.
 func (fx *fixture) phase(nc *vitistack.NetworkConfiguration, phase string, texts ...string) {
 	fx.Helper()
@@ -133,7 +133,10 @@ func (fx *fixture) phase(nc *vitistack.NetworkConfiguration, phase string, texts
 	}[phase]
 	until(fx, nc, fmt.Sprintf("phase %s with %q", phase, texts), func(nc *vitistack.NetworkConfiguration) bool {
 		st := nc.Status
-		if st.Phase != phase || st.Status != want[0] || st.Created.IsZero() || len(st.Conditions) == 0 {
+		if st.Phase != phase || st.Status != want[0] {
+			return false
+		}
+		if st.Created.IsZero() || len(st.Conditions) == 0 {
 			return false
 		}
 		for _, text := range texts {
@@ -142,8 +145,11 @@ func (fx *fixture) phase(nc *vitistack.NetworkConfiguration, phase string, texts
 			}
 		}
 		c := st.Conditions[0]
-		return c.Type == "Ready" && string(c.Status) == want[1] && c.Reason == want[2] &&
-			c.ObservedGeneration == nc.Generation && c.Message == st.Message
+		return c.Type == "Ready" &&
+			string(c.Status) == want[1] &&
+			c.Reason == want[2] &&
+			c.ObservedGeneration == nc.Generation &&
+			c.Message == st.Message
 	})
 }
 

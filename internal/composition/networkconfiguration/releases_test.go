@@ -25,7 +25,7 @@ type release struct {
 	name string
 	crds func(testing.TB) []string
 
-	// networkNamespaces is the version that is stored.
+	// networkNamespaces is the storage version of NetworkNamespaces.
 	networkNamespaces string
 
 	// allocation is true if the CRDs have the fields that vitistack/common added.

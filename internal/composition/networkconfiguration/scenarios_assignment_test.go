@@ -40,7 +40,7 @@ func olderAddsMAC(fx *fixture) {
 	b.phase(running, vitistack.PhaseReady)
 	b.expectSameChild(running, child, b.reserved("eth0", mac, "10.23.0.5", "10.23.0.0/24"))
 
-	// It takes over when the address is free.
+	// The older machine gets the hardware address once the running machine is deleted.
 	b.delete(running)
 	b.untilGone(running)
 	a.reserveAll(older, map[string]string{mac: "10.23.0.5"})
@@ -57,7 +57,8 @@ func forgedOwner(fx *fixture) {
 
 	forge := func(name, mac string, ref metav1.OwnerReference) *v1alpha1.KeaReservation {
 		r := &v1alpha1.KeaReservation{ObjectMeta: tenant.meta(name)}
-		r.OwnerReferences, r.Finalizers = []metav1.OwnerReference{ref}, []string{playedFinalizer} // or the garbage collector deletes it
+		r.OwnerReferences = []metav1.OwnerReference{ref}
+		r.Finalizers = []string{playedFinalizer} // Otherwise the garbage collector deletes the KeaReservation.
 		r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: "10.24.0.0/24", HWAddress: mac}
 		tenant.create(r)
 		return r

@@ -36,7 +36,7 @@ func duplicate(fx *fixture) {
 	b.phase(second, vitistack.PhaseReconciling, "reserved in Kea: 1 of 2", mac+" belongs to")
 	b.event(second, string(reasonDuplicate), a.namespace+"/vm")
 
-	// After the first machine is deleted, the second gets a KeaReservation. That waits while the
+	// After the first machine is deleted, the second gets a KeaReservation, which waits while the
 	// reservation in Kea still carries the first machine's ownership marker.
 	child := a.child(first, mac)
 	a.hold(child)

@@ -82,7 +82,7 @@ func machinesOf(t *testing.T, kube client.Client) machines {
 	return machines{store}
 }
 
-// TestServes: each NetworkConfiguration is handled by exactly one shard.
+// TestServes checks that each NetworkConfiguration is handled by exactly one shard.
 func TestServes(t *testing.T) {
 	t.Parallel()
 	kube := sharded(t)

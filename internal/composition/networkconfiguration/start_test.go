@@ -65,7 +65,7 @@ func TestStarting(t *testing.T) {
 
 	followVersions(fx, plane, log, nn, nc)
 
-	before := len(log.Lines("Not serving NetworkConfigurations")) // our own CRDs may come a moment late, too
+	before := len(log.Lines("Not serving NetworkConfigurations")) // Also logged if the provider's own CRDs were late.
 	// The CRDs can be deleted. The provider keeps running, and resumes when they are reinstalled.
 	if err := envtest.UninstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: v1.crds(t)}); err != nil {
 		t.Fatal(err)
@@ -140,7 +140,7 @@ func strict(t *testing.T, r release, cfg *rest.Config, kube client.Client) {
 	defer w.stop()
 	ours := fx.machine("ours", []string{"02:00:00:00:51:03"}, asKea)
 	const refused = "NetworkNamespace net has no spec.ipAllocation"
-	if r.allocation { // an old CRD has none, so that it cannot be asked for
+	if r.allocation { // An old CRD has no spec.ipAllocation, so strict mode cannot require it.
 		fx.phase(ours, vitistack.PhaseError, refused)
 		fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp"} })
 	}
@@ -180,7 +180,7 @@ func repair(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:53:01": "10.53.0.5"})
 	fx.reserveAll(other, map[string]string{"02:00:00:00:53:02": "10.53.0.6"})
 	writes := w.in(fx.namespace).Load()
-	const passes = 2 // The other one has been reconciled between them.
+	const passes = 2 // The other machine is reconciled between the two passes.
 	for range passes {
 		fx.change(nc, func() { nc.Status.Phase = vitistack.PhaseError })
 		fx.phase(nc, vitistack.PhaseReady)
@@ -233,7 +233,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 	w.stop()
 }
 
-// remain waits until a number of KeaReservations remain.
+// remain waits until the expected number of KeaReservations remain.
 func (fx *fixture) remain(want int) {
 	fx.Helper()
 	fx.eventually(fmt.Sprintf("%d KeaReservations", want), func() error {
@@ -248,7 +248,7 @@ func (fx *fixture) remain(want int) {
 	})
 }
 
-// says waits until a text was logged a number of times.
+// says waits until a text has been logged the expected number of times.
 func (fx *fixture) says(log *logstest.Recorder, text string, times int) {
 	fx.Helper()
 	fx.eventually("the log line "+text, func() error {

@@ -40,7 +40,7 @@ func TestIPv6Status(t *testing.T) {
 		prefix string
 		subnet expand.SubnetState
 		child  *v1alpha1.KeaReservation6
-		// lease is the interface's lease of the address leased.
+		// lease is the interface's DHCPv6 lease, or nil.
 		lease  *kea.Lease
 		failed error
 		// shown is the address in the previous status.
@@ -197,7 +197,8 @@ func TestIPv6Status(t *testing.T) {
 					condition, message, after, tc.condition, tc.message)
 			}
 			in := status.NetworkInterfaces[0]
-			if !slices.Equal(in.IPv6Addresses, tc.addresses) || len(tc.addresses) > 0 && in.IPv6Subnet != prefix {
+			wrongSubnet := len(tc.addresses) > 0 && in.IPv6Subnet != prefix
+			if !slices.Equal(in.IPv6Addresses, tc.addresses) || wrongSubnet {
 				t.Errorf("the interface has %v in %q, want %v in %s", in.IPv6Addresses, in.IPv6Subnet, tc.addresses, prefix)
 			}
 			if status.Phase != vitistack.PhaseReady || !in.DHCPReserved {

@@ -74,7 +74,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:   want{"Reconciling", "eth0: " + MAC1 + " is waiting for a DHCP lease", Reported()},
 		},
 		"Conflict": {
-			reason: "The message of the reservation is repeated",
+			reason: "The status repeats the KeaReservation's message",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": 10.0.0.5 belongs to aa:bb", Reported()},
@@ -118,7 +118,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(Addressed("10.0.0.5"), routed)},
 		},
 		"IgnoredByKeaFromTheStart": {
-			reason: "An address that was never honoured is not reported",
+			reason: "An address that Kea never served is not reported",
 			child:  []ReservationOption{WithAddress, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(routed)},
 		},
@@ -200,7 +200,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"Wider": {
-			reason:   "The address stays when its network becomes wider",
+			reason:   "The address is kept when its network becomes wider",
 			nc:       []MachineOption{stale},
 			networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/23", 0)},
 			child:    []ReservationOption{WithAddress, gives},
@@ -253,7 +253,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"MovingWithoutAddress": {
-			reason:   "A reservation that never had an address has none to report",
+			reason:   "No address is reported for a KeaReservation that never had an address",
 			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
 			child:    []ReservationOption{Waiting},
 			want:     want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created", Reported(inSubnet("10.1.0.0/24"))},

@@ -38,7 +38,7 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	fx.phase(nc, vitistack.PhaseReconciling, "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending", "reserved in Kea: 1 of 1")
 	late := fx.machine("late", []string{"02:00:00:00:50:03"})
 	fx.phase(late, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
-	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" }) // from now on it is stored in the new one
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" }) // This write stores the object in the new version.
 	fx.phase(nc, vitistack.PhaseReady)
 	fx.reserveAll(late, map[string]string{"02:00:00:00:50:03": "10.50.0.7"})
 
@@ -51,8 +51,8 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
 	fx.phase(nc, vitistack.PhaseReady)
 
-	// The webhook is down when the controller starts with the changed CRD: no NetworkNamespace can
-	// be read, which must not look as if there were none.
+	// The webhook is down when the controller starts with the changed CRD. The controller must
+	// not treat unreadable NetworkNamespaces as missing.
 	const cannotRead, canRead = "Cannot read NetworkNamespaces", "NetworkNamespaces are readable again"
 	hook.down.Store(true)
 	// A busy API server can answer the restarted controller from the watch cache of the previous CRD,
@@ -90,7 +90,7 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	fx.phase(nc, vitistack.PhaseReady)
 }
 
-// A conversionWebhook converts NetworkNamespaces between versions, while it is not down.
+// A conversionWebhook converts NetworkNamespaces between versions. It can simulate an outage.
 type conversionWebhook struct {
 	*httptest.Server
 

@@ -20,7 +20,7 @@ type writes struct {
 	// marked maps each hardware address to the owner in the ownership marker of its reservation.
 	marked sync.Map
 
-	byNamespace sync.Map // of *atomic.Int64
+	byNamespace sync.Map // maps a namespace to an *atomic.Int64
 }
 
 func (w *writes) in(namespace string) *atomic.Int64 {

@@ -13,7 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
-// networkNamed returns a NetworkNamespace of a prefix; annotated, if value is not "".
+// networkNamed returns a NetworkNamespace with a prefix. Unless value is "", it is the value of the
+// subnet annotation.
 func networkNamed(name, prefix, value string, change ...func(*vitistack.NetworkNamespace)) *vitistack.NetworkNamespace {
 	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID(name)}}
 	nn.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))

@@ -30,13 +30,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// lagging is a client whose cache gets a KeaSubnet as late as it can: when it is asked for by its name.
+// lagging is a client whose cache receives a KeaSubnet as late as possible: at the first Get of that KeaSubnet.
 type lagging struct {
 	client.Client
 
 	cache toolscache.Store
-	// answer is returned for a KeaSubnet that was created, and created has their names.
-	answer  error
+	// answer is the result of Create after it has created a KeaSubnet.
+	answer error
+	// created lists the names of the created KeaSubnets.
 	created []string
 }
 
@@ -74,7 +75,8 @@ func (e existingNetworks) List(_ context.Context, into client.ObjectList, _ ...c
 	return nil
 }
 
-// TestCacheBehind: the network b has just got its KeaSubnet when the next reconcile begins. That creates no second one.
+// TestCacheBehind checks that no second KeaSubnet is created by a reconcile that starts immediately after
+// network b's KeaSubnet was created.
 func TestCacheBehind(t *testing.T) {
 	b := networkNamed("b", "10.1.0.0/24", expand.SubnetManaged)
 	cases := map[string]struct {

@@ -37,8 +37,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestServing runs the controller against a real API server. Each scenario has a namespace and a ClusterProviderConfig of its
-// name, and a Kea with the subnet 10.0.0.0/24.
+// TestServing runs the controller against a real API server. Each scenario has its own namespace and
+// ClusterProviderConfig, both named after the scenario, and its own Kea server with the subnet 10.0.0.0/24.
 func TestServing(t *testing.T) {
 	crds := filepath.Join(testenv.Root(), "package", "crds")
 	plane := testenv.StartControlPlane(t,
@@ -87,7 +87,7 @@ func newScheme(t *testing.T, networks bool) *runtime.Scheme {
 	return s
 }
 
-// startManager runs a provider with nothing but this controller, until the test ends.
+// startManager runs a manager with only this controller until the test ends.
 func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 	t.Helper()
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{Scheme: newScheme(t, false), Metrics: metricsserver.Options{BindAddress: "0"}})
@@ -120,13 +120,13 @@ func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 	})
 }
 
-// A fixture is what a scenario has to itself.
+// A fixture contains the private resources of one scenario.
 type fixture struct {
 	*testing.T
 
 	kube client.Client
 	sets *connection.Sets
-	name string // of its namespace and its ClusterProviderConfig
+	name string // name of the namespace and of the ClusterProviderConfig
 }
 
 func (fx *fixture) create(o client.Object) {
@@ -136,7 +136,8 @@ func (fx *fixture) create(o client.Object) {
 	}
 }
 
-// open starts reading the fixture's servers, as the controller of provider configurations does.
+// open starts a Kea server, creates its ClusterProviderConfig, and starts reading the server as the
+// provider configuration controller would.
 func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *keatest.Server {
 	fx.Helper()
 	k := keatest.New(fx, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(5, "10.0.0.0/24")}})
@@ -162,10 +163,10 @@ func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *ke
 	return k
 }
 
-// network creates a NetworkNamespace that asks for a KeaSubnet.
+// network creates a NetworkNamespace that requests a KeaSubnet.
 func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 	fx.Helper()
-	// Our type lacks the fields that an object must have.
+	// The Go type lacks some fields that the CRD requires.
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
 		"datacenterIdentifier": "no-west-az1",
 		"supervisorIdentifier": "test",
@@ -198,7 +199,8 @@ func (fx *fixture) delete(o client.Object) {
 	}
 }
 
-// subnets waits until the namespace has KeaSubnets with certain prefixes, and returns them in this order.
+// subnets waits until the namespace has exactly the KeaSubnets with the given prefixes, and returns
+// them sorted by prefix.
 func (fx *fixture) subnets(want ...string) []v1alpha1.KeaSubnet {
 	fx.Helper()
 	l := &v1alpha1.KeaSubnetList{}
@@ -245,7 +247,8 @@ func (fx *fixture) same(what string, want, got any) {
 	}
 }
 
-// made: a network that Kea does not have gets a KeaSubnet, by the template, which goes with it.
+// made checks that a network that Kea does not have gets a KeaSubnet from the template, and that the
+// KeaSubnet is deleted with the network.
 func made(fx *fixture) {
 	fx.open(func(spec *v1alpha1.ClusterProviderConfigSpec) {
 		spec.SubnetTemplate.OptionData = []v1alpha1.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2"}}
@@ -266,8 +269,8 @@ func made(fx *fixture) {
 	fx.subnets()
 }
 
-// adopted: a network that Kea has gets a KeaSubnet that changes nothing, and leaves it there. So does one that Kea has got since
-// it was read.
+// adopted checks that a subnet that already exists in Kea gets a KeaSubnet that neither changes nor deletes
+// the subnet. This also applies to a subnet that was added after the last snapshot.
 func adopted(fx *fixture) {
 	k := fx.open()
 	fx.network("known", "10.0.0.0/24")
@@ -280,7 +283,7 @@ func adopted(fx *fixture) {
 	}
 }
 
-// wider: the KeaSubnet grows with its network.
+// wider checks that the KeaSubnet is widened with its network.
 func wider(fx *fixture) {
 	fx.open()
 	nn := fx.network("net", "10.1.0.0/24")
@@ -291,7 +294,8 @@ func wider(fx *fixture) {
 	fx.same("spec", byDefault("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
 }
 
-// moved: the machines of the old network keep it, and the new one gets a KeaSubnet, too. Back again, nothing is to be done.
+// moved checks that a new prefix gets a second KeaSubnet, while the first remains for the machines that
+// still use it. A return to the old prefix creates no KeaSubnet.
 func moved(fx *fixture) {
 	fx.open()
 	nn := fx.network("net", "10.1.0.0/24")
@@ -304,7 +308,8 @@ func moved(fx *fixture) {
 	fx.subnets("10.1.0.0/24", "10.2.0.0/24", "10.3.0.0/24")
 }
 
-// shared: of two NetworkNamespaces for one network the older one has the KeaSubnet, and the other one after it.
+// shared checks that the older of two NetworkNamespaces with the same prefix owns the KeaSubnet, and that
+// the younger gets a KeaSubnet once the older is deleted.
 func shared(fx *fixture) {
 	first := fx.network("first", "")
 	second := fx.network("second", "")
@@ -319,7 +324,7 @@ func shared(fx *fixture) {
 	fx.subnets("10.1.0.0/24")
 }
 
-// overlap: a network inside another one gets its KeaSubnet when the other one's is gone.
+// overlap checks that a network inside a larger network gets its KeaSubnet once the larger KeaSubnet is deleted.
 func overlap(fx *fixture) {
 	fx.open()
 	large := fx.network("large", "10.1.0.0/16")
@@ -330,14 +335,14 @@ func overlap(fx *fixture) {
 	fx.subnets("10.1.0.0/24")
 }
 
-// later: a network waits until it is known what Kea has.
+// later checks that a network gets no KeaSubnet until Kea's subnets have been read.
 func later(fx *fixture) {
 	fx.network("net", "10.0.0.0/24")
 	fx.open()
 	fx.same("spec", v1alpha1.KeaSubnetParameters{Subnet: "10.0.0.0/24"}, fx.subnets("10.0.0.0/24")[0].Spec.ForProvider)
 }
 
-// refused: a network without room for the pool gets an event, and a KeaSubnet when it has room.
+// refused checks that a network that is too small for the pool gets an event, and a KeaSubnet once it is widened.
 func refused(fx *fixture) {
 	fx.open()
 	nn := fx.network("net", "10.1.0.0/30")
@@ -346,7 +351,8 @@ func refused(fx *fixture) {
 	fx.subnets("10.1.0.0/29")
 }
 
-// denied: of two NetworkNamespaces for one network the first one may not have the subnet, so that the second one gets it, too.
+// denied checks that the second of two NetworkNamespaces with the same prefix gets its own KeaSubnet if
+// spec.access denies the first NetworkNamespace's KeaSubnet.
 func denied(fx *fixture) {
 	first := fx.network("first", "")
 	second := fx.network("second", "")

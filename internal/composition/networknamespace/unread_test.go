@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestServerDownAtStart: while no server could be read, it is not known which subnets Kea has. A KeaSubnet that was made then would
-// replace the pools of one that is there.
+// TestServerDownAtStart checks that a NetworkNamespace waits until a server has been read. A KeaSubnet that
+// is created earlier could replace the pools of an existing subnet.
 func TestServerDownAtStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sets := connection.NewSets()

@@ -23,7 +23,7 @@ import (
 
 // release describes a release of VitiStack's CRDs, and the fields of our types that it lacks.
 type release struct {
-	networkConfigurations, networkNamespaces string // files
+	networkConfigurations, networkNamespaces string // paths of the CRD files
 
 	// version is the API version in which NetworkNamespaces are read.
 	version string
@@ -34,12 +34,12 @@ type release struct {
 	lacksNN map[string][]string
 }
 
-// provisioning are the fields that only v1alpha2 has.
+// provisioning lists the fields that only v1alpha2 has.
 var provisioning = []string{
 	"spec.networkProvisioning", "spec.networkProvisioning.manual", "spec.networkProvisioning.manual.ipv4Gateway", "spec.networkProvisioning.provider",
 }
 
-// added are the fields of an interface that vitistack/common added.
+// added returns the fields of an interface that vitistack/common added.
 func added(of string) []string {
 	return []string{of + ".networkInterfaces[].allocationExpiry", of + ".networkInterfaces[].allocationMethod", of + ".networkInterfaces[].ipAllocated"}
 }

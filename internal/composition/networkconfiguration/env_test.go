@@ -123,7 +123,7 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	played := make(chan struct{})
 	go func() {
 		defer close(played)
-		playReleases(ctx, player)
+		removeManagedFinalizers(ctx, player)
 	}()
 	ended := make(chan error, 1)
 	go func() { ended <- mgr.Start(ctx) }()
@@ -200,13 +200,13 @@ func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 		fx.Fatal(err)
 	}
 	if prefix != "" {
-		fx.prefix(nn, prefix)
+		fx.setPrefix(nn, prefix)
 	}
 	return nn
 }
 
-// prefix makes a network ready. Old CRDs prune the phase.
-func (fx *fixture) prefix(nn *vitistack.NetworkNamespace, prefix string) {
+// setPrefix makes a network ready. Old CRDs prune the phase.
+func (fx *fixture) setPrefix(nn *vitistack.NetworkNamespace, prefix string) {
 	fx.Helper()
 	fx.change(nn, func() {
 		nn.Status.IPv4Prefix = prefix

@@ -25,10 +25,10 @@ import (
 
 // The helpers in this file simulate the KeaReservation controller.
 
-const playedFinalizer = "test.example.com/kea"
+const holdFinalizer = "test.example.com/kea"
 
-// child waits for the KeaReservation of a device.
-func (fx *fixture) child(nc *vitistack.NetworkConfiguration, mac string) *v1alpha1.KeaReservation {
+// awaitChild waits for the KeaReservation of a device.
+func (fx *fixture) awaitChild(nc *vitistack.NetworkConfiguration, mac string) *v1alpha1.KeaReservation {
 	fx.Helper()
 	r := fx.childKey(nc, mac)
 	until(fx, r, "KeaReservation "+r.Name, func(*v1alpha1.KeaReservation) bool { return true })
@@ -54,8 +54,8 @@ func (fx *fixture) reserve(r *v1alpha1.KeaReservation, address string) {
 	})
 }
 
-// refuse marks a KeaReservation as not ready.
-func (fx *fixture) refuse(r *v1alpha1.KeaReservation, reason xpv2.ConditionReason, message string) {
+// setUnready marks a KeaReservation as not ready.
+func (fx *fixture) setUnready(r *v1alpha1.KeaReservation, reason xpv2.ConditionReason, message string) {
 	fx.Helper()
 	fx.change(r, func() {
 		r.Status.AtProvider.IPAddress = ""
@@ -69,9 +69,9 @@ func (fx *fixture) refuse(r *v1alpha1.KeaReservation, reason xpv2.ConditionReaso
 	})
 }
 
-// playReleases removes crossplane-runtime's finalizer from deleted KeaReservations until ctx is
+// removeManagedFinalizers removes crossplane-runtime's finalizer from deleted KeaReservations until ctx is
 // cancelled.
-func playReleases(ctx context.Context, kube client.WithWatch) {
+func removeManagedFinalizers(ctx context.Context, kube client.WithWatch) {
 	release := func() {
 		w, err := kube.Watch(ctx, &v1alpha1.KeaReservationList{})
 		if err != nil {
@@ -92,15 +92,15 @@ func playReleases(ctx context.Context, kube client.WithWatch) {
 // hold keeps a deleted KeaReservation in place, as if Kea had not removed its reservation yet.
 func (fx *fixture) hold(r *v1alpha1.KeaReservation) {
 	fx.Helper()
-	fx.setFinalizers(r, func() { controllerutil.AddFinalizer(r, playedFinalizer) })
+	fx.setFinalizers(r, func() { controllerutil.AddFinalizer(r, holdFinalizer) })
 }
 
 func (fx *fixture) release(r *v1alpha1.KeaReservation) {
 	fx.Helper()
-	fx.setFinalizers(r, func() { controllerutil.RemoveFinalizer(r, playedFinalizer) })
+	fx.setFinalizers(r, func() { controllerutil.RemoveFinalizer(r, holdFinalizer) })
 }
 
-// setFinalizers changes finalizers, which playReleases may do at the same time.
+// setFinalizers changes finalizers, which removeManagedFinalizers may do at the same time.
 func (fx *fixture) setFinalizers(r *v1alpha1.KeaReservation, change func()) {
 	fx.Helper()
 	fx.eventually("a change of the finalizers of "+r.Name, func() error {
@@ -117,14 +117,14 @@ func (fx *fixture) setFinalizers(r *v1alpha1.KeaReservation, change func()) {
 func (fx *fixture) reserveAll(nc *vitistack.NetworkConfiguration, addresses map[string]string) {
 	fx.Helper()
 	for mac, address := range addresses {
-		fx.reserve(fx.child(nc, mac), address)
+		fx.reserve(fx.awaitChild(nc, mac), address)
 	}
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 }
 
-// phase waits until a NetworkConfiguration has a phase, the matching status fields, and a
+// awaitPhase waits until a NetworkConfiguration has a phase, the matching status fields, and a
 // message that contains all texts.
-func (fx *fixture) phase(nc *vitistack.NetworkConfiguration, phase string, texts ...string) {
+func (fx *fixture) awaitPhase(nc *vitistack.NetworkConfiguration, phase string, texts ...string) {
 	fx.Helper()
 	want := map[string][3]string{
 		vitistack.PhaseReady:       {vitistack.StatusSuccess, "True", vitistack.ReasonConfigured},

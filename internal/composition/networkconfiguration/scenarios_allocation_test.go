@@ -16,34 +16,34 @@ func allocation(fx *fixture) {
 		fx.change(nn, func() { nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: value} })
 	}
 	early := fx.machine("early", []string{earlyMAC})
-	earlyChild := fx.child(early, earlyMAC)
-	fx.refuse(earlyChild, v1alpha1.ReasonAwaitingLease, "no lease")
+	earlyChild := fx.awaitChild(early, earlyMAC)
+	fx.setUnready(earlyChild, v1alpha1.ReasonAwaitingLease, "no lease")
 
 	set("true")
 	until(fx, earlyChild, "allocation for the waiting machine", allocates)
 	fx.reserve(earlyChild, "10.41.0.5")
-	fx.phase(early, vitistack.PhaseReady)
-	fx.same("interfaces without a lease", []vitistack.NetworkConfigurationInterface{
+	fx.awaitPhase(early, vitistack.PhaseReady)
+	fx.expectEqual("interfaces without a lease", []vitistack.NetworkConfigurationInterface{
 		fx.reserved("eth0", earlyMAC, "10.41.0.5", "10.41.0.0/24"),
 	}, early.Status.NetworkInterfaces)
 
 	late := fx.machine("late", []string{lateMAC})
-	lateChild := fx.child(late, lateMAC)
-	fx.same("allocate of a new KeaReservation", &v1alpha1.Allocation{}, lateChild.Spec.ForProvider.Allocate)
-	fx.same("generation of a new KeaReservation", int64(1), lateChild.Generation)
-	fx.refuse(lateChild, v1alpha1.ReasonAwaitingServer, "kea2 is unreachable")
-	fx.phase(late, vitistack.PhaseReconciling, lateChild.Name+" to allocate an address: kea2 is unreachable")
-	fx.refuse(lateChild, v1alpha1.ReasonNoFreeAddress, "all 1 usable addresses are in use")
-	fx.phase(late, vitistack.PhaseReconciling, "to allocate an address: all 1 usable addresses are in use")
+	lateChild := fx.awaitChild(late, lateMAC)
+	fx.expectEqual("allocate of a new KeaReservation", &v1alpha1.Allocation{}, lateChild.Spec.ForProvider.Allocate)
+	fx.expectEqual("generation of a new KeaReservation", int64(1), lateChild.Generation)
+	fx.setUnready(lateChild, v1alpha1.ReasonAwaitingServer, "kea2 is unreachable")
+	fx.awaitPhase(late, vitistack.PhaseReconciling, lateChild.Name+" to allocate an address: kea2 is unreachable")
+	fx.setUnready(lateChild, v1alpha1.ReasonNoFreeAddress, "all 1 usable addresses are in use")
+	fx.awaitPhase(late, vitistack.PhaseReconciling, "to allocate an address: all 1 usable addresses are in use")
 
 	set("yes")
-	fx.phase(early, vitistack.PhaseReady, `kea.crossplane.io/allocate of NetworkNamespace net is "yes"`)
-	fx.event(early, string(reasonMisconfigured), `is "yes"`)
+	fx.awaitPhase(early, vitistack.PhaseReady, `kea.crossplane.io/allocate of NetworkNamespace net is "yes"`)
+	fx.awaitEvent(early, string(reasonMisconfigured), `is "yes"`)
 
 	fx.change(nn, func() { nn.Annotations = nil })
 	until(fx, lateChild, "the end of allocation", func(r *v1alpha1.KeaReservation) bool { return !allocates(r) })
 	until(fx, early, "the end of the warning", func(nc *vitistack.NetworkConfiguration) bool {
 		return nc.Status.Message == "reserved in Kea: 1 of 1"
 	})
-	fx.same("address", "10.41.0.5", fx.child(early, earlyMAC).Spec.ForProvider.IPAddress)
+	fx.expectEqual("address", "10.41.0.5", fx.awaitChild(early, earlyMAC).Spec.ForProvider.IPAddress)
 }

@@ -33,11 +33,11 @@ func olderAddsMAC(fx *fixture) {
 	a.reserveAll(older, map[string]string{"02:00:00:00:17:02": "10.23.0.6"})
 	running := b.machine("running", []string{mac})
 	b.reserveAll(running, map[string]string{mac: "10.23.0.5"})
-	child := b.child(running, mac)
+	child := b.awaitChild(running, mac)
 
 	a.change(older, func() { older.Spec.NetworkInterfaces = Interfaces("02:00:00:00:17:02", mac) })
-	a.phase(older, vitistack.PhaseReconciling, mac+" belongs to NetworkConfiguration "+b.namespace+"/running, which has it reserved")
-	b.phase(running, vitistack.PhaseReady)
+	a.awaitPhase(older, vitistack.PhaseReconciling, mac+" belongs to NetworkConfiguration "+b.namespace+"/running, which has it reserved")
+	b.awaitPhase(running, vitistack.PhaseReady)
 	b.expectSameChild(running, child, b.reserved("eth0", mac, "10.23.0.5", "10.23.0.0/24"))
 
 	// The older machine gets the hardware address once the running machine is deleted.
@@ -53,12 +53,12 @@ func forgedOwner(fx *fixture) {
 	fx.network("net", "10.24.0.0/24")
 	running := fx.machine("running", []string{mac1})
 	fx.reserveAll(running, map[string]string{mac1: "10.24.0.5"})
-	child := fx.child(running, mac1)
+	child := fx.awaitChild(running, mac1)
 
 	forge := func(name, mac string, ref metav1.OwnerReference) *v1alpha1.KeaReservation {
 		r := &v1alpha1.KeaReservation{ObjectMeta: tenant.meta(name)}
 		r.OwnerReferences = []metav1.OwnerReference{ref}
-		r.Finalizers = []string{playedFinalizer} // Otherwise the garbage collector deletes the KeaReservation.
+		r.Finalizers = []string{holdFinalizer} // Otherwise the garbage collector deletes the KeaReservation.
 		r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: "10.24.0.0/24", HWAddress: mac}
 		tenant.create(r)
 		return r
@@ -79,5 +79,5 @@ func forgedOwner(fx *fixture) {
 	}
 	fx.change(running, func() { running.Spec.NetworkInterfaces = Interfaces(mac1, mac2, mac3) })
 	fx.reserveAll(running, map[string]string{mac2: "10.24.0.6", mac3: "10.24.0.7"})
-	fx.same("the first KeaReservation", child.UID, fx.child(running, mac1).UID)
+	fx.expectEqual("the first KeaReservation", child.UID, fx.awaitChild(running, mac1).UID)
 }

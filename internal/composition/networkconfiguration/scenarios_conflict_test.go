@@ -31,20 +31,20 @@ func duplicate(fx *fixture) {
 	first := a.machine("vm", []string{mac})
 	a.reserveAll(first, map[string]string{mac: "10.10.0.5"})
 	second := b.machine("vm", []string{strings.ToUpper(mac), "02:00:00:00:0a:02"})
-	b.phase(second, vitistack.PhaseReconciling, mac+" belongs to NetworkConfiguration "+a.namespace+"/vm")
-	b.reserve(b.child(second, "02:00:00:00:0a:02"), "10.10.0.6")
-	b.phase(second, vitistack.PhaseReconciling, "reserved in Kea: 1 of 2", mac+" belongs to")
-	b.event(second, string(reasonDuplicate), a.namespace+"/vm")
+	b.awaitPhase(second, vitistack.PhaseReconciling, mac+" belongs to NetworkConfiguration "+a.namespace+"/vm")
+	b.reserve(b.awaitChild(second, "02:00:00:00:0a:02"), "10.10.0.6")
+	b.awaitPhase(second, vitistack.PhaseReconciling, "reserved in Kea: 1 of 2", mac+" belongs to")
+	b.awaitEvent(second, string(reasonDuplicate), a.namespace+"/vm")
 
 	// After the first machine is deleted, the second gets a KeaReservation, which waits while the
 	// reservation in Kea still carries the first machine's ownership marker.
-	child := a.child(first, mac)
+	child := a.awaitChild(first, mac)
 	a.hold(child)
 	a.delete(first)
 	a.untilGone(first)
-	next := b.child(second, mac)
-	b.refuse(next, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+a.namespace+"/"+child.Name)
-	b.phase(second, vitistack.PhaseReconciling, "it is marked as KeaReservation "+a.namespace+"/"+child.Name)
+	next := b.awaitChild(second, mac)
+	b.setUnready(next, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+a.namespace+"/"+child.Name)
+	b.awaitPhase(second, vitistack.PhaseReconciling, "it is marked as KeaReservation "+a.namespace+"/"+child.Name)
 	a.release(child)
 	b.reserveAll(second, map[string]string{mac: "10.10.0.5"})
 }
@@ -55,12 +55,12 @@ func foreignChild(fx *fixture) {
 	foreign.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: "10.11.0.0/24", HWAddress: "02:00:00:00:0b:99"}
 	fx.create(foreign)
 	nc := fx.machine("vm", []string{"02:00:00:00:0b:01"})
-	fx.phase(nc, vitistack.PhaseReconciling, "KeaReservation vm-020000000b01 is not controlled by this NetworkConfiguration")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "KeaReservation vm-020000000b01 is not controlled by this NetworkConfiguration")
 	version := foreign.ResourceVersion
 	if err := fx.get(foreign); err != nil {
 		fx.Fatal(err)
 	}
-	fx.same("the foreign KeaReservation's version", version, foreign.ResourceVersion)
+	fx.expectEqual("the foreign KeaReservation's version", version, foreign.ResourceVersion)
 	fx.delete(foreign)
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:0b:01": "10.11.0.5"})
 }
@@ -73,9 +73,9 @@ func orphanAdopted(fx *fixture) {
 		fx.Fatal(err)
 	}
 	fx.untilGone(nc)
-	child := fx.child(nc, "02:00:00:00:0c:01")
+	child := fx.awaitChild(nc, "02:00:00:00:0c:01")
 	again := fx.machine("vm", []string{"02:00:00:00:0c:01"})
-	fx.phase(again, vitistack.PhaseReady)
+	fx.awaitPhase(again, vitistack.PhaseReady)
 	until(fx, child, "the adoption", func(r *v1alpha1.KeaReservation) bool { return expand.Controls(again, r) })
-	fx.same("the pinned address", "10.12.0.5", child.Spec.ForProvider.IPAddress)
+	fx.expectEqual("the pinned address", "10.12.0.5", child.Spec.ForProvider.IPAddress)
 }

@@ -23,21 +23,21 @@ func wider(fx *fixture) {
 	nn := fx.network("net", "10.21.1.0/24")
 	nc := fx.machine("vm", []string{mac})
 	fx.reserveAll(nc, map[string]string{mac: "10.21.1.5"})
-	child := fx.child(nc, mac)
+	child := fx.awaitChild(nc, mac)
 	waiting := fx.machine("off", []string{off})
-	fx.refuse(fx.child(waiting, off), v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.setUnready(fx.awaitChild(waiting, off), v1alpha1.ReasonAwaitingLease, "no lease")
 
 	for _, prefix := range []string{"10.21.0.9/23", "10.21.1.0/24"} {
-		fx.prefix(nn, prefix)
+		fx.setPrefix(nn, prefix)
 		until(fx, nc, "the prefix", func(nc *vitistack.NetworkConfiguration) bool {
 			return nc.Status.NetworkInterfaces[0].IPv4Subnet == prefix
 		})
-		fx.phase(nc, vitistack.PhaseReady)
+		fx.awaitPhase(nc, vitistack.PhaseReady)
 		fx.expectSameChild(nc, child, fx.reserved("eth0", mac, "10.21.1.5", prefix))
 	}
 	// Validation does not let a KeaReservation without an address move to a narrower prefix.
-	fx.refuse(fx.movedChild(nc, off, At("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
-	fx.phase(waiting, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
+	fx.setUnready(fx.awaitMovedChild(nc, off, At("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.awaitPhase(waiting, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
 }
 
 // networkRecreated deletes a NetworkNamespace and creates it again: its status is empty for a while,
@@ -47,20 +47,20 @@ func networkRecreated(fx *fixture) {
 	nn := fx.network("net", "10.22.0.0/24")
 	nc := fx.machine("vm", []string{mac})
 	fx.reserveAll(nc, map[string]string{mac: "10.22.0.5"})
-	child := fx.child(nc, mac)
+	child := fx.awaitChild(nc, mac)
 
 	fx.delete(nn)
-	fx.phase(nc, vitistack.PhaseReconciling, "waiting for a NetworkNamespace", "reserved in Kea: 1 of 1")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "waiting for a NetworkNamespace", "reserved in Kea: 1 of 1")
 	nn = fx.network("net", "")
-	fx.phase(nc, vitistack.PhaseReconciling, "status.ipv4Prefix", "reserved in Kea: 1 of 1")
-	fx.prefix(nn, "10.99.22.0/24")
-	wrong := fx.movedChild(nc, mac, At("10.99.22.0/24"))
-	fx.refuse(wrong, v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.99.22.0/24")
-	fx.phase(nc, vitistack.PhaseReconciling, "Kea has no subnet 10.99.22.0/24", "reserved in Kea: 1 of 1")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "status.ipv4Prefix", "reserved in Kea: 1 of 1")
+	fx.setPrefix(nn, "10.99.22.0/24")
+	wrong := fx.awaitMovedChild(nc, mac, At("10.99.22.0/24"))
+	fx.setUnready(wrong, v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.99.22.0/24")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "Kea has no subnet 10.99.22.0/24", "reserved in Kea: 1 of 1")
 	fx.expectSameChild(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
-	fx.prefix(nn, "10.22.0.0/24")
+	fx.setPrefix(nn, "10.22.0.0/24")
 	fx.untilGone(wrong)
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.expectSameChild(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
 }
 
@@ -70,19 +70,19 @@ func prefixChange(fx *fixture) {
 	nn := fx.network("net", "10.5.0.0/24")
 	nc := fx.machine("vm", []string{mac})
 	fx.reserveAll(nc, map[string]string{mac: "10.5.0.5"})
-	old := fx.child(nc, mac)
+	old := fx.awaitChild(nc, mac)
 
-	fx.prefix(nn, "10.55.0.7/24") // a prefix with host bits is the same network
-	again := fx.movedChild(nc, mac, At("10.55.0.0/24"))
-	fx.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.55.0.0/24", HWAddress: mac}, again.Spec.ForProvider)
-	fx.refuse(again, v1alpha1.ReasonAwaitingLease, "no lease")
-	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "is waiting for a DHCP lease")
+	fx.setPrefix(nn, "10.55.0.7/24") // a prefix with host bits is the same network
+	again := fx.awaitMovedChild(nc, mac, At("10.55.0.0/24"))
+	fx.expectEqual("spec", v1alpha1.KeaReservationParameters{Subnet: "10.55.0.0/24", HWAddress: mac}, again.Spec.ForProvider)
+	fx.setUnready(again, v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "is waiting for a DHCP lease")
 	fx.expectSameChild(nc, old, fx.reserved("eth0", mac, "10.5.0.5", "10.5.0.0/24"))
 
 	fx.reserve(again, "10.55.0.5")
 	fx.untilGone(old)
-	fx.phase(nc, vitistack.PhaseReady)
-	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.55.0.5", "10.55.0.7/24")}, nc.Status.NetworkInterfaces)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.55.0.5", "10.55.0.7/24")}, nc.Status.NetworkInterfaces)
 }
 
 // configChange moves a machine to another Kea.
@@ -95,15 +95,15 @@ func configChange(fx *fixture) {
 	annotate(fx, nn, "ProviderConfig/other")
 	there := At("10.6.0.0/24")
 	there.Config = connection.Ref{Kind: "ProviderConfig", Namespace: fx.namespace, Name: "other"}
-	again := fx.movedChild(nc, mac, there)
-	fx.same("provider configuration", &xpv2.ProviderConfigReference{
+	again := fx.awaitMovedChild(nc, mac, there)
+	fx.expectEqual("provider configuration", &xpv2.ProviderConfigReference{
 		Kind: "ProviderConfig",
 		Name: "other",
 	}, again.Spec.ProviderConfigReference)
 	fx.reserve(again, "10.6.0.9")
 	fx.untilGone(fx.childKey(nc, mac))
-	fx.phase(nc, vitistack.PhaseReady)
-	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.6.0.9", "10.6.0.0/24")}, nc.Status.NetworkInterfaces)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.6.0.9", "10.6.0.0/24")}, nc.Status.NetworkInterfaces)
 }
 
 // alias moves a machine to another provider configuration for the same Kea.
@@ -112,26 +112,26 @@ func alias(fx *fixture) {
 	nn := fx.network("net", "10.28.0.0/24")
 	nc := fx.machine("vm", []string{mac})
 	fx.reserveAll(nc, map[string]string{mac: "10.28.0.5"})
-	old := fx.child(nc, mac)
+	old := fx.awaitChild(nc, mac)
 	fx.writes.marked.Store(kea.HWAddress(mac), old.Namespace+"/"+old.Name)
 
 	annotate(fx, nn, "ClusterProviderConfig/alias")
 	there := At("10.28.0.0/24")
 	there.Config = ClusterConfig("alias")
-	again := fx.movedChild(nc, mac, there)
-	fx.refuse(again, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+old.Name)
+	again := fx.awaitMovedChild(nc, mac, there)
+	fx.setUnready(again, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+old.Name)
 	fx.untilGone(old)
 	fx.reserve(again, "10.28.0.5")
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 
 	// A later apply must not change the address.
 	fx.change(again, func() { delete(again.Labels, expand.LabelNetworkNamespace) })
 	until(fx, again, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[expand.LabelNetworkNamespace] == "net" })
-	fx.same("the address", "10.28.0.5", again.Spec.ForProvider.IPAddress)
+	fx.expectEqual("the address", "10.28.0.5", again.Spec.ForProvider.IPAddress)
 }
 
-// movedChild waits for a device's KeaReservation in a new target.
-func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p *expand.Target) *v1alpha1.KeaReservation {
+// awaitMovedChild waits for a device's KeaReservation in a new target.
+func (fx *fixture) awaitMovedChild(nc *vitistack.NetworkConfiguration, mac string, p *expand.Target) *v1alpha1.KeaReservation {
 	fx.Helper()
 	var out *v1alpha1.KeaReservation
 	fx.eventually("a KeaReservation in "+p.String(), func() error {
@@ -160,5 +160,5 @@ func (fx *fixture) expectSameChild(nc *vitistack.NetworkConfiguration, child *v1
 	if now.UID != child.UID || !now.DeletionTimestamp.IsZero() {
 		fx.Errorf("KeaReservation %s was replaced or is being deleted", child.Name)
 	}
-	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
+	fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
 }

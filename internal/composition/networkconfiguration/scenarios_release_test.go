@@ -24,7 +24,7 @@ func providerChange(fx *fixture) {
 	if err := fx.get(nc); err != nil {
 		fx.Fatal(err)
 	}
-	fx.same("status", *before, nc.Status)
+	fx.expectEqual("status", *before, nc.Status)
 
 	fx.change(nc, func() { nc.Spec.Provider = " KEA"[1:] })
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
@@ -43,11 +43,11 @@ func unknownDHCPServer(fx *fixture) {
 	nn := fx.network("net", "10.20.0.0/24")
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp", Provider: "kae"} })
 	nc := fx.machine("vm", []string{"02:00:00:00:14:01"})
-	fx.event(nc, string(reasonUnserved), "NetworkNamespace net names the unknown DHCP server kae")
+	fx.awaitEvent(nc, string(reasonUnserved), "NetworkNamespace net names the unknown DHCP server kae")
 	if err := fx.get(nc); err != nil {
 		fx.Fatal(err)
 	}
-	fx.same("status", vitistack.NetworkConfigurationStatus{}, nc.Status)
+	fx.expectEqual("status", vitistack.NetworkConfigurationStatus{}, nc.Status)
 	fx.change(nc, func() { nc.Spec.Provider = "kea" })
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:14:01": "10.20.0.5"})
 }
@@ -58,7 +58,7 @@ func oldFinalizer(fx *fixture) {
 	fx.network("net", "10.16.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:10:01"}, finalizedByKeaOperator)
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:10:01": "10.16.0.5"})
-	fx.same("finalizers", []string{vitistack.KeaOperatorFinalizer}, nc.Finalizers)
+	fx.expectEqual("finalizers", []string{vitistack.KeaOperatorFinalizer}, nc.Finalizers)
 	fx.delete(nc)
 	fx.untilGone(nc)
 	fx.untilGone(fx.childKey(nc, "02:00:00:00:10:01"))
@@ -80,7 +80,7 @@ func deletion(fx *fixture) {
 	fx.network("net", "10.17.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:11:01"})
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:11:01": "10.17.0.5"})
-	child := fx.child(nc, "02:00:00:00:11:01")
+	child := fx.awaitChild(nc, "02:00:00:00:11:01")
 	fx.hold(child)
 	fx.delete(nc)
 	fx.untilGone(nc) // does not wait for Kea

@@ -22,28 +22,28 @@ func messagesPassedUp(fx *fixture) {
 	fx.network("net", "10.13.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:0d:01"})
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:0d:01": "10.13.0.5"})
-	child := fx.child(nc, "02:00:00:00:0d:01")
+	child := fx.awaitChild(nc, "02:00:00:00:0d:01")
 	for reason, message := range map[xpv2.ConditionReason]string{
 		v1alpha1.ReasonAddressConflict:    "10.13.0.5 belongs to another host",
 		v1alpha1.ReasonAddressNotInSubnet: "10.13.0.5 is not inside 10.13.0.0/25",
 	} {
-		fx.refuse(child, reason, message)
-		fx.phase(nc, vitistack.PhaseReconciling, message)
-		fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
+		fx.setUnready(child, reason, message)
+		fx.awaitPhase(nc, vitistack.PhaseReconciling, message)
+		fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{
 			fx.pending("eth0", "02:00:00:00:0d:01", "10.13.0.0/24"),
 		}, nc.Status.NetworkInterfaces)
 	}
 
 	// A temporary error does not clear the last reported address.
 	fx.reserve(child, "10.13.0.5")
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.change(child, func() {
 		child.SetConditions(xpv2.Creating(), xpv2.ReconcileError(errors.New("connection refused")))
 	})
-	fx.phase(nc, vitistack.PhaseReconciling, "see its Synced condition")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "see its Synced condition")
 	want := fx.pending("eth0", "02:00:00:00:0d:01", "10.13.0.0/24")
 	want.IPv4Addresses = []string{"10.13.0.5"}
-	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
+	fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
 }
 
 // lossThatPasses checks that the last known addresses are kept while Kea briefly has no subnets or
@@ -53,7 +53,7 @@ func lossThatPasses(fx *fixture) {
 	fx.network("net", "10.19.0.0/24")
 	nc := fx.machine("vm", []string{mac})
 	fx.reserveAll(nc, map[string]string{mac: "10.19.0.5"})
-	child := fx.child(nc, mac)
+	child := fx.awaitChild(nc, mac)
 	kept := fx.pending("eth0", mac, "10.19.0.0/24")
 	kept.IPv4Addresses = []string{"10.19.0.5"}
 	for reason, message := range map[xpv2.ConditionReason]string{
@@ -61,21 +61,21 @@ func lossThatPasses(fx *fixture) {
 		v1alpha1.ReasonIgnoredByKea:   "reservations-in-subnet is false",
 	} {
 		fx.reserve(child, "10.19.0.5")
-		fx.phase(nc, vitistack.PhaseReady)
+		fx.awaitPhase(nc, vitistack.PhaseReady)
 		fx.change(child, func() { Unready(reason, message)(child) })
-		fx.phase(nc, vitistack.PhaseReconciling, message)
-		fx.same("interfaces", []vitistack.NetworkConfigurationInterface{kept}, nc.Status.NetworkInterfaces)
+		fx.awaitPhase(nc, vitistack.PhaseReconciling, message)
+		fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{kept}, nc.Status.NetworkInterfaces)
 	}
 
 	fx.change(child, func() { Unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")(child) })
-	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "option 43 would be erased")
-	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "option 43 would be erased")
+	fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{
 		fx.reserved("eth0", mac, "10.19.0.5", "10.19.0.0/24"),
 	}, nc.Status.NetworkInterfaces)
 
-	fx.refuse(child, v1alpha1.ReasonAwaitingLease, "no lease")
-	fx.phase(nc, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
-	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
+	fx.setUnready(child, v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
+	fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{
 		fx.pending("eth0", mac, "10.19.0.0/24"),
 	}, nc.Status.NetworkInterfaces)
 }
@@ -85,7 +85,7 @@ func quiet(fx *fixture) {
 	nn := fx.network("net", "10.14.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:0e:01"})
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:0e:01": "10.14.0.5"})
-	child := fx.child(nc, "02:00:00:00:0e:01")
+	child := fx.awaitChild(nc, "02:00:00:00:0e:01")
 	version := nc.ResourceVersion
 	writes := fx.writes.in(fx.namespace).Load()
 
@@ -100,17 +100,17 @@ func quiet(fx *fixture) {
 	if err := fx.get(nc); err != nil {
 		fx.Fatal(err)
 	}
-	fx.same("the NetworkConfiguration's version", version, nc.ResourceVersion)
-	fx.same("the pinned address", "10.14.0.5", child.Spec.ForProvider.IPAddress)
-	fx.same("finalizers, which are not applied", []string{managed.FinalizerName}, child.Finalizers)
-	fx.same("writes", int64(passes), fx.writes.in(fx.namespace).Load()-writes)
+	fx.expectEqual("the NetworkConfiguration's version", version, nc.ResourceVersion)
+	fx.expectEqual("the pinned address", "10.14.0.5", child.Spec.ForProvider.IPAddress)
+	fx.expectEqual("finalizers, which are not applied", []string{managed.FinalizerName}, child.Finalizers)
+	fx.expectEqual("writes", int64(passes), fx.writes.in(fx.namespace).Load()-writes)
 }
 
 // othersStatus checks that another controller's condition is preserved.
 func othersStatus(fx *fixture) {
 	nn := fx.network("net", "")
 	nc := fx.machine("vm", []string{"02:00:00:00:0f:01"})
-	fx.phase(nc, vitistack.PhaseReconciling)
+	fx.awaitPhase(nc, vitistack.PhaseReconciling)
 	other := metav1.Condition{
 		Type:               "Attached",
 		Status:             metav1.ConditionTrue,
@@ -119,13 +119,13 @@ func othersStatus(fx *fixture) {
 		LastTransitionTime: metav1.Now().Rfc3339Copy(),
 	}
 	fx.change(nc, func() { nc.Status.Conditions = append(nc.Status.Conditions, other) })
-	fx.prefix(nn, "10.15.0.0/24")
+	fx.setPrefix(nn, "10.15.0.0/24")
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:0f:01": "10.15.0.5"})
-	fx.same("the other condition", other, nc.Status.Conditions[1])
+	fx.expectEqual("the other condition", other, nc.Status.Conditions[1])
 }
 
-// event waits until an object has an event.
-func (fx *fixture) event(o client.Object, reason, text string) {
+// awaitEvent waits until an object has an event.
+func (fx *fixture) awaitEvent(o client.Object, reason, text string) {
 	fx.Helper()
 	fx.eventually("event "+reason, func() error {
 		l := &corev1.EventList{}

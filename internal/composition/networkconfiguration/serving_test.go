@@ -46,7 +46,7 @@ func TestServing(t *testing.T) {
 	}
 }
 
-func (fx *fixture) same(what string, want, got any) {
+func (fx *fixture) expectEqual(what string, want, got any) {
 	fx.Helper()
 	if diff := cmp.Diff(want, got); diff != "" {
 		fx.Errorf("%s: -want, +got:\n%s", what, diff)

@@ -37,12 +37,12 @@ func TestStarting(t *testing.T) {
 	w := startManager(t, user, Options{Logger: log})
 	fx := newFixture(t, kube)
 	const notInstalled = "CustomResourceDefinition networkconfigurations.vitistack.io, networknamespaces.vitistack.io is missing: install VitiStack's CRDs"
-	fx.says(log, notInstalled, 1)
+	fx.awaitLogLines(log, notInstalled, 1)
 
 	v035.install(t, plane)
-	fx.says(log, "Missing permissions: list, watch, patch networkconfigurations.vitistack.io; patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io", 1)
+	fx.awaitLogLines(log, "Missing permissions: list, watch, patch networkconfigurations.vitistack.io; patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io", 1)
 	// New KeaReservations have a finalizer, and the controller that removes it needs Secrets.
-	fx.says(log, "list, watch secrets", 1)
+	fx.awaitLogLines(log, "list, watch secrets", 1)
 	nn := fx.network("net", "10.50.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:50:01"}, finalizedByKeaOperator)
 	allow(t, kube, "vitistack", rbacv1.PolicyRule{
@@ -51,7 +51,7 @@ func TestStarting(t *testing.T) {
 		Verbs:     []string{"get", "list", "watch", "patch"},
 	}, rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"list", "watch"}})
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:50:01": "10.50.0.5"})
-	fx.says(log, "Missing permissions", 1)
+	fx.awaitLogLines(log, "Missing permissions", 1)
 
 	// A newer CRD keeps the fields that the old one pruned.
 	version := nc.ResourceVersion
@@ -61,7 +61,7 @@ func TestStarting(t *testing.T) {
 	until(fx, nc, "the successor's fields", func(nc *vitistack.NetworkConfiguration) bool {
 		return nc.ResourceVersion != version
 	})
-	fx.same("interfaces", want, nc.Status.NetworkInterfaces)
+	fx.expectEqual("interfaces", want, nc.Status.NetworkInterfaces)
 
 	followVersions(fx, plane, log, nn, nc)
 
@@ -70,7 +70,7 @@ func TestStarting(t *testing.T) {
 	if err := envtest.UninstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: v1.crds(t)}); err != nil {
 		t.Fatal(err)
 	}
-	fx.says(log, "Not serving NetworkConfigurations", before+1)
+	fx.awaitLogLines(log, "Not serving NetworkConfigurations", before+1)
 	for _, r := range []schema.GroupResource{vitistack.NetworkConfigurationResource, vitistack.NetworkNamespaceResource} {
 		fx.untilGone(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: r.String()}})
 	}
@@ -81,7 +81,7 @@ func TestStarting(t *testing.T) {
 	another := fx.machine("another", []string{"02:00:00:00:50:02"})
 	fx.reserveAll(another, map[string]string{"02:00:00:00:50:02": "10.50.0.6"})
 	followIPv6Kind(fx, plane, log, another)
-	fx.says(log, "failed, trying again", 0)
+	fx.awaitLogLines(log, "failed, trying again", 0)
 	w.stop()
 }
 
@@ -104,9 +104,9 @@ func followIPv6Kind(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	nn := &vitistack.NetworkNamespace{ObjectMeta: fx.meta("net")}
 	fx.change(nn, func() { nn.Status.IPv6Prefix = "2001:db8:50::/64" })
 	fx.change(nn, func() { nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "seen"} })
-	fx.phase(nc, vitistack.PhaseReady, `"seen"`)
-	fx.same("IPv6Reserved without permission", false, hasCondition(nc))
-	fx.says(log, "keareservation6s", 0)
+	fx.awaitPhase(nc, vitistack.PhaseReady, `"seen"`)
+	fx.expectEqual("IPv6Reserved without permission", false, hasCondition(nc))
+	fx.awaitLogLines(log, "keareservation6s", 0)
 
 	allow(fx.T, fx.kube, "ipv6", rbacv1.PolicyRule{
 		APIGroups: []string{v1alpha1.Group},
@@ -117,7 +117,7 @@ func followIPv6Kind(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	installed := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.KeaReservation6GroupResource.String()}}
 	fx.change(installed, func() { installed.Labels = map[string]string{"touched": "true"} })
 	until(fx, nc, "the condition IPv6Reserved", hasCondition)
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 
 	fx.delete(installed)
 	until(fx, nc, "the removal of IPv6Reserved", func(nc *vitistack.NetworkConfiguration) bool { return !hasCondition(nc) })
@@ -141,30 +141,30 @@ func strict(t *testing.T, r release, cfg *rest.Config, kube client.Client) {
 	ours := fx.machine("ours", []string{"02:00:00:00:51:03"}, asKea)
 	const refused = "NetworkNamespace net has no spec.ipAllocation"
 	if r.allocation { // An old CRD has no spec.ipAllocation, so strict mode cannot require it.
-		fx.phase(ours, vitistack.PhaseError, refused)
+		fx.awaitPhase(ours, vitistack.PhaseError, refused)
 		fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp"} })
 	}
 	fx.reserveAll(ours, map[string]string{"02:00:00:00:51:03": "10.51.0.5"})
-	child := fx.child(ours, "02:00:00:00:51:03")
-	fx.same("provider configuration", &xpv2.ProviderConfigReference{
+	child := fx.awaitChild(ours, "02:00:00:00:51:03")
+	fx.expectEqual("provider configuration", &xpv2.ProviderConfigReference{
 		Kind: "ProviderConfig",
 		Name: "kea",
 	}, child.Spec.ProviderConfigReference)
-	fx.phase(unset, vitistack.PhaseError, "spec.provider is not set")
+	fx.awaitPhase(unset, vitistack.PhaseError, "spec.provider is not set")
 	fx.untilGone(deleted)
 
 	kept := []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", "02:00:00:00:51:03", "10.51.0.5", "10.51.0.0/24")}
 	fx.change(ours, func() { ours.Spec.Provider = "" })
-	fx.phase(ours, vitistack.PhaseError, "spec.provider is not set", "reserved in Kea: 1 of 1")
-	fx.same("interfaces", kept, ours.Status.NetworkInterfaces)
+	fx.awaitPhase(ours, vitistack.PhaseError, "spec.provider is not set", "reserved in Kea: 1 of 1")
+	fx.expectEqual("interfaces", kept, ours.Status.NetworkInterfaces)
 	if r.allocation {
 		fx.change(ours, func() { asKea(ours) })
-		fx.phase(ours, vitistack.PhaseReady)
+		fx.awaitPhase(ours, vitistack.PhaseReady)
 		fx.change(nn, func() { nn.Spec.IPAllocation = nil })
-		fx.phase(ours, vitistack.PhaseError, refused, "reserved in Kea: 1 of 1")
-		fx.same("interfaces", kept, ours.Status.NetworkInterfaces)
+		fx.awaitPhase(ours, vitistack.PhaseError, refused, "reserved in Kea: 1 of 1")
+		fx.expectEqual("interfaces", kept, ours.Status.NetworkInterfaces)
 	}
-	fx.same("KeaReservation", child.UID, fx.child(ours, "02:00:00:00:51:03").UID)
+	fx.expectEqual("KeaReservation", child.UID, fx.awaitChild(ours, "02:00:00:00:51:03").UID)
 }
 
 // repair overwrites a status, which triggers no reconcile. The next resync must repair it and write
@@ -183,9 +183,9 @@ func repair(t *testing.T, cfg *rest.Config, kube client.Client) {
 	const passes = 2 // The other machine is reconciled between the two passes.
 	for range passes {
 		fx.change(nc, func() { nc.Status.Phase = vitistack.PhaseError })
-		fx.phase(nc, vitistack.PhaseReady)
+		fx.awaitPhase(nc, vitistack.PhaseReady)
 	}
-	fx.same("writes", int64(passes), w.in(fx.namespace).Load()-writes)
+	fx.expectEqual("writes", int64(passes), w.in(fx.namespace).Load()-writes)
 }
 
 // removalsAreHeld reassigns the NetworkNamespace of eight machines to another provider, which would
@@ -205,7 +205,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 		all = append(all, nc)
 	}
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
-	fx.remain(machines - minRemovals)
+	fx.awaitChildCount(machines - minRemovals)
 	held := func() []*vitistack.NetworkConfiguration {
 		return slices.DeleteFunc(slices.Clone(all), func(nc *vitistack.NetworkConfiguration) bool { return fx.get(nc) != nil || !removalsHeld(nc) })
 	}
@@ -216,8 +216,8 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 		return nil
 	})
 	one := held()[0]
-	fx.event(one, string(reasonRemovalsHeld), "the NetworkNamespace no longer uses Kea")
-	fx.same("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
+	fx.awaitEvent(one, string(reasonRemovalsHeld), "the NetworkNamespace no longer uses Kea")
+	fx.expectEqual("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
 	w.stop()
 
 	// A restart releases no further removals, and other machines are still served.
@@ -225,16 +225,16 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx.network("more", "10.52.0.0/24")
 	ours := fx.machine("ours", []string{"02:00:00:00:52:99"}, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = "more" })
 	fx.reserveAll(ours, map[string]string{"02:00:00:00:52:99": "10.52.0.99"})
-	fx.remain(1 + machines - minRemovals)
+	fx.awaitChildCount(1 + machines - minRemovals)
 
 	fx.change(nn, func() { nn.Annotations = map[string]string{annotationConfirmRemovals: "true"} })
-	fx.remain(1)
+	fx.awaitChildCount(1)
 	until(fx, one, "the end of the condition", func(nc *vitistack.NetworkConfiguration) bool { return !removalsHeld(nc) })
 	w.stop()
 }
 
-// remain waits until the expected number of KeaReservations remain.
-func (fx *fixture) remain(want int) {
+// awaitChildCount waits until the expected number of KeaReservations remain.
+func (fx *fixture) awaitChildCount(want int) {
 	fx.Helper()
 	fx.eventually(fmt.Sprintf("%d KeaReservations", want), func() error {
 		l := &v1alpha1.KeaReservationList{}
@@ -248,8 +248,8 @@ func (fx *fixture) remain(want int) {
 	})
 }
 
-// says waits until a text has been logged the expected number of times.
-func (fx *fixture) says(log *logstest.Recorder, text string, times int) {
+// awaitLogLines waits until a text has been logged the expected number of times.
+func (fx *fixture) awaitLogLines(log *logstest.Recorder, text string, times int) {
 	fx.Helper()
 	fx.eventually("the log line "+text, func() error {
 		if len(log.Lines(text)) != times {

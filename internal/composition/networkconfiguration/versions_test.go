@@ -28,18 +28,18 @@ import (
 // breaks the conversion between them.
 func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Recorder, nn *vitistack.NetworkNamespace, nc *vitistack.NetworkConfiguration) {
 	fx.Helper()
-	child := fx.child(nc, "02:00:00:00:50:01")
+	child := fx.awaitChild(nc, "02:00:00:00:50:01")
 	hook := newConversionWebhook(fx.T)
 
 	// Objects that are stored in the old version are converted to the new one.
 	hook.install(fx.T, plane, func(*extv1.CustomResourceDefinition) {})
 	fx.kube = newClient(fx.T, plane.Config, "v1alpha2")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Pending" })
-	fx.phase(nc, vitistack.PhaseReconciling, "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending", "reserved in Kea: 1 of 1")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending", "reserved in Kea: 1 of 1")
 	late := fx.machine("late", []string{"02:00:00:00:50:03"})
-	fx.phase(late, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
+	fx.awaitPhase(late, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" }) // This write stores the object in the new version.
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.reserveAll(late, map[string]string{"02:00:00:00:50:03": "10.50.0.7"})
 
 	// Only the old version is served.
@@ -47,9 +47,9 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	hook.install(fx.T, plane, oldOnly)
 	fx.kube = newClient(fx.T, plane.Config, "v1alpha1")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Error" })
-	fx.phase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Error", "reserved in Kea: 1 of 1")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Error", "reserved in Kea: 1 of 1")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 
 	// The webhook is down when the controller starts with the changed CRD. The controller must
 	// not treat unreadable NetworkNamespaces as missing.
@@ -72,22 +72,22 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 		return fmt.Errorf("the log is %q", log.Lines(""))
 	})
 	later := fx.machine("later", []string{"02:00:00:00:50:04"})
-	fx.same("KeaReservation", child.UID, fx.child(nc, "02:00:00:00:50:01").UID)
-	fx.says(log, cannotRead, 1)
+	fx.expectEqual("KeaReservation", child.UID, fx.awaitChild(nc, "02:00:00:00:50:01").UID)
+	fx.awaitLogLines(log, cannotRead, 1)
 	hook.down.Store(false)
-	fx.says(log, canRead, 1)
+	fx.awaitLogLines(log, canRead, 1)
 	fx.reserveAll(later, map[string]string{"02:00:00:00:50:04": "10.50.0.8"})
-	fx.phase(nc, vitistack.PhaseReady)
-	fx.same("KeaReservation", child.UID, fx.child(nc, "02:00:00:00:50:01").UID)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.expectEqual("KeaReservation", child.UID, fx.awaitChild(nc, "02:00:00:00:50:01").UID)
 
 	// Only the new version is served, which is read without the webhook.
 	hook.down.Store(true)
 	hook.install(fx.T, plane, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Served = false })
 	fx.kube = newClient(fx.T, plane.Config, "v1alpha2")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Pending" })
-	fx.phase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
-	fx.phase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 }
 
 // A conversionWebhook converts NetworkNamespaces between versions. It can simulate an outage.

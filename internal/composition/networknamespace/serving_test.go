@@ -136,9 +136,9 @@ func (fx *fixture) create(o client.Object) {
 	}
 }
 
-// open starts a Kea server, creates its ClusterProviderConfig, and starts reading the server as the
+// startKea starts a Kea server, creates its ClusterProviderConfig, and starts reading the server as the
 // provider configuration controller would.
-func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *keatest.Server {
+func (fx *fixture) startKea(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *keatest.Server {
 	fx.Helper()
 	k := keatest.New(fx, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(5, "10.0.0.0/24")}})
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.name}}
@@ -180,11 +180,11 @@ func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 	})
 	fx.create(u)
 	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: name}}
-	fx.prefix(nn, prefix)
+	fx.setPrefix(nn, prefix)
 	return nn
 }
 
-func (fx *fixture) prefix(nn *vitistack.NetworkNamespace, prefix string) {
+func (fx *fixture) setPrefix(nn *vitistack.NetworkNamespace, prefix string) {
 	fx.Helper()
 	err := fx.kube.Status().Patch(fx.Context(), nn, client.RawPatch("application/merge-patch+json", []byte(`{"status":{"ipv4Prefix":"`+prefix+`"}}`)))
 	if err != nil {
@@ -199,9 +199,9 @@ func (fx *fixture) delete(o client.Object) {
 	}
 }
 
-// subnets waits until the namespace has exactly the KeaSubnets with the given prefixes, and returns
+// awaitSubnets waits until the namespace has exactly the KeaSubnets with the given prefixes, and returns
 // them sorted by prefix.
-func (fx *fixture) subnets(want ...string) []v1alpha1.KeaSubnet {
+func (fx *fixture) awaitSubnets(want ...string) []v1alpha1.KeaSubnet {
 	fx.Helper()
 	l := &v1alpha1.KeaSubnetList{}
 	testenv.Eventually(fx, fmt.Sprintf("KeaSubnets with %q", want), func(ctx context.Context) error {
@@ -223,8 +223,8 @@ func (fx *fixture) subnets(want ...string) []v1alpha1.KeaSubnet {
 	return l.Items
 }
 
-// event waits for an event about a NetworkNamespace.
-func (fx *fixture) event(nn *vitistack.NetworkNamespace, reason, text string) {
+// awaitEvent waits for an event about a NetworkNamespace.
+func (fx *fixture) awaitEvent(nn *vitistack.NetworkNamespace, reason, text string) {
 	fx.Helper()
 	testenv.Eventually(fx, "the event "+reason, func(ctx context.Context) error {
 		l := &corev1.EventList{}
@@ -240,7 +240,7 @@ func (fx *fixture) event(nn *vitistack.NetworkNamespace, reason, text string) {
 	})
 }
 
-func (fx *fixture) same(what string, want, got any) {
+func (fx *fixture) expectEqual(what string, want, got any) {
 	fx.Helper()
 	if diff := cmp.Diff(want, got); diff != "" {
 		fx.Errorf("%s: -want, +got:\n%s", what, diff)
@@ -250,62 +250,62 @@ func (fx *fixture) same(what string, want, got any) {
 // made checks that a network that Kea does not have gets a KeaSubnet from the template, and that the
 // KeaSubnet is deleted with the network.
 func made(fx *fixture) {
-	fx.open(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+	fx.startKea(func(spec *v1alpha1.ClusterProviderConfigSpec) {
 		spec.SubnetTemplate.OptionData = []v1alpha1.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2"}}
 	})
 	nn := fx.network("net", "10.1.0.0/24")
-	got := fx.subnets("10.1.0.0/24")[0]
+	got := fx.awaitSubnets("10.1.0.0/24")[0]
 	want := byDefault("10.1.0.0/24", "10.1.0.4", "10.1.0.254", "10.1.0.1")
 	want.OptionData = append(want.OptionData, v1alpha1.OptionData{Name: "domain-name-servers", Data: "10.0.0.2"})
-	fx.same("name", "net", got.Name)
-	fx.same("spec", want, got.Spec.ForProvider)
-	fx.same("provider configuration", &xpv2.ProviderConfigReference{
+	fx.expectEqual("name", "net", got.Name)
+	fx.expectEqual("spec", want, got.Spec.ForProvider)
+	fx.expectEqual("provider configuration", &xpv2.ProviderConfigReference{
 		Kind: "ClusterProviderConfig",
 		Name: fx.name,
 	}, got.Spec.ProviderConfigReference)
-	fx.same("policies", xpv2.ManagementPolicies{"*"}, got.Spec.ManagementPolicies)
-	fx.same("blocks the deletion of its owner", new(false), got.OwnerReferences[0].BlockOwnerDeletion)
+	fx.expectEqual("policies", xpv2.ManagementPolicies{"*"}, got.Spec.ManagementPolicies)
+	fx.expectEqual("blocks the deletion of its owner", new(false), got.OwnerReferences[0].BlockOwnerDeletion)
 	fx.delete(nn)
-	fx.subnets()
+	fx.awaitSubnets()
 }
 
 // adopted checks that a subnet that already exists in Kea gets a KeaSubnet that neither changes nor deletes
 // the subnet. This also applies to a subnet that was added after the last snapshot.
 func adopted(fx *fixture) {
-	k := fx.open()
+	k := fx.startKea()
 	fx.network("known", "10.0.0.0/24")
-	fx.subnets("10.0.0.0/24")
+	fx.awaitSubnets("10.0.0.0/24")
 	k.SetSubnets(keatest.Subnet(5, "10.0.0.0/24"), keatest.Subnet(6, "10.1.0.0/24"))
 	fx.network("new", "10.1.0.0/24")
-	for _, got := range fx.subnets("10.0.0.0/24", "10.1.0.0/24") {
-		fx.same("spec", v1alpha1.KeaSubnetParameters{Subnet: got.Spec.ForProvider.Subnet}, got.Spec.ForProvider)
-		fx.same("policies", xpv2.ManagementPolicies{"Observe", "Create", "Update", "LateInitialize"}, got.Spec.ManagementPolicies)
+	for _, got := range fx.awaitSubnets("10.0.0.0/24", "10.1.0.0/24") {
+		fx.expectEqual("spec", v1alpha1.KeaSubnetParameters{Subnet: got.Spec.ForProvider.Subnet}, got.Spec.ForProvider)
+		fx.expectEqual("policies", xpv2.ManagementPolicies{"Observe", "Create", "Update", "LateInitialize"}, got.Spec.ManagementPolicies)
 	}
 }
 
 // wider checks that the KeaSubnet is widened with its network.
 func wider(fx *fixture) {
-	fx.open()
+	fx.startKea()
 	nn := fx.network("net", "10.1.0.0/24")
-	before := fx.subnets("10.1.0.0/24")[0]
-	fx.prefix(nn, "10.1.0.0/23")
-	got := fx.subnets("10.1.0.0/23")[0]
-	fx.same("UID", before.UID, got.UID)
-	fx.same("spec", byDefault("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
+	before := fx.awaitSubnets("10.1.0.0/24")[0]
+	fx.setPrefix(nn, "10.1.0.0/23")
+	got := fx.awaitSubnets("10.1.0.0/23")[0]
+	fx.expectEqual("UID", before.UID, got.UID)
+	fx.expectEqual("spec", byDefault("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
 }
 
 // moved checks that a new prefix gets a second KeaSubnet, while the first remains for the machines that
 // still use it. A return to the old prefix creates no KeaSubnet.
 func moved(fx *fixture) {
-	fx.open()
+	fx.startKea()
 	nn := fx.network("net", "10.1.0.0/24")
-	before := fx.subnets("10.1.0.0/24")[0]
-	fx.prefix(nn, "10.2.0.0/24")
-	both := fx.subnets("10.1.0.0/24", "10.2.0.0/24")
-	fx.same("UID", before.UID, both[0].UID)
-	fx.prefix(nn, "10.1.0.0/24")
-	fx.prefix(nn, "10.3.0.0/24")
-	fx.subnets("10.1.0.0/24", "10.2.0.0/24", "10.3.0.0/24")
+	before := fx.awaitSubnets("10.1.0.0/24")[0]
+	fx.setPrefix(nn, "10.2.0.0/24")
+	both := fx.awaitSubnets("10.1.0.0/24", "10.2.0.0/24")
+	fx.expectEqual("UID", before.UID, both[0].UID)
+	fx.setPrefix(nn, "10.1.0.0/24")
+	fx.setPrefix(nn, "10.3.0.0/24")
+	fx.awaitSubnets("10.1.0.0/24", "10.2.0.0/24", "10.3.0.0/24")
 }
 
 // shared checks that the older of two NetworkNamespaces with the same prefix owns the KeaSubnet, and that
@@ -313,42 +313,42 @@ func moved(fx *fixture) {
 func shared(fx *fixture) {
 	first := fx.network("first", "")
 	second := fx.network("second", "")
-	fx.prefix(first, "10.1.0.0/24")
-	fx.prefix(second, "10.1.0.0/24")
-	fx.open()
-	fx.same("owner", "first", fx.subnets("10.1.0.0/24")[0].OwnerReferences[0].Name)
+	fx.setPrefix(first, "10.1.0.0/24")
+	fx.setPrefix(second, "10.1.0.0/24")
+	fx.startKea()
+	fx.expectEqual("owner", "first", fx.awaitSubnets("10.1.0.0/24")[0].OwnerReferences[0].Name)
 	fx.delete(first)
 	testenv.Eventually(fx, "the KeaSubnet of the second one", func(ctx context.Context) error {
 		return fx.kube.Get(ctx, client.ObjectKeyFromObject(second), &v1alpha1.KeaSubnet{})
 	})
-	fx.subnets("10.1.0.0/24")
+	fx.awaitSubnets("10.1.0.0/24")
 }
 
 // overlap checks that a network inside a larger network gets its KeaSubnet once the larger KeaSubnet is deleted.
 func overlap(fx *fixture) {
-	fx.open()
+	fx.startKea()
 	large := fx.network("large", "10.1.0.0/16")
-	fx.subnets("10.1.0.0/16")
+	fx.awaitSubnets("10.1.0.0/16")
 	small := fx.network("small", "10.1.0.0/24")
-	fx.event(small, "SubnetOverlaps", "KeaSubnet overlap/large has the overlapping prefix 10.1.0.0/16")
+	fx.awaitEvent(small, "SubnetOverlaps", "KeaSubnet overlap/large has the overlapping prefix 10.1.0.0/16")
 	fx.delete(large)
-	fx.subnets("10.1.0.0/24")
+	fx.awaitSubnets("10.1.0.0/24")
 }
 
 // later checks that a network gets no KeaSubnet until Kea's subnets have been read.
 func later(fx *fixture) {
 	fx.network("net", "10.0.0.0/24")
-	fx.open()
-	fx.same("spec", v1alpha1.KeaSubnetParameters{Subnet: "10.0.0.0/24"}, fx.subnets("10.0.0.0/24")[0].Spec.ForProvider)
+	fx.startKea()
+	fx.expectEqual("spec", v1alpha1.KeaSubnetParameters{Subnet: "10.0.0.0/24"}, fx.awaitSubnets("10.0.0.0/24")[0].Spec.ForProvider)
 }
 
 // refused checks that a network that is too small for the pool gets an event, and a KeaSubnet once it is widened.
 func refused(fx *fixture) {
-	fx.open()
+	fx.startKea()
 	nn := fx.network("net", "10.1.0.0/30")
-	fx.event(nn, "Misconfigured", "10.1.0.0/30 is too small for spec.subnetTemplate.pool")
-	fx.prefix(nn, "10.1.0.0/29")
-	fx.subnets("10.1.0.0/29")
+	fx.awaitEvent(nn, "Misconfigured", "10.1.0.0/30 is too small for spec.subnetTemplate.pool")
+	fx.setPrefix(nn, "10.1.0.0/29")
+	fx.awaitSubnets("10.1.0.0/29")
 }
 
 // denied checks that the second of two NetworkNamespaces with the same prefix gets its own KeaSubnet if
@@ -356,14 +356,14 @@ func refused(fx *fixture) {
 func denied(fx *fixture) {
 	first := fx.network("first", "")
 	second := fx.network("second", "")
-	fx.prefix(first, "10.1.0.0/24")
-	fx.prefix(second, "10.1.0.0/24")
-	fx.open()
-	fx.subnets("10.1.0.0/24")
+	fx.setPrefix(first, "10.1.0.0/24")
+	fx.setPrefix(second, "10.1.0.0/24")
+	fx.startKea()
+	fx.awaitSubnets("10.1.0.0/24")
 	err := fx.kube.Status().Patch(fx.Context(), &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: first.Name}}, client.RawPatch("application/merge-patch+json",
 		[]byte(`{"status":{"conditions":[{"type":"Ready","status":"False","reason":"NotAllowed","lastTransitionTime":"2026-01-01T00:00:00Z"}]}}`)))
 	if err != nil {
 		fx.Fatal(err)
 	}
-	fx.same("owner", second.Name, fx.subnets("10.1.0.0/24", "10.1.0.0/24")[1].Name)
+	fx.expectEqual("owner", second.Name, fx.awaitSubnets("10.1.0.0/24", "10.1.0.0/24")[1].Name)
 }

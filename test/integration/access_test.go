@@ -25,20 +25,20 @@ func TestAccess(t *testing.T) {
 		c.Spec.Access = []v1alpha1.Access{{Namespaces: &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "web"}}}}
 	})
 	setTeam := func(team string) {
-		edit(fx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, func(ns *corev1.Namespace) { ns.Labels["team"] = team })
+		updateObject(fx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, func(ns *corev1.Namespace) { ns.Labels["team"] = team })
 	}
-	r := fx.static("vm01", "10.123.0.50")
-	fx.create(r)
-	fx.await(r, notReady(v1alpha1.ReasonNotAllowed, "namespace "+fx.namespace+" may not use "+subnet)...)
+	r := fx.newStaticReservation("vm01", "10.123.0.50")
+	fx.createObject(r)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNotAllowed, "namespace "+fx.namespace+" may not use "+subnet)...)
 	setTeam("web")
-	fx.await(r, isReady, isSynced)
-	fx.awaitInKea(mac, "10.123.0.50")
+	fx.awaitConditions(r, isReady, isSynced)
+	fx.awaitHost(mac, "10.123.0.50")
 	setTeam("db")
-	fx.await(r, notReady(v1alpha1.ReasonNotAllowed, "")...)
-	fx.awaitInKea(mac, "10.123.0.50")
-	fx.delete(r)
-	fx.awaitGone(r)
-	fx.awaitNotInKea(mac)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
+	fx.awaitHost(mac, "10.123.0.50")
+	fx.deleteObject(r)
+	fx.awaitDeletion(r)
+	fx.awaitNoHost(mac)
 }
 
 // TestTenantHosts: a ProviderConfig cannot have the provider connect to its own node, unless the address
@@ -56,14 +56,14 @@ func TestTenantHosts(t *testing.T) {
 	}
 	server.Start()
 	t.Cleanup(server.Close)
-	fx := bareFixture(t, server.URL)
+	fx := newBareFixture(t, server.URL)
 	tenants := &v1alpha1.ProviderConfig{
 		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"},
-		Spec:       fx.config().Spec.ProviderConfigSpec,
+		Spec:       fx.newConfig().Spec.ProviderConfigSpec,
 	}
-	fx.create(tenants)
-	fx.cleanUpAfterTest(tenants)
-	fx.await(tenants, is{
+	fx.createObject(tenants)
+	fx.registerCleanup(tenants)
+	fx.awaitConditions(tenants, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonHostNotAllowed,
@@ -72,10 +72,10 @@ func TestTenantHosts(t *testing.T) {
 	if asked.Load() {
 		t.Error("it was connected to")
 	}
-	platforms := fx.config()
-	fx.create(platforms)
-	fx.cleanUpAfterTest(platforms)
-	fx.await(platforms, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonUnexpectedAnswer})
+	platforms := fx.newConfig()
+	fx.createObject(platforms)
+	fx.registerCleanup(platforms)
+	fx.awaitConditions(platforms, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonUnexpectedAnswer})
 	if !asked.Load() {
 		t.Error("it was not connected to: this test would see nothing")
 	}

@@ -22,7 +22,7 @@ import (
 func TestAllocationWithOwnProvider(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start()
+	c.startProvider()
 	t.Run("TwoProviders", func(t *testing.T) { testTwoProviders(t, &shared.environment, c.environment) })
 	t.Run("KeaRestartsEmpty", func(t *testing.T) { testKeaRestartsEmpty(t, c) })
 	t.Run("KilledAfterAdd", func(t *testing.T) { testKilledAfterAdd(t, c) })
@@ -37,12 +37,12 @@ func (p *provider) kill() {
 // Two providers write through two Kea servers to one database. Both servers accept overlapping adds
 // of one address, but only one device keeps the address.
 func testTwoProviders(t *testing.T, first, second *environment) {
-	db := postgres(t)
+	db := createDatabase(t)
 	var sites [2]*fixture
 	for i, env := range []*environment{first, second} {
 		fx := env.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Postgres: db}))
-		fx.create(fx.config())
-		fx.awaitUsable()
+		fx.createObject(fx.newConfig())
+		fx.awaitConfigReady()
 		defer fx.watchAddresses()()
 		sites[i] = fx
 	}
@@ -53,7 +53,7 @@ func testTwoProviders(t *testing.T, first, second *environment) {
 		db.OverlapNextAdds(t)
 		var rivals [2]*v1alpha1.KeaReservation
 		for j, fx := range sites {
-			rivals[j] = fx.allocating(2*i+j, between(contested, contested), func(r *v1alpha1.KeaReservation) {
+			rivals[j] = fx.createAllocatingReservation(2*i+j, allocateBetween(contested, contested), func(r *v1alpha1.KeaReservation) {
 				if !allocates[j] {
 					r.Spec.ForProvider.Allocate = nil
 					r.Spec.ForProvider.IPAddress = addressOf(contested)
@@ -66,19 +66,19 @@ func testTwoProviders(t *testing.T, first, second *environment) {
 	// The range has exactly one address for each machine, so the providers compete for the last ones.
 	var fleets [2][]*v1alpha1.KeaReservation
 	for n := 100; n < 120; n++ {
-		fleets[n%2] = append(fleets[n%2], sites[n%2].allocating(n, between(100, 119)))
+		fleets[n%2] = append(fleets[n%2], sites[n%2].createAllocatingReservation(n, allocateBetween(100, 119)))
 	}
 	for i, fx := range sites {
-		addresses := fx.awaitDistinct(fleets[i]...)
+		addresses := fx.awaitDistinctAddresses(fleets[i]...)
 		for _, r := range fleets[i] {
 			published[addresses[r.Name]] = r.Spec.ForProvider.HWAddress
 		}
 	}
-	equal(t, "the number of different addresses", len(published), 23)
-	equal(t, "the number of rows in the database", db.Exec(t, "SELECT count(*) FROM hosts"), "23")
-	sites[0].look(sites[0].kea, "", "")
+	expectEqual(t, "the number of different addresses", len(published), 23)
+	expectEqual(t, "the number of rows in the database", db.Exec(t, "SELECT count(*) FROM hosts"), "23")
+	sites[0].connectToKea(sites[0].kea, "", "")
 	for ip, hw := range published {
-		hosts, err := sites[0].at.ReservationsByAddress(t.Context(), kea.TargetDatabase, 1, addr(ip))
+		hosts, err := sites[0].keaClient.ReservationsByAddress(t.Context(), kea.TargetDatabase, 1, addr(ip))
 		if err != nil || len(hosts) != 1 || hosts[0].Identifier != kea.HWAddress(hw) {
 			t.Errorf("the reservations of %s are %v (error: %v), want only %s", ip, hosts, err, hw)
 		}
@@ -101,11 +101,11 @@ func awaitOneWinner(t *testing.T, sites [2]*fixture, rivals [2]*v1alpha1.KeaRese
 				reason = v1alpha1.ReasonNoFreeAddress
 			}
 			winner = rivals[1-i]
-			if errors.Join(differs(winner, []is{isReady}), differs(loser, notReady(reason, ""))) == nil && loser.Status.AtProvider.IPAddress == "" {
+			if errors.Join(compareConditions(winner, []condition{isReady}), compareConditions(loser, syncedButNotReady(reason, ""))) == nil && loser.Status.AtProvider.IPAddress == "" {
 				return nil
 			}
 		}
-		return fmt.Errorf("the conditions are:\n%s%s", words(rivals[0]), words(rivals[1]))
+		return fmt.Errorf("the conditions are:\n%s%s", formatConditions(rivals[0]), formatConditions(rivals[1]))
 	})
 	return winner
 }
@@ -115,49 +115,49 @@ func awaitOneWinner(t *testing.T, sites [2]*fixture, rivals [2]*v1alpha1.KeaRese
 func testKeaRestartsEmpty(t *testing.T, c *cluster) {
 	const prefix = "10.64.3.0/24"
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	fx.look(fx.kea, "", "")
-	fx.create(fx.config())
-	network := fx.network("net", subnetParams{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.10", Last: "10.64.3.12"}}})
-	fx.create(network)
+	fx.connectToKea(fx.kea, "", "")
+	fx.createObject(fx.newConfig())
+	network := fx.newSubnet("net", subnetParams{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.10", Last: "10.64.3.12"}}})
+	fx.createObject(network)
 	defer fx.watchAddresses()()
 	old := []*v1alpha1.KeaReservation{
-		fx.allocating(1, fromPools, inSubnet(prefix)),
-		fx.allocating(2, fromPools, inSubnet(prefix)),
-		fx.allocating(3, fromPools, inSubnet(prefix), withoutLateInitialize),
+		fx.createAllocatingReservation(1, allocateFromPools, inSubnet(prefix)),
+		fx.createAllocatingReservation(2, allocateFromPools, inSubnet(prefix)),
+		fx.createAllocatingReservation(3, allocateFromPools, inSubnet(prefix), withoutLateInitialize),
 	}
 	isPausedLater := old[1]
 	statusOnly := old[2]
-	fx.awaitDistinct(old[:2]...)
-	fx.await(statusOnly, isReady, isSynced)
-	equal(t, "spec.forProvider.ipAddress without LateInitialize", statusOnly.Spec.ForProvider.IPAddress, "")
-	edit(fx, isPausedLater, pause)
-	fx.await(isPausedLater, isPaused)
+	fx.awaitDistinctAddresses(old[:2]...)
+	fx.awaitConditions(statusOnly, isReady, isSynced)
+	expectEqual(t, "spec.forProvider.ipAddress without LateInitialize", statusOnly.Spec.ForProvider.IPAddress, "")
+	updateObject(fx, isPausedLater, pauseReservation)
+	fx.awaitConditions(isPausedLater, isPaused)
 
 	c.provider.kill()
 	fx.kea.Restart(t)
 	// The subnet returns only after the reservations have reported that it is missing.
-	edit(fx, network, func(n *v1alpha1.KeaSubnet) {
+	updateObject(fx, network, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.Pools[0].Last = "10.64.3.13"
-		n.SetManagementPolicies(observe)
+		n.SetManagementPolicies(observeOnly)
 	})
-	newcomer := fx.allocating(4, fromPools, inSubnet(prefix))
-	c.start()
-	fx.await(newcomer, notReady(v1alpha1.ReasonSubnetNotFound, "")...)
-	fx.awaitFollowUps(statusOnly)
-	edit(fx, network, func(n *v1alpha1.KeaSubnet) {
+	newcomer := fx.createAllocatingReservation(4, allocateFromPools, inSubnet(prefix))
+	c.startProvider()
+	fx.awaitConditions(newcomer, syncedButNotReady(v1alpha1.ReasonSubnetNotFound, "")...)
+	fx.awaitRequestedReconciles(statusOnly)
+	updateObject(fx, network, func(n *v1alpha1.KeaSubnet) {
 		n.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
 	})
 	fx.awaitAddress(newcomer, "10.64.3.13")
-	fx.await(fx.allocating(5, fromPools, inSubnet(prefix)), notReady(v1alpha1.ReasonNoFreeAddress, "4 reserved")...)
-	equal(t, "the restored address", fx.awaitReserved(networkID, statusOnly), statusOnly.Status.AtProvider.IPAddress)
+	fx.awaitConditions(fx.createAllocatingReservation(5, allocateFromPools, inSubnet(prefix)), syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "4 reserved")...)
+	expectEqual(t, "the restored address", fx.awaitHostOf(derivedSubnetID, statusOnly), statusOnly.Status.AtProvider.IPAddress)
 }
 
-// awaitReserved waits until Kea's memory has the reservation of a resource, and returns its address.
-func (fx *fixture) awaitReserved(subnetID uint32, r *v1alpha1.KeaReservation) string {
+// awaitHostOf waits until Kea's memory has the reservation of a resource, and returns its address.
+func (fx *fixture) awaitHostOf(subnetID uint32, r *v1alpha1.KeaReservation) string {
 	fx.t.Helper()
 	var host kea.Reservation
 	testenv.Eventually(fx.t, "the reservation of "+r.Name, func(ctx context.Context) (err error) {
-		host, err = fx.at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(r.Spec.ForProvider.HWAddress))
+		host, err = fx.keaClient.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(r.Spec.ForProvider.HWAddress))
 		return err
 	})
 	return host.IPAddress.String()
@@ -167,9 +167,9 @@ func (fx *fixture) awaitReserved(subnetID uint32, r *v1alpha1.KeaReservation) st
 // unless another device has it too.
 func testKilledAfterAdd(t *testing.T, c *cluster) {
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{HostsUnique: new(false)}))
-	fx.look(fx.kea, "", "")
+	fx.connectToKea(fx.kea, "", "")
 	killed := make(chan struct{})
-	proxy := &filter{refuses: func(command string) bool {
+	proxy := &commandFilter{refuses: func(command string) bool {
 		if command == "reservation-get" {
 			select {
 			case <-killed:
@@ -178,24 +178,24 @@ func testKilledAfterAdd(t *testing.T, c *cluster) {
 		}
 		return false
 	}}
-	config := fx.config()
+	config := fx.newConfig()
 	config.Spec.Timeout.Duration = time.Minute
-	proxy.front(t)(config)
-	fx.create(config)
+	proxy.startProxy(t)(config)
+	fx.createObject(config)
 	defer fx.watchAddresses()()
-	alone := fx.allocating(1, between(10, 19))
-	contested := fx.allocating(2, between(20, 21))
-	kept := fx.awaitReserved(1, alone)
-	duplicate := fx.awaitReserved(1, contested)
+	alone := fx.createAllocatingReservation(1, allocateBetween(10, 19))
+	contested := fx.createAllocatingReservation(2, allocateBetween(20, 21))
+	kept := fx.awaitHostOf(1, alone)
+	duplicate := fx.awaitHostOf(1, contested)
 	c.provider.kill()
 	close(killed)
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr(duplicate)})
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(otherMAC), IPAddress: addr(duplicate)})
 
-	c.start()
+	c.startProvider()
 	fx.awaitAddress(alone, kept)
 	remaining := map[string]string{addressOf(20): addressOf(21), addressOf(21): addressOf(20)}[duplicate]
 	fx.awaitAddress(contested, remaining)
-	fx.awaitInKea(macOf(1), kept)
-	fx.awaitInKea(macOf(2), remaining)
-	fx.awaitInKea(other, duplicate)
+	fx.awaitHost(macOf(1), kept)
+	fx.awaitHost(macOf(2), remaining)
+	fx.awaitHost(otherMAC, duplicate)
 }

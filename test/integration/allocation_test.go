@@ -19,25 +19,25 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// fromPools allocates from the pools of the subnet.
-var fromPools = v1alpha1.Allocation{}
+// allocateFromPools allocates from the pools of the subnet.
+var allocateFromPools = v1alpha1.Allocation{}
 
-// between allocates from a range of the fixture's subnet.
-func between(first, last int) v1alpha1.Allocation {
+// allocateBetween allocates from a range of the fixture's subnet.
+func allocateBetween(first, last int) v1alpha1.Allocation {
 	return v1alpha1.Allocation{First: addressOf(first), Last: addressOf(last)}
 }
 
 // addressOf returns the n-th address of the fixture's subnet.
 func addressOf(n int) string { return fmt.Sprintf("10.123.0.%d", n) }
 
-// allocating creates the n-th KeaReservation with spec.forProvider.allocate.
-func (fx *fixture) allocating(n int, from v1alpha1.Allocation, changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
+// createAllocatingReservation creates the n-th KeaReservation with spec.forProvider.allocate.
+func (fx *fixture) createAllocatingReservation(n int, from v1alpha1.Allocation, changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	fx.t.Helper()
-	r := fx.reservation(fmt.Sprint("vm", n), params{HWAddress: macOf(n), Allocate: &from})
+	r := fx.newReservation(fmt.Sprint("vm", n), reservationParams{HWAddress: macOf(n), Allocate: &from})
 	for _, change := range changes {
 		change(r)
 	}
-	fx.create(r)
+	fx.createObject(r)
 	return r
 }
 
@@ -59,22 +59,22 @@ func withOneSnapshot(pc *v1alpha1.ClusterProviderConfig) {
 // awaitAddress waits until a KeaReservation is Ready with an address in its spec and status.
 func (fx *fixture) awaitAddress(r *v1alpha1.KeaReservation, ip string) {
 	fx.t.Helper()
-	equal(fx.t, "the address of "+r.Name, fx.awaitDistinct(r)[r.Name], ip)
+	expectEqual(fx.t, "the address of "+r.Name, fx.awaitDistinctAddresses(r)[r.Name], ip)
 }
 
-// awaitDistinct waits until KeaReservations are Ready with the same address in spec and status. It
+// awaitDistinctAddresses waits until KeaReservations are Ready with the same address in spec and status. It
 // checks that no two of them have the same address, and returns the addresses by resource name.
-func (fx *fixture) awaitDistinct(rs ...*v1alpha1.KeaReservation) map[string]string {
+func (fx *fixture) awaitDistinctAddresses(rs ...*v1alpha1.KeaReservation) map[string]string {
 	fx.t.Helper()
 	addresses := map[string]string{}
 	holders := map[string]string{}
-	fx.awaitEach("a published address", rs, func(r *v1alpha1.KeaReservation) error {
+	fx.awaitEachReservation("a published address", rs, func(r *v1alpha1.KeaReservation) error {
 		ip := r.Spec.ForProvider.IPAddress
 		addresses[r.Name] = ip
 		if ip == "" || ip != r.Status.AtProvider.IPAddress {
-			return fmt.Errorf("the spec has %q and the status has %q:\n%s", ip, r.Status.AtProvider.IPAddress, words(r))
+			return fmt.Errorf("the spec has %q and the status has %q:\n%s", ip, r.Status.AtProvider.IPAddress, formatConditions(r))
 		}
-		return differs(r, []is{isReady, isSynced})
+		return compareConditions(r, []condition{isReady, isSynced})
 	})
 	for name, ip := range addresses {
 		if holder, taken := holders[ip]; taken {
@@ -90,12 +90,12 @@ func (fx *fixture) awaitDistinct(rs ...*v1alpha1.KeaReservation) map[string]stri
 func (fx *fixture) watchAddresses() (stop func()) {
 	fx.t.Helper()
 	published := map[string]string{}
-	end := losses(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+	end := watchViolations(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
 		before := published[r.Name]
 		now := r.Status.AtProvider.IPAddress
 		published[r.Name] = now
 		if before != "" && now != before {
-			return fmt.Errorf("the address changed from %s to %q:\n%s", before, now, words(r))
+			return fmt.Errorf("the address changed from %s to %q:\n%s", before, now, formatConditions(r))
 		}
 		return nil
 	})
@@ -129,13 +129,13 @@ func TestAllocationForFleet(t *testing.T) {
 	fx := newFixture(t, options, withOneSnapshot)
 	var fleet []*v1alpha1.KeaReservation
 	for n := range 200 {
-		fleet = append(fleet, fx.allocating(n, fromPools))
+		fleet = append(fleet, fx.createAllocatingReservation(n, allocateFromPools))
 	}
-	addresses := fx.awaitDistinct(fleet...)
+	addresses := fx.awaitDistinctAddresses(fleet...)
 	for _, r := range fleet {
 		ip := addresses[r.Name]
-		equal(t, ip+" is in the pool", pool.Contains(addr(ip)), true)
-		equal(t, "the lease of "+r.Name, awaitLease(t, relay, r.Spec.ForProvider.HWAddress), ip)
+		expectEqual(t, ip+" is in the pool", pool.Contains(addr(ip)), true)
+		expectEqual(t, "the lease of "+r.Name, awaitLease(t, relay, r.Spec.ForProvider.HWAddress), ip)
 	}
 }
 
@@ -144,28 +144,28 @@ func TestAllocationForFleet(t *testing.T) {
 func TestAllocationInFullRange(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr(addressOf(10))})
-	fx.putHost(inMemory, mac, addressOf(11), object{"subnet-id": 0})
-	fx.lease(macOf(12), addressOf(12))
-	fx.command("lease4-add", object{"ip-address": addressOf(13), "hw-address": macOf(13), "state": kea.LeaseStateDeclined})
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(otherMAC), IPAddress: addr(addressOf(10))})
+	fx.createHostFromJSON(inMemory, mac, addressOf(11), jsonObject{"subnet-id": 0})
+	fx.createLease(macOf(12), addressOf(12))
+	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": addressOf(13), "hw-address": macOf(13), "state": kea.LeaseStateDeclined})
 	fx.awaitSnapshots(2)
-	first := fx.allocating(1, between(10, 14))
+	first := fx.createAllocatingReservation(1, allocateBetween(10, 14))
 	fx.awaitAddress(first, addressOf(14))
-	fx.lease(macOf(1), addressOf(14))
-	fx.await(first, confirmed(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""))
+	fx.createLease(macOf(1), addressOf(14))
+	fx.awaitConditions(first, leaseConfirmed(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""))
 
-	second := fx.allocating(2, between(10, 14))
-	fx.await(second, notReady(v1alpha1.ReasonNoFreeAddress, "all 5 usable addresses in the range 10.123.0.10-10.123.0.14 are in use (3 reserved, 2 leased or declined)")...)
-	fx.checkQuiet(second)
-	versions := fx.versions(second)
-	writes := fx.writes()
-	fx.delete(first)
-	fx.awaitGone(first)
+	second := fx.createAllocatingReservation(2, allocateBetween(10, 14))
+	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "all 5 usable addresses in the range 10.123.0.10-10.123.0.14 are in use (3 reserved, 2 leased or declined)")...)
+	fx.awaitReservationsIdle(second)
+	versions := fx.getReservationVersions(second)
+	writes := fx.countHostWrites()
+	fx.deleteObject(first)
+	fx.awaitDeletion(first)
 	fx.awaitSnapshots(3)
-	fx.checkVersions("while the lease of the deleted reservation was active", versions)
-	equal(t, "the number of writes to Kea", fx.writes(), writes)
+	fx.expectReservationsUnchanged("while the lease of the deleted reservation was active", versions)
+	expectEqual(t, "the number of writes to Kea", fx.countHostWrites(), writes)
 
-	fx.command("lease4-update", object{
+	fx.sendMapCommand("lease4-update", jsonObject{
 		"ip-address": addressOf(14),
 		"hw-address": macOf(1),
 		"valid-lft":  60,
@@ -173,9 +173,9 @@ func TestAllocationInFullRange(t *testing.T) {
 	})
 	fx.awaitAddress(second, addressOf(14))
 
-	third := fx.allocating(3, between(10, 14))
-	fx.await(third, notReady(v1alpha1.ReasonNoFreeAddress, "")...)
-	fx.remove(other)
+	third := fx.createAllocatingReservation(3, allocateBetween(10, 14))
+	fx.awaitConditions(third, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "")...)
+	fx.deleteHost(otherMAC)
 	fx.awaitAddress(third, addressOf(10))
 }
 
@@ -184,27 +184,27 @@ func TestAllocationInFullRange(t *testing.T) {
 func TestAllocationPrecedence(t *testing.T) {
 	t.Parallel()
 	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	fx.look(fx.kea, "", "")
-	fx.lease(macOf(1), addressOf(101))
-	fx.lease(macOf(2), addressOf(102))
-	config := fx.config()
+	fx.connectToKea(fx.kea, "", "")
+	fx.createLease(macOf(1), addressOf(101))
+	fx.createLease(macOf(2), addressOf(102))
+	config := fx.newConfig()
 	withOneSnapshot(config)
-	fx.create(config)
-	fx.awaitUsable()
+	fx.createObject(config)
+	fx.awaitConfigReady()
 	// No snapshot shows the following changes, so the provider must find them when it writes.
-	fx.lease(macOf(3), addressOf(103))
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(3)), IPAddress: addr(addressOf(33))})
-	fx.lease(other, addressOf(33)) // Another device's lease is no reason to give up an adopted address.
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(5)), IPAddress: addr(addressOf(35))})
-	fx.lease(macOf(99), addressOf(35))
-	fx.lease(mac, addressOf(10))
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(11)), IPAddress: addr(addressOf(11))})
+	fx.createLease(macOf(3), addressOf(103))
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(3)), IPAddress: addr(addressOf(33))})
+	fx.createLease(otherMAC, addressOf(33)) // Another device's lease is no reason to give up an adopted address.
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(5)), IPAddress: addr(addressOf(35))})
+	fx.createLease(macOf(99), addressOf(35))
+	fx.createLease(mac, addressOf(10))
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(11)), IPAddress: addr(addressOf(11))})
 
-	fx.awaitAddress(fx.allocating(1, between(10, 12), withAddress(addressOf(50))), addressOf(50))
-	fx.awaitAddress(fx.allocating(3, between(20, 29)), addressOf(33))
-	fx.awaitAddress(fx.allocating(5, between(20, 29)), addressOf(35))
-	fx.awaitAddress(fx.allocating(2, between(10, 12)), addressOf(102))
-	fx.awaitAddress(fx.allocating(4, between(10, 12)), addressOf(12))
+	fx.awaitAddress(fx.createAllocatingReservation(1, allocateBetween(10, 12), withAddress(addressOf(50))), addressOf(50))
+	fx.awaitAddress(fx.createAllocatingReservation(3, allocateBetween(20, 29)), addressOf(33))
+	fx.awaitAddress(fx.createAllocatingReservation(5, allocateBetween(20, 29)), addressOf(35))
+	fx.awaitAddress(fx.createAllocatingReservation(2, allocateBetween(10, 12)), addressOf(102))
+	fx.awaitAddress(fx.createAllocatingReservation(4, allocateBetween(10, 12)), addressOf(12))
 }
 
 // Without a usable pool, nothing is written, and the message asks for a range.
@@ -212,32 +212,32 @@ func TestAllocationWithoutUsablePool(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
 		{ID: 1, Prefix: subnet},
-		{ID: 2, Prefix: "10.124.0.0/24", Pools: []string{"10.124.0.100 - 10.124.0.200"}, Extra: object{"reservations-out-of-pool": true}},
+		{ID: 2, Prefix: "10.124.0.0/24", Pools: []string{"10.124.0.100 - 10.124.0.200"}, Extra: jsonObject{"reservations-out-of-pool": true}},
 		{
 			ID:     3,
 			Prefix: "10.125.0.0/24",
-			Extra:  object{"pools": []object{{"pool": "10.125.0.64/26", "client-classes": []string{"phones"}}}},
+			Extra:  jsonObject{"pools": []jsonObject{{"pool": "10.125.0.64/26", "client-classes": []string{"phones"}}}},
 		},
 	}})
 	withHostname := func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = &r.Name }
-	noPool := fx.allocating(1, fromPools, withHostname)
-	outOfPool := fx.allocating(2, fromPools, withHostname, inSubnet("10.124.0.0/24"))
-	guarded := fx.allocating(3, fromPools, withHostname, inSubnet("10.125.0.0/24"))
+	noPool := fx.createAllocatingReservation(1, allocateFromPools, withHostname)
+	outOfPool := fx.createAllocatingReservation(2, allocateFromPools, withHostname, inSubnet("10.124.0.0/24"))
+	guarded := fx.createAllocatingReservation(3, allocateFromPools, withHostname, inSubnet("10.125.0.0/24"))
 	for r, cause := range map[*v1alpha1.KeaReservation]string{
 		noPool:    "has no pool",
 		outOfPool: "reservations-out-of-pool is true",
 		guarded:   "client class",
 	} {
-		fx.await(r, notReady(v1alpha1.ReasonNoFreeAddress, cause)...)
-		contains(t, "the message of "+r.Name, r.GetCondition(xpv2.TypeReady).Message, "set spec.forProvider.allocate.first and last")
+		fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, cause)...)
+		expectContains(t, "the message of "+r.Name, r.GetCondition(xpv2.TypeReady).Message, "set spec.forProvider.allocate.first and last")
 	}
-	equal(t, "the number of writes to Kea", fx.writes(), 0)
+	expectEqual(t, "the number of writes to Kea", fx.countHostWrites(), 0)
 
-	edit(fx, outOfPool, func(r *v1alpha1.KeaReservation) {
+	updateObject(fx, outOfPool, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{First: "10.124.0.100", Last: "10.124.0.201"}
 	})
 	fx.awaitAddress(outOfPool, "10.124.0.201")
-	fx.command("subnet4-update", object{"subnet4": []object{{"id": 1, "subnet": subnet, "pools": []object{{"pool": "10.123.0.7/32"}}}}})
+	fx.sendMapCommand("subnet4-update", jsonObject{"subnet4": []jsonObject{{"id": 1, "subnet": subnet, "pools": []jsonObject{{"pool": "10.123.0.7/32"}}}}})
 	fx.awaitAddress(noPool, addressOf(7))
 }
 
@@ -245,43 +245,43 @@ func TestAllocationWithoutUsablePool(t *testing.T) {
 // names them.
 func TestAllocationSkipsInfrastructure(t *testing.T) {
 	t.Parallel()
-	option := func(name, ip string) []object { return []object{{"name": name, "data": ip}} }
+	option := func(name, ip string) []jsonObject { return []jsonObject{{"name": name, "data": ip}} }
 	const prefix = "127.0.0.0/28" // The provider reaches Kea at 127.0.0.1.
 	fx := newFixture(t, testenv.KeaOptions{
-		Extra: object{"next-server": "127.0.0.2", "option-data": option("domain-name-servers", "127.0.0.3")},
-		SharedNetworks: map[string]object{"link": {
+		Extra: jsonObject{"next-server": "127.0.0.2", "option-data": option("domain-name-servers", "127.0.0.3")},
+		SharedNetworks: map[string]jsonObject{"link": {
 			"option-data": option("routers", "127.0.0.4"),
-			"relay":       object{"ip-addresses": []string{"127.0.0.5"}},
+			"relay":       jsonObject{"ip-addresses": []string{"127.0.0.5"}},
 		}},
 		Subnets: []testenv.Subnet{{
 			ID:            1,
 			Prefix:        prefix,
 			SharedNetwork: "link",
-			Extra: object{
+			Extra: jsonObject{
 				"option-data": option("ntp-servers", "127.0.0.6"),
-				"pools":       []object{{"pool": "127.0.0.0 - 127.0.0.8", "option-data": option("routers", "127.0.0.7")}},
+				"pools":       []jsonObject{{"pool": "127.0.0.0 - 127.0.0.8", "option-data": option("routers", "127.0.0.7")}},
 			},
 		}},
 	})
-	fx.awaitAddress(fx.allocating(1, fromPools, inSubnet(prefix)), "127.0.0.8")
-	fx.await(fx.allocating(2, fromPools, inSubnet(prefix)), notReady(v1alpha1.ReasonNoFreeAddress, "1 reserved, 0 leased")...)
+	fx.awaitAddress(fx.createAllocatingReservation(1, allocateFromPools, inSubnet(prefix)), "127.0.0.8")
+	fx.awaitConditions(fx.createAllocatingReservation(2, allocateFromPools, inSubnet(prefix)), syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "1 reserved, 0 leased")...)
 }
 
 // A reservation can be created before its KeaSubnet, skips the router, and uses a pool that grows.
 func TestAllocationInKeaSubnet(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	first := fx.allocating(1, fromPools, inSubnet("10.64.3.0/24"))
-	network := fx.network("net", subnetParams{
+	first := fx.createAllocatingReservation(1, allocateFromPools, inSubnet("10.64.3.0/24"))
+	network := fx.newSubnet("net", subnetParams{
 		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.1", Last: "10.64.3.2"}},
 		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
 	})
-	fx.create(network)
+	fx.createObject(network)
 	fx.awaitAddress(first, "10.64.3.2")
 
-	second := fx.allocating(2, fromPools, inSubnet("10.64.3.0/24"))
-	fx.await(second, notReady(v1alpha1.ReasonNoFreeAddress, "the pools of 10.64.3.0/24")...)
-	edit(fx, network, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[0].Last = "10.64.3.3" })
+	second := fx.createAllocatingReservation(2, allocateFromPools, inSubnet("10.64.3.0/24"))
+	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "the pools of 10.64.3.0/24")...)
+	updateObject(fx, network, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[0].Last = "10.64.3.3" })
 	fx.awaitAddress(second, "10.64.3.3")
 }
 
@@ -293,31 +293,31 @@ func TestAllocationSkipsNamedAddresses(t *testing.T) {
 	only := func(namespace string) *v1alpha1.NamespaceSelector {
 		return &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}}
 	}
-	pc := fx.clusterConfig()
-	edit(fx, pc, func(pc *v1alpha1.ClusterProviderConfig) {
+	pc := fx.newConfigRef()
+	updateObject(fx, pc, func(pc *v1alpha1.ClusterProviderConfig) {
 		pc.Spec.Access = []v1alpha1.Access{
 			{Namespaces: only(fx.namespace)},
 			{Namespaces: only(tenant.namespace), Subnets: []string{"10.99.0.0/24"}},
 		}
 	})
-	fx.await(pc, isReady)
-	outside := tenant.numbered(10)
+	fx.awaitConditions(pc, isReady)
+	outside := tenant.newNumberedReservation(10)
 	outside.Spec.ProviderConfigReference.Name = fx.namespace
-	tenant.create(outside)
-	tenant.await(outside, notReady(v1alpha1.ReasonNotAllowed, "")...)
-	named := fx.numbered(11)
-	pause(named)
-	fx.create(named)
-	fx.await(named, isPaused)
+	tenant.createObject(outside)
+	tenant.awaitConditions(outside, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
+	named := fx.newNumberedReservation(11)
+	pauseReservation(named)
+	fx.createObject(named)
+	fx.awaitConditions(named, isPaused)
 
-	fx.awaitAddress(fx.allocating(1, between(10, 11)), addressOf(10))
-	waiting := fx.allocating(2, between(10, 11))
-	fx.await(waiting, notReady(v1alpha1.ReasonNoFreeAddress, "2 reserved")...)
-	fx.delete(named)
+	fx.awaitAddress(fx.createAllocatingReservation(1, allocateBetween(10, 11)), addressOf(10))
+	waiting := fx.createAllocatingReservation(2, allocateBetween(10, 11))
+	fx.awaitConditions(waiting, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "2 reserved")...)
+	fx.deleteObject(named)
 	fx.awaitAddress(waiting, addressOf(11))
 }
 
-func pause(r *v1alpha1.KeaReservation) {
+func pauseReservation(r *v1alpha1.KeaReservation) {
 	metav1.SetMetaDataAnnotation(&r.ObjectMeta, meta.AnnotationKeyReconciliationPaused, "true")
 }
 
@@ -326,24 +326,24 @@ func pause(r *v1alpha1.KeaReservation) {
 func TestAllocationWhileServerIsDown(t *testing.T) {
 	t.Parallel()
 	options := subnetWithID(1)
-	p := pairOf(t, &shared.environment, testenv.HotStandby, options, options)
+	p := newPairInMode(t, &shared.environment, testenv.HotStandby, options, options)
 	// Each server gets its adds in its own order, so the servers can accept different devices.
 	var fleet []*v1alpha1.KeaReservation
 	for n := range 6 {
-		fleet = append(fleet, p.allocating(n, between(10, 15)))
+		fleet = append(fleet, p.createAllocatingReservation(n, allocateBetween(10, 15)))
 	}
-	addresses := p.awaitDistinct(fleet...)
+	addresses := p.awaitDistinctAddresses(fleet...)
 	for _, r := range fleet {
 		r.Spec.ForProvider.IPAddress = addresses[r.Name]
 	}
-	p.awaitOnBoth(fleet)
+	p.awaitHostsOnBoth(fleet)
 
 	p.kea2.Kill()
-	p.await(p.clusterConfig(), is{Type: allServe.Type, Status: corev1.ConditionFalse})
-	r := p.allocating(6, between(10, 16))
-	p.await(r, notReady(v1alpha1.ReasonAwaitingServer, "server kea2 is unreachable")...)
-	equal(t, "kea1 has the reservation", p.kea1.observed(macOf(6)) != nil, false)
+	p.awaitConditions(p.newConfigRef(), condition{Type: isHealthy.Type, Status: corev1.ConditionFalse})
+	r := p.createAllocatingReservation(6, allocateBetween(10, 16))
+	p.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingServer, "server kea2 is unreachable")...)
+	expectEqual(t, "kea1 has the reservation", p.kea1.getHost(macOf(6)) != nil, false)
 
-	p.command("ha-maintenance-start", nil) // Without a partner, kea1 enters partner-down at once.
+	p.sendMapCommand("ha-maintenance-start", nil) // Without a partner, kea1 enters partner-down at once.
 	p.awaitAddress(r, addressOf(16))
 }

@@ -48,8 +48,8 @@ func (b delayedBody) Read(into []byte) (int, error) {
 	return n, err
 }
 
-// useProxy makes the cluster's next provider connect through a proxy.
-func (c *cluster) useProxy() *apiProxy {
+// startAPIProxy makes the cluster's next provider connect through a proxy.
+func (c *cluster) startAPIProxy() *apiProxy {
 	c.t.Helper()
 	config, err := clientcmd.RESTConfigFromKubeConfig(c.kubeconfig)
 	if err != nil {

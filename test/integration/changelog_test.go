@@ -26,7 +26,7 @@ type changeLog struct {
 	entries []*changelogs.ChangeLogEntry
 }
 
-func listenForChanges(socket string) (*changeLog, error) {
+func startChangeLog(socket string) (*changeLog, error) {
 	l, err := net.Listen("unix", socket)
 	if err != nil {
 		return nil, err
@@ -45,8 +45,8 @@ func (c *changeLog) SendChangeLog(_ context.Context, r *changelogs.SendChangeLog
 	return &changelogs.SendChangeLogResponse{}, nil
 }
 
-// of lists the entries about what is in a namespace, in the order they came.
-func (c *changeLog) of(namespace string) []*changelogs.ChangeLogEntry {
+// getEntries lists the entries about what is in a namespace, in the order they came.
+func (c *changeLog) getEntries(namespace string) []*changelogs.ChangeLogEntry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var out []*changelogs.ChangeLogEntry
@@ -62,16 +62,16 @@ func (c *changeLog) of(namespace string) []*changelogs.ChangeLogEntry {
 func TestChangeLog(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	r := fx.created(fx.static("vm01", "10.123.0.50"))
-	edit(fx, r, withAddress("10.123.0.51"))
-	fx.await(r, isReady, isSynced)
+	r := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
+	updateObject(fx, r, withAddress("10.123.0.51"))
+	fx.awaitConditions(r, isReady, isSynced)
 	fx.kea.Restart(t)
-	fx.awaitInKea(mac, "10.123.0.51")
-	fx.delete(r)
-	fx.awaitGone(r)
+	fx.awaitHost(mac, "10.123.0.51")
+	fx.deleteObject(r)
+	fx.awaitDeletion(r)
 
 	var got []string
-	for _, e := range shared.changes.of(fx.namespace) {
+	for _, e := range shared.changes.getEntries(fx.namespace) {
 		got = append(got, fmt.Sprint(e.GetOperation(), " ", e.GetProvider(), " ", e.GetApiVersion(), " ", e.GetKind(), " ", e.GetName(), " ", e.GetExternalName(), e.GetErrorMessage()))
 	}
 	const what = " provider-kea:dev kea.crossplane.io/v1alpha1 KeaReservation vm01 " + mac

@@ -33,25 +33,25 @@ func namespacedKinds() []schema.GroupVersionKind {
 	return append(kinds, v1alpha1.ProviderConfigGroupVersionKind)
 }
 
-// cleanUpAfterTest deletes a provider configuration and the fixture's resources when the test ends, so
+// registerCleanup deletes a provider configuration and the fixture's resources when the test ends, so
 // that the provider stops contacting the test's Kea. If the test has failed, it prints them first.
-func (fx *fixture) cleanUpAfterTest(config client.Object) {
+func (fx *fixture) registerCleanup(config client.Object) {
 	t := fx.t // A subtest may replace fx.t.
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
 		defer cancel()
 		if t.Failed() {
-			t.Log(fx.describe(ctx, config))
+			t.Log(fx.describeNamespace(ctx, config))
 		}
 		err := ignoreMissing(fx.client.Delete(ctx, config))
-		if err := errors.Join(err, fx.forceDelete(ctx, fx.namespace, namespacedKinds())); err != nil {
+		if err := errors.Join(err, fx.forceDeleteObjects(ctx, fx.namespace, namespacedKinds())); err != nil {
 			t.Errorf("cannot empty namespace %s: %v", fx.namespace, err)
 		}
 	})
 }
 
-// describe returns a provider configuration, and the resources, events and log lines of the fixture's namespace.
-func (fx *fixture) describe(ctx context.Context, config client.Object) string {
+// describeNamespace returns a provider configuration, and the resources, events and log lines of the fixture's namespace.
+func (fx *fixture) describeNamespace(ctx context.Context, config client.Object) string {
 	const maxResources, maxLines = 20, 200
 	out := &strings.Builder{}
 	addManifest := func(o client.Object) {
@@ -81,13 +81,13 @@ func (fx *fixture) describe(ctx context.Context, config client.Object) string {
 	}
 	if fx.provider != nil {
 		fmt.Fprintf(out, "the provider's last log lines about the namespace:\n%s",
-			tail(strings.Join(fx.provider.linesAbout(fx.namespace), ""), maxLines))
+			tail(strings.Join(fx.provider.getLogLinesWith(fx.namespace), ""), maxLines))
 	}
 	return out.String()
 }
 
-// forceDelete deletes the objects of some kinds regardless of their finalizers.
-func (env *environment) forceDelete(ctx context.Context, namespace string, kinds []schema.GroupVersionKind) (err error) {
+// forceDeleteObjects deletes the objects of some kinds regardless of their finalizers.
+func (env *environment) forceDeleteObjects(ctx context.Context, namespace string, kinds []schema.GroupVersionKind) (err error) {
 	for _, kind := range kinds {
 		all := &metav1.PartialObjectMetadataList{}
 		all.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))

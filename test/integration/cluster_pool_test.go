@@ -35,8 +35,8 @@ func borrowCluster(t *testing.T) *cluster {
 	case pooled = <-idleClusters:
 	default:
 		pooled = startCluster(t, allCRDs...)
-		pooled.allow("provider-kea", clusterRole(t).Rules...)
-		pooled.allow("activated-kinds", rbacv1.PolicyRule{
+		pooled.grantPermissions("provider-kea", clusterRole(t).Rules...)
+		pooled.grantPermissions("activated-kinds", rbacv1.PolicyRule{
 			APIGroups: []string{v1alpha1.Group},
 			Verbs:     crossplaneVerbs,
 			Resources: []string{
@@ -46,7 +46,7 @@ func borrowCluster(t *testing.T) *cluster {
 	}
 	c := &cluster{environment: &environment{client: pooled.client}, t: t, plane: pooled.plane, kubeconfig: pooled.kubeconfig}
 	t.Cleanup(func() {
-		c.deleteAll()
+		c.deleteAllObjects()
 		idleClusters <- pooled
 	})
 	return c
@@ -59,13 +59,13 @@ func stopIdleClusters() {
 	}
 }
 
-// deleteAll deletes the cluster's resources and Leases while no provider runs, and so leaves Kea unchanged.
-func (c *cluster) deleteAll() {
+// deleteAllObjects deletes the cluster's resources and Leases while no provider runs, and so leaves Kea unchanged.
+func (c *cluster) deleteAllObjects() {
 	c.t.Helper()
 	ctx := context.Background()
 	err := c.client.DeleteAllOf(ctx, &coordinationv1.Lease{}, client.InNamespace("default"))
 	kinds := append(namespacedKinds(), v1alpha1.ClusterProviderConfigGroupVersionKind)
-	if err := errors.Join(err, c.forceDelete(ctx, metav1.NamespaceAll, kinds)); err != nil {
+	if err := errors.Join(err, c.forceDeleteObjects(ctx, metav1.NamespaceAll, kinds)); err != nil {
 		c.t.Errorf("cannot empty the cluster: %v", err)
 	}
 }

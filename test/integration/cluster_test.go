@@ -41,13 +41,13 @@ const revisionName, revisionUID = "provider-kea-0123456789ab", "5c3f0f3e-5d3c-4a
 // crossplaneVerbs are the verbs that Crossplane grants a provider on its own kinds.
 var crossplaneVerbs = []string{"get", "list", "watch", "update", "patch", "create"}
 
-// packaged are the CRDs that Crossplane creates with the package. That of KeaReservations comes
+// configCRDs are the CRDs that Crossplane creates with the package. That of KeaReservations comes
 // when it is activated.
-var packaged = []string{"kea.crossplane.io_clusterproviderconfigs.yaml", "kea.crossplane.io_providerconfigs.yaml"}
+var configCRDs = []string{"kea.crossplane.io_clusterproviderconfigs.yaml", "kea.crossplane.io_providerconfigs.yaml"}
 
-const keaReservations = "kea.crossplane.io_keareservations.yaml"
+const reservationCRD = "kea.crossplane.io_keareservations.yaml"
 
-var allCRDs = append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml", "kea.crossplane.io_keasubnet6s.yaml"}, packaged...)
+var allCRDs = append([]string{reservationCRD, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml", "kea.crossplane.io_keasubnet6s.yaml"}, configCRDs...)
 
 // newCluster starts a cluster with VitiStack's CRDs, some of the provider's CRDs, and only the permissions
 // that Crossplane grants. A test that changes neither CRDs nor permissions uses borrowCluster instead.
@@ -82,7 +82,7 @@ func startCluster(t *testing.T, crds ...string) *cluster {
 		t.Fatal(err)
 	}
 	// The rules of the ClusterRole that Crossplane's RBAC manager makes.
-	c.allow("crossplane:provider:"+revisionName+":system",
+	c.grantPermissions("crossplane:provider:"+revisionName+":system",
 		rbacv1.PolicyRule{
 			APIGroups: []string{v1alpha1.Group},
 			Verbs:     crossplaneVerbs,
@@ -106,9 +106,9 @@ func startCluster(t *testing.T, crds ...string) *cluster {
 	return c
 }
 
-// start starts the provider. If the previous provider has crashed, start deletes its Lease instead of
+// startProvider starts the provider. If the previous provider has crashed, start deletes its Lease instead of
 // waiting 15 seconds for the Lease to expire.
-func (c *cluster) start(flags ...string) {
+func (c *cluster) startProvider(flags ...string) {
 	c.t.Helper()
 	if p := c.provider; p != nil && p.cmd.ProcessState != nil && !p.cmd.ProcessState.Success() {
 		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: leadership.LeaseName}}
@@ -125,10 +125,10 @@ func (c *cluster) start(flags ...string) {
 	c.t.Cleanup(func() {
 		p.stop()
 		if c.t.Failed() {
-			c.t.Logf("the provider's log ends:\n%s", tail(p.log(), 40))
+			c.t.Logf("the provider's log ends:\n%s", tail(p.getLog(), 40))
 		}
-		if strings.Contains(p.log(), "WARNING: DATA RACE") {
-			c.t.Errorf("the provider has data races:\n%s", p.log())
+		if strings.Contains(p.getLog(), "WARNING: DATA RACE") {
+			c.t.Errorf("the provider has data races:\n%s", p.getLog())
 		}
 	})
 }
@@ -141,7 +141,7 @@ func crdFiles(names []string) []string {
 	return out
 }
 
-func (c *cluster) install(files ...string) {
+func (c *cluster) installCRDs(files ...string) {
 	c.t.Helper()
 	_, err := envtest.InstallCRDs(c.plane.Config, envtest.CRDInstallOptions{
 		Paths:              crdFiles(files),
@@ -153,19 +153,19 @@ func (c *cluster) install(files ...string) {
 	}
 }
 
-// uninstall removes a CRD and waits until it is gone, with all that there was.
-func (c *cluster) uninstall(file string) {
+// uninstallCRD removes a CRD and waits until it is gone, with all that there was.
+func (c *cluster) uninstallCRD(file string) {
 	c.t.Helper()
 	if err := envtest.UninstallCRDs(c.plane.Config, envtest.CRDInstallOptions{Paths: crdFiles([]string{file}), MaxTime: testenv.Patience}); err != nil {
 		c.t.Fatal(err)
 	}
 	group, resource, _ := strings.Cut(strings.TrimSuffix(file, ".yaml"), "_")
 	fx := &fixture{environment: c.environment, t: c.t}
-	fx.awaitGone(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: resource + "." + group}})
+	fx.awaitDeletion(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: resource + "." + group}})
 }
 
-// allow lets the provider do something in all namespaces.
-func (c *cluster) allow(name string, rules ...rbacv1.PolicyRule) {
+// grantPermissions lets the provider do something in all namespaces.
+func (c *cluster) grantPermissions(name string, rules ...rbacv1.PolicyRule) {
 	c.t.Helper()
 	meta := metav1.ObjectMeta{Name: name}
 	for _, o := range []client.Object{
@@ -199,11 +199,11 @@ func clusterRole(t *testing.T) *rbacv1.ClusterRole {
 	return nil
 }
 
-// awaitLog waits until a text was logged.
-func (c *cluster) awaitLog(text string) {
+// awaitLogText waits until a text was logged.
+func (c *cluster) awaitLogText(text string) {
 	c.t.Helper()
 	testenv.Eventually(c.t, fmt.Sprintf("%q in the log", text), func(context.Context) error {
-		if !strings.Contains(c.provider.log(), text) {
+		if !strings.Contains(c.provider.getLog(), text) {
 			return errors.New("it is not there")
 		}
 		return nil

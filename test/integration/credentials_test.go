@@ -45,15 +45,15 @@ func TestSecrets(t *testing.T) {
 			ClientCertificateSecretRef: new(secret("client")),
 		}
 	})
-	config := fx.clusterConfig()
+	config := fx.newConfigRef()
 	fails := func(reason xpv2.ConditionReason, message string) {
 		t.Helper()
-		fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message})
+		fx.awaitConditions(config, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message})
 	}
 	fails(v1alpha1.ReasonSecretUnusable, "/login: not found")
-	loginSecret := fx.secret("login", login(before))
-	clientSecret := fx.secret("client", first.IssueSecret(t))
-	fx.created(fx.numbered(11))
+	loginSecret := fx.createSecret("login", login(before))
+	clientSecret := fx.createSecret("client", first.IssueSecret(t))
+	fx.createReadyReservation(fx.newNumberedReservation(11))
 
 	// Kea gets another password, and a certificate of another CA.
 	fx.kea.Stop()
@@ -64,17 +64,17 @@ func TestSecrets(t *testing.T) {
 	fx.kea.Start(t)
 	fails(v1alpha1.ReasonUnreachable, "signed by an unknown CA")
 	certificate := second.IssueSecret(t)
-	edit(fx, clientSecret, func(o *corev1.Secret) { o.StringData = certificate })
+	updateObject(fx, clientSecret, func(o *corev1.Secret) { o.StringData = certificate })
 	fails(v1alpha1.ReasonUnauthorized, "check username and password")
-	edit(fx, loginSecret, func(o *corev1.Secret) { o.StringData = login(after) })
-	fx.await(config, isReady)
-	fx.created(fx.numbered(12))
+	updateObject(fx, loginSecret, func(o *corev1.Secret) { o.StringData = login(after) })
+	fx.awaitConditions(config, isReady)
+	fx.createReadyReservation(fx.newNumberedReservation(12))
 
-	fx.checkUntold(after, base64.StdEncoding.EncodeToString([]byte(user+":"+after)), strings.Split(certificate["tls.key"], "\n")[1])
+	fx.expectNoSecretLeak(after, base64.StdEncoding.EncodeToString([]byte(user+":"+after)), strings.Split(certificate["tls.key"], "\n")[1])
 }
 
-// secret makes a Secret.
-func (fx *fixture) secret(name string, data map[string]string) *corev1.Secret {
+// createSecret makes a Secret.
+func (fx *fixture) createSecret(name string, data map[string]string) *corev1.Secret {
 	fx.t.Helper()
 	// kubectl apply leaves what it was given in an annotation.
 	applied, err := json.Marshal(map[string]any{"stringData": data})
@@ -89,12 +89,12 @@ func (fx *fixture) secret(name string, data map[string]string) *corev1.Secret {
 		},
 		StringData: data,
 	}
-	fx.create(o)
+	fx.createObject(o)
 	return o
 }
 
-// credentials makes a configuration read the fixture's Secret "login".
-func (fx *fixture) credentials(pc interface {
+// setCredentials makes a configuration read the fixture's Secret "login".
+func (fx *fixture) setCredentials(pc interface {
 	GetSpec() *v1alpha1.ProviderConfigSpec
 }) {
 	pc.GetSpec().Credentials = v1alpha1.Credentials{
@@ -103,17 +103,17 @@ func (fx *fixture) credentials(pc interface {
 	}
 }
 
-// checkUntold makes sure that secret texts, plain or in base64, are nowhere in what the provider writes.
-func (fx *fixture) checkUntold(secrets ...string) {
+// expectNoSecretLeak makes sure that secret texts, plain or in base64, are nowhere in what the provider writes.
+func (fx *fixture) expectNoSecretLeak(secrets ...string) {
 	fx.t.Helper()
-	metrics, err := fx.provider.scrape(fx.t.Context())
+	metrics, err := fx.provider.getMetrics(fx.t.Context())
 	if err != nil {
 		fx.t.Fatal(err)
 	}
 	told := map[string]string{
-		"the log":        fx.provider.log(),
+		"the log":        fx.provider.getLog(),
 		"the metrics":    metrics,
-		"the change log": fmt.Sprint(shared.changes.of(fx.namespace)),
+		"the change log": fmt.Sprint(shared.changes.getEntries(fx.namespace)),
 	}
 	for _, l := range []client.ObjectList{&corev1.EventList{}, &v1alpha1.KeaReservationList{}, &v1alpha1.ClusterProviderConfigList{}} {
 		if err := fx.client.List(fx.t.Context(), l); err != nil {

@@ -18,22 +18,22 @@ func TestDelayedWatch(t *testing.T) {
 	for _, cascade := range []string{"background", "orphan"} {
 		t.Run(cascade, func(t *testing.T) {
 			c := borrowCluster(t)
-			proxy := c.useProxy()
-			c.start()
+			proxy := c.startAPIProxy()
+			c.startProvider()
 			s := newSite(t, c)
-			network := s.keaSubnet()
-			generated := []client.Object{network, s.reservationOf(vm1), s.reservationOf(vm2)}
+			network := s.awaitKeaSubnet()
+			generated := []client.Object{network, s.awaitReservationOf(vm1), s.awaitReservationOf(vm2)}
 
 			created := proxy.creations.Load()
 			proxy.delayed.Lock()
 			deliver := sync.OnceFunc(proxy.delayed.Unlock)
 			defer deliver()
-			s.run("kubectl delete networkconfigurations,networknamespaces --all --cascade=" + cascade)
+			s.runShell("kubectl delete networkconfigurations,networknamespaces --all --cascade=" + cascade)
 			if cascade == "background" {
 				s.awaitBlockedDeletion(network.DeepCopy(), "2 active leases")
 			}
 			s.awaitSnapshots(3)
-			equal(t, "the number of replacements", proxy.creations.Load()-created, 0)
+			expectEqual(t, "the number of replacements", proxy.creations.Load()-created, 0)
 			for _, o := range generated {
 				uid := o.GetUID()
 				if err := s.client.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil || o.GetUID() != uid {
@@ -48,14 +48,14 @@ func TestDelayedWatch(t *testing.T) {
 
 			deliver()
 			if cascade == "orphan" {
-				s.awaitManaged()
-				s.awaitHosts(inMemory)
+				s.awaitManagedSite()
+				s.awaitSiteHosts(inMemory)
 				return
 			}
-			s.delete(s.reservationOf(printer))
+			s.deleteObject(s.awaitReservationOf(printer))
 			s.awaitBlockedDeletion(network, "which has 2 active leases")
 			s.expireLeases()
-			s.awaitGone(network)
+			s.awaitDeletion(network)
 		})
 	}
 }

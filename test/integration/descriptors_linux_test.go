@@ -28,12 +28,12 @@ func TestManyConfigurations(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	const prefix, restarts, maxDescriptors = "10.123.0.0/16", 5, 500
 	c := borrowCluster(t)
-	c.start()
+	c.startProvider()
 	relay := testenv.NewRelay(t, 1)
 	options := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}, MaxFiles: 1024}
 	relay.Configure(0, &options)
 	fx := &fixture{environment: c.environment, t: t, kea: testenv.StartKea(t, options), namespace: "default"}
-	fx.look(fx.kea, "", "")
+	fx.connectToKea(fx.kea, "", "")
 	peak := watchDescriptors(fx.kea)
 	defer func() {
 		got := peak()
@@ -45,33 +45,33 @@ func TestManyConfigurations(t *testing.T) {
 
 	all := make([]*v1alpha1.KeaReservation, *configurations)
 	for i := range all {
-		config := fx.config()
+		config := fx.newConfig()
 		config.Name = fmt.Sprint("team", i)
 		config.Spec.SnapshotInterval.Duration, config.Spec.Timeout.Duration = 30*time.Second, 10*time.Second // the defaults
 		if i%2 == 1 {
 			config.Spec.Servers[0].URL = strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)
 		}
-		fx.create(config)
-		all[i] = fx.reservation(config.Name, params{
+		fx.createObject(config)
+		all[i] = fx.newReservation(config.Name, reservationParams{
 			Subnet:    prefix,
 			HWAddress: macOf(i),
 			IPAddress: fmt.Sprintf("10.123.%d.%d", i/200, 1+i%200),
 		})
 		all[i].Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name}
-		fx.create(all[i])
+		fx.createObject(all[i])
 	}
-	fx.awaitEach("Ready", all, has(isReady, isSynced))
+	fx.awaitEachReservation("Ready", all, hasConditions(isReady, isSynced))
 	for i := range restarts {
 		fx.kea.Restart(t)
 		testenv.Eventually(t, "the restore", func(ctx context.Context) error {
 			if fx.kea.Ended() {
 				t.Fatalf("Kea has exited:\n%s", tail(fx.kea.Log(), 5))
 			}
-			hosts, err := fx.at.ReservationsIn(ctx, 1)
+			hosts, err := fx.keaClient.ReservationsIn(ctx, 1)
 			return errors.Join(err, errorIf(len(hosts) < len(all), fmt.Sprintf("Kea has %d reservations", len(hosts))))
 		})
 		machine := all[i%len(all)].Spec.ForProvider
-		equal(t, "the leased address", awaitLeaseIn(t, relay, machine.HWAddress, "10.123.0.1"), addr(machine.IPAddress))
+		expectEqual(t, "the leased address", awaitLeaseIn(t, relay, machine.HWAddress, "10.123.0.1"), addr(machine.IPAddress))
 	}
 }
 

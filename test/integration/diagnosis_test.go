@@ -20,54 +20,54 @@ import (
 // A proxy's Date header hides Kea's clock, so the provider sees an ended lease that Kea does not reclaim.
 func TestClockBehindProxy(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{Extra: object{"expired-leases-processing": object{"reclaim-timer-wait-time": 0}}})
-	r := fx.reservation("vm1", params{HWAddress: mac})
+	fx := newFixture(t, testenv.KeaOptions{Extra: jsonObject{"expired-leases-processing": jsonObject{"reclaim-timer-wait-time": 0}}})
+	r := fx.newReservation("vm1", reservationParams{HWAddress: mac})
 	end := time.Now().Add(-2 * time.Hour).UTC()
-	fx.create(r)
-	fx.await(r, notReady(v1alpha1.ReasonAwaitingLease, "")...)
-	fx.command("lease4-add", object{"ip-address": addressOf(100), "hw-address": mac, "valid-lft": 3600, "expire": end.Unix()})
-	fx.await(r, unready(v1alpha1.ReasonAwaitingLease, "ended at "+end.Format(time.RFC3339)), confirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "check the clock"))
-	fx.command("leases-reclaim", object{"remove": false})
-	fx.await(r, unready(v1alpha1.ReasonAwaitingLease, subnet+": the address is reserved as soon as"))
+	fx.createObject(r)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
+	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": addressOf(100), "hw-address": mac, "valid-lft": 3600, "expire": end.Unix()})
+	fx.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, "ended at "+end.Format(time.RFC3339)), leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "check the clock"))
+	fx.sendMapCommand("leases-reclaim", jsonObject{"remove": false})
+	fx.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, subnet+": the address is reserved as soon as"))
 }
 
 func TestRemediesFitKeasSettings(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{HostsUnique: new(false), Extra: object{"match-client-id": false}})
-	first := fx.created(fx.numbered(1))
-	second := fx.reservation("second", params{HWAddress: macOf(2), IPAddress: addressOf(1)})
-	fx.create(second)
-	fx.await(second, notReady(v1alpha1.ReasonAddressConflict, "only one device, even with ip-reservations-unique: false")...)
+	fx := newFixture(t, testenv.KeaOptions{HostsUnique: new(false), Extra: jsonObject{"match-client-id": false}})
+	first := fx.createReadyReservation(fx.newNumberedReservation(1))
+	second := fx.newReservation("second", reservationParams{HWAddress: macOf(2), IPAddress: addressOf(1)})
+	fx.createObject(second)
+	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonAddressConflict, "only one device, even with ip-reservations-unique: false")...)
 	for n := range 2 {
-		fx.command("lease4-add", object{"ip-address": addressOf(100 + n), "hw-address": macOf(1), "client-id": fmt.Sprint("01:0", n)})
+		fx.sendMapCommand("lease4-add", jsonObject{"ip-address": addressOf(100 + n), "hw-address": macOf(1), "client-id": fmt.Sprint("01:0", n)})
 	}
-	fx.await(first, confirmed(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "match-client-id is already false"))
+	fx.awaitConditions(first, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "match-client-id is already false"))
 }
 
 func TestNoDHCPv6Lease(t *testing.T) {
 	t.Parallel()
-	fx, _ := newRelayed6(t, testenv.KeaOptions{})
-	fixed := fx.created6(fx.reservation6("fixed", macOf(1), ip6("33")))
-	waiting := fx.reservation6("waiting", macOf(2))
-	fx.create(waiting)
-	fx.await(fixed, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "link-layer DUID"))
-	fx.await(waiting, unready(v1alpha1.ReasonAwaitingLease, "set interface"), unready(v1alpha1.ReasonAwaitingLease, "that names the device's DUID"))
+	fx, _ := newRelayedFixture6(t, testenv.KeaOptions{})
+	fixed := fx.createReadyReservation6(fx.newReservation6("fixed", macOf(1), ip6("33")))
+	waiting := fx.newReservation6("waiting", macOf(2))
+	fx.createObject(waiting)
+	fx.awaitConditions(fixed, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "link-layer DUID"))
+	fx.awaitConditions(waiting, isNotReady(v1alpha1.ReasonAwaitingLease, "set interface"), isNotReady(v1alpha1.ReasonAwaitingLease, "that names the device's DUID"))
 }
 
 func TestOverdueHoldOfFormerCluster(t *testing.T) {
 	t.Parallel()
-	s := newSuite(t, &shared.environment, lifecycleKinds[0])
+	s := newLifecycleFixture(t, &shared.environment, lifecycleKinds[0])
 	for n, left := range []time.Duration{-time.Hour, time.Hour} {
 		hold := ownership.Hold{Since: time.Now().Add(-2 * time.Hour), Until: time.Now().Add(left)}
-		s.put(kea.Reservation{
+		s.createHost(kea.Reservation{
 			Identifier:  kea.HWAddress(macOf(n)),
 			IPAddress:   addr(addressOf(50 + n)),
-			UserContext: ownership.WithHold(s.marked(fmt.Sprint("prod/vm", n)), hold),
+			UserContext: ownership.WithHold(s.newForeignMarker(fmt.Sprint("prod/vm", n)), hold),
 		})
 	}
-	r := s.static("new", addressOf(50))
-	s.create(r)
-	s.await(r, notReady(v1alpha1.ReasonAddressConflict, "only if that cluster still runs the provider): choose another spec.forProvider.ipAddress, or remove")...)
+	r := s.newStaticReservation("new", addressOf(50))
+	s.createObject(r)
+	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAddressConflict, "only if that cluster still runs the provider): choose another spec.forProvider.ipAddress, or remove")...)
 	if list := s.listOrphans(); !strings.Contains(list, "prod/vm0") || strings.Contains(list, "prod/vm1") {
 		t.Errorf("want only the overdue hold, got %s", list)
 	}
@@ -80,28 +80,28 @@ func TestErrorNamesURLOfProviderConfig(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	fx := bareFixture(t, "http://"+address+"?token=secret")
-	fx.create(&v1alpha1.ProviderConfig{
+	fx := newBareFixture(t, "http://"+address+"?token=secret")
+	fx.createObject(&v1alpha1.ProviderConfig{
 		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: fx.namespace},
-		Spec:       fx.config().Spec.ProviderConfigSpec,
+		Spec:       fx.newConfig().Spec.ProviderConfigSpec,
 	})
-	n := fx.network("web", v1alpha1.KeaSubnetParameters{})
+	n := fx.newSubnet("web", v1alpha1.KeaSubnetParameters{})
 	n.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind
-	fx.create(n)
-	fx.await(n, unready(v1alpha1.ReasonUnreachable, "server kea1 at http://"+address+": cannot reach"))
+	fx.createObject(n)
+	fx.awaitConditions(n, isNotReady(v1alpha1.ReasonUnreachable, "server kea1 at http://"+address+": cannot reach"))
 }
 
 func TestConflictingServerRemoved(t *testing.T) {
 	t.Parallel()
 	o := subnetWithID(1)
-	o.Subnets[0].Reservations = []object{{"hw-address": other, "ip-address": addressOf(1)}}
+	o.Subnets[0].Reservations = []jsonObject{{"hw-address": otherMAC, "ip-address": addressOf(1)}}
 	second := v1alpha1.Server{Name: "kea2", URL: testenv.StartKea(t, o).URL}
 	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = append(c.Spec.Servers, second) })
-	fx.awaitServing("2/2")
-	r := fx.numbered(1)
-	fx.create(r)
-	fx.await(r, notReady(v1alpha1.ReasonAddressConflict, "kea2")...)
-	fx.checkQuiet(r)
-	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
-	fx.await(r, replicated...)
+	fx.awaitServingCount("2/2")
+	r := fx.newNumberedReservation(1)
+	fx.createObject(r)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAddressConflict, "kea2")...)
+	fx.awaitReservationsIdle(r)
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	fx.awaitConditions(r, readyOnAllServers...)
 }

@@ -27,10 +27,10 @@ import (
 type dualStack struct {
 	*fixture
 
-	kea6   *testenv.Kea
-	at6    *kea.Client
-	relay  *testenv.Relay
-	relay6 *relay6.Relay
+	kea6       *testenv.Kea
+	kea6Client *kea.Client
+	relay      *testenv.Relay
+	relay6     *relay6.Relay
 }
 
 // A dualStackMachine describes how a machine identifies itself.
@@ -56,15 +56,15 @@ func newDualStack(t *testing.T) *dualStack {
 		c.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceNever
 	})
 	var err error
-	if fx.at6, err = kea.NewClient(kea.Config{URL: fx.kea6.URL, Family: kea.DHCPv6}); err != nil {
+	if fx.kea6Client, err = kea.NewClient(kea.Config{URL: fx.kea6.URL, Family: kea.DHCPv6}); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(fx.at6.Close)
+	t.Cleanup(fx.kea6Client.Close)
 	return fx
 }
 
-// boot obtains both leases of a machine with real DHCP exchanges.
-func (fx *dualStack) boot(m *dualStackMachine) {
+// bootMachine obtains both leases of a machine with real DHCP exchanges.
+func (fx *dualStack) bootMachine(m *dualStackMachine) {
 	fx.t.Helper()
 	var options []testenv.DHCPOption
 	if m.rfc4361 {
@@ -74,10 +74,10 @@ func (fx *dualStack) boot(m *dualStackMachine) {
 	if _, err := fx.relay.Lease(m.mac, addr("10.123.0.1"), testenv.Patience, options...); err != nil {
 		fx.t.Fatal(err)
 	}
-	m.address = fx.lease6(m)
+	m.address = fx.requestLease6(m)
 }
 
-func (fx *dualStack) lease6(m *dualStackMachine) netip.Addr {
+func (fx *dualStack) requestLease6(m *dualStackMachine) netip.Addr {
 	fx.t.Helper()
 	device := relay6.Device{DUID: m.duid, IAID: 1}
 	if m.option79 {
@@ -90,14 +90,14 @@ func (fx *dualStack) lease6(m *dualStackMachine) netip.Addr {
 	return address
 }
 
-func (fx *dualStack) add(m *dualStackMachine) {
+func (fx *dualStack) createMachine(m *dualStackMachine) {
 	fx.t.Helper()
-	m.nc = fx.networkConfiguration(m.name, m.mac)
-	fx.create(m.nc)
+	m.nc = fx.newNetworkConfiguration(m.name, m.mac)
+	fx.createObject(m.nc)
 }
 
-// awaitIPv6 waits for the reason of a machine's IPv6Reserved condition, and returns the message.
-func (fx *dualStack) awaitIPv6(m *dualStackMachine, reason string) (message string) {
+// awaitIPv6Reason waits for the reason of a machine's IPv6Reserved condition, and returns the message.
+func (fx *dualStack) awaitIPv6Reason(m *dualStackMachine, reason string) (message string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, m.name+" to have the IPv6Reserved reason "+reason, func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(m.nc), m.nc); err != nil {
@@ -113,9 +113,9 @@ func (fx *dualStack) awaitIPv6(m *dualStackMachine, reason string) (message stri
 	return message
 }
 
-// awaitPinned waits until a machine has exactly one KeaReservation6, and Kea and the machine's status
+// awaitPinnedIPv6Address waits until a machine has exactly one KeaReservation6, and Kea and the machine's status
 // show its first leased address as reserved for an identifier.
-func (fx *dualStack) awaitPinned(m *dualStackMachine, id kea.Identifier) *v1alpha1.KeaReservation6 {
+func (fx *dualStack) awaitPinnedIPv6Address(m *dualStackMachine, id kea.Identifier) *v1alpha1.KeaReservation6 {
 	fx.t.Helper()
 	children := &v1alpha1.KeaReservation6List{}
 	testenv.Eventually(fx.t, m.name+" to have one ready KeaReservation6", func(ctx context.Context) error {
@@ -125,19 +125,19 @@ func (fx *dualStack) awaitPinned(m *dualStackMachine, id kea.Identifier) *v1alph
 		}
 		return err
 	})
-	fx.awaitIPv6(m, vitistack.ReasonIPv6Reserved)
+	fx.awaitIPv6Reason(m, vitistack.ReasonIPv6Reserved)
 	fx.awaitPhase(m.nc, vitistack.PhaseReady)
 	in := m.nc.Status.NetworkInterfaces[0]
-	equal(fx.t, m.name+": ipv6Addresses and ipv6Subnet", fmt.Sprint(in.IPv6Addresses, in.IPv6Subnet), fmt.Sprint([]netip.Addr{m.address}, "2001:db8:123::/64"))
-	host, err := fx.at6.Reservation(fx.t.Context(), kea.TargetMemory, 1, id)
+	expectEqual(fx.t, m.name+": ipv6Addresses and ipv6Subnet", fmt.Sprint(in.IPv6Addresses, in.IPv6Subnet), fmt.Sprint([]netip.Addr{m.address}, "2001:db8:123::/64"))
+	host, err := fx.kea6Client.Reservation(fx.t.Context(), kea.TargetMemory, 1, id)
 	if err != nil || host.IPAddress != m.address {
 		fx.t.Fatalf("%s: kea-dhcp6 has %+v, %v for %s; want %s", m.name, host, err, id, m.address)
 	}
 	return &children.Items[0]
 }
 
-// versions returns the resource version of each machine and reservation in the namespace.
-func (fx *dualStack) versions() string {
+// getResourceVersions returns the resource version of each machine and reservation in the namespace.
+func (fx *dualStack) getResourceVersions() string {
 	fx.t.Helper()
 	var out []string
 	for _, list := range dualStackLists() {
@@ -156,11 +156,11 @@ func dualStackLists() []client.ObjectList {
 	return []client.ObjectList{&vitistack.NetworkConfigurationList{}, &v1alpha1.KeaReservationList{}, &v1alpha1.KeaReservation6List{}}
 }
 
-// writesSince returns the number of changes to the machines and reservations of the namespace after
+// countAPIWritesSince returns the number of changes to the machines and reservations of the namespace after
 // a resource version. The namespace must have one object of each kind.
-func (fx *dualStack) writesSince(version string) (writes int) {
+func (fx *dualStack) countAPIWritesSince(version string) (writes int) {
 	fx.t.Helper()
-	latest := strings.Fields(fx.versions())
+	latest := strings.Fields(fx.getResourceVersions())
 	for i, list := range dualStackLists() {
 		w, err := fx.client.Watch(fx.t.Context(), list, &client.ListOptions{
 			Namespace: fx.namespace,
@@ -197,37 +197,37 @@ func TestDualStack(t *testing.T) {
 	)
 	duidOf := func(m *dualStackMachine) kea.Identifier { return kea.Identifier{Type: kea.TypeDUID, Value: m.duid} }
 	fx := newDualStack(t)
-	nn := fx.networkNamespace(subnet)
+	nn := fx.createNetworkNamespace(subnet)
 	nn.Status.IPv6Prefix = "2001:db8:123::/64"
-	fx.setPrefix(nn, subnet)
+	fx.updateNetworkStatus(nn, subnet)
 
 	t.Log("A machine whose leases exist costs at most six writes.")
-	fx.boot(linkLayer)
-	fx.awaitSent("lease6-get-page", 2)
+	fx.bootMachine(linkLayer)
+	fx.awaitMoreCommands("lease6-get-page", 2)
 	fx.awaitSnapshots(2)
-	fx.add(linkLayer)
+	fx.createMachine(linkLayer)
 	created := linkLayer.nc.ResourceVersion
-	fx.awaitPinned(linkLayer, kea.HWAddress(linkLayer.mac))
+	fx.awaitPinnedIPv6Address(linkLayer, kea.HWAddress(linkLayer.mac))
 	fx.awaitSnapshots(2)
-	if writes := fx.writesSince(created); writes > 6 {
+	if writes := fx.countAPIWritesSince(created); writes > 6 {
 		t.Errorf("the machine cost %d API writes, want at most 6", writes)
 	}
 
 	t.Log("Machines that boot after their NetworkConfigurations were created are pinned too.")
 	for _, m := range []*dualStackMachine{withTime, relayed, networkd, opaque} {
-		fx.add(m)
+		fx.createMachine(m)
 	}
 	for _, m := range []*dualStackMachine{withTime, relayed, networkd, opaque} {
-		fx.awaitIPv6(m, vitistack.ReasonIPv6AwaitingLease)
-		fx.boot(m)
+		fx.awaitIPv6Reason(m, vitistack.ReasonIPv6AwaitingLease)
+		fx.bootMachine(m)
 	}
-	fx.awaitPinned(withTime, kea.HWAddress(withTime.mac))
-	fx.awaitPinned(relayed, kea.HWAddress(relayed.mac))
-	byDUID := fx.awaitPinned(networkd, duidOf(networkd))
+	fx.awaitPinnedIPv6Address(withTime, kea.HWAddress(withTime.mac))
+	fx.awaitPinnedIPv6Address(relayed, kea.HWAddress(relayed.mac))
+	byDUID := fx.awaitPinnedIPv6Address(networkd, duidOf(networkd))
 
 	t.Log("A machine whose leases reveal no identifier is Ready, and the message names the remedies.")
 	fx.awaitPhase(opaque.nc, vitistack.PhaseReady)
-	contains(t, "IPv6Reserved", fx.awaitIPv6(opaque, vitistack.ReasonIPv6AwaitingLease), "link-layer DUID", "option 79", "identifier")
+	expectContains(t, "IPv6Reserved", fx.awaitIPv6Reason(opaque, vitistack.ReasonIPv6AwaitingLease), "link-layer DUID", "option 79", "identifier")
 	named := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{
 		Namespace:   fx.namespace,
 		Name:        "named",
@@ -237,14 +237,14 @@ func TestDualStack(t *testing.T) {
 	named.Spec.ProviderConfigReference = byDUID.Spec.ProviderConfigReference
 	named.Spec.ForProvider.Subnet = nn.Status.IPv6Prefix
 	named.Spec.ForProvider.Identifier = &v1alpha1.Identifier6{Type: v1alpha1.IdentifierTypeDUID, Value: strings.ToUpper(opaque.duid)}
-	fx.create(named)
-	fx.awaitPinned(opaque, duidOf(opaque))
+	fx.createObject(named)
+	fx.awaitPinnedIPv6Address(opaque, duidOf(opaque))
 
 	t.Log("Nothing is written at rest.")
 	testenv.Eventually(t, "the writes to end", func(context.Context) error {
-		before := fx.versions()
+		before := fx.getResourceVersions()
 		fx.awaitSnapshots(3)
-		if after := fx.versions(); after != before {
+		if after := fx.getResourceVersions(); after != before {
 			return fmt.Errorf("the resource versions went from %s to %s", before, after)
 		}
 		return nil
@@ -252,40 +252,40 @@ func TestDualStack(t *testing.T) {
 
 	t.Log("Without their leases, the machines get the same addresses again.")
 	raw6 := &fixture{t: t, kea: fx.kea6}
-	raw6.mustAsk("lease6-wipe", object{"subnet-id": 1})
-	fx.delete(byDUID) // Its successor keeps the DUID and the address.
-	fx.awaitGone(byDUID)
+	raw6.sendCommand("lease6-wipe", jsonObject{"subnet-id": 1})
+	fx.deleteObject(byDUID) // Its successor keeps the DUID and the address.
+	fx.awaitDeletion(byDUID)
 	for _, m := range []*dualStackMachine{opaque, networkd, relayed, withTime, linkLayer} {
-		equal(t, "the new lease of "+m.name, fx.lease6(m), m.address)
+		expectEqual(t, "the new lease of "+m.name, fx.requestLease6(m), m.address)
 	}
-	fx.awaitPinned(networkd, duidOf(networkd))
+	fx.awaitPinnedIPv6Address(networkd, duidOf(networkd))
 
 	t.Log("While kea-dhcp6 is down, IPv4 is served and the IPv6 addresses stay in the status.")
 	fx.kea6.Stop()
 	late := &dualStackMachine{name: "late", mac: "52:54:00:66:00:06"}
-	fx.lease(late.mac, "10.123.0.190")
-	fx.add(late)
+	fx.createLease(late.mac, "10.123.0.190")
+	fx.createMachine(late)
 	fx.awaitPhase(late.nc, vitistack.PhaseReady)
 	fx.awaitPhase(networkd.nc, vitistack.PhaseReady)
-	equal(t, "ipv6Addresses", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
+	expectEqual(t, "ipv6Addresses", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
 	fx.kea6.Start(t)
-	fx.awaitIPv6(late, vitistack.ReasonIPv6AwaitingLease)
+	fx.awaitIPv6Reason(late, vitistack.ReasonIPv6AwaitingLease)
 
 	t.Log("A new prefix takes effect when kea-dhcp6 has the subnet, and the old address stays meanwhile.")
 	nn.Status.IPv6Prefix = "2001:db8:124::/64"
-	fx.setPrefix(nn, subnet)
-	fx.awaitIPv6(networkd, vitistack.ReasonIPv6SubnetNotFound)
-	raw6.mustAsk("subnet6-add", object{"subnet6": []object{{
+	fx.updateNetworkStatus(nn, subnet)
+	fx.awaitIPv6Reason(networkd, vitistack.ReasonIPv6SubnetNotFound)
+	raw6.sendCommand("subnet6-add", jsonObject{"subnet6": []jsonObject{{
 		"id":     2,
 		"subnet": nn.Status.IPv6Prefix,
-		"pools":  []object{{"pool": "2001:db8:124::100/120"}},
+		"pools":  []jsonObject{{"pool": "2001:db8:124::100/120"}},
 	}}})
-	fx.awaitIPv6(networkd, vitistack.ReasonIPv6AwaitingLease)
-	equal(t, "ipv6Addresses during the move", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
+	fx.awaitIPv6Reason(networkd, vitistack.ReasonIPv6AwaitingLease)
+	expectEqual(t, "ipv6Addresses during the move", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
 
 	t.Log("Removing the prefix removes the reservations and the condition.")
 	nn.Status.IPv6Prefix = ""
-	fx.setPrefix(nn, subnet)
+	fx.updateNetworkStatus(nn, subnet)
 	testenv.Eventually(t, "IPv6 to disappear", func(ctx context.Context) error {
 		left := &v1alpha1.KeaReservation6List{}
 		if err := fx.client.List(ctx, left, client.InNamespace(fx.namespace)); err != nil || len(left.Items) > 0 {
@@ -297,7 +297,7 @@ func TestDualStack(t *testing.T) {
 		}
 		return err
 	})
-	if _, err := fx.at6.Reservation(t.Context(), kea.TargetMemory, 1, duidOf(networkd)); !errors.Is(err, kea.ErrNotFound) {
+	if _, err := fx.kea6Client.Reservation(t.Context(), kea.TargetMemory, 1, duidOf(networkd)); !errors.Is(err, kea.ErrNotFound) {
 		t.Errorf("looking up the removed reservation: %v, want not found", err)
 	}
 }

@@ -38,14 +38,14 @@ func TestEnvironment(t *testing.T) {
 
 	c := borrowCluster(t)
 	fx := c.newFixture(t, &testenv.Kea{URL: strings.Replace(server.URL, "://", "://"+user+":"+password+"@", 1)})
-	fx.http = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
+	fx.httpClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
 	restart := func(env ...string) {
 		t.Helper()
 		if c.provider != nil {
 			c.provider.stop()
 		}
 		c.env = env
-		c.start("--zap-devel")
+		c.startProvider("--zap-devel")
 	}
 	connection := []string{
 		"KEA_URL=" + server.URL, "KEA_BASIC_AUTH_USERNAME=" + user, "KEA_BASIC_AUTH_PASSWORD=" + password,
@@ -79,12 +79,12 @@ func TestEnvironment(t *testing.T) {
 
 	restart(append(connection, "KEA_TIMEOUT_SECONDS=90", "KEA_HOSTS_STORAGE=Memory", "KEA_REQUIRE_CLIENT_CLASSES=pxe", "KEA_PIN_RESERVATIONS=log")...)
 	awaitSpec("the creation of the provider configuration")
-	fx.await(config, isReady)
-	c.awaitLog(`"setting":"KEA_PIN_RESERVATIONS"`)
-	c.awaitLog(`"setting":"--zap-devel"`)
+	fx.awaitConditions(config, isReady)
+	c.awaitLogText(`"setting":"KEA_PIN_RESERVATIONS"`)
+	c.awaitLogText(`"setting":"--zap-devel"`)
 
 	// The provider reverts edits to the fields that the variables set, and keeps other edits.
-	edit(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
 		pc.Spec.Servers[0].URL += "/elsewhere"
 		pc.Spec.SnapshotInterval.Duration = time.Second
 	})
@@ -92,22 +92,22 @@ func TestEnvironment(t *testing.T) {
 	awaitSpec("the reversal of the edit")
 
 	// A NetworkConfiguration gets its reservation, and Kea gets the missing subnet.
-	network := fx.networkNamespace("10.124.0.0/24")
-	edit(fx, network, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
+	network := fx.createNetworkNamespace("10.124.0.0/24")
+	updateObject(fx, network, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
 	keaSubnet := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: network.Name}}
-	fx.await(keaSubnet, isReady)
+	fx.awaitConditions(keaSubnet, isReady)
 	if got := keaSubnet.Spec.ForProvider.EvaluateAdditionalClasses; !cmp.Equal(got, []string{"pxe"}) {
 		t.Errorf("the pool evaluates the classes %q, want pxe", got)
 	}
 	subnetID := *keaSubnet.Status.AtProvider.SubnetID
-	fx.command("lease4-add", object{"ip-address": "10.124.0.10", "hw-address": mac, "subnet-id": subnetID})
-	machine := fx.networkConfiguration("vm01", mac)
-	fx.create(machine)
+	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": "10.124.0.10", "hw-address": mac, "subnet-id": subnetID})
+	machine := fx.newNetworkConfiguration("vm01", mac)
+	fx.createObject(machine)
 	fx.awaitPhase(machine, vitistack.PhaseReady)
 	awaitReservation := func() {
 		t.Helper()
 		testenv.Eventually(t, "the reservation", func(ctx context.Context) error {
-			got, err := fx.ask(ctx, "reservation-get", object{"subnet-id": subnetID, "ip-address": "10.124.0.10"})
+			got, err := fx.trySendCommand(ctx, "reservation-get", jsonObject{"subnet-id": subnetID, "ip-address": "10.124.0.10"})
 			if err == nil && !strings.Contains(string(got.Arguments), mac) {
 				err = fmt.Errorf("Kea answers %q", got.Text)
 			}
@@ -120,15 +120,15 @@ func TestEnvironment(t *testing.T) {
 	server.Stop()
 	second.IssueFiles(t, keaFiles)
 	server.Start(t)
-	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: "signed by an unknown CA"})
+	fx.awaitConditions(config, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: "signed by an unknown CA"})
 	second.IssueFiles(t, providerFiles)
-	fx.await(config, isReady)
+	fx.awaitConditions(config, isReady)
 	awaitReservation()
-	fx.checkUntold(password)
+	fx.expectNoSecretLeak(password)
 
 	// Without the variables, the object and the reservation remain.
 	restart()
-	fx.await(config, is{
+	fx.awaitConditions(config, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonSecretUnusable,
@@ -143,18 +143,18 @@ func TestEnvironment(t *testing.T) {
 	want.Hosts.Storage = v1alpha1.HostStorageAuto
 	want.SubnetTemplate = v1alpha1.SubnetTemplate{}
 	awaitSpec("the removal of the fields")
-	fx.await(config, isReady)
+	fx.awaitConditions(config, isReady)
 
 	// An object without the provider's label belongs to the user.
-	edit(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
 		pc.Labels = nil
 		pc.Spec.Servers[0].Name = "mine"
 	})
-	c.awaitLog("a user manages this object")
+	c.awaitLogText("a user manages this object")
 	want.Servers[0].Name = "mine"
-	fx.await(config, isReady)
+	fx.awaitConditions(config, isReady)
 	awaitSpec("the user's provider configuration")
-	if n := strings.Count(c.provider.log(), "a user manages this object"); n != 1 {
+	if n := strings.Count(c.provider.getLog(), "a user manages this object"); n != 1 {
 		t.Errorf("the takeover was logged %d times", n)
 	}
 }

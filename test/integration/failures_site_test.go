@@ -63,7 +63,7 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 		o.Username = "crossplane"
 		o.Password = "current"
 	case withDatabase:
-		o.Postgres = postgres(t)
+		o.Postgres = createDatabase(t)
 	}
 	if setup == withStandby {
 		keas := testenv.StartKeaPair(t, testenv.HotStandby, o, options(1))
@@ -72,13 +72,13 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 	} else {
 		s.fixture = env.newFixture(t, testenv.StartKea(t, o))
 	}
-	s.look(s.kea, o.Username, o.Password)
-	pc := s.config()
+	s.connectToKea(s.kea, o.Username, o.Password)
+	pc := s.newConfig()
 	switch setup {
 	case withLogin:
-		s.secret("login", map[string]string{"username": o.Username, "password": o.Password})
-		s.secret("outdated", map[string]string{"username": o.Username, "password": "former"})
-		s.credentials(pc)
+		s.createSecret("login", map[string]string{"username": o.Username, "password": o.Password})
+		s.createSecret("outdated", map[string]string{"username": o.Username, "password": "former"})
+		s.setCredentials(pc)
 	case withStandby:
 		pc.Spec.Servers = append(pc.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: s.standby.URL})
 	case withDHCPv6:
@@ -87,16 +87,16 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 		s.dhcp6 = &fixture{t: t, kea: testenv.StartKea(t, o6)}
 		pc.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: s.dhcp6.kea.URL}}}
 	}
-	s.create(pc)
-	s.machine, s.boot = s.apply(1, params{IPAddress: addressOf(50)}), s.booting(1, addressOf(50))
-	s.await(s.machine, replicated...)
+	s.createObject(pc)
+	s.machine, s.boot = s.createReservation(1, reservationParams{IPAddress: addressOf(50)}), s.newBootCheck(1, addressOf(50))
+	s.awaitConditions(s.machine, readyOnAllServers...)
 	s.subject = pc
 	s.configLabel = s.namespace
 	return s
 }
 
-// booting returns the DHCP exchange of the n-th machine. An empty address matches any.
-func (s *failingSite) booting(n int, want string) func() error {
+// newBootCheck returns the DHCP exchange of the n-th machine. An empty address matches any.
+func (s *failingSite) newBootCheck(n int, want string) func() error {
 	return func() error {
 		got, err := s.relay.Lease(macOf(n), addr(addressOf(0)), time.Second)
 		if err == nil && want != "" && got != addr(want) {
@@ -108,11 +108,11 @@ func (s *failingSite) booting(n int, want string) func() error {
 
 // useDHCPv6 replaces the machine with a DHCPv6 client, and waits until that client gets its address.
 func (s *failingSite) useDHCPv6(prefix, address string, link netip.Addr) {
-	r := s.reservation6("vm1", macOf(1), address)
+	r := s.newReservation6("vm1", macOf(1), address)
 	r.Spec.ForProvider.Subnet = prefix
-	s.created6(r)
+	s.createReadyReservation6(r)
 	s.boot = func() error {
-		got, err := s.relay6.Lease(device6(1), link, time.Second)
+		got, err := s.relay6.Lease(newDevice6(1), link, time.Second)
 		if err == nil && got != addr(address) {
 			err = fmt.Errorf("the machine gets %s, want %s", got, address)
 		}
@@ -126,8 +126,8 @@ func (s *failingSite) awaitBoot() {
 	testenv.Eventually(s.t, "the machine to get its address", func(context.Context) error { return s.boot() })
 }
 
-// reload changes a server's configuration file and reloads it, which may fail. The result reverts the change.
-func (s *failingSite) reload(k *testenv.Kea, change func(*testenv.KeaOptions)) (revert func()) {
+// reloadKea changes a server's configuration file and reloads it, which may fail. The result reverts the change.
+func (s *failingSite) reloadKea(k *testenv.Kea, change func(*testenv.KeaOptions)) (revert func()) {
 	var before testenv.KeaOptions
 	k.EditConfig(s.t, func(o *testenv.KeaOptions) {
 		before = *o
@@ -135,25 +135,25 @@ func (s *failingSite) reload(k *testenv.Kea, change func(*testenv.KeaOptions)) (
 		o.Subnets = slices.Clone(o.Subnets)
 		change(o)
 	})
-	if _, err := (&fixture{t: s.t, kea: k}).ask(s.t.Context(), "config-reload", object{}); err != nil {
+	if _, err := (&fixture{t: s.t, kea: k}).trySendCommand(s.t.Context(), "config-reload", jsonObject{}); err != nil {
 		s.t.Fatal(err)
 	}
-	return func() { s.reload(k, func(o *testenv.KeaOptions) { *o = before }) }
+	return func() { s.reloadKea(k, func(o *testenv.KeaOptions) { *o = before }) }
 }
 
-// awaitWorking waits until the machine gets its address and no alert is pending. KeaCommandsFail averages over
+// awaitWorkingSite waits until the machine gets its address and no alert is pending. KeaCommandsFail averages over
 // 15 minutes, so it cannot clear at once.
-func (s *failingSite) awaitWorking(p *prometheusServer) {
+func (s *failingSite) awaitWorkingSite(p *prometheusServer) {
 	s.t.Helper()
 	s.awaitBoot()
-	s.await(s.clusterConfig(), isReady, allServe)
-	p.await(s.t, `provider_kea_server_serving{config=%q} unless on () ALERTS{config=~"%[1]s|%s",alertname!="KeaCommandsFail"}`,
+	s.awaitConditions(s.newConfigRef(), isReady, isHealthy)
+	p.awaitData(s.t, `provider_kea_server_serving{config=%q} unless on () ALERTS{config=~"%[1]s|%s",alertname!="KeaCommandsFail"}`,
 		s.namespace, s.configLabel)
 }
 
-// awaitCondition waits until the subject has a condition, or no longer has it. A provider configuration must list the
+// awaitSubjectCondition waits until the subject has a condition, or no longer has it. A provider configuration must list the
 // condition's reason first, for kubectl.
-func (s *failingSite) awaitCondition(want is, present bool) {
+func (s *failingSite) awaitSubjectCondition(want condition, present bool) {
 	s.t.Helper()
 	testenv.Eventually(s.t, fmt.Sprintf("%+v to be present: %t", want, present), func(ctx context.Context) error {
 		if err := s.client.Get(ctx, client.ObjectKeyFromObject(s.subject), s.subject); err != nil {

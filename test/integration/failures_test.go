@@ -25,49 +25,49 @@ type failureCase struct {
 	// cause breaks the site, and returns the repair. It may replace the site's machine and subject.
 	cause func(*failingSite) (repair func())
 	// want is the condition of the subject, and serving the column of the provider configuration.
-	want    is
+	want    condition
 	serving string
 	alert   string
 }
 
-func unhealthy(message string) is {
-	return is{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, message}
+func isUnhealthy(message string) condition {
+	return condition{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, message}
 }
 
-func unready(reason xpv2.ConditionReason, message string) is {
-	return is{xpv2.TypeReady, corev1.ConditionFalse, reason, message}
+func isNotReady(reason xpv2.ConditionReason, message string) condition {
+	return condition{xpv2.TypeReady, corev1.ConditionFalse, reason, message}
 }
 
 var failureCases = []failureCase{
-	{"Disabled", oneServer, disableDHCP, unhealthy("dhcp-disable is in effect"), "0/1", "KeaNotServing"},
-	{"DisabledDHCPv6", withDHCPv6, disableDHCPv6, is{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "dhcp-disable"}, "1/1", "KeaNotServing"},
-	{"PortTaken", oneServer, takePort, unhealthy("Failed to bind socket"), "0/1", "KeaNotServing"},
-	{"NoInterface", oneServer, withGlobal("interfaces-config", object{"interfaces": []string{}}), unhealthy("lists no interface"), "0/1", "KeaNotServing"},
-	{"ReloadFailed", oneServer, failReload, unhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
-	{"ReloadFailedWithDatabase", withDatabase, failReload, unhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
-	{"Stopped", oneServer, stopKea, unready(v1alpha1.ReasonUnreachable, "(URL http://127.0.0.1:"), "0/1", "KeaConfigDown"},
-	{"PrimaryDisabled", withStandby, disableDHCP, unhealthy("server kea2: Kea does not take over"), "0/2", "KeaNotServing"},
-	{"PartnerRenumbered", withStandby, renumberStandby, unhealthy("reject each other's leases"), "2/2", "KeaServerUnhealthy"},
-	{"UndefinedClass", oneServer, restrictSubnet, unhealthy(`client class "typo" is not defined`), "1/1", "KeaServerUnhealthy"},
-	{"ReservationsIgnored", oneServer, ignoreReservations, unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet"), "1/1", "KeaReservationsNotReady"},
+	{"Disabled", oneServer, disableDHCP, isUnhealthy("dhcp-disable is in effect"), "0/1", "KeaNotServing"},
+	{"DisabledDHCPv6", withDHCPv6, disableDHCPv6, condition{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "dhcp-disable"}, "1/1", "KeaNotServing"},
+	{"PortTaken", oneServer, takePort, isUnhealthy("Failed to bind socket"), "0/1", "KeaNotServing"},
+	{"NoInterface", oneServer, withGlobal("interfaces-config", jsonObject{"interfaces": []string{}}), isUnhealthy("lists no interface"), "0/1", "KeaNotServing"},
+	{"ReloadFailed", oneServer, failReload, isUnhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
+	{"ReloadFailedWithDatabase", withDatabase, failReload, isUnhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
+	{"Stopped", oneServer, stopKea, isNotReady(v1alpha1.ReasonUnreachable, "(URL http://127.0.0.1:"), "0/1", "KeaConfigDown"},
+	{"PrimaryDisabled", withStandby, disableDHCP, isUnhealthy("server kea2: Kea does not take over"), "0/2", "KeaNotServing"},
+	{"PartnerRenumbered", withStandby, renumberStandby, isUnhealthy("reject each other's leases"), "2/2", "KeaServerUnhealthy"},
+	{"UndefinedClass", oneServer, restrictSubnet, isUnhealthy(`client class "typo" is not defined`), "1/1", "KeaServerUnhealthy"},
+	{"ReservationsIgnored", oneServer, ignoreReservations, isNotReady(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet"), "1/1", "KeaReservationsNotReady"},
 	{"InterfaceNotListed", oneServer, listOtherInterface, hasWarning(v1alpha1.ReasonMayBeIgnored, `interface "lo" is not in interfaces-config`), "", "KeaSubnetsMayBeIgnored"},
 	{"TwoPrefixesOnInterface", withDHCPv6, addSecondPrefix, hasWarning(v1alpha1.ReasonMayBeIgnored, "Kea selects 2001:db8:2::/64, not 2001:db8:3::/64"), "1/1", "KeaSubnetsMayBeIgnored"},
-	{"PoolFull", oneServer, fillPool, unready(v1alpha1.ReasonNoLeaseToPin, "pool 10.123.0.100-10.123.0.102 of 10.123.0.0/24 is full"), "1/1", "KeaReservationsNotReady"},
-	{"Renumbered", oneServer, renumber, confirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "own lease of 10.123.0.50 has the former subnet-id 1"), "1/1", "KeaLeasesDiffer"},
-	{"WrongSecret", oneServer, misconfigure(wrongSecret), unready(v1alpha1.ReasonSecretUnusable, "typo"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongPassword", withLogin, misconfigure(wrongPassword), unready(v1alpha1.ReasonUnauthorized, "check username and password"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongPort", oneServer, misconfigure(wrongPort), unready(v1alpha1.ReasonUnreachable, "server kea1: cannot reach Kea: connection refused"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongScheme", oneServer, misconfigure(wrongScheme), unready(v1alpha1.ReasonUnreachable, "start the URL with http://"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongKind", oneServer, referToWrongKind, unready(v1alpha1.ReasonProviderConfigNotFound, "but a ClusterProviderConfig has that name"), "1/1", "KeaResourcesNotSynced"},
-	{"MachineInError", oneServer, mistypeMAC, unready(vitistack.ReasonError, "eth0"), "1/1", "KeaNetworkConfigurationsFailed"},
+	{"PoolFull", oneServer, fillPool, isNotReady(v1alpha1.ReasonNoLeaseToPin, "pool 10.123.0.100-10.123.0.102 of 10.123.0.0/24 is full"), "1/1", "KeaReservationsNotReady"},
+	{"Renumbered", oneServer, renumber, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "own lease of 10.123.0.50 has the former subnet-id 1"), "1/1", "KeaLeasesDiffer"},
+	{"WrongSecret", oneServer, misconfigure(wrongSecret), isNotReady(v1alpha1.ReasonSecretUnusable, "typo"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongPassword", withLogin, misconfigure(wrongPassword), isNotReady(v1alpha1.ReasonUnauthorized, "check username and password"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongPort", oneServer, misconfigure(wrongPort), isNotReady(v1alpha1.ReasonUnreachable, "server kea1: cannot reach Kea: connection refused"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongScheme", oneServer, misconfigure(wrongScheme), isNotReady(v1alpha1.ReasonUnreachable, "start the URL with http://"), "0/1", "KeaResourcesNotSynced"},
+	{"WrongKind", oneServer, referToWrongKind, isNotReady(v1alpha1.ReasonProviderConfigNotFound, "but a ClusterProviderConfig has that name"), "1/1", "KeaResourcesNotSynced"},
+	{"MachineInError", oneServer, mistypeMAC, isNotReady(vitistack.ReasonError, "eth0"), "1/1", "KeaNetworkConfigurationsFailed"},
 }
 
 // TestFailures checks that a condition and an alert report each failure that costs a machine its address.
 func TestFailures(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start("--poll-state-metric=1s")
-	prometheus := startPrometheus(t, c.provider.scrape)
+	c.startProvider("--poll-state-metric=1s")
+	prometheus := startPrometheus(t, c.provider.getMetrics)
 	for _, tc := range failureCases {
 		t.Run(tc.name, func(t *testing.T) {
 			if !slices.Contains([]string{"Disabled", "PoolFull", "WrongKind"}, tc.name) {
@@ -75,51 +75,51 @@ func TestFailures(t *testing.T) {
 			}
 			t.Parallel()
 			s := newFailingSite(t, c.environment, tc.setup)
-			s.awaitWorking(prometheus)
+			s.awaitWorkingSite(prometheus)
 			repair := tc.cause(s)
-			s.awaitCondition(tc.want, true)
+			s.awaitSubjectCondition(tc.want, true)
 			if s.boot() == nil {
 				t.Error("the machine still gets its address")
 			}
 			if tc.serving != "" {
-				s.awaitServing(tc.serving)
+				s.awaitServingCount(tc.serving)
 			}
-			prometheus.await(t, `ALERTS{alertname=%q,config=%q}`, tc.alert, s.configLabel)
+			prometheus.awaitData(t, `ALERTS{alertname=%q,config=%q}`, tc.alert, s.configLabel)
 			repair()
-			s.awaitCondition(tc.want, false)
-			s.awaitWorking(prometheus)
-			s.checkNothingStale()
+			s.awaitSubjectCondition(tc.want, false)
+			s.awaitWorkingSite(prometheus)
+			s.expectNothingStale()
 		})
 	}
 	// Kea pauses DHCP while the standby synchronizes its leases, and while the provider restores subnets.
 	t.Run("HealthyRestart", func(t *testing.T) {
 		t.Parallel()
 		s := newFailingSite(t, c.environment, withStandby)
-		n := s.network("web", v1alpha1.KeaSubnetParameters{})
-		s.create(n)
-		s.await(n, replicated...)
-		s.awaitWorking(prometheus)
+		n := s.newSubnet("web", v1alpha1.KeaSubnetParameters{})
+		s.createObject(n)
+		s.awaitConditions(n, readyOnAllServers...)
+		s.awaitWorkingSite(prometheus)
 		s.standby.Restart(t)
-		prometheus.await(t, `provider_kea_server_restarts_total{config=%q,server="kea2"} == 1`, s.namespace)
-		s.awaitWorking(prometheus)
+		prometheus.awaitData(t, `provider_kea_server_restarts_total{config=%q,server="kea2"} == 1`, s.namespace)
+		s.awaitWorkingSite(prometheus)
 		expr := fmt.Sprintf(`absent_over_time(ALERTS{alertname=~"KeaNotServing|KeaServerUnhealthy",config=%q}[1h])`, s.namespace)
-		if _, err := query(t.Context(), prometheus.url, expr); err != nil {
+		if _, err := queryPrometheus(t.Context(), prometheus.url, expr); err != nil {
 			t.Errorf("an alert was pending: %s: %v", expr, err)
 		}
 	})
 }
 
 func disableDHCP(s *failingSite) func() {
-	s.command("dhcp-disable", object{})
-	s.await(s.clusterConfig(), isReady, unhealthy("dhcp-disable"))
-	s.created(s.numbered(7)) // Writes continue.
-	return func() { s.command("dhcp-enable", object{}) }
+	s.sendMapCommand("dhcp-disable", jsonObject{})
+	s.awaitConditions(s.newConfigRef(), isReady, isUnhealthy("dhcp-disable"))
+	s.createReadyReservation(s.newNumberedReservation(7)) // Writes continue.
+	return func() { s.sendMapCommand("dhcp-enable", jsonObject{}) }
 }
 
 func disableDHCPv6(s *failingSite) func() {
 	s.useDHCPv6(ip6("/64"), ip6("50"), addr(ip6("1")))
-	s.dhcp6.command("dhcp-disable", object{})
-	return func() { s.dhcp6.command("dhcp-enable", object{}) }
+	s.dhcp6.sendMapCommand("dhcp-disable", jsonObject{})
+	return func() { s.dhcp6.sendMapCommand("dhcp-enable", jsonObject{}) }
 }
 
 func takePort(s *failingSite) func() {
@@ -131,7 +131,7 @@ func takePort(s *failingSite) func() {
 	s.kea.Start(s.t)
 	return func() {
 		other.Close()
-		s.command("config-reload", object{})
+		s.sendMapCommand("config-reload", jsonObject{})
 	}
 }
 
@@ -142,21 +142,21 @@ func stopKea(s *failingSite) func() {
 
 func withGlobal(name string, value any) func(*failingSite) func() {
 	return func(s *failingSite) func() {
-		return s.reload(s.kea, func(o *testenv.KeaOptions) { o.Extra[name] = value })
+		return s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Extra[name] = value })
 	}
 }
 
 func failReload(s *failingSite) func() {
-	return s.reload(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Pools = []string{"10.9.0.0/24"} })
+	return s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Pools = []string{"10.9.0.0/24"} })
 }
 
 func restrictSubnet(s *failingSite) func() {
-	return s.reload(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Extra = object{"client-classes": []string{"typo"}} })
+	return s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Extra = jsonObject{"client-classes": []string{"typo"}} })
 }
 
 func renumberStandby(s *failingSite) func() {
-	s.ageLease(macOf(1), addressOf(50))
-	return s.reload(s.standby, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
+	s.backdateLease(macOf(1), addressOf(50))
+	return s.reloadKea(s.standby, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
 }
 
 func ignoreReservations(s *failingSite) func() {
@@ -165,59 +165,59 @@ func ignoreReservations(s *failingSite) func() {
 }
 
 func listOtherInterface(s *failingSite) func() {
-	n := s.network("web", v1alpha1.KeaSubnetParameters{Subnet: subnet, Interface: new("lo")})
-	s.create(n)
-	s.await(n, isReady)
+	n := s.newSubnet("web", v1alpha1.KeaSubnetParameters{Subnet: subnet, Interface: new("lo")})
+	s.createObject(n)
+	s.awaitConditions(n, isReady)
 	s.subject = n
-	return withGlobal("interfaces-config", object{"interfaces": []string{testenv.OtherInterface(s.t)}, "dhcp-socket-type": "udp"})(s)
+	return withGlobal("interfaces-config", jsonObject{"interfaces": []string{testenv.OtherInterface(s.t)}, "dhcp-socket-type": "udp"})(s)
 }
 
 func addSecondPrefix(s *failingSite) func() {
 	add := func(id int64) *v1alpha1.KeaSubnet6 {
-		n := s.keaSubnet6(fmt.Sprint("net", id), fmt.Sprintf("2001:db8:%d::/64", id))
+		n := s.newSubnet6(fmt.Sprint("net", id), fmt.Sprintf("2001:db8:%d::/64", id))
 		n.Spec.ForProvider.SubnetID = &id
 		n.Spec.ForProvider.Interface = new("lo")
-		s.create(n)
-		s.await(n, isReady)
+		s.createObject(n)
+		s.awaitConditions(n, isReady)
 		return n
 	}
 	s.subject = add(3)
 	// Without a link address, Kea selects the subnet by the interface, as for a client on its own link (RFC 6221).
 	s.useDHCPv6("2001:db8:3::/64", "2001:db8:3::50", netip.IPv6Unspecified())
 	other := add(2)
-	return func() { s.delete(other) }
+	return func() { s.deleteObject(other) }
 }
 
 func fillPool(s *failingSite) func() {
-	r := s.apply(2, params{})
-	s.await(r, notReady(v1alpha1.ReasonAwaitingLease, "")...)
-	s.subject, s.boot = r, s.booting(2, "")
+	r := s.createReservation(2, reservationParams{})
+	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
+	s.subject, s.boot = r, s.newBootCheck(2, "")
 	for n := range 3 {
-		s.lease(macOf(10+n), addressOf(100+n))
+		s.createLease(macOf(10+n), addressOf(100+n))
 	}
 	return func() {
 		for n := range 3 {
-			s.command("lease4-del", object{"ip-address": addressOf(100 + n)})
+			s.sendMapCommand("lease4-del", jsonObject{"ip-address": addressOf(100 + n)})
 		}
 	}
 }
 
 func renumber(s *failingSite) func() {
 	s.subject = s.machine
-	s.reload(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
-	return func() { s.command("lease4-del", object{"ip-address": addressOf(50)}) }
+	s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
+	return func() { s.sendMapCommand("lease4-del", jsonObject{"ip-address": addressOf(50)}) }
 }
 
 // misconfigure puts a mistake into the provider configuration, and adds a machine.
 func misconfigure(mistake func(*failingSite, *v1alpha1.ProviderConfigSpec)) func(*failingSite) func() {
 	return func(s *failingSite) func() {
-		pc := s.clusterConfig()
-		s.await(pc, isReady)
+		pc := s.newConfigRef()
+		s.awaitConditions(pc, isReady)
 		correct := pc.Spec.DeepCopy()
-		edit(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { mistake(s, pc.GetSpec()) })
-		s.awaitServing("0/1")
-		s.subject, s.boot = s.apply(2, params{IPAddress: addressOf(51)}), s.booting(2, addressOf(51))
-		return func() { edit(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec = *correct }) }
+		updateObject(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { mistake(s, pc.GetSpec()) })
+		s.awaitServingCount("0/1")
+		s.subject, s.boot = s.createReservation(2, reservationParams{IPAddress: addressOf(51)}), s.newBootCheck(2, addressOf(51))
+		return func() { updateObject(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec = *correct }) }
 	}
 }
 
@@ -245,29 +245,29 @@ func wrongScheme(s *failingSite, spec *v1alpha1.ProviderConfigSpec) {
 }
 
 func referToWrongKind(s *failingSite) func() {
-	r := s.numbered(2)
+	r := s.newNumberedReservation(2)
 	r.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind
-	s.create(r)
-	s.subject, s.boot, s.configLabel = r, s.booting(2, addressOf(2)), ""
+	s.createObject(r)
+	s.subject, s.boot, s.configLabel = r, s.newBootCheck(2, addressOf(2)), ""
 	return func() {
-		edit(s.fixture, r, func(r *v1alpha1.KeaReservation) {
+		updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) {
 			r.Spec.ProviderConfigReference.Kind = v1alpha1.ClusterProviderConfigKind
 		})
 	}
 }
 
 func mistypeMAC(s *failingSite) func() {
-	s.networkNamespace(subnet)
-	nc := s.networkConfiguration("web", macOf(2)+"x")
-	s.create(nc)
+	s.createNetworkNamespace(subnet)
+	nc := s.newNetworkConfiguration("web", macOf(2)+"x")
+	s.createObject(nc)
 	// Only a pinned address survives the end of its lease, because Kea offers the pool's addresses in turn.
 	s.subject, s.boot = nc, func() error {
 		first := awaitLease(s.t.(*testing.T), s.relay, macOf(2))
 		s.awaitSnapshots(2)
-		s.command("lease4-del", object{"ip-address": first})
-		return s.booting(2, first)()
+		s.sendMapCommand("lease4-del", jsonObject{"ip-address": first})
+		return s.newBootCheck(2, first)()
 	}
 	return func() {
-		edit(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces[0].MacAddress = macOf(2) })
+		updateObject(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces[0].MacAddress = macOf(2) })
 	}
 }

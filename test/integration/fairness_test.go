@@ -24,16 +24,16 @@ func TestFairness(t *testing.T) {
 		fx := newFixture(t, testenv.KeaOptions{})
 		pc := &v1alpha1.ProviderConfig{
 			ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "tenant"},
-			Spec:       fx.config().Spec.ProviderConfigSpec,
+			Spec:       fx.newConfig().Spec.ProviderConfigSpec,
 		}
 		pc.Spec.Timeout = metav1.Duration{Duration: 5 * time.Minute}
-		fx.create(pc)
-		fx.cleanUpAfterTest(pc)
-		fx.await(pc, isReady)
+		fx.createObject(pc)
+		fx.registerCleanup(pc)
+		fx.awaitConditions(pc, isReady)
 		return fx, func(n int) *v1alpha1.KeaReservation {
-			r := fx.numbered(n)
+			r := fx.newNumberedReservation(n)
 			r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: pc.Name}
-			fx.create(r)
+			fx.createObject(r)
 			return r
 		}
 	}
@@ -44,8 +44,8 @@ func TestFairness(t *testing.T) {
 	for i := range crowd {
 		ofA(1 + i)
 	}
-	b.await(ofB(1), isReady, isSynced)
-	b.awaitInKea(macOf(1), "10.123.0.1")
+	b.awaitConditions(ofB(1), isReady, isSynced)
+	b.awaitHost(macOf(1), "10.123.0.1")
 }
 
 // TestNamespacesTakeTurns checks that a reservation overtakes another namespace's backlog for the same server.
@@ -54,22 +54,22 @@ func TestNamespacesTakeTurns(t *testing.T) {
 	t.Parallel()
 	const backlog = 200
 	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Timeout.Duration = 5 * time.Minute })
-	neighbor := fx.numbered(backlog + 1)
-	neighbor.Namespace = bareFixture(t, fx.kea.URL).namespace
-	fx.await(fx.clusterConfig(), isReady)
+	neighbor := fx.newNumberedReservation(backlog + 1)
+	neighbor.Namespace = newBareFixture(t, fx.kea.URL).namespace
+	fx.awaitConditions(fx.newConfigRef(), isReady)
 	fx.kea.Hang(t)
 	all := []*v1alpha1.KeaReservation{neighbor}
 	for n := 1; n <= backlog; n++ {
-		all = append(all, fx.numbered(n))
-		fx.create(all[n])
+		all = append(all, fx.newNumberedReservation(n))
+		fx.createObject(all[n])
 	}
-	fx.create(neighbor)
+	fx.createObject(neighbor)
 	fx.kea.Resume(t)
 	for _, r := range all {
-		fx.await(r, isReady)
+		fx.awaitConditions(r, isReady)
 	}
 	var hosts []kea.Reservation
-	for page, err := range fx.at.ReservationPages(t.Context(), 1000) { // Kea lists the reservations in the order of their creation.
+	for page, err := range fx.keaClient.ReservationPages(t.Context(), 1000) { // Kea lists the reservations in the order of their creation.
 		if err != nil {
 			t.Fatal(err)
 		}

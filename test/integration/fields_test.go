@@ -20,12 +20,12 @@ import (
 func TestFields(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	fx.put(kea.Reservation{
+	fx.createHost(kea.Reservation{
 		Identifier: kea.HWAddress(mac),
 		IPAddress:  addr("10.123.0.60"),
 		OptionData: []kea.OptionData{{Code: 222, Data: "cafe", CSVFormat: new(false)}},
 	})
-	r := fx.created(fx.reservation("vm01", params{
+	r := fx.createReadyReservation(fx.newReservation("vm01", reservationParams{
 		HWAddress:      "00-02-12-34-56-78",
 		Hostname:       new("vm01.example.com"),
 		NextServer:     new("10.0.0.5"),
@@ -37,28 +37,28 @@ func TestFields(t *testing.T) {
 			{Code: new(int32(43)), Data: "010107", CSVFormat: new(false)}, // Kea does not return its content.
 		},
 	}))
-	equal(t, "what Kea has", fieldsOf(fx.observed(mac)), "vm01.example.com|10.0.0.5|boot|aéb.pxe|two,one|222=CAFE,6=10.0.0.2,43=")
-	equal(t, "how Kea differs", r.GetCondition(xpv2.TypeReady).Message, "")
-	fx.checkQuiet(r)
+	expectEqual(t, "what Kea has", fieldsOf(fx.getHost(mac)), "vm01.example.com|10.0.0.5|boot|aéb.pxe|two,one|222=CAFE,6=10.0.0.2,43=")
+	expectEqual(t, "how Kea differs", r.GetCondition(xpv2.TypeReady).Message, "")
+	fx.awaitReservationsIdle(r)
 
-	edit(fx, r, func(r *v1alpha1.KeaReservation) {
-		r.Spec.ForProvider = params{Subnet: subnet, HWAddress: mac, IPAddress: "10.123.0.60", Hostname: new(""), ClientClasses: []string{}}
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+		r.Spec.ForProvider = reservationParams{Subnet: subnet, HWAddress: mac, IPAddress: "10.123.0.60", Hostname: new(""), ClientClasses: []string{}}
 	})
-	fx.await(r, isReady, isSynced)
-	equal(t, "what Kea has", fieldsOf(fx.observed(mac)), "|||||222=CAFE")
+	fx.awaitConditions(r, isReady, isSynced)
+	expectEqual(t, "what Kea has", fieldsOf(fx.getHost(mac)), "|||||222=CAFE")
 
 	// What Kea refuses is not hidden by the address, which stays.
-	edit(fx, r, func(r *v1alpha1.KeaReservation) {
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "dns-servers", Data: "10.0.0.2"}}
 	})
-	fx.await(r, is{
+	fx.awaitConditions(r, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonRefused,
 		Message: "definition for the option 'dhcp4.dns-servers' does not exist",
 	})
-	equal(t, "the address", fx.observed(mac).IPAddress, addr("10.123.0.60"))
-	fx.checkQuiet(r)
+	expectEqual(t, "the address", fx.getHost(mac).IPAddress, addr("10.123.0.60"))
+	fx.awaitReservationsIdle(r)
 }
 
 // fieldsOf returns a reservation's fields besides the address as one text.

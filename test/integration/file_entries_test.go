@@ -29,7 +29,7 @@ type fileSite struct {
 	daemon  *fixture
 	address string
 	// entry is the reservation of the address for the machine macOf(1), as Kea's file contains it.
-	entry object
+	entry jsonObject
 	// createReservation creates a resource that reserves the address for a machine.
 	createReservation func(name, hw string) resource.Managed
 	// leasedAddress returns the address that a machine gets in a DHCP exchange.
@@ -44,30 +44,30 @@ func newFileSite(t *testing.T, family kea.Family) *fileSite {
 	if family == kea.DHCPv4 {
 		s.daemon = fx.fixture
 		s.address = addressOf(50)
-		s.entry = object{"hw-address": macOf(1), "ip-address": s.address}
-		s.leasedAddress = func(hw string) string { return fx.leased(fx.relay, hw) }
+		s.entry = jsonObject{"hw-address": macOf(1), "ip-address": s.address}
+		s.leasedAddress = func(hw string) string { return fx.requestLease(fx.relay, hw) }
 		build = func(name, hw string) resource.Managed {
-			return fx.reservation(name, params{HWAddress: hw, IPAddress: s.address})
+			return fx.newReservation(name, reservationParams{HWAddress: hw, IPAddress: s.address})
 		}
 	} else {
 		s.daemon = &fixture{t: t, kea: fx.kea6}
 		s.address = ip6("50")
-		s.entry = object{"hw-address": macOf(1), "ip-addresses": []string{s.address}}
+		s.entry = jsonObject{"hw-address": macOf(1), "ip-addresses": []string{s.address}}
 		s.leasedAddress = func(hw string) string {
-			return fx.lease6(&dualStackMachine{mac: hw, duid: relay6.LinkLayerDUID(hw)}).String()
+			return fx.requestLease6(&dualStackMachine{mac: hw, duid: relay6.LinkLayerDUID(hw)}).String()
 		}
-		build = func(name, hw string) resource.Managed { return fx.reservation6(name, hw, s.address) }
+		build = func(name, hw string) resource.Managed { return fx.newReservation6(name, hw, s.address) }
 	}
 	s.createReservation = func(name, hw string) resource.Managed {
 		r := build(name, hw)
-		fx.create(r)
+		fx.createObject(r)
 		return r
 	}
 	return s
 }
 
 // loadFile makes the daemon load a configuration file with these reservations.
-func (s *fileSite) loadFile(entries ...object) {
+func (s *fileSite) loadFile(entries ...jsonObject) {
 	s.t.Helper()
 	s.daemon.kea.EditConfig(s.t, func(o *testenv.KeaOptions) {
 		o.Subnets = []testenv.Subnet{testenv.DefaultSubnet()}
@@ -82,10 +82,10 @@ func (s *fileSite) loadFile(entries ...object) {
 // createSuccessor deletes a Ready resource, and reserves its address for the machine macOf(2).
 func (s *fileSite) createSuccessor(old resource.Managed) resource.Managed {
 	s.t.Helper()
-	s.delete(old)
-	s.awaitGone(old)
+	s.deleteObject(old)
+	s.awaitDeletion(old)
 	successor := s.createReservation("new", macOf(2))
-	s.await(successor, isReady, isSynced)
+	s.awaitConditions(successor, isReady, isSynced)
 	return successor
 }
 
@@ -93,8 +93,8 @@ func (s *fileSite) createSuccessor(old resource.Managed) resource.Managed {
 func (fx *fixture) awaitFileWarnings(want int) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("%d warnings about Kea's file", want), func(ctx context.Context) error {
-		config := fx.clusterConfig()
-		if err := fx.client.Get(ctx, fx.key(config.Name), config); err != nil {
+		config := fx.newConfigRef()
+		if err := fx.client.Get(ctx, fx.newObjectKey(config.Name), config); err != nil {
 			return err
 		}
 		status, err := json.Marshal(config.Status)
@@ -109,24 +109,24 @@ func TestCommandsWarnOfFileEntries(t *testing.T) {
 	t.Parallel()
 	ipv4 := testenv.DefaultSubnet()
 	ipv6 := testenv.DefaultSubnet6()
-	ipv4.Reservations = []object{{"hw-address": mac, "ip-address": addressOf(50)}}
-	ipv6.Reservations = []object{{"hw-address": mac, "ip-addresses": []string{ip6("50")}}}
+	ipv4.Reservations = []jsonObject{{"hw-address": mac, "ip-address": addressOf(50)}}
+	ipv6.Reservations = []jsonObject{{"hw-address": mac, "ip-addresses": []string{ip6("50")}}}
 	servers := []string{
 		"--kea-url", testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{ipv4}}).URL,
 		"--kea-dhcp6-url", testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{ipv6}}).URL,
 	}
 
-	imported := runFor(t, 0, "", append([]string{"import", "--manage", "--namespace", "dhcp"}, servers...)...)
-	planned := runFor(t, 1, imported.stdout, append([]string{"plan", "-f", "-"}, servers...)...)
+	imported := runProgram(t, 0, "", append([]string{"import", "--manage", "--namespace", "dhcp"}, servers...)...)
+	planned := runProgram(t, 1, imported.stdout, append([]string{"plan", "-f", "-"}, servers...)...)
 	for command, notes := range map[string]string{"import": imported.stderr, "plan": planned.stderr} {
-		equal(t, "the warnings of "+command+" about reservations", strings.Count(notes, fileWarning), 2)
-		equal(t, "the warnings of "+command+" about subnets", strings.Count(notes, "contains adopted subnets"), 2)
-		contains(t, "the notes of "+command, notes, "spec.hosts.persist", "spec.dhcp6.hosts.persist")
+		expectEqual(t, "the warnings of "+command+" about reservations", strings.Count(notes, fileWarning), 2)
+		expectEqual(t, "the warnings of "+command+" about subnets", strings.Count(notes, "contains adopted subnets"), 2)
+		expectContains(t, "the notes of "+command, notes, "spec.hosts.persist", "spec.dhcp6.hosts.persist")
 	}
 
-	observed := runFor(t, 0, "", append([]string{"import", "--namespace", "dhcp"}, servers...)...)
-	planned = runFor(t, 0, observed.stdout, append([]string{"plan", "-f", "-"}, servers...)...)
-	equal(t, "the warnings for resources that only observe", strings.Count(observed.stderr+planned.stderr, "contains adopted"), 0)
+	observed := runProgram(t, 0, "", append([]string{"import", "--namespace", "dhcp"}, servers...)...)
+	planned = runProgram(t, 0, observed.stdout, append([]string{"plan", "-f", "-"}, servers...)...)
+	expectEqual(t, "the warnings for resources that only observe", strings.Count(observed.stderr+planned.stderr, "contains adopted"), 0)
 }
 
 func TestFileEntryReturns(t *testing.T) {
@@ -137,17 +137,17 @@ func TestFileEntryReturns(t *testing.T) {
 			s := newFileSite(t, family)
 			s.loadFile(s.entry)
 			old := s.createReservation("old", macOf(1))
-			s.await(old, isReady, isSynced)
+			s.awaitConditions(old, isReady, isSynced)
 			successor := s.createSuccessor(old)
 			s.awaitFileWarnings(1)
 
 			s.daemon.kea.Restart(t)
-			s.await(successor, notReady(v1alpha1.ReasonAddressConflict, "probably comes from Kea's configuration file")...)
+			s.awaitConditions(successor, syncedButNotReady(v1alpha1.ReasonAddressConflict, "probably comes from Kea's configuration file")...)
 
 			s.loadFile()
-			s.await(successor, isReady, isSynced)
+			s.awaitConditions(successor, isReady, isSynced)
 			s.awaitFileWarnings(0)
-			equal(t, "the new machine's address", s.leasedAddress(macOf(2)), s.address)
+			expectEqual(t, "the new machine's address", s.leasedAddress(macOf(2)), s.address)
 		})
 	}
 }
@@ -156,22 +156,22 @@ func TestFileEntryReturns(t *testing.T) {
 func TestFileWarningOutlivesProvider(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start()
+	c.startProvider()
 	withEntry := testenv.DefaultSubnet()
-	withEntry.Reservations = []object{{"hw-address": mac, "ip-address": addressOf(50)}}
+	withEntry.Reservations = []jsonObject{{"hw-address": mac, "ip-address": addressOf(50)}}
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{withEntry}}))
-	fx.create(fx.config())
-	fx.created(fx.static("vm01", addressOf(50)))
+	fx.createObject(fx.newConfig())
+	fx.createReadyReservation(fx.newStaticReservation("vm01", addressOf(50)))
 	fx.awaitFileWarnings(1)
 
 	c.provider.stop()
-	config := fx.clusterConfig()
-	edit(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Timeout.Duration *= 2 })
-	c.start()
-	fx.await(config, isReady) // The new generation shows that the new process has written the status.
+	config := fx.newConfigRef()
+	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Timeout.Duration *= 2 })
+	c.startProvider()
+	fx.awaitConditions(config, isReady) // The new generation shows that the new process has written the status.
 	fx.awaitFileWarnings(1)
 
-	edit(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
 	fx.awaitFileWarnings(0)
 }
 
@@ -183,26 +183,26 @@ func TestSavedReservationReturnsAsOrphan(t *testing.T) {
 			t.Parallel()
 			s := newFileSite(t, family)
 			old := s.createReservation("old", macOf(1))
-			s.await(old, isReady, isSynced)
-			s.daemon.mustAsk("config-write", object{})
+			s.awaitConditions(old, isReady, isSynced)
+			s.daemon.sendCommand("config-write", jsonObject{})
 			successor := s.createSuccessor(old)
 
 			s.daemon.kea.Restart(t)
-			s.await(successor, notReady(v1alpha1.ReasonAddressConflict, "is an orphan of the deleted KeaReservation")...)
+			s.awaitConditions(successor, syncedButNotReady(v1alpha1.ReasonAddressConflict, "is an orphan of the deleted KeaReservation")...)
 
 			advice := regexp.MustCompile(`\{"command".*\}`).FindString(successor.GetCondition(xpv2.TypeReady).Message)
 			var command struct {
 				Command   string
 				Service   []string
-				Arguments object
+				Arguments jsonObject
 			}
 			if err := json.Unmarshal([]byte(advice), &command); err != nil {
 				t.Fatalf("cannot read the command %q: %v", advice, err)
 			}
-			equal(t, "the service", "kea-"+strings.Join(command.Service, ""), family.Daemon())
-			s.daemon.mustAsk(command.Command, command.Arguments)
-			s.await(successor, isReady, isSynced)
-			equal(t, "the new machine's address", s.leasedAddress(macOf(2)), s.address)
+			expectEqual(t, "the service", "kea-"+strings.Join(command.Service, ""), family.Daemon())
+			s.daemon.sendCommand(command.Command, command.Arguments)
+			s.awaitConditions(successor, isReady, isSynced)
+			expectEqual(t, "the new machine's address", s.leasedAddress(macOf(2)), s.address)
 		})
 	}
 }

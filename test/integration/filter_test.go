@@ -15,13 +15,13 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// filter is an HTTP proxy in front of a Kea, as sites have one that gives an account reads alone.
+// commandFilter is an HTTP proxy in front of a Kea, as sites have one that gives an account reads alone.
 // It answers 403 to the commands that it refuses and records all that reach it.
-type filter struct {
+type commandFilter struct {
 	refuses func(command string) bool
 
-	mu  sync.Mutex
-	got []string // command names, in order; a refused one has an exclamation mark
+	mu       sync.Mutex
+	commands []string // command names, in order; a refused one has an exclamation mark
 }
 
 // changesKea reports whether a command may change what Kea has or how it runs.
@@ -35,18 +35,18 @@ func changesKea(command string) bool {
 	return !slices.Contains(reads, command)
 }
 
-// front has a provider configuration lead to the filter instead of to Kea.
-func (f *filter) front(t *testing.T) func(*v1alpha1.ClusterProviderConfig) {
+// startProxy has a provider configuration lead to the filter instead of to Kea.
+func (f *commandFilter) startProxy(t *testing.T) func(*v1alpha1.ClusterProviderConfig) {
 	t.Helper()
 	return func(c *v1alpha1.ClusterProviderConfig) {
 		kea := c.Spec.Servers[0].URL
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { f.serve(w, r, kea) }))
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { f.serveCommand(w, r, kea) }))
 		t.Cleanup(server.Close)
 		c.Spec.Servers[0].URL = server.URL
 	}
 }
 
-func (f *filter) serve(w http.ResponseWriter, r *http.Request, kea string) {
+func (f *commandFilter) serveCommand(w http.ResponseWriter, r *http.Request, kea string) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return
@@ -56,7 +56,7 @@ func (f *filter) serve(w http.ResponseWriter, r *http.Request, kea string) {
 	}
 	_ = json.Unmarshal(body, &c) // what is no command is refused as such
 	refused := f.refuses(c.Command)
-	f.record(c.Command, refused)
+	f.recordCommand(c.Command, refused)
 	w.Header().Set("Content-Type", "application/json")
 	if refused {
 		w.WriteHeader(http.StatusForbidden)
@@ -79,20 +79,20 @@ func (f *filter) serve(w http.ResponseWriter, r *http.Request, kea string) {
 	_, _ = io.Copy(w, resp.Body)
 }
 
-func (f *filter) record(command string, refused bool) {
+func (f *commandFilter) recordCommand(command string, refused bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if refused {
 		command += "!"
 	}
-	f.got = append(f.got, command)
+	f.commands = append(f.commands, command)
 }
 
-// refused counts the commands that were refused, and names them.
-func (f *filter) refused() (n int, names []string) {
+// getRefusedCommands counts the commands that were refused, and names them.
+func (f *commandFilter) getRefusedCommands() (n int, names []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, c := range f.got {
+	for _, c := range f.commands {
 		if name, ok := strings.CutSuffix(c, "!"); ok {
 			n++
 			if !slices.Contains(names, name) {

@@ -37,10 +37,10 @@ type fixture struct {
 	namespace string
 	// family is the family of kea.
 	family kea.Family
-	// at sends commands to Kea directly, without the provider.
-	at *kea.Client
-	// http replaces the default client of ask.
-	http *http.Client
+	// keaClient sends commands to Kea directly, without the provider.
+	keaClient *kea.Client
+	// httpClient replaces the default client of ask.
+	httpClient *http.Client
 }
 
 // newFixture creates a fixture with a Kea that has the given options, and a provider configuration
@@ -48,18 +48,18 @@ type fixture struct {
 func newFixture(t testing.TB, o testenv.KeaOptions, change ...func(*v1alpha1.ClusterProviderConfig)) *fixture {
 	t.Helper()
 	fx := shared.newFixture(t, testenv.StartKea(t, o))
-	fx.look(fx.kea, o.Username, o.Password)
-	config := fx.config()
+	fx.connectToKea(fx.kea, o.Username, o.Password)
+	config := fx.newConfig()
 	for _, c := range change {
 		c(config)
 	}
-	fx.create(config)
+	fx.createObject(config)
 	return fx
 }
 
-// bareFixture creates a fixture with neither a Kea nor a provider configuration. Its config()
+// newBareFixture creates a fixture with neither a Kea nor a provider configuration. Its config()
 // points to the URL.
-func bareFixture(t testing.TB, url string) *fixture {
+func newBareFixture(t testing.TB, url string) *fixture {
 	t.Helper()
 	return shared.newFixture(t, &testenv.Kea{URL: url})
 }
@@ -76,25 +76,25 @@ func (env *environment) newFixture(t testing.TB, k *testenv.Kea) *fixture {
 func (fx *fixture) createNamespace() {
 	fx.t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "t-"}}
-	fx.create(ns)
+	fx.createObject(ns)
 	fx.namespace = ns.Name
-	fx.cleanUpAfterTest(fx.clusterConfig())
+	fx.registerCleanup(fx.newConfigRef())
 }
 
-// look connects at to a Kea.
-func (fx *fixture) look(k *testenv.Kea, username, password string) {
+// connectToKea connects at to a Kea.
+func (fx *fixture) connectToKea(k *testenv.Kea, username, password string) {
 	fx.t.Helper()
-	at, err := kea.NewClient(kea.Config{URL: k.URL, Family: fx.family, Username: username, Password: password})
+	keaClient, err := kea.NewClient(kea.Config{URL: k.URL, Family: fx.family, Username: username, Password: password})
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	fx.at = at
-	fx.t.Cleanup(at.Close)
+	fx.keaClient = keaClient
+	fx.t.Cleanup(keaClient.Close)
 }
 
-// config returns the fixture's initial ClusterProviderConfig. The snapshots are as frequent as the
+// newConfig returns the fixture's initial ClusterProviderConfig. The snapshots are as frequent as the
 // API allows.
-func (fx *fixture) config() *v1alpha1.ClusterProviderConfig {
+func (fx *fixture) newConfig() *v1alpha1.ClusterProviderConfig {
 	return &v1alpha1.ClusterProviderConfig{
 		ObjectMeta: metav1.ObjectMeta{Name: fx.namespace},
 		Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: v1alpha1.ProviderConfigSpec{
@@ -107,8 +107,8 @@ func (fx *fixture) config() *v1alpha1.ClusterProviderConfig {
 	}
 }
 
-// reservation returns a KeaReservation for the fixture's Kea without creating it.
-func (fx *fixture) reservation(name string, p v1alpha1.KeaReservationParameters) *v1alpha1.KeaReservation {
+// newReservation returns a KeaReservation for the fixture's Kea without creating it.
+func (fx *fixture) newReservation(name string, p v1alpha1.KeaReservationParameters) *v1alpha1.KeaReservation {
 	if p.Subnet == "" && p.SubnetID == nil {
 		p.Subnet = subnet
 	}
@@ -118,9 +118,9 @@ func (fx *fixture) reservation(name string, p v1alpha1.KeaReservationParameters)
 	return r
 }
 
-// numbered returns the n-th KeaReservation with a fixed address, without creating it.
-func (fx *fixture) numbered(n int) *v1alpha1.KeaReservation {
-	return fx.reservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{
+// newNumberedReservation returns the n-th KeaReservation with a fixed address, without creating it.
+func (fx *fixture) newNumberedReservation(n int) *v1alpha1.KeaReservation {
+	return fx.newReservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{
 		HWAddress: macOf(n),
 		IPAddress: fmt.Sprintf("10.123.0.%d", n),
 	})
@@ -128,20 +128,20 @@ func (fx *fixture) numbered(n int) *v1alpha1.KeaReservation {
 
 func macOf(n int) string { return fmt.Sprintf("00:02:12:34:%02x:%02x", 0x57+n/256, n%256) }
 
-// clusterConfig names the fixture's ClusterProviderConfig.
-func (fx *fixture) clusterConfig() *v1alpha1.ClusterProviderConfig {
+// newConfigRef names the fixture's ClusterProviderConfig.
+func (fx *fixture) newConfigRef() *v1alpha1.ClusterProviderConfig {
 	return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}
 }
 
-func (fx *fixture) create(o client.Object) {
+func (fx *fixture) createObject(o client.Object) {
 	fx.t.Helper()
 	if err := fx.client.Create(fx.t.Context(), o); err != nil {
 		fx.t.Fatalf("cannot create %T %s: %v", o, o.GetName(), err)
 	}
 }
 
-// edit updates an object, and retries on a conflict.
-func edit[T client.Object](fx *fixture, o T, change func(T)) {
+// updateObject updates an object, and retries on a conflict.
+func updateObject[T client.Object](fx *fixture, o T, change func(T)) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "edit "+o.GetName(), func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
@@ -152,15 +152,15 @@ func edit[T client.Object](fx *fixture, o T, change func(T)) {
 	})
 }
 
-func (fx *fixture) delete(o client.Object, opts ...client.DeleteOption) {
+func (fx *fixture) deleteObject(o client.Object, opts ...client.DeleteOption) {
 	fx.t.Helper()
 	if err := fx.client.Delete(fx.t.Context(), o, opts...); err != nil && !kerrors.IsNotFound(err) {
 		fx.t.Fatalf("cannot delete %T %s: %v", o, o.GetName(), err)
 	}
 }
 
-// awaitGone waits until an object has been deleted.
-func (fx *fixture) awaitGone(o client.Object) {
+// awaitDeletion waits until an object has been deleted.
+func (fx *fixture) awaitDeletion(o client.Object) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, o.GetName()+" to be gone", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o)
@@ -171,35 +171,35 @@ func (fx *fixture) awaitGone(o client.Object) {
 	})
 }
 
-// is describes an expected condition. An empty Reason matches any reason.
-type is struct {
+// condition describes an expected condition. An empty Reason matches any reason.
+type condition struct {
 	Type    xpv2.ConditionType
 	Status  corev1.ConditionStatus
 	Reason  xpv2.ConditionReason
 	Message string // a substring of the message
 }
 
-// conditioned is a resource with Crossplane's conditions.
-type conditioned interface {
+// conditionedObject is a resource with Crossplane's conditions.
+type conditionedObject interface {
 	client.Object
 	GetCondition(ct xpv2.ConditionType) xpv2.Condition
 }
 
-// await waits until an object has the expected conditions for its current generation.
-func (fx *fixture) await(o conditioned, want ...is) {
+// awaitConditions waits until an object has the expected conditions for its current generation.
+func (fx *fixture) awaitConditions(o conditionedObject, want ...condition) {
 	fx.t.Helper()
 	var last error
 	testenv.Eventually(fx.t, fmt.Sprintf("%s to have %+v", o.GetName(), want), func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return errors.Join(last, err)
 		}
-		last = differs(o, want)
+		last = compareConditions(o, want)
 		return last
 	})
 }
 
-// differs reports the conditions that are unexpected or belong to an earlier generation.
-func differs(o conditioned, want []is) error {
+// compareConditions reports the conditions that are unexpected or belong to an earlier generation.
+func compareConditions(o conditionedObject, want []condition) error {
 	var errs []error
 	for _, w := range want {
 		c := o.GetCondition(w.Type)
@@ -212,12 +212,12 @@ func differs(o conditioned, want []is) error {
 }
 
 var (
-	isReady  = is{Type: xpv2.TypeReady, Status: corev1.ConditionTrue}
-	isSynced = is{Type: xpv2.TypeSynced, Status: corev1.ConditionTrue}
+	isReady  = condition{Type: xpv2.TypeReady, Status: corev1.ConditionTrue}
+	isSynced = condition{Type: xpv2.TypeSynced, Status: corev1.ConditionTrue}
 )
 
-// words formats the Ready and Synced conditions without their times and generations.
-func words(o conditioned) string {
+// formatConditions formats the Ready and Synced conditions without their times and generations.
+func formatConditions(o conditionedObject) string {
 	var b strings.Builder
 	for _, ct := range []xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced} {
 		if c := o.GetCondition(ct); c.Reason != "" {
@@ -227,15 +227,15 @@ func words(o conditioned) string {
 	return b.String()
 }
 
-// observed returns a device's reservation in Kea's memory, or nil.
-func (fx *fixture) observed(hw string) *kea.Reservation {
+// getHost returns a device's reservation in Kea's memory, or nil.
+func (fx *fixture) getHost(hw string) *kea.Reservation {
 	fx.t.Helper()
-	return fx.observedIn(kea.TargetMemory, hw)
+	return fx.getHostIn(kea.TargetMemory, hw)
 }
 
-func (fx *fixture) observedIn(place kea.OperationTarget, hw string) *kea.Reservation {
+func (fx *fixture) getHostIn(place kea.OperationTarget, hw string) *kea.Reservation {
 	fx.t.Helper()
-	r, err := fx.at.Reservation(fx.t.Context(), place, 1, kea.HWAddress(hw))
+	r, err := fx.keaClient.Reservation(fx.t.Context(), place, 1, kea.HWAddress(hw))
 	if errors.Is(err, kea.ErrNotFound) {
 		return nil
 	}
@@ -245,11 +245,11 @@ func (fx *fixture) observedIn(place kea.OperationTarget, hw string) *kea.Reserva
 	return &r
 }
 
-// awaitInKea waits until Kea's memory has the device's reservation with an address.
-func (fx *fixture) awaitInKea(hw, ip string) {
+// awaitHost waits until Kea's memory has the device's reservation with an address.
+func (fx *fixture) awaitHost(hw, ip string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("Kea to hold %s for %s", ip, hw), func(ctx context.Context) error {
-		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
+		r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
 		if err == nil && r.IPAddress.String() != ip {
 			err = fmt.Errorf("it holds %s", r.IPAddress)
 		}
@@ -257,31 +257,31 @@ func (fx *fixture) awaitInKea(hw, ip string) {
 	})
 }
 
-// put adds a reservation to Kea without the provider.
-func (fx *fixture) put(r kea.Reservation) {
+// createHost adds a reservation to Kea without the provider.
+func (fx *fixture) createHost(r kea.Reservation) {
 	fx.t.Helper()
 	r.SubnetID = 1
-	if err := fx.at.AddReservation(fx.t.Context(), kea.TargetMemory, r); err != nil {
+	if err := fx.keaClient.AddReservation(fx.t.Context(), kea.TargetMemory, r); err != nil {
 		fx.t.Fatal(err)
 	}
 }
 
-// lease gives a device a lease that it obtained just now.
-func (fx *fixture) lease(hw, ip string) {
+// createLease gives a device a lease that it obtained just now.
+func (fx *fixture) createLease(hw, ip string) {
 	fx.t.Helper()
-	fx.command("lease4-add", map[string]any{"ip-address": ip, "hw-address": hw, "subnet-id": 1, "valid-lft": 3600})
+	fx.sendMapCommand("lease4-add", map[string]any{"ip-address": ip, "hw-address": hw, "subnet-id": 1, "valid-lft": 3600})
 }
 
-// command sends a command that kea.Client has no method for, and fails the test on an error.
-func (fx *fixture) command(name string, arguments map[string]any) {
+// sendMapCommand sends a command that kea.Client has no method for, and fails the test on an error.
+func (fx *fixture) sendMapCommand(name string, arguments map[string]any) {
 	fx.t.Helper()
-	fx.mustAsk(name, arguments)
+	fx.sendCommand(name, arguments)
 }
 
 // addr parses an address.
 func addr(s string) netip.Addr { return netip.MustParseAddr(s) }
 
-// key names an object of the fixture's namespace.
-func (fx *fixture) key(name string) types.NamespacedName {
+// newObjectKey names an object of the fixture's namespace.
+func (fx *fixture) newObjectKey(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: fx.namespace, Name: name}
 }

@@ -22,9 +22,9 @@ import (
 
 // This file reads KeaReservations, either singly or all of a fixture's at once.
 
-// versions returns the current KeaReservations, with their resourceVersion, by name. It returns
+// getReservationVersions returns the current KeaReservations, with their resourceVersion, by name. It returns
 // either the named KeaReservations or all of the fixture's.
-func (fx *fixture) versions(of ...*v1alpha1.KeaReservation) map[string]string {
+func (fx *fixture) getReservationVersions(of ...*v1alpha1.KeaReservation) map[string]string {
 	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}
 	if err := fx.client.List(fx.t.Context(), l, client.InNamespace(fx.namespace)); err != nil {
@@ -33,14 +33,14 @@ func (fx *fixture) versions(of ...*v1alpha1.KeaReservation) map[string]string {
 	out := map[string]string{}
 	for _, r := range l.Items {
 		if len(of) == 0 || slices.ContainsFunc(of, func(o *v1alpha1.KeaReservation) bool { return o.Name == r.Name }) {
-			out[r.Name] = text(fx.t, &r)
+			out[r.Name] = formatReservation(fx.t, &r)
 		}
 	}
 	return out
 }
 
-// text is a KeaReservation as a text, a field in each line.
-func text(t testing.TB, r *v1alpha1.KeaReservation) string {
+// formatReservation is a KeaReservation as a text, a field in each line.
+func formatReservation(t testing.TB, r *v1alpha1.KeaReservation) string {
 	t.Helper()
 	r.ManagedFields = nil
 	b, err := json.MarshalIndent(r, "", " ")
@@ -50,10 +50,10 @@ func text(t testing.TB, r *v1alpha1.KeaReservation) string {
 	return string(b)
 }
 
-// checkVersions makes sure that none of these KeaReservations was written to.
-func (fx *fixture) checkVersions(during string, before map[string]string) {
+// expectReservationsUnchanged makes sure that none of these KeaReservations was written to.
+func (fx *fixture) expectReservationsUnchanged(during string, before map[string]string) {
 	fx.t.Helper()
-	now := fx.versions()
+	now := fx.getReservationVersions()
 	written := 0
 	diff := ""
 	for name, was := range before {
@@ -68,9 +68,9 @@ func (fx *fixture) checkVersions(during string, before map[string]string) {
 	}
 }
 
-// awaitEach waits until check finds each of these KeaReservations as wanted. It lists them: to read
+// awaitEachReservation waits until check finds each of these KeaReservations as wanted. It lists them: to read
 // a hundred one by one takes longer than what is waited for.
-func (fx *fixture) awaitEach(what string, rs []*v1alpha1.KeaReservation, check func(*v1alpha1.KeaReservation) error) {
+func (fx *fixture) awaitEachReservation(what string, rs []*v1alpha1.KeaReservation, check func(*v1alpha1.KeaReservation) error) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, what, func(ctx context.Context) error {
 		l := &v1alpha1.KeaReservationList{}
@@ -96,23 +96,23 @@ func (fx *fixture) awaitEach(what string, rs []*v1alpha1.KeaReservation, check f
 	})
 }
 
-// has checks the conditions of a KeaReservation.
-func has(want ...is) func(*v1alpha1.KeaReservation) error {
-	return func(r *v1alpha1.KeaReservation) error { return differs(r, want) }
+// hasConditions checks the conditions of a KeaReservation.
+func hasConditions(want ...condition) func(*v1alpha1.KeaReservation) error {
+	return func(r *v1alpha1.KeaReservation) error { return compareConditions(r, want) }
 }
 
-// awaitFollowUps waits until nothing is due for KeaReservations any more: neither what follows a create, nor
+// awaitRequestedReconciles waits until nothing is due for KeaReservations any more: neither what follows a create, nor
 // what is tried again later, for which a busy machine gives reason. Each is asked to be looked at, and what
 // was due becomes part of that.
-func (fx *fixture) awaitFollowUps(rs ...*v1alpha1.KeaReservation) {
+func (fx *fixture) awaitRequestedReconciles(rs ...*v1alpha1.KeaReservation) {
 	fx.t.Helper()
 	const requested = meta.AnnotationKeyReconcileRequestedAt
 	for _, r := range rs {
-		edit(fx, r, func(r *v1alpha1.KeaReservation) {
+		updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
 			metav1.SetMetaDataAnnotation(&r.ObjectMeta, requested, r.ResourceVersion)
 		})
 	}
-	fx.awaitEach("to be looked at", rs, func(r *v1alpha1.KeaReservation) error {
+	fx.awaitEachReservation("to be looked at", rs, func(r *v1alpha1.KeaReservation) error {
 		if r.Status.LastHandledReconcileAt != r.Annotations[requested] {
 			return fmt.Errorf("status.lastHandledReconcileAt is %q", r.Status.LastHandledReconcileAt)
 		}
@@ -120,9 +120,9 @@ func (fx *fixture) awaitFollowUps(rs ...*v1alpha1.KeaReservation) {
 	})
 }
 
-// settle waits until nothing is due for the KeaReservations of the fixture, and none is written to any
+// awaitAllReservationsIdle waits until nothing is due for the KeaReservations of the fixture, and none is written to any
 // more: a change may enqueue a resource once more, and a write to Kea is reported a moment later.
-func (fx *fixture) settle() {
+func (fx *fixture) awaitAllReservationsIdle() {
 	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}
 	if err := fx.client.List(fx.t.Context(), l, client.InNamespace(fx.namespace)); err != nil {
@@ -132,11 +132,11 @@ func (fx *fixture) settle() {
 	for i := range l.Items {
 		all = append(all, &l.Items[i])
 	}
-	fx.awaitFollowUps(all...)
+	fx.awaitRequestedReconciles(all...)
 	testenv.Eventually(fx.t, "the KeaReservations to be written to no more", func(context.Context) error {
-		before := fx.versions()
+		before := fx.getReservationVersions()
 		fx.awaitSnapshots(2)
-		if !maps.Equal(before, fx.versions()) {
+		if !maps.Equal(before, fx.getReservationVersions()) {
 			return errors.New("some were written to during the last snapshot")
 		}
 		return nil

@@ -17,11 +17,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// keaWrite matches a line of Kea's log about a command that changes a reservation.
-var keaWrite = regexp.MustCompile(`(?m)^.*COMMAND_RECEIVED.*'reservation-(add|update|del)'.*$`)
+// hostWriteLogLine matches a line of Kea's log about a command that changes a reservation.
+var hostWriteLogLine = regexp.MustCompile(`(?m)^.*COMMAND_RECEIVED.*'reservation-(add|update|del)'.*$`)
 
-// keaWrites counts the commands that have reached Kea and change reservations.
-func (fx *fixture) keaWrites() int { return len(keaWrite.FindAllString(fx.kea.Log(), -1)) }
+// countHostWritesInKeaLog counts the commands that have reached Kea and change reservations.
+func (fx *fixture) countHostWritesInKeaLog() int {
+	return len(hostWriteLogLine.FindAllString(fx.kea.Log(), -1))
+}
 
 // TestFrozenLeader: a leader is stopped with work in its queue, and goes on when another one has taken over and
 // done that work and more. It begins nothing, writes to no KeaReservation, and ends. Commands to Kea that it was
@@ -31,14 +33,14 @@ func TestFrozenLeader(t *testing.T) {
 	t.Parallel()
 	const fleet = 60
 	c := borrowCluster(t)
-	c.start()
-	fx := c.configuredFixture(t, nil)
+	c.startProvider()
+	fx := c.newConfiguredFixture(t, nil)
 	all := make([]*v1alpha1.KeaReservation, fleet)
 	for i := range all {
-		all[i] = fx.numbered(i + 1)
-		fx.create(all[i])
+		all[i] = fx.newNumberedReservation(i + 1)
+		fx.createObject(all[i])
 	}
-	fx.awaitEach("Ready", all, has(isReady, isSynced))
+	fx.awaitEachReservation("Ready", all, hasConditions(isReady, isSynced))
 	// move gives each of them the address that is this much higher than its first.
 	move := func(by int) error {
 		for i, r := range all {
@@ -52,18 +54,18 @@ func TestFrozenLeader(t *testing.T) {
 	awaitMoved := func() {
 		t.Helper()
 		for _, r := range all {
-			fx.awaitInKea(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
+			fx.awaitHost(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
 		}
-		fx.awaitEach("Ready", all, has(isReady, isSynced))
+		fx.awaitEachReservation("Ready", all, hasConditions(isReady, isSynced))
 	}
 
 	// The first one is stopped in the midst of changes, while more of them arrive.
 	frozen := c.provider
-	before := fx.keaWrites()
+	before := fx.countHostWritesInKeaLog()
 	moved := make(chan error, 1)
 	go func() { moved <- move(fleet) }()
 	testenv.Eventually(t, "the first changes", func(context.Context) error {
-		if fx.keaWrites() == before {
+		if fx.countHostWritesInKeaLog() == before {
 			return errors.New("there are none yet")
 		}
 		return nil
@@ -71,7 +73,7 @@ func TestFrozenLeader(t *testing.T) {
 	if err := errors.Join(frozen.cmd.Process.Signal(syscall.SIGSTOP), <-moved); err != nil {
 		t.Fatal(err)
 	}
-	c.start()
+	c.startProvider()
 	// The first one answers no question about its metrics now.
 	fx.provider = c.provider
 	t.Cleanup(func() { _ = frozen.cmd.Process.Signal(syscall.SIGCONT) }) // Else it could not be ended.
@@ -80,19 +82,19 @@ func TestFrozenLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitMoved()
-	fx.settle()
+	fx.awaitAllReservationsIdle()
 
-	writes := fx.keaWrites()
-	versions := fx.versions()
+	writes := fx.countHostWritesInKeaLog()
+	versions := fx.getReservationVersions()
 	if err := frozen.cmd.Process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
 	_ = frozen.cmd.Wait() // It has lost its lease.
 	fx.awaitSnapshots(2)
 	const aboutToBeSent = 3 // See servers.minWindow.
-	if n := fx.keaWrites() - writes; n > 2*aboutToBeSent {
+	if n := fx.countHostWritesInKeaLog() - writes; n > 2*aboutToBeSent {
 		t.Errorf("there were %d changes in Kea since the first one went on", n)
 	}
 	awaitMoved()
-	fx.checkVersions("while the first one went on", versions)
+	fx.expectReservationsUnchanged("while the first one went on", versions)
 }

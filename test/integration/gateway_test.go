@@ -23,18 +23,18 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// setGateway sets a network's gateway in the way that VitiStack's conversion to v1alpha1 does, and requests a subnet.
-func (fx *fixture) setGateway(nn *crds.NetworkNamespace, gateway string) {
+// updateGateway sets a network's gateway in the way that VitiStack's conversion to v1alpha1 does, and requests a subnet.
+func (fx *fixture) updateGateway(nn *crds.NetworkNamespace, gateway string) {
 	fx.t.Helper()
 	const data = `{"networkProvisioning":{"value":{"provider":"manual","manual":{"ipv4CIDR":%q,"ipv4Gateway":%q}}}}`
-	edit(fx, nn, func(nn *crds.NetworkNamespace) {
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations["vitistack.io/conversion-data-v1alpha3"] = fmt.Sprintf(data, nn.Status.IPv4Prefix, gateway)
 		nn.Annotations["kea.crossplane.io/subnet"] = "managed"
 	})
 }
 
-// awaitMisconfigured waits for an event with the reason Misconfigured that contains a text.
-func (fx *fixture) awaitMisconfigured(text string) {
+// awaitMisconfiguredEvent waits for an event with the reason Misconfigured that contains a text.
+func (fx *fixture) awaitMisconfiguredEvent(text string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "an event with "+text, func(ctx context.Context) error {
 		events := &corev1.EventList{}
@@ -56,31 +56,31 @@ func TestNetworkGateway(t *testing.T) {
 	relay := testenv.NewRelay(t, 1)
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
-	nn := fx.networkNamespace(prefix)
+	nn := fx.createNetworkNamespace(prefix)
 
-	fx.setGateway(nn, "10.20.0.7")
-	fx.awaitMisconfigured("which is the broadcast address")
+	fx.updateGateway(nn, "10.20.0.7")
+	fx.awaitMisconfiguredEvent("which is the broadcast address")
 
-	fx.setGateway(nn, gateway)
-	s := fx.awaitSubnetOf(prefix)
+	fx.updateGateway(nn, gateway)
+	s := fx.awaitSubnetWithPrefix(prefix)
 	offer, err := relay.Offer(macOf(1), addr(gateway), testenv.Patience, optionRouters)
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the router", net.IP(offer.Options[optionRouters]).String(), gateway)
+	expectEqual(t, "the router", net.IP(offer.Options[optionRouters]).String(), gateway)
 	leased := []string{awaitLeaseIn(t, relay, macOf(1), gateway).String(), awaitLeaseIn(t, relay, macOf(2), gateway).String()}
 	slices.Sort(leased)
-	equal(t, "the leased addresses", fmt.Sprint(leased), "[10.20.0.4 10.20.0.6]")
+	expectEqual(t, "the leased addresses", fmt.Sprint(leased), "[10.20.0.4 10.20.0.6]")
 
 	t.Log("An existing KeaSubnet keeps its router.")
 	generation := s.Generation
-	fx.setGateway(nn, "10.20.0.2")
+	fx.updateGateway(nn, "10.20.0.2")
 	const difference = "KeaSubnet net has the router " + gateway
-	fx.awaitMisconfigured(difference)
-	planned := runFor(t, 0, "", "plan", "-n", fx.namespace, kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
-	contains(t, "the plan", planned.stdout, difference)
-	fx.await(s, isReady)
-	equal(t, "the generation of the KeaSubnet", s.Generation, generation)
+	fx.awaitMisconfiguredEvent(difference)
+	planned := runProgram(t, 0, "", "plan", "-n", fx.namespace, newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
+	expectContains(t, "the plan", planned.stdout, difference)
+	fx.awaitConditions(s, isReady)
+	expectEqual(t, "the generation of the KeaSubnet", s.Generation, generation)
 }
 
 // TestGatewayOnlyInV1alpha2 covers VitiStack v1.0.0, whose conversion to v1alpha1 drops the gateway. Without a
@@ -88,8 +88,8 @@ func TestNetworkGateway(t *testing.T) {
 func TestGatewayOnlyInV1alpha2(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, allCRDs...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{
+	c.grantPermissions("provider-kea", clusterRole(t).Rules...)
+	c.grantPermissions("subnets", rbacv1.PolicyRule{
 		APIGroups: []string{v1alpha1.Group},
 		Verbs:     crossplaneVerbs,
 		Resources: []string{"keasubnets", "keasubnets/status"},
@@ -98,7 +98,7 @@ func TestGatewayOnlyInV1alpha2(t *testing.T) {
 	relay := testenv.NewRelay(t, 1)
 	relay.Configure(0, &o)
 	fx := c.newFixture(t, testenv.StartKea(t, o))
-	fx.create(fx.config())
+	fx.createObject(fx.newConfig())
 
 	manifest, err := os.ReadFile(filepath.Join(testenv.Root(), "internal", "composition", "vitistack", "testdata", "networknamespaces-v1.0.0.yaml"))
 	if err != nil {
@@ -108,12 +108,12 @@ func TestGatewayOnlyInV1alpha2(t *testing.T) {
 	if err := yaml.Unmarshal(manifest, &released); err != nil {
 		t.Fatal(err)
 	}
-	edit(fx, &extv1.CustomResourceDefinition{ObjectMeta: released.ObjectMeta}, func(crd *extv1.CustomResourceDefinition) {
+	updateObject(fx, &extv1.CustomResourceDefinition{ObjectMeta: released.ObjectMeta}, func(crd *extv1.CustomResourceDefinition) {
 		crd.Spec.Versions = released.Spec.Versions
 	})
 
 	const prefix, gateway, optionRouters = "10.20.0.0/24", "10.20.0.254", 3
-	nn := &objectsIn(t, fmt.Sprintf(`
+	nn := &parseObjects(t, fmt.Sprintf(`
 apiVersion: vitistack.io/v1alpha2
 kind: NetworkNamespace
 metadata:
@@ -125,20 +125,20 @@ spec:
   networkProvisioning: {provider: manual, manual: {ipv4Gateway: %s}}
 `, fx.namespace, gateway))[0]
 	testenv.Eventually(t, "v1alpha2 to be served", func(ctx context.Context) error { return fx.client.Create(ctx, nn) })
-	nn.Object["status"] = object{"ipv4Prefix": prefix, "provisioningPhase": "Ready"}
+	nn.Object["status"] = jsonObject{"ipv4Prefix": prefix, "provisioningPhase": "Ready"}
 	if err := fx.client.Status().Update(t.Context(), nn); err != nil {
 		t.Fatal(err)
 	}
 
-	planned := runFor(t, 1, "", "plan", kubeconfigOf(t, c.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
-	contains(t, "the plan", planned.stdout, gateway, "10.20.0.253")
+	planned := runProgram(t, 1, "", "plan", newKubeconfigFlag(t, c.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
+	expectContains(t, "the plan", planned.stdout, gateway, "10.20.0.253")
 
-	c.start()
-	s := fx.awaitSubnetOf(prefix)
-	equal(t, "the end of the pool", s.Status.AtProvider.Pools[0].Last, "10.20.0.253")
+	c.startProvider()
+	s := fx.awaitSubnetWithPrefix(prefix)
+	expectEqual(t, "the end of the pool", s.Status.AtProvider.Pools[0].Last, "10.20.0.253")
 	offer, err := relay.Offer(macOf(1), addr(gateway), testenv.Patience, optionRouters)
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the router", net.IP(offer.Options[optionRouters]).String(), gateway)
+	expectEqual(t, "the router", net.IP(offer.Options[optionRouters]).String(), gateway)
 }

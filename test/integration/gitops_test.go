@@ -21,8 +21,8 @@ import (
 func TestApplied(t *testing.T) {
 	t.Parallel()
 	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	fx.look(fx.kea, "", "")
-	fx.lease(mac, "10.123.0.150")
+	fx.connectToKea(fx.kea, "", "")
+	fx.createLease(mac, "10.123.0.150")
 	config := fmt.Sprintf(`
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
@@ -49,30 +49,30 @@ spec:
     optionData: [{name: domain-name-servers, space: "", data: 10.0.0.2, clientClasses: []}]
 `, fx.namespace, subnet)
 	for _, m := range []string{config, reservation} {
-		fx.apply(m)
+		fx.applyManifest(m)
 	}
 	r := &v1alpha1.KeaReservation{}
 	r.Namespace = fx.namespace
 	r.Name = "vm01"
-	fx.await(r, isReady, isSynced)
-	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.150")
-	equal(t, "status.observedGeneration", r.Status.ObservedGeneration, r.Generation)
+	fx.awaitConditions(r, isReady, isSynced)
+	expectEqual(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.150")
+	expectEqual(t, "status.observedGeneration", r.Status.ObservedGeneration, r.Generation)
 	generation := r.Generation
 	for _, m := range []string{config, reservation} {
-		fx.apply(m)
+		fx.applyManifest(m)
 	}
-	fx.await(r, isReady, isSynced)
-	equal(t, "the generation after the same was applied again", r.Generation, generation)
-	fx.await(fx.clusterConfig(), isReady)
+	fx.awaitConditions(r, isReady, isSynced)
+	expectEqual(t, "the generation after the same was applied again", r.Generation, generation)
+	fx.awaitConditions(fx.newConfigRef(), isReady)
 
 	// There is nothing to write to it: a provider that may not write Secrets reserves as well.
-	if err := fx.client.Get(t.Context(), fx.key("nothing"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
+	if err := fx.client.Get(t.Context(), fx.newObjectKey("nothing"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
 		t.Errorf("the Secret that writeConnectionSecretToRef names: %v, want none", err)
 	}
 }
 
-// apply applies a manifest server-side, as kubectl does without --force-conflicts.
-func (fx *fixture) apply(manifest string) {
+// applyManifest applies a manifest server-side, as kubectl does without --force-conflicts.
+func (fx *fixture) applyManifest(manifest string) {
 	fx.t.Helper()
 	u := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal([]byte(manifest), &u.Object); err != nil {

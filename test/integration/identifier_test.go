@@ -15,12 +15,12 @@ import (
 // Codes of the DHCP options that identify a client (RFC 2132 and RFC 3046).
 const optionHostname, optionClientID, optionRelayAgent = 12, 61, 82
 
-// byIdentifier creates a KeaReservation with spec.forProvider.identifier.
-func (fx *fixture) byIdentifier(name string, kind v1alpha1.IdentifierType, value string, p params) *v1alpha1.KeaReservation {
+// createReservationByIdentifier creates a KeaReservation with spec.forProvider.identifier.
+func (fx *fixture) createReservationByIdentifier(name string, kind v1alpha1.IdentifierType, value string, p reservationParams) *v1alpha1.KeaReservation {
 	fx.t.Helper()
 	p.Identifier = &v1alpha1.Identifier{Type: kind, Value: value}
-	r := fx.reservation(name, p)
-	fx.create(r)
+	r := fx.newReservation(name, p)
+	fx.createObject(r)
 	return r
 }
 
@@ -31,20 +31,20 @@ func TestIdentifiers(t *testing.T) {
 	relay := testenv.NewRelay(t, 1)
 	options := testenv.KeaOptions{
 		Hooks:          []string{testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds, flexID},
-		HookParameters: object{flexID: object{"identifier-expression": "option[12].hex"}},
-		Extra:          object{"host-reservation-identifiers": []string{"client-id", "duid", "circuit-id", "flex-id"}},
+		HookParameters: jsonObject{flexID: jsonObject{"identifier-expression": "option[12].hex"}},
+		Extra:          jsonObject{"host-reservation-identifiers": []string{"client-id", "duid", "circuit-id", "flex-id"}},
 	}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
-	matches := confirmed(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, "")
-	unknown := confirmed(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "do not show this type")
+	matches := leaseConfirmed(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, "")
+	unknown := leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "do not show this type")
 	// A client-id of type 255 has an IAID of four bytes before the DUID (RFC 4361).
 	withDUID := func(duid ...byte) []byte { return append([]byte{255, 0, 0, 0, 7}, duid...) }
 	for i, c := range []struct {
 		kind                v1alpha1.IdentifierType
 		value, externalName string
 		sends               testenv.DHCPOption
-		want                is
+		want                condition
 	}{
 		{v1alpha1.IdentifierTypeClientID, "010203AA", "client-id=01:02:03:aa", testenv.DHCPOption{
 			Code: optionClientID,
@@ -63,21 +63,21 @@ func TestIdentifiers(t *testing.T) {
 			Data: []byte("vm1"),
 		}, unknown},
 	} {
-		r := fx.byIdentifier(string(c.kind), c.kind, c.value, params{Allocate: new(between(10+i, 10+i))})
+		r := fx.createReservationByIdentifier(string(c.kind), c.kind, c.value, reservationParams{Allocate: new(allocateBetween(10+i, 10+i))})
 		fx.awaitAddress(r, addressOf(10+i))
-		equal(t, "the lease by "+r.Name, awaitLease(t, relay, macOf(i), c.sends), addressOf(10+i))
+		expectEqual(t, "the lease by "+r.Name, awaitLease(t, relay, macOf(i), c.sends), addressOf(10+i))
 		defer func() { // The provider has read all leases by then.
-			fx.awaitFollowUps(r)
-			fx.await(r, isReady, c.want)
-			equal(t, "the external name", meta.GetExternalName(r), c.externalName)
+			fx.awaitRequestedReconciles(r)
+			fx.awaitConditions(r, isReady, c.want)
+			expectEqual(t, "the external name", meta.GetExternalName(r), c.externalName)
 		}()
 	}
 
 	// Without an address, a reservation by client-id or DUID pins the client's lease.
-	byClientID := fx.byIdentifier("pin-client-id", v1alpha1.IdentifierTypeClientID, "01:bb", params{})
-	byDUID := fx.byIdentifier("pin-duid", v1alpha1.IdentifierTypeDUID, "00:03:cc", params{})
-	fx.await(byClientID, notReady(v1alpha1.ReasonAwaitingLease, "")...)
-	fx.await(byDUID, notReady(v1alpha1.ReasonAwaitingLease, "")...)
+	byClientID := fx.createReservationByIdentifier("pin-client-id", v1alpha1.IdentifierTypeClientID, "01:bb", reservationParams{})
+	byDUID := fx.createReservationByIdentifier("pin-duid", v1alpha1.IdentifierTypeDUID, "00:03:cc", reservationParams{})
+	fx.awaitConditions(byClientID, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
+	fx.awaitConditions(byDUID, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
 	fx.awaitAddress(byClientID, awaitLease(t, relay, macOf(10), testenv.DHCPOption{Code: optionClientID, Data: []byte{1, 0xbb}}))
 	fx.awaitAddress(byDUID, awaitLease(t, relay, macOf(11), testenv.DHCPOption{Code: optionClientID, Data: withDUID(0, 3, 0xcc)}))
 }
@@ -86,18 +86,18 @@ func TestIdentifiers(t *testing.T) {
 func TestIdentifiersThatKeaDoesNotUse(t *testing.T) {
 	t.Parallel()
 	relay := testenv.NewRelay(t, 1)
-	options := testenv.KeaOptions{Extra: object{"match-client-id": false}}
+	options := testenv.KeaOptions{Extra: jsonObject{"match-client-id": false}}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
-	fx.await(fx.byIdentifier("unlisted", v1alpha1.IdentifierTypeFlexID, "'vm1'", params{IPAddress: addressOf(10)}),
-		notReady(v1alpha1.ReasonIgnoredByKea, "host-reservation-identifiers does not include flex-id")...)
+	fx.awaitConditions(fx.createReservationByIdentifier("unlisted", v1alpha1.IdentifierTypeFlexID, "'vm1'", reservationParams{IPAddress: addressOf(10)}),
+		syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "host-reservation-identifiers does not include flex-id")...)
 
-	r := fx.byIdentifier("client", v1alpha1.IdentifierTypeClientID, "01:bb", params{})
-	fx.await(r, notReady(v1alpha1.ReasonNoLeaseToPin, "match-client-id is false")...)
-	edit(fx, r, withAddress(addressOf(11)))
+	r := fx.createReservationByIdentifier("client", v1alpha1.IdentifierTypeClientID, "01:bb", reservationParams{})
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNoLeaseToPin, "match-client-id is false")...)
+	updateObject(fx, r, withAddress(addressOf(11)))
 	fx.awaitAddress(r, addressOf(11))
-	equal(t, "the lease", awaitLease(t, relay, mac, testenv.DHCPOption{Code: optionClientID, Data: []byte{1, 0xbb}}), addressOf(11))
+	expectEqual(t, "the lease", awaitLease(t, relay, mac, testenv.DHCPOption{Code: optionClientID, Data: []byte{1, 0xbb}}), addressOf(11))
 	fx.awaitSnapshots(2)
-	fx.awaitFollowUps(r)
-	fx.await(r, isReady, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "do not show this type"))
+	fx.awaitRequestedReconciles(r)
+	fx.awaitConditions(r, isReady, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "do not show this type"))
 }

@@ -30,26 +30,26 @@ func TestImportLeases(t *testing.T) {
 	var ipv4 []netip.Addr
 	for n := range 3 {
 		m := &dualStackMachine{mac: macOf(n), duid: fmt.Sprintf("00:02:00:00:ab:11:73:%02x", n)}
-		fx.boot(m)
+		fx.bootMachine(m)
 		machines = append(machines, m)
 		ipv4 = append(ipv4, lease4(m))
 	}
 	args := []string{"--leases", "--manage", "--kea-url", fx.kea.URL, "--kea-dhcp6-url", fx.kea6.URL, "--config-ref", "ClusterProviderConfig/" + fx.namespace}
-	equal(t, "the number of subnets and reservations", len(fx.applyImport(t, args...)), 2+2*len(machines))
-	if again := runFor(t, 0, "", append([]string{"import"}, args...)...); strings.Contains(again.stdout, "KeaReservation") || strings.Contains(again.stderr, "skipped: lease") {
+	expectEqual(t, "the number of subnets and reservations", len(fx.applyImport(t, args...)), 2+2*len(machines))
+	if again := runProgram(t, 0, "", append([]string{"import"}, args...)...); strings.Contains(again.stdout, "KeaReservation") || strings.Contains(again.stderr, "skipped: lease") {
 		t.Errorf("a second import lists the leases again:\n%s%s", again.stdout, again.stderr)
 	}
 
 	fx.kea.RestartWithoutLeases(t)
 	fx.kea6.RestartWithoutLeases(t)
 	for n, m := range slices.Backward(machines) {
-		fx.awaitInKea(m.mac, ipv4[n].String())
+		fx.awaitHost(m.mac, ipv4[n].String())
 		testenv.Eventually(t, "the IPv6 reservation", func(ctx context.Context) error {
-			_, err := fx.at6.Reservation(ctx, kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeDUID, Value: m.duid})
+			_, err := fx.kea6Client.Reservation(ctx, kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeDUID, Value: m.duid})
 			return err
 		})
-		equal(t, "the IPv4 address", lease4(m), ipv4[n])
-		equal(t, "the IPv6 address", fx.lease6(m), m.address)
+		expectEqual(t, "the IPv4 address", lease4(m), ipv4[n])
+		expectEqual(t, "the IPv6 address", fx.requestLease6(m), m.address)
 	}
 }
 
@@ -64,13 +64,13 @@ func TestImportLeasesSkips(t *testing.T) {
 				Prefix:        "10.1.0.0/24",
 				Pools:         []string{"10.1.0.10-10.1.0.99"},
 				SharedNetwork: "lan",
-				Reservations: []object{
+				Reservations: []jsonObject{
 					{"hw-address": macOf(2), "ip-address": "10.1.0.2"}, {"hw-address": macOf(99), "ip-address": "10.1.0.13"},
 					{"client-id": "01:" + macOf(4), "hostname": "printer"},
 				},
 			},
 			{ID: 2, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.10-10.2.0.99"}, SharedNetwork: "lan"},
-			{ID: 3, Prefix: "10.3.0.0/24", Pools: []string{"10.3.0.10-10.3.0.99"}, Extra: object{"reservations-out-of-pool": true}},
+			{ID: 3, Prefix: "10.3.0.0/24", Pools: []string{"10.3.0.10-10.3.0.99"}, Extra: jsonObject{"reservations-out-of-pool": true}},
 		}}),
 	}
 	leases := []struct {
@@ -89,7 +89,7 @@ func TestImportLeasesSkips(t *testing.T) {
 		{"10.1.0.16", 6, 2 * time.Hour, ""},
 	}
 	for _, l := range leases {
-		fx.mustAsk("lease4-add", object{
+		fx.sendCommand("lease4-add", jsonObject{
 			"ip-address": l.address,
 			"hw-address": macOf(l.device),
 			"client-id":  "01:" + macOf(l.device),
@@ -98,7 +98,7 @@ func TestImportLeasesSkips(t *testing.T) {
 			"expire":     time.Now().Add(time.Hour - l.age).Unix(),
 		})
 	}
-	got := runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
+	got := runProgram(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
 	for _, l := range leases {
 		_, note, skipped := strings.Cut(got.stderr, "skipped: lease "+l.address)
 		note, _, _ = strings.Cut(note, "\n")
@@ -106,9 +106,9 @@ func TestImportLeasesSkips(t *testing.T) {
 			t.Errorf("%s: want the note %q, got %q", l.address, l.note, note)
 		}
 	}
-	equal(t, "the uses of the hostname", strings.Count(strings.ToLower(got.stdout), "www"), 1)
-	contains(t, "the manifests", got.stdout, "name: www-kind-id-000212345701-10-1-0-0-24", "ipAddress: 10.1.0.11")
-	if other := runFor(t, 0, "", "import", "--leases", "--manage", "--subnet", "2", "--kea-url", fx.kea.URL); strings.Contains(other.stdout, "KeaReservation") {
+	expectEqual(t, "the uses of the hostname", strings.Count(strings.ToLower(got.stdout), "www"), 1)
+	expectContains(t, "the manifests", got.stdout, "name: www-kind-id-000212345701-10-1-0-0-24", "ipAddress: 10.1.0.11")
+	if other := runProgram(t, 0, "", "import", "--leases", "--manage", "--subnet", "2", "--kea-url", fx.kea.URL); strings.Contains(other.stdout, "KeaReservation") {
 		t.Errorf("--subnet 2 has no lease to reserve, but the output is:\n%s", other.stdout)
 	}
 }
@@ -118,9 +118,9 @@ func TestImportLeasesCautions(t *testing.T) {
 	t.Parallel()
 	ipv4 := testenv.DefaultSubnet()
 	ipv6 := testenv.DefaultSubnet6()
-	ipv4.Reservations = []object{{"circuit-id": "'port1'", "hostname": "rack1"}, {"circuit-id": "'port2'", "ip-address": "10.123.0.2"}}
-	ipv4.Extra = object{"option-data": []object{{"name": "domain-name", "data": "guest.test", "client-classes": []string{"UNKNOWN"}}}}
-	ipv6.Extra = object{"pd-pools": []object{{
+	ipv4.Reservations = []jsonObject{{"circuit-id": "'port1'", "hostname": "rack1"}, {"circuit-id": "'port2'", "ip-address": "10.123.0.2"}}
+	ipv4.Extra = jsonObject{"option-data": []jsonObject{{"name": "domain-name", "data": "guest.test", "client-classes": []string{"UNKNOWN"}}}}
+	ipv6.Extra = jsonObject{"pd-pools": []jsonObject{{
 		"prefix":         "2001:db8:200::",
 		"prefix-len":     48,
 		"delegated-len":  56,
@@ -130,15 +130,15 @@ func TestImportLeasesCautions(t *testing.T) {
 		t: t,
 		kea: testenv.StartKea(t, testenv.KeaOptions{
 			Subnets: []testenv.Subnet{ipv4},
-			Extra: object{
-				"client-classes": []object{{"name": "install", "test": "member('KNOWN')", "boot-file-name": "install.efi"}},
+			Extra: jsonObject{
+				"client-classes": []jsonObject{{"name": "install", "test": "member('KNOWN')", "boot-file-name": "install.efi"}},
 			},
 		}),
 	}
 	dhcp6 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{ipv6}})}
-	dhcp4.mustAsk("lease4-add", object{"ip-address": "10.123.0.2", "hw-address": mac})
-	dhcp6.mustAsk("lease6-add", object{"ip-address": "2001:db8:123::100", "duid": "00:02:00:00:ab:11:73:00", "iaid": 1})
-	got := runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", dhcp4.kea.URL, "--kea-dhcp6-url", dhcp6.kea.URL)
-	contains(t, "the notes", got.stderr, "caution: client class install", "caution: option 15", "would hide it", "already reserved by circuit-id",
+	dhcp4.sendCommand("lease4-add", jsonObject{"ip-address": "10.123.0.2", "hw-address": mac})
+	dhcp6.sendCommand("lease6-add", jsonObject{"ip-address": "2001:db8:123::100", "duid": "00:02:00:00:ab:11:73:00", "iaid": 1})
+	got := runProgram(t, 0, "", "import", "--leases", "--manage", "--kea-url", dhcp4.kea.URL, "--kea-dhcp6-url", dhcp6.kea.URL)
+	expectContains(t, "the notes", got.stderr, "caution: client class install", "caution: option 15", "would hide it", "already reserved by circuit-id",
 		"delegated prefixes get no reservation", "pd-pools does not admit")
 }

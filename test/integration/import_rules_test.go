@@ -106,7 +106,7 @@ func edgeSubnets(t *testing.T) (out []kea.SubnetConfig) {
 			values = []any{"0.0.0.0", "255.255.255.255"} // Kea accepts only addresses.
 		}
 		jsonName, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		_, manages, err := keasubnet.SubnetSpec(reencode[keasubnet.Spec](t, object{jsonName: sample}))
+		_, manages, err := keasubnet.SubnetSpec(reencode[keasubnet.Spec](t, jsonObject{jsonName: sample}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -195,7 +195,7 @@ func literalOptions(options []kea.OptionData) (out []v1alpha1.OptionData) {
 func TestImportRules(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
-	fx := bareFixture(t, "")
+	fx := newBareFixture(t, "")
 	prefix := netip.MustParsePrefix(subnet)
 	check := func(inKea json.Marshaler, imported, literal client.Object, omitted []imports.Omission) {
 		t.Helper()
@@ -233,7 +233,7 @@ func TestImportRules(t *testing.T) {
 		for i, p := range s.Pools {
 			literal.Pools[i].OptionData = literalOptions(p.OptionData)
 		}
-		check(s, fx.network("imported", spec.KeaSubnetParameters), fx.network("literal", literal), omitted)
+		check(s, fx.newSubnet("imported", spec.KeaSubnetParameters), fx.newSubnet("literal", literal), omitted)
 	}
 	for _, r := range edgeReservations() {
 		r.SubnetID = 1
@@ -243,7 +243,7 @@ func TestImportRules(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		check(r, fx.reservation("imported", *spec.(*params)), fx.reservation("literal", params{
+		check(r, fx.newReservation("imported", *spec.(*reservationParams)), fx.newReservation("literal", reservationParams{
 			HWAddress:      mac,
 			Hostname:       &r.Hostname,
 			NextServer:     &r.NextServer,

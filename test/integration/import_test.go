@@ -35,11 +35,11 @@ import (
 
 var updateImports = flag.Bool("update-imports", false, "rewrite the expected output in testdata/import")
 
-// output is the output of a command.
-type output struct{ stdout, stderr string }
+// programOutput is the output of a command.
+type programOutput struct{ stdout, stderr string }
 
-// runFor runs the program with a standard input, and checks its exit status.
-func runFor(t *testing.T, status int, stdin string, args ...string) output {
+// runProgram runs the program with a standard input, and checks its exit status.
+func runProgram(t *testing.T, status int, stdin string, args ...string) programOutput {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), shared.program, args...)
@@ -50,11 +50,11 @@ func runFor(t *testing.T, status int, stdin string, args ...string) output {
 	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
 		t.Fatalf("provider %s: want exit status %d, got %v:\n%s%s", strings.Join(args, " "), status, err, &stdout, &stderr)
 	}
-	return output{stdout.String(), stderr.String()}
+	return programOutput{stdout.String(), stderr.String()}
 }
 
-// checkImport compares the output of an import with a file in testdata/import.
-func checkImport(t *testing.T, name string, got output) {
+// expectImportOutput compares the output of an import with a file in testdata/import.
+func expectImportOutput(t *testing.T, name string, got programOutput) {
 	t.Helper()
 	file := filepath.Join("testdata", "import", name)
 	text := got.stderr + got.stdout
@@ -72,8 +72,8 @@ func checkImport(t *testing.T, name string, got output) {
 	}
 }
 
-// objectsIn reads YAML or JSON as kubectl does.
-func objectsIn(t *testing.T, text string) (out []unstructured.Unstructured) {
+// parseObjects reads YAML or JSON as kubectl does.
+func parseObjects(t *testing.T, text string) (out []unstructured.Unstructured) {
 	t.Helper()
 	for d := yaml.NewYAMLOrJSONDecoder(strings.NewReader(text), 4096); ; {
 		var u unstructured.Unstructured
@@ -93,10 +93,10 @@ func objectsIn(t *testing.T, text string) (out []unstructured.Unstructured) {
 
 // applyImport imports the servers into the fixture's namespace, and waits until every resource is
 // Ready. It returns the resources.
-func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditioned) {
+func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditionedObject) {
 	t.Helper()
-	imported := runFor(t, 0, "", append([]string{"import", "--namespace", fx.namespace}, args...)...)
-	for _, u := range objectsIn(t, imported.stdout) {
+	imported := runProgram(t, 0, "", append([]string{"import", "--namespace", fx.namespace}, args...)...)
+	for _, u := range parseObjects(t, imported.stdout) {
 		if err := fx.client.Create(t.Context(), &u, client.FieldValidation("Strict")); err != nil {
 			t.Fatal(err)
 		}
@@ -106,7 +106,7 @@ func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditioned)
 		out = append(out, r)
 	}
 	for _, r := range out {
-		fx.await(r, isReady, isSynced)
+		fx.awaitConditions(r, isReady, isSynced)
 	}
 	return out
 }
@@ -116,7 +116,7 @@ func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditioned)
 func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 	t.Helper()
 	var answer struct{ Dhcp4, Dhcp6 any }
-	if err := json.Unmarshal((&fixture{t: t, kea: k}).mustAsk("config-get", object{}), &answer); err != nil {
+	if err := json.Unmarshal((&fixture{t: t, kea: k}).sendCommand("config-get", jsonObject{}), &answer); err != nil {
 		t.Fatal(err)
 	}
 	var strip func(value any)
@@ -125,11 +125,11 @@ func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 		for _, item := range list {
 			strip(item)
 		}
-		members, _ := value.(object)
+		members, _ := value.(jsonObject)
 		for _, member := range members {
 			strip(member)
 		}
-		if context, _ := members["user-context"].(object); context[kea.MarkerKey] != nil {
+		if context, _ := members["user-context"].(jsonObject); context[kea.MarkerKey] != nil {
 			markers++
 			if delete(context, kea.MarkerKey); len(context) == 0 {
 				delete(members, "user-context")
@@ -144,14 +144,14 @@ func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 			members["reservations"] = counts
 		}
 	}
-	config = object{"Dhcp4": answer.Dhcp4, "Dhcp6": answer.Dhcp6}
+	config = jsonObject{"Dhcp4": answer.Dhcp4, "Dhcp6": answer.Dhcp6}
 	strip(config)
 	return config, markers
 }
 
-// checkManagedImport applies an import with --manage, and checks that each server gains a number of
+// expectImportAddsOnlyMarkers applies an import with --manage, and checks that each server gains a number of
 // ownership markers and does not change otherwise.
-func (fx *fixture) checkManagedImport(t *testing.T, added int, keas ...*testenv.Kea) {
+func (fx *fixture) expectImportAddsOnlyMarkers(t *testing.T, added int, keas ...*testenv.Kea) {
 	t.Helper()
 	args := []string{"--manage", "--config-ref", "ClusterProviderConfig/" + fx.namespace}
 	configs := make([]any, len(keas))
@@ -176,9 +176,9 @@ func (fx *fixture) checkManagedImport(t *testing.T, added int, keas ...*testenv.
 	}
 }
 
-// handWrittenKea returns a fixture whose Kea has the configuration in testdata/import/kea.json, and
+// newHandWrittenFixture returns a fixture whose Kea has the configuration in testdata/import/kea.json, and
 // a hostname that is not UTF-8.
-func handWrittenKea(t *testing.T) *fixture {
+func newHandWrittenFixture(t *testing.T) *fixture {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", "import", "kea.json"))
 	if err != nil {
@@ -188,46 +188,46 @@ func handWrittenKea(t *testing.T) *fixture {
 	if err := json.Unmarshal(text, &config); err != nil {
 		t.Fatal(err)
 	}
-	o := testenv.KeaOptions{Extra: object{}}
+	o := testenv.KeaOptions{Extra: jsonObject{}}
 	for name, value := range config {
 		o.Extra[name] = value
 	}
 	fx := newFixture(t, o)
-	fx.putHost(inMemory, "00:02:12:00:00:0b", "10.1.0.23", object{"hostname": "café"}) // Sent as Latin-1.
+	fx.createHostFromJSON(inMemory, "00:02:12:00:00:0b", "10.1.0.23", jsonObject{"hostname": "café"}) // Sent as Latin-1.
 	return fx
 }
 
 func TestImport(t *testing.T) {
 	t.Parallel()
-	fx := handWrittenKea(t)
+	fx := newHandWrittenFixture(t)
 	command := []string{"import", "--kea-url", fx.kea.URL}
-	first := runFor(t, 0, "", command...)
-	checkImport(t, "single.txt", first)
-	equal(t, "a second import", runFor(t, 0, "", command...), first)
+	first := runProgram(t, 0, "", command...)
+	expectImportOutput(t, "single.txt", first)
+	expectEqual(t, "a second import", runProgram(t, 0, "", command...), first)
 
-	asJSON := runFor(t, 0, "", append(command, "-o", "json")...)
-	for _, manifests := range []output{first, asJSON} {
-		runFor(t, 0, manifests.stdout, "plan", "--kea-url", fx.kea.URL, "-f", "-") // Status 0 means no changes.
+	asJSON := runProgram(t, 0, "", append(command, "-o", "json")...)
+	for _, manifests := range []programOutput{first, asJSON} {
+		runProgram(t, 0, manifests.stdout, "plan", "--kea-url", fx.kea.URL, "-f", "-") // Status 0 means no changes.
 	}
-	if diff := cmp.Diff(objectsIn(t, first.stdout), objectsIn(t, asJSON.stdout)); diff != "" {
+	if diff := cmp.Diff(parseObjects(t, first.stdout), parseObjects(t, asJSON.stdout)); diff != "" {
 		t.Errorf("-YAML, +JSON:\n%s", diff)
 	}
-	checkImport(t, "selected.txt", runFor(t, 0, "", append(command, "--subnet", "10.2.3.9/24", "--subnet", "20", "--manage", "-n", "dhcp")...))
-	unknown := runFor(t, 2, "", append(command, "--subnet", "1", "--subnet", "10.99.0.0/24")...)
-	equal(t, "the output for an unknown subnet", unknown.stdout, "")
-	contains(t, "the error", unknown.stderr, "no server that was read has 10.99.0.0/24")
+	expectImportOutput(t, "selected.txt", runProgram(t, 0, "", append(command, "--subnet", "10.2.3.9/24", "--subnet", "20", "--manage", "-n", "dhcp")...))
+	unknown := runProgram(t, 2, "", append(command, "--subnet", "1", "--subnet", "10.99.0.0/24")...)
+	expectEqual(t, "the output for an unknown subnet", unknown.stdout, "")
+	expectContains(t, "the error", unknown.stderr, "no server that was read has 10.99.0.0/24")
 
 	// The subnet and the reservation with option 43 get no marker.
-	fx.checkManagedImport(t, len(objectsIn(t, first.stdout))-2, fx.kea)
-	contains(t, "an import of managed objects", runFor(t, 0, "", command...).stderr,
+	fx.expectImportAddsOnlyMarkers(t, len(parseObjects(t, first.stdout))-2, fx.kea)
+	expectContains(t, "an import of managed objects", runProgram(t, 0, "", command...).stderr,
 		"it already belongs to KeaSubnet "+fx.namespace+"/subnet-10-1-0-0-24", "KeaSubnets: 1, KeaReservations: 1,")
 }
 
 // TestImportObserves checks that the default manifests become Ready without any change in Kea.
 func TestImportObserves(t *testing.T) {
 	t.Parallel()
-	fx := handWrittenKea(t)
-	before := string(fx.mustAsk("config-get", object{}))
+	fx := newHandWrittenFixture(t)
+	before := string(fx.sendCommand("config-get", jsonObject{}))
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(kubeconfig, shared.plane.Kubeconfig, 0o600); err != nil {
 		t.Fatal(err)
@@ -235,59 +235,59 @@ func TestImportObserves(t *testing.T) {
 	if len(fx.applyImport(t, "--kubeconfig", kubeconfig, "--provider-config", "ClusterProviderConfig/"+fx.namespace)) == 0 {
 		t.Fatal("nothing was imported")
 	}
-	equal(t, "config-get", string(fx.mustAsk("config-get", object{})), before)
+	expectEqual(t, "config-get", string(fx.sendCommand("config-get", jsonObject{})), before)
 }
 
 func TestImportLoadBalancingPair(t *testing.T) {
 	t.Parallel()
-	host := func(n int, hostname string) object {
-		return object{"hw-address": macOf(n), "ip-address": fmt.Sprintf("10.123.0.%d", n), "hostname": hostname}
+	host := func(n int, hostname string) jsonObject {
+		return jsonObject{"hw-address": macOf(n), "ip-address": fmt.Sprintf("10.123.0.%d", n), "hostname": hostname}
 	}
 	// Each server has its own value of name, and its own ID for one subnet.
-	options := func(name string, id int, hosts ...object) testenv.KeaOptions {
+	options := func(name string, id int, hosts ...jsonObject) testenv.KeaOptions {
 		return testenv.KeaOptions{Subnets: []testenv.Subnet{
 			{
 				ID:           1,
 				Prefix:       subnet,
 				Reservations: append(hosts, host(1, "same"), host(2, name)),
-				Extra: object{
+				Extra: jsonObject{
 					"server-hostname": name,
 					"boot-file-name":  "same",
-					"option-data":     []object{{"name": "routers", "data": "10.123.0.254"}, {"name": "domain-name", "data": name}},
-					"pools": []object{
+					"option-data":     []jsonObject{{"name": "routers", "data": "10.123.0.254"}, {"name": "domain-name", "data": name}},
+					"pools": []jsonObject{
 						{"pool": "10.123.0.100-10.123.0.149", "client-classes": []string{"HA_kea1"}},
 						{"pool": "10.123.0.150-10.123.0.199", "client-classes": []string{"HA_kea2"}},
 					},
 				},
 			},
 			{ID: 2, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.100-10.2.0.199"}},
-			{ID: id, Prefix: "10.3.0.0/24", Reservations: []object{{"hw-address": mac, "ip-address": "10.3.0.10"}}},
+			{ID: id, Prefix: "10.3.0.0/24", Reservations: []jsonObject{{"hw-address": mac, "ip-address": "10.3.0.10"}}},
 			{ID: id + 10, Prefix: fmt.Sprintf("10.%d.0.0/24", id+10)},
 		}}
 	}
-	p := pairOf(t, &shared.environment, testenv.LoadBalancing, options("one", 3, host(3, "only")), options("two", 4))
+	p := newPairInMode(t, &shared.environment, testenv.LoadBalancing, options("one", 3, host(3, "only")), options("two", 4))
 	command := []string{"import", "--kea-url", p.kea1.URL, "--kea-url", p.kea2.URL}
-	imported := runFor(t, 0, "", command...)
-	checkImport(t, "pair.txt", imported)
-	runFor(t, 0, imported.stdout, append([]string{"plan", "-f", "-"}, command[1:]...)...)
-	p.checkManagedImport(t, len(objectsIn(t, imported.stdout)), p.kea1.Kea, p.kea2.Kea)
+	imported := runProgram(t, 0, "", command...)
+	expectImportOutput(t, "pair.txt", imported)
+	runProgram(t, 0, imported.stdout, append([]string{"plan", "-f", "-"}, command[1:]...)...)
+	p.expectImportAddsOnlyMarkers(t, len(parseObjects(t, imported.stdout)), p.kea1.Kea, p.kea2.Kea)
 }
 
 func TestImportWithServerDown(t *testing.T) {
 	t.Parallel()
 	s := testenv.DefaultSubnet()
-	s.Reservations = []object{{"hw-address": mac, "ip-address": "10.123.0.10"}}
+	s.Reservations = []jsonObject{{"hw-address": mac, "ip-address": "10.123.0.10"}}
 	up := testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{s}})
 	down := httptest.NewServer(http.HandlerFunc(
 		func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
 	defer down.Close()
-	partial := runFor(t, 2, "", "import", "--kea-url", down.URL, "--kea-url", up.URL)
-	equal(t, "the number of manifests", len(objectsIn(t, partial.stdout)), 2)
-	contains(t, "the notes", partial.stderr, "cannot read server kea1", "the import is incomplete")
+	partial := runProgram(t, 2, "", "import", "--kea-url", down.URL, "--kea-url", up.URL)
+	expectEqual(t, "the number of manifests", len(parseObjects(t, partial.stdout)), 2)
+	expectContains(t, "the notes", partial.stderr, "cannot read server kea1", "the import is incomplete")
 
-	nothing := runFor(t, 2, "", "import", "--kea-url", down.URL, "-o", "json")
-	equal(t, "the output", nothing.stdout, "")
-	contains(t, "the notes", nothing.stderr, "cannot read server kea1", "(URL http://", "nothing was imported")
+	nothing := runProgram(t, 2, "", "import", "--kea-url", down.URL, "-o", "json")
+	expectEqual(t, "the output", nothing.stdout, "")
+	expectContains(t, "the notes", nothing.stderr, "cannot read server kea1", "(URL http://", "nothing was imported")
 }
 
 // TestImportWithoutConfigGet checks that an account that may not read the global values does not
@@ -306,31 +306,31 @@ func TestImportWithoutConfigGet(t *testing.T) {
 		proxy.ServeHTTP(w, r)
 	}))
 	defer restricted.Close()
-	got := runFor(t, 0, "", "import", "--kea-url", restricted.URL)
-	contains(t, "the notes", got.stderr, "omitted: lifetimes and timers", "KeaSubnets: 1,")
-	equal(t, "whether the spec has a lifetime", strings.Contains(got.stdout, "Lifetime"), false)
+	got := runProgram(t, 0, "", "import", "--kea-url", restricted.URL)
+	expectContains(t, "the notes", got.stderr, "omitted: lifetimes and timers", "KeaSubnets: 1,")
+	expectEqual(t, "whether the spec has a lifetime", strings.Contains(got.stdout, "Lifetime"), false)
 }
 
 // TestImportFromDatabase imports from a Kea that has a hosts-database but no subnet commands.
 func TestImportFromDatabase(t *testing.T) {
 	t.Parallel()
-	db := postgres(t)
+	db := createDatabase(t)
 	s := testenv.DefaultSubnet()
-	s.Reservations = []object{{"hw-address": macOf(1), "ip-address": "10.123.0.1", "hostname": "in-file"}}
+	s.Reservations = []jsonObject{{"hw-address": macOf(1), "ip-address": "10.123.0.1", "hostname": "in-file"}}
 	fx := newFixture(t, testenv.KeaOptions{Postgres: db, Hooks: []string{testenv.HookHostCmds}, Subnets: []testenv.Subnet{s}})
-	fx.putHost(inDatabase, macOf(2), "10.123.0.2", object{"hostname": "in-database"})
-	fx.putHost(inDatabase, macOf(3), "10.123.0.3", object{"option-data": []object{{"name": "domain-name-servers", "data": "10.0.0.1,"}}})
-	fx.putHost(inDatabase, macOf(4), "10.123.0.4", nil)
-	fx.putHost(inMemory, macOf(5), "10.123.0.4", nil) // Kea checks for duplicates only within one store.
+	fx.createHostFromJSON(inDatabase, macOf(2), "10.123.0.2", jsonObject{"hostname": "in-database"})
+	fx.createHostFromJSON(inDatabase, macOf(3), "10.123.0.3", jsonObject{"option-data": []jsonObject{{"name": "domain-name-servers", "data": "10.0.0.1,"}}})
+	fx.createHostFromJSON(inDatabase, macOf(4), "10.123.0.4", nil)
+	fx.createHostFromJSON(inMemory, macOf(5), "10.123.0.4", nil) // Kea checks for duplicates only within one store.
 	command := []string{"import", "--kea-url", fx.kea.URL, "--subnet", subnet}
-	checkImport(t, "database.txt", runFor(t, 0, "", command...))
-	contains(t, "the notes", runFor(t, 0, "", append(command, "--manage")...).stderr,
+	expectImportOutput(t, "database.txt", runProgram(t, 0, "", command...))
+	expectContains(t, "the notes", runProgram(t, 0, "", append(command, "--manage")...).stderr,
 		"skipped: reservation "+macOf(1)+" (10.123.0.1) in subnet-id 1: the provider would move it", "KeaReservations: 1,")
 	// The reservation works at once. As the import's caution says, the subnet needs the hook library.
-	managed := objectsIn(t, runFor(t, 0, "", "import", "--kea-url", fx.kea.URL, "--manage", "-n", fx.namespace, "--config-ref", "ClusterProviderConfig/"+fx.namespace).stdout)
-	equal(t, "the number of resources", len(managed), 2)
-	fx.create(&managed[1])
-	fx.await(fx.reservation(managed[1].GetName(), v1alpha1.KeaReservationParameters{}), isReady, isSynced)
+	managed := parseObjects(t, runProgram(t, 0, "", "import", "--kea-url", fx.kea.URL, "--manage", "-n", fx.namespace, "--config-ref", "ClusterProviderConfig/"+fx.namespace).stdout)
+	expectEqual(t, "the number of resources", len(managed), 2)
+	fx.createObject(&managed[1])
+	fx.awaitConditions(fx.newReservation(managed[1].GetName(), v1alpha1.KeaReservationParameters{}), isReady, isSynced)
 }
 
 // TestImportDualStack follows DHCPv6 reservations through import, plan, adoption and orphans.
@@ -338,14 +338,14 @@ func TestImportDualStack(t *testing.T) {
 	t.Parallel()
 	s4 := testenv.DefaultSubnet()
 	s6 := testenv.DefaultSubnet6()
-	s4.Reservations = []object{{"hw-address": macOf(1), "ip-address": "10.123.0.10"}}
-	s6.Reservations = []object{
+	s4.Reservations = []jsonObject{{"hw-address": macOf(1), "ip-address": "10.123.0.10"}}
+	s6.Reservations = []jsonObject{
 		{
 			"hw-address":     macOf(1),
 			"ip-addresses":   []string{"2001:DB8:123:0::11", "2001:db8:123::10"},
 			"hostname":       "vm1",
 			"client-classes": []string{"lab"},
-			"option-data": []object{
+			"option-data": []jsonObject{
 				{"name": "dns-servers", "data": "2001:db8::53"},
 				{"code": 4000, "data": "0102", "csv-format": false},
 			},
@@ -365,16 +365,16 @@ func TestImportDualStack(t *testing.T) {
 		c.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceNever
 	})
 	direct := []string{"--kea-url", fx.kea.URL, "--kea-dhcp6-url", kea6.URL}
-	stored := []string{kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace}
-	run := func(status int, stdin, command string, target []string) output {
+	stored := []string{newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace}
+	run := func(status int, stdin, command string, target []string) programOutput {
 		t.Helper()
-		return runFor(t, status, stdin, append(strings.Fields(command), target...)...)
+		return runProgram(t, status, stdin, append(strings.Fields(command), target...)...)
 	}
 
 	imported := run(0, "", "import", direct)
-	checkImport(t, "dual-stack.txt", imported)
-	contains(t, "the plan of the import", run(0, imported.stdout, "plan -f -", direct).stdout, "No changes: 5 unchanged.")
-	contains(t, "the error without kea-dhcp6", run(2, "", "import --subnet "+s6.Prefix, direct[:2]).stderr, "add --kea-dhcp6-url")
+	expectImportOutput(t, "dual-stack.txt", imported)
+	expectContains(t, "the plan of the import", run(0, imported.stdout, "plan -f -", direct).stdout, "No changes: 5 unchanged.")
+	expectContains(t, "the error without kea-dhcp6", run(2, "", "import --subnet "+s6.Prefix, direct[:2]).stderr, "add --kea-dhcp6-url")
 
 	before, _ := withoutMarkers(t, kea6)
 	fx.applyImport(t, append(stored, "--manage", "--subnet", s6.Prefix)...)
@@ -388,16 +388,16 @@ func TestImportDualStack(t *testing.T) {
 	if diff := cmp.Diff(before, after); diff != "" {
 		t.Errorf("config-get of kea-dhcp6: -before, +after:\n%s", diff)
 	}
-	contains(t, "the plan of the cluster", run(0, "", "plan -n "+fx.namespace, stored).stdout, "No changes: 3 unchanged.")
+	expectContains(t, "the plan of the cluster", run(0, "", "plan -n "+fx.namespace, stored).stdout, "No changes: 3 unchanged.")
 
 	var system corev1.Namespace
 	if err := fx.client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system); err != nil {
 		t.Fatal(err)
 	}
 	owner := ownership.Owner{Cluster: string(system.UID), Resource: fx.namespace + "/gone", Kind: ownership.KindOf(kea.DHCPv6)}
-	(&fixture{t: t, kea: kea6}).command("reservation-add", object{
+	(&fixture{t: t, kea: kea6}).sendMapCommand("reservation-add", jsonObject{
 		"operation-target": "memory",
-		"reservation": object{
+		"reservation": jsonObject{
 			"subnet-id":    1,
 			"duid":         "01:02:03",
 			"ip-addresses": []string{"2001:db8:123::40"},
@@ -405,16 +405,16 @@ func TestImportDualStack(t *testing.T) {
 		},
 	})
 	table := strings.Join(strings.Fields(run(0, "", "orphans", stored).stdout), " ")
-	equal(t, "the orphans", table, "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE KIND "+
+	expectEqual(t, "the orphans", table, "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE KIND "+
 		fmt.Sprintf("ClusterProviderConfig/%s %s duid=01:02:03 2001:db8:123::40 1 kea1 memory KeaReservation6",
 			fx.namespace, owner.Resource))
 
 	// This URL reaches kea-dhcp4, which must not count as an empty kea-dhcp6.
 	unreadable := []string{"--kea-url", fx.kea.URL, "--kea-dhcp6-url", strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)}
 	partial := run(2, "", "import", unreadable)
-	contains(t, "the notes", partial.stderr, "cannot read server kea1 of kea-dhcp6", "the server is kea-dhcp4",
+	expectContains(t, "the notes", partial.stderr, "cannot read server kea1 of kea-dhcp6", "the server is kea-dhcp4",
 		"KeaReservations: 1, skipped: 0", "the import is incomplete")
-	contains(t, "the plan", run(2, imported.stdout, "plan -f -", unreadable).stdout, "Incomplete plan: 3 unknown, 2 unchanged.")
+	expectContains(t, "the plan", run(2, imported.stdout, "plan -f -", unreadable).stdout, "Incomplete plan: 3 unknown, 2 unchanged.")
 	run(0, partial.stdout, "plan -f -", unreadable)
 	run(0, "", "import --subnet "+subnet, unreadable)
 }

@@ -47,8 +47,8 @@ func integrationExample(t *testing.T, name string) string {
 // It returns the log file.
 func (fx *fixture) startExternalDNS(t *testing.T, program string) string {
 	t.Helper()
-	for _, o := range objectsIn(t, integrationExample(t, "external-dns.yaml")) {
-		fx.create(&o)
+	for _, o := range parseObjects(t, integrationExample(t, "external-dns.yaml")) {
+		fx.createObject(&o)
 	}
 	var args []string
 	if err := yaml.Unmarshal([]byte(manualCode(t, "integrations.md", "--source=unstructured")), &args); err != nil {
@@ -84,9 +84,9 @@ func TestExternalDNS(t *testing.T) {
 	program := toolPath(t, "external-dns")
 	t.Parallel()
 	fx := newDualStack(t)
-	paused := fx.numbered(2)
+	paused := fx.newNumberedReservation(2)
 	paused.Annotations = map[string]string{"crossplane.io/paused": "true"}
-	ipv4 := fx.reservation("web", params{HWAddress: macOf(4), Hostname: new("web"), Allocate: &v1alpha1.Allocation{}})
+	ipv4 := fx.newReservation("web", reservationParams{HWAddress: macOf(4), Hostname: new("web"), Allocate: &v1alpha1.Allocation{}})
 	ipv6 := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "web"}}
 	ipv6.Spec.ProviderConfigReference = ipv4.Spec.ProviderConfigReference.DeepCopy()
 	ipv6.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
@@ -95,10 +95,10 @@ func TestExternalDNS(t *testing.T) {
 		Hostname:    new("web"),
 		IPAddresses: []string{"2001:db8:123::4"},
 	}
-	for _, r := range []client.Object{fx.numbered(1), paused, fx.reservation("waiting", params{HWAddress: macOf(3), Hostname: new("waiting")}), ipv4, ipv6} {
-		fx.create(r)
+	for _, r := range []client.Object{fx.newNumberedReservation(1), paused, fx.newReservation("waiting", reservationParams{HWAddress: macOf(3), Hostname: new("waiting")}), ipv4, ipv6} {
+		fx.createObject(r)
 	}
-	fx.await(ipv4, isReady)
+	fx.awaitConditions(ipv4, isReady)
 	log := fx.startExternalDNS(t, program)
 	awaitChanges := func(verb string) {
 		name := "web." + fx.namespace + ".hosts.example.com"
@@ -116,8 +116,8 @@ func TestExternalDNS(t *testing.T) {
 		})
 	}
 	awaitChanges("CREATE")
-	fx.delete(ipv4.DeepCopy())
-	fx.delete(ipv6)
+	fx.deleteObject(ipv4.DeepCopy())
+	fx.deleteObject(ipv6)
 	awaitChanges("DELETE")
 }
 
@@ -126,7 +126,7 @@ func TestKyverno(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
 	dir := t.TempDir()
-	fx.create(&objectsIn(t, integrationExample(t, "kyverno-rbac.yaml"))[0])
+	fx.createObject(&parseObjects(t, integrationExample(t, "kyverno-rbac.yaml"))[0])
 	var machines strings.Builder
 	for n, interfaces := range []string{`[{name: pod}, {name: lan, macAddress: "` + macOf(0) + `"}]`, `[{name: lan}]`, `null`} {
 		fmt.Fprintf(&machines, "---\napiVersion: kubevirt.io/v1\nkind: VirtualMachine\nmetadata: {namespace: %s, name: vm%d, uid: uid%[2]d}\n"+
@@ -145,9 +145,9 @@ func TestKyverno(t *testing.T) {
 	if err := yaml.UnmarshalStrict(text, r); err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the owner", r.OwnerReferences[0].UID, "uid0")
-	fx.create(r)
-	fx.await(r, isReady)
+	expectEqual(t, "the owner", r.OwnerReferences[0].UID, "uid0")
+	fx.createObject(r)
+	fx.awaitConditions(r, isReady)
 	if leased, err := fx.relay.Lease(macOf(0), addr("10.123.0.1"), testenv.Patience); leased.String() != r.Status.AtProvider.IPAddress {
 		t.Errorf("the machine leased %s, want %s: %v", leased, r.Status.AtProvider.IPAddress, err)
 	}

@@ -13,25 +13,25 @@ import (
 func TestWiderSubnet(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	r := fx.created(fx.static("vm01", "10.123.0.50"))
-	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = []any{object{"id": 1, "subnet": "10.123.0.0/23"}} })
-	fx.awaitInKea(mac, "10.123.0.50")
-	edit(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = "10.123.0.0/23" })
-	fx.await(r, isReady, isSynced)
-	fx.awaitInKea(mac, "10.123.0.50")
+	r := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
+	fx.updateKeaConfig(func(dhcp4 jsonObject) { dhcp4["subnet4"] = []any{jsonObject{"id": 1, "subnet": "10.123.0.0/23"}} })
+	fx.awaitHost(mac, "10.123.0.50")
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = "10.123.0.0/23" })
+	fx.awaitConditions(r, isReady, isSynced)
+	fx.awaitHost(mac, "10.123.0.50")
 }
 
 // TestFirstBoot checks that a machine gets its boot file before its first lease.
 func TestFirstBoot(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	r := fx.reservation("vm01", params{HWAddress: mac, BootFileName: new("pxelinux.0")})
-	fx.create(r)
-	fx.await(r, notReady(v1alpha1.ReasonAwaitingLease, "no active lease")...)
-	if has := fx.observed(mac); has == nil || has.BootFileName != "pxelinux.0" || has.IPAddress.IsValid() {
+	r := fx.newReservation("vm01", reservationParams{HWAddress: mac, BootFileName: new("pxelinux.0")})
+	fx.createObject(r)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "no active lease")...)
+	if has := fx.getHost(mac); has == nil || has.BootFileName != "pxelinux.0" || has.IPAddress.IsValid() {
 		t.Errorf("Kea has %+v, want the boot file without an address", has)
 	}
-	fx.lease(mac, "10.123.0.110")
-	fx.await(r, isReady, isSynced)
-	fx.awaitInKea(mac, "10.123.0.110")
+	fx.createLease(mac, "10.123.0.110")
+	fx.awaitConditions(r, isReady, isSynced)
+	fx.awaitHost(mac, "10.123.0.110")
 }

@@ -24,9 +24,9 @@ import (
 
 const reasonNoSubnets = "NoSubnets"
 
-// losses watches the fixture's objects of a kind and records each state of an object that fails a
+// watchViolations watches the fixture's objects of a kind and records each state of an object that fails a
 // check. The function that is returned ends the watch and returns them.
-func losses[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
+func watchViolations[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
 	fx.t.Helper()
 	w, err := fx.client.Watch(fx.t.Context(), list, client.InNamespace(fx.namespace))
 	if err != nil {
@@ -62,35 +62,35 @@ func losses[O client.Object](fx *fixture, list client.ObjectList, check func(O) 
 	}
 }
 
-// keaConfig returns Kea's running configuration, as config-set takes it.
-func (fx *fixture) keaConfig() object {
+// getKeaConfig returns Kea's running configuration, as config-set takes it.
+func (fx *fixture) getKeaConfig() jsonObject {
 	fx.t.Helper()
-	var c object
-	if err := json.Unmarshal(fx.mustAsk("config-get", nil), &c); err != nil {
+	var c jsonObject
+	if err := json.Unmarshal(fx.sendCommand("config-get", nil), &c); err != nil {
 		fx.t.Fatal(err)
 	}
 	delete(c, "hash")
 	return c
 }
 
-// setConfig changes Kea's running configuration by config-set, which costs it its hosts in memory:
+// updateKeaConfig changes Kea's running configuration by config-set, which costs it its hosts in memory:
 // the configuration that is sent has none but those that stand in Kea's file.
-func (fx *fixture) setConfig(change func(dhcp4 object)) {
+func (fx *fixture) updateKeaConfig(change func(dhcp4 jsonObject)) {
 	fx.t.Helper()
-	c := fx.keaConfig()
-	dhcp4, _ := c["Dhcp4"].(object)
-	for _, net := range list(dhcp4["subnet4"]) {
+	c := fx.getKeaConfig()
+	dhcp4, _ := c["Dhcp4"].(jsonObject)
+	for _, net := range jsonObjects(dhcp4["subnet4"]) {
 		delete(net, "reservations")
 	}
 	change(dhcp4)
-	fx.mustAsk("config-set", c)
+	fx.sendCommand("config-set", c)
 }
 
-// list returns the objects of a JSON list.
-func list(v any) (out []object) {
+// jsonObjects returns the objects of a JSON list.
+func jsonObjects(v any) (out []jsonObject) {
 	all, _ := v.([]any)
 	for _, o := range all {
-		if o, ok := o.(object); ok {
+		if o, ok := o.(jsonObject); ok {
 			out = append(out, o)
 		}
 	}
@@ -102,18 +102,18 @@ func list(v any) (out []object) {
 func TestLateSubnets(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	fx.networkNamespace(subnet)
-	nc := fx.networkConfiguration("machine", "00:02:12:00:00:0a")
-	fx.lease("00:02:12:00:00:0a", "10.123.0.110")
-	fx.create(nc)
+	fx.createNetworkNamespace(subnet)
+	nc := fx.newNetworkConfiguration("machine", "00:02:12:00:00:0a")
+	fx.createLease("00:02:12:00:00:0a", "10.123.0.110")
+	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
-	r := fx.created(fx.static("vm01", "10.123.0.50"))
+	r := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
 	fx.awaitSnapshots(2)
 
 	// After the grace period the provider rightly treats the subnets as removed. A busy machine can take
 	// that long, and such an attempt proves nothing.
 	testenv.Eventually(t, "an attempt within the grace period", func(context.Context) error {
-		absent, lost := fx.withdrawSubnets(r, nc)
+		absent, lost := fx.removeSubnetsTemporarily(r, nc)
 		if len(lost) > 0 && absent >= mirror.SubnetGrace {
 			return fmt.Errorf("the subnets were absent for %s", absent)
 		}
@@ -124,18 +124,18 @@ func TestLateSubnets(t *testing.T) {
 	})
 }
 
-// withdrawSubnets removes Kea's subnets until every KeaReservation has been reconciled, and waits for
+// removeSubnetsTemporarily removes Kea's subnets until every KeaReservation has been reconciled, and waits for
 // the recovery. It returns an upper limit for the time that the provider saw no subnets, and each status
 // that lacked its address.
-func (fx *fixture) withdrawSubnets(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) (absent time.Duration, lost []string) {
+func (fx *fixture) removeSubnetsTemporarily(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) (absent time.Duration, lost []string) {
 	fx.t.Helper()
-	lostReservations := losses(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+	lostReservations := watchViolations(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
 		if at := r.Status.AtProvider; at.IPAddress == "" || at.Subnet == "" || at.SubnetID == nil {
-			return fmt.Errorf("status.atProvider has %q in %q: %s", at.IPAddress, at.Subnet, words(r))
+			return fmt.Errorf("status.atProvider has %q in %q: %s", at.IPAddress, at.Subnet, formatConditions(r))
 		}
 		return nil
 	})
-	lostMachines := losses(fx, &vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
+	lostMachines := watchViolations(fx, &vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
 		if i := nc.Status.NetworkInterfaces; len(i) != 1 || fmt.Sprint(i[0].IPv4Addresses) != "[10.123.0.110]" || nc.Status.Phase == vitistack.PhaseError {
 			return fmt.Errorf("it is %s with %+v: %s", nc.Status.Phase, i, nc.Status.Message)
 		}
@@ -143,26 +143,26 @@ func (fx *fixture) withdrawSubnets(r *v1alpha1.KeaReservation, nc *vitistack.Net
 	})
 	var nets any
 	start := time.Now()
-	fx.setConfig(func(dhcp4 object) {
+	fx.updateKeaConfig(func(dhcp4 jsonObject) {
 		nets = dhcp4["subnet4"]
 		dhcp4["subnet4"] = []any{}
 	})
-	pc := fx.config()
-	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
+	pc := fx.newConfig()
+	fx.awaitConditions(pc, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
 	// Snapshots can be far apart, so request the reconciles instead of waiting for them.
 	all := &v1alpha1.KeaReservationList{}
 	if err := fx.client.List(fx.t.Context(), all, client.InNamespace(fx.namespace)); err != nil {
 		fx.t.Fatal(err)
 	}
 	for i := range all.Items {
-		fx.awaitFollowUps(&all.Items[i])
+		fx.awaitRequestedReconciles(&all.Items[i])
 	}
-	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = nets })
-	fx.await(pc, isReady)
+	fx.updateKeaConfig(func(dhcp4 jsonObject) { dhcp4["subnet4"] = nets })
+	fx.awaitConditions(pc, isReady)
 	absent = time.Since(start)
-	fx.awaitInKea(mac, "10.123.0.50")
-	fx.awaitInKea("00:02:12:00:00:0a", "10.123.0.110")
-	fx.await(r, isReady, isSynced)
+	fx.awaitHost(mac, "10.123.0.50")
+	fx.awaitHost("00:02:12:00:00:0a", "10.123.0.110")
+	fx.awaitConditions(r, isReady, isSynced)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.awaitSnapshots(2)
 	return absent, append(lostReservations(), lostMachines()...)
@@ -171,15 +171,15 @@ func (fx *fixture) withdrawSubnets(r *v1alpha1.KeaReservation, nc *vitistack.Net
 // TestSubnetsThatComeLater: a reservation made while Kea has no subnets is no error and not lost.
 func TestSubnetsThatComeLater(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{Extra: object{"subnet4": []any{}}})
-	r := fx.static("vm01", "10.123.0.50")
-	fx.create(r)
+	fx := newFixture(t, testenv.KeaOptions{Extra: jsonObject{"subnet4": []any{}}})
+	r := fx.newStaticReservation("vm01", "10.123.0.50")
+	fx.createObject(r)
 	fx.kea.Restart(t) // It is for a minute after a start that no subnets are too few.
-	pc := fx.config()
-	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
-	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "no subnets"})
-	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = []any{object{"id": 1, "subnet": subnet}} })
-	fx.await(pc, isReady)
-	fx.await(r, isReady, isSynced)
-	fx.awaitInKea(mac, "10.123.0.50")
+	pc := fx.newConfig()
+	fx.awaitConditions(pc, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
+	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "no subnets"})
+	fx.updateKeaConfig(func(dhcp4 jsonObject) { dhcp4["subnet4"] = []any{jsonObject{"id": 1, "subnet": subnet}} })
+	fx.awaitConditions(pc, isReady)
+	fx.awaitConditions(r, isReady, isSynced)
+	fx.awaitHost(mac, "10.123.0.50")
 }

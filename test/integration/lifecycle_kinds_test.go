@@ -39,8 +39,8 @@ type lifecycleKind struct {
 	dialect       dialect
 	// markerKind is the kind that the ownership marker names, if any.
 	markerKind string
-	// resource returns a resource that names the suite's object. unrelated names another object.
-	resource, unrelated func(fx *fixture, name string) lifecycle.Resource
+	// newResource returns a resource that names the suite's object. unrelated names another object.
+	newResource, newUnrelatedResource func(fx *fixture, name string) lifecycle.Resource
 	// setBootFile and setOptions change the spec.
 	setBootFile func(lifecycle.Resource, string)
 	setOptions  func(lifecycle.Resource, []v1alpha1.OptionData)
@@ -54,9 +54,9 @@ type lifecycleKind struct {
 	// writeCommands are the commands that create and update the object.
 	writeCommands []string
 
-	// dependent returns a resource that needs the object and blocks its deletion, and a function that
+	// newDependent returns a resource that needs the object and blocks its deletion, and a function that
 	// checks that Kea has the dependent's object. It is nil if nothing depends on the kind.
-	dependent func(*fixture) (lifecycle.Resource, func(context.Context) error)
+	newDependent func(*fixture) (lifecycle.Resource, func(context.Context) error)
 
 	// orphans reads the kind's count from the status of a provider configuration.
 	orphans func(v1alpha1.ProviderConfigStatus) int64
@@ -74,9 +74,9 @@ func (k lifecycleKind) sharesCode() bool { return k.family == kea.DHCPv6 || k.va
 
 // lifecycleKinds lists every kind of managed resource.
 var lifecycleKinds = []lifecycleKind{
-	reservationKind("", kea.HWAddress(mac), params{HWAddress: mac, IPAddress: "10.123.0.50"}),
+	reservationKind("", kea.HWAddress(mac), reservationParams{HWAddress: mac, IPAddress: "10.123.0.50"}),
 	// The range has one address, so a case fails if a resource's own history blocks the allocation.
-	reservationKind("AllocatedByClientID", kea.Identifier{Type: kea.TypeClientID, Value: "010203AA"}, params{
+	reservationKind("AllocatedByClientID", kea.Identifier{Type: kea.TypeClientID, Value: "010203AA"}, reservationParams{
 		Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeClientID, Value: "01:02:03:aa"},
 		Allocate:   &v1alpha1.Allocation{First: "10.123.0.50", Last: "10.123.0.50"},
 	}),
@@ -90,11 +90,11 @@ func subnetKind() lifecycleKind {
 	return lifecycleKind{
 		name:    v1alpha1.KeaSubnetKind,
 		dialect: dialect4,
-		resource: func(fx *fixture, name string) lifecycle.Resource {
-			return fx.network(name, v1alpha1.KeaSubnetParameters{})
+		newResource: func(fx *fixture, name string) lifecycle.Resource {
+			return fx.newSubnet(name, v1alpha1.KeaSubnetParameters{})
 		},
-		unrelated: func(fx *fixture, name string) lifecycle.Resource {
-			return fx.network(name, v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
+		newUnrelatedResource: func(fx *fixture, name string) lifecycle.Resource {
+			return fx.newSubnet(name, v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
 		},
 		setBootFile: func(r lifecycle.Resource, name string) { r.(*v1alpha1.KeaSubnet).Spec.ForProvider.BootFileName = &name },
 		setOptions: func(r lifecycle.Resource, o []v1alpha1.OptionData) {
@@ -102,12 +102,12 @@ func subnetKind() lifecycleKind {
 		},
 		observedBootFile: func(r lifecycle.Resource) string { return r.(*v1alpha1.KeaSubnet).Status.AtProvider.BootFileName },
 		read: func(ctx context.Context, c *kea.Client) (keaObject, error) {
-			s, err := c.SubnetConfig(ctx, networkID)
+			s, err := c.SubnetConfig(ctx, derivedSubnetID)
 			return keaObject{s.BootFileName, s.NextServer, s.OptionData, s.UserContext}, err
 		},
 		write: func(ctx context.Context, c *kea.Client, o keaObject) error {
 			s := kea.SubnetConfig{
-				ID:           networkID,
+				ID:           derivedSubnetID,
 				Prefix:       netip.MustParsePrefix("10.64.3.0/24"),
 				BootFileName: o.bootFile,
 				NextServer:   o.nextServer,
@@ -116,12 +116,12 @@ func subnetKind() lifecycleKind {
 			}
 			return addOrUpdateSubnet(ctx, c, s)
 		},
-		remove:        func(ctx context.Context, c *kea.Client) error { return c.DeleteSubnet(ctx, networkID) },
+		remove:        func(ctx context.Context, c *kea.Client) error { return c.DeleteSubnet(ctx, derivedSubnetID) },
 		writeCommands: []string{"subnet4-add", "subnet4-update"},
-		dependent: func(fx *fixture) (lifecycle.Resource, func(context.Context) error) {
-			machine := fx.reservation("machine", params{HWAddress: other, Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"})
+		newDependent: func(fx *fixture) (lifecycle.Resource, func(context.Context) error) {
+			machine := fx.newReservation("machine", reservationParams{HWAddress: otherMAC, Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"})
 			return machine, func(ctx context.Context) error {
-				_, err := fx.at.Reservation(ctx, kea.TargetMemory, networkID, kea.HWAddress(other))
+				_, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, derivedSubnetID, kea.HWAddress(otherMAC))
 				return err
 			}
 		},
@@ -150,7 +150,7 @@ func subnet6Kind() lifecycleKind {
 	}
 	resourceFor := func(prefix string) func(*fixture, string) lifecycle.Resource {
 		return func(fx *fixture, name string) lifecycle.Resource {
-			like := fx.network(name, v1alpha1.KeaSubnetParameters{})
+			like := fx.newSubnet(name, v1alpha1.KeaSubnetParameters{})
 			return &v1alpha1.KeaSubnet6{
 				ObjectMeta: like.ObjectMeta,
 				Spec: v1alpha1.KeaSubnet6Spec{
@@ -177,8 +177,8 @@ func subnet6Kind() lifecycleKind {
 	k.dialect.bootFileSpec = "preferredLifetime"
 	k.dialect.inSpec = func(name string) string { return fmt.Sprint(preferredSeconds[name], "s") }
 	k.dialect.inFile = func(name string) string { return fmt.Sprint(`"preferred-lifetime": `, preferredSeconds[name]) }
-	k.resource = resourceFor(prefix)
-	k.unrelated = resourceFor("2001:db8:64:4::/64")
+	k.newResource = resourceFor(prefix)
+	k.newUnrelatedResource = resourceFor("2001:db8:64:4::/64")
 	k.setBootFile = func(r lifecycle.Resource, name string) {
 		spec(r).PreferredLifetime = &metav1.Duration{Duration: time.Duration(preferredSeconds[name]) * time.Second}
 	}
@@ -214,11 +214,11 @@ func subnet6Kind() lifecycleKind {
 	}
 	k.remove = func(ctx context.Context, c *kea.Client) error { return c.DeleteSubnet(ctx, id) }
 	k.writeCommands = []string{"subnet6-add", "subnet6-update"}
-	k.dependent = func(fx *fixture) (lifecycle.Resource, func(context.Context) error) {
-		machine := fx.reservation6("machine", other, "2001:db8:64:3::10")
+	k.newDependent = func(fx *fixture) (lifecycle.Resource, func(context.Context) error) {
+		machine := fx.newReservation6("machine", otherMAC, "2001:db8:64:3::10")
 		machine.Spec.ForProvider.Subnet = prefix
 		return machine, func(ctx context.Context) error {
-			_, err := fx.at.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(other))
+			_, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(otherMAC))
 			return err
 		}
 	}
@@ -235,13 +235,13 @@ func addOrUpdateSubnet(ctx context.Context, c *kea.Client, s kea.SubnetConfig) e
 }
 
 // reservationKind adapts a KeaReservation to the suite. p must reserve 10.123.0.50 for the device.
-func reservationKind(variant string, device kea.Identifier, p params) lifecycleKind {
+func reservationKind(variant string, device kea.Identifier, p reservationParams) lifecycleKind {
 	return lifecycleKind{
-		name:      v1alpha1.KeaReservationKind,
-		variant:   variant,
-		dialect:   dialect4,
-		resource:  func(fx *fixture, name string) lifecycle.Resource { return fx.reservation(name, *p.DeepCopy()) },
-		unrelated: func(fx *fixture, _ string) lifecycle.Resource { return fx.numbered(60) },
+		name:                 v1alpha1.KeaReservationKind,
+		variant:              variant,
+		dialect:              dialect4,
+		newResource:          func(fx *fixture, name string) lifecycle.Resource { return fx.newReservation(name, *p.DeepCopy()) },
+		newUnrelatedResource: func(fx *fixture, _ string) lifecycle.Resource { return fx.newNumberedReservation(60) },
 		setBootFile: func(r lifecycle.Resource, name string) {
 			r.(*v1alpha1.KeaReservation).Spec.ForProvider.BootFileName = &name
 		},
@@ -283,17 +283,19 @@ func reservationKind(variant string, device kea.Identifier, p params) lifecycleK
 // reservation6Kind adapts a KeaReservation6 with two addresses to the suite.
 func reservation6Kind() lifecycleKind {
 	device := kea.HWAddress(mac)
-	spec := func(r lifecycle.Resource) *params6 { return &r.(*v1alpha1.KeaReservation6).Spec.ForProvider }
-	k := reservationKind("", device, params{})
+	spec := func(r lifecycle.Resource) *reservation6Params { return &r.(*v1alpha1.KeaReservation6).Spec.ForProvider }
+	k := reservationKind("", device, reservationParams{})
 	k.name = v1alpha1.KeaReservation6Kind
 	k.family = kea.DHCPv6
 	k.conditionsMetric = "provider_kea_keareservation6_conditions"
 	k.dialect = dialect6
 	k.markerKind = k.name
-	k.resource = func(fx *fixture, name string) lifecycle.Resource {
-		return fx.reservation6(name, mac, ip6("50"), ip6("40"))
+	k.newResource = func(fx *fixture, name string) lifecycle.Resource {
+		return fx.newReservation6(name, mac, ip6("50"), ip6("40"))
 	}
-	k.unrelated = func(fx *fixture, name string) lifecycle.Resource { return fx.reservation6(name, other, ip6("60")) }
+	k.newUnrelatedResource = func(fx *fixture, name string) lifecycle.Resource {
+		return fx.newReservation6(name, otherMAC, ip6("60"))
+	}
 	k.setBootFile = func(r lifecycle.Resource, name string) { spec(r).Hostname = &name }
 	k.setOptions = func(r lifecycle.Resource, options []v1alpha1.OptionData) {
 		spec(r).OptionData = nil
@@ -314,7 +316,7 @@ func reservation6Kind() lifecycleKind {
 		return o, err
 	}
 	k.write = func(ctx context.Context, c *kea.Client, o keaObject) error {
-		r := host6(mac, ip6("50"), ip6("40"))
+		r := newHost6(mac, ip6("50"), ip6("40"))
 		r.Hostname = o.bootFile
 		r.OptionData = o.options
 		r.UserContext = o.userContext
@@ -338,7 +340,7 @@ func addOrUpdate(ctx context.Context, c *kea.Client, r kea.Reservation) error {
 
 // A dialect contains the values of the suite that depend on the family or the kind.
 type dialect struct {
-	// bootFileField is Kea's name of keaObject.bootFile, and bootFileSpec is its name in the spec.
+	// bootFileField is Kea's name of keaObject.withBootFile, and bootFileSpec is its name in the spec.
 	bootFileField, bootFileSpec string
 	// inSpec and inFile return the text of a boot file in the spec and in Kea's configuration file.
 	inSpec, inFile func(bootFile string) string

@@ -24,7 +24,7 @@ import (
 func (fx *fixture) awaitLogLine(parts ...string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("a log line with %q", parts), func(context.Context) error {
-		for _, line := range fx.provider.linesAbout(fx.namespace) {
+		for _, line := range fx.provider.getLogLinesWith(fx.namespace) {
 			if !strings.Contains(line, `"level":"debug"`) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
 				return nil
 			}
@@ -59,25 +59,25 @@ func TestLog(t *testing.T) {
 	fx := newFixture(t, testenv.KeaOptions{})
 	fx.awaitLogLine("Kea server is healthy")
 
-	fx.put(kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.50")})
-	adopter := fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.createHost(kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.50")})
+	adopter := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
 	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.50"`, `"providerConfig":"ClusterProviderConfig/`)
-	equal(t, "the type of the event", fx.awaitAdoptionEvent("vm01").Type, corev1.EventTypeNormal)
+	expectEqual(t, "the type of the event", fx.awaitAdoptionEvent("vm01").Type, corev1.EventTypeNormal)
 
-	fx.create(fx.network("net", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/24"}))
+	fx.createObject(fx.newSubnet("net", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/24"}))
 	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.0/24"`)
-	equal(t, "the type of the event", fx.awaitAdoptionEvent("net").Type, corev1.EventTypeNormal)
+	expectEqual(t, "the type of the event", fx.awaitAdoptionEvent("net").Type, corev1.EventTypeNormal)
 
-	rival := fx.static("vm02", "10.123.0.50")
+	rival := fx.newStaticReservation("vm02", "10.123.0.50")
 	rival.Spec.ForProvider.HWAddress = macOf(2)
-	fx.create(rival)
+	fx.createObject(rival)
 	fx.awaitLogLine("Resource failed", "/vm02", "AddressConflict")
-	fx.delete(adopter)
+	fx.deleteObject(adopter)
 	fx.awaitLogLine("Changed Kea", "/vm01", `"operation":"delete"`)
 	fx.awaitLogLine("Resource recovered", "/vm02")
 
 	machine := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "vm03"}}
 	machine.Spec.Name, machine.Spec.Provider = "vm03", fx.namespace // Each value is logged only once.
-	fx.create(machine)
+	fx.createObject(machine)
 	fx.awaitLogLine("spec.provider must be kea or empty")
 }

@@ -62,7 +62,7 @@ var raceProvider = flag.Bool("race-provider", false, "build the provider with th
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(klog.NewKlogr())
-	code, err := run(m)
+	code, err := runTests(m)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
@@ -70,7 +70,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-func run(m *testing.M) (int, error) {
+func runTests(m *testing.M) (int, error) {
 	// Tests mostly wait. More than four per core only add heartbeats and polling to a busy machine.
 	if err := flag.Set("test.parallel", strconv.Itoa(min(4*goruntime.GOMAXPROCS(0), 16))); err != nil {
 		return 1, err
@@ -102,7 +102,7 @@ func run(m *testing.M) (int, error) {
 		return 1, err
 	}
 	socket := filepath.Join(dir, "changelogs.sock")
-	if shared.changes, err = listenForChanges(socket); err != nil {
+	if shared.changes, err = startChangeLog(socket); err != nil {
 		return 1, err
 	}
 	defer shared.changes.server.Stop()
@@ -123,11 +123,11 @@ func run(m *testing.M) (int, error) {
 	defer stopPostgres()
 	defer stopIdleClusters()
 	code := m.Run()
-	if races := strings.Count(shared.provider.log(), "WARNING: DATA RACE"); races > 0 {
-		return 1, fmt.Errorf("the provider has %d data races:\n%s", races, shared.provider.log())
+	if races := strings.Count(shared.provider.getLog(), "WARNING: DATA RACE"); races > 0 {
+		return 1, fmt.Errorf("the provider has %d data races:\n%s", races, shared.provider.getLog())
 	}
-	if _, err := shared.provider.scrape(context.Background()); err != nil {
-		return 1, fmt.Errorf("the shared provider no longer responds: %w; its log ends:\n%s", err, tail(shared.provider.log(), 200))
+	if _, err := shared.provider.getMetrics(context.Background()); err != nil {
+		return 1, fmt.Errorf("the shared provider no longer responds: %w; its log ends:\n%s", err, tail(shared.provider.getLog(), 200))
 	}
 	return code, nil
 }
@@ -203,9 +203,9 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
 	defer cancel()
 	for range time.Tick(50 * time.Millisecond) {
-		_, err := get(ctx, "http://"+health+"/readyz")
+		_, err := httpGet(ctx, "http://"+health+"/readyz")
 		if err == nil {
-			_, err = get(ctx, "http://"+p.metrics+"/metrics") // The two servers start independently.
+			_, err = httpGet(ctx, "http://"+p.metrics+"/metrics") // The two servers start independently.
 		}
 		if err == nil {
 			return p, nil
@@ -215,7 +215,7 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 		}
 	}
 	p.stop()
-	return nil, fmt.Errorf("the provider did not get ready:\n%s", tail(p.log(), 30))
+	return nil, fmt.Errorf("the provider did not get ready:\n%s", tail(p.getLog(), 30))
 }
 
 func (p *provider) stop() {
@@ -223,13 +223,13 @@ func (p *provider) stop() {
 	_ = p.cmd.Wait()
 }
 
-func (p *provider) log() string {
+func (p *provider) getLog() string {
 	b, _ := os.ReadFile(p.logFile)
 	return string(b)
 }
 
-// linesAbout returns the lines of the log that contain a text.
-func (p *provider) linesAbout(text string) (lines []string) {
+// getLogLinesWith returns the lines of the log that contain a text.
+func (p *provider) getLogLinesWith(text string) (lines []string) {
 	log, err := os.Open(p.logFile)
 	if err != nil {
 		return nil
@@ -245,8 +245,8 @@ func (p *provider) linesAbout(text string) (lines []string) {
 	return lines
 }
 
-// get reads a URL; another status than 200 is an error.
-func get(ctx context.Context, url string) (string, error) {
+// httpGet reads a URL; another status than 200 is an error.
+func httpGet(ctx context.Context, url string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return "", err

@@ -21,9 +21,9 @@ type lastScrape struct {
 	text    string
 }
 
-// scrape returns metrics that were collected after the call began. Requests are rate limited and
+// getMetrics returns metrics that were collected after the call began. Requests are rate limited and
 // shared by concurrent calls, because collecting the metrics of all tests is expensive.
-func (p *provider) scrape(ctx context.Context) (string, error) {
+func (p *provider) getMetrics(ctx context.Context) (string, error) {
 	called := time.Now()
 	last := &p.lastScrape
 	last.mu.Lock()
@@ -35,7 +35,7 @@ func (p *provider) scrape(ctx context.Context) (string, error) {
 		return "", err
 	}
 	started := time.Now()
-	text, err := get(ctx, "http://"+p.metrics+"/metrics")
+	text, err := httpGet(ctx, "http://"+p.metrics+"/metrics")
 	if err == nil {
 		last.started = started
 		last.text = text
@@ -43,10 +43,10 @@ func (p *provider) scrape(ctx context.Context) (string, error) {
 	return text, err
 }
 
-// commands counts the commands that the provider has sent to the servers of a provider configuration,
+// getCommandCounts counts the commands that the provider has sent to the servers of a provider configuration,
 // according to its metrics.
-func (p *provider) commands(ctx context.Context, config string) (map[string]int, error) {
-	text, err := p.scrape(ctx)
+func (p *provider) getCommandCounts(ctx context.Context, config string) (map[string]int, error) {
+	text, err := p.getMetrics(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the provider's metrics: %w", err)
 	}

@@ -32,40 +32,40 @@ func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	first := subnetWithID(1)
 	first.MaxResponseDelay = 2 * time.Second // By default, the primary waits a minute before it serves alone.
-	p := pairOf(t, &shared.environment, testenv.HotStandby, first, subnetWithID(7))
-	prometheus := startPrometheus(t, p.ownMetrics)
-	served := monitored(t, p.namespace)[0]
-	if got, err := query(t.Context(), prometheus.url, served); got != "-1" {
+	p := newPairInMode(t, &shared.environment, testenv.HotStandby, first, subnetWithID(7))
+	prometheus := startPrometheus(t, p.getOwnMetrics)
+	served := getMonitoringExpressions(t, p.namespace)[0]
+	if got, err := queryPrometheus(t.Context(), prometheus.url, served); got != "-1" {
 		t.Errorf("without data, the first panel has %q, %v; want -1", got, err)
 	}
-	p.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr("10.123.0.60")})
-	p.lease(mac, "10.123.0.101")
-	elsewhere := p.static("elsewhere", "10.123.0.50")
-	waits := p.reservation("waits", params{HWAddress: macOf(1)})
-	conflict := p.reservation("conflict", params{HWAddress: macOf(2), IPAddress: "10.123.0.60"})
-	p.create(elsewhere)
-	p.create(waits)
-	p.create(conflict)
-	overlap := p.network("overlap", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/25"})
-	p.create(overlap)
-	p.await(overlap, notReady(v1alpha1.ReasonSubnetOverlaps, "")...)
-	p.await(elsewhere, isReady, confirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, ""))
-	p.await(waits, notReady(v1alpha1.ReasonAwaitingLease, "")...)
-	p.await(conflict, notReady(v1alpha1.ReasonAddressConflict, "")...)
-	p.addMonitoredDHCPv6()
-	p.networkNamespace(subnet)
-	p.create(p.networkConfiguration("invalid", "no-mac"))
+	p.createHost(kea.Reservation{Identifier: kea.HWAddress(otherMAC), IPAddress: addr("10.123.0.60")})
+	p.createLease(mac, "10.123.0.101")
+	elsewhere := p.newStaticReservation("elsewhere", "10.123.0.50")
+	waits := p.newReservation("waits", reservationParams{HWAddress: macOf(1)})
+	conflict := p.newReservation("conflict", reservationParams{HWAddress: macOf(2), IPAddress: "10.123.0.60"})
+	p.createObject(elsewhere)
+	p.createObject(waits)
+	p.createObject(conflict)
+	overlap := p.newSubnet("overlap", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/25"})
+	p.createObject(overlap)
+	p.awaitConditions(overlap, syncedButNotReady(v1alpha1.ReasonSubnetOverlaps, "")...)
+	p.awaitConditions(elsewhere, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, ""))
+	p.awaitConditions(waits, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
+	p.awaitConditions(conflict, syncedButNotReady(v1alpha1.ReasonAddressConflict, "")...)
+	p.createMonitoredDHCPv6()
+	p.createNetworkNamespace(subnet)
+	p.createObject(p.newNetworkConfiguration("invalid", "no-mac"))
 	p.kea2.Stop()
 
-	all := monitored(t, p.namespace)
+	all := getMonitoringExpressions(t, p.namespace)
 	found := map[string]string{}
 	testenv.Eventually(t, "data for every expression of monitoring/", func(ctx context.Context) error {
-		if err := prometheus.refresh(ctx); err != nil {
+		if err := prometheus.refreshMetrics(ctx); err != nil {
 			return err
 		}
 		var errs []error
 		for _, expr := range all {
-			data, err := query(ctx, prometheus.url, expr)
+			data, err := queryPrometheus(ctx, prometheus.url, expr)
 			if err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", expr, err))
 			}
@@ -73,49 +73,49 @@ func TestMonitoring(t *testing.T) {
 		}
 		return errors.Join(errs...)
 	})
-	equal(t, "the first panel while one server serves", found[served], "1")
+	expectEqual(t, "the first panel while one server serves", found[served], "1")
 	for _, expr := range all {
 		t.Logf("%s: %s", expr, found[expr])
 	}
 }
 
-// addMonitoredDHCPv6 adds a kea-dhcp6 to the fixture's configuration, with an overlapping KeaSubnet6
+// createMonitoredDHCPv6 adds a kea-dhcp6 to the fixture's configuration, with an overlapping KeaSubnet6
 // and a KeaReservation6 in each state that the expressions query.
-func (fx *fixture) addMonitoredDHCPv6() {
+func (fx *fixture) createMonitoredDHCPv6() {
 	fx.t.Helper()
 	const taken = "2001:db8:123::60"
 	subnet := testenv.DefaultSubnet6()
-	subnet.Reservations = []map[string]any{{"hw-address": other, "ip-addresses": []string{taken}}}
+	subnet.Reservations = []map[string]any{{"hw-address": otherMAC, "ip-addresses": []string{taken}}}
 	server := testenv.StartKea(fx.t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}})
-	(&fixture{t: fx.t, kea: server}).command("lease6-add", map[string]any{
+	(&fixture{t: fx.t, kea: server}).sendMapCommand("lease6-add", map[string]any{
 		"ip-address": "2001:db8:123::101",
 		"duid":       "00:03:00:01:" + mac,
 		"iaid":       1,
 		"hw-address": mac,
 		"subnet-id":  subnet.ID,
 	})
-	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: server.URL}}}
 	})
-	fx.create(fx.keaSubnet6("overlap", "2001:db8:123::/65"))
+	fx.createObject(fx.newSubnet6("overlap", "2001:db8:123::/65"))
 	for name, p := range map[string]v1alpha1.KeaReservation6Parameters{
 		"elsewhere": {HWAddress: mac, IPAddresses: []string{"2001:db8:123::50"}},
 		"waits":     {HWAddress: macOf(1)},
 		"conflict":  {HWAddress: macOf(2), IPAddresses: []string{taken}},
 	} {
 		p.Subnet = subnet.Prefix
-		like := fx.reservation(name, params{})
-		fx.create(&v1alpha1.KeaReservation6{
+		like := fx.newReservation(name, reservationParams{})
+		fx.createObject(&v1alpha1.KeaReservation6{
 			ObjectMeta: metav1.ObjectMeta{Namespace: like.Namespace, Name: name},
 			Spec:       v1alpha1.KeaReservation6Spec{ManagedResourceSpec: like.Spec.ManagedResourceSpec, ForProvider: p},
 		})
 	}
 }
 
-// ownMetrics returns the provider's metrics for this fixture, so that the metrics of other tests cannot
+// getOwnMetrics returns the provider's metrics for this fixture, so that the metrics of other tests cannot
 // stand in for them.
-func (fx *fixture) ownMetrics(ctx context.Context) (string, error) {
-	text, err := fx.provider.scrape(ctx)
+func (fx *fixture) getOwnMetrics(ctx context.Context) (string, error) {
+	text, err := fx.provider.getMetrics(ctx)
 	var own strings.Builder
 	for line := range strings.Lines(text) {
 		if strings.Contains(line, `config="`+fx.namespace+`"`) {
@@ -137,10 +137,10 @@ func selectorsOf(expr string) []string {
 	return out
 }
 
-// monitored returns the expressions of the dashboard as Grafana sends them for a provider configuration,
+// getMonitoringExpressions returns the expressions of the dashboard as Grafana sends them for a provider configuration,
 // and the selectors in them and in the alert rules, whose own expressions have data only when something is
 // wrong.
-func monitored(t *testing.T, config string) []string {
+func getMonitoringExpressions(t *testing.T, config string) []string {
 	t.Helper()
 	var rules struct {
 		Spec struct {
@@ -183,9 +183,9 @@ func monitored(t *testing.T, config string) []string {
 	return append(out, selectors...)
 }
 
-// query returns the values that a Prometheus has for an expression now. It is an error if there are none.
-func query(ctx context.Context, prometheus, expr string) (string, error) {
-	text, err := get(ctx, prometheus+"/api/v1/query?query="+url.QueryEscape(expr))
+// queryPrometheus returns the values that a Prometheus has for an expression now. It is an error if there are none.
+func queryPrometheus(ctx context.Context, prometheus, expr string) (string, error) {
+	text, err := httpGet(ctx, prometheus+"/api/v1/query?query="+url.QueryEscape(expr))
 	if err != nil {
 		return "", err
 	}

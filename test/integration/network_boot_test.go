@@ -34,10 +34,10 @@ const (
 // defaultLifetime is Kea's default valid-lifetime.
 const defaultLifetime = 2 * time.Hour
 
-var hasTwoLeases = is{Type: v1alpha1.TypeLeaseConfirmed, Status: "False", Reason: v1alpha1.ReasonTwoLeases}
+var hasTwoLeases = condition{Type: v1alpha1.TypeLeaseConfirmed, Status: "False", Reason: v1alpha1.ReasonTwoLeases}
 
-// createLease obtains a DHCPv4 lease with a client ID.
-func (fx *dualStack) createLease(clientID string) string {
+// requestLeaseWithClientID obtains a DHCPv4 lease with a client ID.
+func (fx *dualStack) requestLeaseWithClientID(clientID string) string {
 	fx.t.Helper()
 	data, err := hex.DecodeString(strings.ReplaceAll(clientID, ":", ""))
 	if err != nil {
@@ -50,17 +50,17 @@ func (fx *dualStack) createLease(clientID string) string {
 	return address.String()
 }
 
-// createOldLease is createLease for a lease that began some time ago.
-func (fx *dualStack) createOldLease(clientID string, age time.Duration) string {
+// requestBackdatedLease is requestLeaseWithClientID for a lease that began some time ago.
+func (fx *dualStack) requestBackdatedLease(clientID string, age time.Duration) string {
 	fx.t.Helper()
-	address := fx.createLease(clientID)
+	address := fx.requestLeaseWithClientID(clientID)
 	end := time.Now().Add(defaultLifetime - age)
-	fx.mustAsk("lease4-update", object{"ip-address": address, "hw-address": mac, "client-id": clientID, "expire": end.Unix()})
+	fx.sendCommand("lease4-update", jsonObject{"ip-address": address, "hw-address": mac, "client-id": clientID, "expire": end.Unix()})
 	return address
 }
 
-// createLease6 obtains a DHCPv6 lease through a relay that adds the MAC address.
-func (fx *dualStack) createLease6(duid string) netip.Addr {
+// requestLease6WithDUID obtains a DHCPv6 lease through a relay that adds the MAC address.
+func (fx *dualStack) requestLease6WithDUID(duid string) netip.Addr {
 	fx.t.Helper()
 	address, err := fx.relay6.Lease(relay6.Device{DUID: duid, IAID: 1, Option79: mac}, addr(ip6("1")), testenv.Patience)
 	if err != nil {
@@ -69,15 +69,15 @@ func (fx *dualStack) createLease6(duid string) netip.Addr {
 	return address
 }
 
-// createRebootedMachine6 returns the IPv6 address of a machine that has booted through its firmware a
+// rebootThroughFirmware6 returns the IPv6 address of a machine that has booted through its firmware a
 // minute after its operating system obtained that address.
-func (fx *dualStack) createRebootedMachine6(duid string) netip.Addr {
+func (fx *dualStack) rebootThroughFirmware6(duid string) netip.Addr {
 	fx.t.Helper()
-	address := fx.createLease6(duid)
+	address := fx.requestLease6WithDUID(duid)
 	end := time.Now().Add(defaultLifetime - time.Minute)
-	fx.ask6("lease6-update", object{"ip-address": address, "duid": duid, "iaid": 1, "hw-address": mac, "expire": end.Unix()})
-	fx.createLease6(firmwareDUID)
-	equal(fx.t, "the address after the reboot", fx.createLease6(duid), address)
+	fx.sendCommand6("lease6-update", jsonObject{"ip-address": address, "duid": duid, "iaid": 1, "hw-address": mac, "expire": end.Unix()})
+	fx.requestLease6WithDUID(firmwareDUID)
+	expectEqual(fx.t, "the address after the reboot", fx.requestLease6WithDUID(duid), address)
 	return address
 }
 
@@ -100,8 +100,8 @@ func (fx *dualStack) awaitInterface(nc *vitistack.NetworkConfiguration, want str
 // awaitTwoLeases waits until the machine's generated KeaReservation has seen both leases, and returns it.
 func (fx *dualStack) awaitTwoLeases(nc *vitistack.NetworkConfiguration) *v1alpha1.KeaReservation {
 	fx.t.Helper()
-	r := fx.reservation(nc.Name+"-"+strings.ReplaceAll(mac, ":", ""), params{})
-	fx.await(r, isReady, hasTwoLeases)
+	r := fx.newReservation(nc.Name+"-"+strings.ReplaceAll(mac, ":", ""), reservationParams{})
+	fx.awaitConditions(r, isReady, hasTwoLeases)
 	return r
 }
 
@@ -109,30 +109,30 @@ func (fx *dualStack) awaitTwoLeases(nc *vitistack.NetworkConfiguration) *v1alpha
 func TestNetworkBootBeforePinning(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	running := fx.createOldLease(networkdClientID, time.Minute)
-	firmware := fx.createLease(firmwareClientID)
-	equal(t, "the address after the reboot", fx.createLease(networkdClientID), running)
-	running6 := fx.createRebootedMachine6(networkdDUID)
+	running := fx.requestBackdatedLease(networkdClientID, time.Minute)
+	firmware := fx.requestLeaseWithClientID(firmwareClientID)
+	expectEqual(t, "the address after the reboot", fx.requestLeaseWithClientID(networkdClientID), running)
+	running6 := fx.rebootThroughFirmware6(networkdDUID)
 
-	imported := runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
-	contains(t, "the manifests", imported.stdout, "ipAddress: "+running)
-	contains(t, "the notes", imported.stderr, "skipped: lease "+firmware, "the machine uses its lease of "+running)
+	imported := runProgram(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
+	expectContains(t, "the manifests", imported.stdout, "ipAddress: "+running)
+	expectContains(t, "the notes", imported.stderr, "skipped: lease "+firmware, "the machine uses its lease of "+running)
 
-	imported = runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL, "--kea-dhcp6-url", fx.kea6.URL)
-	contains(t, "the IPv6 manifests", imported.stdout, running6.String())
-	contains(t, "the IPv6 notes", imported.stderr, "the machine uses its lease of "+running6.String(), "KeaReservation6s: 1")
+	imported = runProgram(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL, "--kea-dhcp6-url", fx.kea6.URL)
+	expectContains(t, "the IPv6 manifests", imported.stdout, running6.String())
+	expectContains(t, "the IPv6 notes", imported.stderr, "the machine uses its lease of "+running6.String(), "KeaReservation6s: 1")
 
-	fx.awaitSent("lease4-get-page", 2)
-	fx.awaitSent("lease6-get-page", 2)
-	r := fx.created(fx.reservation("vm", params{HWAddress: mac}))
-	equal(t, "the pinned address", r.Spec.ForProvider.IPAddress, running)
-	equal(t, "the next lease", fx.createLease(networkdClientID), running)
+	fx.awaitMoreCommands("lease4-get-page", 2)
+	fx.awaitMoreCommands("lease6-get-page", 2)
+	r := fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: mac}))
+	expectEqual(t, "the pinned address", r.Spec.ForProvider.IPAddress, running)
+	expectEqual(t, "the next lease", fx.requestLeaseWithClientID(networkdClientID), running)
 
-	r6 := fx.reservation6("vm", mac)
-	fx.create(r6)
-	fx.await(r6, is{Type: xpv2.TypeReady, Status: "True"})
-	equal(t, "the pinned IPv6 address", fmt.Sprint(r6.Spec.ForProvider.IPAddresses), fmt.Sprint([]netip.Addr{running6}))
-	equal(t, "the next IPv6 lease", fx.createLease6(networkdDUID), running6)
+	r6 := fx.newReservation6("vm", mac)
+	fx.createObject(r6)
+	fx.awaitConditions(r6, condition{Type: xpv2.TypeReady, Status: "True"})
+	expectEqual(t, "the pinned IPv6 address", fmt.Sprint(r6.Spec.ForProvider.IPAddresses), fmt.Sprint([]netip.Addr{running6}))
+	expectEqual(t, "the next IPv6 lease", fx.requestLease6WithDUID(networkdDUID), running6)
 }
 
 func TestNetworkBootAfterPinning(t *testing.T) {
@@ -149,21 +149,21 @@ func TestNetworkBootAfterPinning(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			fx := newDualStack(t)
-			fx.networkNamespace(subnet)
-			running := fx.createOldLease(networkdClientID, tc.age)
-			nc := fx.networkConfiguration("vm", mac)
-			fx.create(nc)
+			fx.createNetworkNamespace(subnet)
+			running := fx.requestBackdatedLease(networkdClientID, tc.age)
+			nc := fx.newNetworkConfiguration("vm", mac)
+			fx.createObject(nc)
 			fx.awaitInterface(nc, running+", reserved: true")
 
-			firmware := fx.createLease(firmwareClientID)
+			firmware := fx.requestLeaseWithClientID(firmwareClientID)
 			r := fx.awaitTwoLeases(nc)
 			if tc.showsFirmware {
 				fx.awaitInterface(nc, firmware+", reserved: false")
 			} else {
-				equal(t, "the lease in the status", r.Status.AtProvider.Lease.IPAddress, running)
+				expectEqual(t, "the lease in the status", r.Status.AtProvider.Lease.IPAddress, running)
 			}
 
-			equal(t, "the address after the reboot", fx.createLease(networkdClientID), running)
+			expectEqual(t, "the address after the reboot", fx.requestLeaseWithClientID(networkdClientID), running)
 			fx.awaitInterface(nc, running+", reserved: true")
 		})
 	}
@@ -173,13 +173,13 @@ func TestNetworkBootAfterPinning(t *testing.T) {
 func TestFirmwareHasReservedAddress(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	fx.networkNamespace(subnet)
-	firmware := fx.createLease(firmwareClientID)
-	nc := fx.networkConfiguration("vm", mac)
-	fx.create(nc)
+	fx.createNetworkNamespace(subnet)
+	firmware := fx.requestLeaseWithClientID(firmwareClientID)
+	nc := fx.newNetworkConfiguration("vm", mac)
+	fx.createObject(nc)
 	fx.awaitInterface(nc, firmware+", reserved: true")
 
-	running := fx.createOldLease(networkdClientID, time.Minute)
+	running := fx.requestBackdatedLease(networkdClientID, time.Minute)
 	fx.awaitTwoLeases(nc)
 	fx.awaitInterface(nc, running+", reserved: false")
 }
@@ -188,25 +188,25 @@ func TestFirmwareHasReservedAddress(t *testing.T) {
 func TestNetworkBootInDualStack(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	nn := fx.networkNamespace(subnet)
+	nn := fx.createNetworkNamespace(subnet)
 	nn.Status.IPv6Prefix = ip6("/64")
-	fx.setPrefix(nn, subnet)
-	fx.createLease(dhcpcdClientID)
-	m := &dualStackMachine{name: "vm", mac: mac, address: fx.createRebootedMachine6(dhcpcdDUID)}
-	fx.awaitSent("lease4-get-page", 2)
-	fx.awaitSent("lease6-get-page", 2)
+	fx.updateNetworkStatus(nn, subnet)
+	fx.requestLeaseWithClientID(dhcpcdClientID)
+	m := &dualStackMachine{name: "vm", mac: mac, address: fx.rebootThroughFirmware6(dhcpcdDUID)}
+	fx.awaitMoreCommands("lease4-get-page", 2)
+	fx.awaitMoreCommands("lease6-get-page", 2)
 
-	fx.add(m)
-	fx.awaitPinned(m, kea.HWAddress(mac))
-	equal(t, "the next IPv6 lease", fx.createLease6(dhcpcdDUID), m.address)
+	fx.createMachine(m)
+	fx.awaitPinnedIPv6Address(m, kea.HWAddress(mac))
+	expectEqual(t, "the next IPv6 lease", fx.requestLease6WithDUID(dhcpcdDUID), m.address)
 }
 
 func TestImportSkipsLeasesInUnknownOrder(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	fx.createOldLease("00:76:6d", time.Minute)
-	fx.createLease(firmwareClientID)
+	fx.requestBackdatedLease("00:76:6d", time.Minute)
+	fx.requestLeaseWithClientID(firmwareClientID)
 
-	got := runFor(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
-	contains(t, "the notes", got.stderr, "Kea's records do not show which one is in use", "KeaReservations: 0")
+	got := runProgram(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
+	expectContains(t, "the notes", got.stderr, "Kea's records do not show which one is in use", "KeaReservations: 0")
 }

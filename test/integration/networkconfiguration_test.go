@@ -19,8 +19,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// networkNamespace is a NetworkNamespace whose reservations are created on the fixture's Kea.
-func (fx *fixture) networkNamespace(prefix string) *crds.NetworkNamespace {
+// createNetworkNamespace is a NetworkNamespace whose reservations are created on the fixture's Kea.
+func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace {
 	fx.t.Helper()
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
 		Namespace:   fx.namespace,
@@ -32,12 +32,12 @@ func (fx *fixture) networkNamespace(prefix string) *crds.NetworkNamespace {
 	nn.Spec.ClusterIdentifier = "cluster1"
 	nn.Spec.Environment = "test"
 	nn.Spec.Provider = "example"
-	fx.create(nn)
-	fx.setPrefix(nn, prefix)
+	fx.createObject(nn)
+	fx.updateNetworkStatus(nn, prefix)
 	return nn
 }
 
-func (fx *fixture) setPrefix(nn *crds.NetworkNamespace, prefix string) {
+func (fx *fixture) updateNetworkStatus(nn *crds.NetworkNamespace, prefix string) {
 	fx.t.Helper()
 	nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now() // one that is not set would be written as null
 	if err := fx.client.Status().Update(fx.t.Context(), nn); err != nil {
@@ -45,7 +45,7 @@ func (fx *fixture) setPrefix(nn *crds.NetworkNamespace, prefix string) {
 	}
 }
 
-func (fx *fixture) networkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
+func (fx *fixture) newNetworkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
 	nc.Spec.Name = name
 	nc.Spec.Provider = "kea"
@@ -70,10 +70,10 @@ func (fx *fixture) awaitPhase(nc *vitistack.NetworkConfiguration, phase string) 
 	})
 }
 
-// reservedAt returns the address that Kea has reserved for a device in a subnet; ""
+// getHostAddress returns the address that Kea has reserved for a device in a subnet; ""
 // if it has none.
-func (fx *fixture) reservedAt(ctx context.Context, subnetID uint32, hw string) (string, error) {
-	r, err := fx.at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(hw))
+func (fx *fixture) getHostAddress(ctx context.Context, subnetID uint32, hw string) (string, error) {
+	r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(hw))
 	switch {
 	case errors.Is(err, kea.ErrNotFound):
 		return "", nil
@@ -89,15 +89,15 @@ func TestMachine(t *testing.T) {
 	t.Parallel()
 	const first, second = "00:02:12:00:00:0a", "00:02:12:00:00:0b"
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: "10.124.0.0/24"}}})
-	nn := fx.networkNamespace(subnet)
-	nc := fx.networkConfiguration("vm01", "00:02:12:00:00:0A", "00-02-12-00-00-0b")
-	fx.create(nc)
+	nn := fx.createNetworkNamespace(subnet)
+	nc := fx.newNetworkConfiguration("vm01", "00:02:12:00:00:0A", "00-02-12-00-00-0b")
+	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReconciling)
-	fx.lease(first, "10.123.0.110")
-	fx.lease(second, "10.123.0.111")
+	fx.createLease(first, "10.123.0.110")
+	fx.createLease(second, "10.123.0.111")
 	fx.awaitPhase(nc, vitistack.PhaseReady)
-	fx.awaitInKea(first, "10.123.0.110")
-	fx.awaitInKea(second, "10.123.0.111")
+	fx.awaitHost(first, "10.123.0.110")
+	fx.awaitHost(second, "10.123.0.111")
 	type told struct {
 		MAC, IP, Subnet string
 		Reserved        bool
@@ -111,17 +111,17 @@ func TestMachine(t *testing.T) {
 		t.Errorf("status.networkInterfaces: -want, +got:\n%s", diff)
 	}
 
-	edit(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[:1] })
-	fx.awaitNotInKea(second)
+	updateObject(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[:1] })
+	fx.awaitNoHost(second)
 
-	fx.command("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
-	fx.setPrefix(nn, "10.124.0.0/24")
+	fx.sendMapCommand("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
+	fx.updateNetworkStatus(nn, "10.124.0.0/24")
 	testenv.Eventually(t, "the move", func(ctx context.Context) error {
-		before, err := fx.reservedAt(ctx, 1, first)
+		before, err := fx.getHostAddress(ctx, 1, first)
 		if err != nil {
 			return err
 		}
-		now, err := fx.reservedAt(ctx, 2, first)
+		now, err := fx.getHostAddress(ctx, 2, first)
 		if err != nil {
 			return err
 		}
@@ -135,8 +135,8 @@ func TestMachine(t *testing.T) {
 	})
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 
-	fx.delete(nc)
-	fx.awaitEmpty()
+	fx.deleteObject(nc)
+	fx.awaitNoHosts()
 }
 
 // TestMachineOff: a machine that is switched off keeps its address when its network becomes wider, when a user
@@ -145,12 +145,12 @@ func TestMachineOff(t *testing.T) {
 	t.Parallel()
 	const hw, address, wider = "00:02:12:00:00:0a", "10.123.0.110", "10.123.0.0/23"
 	fx := newFixture(t, testenv.KeaOptions{})
-	nn := fx.networkNamespace(subnet)
-	nc := fx.networkConfiguration("vm01", hw)
-	fx.lease(hw, address)
-	fx.create(nc)
+	nn := fx.createNetworkNamespace(subnet)
+	nc := fx.newNetworkConfiguration("vm01", hw)
+	fx.createLease(hw, address)
+	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
-	fx.command("lease4-del", map[string]any{"ip-address": address})
+	fx.sendMapCommand("lease4-del", map[string]any{"ip-address": address})
 
 	var r *v1alpha1.KeaReservation
 	awaitReserved := func(what string, is func() bool) {
@@ -166,32 +166,32 @@ func TestMachineOff(t *testing.T) {
 			r = &all.Items[0]
 			i := nc.Status.NetworkInterfaces
 			if nc.Status.Phase != vitistack.PhaseReady || len(i) != 1 || !i[0].DHCPReserved || fmt.Sprint(i[0].IPv4Addresses) != "["+address+"]" || !is() {
-				return fmt.Errorf("%s has %+v: %s", words(r), i, nc.Status.Message)
+				return fmt.Errorf("%s has %+v: %s", formatConditions(r), i, nc.Status.Message)
 			}
 			return nil
 		})
-		fx.awaitInKea(hw, address)
+		fx.awaitHost(hw, address)
 	}
 	awaitReserved("while it is off", func() bool { return true })
 	before := r.UID
-	fx.setConfig(func(dhcp4 object) { list(dhcp4["subnet4"])[0]["subnet"] = wider })
-	fx.setPrefix(nn, wider)
+	fx.updateKeaConfig(func(dhcp4 jsonObject) { jsonObjects(dhcp4["subnet4"])[0]["subnet"] = wider })
+	fx.updateNetworkStatus(nn, wider)
 	awaitReserved("in the wider network", func() bool {
 		return r.UID == before && r.Spec.ForProvider.Subnet == wider && nc.Status.NetworkInterfaces[0].IPv4Subnet == wider
 	})
-	fx.delete(r)
+	fx.deleteObject(r)
 	awaitReserved("with its next KeaReservation", func() bool { return r.UID != before })
 
 	// A backup has the KeaReservation before the NetworkConfiguration. Kubernetes deletes it, as its owner is missing.
 	backup := r.DeepCopy()
-	fx.delete(nc)
-	fx.awaitGone(r)
-	if has := fx.observed(hw); has != nil {
+	fx.deleteObject(nc)
+	fx.awaitDeletion(r)
+	if has := fx.getHost(hw); has != nil {
 		t.Errorf("Kea still has %+v of a machine that is gone", has)
 	}
 	backup.ResourceVersion = ""
 	backup.UID = ""
-	fx.create(backup)
+	fx.createObject(backup)
 	testenv.Eventually(t, "Kubernetes to collect the KeaReservation", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(backup), backup)
 		if err == nil && backup.DeletionTimestamp == nil {
@@ -199,16 +199,16 @@ func TestMachineOff(t *testing.T) {
 		}
 		return err
 	})
-	nc = fx.networkConfiguration(nc.Name, hw)
-	fx.create(nc)
+	nc = fx.newNetworkConfiguration(nc.Name, hw)
+	fx.createObject(nc)
 	awaitReserved("after a backup was restored", func() bool { return r.UID != backup.UID })
 
 	// Kea keeps one reservation for each device: the second KeaReservation gets it when the first one goes.
-	renamed := fx.config()
+	renamed := fx.newConfig()
 	renamed.Name += "-renamed"
-	fx.create(renamed)
-	fx.cleanUpAfterTest(renamed)
-	edit(fx, nn, func(nn *crds.NetworkNamespace) {
+	fx.createObject(renamed)
+	fx.registerCleanup(renamed)
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations[v1alpha1.Group+"/provider-config"] = v1alpha1.ClusterProviderConfigKind + "/" + renamed.Name
 	})
 	awaitReserved("with another provider configuration", func() bool { return r.Spec.ProviderConfigReference.Name == renamed.Name })
@@ -221,13 +221,13 @@ func TestMachineAllocates(t *testing.T) {
 	relay := testenv.NewRelay(t, 1)
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
-	nn := fx.networkNamespace(subnet)
-	waiting := fx.networkConfiguration("waiting", "52:54:00:41:00:01")
-	added := fx.networkConfiguration("added", "52:54:00:41:00:02")
-	fx.create(waiting)
+	nn := fx.createNetworkNamespace(subnet)
+	waiting := fx.newNetworkConfiguration("waiting", "52:54:00:41:00:01")
+	added := fx.newNetworkConfiguration("added", "52:54:00:41:00:02")
+	fx.createObject(waiting)
 	fx.awaitPhase(waiting, vitistack.PhaseReconciling)
-	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[v1alpha1.AnnotationKeyAllocate] = "true" })
-	fx.create(added)
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[v1alpha1.AnnotationKeyAllocate] = "true" })
+	fx.createObject(added)
 	for _, nc := range []*vitistack.NetworkConfiguration{waiting, added} {
 		fx.awaitPhase(nc, vitistack.PhaseReady)
 		in := nc.Status.NetworkInterfaces[0]
@@ -235,6 +235,6 @@ func TestMachineAllocates(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, "ipv4Addresses of "+nc.Name+" before its first boot", fmt.Sprint(in.IPv4Addresses), "["+leased.String()+"]")
+		expectEqual(t, "ipv4Addresses of "+nc.Name+" before its first boot", fmt.Sprint(in.IPv4Addresses), "["+leased.String()+"]")
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// awaitSubnetOf waits until there is a KeaSubnet with a prefix, and it is Ready.
-func (fx *fixture) awaitSubnetOf(prefix string) *v1alpha1.KeaSubnet {
+// awaitSubnetWithPrefix waits until there is a KeaSubnet with a prefix, and it is Ready.
+func (fx *fixture) awaitSubnetWithPrefix(prefix string) *v1alpha1.KeaSubnet {
 	fx.t.Helper()
 	found := &v1alpha1.KeaSubnet{}
 	testenv.Eventually(fx.t, "a KeaSubnet for "+prefix, func(ctx context.Context) error {
@@ -32,7 +32,7 @@ func (fx *fixture) awaitSubnetOf(prefix string) *v1alpha1.KeaSubnet {
 		}
 		return fmt.Errorf("there are %d others", len(all.Items))
 	})
-	fx.await(found, isReady, isSynced)
+	fx.awaitConditions(found, isReady, isSynced)
 	return found
 }
 
@@ -43,34 +43,34 @@ func TestManagedNetworks(t *testing.T) {
 	t.Parallel()
 	const hw, first, second = "00:02:12:00:00:0a", "10.65.0.0/24", "10.66.0.0/24"
 	fx := newFixture(t, testenv.KeaOptions{})
-	fx.command("subnet4-add", object{"subnet4": []object{{
+	fx.sendMapCommand("subnet4-add", jsonObject{"subnet4": []jsonObject{{
 		"id":             7,
 		"subnet":         first,
 		"valid-lifetime": 4000,
-		"pools":          []object{{"pool": "10.65.0.4 - 10.65.0.254"}},
-		"option-data":    []object{{"name": "routers", "data": "10.65.0.1"}},
+		"pools":          []jsonObject{{"pool": "10.65.0.4 - 10.65.0.254"}},
+		"option-data":    []jsonObject{{"name": "routers", "data": "10.65.0.1"}},
 	}}})
-	nn := fx.networkNamespace(first)
-	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
-	adopted := fx.awaitSubnetOf(first)
-	equal(t, "the subnet-id", *adopted.Status.AtProvider.SubnetID, 7)
+	nn := fx.createNetworkNamespace(first)
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	adopted := fx.awaitSubnetWithPrefix(first)
+	expectEqual(t, "the subnet-id", *adopted.Status.AtProvider.SubnetID, 7)
 	fx.kea.Restart(t)
-	awaitSubnet(t, fx.at, 7, true)
+	awaitSubnetInKea(t, fx.keaClient, 7, true)
 
-	fx.setPrefix(nn, second)
-	made := fx.awaitSubnetOf(second)
+	fx.updateNetworkStatus(nn, second)
+	made := fx.awaitSubnetWithPrefix(second)
 	id := uint32(*made.Status.AtProvider.SubnetID)
-	nc := fx.networkConfiguration("vm01", hw)
-	fx.create(nc)
+	nc := fx.newNetworkConfiguration("vm01", hw)
+	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReconciling)
-	fx.command("lease4-add", object{"ip-address": "10.66.0.4", "hw-address": hw, "subnet-id": id, "valid-lft": 3600})
+	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": "10.66.0.4", "hw-address": hw, "subnet-id": id, "valid-lft": 3600})
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 
-	fx.delete(nc)
-	fx.command("lease4-del", object{"ip-address": "10.66.0.4"})
-	fx.delete(nn)
-	fx.awaitGone(made)
-	fx.awaitGone(adopted)
-	awaitSubnet(t, fx.at, id, false)
-	awaitSubnet(t, fx.at, 7, true)
+	fx.deleteObject(nc)
+	fx.sendMapCommand("lease4-del", jsonObject{"ip-address": "10.66.0.4"})
+	fx.deleteObject(nn)
+	fx.awaitDeletion(made)
+	fx.awaitDeletion(adopted)
+	awaitSubnetInKea(t, fx.keaClient, id, false)
+	awaitSubnetInKea(t, fx.keaClient, 7, true)
 }

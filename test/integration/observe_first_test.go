@@ -16,7 +16,7 @@ import (
 // TestObserveFirst checks for every kind that observing an object gives a resource no claim to the object.
 func TestObserveFirst(t *testing.T) {
 	t.Parallel()
-	cases := map[string]func(*suite, lifecycle.Resource){
+	cases := map[string]func(*lifecycleFixture, lifecycle.Resource){
 		"Adopted":       testObserverAdopts,
 		"AccessRevoked": testObserverLosesAccess,
 		"Deleted":       testObserverIsDeleted,
@@ -28,42 +28,42 @@ func TestObserveFirst(t *testing.T) {
 					testenv.SkipUnlessAllTests(t)
 				}
 				t.Parallel()
-				s := newSuite(t, &shared.environment, kind)
-				s.putInKea(handMade(firstFile))
+				s := newLifecycleFixture(t, &shared.environment, kind)
+				s.setKeaObject(newHandMadeObject(firstFile))
 				s.awaitSnapshots(2)
-				run(s, s.addReady("web", policies(observe...)))
+				run(s, s.createReadyResource("web", withPolicies(observeOnly...)))
 			})
 		}
 	}
 }
 
 // The event and the log line are the same as for a direct adoption.
-func testObserverAdopts(s *suite, r lifecycle.Resource) {
-	s.update(r, policies(xpv2.ManagementActionAll), bootFile(secondFile))
-	s.eventually(adoptedBy(r, secondFile))
+func testObserverAdopts(s *lifecycleFixture, r lifecycle.Resource) {
+	s.updateResource(r, withPolicies(xpv2.ManagementActionAll), withBootFile(secondFile))
+	s.awaitKeaState(adoptedBy(r, secondFile))
 	event := s.awaitAdoptionEvent(r.GetName())
-	equal(s.t, "the type of the event", event.Type, corev1.EventTypeWarning)
+	expectEqual(s.t, "the type of the event", event.Type, corev1.EventTypeWarning)
 	s.awaitResourceEvent(r, event.Reason, "in Kea: "+s.bootFileField)
 	s.awaitLogLine(`"operation":"adopt"`)
 }
 
 // spec.access applies as it is at the time of the adoption, not at the time of the first observation.
-func testObserverLosesAccess(s *suite, r lifecycle.Resource) {
-	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+func testObserverLosesAccess(s *lifecycleFixture, r lifecycle.Resource) {
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
 		spec.Access = []v1alpha1.Access{{Namespaces: &v1alpha1.NamespaceSelector{}, Adopt: v1alpha1.TakeoverNever, ManageSubnets: true}}
 	})
-	s.update(r, policies(xpv2.ManagementActionAll))
-	s.await(r, notReady(v1alpha1.ReasonNotAllowed, "spec.access")...)
-	s.deleteAndWait(r)
-	s.expect(state{"", firstFile, handMadeServer})
+	s.updateResource(r, withPolicies(xpv2.ManagementActionAll))
+	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNotAllowed, "spec.access")...)
+	s.deleteResourceAndWait(r)
+	s.expectKeaState(keaState{"", firstFile, handMadeServer})
 }
 
 // The pause keeps the resource from adopting the object between the change of its policies and its deletion.
-func testObserverIsDeleted(s *suite, r lifecycle.Resource) {
-	s.update(r, paused("true"), policies(xpv2.ManagementActionAll))
-	s.await(r, isPaused)
-	s.delete(r)
-	s.update(r, paused("false"))
-	s.awaitGone(r)
-	s.expect(state{"", firstFile, handMadeServer})
+func testObserverIsDeleted(s *lifecycleFixture, r lifecycle.Resource) {
+	s.updateResource(r, withPaused("true"), withPolicies(xpv2.ManagementActionAll))
+	s.awaitConditions(r, isPaused)
+	s.deleteObject(r)
+	s.updateResource(r, withPaused("false"))
+	s.awaitDeletion(r)
+	s.expectKeaState(keaState{"", firstFile, handMadeServer})
 }

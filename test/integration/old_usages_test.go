@@ -17,9 +17,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// checkOldUsages: what a version before 72cf8b1 made can go, and with it its namespace. A finalizer of someone else
+// testOldUsages: what a version before 72cf8b1 made can go, and with it its namespace. A finalizer of someone else
 // stays.
-func (c *cluster) checkOldUsages() {
+func (c *cluster) testOldUsages() {
 	c.t.Helper()
 	const kind = "ProviderConfigUsage"
 	crd := &extv1.CustomResourceDefinition{
@@ -52,13 +52,13 @@ func (c *cluster) checkOldUsages() {
 		u.SetNamespace(metav1.NamespaceDefault)
 		u.SetName(name)
 		u.SetFinalizers(finalizers)
-		fx.create(u)
+		fx.createObject(u)
 		return u
 	}
 	deleted := usage("deleted", ours)
 	kept := usage("kept", others, ours)
-	fx.delete(deleted)
-	fx.awaitGone(deleted)
+	fx.deleteObject(deleted)
+	fx.awaitDeletion(deleted)
 	testenv.Eventually(c.t, "the finalizer to be removed", func(ctx context.Context) error {
 		if err := c.client.Get(ctx, client.ObjectKeyFromObject(kept), kept); err != nil {
 			return err

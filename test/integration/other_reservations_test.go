@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// A relayedSite is a Kea with hand-made configuration, and the relay of its machines.
+// A newRelayedSite is a Kea with hand-made configuration, and the relay of its machines.
 type relayedSite struct {
 	*fixture
 	relay *testenv.Relay
@@ -38,16 +38,16 @@ func (s relayedSite) awaitOffer(hw, address, bootFile string, sends ...testenv.D
 	})
 }
 
-func (s relayedSite) apply(n int, p params) *v1alpha1.KeaReservation {
+func (s relayedSite) createReservation(n int, p reservationParams) *v1alpha1.KeaReservation {
 	p.HWAddress = macOf(n)
-	r := s.reservation(fmt.Sprintf("vm%d", n), p)
-	s.create(r)
+	r := s.newReservation(fmt.Sprintf("vm%d", n), p)
+	s.createObject(r)
 	return r
 }
 
 func (s relayedSite) expectNoHost(n int) {
 	s.t.Helper()
-	if r := s.observed(macOf(n)); r != nil {
+	if r := s.getHost(macOf(n)); r != nil {
 		s.t.Errorf("Kea has a reservation of %s: %+v", macOf(n), r)
 	}
 }
@@ -60,98 +60,98 @@ func clientIDOf(n int) testenv.DHCPOption {
 
 func TestGlobalReservations(t *testing.T) {
 	t.Parallel()
-	global := func(n int, fields object) object {
+	global := func(n int, fields jsonObject) jsonObject {
 		fields["hw-address"] = macOf(n)
 		fields["boot-file-name"] = "global.efi"
 		return fields
 	}
-	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{
+	s := newRelayedSite(t, testenv.KeaOptions{Extra: jsonObject{
 		"reservations-global": true,
-		"reservations": []object{
-			global(1, object{"ip-address": addressOf(11)}),
-			global(2, object{"hostname": "by-hand", "option-data": []object{{"name": "domain-name", "data": "example.org"}}}),
-			global(3, object{"ip-address": addressOf(13)}),
-			global(4, object{"option-data": []object{{"code": 43, "csv-format": false, "data": "0102"}}}),
-			global(5, object{"ip-address": addressOf(15)}),
+		"reservations": []jsonObject{
+			global(1, jsonObject{"ip-address": addressOf(11)}),
+			global(2, jsonObject{"hostname": "by-hand", "option-data": []jsonObject{{"name": "domain-name", "data": "example.org"}}}),
+			global(3, jsonObject{"ip-address": addressOf(13)}),
+			global(4, jsonObject{"option-data": []jsonObject{{"code": 43, "csv-format": false, "data": "0102"}}}),
+			global(5, jsonObject{"ip-address": addressOf(15)}),
 		},
 	}})
 	hides := warned(v1alpha1.ReasonHidesReservation, "the global reservation of")
 
 	t.Log("The address of a stopped machine is reserved at once.")
-	off := s.apply(1, params{Hostname: new("vm1")})
+	off := s.createReservation(1, reservationParams{Hostname: new("vm1")})
 	s.awaitAddress(off, addressOf(11))
-	s.await(off, hides)
+	s.awaitConditions(off, hides)
 	s.awaitOffer(macOf(1), addressOf(11), "global.efi")
 
 	t.Log("A pinned machine keeps its settings, even after Kea has lost the copy.")
 	leased := awaitLease(t, s.relay, macOf(2))
-	pinned := s.apply(2, params{})
+	pinned := s.createReservation(2, reservationParams{})
 	s.awaitAddress(pinned, leased)
-	s.setConfig(func(object) {})
-	s.awaitInKea(macOf(2), leased)
+	s.updateKeaConfig(func(jsonObject) {})
+	s.awaitHost(macOf(2), leased)
 	s.awaitOffer(macOf(2), leased, "global.efi")
-	if got := s.observed(macOf(2)); got.Hostname != "by-hand" || len(got.OptionData) != 1 {
+	if got := s.getHost(macOf(2)); got.Hostname != "by-hand" || len(got.OptionData) != 1 {
 		t.Errorf("the reservation lacks the global hostname or option: %+v", got)
 	}
 
 	t.Log("Another address needs the adopt annotation.")
-	moved := s.apply(3, params{IPAddress: addressOf(23)})
-	s.await(moved, notReady(v1alpha1.ReasonAddressDiffers, addressOf(13))...)
+	moved := s.createReservation(3, reservationParams{IPAddress: addressOf(23)})
+	s.awaitConditions(moved, syncedButNotReady(v1alpha1.ReasonAddressDiffers, addressOf(13))...)
 	s.awaitOffer(macOf(3), addressOf(13), "global.efi")
-	edit(s.fixture, moved, func(r *v1alpha1.KeaReservation) { r.Annotations[v1alpha1.AnnotationKeyAdopt] = "true" })
-	s.await(moved, isReady, hides)
+	updateObject(s.fixture, moved, func(r *v1alpha1.KeaReservation) { r.Annotations[v1alpha1.AnnotationKeyAdopt] = "true" })
+	s.awaitConditions(moved, isReady, hides)
 	s.awaitOffer(macOf(3), addressOf(23), "global.efi")
 
 	t.Log("An option that Kea does not return cannot be copied.")
-	s.await(s.apply(4, params{IPAddress: addressOf(14)}), notReady(v1alpha1.ReasonOtherReservation, "option 43")...)
+	s.awaitConditions(s.createReservation(4, reservationParams{IPAddress: addressOf(14)}), syncedButNotReady(v1alpha1.ReasonOtherReservation, "option 43")...)
 	s.expectNoHost(4)
 
 	t.Log("A reservation of an earlier version that silences its machine is repaired.")
-	s.put(kea.Reservation{Identifier: kea.HWAddress(macOf(5)), Hostname: "vm5", UserContext: s.markerOf("vm5")})
+	s.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(5)), Hostname: "vm5", UserContext: s.newMarker("vm5")})
 	s.awaitSnapshots(2)
-	s.awaitAddress(s.apply(5, params{Hostname: new("vm5")}), addressOf(15))
+	s.awaitAddress(s.createReservation(5, reservationParams{Hostname: new("vm5")}), addressOf(15))
 	s.awaitOffer(macOf(5), addressOf(15), "global.efi")
 
 	t.Log("Deleting the resource leaves the global reservation.")
-	s.delete(moved)
-	s.awaitGone(moved)
+	s.deleteObject(moved)
+	s.awaitDeletion(moved)
 	s.awaitOffer(macOf(3), addressOf(13), "global.efi")
 }
 
-// markerOf returns the user-context of a resource's reservation, with the marker of the first machine.
-func (s relayedSite) markerOf(name string) object {
-	marker, _ := s.observed(macOf(1)).UserContext[kea.MarkerKey].(object)
+// newMarker returns the user-context of a resource's reservation, with the marker of the first machine.
+func (s relayedSite) newMarker(name string) jsonObject {
+	marker, _ := s.getHost(macOf(1)).UserContext[kea.MarkerKey].(jsonObject)
 	marker["resource"] = s.namespace + "/" + name
-	return object{kea.MarkerKey: marker}
+	return jsonObject{kea.MarkerKey: marker}
 }
 
 func TestHidingFollowsAdoptionPolicy(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{
+	s := newRelayedSite(t, testenv.KeaOptions{Extra: jsonObject{
 		"reservations-global": true,
-		"reservations": []object{
+		"reservations": []jsonObject{
 			{"hw-address": macOf(1), "boot-file-name": "global.efi"},
 		},
 	}}, func(pc *v1alpha1.ClusterProviderConfig) {
 		pc.Spec.Access = []v1alpha1.Access{{Adopt: v1alpha1.TakeoverNever}}
 	})
-	s.await(s.apply(1, params{IPAddress: addressOf(11)}), notReady(v1alpha1.ReasonNotAllowed, "may not hide")...)
+	s.awaitConditions(s.createReservation(1, reservationParams{IPAddress: addressOf(11)}), syncedButNotReady(v1alpha1.ReasonNotAllowed, "may not hide")...)
 	s.expectNoHost(1)
 
 	t.Log("Another resource's reservation is never hidden, and its deletion unblocks the new resource.")
-	first := s.byIdentifier("by-client-id", v1alpha1.IdentifierTypeClientID, "01:"+macOf(2), params{IPAddress: addressOf(12)})
-	s.await(first, isReady)
-	second := s.apply(2, params{IPAddress: addressOf(22)})
-	s.await(second, notReady(v1alpha1.ReasonOtherReservation, "by-client-id")...)
+	first := s.createReservationByIdentifier("by-client-id", v1alpha1.IdentifierTypeClientID, "01:"+macOf(2), reservationParams{IPAddress: addressOf(12)})
+	s.awaitConditions(first, isReady)
+	second := s.createReservation(2, reservationParams{IPAddress: addressOf(22)})
+	s.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonOtherReservation, "by-client-id")...)
 	s.awaitOffer(macOf(2), addressOf(12), "", clientIDOf(2))
-	s.delete(first)
-	s.await(second, isReady)
+	s.deleteObject(first)
+	s.awaitConditions(second, isReady)
 
 	t.Log("The same applies to a reservation that Kea would not use.")
-	third := s.byIdentifier("unused", v1alpha1.IdentifierTypeClientID, "01:"+macOf(2), params{IPAddress: addressOf(32)})
-	s.await(third, notReady(v1alpha1.ReasonOtherReservation, "vm2")...)
-	s.delete(second)
-	s.await(third, isReady)
+	third := s.createReservationByIdentifier("unused", v1alpha1.IdentifierTypeClientID, "01:"+macOf(2), reservationParams{IPAddress: addressOf(32)})
+	s.awaitConditions(third, syncedButNotReady(v1alpha1.ReasonOtherReservation, "vm2")...)
+	s.deleteObject(second)
+	s.awaitConditions(third, isReady)
 	s.awaitOffer(macOf(2), addressOf(32), "", clientIDOf(2))
 }
 
@@ -159,7 +159,7 @@ func TestReservationsOfOtherIdentifiersAndSubnets(t *testing.T) {
 	t.Parallel()
 	own := testenv.DefaultSubnet()
 	own.SharedNetwork = "floor"
-	own.Reservations = []object{
+	own.Reservations = []jsonObject{
 		{"client-id": "01:" + macOf(1), "ip-address": addressOf(11), "boot-file-name": "own.efi"},
 		{"client-id": "01:" + macOf(2), "boot-file-name": "own.efi"},
 	}
@@ -167,80 +167,82 @@ func TestReservationsOfOtherIdentifiersAndSubnets(t *testing.T) {
 		ID:            2,
 		Prefix:        "10.124.0.0/24",
 		SharedNetwork: "floor",
-		Reservations:  []object{{"hw-address": macOf(3), "ip-address": "10.124.0.13"}},
+		Reservations:  []jsonObject{{"hw-address": macOf(3), "ip-address": "10.124.0.13"}},
 	}
 	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{own, sibling}})
 
 	t.Log("A stopped machine keeps the address and boot file of its client-id.")
-	s.await(s.apply(1, params{Allocate: &v1alpha1.Allocation{}}), notReady(v1alpha1.ReasonOtherReservation, "client-id")...)
+	s.awaitConditions(s.createReservation(1, reservationParams{Allocate: &v1alpha1.Allocation{}}), syncedButNotReady(v1alpha1.ReasonOtherReservation, "client-id")...)
 	s.awaitOffer(macOf(1), addressOf(11), "own.efi", clientIDOf(1))
-	s.await(s.apply(2, params{IPAddress: addressOf(12)}), isReady, warned(v1alpha1.ReasonHidesReservation, "client-id"))
+	s.awaitConditions(s.createReservation(2, reservationParams{IPAddress: addressOf(12)}), isReady, warned(v1alpha1.ReasonHidesReservation, "client-id"))
 	s.awaitOffer(macOf(2), addressOf(12), "own.efi", clientIDOf(2))
 
 	t.Log("A machine that is reserved in a sibling subnet stays there.")
-	equal(t, "the lease", awaitLease(t, s.relay, macOf(3)), "10.124.0.13")
-	blocked := s.apply(3, params{IPAddress: addressOf(13)})
-	s.await(blocked, notReady(v1alpha1.ReasonOtherReservation, "10.124.0.0/24")...)
+	expectEqual(t, "the lease", awaitLease(t, s.relay, macOf(3)), "10.124.0.13")
+	blocked := s.createReservation(3, reservationParams{IPAddress: addressOf(13)})
+	s.awaitConditions(blocked, syncedButNotReady(v1alpha1.ReasonOtherReservation, "10.124.0.0/24")...)
 	s.expectNoHost(3)
 
 	t.Log("A Ready resource notices that Kea starts to prefer another reservation.")
-	r := s.apply(4, params{IPAddress: addressOf(14)})
-	s.await(r, isReady)
+	r := s.createReservation(4, reservationParams{IPAddress: addressOf(14)})
+	s.awaitConditions(r, isReady)
 	other := kea.Reservation{SubnetID: 2, Identifier: kea.HWAddress(macOf(4)), IPAddress: addr("10.124.0.14")}
-	if err := s.at.AddReservation(t.Context(), kea.TargetMemory, other); err != nil {
+	if err := s.keaClient.AddReservation(t.Context(), kea.TargetMemory, other); err != nil {
 		t.Fatal(err)
 	}
-	s.command("lease4-add", object{"ip-address": "10.124.0.14", "hw-address": macOf(4), "subnet-id": 2, "valid-lft": 3600})
+	s.sendMapCommand("lease4-add", jsonObject{"ip-address": "10.124.0.14", "hw-address": macOf(4), "subnet-id": 2, "valid-lft": 3600})
 	s.awaitOffer(macOf(4), "10.124.0.14", "")
-	s.await(r, notReady(v1alpha1.ReasonIgnoredByKea, "10.124.0.0/24")...)
+	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "10.124.0.0/24")...)
 }
 
-// guardedSite returns a site whose only pool admits one class.
-func guardedSite(t *testing.T, class string) relayedSite {
+// newGuardedSite returns a site whose only pool admits one class.
+func newGuardedSite(t *testing.T, class string) relayedSite {
 	guarded := testenv.DefaultSubnet()
-	guarded.Extra = object{"pools": []object{{"pool": guarded.Pools[0], "client-classes": []string{class}}}}
+	guarded.Extra = jsonObject{"pools": []jsonObject{{"pool": guarded.Pools[0], "client-classes": []string{class}}}}
 	return newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{guarded}})
 }
 
 func TestPoolForUnknownClients(t *testing.T) {
 	t.Parallel()
-	s := guardedSite(t, "UNKNOWN")
-	r := s.apply(1, params{BootFileName: new("own.efi")})
-	s.await(r, notReady(v1alpha1.ReasonAwaitingLease, "KNOWN")...)
+	s := newGuardedSite(t, "UNKNOWN")
+	r := s.createReservation(1, reservationParams{BootFileName: new("own.efi")})
+	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "KNOWN")...)
 	s.expectNoHost(1)
 	leased := awaitLease(t, s.relay, macOf(1))
 	s.awaitAddress(r, leased)
 	s.awaitOffer(macOf(1), leased, "own.efi")
 
 	t.Log("A reservation of an earlier version that cuts its machine off is removed.")
-	s.put(kea.Reservation{Identifier: kea.HWAddress(macOf(2)), BootFileName: "own.efi", UserContext: s.markerOf("vm2")})
+	s.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(2)), BootFileName: "own.efi", UserContext: s.newMarker("vm2")})
 	s.awaitSnapshots(2)
-	s.await(s.apply(2, params{BootFileName: new("own.efi")}), notReady(v1alpha1.ReasonAwaitingLease, "KNOWN")...)
+	s.awaitConditions(s.createReservation(2, reservationParams{BootFileName: new("own.efi")}), syncedButNotReady(v1alpha1.ReasonAwaitingLease, "KNOWN")...)
 	s.awaitOffer(macOf(2), "", "")
 }
 
 func TestPoolForKnownClients(t *testing.T) {
 	t.Parallel()
-	s := guardedSite(t, "KNOWN")
-	pinned := s.apply(1, params{})
-	s.await(pinned, notReady(v1alpha1.ReasonAwaitingLease, "")...)
+	s := newGuardedSite(t, "KNOWN")
+	pinned := s.createReservation(1, reservationParams{})
+	s.awaitConditions(pinned, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
 	s.awaitAddress(pinned, awaitLease(t, s.relay, macOf(1)))
-	allocated := s.apply(2, params{Allocate: &v1alpha1.Allocation{}})
-	s.awaitOffer(macOf(2), s.awaitDistinct(allocated)[allocated.Name], "")
+	allocated := s.createReservation(2, reservationParams{Allocate: &v1alpha1.Allocation{}})
+	s.awaitOffer(macOf(2), s.awaitDistinctAddresses(allocated)[allocated.Name], "")
 }
 
 func TestNoLeaseToPin(t *testing.T) {
 	t.Parallel()
 	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet}}})
-	r := s.apply(1, params{})
-	s.await(r, notReady(v1alpha1.ReasonNoLeaseToPin, "has no pool")...)
+	r := s.createReservation(1, reservationParams{})
+	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNoLeaseToPin, "has no pool")...)
 
 	t.Log("An allocation cannot see the lease of a circuit-id.")
-	port := s.byIdentifier("port", v1alpha1.IdentifierTypeCircuitID, "'e/1'", params{Allocate: new(between(10, 10))})
-	s.await(port, isReady, warned(v1alpha1.ReasonIdentifierProblem, "already running"))
+	port := s.createReservationByIdentifier("port", v1alpha1.IdentifierTypeCircuitID, "'e/1'", reservationParams{Allocate: new(allocateBetween(10, 10))})
+	s.awaitConditions(port, isReady, warned(v1alpha1.ReasonIdentifierProblem, "already running"))
 
-	s.setConfig(func(dhcp4 object) { list(dhcp4["subnet4"])[0]["pools"] = []object{{"pool": addressOf(100) + "/32"}} })
-	s.await(r, notReady(v1alpha1.ReasonAwaitingLease, "")...)
+	s.updateKeaConfig(func(dhcp4 jsonObject) {
+		jsonObjects(dhcp4["subnet4"])[0]["pools"] = []jsonObject{{"pool": addressOf(100) + "/32"}}
+	})
+	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
 	s.awaitAddress(r, awaitLease(t, s.relay, macOf(1)))
 }
 
@@ -248,22 +250,22 @@ func TestSiblingSubnetWithoutReservations(t *testing.T) {
 	t.Parallel()
 	own := testenv.DefaultSubnet()
 	own.SharedNetwork = "floor"
-	guests := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", SharedNetwork: "floor", Extra: object{"reservations-in-subnet": false}}
+	guests := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", SharedNetwork: "floor", Extra: jsonObject{"reservations-in-subnet": false}}
 	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{own, guests}})
 	mayBeIgnored := warned(v1alpha1.ReasonMayBeIgnored, "10.124.0.0/24")
 
 	t.Log("A reservation that cannot harm is written with a warning, and is restored although the machine runs.")
-	s.await(s.apply(1, params{IPAddress: addressOf(101)}), isReady, mayBeIgnored)
-	equal(t, "the lease", awaitLease(t, s.relay, macOf(1)), addressOf(101))
+	s.awaitConditions(s.createReservation(1, reservationParams{IPAddress: addressOf(101)}), isReady, mayBeIgnored)
+	expectEqual(t, "the lease", awaitLease(t, s.relay, macOf(1)), addressOf(101))
 	s.kea.Restart(t)
-	s.awaitInKea(macOf(1), addressOf(101))
+	s.awaitHost(macOf(1), addressOf(101))
 
 	t.Log("A pin would renumber a machine behind a relay of the sibling subnet.")
 	leased := awaitLease(t, s.relay, macOf(2))
-	pinned := s.apply(2, params{})
-	s.await(pinned, notReady(v1alpha1.ReasonWouldLoseAddress, "reservations-in-subnet")...)
-	s.setConfig(func(dhcp4 object) {
-		list(list(dhcp4["shared-networks"])[0]["subnet4"])[1]["reservations-in-subnet"] = true
+	pinned := s.createReservation(2, reservationParams{})
+	s.awaitConditions(pinned, syncedButNotReady(v1alpha1.ReasonWouldLoseAddress, "reservations-in-subnet")...)
+	s.updateKeaConfig(func(dhcp4 jsonObject) {
+		jsonObjects(jsonObjects(dhcp4["shared-networks"])[0]["subnet4"])[1]["reservations-in-subnet"] = true
 	})
 	s.awaitAddress(pinned, leased)
 }

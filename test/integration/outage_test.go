@@ -12,9 +12,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// notSynced is what a resource is whose Kea cannot be asked.
-func notSynced(message string) is {
-	return is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
+// isNotSynced is what a resource is whose Kea cannot be asked.
+func isNotSynced(message string) condition {
+	return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
 }
 
 // TestOutage: Kea stops, and returns with nothing in memory. KeaReservations that are made, changed and deleted
@@ -23,37 +23,37 @@ func notSynced(message string) is {
 func TestOutage(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	leased := fx.reservation("leased", params{HWAddress: mac})
+	leased := fx.newReservation("leased", reservationParams{HWAddress: mac})
 	leased.Spec.ManagementPolicies = xpv2.ManagementPolicies{
 		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionDelete,
 	}
-	fx.lease(mac, "10.123.0.150")
-	fx.created(leased)
-	added := fx.numbered(1)
-	changed := fx.created(fx.numbered(2))
-	deleted := fx.created(fx.numbered(3))
+	fx.createLease(mac, "10.123.0.150")
+	fx.createReadyReservation(leased)
+	added := fx.newNumberedReservation(1)
+	changed := fx.createReadyReservation(fx.newNumberedReservation(2))
+	deleted := fx.createReadyReservation(fx.newNumberedReservation(3))
 
 	fx.kea.Stop()
 	const stopped = "connection refused: kea-dhcp4 is not running"
-	fx.await(fx.config(), is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: stopped})
-	fx.create(added)
-	edit(fx, changed, withAddress("10.123.0.20"))
-	fx.delete(deleted)
-	fx.await(added, notSynced(stopped))
-	fx.await(changed, notSynced(stopped))
-	fx.await(deleted, notSynced("cannot remove the reservation from kea1"))
-	fx.await(leased, isReady, isSynced)
-	equal(t, "the generation that Kea is known to have", changed.Status.ObservedGeneration, changed.Generation-1)
+	fx.awaitConditions(fx.newConfig(), condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: stopped})
+	fx.createObject(added)
+	updateObject(fx, changed, withAddress("10.123.0.20"))
+	fx.deleteObject(deleted)
+	fx.awaitConditions(added, isNotSynced(stopped))
+	fx.awaitConditions(changed, isNotSynced(stopped))
+	fx.awaitConditions(deleted, isNotSynced("cannot remove the reservation from kea1"))
+	fx.awaitConditions(leased, isReady, isSynced)
+	expectEqual(t, "the generation that Kea is known to have", changed.Status.ObservedGeneration, changed.Generation-1)
 
 	fx.kea.Start(t)
-	fx.awaitGone(deleted)
-	fx.awaitInKea(mac, "10.123.0.150")
-	fx.awaitInKea(macOf(1), "10.123.0.1")
-	fx.awaitInKea(macOf(2), "10.123.0.20")
-	fx.awaitNotInKea(macOf(3))
+	fx.awaitDeletion(deleted)
+	fx.awaitHost(mac, "10.123.0.150")
+	fx.awaitHost(macOf(1), "10.123.0.1")
+	fx.awaitHost(macOf(2), "10.123.0.20")
+	fx.awaitNoHost(macOf(3))
 	for _, r := range []*v1alpha1.KeaReservation{leased, added, changed} {
-		fx.await(r, isReady, isSynced)
-		equal(t, "the generation that Kea is known to have", r.Status.ObservedGeneration, r.Generation)
+		fx.awaitConditions(r, isReady, isSynced)
+		expectEqual(t, "the generation that Kea is known to have", r.Status.ObservedGeneration, r.Generation)
 	}
-	equal(t, "spec.forProvider.ipAddress", leased.Spec.ForProvider.IPAddress, "")
+	expectEqual(t, "spec.forProvider.ipAddress", leased.Spec.ForProvider.IPAddress, "")
 }

@@ -35,8 +35,8 @@ type member struct {
 
 	t    testing.TB
 	name string
-	// at talks to the server outside the provider.
-	at *kea.Client
+	// keaClient talks to the server outside the provider.
+	keaClient *kea.Client
 	// subnetID is the ID of the fixture's subnet on the server.
 	subnetID uint32
 	// target is where the server keeps reservations.
@@ -46,42 +46,42 @@ type member struct {
 // newPair makes a hot-standby pair, and waits until both servers can be used.
 func newPair(t *testing.T, env *environment) *pair {
 	t.Helper()
-	return pairOf(t, env, testenv.HotStandby, subnetWithID(1), subnetWithID(7))
+	return newPairInMode(t, env, testenv.HotStandby, subnetWithID(1), subnetWithID(7))
 }
 
-// pairOf makes a pair in a mode, and waits until both servers can be used.
-func pairOf(t *testing.T, env *environment, mode string, first, second testenv.KeaOptions) *pair {
+// newPairInMode makes a pair in a mode, and waits until both servers can be used.
+func newPairInMode(t *testing.T, env *environment, mode string, first, second testenv.KeaOptions) *pair {
 	t.Helper()
 	keas := testenv.StartKeaPair(t, mode, first, second)
 	p := &pair{fixture: &fixture{environment: env, t: t, kea: keas[0]}}
 	p.kea1 = newMember(t, "kea1", keas[0], first)
 	p.kea2 = newMember(t, "kea2", keas[1], second)
-	p.at = p.kea1.at
+	p.keaClient = p.kea1.keaClient
 	p.subnetsDiffer = !slices.EqualFunc(first.Subnets, second.Subnets, func(a, b testenv.Subnet) bool { return a.ID == b.ID && a.Prefix == b.Prefix })
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "pair-"}}
-	p.create(ns)
+	p.createObject(ns)
 	p.namespace = ns.Name
-	c := p.config()
-	p.create(c)
-	p.cleanUpAfterTest(c)
-	p.awaitBothUp()
+	c := p.newConfig()
+	p.createObject(c)
+	p.registerCleanup(c)
+	p.awaitBothServers()
 	return p
 }
 
-// awaitBothUp waits until the provider uses both servers. Partners with different subnets are never Healthy.
-func (p *pair) awaitBothUp() {
+// awaitBothServers waits until the provider uses both servers. Partners with different subnets are never Healthy.
+func (p *pair) awaitBothServers() {
 	p.t.Helper()
-	p.awaitServing("2/2")
+	p.awaitServingCount("2/2")
 	if p.kea1.subnetID == p.kea2.subnetID && !p.subnetsDiffer {
-		p.await(p.config(), someServe, allServe)
+		p.awaitConditions(p.newConfig(), someServe, isHealthy)
 	}
 }
 
-// awaitServing waits for the column SERVING.
-func (fx *fixture) awaitServing(want string) {
+// awaitServingCount waits for the column SERVING.
+func (fx *fixture) awaitServingCount(want string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "SERVING "+want, func(ctx context.Context) error {
-		pc := fx.clusterConfig()
+		pc := fx.newConfigRef()
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)
 		if err == nil && pc.Status.Serving != want {
 			err = fmt.Errorf("it is %q", pc.Status.Serving)
@@ -99,50 +99,50 @@ func subnetWithID(id int) testenv.KeaOptions {
 
 func newMember(t *testing.T, name string, k *testenv.Kea, o testenv.KeaOptions) *member {
 	t.Helper()
-	at, err := kea.NewClient(kea.Config{URL: k.URL})
+	keaClient, err := kea.NewClient(kea.Config{URL: k.URL})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(at.Close)
-	return &member{Kea: k, t: t, name: name, at: at, subnetID: uint32(o.Subnets[0].ID), target: kea.TargetMemory}
+	t.Cleanup(keaClient.Close)
+	return &member{Kea: k, t: t, name: name, keaClient: keaClient, subnetID: uint32(o.Subnets[0].ID), target: kea.TargetMemory}
 }
 
-// config is the pair's ClusterProviderConfig as it is made. A server that hangs costs a command two
+// newConfig is the pair's ClusterProviderConfig as it is made. A server that hangs costs a command two
 // seconds.
-func (p *pair) config() *v1alpha1.ClusterProviderConfig {
-	c := p.fixture.config()
+func (p *pair) newConfig() *v1alpha1.ClusterProviderConfig {
+	c := p.fixture.newConfig()
 	c.Spec.Servers = []v1alpha1.Server{{Name: p.kea1.name, URL: p.kea1.URL}, {Name: p.kea2.name, URL: p.kea2.URL}}
 	c.Spec.Timeout = metav1.Duration{Duration: 2 * time.Second}
 	return c
 }
 
-func (p *pair) members() []*member { return []*member{p.kea1, p.kea2} }
+func (p *pair) getMembers() []*member { return []*member{p.kea1, p.kea2} }
 
-// fleet creates KeaReservations, numbered(1) and those that follow, and waits until both servers have them.
-func (p *pair) fleet(n int) []*v1alpha1.KeaReservation {
+// createReplicatedReservations creates KeaReservations, numbered(1) and those that follow, and waits until both servers have them.
+func (p *pair) createReplicatedReservations(n int) []*v1alpha1.KeaReservation {
 	p.t.Helper()
 	var out []*v1alpha1.KeaReservation
 	for i := range n {
-		out = append(out, p.numbered(i+1))
-		p.create(out[i])
+		out = append(out, p.newNumberedReservation(i+1))
+		p.createObject(out[i])
 	}
-	p.awaitOnBoth(out)
+	p.awaitHostsOnBoth(out)
 	return out
 }
 
-// awaitOnBoth waits until both servers have the addresses of KeaReservations, and the status says so.
-func (p *pair) awaitOnBoth(rs []*v1alpha1.KeaReservation) {
+// awaitHostsOnBoth waits until both servers have the addresses of KeaReservations, and the status says so.
+func (p *pair) awaitHostsOnBoth(rs []*v1alpha1.KeaReservation) {
 	p.t.Helper()
-	p.awaitEach("Replicated", rs, has(replicated...))
-	for _, m := range p.members() {
-		m.awaitAll(rs)
+	p.awaitEachReservation("Replicated", rs, hasConditions(readyOnAllServers...))
+	for _, m := range p.getMembers() {
+		m.awaitHosts(rs)
 	}
 }
 
-// observed reads what the server has of a device; nil if nothing.
-func (m *member) observed(hw string) *kea.Reservation {
+// getHost reads what the server has of a device; nil if nothing.
+func (m *member) getHost(hw string) *kea.Reservation {
 	m.t.Helper()
-	r, err := m.at.Reservation(m.t.Context(), m.target, m.subnetID, kea.HWAddress(hw))
+	r, err := m.keaClient.Reservation(m.t.Context(), m.target, m.subnetID, kea.HWAddress(hw))
 	if errors.Is(err, kea.ErrNotFound) {
 		return nil
 	}
@@ -152,23 +152,23 @@ func (m *member) observed(hw string) *kea.Reservation {
 	return &r
 }
 
-// address is the address that the server has for a device; the zero Addr if none.
-func (m *member) address(hw string) netip.Addr {
+// getHostAddress is the address that the server has for a device; the zero Addr if none.
+func (m *member) getHostAddress(hw string) netip.Addr {
 	m.t.Helper()
-	if r := m.observed(hw); r != nil {
+	if r := m.getHost(hw); r != nil {
 		return r.IPAddress
 	}
 	return netip.Addr{}
 }
 
-// awaitAll waits until the server has the addresses of all these KeaReservations.
-func (m *member) awaitAll(rs []*v1alpha1.KeaReservation) {
+// awaitHosts waits until the server has the addresses of all these KeaReservations.
+func (m *member) awaitHosts(rs []*v1alpha1.KeaReservation) {
 	m.t.Helper()
 	for _, r := range rs {
 		hw := r.Spec.ForProvider.HWAddress
 		ip := r.Spec.ForProvider.IPAddress
 		testenv.Eventually(m.t, fmt.Sprintf("%s to have %s for %s", m.name, ip, hw), func(ctx context.Context) error {
-			r, err := m.at.Reservation(ctx, m.target, m.subnetID, kea.HWAddress(hw))
+			r, err := m.keaClient.Reservation(ctx, m.target, m.subnetID, kea.HWAddress(hw))
 			if err == nil && r.IPAddress.String() != ip {
 				err = fmt.Errorf("it has %s", r.IPAddress)
 			}
@@ -177,16 +177,16 @@ func (m *member) awaitAll(rs []*v1alpha1.KeaReservation) {
 	}
 }
 
-// replicated is a KeaReservation that every server has.
-var replicated = []is{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
+// readyOnAllServers is a KeaReservation that every server has.
+var readyOnAllServers = []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
 
-// readyWithout is a KeaReservation that one server is not known to have.
-func readyWithout(m *member) []is {
-	return []is{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionFalse, Message: m.name}}
+// readyExceptOn is a KeaReservation that one server is not known to have.
+func readyExceptOn(m *member) []condition {
+	return []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionFalse, Message: m.name}}
 }
 
 // The conditions of a provider configuration: all of its servers serve, or some.
 var (
-	allServe  = is{Type: "Healthy", Status: corev1.ConditionTrue}
-	someServe = is{Type: "Ready", Status: corev1.ConditionTrue}
+	isHealthy = condition{Type: "Healthy", Status: corev1.ConditionTrue}
+	someServe = condition{Type: "Ready", Status: corev1.ConditionTrue}
 )

@@ -25,33 +25,33 @@ import (
 func TestPairReplicates(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	r := p.reservation("vm01", params{HWAddress: mac, Hostname: new("vm01")})
-	p.create(r)
+	r := p.newReservation("vm01", reservationParams{HWAddress: mac, Hostname: new("vm01")})
+	p.createObject(r)
 	// Kea replicates leases of DHCP traffic, and not those that are added by command.
-	(&fixture{t: t, kea: p.kea2.Kea}).command("lease4-add", object{
+	(&fixture{t: t, kea: p.kea2.Kea}).sendMapCommand("lease4-add", jsonObject{
 		"ip-address": "10.123.0.150",
 		"hw-address": mac,
 		"subnet-id":  p.kea2.subnetID,
 		"valid-lft":  3600,
 	})
-	p.await(r, replicated...)
-	for i, m := range p.members() {
-		equal(t, "the address on "+m.name, m.address(mac), addr("10.123.0.150"))
-		equal(t, "the hostname on "+m.name, m.observed(mac).Hostname, "vm01")
-		equal(t, "the subnet-id of "+m.name+" in the status", *r.Status.AtProvider.Servers[i].SubnetID, int64(m.subnetID))
+	p.awaitConditions(r, readyOnAllServers...)
+	for i, m := range p.getMembers() {
+		expectEqual(t, "the address on "+m.name, m.getHostAddress(mac), addr("10.123.0.150"))
+		expectEqual(t, "the hostname on "+m.name, m.getHost(mac).Hostname, "vm01")
+		expectEqual(t, "the subnet-id of "+m.name+" in the status", *r.Status.AtProvider.Servers[i].SubnetID, int64(m.subnetID))
 	}
-	p.lease(mac, "10.123.0.151")
-	p.await(r, is{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionFalse, Message: "10.123.0.151 on server kea1"})
-	edit(p.fixture, r, withAddress("10.123.0.51"))
-	p.await(r, replicated...)
-	for _, m := range p.members() {
-		equal(t, "the new address on "+m.name, m.address(mac), addr("10.123.0.51"))
+	p.createLease(mac, "10.123.0.151")
+	p.awaitConditions(r, condition{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionFalse, Message: "10.123.0.151 on server kea1"})
+	updateObject(p.fixture, r, withAddress("10.123.0.51"))
+	p.awaitConditions(r, readyOnAllServers...)
+	for _, m := range p.getMembers() {
+		expectEqual(t, "the new address on "+m.name, m.getHostAddress(mac), addr("10.123.0.51"))
 	}
-	p.checkQuiet(r)
-	p.delete(r)
-	p.awaitGone(r)
-	for _, m := range p.members() {
-		equal(t, m.name+" has nothing", m.observed(mac) == nil, true)
+	p.awaitReservationsIdle(r)
+	p.deleteObject(r)
+	p.awaitDeletion(r)
+	for _, m := range p.getMembers() {
+		expectEqual(t, m.name+" has nothing", m.getHost(mac) == nil, true)
 	}
 }
 
@@ -60,27 +60,27 @@ func TestPairReplicates(t *testing.T) {
 func TestPairHangs(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	rs := p.fleet(3)
-	added := p.numbered(4)
+	rs := p.createReplicatedReservations(3)
+	added := p.newNumberedReservation(4)
 	changed := rs[1]
 	deleted := rs[2]
 	p.kea2.Hang(t)
-	p.create(added)
-	edit(p.fixture, changed, withAddress("10.123.0.20"))
-	p.delete(deleted)
-	p.await(added, readyWithout(p.kea2)...)
-	p.await(changed, readyWithout(p.kea2)...)
-	p.await(deleted, notSynced("cannot remove the reservation from kea2"))
-	p.await(p.config(), someServe, is{Type: "Healthy", Status: corev1.ConditionFalse, Message: p.kea2.name})
-	equal(t, "the new address on kea1", p.kea1.address(macOf(4)), addr("10.123.0.4"))
-	equal(t, "the changed address on kea1", p.kea1.address(macOf(2)), addr("10.123.0.20"))
-	equal(t, "kea1 has nothing of the deleted one", p.kea1.observed(macOf(3)) == nil, true)
+	p.createObject(added)
+	updateObject(p.fixture, changed, withAddress("10.123.0.20"))
+	p.deleteObject(deleted)
+	p.awaitConditions(added, readyExceptOn(p.kea2)...)
+	p.awaitConditions(changed, readyExceptOn(p.kea2)...)
+	p.awaitConditions(deleted, isNotSynced("cannot remove the reservation from kea2"))
+	p.awaitConditions(p.newConfig(), someServe, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: p.kea2.name})
+	expectEqual(t, "the new address on kea1", p.kea1.getHostAddress(macOf(4)), addr("10.123.0.4"))
+	expectEqual(t, "the changed address on kea1", p.kea1.getHostAddress(macOf(2)), addr("10.123.0.20"))
+	expectEqual(t, "kea1 has nothing of the deleted one", p.kea1.getHost(macOf(3)) == nil, true)
 
 	p.kea2.Resume(t)
-	p.awaitGone(deleted)
-	p.awaitOnBoth([]*v1alpha1.KeaReservation{rs[0], changed, added})
-	equal(t, "kea2 has nothing of the deleted one", p.kea2.observed(macOf(3)) == nil, true)
-	p.awaitBothUp()
+	p.awaitDeletion(deleted)
+	p.awaitHostsOnBoth([]*v1alpha1.KeaReservation{rs[0], changed, added})
+	expectEqual(t, "kea2 has nothing of the deleted one", p.kea2.getHost(macOf(3)) == nil, true)
+	p.awaitBothServers()
 }
 
 // TestPairServerReplaced: the url of a server leads to another machine, which is empty and gets all reservations.
@@ -88,13 +88,13 @@ func TestPairHangs(t *testing.T) {
 func TestPairServerReplaced(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	rs := p.fleet(3)
+	rs := p.createReplicatedReservations(3)
 	o := subnetWithID(9)
 	old := p.kea2
 	spare := newMember(t, "kea2", testenv.StartKea(t, o), o)
-	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = spare.URL })
+	updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = spare.URL })
 	p.kea2 = spare
-	p.awaitOnBoth(rs)
+	p.awaitHostsOnBoth(rs)
 	testenv.Eventually(t, "an event about the old server", func(ctx context.Context) error {
 		l := &corev1.EventList{}
 		if err := p.client.List(ctx, l, client.InNamespace("default")); err != nil {
@@ -107,7 +107,7 @@ func TestPairServerReplaced(t *testing.T) {
 		}
 		return nil
 	})
-	old.awaitAll(rs)
+	old.awaitHosts(rs)
 }
 
 // TestPairMovesToDatabase: a server whose configuration file has its reservations gets a database. They move
@@ -116,30 +116,30 @@ func TestPairServerReplaced(t *testing.T) {
 func TestPairMovesToDatabase(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	rs := p.fleet(10)
-	if err := p.kea2.at.WriteConfig(t.Context()); err != nil {
+	rs := p.createReplicatedReservations(10)
+	if err := p.kea2.keaClient.WriteConfig(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	p.kea2.Stop()
-	p.kea2.addDatabase(postgres(t))
+	p.kea2.addDatabase(createDatabase(t))
 	p.kea2.Start(t)
 	for _, r := range rs {
 		hw := kea.HWAddress(r.Spec.ForProvider.HWAddress)
 		testenv.Eventually(t, hw.Value+" to leave memory", func(ctx context.Context) error {
-			_, err := p.kea2.at.Reservation(ctx, kea.TargetMemory, p.kea2.subnetID, hw)
+			_, err := p.kea2.keaClient.Reservation(ctx, kea.TargetMemory, p.kea2.subnetID, hw)
 			if err == nil {
 				return errors.New("it is there")
 			}
 			if !errors.Is(err, kea.ErrNotFound) {
 				return err
 			}
-			if p.kea2.observed(hw.Value) == nil {
+			if p.kea2.getHost(hw.Value) == nil {
 				t.Fatalf("neither memory nor the database has %s", hw)
 			}
 			return nil
 		})
 	}
-	p.awaitOnBoth(rs)
+	p.awaitHostsOnBoth(rs)
 }
 
 // addDatabase adds a hosts-database to the configuration file of a server that does not run.
@@ -154,10 +154,10 @@ func (m *member) addDatabase(db *testenv.Postgres) {
 		m.t.Fatal(err)
 	}
 	dhcp := c["Dhcp4"]
-	if nets := list(dhcp["subnet4"]); len(nets) != 1 || len(list(nets[0]["reservations"])) == 0 {
+	if nets := jsonObjects(dhcp["subnet4"]); len(nets) != 1 || len(jsonObjects(nets[0]["reservations"])) == 0 {
 		m.t.Fatal("the configuration file has no reservations: this test shows nothing")
 	}
-	dhcp["hooks-libraries"] = append([]any{object{"library": testenv.HookPgSQL}}, dhcp["hooks-libraries"].([]any)...)
+	dhcp["hooks-libraries"] = append([]any{jsonObject{"library": testenv.HookPgSQL}}, dhcp["hooks-libraries"].([]any)...)
 	dhcp["hosts-database"] = db.HostsDatabase(nil)
 	if b, err = json.Marshal(c); err != nil {
 		m.t.Fatal(err)
@@ -173,31 +173,31 @@ func (m *member) addDatabase(db *testenv.Postgres) {
 func TestPairProviderKilled(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start()
+	c.startProvider()
 	p := newPair(t, c.environment)
 	replaceProvider := func() {
 		t.Helper()
 		c.provider.kill()
 		p.kea2.Resume(t)
-		c.start()
+		c.startProvider()
 	}
-	rs := []*v1alpha1.KeaReservation{p.numbered(1), p.numbered(2), p.numbered(3)}
+	rs := []*v1alpha1.KeaReservation{p.newNumberedReservation(1), p.newNumberedReservation(2), p.newNumberedReservation(3)}
 	p.kea2.Hang(t)
 	for _, r := range rs {
-		p.create(r)
+		p.createObject(r)
 	}
-	p.kea1.awaitAll(rs)
+	p.kea1.awaitHosts(rs)
 	replaceProvider()
-	p.awaitOnBoth(rs)
+	p.awaitHostsOnBoth(rs)
 
 	p.kea2.Hang(t)
 	for _, r := range rs {
-		p.delete(r)
-		p.awaitNotInKea(r.Spec.ForProvider.HWAddress)
+		p.deleteObject(r)
+		p.awaitNoHost(r.Spec.ForProvider.HWAddress)
 	}
 	replaceProvider()
 	for _, r := range rs {
-		p.awaitGone(r)
-		equal(t, "kea2 has nothing of "+r.Name, p.kea2.observed(r.Spec.ForProvider.HWAddress) == nil, true)
+		p.awaitDeletion(r)
+		expectEqual(t, "kea2 has nothing of "+r.Name, p.kea2.getHost(r.Spec.ForProvider.HWAddress) == nil, true)
 	}
 }

@@ -29,8 +29,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// kubeconfigOf returns the flag that gives a command the administrator's access to a cluster.
-func kubeconfigOf(t *testing.T, plane *testenv.ControlPlane) string {
+// newKubeconfigFlag returns the flag that gives a command the administrator's access to a cluster.
+func newKubeconfigFlag(t *testing.T, plane *testenv.ControlPlane) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(file, plane.Kubeconfig, 0o600); err != nil {
@@ -39,11 +39,11 @@ func kubeconfigOf(t *testing.T, plane *testenv.ControlPlane) string {
 	return "--kubeconfig=" + file
 }
 
-// planReport runs provider plan, checks its exit status and returns its report.
-func planReport(t *testing.T, status int, stdin string, args ...string) *plan.Report {
+// runPlan runs provider plan, checks its exit status and returns its report.
+func runPlan(t *testing.T, status int, stdin string, args ...string) *plan.Report {
 	t.Helper()
 	var report plan.Report
-	out := runFor(t, status, stdin, append([]string{"plan", "-o", "json", "--allowed-kea-hosts=127.0.0.1"}, args...)...)
+	out := runProgram(t, status, stdin, append([]string{"plan", "-o", "json", "--allowed-kea-hosts=127.0.0.1"}, args...)...)
 	if err := json.Unmarshal([]byte(out.stdout), &report); err != nil {
 		t.Fatalf("%v:\n%s%s", err, out.stdout, out.stderr)
 	}
@@ -69,13 +69,13 @@ func actionsOf(report *plan.Report) (lines []string) {
 func TestPlanThenApply(t *testing.T) {
 	t.Parallel()
 	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	fx.look(fx.kea, "", "")
+	fx.connectToKea(fx.kea, "", "")
 	var system corev1.Namespace
 	if err := fx.client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system); err != nil {
 		t.Fatal(err)
 	}
 	scenario := plantest.New(plantest.Options{Seed: 1, Cluster: string(system.UID), Namespace: fx.namespace, Config: fx.namespace})
-	scenario.Fill(t, fx.at, kea.TargetMemory)
+	scenario.Fill(t, fx.keaClient, kea.TargetMemory)
 	for _, l := range scenario.Leases {
 		lease := map[string]any{
 			"ip-address": l.IPAddress.String(),
@@ -86,23 +86,23 @@ func TestPlanThenApply(t *testing.T) {
 		if l.ClientID != "" {
 			lease["client-id"] = l.ClientID
 		}
-		fx.command("lease4-add", lease)
+		fx.sendMapCommand("lease4-add", lease)
 	}
 	// The first snapshot must contain the scenario, because the provider relies on a recent snapshot of the leases.
-	fx.create(fx.config())
-	before := plantest.Read(t, fx.at)
+	fx.createObject(fx.newConfig())
+	before := plantest.Read(t, fx.keaClient)
 	manifests := string(scenario.Manifests(t))
-	args := []string{kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace, "-f", "-"}
-	report := planReport(t, 1, manifests, args...)
+	args := []string{newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace, "-f", "-"}
+	report := runPlan(t, 1, manifests, args...)
 	for _, action := range []plan.Action{plan.Create, plan.Adopt, plan.Change, plan.Blocked} {
 		if report.Summary[action] == 0 {
 			t.Errorf("the scenario has no resource with the action %s", action)
 		}
 	}
 
-	fx.awaitUsable()
+	fx.awaitConfigReady()
 	for _, r := range scenario.Resources {
-		fx.create(r)
+		fx.createObject(r)
 	}
 	testenv.Eventually(t, "the provider to follow the plan", func(ctx context.Context) error {
 		var errs []error
@@ -110,11 +110,11 @@ func TestPlanThenApply(t *testing.T) {
 			r := scenario.Resources[e.Source.Document-1]
 			errs = append(errs, fx.client.Get(ctx, client.ObjectKeyFromObject(r), r), plantest.CheckStatus(e, r))
 		}
-		return errors.Join(append(errs, plantest.CheckContent(report, "kea1", before, plantest.Read(t, fx.at)))...)
+		return errors.Join(append(errs, plantest.CheckContent(report, "kea1", before, plantest.Read(t, fx.keaClient)))...)
 	})
 
 	// The same manifests are now updates of stored resources. Only the blocked ones remain.
-	for i, e := range planReport(t, 1, manifests, args...).Entries {
+	for i, e := range runPlan(t, 1, manifests, args...).Entries {
 		if first := report.Entries[i]; len(e.Servers) > 0 || (e.Action == plan.Blocked) != (first.Action == plan.Blocked) {
 			t.Errorf("%s: the first plan said %s, and the second says %s %s %v", e.Name, first.Action, e.Action, e.Reason, e.Changes)
 		}
@@ -127,22 +127,22 @@ func TestPlanCluster(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	fx.look(fx.kea, "", "")
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(1)), IPAddress: addr("10.123.0.11")})
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(2))})
-	fx.lease(macOf(2), "10.123.0.112")
-	fx.lease(macOf(3), "10.123.0.113")
+	fx.connectToKea(fx.kea, "", "")
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(1)), IPAddress: addr("10.123.0.11")})
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(2))})
+	fx.createLease(macOf(2), "10.123.0.112")
+	fx.createLease(macOf(3), "10.123.0.113")
 
-	nn := fx.networkNamespace(subnet)
+	nn := fx.createNetworkNamespace(subnet)
 	fresh := nn.DeepCopy()
-	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
 	fresh.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: "other"}
-	fx.create(fresh)
-	fx.setPrefix(fresh, "10.124.0.0/24")
+	fx.createObject(fresh)
+	fx.updateNetworkStatus(fresh, "10.124.0.0/24")
 	for i, mac := range []string{macOf(1), macOf(2), macOf(3), macOf(4), macOf(1), "ff:ff:ff:ff:ff:ff"} {
-		fx.create(fx.networkConfiguration(fmt.Sprint("vm", i+1), mac))
+		fx.createObject(fx.newNetworkConfiguration(fmt.Sprint("vm", i+1), mac))
 	}
-	args := []string{kubeconfigOf(t, c.plane), "--kea-url=" + fx.kea.URL}
+	args := []string{newKubeconfigFlag(t, c.plane), "--kea-url=" + fx.kea.URL}
 	check := func(what string, report *plan.Report, want ...string) {
 		t.Helper()
 		if diff := cmp.Diff(want, actionsOf(report)); diff != "" {
@@ -156,55 +156,55 @@ func TestPlanCluster(t *testing.T) {
 		})
 		return report
 	}
-	check("without CRDs", machines(planReport(t, 1, "", args...)),
+	check("without CRDs", machines(runPlan(t, 1, "", args...)),
 		"adopt KeaSubnet net", "create KeaSubnet other", "blocked NetworkConfiguration vm5", "blocked NetworkConfiguration vm6",
 		"adopt KeaReservation vm1-000212345701", "adopt KeaReservation vm2-000212345702 ->10.123.0.112",
 		"create KeaReservation vm3-000212345703 ->10.123.0.113", "waiting KeaReservation vm4-000212345704 AwaitingLease")
-	check("in another namespace", planReport(t, 0, "", append(args, "-n", "default")...))
+	check("in another namespace", runPlan(t, 0, "", append(args, "-n", "default")...))
 
 	// In a dual-stack network, the DHCPv6 leases decide the identifier of each KeaReservation6.
 	kea6 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
 	bothDaemons := append(slices.Clone(args), "--kea-dhcp6-url="+kea6.kea.URL)
 	setIPv6Prefix := func(prefix string) {
 		nn.Status.IPv6Prefix = prefix
-		fx.setPrefix(nn, subnet)
+		fx.updateNetworkStatus(nn, subnet)
 	}
 	setIPv6Prefix("2001:db8:999::/64")
-	contains(t, "the plan for an unknown IPv6 subnet", strings.Join(actionsOf(planReport(t, 1, "", bothDaemons...)), "\n"), "waiting NetworkConfiguration vm1")
+	expectContains(t, "the plan for an unknown IPv6 subnet", strings.Join(actionsOf(runPlan(t, 1, "", bothDaemons...)), "\n"), "waiting NetworkConfiguration vm1")
 	setIPv6Prefix("2001:db8:123::/64")
 	const duid = "00:02:00:00:ab:11:00:00:00:02"
-	kea6.command("lease6-add", object{
+	kea6.sendMapCommand("lease6-add", jsonObject{
 		"ip-address": "2001:db8:123::101",
 		"duid":       "00:03:00:01:" + macOf(1),
 		"iaid":       1,
 		"hw-address": macOf(1),
 	})
-	kea6.command("lease6-add", object{"ip-address": "2001:db8:123::102", "duid": duid, "iaid": 1})
-	fx.command("lease4-update", object{"ip-address": "10.123.0.112", "hw-address": macOf(2), "client-id": "ff:00:00:00:01:" + duid})
+	kea6.sendMapCommand("lease6-add", jsonObject{"ip-address": "2001:db8:123::102", "duid": duid, "iaid": 1})
+	fx.sendMapCommand("lease4-update", jsonObject{"ip-address": "10.123.0.112", "hw-address": macOf(2), "client-id": "ff:00:00:00:01:" + duid})
 	var planned []string
-	for _, e := range planReport(t, 1, "", bothDaemons...).Entries {
+	for _, e := range runPlan(t, 1, "", bothDaemons...).Entries {
 		if e.Kind == v1alpha1.KeaReservation6Kind {
 			planned = append(planned, fmt.Sprint(e.Action, " ", strings.TrimSuffix(e.Object, " in 2001:db8:123::/64")))
 		}
 	}
-	equal(t, "the KeaReservation6s", strings.Join(planned, ", "), fmt.Sprintf("create %s, create duid=%s, waiting %s, waiting %s",
+	expectEqual(t, "the KeaReservation6s", strings.Join(planned, ", "), fmt.Sprintf("create %s, create duid=%s, waiting %s, waiting %s",
 		macOf(1), duid, macOf(3), macOf(4)))
 	kea6.kea.Stop()
-	contains(t, "the plan without kea-dhcp6", strings.Join(actionsOf(planReport(t, 2, "", bothDaemons...)), "\n"),
+	expectContains(t, "the plan without kea-dhcp6", strings.Join(actionsOf(runPlan(t, 2, "", bothDaemons...)), "\n"),
 		"unknown NetworkConfiguration vm1", "create KeaReservation vm3-000212345703")
 
 	// The annotation affects new KeaReservations, and stored KeaReservations that wait for a lease.
-	edit(fx, nn, func(nn *crds.NetworkNamespace) {
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "true"}
 	})
 	checkAllocation := func(what string) {
 		t.Helper()
-		contains(t, what, strings.Join(actionsOf(planReport(t, 1, "", args...)), "\n"),
+		expectContains(t, what, strings.Join(actionsOf(runPlan(t, 1, "", args...)), "\n"),
 			"vm3-000212345703 ->10.123.0.113", "create KeaReservation vm4-000212345704 ->(allocated)")
 	}
 	checkAllocation("the plan for a new KeaReservation")
 
-	c.install(append([]string{keaReservations}, packaged...)...)
+	c.installCRDs(append([]string{reservationCRD}, configCRDs...)...)
 	var vm4 vitistack.NetworkConfiguration
 	if err := fx.client.Get(t.Context(), client.ObjectKey{Namespace: fx.namespace, Name: "vm4"}, &vm4); err != nil {
 		t.Fatal(err)
@@ -221,19 +221,19 @@ func TestPlanCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	config := fx.config()
+	config := fx.newConfig()
 	config.Name = "default"
 	config.Spec.Access = []v1alpha1.Access{{Subnets: []string{"10.124.0.0/16"}}}
-	stored := fx.numbered(7)
+	stored := fx.newNumberedReservation(7)
 	stored.Spec.ProviderConfigReference = nil
 	testenv.Eventually(t, "the CRDs to be served", func(ctx context.Context) error {
 		return errors.Join(client.IgnoreAlreadyExists(fx.client.Create(ctx, config.DeepCopy())), client.IgnoreAlreadyExists(fx.client.Create(ctx, stored.DeepCopy())))
 	})
-	fx.create(fx.numbered(8))
+	fx.createObject(fx.newNumberedReservation(8))
 	if err := fx.client.DeleteAllOf(t.Context(), &vitistack.NetworkConfiguration{}, client.InNamespace(fx.namespace)); err != nil {
 		t.Fatal(err)
 	}
-	check("with spec.access", planReport(t, 1, "", append(args, "--manage-subnets=false")...),
+	check("with spec.access", runPlan(t, 1, "", append(args, "--manage-subnets=false")...),
 		"blocked KeaReservation vm7 NotAllowed", "skipped KeaReservation vm8")
 }
 
@@ -252,13 +252,13 @@ func TestPlanFiles(t *testing.T) {
 	write("a", "ipAddress: 10.123.0.50", 1)
 	write("b", "ipAddress: 10.123.0.50", 2)
 	args := []string{"plan", "--kea-url", k.URL, "-f", dir}
-	contains(t, "the plan for two claims of one address", strings.ReplaceAll(runFor(t, 1, "", args...).stdout, dir, "DIR"),
+	expectContains(t, "the plan for two claims of one address", strings.ReplaceAll(runProgram(t, 1, "", args...).stdout, dir, "DIR"),
 		"blocked KeaReservation default/b in DIR/b.yaml:1", "conflicts with KeaReservation default/a in DIR/a.yaml:1", "Plan: 1 to create, 1 blocked.")
 
 	write("b", "address: 10.123.0.51", 2)
-	contains(t, "the errors for invalid input", runFor(t, 2, "", args...).stderr, "b.yaml:1 (document 1): KeaReservation b: spec.forProvider.address: unknown field")
+	expectContains(t, "the errors for invalid input", runProgram(t, 2, "", args...).stderr, "b.yaml:1 (document 1): KeaReservation b: spec.forProvider.address: unknown field")
 
 	write("b", "", 2)
 	k.Stop()
-	contains(t, "the plan for a stopped server", runFor(t, 2, "", args...).stdout, "Server kea1 could not be read", "Incomplete plan: 2 unknown.")
+	expectContains(t, "the plan for a stopped server", runProgram(t, 2, "", args...).stdout, "Server kea1 could not be read", "Incomplete plan: 2 unknown.")
 }

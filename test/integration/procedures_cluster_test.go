@@ -35,8 +35,8 @@ var siteKinds = []schema.GroupVersionKind{
 	vitistack.NetworkConfigurationGroupVersionKind, vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind),
 }
 
-// objects returns the cluster's objects of siteKinds.
-func (c *cluster) objects() (out []unstructured.Unstructured) {
+// getObjects returns the cluster's objects of siteKinds.
+func (c *cluster) getObjects() (out []unstructured.Unstructured) {
 	c.t.Helper()
 	for _, gvk := range siteKinds {
 		l := &unstructured.UnstructuredList{}
@@ -51,7 +51,7 @@ func (c *cluster) objects() (out []unstructured.Unstructured) {
 
 func (s *site) startProvider(flags ...string) {
 	s.t.Helper()
-	s.own.start(flags...)
+	s.ownCluster.startProvider(flags...)
 }
 
 // enterNewCluster continues the site in the shared cluster, with an empty namespace of the same name.
@@ -63,59 +63,59 @@ func (s *site) enterNewCluster() (old *site) {
 	moved.environment = &shared.environment
 	s.fixture = moved
 	s.plane = shared.plane
-	s.own = nil
-	s.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}})
-	moved.cleanUpAfterTest(moved.clusterConfig())
+	s.ownCluster = nil
+	s.createObject(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}})
+	moved.registerCleanup(moved.newConfigRef())
 	return old
 }
 
-// reclaim applies the manifests to a new cluster, and reclaims the objects of the old cluster.
-func (s *site) reclaim() (old *site) {
+// reclaimInNewCluster applies the manifests to a new cluster, and reclaims the objects of the old cluster.
+func (s *site) reclaimInNewCluster() (old *site) {
 	s.t.Helper()
 	s.provider.stop()
 	old = s.enterNewCluster()
 	s.applyManifests()
-	s.await(s.reservationOf(printer), ownedByAnother...)
+	s.awaitConditions(s.awaitReservationOf(printer), ownedByAnother...)
 	system := &corev1.Namespace{}
 	if err := old.client.Get(s.t.Context(), client.ObjectKey{Name: metav1.NamespaceSystem}, system); err != nil {
 		s.t.Fatal(err)
 	}
-	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = []string{string(system.UID)} })
-	s.awaitManaged()
-	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = nil })
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = []string{string(system.UID)} })
+	s.awaitManagedSite()
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = nil })
 	s.awaitSnapshots(2)
 	return old
 }
 
-func rebuild(s *site) { s.reclaim() }
+func rebuild(s *site) { s.reclaimInNewCluster() }
 
 // rebuildAfterReplacements rebuilds a cluster whose generated resources have a hash in their names.
 func rebuildAfterReplacements(s *site) {
-	s.delete(s.keaSubnet())
+	s.deleteObject(s.awaitKeaSubnet())
 	deleteGeneratedReservations(s)
-	s.awaitManaged()
-	s.reclaim()
+	s.awaitManagedSite()
+	s.reclaimInNewCluster()
 }
 
 func moveToAnotherCluster(s *site) {
-	old := s.reclaim()
+	old := s.reclaimInNewCluster()
 	old.startProvider()
-	old.run("kubectl delete networkconfigurations,networknamespaces --all && kubectl delete keareservations,keasubnets --all")
+	old.runShell("kubectl delete networkconfigurations,networknamespaces --all && kubectl delete keareservations,keasubnets --all")
 }
 
 func moveOneMachine(s *site) {
 	old := s.enterNewCluster()
-	s.create(s.config())
-	s.networkNamespace(sitePrefix)
-	s.create(s.networkConfiguration("vm1", vm1))
-	r := s.reservationOf(vm1)
-	edit(s.fixture, r, func(r *v1alpha1.KeaReservation) {
+	s.createObject(s.newConfig())
+	s.createNetworkNamespace(sitePrefix)
+	s.createObject(s.newNetworkConfiguration("vm1", vm1))
+	r := s.awaitReservationOf(vm1)
+	updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) {
 		meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	})
-	s.await(r, isReady, isSynced)
-	left := old.reservationOf(vm1)
-	old.delete(old.networkConfiguration("vm1"))
-	old.awaitGone(left)
+	s.awaitConditions(r, isReady, isSynced)
+	left := old.awaitReservationOf(vm1)
+	old.deleteObject(old.newNetworkConfiguration("vm1"))
+	old.awaitDeletion(left)
 	*s = *old
 }
 
@@ -124,12 +124,12 @@ func moveToAnotherShard(s *site) {
 	s.startProvider("--provider-config-selector=shard notin (a)")
 	s.awaitSnapshots(1)
 	s.startProvider("--provider-config-selector=shard=a")
-	s.run(fmt.Sprintf("kubectl label clusterproviderconfigs.kea.crossplane.io %s shard=a", s.namespace))
+	s.runShell(fmt.Sprintf("kubectl label clusterproviderconfigs.kea.crossplane.io %s shard=a", s.namespace))
 	s.awaitSnapshots(2)
 }
 
-// etcd sends a request to the JSON gateway of the cluster's etcd, and returns the key-value pairs in the response.
-func (s *site) etcd(method string, request map[string][]byte) []struct{ Key, Value []byte } {
+// sendEtcdRequest sends a request to the JSON gateway of the cluster's etcd, and returns the key-value pairs in the response.
+func (s *site) sendEtcdRequest(method string, request map[string][]byte) []struct{ Key, Value []byte } {
 	s.t.Helper()
 	body, _ := json.Marshal(request)
 	resp, err := http.Post(s.plane.Env.ControlPlane.Etcd.URL.JoinPath("v3/kv", method).String(), "application/json", bytes.NewReader(body))
@@ -146,17 +146,17 @@ func (s *site) etcd(method string, request map[string][]byte) []struct{ Key, Val
 
 // restoreEtcd restores the stored objects with their UIDs, after a deletion and two edits.
 func restoreEtcd(s *site) {
-	backup := s.etcd("range", map[string][]byte{
+	backup := s.sendEtcdRequest("range", map[string][]byte{
 		"key":       []byte("/registry/kea.crossplane.io/"),
 		"range_end": []byte("/registry/kea.crossplane.io0"),
 	})
-	s.delete(s.reservationOf(printer))
-	edit(s.fixture, s.reservationOf(vm2), withAddress("10.70.0.3"))
-	edit(s.fixture, s.keaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("later.0") })
-	s.awaitManaged()
+	s.deleteObject(s.awaitReservationOf(printer))
+	updateObject(s.fixture, s.awaitReservationOf(vm2), withAddress("10.70.0.3"))
+	updateObject(s.fixture, s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("later.0") })
+	s.awaitManagedSite()
 	s.provider.stop()
 	for _, kv := range backup {
-		s.etcd("put", map[string][]byte{"key": kv.Key, "value": kv.Value})
+		s.sendEtcdRequest("put", map[string][]byte{"key": kv.Key, "value": kv.Value})
 	}
 	s.startProvider()
 }
@@ -165,8 +165,8 @@ func restoreEtcd(s *site) {
 func (s *site) loseResources() []unstructured.Unstructured {
 	s.t.Helper()
 	s.provider.stop()
-	backup := s.own.objects()
-	s.own.deleteAll()
+	backup := s.ownCluster.getObjects()
+	s.ownCluster.deleteAllObjects()
 	for _, o := range backup {
 		o.SetUID("")
 		o.SetResourceVersion("")
@@ -175,14 +175,14 @@ func (s *site) loseResources() []unstructured.Unstructured {
 	return backup
 }
 
-// restore starts the provider and creates the objects of a backup.
-func (s *site) restore(backup []unstructured.Unstructured) {
+// restoreObjects starts the provider and creates the objects of a backup.
+func (s *site) restoreObjects(backup []unstructured.Unstructured) {
 	s.t.Helper()
 	s.startProvider()
 	for _, o := range backup {
-		s.create(&o) // The API server drops the status.
+		s.createObject(&o) // The API server drops the status.
 	}
-	s.setPrefix(s.vitistackNetwork(), sitePrefix) // VitiStack's operator does this.
+	s.updateNetworkStatus(s.getNetworkNamespace(), sitePrefix) // VitiStack's operator does this.
 }
 
 func withoutOwnerReferences(backup []unstructured.Unstructured) []unstructured.Unstructured {
@@ -193,19 +193,19 @@ func withoutOwnerReferences(backup []unstructured.Unstructured) []unstructured.U
 }
 
 func restoreWithOwnerReferences(s *site) {
-	s.restore(s.loseResources())
+	s.restoreObjects(s.loseResources())
 	s.awaitSubnetOwner()
 }
 
 func restoreWithoutOwnerReferences(s *site) {
-	s.restore(withoutOwnerReferences(s.loseResources()))
+	s.restoreObjects(withoutOwnerReferences(s.loseResources()))
 	s.awaitSubnetOwner()
 }
 
 // awaitSubnetOwner waits until the NetworkNamespace controls the only KeaSubnet, which has the user's edit.
 func (s *site) awaitSubnetOwner() {
 	s.t.Helper()
-	nn := s.vitistackNetwork()
+	nn := s.getNetworkNamespace()
 	testenv.Eventually(s.t, "the NetworkNamespace to control its KeaSubnet", func(ctx context.Context) error {
 		all := &v1alpha1.KeaSubnetList{}
 		err := s.client.List(ctx, all, client.InNamespace(s.namespace))
@@ -218,64 +218,64 @@ func (s *site) awaitSubnetOwner() {
 
 // restoreLostAdoptedSubnet restores a KeaSubnet whose settings were only in Kea and in its status.
 func restoreLostAdoptedSubnet(s *site) {
-	settings := s.keaSubnet().Spec.ForProvider
+	settings := s.awaitKeaSubnet().Spec.ForProvider
 	removeSubnetFinalizer(s)
-	s.awaitManaged()
+	s.awaitManagedSite()
 	backup := withoutOwnerReferences(s.loseResources())
 	s.kea.Restart(s.t)
-	s.restore(backup)
-	n := s.network("net", subnetParams{})
-	s.await(n, is{
+	s.restoreObjects(backup)
+	n := s.newSubnet("net", subnetParams{})
+	s.awaitConditions(n, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonSettingsUnknown,
 		Message: "(pools, evaluateAdditionalClasses, option 3 (routers), option 6 (domain-name-servers))",
 	})
-	subnets, err := s.at.Subnets(s.t.Context())
+	subnets, err := s.keaClient.Subnets(s.t.Context())
 	if err != nil || len(subnets) != 1 {
 		s.t.Errorf("Kea has the subnets %v, want only the hand-made subnet: %v", subnets, err)
 	}
-	edit(s.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider = settings })
-	s.run("kubectl annotate keasubnets net " + v1alpha1.AnnotationKeySettingsInKea + "-")
+	updateObject(s.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider = settings })
+	s.runShell("kubectl annotate keasubnets net " + v1alpha1.AnnotationKeySettingsInKea + "-")
 }
 
 // migrateFromKeaOperator starts from the state that kea-operator leaves: Kea has the network's subnet and
 // reservations without ownership markers, and the cluster has only VitiStack's objects.
 func migrateFromKeaOperator(s *site) {
 	ctx := s.t.Context()
-	id := uint32(*s.keaSubnet().Status.AtProvider.SubnetID)
+	id := uint32(*s.awaitKeaSubnet().Status.AtProvider.SubnetID)
 	s.loseResources()
-	config, err := s.at.SubnetConfig(ctx, id)
-	hosts, hostsErr := s.at.ReservationsIn(ctx, id)
+	config, err := s.keaClient.SubnetConfig(ctx, id)
+	hosts, hostsErr := s.keaClient.ReservationsIn(ctx, id)
 	config.UserContext = nil
-	errs := []error{err, hostsErr, s.at.UpdateSubnet(ctx, config)}
+	errs := []error{err, hostsErr, s.keaClient.UpdateSubnet(ctx, config)}
 	for _, h := range hosts {
 		h.UserContext = nil
-		errs = append(errs, s.at.UpdateReservation(ctx, kea.TargetMemory, h))
+		errs = append(errs, s.keaClient.UpdateReservation(ctx, kea.TargetMemory, h))
 	}
 	if err := errors.Join(errs...); err != nil {
 		s.t.Fatal(err)
 	}
 	s.applyManifests()
 	plan := "provider plan --provider-config=ClusterProviderConfig/" + s.namespace
-	s.run(fmt.Sprintf("KEA_URL=%s provider doctor\n%s || [ $? = 1 ]", s.kea.URL, plan)) // Status 1 means pending changes.
+	s.runShell(fmt.Sprintf("KEA_URL=%s provider doctor\n%s || [ $? = 1 ]", s.kea.URL, plan)) // Status 1 means pending changes.
 	s.startProvider()
-	s.awaitManaged()
-	s.run(plan + " | grep 'No changes'")
+	s.awaitManagedSite()
+	s.runShell(plan + " | grep 'No changes'")
 }
 
 // removeSubnetFinalizer ends the deletion of the generated KeaSubnet before the provider can replace it.
 func removeSubnetFinalizer(s *site) {
 	s.provider.stop()
-	s.run("kubectl delete keasubnets net --wait=false\n" + s.quoted("subnets.md", `"finalizers"`, "web", "net"))
+	s.runShell("kubectl delete keasubnets net --wait=false\n" + s.getManualCode("subnets.md", `"finalizers"`, "web", "net"))
 	s.startProvider()
 }
 
 func removeHelmRelease(s *site) {
 	s.provider.stop()
-	s.run("provider remove-finalizers --namespace=provider-kea") // The chart's hook runs this command.
+	s.runShell("provider remove-finalizers --namespace=provider-kea") // The chart's hook runs this command.
 	s.startProvider()
-	r := s.reservationOf(vm1)
+	r := s.awaitReservationOf(vm1)
 	testenv.Eventually(s.t, "the finalizer to return", func(ctx context.Context) error {
 		if err := s.client.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil || len(r.Finalizers) > 0 {
 			return err
@@ -285,42 +285,42 @@ func removeHelmRelease(s *site) {
 	s.awaitSnapshots(2)
 }
 
-// installAgain installs the CRDs and the provider, and applies the manifests that were deleted with the CRDs.
-func (s *site) installAgain() {
+// reinstallProvider installs the CRDs and the provider, and applies the manifests that were deleted with the CRDs.
+func (s *site) reinstallProvider() {
 	s.t.Helper()
-	s.run("kubectl wait --for=delete --timeout=5m -f package/crds")
-	s.own.install(allCRDs...)
+	s.runShell("kubectl wait --for=delete --timeout=5m -f package/crds")
+	s.ownCluster.installCRDs(allCRDs...)
 	s.startProvider()
 	s.applyOwnKinds()
 }
 
 func rollBackAndInstall(s *site) {
 	s.provider.stop()
-	s.run(s.quoted("kea-operator.md", "kubectl patch --filename=-"))
-	s.installAgain()
+	s.runShell(s.getManualCode("kea-operator.md", "kubectl patch --filename=-"))
+	s.reinstallProvider()
 }
 
 func providerDeletedByMistake(s *site) {
 	// Kubernetes deletes the CRDs that the revision owns, then the CRDs of its ManagedResourceDefinitions, and the pod last.
 	const configCRDs = " crds providerconfigs.kea.crossplane.io clusterproviderconfigs.kea.crossplane.io "
-	s.run("kubectl patch" + configCRDs + `--type=merge --patch '{"metadata": {"ownerReferences": ` +
+	s.runShell("kubectl patch" + configCRDs + `--type=merge --patch '{"metadata": {"ownerReferences": ` +
 		`[{"apiVersion": "pkg.crossplane.io/v1", "kind": "ProviderRevision", "name": "provider-kea-1", "uid": "1"}]}}'`)
-	resources := []conditioned{s.printer("printer"), s.reservationOf(vm1), s.keaSubnet()}
-	s.run("kubectl delete" + configCRDs + "--wait=false")
-	s.run("kubectl delete -f package/crds --wait=false --ignore-not-found")
+	resources := []conditionedObject{s.newPrinterReservation("printer"), s.awaitReservationOf(vm1), s.awaitKeaSubnet()}
+	s.runShell("kubectl delete" + configCRDs + "--wait=false")
+	s.runShell("kubectl delete -f package/crds --wait=false --ignore-not-found")
 	for _, r := range resources {
-		s.await(r, is{xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError, "the Provider was deleted"})
+		s.awaitConditions(r, condition{xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError, "the Provider was deleted"})
 	}
 	s.provider.stop()
-	s.run(s.quoted("backup.md", "provider remove-finalizers"))
-	s.installAgain()
+	s.runShell(s.getManualCode("backup.md", "provider remove-finalizers"))
+	s.reinstallProvider()
 }
 
 // uninstall runs the commands that apply without Crossplane.
 func uninstall(s *site) {
 	s.expireLeases()
-	lines := strings.Split(s.quoted("upgrade.md", "kubectl annotate mrds"), "\n")
-	s.run(strings.Join(slices.DeleteFunc(lines, func(line string) bool {
+	lines := strings.Split(s.getManualCode("upgrade.md", "kubectl annotate mrds"), "\n")
+	s.runShell(strings.Join(slices.DeleteFunc(lines, func(line string) bool {
 		return !strings.HasPrefix(line, "kubectl delete crds") && !strings.HasPrefix(line, "kubectl delete clusterproviderconfigs")
 	}), "\n"))
 }
@@ -336,14 +336,14 @@ func (s *site) restartEverything() {
 // undoSubnetDeletionAfterRestart undoes a deletion that was blocked while Kea lost the subnet.
 func undoSubnetDeletionAfterRestart(s *site) {
 	written := renameSubnet(s)
-	s.delete(written)
+	s.deleteObject(written)
 	s.awaitBlockedDeletion(written, "To undo the deletion")
 	s.restartEverything()
 	testenv.Eventually(s.t, "the subnet to be restored", func(ctx context.Context) error {
-		_, err := s.at.SubnetConfig(ctx, uint32(*written.Status.AtProvider.SubnetID))
+		_, err := s.keaClient.SubnetConfig(ctx, uint32(*written.Status.AtProvider.SubnetID))
 		return err
 	})
-	s.run(s.quoted("subnets.md", `"finalizers"`))
+	s.runShell(s.getManualCode("subnets.md", `"finalizers"`))
 }
 
 // reinstallAndRestart leaves the edits to generated resources only in their status.
@@ -351,12 +351,12 @@ func reinstallAndRestart(s *site) {
 	s.loseResources()
 	s.applyManifests()
 	s.startProvider()
-	s.awaitManaged()
-	subnet := s.keaSubnet()
+	s.awaitManagedSite()
+	subnet := s.awaitKeaSubnet()
 	pause := "kubectl annotate keasubnets --all " + meta.AnnotationKeyReconciliationPaused
-	s.run(pause + "=true") // The reservations are reconciled before their subnet is back.
-	s.await(subnet, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	s.runShell(pause + "=true") // The reservations are reconciled before their subnet is back.
+	s.awaitConditions(subnet, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
 	s.restartEverything()
-	s.await(s.reservationOf(vm1), notReady(v1alpha1.ReasonSubnetNotFound, "")...)
-	s.run(pause + "-")
+	s.awaitConditions(s.awaitReservationOf(vm1), syncedButNotReady(v1alpha1.ReasonSubnetNotFound, "")...)
+	s.runShell(pause + "-")
 }

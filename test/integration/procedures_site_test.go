@@ -57,14 +57,14 @@ type site struct {
 	t     *testing.T
 	relay *testenv.Relay
 	plane *testenv.ControlPlane
-	// own is nil in the shared cluster, whose provider a test cannot stop.
-	own *cluster
+	// ownCluster is nil in the shared cluster, whose provider a test cannot stop.
+	ownCluster *cluster
 }
 
 // newSite creates a site in the given cluster, or in the shared cluster if own is nil.
 func newSite(t *testing.T, own *cluster) *site {
 	t.Helper()
-	s := &site{t: t, own: own, plane: shared.plane}
+	s := &site{t: t, ownCluster: own, plane: shared.plane}
 	env := &shared.environment
 	if own != nil {
 		s.plane = own.plane
@@ -74,16 +74,16 @@ func newSite(t *testing.T, own *cluster) *site {
 	s.startKea(testenv.KeaOptions{})
 	s.createNamespace()
 	s.applyManifests()
-	s.boot(sitePrefix)
-	s.awaitManaged()
-	edit(s.fixture, s.keaSubnet(), func(n *v1alpha1.KeaSubnet) {
+	s.bootMachines(sitePrefix)
+	s.awaitManagedSite()
+	updateObject(s.fixture, s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.OptionData = append(n.Spec.ForProvider.OptionData, v1alpha1.OptionData{
 			Name: "domain-name-servers",
 			Data: "10.0.0.53",
 		})
 	})
-	edit(s.fixture, s.reservationOf(vm1), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("vm1") })
-	s.awaitManaged()
+	updateObject(s.fixture, s.awaitReservationOf(vm1), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("vm1") })
+	s.awaitManagedSite()
 	return s
 }
 
@@ -91,27 +91,27 @@ func newSite(t *testing.T, own *cluster) *site {
 func (s *site) startKea(o testenv.KeaOptions) {
 	s.t.Helper()
 	o.Subnets = []testenv.Subnet{testenv.DefaultSubnet()}
-	o.Subnets[0].Reservations = []object{{
+	o.Subnets[0].Reservations = []jsonObject{{
 		"hw-address":     camera,
 		"ip-address":     "10.123.0.9",
 		"hostname":       "camera",
 		"boot-file-name": "camera.0",
 	}}
 	o.Subnets[0].Pools = []string{"10.123.0.50-10.123.0.99", "10.123.0.150-10.123.0.250"}
-	o.Subnets[0].Extra = object{"option-data": []object{{"name": "routers", "data": "10.123.0.1"}}}
-	o.Extra = object{"client-classes": []object{
+	o.Subnets[0].Extra = jsonObject{"option-data": []jsonObject{{"name": "routers", "data": "10.123.0.1"}}}
+	o.Extra = jsonObject{"client-classes": []jsonObject{
 		{"name": "ipxeclients"}, {"name": "ueficlients"},
 		{
 			"name":                    "biosclients",
 			"test":                    "member('ALL')",
 			"only-in-additional-list": true,
-			"option-data":             []object{{"name": "boot-file-name", "data": "bios.0"}},
+			"option-data":             []jsonObject{{"name": "boot-file-name", "data": "bios.0"}},
 		},
 	}}
 	s.relay = testenv.NewRelay(s.t, 1)
 	s.relay.Configure(0, &o)
 	s.kea = testenv.StartKea(s.t, o)
-	s.look(s.kea, "", "")
+	s.connectToKea(s.kea, "", "")
 }
 
 // applyManifests creates the objects that a site keeps in Git.
@@ -120,35 +120,35 @@ func (s *site) applyManifests() {
 	s.applyOwnKinds()
 	s.applyNetwork()
 	for name, hw := range siteMachines {
-		s.create(s.networkConfiguration(name, hw))
+		s.createObject(s.newNetworkConfiguration(name, hw))
 	}
 }
 
 // applyOwnKinds creates the objects in Git that have one of the provider's kinds.
 func (s *site) applyOwnKinds() {
 	s.t.Helper()
-	s.create(s.config())
-	s.create(s.printer("printer"))
+	s.createObject(s.newConfig())
+	s.createObject(s.newPrinterReservation("printer"))
 }
 
 func (s *site) applyNetwork() {
 	s.t.Helper()
-	s.annotateNetwork(s.networkNamespace(sitePrefix), expand.AnnotationSubnet, expand.SubnetManaged)
+	s.annotateNetwork(s.createNetworkNamespace(sitePrefix), expand.AnnotationSubnet, expand.SubnetManaged)
 }
 
 func (s *site) annotateNetwork(nn *crds.NetworkNamespace, key, value string) {
 	s.t.Helper()
-	edit(s.fixture, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[key] = value })
+	updateObject(s.fixture, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[key] = value })
 }
 
-func (s *site) printer(name string) *v1alpha1.KeaReservation {
-	return s.reservation(name, params{Subnet: sitePrefix, HWAddress: printer, IPAddress: "10.70.0.2", Hostname: new("printer")})
+func (s *site) newPrinterReservation(name string) *v1alpha1.KeaReservation {
+	return s.newReservation(name, reservationParams{Subnet: sitePrefix, HWAddress: printer, IPAddress: "10.70.0.2", Hostname: new("printer")})
 }
 
-// boot gives both machines a lease in a network.
-func (s *site) boot(prefix string) {
+// bootMachines gives both machines a lease in a network.
+func (s *site) bootMachines(prefix string) {
 	s.t.Helper()
-	s.awaitSubnetOf(prefix)
+	s.awaitSubnetWithPrefix(prefix)
 	for _, hw := range []string{vm1, vm2} {
 		if _, err := s.relay.Lease(hw, netip.MustParsePrefix(prefix).Addr(), testenv.Patience); err != nil {
 			s.t.Fatal(err)
@@ -156,19 +156,19 @@ func (s *site) boot(prefix string) {
 	}
 }
 
-func (s *site) vitistackNetwork() *crds.NetworkNamespace {
+func (s *site) getNetworkNamespace() *crds.NetworkNamespace {
 	s.t.Helper()
 	nn := &crds.NetworkNamespace{}
-	if err := s.client.Get(s.t.Context(), s.key("net"), nn); err != nil {
+	if err := s.client.Get(s.t.Context(), s.newObjectKey("net"), nn); err != nil {
 		s.t.Fatal(err)
 	}
 	return nn
 }
 
-func (s *site) keaSubnet() *v1alpha1.KeaSubnet { return s.awaitSubnetOf(sitePrefix) }
+func (s *site) awaitKeaSubnet() *v1alpha1.KeaSubnet { return s.awaitSubnetWithPrefix(sitePrefix) }
 
-// reservationOf waits until a device has a KeaReservation that is not being deleted.
-func (s *site) reservationOf(hw string) (found *v1alpha1.KeaReservation) {
+// awaitReservationOf waits until a device has a KeaReservation that is not being deleted.
+func (s *site) awaitReservationOf(hw string) (found *v1alpha1.KeaReservation) {
 	s.t.Helper()
 	testenv.Eventually(s.t, "a KeaReservation of "+hw, func(ctx context.Context) error {
 		all := &v1alpha1.KeaReservationList{}
@@ -184,15 +184,15 @@ func (s *site) reservationOf(hw string) (found *v1alpha1.KeaReservation) {
 	return found
 }
 
-func (s *site) configure(change func(*v1alpha1.ClusterProviderConfigSpec)) {
+func (s *site) updateConfig(change func(*v1alpha1.ClusterProviderConfigSpec)) {
 	s.t.Helper()
-	edit(s.fixture, s.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { change(&c.Spec) })
+	updateObject(s.fixture, s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { change(&c.Spec) })
 }
 
-// awaitManaged waits until every network and machine has its resource, and Kea matches every resource.
-func (s *site) awaitManaged() {
+// awaitManagedSite waits until every network and machine has its resource, and Kea matches every resource.
+func (s *site) awaitManagedSite() {
 	s.t.Helper()
-	want := []is{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
+	want := []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
 	testenv.Eventually(s.t, "the site to be managed", func(ctx context.Context) error {
 		networks := &crds.NetworkNamespaceList{}
 		machines := &vitistack.NetworkConfigurationList{}
@@ -202,8 +202,8 @@ func (s *site) awaitManaged() {
 		for _, l := range []client.ObjectList{networks, machines, subnets, reservations} {
 			errs = append(errs, s.client.List(ctx, l, client.InNamespace(s.namespace)))
 		}
-		check := func(r conditioned) {
-			if err := differs(r, want); err != nil || r.GetDeletionTimestamp() != nil {
+		check := func(r conditionedObject) {
+			if err := compareConditions(r, want); err != nil || r.GetDeletionTimestamp() != nil {
 				errs = append(errs, fmt.Errorf("%s (deleted at %v): %w", r.GetName(), r.GetDeletionTimestamp(), err))
 			}
 		}
@@ -229,9 +229,9 @@ func (s *site) awaitManaged() {
 }
 
 // awaitBlockedDeletion waits until the deletion of a resource reports an obstacle, and returns the message.
-func (s *site) awaitBlockedDeletion(r conditioned, obstacle string) string {
+func (s *site) awaitBlockedDeletion(r conditionedObject, obstacle string) string {
 	s.t.Helper()
-	s.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: obstacle})
+	s.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: obstacle})
 	return r.GetCondition(xpv2.TypeSynced).Message
 }
 
@@ -239,32 +239,32 @@ func (s *site) awaitBlockedDeletion(r conditioned, obstacle string) string {
 // of a device includes the offer that the device gets from Kea.
 type siteState map[string]string
 
-// state reads the site's Kea, and asks it for offers.
-func (s *site) state(ctx context.Context) (siteState, error) {
-	subnets, err := s.at.Subnets(ctx)
+// getState reads the site's Kea, and asks it for offers.
+func (s *site) getState(ctx context.Context) (siteState, error) {
+	subnets, err := s.keaClient.Subnets(ctx)
 	if err != nil {
 		return nil, err
 	}
 	out := siteState{}
 	for _, sub := range subnets {
-		var content struct{ Subnet4, Hosts []object }
+		var content struct{ Subnet4, Hosts []jsonObject }
 		for command, id := range map[string]string{"subnet4-get": "id", "reservation-get-all": "subnet-id"} {
-			a, err := s.ask(ctx, command, object{id: sub.ID})
+			a, err := s.trySendCommand(ctx, command, jsonObject{id: sub.ID})
 			if err := errors.Join(err, json.Unmarshal(a.Arguments, &content)); err != nil {
 				return nil, fmt.Errorf("%s: %s: %w", command, a.Text, err)
 			}
 		}
-		out[fmt.Sprint("subnet ", sub.ID)] = unmarked(content.Subnet4[0])
+		out[fmt.Sprint("subnet ", sub.ID)] = formatWithoutMarker(content.Subnet4[0])
 		for _, h := range content.Hosts {
 			hw, _ := h["hw-address"].(string)
-			address, options, err := s.offer(hw, sub.Prefix)
+			address, options, err := s.requestOffer(hw, sub.Prefix)
 			if err != nil {
 				return nil, err
 			}
-			out[hw] = fmt.Sprint(unmarked(h), " is offered ", address, " with ", options)
+			out[hw] = fmt.Sprint(formatWithoutMarker(h), " is offered ", address, " with ", options)
 		}
 		if sub.Prefix.Overlaps(netip.MustParsePrefix(sitePrefix)) {
-			if _, out[guest], err = s.offer(guest, sub.Prefix); err != nil {
+			if _, out[guest], err = s.requestOffer(guest, sub.Prefix); err != nil {
 				return nil, err
 			}
 		}
@@ -272,23 +272,23 @@ func (s *site) state(ctx context.Context) (siteState, error) {
 	return out, nil
 }
 
-// offer returns the offered address, and the routers, DNS servers, hostname, lease time and boot file.
-func (s *site) offer(hw string, subnet netip.Prefix) (netip.Addr, string, error) {
+// requestOffer returns the offered address, and the routers, DNS servers, hostname, lease time and boot file.
+func (s *site) requestOffer(hw string, subnet netip.Prefix) (netip.Addr, string, error) {
 	const retryAfter = 5 * time.Second // Kea drops packets while it applies a command.
 	a, err := s.relay.Offer(hw, subnet.Addr(), retryAfter, 3, 6, 12, 67)
 	if err != nil {
 		return netip.Addr{}, "", fmt.Errorf("%s gets no offer in %s: %w", hw, subnet, err)
 	}
-	lifetime, err := s.fullLifetime(a)
+	lifetime, err := s.getFullLifetime(a)
 	seconds := int(lifetime.Seconds())
 	return a.Address, fmt.Sprintf("%d %d %s %08x %s", a.Options[3], a.Options[6], a.Options[12], seconds, a.Options[67]), err
 }
 
-// fullLifetime returns the lease time of an offer. In the first quarter of a lease, Kea's lease cache
+// getFullLifetime returns the lease time of an offer. In the first quarter of a lease, Kea's lease cache
 // offers only the remaining time, which differs between two offers. The result is then the lease's lifetime.
-func (s *site) fullLifetime(offer testenv.DHCPAnswer) (time.Duration, error) {
+func (s *site) getFullLifetime(offer testenv.DHCPAnswer) (time.Duration, error) {
 	offered := time.Duration(binary.BigEndian.Uint32(offer.Options[51])) * time.Second
-	l, err := s.at.LeaseOfAddress(s.t.Context(), offer.Address)
+	l, err := s.keaClient.LeaseOfAddress(s.t.Context(), offer.Address)
 	if errors.Is(err, kea.ErrNotFound) {
 		return offered, nil
 	}
@@ -302,8 +302,8 @@ func (s *site) fullLifetime(offer testenv.DHCPAnswer) (time.Duration, error) {
 	return offered, nil
 }
 
-func unmarked(o object) string {
-	userContext, _ := o["user-context"].(object)
+func formatWithoutMarker(o jsonObject) string {
+	userContext, _ := o["user-context"].(jsonObject)
 	if delete(userContext, kea.MarkerKey); len(userContext) == 0 {
 		delete(o, "user-context")
 	}
@@ -314,8 +314,8 @@ func unmarked(o object) string {
 // removed is the expected change of a subnet or reservation that Kea must no longer have.
 const removed = ""
 
-// differences returns an error unless exactly the given entries have changed, and contain the given texts.
-func (before siteState) differences(after, changes siteState) error {
+// compareWith returns an error unless exactly the given entries have changed, and contain the given texts.
+func (before siteState) compareWith(after, changes siteState) error {
 	keys := maps.Clone(before)
 	maps.Copy(keys, after)
 	maps.Copy(keys, changes)
@@ -352,15 +352,15 @@ func manualCode(t testing.TB, page, text string) string {
 	return ""
 }
 
-// quoted returns the manualCode with the example's names replaced. replacements are pairs of old and new text.
-func (s *site) quoted(page, text string, replacements ...string) string {
+// getManualCode returns the manualCode with the example's names replaced. replacements are pairs of old and new text.
+func (s *site) getManualCode(page, text string, replacements ...string) string {
 	s.t.Helper()
 	return strings.NewReplacer(replacements...).Replace(manualCode(s.t, page, text))
 }
 
-// run runs shell commands as an administrator whose current namespace is the site's. The commands can
+// runShell runs shell commands as an administrator whose current namespace is the site's. The commands can
 // use kubectl, provider and the repository's package directory.
-func (s *site) run(commands string) {
+func (s *site) runShell(commands string) {
 	s.t.Helper()
 	dir := s.t.TempDir()
 	config, err := clientcmd.Load(s.plane.Kubeconfig)

@@ -213,7 +213,7 @@ func TestProcedures(t *testing.T) {
 			if p.disruptive {
 				own = borrowCluster(t)
 			}
-			p.check(t, own)
+			p.run(t, own)
 		})
 	}
 }
@@ -225,24 +225,24 @@ func TestCRDProcedures(t *testing.T) {
 	for _, p := range crdProcedures {
 		t.Run(p.name, func(t *testing.T) {
 			own.t = t
-			t.Cleanup(own.deleteAll) // The provider is stopped first.
-			p.check(t, own)
+			t.Cleanup(own.deleteAllObjects) // The provider is stopped first.
+			p.run(t, own)
 		})
 	}
 }
 
-func (p procedure) check(t *testing.T, own *cluster) {
+func (p procedure) run(t *testing.T, own *cluster) {
 	if !regexp.MustCompile(`(?m)^#+ ` + regexp.QuoteMeta(p.heading) + `$`).MatchString(manualPage(t, p.page)) {
 		t.Errorf("docs/%s has no section %q: update the procedure", p.page, p.heading)
 	}
 	if own != nil {
 		own.kubeconfig = own.plane.Kubeconfig
-		own.start()
+		own.startProvider()
 	}
 	s := newSite(t, own)
 	var before siteState
 	testenv.Eventually(t, "Kea to be read", func(ctx context.Context) (err error) {
-		before, err = s.state(ctx)
+		before, err = s.getState(ctx)
 		return err
 	})
 	if want := "is offered 10.70.0.4 with [10 70 0 1] [10 0 0 53] vm1 00000fa0 bios.0"; !strings.HasSuffix(before[vm1], want) {
@@ -250,13 +250,13 @@ func (p procedure) check(t *testing.T, own *cluster) {
 	}
 	p.steps(s)
 	if !p.unmanaged {
-		s.awaitManaged()
+		s.awaitManagedSite()
 	}
 	testenv.Eventually(t, "only the expected changes in Kea", func(ctx context.Context) error {
-		after, err := s.state(ctx)
+		after, err := s.getState(ctx)
 		if err != nil {
 			return err
 		}
-		return before.differences(after, p.changes)
+		return before.compareWith(after, p.changes)
 	})
 }

@@ -59,8 +59,8 @@ func startPrometheus(t *testing.T, source func(context.Context) (string, error))
 	return p
 }
 
-// refresh copies the provider's metrics, unless another test has just done so.
-func (p *prometheusServer) refresh(ctx context.Context) error {
+// refreshMetrics copies the provider's metrics, unless another test has just done so.
+func (p *prometheusServer) refreshMetrics(ctx context.Context) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if time.Since(p.read) < 500*time.Millisecond {
@@ -74,12 +74,12 @@ func (p *prometheusServer) refresh(ctx context.Context) error {
 	return err
 }
 
-// await waits until an expression has data.
-func (p *prometheusServer) await(t testing.TB, format string, args ...any) {
+// awaitData waits until an expression has data.
+func (p *prometheusServer) awaitData(t testing.TB, format string, args ...any) {
 	t.Helper()
 	expr := fmt.Sprintf(format, args...)
 	testenv.Eventually(t, "data for "+expr, func(ctx context.Context) error {
-		_, err := query(ctx, p.url, expr)
-		return errors.Join(err, p.refresh(ctx))
+		_, err := queryPrometheus(ctx, p.url, expr)
+		return errors.Join(err, p.refreshMetrics(ctx))
 	})
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// rewritten are specs that Kea holds in another spelling than they have.
-var rewritten = map[string]params{
+// normalizedSpecs are specs that Kea holds in another spelling than they have.
+var normalizedSpecs = map[string]reservationParams{
 	"hex":       {OptionData: []v1alpha1.OptionData{{Code: new(int32(222)), Data: "0xcafe", CSVFormat: new(false)}}},
 	"domains":   {OptionData: []v1alpha1.OptionData{{Name: "domain-search", Data: "A.Example.COM,b.example.com"}}},
 	"number":    {OptionData: []v1alpha1.OptionData{{Name: "default-ip-ttl", Data: "064"}}},
@@ -29,8 +29,8 @@ var rewritten = map[string]params{
 	"not-ascii": {BootFileName: new("é.pxe"), ServerHostname: new("bücher")},
 }
 
-// keaError matches a line of Kea's log that says something is wrong.
-var keaError = regexp.MustCompile(`(?m)^.* (ERROR|FATAL) +\[.*$`)
+// errorLogLine matches a line of Kea's log that says something is wrong.
+var errorLogLine = regexp.MustCompile(`(?m)^.* (ERROR|FATAL) +\[.*$`)
 
 // TestProviderRestart: a provider that starts finds reservations as it left them, also where Kea spells
 // a value in its own way, and writes to neither side. It sees what was changed while none ran. Kea's log
@@ -38,69 +38,69 @@ var keaError = regexp.MustCompile(`(?m)^.* (ERROR|FATAL) +\[.*$`)
 func TestProviderRestart(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start()
-	names := slices.Sorted(maps.Keys(rewritten))
+	c.startProvider()
+	names := slices.Sorted(maps.Keys(normalizedSpecs))
 	fixtures := map[string]*fixture{}
 	fleets := map[string][]*v1alpha1.KeaReservation{}
-	for target, o := range map[string]testenv.KeaOptions{inMemory: {}, inDatabase: {Postgres: postgres(t)}} {
+	for target, o := range map[string]testenv.KeaOptions{inMemory: {}, inDatabase: {Postgres: createDatabase(t)}} {
 		fx := c.newFixture(t, testenv.StartKea(t, o))
-		fx.look(fx.kea, "", "")
-		fx.create(fx.config())
+		fx.connectToKea(fx.kea, "", "")
+		fx.createObject(fx.newConfig())
 		for i, name := range names {
-			p := rewritten[name]
+			p := normalizedSpecs[name]
 			p.HWAddress = macOf(10 + i)
 			p.IPAddress = fmt.Sprintf("10.123.0.%d", 10+i)
-			fleets[target] = append(fleets[target], fx.created(fx.reservation(name, p)))
+			fleets[target] = append(fleets[target], fx.createReadyReservation(fx.newReservation(name, p)))
 		}
 		fixtures[target] = fx
 	}
 	before := map[string]map[string]string{}
 	for target, fx := range fixtures {
-		before[target] = fx.kept(fleets[target], target)
+		before[target] = fx.getRestartInvariants(fleets[target], target)
 	}
 
 	c.provider.stop()
-	c.start()
+	c.startProvider()
 	for target, fx := range fixtures {
-		fx.awaitFollowUps(fleets[target]...)
-		if diff := cmp.Diff(before[target], fx.kept(fleets[target], target)); diff != "" {
+		fx.awaitRequestedReconciles(fleets[target]...)
+		if diff := cmp.Diff(before[target], fx.getRestartInvariants(fleets[target], target)); diff != "" {
 			t.Errorf("what is in %s and in the API server, -before, +after the restart:\n%s", target, diff)
 		}
-		equal(t, "what the started provider wrote to "+target, fx.writes(), 0)
+		expectEqual(t, "what the started provider wrote to "+target, fx.countHostWrites(), 0)
 	}
 
 	c.provider.stop()
 	for target, fx := range fixtures {
-		edit(fx, fleets[target][0], withAddress("10.123.0.99"))
-		fx.mustAsk("reservation-del", object{
+		updateObject(fx, fleets[target][0], withAddress("10.123.0.99"))
+		fx.sendCommand("reservation-del", jsonObject{
 			"subnet-id":        1,
 			"identifier-type":  "hw-address",
 			"identifier":       macOf(11),
 			"operation-target": target,
 		})
 	}
-	c.start()
+	c.startProvider()
 	for target, fx := range fixtures {
 		for hw, ip := range map[string]string{macOf(10): "10.123.0.99", macOf(11): "10.123.0.11"} {
-			fx.awaitHost(target, hw, ip+" for "+hw, func(h object) error {
+			fx.awaitHostJSON(target, hw, ip+" for "+hw, func(h jsonObject) error {
 				if h["ip-address"] != ip {
 					return fmt.Errorf("%s has %v", target, h)
 				}
 				return nil
 			})
 		}
-		if errs := keaError.FindAllString(fx.kea.Log(), -1); len(errs) > 0 {
+		if errs := errorLogLine.FindAllString(fx.kea.Log(), -1); len(errs) > 0 {
 			t.Errorf("the log of the Kea with hosts in %s has %d errors, the first: %s", target, len(errs), errs[0])
 		}
 	}
 }
 
-// kept returns what a restart of the provider changes nothing of, by KeaReservation.
-func (fx *fixture) kept(rs []*v1alpha1.KeaReservation, target string) map[string]string {
+// getRestartInvariants returns what a restart of the provider changes nothing of, by KeaReservation.
+func (fx *fixture) getRestartInvariants(rs []*v1alpha1.KeaReservation, target string) map[string]string {
 	fx.t.Helper()
 	out := map[string]string{}
 	for _, r := range rs {
-		host, err := fx.rawHost(fx.t.Context(), target, r.Spec.ForProvider.HWAddress)
+		host, err := fx.getHostJSON(fx.t.Context(), target, r.Spec.ForProvider.HWAddress)
 		if err := errors.Join(err, fx.client.Get(fx.t.Context(), client.ObjectKeyFromObject(r), r)); err != nil {
 			fx.t.Fatal(err)
 		}

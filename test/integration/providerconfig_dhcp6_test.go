@@ -30,59 +30,59 @@ func TestDHCP6Servers(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	kea6 := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})
-	at6, err := kea.NewClient(kea.Config{URL: kea6.URL, Family: kea.DHCPv6})
+	kea6Client, err := kea.NewClient(kea.Config{URL: kea6.URL, Family: kea.DHCPv6})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer at6.Close()
+	defer kea6Client.Close()
 	inKea6 := func(ctx context.Context) error {
-		_, err := at6.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
+		_, err := kea6Client.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
 		return err
 	}
-	config := fx.clusterConfig()
-	isHealthy := is{Type: v1alpha1.TypeHealthy, Status: corev1.ConditionTrue}
-	noDHCP6 := is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: connection.ErrNoDHCP6.Error()}
+	config := fx.newConfigRef()
+	isHealthy := condition{Type: v1alpha1.TypeHealthy, Status: corev1.ConditionTrue}
+	noDHCP6 := condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: connection.ErrNoDHCP6.Error()}
 
 	t.Log("Without spec.dhcp6, a KeaReservation6 reports the cause and can be deleted.")
-	r6 := fx.staticIPv6()
-	fx.create(r6)
-	fx.await(r6, noDHCP6)
-	fx.delete(r6)
-	fx.awaitGone(r6)
+	r6 := fx.newStaticReservation6()
+	fx.createObject(r6)
+	fx.awaitConditions(r6, noDHCP6)
+	fx.deleteObject(r6)
+	fx.awaitDeletion(r6)
 
 	t.Log("A URL that reaches the other daemon is reported.")
-	fx.setDHCP6URL(fx.kea.URL)
-	r6 = fx.staticIPv6()
-	fx.create(r6)
-	fx.await(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonUnexpectedAnswer, "the server is kea-dhcp4"), dhcp6NotReady("", "list the same URL"))
-	fx.await(r6, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "the server is kea-dhcp4"})
-	fx.awaitEmpty()
-	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateDHCP6URL(fx.kea.URL)
+	r6 = fx.newStaticReservation6()
+	fx.createObject(r6)
+	fx.awaitConditions(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonUnexpectedAnswer, "the server is kea-dhcp4"), dhcp6NotReady("", "list the same URL"))
+	fx.awaitConditions(r6, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "the server is kea-dhcp4"})
+	fx.awaitNoHosts()
+	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers[0].URL = kea6.URL
 		c.Spec.DHCP6.Servers[0].URL = kea6.URL
 	})
-	fx.await(config, isDHCP6Ready, is{
+	fx.awaitConditions(config, isDHCP6Ready, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonUnexpectedAnswer,
 		Message: "the server is kea-dhcp6",
 	})
-	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = fx.kea.URL })
-	fx.await(config, isReady, isHealthy, isDHCP6Ready)
-	fx.await(r6, isReady, isSynced)
+	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = fx.kea.URL })
+	fx.awaitConditions(config, isReady, isHealthy, isDHCP6Ready)
+	fx.awaitConditions(r6, isReady, isSynced)
 	if st := config.Status.DHCP6; st.Serving != "1/1" || len(st.Servers) != 1 || st.Servers[0].State != v1alpha1.ServerUp || st.Servers[0].Version == "" {
 		t.Errorf("status.dhcp6 is %+v, want one server that is Up", st)
 	}
 
 	t.Log("While kea-dhcp6 is down, IPv4 reservations are created and deleted.")
 	kea6.Kill()
-	fx.await(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonUnreachable, "server kea1"))
-	r4 := fx.created(fx.numbered(11))
-	fx.awaitInKea(macOf(11), "10.123.0.11")
-	fx.delete(r4)
-	fx.awaitGone(r4)
-	fx.awaitEmpty()
-	metrics, err := fx.provider.scrape(t.Context())
+	fx.awaitConditions(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonUnreachable, "server kea1"))
+	r4 := fx.createReadyReservation(fx.newNumberedReservation(11))
+	fx.awaitHost(macOf(11), "10.123.0.11")
+	fx.deleteObject(r4)
+	fx.awaitDeletion(r4)
+	fx.awaitNoHosts()
+	metrics, err := fx.provider.getMetrics(t.Context())
 	for _, want := range []string{`config_up{config=%q,daemon=""} 1`, `config_up{config=%q,daemon="dhcp6"} 0`, `server_up{config=%q,daemon="dhcp6",server="kea1"} 0`} {
 		want = fmt.Sprintf("provider_kea_"+want, fx.namespace)
 		if !strings.Contains(metrics, want) {
@@ -93,11 +93,11 @@ func TestDHCP6Servers(t *testing.T) {
 	testenv.Eventually(t, "the reservation to be restored", inKea6)
 
 	t.Log("Removing spec.dhcp6 keeps the reservation, and its deletion waits.")
-	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
-	fx.await(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonDHCP6Removed, "restore spec.dhcp6"))
-	fx.await(r6, noDHCP6)
-	fx.delete(r6)
-	fx.await(r6, noDHCP6)
+	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
+	fx.awaitConditions(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonDHCP6Removed, "restore spec.dhcp6"))
+	fx.awaitConditions(r6, noDHCP6)
+	fx.deleteObject(r6)
+	fx.awaitConditions(r6, noDHCP6)
 	if err := inKea6(t.Context()); err != nil {
 		t.Errorf("the reservation is no longer in kea-dhcp6: %v", err)
 	}
@@ -110,27 +110,27 @@ func TestDHCP6Servers(t *testing.T) {
 	marker := map[string]any{"cluster": string(system.UID), "resource": fx.namespace + "/gone", "kind": v1alpha1.KeaReservation6Kind}
 	orphan := kea.Reservation{
 		SubnetID:    1,
-		Identifier:  kea.HWAddress(other),
+		Identifier:  kea.HWAddress(otherMAC),
 		IPAddress:   addr("2001:db8:123::51"),
 		UserContext: map[string]any{"crossplane": marker},
 	}
-	if err := at6.AddReservation(t.Context(), kea.TargetMemory, orphan); err != nil {
+	if err := kea6Client.AddReservation(t.Context(), kea.TargetMemory, orphan); err != nil {
 		t.Fatal(err)
 	}
-	fx.setDHCP6URL(kea6.URL)
-	fx.awaitGone(r6)
+	fx.updateDHCP6URL(kea6.URL)
+	fx.awaitDeletion(r6)
 	if inKea6(t.Context()) == nil {
 		t.Error("the deleted reservation is still in kea-dhcp6")
 	}
-	r6 = fx.staticIPv6()
-	fx.create(r6)
-	fx.await(r6, isReady)
+	r6 = fx.newStaticReservation6()
+	fx.createObject(r6)
+	fx.awaitConditions(r6, isReady)
 	orphans, err := providerconfig.OrphanLister{
 		Kinds:  controller.Kinds,
 		Reader: fx.client,
 	}.List(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
 	if got := orphans.Reservations; err != nil || len(got) != 1 || got[0].Kind.Name != v1alpha1.KeaReservation6Kind || got[0].Device != orphan.Identifier {
-		t.Errorf("the orphans are %+v (error: %v), want the KeaReservation6 of %s", got, err, other)
+		t.Errorf("the orphans are %+v (error: %v), want the KeaReservation6 of %s", got, err, otherMAC)
 	}
 	testenv.Eventually(t, "one orphan in status.dhcp6", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(config), config)
@@ -141,10 +141,10 @@ func TestDHCP6Servers(t *testing.T) {
 	})
 
 	t.Log("A KeaReservation6 protects its configuration.")
-	fx.delete(config)
-	fx.await(config, is{Type: "Terminating", Status: corev1.ConditionTrue, Message: "1 KeaReservation6 uses this configuration"})
-	fx.delete(r6)
-	fx.awaitGone(config)
+	fx.deleteObject(config)
+	fx.awaitConditions(config, condition{Type: "Terminating", Status: corev1.ConditionTrue, Message: "1 KeaReservation6 uses this configuration"})
+	fx.deleteObject(r6)
+	fx.awaitDeletion(config)
 }
 
 // rulesBeforeDHCP6 returns the rules of the ClusterRole provider-kea without KeaReservation6s.
@@ -159,34 +159,34 @@ func rulesBeforeDHCP6(t *testing.T) []rbacv1.PolicyRule {
 	return rules
 }
 
-// checkDHCP6AfterUpgrade starts with a provider that has neither the CRD of KeaReservation6 nor any
+// testDHCP6AfterUpgrade starts with a provider that has neither the CRD of KeaReservation6 nor any
 // permission for it. The provider must ignore DHCPv6 until spec.dhcp6 is set, and then serve the
 // kind without a restart.
-func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
+func (c *cluster) testDHCP6AfterUpgrade(fx *fixture) {
 	c.t.Helper()
 	// Deleting a configuration lists every kind, first without the CRD and then without permission.
 	deleteUnusedConfig := func() {
-		unused := fx.config()
+		unused := fx.newConfig()
 		unused.Name = "unused"
-		fx.create(unused)
-		fx.await(unused, isReady)
-		fx.delete(unused)
-		fx.awaitGone(unused)
+		fx.createObject(unused)
+		fx.awaitConditions(unused, isReady)
+		fx.deleteObject(unused)
+		fx.awaitDeletion(unused)
 	}
 	deleteUnusedConfig()
-	c.install("kea.crossplane.io_keareservation6s.yaml")
+	c.installCRDs("kea.crossplane.io_keareservation6s.yaml")
 	deleteUnusedConfig()
 	fx.awaitSnapshots(2)
-	config := fx.clusterConfig()
-	fx.await(config, isReady)
-	metrics, err := c.provider.scrape(c.t.Context())
+	config := fx.newConfigRef()
+	fx.awaitConditions(config, isReady)
+	metrics, err := c.provider.getMetrics(c.t.Context())
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	// The help texts describe both daemons.
 	metrics = regexp.MustCompile(`(?m)^# HELP .*$`).ReplaceAllString(metrics, "")
 	for name, text := range map[string]string{
-		"the log":        c.provider.log(),
+		"the log":        c.provider.getLog(),
 		"the metrics":    metrics,
 		"the conditions": fmt.Sprint(config.Status.Conditions),
 	} {
@@ -200,30 +200,30 @@ func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
 		c.t.Errorf("without spec.dhcp6, status.dhcp6 is %+v", config.Status.DHCP6)
 	}
 
-	fx.setDHCP6URL(testenv.StartKea(c.t, testenv.KeaOptions{DHCPv6: true}).URL)
-	fx.await(config, isReady, dhcp6NotReady(v1alpha1.ReasonKindNotServed, "cannot reconcile KeaReservation6s"))
-	r6 := fx.staticIPv6()
-	fx.create(r6)
-	c.allow("keareservation6s", rbacv1.PolicyRule{
+	fx.updateDHCP6URL(testenv.StartKea(c.t, testenv.KeaOptions{DHCPv6: true}).URL)
+	fx.awaitConditions(config, isReady, dhcp6NotReady(v1alpha1.ReasonKindNotServed, "cannot reconcile KeaReservation6s"))
+	r6 := fx.newStaticReservation6()
+	fx.createObject(r6)
+	c.grantPermissions("keareservation6s", rbacv1.PolicyRule{
 		APIGroups: []string{v1alpha1.Group},
 		Resources: []string{"keareservation6s", "keareservation6s/status"},
 		Verbs:     []string{"get", "list", "watch", "update", "patch", "create", "delete"},
 	})
-	fx.await(r6, isReady, isSynced)
-	fx.await(config, isDHCP6Ready)
-	fx.delete(r6)
-	fx.awaitGone(r6)
+	fx.awaitConditions(r6, isReady, isSynced)
+	fx.awaitConditions(config, isDHCP6Ready)
+	fx.deleteObject(r6)
+	fx.awaitDeletion(r6)
 
 	// The missing CRD of KeaSubnet6 matters only with a template.
-	if strings.Contains(strings.ToLower(c.provider.log()), "keasubnet6") || fx.sent("subnet6-get") > 0 {
-		c.t.Errorf("without dhcp6.subnetTemplate, want no subnet6-get and no KeaSubnet6 in the log:\n%s", c.provider.log())
+	if strings.Contains(strings.ToLower(c.provider.getLog()), "keasubnet6") || fx.countCommands("subnet6-get") > 0 {
+		c.t.Errorf("without dhcp6.subnetTemplate, want no subnet6-get and no KeaSubnet6 in the log:\n%s", c.provider.getLog())
 	}
-	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
-	fx.await(config, isReady, dhcp6NotReady(v1alpha1.ReasonKindNotServed, "cannot reconcile KeaSubnet6s"))
+	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
+	fx.awaitConditions(config, isReady, dhcp6NotReady(v1alpha1.ReasonKindNotServed, "cannot reconcile KeaSubnet6s"))
 
-	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
+	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
 	testenv.Eventually(c.t, "the DHCPv6 status to be removed", func(ctx context.Context) error {
-		config := fx.clusterConfig()
+		config := fx.newConfigRef()
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(config), config)
 		if err == nil && (config.Status.DHCP6 != nil || strings.Contains(fmt.Sprint(config.Status.Conditions), "DHCP6")) {
 			err = fmt.Errorf("the status is %+v", config.Status)
@@ -232,22 +232,22 @@ func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
 	})
 }
 
-var isDHCP6Ready = is{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue}
+var isDHCP6Ready = condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue}
 
-func dhcp6NotReady(reason xpv2.ConditionReason, message string) is {
-	return is{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionFalse, Reason: reason, Message: message}
+func dhcp6NotReady(reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionFalse, Reason: reason, Message: message}
 }
 
-// setDHCP6URL sets spec.dhcp6 of the fixture's configuration to one server.
-func (fx *fixture) setDHCP6URL(url string) {
+// updateDHCP6URL sets spec.dhcp6 of the fixture's configuration to one server.
+func (fx *fixture) updateDHCP6URL(url string) {
 	fx.t.Helper()
-	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: url}}}
 	})
 }
 
-// staticIPv6 returns a KeaReservation6 with a fixed address, without creating it.
-func (fx *fixture) staticIPv6() *v1alpha1.KeaReservation6 {
+// newStaticReservation6 returns a KeaReservation6 with a fixed address, without creating it.
+func (fx *fixture) newStaticReservation6() *v1alpha1.KeaReservation6 {
 	r := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "static-ipv6"}}
 	r.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
 		Subnet:      testenv.DefaultSubnet6().Prefix,

@@ -22,22 +22,22 @@ import (
 func TestProviderConfigDeletion(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	config := fx.clusterConfig()
-	first := fx.created(fx.numbered(11))
-	second := fx.created(fx.numbered(12))
-	inUse := func(users string) is {
-		return is{
+	config := fx.newConfigRef()
+	first := fx.createReadyReservation(fx.newNumberedReservation(11))
+	second := fx.createReadyReservation(fx.newNumberedReservation(12))
+	inUse := func(users string) condition {
+		return condition{
 			Type:    "Terminating",
 			Status:  corev1.ConditionTrue,
 			Reason:  "InUse",
 			Message: users + " this configuration: delete the resources",
 		}
 	}
-	fx.delete(config)
-	fx.await(config, isReady, inUse("2 KeaReservations use"))
-	late := fx.numbered(13)
-	fx.create(late)
-	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "because it is being deleted"})
+	fx.deleteObject(config)
+	fx.awaitConditions(config, isReady, inUse("2 KeaReservations use"))
+	late := fx.newNumberedReservation(13)
+	fx.createObject(late)
+	fx.awaitConditions(late, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "because it is being deleted"})
 	// As the message says to find them.
 	users := &v1alpha1.KeaReservationList{}
 	fields := client.MatchingFields{
@@ -47,13 +47,13 @@ func TestProviderConfigDeletion(t *testing.T) {
 	if err := fx.client.List(t.Context(), users, fields); err != nil || len(users.Items) != 3 {
 		t.Errorf("the API server selects %d KeaReservations by their configuration: %v", len(users.Items), err)
 	}
-	fx.delete(first)
-	fx.await(config, inUse("1 KeaReservation uses"))
-	fx.delete(second)
-	fx.awaitGone(config)
-	fx.awaitNotInKea(macOf(12))
-	fx.delete(late)
-	fx.awaitGone(late)
+	fx.deleteObject(first)
+	fx.awaitConditions(config, inUse("1 KeaReservation uses"))
+	fx.deleteObject(second)
+	fx.awaitDeletion(config)
+	fx.awaitNoHost(macOf(12))
+	fx.deleteObject(late)
+	fx.awaitDeletion(late)
 }
 
 // TestNamespaceDeletion: a namespace that is deleted takes a ProviderConfig, its Secret and the
@@ -62,29 +62,29 @@ func TestNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	login := map[string]string{"username": "provider", "password": "s3cret-Wai4ahxu"}
 	fx := newFixture(t, testenv.KeaOptions{Username: login["username"], Password: login["password"]})
-	fx.secret("login", login)
+	fx.createSecret("login", login)
 	config := &v1alpha1.ProviderConfig{
 		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"},
-		Spec:       fx.config().Spec.ProviderConfigSpec,
+		Spec:       fx.newConfig().Spec.ProviderConfigSpec,
 	}
-	fx.credentials(config)
-	fx.create(config)
+	fx.setCredentials(config)
+	fx.createObject(config)
 	for n := range 5 {
-		r := fx.numbered(11 + n)
+		r := fx.newNumberedReservation(11 + n)
 		r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: config.Name}
-		fx.created(r)
+		fx.createReadyReservation(r)
 	}
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}
-	fx.delete(ns)
-	fx.awaitGone(ns)
-	fx.awaitEmpty()
+	fx.deleteObject(ns)
+	fx.awaitDeletion(ns)
+	fx.awaitNoHosts()
 }
 
-// awaitEmpty waits until Kea has no host reservation.
-func (fx *fixture) awaitEmpty() {
+// awaitNoHosts waits until Kea has no host reservation.
+func (fx *fixture) awaitNoHosts() {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "Kea to have no host reservation", func(ctx context.Context) error {
-		for page, err := range fx.at.ReservationPages(ctx, 10) {
+		for page, err := range fx.keaClient.ReservationPages(ctx, 10) {
 			if err != nil || len(page.Reservations()) > 0 {
 				return errors.Join(err, fmt.Errorf("it has %+v", page.Reservations()))
 			}

@@ -18,24 +18,24 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// sent counts the commands of a kind that the provider has sent to the fixture's servers, according
+// countCommands counts the commands of a kind that the provider has sent to the fixture's servers, according
 // to its metrics.
-func (fx *fixture) sent(command string) int {
+func (fx *fixture) countCommands(command string) int {
 	fx.t.Helper()
-	n, err := fx.count(fx.t.Context(), command)
+	n, err := fx.tryCountCommands(fx.t.Context(), command)
 	if err != nil {
 		fx.t.Fatal(err)
 	}
 	return n
 }
 
-func (fx *fixture) count(ctx context.Context, commands ...string) (int, error) {
-	return fx.countWhere(ctx, func(command string) bool { return slices.Contains(commands, command) })
+func (fx *fixture) tryCountCommands(ctx context.Context, commands ...string) (int, error) {
+	return fx.tryCountCommandsWhere(ctx, func(command string) bool { return slices.Contains(commands, command) })
 }
 
-// countWhere counts the commands that a function picks.
-func (fx *fixture) countWhere(ctx context.Context, pick func(command string) bool) (int, error) {
-	counts, err := fx.provider.commands(ctx, fx.namespace)
+// tryCountCommandsWhere counts the commands that a function picks.
+func (fx *fixture) tryCountCommandsWhere(ctx context.Context, pick func(command string) bool) (int, error) {
+	counts, err := fx.provider.getCommandCounts(ctx, fx.namespace)
 	sum := 0
 	for command, n := range counts {
 		if pick(command) {
@@ -45,25 +45,25 @@ func (fx *fixture) countWhere(ctx context.Context, pick func(command string) boo
 	return sum, err
 }
 
-// writes counts what the provider has sent to make and change reservations.
-func (fx *fixture) writes() int {
+// countHostWrites counts what the provider has sent to make and change reservations.
+func (fx *fixture) countHostWrites() int {
 	fx.t.Helper()
-	return fx.sent("reservation-add") + fx.sent("reservation-update")
+	return fx.countCommands("reservation-add") + fx.countCommands("reservation-update")
 }
 
-// looks are the commands of heartbeats, snapshots and probes, which change
+// pollingCommands are the commands of heartbeats, snapshots and probes, which change
 // nothing: reservation-del, of a host that cannot be, asks whether the
 // hosts-database is there.
-var looks = []string{
+var pollingCommands = []string{
 	"status-get", "subnet4-list", "subnet4-get", "reservation-get-page", "lease4-get-page", "lease4-get-by-hw-address",
 	"list-commands", "version-get", "config-get", "statistic-get", "reservation-del",
 }
 
-// work counts the commands that are none of these.
-func (fx *fixture) work() int {
+// countNonPollingCommands counts the commands that are none of these.
+func (fx *fixture) countNonPollingCommands() int {
 	fx.t.Helper()
-	n, err := fx.countWhere(fx.t.Context(), func(command string) bool {
-		return !slices.ContainsFunc(looks, func(look string) bool { return command == look || command == kea.DHCPv6.Name(look) })
+	n, err := fx.tryCountCommandsWhere(fx.t.Context(), func(command string) bool {
+		return !slices.ContainsFunc(pollingCommands, func(look string) bool { return command == look || command == kea.DHCPv6.Name(look) })
 	})
 	if err != nil {
 		fx.t.Fatal(err)
@@ -74,15 +74,15 @@ func (fx *fixture) work() int {
 // awaitSnapshots waits until the provider has taken this many more snapshots.
 func (fx *fixture) awaitSnapshots(n int) {
 	fx.t.Helper()
-	fx.awaitSent(fx.family.Name("subnet4-list"), n)
+	fx.awaitMoreCommands(fx.family.Name("subnet4-list"), n)
 }
 
-// awaitSent waits until the provider has sent a command this many times more.
-func (fx *fixture) awaitSent(command string, n int) {
+// awaitMoreCommands waits until the provider has sent a command this many times more.
+func (fx *fixture) awaitMoreCommands(command string, n int) {
 	fx.t.Helper()
-	want := fx.sent(command) + n
+	want := fx.countCommands(command) + n
 	testenv.Eventually(fx.t, fmt.Sprintf("%d more %s", n, command), func(ctx context.Context) error {
-		got, err := fx.count(ctx, command)
+		got, err := fx.tryCountCommands(ctx, command)
 		if err == nil && got < want {
 			err = fmt.Errorf("there are %d less", want-got)
 		}
@@ -90,42 +90,42 @@ func (fx *fixture) awaitSent(command string, n int) {
 	})
 }
 
-// stillness is what does not change while nothing happens.
-type stillness struct {
+// activity is what does not change while nothing happens.
+type activity struct {
 	version              string
 	reconciles, commands int
 }
 
-func (fx *fixture) stillness(r client.Object) stillness {
+func (fx *fixture) getActivity(r client.Object) activity {
 	fx.t.Helper()
 	if err := fx.client.Get(fx.t.Context(), client.ObjectKeyFromObject(r), r); err != nil {
 		fx.t.Fatal(err)
 	}
-	return stillness{r.GetResourceVersion(), fx.reconciles(r.GetName()), fx.work()}
+	return activity{r.GetResourceVersion(), fx.countReconciles(r.GetName()), fx.countNonPollingCommands()}
 }
 
-// checkQuiet waits until nothing is done for KeaReservations while Kea is read several times. It waits in
+// awaitReservationsIdle waits until nothing is done for KeaReservations while Kea is read several times. It waits in
 // vain for one that is reconciled or written again and again.
-func (fx *fixture) checkQuiet(rs ...*v1alpha1.KeaReservation) {
+func (fx *fixture) awaitReservationsIdle(rs ...*v1alpha1.KeaReservation) {
 	fx.t.Helper()
-	fx.awaitFollowUps(rs...)
+	fx.awaitRequestedReconciles(rs...)
 	all := make([]client.Object, 0, len(rs))
 	for _, r := range rs {
 		all = append(all, r)
 	}
-	fx.awaitStill(all...)
+	fx.awaitNoActivity(all...)
 }
 
-// awaitStill is checkQuiet for resources of which nothing is due any more.
-func (fx *fixture) awaitStill(all ...client.Object) {
+// awaitNoActivity is awaitReservationsIdle for resources of which nothing is due any more.
+func (fx *fixture) awaitNoActivity(all ...client.Object) {
 	fx.t.Helper()
-	state := func() (out []stillness) {
+	state := func() (out []activity) {
 		fx.t.Helper()
 		for _, r := range all {
-			if fx.reconciles(r.GetName()) == 0 {
+			if fx.countReconciles(r.GetName()) == 0 {
 				fx.t.Fatal("the log does not tell of reconciles: this test would see nothing")
 			}
-			out = append(out, fx.stillness(r))
+			out = append(out, fx.getActivity(r))
 		}
 		return out
 	}
@@ -139,9 +139,9 @@ func (fx *fixture) awaitStill(all ...client.Object) {
 	})
 }
 
-// checkNothingStale waits until the namespace is quiet, and checks that reconciling every resource then changes
+// expectNothingStale waits until the namespace is quiet, and checks that reconciling every resource then changes
 // nothing in Kea and no condition.
-func (fx *fixture) checkNothingStale() {
+func (fx *fixture) expectNothingStale() {
 	fx.t.Helper()
 	kinds := slices.DeleteFunc(namespacedKinds(), func(k schema.GroupVersionKind) bool { return k.Kind == vitistack.NetworkNamespaceKind })
 	versions := func(ctx context.Context) (out []string) {
@@ -161,7 +161,7 @@ func (fx *fixture) checkNothingStale() {
 		fx.awaitSnapshots(3)
 	}
 	changes := func() int {
-		return strings.Count(strings.Join(fx.provider.linesAbout(fx.namespace), ""), "Changed Kea")
+		return strings.Count(strings.Join(fx.provider.getLogLinesWith(fx.namespace), ""), "Changed Kea")
 	}
 	before := changes()
 	if diff := testenv.ReconcileAll(fx.t, fx.client, fx.namespace, kinds...); diff != "" || changes() != before {

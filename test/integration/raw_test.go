@@ -25,8 +25,8 @@ import (
 // The tests of this file's helpers look at Kea through its own JSON, so that what a client of ours
 // leaves out or rewrites shows.
 
-// object is a JSON object.
-type object = map[string]any
+// jsonObject is a JSON object.
+type jsonObject = map[string]any
 
 // The values of Kea's operation-target.
 const (
@@ -37,43 +37,43 @@ const (
 // errNoHost says that Kea has no such host reservation.
 var errNoHost = errors.New("Kea has no reservation of it")
 
-// answer is what Kea answers to a command.
-type answer struct {
+// keaResponse is what Kea answers to a command.
+type keaResponse struct {
 	Result    int             `json:"result"`
 	Text      string          `json:"text"`
 	Arguments json.RawMessage `json:"arguments"`
 }
 
-// ask sends Kea a command and returns its answer, whatever the result.
-func (fx *fixture) ask(ctx context.Context, name string, arguments any) (answer, error) {
-	body, err := json.Marshal(object{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
+// trySendCommand sends Kea a command and returns its answer, whatever the result.
+func (fx *fixture) trySendCommand(ctx context.Context, name string, arguments any) (keaResponse, error) {
+	body, err := json.Marshal(jsonObject{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
 	if err != nil {
-		return answer{}, err
+		return keaResponse{}, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, fx.kea.URL, strings.NewReader(escaped(body)))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, fx.kea.URL, strings.NewReader(escapeNonASCII(body)))
 	if err != nil {
-		return answer{}, err
+		return keaResponse{}, err
 	}
 	req.Header.Set("Content-Type", "application/json")
-	resp, err := cmp.Or(fx.http, http.DefaultClient).Do(req)
+	resp, err := cmp.Or(fx.httpClient, http.DefaultClient).Do(req)
 	if err != nil {
-		return answer{}, err
+		return keaResponse{}, err
 	}
 	defer func() { _ = resp.Body.Close() }()
 	text, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return answer{}, err
+		return keaResponse{}, err
 	}
-	var all []answer
-	if err := json.Unmarshal([]byte(runes(text)), &all); err != nil || len(all) != 1 {
-		return answer{}, fmt.Errorf("%s: Kea answers %q: %w", name, text, err)
+	var all []keaResponse
+	if err := json.Unmarshal([]byte(decodeLatin1(text)), &all); err != nil || len(all) != 1 {
+		return keaResponse{}, fmt.Errorf("%s: Kea answers %q: %w", name, text, err)
 	}
 	return all[0], nil
 }
 
-// escaped writes each rune that is not ASCII as \uXXXX: Kea takes \u00e9 for the byte E9, and é for
+// escapeNonASCII writes each rune that is not ASCII as \uXXXX: Kea takes \u00e9 for the byte E9, and é for
 // the two bytes of UTF-8.
-func escaped(body []byte) string {
+func escapeNonASCII(body []byte) string {
 	var b strings.Builder
 	for _, r := range string(body) {
 		if r < utf8.RuneSelf {
@@ -85,8 +85,8 @@ func escaped(body []byte) string {
 	return b.String()
 }
 
-// runes is the counterpart of escaped. In the names of members Kea writes bytes as they are.
-func runes(text []byte) string {
+// decodeLatin1 is the counterpart of escaped. In the names of members Kea writes bytes as they are.
+func decodeLatin1(text []byte) string {
 	var b strings.Builder
 	for _, c := range text {
 		b.WriteRune(rune(c))
@@ -94,27 +94,27 @@ func runes(text []byte) string {
 	return b.String()
 }
 
-// mustAsk sends Kea a command that succeeds, and returns the arguments of the answer.
-func (fx *fixture) mustAsk(name string, arguments any) json.RawMessage {
+// sendCommand sends Kea a command that succeeds, and returns the arguments of the answer.
+func (fx *fixture) sendCommand(name string, arguments any) json.RawMessage {
 	fx.t.Helper()
-	a, err := fx.ask(fx.t.Context(), name, arguments)
+	a, err := fx.trySendCommand(fx.t.Context(), name, arguments)
 	if err != nil || a.Result != 0 {
 		fx.t.Fatalf("%s %v: %v, result %d: %s", name, arguments, err, a.Result, a.Text)
 	}
 	return a.Arguments
 }
 
-// putHost adds a host reservation outside the provider, as the JSON object that Kea gets.
-func (fx *fixture) putHost(target, hw, ip string, more object) {
+// createHostFromJSON adds a host reservation outside the provider, as the JSON object that Kea gets.
+func (fx *fixture) createHostFromJSON(target, hw, ip string, more jsonObject) {
 	fx.t.Helper()
-	h := object{"subnet-id": 1, "hw-address": hw, "ip-address": ip}
+	h := jsonObject{"subnet-id": 1, "hw-address": hw, "ip-address": ip}
 	maps.Copy(h, more)
-	fx.mustAsk("reservation-add", object{"reservation": h, "operation-target": target})
+	fx.sendCommand("reservation-add", jsonObject{"reservation": h, "operation-target": target})
 }
 
-// rawHost returns a host reservation of subnet 1 as Kea writes it, or errNoHost.
-func (fx *fixture) rawHost(ctx context.Context, target, hw string) (string, error) {
-	a, err := fx.ask(ctx, "reservation-get", object{
+// getHostJSON returns a host reservation of subnet 1 as Kea writes it, or errNoHost.
+func (fx *fixture) getHostJSON(ctx context.Context, target, hw string) (string, error) {
+	a, err := fx.trySendCommand(ctx, "reservation-get", jsonObject{
 		"subnet-id":        1,
 		"identifier-type":  "hw-address",
 		"identifier":       hw,
@@ -131,13 +131,13 @@ func (fx *fixture) rawHost(ctx context.Context, target, hw string) (string, erro
 	return string(a.Arguments), nil
 }
 
-// awaitHost waits until a check of Kea's host reservation passes. A host that is not there is nil.
-func (fx *fixture) awaitHost(target, hw, what string, check func(object) error) {
+// awaitHostJSON waits until a check of Kea's host reservation passes. A host that is not there is nil.
+func (fx *fixture) awaitHostJSON(target, hw, what string, check func(jsonObject) error) {
 	fx.t.Helper()
 	var last error // of the check; the one that time ends in says nothing
 	testenv.Eventually(fx.t, what, func(ctx context.Context) error {
-		text, err := fx.rawHost(ctx, target, hw)
-		var h object
+		text, err := fx.getHostJSON(ctx, target, hw)
+		var h jsonObject
 		if err == nil {
 			err = json.Unmarshal([]byte(text), &h)
 		}
@@ -149,8 +149,8 @@ func (fx *fixture) awaitHost(target, hw, what string, check func(object) error) 
 	})
 }
 
-// field returns a field of a KeaReservation or ClusterProviderConfig as JSON, "" if it is not set.
-func (fx *fixture) field(kind, name string, path ...string) string {
+// getFieldJSON returns a field of a KeaReservation or ClusterProviderConfig as JSON, "" if it is not set.
+func (fx *fixture) getFieldJSON(kind, name string, path ...string) string {
 	fx.t.Helper()
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(kind))
@@ -172,14 +172,14 @@ func (fx *fixture) field(kind, name string, path ...string) string {
 	return string(b)
 }
 
-// serverWarnings returns the warnings that the fixture's provider configuration reports about its
+// getServerWarnings returns the warnings that the fixture's provider configuration reports about its
 // server.
-func (fx *fixture) serverWarnings() string {
+func (fx *fixture) getServerWarnings() string {
 	fx.t.Helper()
 	var servers []struct {
 		Warnings []string `json:"warnings"`
 	}
-	text := fx.field(v1alpha1.ClusterProviderConfigKind, fx.namespace, "status", "servers")
+	text := fx.getFieldJSON(v1alpha1.ClusterProviderConfigKind, fx.namespace, "status", "servers")
 	if text == "" {
 		return ""
 	}
@@ -193,12 +193,12 @@ func (fx *fixture) serverWarnings() string {
 	return strings.Join(all, "\n")
 }
 
-// awaitWarning waits until the fixture's provider configuration reports a warning that contains
+// awaitServerWarning waits until the fixture's provider configuration reports a warning that contains
 // these parts.
-func (fx *fixture) awaitWarning(parts ...string) {
+func (fx *fixture) awaitServerWarning(parts ...string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("a warning with %q", parts), func(context.Context) error {
-		got := fx.serverWarnings()
+		got := fx.getServerWarnings()
 		for _, p := range parts {
 			if !strings.Contains(got, p) {
 				return fmt.Errorf("the warnings are %q", got)
@@ -208,8 +208,8 @@ func (fx *fixture) awaitWarning(parts ...string) {
 	})
 }
 
-// contains fails the test where a text lacks a part.
-func contains(t *testing.T, what, text string, parts ...string) {
+// expectContains fails the test where a text lacks a part.
+func expectContains(t *testing.T, what, text string, parts ...string) {
 	t.Helper()
 	for _, p := range parts {
 		if !strings.Contains(text, p) {

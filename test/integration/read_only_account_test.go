@@ -16,17 +16,17 @@ import (
 // tried that would write. A resource that is to be written names the command that is refused.
 func TestReadOnlyAccount(t *testing.T) {
 	t.Parallel()
-	f := &filter{refuses: changesKea}
-	fx := newFixture(t, testenv.KeaOptions{}, f.front(t))
-	fx.putHost(inMemory, mac, "10.123.0.60", nil)
-	r := fx.reservation("vm01", params{HWAddress: mac})
-	r.Spec.ManagementPolicies = observe
-	fx.created(r)
-	equal(t, "status.atProvider.ipAddress", r.Status.AtProvider.IPAddress, "10.123.0.60")
-	fx.await(fx.config(), isReady)
-	if n, names := f.refused(); n > 0 {
+	f := &commandFilter{refuses: changesKea}
+	fx := newFixture(t, testenv.KeaOptions{}, f.startProxy(t))
+	fx.createHostFromJSON(inMemory, mac, "10.123.0.60", nil)
+	r := fx.newReservation("vm01", reservationParams{HWAddress: mac})
+	r.Spec.ManagementPolicies = observeOnly
+	fx.createReadyReservation(r)
+	expectEqual(t, "status.atProvider.ipAddress", r.Status.AtProvider.IPAddress, "10.123.0.60")
+	fx.awaitConditions(fx.newConfig(), isReady)
+	if n, names := f.getRefusedCommands(); n > 0 {
 		t.Errorf("commands that write were sent: %v", names)
 	}
-	edit(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = nil })
-	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "reservation-update"})
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = nil })
+	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "reservation-update"})
 }

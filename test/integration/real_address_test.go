@@ -36,7 +36,7 @@ func (fx *dualStack) bootInterface(mac, duid string, iaid uint32, age time.Durat
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	fx.ask6("lease6-update", object{
+	fx.sendCommand6("lease6-update", jsonObject{
 		"ip-address": address,
 		"duid":       duid,
 		"iaid":       iaid,
@@ -46,14 +46,14 @@ func (fx *dualStack) bootInterface(mac, duid string, iaid uint32, age time.Durat
 	return address
 }
 
-func (fx *dualStack) ask6(command string, arguments object) {
+func (fx *dualStack) sendCommand6(command string, arguments jsonObject) {
 	fx.t.Helper()
-	(&fixture{t: fx.t, kea: fx.kea6}).mustAsk(command, arguments)
+	(&fixture{t: fx.t, kea: fx.kea6}).sendCommand(command, arguments)
 }
 
-// awaitShown waits until a machine's status shows one IPv6 address for each interface, and its
+// awaitIPv6Status waits until a machine's status shows one IPv6 address for each interface, and its
 // IPv6Reserved condition starts with a text of the form "status: message".
-func (fx *dualStack) awaitShown(nc *vitistack.NetworkConfiguration, condition string, addresses ...netip.Addr) {
+func (fx *dualStack) awaitIPv6Status(nc *vitistack.NetworkConfiguration, condition string, addresses ...netip.Addr) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("%s to show %s and %q", nc.Name, addresses, condition), func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(nc), nc); err != nil {
@@ -77,61 +77,61 @@ func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 	const shared, oldDUID, newDUID, thirdDUID = "00:02:00:00:ab:11:67:01", "00:02:00:00:ab:11:67:02", "00:02:00:00:ab:11:67:03", "00:02:00:00:ab:11:67:04"
 	const eth0, eth1 = "52:54:00:67:00:01", "52:54:00:67:00:02"
 	fx := newDualStack(t)
-	nn := fx.networkNamespace(subnet)
+	nn := fx.createNetworkNamespace(subnet)
 	nn.Status.IPv6Prefix = "2001:db8:123::/64"
-	fx.setPrefix(nn, subnet)
+	fx.updateNetworkStatus(nn, subnet)
 
 	t.Log("Two interfaces that send one DUID show their own addresses, and the first one's is reserved.")
 	first := fx.bootInterface(eth0, shared, 1, time.Minute)
 	second := fx.bootInterface(eth1, shared, 2, 0)
 	m := &dualStackMachine{name: "reinstalled", mac: "52:54:00:67:00:03"}
 	m.address = fx.bootInterface(m.mac, oldDUID, 1, time.Minute)
-	fx.awaitSent("lease6-get-page", 2)
+	fx.awaitMoreCommands("lease6-get-page", 2)
 	fx.awaitSnapshots(2)
-	two := fx.networkConfiguration("two", eth0, eth1)
-	fx.create(two)
-	fx.add(m)
-	fx.awaitShown(two, "False: reserved in Kea: 1 of 2; eth1: "+eth1+" sends the same DUID as "+eth0, first, second)
-	if host, err := fx.at6.Reservation(t.Context(), kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeDUID, Value: shared}); err != nil || host.IPAddress != first {
+	two := fx.newNetworkConfiguration("two", eth0, eth1)
+	fx.createObject(two)
+	fx.createMachine(m)
+	fx.awaitIPv6Status(two, "False: reserved in Kea: 1 of 2; eth1: "+eth1+" sends the same DUID as "+eth0, first, second)
+	if host, err := fx.kea6Client.Reservation(t.Context(), kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeDUID, Value: shared}); err != nil || host.IPAddress != first {
 		t.Errorf("kea-dhcp6 has %+v, %v; want %s", host, err, first)
 	}
-	fx.delete(two)
+	fx.deleteObject(two)
 
 	t.Log("A reinstalled machine shows its leased address while the old DUID has a lease.")
-	fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: oldDUID})
+	fx.awaitPinnedIPv6Address(m, kea.Identifier{Type: kea.TypeDUID, Value: oldDUID})
 	interim := fx.bootInterface(m.mac, newDUID, 1, 30*time.Second)
-	fx.awaitShown(m.nc, "False: eth0: "+m.mac+" has leased "+interim.String(), interim)
+	fx.awaitIPv6Status(m.nc, "False: eth0: "+m.mac+" has leased "+interim.String(), interim)
 
 	t.Log("At the first renewal after that lease has ended, the reserved address moves to the new DUID.")
-	fx.ask6("lease6-del", object{"ip-address": m.address})
-	fx.awaitSent("lease6-get-page", 3)
-	fx.awaitShown(m.nc, "False", interim)
+	fx.sendCommand6("lease6-del", jsonObject{"ip-address": m.address})
+	fx.awaitMoreCommands("lease6-get-page", 3)
+	fx.awaitIPv6Status(m.nc, "False", interim)
 	fx.bootInterface(m.mac, newDUID, 1, 0)
-	fx.awaitShown(m.nc, "True", interim)
+	fx.awaitIPv6Status(m.nc, "True", interim)
 	m.duid = newDUID
-	equal(t, "the next lease", fx.lease6(m), m.address)
-	fx.awaitShown(m.nc, "True", m.address)
-	fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: newDUID})
+	expectEqual(t, "the next lease", fx.requestLease6(m), m.address)
+	fx.awaitIPv6Status(m.nc, "True", m.address)
+	fx.awaitPinnedIPv6Address(m, kea.Identifier{Type: kea.TypeDUID, Value: newDUID})
 
 	t.Log("Kea does not record an early renewal, so the message advises deleting both leases.")
 	fx.bootInterface(m.mac, newDUID, 1, time.Minute)
 	m.duid = thirdDUID
 	interim = fx.bootInterface(m.mac, thirdDUID, 1, 30*time.Second)
-	fx.awaitShown(m.nc, "False: eth0: "+m.mac+" has leased "+interim.String(), interim)
-	fx.ask6("lease6-del", object{"ip-address": m.address})
-	equal(t, "the renewed lease", fx.lease6(m), interim)
-	fx.awaitSent("lease6-get-page", 3)
-	fx.awaitShown(m.nc, "False", interim)
-	fx.ask6("lease6-del", object{"ip-address": interim})
-	fx.awaitShown(m.nc, "True", fx.lease6(m))
-	equal(t, "the next lease", fx.lease6(m), m.address)
-	fx.awaitShown(m.nc, "True", m.address)
-	moved := fx.awaitPinned(m, kea.Identifier{Type: kea.TypeDUID, Value: thirdDUID})
+	fx.awaitIPv6Status(m.nc, "False: eth0: "+m.mac+" has leased "+interim.String(), interim)
+	fx.sendCommand6("lease6-del", jsonObject{"ip-address": m.address})
+	expectEqual(t, "the renewed lease", fx.requestLease6(m), interim)
+	fx.awaitMoreCommands("lease6-get-page", 3)
+	fx.awaitIPv6Status(m.nc, "False", interim)
+	fx.sendCommand6("lease6-del", jsonObject{"ip-address": interim})
+	fx.awaitIPv6Status(m.nc, "True", fx.requestLease6(m))
+	expectEqual(t, "the next lease", fx.requestLease6(m), m.address)
+	fx.awaitIPv6Status(m.nc, "True", m.address)
+	moved := fx.awaitPinnedIPv6Address(m, kea.Identifier{Type: kea.TypeDUID, Value: thirdDUID})
 
 	t.Log("The new KeaReservation6 is not mistaken for a restored one, whose deletion would wait.")
-	fx.delete(m.nc)
-	fx.delete(moved)
-	fx.awaitGone(moved)
+	fx.deleteObject(m.nc)
+	fx.deleteObject(moved)
+	fx.awaitDeletion(moved)
 }
 
 // TestTemplateMatchClientID checks that a machine keeps its allocated address through a network boot.
@@ -144,11 +144,11 @@ func TestTemplateMatchClientID(t *testing.T) {
 	fx := newFixture(t, o, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.SubnetTemplate = v1alpha1.SubnetTemplate{MatchClientID: new(false), EvaluateAdditionalClasses: []string{}}
 	})
-	nn := fx.networkNamespace(prefix)
-	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged })
-	r := fx.reservation("vm", params{Subnet: prefix, HWAddress: macOf(1), Allocate: &v1alpha1.Allocation{}})
-	fx.create(r)
-	fx.await(r, isReady)
+	nn := fx.createNetworkNamespace(prefix)
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged })
+	r := fx.newReservation("vm", reservationParams{Subnet: prefix, HWAddress: macOf(1), Allocate: &v1alpha1.Allocation{}})
+	fx.createObject(r)
+	fx.awaitConditions(r, isReady)
 	for _, clientID := range []string{"firmware", "system"} {
 		got, err := relay.Lease(macOf(1), addr("10.71.0.1"), testenv.Patience, testenv.DHCPOption{Code: 61, Data: []byte(clientID)})
 		if want := r.Status.AtProvider.IPAddress; err != nil || got.String() != want {
@@ -163,22 +163,22 @@ func TestRouterKeepsPrefix(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
 	m := &dualStackMachine{name: "router", mac: "52:54:00:67:00:04"}
-	router := host6(m.mac, ip6("50"))
+	router := newHost6(m.mac, ip6("50"))
 	router.Identifier = kea.Identifier{Type: kea.TypeDUID, Value: relay6.LinkLayerDUID(m.mac)}
-	router.SetDelegatedPrefixes(delegated)
-	if err := fx.at6.AddReservation(t.Context(), kea.TargetMemory, router); err != nil {
+	router.SetDelegatedPrefixes(delegatedPrefixes)
+	if err := fx.kea6Client.AddReservation(t.Context(), kea.TargetMemory, router); err != nil {
 		t.Fatal(err)
 	}
-	nn := fx.networkNamespace(subnet)
+	nn := fx.createNetworkNamespace(subnet)
 	nn.Status.IPv6Prefix = ip6("/64")
-	fx.setPrefix(nn, subnet)
+	fx.updateNetworkStatus(nn, subnet)
 	m.address = fx.bootInterface(m.mac, router.Identifier.Value, 1, 0)
-	fx.add(m)
-	fx.awaitShown(m.nc, "True", addr(ip6("50")))
+	fx.createMachine(m)
+	fx.awaitIPv6Status(m.nc, "True", addr(ip6("50")))
 
 	advertise, err := fx.relay6.Solicit(relay6.Device{DUID: router.Identifier.Value, IAID: 1}, addr(ip6("1")), testenv.Patience, &dhcpv6.OptIAPD{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the prefix", advertise.Options.OneIAPD().Options.Prefixes()[0].Prefix.String(), delegated[0].Prefix)
+	expectEqual(t, "the prefix", advertise.Options.OneIAPD().Options.Prefixes()[0].Prefix.String(), delegatedPrefixes[0].Prefix)
 }

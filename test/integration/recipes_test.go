@@ -43,7 +43,7 @@ type recipe struct {
 }
 
 // newRecipe starts a Kea with additional global settings.
-func newRecipe(t *testing.T, settings object) recipe {
+func newRecipe(t *testing.T, settings jsonObject) recipe {
 	t.Helper()
 	o := testenv.KeaOptions{Extra: settings}
 	relay := testenv.NewRelay(t, 1)
@@ -51,35 +51,35 @@ func newRecipe(t *testing.T, settings object) recipe {
 	return recipe{newFixture(t, o), relay}
 }
 
-func (r recipe) parse(manifest string, into any) {
+func (r recipe) parseManifest(manifest string, into any) {
 	r.t.Helper()
 	if err := yaml.UnmarshalStrict([]byte(manifest), into); err != nil {
 		r.t.Fatalf("%v\n%s", err, manifest)
 	}
 }
 
-func (r recipe) createSubnet(manifest string) *v1alpha1.KeaSubnet {
+func (r recipe) createSubnetFromManifest(manifest string) *v1alpha1.KeaSubnet {
 	r.t.Helper()
 	n := &v1alpha1.KeaSubnet{}
-	r.parse(manifest, n)
+	r.parseManifest(manifest, n)
 	n.Namespace = r.namespace
-	n.Spec.ProviderConfigReference = r.numbered(0).Spec.ProviderConfigReference
-	r.create(n)
+	n.Spec.ProviderConfigReference = r.newNumberedReservation(0).Spec.ProviderConfigReference
+	r.createObject(n)
 	return n
 }
 
-func (r recipe) createReservation(manifest string) *v1alpha1.KeaReservation {
+func (r recipe) createReservationFromManifest(manifest string) *v1alpha1.KeaReservation {
 	r.t.Helper()
 	var documented v1alpha1.KeaReservation
-	r.parse(manifest, &documented)
-	created := r.reservation(documented.Name, documented.Spec.ForProvider)
-	r.create(created)
+	r.parseManifest(manifest, &documented)
+	created := r.newReservation(documented.Name, documented.Spec.ForProvider)
+	r.createObject(created)
 	return created
 }
 
-// discover returns the offer for a device. It repeats the request, because Kea drops packets while
+// awaitOffer returns the offer for a device. It repeats the request, because Kea drops packets while
 // it applies a command.
-func (r recipe) discover(hw string, subnet netip.Addr, sends ...testenv.DHCPOption) (offer testenv.DHCPAnswer) {
+func (r recipe) awaitOffer(hw string, subnet netip.Addr, sends ...testenv.DHCPOption) (offer testenv.DHCPAnswer) {
 	r.t.Helper()
 	testenv.Eventually(r.t, "an offer for "+hw, func(context.Context) (err error) {
 		offer, err = r.relay.Discover(hw, subnet, 5*time.Second, sends...)
@@ -88,7 +88,7 @@ func (r recipe) discover(hw string, subnet netip.Addr, sends ...testenv.DHCPOpti
 	return offer
 }
 
-func (r recipe) obtainLease(hw string, subnet netip.Addr, sends ...testenv.DHCPOption) (address netip.Addr) {
+func (r recipe) awaitLease(hw string, subnet netip.Addr, sends ...testenv.DHCPOption) (address netip.Addr) {
 	r.t.Helper()
 	testenv.Eventually(r.t, "a lease for "+hw, func(context.Context) (err error) {
 		address, err = r.relay.Lease(hw, subnet, 5*time.Second, sends...)
@@ -99,7 +99,7 @@ func (r recipe) obtainLease(hw string, subnet netip.Addr, sends ...testenv.DHCPO
 
 func TestRecipeNetworkBoot(t *testing.T) {
 	t.Parallel()
-	var classes object
+	var classes jsonObject
 	if err := json.Unmarshal([]byte("{"+manualCode(t, "network-boot.md", `"client-classes"`)+"}"), &classes); err != nil {
 		t.Fatal(err)
 	}
@@ -116,12 +116,12 @@ func TestRecipeNetworkBoot(t *testing.T) {
 	}
 	r := newRecipe(t, classes)
 	subnetManifest, reservationManifest, _ := strings.Cut(string(example), "---\n")
-	r.await(r.createSubnet(subnetManifest), isReady)
+	r.awaitConditions(r.createSubnetFromManifest(subnetManifest), isReady)
 	const inPool, outsidePool, ownScript = "52:54:00:64:05:03", "52:54:00:64:05:02", "52:54:00:64:05:01"
-	plain := r.reservation("node2", params{Subnet: "10.64.5.0/24", HWAddress: outsidePool, IPAddress: "10.64.5.11"})
-	r.create(plain)
-	r.await(plain, isReady)
-	r.await(r.createReservation(reservationManifest), isReady)
+	plain := r.newReservation("node2", reservationParams{Subnet: "10.64.5.0/24", HWAddress: outsidePool, IPAddress: "10.64.5.11"})
+	r.createObject(plain)
+	r.awaitConditions(plain, isReady)
+	r.awaitConditions(r.createReservationFromManifest(reservationManifest), isReady)
 
 	network := addr("10.64.5.0")
 	architecture := func(code byte) testenv.DHCPOption {
@@ -146,7 +146,7 @@ func TestRecipeNetworkBoot(t *testing.T) {
 			if hw == ownScript {
 				want.BootFile = strings.Replace(tc.file, "boot.ipxe", "rescue.ipxe", 1)
 			}
-			offer := r.discover(hw, network, append(tc.sends, testenv.DHCPOption{Code: optionRequestList, Data: []byte{optionBootFile}})...)
+			offer := r.awaitOffer(hw, network, append(tc.sends, testenv.DHCPOption{Code: optionRequestList, Data: []byte{optionBootFile}})...)
 			got := received{offer.NextServer.String(), string(offer.Options[optionBootFile]), string(offer.Options[optionVendorClass])}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s with %s: -want, +got:\n%s", firmware, hw, diff)
@@ -154,7 +154,7 @@ func TestRecipeNetworkBoot(t *testing.T) {
 		}
 	}
 	for _, clientID := range []string{"firmware", "operating system"} {
-		if got := r.obtainLease(outsidePool, network, testenv.DHCPOption{Code: optionClientID, Data: []byte(clientID)}); got != addr("10.64.5.11") {
+		if got := r.awaitLease(outsidePool, network, testenv.DHCPOption{Code: optionClientID, Data: []byte(clientID)}); got != addr("10.64.5.11") {
 			t.Errorf("the %s leased %s, want the reserved address 10.64.5.11", clientID, got)
 		}
 	}
@@ -162,21 +162,21 @@ func TestRecipeNetworkBoot(t *testing.T) {
 
 func TestRecipeVirtualIP(t *testing.T) {
 	t.Parallel()
-	r := newRecipe(t, object{"match-client-id": false}) // As for network boot. Leases then show no client-id.
-	vip := r.createReservation(manualCode(t, "reservations.md", "name: ingress-vip"))
-	r.await(vip, isReady)
+	r := newRecipe(t, jsonObject{"match-client-id": false}) // As for network boot. Leases then show no client-id.
+	vip := r.createReservationFromManifest(manualCode(t, "reservations.md", "name: ingress-vip"))
+	r.awaitConditions(vip, isReady)
 	if warning := vip.GetCondition(v1alpha1.TypeWarning); warning.Status == corev1.ConditionTrue {
 		t.Errorf("the reservation has the warning %q", warning.Message)
 	}
 	address := addr(vip.Status.AtProvider.IPAddress)
 	requests := func() netip.Addr {
-		return r.discover(mac, address, testenv.DHCPOption{Code: optionRequested, Data: address.AsSlice()}).Address
+		return r.awaitOffer(mac, address, testenv.DHCPOption{Code: optionRequested, Data: address.AsSlice()}).Address
 	}
 	if requests() == address {
 		t.Errorf("Kea offers the virtual IP address %s to a client that requests it", address)
 	}
-	r.delete(vip)
-	r.awaitGone(vip)
+	r.deleteObject(vip)
+	r.awaitDeletion(vip)
 	if got := requests(); got != address {
 		t.Errorf("after the deletion, a client that requests %s is offered %s", address, got)
 	}
@@ -187,12 +187,12 @@ func TestRecipeWithoutSubnetReference(t *testing.T) {
 	t.Parallel()
 	r := newRecipe(t, nil)
 	subnetManifest, reservationManifest, _ := strings.Cut(manualCode(t, "subnets.md", "kind: KeaSubnet"), "---\n")
-	early := r.createReservation(reservationManifest)
-	r.await(early, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSubnetNotFound})
-	r.createSubnet(subnetManifest)
-	r.await(early, isReady)
+	early := r.createReservationFromManifest(reservationManifest)
+	r.awaitConditions(early, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSubnetNotFound})
+	r.createSubnetFromManifest(subnetManifest)
+	r.awaitConditions(early, isReady)
 	want := addr(early.Spec.ForProvider.IPAddress)
-	if got := r.discover(early.Spec.ForProvider.HWAddress, want).Address; got != want {
+	if got := r.awaitOffer(early.Spec.ForProvider.HWAddress, want).Address; got != want {
 		t.Errorf("the machine is offered %s, want %s", got, want)
 	}
 }
@@ -201,21 +201,21 @@ func TestRecipeQuota(t *testing.T) {
 	t.Parallel()
 	r := newRecipe(t, nil)
 	quota := &corev1.ResourceQuota{}
-	r.parse(strings.Replace(manualCode(t, "tenants.md", "kind: ResourceQuota"), `"50"`, `"1"`, 1), quota)
+	r.parseManifest(strings.Replace(manualCode(t, "tenants.md", "kind: ResourceQuota"), `"50"`, `"1"`, 1), quota)
 	quota.Namespace = r.namespace
-	r.create(quota)
+	r.createObject(quota)
 	testenv.Eventually(t, "Kubernetes to count the quota's resources", func(ctx context.Context) error {
-		if err := r.client.Get(ctx, r.key(quota.Name), quota); err != nil || len(quota.Status.Used) < len(quota.Spec.Hard) {
+		if err := r.client.Get(ctx, r.newObjectKey(quota.Name), quota); err != nil || len(quota.Status.Used) < len(quota.Spec.Hard) {
 			return errors.Join(err, fmt.Errorf("its status is %+v", quota.Status))
 		}
 		return nil
 	})
 	allocating := func(n int) *v1alpha1.KeaReservation {
-		return r.reservation(fmt.Sprint("vm", n), params{Subnet: subnet, HWAddress: macOf(n), Allocate: &v1alpha1.Allocation{}})
+		return r.newReservation(fmt.Sprint("vm", n), reservationParams{Subnet: subnet, HWAddress: macOf(n), Allocate: &v1alpha1.Allocation{}})
 	}
 	first := allocating(1)
-	r.create(first)
-	r.await(first, isReady)
+	r.createObject(first)
+	r.awaitConditions(first, isReady)
 	if err := r.client.Create(t.Context(), allocating(2)); !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), "exceeded quota") {
 		t.Errorf("creating a KeaReservation beyond the quota: got %v, want an exceeded quota", err)
 	}
@@ -229,14 +229,14 @@ func TestRecipeDDNS(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = ddns.Close() })
-	r := newRecipe(t, object{
-		"dhcp-ddns":              object{"enable-updates": true, "server-port": netip.MustParseAddrPort(ddns.LocalAddr().String()).Port()},
+	r := newRecipe(t, jsonObject{
+		"dhcp-ddns":              jsonObject{"enable-updates": true, "server-port": netip.MustParseAddrPort(ddns.LocalAddr().String()).Port()},
 		"ddns-qualifying-suffix": "example.com",
 	})
-	named := r.reservation("vm", params{Subnet: subnet, HWAddress: mac, IPAddress: "10.123.0.50", Hostname: new("www")})
-	r.create(named)
-	r.await(named, isReady)
-	r.obtainLease(mac, addr("10.123.0.0"), testenv.DHCPOption{Code: optionHostname, Data: []byte("own-name")})
+	named := r.newReservation("vm", reservationParams{Subnet: subnet, HWAddress: mac, IPAddress: "10.123.0.50", Hostname: new("www")})
+	r.createObject(named)
+	r.awaitConditions(named, isReady)
+	r.awaitLease(mac, addr("10.123.0.0"), testenv.DHCPOption{Code: optionHostname, Data: []byte("own-name")})
 
 	if err := ddns.SetReadDeadline(time.Now().Add(testenv.Patience)); err != nil {
 		t.Fatal(err)

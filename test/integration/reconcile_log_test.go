@@ -9,18 +9,18 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// reconciles counts how often the fixture's provider has reconciled a KeaReservation, according to
+// countReconciles counts how often the fixture's provider has reconciled a KeaReservation, according to
 // its log. controller_runtime_reconcile_total includes the reconciles of all tests.
-func (fx *fixture) reconciles(name string) int {
+func (fx *fixture) countReconciles(name string) int {
 	fx.t.Helper()
 	n := 0
-	for _, line := range fx.provider.linesAbout(fx.namespace) {
+	for _, line := range fx.provider.getLogLinesWith(fx.namespace) {
 		var told struct {
 			Controller string
 			Request    types.NamespacedName
 		}
 		if strings.Contains(line, `"Reconciling"`) && json.Unmarshal([]byte(line), &told) == nil &&
-			strings.HasPrefix(told.Controller, "managed/") && told.Request == fx.key(name) {
+			strings.HasPrefix(told.Controller, "managed/") && told.Request == fx.newObjectKey(name) {
 			n++
 		}
 	}

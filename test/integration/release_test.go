@@ -25,7 +25,7 @@ import (
 
 // A resource in any namespace keeps the leases of its device, so each test of expireLease has its own machines.
 
-func releasing(delay time.Duration, expireLease bool) func(*v1alpha1.ClusterProviderConfig) {
+func withRelease(delay time.Duration, expireLease bool) func(*v1alpha1.ClusterProviderConfig) {
 	return func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Release = v1alpha1.Release{Delay: metav1.Duration{Duration: delay}, ExpireLease: expireLease}
 	}
@@ -38,22 +38,22 @@ func poolOfThree() testenv.KeaOptions {
 	}
 }
 
-// relayedSite starts a Kea with a relay for the cluster, and creates no provider configuration.
-func (c *cluster) relayedSite(o testenv.KeaOptions) relayedSite {
+// newRelayedSite starts a Kea with a relay for the cluster, and creates no provider configuration.
+func (c *cluster) newRelayedSite(o testenv.KeaOptions) relayedSite {
 	relay := testenv.NewRelay(c.t, 1)
 	relay.Configure(0, &o)
 	s := relayedSite{c.newFixture(c.t, testenv.StartKea(c.t, o)), relay}
-	s.look(s.kea, "", "")
+	s.connectToKea(s.kea, "", "")
 	return s
 }
 
-// ageLease makes a lease with Kea's default lifetime due for renewal. In the first quarter of a lease, Kea
+// backdateLease makes a lease with Kea's default lifetime due for renewal. In the first quarter of a lease, Kea
 // answers from its lease cache: it neither stores the request nor sends it to its HA partner.
-func (fx *fixture) ageLease(hw, address string) {
+func (fx *fixture) backdateLease(hw, address string) {
 	fx.t.Helper()
 	const lifetime = 2 * time.Hour
 	expires := time.Now().Add(lifetime / 2)
-	fx.command("lease4-update", object{
+	fx.sendMapCommand("lease4-update", jsonObject{
 		"ip-address": address,
 		"hw-address": hw,
 		"valid-lft":  int(lifetime.Seconds()),
@@ -61,12 +61,12 @@ func (fx *fixture) ageLease(hw, address string) {
 	})
 }
 
-// prune deletes resources and waits until they are gone.
-func (fx *fixture) prune(rs ...*v1alpha1.KeaReservation) {
+// deleteReservationsAndWait deletes resources and waits until they are gone.
+func (fx *fixture) deleteReservationsAndWait(rs ...*v1alpha1.KeaReservation) {
 	fx.t.Helper()
 	for _, r := range rs {
-		fx.delete(r)
-		fx.awaitGone(r)
+		fx.deleteObject(r)
+		fx.awaitDeletion(r)
 	}
 }
 
@@ -74,7 +74,7 @@ func (fx *fixture) prune(rs ...*v1alpha1.KeaReservation) {
 func (fx *fixture) awaitHold(n int, held bool) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("a reservation of %s with hold=%t", macOf(n), held), func(ctx context.Context) error {
-		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(macOf(n)))
+		r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(macOf(n)))
 		if err == nil && reservation.IsHeld(&r) != held {
 			err = fmt.Errorf("its user-context is %v", r.UserContext)
 		}
@@ -82,10 +82,10 @@ func (fx *fixture) awaitHold(n int, held bool) {
 	})
 }
 
-func awaitReleased(t testing.TB, at *kea.Client, subnetID uint32, n int) {
+func awaitHostReleased(t testing.TB, keaClient *kea.Client, subnetID uint32, n int) {
 	t.Helper()
 	testenv.Eventually(t, "the release of "+macOf(n), func(ctx context.Context) error {
-		_, err := at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(macOf(n)))
+		_, err := keaClient.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(macOf(n)))
 		if errors.Is(err, kea.ErrNotFound) {
 			return nil
 		}
@@ -93,9 +93,9 @@ func awaitReleased(t testing.TB, at *kea.Client, subnetID uint32, n int) {
 	})
 }
 
-func isLeased(t testing.TB, at *kea.Client, address string) bool {
+func isLeased(t testing.TB, keaClient *kea.Client, address string) bool {
 	t.Helper()
-	l, err := at.LeaseOfAddress(t.Context(), addr(address))
+	l, err := keaClient.LeaseOfAddress(t.Context(), addr(address))
 	if err != nil && !errors.Is(err, kea.ErrNotFound) {
 		t.Fatal(err)
 	}
@@ -107,28 +107,28 @@ func isLeased(t testing.TB, at *kea.Client, address string) bool {
 func TestUndoPrune(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start()
-	s := c.relayedSite(testenv.KeaOptions{})
+	c.startProvider()
+	s := c.newRelayedSite(testenv.KeaOptions{})
 	relay := s.relay
-	config := s.config()
-	releasing(time.Hour, true)(config)
-	s.create(config)
+	config := s.newConfig()
+	withRelease(time.Hour, true)(config)
+	s.createObject(config)
 
 	running := awaitLease(t, relay, macOf(1))
 	off := awaitLease(t, relay, macOf(2))
-	specs := []params{{}, {BootFileName: new("own.efi")}, {Allocate: &v1alpha1.Allocation{}}}
+	specs := []reservationParams{{}, {BootFileName: new("own.efi")}, {Allocate: &v1alpha1.Allocation{}}}
 	var rs []*v1alpha1.KeaReservation
 	for i, p := range specs {
-		rs = append(rs, s.apply(i+1, p))
+		rs = append(rs, s.createReservation(i+1, p))
 	}
-	before := s.awaitDistinct(rs...)
-	s.command("lease4-del", object{"ip-address": off})
-	s.prune(rs...)
+	before := s.awaitDistinctAddresses(rs...)
+	s.sendMapCommand("lease4-del", jsonObject{"ip-address": off})
+	s.deleteReservationsAndWait(rs...)
 	if err := relay.Renew(macOf(1), addr(running), testenv.Patience); err != nil {
 		t.Errorf("the renewal during the delay: %v", err)
 	}
 	c.provider.stop()
-	c.start()
+	c.startProvider()
 	s.awaitSnapshots(2)
 	s.kea.RestartWithoutLeases(t)
 	s.awaitOffer(macOf(2), off, "own.efi")
@@ -136,11 +136,11 @@ func TestUndoPrune(t *testing.T) {
 	for i, p := range specs {
 		p.HWAddress = macOf(i + 1)
 		name := []string{"vm1", "renamed", "vm3"}[i]
-		r := s.reservation(name, p)
-		s.create(r)
+		r := s.newReservation(name, p)
+		s.createObject(r)
 		s.awaitAddress(r, before[rs[i].Name])
 		s.awaitHold(i+1, false)
-		equal(t, "the lease of "+name, awaitLease(t, relay, p.HWAddress), before[rs[i].Name])
+		expectEqual(t, "the lease of "+name, awaitLease(t, relay, p.HWAddress), before[rs[i].Name])
 	}
 }
 
@@ -149,112 +149,112 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	t.Parallel()
 	o := subnetWithID(1)
 	o.Subnets[0].Reservations = []map[string]any{{"hw-address": macOf(1), "ip-address": addressOf(40), "boot-file-name": "file.pxe"}}
-	s := newRelayedSite(t, o, releasing(time.Hour, false))
-	r := s.apply(1, params{})
+	s := newRelayedSite(t, o, withRelease(time.Hour, false))
+	r := s.createReservation(1, reservationParams{})
 	s.awaitAddress(r, addressOf(40))
-	edit(s.fixture, r, withAddress(addressOf(50)))
+	updateObject(s.fixture, r, withAddress(addressOf(50)))
 	s.awaitAddress(r, addressOf(50))
-	s.prune(r)
+	s.deleteReservationsAndWait(r)
 
 	s.kea.Restart(t)
 	s.awaitHold(1, true)
 	s.awaitOffer(macOf(1), addressOf(50), "file.pxe")
-	s.awaitAddress(s.apply(1, params{}), addressOf(50))
+	s.awaitAddress(s.createReservation(1, reservationParams{}), addressOf(50))
 }
 
 // Deleting the CRD deletes every KeaReservation. That can be undone like a prune.
 func TestUndoCRDDeletion(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
-	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.start()
-	s := c.relayedSite(testenv.KeaOptions{})
-	config := s.config()
-	releasing(time.Hour, true)(config)
-	s.create(config)
+	c := newCluster(t, append([]string{reservationCRD}, configCRDs...)...)
+	c.grantPermissions("provider-kea", clusterRole(t).Rules...)
+	c.startProvider()
+	s := c.newRelayedSite(testenv.KeaOptions{})
+	config := s.newConfig()
+	withRelease(time.Hour, true)(config)
+	s.createObject(config)
 	address := awaitLease(t, s.relay, macOf(1))
-	s.awaitAddress(s.apply(1, params{}), address)
+	s.awaitAddress(s.createReservation(1, reservationParams{}), address)
 
-	c.uninstall(keaReservations)
+	c.uninstallCRD(reservationCRD)
 	s.awaitHold(1, true)
 	if err := s.relay.Renew(macOf(1), addr(address), testenv.Patience); err != nil {
 		t.Errorf("the renewal during the delay: %v", err)
 	}
-	s.command("lease4-del", object{"ip-address": address})
+	s.sendMapCommand("lease4-del", jsonObject{"ip-address": address})
 
-	c.install(keaReservations)
-	s.awaitAddress(s.apply(1, params{}), address)
+	c.installCRDs(reservationCRD)
+	s.awaitAddress(s.createReservation(1, reservationParams{}), address)
 	s.awaitHold(1, false)
-	equal(t, "the lease after the undo", awaitLease(t, s.relay, macOf(1)), address)
+	expectEqual(t, "the lease after the undo", awaitLease(t, s.relay, macOf(1)), address)
 }
 
 // A provider that is killed during a release leaves the rest of it to its successor.
 func TestProviderDiesDuringRelease(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start()
-	s := c.relayedSite(poolOfThree())
+	c.startProvider()
+	s := c.newRelayedSite(poolOfThree())
 	proxy := newInterceptor(t, s.kea)
-	config := s.config()
-	releasing(time.Second, true)(config)
+	config := s.newConfig()
+	withRelease(time.Second, true)(config)
 	config.Spec.Servers[0].URL = proxy.URL
-	s.create(config)
+	s.createObject(config)
 
 	for i, command := range []string{"lease4-update", "reservation-del"} {
 		n := i + 1
 		address := awaitLease(t, s.relay, macOf(n))
-		r := s.apply(n, params{})
+		r := s.createReservation(n, reservationParams{})
 		s.awaitAddress(r, address)
 		running := c.provider
 		killed := make(chan struct{})
-		proxy.before(command, macOf(n), func() bool {
+		proxy.runBefore(command, macOf(n), func() bool {
 			running.kill()
 			close(killed)
 			return false
 		})
-		s.delete(r)
+		s.deleteObject(r)
 		select {
 		case <-killed:
 		case <-time.After(testenv.Patience):
 			t.Fatalf("the provider sent no %s", command)
 		}
-		c.start()
-		awaitReleased(t, s.at, 1, n)
-		equal(t, "the lease is active after a death before "+command, isLeased(t, s.at, address), false)
+		c.startProvider()
+		awaitHostReleased(t, s.keaClient, 1, n)
+		expectEqual(t, "the lease is active after a death before "+command, isLeased(t, s.keaClient, address), false)
 	}
 }
 
 // A held reservation is deleted on time, and only then do the leases of a machine that is gone end.
 func TestReleaseOnTime(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, poolOfThree(), releasing(15*time.Second, true))
+	s := newRelayedSite(t, poolOfThree(), withRelease(15*time.Second, true))
 	gone := awaitLease(t, s.relay, macOf(1011))
 	renewing := awaitLease(t, s.relay, macOf(1012))
 	stranger := awaitLease(t, s.relay, macOf(1019))
-	rs := []*v1alpha1.KeaReservation{s.apply(1011, params{}), s.apply(1012, params{}), s.apply(1013, params{IPAddress: stranger})}
-	s.awaitDistinct(rs...)
-	s.ageLease(macOf(1012), renewing)
-	s.prune(rs[1])
-	hold, _ := ownership.HoldOf(s.observed(macOf(1012)).UserContext)
+	rs := []*v1alpha1.KeaReservation{s.createReservation(1011, reservationParams{}), s.createReservation(1012, reservationParams{}), s.createReservation(1013, reservationParams{IPAddress: stranger})}
+	s.awaitDistinctAddresses(rs...)
+	s.backdateLease(macOf(1012), renewing)
+	s.deleteReservationsAndWait(rs[1])
+	hold, _ := ownership.HoldOf(s.getHost(macOf(1012)).UserContext)
 	testenv.Eventually(t, "a renewal after the deletion", func(ctx context.Context) error {
 		renewed := s.relay.Renew(macOf(1012), addr(renewing), time.Second)
-		l, err := s.at.LeaseOfAddress(ctx, addr(renewing))
+		l, err := s.keaClient.LeaseOfAddress(ctx, addr(renewing))
 		if err == nil && !l.CLTT.After(hold.Since) {
 			err = errors.New("the lease is not newer")
 		}
 		return errors.Join(renewed, err)
 	})
-	s.prune(rs[0], rs[2])
+	s.deleteReservationsAndWait(rs[0], rs[2])
 	for n := 1011; n <= 1013; n++ {
-		awaitReleased(t, s.at, 1, n)
+		awaitHostReleased(t, s.keaClient, 1, n)
 	}
 	if time.Now().Before(hold.Until) {
 		t.Errorf("the reservation was deleted before %s", hold.Until)
 	}
-	equal(t, "the renewed lease is active", isLeased(t, s.at, renewing), true)
-	equal(t, "the other client's lease is active", isLeased(t, s.at, stranger), true)
-	equal(t, "the next machine's lease", awaitLease(t, s.relay, macOf(1014)), gone)
+	expectEqual(t, "the renewed lease is active", isLeased(t, s.keaClient, renewing), true)
+	expectEqual(t, "the other client's lease is active", isLeased(t, s.keaClient, stranger), true)
+	expectEqual(t, "the next machine's lease", awaitLease(t, s.relay, macOf(1014)), gone)
 }
 
 func TestMachinesPassThroughPool(t *testing.T) {
@@ -265,11 +265,11 @@ func TestMachinesPassThroughPool(t *testing.T) {
 	}{"NoDelay": {0, 1101, 1110}, "Delay": {time.Hour, 1201, 1205}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newRelayedSite(t, poolOfThree(), releasing(tc.delay, true))
+			s := newRelayedSite(t, poolOfThree(), withRelease(tc.delay, true))
 			for n := tc.first; n <= tc.last; n++ {
-				r := s.apply(n, params{})
+				r := s.createReservation(n, reservationParams{})
 				s.awaitAddress(r, awaitLease(t, s.relay, macOf(n)))
-				s.prune(r)
+				s.deleteReservationsAndWait(r)
 			}
 		})
 	}
@@ -277,34 +277,34 @@ func TestMachinesPassThroughPool(t *testing.T) {
 
 func TestHeldAddressIsWanted(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, poolOfThree(), releasing(time.Hour, true))
+	s := newRelayedSite(t, poolOfThree(), withRelease(time.Hour, true))
 	address := awaitLease(t, s.relay, macOf(1021))
-	old := s.apply(1021, params{})
+	old := s.createReservation(1021, reservationParams{})
 	s.awaitAddress(old, address)
-	s.prune(old)
+	s.deleteReservationsAndWait(old)
 
 	t.Log("Another namespace gets neither the address nor the device.")
 	other := relayedSite{s.newFixture(t, s.kea), s.relay}
 	for n, want := range map[int]xpv2.ConditionReason{1021: v1alpha1.ReasonOwnedByAnother, 1022: v1alpha1.ReasonAddressConflict} {
-		r := other.reservation(fmt.Sprintf("vm%d", n), params{HWAddress: macOf(n), IPAddress: address})
+		r := other.newReservation(fmt.Sprintf("vm%d", n), reservationParams{HWAddress: macOf(n), IPAddress: address})
 		r.Spec.ProviderConfigReference.Name = s.namespace
-		other.create(r)
-		other.await(r, notReady(want, "is released at 20")...)
-		other.prune(r)
+		other.createObject(r)
+		other.awaitConditions(r, syncedButNotReady(want, "is released at 20")...)
+		other.deleteReservationsAndWait(r)
 	}
 	s.awaitHold(1021, true)
 
 	t.Log("A new network card in the same namespace gets the address at once.")
-	s.await(s.apply(1023, params{IPAddress: address}), isReady)
+	s.awaitConditions(s.createReservation(1023, reservationParams{IPAddress: address}), isReady)
 	s.awaitOffer(macOf(1023), address, "")
 
 	t.Log("The remedy for another namespace works: the adopt annotation takes a held reservation over.")
-	s.prune(s.created(s.reservation("vm1024", params{HWAddress: macOf(1024), IPAddress: addressOf(24)})))
-	r := other.reservation("vm1024", params{HWAddress: macOf(1024)})
+	s.deleteReservationsAndWait(s.createReadyReservation(s.newReservation("vm1024", reservationParams{HWAddress: macOf(1024), IPAddress: addressOf(24)})))
+	r := other.newReservation("vm1024", reservationParams{HWAddress: macOf(1024)})
 	r.Spec.ProviderConfigReference.Name = s.namespace
-	other.create(r)
-	other.await(r, notReady(v1alpha1.ReasonOwnedByAnother, "wait until then; to take over")...)
-	edit(other.fixture, r, func(r *v1alpha1.KeaReservation) {
+	other.createObject(r)
+	other.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, "wait until then; to take over")...)
+	updateObject(other.fixture, r, func(r *v1alpha1.KeaReservation) {
 		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	})
 	other.awaitAddress(r, addressOf(24))
@@ -314,98 +314,98 @@ func TestHeldAddressIsWanted(t *testing.T) {
 func TestEarlyReleaseKeepsLeaseOfNamedDevice(t *testing.T) {
 	t.Parallel()
 	elsewhere := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24"}
-	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), elsewhere}}, releasing(time.Hour, true))
+	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), elsewhere}}, withRelease(time.Hour, true))
 	address := awaitLease(t, s.relay, macOf(1025))
-	s.prune(s.created(s.reservation("old", params{HWAddress: macOf(1025), IPAddress: address})))
-	s.created(s.reservation("moved", params{Subnet: elsewhere.Prefix, HWAddress: macOf(1025), IPAddress: "10.124.0.25"}))
+	s.deleteReservationsAndWait(s.createReadyReservation(s.newReservation("old", reservationParams{HWAddress: macOf(1025), IPAddress: address})))
+	s.createReadyReservation(s.newReservation("moved", reservationParams{Subnet: elsewhere.Prefix, HWAddress: macOf(1025), IPAddress: "10.124.0.25"}))
 
-	s.await(s.apply(1026, params{IPAddress: address}), isReady)
-	equal(t, "the lease of the moved device is active", isLeased(t, s.at, address), true)
+	s.awaitConditions(s.createReservation(1026, reservationParams{IPAddress: address}), isReady)
+	expectEqual(t, "the lease of the moved device is active", isLeased(t, s.keaClient, address), true)
 }
 
 func TestFullRangeReleasesOldest(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, testenv.KeaOptions{}, releasing(time.Hour, false))
-	from := new(between(10, 11))
-	first := s.apply(1, params{Allocate: from})
-	second := s.apply(2, params{Allocate: from})
-	before := s.awaitDistinct(first, second)
-	s.prune(second)
+	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(time.Hour, false))
+	from := new(allocateBetween(10, 11))
+	first := s.createReservation(1, reservationParams{Allocate: from})
+	second := s.createReservation(2, reservationParams{Allocate: from})
+	before := s.awaitDistinctAddresses(first, second)
+	s.deleteReservationsAndWait(second)
 	s.awaitSnapshots(2) // The marker records whole seconds.
-	s.prune(first)
-	s.awaitAddress(s.apply(3, params{Allocate: from}), before["vm2"])
+	s.deleteReservationsAndWait(first)
+	s.awaitAddress(s.createReservation(3, reservationParams{Allocate: from}), before["vm2"])
 	s.awaitOffer(macOf(3), before["vm2"], "")
 	s.awaitHold(1, true)
 
 	t.Log("Without expireLease, a leased address is not free, and the message says until when.")
-	equal(t, "the lease", awaitLease(t, s.relay, macOf(1)), before["vm1"])
+	expectEqual(t, "the lease", awaitLease(t, s.relay, macOf(1)), before["vm1"])
 	s.awaitSnapshots(2)
-	s.await(s.apply(4, params{Allocate: from}), notReady(v1alpha1.ReasonNoFreeAddress, "")...)
+	s.awaitConditions(s.createReservation(4, reservationParams{Allocate: from}), syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "")...)
 	s.awaitHold(1, true)
-	s.await(s.apply(5, params{IPAddress: before["vm1"]}), isReady, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "ends at 20"))
+	s.awaitConditions(s.createReservation(5, reservationParams{IPAddress: before["vm1"]}), isReady, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "ends at 20"))
 }
 
 // A deletion that the provider sees before the NetworkConfigurations still ends the lease.
 func TestLeaseEndsAfterStart(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	proxy := c.useProxy()
-	c.start()
-	s := c.relayedSite(testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressOf(100) + "/32"}}}})
-	config := s.config()
-	releasing(0, true)(config)
-	s.create(config)
+	proxy := c.startAPIProxy()
+	c.startProvider()
+	s := c.newRelayedSite(testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressOf(100) + "/32"}}}})
+	config := s.newConfig()
+	withRelease(0, true)(config)
+	s.createObject(config)
 	leased := awaitLease(t, s.relay, macOf(1))
-	r := s.apply(1, params{})
-	s.await(r, isReady)
+	r := s.createReservation(1, reservationParams{})
+	s.awaitConditions(r, isReady)
 	c.provider.stop()
-	s.delete(r)
+	s.deleteObject(r)
 
 	proxy.delayed.Lock()
 	deliver := sync.OnceFunc(proxy.delayed.Unlock)
 	defer deliver()
-	c.start()
-	s.await(s.apply(2, params{IPAddress: addressOf(50)}), isReady)
+	c.startProvider()
+	s.awaitConditions(s.createReservation(2, reservationParams{IPAddress: addressOf(50)}), isReady)
 	s.awaitSnapshots(1)
 	if err := s.client.Get(t.Context(), client.ObjectKeyFromObject(r), r); err != nil {
 		t.Fatalf("the deletion did not wait for the NetworkConfigurations: %v", err)
 	}
 	deliver()
-	s.awaitGone(r)
-	equal(t, "the next machine's address", awaitLease(t, s.relay, macOf(3)), leased)
+	s.awaitDeletion(r)
+	expectEqual(t, "the next machine's address", awaitLease(t, s.relay, macOf(3)), leased)
 }
 
 // expireLease touches no lease of a machine that remains, or of a reservation that the resource did not own.
 func TestLeasesThatStay(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, testenv.KeaOptions{}, releasing(0, true))
+	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(0, true))
 	leases := map[int]string{}
 	for n := 1031; n <= 1033; n++ {
 		leases[n] = awaitLease(t, s.relay, macOf(n))
 	}
 
-	old := s.apply(1031, params{})
-	s.await(old, isReady)
-	renamed := s.reservation("renamed", params{HWAddress: macOf(1031)})
-	s.create(renamed)
-	s.await(renamed, notReady(v1alpha1.ReasonOwnedByAnother, "")...)
-	s.prune(old)
-	s.await(renamed, isReady)
+	old := s.createReservation(1031, reservationParams{})
+	s.awaitConditions(old, isReady)
+	renamed := s.newReservation("renamed", reservationParams{HWAddress: macOf(1031)})
+	s.createObject(renamed)
+	s.awaitConditions(renamed, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, "")...)
+	s.deleteReservationsAndWait(old)
+	s.awaitConditions(renamed, isReady)
 
-	s.put(kea.Reservation{Identifier: kea.HWAddress(macOf(1032)), IPAddress: addr(leases[1032])})
-	neverOwner := s.apply(1032, params{IPAddress: addressOf(12)})
-	s.await(neverOwner, notReady(v1alpha1.ReasonAddressDiffers, "")...)
-	s.prune(neverOwner)
+	s.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(1032)), IPAddress: addr(leases[1032])})
+	neverOwner := s.createReservation(1032, reservationParams{IPAddress: addressOf(12)})
+	s.awaitConditions(neverOwner, syncedButNotReady(v1alpha1.ReasonAddressDiffers, "")...)
+	s.deleteReservationsAndWait(neverOwner)
 
-	s.networkNamespace(subnet)
-	nc := s.networkConfiguration("machine", macOf(1033))
-	s.create(nc)
-	s.awaitInKea(macOf(1033), leases[1033])
-	edit(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "other" })
-	awaitReleased(t, s.at, 1, 1033)
+	s.createNetworkNamespace(subnet)
+	nc := s.newNetworkConfiguration("machine", macOf(1033))
+	s.createObject(nc)
+	s.awaitHost(macOf(1033), leases[1033])
+	updateObject(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "other" })
+	awaitHostReleased(t, s.keaClient, 1, 1033)
 
 	for n, address := range leases {
-		equal(t, "the lease of "+macOf(n)+" is active", isLeased(t, s.at, address), true)
+		expectEqual(t, "the lease of "+macOf(n)+" is active", isLeased(t, s.keaClient, address), true)
 	}
 }
 
@@ -413,9 +413,9 @@ func TestLeasesThatStay(t *testing.T) {
 func TestReleaseOnReturningServer(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	edit(p.fixture, p.clusterConfig(), releasing(15*time.Second, true))
+	updateObject(p.fixture, p.newConfigRef(), withRelease(15*time.Second, true))
 	for _, m := range []*member{p.kea1, p.kea2} {
-		(&fixture{t: t, kea: m.Kea}).mustAsk("lease4-add", object{
+		(&fixture{t: t, kea: m.Kea}).sendCommand("lease4-add", jsonObject{
 			"ip-address": addressOf(100),
 			"hw-address": macOf(1041),
 			"subnet-id":  m.subnetID,
@@ -423,15 +423,15 @@ func TestReleaseOnReturningServer(t *testing.T) {
 		})
 	}
 	p.awaitSnapshots(4)
-	r := p.created(p.reservation("vm1", params{HWAddress: macOf(1041)}))
-	p.prune(r)
+	r := p.createReadyReservation(p.newReservation("vm1", reservationParams{HWAddress: macOf(1041)}))
+	p.deleteReservationsAndWait(r)
 	p.awaitHold(1041, true)
 	p.kea2.Hang(t)
-	awaitReleased(t, p.kea1.at, 1, 1041)
+	awaitHostReleased(t, p.kea1.keaClient, 1, 1041)
 	p.kea2.Resume(t)
-	awaitReleased(t, p.kea2.at, 7, 1041)
+	awaitHostReleased(t, p.kea2.keaClient, 7, 1041)
 	for _, m := range []*member{p.kea1, p.kea2} {
-		if l, err := m.at.LeaseOfAddress(t.Context(), addr(addressOf(100))); err != nil || l.Active(time.Now()) {
+		if l, err := m.keaClient.LeaseOfAddress(t.Context(), addr(addressOf(100))); err != nil || l.Active(time.Now()) {
 			t.Errorf("%s has the lease %+v, %v; want an ended lease", m.name, l, err)
 		}
 	}
@@ -449,35 +449,35 @@ func TestReleaseOfLostReservation(t *testing.T) {
 				testenv.SkipUnlessAllTests(t)
 			}
 			c := borrowCluster(t)
-			c.start()
-			s := c.relayedSite(testenv.KeaOptions{})
-			config := s.config()
-			releasing(tc.delay, true)(config)
-			s.create(config)
+			c.startProvider()
+			s := c.newRelayedSite(testenv.KeaOptions{})
+			config := s.newConfig()
+			withRelease(tc.delay, true)(config)
+			s.createObject(config)
 			address := awaitLease(t, s.relay, macOf(1))
-			r := s.apply(1, params{BootFileName: new("own.efi")})
+			r := s.createReservation(1, reservationParams{BootFileName: new("own.efi")})
 			s.awaitAddress(r, address)
 			s.kea.Stop()
-			s.delete(r)
-			s.await(r, notSynced("kea1"))
+			s.deleteObject(r)
+			s.awaitConditions(r, isNotSynced("kea1"))
 			if tc.restartsProvider {
 				c.provider.stop()
-				c.start()
+				c.startProvider()
 			}
 			s.kea.Start(t)
-			s.awaitGone(r)
+			s.awaitDeletion(r)
 			if tc.delay == 0 {
 				s.expectNoHost(1)
 				// An ended lease lasts for a second after its last renewal.
 				testenv.Eventually(t, "the lease to end", func(context.Context) error {
-					if isLeased(t, s.at, address) {
+					if isLeased(t, s.keaClient, address) {
 						return errors.New("the lease is active")
 					}
 					return nil
 				})
 				return
 			}
-			equal(t, "the lease is active", isLeased(t, s.at, address), true)
+			expectEqual(t, "the lease is active", isLeased(t, s.keaClient, address), true)
 			s.awaitHold(1, true)
 			s.awaitOffer(macOf(1), address, "own.efi")
 		})
@@ -488,14 +488,14 @@ func TestReleaseOfLostReservation(t *testing.T) {
 func TestReplacedCardInDHCPv6(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	edit(fx.fixture, fx.clusterConfig(), releasing(time.Hour, true))
+	updateObject(fx.fixture, fx.newConfigRef(), withRelease(time.Hour, true))
 	fx.awaitSnapshots(2)
 	old := &dualStackMachine{mac: macOf(1051), duid: "00:03:00:01:" + macOf(1051)}
 	replaced := &dualStackMachine{mac: macOf(1052), duid: "00:03:00:01:" + macOf(1052)}
-	address := fx.lease6(old)
-	r := fx.created6(fx.reservation6("old", old.mac, address.String()))
-	fx.delete(r)
-	fx.awaitGone(r)
-	fx.created6(fx.reservation6("replaced", replaced.mac, address.String()))
-	equal(t, "the new card's lease", fx.lease6(replaced), address)
+	address := fx.requestLease6(old)
+	r := fx.createReadyReservation6(fx.newReservation6("old", old.mac, address.String()))
+	fx.deleteObject(r)
+	fx.awaitDeletion(r)
+	fx.createReadyReservation6(fx.newReservation6("replaced", replaced.mac, address.String()))
+	expectEqual(t, "the new card's lease", fx.requestLease6(replaced), address)
 }

@@ -23,10 +23,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-type params6 = v1alpha1.KeaReservation6Parameters
+type reservation6Params = v1alpha1.KeaReservation6Parameters
 
-// delegated contains the delegated prefixes of a hand-made DHCPv6 reservation.
-var delegated = []kea.DelegatedPrefix{{Prefix: "2001:db8:9000::/56", Excluded: "2001:db8:9000:1::/64"}, {Prefix: "2001:db8:9001::/56"}}
+// delegatedPrefixes contains the delegated prefixes of a hand-made DHCPv6 reservation.
+var delegatedPrefixes = []kea.DelegatedPrefix{{Prefix: "2001:db8:9000::/56", Excluded: "2001:db8:9000:1::/64"}, {Prefix: "2001:db8:9001::/56"}}
 
 // ip6 returns an address of the subnet that every kea-dhcp6 has, with subnet-id 1.
 func ip6(suffix string) string { return "2001:db8:123::" + suffix }
@@ -37,39 +37,39 @@ func (env *environment) newFixture6(t testing.TB, k *testenv.Kea, dhcp6URL, dhcp
 	t.Helper()
 	fx := env.newFixture(t, k)
 	fx.family = kea.DHCPv6
-	fx.look(k, "", "")
-	pc := fx.config()
+	fx.connectToKea(k, "", "")
+	pc := fx.newConfig()
 	pc.Spec.Servers[0].URL = dhcp4URL
 	pc.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: dhcp6URL}}}
 	pc.Spec.DHCP6.Hosts.Storage = v1alpha1.HostStorageAuto
 	pc.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceNever
-	fx.create(pc)
+	fx.createObject(pc)
 	return fx
 }
 
-// reservation6 returns a KeaReservation6 for the fixture's Kea without creating it.
-func (fx *fixture) reservation6(name, hw string, addresses ...string) *v1alpha1.KeaReservation6 {
+// newReservation6 returns a KeaReservation6 for the fixture's Kea without creating it.
+func (fx *fixture) newReservation6(name, hw string, addresses ...string) *v1alpha1.KeaReservation6 {
 	r := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
-	r.Spec.ForProvider = params6{Subnet: ip6("/64"), HWAddress: hw, IPAddresses: addresses}
+	r.Spec.ForProvider = reservation6Params{Subnet: ip6("/64"), HWAddress: hw, IPAddresses: addresses}
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
 	return r
 }
 
-// created6 creates a KeaReservation6 and waits until it is Ready.
-func (fx *fixture) created6(r *v1alpha1.KeaReservation6) *v1alpha1.KeaReservation6 {
+// createReadyReservation6 creates a KeaReservation6 and waits until it is Ready.
+func (fx *fixture) createReadyReservation6(r *v1alpha1.KeaReservation6) *v1alpha1.KeaReservation6 {
 	fx.t.Helper()
-	fx.create(r)
-	fx.await(r, isReady, isSynced)
+	fx.createObject(r)
+	fx.awaitConditions(r, isReady, isSynced)
 	return r
 }
 
-func (fx *fixture) editSpec6(r *v1alpha1.KeaReservation6, change func(*params6)) {
+func (fx *fixture) updateReservation6(r *v1alpha1.KeaReservation6, change func(*reservation6Params)) {
 	fx.t.Helper()
-	edit(fx, r, func(r *v1alpha1.KeaReservation6) { change(&r.Spec.ForProvider) })
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation6) { change(&r.Spec.ForProvider) })
 }
 
-// host6 returns a reservation in subnet 1.
-func host6(hw string, addresses ...string) kea.Reservation {
+// newHost6 returns a reservation in subnet 1.
+func newHost6(hw string, addresses ...string) kea.Reservation {
 	r := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(hw)}
 	for _, a := range addresses {
 		r.SetAddresses(append(r.Addresses(), addr(a))...)
@@ -77,12 +77,12 @@ func host6(hw string, addresses ...string) kea.Reservation {
 	return r
 }
 
-// awaitAddresses waits until a store has the device's reservation with these addresses in this order.
+// awaitHostAddresses waits until a store has the device's reservation with these addresses in this order.
 // Without addresses, it waits until the store has no reservation of the device.
-func (fx *fixture) awaitAddresses(place kea.OperationTarget, hw string, want ...string) {
+func (fx *fixture) awaitHostAddresses(place kea.OperationTarget, hw string, want ...string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("Kea to reserve %v for %s", want, hw), func(ctx context.Context) error {
-		r, err := fx.at.Reservation(ctx, place, 1, kea.HWAddress(hw))
+		r, err := fx.keaClient.Reservation(ctx, place, 1, kea.HWAddress(hw))
 		if errors.Is(err, kea.ErrNotFound) && len(want) == 0 {
 			return nil
 		}
@@ -106,7 +106,7 @@ func newInterceptor(t testing.TB, k *testenv.Kea) *interceptor {
 	i := &interceptor{hooks: map[string]func() bool{}}
 	i.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // Kea refuses an incomplete command.
-		if hook := i.take(body); hook != nil && !hook() {
+		if hook := i.takeHook(body); hook != nil && !hook() {
 			panic(http.ErrAbortHandler)
 		}
 		forward, _ := http.NewRequestWithContext(r.Context(), http.MethodPost, k.URL, bytes.NewReader(body)) // The URL is valid.
@@ -123,15 +123,15 @@ func newInterceptor(t testing.TB, k *testenv.Kea) *interceptor {
 	return i
 }
 
-// before runs a function before the next such command for a device. If the function returns false,
+// runBefore runs a function before the next such command for a device. If the function returns false,
 // the connection breaks and Kea does not receive the command.
-func (i *interceptor) before(command, hw string, hook func() (forward bool)) {
+func (i *interceptor) runBefore(command, hw string, hook func() (forward bool)) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.hooks[command+" "+hw] = hook
 }
 
-func (i *interceptor) take(body []byte) func() bool {
+func (i *interceptor) takeHook(body []byte) func() bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	for key, hook := range i.hooks {
@@ -144,11 +144,11 @@ func (i *interceptor) take(body []byte) func() bool {
 	return nil
 }
 
-// loseRace makes another client reserve an address just before the provider's next such command for
+// createCompetingHostBefore makes another client reserve an address just before the provider's next such command for
 // a device, which is after the provider has found the address to be free.
-func (fx *fixture) loseRace(i *interceptor, place kea.OperationTarget, command, hw string, winner kea.Reservation) {
-	i.before(command, hw, func() bool {
-		if err := fx.at.AddReservation(context.Background(), place, winner); err != nil {
+func (fx *fixture) createCompetingHostBefore(i *interceptor, place kea.OperationTarget, command, hw string, winner kea.Reservation) {
+	i.runBefore(command, hw, func() bool {
+		if err := fx.keaClient.AddReservation(context.Background(), place, winner); err != nil {
 			fx.t.Errorf("cannot add the competing reservation: %v", err)
 		}
 		return true

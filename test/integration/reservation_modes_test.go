@@ -15,11 +15,11 @@ func TestReservationModes(t *testing.T) {
 	t.Parallel()
 	const inSubnet = "reservations-in-subnet"
 	fx := newFixture(t, testenv.KeaOptions{})
-	r := fx.created(fx.static("vm01", "10.123.0.50"))
-	fx.setConfig(func(dhcp4 object) { dhcp4[inSubnet] = false })
-	fx.await(r, notReady(v1alpha1.ReasonIgnoredByKea, inSubnet)...)
-	fx.awaitWarning(inSubnet, subnet)
-	fx.setConfig(func(dhcp4 object) { dhcp4[inSubnet] = true })
-	fx.await(r, isReady, isSynced)
-	fx.awaitInKea(mac, "10.123.0.50")
+	r := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
+	fx.updateKeaConfig(func(dhcp4 jsonObject) { dhcp4[inSubnet] = false })
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, inSubnet)...)
+	fx.awaitServerWarning(inSubnet, subnet)
+	fx.updateKeaConfig(func(dhcp4 jsonObject) { dhcp4[inSubnet] = true })
+	fx.awaitConditions(r, isReady, isSynced)
+	fx.awaitHost(mac, "10.123.0.50")
 }

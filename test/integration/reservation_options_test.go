@@ -33,13 +33,13 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 	t.Parallel()
 	const prefix, domainName = "10.124.0.0/24", 15
 	c := borrowCluster(t)
-	c.start()
+	c.startProvider()
 	relay := testenv.NewRelay(t, 1)
 	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := c.newFixture(t, testenv.StartKea(t, options))
-	fx.create(fx.config())
-	fx.create(fx.network("net", v1alpha1.KeaSubnetParameters{Subnet: prefix}))
+	fx.createObject(fx.newConfig())
+	fx.createObject(fx.newSubnet("net", v1alpha1.KeaSubnetParameters{Subnet: prefix}))
 
 	good := v1alpha1.OptionData{Name: "domain-name", Data: "a.example"}
 	machines := []struct {
@@ -52,21 +52,21 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 	}
 	for i := range machines {
 		m := &machines[i]
-		m.resource = fx.reservation(fmt.Sprint("vm", i), params{
+		m.resource = fx.newReservation(fmt.Sprint("vm", i), reservationParams{
 			Subnet:     prefix,
 			HWAddress:  macOf(i),
 			IPAddress:  m.ip,
 			OptionData: []v1alpha1.OptionData{good},
 		})
-		fx.create(m.resource)
-		fx.await(m.resource, isReady)
-		edit(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = m.options })
+		fx.createObject(m.resource)
+		fx.awaitConditions(m.resource, isReady)
+		updateObject(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = m.options })
 	}
 	awaitLastGood := func() {
 		t.Helper()
 		for i, m := range machines {
 			awaitOffer(t, relay, macOf(i), m.ip, domainName, good.Data)
-			fx.await(m.resource, notReady(v1alpha1.ReasonRefused, m.message)...)
+			fx.awaitConditions(m.resource, syncedButNotReady(v1alpha1.ReasonRefused, m.message)...)
 		}
 	}
 	awaitLastGood()
@@ -76,13 +76,13 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 
 	c.provider.stop()
 	fx.kea.Restart(t)
-	c.start()
+	c.startProvider()
 	awaitLastGood()
 
 	// The restored reservations are still managed: removing the option from the spec removes it from Kea.
 	for i, m := range machines {
-		edit(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = nil })
-		fx.await(m.resource, isReady, isSynced)
+		updateObject(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = nil })
+		fx.awaitConditions(m.resource, isReady, isSynced)
 		awaitOffer(t, relay, macOf(i), m.ip, domainName, "")
 	}
 }
@@ -92,37 +92,37 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
 	t.Parallel()
 	const prefix, bootFileName = "10.67.0.0/24", 67
-	class := func(name, file string) object {
-		return object{
+	class := func(name, file string) jsonObject {
+		return jsonObject{
 			"name":                    name,
 			"test":                    "member('ALL')",
 			"only-in-additional-list": true,
-			"option-data":             []object{{"code": bootFileName, "data": file}},
+			"option-data":             []jsonObject{{"code": bootFileName, "data": file}},
 		}
 	}
 	relay := testenv.NewRelay(t, 1)
-	options := testenv.KeaOptions{Extra: object{"client-classes": []object{
+	options := testenv.KeaOptions{Extra: jsonObject{"client-classes": []jsonObject{
 		class("biosclients", "undionly.kpxe"),
 		class("ipxeclients", "boot.ipxe"),
 	}}}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
-	nn := fx.networkNamespace(prefix)
-	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
-	fx.awaitSubnetOf(prefix)
+	nn := fx.createNetworkNamespace(prefix)
+	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	fx.awaitSubnetWithPrefix(prefix)
 
-	r := fx.reservation("vm01", params{Subnet: prefix, HWAddress: mac, IPAddress: "10.67.0.1"})
-	fx.create(r)
-	fx.await(r, isReady, is{
+	r := fx.newReservation("vm01", reservationParams{Subnet: prefix, HWAddress: mac, IPAddress: "10.67.0.1"})
+	fx.createObject(r)
+	fx.awaitConditions(r, isReady, condition{
 		Type:    v1alpha1.TypeWarning,
 		Status:  corev1.ConditionTrue,
 		Reason:  v1alpha1.ReasonRouterAddress,
 		Message: "10.67.0.1",
 	})
 
-	edit(fx, r, withAddress("10.67.0.2"))
-	fx.await(r, isReady, isSynced)
-	equal(t, "the reason of the Warning condition", r.GetCondition(v1alpha1.TypeWarning).Reason, "")
+	updateObject(fx, r, withAddress("10.67.0.2"))
+	fx.awaitConditions(r, isReady, isSynced)
+	expectEqual(t, "the reason of the Warning condition", r.GetCondition(v1alpha1.TypeWarning).Reason, "")
 	awaitOffer(t, relay, mac, "10.67.0.2", bootFileName, "boot.ipxe")
 }
 
@@ -135,7 +135,7 @@ func TestSubnetTextOptionsAreSentWhole(t *testing.T) {
 	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
-	n := fx.network("net", v1alpha1.KeaSubnetParameters{
+	n := fx.newSubnet("net", v1alpha1.KeaSubnetParameters{
 		OptionData: []v1alpha1.OptionData{{Name: "root-path", Data: "10.0.0.5:/srv,ro"}},
 		Pools: []v1alpha1.SubnetPool{{
 			First:      "10.64.3.9",
@@ -143,11 +143,11 @@ func TestSubnetTextOptionsAreSentWhole(t *testing.T) {
 			OptionData: []v1alpha1.OptionData{{Name: "boot-file-name", Data: "a,b"}},
 		}},
 	})
-	fx.create(n)
-	fx.await(n, isReady, isSynced)
+	fx.createObject(n)
+	fx.awaitConditions(n, isReady, isSynced)
 	awaitOffer(t, relay, mac, "10.64.3.9", rootPath, "10.0.0.5:/srv,ro")
 	awaitOffer(t, relay, mac, "10.64.3.9", bootFileName, "a,b")
-	before := fx.work()
-	fx.checkSubnetQuiet(n)
-	equal(t, "the commands that change Kea", fx.work(), before)
+	before := fx.countNonPollingCommands()
+	fx.awaitSubnetIdle(n)
+	expectEqual(t, "the commands that change Kea", fx.countNonPollingCommands(), before)
 }

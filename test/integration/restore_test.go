@@ -22,8 +22,8 @@ import (
 func TestRestoreAndAPIServer(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	proxy := c.useProxy()
-	c.start()
+	proxy := c.startAPIProxy()
+	c.startProvider()
 	t.Run("StalledWrites", func(t *testing.T) { testRestoreWithStalledWrites(t, c, proxy) })
 	t.Run("Outage", func(t *testing.T) { testOnlyPersistenceSurvivesOutage(t, c, proxy) })
 }
@@ -39,22 +39,22 @@ func testOnlyPersistenceSurvivesOutage(t *testing.T, c *cluster, proxy *apiProxy
 		options := testenv.KeaOptions{}
 		relay.Configure(0, &options)
 		fx := c.newFixture(t, testenv.StartKea(t, options))
-		config := fx.config()
+		config := fx.newConfig()
 		config.Spec.Hosts.Persist = persist
-		fx.create(config)
-		fx.created(fx.numbered(7))
+		fx.createObject(config)
+		fx.createReadyReservation(fx.newNumberedReservation(7))
 		testenv.Eventually(t, "the save", func(context.Context) error {
 			file, err := os.ReadFile(fx.kea.Config)
 			return errors.Join(err, errorIf(persist == v1alpha1.HostPersistenceConfigWrite && !bytes.Contains(file, []byte(macOf(7))), "the file lacks the reservation"))
 		})
 		checks = append(checks, func() {
 			fx.kea.Restart(t)
-			equal(t, "the address with persist: "+string(persist), awaitLeaseIn(t, relay, macOf(7), "10.123.0.1"), addr(want))
+			expectEqual(t, "the address with persist: "+string(persist), awaitLeaseIn(t, relay, macOf(7), "10.123.0.1"), addr(want))
 		})
 	}
 	proxy.Config.Close()
 	testenv.Eventually(t, "the provider to give up its leadership", func(context.Context) error {
-		return errorIf(!strings.Contains(c.provider.log(), "leader election lost"), "it has not")
+		return errorIf(!strings.Contains(c.provider.getLog(), "leader election lost"), "it has not")
 	})
 	c.provider.cmd.Wait()
 	for _, check := range checks {
@@ -70,39 +70,39 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	options := testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: otherSubnet}}}
 	relay.Configure(0, &options)
 	fx := c.newFixture(t, testenv.StartKea(t, options))
-	fx.look(fx.kea, "", "")
-	config := fx.config()
-	fx.create(config)
+	fx.connectToKea(fx.kea, "", "")
+	config := fx.newConfig()
+	fx.createObject(config)
 	all := make([]*v1alpha1.KeaReservation, fleet)
 	for i := range all {
-		all[i] = fx.numbered(i + 1)
-		fx.lease(macOf(i+1), all[i].Spec.ForProvider.IPAddress)
-		fx.create(all[i])
+		all[i] = fx.newNumberedReservation(i + 1)
+		fx.createLease(macOf(i+1), all[i].Spec.ForProvider.IPAddress)
+		fx.createObject(all[i])
 	}
-	denied := fx.created(fx.reservation("denied", v1alpha1.KeaReservationParameters{
+	denied := fx.createReadyReservation(fx.newReservation("denied", v1alpha1.KeaReservationParameters{
 		Subnet:    otherSubnet,
 		HWAddress: macOf(100),
 		IPAddress: "10.124.0.9",
 	}))
-	fx.awaitEach("Ready", all, has(isReady, isSynced))
+	fx.awaitEachReservation("Ready", all, hasConditions(isReady, isSynced))
 
 	paused := all[0]
 	observed := all[1]
 	displaced := all[2]
 	restored := all[3:]
-	edit(fx, paused, func(r *v1alpha1.KeaReservation) {
+	updateObject(fx, paused, func(r *v1alpha1.KeaReservation) {
 		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
 	})
-	edit(fx, observed, func(r *v1alpha1.KeaReservation) {
+	updateObject(fx, observed, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
 	})
-	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Access = []v1alpha1.Access{{Subnets: []string{subnet}}}
 	})
-	fx.await(paused, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
-	fx.await(observed, isReady, isSynced)
-	fx.await(denied, notReady(v1alpha1.ReasonNotAllowed, "")...)
-	fx.awaitEach("a lease in the status", restored, func(r *v1alpha1.KeaReservation) error {
+	fx.awaitConditions(paused, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	fx.awaitConditions(observed, isReady, isSynced)
+	fx.awaitConditions(denied, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
+	fx.awaitEachReservation("a lease in the status", restored, func(r *v1alpha1.KeaReservation) error {
 		return errorIf(r.Status.AtProvider.Lease == nil, "no lease")
 	})
 	fx.awaitSnapshots(2)
@@ -115,7 +115,7 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	options.Subnets[0].Reservations = []map[string]any{{"hw-address": macOf(200), "ip-address": displaced.Spec.ForProvider.IPAddress}}
 	fx.kea = testenv.StartKea(t, options)
 	for _, r := range restored {
-		fx.awaitInKea(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
+		fx.awaitHost(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
 		offer, err := relay.Offer(r.Spec.ForProvider.HWAddress, addr("10.123.0.254"), testenv.Patience)
 		if err != nil || offer.Address != addr(r.Spec.ForProvider.IPAddress) {
 			t.Errorf("%s was offered %s (%v), want %s", r.Name, offer.Address, err, r.Spec.ForProvider.IPAddress)
@@ -126,16 +126,16 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	fx.awaitSnapshots(2)
 	fx.kea.Restart(t)
 	for _, r := range restored {
-		fx.awaitInKea(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
+		fx.awaitHost(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
 	}
 
 	resume()
-	fx.await(displaced, notReady(v1alpha1.ReasonAddressConflict, macOf(200))...)
-	fx.awaitEach("no lease in the status", restored, func(r *v1alpha1.KeaReservation) error {
+	fx.awaitConditions(displaced, syncedButNotReady(v1alpha1.ReasonAddressConflict, macOf(200))...)
+	fx.awaitEachReservation("no lease in the status", restored, func(r *v1alpha1.KeaReservation) error {
 		return errorIf(r.Status.AtProvider.Lease != nil, "a lease")
 	})
-	fx.awaitEach("Ready", restored, has(isReady, isSynced))
-	equal(t, "the writes to the restarted Kea", fx.keaWrites(), 2*len(restored))
+	fx.awaitEachReservation("Ready", restored, hasConditions(isReady, isSynced))
+	expectEqual(t, "the writes to the restarted Kea", fx.countHostWritesInKeaLog(), 2*len(restored))
 }
 
 // errorIf returns an error with a text if a condition is true.

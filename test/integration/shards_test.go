@@ -15,23 +15,23 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// configuredFixture creates a fixture in its own cluster, with labels on its provider configuration.
+// newConfiguredFixture creates a fixture in its own cluster, with labels on its provider configuration.
 // Its provider is the one that was started last, also when another one is started later.
-func (c *cluster) configuredFixture(t *testing.T, labels map[string]string) *fixture {
+func (c *cluster) newConfiguredFixture(t *testing.T, labels map[string]string) *fixture {
 	t.Helper()
 	fx := new(*c.environment).newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	fx.look(fx.kea, "", "")
-	config := fx.config()
+	fx.connectToKea(fx.kea, "", "")
+	config := fx.newConfig()
 	config.Labels = labels
-	fx.create(config)
-	fx.awaitUsable()
+	fx.createObject(config)
+	fx.awaitConfigReady()
 	return fx
 }
 
-// sentTo counts the commands that a provider has sent to the Kea of a fixture.
-func (p *provider) sentTo(t *testing.T, fx *fixture) int {
+// countCommandsTo counts the commands that a provider has sent to the Kea of a fixture.
+func (p *provider) countCommandsTo(t *testing.T, fx *fixture) int {
 	t.Helper()
-	all, err := p.commands(t.Context(), fx.namespace)
+	all, err := p.getCommandCounts(t.Context(), fx.namespace)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,18 +47,18 @@ func (p *provider) sentTo(t *testing.T, fx *fixture) int {
 func TestShards(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start("--provider-config-selector=shard=a")
-	a := c.configuredFixture(t, map[string]string{"shard": "a"})
-	c.start("--provider-config-selector=shard notin (a)")
-	rest := c.configuredFixture(t, nil)
+	c.startProvider("--provider-config-selector=shard=a")
+	a := c.newConfiguredFixture(t, map[string]string{"shard": "a"})
+	c.startProvider("--provider-config-selector=shard notin (a)")
+	rest := c.newConfiguredFixture(t, nil)
 	for _, fx := range []*fixture{a, rest} {
-		r := fx.numbered(1)
-		fx.create(r)
-		fx.await(r, isReady, isSynced)
-		fx.awaitInKea(macOf(1), "10.123.0.1")
+		r := fx.newNumberedReservation(1)
+		fx.createObject(r)
+		fx.awaitConditions(r, isReady, isSynced)
+		fx.awaitHost(macOf(1), "10.123.0.1")
 	}
-	equal(t, "commands to the Kea of a by the rest", rest.provider.sentTo(t, a), 0)
-	equal(t, "commands to the Kea of the rest by a", a.provider.sentTo(t, rest), 0)
+	expectEqual(t, "commands to the Kea of a by the rest", rest.provider.countCommandsTo(t, a), 0)
+	expectEqual(t, "commands to the Kea of the rest by a", a.provider.countCommandsTo(t, rest), 0)
 
 	k, err := kubernetes.NewForConfig(c.plane.Config)
 	if err != nil {
@@ -71,17 +71,17 @@ func TestShards(t *testing.T) {
 	leaders := slices.DeleteFunc(l.Items, func(l coordinationv1.Lease) bool {
 		return !strings.HasPrefix(l.Name, "crossplane-leader-election-provider-kea-") || *l.Spec.HolderIdentity == ""
 	})
-	equal(t, "how many Leases of shards have a holder", len(leaders), 2)
+	expectEqual(t, "how many Leases of shards have a holder", len(leaders), 2)
 
-	edit(a, a.config(), func(pc *v1alpha1.ClusterProviderConfig) { pc.Labels = map[string]string{"shard": "b"} })
+	updateObject(a, a.newConfig(), func(pc *v1alpha1.ClusterProviderConfig) { pc.Labels = map[string]string{"shard": "b"} })
 	moved := *a
 	moved.environment = rest.environment
 	moved.awaitSnapshots(2)
-	before := a.provider.sentTo(t, a)
-	r := a.numbered(2)
-	a.create(r)
-	a.await(r, isReady, isSynced)
-	a.awaitInKea(macOf(2), "10.123.0.2")
+	before := a.provider.countCommandsTo(t, a)
+	r := a.newNumberedReservation(2)
+	a.createObject(r)
+	a.awaitConditions(r, isReady, isSynced)
+	a.awaitHost(macOf(2), "10.123.0.2")
 	moved.awaitSnapshots(2)
-	equal(t, "commands of the provider that does not serve the configuration any more", a.provider.sentTo(t, a)-before, 0)
+	expectEqual(t, "commands of the provider that does not serve the configuration any more", a.provider.countCommandsTo(t, a)-before, 0)
 }

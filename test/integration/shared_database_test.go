@@ -14,27 +14,27 @@ import (
 // its reservations behind such rows: it writes nothing while they are there, and restores one that is removed.
 func TestSharedDatabase(t *testing.T) {
 	t.Parallel()
-	db := postgres(t)
+	db := createDatabase(t)
 	fx := newFixture(t, testenv.KeaOptions{Postgres: db})
 	dhcpv6Hosts := func(from, to int) {
 		db.Exec(t, fmt.Sprintf(`INSERT INTO hosts (dhcp_identifier, dhcp_identifier_type, dhcp6_subnet_id, hostname)
 			SELECT decode(lpad(to_hex(n), 12, '0'), 'hex'), 0, 1, 'v6-' || n FROM generate_series(%d, %d) n`, from, to))
 	}
 	dhcpv6Hosts(1, 1000)
-	fx.created(fx.numbered(1))
+	fx.createReadyReservation(fx.newNumberedReservation(1))
 	dhcpv6Hosts(1001, 2000)
-	fx.created(fx.numbered(2))
-	fx.settle()
-	writes := fx.writes()
-	versions := fx.versions()
+	fx.createReadyReservation(fx.newNumberedReservation(2))
+	fx.awaitAllReservationsIdle()
+	writes := fx.countHostWrites()
+	versions := fx.getReservationVersions()
 	fx.awaitSnapshots(3)
-	equal(t, "writes to Kea while nothing happens", fx.writes()-writes, 0)
-	fx.checkVersions("while nothing happened", versions)
-	fx.mustAsk("reservation-del", object{
+	expectEqual(t, "writes to Kea while nothing happens", fx.countHostWrites()-writes, 0)
+	fx.expectReservationsUnchanged("while nothing happened", versions)
+	fx.sendCommand("reservation-del", jsonObject{
 		"subnet-id":        1,
 		"identifier-type":  "hw-address",
 		"identifier":       macOf(2),
 		"operation-target": inDatabase,
 	})
-	fx.awaitStored(macOf(2), "10.123.0.2")
+	fx.awaitHostInDatabase(macOf(2), "10.123.0.2")
 }

@@ -15,28 +15,28 @@ import (
 func TestVLANsWithOneMAC(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	first := fx.networkNamespace(subnet)
+	first := fx.createNetworkNamespace(subnet)
 	second := first.DeepCopy()
 	first.Status.VlanID = 20
 	first.Status.IPv6Prefix = "2001:db8:123::/64"
-	fx.setPrefix(first, subnet)
+	fx.updateNetworkStatus(first, subnet)
 	second.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: "net30", Annotations: first.Annotations}
-	fx.create(second)
+	fx.createObject(second)
 	second.Status.VlanID = 30
-	fx.setPrefix(second, "10.30.0.0/24")
+	fx.updateNetworkStatus(second, "10.30.0.0/24")
 
-	vm := &dualStackMachine{name: "vm", mac: macOf(1), duid: device6(1).DUID}
-	fx.boot(vm)
-	vm.nc = fx.networkConfiguration(vm.name, vm.mac, vm.mac)
+	vm := &dualStackMachine{name: "vm", mac: macOf(1), duid: newDevice6(1).DUID}
+	fx.bootMachine(vm)
+	vm.nc = fx.newNetworkConfiguration(vm.name, vm.mac, vm.mac)
 	vm.nc.Spec.NetworkInterfaces[0].Name = "vlan20"
 	vm.nc.Spec.NetworkInterfaces[1].Name = "vlan30"
-	fx.create(vm.nc)
+	fx.createObject(vm.nc)
 
 	const explanation = "reserved in Kea: 1 of 2; vlan30 gets no reservation"
-	contains(t, "IPv6Reserved", fx.awaitIPv6(vm, vitistack.ReasonIPv6Reserved), explanation)
+	expectContains(t, "IPv6Reserved", fx.awaitIPv6Reason(vm, vitistack.ReasonIPv6Reserved), explanation)
 	fx.awaitPhase(vm.nc, vitistack.PhaseReady)
-	contains(t, "the message", vm.nc.Status.Message, explanation, "a MAC address of its own")
-	reserved, err := fx.reservedAt(t.Context(), 1, vm.mac)
+	expectContains(t, "the message", vm.nc.Status.Message, explanation, "a MAC address of its own")
+	reserved, err := fx.getHostAddress(t.Context(), 1, vm.mac)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,6 +44,6 @@ func TestVLANsWithOneMAC(t *testing.T) {
 		in := vm.nc.Status.NetworkInterfaces[i]
 		return fmt.Sprintf("%v %v %q %q %t", in.IPv4Addresses, in.IPv6Addresses, in.IPv4Subnet, in.IPv6Subnet, in.DHCPReserved)
 	}
-	equal(t, "vlan20", addressesOf(0), fmt.Sprintf("[%s] [%s] %q %q true", reserved, vm.address, subnet, first.Status.IPv6Prefix))
-	equal(t, "vlan30", addressesOf(1), `[] [] "" "" false`)
+	expectEqual(t, "vlan20", addressesOf(0), fmt.Sprintf("[%s] [%s] %q %q true", reserved, vm.address, subnet, first.Status.IPv6Prefix))
+	expectEqual(t, "vlan30", addressesOf(1), `[] [] "" "" false`)
 }

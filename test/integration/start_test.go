@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// lacks is what the provider says that it lacks without the ClusterRole.
-const lacks = "Missing permissions: get, list, watch namespaces; list, watch, patch networkconfigurations.vitistack.io; " +
+// missingPermissions is what the provider says that it lacks without the ClusterRole.
+const missingPermissions = "Missing permissions: get, list, watch namespaces; list, watch, patch networkconfigurations.vitistack.io; " +
 	"patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io; delete keareservations.kea.crossplane.io: " +
 	"apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount"
 
@@ -29,56 +29,56 @@ const lacks = "Missing permissions: get, list, watch namespaces; list, watch, pa
 func TestStart(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	c.start()
+	c.startProvider()
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	fx.look(fx.kea, "", "")
+	fx.connectToKea(fx.kea, "", "")
 	const comesWithPackage = " is missing: with Crossplane, check that the package is installed; without Crossplane, apply package/crds"
-	c.awaitLog("Not serving ClusterProviderConfigs: CustomResourceDefinition clusterproviderconfigs.kea.crossplane.io" + comesWithPackage)
-	c.install(packaged...)
-	config := fx.config()
-	fx.create(config)
+	c.awaitLogText("Not serving ClusterProviderConfigs: CustomResourceDefinition clusterproviderconfigs.kea.crossplane.io" + comesWithPackage)
+	c.installCRDs(configCRDs...)
+	config := fx.newConfig()
+	fx.createObject(config)
 	const noPermission = "cannot get the namespace kube-system, whose UID identifies this cluster in ownership markers: apply the ClusterRole provider-kea of cluster/rbac"
-	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNoPermission, Message: noPermission})
-	c.awaitLog("Not serving KeaReservations: CustomResourceDefinition keareservations.kea.crossplane.io is missing: with Crossplane, activate it in a ManagedResourceActivationPolicy")
-	c.awaitEvent(lacks)
+	fx.awaitConditions(config, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNoPermission, Message: noPermission})
+	c.awaitLogText("Not serving KeaReservations: CustomResourceDefinition keareservations.kea.crossplane.io is missing: with Crossplane, activate it in a ManagedResourceActivationPolicy")
+	c.awaitRevisionEvent(missingPermissions)
 
-	c.install(keaReservations)
-	r := fx.static("vm01", "10.123.0.50")
-	fx.create(r)
-	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: noPermission})
-	fx.lease(other, "10.123.0.110")
-	fx.networkNamespace(subnet)
-	nc := fx.networkConfiguration("vm02", other)
-	fx.create(nc)
+	c.installCRDs(reservationCRD)
+	r := fx.newStaticReservation("vm01", "10.123.0.50")
+	fx.createObject(r)
+	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: noPermission})
+	fx.createLease(otherMAC, "10.123.0.110")
+	fx.createNetworkNamespace(subnet)
+	nc := fx.newNetworkConfiguration("vm02", otherMAC)
+	fx.createObject(nc)
 
-	c.allow("provider-kea", rulesBeforeDHCP6(t)...)
-	fx.await(config, isReady)
-	fx.await(r, isReady, isSynced)
+	c.grantPermissions("provider-kea", rulesBeforeDHCP6(t)...)
+	fx.awaitConditions(config, isReady)
+	fx.awaitConditions(r, isReady, isSynced)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
-	fx.awaitInKea(mac, "10.123.0.50")
-	fx.awaitInKea(other, "10.123.0.110")
+	fx.awaitHost(mac, "10.123.0.50")
+	fx.awaitHost(otherMAC, "10.123.0.110")
 
-	c.checkDHCP6AfterUpgrade(fx)
-	c.checkOldUsages()
+	c.testDHCP6AfterUpgrade(fx)
+	c.testOldUsages()
 
 	// The CRD goes, and all KeaReservations with it.
-	c.uninstall(keaReservations)
-	fx.awaitEmpty()
-	c.install(keaReservations)
-	fx.created(fx.static("vm01", "10.123.0.50"))
-	fx.awaitInKea(other, "10.123.0.110")
+	c.uninstallCRD(reservationCRD)
+	fx.awaitNoHosts()
+	c.installCRDs(reservationCRD)
+	fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
+	fx.awaitHost(otherMAC, "10.123.0.110")
 
 	// A provider that starts while the CRD goes lets it go.
 	c.provider.stop()
 	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.KeaReservationGroupResource.String()}}
-	fx.delete(crd)
-	c.start()
-	fx.awaitGone(crd)
-	fx.awaitEmpty()
+	fx.deleteObject(crd)
+	c.startProvider()
+	fx.awaitDeletion(crd)
+	fx.awaitNoHosts()
 }
 
-// awaitEvent waits for a warning about the provider's revision.
-func (c *cluster) awaitEvent(message string) {
+// awaitRevisionEvent waits for a warning about the provider's revision.
+func (c *cluster) awaitRevisionEvent(message string) {
 	c.t.Helper()
 	l := &corev1.EventList{}
 	testenv.Eventually(c.t, "an event", func(ctx context.Context) error {

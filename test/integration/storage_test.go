@@ -17,19 +17,19 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// awaitStored waits until the hosts-database has a device's reservation with an
+// awaitHostInDatabase waits until the hosts-database has a device's reservation with an
 // address, and memory none.
-func (fx *fixture) awaitStored(hw, ip string) {
+func (fx *fixture) awaitHostInDatabase(hw, ip string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("the database to hold %s for %s", ip, hw), func(ctx context.Context) error {
-		r, err := fx.at.Reservation(ctx, kea.TargetDatabase, 1, kea.HWAddress(hw))
+		r, err := fx.keaClient.Reservation(ctx, kea.TargetDatabase, 1, kea.HWAddress(hw))
 		if err != nil {
 			return err
 		}
 		if r.IPAddress != addr(ip) {
 			return fmt.Errorf("it holds %s", r.IPAddress)
 		}
-		if r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw)); !errors.Is(err, kea.ErrNotFound) {
+		if r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw)); !errors.Is(err, kea.ErrNotFound) {
 			return errors.Join(err, fmt.Errorf("memory has %+v too", r))
 		}
 		return nil
@@ -41,25 +41,25 @@ func (fx *fixture) awaitStored(hw, ip string) {
 // and has removed the reservation. Rows that Kea cannot read harm no one but their devices.
 func TestDatabase(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{Postgres: postgres(t)})
-	fx.putHost(inDatabase, other, "10.123.0.70", object{"option-data": []any{object{"name": "domain-name-servers", "data": "10.0.0.2,"}}})
-	fx.mustAsk("reservation-add", object{"reservation": object{"subnet-id": 1, "duid": "ab"}, "operation-target": inDatabase})
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), Hostname: "by-hand"})
-	r := fx.created(fx.reservation("vm01", params{HWAddress: mac}))
-	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.60")
-	fx.awaitStored(mac, "10.123.0.60")
-	equal(t, "hostname", fx.observedIn(kea.TargetDatabase, mac).Hostname, "by-hand")
-	pc := fx.config()
-	fx.await(pc, isReady)
-	equal(t, "status.servers[0].storage", pc.Status.Servers[0].Storage, v1alpha1.HostStorageDatabase)
-	contains(t, "status.servers[0].warnings", fmt.Sprint(pc.Status.Servers[0].Warnings), "host_id 1-2")
+	fx := newFixture(t, testenv.KeaOptions{Postgres: createDatabase(t)})
+	fx.createHostFromJSON(inDatabase, otherMAC, "10.123.0.70", jsonObject{"option-data": []any{jsonObject{"name": "domain-name-servers", "data": "10.0.0.2,"}}})
+	fx.sendCommand("reservation-add", jsonObject{"reservation": jsonObject{"subnet-id": 1, "duid": "ab"}, "operation-target": inDatabase})
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), Hostname: "by-hand"})
+	r := fx.createReadyReservation(fx.newReservation("vm01", reservationParams{HWAddress: mac}))
+	expectEqual(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.60")
+	fx.awaitHostInDatabase(mac, "10.123.0.60")
+	expectEqual(t, "hostname", fx.getHostIn(kea.TargetDatabase, mac).Hostname, "by-hand")
+	pc := fx.newConfig()
+	fx.awaitConditions(pc, isReady)
+	expectEqual(t, "status.servers[0].storage", pc.Status.Servers[0].Storage, v1alpha1.HostStorageDatabase)
+	expectContains(t, "status.servers[0].warnings", fmt.Sprint(pc.Status.Servers[0].Warnings), "host_id 1-2")
 
 	fx.kea.Stop()
-	fx.delete(r)
-	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse})
+	fx.deleteObject(r)
+	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse})
 	fx.kea.Start(t)
-	fx.awaitGone(r)
-	if got := fx.observedIn(kea.TargetDatabase, mac); got != nil {
+	fx.awaitDeletion(r)
+	if got := fx.getHostIn(kea.TargetDatabase, mac); got != nil {
 		t.Errorf("the database still holds %+v", got)
 	}
 }
@@ -68,21 +68,21 @@ func TestDatabase(t *testing.T) {
 // provider configuration says what to set instead, and that works.
 func TestReadOnlyDatabase(t *testing.T) {
 	t.Parallel()
-	db := postgres(t)
-	fx := newFixture(t, testenv.KeaOptions{Postgres: db, Extra: object{"hosts-database": db.HostsDatabase(object{"readonly": true})}})
-	r := fx.static("vm01", "10.123.0.50")
-	fx.create(r)
-	pc := fx.config()
-	fx.await(pc, is{
+	db := createDatabase(t)
+	fx := newFixture(t, testenv.KeaOptions{Postgres: db, Extra: jsonObject{"hosts-database": db.HostsDatabase(jsonObject{"readonly": true})}})
+	r := fx.newStaticReservation("vm01", "10.123.0.50")
+	fx.createObject(r)
+	pc := fx.newConfig()
+	fx.awaitConditions(pc, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonDatabaseReadOnly,
 		Message: "hosts.storage to Memory",
 	})
-	edit(fx, pc, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
-	fx.await(pc, isReady)
-	fx.await(r, isReady, isSynced)
-	fx.awaitInKea(mac, "10.123.0.50")
+	updateObject(fx, pc, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
+	fx.awaitConditions(pc, isReady)
+	fx.awaitConditions(r, isReady, isSynced)
+	fx.awaitHost(mac, "10.123.0.50")
 }
 
 // TestHostCache: with libdhcp_host_cache before a database, Kea refuses to update a host that it has not
@@ -91,14 +91,14 @@ func TestHostCache(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{
 		Hooks:    []string{testenv.HookHostCache, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds},
-		Postgres: postgres(t),
+		Postgres: createDatabase(t),
 	}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.DHCP4Only = true })
-	fx.putHost(inDatabase, mac, "10.123.0.60", object{"hostname": "by-hand"})
+	fx.createHostFromJSON(inDatabase, mac, "10.123.0.60", jsonObject{"hostname": "by-hand"})
 	fx.kea.Restart(t)
-	r := fx.static("vm01", "10.123.0.60")
-	fx.create(r)
-	fx.await(r, notReady(v1alpha1.ReasonRefused, testenv.HookHostCache)...)
-	equal(t, "hostname", fx.observedIn(kea.TargetDatabase, mac).Hostname, "by-hand")
+	r := fx.newStaticReservation("vm01", "10.123.0.60")
+	fx.createObject(r)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonRefused, testenv.HookHostCache)...)
+	expectEqual(t, "hostname", fx.getHostIn(kea.TargetDatabase, mac).Hostname, "by-hand")
 }
 
 // TestNotSaved: config-write would empty an option in Kea's configuration file whose content Kea does not
@@ -107,15 +107,15 @@ func TestHostCache(t *testing.T) {
 func TestNotSaved(t *testing.T) {
 	t.Parallel()
 	net := testenv.DefaultSubnet()
-	net.Extra = object{"option-data": []any{object{"code": 43, "csv-format": false, "data": vendorData}}}
+	net.Extra = jsonObject{"option-data": []any{jsonObject{"code": 43, "csv-format": false, "data": vendorData}}}
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{net}}, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
 	})
-	fx.created(fx.static("vm01", "10.123.0.50"))
-	fx.await(fx.config(), is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNotSaved, Message: "option 43"})
+	fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
+	fx.awaitConditions(fx.newConfig(), condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNotSaved, Message: "option 43"})
 	file, err := os.ReadFile(fx.kea.Config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	contains(t, "Kea's configuration file", string(file), vendorData)
+	expectContains(t, "Kea's configuration file", string(file), vendorData)
 }

@@ -29,20 +29,20 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv/relay6"
 )
 
-const lab6 = "2001:db8:66::/64"
+const labPrefix6 = "2001:db8:66::/64"
 
 var labLink = addr("2001:db8:66::1")
 
-// newRelayed6 returns a fixture for a kea-dhcp6 that serves a relay.
-func newRelayed6(t *testing.T, o testenv.KeaOptions) (*fixture, *relay6.Relay) {
+// newRelayedFixture6 returns a fixture for a kea-dhcp6 that serves a relay.
+func newRelayedFixture6(t *testing.T, o testenv.KeaOptions) (*fixture, *relay6.Relay) {
 	t.Helper()
 	relay := relay6.New(t, &o)
 	k := testenv.StartKea(t, o)
 	return shared.newFixture6(t, k, k.URL, testenv.StartKea(t, testenv.KeaOptions{}).URL), relay
 }
 
-// keaSubnet6 returns a KeaSubnet6 without creating it.
-func (fx *fixture) keaSubnet6(name, prefix string, pools ...string) *v1alpha1.KeaSubnet6 {
+// newSubnet6 returns a KeaSubnet6 without creating it.
+func (fx *fixture) newSubnet6(name, prefix string, pools ...string) *v1alpha1.KeaSubnet6 {
 	s := &v1alpha1.KeaSubnet6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
 	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
 	s.Spec.ForProvider.Subnet = prefix
@@ -52,129 +52,129 @@ func (fx *fixture) keaSubnet6(name, prefix string, pools ...string) *v1alpha1.Ke
 	return s
 }
 
-func device6(n int) relay6.Device {
+func newDevice6(n int) relay6.Device {
 	return relay6.Device{DUID: relay6.LinkLayerDUID(macOf(n)), IAID: 1}
 }
 
-// advertised returns Kea's response to a new device that requests DNS servers.
-func advertised(t *testing.T, relay *relay6.Relay, link netip.Addr, sends ...dhcpv6.Option) *dhcpv6.Message {
+// solicitAddress returns Kea's response to a new device that requests DNS servers.
+func solicitAddress(t *testing.T, relay *relay6.Relay, link netip.Addr, sends ...dhcpv6.Option) *dhcpv6.Message {
 	t.Helper()
-	m, err := relay.Solicit(device6(200), link, testenv.Patience, append(sends, dhcpv6.OptRequestedOption(dhcpv6.OptionDNSRecursiveNameServer))...)
+	m, err := relay.Solicit(newDevice6(200), link, testenv.Patience, append(sends, dhcpv6.OptRequestedOption(dhcpv6.OptionDNSRecursiveNameServer))...)
 	if err != nil || m.Options.OneIANA() == nil || m.Options.OneIANA().Options.OneAddress() == nil {
 		t.Fatalf("got the response %v and the error %v, want an address", m, err)
 	}
 	return m
 }
 
-func hasWarning(reason xpv2.ConditionReason, message string) is {
-	return is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
+func hasWarning(reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
 }
 
 // TestSubnet6WithMachine follows a subnet and its reservation on a kea-dhcp6 that has no other subnet.
 func TestSubnet6WithMachine(t *testing.T) {
 	t.Parallel()
-	fx, relay := newRelayed6(t, testenv.KeaOptions{
+	fx, relay := newRelayedFixture6(t, testenv.KeaOptions{
 		Subnets: []testenv.Subnet{},
-		Extra:   object{"preferred-lifetime": 3000, "renew-timer": 1000},
+		Extra:   jsonObject{"preferred-lifetime": 3000, "renew-timer": 1000},
 	})
-	r := fx.reservation6("vm", macOf(1), "2001:db8:66::10")
-	r.Spec.ForProvider.Subnet = lab6
-	fx.create(r)
-	s := fx.keaSubnet6("lab", "2001:DB8:66:0::7/64", "2001:db8:66:0:1::/80")
+	r := fx.newReservation6("vm", macOf(1), "2001:db8:66::10")
+	r.Spec.ForProvider.Subnet = labPrefix6
+	fx.createObject(r)
+	s := fx.newSubnet6("lab", "2001:DB8:66:0::7/64", "2001:db8:66:0:1::/80")
 	s.Spec.ForProvider.OptionData = []v1alpha1.OptionData6{{Name: "dns-servers", Data: "2001:db8::53"}}
-	fx.create(s)
-	fx.await(s, isReady, isSynced)
-	fx.await(r, isReady, isSynced)
+	fx.createObject(s)
+	fx.awaitConditions(s, isReady, isSynced)
+	fx.awaitConditions(r, isReady, isSynced)
 	checkLease := func() {
 		t.Helper()
-		got, err := relay.Lease(device6(1), labLink, testenv.Patience)
-		equal(t, "the lease", fmt.Sprint(got, err), "2001:db8:66::10 <nil>")
+		got, err := relay.Lease(newDevice6(1), labLink, testenv.Patience)
+		expectEqual(t, "the lease", fmt.Sprint(got, err), "2001:db8:66::10 <nil>")
 	}
 	checkLease()
-	equal(t, "the DNS servers", fmt.Sprint(advertised(t, relay, labLink).Options.DNS()), "[2001:db8::53]")
+	expectEqual(t, "the DNS servers", fmt.Sprint(solicitAddress(t, relay, labLink).Options.DNS()), "[2001:db8::53]")
 	fx.awaitSnapshots(2)
-	equal(t, "the number of subnet6-update", fx.sent("subnet6-update"), 0)
+	expectEqual(t, "the number of subnet6-update", fx.countCommands("subnet6-update"), 0)
 
 	t.Log("The preferred lifetime can leave the bounds that Kea copied, and reverts to the global value.")
 	for _, want := range []time.Duration{time.Hour, 30 * time.Minute, 0} {
-		edit(fx, s, func(s *v1alpha1.KeaSubnet6) {
+		updateObject(fx, s, func(s *v1alpha1.KeaSubnet6) {
 			s.Spec.ForProvider.PreferredLifetime = nil
 			if want > 0 {
 				s.Spec.ForProvider.PreferredLifetime = &metav1.Duration{Duration: want}
 			}
 		})
-		fx.await(s, replicated...)
+		fx.awaitConditions(s, readyOnAllServers...)
 		if want == 0 {
 			want = 3000 * time.Second
 		}
-		equal(t, "the preferred lifetime", advertised(t, relay, labLink).Options.OneIANA().Options.OneAddress().PreferredLifetime, want)
+		expectEqual(t, "the preferred lifetime", solicitAddress(t, relay, labLink).Options.OneIANA().Options.OneAddress().PreferredLifetime, want)
 	}
 
 	t.Log("After a restart, the subnet returns with its ID, and then the reservation.")
 	id := uint32(*s.Status.AtProvider.SubnetID)
 	fx.kea.RestartWithoutLeases(t)
 	testenv.Eventually(t, "the reservation to be restored", func(ctx context.Context) error {
-		_, err := fx.at.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(macOf(1)))
+		_, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(macOf(1)))
 		return err
 	})
 	checkLease()
 
 	t.Log("Settings that harm clients are reported.")
-	edit(fx, s, func(s *v1alpha1.KeaSubnet6) {
-		s.Spec.ForProvider.Pools = []v1alpha1.SubnetPool6{{Pool: lab6}}
+	updateObject(fx, s, func(s *v1alpha1.KeaSubnet6) {
+		s.Spec.ForProvider.Pools = []v1alpha1.SubnetPool6{{Pool: labPrefix6}}
 		s.Spec.ForProvider.ValidLifetime = &metav1.Duration{Duration: 10 * time.Minute}
 	})
-	fx.await(s, isReady, isSynced, hasWarning(v1alpha1.ReasonPoolAddresses, "anycast"),
+	fx.awaitConditions(s, isReady, isSynced, hasWarning(v1alpha1.ReasonPoolAddresses, "anycast"),
 		hasWarning("", "renewTimer (1000s) exceeds validLifetime (600s)"), hasWarning("", "preferredLifetime (3000s) exceeds"))
-	edit(fx, s, func(s *v1alpha1.KeaSubnet6) {
+	updateObject(fx, s, func(s *v1alpha1.KeaSubnet6) {
 		s.Spec.ForProvider.RebindTimer = &metav1.Duration{Duration: 5 * time.Minute}
 	})
-	fx.await(s, isReady, isSynced, hasWarning("", "renewTimer (1000s) exceeds rebindTimer (300s)"))
-	equal(t, "the renew timer that Kea sends", advertised(t, relay, labLink).Options.OneIANA().T1, 0)
+	fx.awaitConditions(s, isReady, isSynced, hasWarning("", "renewTimer (1000s) exceeds rebindTimer (300s)"))
+	expectEqual(t, "the renew timer that Kea sends", solicitAddress(t, relay, labLink).Options.OneIANA().T1, 0)
 	fx.awaitSnapshots(2) // Kea's statistic for the pool exceeds 64 bits.
-	fx.await(fx.clusterConfig(), isDHCP6Ready, is{Type: v1alpha1.TypeDHCP6Healthy, Status: corev1.ConditionTrue})
+	fx.awaitConditions(fx.newConfigRef(), isDHCP6Ready, condition{Type: v1alpha1.TypeDHCP6Healthy, Status: corev1.ConditionTrue})
 
 	t.Log("The deletion waits for the leases of addresses and of prefixes.")
-	fx.command("lease6-add", object{
+	fx.sendMapCommand("lease6-add", jsonObject{
 		"ip-address": "2001:db8:9000::",
 		"type":       "IA_PD",
 		"prefix-len": 56,
-		"duid":       device6(2).DUID,
+		"duid":       newDevice6(2).DUID,
 		"iaid":       1,
 		"subnet-id":  id,
 	})
-	fx.delete(r)
-	fx.awaitGone(r)
-	fx.delete(s)
-	waits := func(message string) is {
-		return is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
+	fx.deleteObject(r)
+	fx.awaitDeletion(r)
+	fx.deleteObject(s)
+	waits := func(message string) condition {
+		return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
 	}
-	fx.await(s, waits("2001:db8:66::10"), waits("patch keasubnet6s lab"))
-	fx.command("lease6-del", object{"ip-address": "2001:db8:66::10"})
-	fx.await(s, waits("1 active lease (2001:db8:9000::/56)"))
-	fx.command("lease6-del", object{"ip-address": "2001:db8:9000::", "type": "IA_PD"})
-	fx.awaitGone(s)
-	awaitSubnet(t, fx.at, id, false)
+	fx.awaitConditions(s, waits("2001:db8:66::10"), waits("patch keasubnet6s lab"))
+	fx.sendMapCommand("lease6-del", jsonObject{"ip-address": "2001:db8:66::10"})
+	fx.awaitConditions(s, waits("1 active lease (2001:db8:9000::/56)"))
+	fx.sendMapCommand("lease6-del", jsonObject{"ip-address": "2001:db8:9000::", "type": "IA_PD"})
+	fx.awaitDeletion(s)
+	awaitSubnetInKea(t, fx.keaClient, id, false)
 }
 
-// handMade6 returns subnets with the settings that a KeaSubnet6 has no fields for.
-func handMade6() testenv.KeaOptions {
+// handMadeSubnets6 returns subnets with the settings that a KeaSubnet6 has no fields for.
+func handMadeSubnets6() testenv.KeaOptions {
 	return testenv.KeaOptions{
-		SharedNetworks: map[string]object{"floor": {"rapid-commit": true}},
+		SharedNetworks: map[string]jsonObject{"floor": {"rapid-commit": true}},
 		Subnets: []testenv.Subnet{
 			{
 				ID:     7,
-				Prefix: lab6,
+				Prefix: labPrefix6,
 				Pools:  []string{"2001:db8:66::100/120"},
-				Extra: object{
-					"pd-pools":               []object{{"prefix": "2001:db8:9000::", "prefix-len": 48, "delegated-len": 56}},
+				Extra: jsonObject{
+					"pd-pools":               []jsonObject{{"prefix": "2001:db8:9000::", "prefix-len": 48, "delegated-len": 56}},
 					"interface-id":           "port-1",
 					"rapid-commit":           true,
 					"comment":                "lab",
 					"ddns-qualifying-suffix": "example.com",
 					"preferred-lifetime":     2000,
 					"min-preferred-lifetime": 1000,
-					"relay":                  object{"ip-addresses": []string{"2001:db8:ff::1"}},
+					"relay":                  jsonObject{"ip-addresses": []string{"2001:db8:ff::1"}},
 				},
 			},
 			{ID: 8, Prefix: "2001:db8:68::/64", Pools: []string{"2001:db8:68::100/120"}, SharedNetwork: "floor"},
@@ -185,10 +185,10 @@ func handMade6() testenv.KeaOptions {
 
 func TestSubnet6Adoption(t *testing.T) {
 	t.Parallel()
-	fx, relay := newRelayed6(t, handMade6())
+	fx, relay := newRelayedFixture6(t, handMadeSubnets6())
 	read := func() kea.Members {
 		t.Helper()
-		c, err := fx.at.SubnetConfig(t.Context(), 7)
+		c, err := fx.keaClient.SubnetConfig(t.Context(), 7)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -196,79 +196,79 @@ func TestSubnet6Adoption(t *testing.T) {
 		return c.Members()
 	}
 	before := read()
-	s := fx.keaSubnet6("lab", lab6)
-	fx.create(s)
-	fx.await(s, replicated...)
-	equal(t, "marked", s.Status.AtProvider.Marked, true)
+	s := fx.newSubnet6("lab", labPrefix6)
+	fx.createObject(s)
+	fx.awaitConditions(s, readyOnAllServers...)
+	expectEqual(t, "marked", s.Status.AtProvider.Marked, true)
 	if diff := cmp.Diff(before, read()); diff != "" {
 		t.Errorf("the adoption changed more than the marker: -before +after:\n%s", diff)
 	}
 
 	t.Log("The subnet is restored together with a subnet that has no rapid-commit, and Kea can save both.")
-	plain := fx.keaSubnet6("plain", "2001:db8:70::/64")
-	fx.create(plain)
-	fx.await(plain, replicated...)
-	fx.command("subnet6-del", object{"id": 7})
-	fx.command("subnet6-del", object{"id": *plain.Status.AtProvider.SubnetID})
-	awaitSubnet(t, fx.at, 7, true)
-	awaitSubnet(t, fx.at, uint32(*plain.Status.AtProvider.SubnetID), true)
+	plain := fx.newSubnet6("plain", "2001:db8:70::/64")
+	fx.createObject(plain)
+	fx.awaitConditions(plain, readyOnAllServers...)
+	fx.sendMapCommand("subnet6-del", jsonObject{"id": 7})
+	fx.sendMapCommand("subnet6-del", jsonObject{"id": *plain.Status.AtProvider.SubnetID})
+	awaitSubnetInKea(t, fx.keaClient, 7, true)
+	awaitSubnetInKea(t, fx.keaClient, uint32(*plain.Status.AtProvider.SubnetID), true)
 	if diff := cmp.Diff(before, read()); diff != "" {
 		t.Errorf("the restored subnet: -before +after:\n%s", diff)
 	}
 
 	t.Log("A member of a shared network keeps the inherited rapid-commit, without which Kea would not start again.")
-	member := fx.keaSubnet6("member", "2001:db8:68::/64")
-	fx.create(member)
-	fx.await(member, replicated...)
-	fx.command("config-write", object{})
+	member := fx.newSubnet6("member", "2001:db8:68::/64")
+	fx.createObject(member)
+	fx.awaitConditions(member, readyOnAllServers...)
+	fx.sendMapCommand("config-write", jsonObject{})
 	saved, err := os.ReadFile(fx.kea.Config)
 	if err != nil || !bytes.Contains(saved, []byte(`"2001:db8:70::/64"`)) || bytes.Contains(saved, []byte(kea.TemporaryNetwork)) {
 		t.Errorf("want the restored subnets outside any shared network, got the error %v and the file:\n%s", err, saved)
 	}
 	fx.kea.Restart(t)
-	got := advertised(t, relay, addr("2001:db8:68::1"), &dhcpv6.OptionGeneric{OptionCode: dhcpv6.OptionRapidCommit})
-	equal(t, "the response to a SOLICIT with rapid commit", got.MessageType, dhcpv6.MessageTypeReply)
+	got := solicitAddress(t, relay, addr("2001:db8:68::1"), &dhcpv6.OptionGeneric{OptionCode: dhcpv6.OptionRapidCommit})
+	expectEqual(t, "the response to a SOLICIT with rapid commit", got.MessageType, dhcpv6.MessageTypeReply)
 }
 
 func TestSubnet6Refused(t *testing.T) {
 	t.Parallel()
-	o := handMade6()
+	o := handMadeSubnets6()
 	o.Subnets[2].ID = int(decide.IDOf(netip.MustParsePrefix("2001:db8:70::/64")))
-	fx, _ := newRelayed6(t, o)
+	fx, _ := newRelayedFixture6(t, o)
 	check := func(s *v1alpha1.KeaSubnet6, reason xpv2.ConditionReason, message string) {
 		t.Helper()
-		fx.create(s)
-		fx.await(s, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message})
+		fx.createObject(s)
+		fx.awaitConditions(s, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message})
 	}
-	check(fx.keaSubnet6("overlap", "2001:db8:66::/48"), v1alpha1.ReasonSubnetOverlaps, lab6)
-	check(fx.keaSubnet6("delegated", "2001:db8:9000:5::/64"), v1alpha1.ReasonSubnetOverlaps, "the pd-pools of "+lab6)
-	check(fx.keaSubnet6("id", "2001:db8:70::/64"), v1alpha1.ReasonSubnetIDInUse, "2001:db8:69::/64")
-	check(fx.keaSubnet6("pools", "2001:db8:71::/64", "2001:db8:71:0:1::/80", "2001:db8:71:0:1::5 - 2001:db8:71:0:2::"), v1alpha1.ReasonRefused, "overlaps pool")
+	check(fx.newSubnet6("overlap", "2001:db8:66::/48"), v1alpha1.ReasonSubnetOverlaps, labPrefix6)
+	check(fx.newSubnet6("delegated", "2001:db8:9000:5::/64"), v1alpha1.ReasonSubnetOverlaps, "the pd-pools of "+labPrefix6)
+	check(fx.newSubnet6("id", "2001:db8:70::/64"), v1alpha1.ReasonSubnetIDInUse, "2001:db8:69::/64")
+	check(fx.newSubnet6("pools", "2001:db8:71::/64", "2001:db8:71:0:1::/80", "2001:db8:71:0:1::5 - 2001:db8:71:0:2::"), v1alpha1.ReasonRefused, "overlaps pool")
 
 	grant := func(change func(*v1alpha1.Access)) {
-		edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+		updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			c.Spec.Access = []v1alpha1.Access{{Subnets: []string{"0.0.0.0/0", "2001:db8:80::/44"}, ManageSubnets: true}}
 			change(&c.Spec.Access[0])
 		})
 	}
 	grant(func(a *v1alpha1.Access) { a.Subnets = a.Subnets[:1] })
-	fx.await(fx.clusterConfig(), isDHCP6Ready)
-	relayed := fx.keaSubnet6("relay", "2001:db8:81::/64")
+	fx.awaitConditions(fx.newConfigRef(), isDHCP6Ready)
+	relayed := fx.newSubnet6("relay", "2001:db8:81::/64")
 	relayed.Spec.ForProvider.Relay = &v1alpha1.SubnetRelay6{IPAddresses: []string{"2001:db8:ff::1"}}
 	check(relayed, v1alpha1.ReasonNotAllowed, "may not manage 2001:db8:81::/64")
 	grant(func(*v1alpha1.Access) {})
-	fx.await(relayed, notReady(v1alpha1.ReasonNotAllowed, "relay 2001:db8:ff::1")...)
-	attached := fx.keaSubnet6("interface", "2001:db8:82::/64")
+	fx.awaitConditions(relayed, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 2001:db8:ff::1")...)
+	attached := fx.newSubnet6("interface", "2001:db8:82::/64")
 	attached.Spec.ForProvider.Interface = new("lo")
 	check(attached, v1alpha1.ReasonNotAllowed, `interface "lo"`)
-	equal(t, "the number of subnet6-add", fx.sent("subnet6-add"), 0)
+	expectEqual(t, "the number of subnet6-add", fx.countCommands("subnet6-add"), 0)
 
 	grant(func(a *v1alpha1.Access) {
 		a.Relays = []string{"2001:db8:ff::1"}
 		a.Interfaces = []string{"lo"}
 	})
-	fx.await(relayed, isReady, isSynced)
-	fx.await(attached, isReady, isSynced)
+	fx.awaitConditions(relayed, isReady, isSynced)
+	fx.awaitConditions(attached, isReady, isSynced)
 }
 
 func TestSubnet6LoadBalancing(t *testing.T) {
@@ -277,14 +277,14 @@ func TestSubnet6LoadBalancing(t *testing.T) {
 	relays := []*relay6.Relay{relay6.New(t, &o[0]), relay6.New(t, &o[1])}
 	keas := testenv.StartKeaPair(t, testenv.LoadBalancing, o[0], o[1])
 	fx := shared.newFixture6(t, keas[0], keas[0].URL, testenv.StartKea(t, testenv.KeaOptions{}).URL)
-	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6.Servers = append(c.Spec.DHCP6.Servers, v1alpha1.Server{Name: "kea2", URL: keas[1].URL})
 	})
-	s := fx.keaSubnet6("lab", lab6, "2001:db8:66:0:1::/80")
-	fx.create(s)
-	fx.await(s, replicated...)
+	s := fx.newSubnet6("lab", labPrefix6, "2001:db8:66:0:1::/80")
+	fx.createObject(s)
+	fx.awaitConditions(s, readyOnAllServers...)
 	pools := s.Status.AtProvider.Pools
-	equal(t, "the start of the second half", pools[len(pools)-1].First, "2001:db8:66:0:1:8000::")
+	expectEqual(t, "the start of the second half", pools[len(pools)-1].First, "2001:db8:66:0:1:8000::")
 
 	// Each device asks both servers, of which only one answers.
 	const clients = 96
@@ -297,7 +297,7 @@ func TestSubnet6LoadBalancing(t *testing.T) {
 			}
 			for _, relay := range relays {
 				asking.Go(func() {
-					if a, err := relay.Lease(device6(n), labLink, time.Second); err == nil {
+					if a, err := relay.Lease(newDevice6(n), labLink, time.Second); err == nil {
 						leased.Store(n, a)
 					}
 				})
@@ -315,35 +315,35 @@ func TestSubnet6LoadBalancing(t *testing.T) {
 	for _, a := range leased.Range {
 		distinct[a.(netip.Addr)] = true
 	}
-	equal(t, "the number of distinct addresses", len(distinct), clients)
+	expectEqual(t, "the number of distinct addresses", len(distinct), clients)
 }
 
 // TestSubnet6OfNetwork starts with only a NetworkNamespace and a machine.
 func TestSubnet6OfNetwork(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	nn := fx.networkNamespace(subnet)
-	edit(fx.fixture, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
-	nn.Status.IPv6Prefix = lab6
-	fx.setPrefix(nn, subnet)
+	nn := fx.createNetworkNamespace(subnet)
+	updateObject(fx.fixture, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	nn.Status.IPv6Prefix = labPrefix6
+	fx.updateNetworkStatus(nn, subnet)
 	m := &dualStackMachine{name: "vm", mac: macOf(1)}
-	fx.add(m)
-	fx.awaitSubnetOf(subnet)
-	contains(t, "IPv6Reserved without a template", fx.awaitIPv6(m, vitistack.ReasonIPv6SubnetNotFound), "spec.dhcp6.subnetTemplate")
+	fx.createMachine(m)
+	fx.awaitSubnetWithPrefix(subnet)
+	expectContains(t, "IPv6Reserved without a template", fx.awaitIPv6Reason(m, vitistack.ReasonIPv6SubnetNotFound), "spec.dhcp6.subnetTemplate")
 
-	edit(fx.fixture, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{OptionData: []v1alpha1.OptionData6{{Name: "dns-servers", Data: "2001:db8::53"}}}
 	})
-	fx.awaitIPv6(m, vitistack.ReasonIPv6AwaitingLease)
-	got, err := fx.relay6.Lease(device6(1), labLink, testenv.Patience)
-	equal(t, "the lease", fmt.Sprint(got, err), "2001:db8:66::1000 <nil>")
-	equal(t, "the DNS servers", fmt.Sprint(advertised(t, fx.relay6, labLink).Options.DNS()), "[2001:db8::53]")
-	fx.awaitIPv6(m, vitistack.ReasonIPv6Reserved)
+	fx.awaitIPv6Reason(m, vitistack.ReasonIPv6AwaitingLease)
+	got, err := fx.relay6.Lease(newDevice6(1), labLink, testenv.Patience)
+	expectEqual(t, "the lease", fmt.Sprint(got, err), "2001:db8:66::1000 <nil>")
+	expectEqual(t, "the DNS servers", fmt.Sprint(solicitAddress(t, fx.relay6, labLink).Options.DNS()), "[2001:db8::53]")
+	fx.awaitIPv6Reason(m, vitistack.ReasonIPv6Reserved)
 
 	t.Log("The subnet grows with the network, and is deleted with it.")
-	s := fx.keaSubnet6(nn.Name, "")
+	s := fx.newSubnet6(nn.Name, "")
 	nn.Status.IPv6Prefix = "2001:db8:66::/63"
-	fx.setPrefix(nn, subnet)
+	fx.updateNetworkStatus(nn, subnet)
 	testenv.Eventually(t, "the subnet to be widened", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(s), s)
 		if err == nil && s.Status.AtProvider.Subnet != nn.Status.IPv6Prefix {
@@ -351,55 +351,55 @@ func TestSubnet6OfNetwork(t *testing.T) {
 		}
 		return err
 	})
-	fx.delete(m.nc)
-	(&fixture{t: t, kea: fx.kea6}).command("lease6-del", object{"ip-address": got})
-	fx.delete(nn)
-	fx.awaitGone(s)
-	awaitSubnet(t, fx.at6, uint32(*s.Status.AtProvider.SubnetID), false)
+	fx.deleteObject(m.nc)
+	(&fixture{t: t, kea: fx.kea6}).sendMapCommand("lease6-del", jsonObject{"ip-address": got})
+	fx.deleteObject(nn)
+	fx.awaitDeletion(s)
+	awaitSubnetInKea(t, fx.kea6Client, uint32(*s.Status.AtProvider.SubnetID), false)
 }
 
 // TestPlanSubnet6OfNetwork previews --manage-subnets for a network whose subnets the running provider does not manage.
 func TestPlanSubnet6OfNetwork(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	nn := fx.networkNamespace(subnet)
-	nn.Status.IPv6Prefix = lab6
-	fx.setPrefix(nn, subnet)
-	fx.add(&dualStackMachine{name: "vm", mac: macOf(1)})
-	edit(fx.fixture, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+	nn := fx.createNetworkNamespace(subnet)
+	nn.Status.IPv6Prefix = labPrefix6
+	fx.updateNetworkStatus(nn, subnet)
+	fx.createMachine(&dualStackMachine{name: "vm", mac: macOf(1)})
+	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{}
 	})
-	got := runFor(t, 1, "", "plan", "-n", fx.namespace, "--manage-subnets", kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
-	contains(t, "the plan", got.stdout, "KeaSubnet6", "2001:db8:66::1000-2001:db8:66::ffff", "KeaReservation6")
+	got := runProgram(t, 1, "", "plan", "-n", fx.namespace, "--manage-subnets", newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
+	expectContains(t, "the plan", got.stdout, "KeaSubnet6", "2001:db8:66::1000-2001:db8:66::ffff", "KeaReservation6")
 }
 
 // TestImportSubnet6 copies hand-made subnets to another kea-dhcp6.
 func TestImportSubnet6(t *testing.T) {
 	t.Parallel()
-	o := handMade6()
-	o.Extra = object{"valid-lifetime": 4000, "option-data": []object{{"name": "dns-servers", "data": "2001:db8::53"}}}
-	o.Subnets[0].Reservations = []object{{"hw-address": macOf(1), "ip-addresses": []string{"2001:db8:66::10"}}}
-	old, _ := newRelayed6(t, o)
+	o := handMadeSubnets6()
+	o.Extra = jsonObject{"valid-lifetime": 4000, "option-data": []jsonObject{{"name": "dns-servers", "data": "2001:db8::53"}}}
+	o.Subnets[0].Reservations = []jsonObject{{"hw-address": macOf(1), "ip-addresses": []string{"2001:db8:66::10"}}}
+	old, _ := newRelayedFixture6(t, o)
 	from := []string{"--kea-url", testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}}).URL, "--kea-dhcp6-url", old.kea.URL}
-	checkImport(t, "subnet6.txt", runFor(t, 0, "", append([]string{"import"}, from...)...))
-	contains(t, "the notes", runFor(t, 0, "", append([]string{"import", "--manage"}, from...)...).stderr, "copies rapid-commit")
-	report := runFor(t, 0, "", append([]string{"doctor"}, from...)...).stdout
+	expectImportOutput(t, "subnet6.txt", runProgram(t, 0, "", append([]string{"import"}, from...)...))
+	expectContains(t, "the notes", runProgram(t, 0, "", append([]string{"import", "--manage"}, from...)...).stderr, "copies rapid-commit")
+	report := runProgram(t, 0, "", append([]string{"doctor"}, from...)...).stdout
 	if !strings.Contains(report, "a KeaSubnet6 would report no further problem") {
 		t.Errorf("doctor must accept the inherited rapid-commit:\n%s", report)
 	}
 
-	fx, relay := newRelayed6(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}})
+	fx, relay := newRelayedFixture6(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}})
 	fx.applyImport(t, append(from, "--self-contained", "--manage", "--config-ref", "ClusterProviderConfig/"+fx.namespace)...)
-	got, err := relay.Lease(device6(1), labLink, testenv.Patience)
-	equal(t, "the lease", fmt.Sprint(got, err), "2001:db8:66::10 <nil>")
-	m := advertised(t, relay, addr("2001:db8:ff::1"))
-	equal(t, "the DNS servers and the lifetime", fmt.Sprint(m.Options.DNS(), m.Options.OneIANA().Options.OneAddress().ValidLifetime), "[2001:db8::53] 1h6m40s")
+	got, err := relay.Lease(newDevice6(1), labLink, testenv.Patience)
+	expectEqual(t, "the lease", fmt.Sprint(got, err), "2001:db8:66::10 <nil>")
+	m := solicitAddress(t, relay, addr("2001:db8:ff::1"))
+	expectEqual(t, "the DNS servers and the lifetime", fmt.Sprint(m.Options.DNS(), m.Options.OneIANA().Options.OneAddress().ValidLifetime), "[2001:db8::53] 1h6m40s")
 
 	from[len(from)-1] = fx.kea.URL
-	backup := runFor(t, 0, "", append([]string{"import", "--include-managed"}, from...)...)
-	equal(t, "the number of exported KeaSubnet6s", strings.Count(backup.stdout, "kind: KeaSubnet6"), len(o.Subnets))
-	runFor(t, 0, backup.stdout, append([]string{"plan", "--prune", "-f", "-"}, from...)...) // Status 0 means no changes.
+	backup := runProgram(t, 0, "", append([]string{"import", "--include-managed"}, from...)...)
+	expectEqual(t, "the number of exported KeaSubnet6s", strings.Count(backup.stdout, "kind: KeaSubnet6"), len(o.Subnets))
+	runProgram(t, 0, backup.stdout, append([]string{"plan", "--prune", "-f", "-"}, from...)...) // Status 0 means no changes.
 
 	const shortLease = `{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet6, metadata: {name: a}, spec: {forProvider: {subnet: "2001:db8:a::/64", preferredLifetime: 3h}}}`
-	contains(t, "the plan", runFor(t, 1, shortLease, append([]string{"plan", "-f", "-"}, from...)...).stdout, "exceeds validLifetime (7200s)")
+	expectContains(t, "the plan", runProgram(t, 1, shortLease, append([]string{"plan", "-f", "-"}, from...)...).stdout, "exceeds validLifetime (7200s)")
 }

@@ -21,12 +21,12 @@ func TestHandWrittenSubnet(t *testing.T) {
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {
 		ID:     id,
 		Prefix: prefix,
-		Extra: object{
+		Extra: jsonObject{
 			"comment": "office",
-			"pools":   []object{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "client-classes": []string{"KNOWN"}}},
+			"pools":   []jsonObject{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "client-classes": []string{"KNOWN"}}},
 		},
 	}}})
-	n := fx.createdSubnet("office", subnetParams{
+	n := fx.createSubnet("office", subnetParams{
 		Subnet:               prefix,
 		DDNSTTLPercent:       new(0.3333333333),
 		DDNSQualifyingSuffix: new("büro.example"),
@@ -35,35 +35,35 @@ func TestHandWrittenSubnet(t *testing.T) {
 			{Pool: "10.20.0.16/28"},
 		},
 	})
-	machine := fx.created(fx.reservation("vm", params{HWAddress: mac, Subnet: prefix, IPAddress: "10.20.0.10", Hostname: new("café")}))
-	equal(t, "the hostname", machine.Status.AtProvider.Hostname, "café")
+	machine := fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: mac, Subnet: prefix, IPAddress: "10.20.0.10", Hostname: new("café")}))
+	expectEqual(t, "the hostname", machine.Status.AtProvider.Hostname, "café")
 	check := func() {
 		t.Helper()
-		c := fx.inKea(n)
-		equal(t, "the prefix", c.Prefix.String(), prefix)
-		equal(t, "the comment", string(c.Members()[kea.MemberComment]), `"office"`)
-		equal(t, "the TTL", string(c.Extra["ddns-ttl-percent"]), "0.333333")
-		equal(t, "the number of pools", len(c.Pools), 2)
+		c := fx.getSubnetInKea(n)
+		expectEqual(t, "the prefix", c.Prefix.String(), prefix)
+		expectEqual(t, "the comment", string(c.Members()[kea.MemberComment]), `"office"`)
+		expectEqual(t, "the TTL", string(c.Extra["ddns-ttl-percent"]), "0.333333")
+		expectEqual(t, "the number of pools", len(c.Pools), 2)
 		resized := c.Pools[len(c.Pools)-1]
-		equal(t, "the number of pool options", len(resized.OptionData), 1)
+		expectEqual(t, "the number of pool options", len(resized.OptionData), 1)
 		resized.OptionData = nil
-		equal(t, "the resized pool", resized.Members().String(),
+		expectEqual(t, "the resized pool", resized.Members().String(),
 			`{"client-classes":["KNOWN"],"pool":"10.20.0.100-10.20.0.200","pool-id":7,"user-context":{"comment":"guests"}}`)
 	}
-	fx.await(n, isReady, isSynced)
+	fx.awaitConditions(n, isReady, isSynced)
 	check()
-	fx.checkSubnetQuiet(n)
+	fx.awaitSubnetIdle(n)
 
 	// A spec that cannot be applied must not keep the subnet away, or change it when it returns.
-	edit(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[1].Pool = "10.20.0.0/25" })
-	fx.await(n, is{
+	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[1].Pool = "10.20.0.0/25" })
+	fx.awaitConditions(n, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonRefused,
 		Message: "overlaps pool 10.20.0.100-10.20.0.200",
 	})
-	fx.command("subnet4-del", object{"id": id})
-	awaitSubnet(t, fx.at, id, true)
+	fx.sendMapCommand("subnet4-del", jsonObject{"id": id})
+	awaitSubnetInKea(t, fx.keaClient, id, true)
 	check()
 }
 
@@ -73,12 +73,12 @@ func TestAdoptionNamesReplacedPools(t *testing.T) {
 		ID:     1,
 		Prefix: "10.64.3.0/24",
 		Pools:  []string{"10.64.3.50-10.64.3.99", "10.64.3.150-10.64.3.250"},
-		Extra:  object{"option-data": []object{{"name": "routers", "data": "10.64.3.254"}}},
+		Extra:  jsonObject{"option-data": []jsonObject{{"name": "routers", "data": "10.64.3.254"}}},
 	}}})
-	fx.createdSubnet("web", subnetParams{
+	fx.createSubnet("web", subnetParams{
 		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}},
 		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
 	})
-	contains(t, "the event", fx.awaitAdoptionEvent("web").Message,
+	expectContains(t, "the event", fx.awaitAdoptionEvent("web").Message,
 		"pool 10.64.3.50-10.64.3.99 (now removed)", "pool 10.64.3.150-10.64.3.250 (now 10.64.3.100-10.64.3.200)", "10.64.3.254 (now 10.64.3.1)")
 }

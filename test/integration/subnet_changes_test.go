@@ -34,7 +34,7 @@ func TestSubnetChanges(t *testing.T) {
 	// offered returns an option that a device in the subnet is offered.
 	offered := func(code byte) string {
 		t.Helper()
-		offer, err := relay.Offer(other, addr("10.64.3.1"), testenv.Patience, code)
+		offer, err := relay.Offer(otherMAC, addr("10.64.3.1"), testenv.Patience, code)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -43,52 +43,52 @@ func TestSubnetChanges(t *testing.T) {
 	pool := func(first, last string) []v1alpha1.SubnetPool {
 		return []v1alpha1.SubnetPool{{First: first, Last: last}}
 	}
-	n := fx.network("web", v1alpha1.KeaSubnetParameters{
+	n := fx.newSubnet("web", v1alpha1.KeaSubnetParameters{
 		Pools:         pool("10.64.3.100", "10.64.3.110"),
 		ValidLifetime: &metav1.Duration{Duration: time.Hour},
 		OptionData:    []v1alpha1.OptionData{{Code: new(int32(optionVendor)), CSVFormat: new(false), Data: vendorData}},
 	})
-	fx.create(n)
-	fx.await(n, isReady, isSynced)
+	fx.createObject(n)
+	fx.awaitConditions(n, isReady, isSynced)
 	has, err := relay.Lease(mac, addr("10.64.3.1"), testenv.Patience)
 	if err != nil || has.Compare(addr("10.64.3.110")) > 0 {
 		t.Fatalf("the device gets %s, %v", has, err)
 	}
-	equal(t, "the lifetime", offered(optionLifetime), "00000e10")
-	equal(t, "the vendor option", offered(optionVendor), vendorData)
-	fx.checkSubnetQuiet(n)
+	expectEqual(t, "the lifetime", offered(optionLifetime), "00000e10")
+	expectEqual(t, "the vendor option", offered(optionVendor), vendorData)
+	fx.awaitSubnetIdle(n)
 
 	// Kea does not answer renewals of an address that is in no pool any more: the device has it until the lease ends.
-	edit(fx, n, func(n *v1alpha1.KeaSubnet) {
+	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.Pools = pool("10.64.3.200", "10.64.3.210")
 		n.Spec.ForProvider.ValidLifetime = nil
 	})
-	fx.await(n, isReady, isSynced)
-	equal(t, "the pool's first address in the status", n.Status.AtProvider.Pools[0].First, "10.64.3.200")
+	fx.awaitConditions(n, isReady, isSynced)
+	expectEqual(t, "the pool's first address in the status", n.Status.AtProvider.Pools[0].First, "10.64.3.200")
 	if err := relay.Renew(mac, has, 2*time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
 		t.Errorf("the renewal of an address that is in no pool any more: %v", err)
 	}
-	if l, err := fx.at.LeasesIn(t.Context(), networkID); err != nil || len(l) != 1 || l[0].IPAddress != has {
+	if l, err := fx.keaClient.LeasesIn(t.Context(), derivedSubnetID); err != nil || len(l) != 1 || l[0].IPAddress != has {
 		t.Errorf("the leases are %v, %v, want that of %s", l, err, has)
 	}
-	equal(t, "Kea's default lifetime", offered(optionLifetime), "00001c20")
-	equal(t, "the vendor option after a change of others", offered(optionVendor), vendorData)
+	expectEqual(t, "Kea's default lifetime", offered(optionLifetime), "00001c20")
+	expectEqual(t, "the vendor option after a change of others", offered(optionVendor), vendorData)
 
-	machine := fx.created(fx.reservation("vm", params{HWAddress: macOf(1), Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"}))
+	machine := fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: macOf(1), Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"}))
 	const wider = "10.64.2.0/23"
-	edit(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = wider })
-	fx.await(n, isReady, isSynced)
-	edit(fx, machine, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
-	fx.await(machine, isReady, isSynced)
-	equal(t, "the subnet-id of the wider subnet", *n.Status.AtProvider.SubnetID, networkID)
-	offer, err := relay.Offer(other, addr("10.64.2.1"), testenv.Patience)
+	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = wider })
+	fx.awaitConditions(n, isReady, isSynced)
+	updateObject(fx, machine, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
+	fx.awaitConditions(machine, isReady, isSynced)
+	expectEqual(t, "the subnet-id of the wider subnet", *n.Status.AtProvider.SubnetID, derivedSubnetID)
+	offer, err := relay.Offer(otherMAC, addr("10.64.2.1"), testenv.Patience)
 	if err != nil || offer.Address.Compare(addr("10.64.3.200")) < 0 {
 		t.Errorf("a device in the new part gets %s, %v", offer.Address, err)
 	}
-	fx.checkSubnetQuiet(n)
+	fx.awaitSubnetIdle(n)
 	fx.kea.Restart(t)
-	awaitSubnet(t, fx.at, networkID, true)
-	equal(t, "the vendor option after a restart", offered(optionVendor), vendorData)
+	awaitSubnetInKea(t, fx.keaClient, derivedSubnetID, true)
+	expectEqual(t, "the vendor option after a restart", offered(optionVendor), vendorData)
 }
 
 // TestSubnetObstacles: what is in the way on either of two servers is found before anything is written, and named. When it is
@@ -100,20 +100,20 @@ func TestSubnetObstacles(t *testing.T) {
 	phones := of(72, "10.72.0.0/24")
 	floor := of(73, "10.73.0.0/24")
 	phones.Pools = []string{"10.72.0.100 - 10.72.0.110"}
-	phones.Extra = object{"option-data": []object{{"code": optionVendor, "csv-format": false, "data": vendorData}}}
+	phones.Extra = jsonObject{"option-data": []jsonObject{{"code": optionVendor, "csv-format": false, "data": vendorData}}}
 	floor.SharedNetwork = "floor-1"
 	o1 := testenv.KeaOptions{Subnets: []testenv.Subnet{of(70, "10.70.0.0/16"), of(5, "10.71.0.0/24"), phones, floor}}
 	relay.Configure(0, &o1)
-	o2 := testenv.KeaOptions{Subnets: []testenv.Subnet{of(7, "10.71.0.0/24"), of(99, "10.99.0.0/24")}, Postgres: postgres(t)}
+	o2 := testenv.KeaOptions{Subnets: []testenv.Subnet{of(7, "10.71.0.0/24"), of(99, "10.99.0.0/24")}, Postgres: createDatabase(t)}
 	second := newMember(t, "kea2", testenv.StartKea(t, o2), o2)
 	left := kea.Reservation{SubnetID: 99, Identifier: kea.HWAddress(mac), IPAddress: addr("10.99.0.10")}
-	if err := errors.Join(second.at.AddReservation(t.Context(), kea.TargetDatabase, left), second.at.DeleteSubnet(t.Context(), 99)); err != nil {
+	if err := errors.Join(second.keaClient.AddReservation(t.Context(), kea.TargetDatabase, left), second.keaClient.DeleteSubnet(t.Context(), 99)); err != nil {
 		t.Fatal(err)
 	}
 	fx := newFixture(t, o1, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
 	})
-	fx.await(fx.clusterConfig(), someServe, allServe)
+	fx.awaitConditions(fx.newConfigRef(), someServe, isHealthy)
 	cases := []struct {
 		name    string
 		p       v1alpha1.KeaSubnetParameters
@@ -124,16 +124,16 @@ func TestSubnetObstacles(t *testing.T) {
 	}{
 		{
 			"overlap", v1alpha1.KeaSubnetParameters{Subnet: "10.70.3.0/24"}, v1alpha1.ReasonSubnetOverlaps, "server kea1 has 10.70.0.0/16 (subnet-id 70)",
-			func(*v1alpha1.KeaSubnet) { fx.command("subnet4-del", object{"id": 70}) },
+			func(*v1alpha1.KeaSubnet) { fx.sendMapCommand("subnet4-del", jsonObject{"id": 70}) },
 		},
 		{
 			"ids", v1alpha1.KeaSubnetParameters{Subnet: "10.71.0.0/24"}, v1alpha1.ReasonSubnetIDsDiffer, "ID 5 on server kea1 and ID 7 on server kea2",
-			func(*v1alpha1.KeaSubnet) { fx.command("subnet4-del", object{"id": 5}) },
+			func(*v1alpha1.KeaSubnet) { fx.sendMapCommand("subnet4-del", jsonObject{"id": 5}) },
 		},
 		{
 			"phones", v1alpha1.KeaSubnetParameters{Subnet: phones.Prefix}, v1alpha1.ReasonOpaqueOption, "vendor-encapsulated-options",
 			func(n *v1alpha1.KeaSubnet) {
-				edit(fx, n, func(n *v1alpha1.KeaSubnet) {
+				updateObject(fx, n, func(n *v1alpha1.KeaSubnet) {
 					n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{
 						Code:      new(int32(optionVendor)),
 						CSVFormat: new(false),
@@ -148,7 +148,7 @@ func TestSubnetObstacles(t *testing.T) {
 				SharedNetworkName: new("floor-1"),
 			}, v1alpha1.ReasonSharedNetworkNotFound, "server kea2 has no shared network floor-1",
 			func(*v1alpha1.KeaSubnet) {
-				(&fixture{t: t, kea: second.Kea}).command("network4-add", object{"shared-networks": []object{{"name": "floor-1", "subnet4": []object{}}}})
+				(&fixture{t: t, kea: second.Kea}).sendMapCommand("network4-add", jsonObject{"shared-networks": []jsonObject{{"name": "floor-1", "subnet4": []jsonObject{}}}})
 			},
 		},
 		{
@@ -161,7 +161,7 @@ func TestSubnetObstacles(t *testing.T) {
 				SubnetID: new(int64(99)),
 			}, v1alpha1.ReasonSubnetIDInUse, "server kea2 still has 1 reservation under subnet-id 99",
 			func(*v1alpha1.KeaSubnet) {
-				if err := second.at.DeleteReservation(t.Context(), kea.TargetDatabase, 99, left.Identifier); err != nil {
+				if err := second.keaClient.DeleteReservation(t.Context(), kea.TargetDatabase, 99, left.Identifier); err != nil {
 					t.Fatal(err)
 				}
 			},
@@ -169,22 +169,22 @@ func TestSubnetObstacles(t *testing.T) {
 	}
 	all := make([]*v1alpha1.KeaSubnet, len(cases))
 	for i, tc := range cases {
-		all[i] = fx.network(tc.name, tc.p)
-		fx.create(all[i])
+		all[i] = fx.newSubnet(tc.name, tc.p)
+		fx.createObject(all[i])
 	}
 	for i, tc := range cases {
-		fx.await(all[i], is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: tc.reason, Message: tc.message})
+		fx.awaitConditions(all[i], condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: tc.reason, Message: tc.message})
 	}
 	for _, command := range []string{"subnet4-add", "subnet4-update", "subnet4-del", "network4-add", "network4-subnet-add"} {
-		equal(t, "the number of "+command, fx.sent(command), 0)
+		expectEqual(t, "the number of "+command, fx.countCommands(command), 0)
 	}
 	for i, tc := range cases {
 		tc.remove(all[i])
 	}
 	for _, n := range all {
-		fx.await(n, replicated...)
+		fx.awaitConditions(n, readyOnAllServers...)
 	}
-	offer, err := relay.Offer(other, addr("10.72.0.1"), testenv.Patience, optionVendor)
+	offer, err := relay.Offer(otherMAC, addr("10.72.0.1"), testenv.Patience, optionVendor)
 	if got := hex.EncodeToString(offer.Options[optionVendor]); err != nil || got != vendorData {
 		t.Errorf("devices of the subnet that was adopted get %q as vendor option, %v, want %s", got, err, vendorData)
 	}

@@ -22,35 +22,35 @@ func TestIndependentServersSharePool(t *testing.T) {
 	relays := []*testenv.Relay{testenv.NewRelay(t, 1), testenv.NewRelay(t, 1)}
 	fx := newFixture(t, relayedOptions(relays[0], 0))
 	second := testenv.StartKea(t, relayedOptions(relays[1], 0))
-	n := fx.createdSubnet("web", poolUpTo(119))
-	fx.await(n, replicated...)
-	checkNoWarning(t, n)
-	contains(t, "the warnings of the plan", fx.plannedWarnings(t, poolUpTo(119), fx.kea, second), problem)
+	n := fx.createSubnet("web", poolUpTo(119))
+	fx.awaitConditions(n, readyOnAllServers...)
+	expectNoWarning(t, n)
+	expectContains(t, "the warnings of the plan", fx.getPlanWarnings(t, poolUpTo(119), fx.kea, second), problem)
 
-	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
 	})
-	warning := is{
+	warning := condition{
 		Type:    v1alpha1.TypeWarning,
 		Status:  corev1.ConditionTrue,
 		Reason:  v1alpha1.ReasonPoolAddresses,
 		Message: "kea1 and kea2 " + problem,
 	}
-	fx.await(n, append([]is{warning}, replicated...)...)
-	equal(t, "the address that the second server gives to another device",
+	fx.awaitConditions(n, append([]condition{warning}, readyOnAllServers...)...)
+	expectEqual(t, "the address that the second server gives to another device",
 		awaitLeaseIn(t, relays[1], macOf(2), "10.64.3.1"), awaitLeaseIn(t, relays[0], macOf(1), "10.64.3.1"))
 
 	// No KeaSubnet manages the subnet in the servers' files.
-	fx.awaitWarning(problem, subnet)
-	contains(t, "the report of doctor", runFor(t, 0, "", "doctor", "--kea-url", fx.kea.URL, "--kea-url", second.URL, "-o", "json").stdout, problem)
+	fx.awaitServerWarning(problem, subnet)
+	expectContains(t, "the report of doctor", runProgram(t, 0, "", "doctor", "--kea-url", fx.kea.URL, "--kea-url", second.URL, "-o", "json").stdout, problem)
 
 	before := n.GetCondition(v1alpha1.TypeWarning)
 	second.Stop()
-	fx.awaitServing("1/2")
-	fx.checkSubnetQuiet(n)
-	equal(t, "the warning while a server is down", n.GetCondition(v1alpha1.TypeWarning), before)
+	fx.awaitServingCount("1/2")
+	fx.awaitSubnetIdle(n)
+	expectEqual(t, "the warning while a server is down", n.GetCondition(v1alpha1.TypeWarning), before)
 
-	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
 	testenv.Eventually(t, "the warning to be removed", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(n), n)
 		if c := n.GetCondition(v1alpha1.TypeWarning); c.Message != "" {
@@ -64,11 +64,11 @@ func TestIndependentServersSharePool(t *testing.T) {
 func TestServersShareLeaseDatabase(t *testing.T) {
 	t.Parallel()
 	db := testenv.StartPostgres(t)
-	options := testenv.KeaOptions{Postgres: db, Extra: object{"lease-database": db.HostsDatabase(nil)}}
+	options := testenv.KeaOptions{Postgres: db, Extra: jsonObject{"lease-database": db.HostsDatabase(nil)}}
 	first := testenv.StartKea(t, options)
 	second := testenv.StartKea(t, options)
 
-	report := runFor(t, 0, "", "doctor", "--kea-url", first.URL, "--kea-url", second.URL, "-o", "json").stdout
+	report := runProgram(t, 0, "", "doctor", "--kea-url", first.URL, "--kea-url", second.URL, "-o", "json").stdout
 	if strings.Contains(report, "do not share their leases") {
 		t.Errorf("doctor reports a shared pool: %s", report)
 	}

@@ -22,7 +22,7 @@ func TestInfiniteLifetime(t *testing.T) {
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
 	infinite := &metav1.Duration{Duration: kea.InfiniteLifetime}
-	n := fx.createdSubnet("web", subnetParams{
+	n := fx.createSubnet("web", subnetParams{
 		Subnet:           "10.70.0.0/24",
 		Pools:            []v1alpha1.SubnetPool{{Pool: "10.70.0.128/26"}},
 		ValidLifetime:    infinite,
@@ -33,11 +33,11 @@ func TestInfiniteLifetime(t *testing.T) {
 		DDNSTTLMin:       infinite,
 		DDNSTTLMax:       infinite,
 	})
-	fx.await(n, isReady, isSynced)
+	fx.awaitConditions(n, isReady, isSynced)
 	offer, err := relay.Offer(mac, addr("10.70.0.1"), testenv.Patience)
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the offered lease time", fmt.Sprintf("%x", offer.Options[51]), "ffffffff")
-	fx.checkSubnetQuiet(n)
+	expectEqual(t, "the offered lease time", fmt.Sprintf("%x", offer.Options[51]), "ffffffff")
+	fx.awaitSubnetIdle(n)
 }

@@ -27,8 +27,8 @@ func poolUpTo(last int) subnetParams {
 	return subnetParams{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: fmt.Sprintf("10.64.3.%d", last)}}}
 }
 
-// plannedWarnings returns the warnings of provider plan for a change of the KeaSubnet named web.
-func (fx *fixture) plannedWarnings(t *testing.T, p subnetParams, keas ...*testenv.Kea) string {
+// getPlanWarnings returns the warnings of provider plan for a change of the KeaSubnet named web.
+func (fx *fixture) getPlanWarnings(t *testing.T, p subnetParams, keas ...*testenv.Kea) string {
 	t.Helper()
 	manifest := fmt.Sprintf(`{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "KeaSubnet", "metadata": {"name": "web", "namespace": %q},
 		"spec": {"forProvider": {"subnet": "10.64.3.0/24", "pools": [{"first": %q, "last": %q}]}}}`,
@@ -37,15 +37,15 @@ func (fx *fixture) plannedWarnings(t *testing.T, p subnetParams, keas ...*testen
 	for _, k := range keas {
 		args = append(args, "--kea-url", k.URL)
 	}
-	return strings.Join(planReport(t, 1, manifest, args...).Entries[0].Warnings, "; ")
+	return strings.Join(runPlan(t, 1, manifest, args...).Entries[0].Warnings, "; ")
 }
 
 // awaitPools waits until both servers have the same pools, which are given by the last bytes of their ranges.
 func (p *pair) awaitPools(want string) {
 	p.t.Helper()
-	for _, m := range p.members() {
+	for _, m := range p.getMembers() {
 		testenv.Eventually(p.t, "the pools "+want+" on "+m.name, func(ctx context.Context) error {
-			config, err := m.at.SubnetConfig(ctx, networkID)
+			config, err := m.keaClient.SubnetConfig(ctx, derivedSubnetID)
 			var pools []string
 			for _, pool := range config.Pools {
 				pools = append(pools, fmt.Sprintf("%d-%d %s", pool.Range.First.As4()[3], pool.Range.Last.As4()[3], pool.ClientClasses))
@@ -80,38 +80,38 @@ func expectRenewals(t *testing.T, relay *testenv.Relay, leases map[string]netip.
 func TestBalancedPoolGrows(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
-	c.start()
+	c.startProvider()
 	relay := testenv.NewRelay(t, 2)
-	p := pairOf(t, c.environment, testenv.LoadBalancing, relayedOptions(relay, 0), relayedOptions(relay, 1))
-	n := p.createdSubnet("web", poolUpTo(119))
-	p.await(n, replicated...)
+	p := newPairInMode(t, c.environment, testenv.LoadBalancing, relayedOptions(relay, 0), relayedOptions(relay, 1))
+	n := p.createSubnet("web", poolUpTo(119))
+	p.awaitConditions(n, readyOnAllServers...)
 	leases := map[string]netip.Addr{}
 	for i := range 8 {
 		leases[macOf(i)] = awaitLeaseIn(t, relay, macOf(i), "10.64.3.1")
 	}
 
 	for _, last := range []int{139, 159} {
-		equal(t, "the warnings of the plan", p.plannedWarnings(t, poolUpTo(last), p.kea1.Kea, p.kea2.Kea), "")
-		edit(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(last).Pools })
-		p.await(n, replicated...)
+		expectEqual(t, "the warnings of the plan", p.getPlanWarnings(t, poolUpTo(last), p.kea1.Kea, p.kea2.Kea), "")
+		updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(last).Pools })
+		p.awaitConditions(n, readyOnAllServers...)
 		expectRenewals(t, relay, leases)
 	}
 	const division = "100-109 [HA_kea1], 110-129 [HA_kea2], 130-149 [HA_kea1], 150-159 [HA_kea2]"
 	p.awaitPools(division)
 
 	c.provider.stop()
-	for _, m := range p.members() {
+	for _, m := range p.getMembers() {
 		m.Restart(t)
 	}
-	c.start()
+	c.startProvider()
 	p.awaitPools(division)
-	for _, m := range p.members() {
+	for _, m := range p.getMembers() {
 		m.AwaitHAState(t, testenv.LoadBalancing)
 	}
 	expectRenewals(t, relay, leases)
 
 	// Only kea1 has addresses in the smaller pool, so kea2 gets half of them.
-	contains(t, "the warnings of the plan", p.plannedWarnings(t, poolUpTo(103), p.kea1.Kea, p.kea2.Kea), "another load-balancing server")
-	edit(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(103).Pools })
+	expectContains(t, "the warnings of the plan", p.getPlanWarnings(t, poolUpTo(103), p.kea1.Kea, p.kea2.Kea), "another load-balancing server")
+	updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(103).Pools })
 	p.awaitPools("100-101 [HA_kea1], 102-103 [HA_kea2]")
 }

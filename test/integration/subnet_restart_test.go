@@ -41,9 +41,9 @@ func awaitLeaseIn(t *testing.T, relay *testenv.Relay, hw, subnet string) (got ne
 	return got
 }
 
-// forRestoreBy runs a test once for each way of restoring a subnet: by the server's loop, and from the
+// forEachRestorePath runs a test once for each way of restoring a subnet: by the server's loop, and from the
 // resource's status, as after a restart of the provider.
-func forRestoreBy(t *testing.T, test func(t *testing.T, fromStatus bool)) {
+func forEachRestorePath(t *testing.T, test func(t *testing.T, fromStatus bool)) {
 	t.Helper()
 	for name, fromStatus := range map[string]bool{"Loop": false, "Status": true} {
 		t.Run(name, func(t *testing.T) {
@@ -53,32 +53,32 @@ func forRestoreBy(t *testing.T, test func(t *testing.T, fromStatus bool)) {
 	}
 }
 
-// forgetSubnet pauses a KeaSubnet if forget is true, so that the servers' loops do not restore it. It
+// pauseSubnetIf pauses a KeaSubnet if forget is true, so that the servers' loops do not restore it. It
 // returns the function that resumes the resource.
-func (fx *fixture) forgetSubnet(n *v1alpha1.KeaSubnet, forget bool) (resume func()) {
+func (fx *fixture) pauseSubnetIf(n *v1alpha1.KeaSubnet, forget bool) (resume func()) {
 	if !forget {
 		return func() {}
 	}
 	const paused = meta.AnnotationKeyReconciliationPaused
-	edit(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, paused, "true") })
-	fx.await(n, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
-	return func() { edit(fx, n, func(n *v1alpha1.KeaSubnet) { delete(n.Annotations, paused) }) }
+	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, paused, "true") })
+	fx.awaitConditions(n, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	return func() { updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { delete(n.Annotations, paused) }) }
 }
 
 // TestRestoreFetchesLeases checks that a primary which synchronized before its subnet was restored
 // does not assign an address that the standby has leased meanwhile.
 func TestRestoreFetchesLeases(t *testing.T) {
 	t.Parallel()
-	forRestoreBy(t, func(t *testing.T, fromStatus bool) {
+	forEachRestorePath(t, func(t *testing.T, fromStatus bool) {
 		relay := testenv.NewRelay(t, 2)
 		named := testenv.DefaultSubnet()
-		named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
+		named.Extra = jsonObject{"user-context": jsonObject{"ha-server-name": "kea1"}}
 		var options [2]testenv.KeaOptions
 		for i := range options {
 			options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}}
 			relay.Configure(i, &options[i])
 		}
-		p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
+		p := newPairInMode(t, &shared.environment, testenv.HotStandby, options[0], options[1])
 		primary, err := url.Parse(p.kea1.URL)
 		if err != nil {
 			t.Fatal(err)
@@ -93,18 +93,18 @@ func TestRestoreFetchesLeases(t *testing.T) {
 			proxy.ServeHTTP(w, r)
 		}))
 		t.Cleanup(link.Close)
-		edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = link.URL })
-		p.await(p.config(), allServe)
-		n := p.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
-		p.await(n, replicated...)
+		updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = link.URL })
+		p.awaitConditions(p.newConfig(), isHealthy)
+		n := p.createSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
+		p.awaitConditions(n, readyOnAllServers...)
 		p.kea2.AwaitHAState(t, testenv.HotStandby)
 
-		resume := p.forgetSubnet(n, fromStatus)
+		resume := p.pauseSubnetIf(n, fromStatus)
 		cut.Store(true)
 		p.kea1.Stop()
 		standby := *p.fixture
 		standby.kea = p.kea2.Kea
-		standby.command("ha-maintenance-start", nil) // The standby takes over from a partner that does not answer.
+		standby.sendMapCommand("ha-maintenance-start", nil) // The standby takes over from a partner that does not answer.
 		first := awaitLeaseIn(t, relay, macOf(1), "10.64.3.1")
 		p.kea1.Start(t)
 		p.kea1.AwaitHAState(t, testenv.HotStandby)
@@ -116,8 +116,8 @@ func TestRestoreFetchesLeases(t *testing.T) {
 			t.Fatalf("two devices have %s", first)
 		}
 		testenv.Eventually(t, "the first device to renew", func(context.Context) error { return relay.Renew(macOf(1), first, time.Second) })
-		p.await(n, replicated...)
-		p.checkHA()
+		p.awaitConditions(n, readyOnAllServers...)
+		p.expectNoLeaseConflicts()
 	})
 }
 
@@ -127,19 +127,19 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	t.Parallel()
 	relay := testenv.NewRelay(t, 2)
 	named := testenv.DefaultSubnet()
-	named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
+	named.Extra = jsonObject{"user-context": jsonObject{"ha-server-name": "kea1"}}
 	var options [2]testenv.KeaOptions
 	for i := range options {
 		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}, NoDedicatedListener: true}
 		relay.Configure(i, &options[i])
 	}
-	p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
+	p := newPairInMode(t, &shared.environment, testenv.HotStandby, options[0], options[1])
 	var stalled sync.RWMutex // is locked while the heartbeats of the provider wait
 	var heartbeats, syncing, added atomic.Int32
 	bothAdded := make(chan struct{})
-	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) {
+	updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Timeout.Duration = time.Minute
-		for i, m := range p.members() {
+		for i, m := range p.getMembers() {
 			target, _ := url.Parse(m.URL)
 			proxy := httputil.NewSingleHostReverseProxy(target)
 			link := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -152,7 +152,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 					heartbeats.Add(-1)
 				}
 				if bytes.Contains(body, []byte(`"ha-sync"`)) {
-					equal(t, "the number of running ha-sync commands", syncing.Add(1), 1)
+					expectEqual(t, "the number of running ha-sync commands", syncing.Add(1), 1)
 					defer syncing.Add(-1)
 					select {
 					case <-bothAdded:
@@ -169,14 +169,14 @@ func TestPartnersSyncInTurn(t *testing.T) {
 			c.Spec.Servers[i].URL = link.URL
 		}
 	})
-	p.await(p.config(), allServe)
+	p.awaitConditions(p.newConfig(), isHealthy)
 	var all []*v1alpha1.KeaSubnet
 	for i := range 20 {
 		network := fmt.Sprint("10.64.", i)
-		all = append(all, p.createdSubnet(fmt.Sprint("net", i), subnetParams{Subnet: network + ".0/24", Pools: poolIn(network)}))
+		all = append(all, p.createSubnet(fmt.Sprint("net", i), subnetParams{Subnet: network + ".0/24", Pools: poolIn(network)}))
 	}
 	for _, n := range all {
-		p.await(n, replicated...)
+		p.awaitConditions(n, readyOnAllServers...)
 	}
 	p.awaitSnapshots(4)
 
@@ -195,11 +195,11 @@ func TestPartnersSyncInTurn(t *testing.T) {
 		awaitLeaseIn(t, relay, macOf(i), fmt.Sprintf("10.64.%d.1", i))
 	}
 	p.awaitSnapshots(4)
-	for _, m := range p.members() {
-		equal(t, "the number of ha-sync commands for "+m.name, strings.Count(m.Log(), "Received command 'ha-sync'"), 1)
-		equal(t, "the number of failed synchronizations of "+m.name, strings.Count(m.Log(), "HA_SYNC_FAILED"), 0)
+	for _, m := range p.getMembers() {
+		expectEqual(t, "the number of ha-sync commands for "+m.name, strings.Count(m.Log(), "Received command 'ha-sync'"), 1)
+		expectEqual(t, "the number of failed synchronizations of "+m.name, strings.Count(m.Log(), "HA_SYNC_FAILED"), 0)
 	}
-	p.checkHA()
+	p.expectNoLeaseConflicts()
 }
 
 // TestLeasesLostAtRestart checks that the warning appears while a restart deletes the subnet's leases,
@@ -207,19 +207,19 @@ func TestPartnersSyncInTurn(t *testing.T) {
 func TestLeasesLostAtRestart(t *testing.T) {
 	t.Parallel()
 	relay := testenv.NewRelay(t, 1)
-	o := testenv.KeaOptions{Extra: object{"sanity-checks": object{"lease-checks": "fix-del"}}}
+	o := testenv.KeaOptions{Extra: jsonObject{"sanity-checks": jsonObject{"lease-checks": "fix-del"}}}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
-	n := fx.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
-	fx.await(n, isReady, warned(v1alpha1.ReasonLeasesLostAtRestart, "ConfigWrite"))
+	n := fx.createSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
+	fx.awaitConditions(n, isReady, warned(v1alpha1.ReasonLeasesLostAtRestart, "ConfigWrite"))
 	leased := awaitLeaseIn(t, relay, macOf(1), "10.64.3.1")
 	fx.kea.Restart(t)
-	equal(t, "the second device's address", awaitLeaseIn(t, relay, macOf(2), "10.64.3.1"), leased)
+	expectEqual(t, "the second device's address", awaitLeaseIn(t, relay, macOf(2), "10.64.3.1"), leased)
 
-	edit(fx, fx.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
-	fx.await(n, isReady, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
-	fx.checkSubnetQuiet(n)
-	checkNoWarning(t, n)
+	updateObject(fx, fx.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	fx.awaitConditions(n, isReady, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	fx.awaitSubnetIdle(n)
+	expectNoWarning(t, n)
 	fx.kea.Restart(t)
 	if got := awaitLeaseIn(t, relay, macOf(3), "10.64.3.1"); got == leased {
 		t.Errorf("two devices have %s", got)
@@ -230,22 +230,22 @@ func TestLeasesLostAtRestart(t *testing.T) {
 // the clients of the network's relay.
 func TestRestoreOutsideNetwork(t *testing.T) {
 	t.Parallel()
-	forRestoreBy(t, func(t *testing.T, fromStatus bool) {
+	forEachRestorePath(t, func(t *testing.T, fromStatus bool) {
 		relay := testenv.NewRelay(t, 1)
 		o := testenv.KeaOptions{
 			Subnets: []testenv.Subnet{
 				{ID: 5, Prefix: "10.5.0.0/24", Pools: []string{"10.5.0.100 - 10.5.0.110"}, SharedNetwork: "floor"},
 				{ID: 6, Prefix: "10.6.0.0/24", Pools: []string{"10.6.0.100 - 10.6.0.110"}, SharedNetwork: "floor"},
 			},
-			SharedNetworks: map[string]map[string]any{"floor": {"relay": object{"ip-addresses": []string{"127.0.0.1"}}}},
+			SharedNetworks: map[string]map[string]any{"floor": {"relay": jsonObject{"ip-addresses": []string{"127.0.0.1"}}}},
 		}
 		relay.Configure(0, &o)
 		fx := newFixture(t, o)
-		n := fx.createdSubnet("web", subnetParams{Subnet: "10.5.0.0/24"})
-		fx.await(n, replicated...)
-		equal(t, "the number of relays that Kea copied", len(fx.inKea(n).RelayAddresses), 1)
+		n := fx.createSubnet("web", subnetParams{Subnet: "10.5.0.0/24"})
+		fx.awaitConditions(n, readyOnAllServers...)
+		expectEqual(t, "the number of relays that Kea copied", len(fx.getSubnetInKea(n).RelayAddresses), 1)
 
-		resume := fx.forgetSubnet(n, fromStatus)
+		resume := fx.pauseSubnetIf(n, fromStatus)
 		file, err := os.ReadFile(fx.kea.Config)
 		for old, replacement := range map[string]string{`"floor"`: `"hall"`, `"id": 5`: `"id": 7`, "10.5.0.": "10.7.0."} {
 			file = bytes.ReplaceAll(file, []byte(old), []byte(replacement))
@@ -255,16 +255,16 @@ func TestRestoreOutsideNetwork(t *testing.T) {
 		}
 		fx.kea.Restart(t)
 		resume()
-		awaitSubnet(t, fx.at, 5, true)
-		restored := fx.inKea(n)
-		equal(t, "the number of restored relays", len(restored.RelayAddresses), 0)
-		equal(t, "the address of the subnet's own client", awaitLeaseIn(t, relay, macOf(1), "10.5.0.1"), addr("10.5.0.100"))
+		awaitSubnetInKea(t, fx.keaClient, 5, true)
+		restored := fx.getSubnetInKea(n)
+		expectEqual(t, "the number of restored relays", len(restored.RelayAddresses), 0)
+		expectEqual(t, "the address of the subnet's own client", awaitLeaseIn(t, relay, macOf(1), "10.5.0.1"), addr("10.5.0.100"))
 		// Without an address in the subnet selection option, Kea selects the subnet by the relay.
 		if got := awaitLeaseIn(t, relay, macOf(2), "0.0.0.0"); restored.Prefix.Contains(got) {
 			t.Errorf("a client of the shared network got %s", got)
 		}
-		fx.await(n, replicated...)
-		fx.checkSubnetQuiet(n)
+		fx.awaitConditions(n, readyOnAllServers...)
+		fx.awaitSubnetIdle(n)
 	})
 }
 
@@ -277,29 +277,29 @@ func TestDeleteSubnetWithHeldReservation(t *testing.T) {
 			relay := testenv.NewRelay(t, 1)
 			o := testenv.KeaOptions{}
 			if target == kea.TargetDatabase {
-				o.Postgres = postgres(t)
+				o.Postgres = createDatabase(t)
 			}
 			relay.Configure(0, &o)
 			fx := newFixture(t, o)
-			n := fx.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
-			fx.await(n, isReady)
-			owner, _ := ownership.MarkOf(fx.inKea(n).UserContext)
+			n := fx.createSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
+			fx.awaitConditions(n, isReady)
+			owner, _ := ownership.MarkOf(fx.getSubnetInKea(n).UserContext)
 			owner.Resource = fx.namespace + "/deleted"
 			marker := ownership.WithHold(ownership.WithMark(nil, owner, nil), ownership.Hold{
 				Since: time.Now(),
 				Until: time.Now().Add(time.Hour),
 			})
-			held := kea.Reservation{SubnetID: networkID, Identifier: kea.HWAddress(mac), IPAddress: addr("10.64.3.10"), UserContext: marker}
-			if err := fx.at.AddReservation(t.Context(), target, held); err != nil {
+			held := kea.Reservation{SubnetID: derivedSubnetID, Identifier: kea.HWAddress(mac), IPAddress: addr("10.64.3.10"), UserContext: marker}
+			if err := fx.keaClient.AddReservation(t.Context(), target, held); err != nil {
 				t.Fatal(err)
 			}
-			fx.delete(n)
-			fx.awaitGone(n)
-			if r, err := fx.at.Reservation(t.Context(), kea.TargetDatabase, networkID, held.Identifier); err == nil {
+			fx.deleteObject(n)
+			fx.awaitDeletion(n)
+			if r, err := fx.keaClient.Reservation(t.Context(), kea.TargetDatabase, derivedSubnetID, held.Identifier); err == nil {
 				t.Errorf("the database still has %+v", r)
 			}
-			fx.await(fx.createdSubnet("again", subnetParams{Pools: poolIn("10.64.3")}), isReady)
-			equal(t, "another device's address", awaitLeaseIn(t, relay, other, "10.64.3.1"), addr("10.64.3.100"))
+			fx.awaitConditions(fx.createSubnet("again", subnetParams{Pools: poolIn("10.64.3")}), isReady)
+			expectEqual(t, "another device's address", awaitLeaseIn(t, relay, otherMAC, "10.64.3.1"), addr("10.64.3.100"))
 		})
 	}
 }

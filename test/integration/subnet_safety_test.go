@@ -23,8 +23,8 @@ import (
 
 type subnetParams = v1alpha1.KeaSubnetParameters
 
-func warned(reason xpv2.ConditionReason, message string) is {
-	return is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
+func warned(reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
 }
 
 // poolIn returns a pool of the addresses 100 to 110 in the /24 with the given first three bytes.
@@ -32,26 +32,26 @@ func poolIn(network string) []v1alpha1.SubnetPool {
 	return []v1alpha1.SubnetPool{{First: network + ".100", Last: network + ".110"}}
 }
 
-// createdSubnet creates a KeaSubnet without waiting for it.
-func (fx *fixture) createdSubnet(name string, p subnetParams) *v1alpha1.KeaSubnet {
+// createSubnet creates a KeaSubnet without waiting for it.
+func (fx *fixture) createSubnet(name string, p subnetParams) *v1alpha1.KeaSubnet {
 	fx.t.Helper()
-	n := fx.network(name, p)
-	fx.create(n)
+	n := fx.newSubnet(name, p)
+	fx.createObject(n)
 	return n
 }
 
-// inKea returns the subnet of a Ready KeaSubnet as the fixture's Kea has it.
-func (fx *fixture) inKea(n *v1alpha1.KeaSubnet) kea.SubnetConfig {
+// getSubnetInKea returns the subnet of a Ready KeaSubnet as the fixture's Kea has it.
+func (fx *fixture) getSubnetInKea(n *v1alpha1.KeaSubnet) kea.SubnetConfig {
 	fx.t.Helper()
-	c, err := fx.at.SubnetConfig(fx.t.Context(), uint32(*n.Status.AtProvider.SubnetID))
+	c, err := fx.keaClient.SubnetConfig(fx.t.Context(), uint32(*n.Status.AtProvider.SubnetID))
 	if err != nil {
 		fx.t.Fatal(err)
 	}
 	return c
 }
 
-// checkNoWarning fails the test if the resource has a Warning condition.
-func checkNoWarning(t *testing.T, o conditioned) {
+// expectNoWarning fails the test if the resource has a Warning condition.
+func expectNoWarning(t *testing.T, o conditionedObject) {
 	t.Helper()
 	if c := o.GetCondition(v1alpha1.TypeWarning); c.Reason != "" {
 		t.Errorf("%s has the warning %s: %s", o.GetName(), c.Reason, c.Message)
@@ -62,37 +62,37 @@ func checkNoWarning(t *testing.T, o conditioned) {
 // shared network, and that an adopted subnet keeps its own.
 func TestInheritedValues(t *testing.T) {
 	t.Parallel()
-	own := testenv.Subnet{ID: 5, Prefix: "10.5.0.0/24", Pools: []string{"10.5.0.100 - 10.5.0.110"}, Extra: object{"valid-lifetime": 4000}}
+	own := testenv.Subnet{ID: 5, Prefix: "10.5.0.0/24", Pools: []string{"10.5.0.100 - 10.5.0.110"}, Extra: jsonObject{"valid-lifetime": 4000}}
 	member := testenv.Subnet{ID: 6, Prefix: "10.6.0.0/24", SharedNetwork: "floor"}
 	relay := testenv.NewRelay(t, 1)
 	o := testenv.KeaOptions{
 		Subnets:        []testenv.Subnet{own, member},
 		SharedNetworks: map[string]map[string]any{"floor": {"valid-lifetime": 600, "renew-timer": 300}},
-		Extra:          object{"valid-lifetime": 4000, "t1-percent": 0.4},
+		Extra:          jsonObject{"valid-lifetime": 4000, "t1-percent": 0.4},
 	}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
 	awaitLifetime := func(network string, want uint32) {
 		t.Helper()
 		testenv.Eventually(t, fmt.Sprintf("a lifetime of %d in %s.0/24", want, network), func(context.Context) error {
-			offer, err := relay.Offer(other, addr(network+".1"), time.Second)
+			offer, err := relay.Offer(otherMAC, addr(network+".1"), time.Second)
 			if err == nil && binary.BigEndian.Uint32(offer.Options[optionLifetime]) != want {
 				err = fmt.Errorf("the lifetime is %x", offer.Options[optionLifetime])
 			}
 			return err
 		})
 	}
-	adopted := fx.createdSubnet("adopted", subnetParams{Subnet: own.Prefix})
-	plain := fx.createdSubnet("plain", subnetParams{Subnet: "10.7.0.0/24", Pools: poolIn("10.7.0")})
-	joined := fx.createdSubnet("joined", subnetParams{Subnet: "10.8.0.0/24", Pools: poolIn("10.8.0"), SharedNetworkName: new("floor")})
+	adopted := fx.createSubnet("adopted", subnetParams{Subnet: own.Prefix})
+	plain := fx.createSubnet("plain", subnetParams{Subnet: "10.7.0.0/24", Pools: poolIn("10.7.0")})
+	joined := fx.createSubnet("joined", subnetParams{Subnet: "10.8.0.0/24", Pools: poolIn("10.8.0"), SharedNetworkName: new("floor")})
 	for _, n := range []*v1alpha1.KeaSubnet{adopted, plain, joined} {
-		fx.await(n, isReady, isSynced)
-		checkNoWarning(t, n)
+		fx.awaitConditions(n, isReady, isSynced)
+		expectNoWarning(t, n)
 	}
 	awaitLifetime("10.7.0", 4000)
 	awaitLifetime("10.8.0", 600)
-	equal(t, "the renew timer of the member", *fx.inKea(joined).RenewTimer, 300)
-	equal(t, "the number of subnet4-update", fx.sent("subnet4-update"), 1) // The adoption.
+	expectEqual(t, "the renew timer of the member", *fx.getSubnetInKea(joined).RenewTimer, 300)
+	expectEqual(t, "the number of subnet4-update", fx.countCommands("subnet4-update"), 1) // The adoption.
 
 	// The global level is the last one in the file, which has its members in alphabetical order.
 	file, err := os.ReadFile(fx.kea.Config)
@@ -106,17 +106,17 @@ func TestInheritedValues(t *testing.T) {
 	fx.kea.Restart(t)
 	awaitLifetime("10.7.0", 900)
 	awaitLifetime("10.8.0", 700)
-	equal(t, "t1-percent", string(fx.inKea(plain).Extra["t1-percent"]), "0.3")
-	fx.checkSubnetQuiet(adopted)
+	expectEqual(t, "t1-percent", string(fx.getSubnetInKea(plain).Extra["t1-percent"]), "0.3")
+	fx.awaitSubnetIdle(adopted)
 	awaitLifetime("10.5.0", 4000)
 
-	edit(fx, joined, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("") })
-	edit(fx, plain, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("floor") })
-	fx.await(joined, replicated...)
-	fx.await(plain, replicated...)
+	updateObject(fx, joined, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("") })
+	updateObject(fx, plain, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("floor") })
+	fx.awaitConditions(joined, readyOnAllServers...)
+	fx.awaitConditions(plain, readyOnAllServers...)
 	awaitLifetime("10.8.0", 900)
 	awaitLifetime("10.7.0", 700)
-	fx.checkSubnetQuiet(plain)
+	fx.awaitSubnetIdle(plain)
 }
 
 // TestStartUpChecks checks that a subnet cannot join a shared network if Kea could not start with
@@ -124,20 +124,20 @@ func TestInheritedValues(t *testing.T) {
 func TestStartUpChecks(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
-		{ID: 5, Prefix: "10.5.0.0/24", Extra: object{"authoritative": true}},
+		{ID: 5, Prefix: "10.5.0.0/24", Extra: jsonObject{"authoritative": true}},
 		{ID: 6, Prefix: "10.6.0.0/24", SharedNetwork: "floor"},
-		{ID: 7, Prefix: "10.7.0.0/24", Extra: object{"authoritative": false}},
+		{ID: 7, Prefix: "10.7.0.0/24", Extra: jsonObject{"authoritative": false}},
 	}}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
-	refused := fx.createdSubnet("refused", subnetParams{Subnet: "10.5.0.0/24", SharedNetworkName: new("floor")})
-	joined := fx.createdSubnet("joined", subnetParams{Subnet: "10.7.0.0/24", SharedNetworkName: new("floor")})
-	fx.await(refused, notReady(v1alpha1.ReasonRefused, `authoritative is true in the subnet but false in shared network "floor"`)[0])
-	fx.await(joined, isReady, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	refused := fx.createSubnet("refused", subnetParams{Subnet: "10.5.0.0/24", SharedNetworkName: new("floor")})
+	joined := fx.createSubnet("joined", subnetParams{Subnet: "10.7.0.0/24", SharedNetworkName: new("floor")})
+	fx.awaitConditions(refused, syncedButNotReady(v1alpha1.ReasonRefused, `authoritative is true in the subnet but false in shared network "floor"`)[0])
+	fx.awaitConditions(joined, isReady, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
 	fx.kea.Restart(t)
 
 	// Kea accepts the same change as a command, and then cannot start.
-	fx.command("network4-subnet-add", object{"name": "floor", "id": 5})
-	fx.await(refused, warned(v1alpha1.ReasonSharedNetworkConflict, "Kea cannot start"))
-	fx.command("config-write", object{})
+	fx.sendMapCommand("network4-subnet-add", jsonObject{"name": "floor", "id": 5})
+	fx.awaitConditions(refused, warned(v1alpha1.ReasonSharedNetworkConflict, "Kea cannot start"))
+	fx.sendMapCommand("config-write", jsonObject{})
 	fx.kea.Stop()
 	if err := fx.kea.TryStart(); err == nil {
 		t.Error("Kea starts although authoritative differs from the shared network")
@@ -148,23 +148,23 @@ func TestStartUpChecks(t *testing.T) {
 // with and without one.
 func TestHAServerName(t *testing.T) {
 	t.Parallel()
-	p := pairOf(t, &shared.environment, testenv.HotStandby, subnetWithID(1), subnetWithID(1))
-	name := func(n *v1alpha1.KeaSubnet) any { return p.inKea(n).UserContext["ha-server-name"] }
-	typo := p.createdSubnet("typo", subnetParams{Subnet: "10.5.0.0/24", HAServerName: new("kea-1")})
-	named := p.createdSubnet("named", subnetParams{Subnet: "10.6.0.0/24", HAServerName: new("kea1")})
-	p.await(typo, notReady(v1alpha1.ReasonRefused, "set spec.forProvider.haServerName to one of kea1, kea2")[0])
-	p.await(named, isReady, isSynced, warned(v1alpha1.ReasonHAServerName, "haServerName is not applied"))
-	equal(t, "the name beside an unnamed subnet", name(named), nil)
-	p.checkSubnetQuiet(named)
+	p := newPairInMode(t, &shared.environment, testenv.HotStandby, subnetWithID(1), subnetWithID(1))
+	name := func(n *v1alpha1.KeaSubnet) any { return p.getSubnetInKea(n).UserContext["ha-server-name"] }
+	typo := p.createSubnet("typo", subnetParams{Subnet: "10.5.0.0/24", HAServerName: new("kea-1")})
+	named := p.createSubnet("named", subnetParams{Subnet: "10.6.0.0/24", HAServerName: new("kea1")})
+	p.awaitConditions(typo, syncedButNotReady(v1alpha1.ReasonRefused, "set spec.forProvider.haServerName to one of kea1, kea2")[0])
+	p.awaitConditions(named, isReady, isSynced, warned(v1alpha1.ReasonHAServerName, "haServerName is not applied"))
+	expectEqual(t, "the name beside an unnamed subnet", name(named), nil)
+	p.awaitSubnetIdle(named)
 
-	for _, m := range p.members() {
-		c := kea.SubnetConfig{ID: 1, Prefix: netip.MustParsePrefix(subnet), UserContext: object{"ha-server-name": "kea2"}}
-		if err := m.at.UpdateSubnet(t.Context(), c); err != nil {
+	for _, m := range p.getMembers() {
+		c := kea.SubnetConfig{ID: 1, Prefix: netip.MustParsePrefix(subnet), UserContext: jsonObject{"ha-server-name": "kea2"}}
+		if err := m.keaClient.UpdateSubnet(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
 	}
-	unnamed := p.createdSubnet("unnamed", subnetParams{Subnet: "10.7.0.0/24"})
-	p.await(unnamed, isReady, isSynced)
+	unnamed := p.createSubnet("unnamed", subnetParams{Subnet: "10.7.0.0/24"})
+	p.awaitConditions(unnamed, isReady, isSynced)
 	if name(unnamed) == nil {
 		t.Error("a new subnet beside a named one has no ha-server-name")
 	}
@@ -182,15 +182,15 @@ func TestTenantReach(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
 		{ID: 5, Prefix: "10.64.0.0/24", SharedNetwork: "floor"},
-		{ID: 6, Prefix: "10.65.0.0/24", Extra: object{"relay": object{"ip-addresses": []string{"192.0.2.1"}}}},
+		{ID: 6, Prefix: "10.65.0.0/24", Extra: jsonObject{"relay": jsonObject{"ip-addresses": []string{"192.0.2.1"}}}},
 	}}, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Access = []v1alpha1.Access{{Subnets: []string{"10.20.0.0/16"}, ManageSubnets: true}}
 	})
 	relayed := func(name, prefix, relay string) *v1alpha1.KeaSubnet {
-		return fx.createdSubnet(name, subnetParams{Subnet: prefix, Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{relay}}})
+		return fx.createSubnet(name, subnetParams{Subnet: prefix, Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{relay}}})
 	}
 	setAccess := func(relays, networks []string) {
-		edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+		updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			c.Spec.Access[0].Relays = relays
 			c.Spec.Access[0].SharedNetworks = networks
 		})
@@ -198,31 +198,31 @@ func TestTenantReach(t *testing.T) {
 	inside := relayed("inside", "10.20.1.0/24", "10.64.0.1")
 	listed := relayed("listed", "10.20.2.0/24", "192.0.2.1")
 	harmless := relayed("harmless", "10.20.3.0/24", "192.0.2.2")
-	member := fx.createdSubnet("member", subnetParams{Subnet: "10.20.4.0/24", SharedNetworkName: new("floor")})
-	fx.await(inside, notReady(v1alpha1.ReasonNotAllowed, "relay 10.64.0.1")[0])
-	fx.await(listed, notReady(v1alpha1.ReasonNotAllowed, "relay 192.0.2.1")[0])
-	fx.await(member, notReady(v1alpha1.ReasonNotAllowed, `shared network "floor"`)[0])
-	fx.await(harmless, isReady, isSynced)
-	equal(t, "the number of subnet4-add", fx.sent("subnet4-add"), 1)
+	member := fx.createSubnet("member", subnetParams{Subnet: "10.20.4.0/24", SharedNetworkName: new("floor")})
+	fx.awaitConditions(inside, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 10.64.0.1")[0])
+	fx.awaitConditions(listed, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 192.0.2.1")[0])
+	fx.awaitConditions(member, syncedButNotReady(v1alpha1.ReasonNotAllowed, `shared network "floor"`)[0])
+	fx.awaitConditions(harmless, isReady, isSynced)
+	expectEqual(t, "the number of subnet4-add", fx.countCommands("subnet4-add"), 1)
 
 	// A subnet that serves keeps serving, and can still be deleted, while its change is refused.
-	edit(fx, harmless, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Relay.IPAddresses = []string{"10.65.0.1"} })
-	fx.await(harmless, notReady(v1alpha1.ReasonNotAllowed, "relay 10.65.0.1")[0])
+	updateObject(fx, harmless, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Relay.IPAddresses = []string{"10.65.0.1"} })
+	fx.awaitConditions(harmless, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 10.65.0.1")[0])
 	id := uint32(*harmless.Status.AtProvider.SubnetID)
 	fx.kea.Restart(t)
-	awaitSubnet(t, fx.at, id, true)
-	equal(t, "the relay", fx.inKea(harmless).RelayAddresses[0], addr("192.0.2.2"))
-	fx.delete(harmless)
-	fx.awaitGone(harmless)
-	awaitSubnet(t, fx.at, id, false)
+	awaitSubnetInKea(t, fx.keaClient, id, true)
+	expectEqual(t, "the relay", fx.getSubnetInKea(harmless).RelayAddresses[0], addr("192.0.2.2"))
+	fx.deleteObject(harmless)
+	fx.awaitDeletion(harmless)
+	awaitSubnetInKea(t, fx.keaClient, id, false)
 
 	setAccess([]string{"10.64.0.1"}, []string{"floor"})
-	fx.await(inside, isReady, isSynced)
-	fx.await(member, isReady, isSynced)
-	checkNoWarning(t, inside)
+	fx.awaitConditions(inside, isReady, isSynced)
+	fx.awaitConditions(member, isReady, isSynced)
+	expectNoWarning(t, inside)
 	setAccess(nil, nil)
-	fx.await(inside, isReady, warned(v1alpha1.ReasonOutsideAccess, "relay 10.64.0.1"))
-	fx.await(member, isReady, warned(v1alpha1.ReasonOutsideAccess, `shared network "floor"`))
+	fx.awaitConditions(inside, isReady, warned(v1alpha1.ReasonOutsideAccess, "relay 10.64.0.1"))
+	fx.awaitConditions(member, isReady, warned(v1alpha1.ReasonOutsideAccess, `shared network "floor"`))
 }
 
 // TestSubnetWarnings checks the settings that Kea accepts although they do not work.
@@ -231,7 +231,7 @@ func TestSubnetWarnings(t *testing.T) {
 	relay := testenv.NewRelay(t, 1)
 	o := testenv.KeaOptions{
 		Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.70.0.0/16"}, {ID: 2, Prefix: "10.70.3.0/24"}},
-		Extra:   object{"client-classes": []object{{"name": "pxe", "only-in-additional-list": true, "boot-file-name": "pxelinux.0"}}},
+		Extra:   jsonObject{"client-classes": []jsonObject{{"name": "pxe", "only-in-additional-list": true, "boot-file-name": "pxelinux.0"}}},
 	}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
@@ -240,46 +240,46 @@ func TestSubnetWarnings(t *testing.T) {
 	}
 	bootPool := poolIn("10.8.0")
 	bootPool[0].EvaluateAdditionalClasses = []string{"pxe"}
-	nobody := fx.createdSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})
-	known := fx.createdSubnet("known", subnetParams{
+	nobody := fx.createSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})
+	known := fx.createSubnet("known", subnetParams{
 		Subnet:        "10.4.0.0/24",
 		Pools:         poolIn("10.4.0"),
 		ClientClasses: []string{"KNOWN", "UNKNOWN"},
 	})
-	pooled := fx.createdSubnet("pooled", subnetParams{Subnet: "10.6.0.0/24", Pools: poolIn("10.6.0"), OptionData: routers("10.6.0.100")})
-	outside := fx.createdSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
-	boot := fx.createdSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
-	nested := fx.createdSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
-	cut := fx.createdSubnet("cut", subnetParams{
+	pooled := fx.createSubnet("pooled", subnetParams{Subnet: "10.6.0.0/24", Pools: poolIn("10.6.0"), OptionData: routers("10.6.0.100")})
+	outside := fx.createSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
+	boot := fx.createSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
+	nested := fx.createSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
+	cut := fx.createSubnet("cut", subnetParams{
 		Subnet:     "10.9.0.0/24",
 		OptionData: []v1alpha1.OptionData{{Name: "domain-name", Data: "a.example,b.example"}},
 	})
-	empty := fx.createdSubnet("empty", subnetParams{
+	empty := fx.createSubnet("empty", subnetParams{
 		Subnet:     "10.10.0.0/24",
 		OptionData: []v1alpha1.OptionData{{Name: "routers", NeverSend: new(true)}},
 	})
 
-	fx.await(nobody, notReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], warned(v1alpha1.ReasonUndefinedClass, "typo"))
-	fx.await(known, notReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools")[0])
-	fx.await(pooled, isReady, warned(v1alpha1.ReasonRouterAddress, "inside pool"))
-	fx.await(outside, isReady, warned(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
-	fx.await(nested, isReady, isSynced, warned(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
-	fx.await(cut, notReady(v1alpha1.ReasonRefused, "domain-search")[0])
-	fx.await(empty, notReady(v1alpha1.ReasonIgnoredByKea, "routers")[0])
-	fx.await(boot, isReady, isSynced)
-	checkNoWarning(t, boot)
-	fx.created(fx.reservation("vm", params{HWAddress: mac, Subnet: "10.8.0.0/24", IPAddress: "10.8.0.10"}))
-	fx.await(boot, isReady, warned(v1alpha1.ReasonBootClassesOnPool, `"pxe"`))
+	fx.awaitConditions(nobody, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], warned(v1alpha1.ReasonUndefinedClass, "typo"))
+	fx.awaitConditions(known, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools")[0])
+	fx.awaitConditions(pooled, isReady, warned(v1alpha1.ReasonRouterAddress, "inside pool"))
+	fx.awaitConditions(outside, isReady, warned(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
+	fx.awaitConditions(nested, isReady, isSynced, warned(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
+	fx.awaitConditions(cut, syncedButNotReady(v1alpha1.ReasonRefused, "domain-search")[0])
+	fx.awaitConditions(empty, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "routers")[0])
+	fx.awaitConditions(boot, isReady, isSynced)
+	expectNoWarning(t, boot)
+	fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: mac, Subnet: "10.8.0.0/24", IPAddress: "10.8.0.10"}))
+	fx.awaitConditions(boot, isReady, warned(v1alpha1.ReasonBootClassesOnPool, `"pxe"`))
 	for _, network := range []string{"10.4.0.1", "10.5.0.1"} {
-		if _, err := relay.Offer(other, addr(network), time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
+		if _, err := relay.Offer(otherMAC, addr(network), time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
 			t.Errorf("a client behind %s gets %v, want no answer", network, err)
 		}
 	}
 
-	edit(fx, nobody, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.ClientClasses = nil })
-	fx.await(nobody, isReady, isSynced)
-	checkNoWarning(t, nobody)
-	if _, err := relay.Offer(other, addr("10.5.0.1"), testenv.Patience); err != nil {
+	updateObject(fx, nobody, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.ClientClasses = nil })
+	fx.awaitConditions(nobody, isReady, isSynced)
+	expectNoWarning(t, nobody)
+	if _, err := relay.Offer(otherMAC, addr("10.5.0.1"), testenv.Patience); err != nil {
 		t.Error(err)
 	}
 }
@@ -288,34 +288,34 @@ func TestSubnetWarnings(t *testing.T) {
 // file return after a restart, and that its hand-made settings outlast the repair.
 func TestRefusedAdoptedSubnet(t *testing.T) {
 	t.Parallel()
-	pools := []object{{"pool": "10.5.0.100 - 10.5.0.150", "client-classes": []string{"KNOWN"}}}
-	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 5, Prefix: "10.5.0.0/24", Extra: object{"pools": pools}}}})
+	pools := []jsonObject{{"pool": "10.5.0.100 - 10.5.0.150", "client-classes": []string{"KNOWN"}}}
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 5, Prefix: "10.5.0.0/24", Extra: jsonObject{"pools": pools}}}})
 	router := v1alpha1.OptionData{Name: "routers", Data: "10.5.0.1"}
-	n := fx.createdSubnet("web", subnetParams{
+	n := fx.createSubnet("web", subnetParams{
 		Subnet:       "10.5.0.0/24",
 		Pools:        poolIn("10.5.0"),
 		BootFileName: new("a"),
 		OptionData:   []v1alpha1.OptionData{router},
 	})
-	fx.await(n, replicated...)
+	fx.awaitConditions(n, readyOnAllServers...)
 	check := func(context.Context) error {
-		c := fx.inKea(n)
+		c := fx.getSubnetInKea(n)
 		if c.BootFileName != "a" || len(c.OptionData) != 1 || c.Pools[0].Range.Last != addr("10.5.0.110") || len(c.Pools[0].ClientClasses) != 1 {
 			return fmt.Errorf("Kea has %+v", c)
 		}
 		return nil
 	}
 	setOptions := func(options ...v1alpha1.OptionData) {
-		edit(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = options })
+		updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = options })
 	}
 	setOptions(router, v1alpha1.OptionData{Name: "ntp-servers", Data: "time.example"})
-	refused := notReady(v1alpha1.ReasonRefused, "")[0]
-	fx.await(n, refused)
+	refused := syncedButNotReady(v1alpha1.ReasonRefused, "")[0]
+	fx.awaitConditions(n, refused)
 	fx.kea.Restart(t)
 	testenv.Eventually(t, "the last good settings", check)
-	fx.await(n, refused)
+	fx.awaitConditions(n, refused)
 	setOptions(router)
-	fx.await(n, replicated...)
+	fx.awaitConditions(n, readyOnAllServers...)
 	if err := check(t.Context()); err != nil {
 		t.Error(err)
 	}

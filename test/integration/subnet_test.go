@@ -20,9 +20,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// network returns a KeaSubnet without creating it. The fixture's Kea does not have the default
+// newSubnet returns a KeaSubnet without creating it. The fixture's Kea does not have the default
 // prefix.
-func (fx *fixture) network(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
+func (fx *fixture) newSubnet(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
 	if p.Subnet == "" {
 		p.Subnet = "10.64.3.0/24"
 	}
@@ -32,11 +32,11 @@ func (fx *fixture) network(name string, p v1alpha1.KeaSubnetParameters) *v1alpha
 	return r
 }
 
-// checkSubnetQuiet is checkQuiet for a KeaSubnet.
-func (fx *fixture) checkSubnetQuiet(n *v1alpha1.KeaSubnet) {
+// awaitSubnetIdle is awaitReservationsIdle for a KeaSubnet.
+func (fx *fixture) awaitSubnetIdle(n *v1alpha1.KeaSubnet) {
 	fx.t.Helper()
 	const requested = meta.AnnotationKeyReconcileRequestedAt
-	edit(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, requested, n.ResourceVersion) })
+	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, requested, n.ResourceVersion) })
 	testenv.Eventually(fx.t, n.Name+" to be looked at", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(n), n)
 		if err == nil && n.Status.LastHandledReconcileAt != n.Annotations[requested] {
@@ -44,17 +44,17 @@ func (fx *fixture) checkSubnetQuiet(n *v1alpha1.KeaSubnet) {
 		}
 		return err
 	})
-	fx.awaitStill(n)
+	fx.awaitNoActivity(n)
 }
 
-// networkID is the ID that the provider derives from 10.64.3.0/24.
-const networkID = 10<<24 + 64<<16 + 3<<8 + 128
+// derivedSubnetID is the ID that the provider derives from 10.64.3.0/24.
+const derivedSubnetID = 10<<24 + 64<<16 + 3<<8 + 128
 
-// awaitSubnet waits until a subnet exists on a server, or until it no longer exists.
-func awaitSubnet(t testing.TB, at *kea.Client, id uint32, there bool) {
+// awaitSubnetInKea waits until a subnet exists on a server, or until it no longer exists.
+func awaitSubnetInKea(t testing.TB, keaClient *kea.Client, id uint32, there bool) {
 	t.Helper()
 	testenv.Eventually(t, fmt.Sprintf("Kea to have subnet %d: %t", id, there), func(ctx context.Context) error {
-		_, err := at.SubnetConfig(ctx, id)
+		_, err := keaClient.SubnetConfig(ctx, id)
 		if there && err != nil || !there && !errors.Is(err, kea.ErrNotFound) {
 			return errors.Join(errors.New("not so yet"), err)
 		}
@@ -67,70 +67,70 @@ func awaitSubnet(t testing.TB, at *kea.Client, id uint32, there bool) {
 // leases is confirmed.
 func TestNetworkWithMachines(t *testing.T) {
 	t.Parallel()
-	const id = networkID
+	const id = derivedSubnetID
 	fx := newFixture(t, testenv.KeaOptions{})
 	var machines []*v1alpha1.KeaReservation
 	for n := range 3 {
-		machines = append(machines, fx.reservation(fmt.Sprintf("vm%d", n), params{
+		machines = append(machines, fx.newReservation(fmt.Sprintf("vm%d", n), reservationParams{
 			HWAddress: macOf(n),
 			Subnet:    "10.64.3.0/24",
 			IPAddress: fmt.Sprintf("10.64.3.%d", 10+n),
 		}))
-		fx.create(machines[n])
+		fx.createObject(machines[n])
 	}
-	n := fx.network("web", v1alpha1.KeaSubnetParameters{
+	n := fx.newSubnet("web", v1alpha1.KeaSubnetParameters{
 		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}},
 		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
 	})
-	fx.create(n)
-	fx.await(n, isReady, isSynced, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionFalse})
-	equal(t, "the subnet-id", *n.Status.AtProvider.SubnetID, id)
+	fx.createObject(n)
+	fx.awaitConditions(n, isReady, isSynced, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionFalse})
+	expectEqual(t, "the subnet-id", *n.Status.AtProvider.SubnetID, id)
 	for _, m := range machines {
-		fx.await(m, isReady, isSynced)
+		fx.awaitConditions(m, isReady, isSynced)
 	}
 
 	fx.kea.Restart(t)
-	awaitSubnet(t, fx.at, id, true)
+	awaitSubnetInKea(t, fx.keaClient, id, true)
 	for _, m := range machines {
 		testenv.Eventually(t, m.Name+" to be back", func(ctx context.Context) error {
-			_, err := fx.at.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(m.Spec.ForProvider.HWAddress))
+			_, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(m.Spec.ForProvider.HWAddress))
 			return err
 		})
 	}
-	fx.await(n, isReady, isSynced)
-	fx.checkSubnetQuiet(n)
+	fx.awaitConditions(n, isReady, isSynced)
+	fx.awaitSubnetIdle(n)
 
 	for i := range 12 {
-		fx.command("lease4-add", object{
+		fx.sendMapCommand("lease4-add", jsonObject{
 			"ip-address": fmt.Sprintf("10.64.3.%d", 100+i),
 			"hw-address": macOf(100 + i),
 			"subnet-id":  id,
 			"valid-lft":  3600,
 		})
 	}
-	fx.delete(n)
-	left := func(message string) is {
-		return is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
+	fx.deleteObject(n)
+	left := func(message string) condition {
+		return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
 	}
-	fx.await(n, left("3 reservations ("), left("12 active leases ("))
+	fx.awaitConditions(n, left("3 reservations ("), left("12 active leases ("))
 	for _, m := range machines {
-		fx.delete(m)
+		fx.deleteObject(m)
 	}
-	fx.await(n, left("which has 12 active leases ("), left(v1alpha1.AnnotationKeyConfirmRemovals))
-	edit(fx, n, func(n *v1alpha1.KeaSubnet) {
+	fx.awaitConditions(n, left("which has 12 active leases ("), left(v1alpha1.AnnotationKeyConfirmRemovals))
+	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) {
 		metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationKeyConfirmRemovals, "true")
 	})
-	fx.awaitGone(n)
-	awaitSubnet(t, fx.at, id, false)
+	fx.awaitDeletion(n)
+	awaitSubnetInKea(t, fx.keaClient, id, false)
 }
 
 // TestSubnetRefusedLifetime covers the refusals that Kea reports without a position in the command.
 // The spec's lower bound exceeds the lifetime that the subnet inherits.
 func TestSubnetRefusedLifetime(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{Extra: object{"valid-lifetime": 600, "min-valid-lifetime": 300, "max-valid-lifetime": 900}})
-	n := fx.network("web", v1alpha1.KeaSubnetParameters{MinValidLifetime: &metav1.Duration{Duration: time.Hour}})
-	fx.create(n)
-	fx.await(n, notReady(v1alpha1.ReasonRefused, "min-valid-lifetime")...)
-	equal(t, "the number of subnet4-add", fx.sent("subnet4-add"), 1)
+	fx := newFixture(t, testenv.KeaOptions{Extra: jsonObject{"valid-lifetime": 600, "min-valid-lifetime": 300, "max-valid-lifetime": 900}})
+	n := fx.newSubnet("web", v1alpha1.KeaSubnetParameters{MinValidLifetime: &metav1.Duration{Duration: time.Hour}})
+	fx.createObject(n)
+	fx.awaitConditions(n, syncedButNotReady(v1alpha1.ReasonRefused, "min-valid-lifetime")...)
+	expectEqual(t, "the number of subnet4-add", fx.countCommands("subnet4-add"), 1)
 }

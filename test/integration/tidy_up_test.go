@@ -29,19 +29,19 @@ func TestTidyUp(t *testing.T) {
 	t.Parallel()
 	login := map[string]string{"username": "provider", "password": "s3cret-eiT8ohgh"}
 	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Username: login["username"], Password: login["password"]}))
-	fx.look(fx.kea, login["username"], login["password"])
-	config := fx.config()
-	fx.credentials(config)
+	fx.connectToKea(fx.kea, login["username"], login["password"])
+	config := fx.newConfig()
+	fx.setCredentials(config)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "login"}, StringData: login}
 	objects := []client.Object{secret, config}
 	reservations := []*v1alpha1.KeaReservation{}
 	for n := range 20 {
-		r := fx.numbered(11 + n)
+		r := fx.newNumberedReservation(11 + n)
 		objects = append(objects, r)
 		reservations = append(reservations, r)
 	}
 	dir := t.TempDir()
-	fx.write(filepath.Join(dir, "all.yaml"), objects...)
+	fx.writeManifests(filepath.Join(dir, "all.yaml"), objects...)
 	run := func(command string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
@@ -56,56 +56,56 @@ func TestTidyUp(t *testing.T) {
 	}
 	run("kubectl apply --filename=all.yaml")
 	for _, r := range reservations {
-		fx.await(r, isReady, isSynced)
+		fx.awaitConditions(r, isReady, isSynced)
 	}
-	fx.settle()
-	before := fx.versions()
-	written := fx.writes()
+	fx.awaitAllReservationsIdle()
+	before := fx.getReservationVersions()
+	written := fx.countHostWrites()
 	untouched := func(what string) {
 		t.Helper()
 		fx.awaitSnapshots(2)
-		after := fx.versions()
+		after := fx.getReservationVersions()
 		maps.DeleteFunc(after, func(name, version string) bool { return before[name] == version })
-		if len(after) > 0 || fx.writes() != written {
-			t.Errorf("%s: %d KeaReservations were written to, and %d reservations in Kea", what, len(after), fx.writes()-written)
+		if len(after) > 0 || fx.countHostWrites() != written {
+			t.Errorf("%s: %d KeaReservations were written to, and %d reservations in Kea", what, len(after), fx.countHostWrites()-written)
 		}
 	}
 
 	run("kubectl delete secret login --namespace=" + fx.namespace)
-	fx.await(config, is{
+	fx.awaitConditions(config, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,
 		Reason:  v1alpha1.ReasonSecretUnusable,
 		Message: "/login: not found",
 	})
-	late := fx.numbered(99)
-	fx.create(late)
-	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "for anything new: cannot get Secret"})
+	late := fx.newNumberedReservation(99)
+	fx.createObject(late)
+	fx.awaitConditions(late, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "for anything new: cannot get Secret"})
 	run("kubectl apply --filename=all.yaml")
-	fx.await(config, isReady)
-	fx.await(late, isReady, isSynced)
-	fx.delete(late)
-	fx.awaitGone(late)
+	fx.awaitConditions(config, isReady)
+	fx.awaitConditions(late, isReady, isSynced)
+	fx.deleteObject(late)
+	fx.awaitDeletion(late)
 	written++ // for that one
 	untouched("the Secret was made again")
 
 	run("kubectl delete --wait=false clusterproviderconfigs.kea.crossplane.io " + config.Name)
-	fx.await(config, is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: "restore it with: "})
+	fx.awaitConditions(config, condition{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: "restore it with: "})
 	deleted := config.UID
 	_, undo, _ := strings.Cut(config.GetCondition("Terminating").Message, "restore it with: ")
 	run(undo)
-	fx.await(config, isReady)
+	fx.awaitConditions(config, isReady)
 	if config.UID == deleted || config.DeletionTimestamp != nil {
 		t.Errorf("the provider configuration is not another one: %+v", config.ObjectMeta)
 	}
 	untouched("the deletion was undone")
 
 	run("kubectl delete --filename=all.yaml") // It waits until all are gone.
-	fx.awaitEmpty()
+	fx.awaitNoHosts()
 }
 
-// write writes the manifests of objects to a file.
-func (fx *fixture) write(file string, objects ...client.Object) {
+// writeManifests writes the manifests of objects to a file.
+func (fx *fixture) writeManifests(file string, objects ...client.Object) {
 	fx.t.Helper()
 	var all strings.Builder
 	for _, o := range objects {

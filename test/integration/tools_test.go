@@ -20,36 +20,36 @@ import (
 )
 
 const (
-	mac   = "00:02:12:34:56:78"
-	other = "00:02:12:00:00:02"
+	mac      = "00:02:12:34:56:78"
+	otherMAC = "00:02:12:00:00:02"
 	// vendorData is the content of an option that Kea stores and does not return.
 	vendorData = "01040a00004d"
 )
 
-// params, with an alias that keeps the tables of tests readable.
-type params = v1alpha1.KeaReservationParameters
+// reservationParams, with an alias that keeps the tables of tests readable.
+type reservationParams = v1alpha1.KeaReservationParameters
 
-// static is a KeaReservation of mac with an address of its own.
-func (fx *fixture) static(name, ip string) *v1alpha1.KeaReservation {
-	return fx.reservation(name, params{HWAddress: mac, IPAddress: ip})
+// newStaticReservation is a KeaReservation of mac with an address of its own.
+func (fx *fixture) newStaticReservation(name, ip string) *v1alpha1.KeaReservation {
+	return fx.newReservation(name, reservationParams{HWAddress: mac, IPAddress: ip})
 }
 
-// created creates a KeaReservation and waits until it is Ready.
-func (fx *fixture) created(r *v1alpha1.KeaReservation) *v1alpha1.KeaReservation {
+// createReadyReservation creates a KeaReservation and waits until it is Ready.
+func (fx *fixture) createReadyReservation(r *v1alpha1.KeaReservation) *v1alpha1.KeaReservation {
 	fx.t.Helper()
-	fx.create(r)
-	fx.await(r, isReady, isSynced)
+	fx.createObject(r)
+	fx.awaitConditions(r, isReady, isSynced)
 	return r
 }
 
-// notReady is what a resource is that waits or is blocked: which is no error.
-func notReady(reason xpv2.ConditionReason, message string) []is {
-	return []is{isSynced, {Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message}}
+// syncedButNotReady is what a resource is that waits or is blocked: which is no error.
+func syncedButNotReady(reason xpv2.ConditionReason, message string) []condition {
+	return []condition{isSynced, {Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message}}
 }
 
-// confirmed is LeaseConfirmed with a status, a reason and a part of the message.
-func confirmed(status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) is {
-	return is{Type: v1alpha1.TypeLeaseConfirmed, Status: status, Reason: reason, Message: message}
+// leaseConfirmed is LeaseConfirmed with a status, a reason and a part of the message.
+func leaseConfirmed(status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeLeaseConfirmed, Status: status, Reason: reason, Message: message}
 }
 
 // withAddress asks for another address.
@@ -57,25 +57,25 @@ func withAddress(ip string) func(*v1alpha1.KeaReservation) {
 	return func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = ip }
 }
 
-// awaitUsable waits until the fixture's configuration is Ready.
-func (fx *fixture) awaitUsable() {
+// awaitConfigReady waits until the fixture's configuration is Ready.
+func (fx *fixture) awaitConfigReady() {
 	fx.t.Helper()
-	fx.await(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, isReady)
+	fx.awaitConditions(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, isReady)
 }
 
-// remove deletes a reservation behind the provider's back.
-func (fx *fixture) remove(hw string) {
+// deleteHost deletes a reservation behind the provider's back.
+func (fx *fixture) deleteHost(hw string) {
 	fx.t.Helper()
-	if err := fx.at.DeleteReservation(fx.t.Context(), kea.TargetMemory, 1, kea.HWAddress(hw)); err != nil {
+	if err := fx.keaClient.DeleteReservation(fx.t.Context(), kea.TargetMemory, 1, kea.HWAddress(hw)); err != nil {
 		fx.t.Fatal(err)
 	}
 }
 
-// awaitNotInKea waits until Kea's memory has nothing of a device.
-func (fx *fixture) awaitNotInKea(hw string) {
+// awaitNoHost waits until Kea's memory has nothing of a device.
+func (fx *fixture) awaitNoHost(hw string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "Kea to let go of "+hw, func(ctx context.Context) error {
-		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
+		r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
 		if errors.Is(err, kea.ErrNotFound) {
 			return nil
 		}
@@ -83,8 +83,8 @@ func (fx *fixture) awaitNotInKea(hw string) {
 	})
 }
 
-// equal fails the test where a value is not the one that is wanted.
-func equal[T comparable](t testing.TB, what string, got, want T) {
+// expectEqual fails the test where a value is not the one that is wanted.
+func expectEqual[T comparable](t testing.TB, what string, got, want T) {
 	t.Helper()
 	if got != want {
 		t.Errorf("%s is %v, want %v", what, got, want)
@@ -97,8 +97,8 @@ var postgresOnce struct {
 	stop func()
 }
 
-// postgres is an empty hosts-database on the one server that all tests share.
-func postgres(t *testing.T) *testenv.Postgres {
+// createDatabase is an empty hosts-database on the one server that all tests share.
+func createDatabase(t *testing.T) *testenv.Postgres {
 	t.Helper()
 	postgresOnce.Lock()
 	defer postgresOnce.Unlock()

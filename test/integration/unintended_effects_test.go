@@ -29,40 +29,40 @@ func TestCircuitIDInSharedSubnet(t *testing.T) {
 		return testenv.DHCPOption{Code: optionRelayAgent, Data: []byte("\x01\x02" + name)}
 	}
 	share := func(identifiers ...string) {
-		edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+		updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			db := &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "db"}}
 			c.Spec.Access = []v1alpha1.Access{{Subnets: []string{subnet}, Identifiers: identifiers}, {Namespaces: db}}
 		})
 	}
-	existing := fx.byIdentifier("existing", v1alpha1.IdentifierTypeCircuitID, "'v1'", params{IPAddress: addressOf(10)})
-	fx.await(existing, isReady)
+	existing := fx.createReservationByIdentifier("existing", v1alpha1.IdentifierTypeCircuitID, "'v1'", reservationParams{IPAddress: addressOf(10)})
+	fx.awaitConditions(existing, isReady)
 	share()
-	fx.await(existing, isReady, warned(v1alpha1.ReasonOutsideAccess, "spec.access[].identifiers"))
+	fx.awaitConditions(existing, isReady, warned(v1alpha1.ReasonOutsideAccess, "spec.access[].identifiers"))
 
-	added := fx.byIdentifier("added", v1alpha1.IdentifierTypeCircuitID, "'v2'", params{IPAddress: addressOf(11)})
-	fx.await(added, notReady(v1alpha1.ReasonNotAllowed, "spec.access[].identifiers")...)
+	added := fx.createReservationByIdentifier("added", v1alpha1.IdentifierTypeCircuitID, "'v2'", reservationParams{IPAddress: addressOf(11)})
+	fx.awaitConditions(added, syncedButNotReady(v1alpha1.ReasonNotAllowed, "spec.access[].identifiers")...)
 	if awaitLease(t, relay, macOf(1), onCircuit("v2")) == addressOf(11) {
 		t.Error("a machine got the address of a reservation that is not allowed")
 	}
-	report := planReport(t, 1, "", kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace, "-n", fx.namespace)
-	equal(t, "the plan", fmt.Sprint(actionsOf(report)), "[blocked KeaReservation added NotAllowed unchanged KeaReservation existing]")
+	report := runPlan(t, 1, "", newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace, "-n", fx.namespace)
+	expectEqual(t, "the plan", fmt.Sprint(actionsOf(report)), "[blocked KeaReservation added NotAllowed unchanged KeaReservation existing]")
 
 	fx.kea.RestartWithoutLeases(t)
 	testenv.Eventually(t, "the restored reservation", func(ctx context.Context) error {
-		_, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeCircuitID, Value: "7631"})
+		_, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeCircuitID, Value: "7631"})
 		return err
 	})
-	equal(t, "the lease after a restart", awaitLease(t, relay, macOf(2), onCircuit("v1")), addressOf(10))
-	fx.delete(existing)
-	fx.awaitGone(existing)
+	expectEqual(t, "the lease after a restart", awaitLease(t, relay, macOf(2), onCircuit("v1")), addressOf(10))
+	fx.deleteObject(existing)
+	fx.awaitDeletion(existing)
 	if awaitLease(t, relay, macOf(2), onCircuit("v1")) == addressOf(10) {
 		t.Error("a machine got the address of a deleted reservation")
 	}
 
 	share("circuit-id")
-	fx.await(added, isReady)
-	checkNoWarning(t, added)
-	equal(t, "the lease with the permission", awaitLease(t, relay, macOf(3), onCircuit("v2")), addressOf(11))
+	fx.awaitConditions(added, isReady)
+	expectNoWarning(t, added)
+	expectEqual(t, "the lease with the permission", awaitLease(t, relay, macOf(3), onCircuit("v2")), addressOf(11))
 }
 
 // The warning about option 67 is present exactly while Kea sends a boot file other than bootFileName.
@@ -73,9 +73,9 @@ func TestCompetingBootFile(t *testing.T) {
 	options := testenv.KeaOptions{}
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
-	r := fx.reservation("vm01", params{HWAddress: mac, IPAddress: addressOf(10), BootFileName: new("own.efi")})
-	fx.create(r)
-	fx.await(r, isReady)
+	r := fx.newReservation("vm01", reservationParams{HWAddress: mac, IPAddress: addressOf(10), BootFileName: new("own.efi")})
+	fx.createObject(r)
+	fx.awaitConditions(r, isReady)
 	expect := func(sent, source string) {
 		t.Helper()
 		testenv.Eventually(t, fmt.Sprintf("option 67 %q and a warning about %q", sent, source), func(ctx context.Context) error {
@@ -89,26 +89,26 @@ func TestCompetingBootFile(t *testing.T) {
 			if source == "" && r.GetCondition(v1alpha1.TypeWarning).Status != corev1.ConditionTrue {
 				return nil
 			}
-			return differs(r, []is{warned(v1alpha1.ReasonOptionProblem, "from "+source+",")})
+			return compareConditions(r, []condition{warned(v1alpha1.ReasonOptionProblem, "from "+source+",")})
 		})
 	}
 	// config-set keeps the host here, so that only the change of the configuration enqueues the resource.
-	configure := func(classes, global []object) {
-		c := fx.keaConfig()
-		dhcp4 := c["Dhcp4"].(object)
+	configure := func(classes, global []jsonObject) {
+		c := fx.getKeaConfig()
+		dhcp4 := c["Dhcp4"].(jsonObject)
 		dhcp4["client-classes"] = classes
 		dhcp4["option-data"] = global
-		fx.mustAsk("config-set", c)
+		fx.sendCommand("config-set", c)
 	}
-	none := []object{}
-	other := []object{{"name": "boot-file-name", "data": "other.efi"}}
-	configure([]object{{"name": "pxe", "test": "member('ALL')", "option-data": other}}, none)
+	none := []jsonObject{}
+	other := []jsonObject{{"name": "boot-file-name", "data": "other.efi"}}
+	configure([]jsonObject{{"name": "pxe", "test": "member('ALL')", "option-data": other}}, none)
 	expect("other.efi", "a client class")
-	configure([]object{{"name": "pxe", "test": "member('ALL')"}}, none)
+	configure([]jsonObject{{"name": "pxe", "test": "member('ALL')"}}, none)
 	expect("", "")
-	configure([]object{{"name": "pxe", "test": "member('ALL')"}}, other)
+	configure([]jsonObject{{"name": "pxe", "test": "member('ALL')"}}, other)
 	expect("other.efi", "the subnet")
-	edit(fx, r, func(r *v1alpha1.KeaReservation) {
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "boot-file-name", Data: "own.efi"}}
 	})
 	expect("own.efi", "")
@@ -121,19 +121,19 @@ func TestDeletionKeepsPrefixes(t *testing.T) {
 	relay := relay6.New(t, &o)
 	k := testenv.StartKea(t, o)
 	fx := shared.newFixture6(t, k, k.URL, keatest.New(t, keatest.Options{}).URL)
-	router := host6(mac, ip6("50"))
+	router := newHost6(mac, ip6("50"))
 	router.Hostname = "router"
-	router.SetDelegatedPrefixes(delegated)
-	fx.put(router)
-	r := fx.created6(fx.reservation6("router", mac, ip6("50")))
-	fx.delete(r)
-	fx.awaitGone(r)
+	router.SetDelegatedPrefixes(delegatedPrefixes)
+	fx.createHost(router)
+	r := fx.createReadyReservation6(fx.newReservation6("router", mac, ip6("50")))
+	fx.deleteObject(r)
+	fx.awaitDeletion(r)
 
-	got := fx.observed(mac)
+	got := fx.getHost(mac)
 	if got == nil {
 		t.Fatal("the whole reservation was deleted")
 	}
-	equal(t, "the remaining host", fmt.Sprint(got.Hostname, got.DelegatedPrefixes(), got.Addresses(), got.UserContext), fmt.Sprint("router", delegated, []string{}, object{}))
+	expectEqual(t, "the remaining host", fmt.Sprint(got.Hostname, got.DelegatedPrefixes(), got.Addresses(), got.UserContext), fmt.Sprint("router", delegatedPrefixes, []string{}, jsonObject{}))
 	leased, err := relay.Lease(relay6.Device{DUID: relay6.LinkLayerDUID(mac), IAID: 1}, addr(ip6("1")), testenv.Patience)
 	if err != nil || leased == addr(ip6("50")) {
 		t.Errorf("the router got %s and the error %v, want an address of the pool", leased, err)

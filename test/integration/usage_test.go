@@ -44,7 +44,7 @@ func (fx *fixture) protectReservations() (release func()) {
 		}
 	}))
 	fx.t.Cleanup(webhook.Close)
-	fx.apply(fmt.Sprintf(`
+	fx.applyManifest(fmt.Sprintf(`
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata: {name: %[1]s}
@@ -76,14 +76,14 @@ webhooks:
 func TestProtectedByUsage(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
-	fx.networkNamespace(subnet)
-	fx.lease(macOf(201), "10.123.0.110")
-	nc := fx.networkConfiguration("vm01", macOf(201))
-	fx.create(nc)
+	fx.createNetworkNamespace(subnet)
+	fx.createLease(macOf(201), "10.123.0.110")
+	nc := fx.newNetworkConfiguration("vm01", macOf(201))
+	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 	release := fx.protectReservations()
 
-	edit(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nil })
+	updateObject(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nil })
 	testenv.Eventually(t, "an event about the refusal", func(ctx context.Context) error {
 		events := &corev1.EventList{}
 		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{
@@ -95,11 +95,11 @@ func TestProtectedByUsage(t *testing.T) {
 		}
 		return err
 	})
-	fx.awaitInKea(macOf(201), "10.123.0.110")
+	fx.awaitHost(macOf(201), "10.123.0.110")
 	release()
-	fx.awaitGone(&v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
+	fx.awaitDeletion(&v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
 		Namespace: fx.namespace,
 		Name:      "vm01-" + strings.ReplaceAll(macOf(201), ":", ""),
 	}})
-	equal(t, "Kea has the reservation", fx.observed(macOf(201)) != nil, false)
+	expectEqual(t, "Kea has the reservation", fx.getHost(macOf(201)) != nil, false)
 }

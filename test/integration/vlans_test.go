@@ -41,19 +41,19 @@ func TestInterfacesInTwoVLANs(t *testing.T) {
 		c.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceNever
 	})
 
-	template := fx.networkNamespace("10.123.0.0/24")
-	vm := &dualStackMachine{name: "vm", nc: fx.networkConfiguration("vm", macs...)}
+	template := fx.createNetworkNamespace("10.123.0.0/24")
+	vm := &dualStackMachine{name: "vm", nc: fx.newNetworkConfiguration("vm", macs...)}
 	for i, id := range vlans {
 		nn := template.DeepCopy()
 		nn.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: fmt.Sprint("net", id), Annotations: template.Annotations}
-		fx.create(nn)
+		fx.createObject(nn)
 		nn.Status.VlanID = id
 		nn.Status.IPv6Prefix = o6.Subnets[i].Prefix
-		fx.setPrefix(nn, o4.Subnets[i].Prefix)
+		fx.updateNetworkStatus(nn, o4.Subnets[i].Prefix)
 		vm.nc.Spec.NetworkInterfaces[i].Name = fmt.Sprint("vlan", id)
 	}
-	fx.create(vm.nc)
-	fx.awaitIPv6(vm, string(v1alpha1.ReasonAwaitingLease))
+	fx.createObject(vm.nc)
+	fx.awaitIPv6Reason(vm, string(v1alpha1.ReasonAwaitingLease))
 
 	for i, id := range vlans {
 		if _, err := fx.relay.Lease(macs[i], addr(fmt.Sprintf("10.%d.0.1", id)), testenv.Patience); err != nil {
@@ -64,16 +64,16 @@ func TestInterfacesInTwoVLANs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	equal(t, "IPv6Reserved", fx.awaitIPv6(vm, vitistack.ReasonIPv6Reserved), "reserved in Kea: 2 of 2")
+	expectEqual(t, "IPv6Reserved", fx.awaitIPv6Reason(vm, vitistack.ReasonIPv6Reserved), "reserved in Kea: 2 of 2")
 	fx.awaitPhase(vm.nc, vitistack.PhaseReady)
-	equal(t, "message", vm.nc.Status.Message, "reserved in Kea: 2 of 2")
+	expectEqual(t, "message", vm.nc.Status.Message, "reserved in Kea: 2 of 2")
 	for i, id := range vlans {
 		in := vm.nc.Status.NetworkInterfaces[i]
-		reserved, err := fx.reservedAt(t.Context(), uint32(id), macs[i])
+		reserved, err := fx.getHostAddress(t.Context(), uint32(id), macs[i])
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, in.Name, fmt.Sprintln(reserved, in.IPv4Addresses, in.IPv4Subnet, in.IPv6Addresses, in.IPv6Subnet),
+		expectEqual(t, in.Name, fmt.Sprintln(reserved, in.IPv4Addresses, in.IPv4Subnet, in.IPv6Addresses, in.IPv6Subnet),
 			fmt.Sprintf("10.%[1]d.0.100 [10.%[1]d.0.100] 10.%[1]d.0.0/24 [2001:db8:%[1]d::100] 2001:db8:%[1]d::/64\n", id))
 	}
 }

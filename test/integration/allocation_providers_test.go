@@ -28,12 +28,6 @@ func TestAllocationWithOwnProvider(t *testing.T) {
 	t.Run("KilledAfterAdd", func(t *testing.T) { testKilledAfterAdd(t, c) })
 }
 
-// kill ends the provider like a crash.
-func (p *provider) kill() {
-	_ = p.cmd.Process.Kill()
-	_ = p.cmd.Wait()
-}
-
 // Two providers write through two Kea servers to one database. Both servers accept overlapping adds
 // of one address, but only one device keeps the address.
 func testTwoProviders(t *testing.T, first, second *environment) {
@@ -43,7 +37,7 @@ func testTwoProviders(t *testing.T, first, second *environment) {
 		fx := env.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Postgres: db}))
 		fx.createObject(fx.newConfig())
 		fx.awaitConfigReady()
-		defer fx.watchAddresses()()
+		defer watchAddresses(fx)()
 		sites[i] = fx
 	}
 	// published contains the hardware address of each address that a resource has published.
@@ -119,7 +113,7 @@ func testKeaRestartsEmpty(t *testing.T, c *cluster) {
 	fx.createObject(fx.newConfig())
 	network := fx.newSubnet("net", subnetParams{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.10", Last: "10.64.3.12"}}})
 	fx.createObject(network)
-	defer fx.watchAddresses()()
+	defer watchAddresses(fx)()
 	old := []*v1alpha1.KeaReservation{
 		fx.createAllocatingReservation(1, allocateFromPools, inSubnet(prefix)),
 		fx.createAllocatingReservation(2, allocateFromPools, inSubnet(prefix)),
@@ -149,11 +143,11 @@ func testKeaRestartsEmpty(t *testing.T, c *cluster) {
 	})
 	fx.awaitAddress(newcomer, "10.64.3.13")
 	fx.awaitConditions(fx.createAllocatingReservation(5, allocateFromPools, inSubnet(prefix)), syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "4 reserved")...)
-	expectEqual(t, "the restored address", fx.awaitHostOf(derivedSubnetID, statusOnly), statusOnly.Status.AtProvider.IPAddress)
+	expectEqual(t, "the restored address", awaitHostOf(fx, derivedSubnetID, statusOnly), statusOnly.Status.AtProvider.IPAddress)
 }
 
 // awaitHostOf waits until Kea's memory has the reservation of a resource, and returns its address.
-func (fx *fixture) awaitHostOf(subnetID uint32, r *v1alpha1.KeaReservation) string {
+func awaitHostOf(fx *fixture, subnetID uint32, r *v1alpha1.KeaReservation) string {
 	fx.t.Helper()
 	var host kea.Reservation
 	testenv.Eventually(fx.t, "the reservation of "+r.Name, func(ctx context.Context) (err error) {
@@ -182,11 +176,11 @@ func testKilledAfterAdd(t *testing.T, c *cluster) {
 	config.Spec.Timeout.Duration = time.Minute
 	proxy.startProxy(t)(config)
 	fx.createObject(config)
-	defer fx.watchAddresses()()
+	defer watchAddresses(fx)()
 	alone := fx.createAllocatingReservation(1, allocateBetween(10, 19))
 	contested := fx.createAllocatingReservation(2, allocateBetween(20, 21))
-	kept := fx.awaitHostOf(1, alone)
-	duplicate := fx.awaitHostOf(1, contested)
+	kept := awaitHostOf(fx, 1, alone)
+	duplicate := awaitHostOf(fx, 1, contested)
 	c.provider.kill()
 	close(killed)
 	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(otherMAC), IPAddress: addr(duplicate)})
@@ -198,4 +192,26 @@ func testKilledAfterAdd(t *testing.T, c *cluster) {
 	fx.awaitHost(macOf(1), kept)
 	fx.awaitHost(macOf(2), remaining)
 	fx.awaitHost(otherMAC, duplicate)
+}
+
+// watchAddresses fails the test if the address in the status of a KeaReservation is changed or
+// removed before the returned function is called.
+func watchAddresses(fx *fixture) (stop func()) {
+	fx.t.Helper()
+	published := map[string]string{}
+	end := watchViolations(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+		before := published[r.Name]
+		now := r.Status.AtProvider.IPAddress
+		published[r.Name] = now
+		if before != "" && now != before {
+			return fmt.Errorf("the address changed from %s to %q:\n%s", before, now, formatConditions(r))
+		}
+		return nil
+	})
+	return func() {
+		fx.t.Helper()
+		for _, change := range end() {
+			fx.t.Error(change)
+		}
+	}
 }

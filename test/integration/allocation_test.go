@@ -3,119 +3,20 @@
 package integration
 
 import (
-	"context"
-	"fmt"
-	"net/netip"
 	"testing"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// allocateFromPools allocates from the pools of the subnet.
-var allocateFromPools = v1alpha1.Allocation{}
-
-// allocateBetween allocates from a range of the fixture's subnet.
-func allocateBetween(first, last int) v1alpha1.Allocation {
-	return v1alpha1.Allocation{First: addressOf(first), Last: addressOf(last)}
-}
-
-// addressOf returns the n-th address of the fixture's subnet.
-func addressOf(n int) string { return fmt.Sprintf("10.123.0.%d", n) }
-
-// createAllocatingReservation creates the n-th KeaReservation with spec.forProvider.allocate.
-func (fx *fixture) createAllocatingReservation(n int, from v1alpha1.Allocation, changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
-	fx.t.Helper()
-	r := fx.newReservation(fmt.Sprint("vm", n), reservationParams{HWAddress: macOf(n), Allocate: &from})
-	for _, change := range changes {
-		change(r)
-	}
-	fx.createObject(r)
-	return r
-}
-
-func inSubnet(prefix string) func(*v1alpha1.KeaReservation) {
-	return func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = prefix }
-}
-
-func withoutLateInitialize(r *v1alpha1.KeaReservation) {
-	r.SetManagementPolicies(xpv2.ManagementPolicies{
-		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionDelete,
-	})
-}
-
 // withOneSnapshot keeps the provider from taking a second snapshot during a test.
 func withOneSnapshot(pc *v1alpha1.ClusterProviderConfig) {
 	pc.Spec.SnapshotInterval.Duration = time.Hour
-}
-
-// awaitAddress waits until a KeaReservation is Ready with an address in its spec and status.
-func (fx *fixture) awaitAddress(r *v1alpha1.KeaReservation, ip string) {
-	fx.t.Helper()
-	expectEqual(fx.t, "the address of "+r.Name, fx.awaitDistinctAddresses(r)[r.Name], ip)
-}
-
-// awaitDistinctAddresses waits until KeaReservations are Ready with the same address in spec and status. It
-// checks that no two of them have the same address, and returns the addresses by resource name.
-func (fx *fixture) awaitDistinctAddresses(rs ...*v1alpha1.KeaReservation) map[string]string {
-	fx.t.Helper()
-	addresses := map[string]string{}
-	holders := map[string]string{}
-	fx.awaitEachReservation("a published address", rs, func(r *v1alpha1.KeaReservation) error {
-		ip := r.Spec.ForProvider.IPAddress
-		addresses[r.Name] = ip
-		if ip == "" || ip != r.Status.AtProvider.IPAddress {
-			return fmt.Errorf("the spec has %q and the status has %q:\n%s", ip, r.Status.AtProvider.IPAddress, formatConditions(r))
-		}
-		return compareConditions(r, []condition{isReady, isSynced})
-	})
-	for name, ip := range addresses {
-		if holder, taken := holders[ip]; taken {
-			fx.t.Errorf("%s and %s both have %s", name, holder, ip)
-		}
-		holders[ip] = name
-	}
-	return addresses
-}
-
-// watchAddresses fails the test if the address in the status of a KeaReservation is changed or
-// removed before the returned function is called.
-func (fx *fixture) watchAddresses() (stop func()) {
-	fx.t.Helper()
-	published := map[string]string{}
-	end := watchViolations(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
-		before := published[r.Name]
-		now := r.Status.AtProvider.IPAddress
-		published[r.Name] = now
-		if before != "" && now != before {
-			return fmt.Errorf("the address changed from %s to %q:\n%s", before, now, formatConditions(r))
-		}
-		return nil
-	})
-	return func() {
-		fx.t.Helper()
-		for _, change := range end() {
-			fx.t.Error(change)
-		}
-	}
-}
-
-// awaitLease runs DHCP exchanges until one is answered, and returns the leased address.
-func awaitLease(t *testing.T, relay *testenv.Relay, hw string, sends ...testenv.DHCPOption) string {
-	t.Helper()
-	var got netip.Addr
-	testenv.Eventually(t, "a lease for "+hw, func(context.Context) (err error) {
-		got, err = relay.Lease(hw, addr(addressOf(0)), time.Second, sends...)
-		return err
-	})
-	return got.String()
 }
 
 // 200 machines that are switched off get 200 of the 250 addresses of a pool, and later lease them.
@@ -315,10 +216,6 @@ func TestAllocationSkipsNamedAddresses(t *testing.T) {
 	fx.awaitConditions(waiting, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "2 reserved")...)
 	fx.deleteObject(named)
 	fx.awaitAddress(waiting, addressOf(11))
-}
-
-func pauseReservation(r *v1alpha1.KeaReservation) {
-	metav1.SetMetaDataAnnotation(&r.ObjectMeta, meta.AnnotationKeyReconciliationPaused, "true")
 }
 
 // An unreachable server with its own store may have given away any address. An allocation waits for

@@ -4,8 +4,6 @@ package integration
 
 import (
 	"encoding/base64"
-	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,8 +11,6 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -71,65 +67,4 @@ func TestSecrets(t *testing.T) {
 	fx.createReadyReservation(fx.newNumberedReservation(12))
 
 	fx.expectNoSecretLeak(after, base64.StdEncoding.EncodeToString([]byte(user+":"+after)), strings.Split(certificate["tls.key"], "\n")[1])
-}
-
-// createSecret makes a Secret.
-func (fx *fixture) createSecret(name string, data map[string]string) *corev1.Secret {
-	fx.t.Helper()
-	// kubectl apply leaves what it was given in an annotation.
-	applied, err := json.Marshal(map[string]any{"stringData": data})
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	o := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:   fx.namespace,
-			Name:        name,
-			Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: string(applied)},
-		},
-		StringData: data,
-	}
-	fx.createObject(o)
-	return o
-}
-
-// setCredentials makes a configuration read the fixture's Secret "login".
-func (fx *fixture) setCredentials(pc interface {
-	GetSpec() *v1alpha1.ProviderConfigSpec
-}) {
-	pc.GetSpec().Credentials = v1alpha1.Credentials{
-		Source:    xpv2.CredentialsSourceSecret,
-		SecretRef: &v1alpha1.SecretReference{Namespace: fx.namespace, Name: "login"},
-	}
-}
-
-// expectNoSecretLeak makes sure that secret texts, plain or in base64, are nowhere in what the provider writes.
-func (fx *fixture) expectNoSecretLeak(secrets ...string) {
-	fx.t.Helper()
-	metrics, err := fx.provider.getMetrics(fx.t.Context())
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	told := map[string]string{
-		"the log":        fx.provider.getLog(),
-		"the metrics":    metrics,
-		"the change log": fmt.Sprint(shared.changes.getEntries(fx.namespace)),
-	}
-	for _, l := range []client.ObjectList{&corev1.EventList{}, &v1alpha1.KeaReservationList{}, &v1alpha1.ClusterProviderConfigList{}} {
-		if err := fx.client.List(fx.t.Context(), l); err != nil {
-			fx.t.Fatal(err)
-		}
-		b, err := json.Marshal(l)
-		if err != nil {
-			fx.t.Fatal(err)
-		}
-		told[fmt.Sprintf("%T", l)] = string(b)
-	}
-	for where, text := range told {
-		for _, secret := range secrets {
-			if strings.Contains(text, secret) || strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(secret))) {
-				fx.t.Errorf("%s tells what is in a Secret", where)
-			}
-		}
-	}
 }

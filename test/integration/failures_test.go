@@ -30,14 +30,6 @@ type failureCase struct {
 	alert   string
 }
 
-func isUnhealthy(message string) condition {
-	return condition{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, message}
-}
-
-func isNotReady(reason xpv2.ConditionReason, message string) condition {
-	return condition{xpv2.TypeReady, corev1.ConditionFalse, reason, message}
-}
-
 var failureCases = []failureCase{
 	{"Disabled", oneServer, disableDHCP, isUnhealthy("dhcp-disable is in effect"), "0/1", "KeaNotServing"},
 	{"DisabledDHCPv6", withDHCPv6, disableDHCPv6, condition{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "dhcp-disable"}, "1/1", "KeaNotServing"},

@@ -90,7 +90,7 @@ func (s *fileSite) createSuccessor(old resource.Managed) resource.Managed {
 }
 
 // awaitFileWarnings waits until a number of servers report fileWarning.
-func (fx *fixture) awaitFileWarnings(want int) {
+func awaitFileWarnings(fx *fixture, want int) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("%d warnings about Kea's file", want), func(ctx context.Context) error {
 		config := fx.newConfigRef()
@@ -139,14 +139,14 @@ func TestFileEntryReturns(t *testing.T) {
 			old := s.createReservation("old", macOf(1))
 			s.awaitConditions(old, isReady, isSynced)
 			successor := s.createSuccessor(old)
-			s.awaitFileWarnings(1)
+			awaitFileWarnings(s.fixture, 1)
 
 			s.daemon.kea.Restart(t)
 			s.awaitConditions(successor, syncedButNotReady(v1alpha1.ReasonAddressConflict, "probably comes from Kea's configuration file")...)
 
 			s.loadFile()
 			s.awaitConditions(successor, isReady, isSynced)
-			s.awaitFileWarnings(0)
+			awaitFileWarnings(s.fixture, 0)
 			expectEqual(t, "the new machine's address", s.leasedAddress(macOf(2)), s.address)
 		})
 	}
@@ -162,17 +162,17 @@ func TestFileWarningOutlivesProvider(t *testing.T) {
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{withEntry}}))
 	fx.createObject(fx.newConfig())
 	fx.createReadyReservation(fx.newStaticReservation("vm01", addressOf(50)))
-	fx.awaitFileWarnings(1)
+	awaitFileWarnings(fx, 1)
 
 	c.provider.stop()
 	config := fx.newConfigRef()
 	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Timeout.Duration *= 2 })
 	c.startProvider()
 	fx.awaitConditions(config, isReady) // The new generation shows that the new process has written the status.
-	fx.awaitFileWarnings(1)
+	awaitFileWarnings(fx, 1)
 
 	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
-	fx.awaitFileWarnings(0)
+	awaitFileWarnings(fx, 0)
 }
 
 // TestSavedReservationReturnsAsOrphan lets another tool send config-write, and follows the advice of the message.

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"syscall"
 	"testing"
 
@@ -16,14 +15,6 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// hostWriteLogLine matches a line of Kea's log about a command that changes a reservation.
-var hostWriteLogLine = regexp.MustCompile(`(?m)^.*COMMAND_RECEIVED.*'reservation-(add|update|del)'.*$`)
-
-// countHostWritesInKeaLog counts the commands that have reached Kea and change reservations.
-func (fx *fixture) countHostWritesInKeaLog() int {
-	return len(hostWriteLogLine.FindAllString(fx.kea.Log(), -1))
-}
 
 // TestFrozenLeader: a leader is stopped with work in its queue, and goes on when another one has taken over and
 // done that work and more. It begins nothing, writes to no KeaReservation, and ends. Commands to Kea that it was

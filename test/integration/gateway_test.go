@@ -24,7 +24,7 @@ import (
 )
 
 // updateGateway sets a network's gateway in the way that VitiStack's conversion to v1alpha1 does, and requests a subnet.
-func (fx *fixture) updateGateway(nn *crds.NetworkNamespace, gateway string) {
+func updateGateway(fx *fixture, nn *crds.NetworkNamespace, gateway string) {
 	fx.t.Helper()
 	const data = `{"networkProvisioning":{"value":{"provider":"manual","manual":{"ipv4CIDR":%q,"ipv4Gateway":%q}}}}`
 	updateObject(fx, nn, func(nn *crds.NetworkNamespace) {
@@ -34,7 +34,7 @@ func (fx *fixture) updateGateway(nn *crds.NetworkNamespace, gateway string) {
 }
 
 // awaitMisconfiguredEvent waits for an event with the reason Misconfigured that contains a text.
-func (fx *fixture) awaitMisconfiguredEvent(text string) {
+func awaitMisconfiguredEvent(fx *fixture, text string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "an event with "+text, func(ctx context.Context) error {
 		events := &corev1.EventList{}
@@ -58,10 +58,10 @@ func TestNetworkGateway(t *testing.T) {
 	fx := newFixture(t, o)
 	nn := fx.createNetworkNamespace(prefix)
 
-	fx.updateGateway(nn, "10.20.0.7")
-	fx.awaitMisconfiguredEvent("which is the broadcast address")
+	updateGateway(fx, nn, "10.20.0.7")
+	awaitMisconfiguredEvent(fx, "which is the broadcast address")
 
-	fx.updateGateway(nn, gateway)
+	updateGateway(fx, nn, gateway)
 	s := fx.awaitSubnetWithPrefix(prefix)
 	offer, err := relay.Offer(macOf(1), addr(gateway), testenv.Patience, optionRouters)
 	if err != nil {
@@ -74,9 +74,9 @@ func TestNetworkGateway(t *testing.T) {
 
 	t.Log("An existing KeaSubnet keeps its router.")
 	generation := s.Generation
-	fx.updateGateway(nn, "10.20.0.2")
+	updateGateway(fx, nn, "10.20.0.2")
 	const difference = "KeaSubnet net has the router " + gateway
-	fx.awaitMisconfiguredEvent(difference)
+	awaitMisconfiguredEvent(fx, difference)
 	planned := runProgram(t, 0, "", "plan", "-n", fx.namespace, newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
 	expectContains(t, "the plan", planned.stdout, difference)
 	fx.awaitConditions(s, isReady)

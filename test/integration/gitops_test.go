@@ -8,9 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -68,17 +65,5 @@ spec:
 	// There is nothing to write to it: a provider that may not write Secrets reserves as well.
 	if err := fx.client.Get(t.Context(), fx.newObjectKey("nothing"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
 		t.Errorf("the Secret that writeConnectionSecretToRef names: %v, want none", err)
-	}
-}
-
-// applyManifest applies a manifest server-side, as kubectl does without --force-conflicts.
-func (fx *fixture) applyManifest(manifest string) {
-	fx.t.Helper()
-	u := &unstructured.Unstructured{}
-	if err := yaml.Unmarshal([]byte(manifest), &u.Object); err != nil {
-		fx.t.Fatal(err)
-	}
-	if err := fx.client.Apply(fx.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("kubectl")); err != nil {
-		fx.t.Fatalf("cannot apply %s %s: %v", u.GetKind(), u.GetName(), err)
 	}
 }

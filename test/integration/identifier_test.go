@@ -15,15 +15,6 @@ import (
 // Codes of the DHCP options that identify a client (RFC 2132 and RFC 3046).
 const optionHostname, optionClientID, optionRelayAgent = 12, 61, 82
 
-// createReservationByIdentifier creates a KeaReservation with spec.forProvider.identifier.
-func (fx *fixture) createReservationByIdentifier(name string, kind v1alpha1.IdentifierType, value string, p reservationParams) *v1alpha1.KeaReservation {
-	fx.t.Helper()
-	p.Identifier = &v1alpha1.Identifier{Type: kind, Value: value}
-	r := fx.newReservation(name, p)
-	fx.createObject(r)
-	return r
-}
-
 // Kea honors a reservation by each type of identifier, and the client's own lease is no conflict.
 func TestIdentifiers(t *testing.T) {
 	t.Parallel()

@@ -18,14 +18,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// newRelayedFixture returns a fixture whose Kea serves a relay.
-func newRelayedFixture(t *testing.T, o testenv.KeaOptions) (*fixture, *testenv.Relay) {
-	t.Helper()
-	relay := testenv.NewRelay(t, 1)
-	relay.Configure(0, &o)
-	return newFixture(t, o), relay
-}
-
 // TestImportSelfContained copies a Kea without hook libraries to another Kea, and compares real offers. They differ
 // only in the option that the summary names.
 func TestImportSelfContained(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -15,43 +14,21 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 var updateImports = flag.Bool("update-imports", false, "rewrite the expected output in testdata/import")
-
-// programOutput is the output of a command.
-type programOutput struct{ stdout, stderr string }
-
-// runProgram runs the program with a standard input, and checks its exit status.
-func runProgram(t *testing.T, status int, stdin string, args ...string) programOutput {
-	t.Helper()
-	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), shared.program, args...)
-	cmd.Env = testenv.ProviderEnviron()
-	cmd.Stdin = strings.NewReader(stdin)
-	cmd.Stdout = &stdout
-	cmd.Stderr = &stderr
-	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
-		t.Fatalf("provider %s: want exit status %d, got %v:\n%s%s", strings.Join(args, " "), status, err, &stdout, &stderr)
-	}
-	return programOutput{stdout.String(), stderr.String()}
-}
 
 // expectImportOutput compares the output of an import with a file in testdata/import.
 func expectImportOutput(t *testing.T, name string, got programOutput) {
@@ -70,45 +47,6 @@ func expectImportOutput(t *testing.T, name string, got programOutput) {
 	if diff := cmp.Diff(string(want), text); diff != "" {
 		t.Errorf("%s (rewrite it with -update-imports): -want, +got:\n%s", file, diff)
 	}
-}
-
-// parseObjects reads YAML or JSON as kubectl does.
-func parseObjects(t *testing.T, text string) (out []unstructured.Unstructured) {
-	t.Helper()
-	for d := yaml.NewYAMLOrJSONDecoder(strings.NewReader(text), 4096); ; {
-		var u unstructured.Unstructured
-		switch err := d.Decode(&u); {
-		case errors.Is(err, io.EOF):
-			return out
-		case err != nil:
-			t.Fatal(err)
-		case u.IsList():
-			list, _ := u.ToList()
-			out = append(out, list.Items...)
-		default:
-			out = append(out, u)
-		}
-	}
-}
-
-// applyImport imports the servers into the fixture's namespace, and waits until every resource is
-// Ready. It returns the resources.
-func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditionedObject) {
-	t.Helper()
-	imported := runProgram(t, 0, "", append([]string{"import", "--namespace", fx.namespace}, args...)...)
-	for _, u := range parseObjects(t, imported.stdout) {
-		if err := fx.client.Create(t.Context(), &u, client.FieldValidation("Strict")); err != nil {
-			t.Fatal(err)
-		}
-		r := controller.Kinds.Named(u.GetKind()).Info().New()
-		r.SetNamespace(u.GetNamespace())
-		r.SetName(u.GetName())
-		out = append(out, r)
-	}
-	for _, r := range out {
-		fx.awaitConditions(r, isReady, isSynced)
-	}
-	return out
 }
 
 // withoutMarkers returns the answer to config-get without ownership markers, and their number. Lists
@@ -151,7 +89,7 @@ func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 
 // expectImportAddsOnlyMarkers applies an import with --manage, and checks that each server gains a number of
 // ownership markers and does not change otherwise.
-func (fx *fixture) expectImportAddsOnlyMarkers(t *testing.T, added int, keas ...*testenv.Kea) {
+func expectImportAddsOnlyMarkers(fx *fixture, t *testing.T, added int, keas ...*testenv.Kea) {
 	t.Helper()
 	args := []string{"--manage", "--config-ref", "ClusterProviderConfig/" + fx.namespace}
 	configs := make([]any, len(keas))
@@ -218,7 +156,7 @@ func TestImport(t *testing.T) {
 	expectContains(t, "the error", unknown.stderr, "no server that was read has 10.99.0.0/24")
 
 	// The subnet and the reservation with option 43 get no marker.
-	fx.expectImportAddsOnlyMarkers(t, len(parseObjects(t, first.stdout))-2, fx.kea)
+	expectImportAddsOnlyMarkers(fx, t, len(parseObjects(t, first.stdout))-2, fx.kea)
 	expectContains(t, "an import of managed objects", runProgram(t, 0, "", command...).stderr,
 		"it already belongs to KeaSubnet "+fx.namespace+"/subnet-10-1-0-0-24", "KeaSubnets: 1, KeaReservations: 1,")
 }
@@ -270,7 +208,7 @@ func TestImportLoadBalancingPair(t *testing.T) {
 	imported := runProgram(t, 0, "", command...)
 	expectImportOutput(t, "pair.txt", imported)
 	runProgram(t, 0, imported.stdout, append([]string{"plan", "-f", "-"}, command[1:]...)...)
-	p.expectImportAddsOnlyMarkers(t, len(parseObjects(t, imported.stdout)), p.kea1.Kea, p.kea2.Kea)
+	expectImportAddsOnlyMarkers(p.fixture, t, len(parseObjects(t, imported.stdout)), p.kea1.Kea, p.kea2.Kea)
 }
 
 func TestImportWithServerDown(t *testing.T) {

@@ -45,7 +45,7 @@ func integrationExample(t *testing.T, name string) string {
 
 // startExternalDNS runs external-dns with the guide's arguments and permissions, and with a zone in its memory.
 // It returns the log file.
-func (fx *fixture) startExternalDNS(t *testing.T, program string) string {
+func startExternalDNS(fx *fixture, t *testing.T, program string) string {
 	t.Helper()
 	for _, o := range parseObjects(t, integrationExample(t, "external-dns.yaml")) {
 		fx.createObject(&o)
@@ -99,7 +99,7 @@ func TestExternalDNS(t *testing.T) {
 		fx.createObject(r)
 	}
 	fx.awaitConditions(ipv4, isReady)
-	log := fx.startExternalDNS(t, program)
+	log := startExternalDNS(fx.fixture, t, program)
 	awaitChanges := func(verb string) {
 		name := "web." + fx.namespace + ".hosts.example.com"
 		want := []string{name + " A " + ipv4.Status.AtProvider.IPAddress, name + " AAAA 2001:db8:123::4"}

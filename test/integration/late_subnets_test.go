@@ -4,16 +4,12 @@ package integration
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -23,79 +19,6 @@ import (
 )
 
 const reasonNoSubnets = "NoSubnets"
-
-// watchViolations watches the fixture's objects of a kind and records each state of an object that fails a
-// check. The function that is returned ends the watch and returns them.
-func watchViolations[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
-	fx.t.Helper()
-	w, err := fx.client.Watch(fx.t.Context(), list, client.InNamespace(fx.namespace))
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	var (
-		found   []string
-		done    sync.WaitGroup
-		stopped atomic.Bool
-	)
-	done.Go(func() {
-		for e := range w.ResultChan() {
-			o, ok := e.Object.(O)
-			switch {
-			case stopped.Load(): // the end of the watch is an event too
-			case !ok || e.Type == watch.Deleted:
-				found = append(found, fmt.Sprintf("event %s of a %T", e.Type, e.Object))
-			default:
-				if err := check(o); err != nil {
-					found = append(found, fmt.Sprintf("%s at resourceVersion %s: %v", o.GetName(), o.GetResourceVersion(), err))
-				}
-			}
-		}
-		if !stopped.Load() {
-			found = append(found, "the watch ended by itself")
-		}
-	})
-	return func() []string {
-		stopped.Store(true)
-		w.Stop()
-		done.Wait()
-		return found
-	}
-}
-
-// getKeaConfig returns Kea's running configuration, as config-set takes it.
-func (fx *fixture) getKeaConfig() jsonObject {
-	fx.t.Helper()
-	var c jsonObject
-	if err := json.Unmarshal(fx.sendCommand("config-get", nil), &c); err != nil {
-		fx.t.Fatal(err)
-	}
-	delete(c, "hash")
-	return c
-}
-
-// updateKeaConfig changes Kea's running configuration by config-set, which costs it its hosts in memory:
-// the configuration that is sent has none but those that stand in Kea's file.
-func (fx *fixture) updateKeaConfig(change func(dhcp4 jsonObject)) {
-	fx.t.Helper()
-	c := fx.getKeaConfig()
-	dhcp4, _ := c["Dhcp4"].(jsonObject)
-	for _, net := range jsonObjects(dhcp4["subnet4"]) {
-		delete(net, "reservations")
-	}
-	change(dhcp4)
-	fx.sendCommand("config-set", c)
-}
-
-// jsonObjects returns the objects of a JSON list.
-func jsonObjects(v any) (out []jsonObject) {
-	all, _ := v.([]any)
-	for _, o := range all {
-		if o, ok := o.(jsonObject); ok {
-			out = append(out, o)
-		}
-	}
-	return out
-}
 
 // TestLateSubnets: a Kea that answers and has no subnets yet, because a sidecar sends config-set
 // later, takes no known address out of a status, not even for a moment.
@@ -113,7 +36,7 @@ func TestLateSubnets(t *testing.T) {
 	// After the grace period the provider rightly treats the subnets as removed. A busy machine can take
 	// that long, and such an attempt proves nothing.
 	testenv.Eventually(t, "an attempt within the grace period", func(context.Context) error {
-		absent, lost := fx.removeSubnetsTemporarily(r, nc)
+		absent, lost := removeSubnetsTemporarily(fx, r, nc)
 		if len(lost) > 0 && absent >= mirror.SubnetGrace {
 			return fmt.Errorf("the subnets were absent for %s", absent)
 		}
@@ -127,7 +50,7 @@ func TestLateSubnets(t *testing.T) {
 // removeSubnetsTemporarily removes Kea's subnets until every KeaReservation has been reconciled, and waits for
 // the recovery. It returns an upper limit for the time that the provider saw no subnets, and each status
 // that lacked its address.
-func (fx *fixture) removeSubnetsTemporarily(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) (absent time.Duration, lost []string) {
+func removeSubnetsTemporarily(fx *fixture, r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) (absent time.Duration, lost []string) {
 	fx.t.Helper()
 	lostReservations := watchViolations(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
 		if at := r.Status.AtProvider; at.IPAddress == "" || at.Subnet == "" || at.SubnetID == nil {

@@ -3,55 +3,16 @@
 package integration
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"slices"
-	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// awaitLogLine waits for an info or warn line about the fixture that contains all parts.
-func (fx *fixture) awaitLogLine(parts ...string) {
-	fx.t.Helper()
-	testenv.Eventually(fx.t, fmt.Sprintf("a log line with %q", parts), func(context.Context) error {
-		for _, line := range fx.provider.getLogLinesWith(fx.namespace) {
-			if !strings.Contains(line, `"level":"debug"`) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
-				return nil
-			}
-		}
-		return errors.New("not logged yet")
-	})
-}
-
-// awaitAdoptionEvent waits for the event that warns about the deletion of an adopted object.
-func (fx *fixture) awaitAdoptionEvent(name string) (found corev1.Event) {
-	fx.t.Helper()
-	testenv.Eventually(fx.t, "the adoption event of "+name, func(ctx context.Context) error {
-		events := &corev1.EventList{}
-		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{
-			"reason":              "AdoptedExternalResource",
-			"involvedObject.name": name,
-		})
-		if err == nil && (len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "Deleting this resource deletes")) {
-			err = fmt.Errorf("the events are %v", events.Items)
-		}
-		if err == nil {
-			found = events.Items[0]
-		}
-		return err
-	})
-	return found
-}
 
 // TestLog checks that every source of log lines is connected to the provider's log.
 func TestLog(t *testing.T) {

@@ -52,7 +52,7 @@ func TestMonitoring(t *testing.T) {
 	p.awaitConditions(elsewhere, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, ""))
 	p.awaitConditions(waits, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
 	p.awaitConditions(conflict, syncedButNotReady(v1alpha1.ReasonAddressConflict, "")...)
-	p.createMonitoredDHCPv6()
+	createMonitoredDHCPv6(p.fixture)
 	p.createNetworkNamespace(subnet)
 	p.createObject(p.newNetworkConfiguration("invalid", "no-mac"))
 	p.kea2.Stop()
@@ -81,7 +81,7 @@ func TestMonitoring(t *testing.T) {
 
 // createMonitoredDHCPv6 adds a kea-dhcp6 to the fixture's configuration, with an overlapping KeaSubnet6
 // and a KeaReservation6 in each state that the expressions query.
-func (fx *fixture) createMonitoredDHCPv6() {
+func createMonitoredDHCPv6(fx *fixture) {
 	fx.t.Helper()
 	const taken = "2001:db8:123::60"
 	subnet := testenv.DefaultSubnet6()
@@ -110,19 +110,6 @@ func (fx *fixture) createMonitoredDHCPv6() {
 			Spec:       v1alpha1.KeaReservation6Spec{ManagedResourceSpec: like.Spec.ManagedResourceSpec, ForProvider: p},
 		})
 	}
-}
-
-// getOwnMetrics returns the provider's metrics for this fixture, so that the metrics of other tests cannot
-// stand in for them.
-func (fx *fixture) getOwnMetrics(ctx context.Context) (string, error) {
-	text, err := fx.provider.getMetrics(ctx)
-	var own strings.Builder
-	for line := range strings.Lines(text) {
-		if strings.Contains(line, `config="`+fx.namespace+`"`) {
-			own.WriteString(line)
-		}
-	}
-	return own.String(), err
 }
 
 // selectorsOf returns the provider's metrics in an expression, with their labels. For a pattern of names, it

@@ -3,38 +3,13 @@
 package integration
 
 import (
-	"context"
-	"fmt"
 	"testing"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// awaitSubnetWithPrefix waits until there is a KeaSubnet with a prefix, and it is Ready.
-func (fx *fixture) awaitSubnetWithPrefix(prefix string) *v1alpha1.KeaSubnet {
-	fx.t.Helper()
-	found := &v1alpha1.KeaSubnet{}
-	testenv.Eventually(fx.t, "a KeaSubnet for "+prefix, func(ctx context.Context) error {
-		all := &v1alpha1.KeaSubnetList{}
-		if err := fx.client.List(ctx, all, client.InNamespace(fx.namespace)); err != nil {
-			return err
-		}
-		for i := range all.Items {
-			if all.Items[i].Spec.ForProvider.Subnet == prefix {
-				found = &all.Items[i]
-				return nil
-			}
-		}
-		return fmt.Errorf("there are %d others", len(all.Items))
-	})
-	fx.awaitConditions(found, isReady, isSynced)
-	return found
-}
 
 // TestManagedNetworks: the provider takes over from kea-operator, which has made a subnet in the memory of Kea. That one outlasts a
 // restart of Kea from now on, and stays when its NetworkNamespace has another prefix, or is deleted. The new network has a

@@ -3,54 +3,13 @@
 package integration
 
 import (
-	"context"
-	"fmt"
 	"net"
 	"testing"
-	"time"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// A newRelayedSite is a Kea with hand-made configuration, and the relay of its machines.
-type relayedSite struct {
-	*fixture
-	relay *testenv.Relay
-}
-
-func newRelayedSite(t *testing.T, o testenv.KeaOptions, change ...func(*v1alpha1.ClusterProviderConfig)) relayedSite {
-	relay := testenv.NewRelay(t, 1)
-	relay.Configure(0, &o)
-	return relayedSite{newFixture(t, o, change...), relay}
-}
-
-// awaitOffer waits until Kea offers a machine an address and a boot file. An empty address matches any.
-func (s relayedSite) awaitOffer(hw, address, bootFile string, sends ...testenv.DHCPOption) {
-	s.t.Helper()
-	testenv.Eventually(s.t, fmt.Sprintf("an offer of %q with %q for %s", address, bootFile, hw), func(context.Context) error {
-		got, err := s.relay.Discover(hw, addr(addressOf(0)), time.Second, sends...)
-		if err == nil && (address != "" && got.Address != addr(address) || got.BootFile != bootFile) {
-			err = fmt.Errorf("Kea offers %s with %q", got.Address, got.BootFile)
-		}
-		return err
-	})
-}
-
-func (s relayedSite) createReservation(n int, p reservationParams) *v1alpha1.KeaReservation {
-	p.HWAddress = macOf(n)
-	r := s.newReservation(fmt.Sprintf("vm%d", n), p)
-	s.createObject(r)
-	return r
-}
-
-func (s relayedSite) expectNoHost(n int) {
-	s.t.Helper()
-	if r := s.getHost(macOf(n)); r != nil {
-		s.t.Errorf("Kea has a reservation of %s: %+v", macOf(n), r)
-	}
-}
 
 // clientIDOf returns the client-id 01:MAC of the n-th machine.
 func clientIDOf(n int) testenv.DHCPOption {

@@ -12,11 +12,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// isNotSynced is what a resource is whose Kea cannot be asked.
-func isNotSynced(message string) condition {
-	return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
-}
-
 // TestOutage: Kea stops, and returns with nothing in memory. KeaReservations that are made, changed and deleted
 // meanwhile report the outage, and are carried out when Kea is back. The others are restored, also one whose
 // address is in no spec and whose lease is gone.

@@ -13,7 +13,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -75,19 +74,6 @@ func (p *pair) awaitBothServers() {
 	if p.kea1.subnetID == p.kea2.subnetID && !p.subnetsDiffer {
 		p.awaitConditions(p.newConfig(), someServe, isHealthy)
 	}
-}
-
-// awaitServingCount waits for the column SERVING.
-func (fx *fixture) awaitServingCount(want string) {
-	fx.t.Helper()
-	testenv.Eventually(fx.t, "SERVING "+want, func(ctx context.Context) error {
-		pc := fx.newConfigRef()
-		err := fx.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)
-		if err == nil && pc.Status.Serving != want {
-			err = fmt.Errorf("it is %q", pc.Status.Serving)
-		}
-		return err
-	})
 }
 
 // subnetWithID returns the options of a Kea that has the fixture's subnet under an id.
@@ -177,16 +163,7 @@ func (m *member) awaitHosts(rs []*v1alpha1.KeaReservation) {
 	}
 }
 
-// readyOnAllServers is a KeaReservation that every server has.
-var readyOnAllServers = []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
-
 // readyExceptOn is a KeaReservation that one server is not known to have.
 func readyExceptOn(m *member) []condition {
 	return []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionFalse, Message: m.name}}
 }
-
-// The conditions of a provider configuration: all of its servers serve, or some.
-var (
-	isHealthy = condition{Type: "Healthy", Status: corev1.ConditionTrue}
-	someServe = condition{Type: "Ready", Status: corev1.ConditionTrue}
-)

@@ -4,7 +4,6 @@ package integration
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -28,41 +27,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// newKubeconfigFlag returns the flag that gives a command the administrator's access to a cluster.
-func newKubeconfigFlag(t *testing.T, plane *testenv.ControlPlane) string {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "kubeconfig")
-	if err := os.WriteFile(file, plane.Kubeconfig, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return "--kubeconfig=" + file
-}
-
-// runPlan runs provider plan, checks its exit status and returns its report.
-func runPlan(t *testing.T, status int, stdin string, args ...string) *plan.Report {
-	t.Helper()
-	var report plan.Report
-	out := runProgram(t, status, stdin, append([]string{"plan", "-o", "json", "--allowed-kea-hosts=127.0.0.1"}, args...)...)
-	if err := json.Unmarshal([]byte(out.stdout), &report); err != nil {
-		t.Fatalf("%v:\n%s%s", err, out.stdout, out.stderr)
-	}
-	return &report
-}
-
-// actionsOf returns a line for each entry of a report.
-func actionsOf(report *plan.Report) (lines []string) {
-	for _, e := range report.Entries {
-		line := fmt.Sprint(e.Action, " ", e.Kind, " ", e.Name, " ", e.Reason)
-		for _, f := range e.Changes {
-			if f.Name == "ip-address" {
-				line += f.Old + "->" + f.New
-			}
-		}
-		lines = append(lines, strings.TrimSpace(line))
-	}
-	return lines
-}
 
 // TestPlanThenApply checks that the real provider does to the real Kea what a plan said, for a
 // random scenario. Package plan runs more scenarios against keatest.

@@ -56,14 +56,14 @@ func TestProviderRestart(t *testing.T) {
 	}
 	before := map[string]map[string]string{}
 	for target, fx := range fixtures {
-		before[target] = fx.getRestartInvariants(fleets[target], target)
+		before[target] = getRestartInvariants(fx, fleets[target], target)
 	}
 
 	c.provider.stop()
 	c.startProvider()
 	for target, fx := range fixtures {
 		fx.awaitRequestedReconciles(fleets[target]...)
-		if diff := cmp.Diff(before[target], fx.getRestartInvariants(fleets[target], target)); diff != "" {
+		if diff := cmp.Diff(before[target], getRestartInvariants(fx, fleets[target], target)); diff != "" {
 			t.Errorf("what is in %s and in the API server, -before, +after the restart:\n%s", target, diff)
 		}
 		expectEqual(t, "what the started provider wrote to "+target, fx.countHostWrites(), 0)
@@ -96,7 +96,7 @@ func TestProviderRestart(t *testing.T) {
 }
 
 // getRestartInvariants returns what a restart of the provider changes nothing of, by KeaReservation.
-func (fx *fixture) getRestartInvariants(rs []*v1alpha1.KeaReservation, target string) map[string]string {
+func getRestartInvariants(fx *fixture, rs []*v1alpha1.KeaReservation, target string) map[string]string {
 	fx.t.Helper()
 	out := map[string]string{}
 	for _, r := range rs {

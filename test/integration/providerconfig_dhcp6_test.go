@@ -231,29 +231,3 @@ func (c *cluster) testDHCP6AfterUpgrade(fx *fixture) {
 		return err
 	})
 }
-
-var isDHCP6Ready = condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue}
-
-func dhcp6NotReady(reason xpv2.ConditionReason, message string) condition {
-	return condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionFalse, Reason: reason, Message: message}
-}
-
-// updateDHCP6URL sets spec.dhcp6 of the fixture's configuration to one server.
-func (fx *fixture) updateDHCP6URL(url string) {
-	fx.t.Helper()
-	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
-		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: url}}}
-	})
-}
-
-// newStaticReservation6 returns a KeaReservation6 with a fixed address, without creating it.
-func (fx *fixture) newStaticReservation6() *v1alpha1.KeaReservation6 {
-	r := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "static-ipv6"}}
-	r.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
-		Subnet:      testenv.DefaultSubnet6().Prefix,
-		HWAddress:   mac,
-		IPAddresses: []string{"2001:db8:123::50"},
-	}
-	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
-	return r
-}

@@ -3,9 +3,6 @@
 package integration
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"testing"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -78,17 +75,4 @@ func TestNamespaceDeletion(t *testing.T) {
 	fx.deleteObject(ns)
 	fx.awaitDeletion(ns)
 	fx.awaitNoHosts()
-}
-
-// awaitNoHosts waits until Kea has no host reservation.
-func (fx *fixture) awaitNoHosts() {
-	fx.t.Helper()
-	testenv.Eventually(fx.t, "Kea to have no host reservation", func(ctx context.Context) error {
-		for page, err := range fx.keaClient.ReservationPages(ctx, 10) {
-			if err != nil || len(page.Reservations()) > 0 {
-				return errors.Join(err, fmt.Errorf("it has %+v", page.Reservations()))
-			}
-		}
-		return nil
-	})
 }

@@ -17,16 +17,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv/relay6"
 )
 
-// requestLease returns the address that a device gets in a DHCP exchange.
-func (fx *fixture) requestLease(relay *testenv.Relay, hw string) string {
-	fx.t.Helper()
-	address, err := relay.Lease(hw, addr("10.123.0.1"), testenv.Patience)
-	if err != nil {
-		fx.t.Fatalf("cannot lease an address for %s: %v", hw, err)
-	}
-	return address.String()
-}
-
 // TestPublishedAddressSurvivesRestart restarts Kea while a resource waits for the address of another.
 // The owner is paused, so that the waiting resource is always reconciled first.
 func TestPublishedAddressSurvivesRestart(t *testing.T) {

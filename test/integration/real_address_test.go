@@ -46,11 +46,6 @@ func (fx *dualStack) bootInterface(mac, duid string, iaid uint32, age time.Durat
 	return address
 }
 
-func (fx *dualStack) sendCommand6(command string, arguments jsonObject) {
-	fx.t.Helper()
-	(&fixture{t: fx.t, kea: fx.kea6}).sendCommand(command, arguments)
-}
-
 // awaitIPv6Status waits until a machine's status shows one IPv6 address for each interface, and its
 // IPv6Reserved condition starts with a text of the form "status: message".
 func (fx *dualStack) awaitIPv6Status(nc *vitistack.NetworkConfiguration, condition string, addresses ...netip.Addr) {

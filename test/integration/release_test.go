@@ -38,40 +38,8 @@ func poolOfThree() testenv.KeaOptions {
 	}
 }
 
-// newRelayedSite starts a Kea with a relay for the cluster, and creates no provider configuration.
-func (c *cluster) newRelayedSite(o testenv.KeaOptions) relayedSite {
-	relay := testenv.NewRelay(c.t, 1)
-	relay.Configure(0, &o)
-	s := relayedSite{c.newFixture(c.t, testenv.StartKea(c.t, o)), relay}
-	s.connectToKea(s.kea, "", "")
-	return s
-}
-
-// backdateLease makes a lease with Kea's default lifetime due for renewal. In the first quarter of a lease, Kea
-// answers from its lease cache: it neither stores the request nor sends it to its HA partner.
-func (fx *fixture) backdateLease(hw, address string) {
-	fx.t.Helper()
-	const lifetime = 2 * time.Hour
-	expires := time.Now().Add(lifetime / 2)
-	fx.sendMapCommand("lease4-update", jsonObject{
-		"ip-address": address,
-		"hw-address": hw,
-		"valid-lft":  int(lifetime.Seconds()),
-		"expire":     expires.Unix(),
-	})
-}
-
-// deleteReservationsAndWait deletes resources and waits until they are gone.
-func (fx *fixture) deleteReservationsAndWait(rs ...*v1alpha1.KeaReservation) {
-	fx.t.Helper()
-	for _, r := range rs {
-		fx.deleteObject(r)
-		fx.awaitDeletion(r)
-	}
-}
-
 // awaitHold waits until Kea has the reservation of the n-th machine, with or without a hold.
-func (fx *fixture) awaitHold(n int, held bool) {
+func awaitHold(fx *fixture, n int, held bool) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("a reservation of %s with hold=%t", macOf(n), held), func(ctx context.Context) error {
 		r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(macOf(n)))
@@ -139,7 +107,7 @@ func TestUndoPrune(t *testing.T) {
 		r := s.newReservation(name, p)
 		s.createObject(r)
 		s.awaitAddress(r, before[rs[i].Name])
-		s.awaitHold(i+1, false)
+		awaitHold(s.fixture, i+1, false)
 		expectEqual(t, "the lease of "+name, awaitLease(t, relay, p.HWAddress), before[rs[i].Name])
 	}
 }
@@ -157,7 +125,7 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	s.deleteReservationsAndWait(r)
 
 	s.kea.Restart(t)
-	s.awaitHold(1, true)
+	awaitHold(s.fixture, 1, true)
 	s.awaitOffer(macOf(1), addressOf(50), "file.pxe")
 	s.awaitAddress(s.createReservation(1, reservationParams{}), addressOf(50))
 }
@@ -177,7 +145,7 @@ func TestUndoCRDDeletion(t *testing.T) {
 	s.awaitAddress(s.createReservation(1, reservationParams{}), address)
 
 	c.uninstallCRD(reservationCRD)
-	s.awaitHold(1, true)
+	awaitHold(s.fixture, 1, true)
 	if err := s.relay.Renew(macOf(1), addr(address), testenv.Patience); err != nil {
 		t.Errorf("the renewal during the delay: %v", err)
 	}
@@ -185,7 +153,7 @@ func TestUndoCRDDeletion(t *testing.T) {
 
 	c.installCRDs(reservationCRD)
 	s.awaitAddress(s.createReservation(1, reservationParams{}), address)
-	s.awaitHold(1, false)
+	awaitHold(s.fixture, 1, false)
 	expectEqual(t, "the lease after the undo", awaitLease(t, s.relay, macOf(1)), address)
 }
 
@@ -292,7 +260,7 @@ func TestHeldAddressIsWanted(t *testing.T) {
 		other.awaitConditions(r, syncedButNotReady(want, "is released at 20")...)
 		other.deleteReservationsAndWait(r)
 	}
-	s.awaitHold(1021, true)
+	awaitHold(s.fixture, 1021, true)
 
 	t.Log("A new network card in the same namespace gets the address at once.")
 	s.awaitConditions(s.createReservation(1023, reservationParams{IPAddress: address}), isReady)
@@ -308,7 +276,7 @@ func TestHeldAddressIsWanted(t *testing.T) {
 		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	})
 	other.awaitAddress(r, addressOf(24))
-	s.awaitHold(1024, false)
+	awaitHold(s.fixture, 1024, false)
 }
 
 func TestEarlyReleaseKeepsLeaseOfNamedDevice(t *testing.T) {
@@ -335,13 +303,13 @@ func TestFullRangeReleasesOldest(t *testing.T) {
 	s.deleteReservationsAndWait(first)
 	s.awaitAddress(s.createReservation(3, reservationParams{Allocate: from}), before["vm2"])
 	s.awaitOffer(macOf(3), before["vm2"], "")
-	s.awaitHold(1, true)
+	awaitHold(s.fixture, 1, true)
 
 	t.Log("Without expireLease, a leased address is not free, and the message says until when.")
 	expectEqual(t, "the lease", awaitLease(t, s.relay, macOf(1)), before["vm1"])
 	s.awaitSnapshots(2)
 	s.awaitConditions(s.createReservation(4, reservationParams{Allocate: from}), syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "")...)
-	s.awaitHold(1, true)
+	awaitHold(s.fixture, 1, true)
 	s.awaitConditions(s.createReservation(5, reservationParams{IPAddress: before["vm1"]}), isReady, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "ends at 20"))
 }
 
@@ -425,7 +393,7 @@ func TestReleaseOnReturningServer(t *testing.T) {
 	p.awaitSnapshots(4)
 	r := p.createReadyReservation(p.newReservation("vm1", reservationParams{HWAddress: macOf(1041)}))
 	p.deleteReservationsAndWait(r)
-	p.awaitHold(1041, true)
+	awaitHold(p.fixture, 1041, true)
 	p.kea2.Hang(t)
 	awaitHostReleased(t, p.kea1.keaClient, 1, 1041)
 	p.kea2.Resume(t)
@@ -478,7 +446,7 @@ func TestReleaseOfLostReservation(t *testing.T) {
 				return
 			}
 			expectEqual(t, "the lease is active", isLeased(t, s.keaClient, address), true)
-			s.awaitHold(1, true)
+			awaitHold(s.fixture, 1, true)
 			s.awaitOffer(macOf(1), address, "own.efi")
 		})
 	}

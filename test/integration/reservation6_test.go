@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -19,13 +20,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/testenv/relay6"
 )
-
-// newSubtestFixture returns the fixture for use in a subtest.
-func (fx *fixture) newSubtestFixture(t *testing.T) *fixture {
-	out := *fx
-	out.t = t
-	return &out
-}
 
 // TestReservation6Leases uses real DHCPv6 exchanges.
 func TestReservation6Leases(t *testing.T) {
@@ -110,7 +104,7 @@ func TestReservation6InMemory(t *testing.T) {
 	t.Run("RefusedAdd", func(t *testing.T) {
 		fx := fx.newSubtestFixture(t)
 		hw := macOf(3)
-		fx.createCompetingHostBefore(proxy, kea.TargetMemory, "reservation-add", hw, newHost6(macOf(103), ip6("31")))
+		createCompetingHostBefore(fx, proxy, kea.TargetMemory, "reservation-add", hw, newHost6(macOf(103), ip6("31")))
 		r := fx.newReservation6("refused", hw, ip6("30"), ip6("31"))
 		fx.createObject(r)
 		fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAddressConflict, ip6("31")+" is reserved for "+macOf(103)+": that reservation has no owner")...)
@@ -126,7 +120,7 @@ func TestReservation6InMemory(t *testing.T) {
 	t.Run("RefusedAddAndFailedRemoval", func(t *testing.T) {
 		fx := fx.newSubtestFixture(t)
 		hw := macOf(4)
-		fx.createCompetingHostBefore(proxy, kea.TargetMemory, "reservation-add", hw, newHost6(macOf(104), ip6("40")))
+		createCompetingHostBefore(fx, proxy, kea.TargetMemory, "reservation-add", hw, newHost6(macOf(104), ip6("40")))
 		proxy.runBefore("reservation-del", hw, func() bool { return false })
 		r := fx.newReservation6("interrupted", hw, ip6("40"))
 		fx.createObject(r)
@@ -208,7 +202,7 @@ func testRefusedUpdate6(fx *fixture, proxy *interceptor, place kea.OperationTarg
 	expectEqual(fx.t, "spec.forProvider.ipAddresses", strings.Join(r.Spec.ForProvider.IPAddresses, " "), ip6("20")+" "+ip6("21"))
 	expectEqual(fx.t, "the number of prefixes in the status", len(r.Status.AtProvider.DelegatedPrefixes), len(delegatedPrefixes))
 
-	fx.createCompetingHostBefore(proxy, place, "reservation-update", hw, newHost6(macOf(102), ip6("22")))
+	createCompetingHostBefore(fx, proxy, place, "reservation-update", hw, newHost6(macOf(102), ip6("22")))
 	fx.updateReservation6(r, func(p *reservation6Params) {
 		p.IPAddresses = []string{ip6("20"), ip6("22")}
 		p.Hostname = new("moved")
@@ -306,5 +300,16 @@ func TestReservation6InDatabase(t *testing.T) {
 		fx.deleteObject(r6)
 		fx.awaitDeletion(r6)
 		expectBothHalves(t, 50)
+	})
+}
+
+// createCompetingHostBefore makes another client reserve an address just before the provider's next such command for
+// a device, which is after the provider has found the address to be free.
+func createCompetingHostBefore(fx *fixture, i *interceptor, place kea.OperationTarget, command, hw string, winner kea.Reservation) {
+	i.runBefore(command, hw, func() bool {
+		if err := fx.keaClient.AddReservation(context.Background(), place, winner); err != nil {
+			fx.t.Errorf("cannot add the competing reservation: %v", err)
+		}
+		return true
 	})
 }

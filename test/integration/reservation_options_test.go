@@ -3,10 +3,8 @@
 package integration
 
 import (
-	"context"
 	"fmt"
 	"testing"
-	"time"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,18 +12,6 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// awaitOffer waits until a DHCP client is offered an address and a value of an option.
-func awaitOffer(t *testing.T, relay *testenv.Relay, hw, ip string, code byte, value string) {
-	t.Helper()
-	testenv.Eventually(t, fmt.Sprintf("an offer of %s with %q to %s", ip, value, hw), func(context.Context) error {
-		offer, err := relay.Offer(hw, addr(ip), time.Second, code)
-		if err == nil && (offer.Address != addr(ip) || string(offer.Options[code]) != value) {
-			err = fmt.Errorf("the offer has %s and %q", offer.Address, offer.Options[code])
-		}
-		return err
-	})
-}
 
 // A machine keeps its address and its last good options while its spec is refused, by Kea or by the
 // provider, across restarts of Kea and of the provider. Its subnet is restored from a KeaSubnet.

@@ -137,11 +137,3 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	fx.awaitEachReservation("Ready", restored, hasConditions(isReady, isSynced))
 	expectEqual(t, "the writes to the restarted Kea", fx.countHostWritesInKeaLog(), 2*len(restored))
 }
-
-// errorIf returns an error with a text if a condition is true.
-func errorIf(condition bool, text string) error {
-	if condition {
-		return errors.New(text)
-	}
-	return nil
-}

@@ -3,8 +3,6 @@
 package integration
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"os"
 	"testing"
@@ -16,25 +14,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// awaitHostInDatabase waits until the hosts-database has a device's reservation with an
-// address, and memory none.
-func (fx *fixture) awaitHostInDatabase(hw, ip string) {
-	fx.t.Helper()
-	testenv.Eventually(fx.t, fmt.Sprintf("the database to hold %s for %s", ip, hw), func(ctx context.Context) error {
-		r, err := fx.keaClient.Reservation(ctx, kea.TargetDatabase, 1, kea.HWAddress(hw))
-		if err != nil {
-			return err
-		}
-		if r.IPAddress != addr(ip) {
-			return fmt.Errorf("it holds %s", r.IPAddress)
-		}
-		if r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw)); !errors.Is(err, kea.ErrNotFound) {
-			return errors.Join(err, fmt.Errorf("memory has %+v too", r))
-		}
-		return nil
-	})
-}
 
 // TestDatabase: where Kea has a hosts-database, reservations are kept there. One in memory, which Kea
 // would use instead, moves. A resource that is deleted while Kea is down is gone only when Kea is back

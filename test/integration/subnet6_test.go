@@ -33,29 +33,6 @@ const labPrefix6 = "2001:db8:66::/64"
 
 var labLink = addr("2001:db8:66::1")
 
-// newRelayedFixture6 returns a fixture for a kea-dhcp6 that serves a relay.
-func newRelayedFixture6(t *testing.T, o testenv.KeaOptions) (*fixture, *relay6.Relay) {
-	t.Helper()
-	relay := relay6.New(t, &o)
-	k := testenv.StartKea(t, o)
-	return shared.newFixture6(t, k, k.URL, testenv.StartKea(t, testenv.KeaOptions{}).URL), relay
-}
-
-// newSubnet6 returns a KeaSubnet6 without creating it.
-func (fx *fixture) newSubnet6(name, prefix string, pools ...string) *v1alpha1.KeaSubnet6 {
-	s := &v1alpha1.KeaSubnet6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
-	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
-	s.Spec.ForProvider.Subnet = prefix
-	for _, pool := range pools {
-		s.Spec.ForProvider.Pools = append(s.Spec.ForProvider.Pools, v1alpha1.SubnetPool6{Pool: pool})
-	}
-	return s
-}
-
-func newDevice6(n int) relay6.Device {
-	return relay6.Device{DUID: relay6.LinkLayerDUID(macOf(n)), IAID: 1}
-}
-
 // solicitAddress returns Kea's response to a new device that requests DNS servers.
 func solicitAddress(t *testing.T, relay *relay6.Relay, link netip.Addr, sends ...dhcpv6.Option) *dhcpv6.Message {
 	t.Helper()
@@ -64,10 +41,6 @@ func solicitAddress(t *testing.T, relay *relay6.Relay, link netip.Addr, sends ..
 		t.Fatalf("got the response %v and the error %v, want an address", m, err)
 	}
 	return m
-}
-
-func hasWarning(reason xpv2.ConditionReason, message string) condition {
-	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
 }
 
 // TestSubnet6WithMachine follows a subnet and its reservation on a kea-dhcp6 that has no other subnet.

@@ -27,19 +27,6 @@ func poolUpTo(last int) subnetParams {
 	return subnetParams{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: fmt.Sprintf("10.64.3.%d", last)}}}
 }
 
-// getPlanWarnings returns the warnings of provider plan for a change of the KeaSubnet named web.
-func (fx *fixture) getPlanWarnings(t *testing.T, p subnetParams, keas ...*testenv.Kea) string {
-	t.Helper()
-	manifest := fmt.Sprintf(`{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "KeaSubnet", "metadata": {"name": "web", "namespace": %q},
-		"spec": {"forProvider": {"subnet": "10.64.3.0/24", "pools": [{"first": %q, "last": %q}]}}}`,
-		fx.namespace, p.Pools[0].First, p.Pools[0].Last)
-	args := []string{"-f", "-"}
-	for _, k := range keas {
-		args = append(args, "--kea-url", k.URL)
-	}
-	return strings.Join(runPlan(t, 1, manifest, args...).Entries[0].Warnings, "; ")
-}
-
 // awaitPools waits until both servers have the same pools, which are given by the last bytes of their ranges.
 func (p *pair) awaitPools(want string) {
 	p.t.Helper()

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
-	"net/netip"
 	"net/url"
 	"os"
 	"strings"
@@ -31,16 +30,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// awaitLeaseIn waits until a device gets a lease in the subnet of an address.
-func awaitLeaseIn(t *testing.T, relay *testenv.Relay, hw, subnet string) (got netip.Addr) {
-	t.Helper()
-	testenv.Eventually(t, hw+" to get a lease", func(context.Context) (err error) {
-		got, err = relay.Lease(hw, addr(subnet), time.Second)
-		return err
-	})
-	return got
-}
-
 // forEachRestorePath runs a test once for each way of restoring a subnet: by the server's loop, and from the
 // resource's status, as after a restart of the provider.
 func forEachRestorePath(t *testing.T, test func(t *testing.T, fromStatus bool)) {
@@ -55,7 +44,7 @@ func forEachRestorePath(t *testing.T, test func(t *testing.T, fromStatus bool)) 
 
 // pauseSubnetIf pauses a KeaSubnet if forget is true, so that the servers' loops do not restore it. It
 // returns the function that resumes the resource.
-func (fx *fixture) pauseSubnetIf(n *v1alpha1.KeaSubnet, forget bool) (resume func()) {
+func pauseSubnetIf(fx *fixture, n *v1alpha1.KeaSubnet, forget bool) (resume func()) {
 	if !forget {
 		return func() {}
 	}
@@ -99,7 +88,7 @@ func TestRestoreFetchesLeases(t *testing.T) {
 		p.awaitConditions(n, readyOnAllServers...)
 		p.kea2.AwaitHAState(t, testenv.HotStandby)
 
-		resume := p.pauseSubnetIf(n, fromStatus)
+		resume := pauseSubnetIf(p.fixture, n, fromStatus)
 		cut.Store(true)
 		p.kea1.Stop()
 		standby := *p.fixture
@@ -245,7 +234,7 @@ func TestRestoreOutsideNetwork(t *testing.T) {
 		fx.awaitConditions(n, readyOnAllServers...)
 		expectEqual(t, "the number of relays that Kea copied", len(fx.getSubnetInKea(n).RelayAddresses), 1)
 
-		resume := fx.pauseSubnetIf(n, fromStatus)
+		resume := pauseSubnetIf(fx, n, fromStatus)
 		file, err := os.ReadFile(fx.kea.Config)
 		for old, replacement := range map[string]string{`"floor"`: `"hall"`, `"id": 5`: `"id": 7`, "10.5.0.": "10.7.0."} {
 			file = bytes.ReplaceAll(file, []byte(old), []byte(replacement))

@@ -13,50 +13,12 @@ import (
 	"testing"
 	"time"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-type subnetParams = v1alpha1.KeaSubnetParameters
-
-func warned(reason xpv2.ConditionReason, message string) condition {
-	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
-}
-
-// poolIn returns a pool of the addresses 100 to 110 in the /24 with the given first three bytes.
-func poolIn(network string) []v1alpha1.SubnetPool {
-	return []v1alpha1.SubnetPool{{First: network + ".100", Last: network + ".110"}}
-}
-
-// createSubnet creates a KeaSubnet without waiting for it.
-func (fx *fixture) createSubnet(name string, p subnetParams) *v1alpha1.KeaSubnet {
-	fx.t.Helper()
-	n := fx.newSubnet(name, p)
-	fx.createObject(n)
-	return n
-}
-
-// getSubnetInKea returns the subnet of a Ready KeaSubnet as the fixture's Kea has it.
-func (fx *fixture) getSubnetInKea(n *v1alpha1.KeaSubnet) kea.SubnetConfig {
-	fx.t.Helper()
-	c, err := fx.keaClient.SubnetConfig(fx.t.Context(), uint32(*n.Status.AtProvider.SubnetID))
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	return c
-}
-
-// expectNoWarning fails the test if the resource has a Warning condition.
-func expectNoWarning(t *testing.T, o conditionedObject) {
-	t.Helper()
-	if c := o.GetCondition(v1alpha1.TypeWarning); c.Reason != "" {
-		t.Errorf("%s has the warning %s: %s", o.GetName(), c.Reason, c.Message)
-	}
-}
 
 // TestInheritedValues checks that a subnet follows the lifetime of the global level or of its
 // shared network, and that an adopted subnet keeps its own.

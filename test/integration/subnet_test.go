@@ -4,63 +4,18 @@ package integration
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"testing"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
-
-// newSubnet returns a KeaSubnet without creating it. The fixture's Kea does not have the default
-// prefix.
-func (fx *fixture) newSubnet(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
-	if p.Subnet == "" {
-		p.Subnet = "10.64.3.0/24"
-	}
-	r := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
-	r.Spec.ForProvider = p
-	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
-	return r
-}
-
-// awaitSubnetIdle is awaitReservationsIdle for a KeaSubnet.
-func (fx *fixture) awaitSubnetIdle(n *v1alpha1.KeaSubnet) {
-	fx.t.Helper()
-	const requested = meta.AnnotationKeyReconcileRequestedAt
-	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, requested, n.ResourceVersion) })
-	testenv.Eventually(fx.t, n.Name+" to be looked at", func(ctx context.Context) error {
-		err := fx.client.Get(ctx, client.ObjectKeyFromObject(n), n)
-		if err == nil && n.Status.LastHandledReconcileAt != n.Annotations[requested] {
-			err = fmt.Errorf("status.lastHandledReconcileAt is %q", n.Status.LastHandledReconcileAt)
-		}
-		return err
-	})
-	fx.awaitNoActivity(n)
-}
-
-// derivedSubnetID is the ID that the provider derives from 10.64.3.0/24.
-const derivedSubnetID = 10<<24 + 64<<16 + 3<<8 + 128
-
-// awaitSubnetInKea waits until a subnet exists on a server, or until it no longer exists.
-func awaitSubnetInKea(t testing.TB, keaClient *kea.Client, id uint32, there bool) {
-	t.Helper()
-	testenv.Eventually(t, fmt.Sprintf("Kea to have subnet %d: %t", id, there), func(ctx context.Context) error {
-		_, err := keaClient.SubnetConfig(ctx, id)
-		if there && err != nil || !there && !errors.Is(err, kea.ErrNotFound) {
-			return errors.Join(errors.New("not so yet"), err)
-		}
-		return nil
-	})
-}
 
 // TestNetworkWithMachines applies a subnet and its machines together. Both are restored after a
 // restart of Kea. The subnet is deleted once the machines are deleted and the loss of the remaining

@@ -41,7 +41,7 @@ func TestTidyUp(t *testing.T) {
 		reservations = append(reservations, r)
 	}
 	dir := t.TempDir()
-	fx.writeManifests(filepath.Join(dir, "all.yaml"), objects...)
+	writeManifests(fx, filepath.Join(dir, "all.yaml"), objects...)
 	run := func(command string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
@@ -105,7 +105,7 @@ func TestTidyUp(t *testing.T) {
 }
 
 // writeManifests writes the manifests of objects to a file.
-func (fx *fixture) writeManifests(file string, objects ...client.Object) {
+func writeManifests(fx *fixture, file string, objects ...client.Object) {
 	fx.t.Helper()
 	var all strings.Builder
 	for _, o := range objects {

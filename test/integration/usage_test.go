@@ -29,7 +29,7 @@ const inUse = "This resource is in-use by 1 usage(s)"
 
 // protectReservations imitates the webhook of Crossplane's Usages for the fixture's KeaReservations,
 // until the returned function is called.
-func (fx *fixture) protectReservations() (release func()) {
+func protectReservations(fx *fixture) (release func()) {
 	fx.t.Helper()
 	var released atomic.Bool
 	webhook := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -81,7 +81,7 @@ func TestProtectedByUsage(t *testing.T) {
 	nc := fx.newNetworkConfiguration("vm01", macOf(201))
 	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
-	release := fx.protectReservations()
+	release := protectReservations(fx)
 
 	updateObject(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nil })
 	testenv.Eventually(t, "an event about the refusal", func(ctx context.Context) error {

@@ -23,6 +23,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
+// This file deletes the objects of a test when the test ends, and prints them if the test has failed.
+
 // namespacedKinds returns the kinds that the provider reconciles in a namespace. The owners come first,
 // because the provider replaces the deleted resources of an owner that exists.
 func namespacedKinds() []schema.GroupVersionKind {

@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -13,7 +14,10 @@ import (
 	"testing"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
+
+// This file contains the proxies that tests put between the provider and Kea.
 
 // commandFilter is an HTTP proxy in front of a Kea, as sites have one that gives an account reads alone.
 // It answers 403 to the commands that it refuses and records all that reach it.
@@ -101,4 +105,54 @@ func (f *commandFilter) getRefusedCommands() (n int, names []string) {
 		}
 	}
 	return n, names
+}
+
+// An interceptor is a proxy in front of Kea that lets a test act just before a command.
+type interceptor struct {
+	*httptest.Server
+
+	mu    sync.Mutex // guards hooks
+	hooks map[string]func() (forward bool)
+}
+
+func newInterceptor(t testing.TB, k *testenv.Kea) *interceptor {
+	i := &interceptor{hooks: map[string]func() bool{}}
+	i.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // Kea refuses an incomplete command.
+		if hook := i.takeHook(body); hook != nil && !hook() {
+			panic(http.ErrAbortHandler)
+		}
+		forward, _ := http.NewRequestWithContext(r.Context(), http.MethodPost, k.URL, bytes.NewReader(body)) // The URL is valid.
+		forward.Header.Set("Content-Type", "application/json")
+		resp, err := http.DefaultClient.Do(forward)
+		if err != nil {
+			panic(http.ErrAbortHandler)
+		}
+		defer func() { _ = resp.Body.Close() }()
+		w.WriteHeader(resp.StatusCode)
+		_, _ = io.Copy(w, resp.Body)
+	}))
+	t.Cleanup(i.Close)
+	return i
+}
+
+// runBefore runs a function before the next such command for a device. If the function returns false,
+// the connection breaks and Kea does not receive the command.
+func (i *interceptor) runBefore(command, hw string, hook func() (forward bool)) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.hooks[command+" "+hw] = hook
+}
+
+func (i *interceptor) takeHook(body []byte) func() bool {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	for key, hook := range i.hooks {
+		command, hw, _ := bytes.Cut([]byte(key), []byte(" "))
+		if bytes.Contains(body, command) && bytes.Contains(body, hw) {
+			delete(i.hooks, key)
+			return hook
+		}
+	}
+	return nil
 }

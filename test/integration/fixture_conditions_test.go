@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// This file describes the conditions that tests expect, and waits for them.
+
+// condition describes an expected condition. An empty Reason matches any reason.
+type condition struct {
+	Type    xpv2.ConditionType
+	Status  corev1.ConditionStatus
+	Reason  xpv2.ConditionReason
+	Message string // a substring of the message
+}
+
+// conditionedObject is a resource with Crossplane's conditions.
+type conditionedObject interface {
+	client.Object
+	GetCondition(ct xpv2.ConditionType) xpv2.Condition
+}
+
+var (
+	isReady  = condition{Type: xpv2.TypeReady, Status: corev1.ConditionTrue}
+	isSynced = condition{Type: xpv2.TypeSynced, Status: corev1.ConditionTrue}
+)
+
+// The conditions of a provider configuration: all of its servers serve, or some.
+var (
+	isHealthy = condition{Type: "Healthy", Status: corev1.ConditionTrue}
+	someServe = condition{Type: "Ready", Status: corev1.ConditionTrue}
+)
+
+var isDHCP6Ready = condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue}
+
+// readyOnAllServers is a KeaReservation that every server has.
+var readyOnAllServers = []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
+
+// syncedButNotReady is what a resource is that waits or is blocked: which is no error.
+func syncedButNotReady(reason xpv2.ConditionReason, message string) []condition {
+	return []condition{isSynced, {Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message}}
+}
+
+func isNotReady(reason xpv2.ConditionReason, message string) condition {
+	return condition{xpv2.TypeReady, corev1.ConditionFalse, reason, message}
+}
+
+// isNotSynced is what a resource is whose Kea cannot be asked.
+func isNotSynced(message string) condition {
+	return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
+}
+
+func isUnhealthy(message string) condition {
+	return condition{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, message}
+}
+
+func dhcp6NotReady(reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionFalse, Reason: reason, Message: message}
+}
+
+// leaseConfirmed is LeaseConfirmed with a status, a reason and a part of the message.
+func leaseConfirmed(status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeLeaseConfirmed, Status: status, Reason: reason, Message: message}
+}
+
+func hasWarning(reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
+}
+
+func warned(reason xpv2.ConditionReason, message string) condition {
+	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
+}
+
+// awaitConditions waits until an object has the expected conditions for its current generation.
+func (fx *fixture) awaitConditions(o conditionedObject, want ...condition) {
+	fx.t.Helper()
+	var last error
+	testenv.Eventually(fx.t, fmt.Sprintf("%s to have %+v", o.GetName(), want), func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return errors.Join(last, err)
+		}
+		last = compareConditions(o, want)
+		return last
+	})
+}
+
+// hasConditions checks the conditions of a KeaReservation.
+func hasConditions(want ...condition) func(*v1alpha1.KeaReservation) error {
+	return func(r *v1alpha1.KeaReservation) error { return compareConditions(r, want) }
+}
+
+// expectNoWarning fails the test if the resource has a Warning condition.
+func expectNoWarning(t *testing.T, o conditionedObject) {
+	t.Helper()
+	if c := o.GetCondition(v1alpha1.TypeWarning); c.Reason != "" {
+		t.Errorf("%s has the warning %s: %s", o.GetName(), c.Reason, c.Message)
+	}
+}
+
+// compareConditions reports the conditions that are unexpected or belong to an earlier generation.
+func compareConditions(o conditionedObject, want []condition) error {
+	var errs []error
+	for _, w := range want {
+		c := o.GetCondition(w.Type)
+		if c.Status != w.Status || (w.Reason != "" && c.Reason != w.Reason) || !strings.Contains(c.Message, w.Message) || c.ObservedGeneration != o.GetGeneration() {
+			errs = append(errs, fmt.Errorf("%s is %s %s %q, observed at %d of %d",
+				w.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, o.GetGeneration()))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// formatConditions formats the Ready and Synced conditions without their times and generations.
+func formatConditions(o conditionedObject) string {
+	var b strings.Builder
+	for _, ct := range []xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced} {
+		if c := o.GetCondition(ct); c.Reason != "" {
+			fmt.Fprintf(&b, "  %T %s=%s %s: %s\n", o, ct, c.Status, c.Reason, c.Message)
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// This file creates, updates, watches and deletes Kubernetes objects of any kind.
+
+// newObjectKey names an object of the fixture's namespace.
+func (fx *fixture) newObjectKey(name string) types.NamespacedName {
+	return types.NamespacedName{Namespace: fx.namespace, Name: name}
+}
+
+func (fx *fixture) createObject(o client.Object) {
+	fx.t.Helper()
+	if err := fx.client.Create(fx.t.Context(), o); err != nil {
+		fx.t.Fatalf("cannot create %T %s: %v", o, o.GetName(), err)
+	}
+}
+
+// applyManifest applies a manifest server-side, as kubectl does without --force-conflicts.
+func (fx *fixture) applyManifest(manifest string) {
+	fx.t.Helper()
+	u := &unstructured.Unstructured{}
+	if err := yaml.Unmarshal([]byte(manifest), &u.Object); err != nil {
+		fx.t.Fatal(err)
+	}
+	if err := fx.client.Apply(fx.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("kubectl")); err != nil {
+		fx.t.Fatalf("cannot apply %s %s: %v", u.GetKind(), u.GetName(), err)
+	}
+}
+
+// createSecret makes a Secret.
+func (fx *fixture) createSecret(name string, data map[string]string) *corev1.Secret {
+	fx.t.Helper()
+	// kubectl apply leaves what it was given in an annotation.
+	applied, err := json.Marshal(map[string]any{"stringData": data})
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	o := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:   fx.namespace,
+			Name:        name,
+			Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: string(applied)},
+		},
+		StringData: data,
+	}
+	fx.createObject(o)
+	return o
+}
+
+// getFieldJSON returns a field of a KeaReservation or ClusterProviderConfig as JSON, "" if it is not set.
+func (fx *fixture) getFieldJSON(kind, name string, path ...string) string {
+	fx.t.Helper()
+	u := &unstructured.Unstructured{}
+	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(kind))
+	k := client.ObjectKey{Name: name}
+	if kind == v1alpha1.KeaReservationKind {
+		k.Namespace = fx.namespace
+	}
+	if err := fx.client.Get(fx.t.Context(), k, u); err != nil {
+		fx.t.Fatal(err)
+	}
+	v, ok, err := unstructured.NestedFieldNoCopy(u.Object, path...)
+	if err != nil || !ok {
+		return ""
+	}
+	b, err := json.Marshal(v)
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	return string(b)
+}
+
+// updateObject updates an object, and retries on a conflict.
+func updateObject[T client.Object](fx *fixture, o T, change func(T)) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "edit "+o.GetName(), func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return err
+		}
+		change(o)
+		return fx.client.Update(ctx, o)
+	})
+}
+
+func (fx *fixture) deleteObject(o client.Object, opts ...client.DeleteOption) {
+	fx.t.Helper()
+	if err := fx.client.Delete(fx.t.Context(), o, opts...); err != nil && !kerrors.IsNotFound(err) {
+		fx.t.Fatalf("cannot delete %T %s: %v", o, o.GetName(), err)
+	}
+}
+
+// awaitDeletion waits until an object has been deleted.
+func (fx *fixture) awaitDeletion(o client.Object) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, o.GetName()+" to be gone", func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o)
+		if kerrors.IsNotFound(err) {
+			return nil
+		}
+		return errors.Join(err, errors.New("it is still there"))
+	})
+}
+
+// awaitAdoptionEvent waits for the event that warns about the deletion of an adopted object.
+func (fx *fixture) awaitAdoptionEvent(name string) (found corev1.Event) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "the adoption event of "+name, func(ctx context.Context) error {
+		events := &corev1.EventList{}
+		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{
+			"reason":              "AdoptedExternalResource",
+			"involvedObject.name": name,
+		})
+		if err == nil && (len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "Deleting this resource deletes")) {
+			err = fmt.Errorf("the events are %v", events.Items)
+		}
+		if err == nil {
+			found = events.Items[0]
+		}
+		return err
+	})
+	return found
+}
+
+// watchViolations watches the fixture's objects of a kind and records each state of an object that fails a
+// check. The function that is returned ends the watch and returns them.
+func watchViolations[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
+	fx.t.Helper()
+	w, err := fx.client.Watch(fx.t.Context(), list, client.InNamespace(fx.namespace))
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	var (
+		found   []string
+		done    sync.WaitGroup
+		stopped atomic.Bool
+	)
+	done.Go(func() {
+		for e := range w.ResultChan() {
+			o, ok := e.Object.(O)
+			switch {
+			case stopped.Load(): // the end of the watch is an event too
+			case !ok || e.Type == watch.Deleted:
+				found = append(found, fmt.Sprintf("event %s of a %T", e.Type, e.Object))
+			default:
+				if err := check(o); err != nil {
+					found = append(found, fmt.Sprintf("%s at resourceVersion %s: %v", o.GetName(), o.GetResourceVersion(), err))
+				}
+			}
+		}
+		if !stopped.Load() {
+			found = append(found, "the watch ended by itself")
+		}
+	})
+	return func() []string {
+		stopped.Store(true)
+		w.Stop()
+		done.Wait()
+		return found
+	}
+}

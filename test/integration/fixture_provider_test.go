@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// This file reads what the provider has done from its log and metrics.
+
+// awaitLogLine waits for an info or warn line about the fixture that contains all parts.
+func (fx *fixture) awaitLogLine(parts ...string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprintf("a log line with %q", parts), func(context.Context) error {
+		for _, line := range fx.provider.getLogLinesWith(fx.namespace) {
+			if !strings.Contains(line, `"level":"debug"`) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
+				return nil
+			}
+		}
+		return errors.New("not logged yet")
+	})
+}
+
+// countReconciles counts how often the fixture's provider has reconciled a KeaReservation, according to
+// its log. controller_runtime_reconcile_total includes the reconciles of all tests.
+func (fx *fixture) countReconciles(name string) int {
+	fx.t.Helper()
+	n := 0
+	for _, line := range fx.provider.getLogLinesWith(fx.namespace) {
+		var told struct {
+			Controller string
+			Request    types.NamespacedName
+		}
+		if strings.Contains(line, `"Reconciling"`) && json.Unmarshal([]byte(line), &told) == nil &&
+			strings.HasPrefix(told.Controller, "managed/") && told.Request == fx.newObjectKey(name) {
+			n++
+		}
+	}
+	return n
+}
+
+// getOwnMetrics returns the provider's metrics for this fixture, so that the metrics of other tests cannot
+// stand in for them.
+func (fx *fixture) getOwnMetrics(ctx context.Context) (string, error) {
+	text, err := fx.provider.getMetrics(ctx)
+	var own strings.Builder
+	for line := range strings.Lines(text) {
+		if strings.Contains(line, `config="`+fx.namespace+`"`) {
+			own.WriteString(line)
+		}
+	}
+	return own.String(), err
+}
+
+// countCommands counts the commands of a kind that the provider has sent to the fixture's servers, according
+// to its metrics.
+func (fx *fixture) countCommands(command string) int {
+	fx.t.Helper()
+	n, err := fx.tryCountCommands(fx.t.Context(), command)
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	return n
+}
+
+func (fx *fixture) tryCountCommands(ctx context.Context, commands ...string) (int, error) {
+	return fx.tryCountCommandsWhere(ctx, func(command string) bool { return slices.Contains(commands, command) })
+}
+
+// tryCountCommandsWhere counts the commands that a function picks.
+func (fx *fixture) tryCountCommandsWhere(ctx context.Context, pick func(command string) bool) (int, error) {
+	counts, err := fx.provider.getCommandCounts(ctx, fx.namespace)
+	sum := 0
+	for command, n := range counts {
+		if pick(command) {
+			sum += n
+		}
+	}
+	return sum, err
+}
+
+// countHostWrites counts what the provider has sent to make and change reservations.
+func (fx *fixture) countHostWrites() int {
+	fx.t.Helper()
+	return fx.countCommands("reservation-add") + fx.countCommands("reservation-update")
+}
+
+// pollingCommands are the commands of heartbeats, snapshots and probes, which change
+// nothing: reservation-del, of a host that cannot be, asks whether the
+// hosts-database is there.
+var pollingCommands = []string{
+	"status-get", "subnet4-list", "subnet4-get", "reservation-get-page", "lease4-get-page", "lease4-get-by-hw-address",
+	"list-commands", "version-get", "config-get", "statistic-get", "reservation-del",
+}
+
+// countNonPollingCommands counts the commands that are none of these.
+func (fx *fixture) countNonPollingCommands() int {
+	fx.t.Helper()
+	n, err := fx.tryCountCommandsWhere(fx.t.Context(), func(command string) bool {
+		return !slices.ContainsFunc(pollingCommands, func(look string) bool { return command == look || command == kea.DHCPv6.Name(look) })
+	})
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	return n
+}
+
+// awaitMoreCommands waits until the provider has sent a command this many times more.
+func (fx *fixture) awaitMoreCommands(command string, n int) {
+	fx.t.Helper()
+	want := fx.countCommands(command) + n
+	testenv.Eventually(fx.t, fmt.Sprintf("%d more %s", n, command), func(ctx context.Context) error {
+		got, err := fx.tryCountCommands(ctx, command)
+		if err == nil && got < want {
+			err = fmt.Errorf("there are %d less", want-got)
+		}
+		return err
+	})
+}
+
+// awaitSnapshots waits until the provider has taken this many more snapshots.
+func (fx *fixture) awaitSnapshots(n int) {
+	fx.t.Helper()
+	fx.awaitMoreCommands(fx.family.Name("subnet4-list"), n)
+}
+
+// expectNoSecretLeak makes sure that secret texts, plain or in base64, are nowhere in what the provider writes.
+func (fx *fixture) expectNoSecretLeak(secrets ...string) {
+	fx.t.Helper()
+	metrics, err := fx.provider.getMetrics(fx.t.Context())
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	told := map[string]string{
+		"the log":        fx.provider.getLog(),
+		"the metrics":    metrics,
+		"the change log": fmt.Sprint(shared.changes.getEntries(fx.namespace)),
+	}
+	for _, l := range []client.ObjectList{&corev1.EventList{}, &v1alpha1.KeaReservationList{}, &v1alpha1.ClusterProviderConfigList{}} {
+		if err := fx.client.List(fx.t.Context(), l); err != nil {
+			fx.t.Fatal(err)
+		}
+		b, err := json.Marshal(l)
+		if err != nil {
+			fx.t.Fatal(err)
+		}
+		told[fmt.Sprintf("%T", l)] = string(b)
+	}
+	for where, text := range told {
+		for _, secret := range secrets {
+			if strings.Contains(text, secret) || strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(secret))) {
+				fx.t.Errorf("%s tells what is in a Secret", where)
+			}
+		}
+	}
+}

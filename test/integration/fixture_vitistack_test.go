@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"fmt"
+
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// This file builds, creates and awaits VitiStack's NetworkNamespaces and NetworkConfigurations.
+
+// createNetworkNamespace is a NetworkNamespace whose reservations are created on the fixture's Kea.
+func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace {
+	fx.t.Helper()
+	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
+		Namespace:   fx.namespace,
+		Name:        "net",
+		Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + fx.namespace},
+	}}
+	nn.Spec.DatacenterIdentifier = "dc1"
+	nn.Spec.SupervisorIdentifier = "sv1"
+	nn.Spec.ClusterIdentifier = "cluster1"
+	nn.Spec.Environment = "test"
+	nn.Spec.Provider = "example"
+	fx.createObject(nn)
+	fx.updateNetworkStatus(nn, prefix)
+	return nn
+}
+
+func (fx *fixture) updateNetworkStatus(nn *crds.NetworkNamespace, prefix string) {
+	fx.t.Helper()
+	nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now() // one that is not set would be written as null
+	if err := fx.client.Status().Update(fx.t.Context(), nn); err != nil {
+		fx.t.Fatal(err)
+	}
+}
+
+func (fx *fixture) newNetworkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
+	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
+	nc.Spec.Name = name
+	nc.Spec.Provider = "kea"
+	for i, mac := range macs {
+		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, crds.NetworkConfigurationInterface{
+			Name:       fmt.Sprintf("eth%d", i),
+			MacAddress: mac,
+		})
+	}
+	return nc
+}
+
+// awaitPhase waits for a NetworkConfiguration's phase.
+func (fx *fixture) awaitPhase(nc *vitistack.NetworkConfiguration, phase string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, nc.Name+" to be "+phase, func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(nc), nc)
+		if err == nil && nc.Status.Phase != phase {
+			err = fmt.Errorf("it is %s: %s", nc.Status.Phase, nc.Status.Message)
+		}
+		return err
+	})
+}

@@ -36,8 +36,7 @@ func TestAccess(t *testing.T) {
 	setTeam("db")
 	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
 	fx.awaitHost(mac, "10.123.0.50")
-	fx.deleteObject(r)
-	fx.awaitDeletion(r)
+	fx.deleteObjectAndWait(r)
 	fx.awaitNoHost(mac)
 }
 

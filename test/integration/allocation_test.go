@@ -48,7 +48,7 @@ func TestAllocationInFullRange(t *testing.T) {
 	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(otherMAC), IPAddress: addr(addressOf(10))})
 	fx.createHostFromJSON(inMemory, mac, addressOf(11), jsonObject{"subnet-id": 0})
 	fx.createLease(macOf(12), addressOf(12))
-	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": addressOf(13), "hw-address": macOf(13), "state": kea.LeaseStateDeclined})
+	fx.sendCommand("lease4-add", jsonObject{"ip-address": addressOf(13), "hw-address": macOf(13), "state": kea.LeaseStateDeclined})
 	fx.awaitSnapshots(2)
 	first := fx.createAllocatingReservation(1, allocateBetween(10, 14))
 	fx.awaitAddress(first, addressOf(14))
@@ -60,13 +60,12 @@ func TestAllocationInFullRange(t *testing.T) {
 	fx.awaitReservationsIdle(second)
 	versions := fx.getReservationVersions(second)
 	writes := fx.countHostWrites()
-	fx.deleteObject(first)
-	fx.awaitDeletion(first)
+	fx.deleteObjectAndWait(first)
 	fx.awaitSnapshots(3)
 	fx.expectReservationsUnchanged("while the lease of the deleted reservation was active", versions)
 	expectEqual(t, "the number of writes to Kea", fx.countHostWrites(), writes)
 
-	fx.sendMapCommand("lease4-update", jsonObject{
+	fx.sendCommand("lease4-update", jsonObject{
 		"ip-address": addressOf(14),
 		"hw-address": macOf(1),
 		"valid-lft":  60,
@@ -138,7 +137,7 @@ func TestAllocationWithoutUsablePool(t *testing.T) {
 		r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{First: "10.124.0.100", Last: "10.124.0.201"}
 	})
 	fx.awaitAddress(outOfPool, "10.124.0.201")
-	fx.sendMapCommand("subnet4-update", jsonObject{"subnet4": []jsonObject{{"id": 1, "subnet": subnet, "pools": []jsonObject{{"pool": "10.123.0.7/32"}}}}})
+	fx.sendCommand("subnet4-update", jsonObject{"subnet4": []jsonObject{{"id": 1, "subnet": subnet, "pools": []jsonObject{{"pool": "10.123.0.7/32"}}}}})
 	fx.awaitAddress(noPool, addressOf(7))
 }
 
@@ -241,6 +240,6 @@ func TestAllocationWhileServerIsDown(t *testing.T) {
 	p.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingServer, "server kea2 is unreachable")...)
 	expectEqual(t, "kea1 has the reservation", p.kea1.getHost(macOf(6)) != nil, false)
 
-	p.sendMapCommand("ha-maintenance-start", nil) // Without a partner, kea1 enters partner-down at once.
+	p.sendCommand("ha-maintenance-start", nil) // Without a partner, kea1 enters partner-down at once.
 	p.awaitAddress(r, addressOf(16))
 }

@@ -67,8 +67,7 @@ func TestChangeLog(t *testing.T) {
 	fx.awaitConditions(r, isReady, isSynced)
 	fx.kea.Restart(t)
 	fx.awaitHost(mac, "10.123.0.51")
-	fx.deleteObject(r)
-	fx.awaitDeletion(r)
+	fx.deleteObjectAndWait(r)
 
 	var got []string
 	for _, e := range shared.changes.getEntries(fx.namespace) {

@@ -25,9 +25,9 @@ func TestClockBehindProxy(t *testing.T) {
 	end := time.Now().Add(-2 * time.Hour).UTC()
 	fx.createObject(r)
 	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
-	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": addressOf(100), "hw-address": mac, "valid-lft": 3600, "expire": end.Unix()})
+	fx.sendCommand("lease4-add", jsonObject{"ip-address": addressOf(100), "hw-address": mac, "valid-lft": 3600, "expire": end.Unix()})
 	fx.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, "ended at "+end.Format(time.RFC3339)), leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "check the clock"))
-	fx.sendMapCommand("leases-reclaim", jsonObject{"remove": false})
+	fx.sendCommand("leases-reclaim", jsonObject{"remove": false})
 	fx.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, subnet+": the address is reserved as soon as"))
 }
 
@@ -39,7 +39,7 @@ func TestRemediesFitKeasSettings(t *testing.T) {
 	fx.createObject(second)
 	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonAddressConflict, "only one device, even with ip-reservations-unique: false")...)
 	for n := range 2 {
-		fx.sendMapCommand("lease4-add", jsonObject{"ip-address": addressOf(100 + n), "hw-address": macOf(1), "client-id": fmt.Sprint("01:0", n)})
+		fx.sendCommand("lease4-add", jsonObject{"ip-address": addressOf(100 + n), "hw-address": macOf(1), "client-id": fmt.Sprint("01:0", n)})
 	}
 	fx.awaitConditions(first, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "match-client-id is already false"))
 }

@@ -100,7 +100,7 @@ func TestEnvironment(t *testing.T) {
 		t.Errorf("the pool evaluates the classes %q, want pxe", got)
 	}
 	subnetID := *keaSubnet.Status.AtProvider.SubnetID
-	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": "10.124.0.10", "hw-address": mac, "subnet-id": subnetID})
+	fx.sendCommand("lease4-add", jsonObject{"ip-address": "10.124.0.10", "hw-address": mac, "subnet-id": subnetID})
 	machine := fx.newNetworkConfiguration("vm01", mac)
 	fx.createObject(machine)
 	fx.awaitPhase(machine, vitistack.PhaseReady)

@@ -102,16 +102,16 @@ func TestFailures(t *testing.T) {
 }
 
 func disableDHCP(s *failingSite) func() {
-	s.sendMapCommand("dhcp-disable", jsonObject{})
+	s.sendCommand("dhcp-disable", jsonObject{})
 	s.awaitConditions(s.newConfigRef(), isReady, isUnhealthy("dhcp-disable"))
 	s.createReadyReservation(s.newNumberedReservation(7)) // Writes continue.
-	return func() { s.sendMapCommand("dhcp-enable", jsonObject{}) }
+	return func() { s.sendCommand("dhcp-enable", jsonObject{}) }
 }
 
 func disableDHCPv6(s *failingSite) func() {
 	s.useDHCPv6(ip6("/64"), ip6("50"), addr(ip6("1")))
-	s.dhcp6.sendMapCommand("dhcp-disable", jsonObject{})
-	return func() { s.dhcp6.sendMapCommand("dhcp-enable", jsonObject{}) }
+	s.dhcp6.sendCommand("dhcp-disable", jsonObject{})
+	return func() { s.dhcp6.sendCommand("dhcp-enable", jsonObject{}) }
 }
 
 func takePort(s *failingSite) func() {
@@ -123,7 +123,7 @@ func takePort(s *failingSite) func() {
 	s.kea.Start(s.t)
 	return func() {
 		other.Close()
-		s.sendMapCommand("config-reload", jsonObject{})
+		s.sendCommand("config-reload", jsonObject{})
 	}
 }
 
@@ -189,7 +189,7 @@ func fillPool(s *failingSite) func() {
 	}
 	return func() {
 		for n := range 3 {
-			s.sendMapCommand("lease4-del", jsonObject{"ip-address": addressOf(100 + n)})
+			s.sendCommand("lease4-del", jsonObject{"ip-address": addressOf(100 + n)})
 		}
 	}
 }
@@ -197,7 +197,7 @@ func fillPool(s *failingSite) func() {
 func renumber(s *failingSite) func() {
 	s.subject = s.machine
 	s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].ID = 2 })
-	return func() { s.sendMapCommand("lease4-del", jsonObject{"ip-address": addressOf(50)}) }
+	return func() { s.sendCommand("lease4-del", jsonObject{"ip-address": addressOf(50)}) }
 }
 
 // misconfigure puts a mistake into the provider configuration, and adds a machine.
@@ -256,7 +256,7 @@ func mistypeMAC(s *failingSite) func() {
 	s.subject, s.boot = nc, func() error {
 		first := awaitLease(s.t.(*testing.T), s.relay, macOf(2))
 		s.awaitSnapshots(2)
-		s.sendMapCommand("lease4-del", jsonObject{"ip-address": first})
+		s.sendCommand("lease4-del", jsonObject{"ip-address": first})
 		return s.newBootCheck(2, first)()
 	}
 	return func() {

@@ -82,8 +82,7 @@ func (s *fileSite) loadFile(entries ...jsonObject) {
 // createSuccessor deletes a Ready resource, and reserves its address for the machine macOf(2).
 func (s *fileSite) createSuccessor(old resource.Managed) resource.Managed {
 	s.t.Helper()
-	s.deleteObject(old)
-	s.awaitDeletion(old)
+	s.deleteObjectAndWait(old)
 	successor := s.createReservation("new", macOf(2))
 	s.awaitConditions(successor, isReady, isSynced)
 	return successor

@@ -34,14 +34,9 @@ type conditionedObject interface {
 }
 
 var (
-	isReady  = condition{Type: xpv2.TypeReady, Status: corev1.ConditionTrue}
-	isSynced = condition{Type: xpv2.TypeSynced, Status: corev1.ConditionTrue}
-)
-
-// The conditions of a provider configuration: all of its servers serve, or some.
-var (
-	isHealthy = condition{Type: "Healthy", Status: corev1.ConditionTrue}
-	someServe = condition{Type: "Ready", Status: corev1.ConditionTrue}
+	isReady   = condition{Type: xpv2.TypeReady, Status: corev1.ConditionTrue}
+	isSynced  = condition{Type: xpv2.TypeSynced, Status: corev1.ConditionTrue}
+	isHealthy = condition{Type: v1alpha1.TypeHealthy, Status: corev1.ConditionTrue}
 )
 
 var isDHCP6Ready = condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue}
@@ -77,10 +72,6 @@ func leaseConfirmed(status corev1.ConditionStatus, reason xpv2.ConditionReason, 
 }
 
 func hasWarning(reason xpv2.ConditionReason, message string) condition {
-	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
-}
-
-func warned(reason xpv2.ConditionReason, message string) condition {
 	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
 }
 

@@ -60,7 +60,7 @@ func (fx *fixture) updateDHCP6URL(url string) {
 // awaitConfigReady waits until the fixture's configuration is Ready.
 func (fx *fixture) awaitConfigReady() {
 	fx.t.Helper()
-	fx.awaitConditions(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, isReady)
+	fx.awaitConditions(fx.newConfigRef(), isReady)
 }
 
 // awaitServingCount waits for the column SERVING.

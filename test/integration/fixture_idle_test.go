@@ -20,6 +20,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -63,16 +64,25 @@ func (fx *fixture) awaitAllReservationsIdle() {
 // awaitSubnetIdle is awaitReservationsIdle for a KeaSubnet.
 func (fx *fixture) awaitSubnetIdle(n *v1alpha1.KeaSubnet) {
 	fx.t.Helper()
-	const requested = meta.AnnotationKeyReconcileRequestedAt
-	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, requested, n.ResourceVersion) })
-	testenv.Eventually(fx.t, n.Name+" to be looked at", func(ctx context.Context) error {
-		err := fx.client.Get(ctx, client.ObjectKeyFromObject(n), n)
-		if err == nil && n.Status.LastHandledReconcileAt != n.Annotations[requested] {
-			err = fmt.Errorf("status.lastHandledReconcileAt is %q", n.Status.LastHandledReconcileAt)
+	fx.awaitRequestedReconcile(n)
+	fx.awaitNoActivity(n)
+}
+
+// awaitRequestedReconcile requests a reconcile of a resource and waits for its result.
+func (fx *fixture) awaitRequestedReconcile(r lifecycle.Resource) {
+	fx.t.Helper()
+	var token string
+	updateObject(fx, r, func(r lifecycle.Resource) {
+		token = r.GetResourceVersion()
+		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconcileRequestedAt: token})
+	})
+	testenv.Eventually(fx.t, "a reconcile of "+r.GetName(), func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(r), r)
+		if err == nil && r.GetLastHandledReconcileAt() != token {
+			err = errors.New("the request has not been handled")
 		}
 		return err
 	})
-	fx.awaitNoActivity(n)
 }
 
 // awaitRequestedReconciles waits until nothing is due for KeaReservations any more: neither what follows a create, nor

@@ -47,12 +47,6 @@ func (fx *fixture) sendCommand(name string, arguments any) json.RawMessage {
 	return a.Arguments
 }
 
-// sendMapCommand sends a command that kea.Client has no method for, and fails the test on an error.
-func (fx *fixture) sendMapCommand(name string, arguments map[string]any) {
-	fx.t.Helper()
-	fx.sendCommand(name, arguments)
-}
-
 // trySendCommand sends Kea a command and returns its answer, whatever the result.
 func (fx *fixture) trySendCommand(ctx context.Context, name string, arguments any) (keaResponse, error) {
 	body, err := json.Marshal(jsonObject{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
@@ -130,7 +124,7 @@ func (fx *fixture) updateKeaConfig(change func(dhcp4 jsonObject)) {
 // createLease gives a device a lease that it obtained just now.
 func (fx *fixture) createLease(hw, ip string) {
 	fx.t.Helper()
-	fx.sendMapCommand("lease4-add", map[string]any{"ip-address": ip, "hw-address": hw, "subnet-id": 1, "valid-lft": 3600})
+	fx.sendCommand("lease4-add", map[string]any{"ip-address": ip, "hw-address": hw, "subnet-id": 1, "valid-lft": 3600})
 }
 
 // backdateLease makes a lease with Kea's default lifetime due for renewal. In the first quarter of a lease, Kea
@@ -139,7 +133,7 @@ func (fx *fixture) backdateLease(hw, address string) {
 	fx.t.Helper()
 	const lifetime = 2 * time.Hour
 	expires := time.Now().Add(lifetime / 2)
-	fx.sendMapCommand("lease4-update", jsonObject{
+	fx.sendCommand("lease4-update", jsonObject{
 		"ip-address": address,
 		"hw-address": hw,
 		"valid-lft":  int(lifetime.Seconds()),

@@ -124,6 +124,13 @@ func (fx *fixture) awaitDeletion(o client.Object) {
 	})
 }
 
+// deleteObjectAndWait deletes an object and waits until the deletion is complete.
+func (fx *fixture) deleteObjectAndWait(o client.Object) {
+	fx.t.Helper()
+	fx.deleteObject(o)
+	fx.awaitDeletion(o)
+}
+
 // awaitAdoptionEvent waits for the event that warns about the deletion of an adopted object.
 func (fx *fixture) awaitAdoptionEvent(name string) (found corev1.Event) {
 	fx.t.Helper()

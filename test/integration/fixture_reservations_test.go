@@ -100,15 +100,6 @@ func pauseReservation(r *v1alpha1.KeaReservation) {
 	metav1.SetMetaDataAnnotation(&r.ObjectMeta, meta.AnnotationKeyReconciliationPaused, "true")
 }
 
-// deleteReservationsAndWait deletes resources and waits until they are gone.
-func (fx *fixture) deleteReservationsAndWait(rs ...*v1alpha1.KeaReservation) {
-	fx.t.Helper()
-	for _, r := range rs {
-		fx.deleteObject(r)
-		fx.awaitDeletion(r)
-	}
-}
-
 // awaitAddress waits until a KeaReservation is Ready with an address in its spec and status.
 func (fx *fixture) awaitAddress(r *v1alpha1.KeaReservation, ip string) {
 	fx.t.Helper()
@@ -172,18 +163,6 @@ type reservation6Params = v1alpha1.KeaReservation6Parameters
 func (fx *fixture) newReservation6(name, hw string, addresses ...string) *v1alpha1.KeaReservation6 {
 	r := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
 	r.Spec.ForProvider = reservation6Params{Subnet: ip6("/64"), HWAddress: hw, IPAddresses: addresses}
-	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
-	return r
-}
-
-// newStaticReservation6 returns a KeaReservation6 with a fixed address, without creating it.
-func (fx *fixture) newStaticReservation6() *v1alpha1.KeaReservation6 {
-	r := &v1alpha1.KeaReservation6{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "static-ipv6"}}
-	r.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
-		Subnet:      testenv.DefaultSubnet6().Prefix,
-		HWAddress:   mac,
-		IPAddresses: []string{"2001:db8:123::50"},
-	}
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
 	return r
 }

@@ -333,7 +333,7 @@ func TestImportDualStack(t *testing.T) {
 		t.Fatal(err)
 	}
 	owner := ownership.Owner{Cluster: string(system.UID), Resource: fx.namespace + "/gone", Kind: ownership.KindOf(kea.DHCPv6)}
-	(&fixture{t: t, kea: kea6}).sendMapCommand("reservation-add", jsonObject{
+	(&fixture{t: t, kea: kea6}).sendCommand("reservation-add", jsonObject{
 		"operation-target": "memory",
 		"reservation": jsonObject{
 			"subnet-id":    1,

@@ -28,11 +28,10 @@ func TestLease(t *testing.T) {
 	expectEqual(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.150")
 	fx.awaitHost(mac, "10.123.0.150")
 
-	fx.sendMapCommand("lease4-del", jsonObject{"ip-address": "10.123.0.150"})
+	fx.sendCommand("lease4-del", jsonObject{"ip-address": "10.123.0.150"})
 	fx.createLease(mac, "10.123.0.151")
 	fx.awaitConditions(r, isReady, isSynced, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "10.123.0.151"))
 	fx.awaitHost(mac, "10.123.0.150")
-	fx.deleteObject(r)
-	fx.awaitDeletion(r)
+	fx.deleteObjectAndWait(r)
 	fx.awaitNoHost(mac)
 }

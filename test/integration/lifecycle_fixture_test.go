@@ -184,26 +184,6 @@ func (s *lifecycleFixture) updateConfig(change func(*v1alpha1.ClusterProviderCon
 	}
 }
 
-// awaitRequestedReconcile requests a reconcile and waits for its result.
-func (s *lifecycleFixture) awaitRequestedReconcile(r lifecycle.Resource) {
-	s.t.Helper()
-	token := r.GetResourceVersion()
-	s.updateResource(r, withAnnotation(meta.AnnotationKeyReconcileRequestedAt, token))
-	testenv.Eventually(s.t, "a reconcile of "+r.GetName(), func(ctx context.Context) error {
-		err := s.client.Get(ctx, client.ObjectKeyFromObject(r), r)
-		if err == nil && r.GetLastHandledReconcileAt() != token {
-			err = errors.New("the request has not been handled")
-		}
-		return err
-	})
-}
-
-func (s *lifecycleFixture) deleteResourceAndWait(r lifecycle.Resource) {
-	s.t.Helper()
-	s.deleteObject(r)
-	s.awaitDeletion(r)
-}
-
 // setKeaObject adds or replaces the object without the provider.
 func (s *lifecycleFixture) setKeaObject(o keaObject) {
 	s.t.Helper()

@@ -34,14 +34,14 @@ func TestLifecyclePoliciesDisabled(t *testing.T) {
 			after := s.createResource("after")
 			s.patchSpec(after, `{"managementPolicies":[]}`)
 			s.awaitConditions(after, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(before))...)
-			s.deleteResourceAndWait(before)
+			s.deleteObjectAndWait(before)
 			s.awaitKeaState(adoptedBy(after, firstFile))
 
 			s.patchSpec(after, fmt.Sprintf(`{"forProvider":{%q:%q}}`, s.bootFileSpec, s.inSpec(secondFile)))
 			s.awaitKeaState(adoptedBy(after, secondFile))
 			s.kea.Restart(t)
 			s.awaitKeaState(adoptedBy(after, secondFile))
-			s.deleteResourceAndWait(after)
+			s.deleteObjectAndWait(after)
 			s.expectKeaState(keaState{})
 		})
 	}

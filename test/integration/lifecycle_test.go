@@ -75,7 +75,7 @@ func testOtherCluster(s *lifecycleFixture) {
 	r := s.createReadyResource("first", withPolicies(observeOnly...))
 	s.updateResource(r, withPolicies(xpv2.ManagementActionAll))
 	s.awaitConditions(r, blocked...)
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{"prod/web", handMadeFile, handMadeServer})
 
 	r = s.createResource("second")
@@ -93,7 +93,7 @@ func testOtherNamespace(s *lifecycleFixture) {
 	second := s.createResource("second", inOtherNamespace, withBootFile(secondFile))
 	s.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, s.kind.name+" "+lifecycle.Name(first))...)
 	s.expectKeaState(adoptedBy(first, firstFile))
-	s.deleteResourceAndWait(first)
+	s.deleteObjectAndWait(first)
 	s.awaitConditions(second, isReady, isSynced)
 	s.expectKeaState(ownedBy(second, secondFile))
 }
@@ -108,7 +108,7 @@ func testAdoption(s *lifecycleFixture) {
 	if e := s.awaitAdoptionEvent(r.GetName()); e.Type != corev1.EventTypeWarning || !strings.Contains(e.Message, replaced) {
 		s.t.Errorf("want a warning with %q, got %s %q", replaced, e.Type, e.Message)
 	}
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{})
 }
 
@@ -123,7 +123,7 @@ func testAdoptionDenied(s *lifecycleFixture) {
 	r := s.createReadyResource("observer", withPolicies(observeOnly...))
 	s.updateResource(r, withPolicies(xpv2.ManagementActionAll), withAdopt("true"))
 	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNotAllowed, "spec.access")...)
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{"", firstFile, handMadeServer})
 
 	if err := s.kind.remove(s.t.Context(), s.keaClient); err != nil {
@@ -172,10 +172,10 @@ func testOpaqueOption(s *lifecycleFixture) {
 
 	// Without a marker, a resource in another namespace holds the object too. The last one deletes it.
 	duplicate := s.createReadyResource("duplicate", inOtherNamespace)
-	s.deleteResourceAndWait(duplicate)
+	s.deleteObjectAndWait(duplicate)
 	s.expectKeaState(keaState{"", firstFile, handMadeServer})
 	expectEqual(s.t, "the number of writes", s.countWrites(), 0)
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{})
 }
 
@@ -196,7 +196,7 @@ func testRenameCreateFirst(s *lifecycleFixture) {
 	awaitDependent := s.createDependent()
 	after := s.createResource("after", withBootFile(secondFile))
 	s.awaitConditions(after, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(before))...)
-	s.deleteResourceAndWait(before)
+	s.deleteObjectAndWait(before)
 	s.awaitConditions(after, isReady, isSynced)
 	s.awaitKeaState(adoptedBy(after, secondFile))
 	awaitDependent()
@@ -229,7 +229,7 @@ func testRenameDeleteFirst(s *lifecycleFixture) {
 // observes the object at first. It resets a field that its own spec has set.
 func testRecreated(s *lifecycleFixture) {
 	omitBootFile := fmt.Sprintf(`{"forProvider":{%q:null}}`, s.bootFileSpec)
-	s.deleteResourceAndWait(s.createReadyResource("web", withPolicies(withoutDelete...)))
+	s.deleteObjectAndWait(s.createReadyResource("web", withPolicies(withoutDelete...)))
 	r := s.createResource("web", withPaused("true"), withPolicies(observeOnly...))
 	s.patchSpec(r, omitBootFile)
 	s.updateResource(r, withPaused("false"))
@@ -274,7 +274,7 @@ func testRestartBeforeSave(s *lifecycleFixture) {
 	s.awaitKeaState(ownedBy(r, firstFile))
 	s.awaitBootFileSaved(firstFile, true)
 
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.kea.Restart(s.t)
 	s.awaitBootFileSaved(firstFile, false)
 	s.expectKeaState(keaState{})
@@ -324,7 +324,7 @@ func testObserve(s *lifecycleFixture) {
 	s.kea.Restart(s.t)
 	s.expectKeaStateAfterSnapshots(keaState{})
 	s.setKeaObject(newHandMadeObject(firstFile))
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{"", firstFile, handMadeServer})
 	expectEqual(s.t, "the number of writes", s.countWrites(), 0)
 }
@@ -349,7 +349,7 @@ func testWithoutUpdate(s *lifecycleFixture) {
 	s.updateResource(r, withBootFile(secondFile))
 	s.awaitConditions(r, isSynced, condition{Type: xpv2.TypeReady, Status: corev1.ConditionTrue, Message: s.bootFileField})
 	s.expectKeaState(ownedBy(r, firstFile))
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{})
 }
 
@@ -360,7 +360,7 @@ func testWithoutDelete(s *lifecycleFixture) {
 	r := s.createReadyResource("web", withPolicies(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize))
 	awaitDependent := s.createDependent()
 	s.awaitKeaState(adoptedBy(r, firstFile))
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.awaitOrphans(1)
 	s.expectKeaState(adoptedBy(r, firstFile))
 	awaitDependent()
@@ -401,7 +401,7 @@ func testPausedSuccessor(s *lifecycleFixture) {
 	s.awaitConditions(after, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(before))...)
 	s.patchSpec(after, `{"managementPolicies":[]}`)
 	s.awaitConditions(after, isPaused)
-	s.deleteResourceAndWait(before)
+	s.deleteObjectAndWait(before)
 	s.expectKeaState(keaState{})
 }
 

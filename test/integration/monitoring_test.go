@@ -87,7 +87,7 @@ func createMonitoredDHCPv6(fx *fixture) {
 	subnet := testenv.DefaultSubnet6()
 	subnet.Reservations = []map[string]any{{"hw-address": otherMAC, "ip-addresses": []string{taken}}}
 	server := testenv.StartKea(fx.t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}})
-	(&fixture{t: fx.t, kea: server}).sendMapCommand("lease6-add", map[string]any{
+	(&fixture{t: fx.t, kea: server}).sendCommand("lease6-add", map[string]any{
 		"ip-address": "2001:db8:123::101",
 		"duid":       "00:03:00:01:" + mac,
 		"iaid":       1,

@@ -48,7 +48,7 @@ func TestMachine(t *testing.T) {
 	updateObject(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[:1] })
 	fx.awaitNoHost(second)
 
-	fx.sendMapCommand("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
+	fx.sendCommand("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
 	fx.updateNetworkStatus(nn, "10.124.0.0/24")
 	testenv.Eventually(t, "the move", func(ctx context.Context) error {
 		before, err := fx.getHostAddress(ctx, 1, first)
@@ -84,7 +84,7 @@ func TestMachineOff(t *testing.T) {
 	fx.createLease(hw, address)
 	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
-	fx.sendMapCommand("lease4-del", map[string]any{"ip-address": address})
+	fx.sendCommand("lease4-del", map[string]any{"ip-address": address})
 
 	var r *v1alpha1.KeaReservation
 	awaitReserved := func(what string, is func() bool) {

@@ -18,7 +18,7 @@ func TestManagedNetworks(t *testing.T) {
 	t.Parallel()
 	const hw, first, second = "00:02:12:00:00:0a", "10.65.0.0/24", "10.66.0.0/24"
 	fx := newFixture(t, testenv.KeaOptions{})
-	fx.sendMapCommand("subnet4-add", jsonObject{"subnet4": []jsonObject{{
+	fx.sendCommand("subnet4-add", jsonObject{"subnet4": []jsonObject{{
 		"id":             7,
 		"subnet":         first,
 		"valid-lifetime": 4000,
@@ -38,11 +38,11 @@ func TestManagedNetworks(t *testing.T) {
 	nc := fx.newNetworkConfiguration("vm01", hw)
 	fx.createObject(nc)
 	fx.awaitPhase(nc, vitistack.PhaseReconciling)
-	fx.sendMapCommand("lease4-add", jsonObject{"ip-address": "10.66.0.4", "hw-address": hw, "subnet-id": id, "valid-lft": 3600})
+	fx.sendCommand("lease4-add", jsonObject{"ip-address": "10.66.0.4", "hw-address": hw, "subnet-id": id, "valid-lft": 3600})
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 
 	fx.deleteObject(nc)
-	fx.sendMapCommand("lease4-del", jsonObject{"ip-address": "10.66.0.4"})
+	fx.sendCommand("lease4-del", jsonObject{"ip-address": "10.66.0.4"})
 	fx.deleteObject(nn)
 	fx.awaitDeletion(made)
 	fx.awaitDeletion(adopted)

@@ -54,7 +54,7 @@ func testObserverLosesAccess(s *lifecycleFixture, r lifecycle.Resource) {
 	})
 	s.updateResource(r, withPolicies(xpv2.ManagementActionAll))
 	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNotAllowed, "spec.access")...)
-	s.deleteResourceAndWait(r)
+	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{"", firstFile, handMadeServer})
 }
 

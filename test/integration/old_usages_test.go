@@ -57,8 +57,7 @@ func (c *cluster) testOldUsages() {
 	}
 	deleted := usage("deleted", ours)
 	kept := usage("kept", others, ours)
-	fx.deleteObject(deleted)
-	fx.awaitDeletion(deleted)
+	fx.deleteObjectAndWait(deleted)
 	testenv.Eventually(c.t, "the finalizer to be removed", func(ctx context.Context) error {
 		if err := c.client.Get(ctx, client.ObjectKeyFromObject(kept), kept); err != nil {
 			return err

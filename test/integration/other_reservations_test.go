@@ -34,7 +34,7 @@ func TestGlobalReservations(t *testing.T) {
 			global(5, jsonObject{"ip-address": addressOf(15)}),
 		},
 	}})
-	hides := warned(v1alpha1.ReasonHidesReservation, "the global reservation of")
+	hides := hasWarning(v1alpha1.ReasonHidesReservation, "the global reservation of")
 
 	t.Log("The address of a stopped machine is reserved at once.")
 	off := s.createReservation(1, reservationParams{Hostname: new("vm1")})
@@ -72,8 +72,7 @@ func TestGlobalReservations(t *testing.T) {
 	s.awaitOffer(macOf(5), addressOf(15), "global.efi")
 
 	t.Log("Deleting the resource leaves the global reservation.")
-	s.deleteObject(moved)
-	s.awaitDeletion(moved)
+	s.deleteObjectAndWait(moved)
 	s.awaitOffer(macOf(3), addressOf(13), "global.efi")
 }
 
@@ -133,7 +132,7 @@ func TestReservationsOfOtherIdentifiersAndSubnets(t *testing.T) {
 	t.Log("A stopped machine keeps the address and boot file of its client-id.")
 	s.awaitConditions(s.createReservation(1, reservationParams{Allocate: &v1alpha1.Allocation{}}), syncedButNotReady(v1alpha1.ReasonOtherReservation, "client-id")...)
 	s.awaitOffer(macOf(1), addressOf(11), "own.efi", clientIDOf(1))
-	s.awaitConditions(s.createReservation(2, reservationParams{IPAddress: addressOf(12)}), isReady, warned(v1alpha1.ReasonHidesReservation, "client-id"))
+	s.awaitConditions(s.createReservation(2, reservationParams{IPAddress: addressOf(12)}), isReady, hasWarning(v1alpha1.ReasonHidesReservation, "client-id"))
 	s.awaitOffer(macOf(2), addressOf(12), "own.efi", clientIDOf(2))
 
 	t.Log("A machine that is reserved in a sibling subnet stays there.")
@@ -149,7 +148,7 @@ func TestReservationsOfOtherIdentifiersAndSubnets(t *testing.T) {
 	if err := s.keaClient.AddReservation(t.Context(), kea.TargetMemory, other); err != nil {
 		t.Fatal(err)
 	}
-	s.sendMapCommand("lease4-add", jsonObject{"ip-address": "10.124.0.14", "hw-address": macOf(4), "subnet-id": 2, "valid-lft": 3600})
+	s.sendCommand("lease4-add", jsonObject{"ip-address": "10.124.0.14", "hw-address": macOf(4), "subnet-id": 2, "valid-lft": 3600})
 	s.awaitOffer(macOf(4), "10.124.0.14", "")
 	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "10.124.0.0/24")...)
 }
@@ -196,7 +195,7 @@ func TestNoLeaseToPin(t *testing.T) {
 
 	t.Log("An allocation cannot see the lease of a circuit-id.")
 	port := s.createReservationByIdentifier("port", v1alpha1.IdentifierTypeCircuitID, "'e/1'", reservationParams{Allocate: new(allocateBetween(10, 10))})
-	s.awaitConditions(port, isReady, warned(v1alpha1.ReasonIdentifierProblem, "already running"))
+	s.awaitConditions(port, isReady, hasWarning(v1alpha1.ReasonIdentifierProblem, "already running"))
 
 	s.updateKeaConfig(func(dhcp4 jsonObject) {
 		jsonObjects(dhcp4["subnet4"])[0]["pools"] = []jsonObject{{"pool": addressOf(100) + "/32"}}
@@ -211,7 +210,7 @@ func TestSiblingSubnetWithoutReservations(t *testing.T) {
 	own.SharedNetwork = "floor"
 	guests := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", SharedNetwork: "floor", Extra: jsonObject{"reservations-in-subnet": false}}
 	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{own, guests}})
-	mayBeIgnored := warned(v1alpha1.ReasonMayBeIgnored, "10.124.0.0/24")
+	mayBeIgnored := hasWarning(v1alpha1.ReasonMayBeIgnored, "10.124.0.0/24")
 
 	t.Log("A reservation that cannot harm is written with a warning, and is restored although the machine runs.")
 	s.awaitConditions(s.createReservation(1, reservationParams{IPAddress: addressOf(101)}), isReady, mayBeIgnored)

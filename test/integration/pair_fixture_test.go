@@ -72,7 +72,7 @@ func (p *pair) awaitBothServers() {
 	p.t.Helper()
 	p.awaitServingCount("2/2")
 	if p.kea1.subnetID == p.kea2.subnetID && !p.subnetsDiffer {
-		p.awaitConditions(p.newConfig(), someServe, isHealthy)
+		p.awaitConditions(p.newConfig(), isReady, isHealthy)
 	}
 }
 

@@ -28,7 +28,7 @@ func TestPairReplicates(t *testing.T) {
 	r := p.newReservation("vm01", reservationParams{HWAddress: mac, Hostname: new("vm01")})
 	p.createObject(r)
 	// Kea replicates leases of DHCP traffic, and not those that are added by command.
-	(&fixture{t: t, kea: p.kea2.Kea}).sendMapCommand("lease4-add", jsonObject{
+	(&fixture{t: t, kea: p.kea2.Kea}).sendCommand("lease4-add", jsonObject{
 		"ip-address": "10.123.0.150",
 		"hw-address": mac,
 		"subnet-id":  p.kea2.subnetID,
@@ -48,8 +48,7 @@ func TestPairReplicates(t *testing.T) {
 		expectEqual(t, "the new address on "+m.name, m.getHostAddress(mac), addr("10.123.0.51"))
 	}
 	p.awaitReservationsIdle(r)
-	p.deleteObject(r)
-	p.awaitDeletion(r)
+	p.deleteObjectAndWait(r)
 	for _, m := range p.getMembers() {
 		expectEqual(t, m.name+" has nothing", m.getHost(mac) == nil, true)
 	}
@@ -71,7 +70,7 @@ func TestPairHangs(t *testing.T) {
 	p.awaitConditions(added, readyExceptOn(p.kea2)...)
 	p.awaitConditions(changed, readyExceptOn(p.kea2)...)
 	p.awaitConditions(deleted, isNotSynced("cannot remove the reservation from kea2"))
-	p.awaitConditions(p.newConfig(), someServe, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: p.kea2.name})
+	p.awaitConditions(p.newConfig(), isReady, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: p.kea2.name})
 	expectEqual(t, "the new address on kea1", p.kea1.getHostAddress(macOf(4)), addr("10.123.0.4"))
 	expectEqual(t, "the changed address on kea1", p.kea1.getHostAddress(macOf(2)), addr("10.123.0.20"))
 	expectEqual(t, "kea1 has nothing of the deleted one", p.kea1.getHost(macOf(3)) == nil, true)

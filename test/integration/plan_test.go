@@ -50,7 +50,7 @@ func TestPlanThenApply(t *testing.T) {
 		if l.ClientID != "" {
 			lease["client-id"] = l.ClientID
 		}
-		fx.sendMapCommand("lease4-add", lease)
+		fx.sendCommand("lease4-add", lease)
 	}
 	// The first snapshot must contain the scenario, because the provider relies on a recent snapshot of the leases.
 	fx.createObject(fx.newConfig())
@@ -137,14 +137,14 @@ func TestPlanCluster(t *testing.T) {
 	expectContains(t, "the plan for an unknown IPv6 subnet", strings.Join(actionsOf(runPlan(t, 1, "", bothDaemons...)), "\n"), "waiting NetworkConfiguration vm1")
 	setIPv6Prefix("2001:db8:123::/64")
 	const duid = "00:02:00:00:ab:11:00:00:00:02"
-	kea6.sendMapCommand("lease6-add", jsonObject{
+	kea6.sendCommand("lease6-add", jsonObject{
 		"ip-address": "2001:db8:123::101",
 		"duid":       "00:03:00:01:" + macOf(1),
 		"iaid":       1,
 		"hw-address": macOf(1),
 	})
-	kea6.sendMapCommand("lease6-add", jsonObject{"ip-address": "2001:db8:123::102", "duid": duid, "iaid": 1})
-	fx.sendMapCommand("lease4-update", jsonObject{"ip-address": "10.123.0.112", "hw-address": macOf(2), "client-id": "ff:00:00:00:01:" + duid})
+	kea6.sendCommand("lease6-add", jsonObject{"ip-address": "2001:db8:123::102", "duid": duid, "iaid": 1})
+	fx.sendCommand("lease4-update", jsonObject{"ip-address": "10.123.0.112", "hw-address": macOf(2), "client-id": "ff:00:00:00:01:" + duid})
 	var planned []string
 	for _, e := range runPlan(t, 1, "", bothDaemons...).Entries {
 		if e.Kind == v1alpha1.KeaReservation6Kind {

@@ -64,7 +64,7 @@ func restoreBackupAfterKeaRestart(s *site) {
 	s.adoptFromGit("")
 
 	s.provider.stop()
-	s.sendMapCommand("lease4-wipe", jsonObject{"subnet-id": 0})
+	s.sendCommand("lease4-wipe", jsonObject{"subnet-id": 0})
 	s.kea.Restart(s.t)
 	backup := s.createBackup()
 	s.ownCluster.deleteAllObjects()

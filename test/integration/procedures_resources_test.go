@@ -43,8 +43,7 @@ func preventAdoption(s *site) {
 	s.createObject(n)
 	s.awaitConditions(n, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
 	s.runShell(s.getManualCode(compositionPage, "confirm-removals"))
-	s.deleteObject(n)
-	s.awaitDeletion(n)
+	s.deleteObjectAndWait(n)
 }
 
 func importHandMade(s *site) {
@@ -120,7 +119,7 @@ func (s *site) deleteNetwork() *v1alpha1.KeaSubnet {
 func (s *site) expireLeases() {
 	s.t.Helper()
 	for _, address := range []string{"10.70.0.4", "10.70.0.5"} {
-		s.sendMapCommand("lease4-del", jsonObject{"ip-address": address})
+		s.sendCommand("lease4-del", jsonObject{"ip-address": address})
 	}
 }
 
@@ -136,8 +135,7 @@ func deleteSubnetAfterLeases(s *site) {
 
 func deleteGeneratedSubnet(s *site) {
 	deleted := s.awaitKeaSubnet()
-	s.deleteObject(deleted)
-	s.awaitDeletion(deleted)
+	s.deleteObjectAndWait(deleted)
 	updateObject(s.fixture, s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Comment = new("edited") })
 }
 
@@ -185,8 +183,7 @@ func (s *site) orphanPrinter() {
 	s.t.Helper()
 	r := s.awaitReservationOf(printer)
 	updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = withoutDelete })
-	s.deleteObject(r)
-	s.awaitDeletion(r)
+	s.deleteObjectAndWait(r)
 }
 
 func keepOrphan(s *site) {
@@ -204,7 +201,7 @@ func deleteOrphan(s *site) {
 	if err := json.Unmarshal([]byte(text), &request); err != nil {
 		s.t.Fatal(err)
 	}
-	s.sendMapCommand(request.Command, request.Arguments)
+	s.sendCommand(request.Command, request.Arguments)
 }
 
 func keepOrphanedSubnet(s *site) {
@@ -237,9 +234,8 @@ func enableConfigWrite(s *site) {
 
 func enableAndDisableDHCPv6(s *site) {
 	s.updateDHCP6URL(testenv.StartKea(s.t, testenv.KeaOptions{DHCPv6: true}).URL)
-	r := s.createReadyReservation6(s.newStaticReservation6())
-	s.deleteObject(r)
-	s.awaitDeletion(r)
+	r := s.createReadyReservation6(s.newReservation6("static-ipv6", mac, ip6("50")))
+	s.deleteObjectAndWait(r)
 	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.DHCP6 = nil })
 	s.awaitSnapshots(2)
 }
@@ -305,6 +301,5 @@ func moveToDatabaseAndBack(s *site) {
 	restart(nil)
 	s.awaitSiteHosts(inMemory)
 	r := s.createReadyReservation(s.newNumberedReservation(10))
-	s.deleteObject(r)
-	s.awaitDeletion(r) // The deletion does not wait for the removed database.
+	s.deleteObjectAndWait(r) // The deletion does not wait for the removed database.
 }

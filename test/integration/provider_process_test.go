@@ -64,7 +64,7 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	p.cmd.Env = slices.Concat(testenv.ProviderEnviron(), []string{"KUBECONFIG=" + file, "KUBE_CACHE_MUTATION_DETECTOR=true"}, env)
 	p.cmd.Stdout = log
 	p.cmd.Stderr = log
-	p.cmd.SysProcAttr = mortal()
+	testenv.DieWithParent(p.cmd)
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start the provider: %w", err)
 	}

@@ -40,19 +40,17 @@ func TestDHCP6Servers(t *testing.T) {
 		return err
 	}
 	config := fx.newConfigRef()
-	isHealthy := condition{Type: v1alpha1.TypeHealthy, Status: corev1.ConditionTrue}
 	noDHCP6 := condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: connection.ErrNoDHCP6.Error()}
 
 	t.Log("Without spec.dhcp6, a KeaReservation6 reports the cause and can be deleted.")
-	r6 := fx.newStaticReservation6()
+	r6 := fx.newReservation6("static-ipv6", mac, ip6("50"))
 	fx.createObject(r6)
 	fx.awaitConditions(r6, noDHCP6)
-	fx.deleteObject(r6)
-	fx.awaitDeletion(r6)
+	fx.deleteObjectAndWait(r6)
 
 	t.Log("A URL that reaches the other daemon is reported.")
 	fx.updateDHCP6URL(fx.kea.URL)
-	r6 = fx.newStaticReservation6()
+	r6 = fx.newReservation6("static-ipv6", mac, ip6("50"))
 	fx.createObject(r6)
 	fx.awaitConditions(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonUnexpectedAnswer, "the server is kea-dhcp4"), dhcp6NotReady("", "list the same URL"))
 	fx.awaitConditions(r6, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "the server is kea-dhcp4"})
@@ -79,8 +77,7 @@ func TestDHCP6Servers(t *testing.T) {
 	fx.awaitConditions(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonUnreachable, "server kea1"))
 	r4 := fx.createReadyReservation(fx.newNumberedReservation(11))
 	fx.awaitHost(macOf(11), "10.123.0.11")
-	fx.deleteObject(r4)
-	fx.awaitDeletion(r4)
+	fx.deleteObjectAndWait(r4)
 	fx.awaitNoHosts()
 	metrics, err := fx.provider.getMetrics(t.Context())
 	for _, want := range []string{`config_up{config=%q,daemon=""} 1`, `config_up{config=%q,daemon="dhcp6"} 0`, `server_up{config=%q,daemon="dhcp6",server="kea1"} 0`} {
@@ -122,7 +119,7 @@ func TestDHCP6Servers(t *testing.T) {
 	if inKea6(t.Context()) == nil {
 		t.Error("the deleted reservation is still in kea-dhcp6")
 	}
-	r6 = fx.newStaticReservation6()
+	r6 = fx.newReservation6("static-ipv6", mac, ip6("50"))
 	fx.createObject(r6)
 	fx.awaitConditions(r6, isReady)
 	orphans, err := providerconfig.OrphanLister{
@@ -170,8 +167,7 @@ func (c *cluster) testDHCP6AfterUpgrade(fx *fixture) {
 		unused.Name = "unused"
 		fx.createObject(unused)
 		fx.awaitConditions(unused, isReady)
-		fx.deleteObject(unused)
-		fx.awaitDeletion(unused)
+		fx.deleteObjectAndWait(unused)
 	}
 	deleteUnusedConfig()
 	c.installCRDs("kea.crossplane.io_keareservation6s.yaml")
@@ -202,7 +198,7 @@ func (c *cluster) testDHCP6AfterUpgrade(fx *fixture) {
 
 	fx.updateDHCP6URL(testenv.StartKea(c.t, testenv.KeaOptions{DHCPv6: true}).URL)
 	fx.awaitConditions(config, isReady, dhcp6NotReady(v1alpha1.ReasonKindNotServed, "cannot reconcile KeaReservation6s"))
-	r6 := fx.newStaticReservation6()
+	r6 := fx.newReservation6("static-ipv6", mac, ip6("50"))
 	fx.createObject(r6)
 	c.grantPermissions("keareservation6s", rbacv1.PolicyRule{
 		APIGroups: []string{v1alpha1.Group},
@@ -211,8 +207,7 @@ func (c *cluster) testDHCP6AfterUpgrade(fx *fixture) {
 	})
 	fx.awaitConditions(r6, isReady, isSynced)
 	fx.awaitConditions(config, isDHCP6Ready)
-	fx.deleteObject(r6)
-	fx.awaitDeletion(r6)
+	fx.deleteObjectAndWait(r6)
 
 	// The missing CRD of KeaSubnet6 matters only with a template.
 	if strings.Contains(strings.ToLower(c.provider.getLog()), "keasubnet6") || fx.countCommands("subnet6-get") > 0 {

@@ -49,8 +49,7 @@ func TestProviderConfigDeletion(t *testing.T) {
 	fx.deleteObject(second)
 	fx.awaitDeletion(config)
 	fx.awaitNoHost(macOf(12))
-	fx.deleteObject(late)
-	fx.awaitDeletion(late)
+	fx.deleteObjectAndWait(late)
 }
 
 // TestNamespaceDeletion: a namespace that is deleted takes a ProviderConfig, its Secret and the
@@ -72,7 +71,6 @@ func TestNamespaceDeletion(t *testing.T) {
 		fx.createReadyReservation(r)
 	}
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}
-	fx.deleteObject(ns)
-	fx.awaitDeletion(ns)
+	fx.deleteObjectAndWait(ns)
 	fx.awaitNoHosts()
 }

@@ -129,7 +129,7 @@ func TestReloadWhileBlocked(t *testing.T) {
 			updateObject(fx, r, mistake)
 			fx.awaitConditions(r, syncedButNotReady(reason, "")...)
 
-			fx.sendMapCommand("config-reload", nil)
+			fx.sendCommand("config-reload", nil)
 			fx.awaitHost(mac, addressOf(50))
 			expectEqual(t, "the address after the reload", fx.requestLease(relay, mac), addressOf(50))
 			has := fx.getHost(mac)
@@ -189,7 +189,7 @@ func TestAllocationWhileBackupIsDown(t *testing.T) {
 				fx.awaitConditions(config, isHealthy)
 				keas[2].Kill()
 			}
-			fx.awaitConditions(config, someServe, condition{Type: isHealthy.Type, Status: "False", Message: "kea3"})
+			fx.awaitConditions(config, isReady, condition{Type: isHealthy.Type, Status: "False", Message: "kea3"})
 
 			fx.awaitAddress(fx.createAllocatingReservation(1, allocateBetween(10, 10)), addressOf(10))
 			testenv.Eventually(t, "the pair to serve the device", func(context.Context) error {

@@ -125,8 +125,7 @@ func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 
 	t.Log("The new KeaReservation6 is not mistaken for a restored one, whose deletion would wait.")
 	fx.deleteObject(m.nc)
-	fx.deleteObject(moved)
-	fx.awaitDeletion(moved)
+	fx.deleteObjectAndWait(moved)
 }
 
 // TestTemplateMatchClientID checks that a machine keeps its allocated address through a network boot.

@@ -175,8 +175,7 @@ func TestRecipeVirtualIP(t *testing.T) {
 	if requests() == address {
 		t.Errorf("Kea offers the virtual IP address %s to a client that requests it", address)
 	}
-	r.deleteObject(vip)
-	r.awaitDeletion(vip)
+	r.deleteObjectAndWait(vip)
 	if got := requests(); got != address {
 		t.Errorf("after the deletion, a client that requests %s is offered %s", address, got)
 	}

@@ -90,8 +90,10 @@ func TestUndoPrune(t *testing.T) {
 		rs = append(rs, s.createReservation(i+1, p))
 	}
 	before := s.awaitDistinctAddresses(rs...)
-	s.sendMapCommand("lease4-del", jsonObject{"ip-address": off})
-	s.deleteReservationsAndWait(rs...)
+	s.sendCommand("lease4-del", jsonObject{"ip-address": off})
+	for _, r := range rs {
+		s.deleteObjectAndWait(r)
+	}
 	if err := relay.Renew(macOf(1), addr(running), testenv.Patience); err != nil {
 		t.Errorf("the renewal during the delay: %v", err)
 	}
@@ -122,7 +124,7 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	s.awaitAddress(r, addressOf(40))
 	updateObject(s.fixture, r, withAddress(addressOf(50)))
 	s.awaitAddress(r, addressOf(50))
-	s.deleteReservationsAndWait(r)
+	s.deleteObjectAndWait(r)
 
 	s.kea.Restart(t)
 	awaitHold(s.fixture, 1, true)
@@ -149,7 +151,7 @@ func TestUndoCRDDeletion(t *testing.T) {
 	if err := s.relay.Renew(macOf(1), addr(address), testenv.Patience); err != nil {
 		t.Errorf("the renewal during the delay: %v", err)
 	}
-	s.sendMapCommand("lease4-del", jsonObject{"ip-address": address})
+	s.sendCommand("lease4-del", jsonObject{"ip-address": address})
 
 	c.installCRDs(reservationCRD)
 	s.awaitAddress(s.createReservation(1, reservationParams{}), address)
@@ -203,7 +205,7 @@ func TestReleaseOnTime(t *testing.T) {
 	rs := []*v1alpha1.KeaReservation{s.createReservation(1011, reservationParams{}), s.createReservation(1012, reservationParams{}), s.createReservation(1013, reservationParams{IPAddress: stranger})}
 	s.awaitDistinctAddresses(rs...)
 	s.backdateLease(macOf(1012), renewing)
-	s.deleteReservationsAndWait(rs[1])
+	s.deleteObjectAndWait(rs[1])
 	hold, _ := ownership.HoldOf(s.getHost(macOf(1012)).UserContext)
 	testenv.Eventually(t, "a renewal after the deletion", func(ctx context.Context) error {
 		renewed := s.relay.Renew(macOf(1012), addr(renewing), time.Second)
@@ -213,7 +215,8 @@ func TestReleaseOnTime(t *testing.T) {
 		}
 		return errors.Join(renewed, err)
 	})
-	s.deleteReservationsAndWait(rs[0], rs[2])
+	s.deleteObjectAndWait(rs[0])
+	s.deleteObjectAndWait(rs[2])
 	for n := 1011; n <= 1013; n++ {
 		awaitHostReleased(t, s.keaClient, 1, n)
 	}
@@ -237,7 +240,7 @@ func TestMachinesPassThroughPool(t *testing.T) {
 			for n := tc.first; n <= tc.last; n++ {
 				r := s.createReservation(n, reservationParams{})
 				s.awaitAddress(r, awaitLease(t, s.relay, macOf(n)))
-				s.deleteReservationsAndWait(r)
+				s.deleteObjectAndWait(r)
 			}
 		})
 	}
@@ -249,7 +252,7 @@ func TestHeldAddressIsWanted(t *testing.T) {
 	address := awaitLease(t, s.relay, macOf(1021))
 	old := s.createReservation(1021, reservationParams{})
 	s.awaitAddress(old, address)
-	s.deleteReservationsAndWait(old)
+	s.deleteObjectAndWait(old)
 
 	t.Log("Another namespace gets neither the address nor the device.")
 	other := relayedSite{s.newFixture(t, s.kea), s.relay}
@@ -258,7 +261,7 @@ func TestHeldAddressIsWanted(t *testing.T) {
 		r.Spec.ProviderConfigReference.Name = s.namespace
 		other.createObject(r)
 		other.awaitConditions(r, syncedButNotReady(want, "is released at 20")...)
-		other.deleteReservationsAndWait(r)
+		other.deleteObjectAndWait(r)
 	}
 	awaitHold(s.fixture, 1021, true)
 
@@ -267,7 +270,7 @@ func TestHeldAddressIsWanted(t *testing.T) {
 	s.awaitOffer(macOf(1023), address, "")
 
 	t.Log("The remedy for another namespace works: the adopt annotation takes a held reservation over.")
-	s.deleteReservationsAndWait(s.createReadyReservation(s.newReservation("vm1024", reservationParams{HWAddress: macOf(1024), IPAddress: addressOf(24)})))
+	s.deleteObjectAndWait(s.createReadyReservation(s.newReservation("vm1024", reservationParams{HWAddress: macOf(1024), IPAddress: addressOf(24)})))
 	r := other.newReservation("vm1024", reservationParams{HWAddress: macOf(1024)})
 	r.Spec.ProviderConfigReference.Name = s.namespace
 	other.createObject(r)
@@ -284,7 +287,7 @@ func TestEarlyReleaseKeepsLeaseOfNamedDevice(t *testing.T) {
 	elsewhere := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24"}
 	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), elsewhere}}, withRelease(time.Hour, true))
 	address := awaitLease(t, s.relay, macOf(1025))
-	s.deleteReservationsAndWait(s.createReadyReservation(s.newReservation("old", reservationParams{HWAddress: macOf(1025), IPAddress: address})))
+	s.deleteObjectAndWait(s.createReadyReservation(s.newReservation("old", reservationParams{HWAddress: macOf(1025), IPAddress: address})))
 	s.createReadyReservation(s.newReservation("moved", reservationParams{Subnet: elsewhere.Prefix, HWAddress: macOf(1025), IPAddress: "10.124.0.25"}))
 
 	s.awaitConditions(s.createReservation(1026, reservationParams{IPAddress: address}), isReady)
@@ -298,9 +301,9 @@ func TestFullRangeReleasesOldest(t *testing.T) {
 	first := s.createReservation(1, reservationParams{Allocate: from})
 	second := s.createReservation(2, reservationParams{Allocate: from})
 	before := s.awaitDistinctAddresses(first, second)
-	s.deleteReservationsAndWait(second)
+	s.deleteObjectAndWait(second)
 	s.awaitSnapshots(2) // The marker records whole seconds.
-	s.deleteReservationsAndWait(first)
+	s.deleteObjectAndWait(first)
 	s.awaitAddress(s.createReservation(3, reservationParams{Allocate: from}), before["vm2"])
 	s.awaitOffer(macOf(3), before["vm2"], "")
 	awaitHold(s.fixture, 1, true)
@@ -357,13 +360,13 @@ func TestLeasesThatStay(t *testing.T) {
 	renamed := s.newReservation("renamed", reservationParams{HWAddress: macOf(1031)})
 	s.createObject(renamed)
 	s.awaitConditions(renamed, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, "")...)
-	s.deleteReservationsAndWait(old)
+	s.deleteObjectAndWait(old)
 	s.awaitConditions(renamed, isReady)
 
 	s.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(1032)), IPAddress: addr(leases[1032])})
 	neverOwner := s.createReservation(1032, reservationParams{IPAddress: addressOf(12)})
 	s.awaitConditions(neverOwner, syncedButNotReady(v1alpha1.ReasonAddressDiffers, "")...)
-	s.deleteReservationsAndWait(neverOwner)
+	s.deleteObjectAndWait(neverOwner)
 
 	s.createNetworkNamespace(subnet)
 	nc := s.newNetworkConfiguration("machine", macOf(1033))
@@ -392,7 +395,7 @@ func TestReleaseOnReturningServer(t *testing.T) {
 	}
 	p.awaitSnapshots(4)
 	r := p.createReadyReservation(p.newReservation("vm1", reservationParams{HWAddress: macOf(1041)}))
-	p.deleteReservationsAndWait(r)
+	p.deleteObjectAndWait(r)
 	awaitHold(p.fixture, 1041, true)
 	p.kea2.Hang(t)
 	awaitHostReleased(t, p.kea1.keaClient, 1, 1041)
@@ -462,8 +465,7 @@ func TestReplacedCardInDHCPv6(t *testing.T) {
 	replaced := &dualStackMachine{mac: macOf(1052), duid: "00:03:00:01:" + macOf(1052)}
 	address := fx.requestLease6(old)
 	r := fx.createReadyReservation6(fx.newReservation6("old", old.mac, address.String()))
-	fx.deleteObject(r)
-	fx.awaitDeletion(r)
+	fx.deleteObjectAndWait(r)
 	fx.createReadyReservation6(fx.newReservation6("replaced", replaced.mac, address.String()))
 	expectEqual(t, "the new card's lease", fx.requestLease6(replaced), address)
 }

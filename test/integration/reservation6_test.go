@@ -66,8 +66,7 @@ func TestReservation6Leases(t *testing.T) {
 		expectContains(t, "Ready", byMAC.GetCondition(xpv2.TypeReady).Message, "link-layer DUID", "option 79", "spec.forProvider.identifier")
 		fx.updateReservation6(byMAC, func(p *reservation6Params) { p.IPAddresses = []string{leased} })
 		fx.awaitConditions(byMAC, isReady, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, leased+" is leased under DUID "+duid))
-		fx.deleteObject(byMAC)
-		fx.awaitDeletion(byMAC)
+		fx.deleteObjectAndWait(byMAC)
 
 		r := fx.newReservation6("by-duid", "")
 		r.Spec.ForProvider.Identifier = &v1alpha1.Identifier6{Type: v1alpha1.IdentifierTypeDUID, Value: strings.ToUpper(duid)}
@@ -87,8 +86,7 @@ func TestReservation6WithoutServers(t *testing.T) {
 	r := fx.newReservation6("vm1", macOf(1), ip6("1"))
 	fx.createObject(r)
 	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "spec.dhcp6 is not set"})
-	fx.deleteObject(r)
-	fx.awaitDeletion(r)
+	fx.deleteObjectAndWait(r)
 }
 
 // TestReservation6InMemory covers the writes to kea-dhcp6's memory.
@@ -243,13 +241,11 @@ func TestReservation6InDatabase(t *testing.T) {
 		hw := macOf(30)
 		r4 := fx4.createReadyReservation(fx4.newNumberedReservation(30))
 		r6 := fx.createReadyReservation6(fx.newReservation6("vm30", hw, ip6("30")))
-		fx.deleteObject(r6)
-		fx.awaitDeletion(r6)
+		fx.deleteObjectAndWait(r6)
 		fx.awaitHostAddresses(kea.TargetDatabase, hw)
 		expectEqual(t, "the DHCPv4 host exists", fx4.getHostIn(kea.TargetDatabase, hw) != nil, true)
 		fx.createReadyReservation6(fx.newReservation6("vm30", hw, ip6("30")))
-		fx.deleteObject(r4)
-		fx.awaitDeletion(r4)
+		fx.deleteObjectAndWait(r4)
 		expectEqual(t, "the DHCPv6 host exists", fx.getHostIn(kea.TargetDatabase, hw) != nil, true)
 	})
 
@@ -297,8 +293,7 @@ func TestReservation6InDatabase(t *testing.T) {
 		meta.AddAnnotations(r6, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 		fx.createObject(r6)
 		fx.awaitConditions(r6, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, "belongs to KeaReservation "+fx.namespace+"/vm50: its row")...)
-		fx.deleteObject(r6)
-		fx.awaitDeletion(r6)
+		fx.deleteObjectAndWait(r6)
 		expectBothHalves(t, 50)
 	})
 }

@@ -211,7 +211,7 @@ func reuseAfterLastLease(fx *reuseFixture) {
 	fx.reassignPrefixes()
 	fx.awaitRefusal()
 
-	fx.sendMapCommand("lease4-del", jsonObject{"ip-address": fx.leased})
+	fx.sendCommand("lease4-del", jsonObject{"ip-address": fx.leased})
 	fx.awaitDeletion(fx.newFirstNamespaceRef())
 	created := fx.next.awaitSubnetWithPrefix(reusedPrefix)
 	expectEqual(fx.t, "the start of the pool", created.Status.AtProvider.Pools[0].First, "10.20.0.4")

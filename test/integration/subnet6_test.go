@@ -108,7 +108,7 @@ func TestSubnet6WithMachine(t *testing.T) {
 	fx.awaitConditions(fx.newConfigRef(), isDHCP6Ready, condition{Type: v1alpha1.TypeDHCP6Healthy, Status: corev1.ConditionTrue})
 
 	t.Log("The deletion waits for the leases of addresses and of prefixes.")
-	fx.sendMapCommand("lease6-add", jsonObject{
+	fx.sendCommand("lease6-add", jsonObject{
 		"ip-address": "2001:db8:9000::",
 		"type":       "IA_PD",
 		"prefix-len": 56,
@@ -116,16 +116,15 @@ func TestSubnet6WithMachine(t *testing.T) {
 		"iaid":       1,
 		"subnet-id":  id,
 	})
-	fx.deleteObject(r)
-	fx.awaitDeletion(r)
+	fx.deleteObjectAndWait(r)
 	fx.deleteObject(s)
 	waits := func(message string) condition {
 		return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
 	}
 	fx.awaitConditions(s, waits("2001:db8:66::10"), waits("patch keasubnet6s lab"))
-	fx.sendMapCommand("lease6-del", jsonObject{"ip-address": "2001:db8:66::10"})
+	fx.sendCommand("lease6-del", jsonObject{"ip-address": "2001:db8:66::10"})
 	fx.awaitConditions(s, waits("1 active lease (2001:db8:9000::/56)"))
-	fx.sendMapCommand("lease6-del", jsonObject{"ip-address": "2001:db8:9000::", "type": "IA_PD"})
+	fx.sendCommand("lease6-del", jsonObject{"ip-address": "2001:db8:9000::", "type": "IA_PD"})
 	fx.awaitDeletion(s)
 	awaitSubnetInKea(t, fx.keaClient, id, false)
 }
@@ -181,8 +180,8 @@ func TestSubnet6Adoption(t *testing.T) {
 	plain := fx.newSubnet6("plain", "2001:db8:70::/64")
 	fx.createObject(plain)
 	fx.awaitConditions(plain, readyOnAllServers...)
-	fx.sendMapCommand("subnet6-del", jsonObject{"id": 7})
-	fx.sendMapCommand("subnet6-del", jsonObject{"id": *plain.Status.AtProvider.SubnetID})
+	fx.sendCommand("subnet6-del", jsonObject{"id": 7})
+	fx.sendCommand("subnet6-del", jsonObject{"id": *plain.Status.AtProvider.SubnetID})
 	awaitSubnetInKea(t, fx.keaClient, 7, true)
 	awaitSubnetInKea(t, fx.keaClient, uint32(*plain.Status.AtProvider.SubnetID), true)
 	if diff := cmp.Diff(before, read()); diff != "" {
@@ -193,7 +192,7 @@ func TestSubnet6Adoption(t *testing.T) {
 	member := fx.newSubnet6("member", "2001:db8:68::/64")
 	fx.createObject(member)
 	fx.awaitConditions(member, readyOnAllServers...)
-	fx.sendMapCommand("config-write", jsonObject{})
+	fx.sendCommand("config-write", jsonObject{})
 	saved, err := os.ReadFile(fx.kea.Config)
 	if err != nil || !bytes.Contains(saved, []byte(`"2001:db8:70::/64"`)) || bytes.Contains(saved, []byte(kea.TemporaryNetwork)) {
 		t.Errorf("want the restored subnets outside any shared network, got the error %v and the file:\n%s", err, saved)
@@ -325,7 +324,7 @@ func TestSubnet6OfNetwork(t *testing.T) {
 		return err
 	})
 	fx.deleteObject(m.nc)
-	(&fixture{t: t, kea: fx.kea6}).sendMapCommand("lease6-del", jsonObject{"ip-address": got})
+	(&fixture{t: t, kea: fx.kea6}).sendCommand("lease6-del", jsonObject{"ip-address": got})
 	fx.deleteObject(nn)
 	fx.awaitDeletion(s)
 	awaitSubnetInKea(t, fx.kea6Client, uint32(*s.Status.AtProvider.SubnetID), false)

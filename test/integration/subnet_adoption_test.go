@@ -62,7 +62,7 @@ func TestHandWrittenSubnet(t *testing.T) {
 		Reason:  v1alpha1.ReasonRefused,
 		Message: "overlaps pool 10.20.0.100-10.20.0.200",
 	})
-	fx.sendMapCommand("subnet4-del", jsonObject{"id": id})
+	fx.sendCommand("subnet4-del", jsonObject{"id": id})
 	awaitSubnetInKea(t, fx.keaClient, id, true)
 	check()
 }

@@ -113,7 +113,7 @@ func TestSubnetObstacles(t *testing.T) {
 	fx := newFixture(t, o1, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
 	})
-	fx.awaitConditions(fx.newConfigRef(), someServe, isHealthy)
+	fx.awaitConditions(fx.newConfigRef(), isReady, isHealthy)
 	cases := []struct {
 		name    string
 		p       v1alpha1.KeaSubnetParameters
@@ -124,11 +124,11 @@ func TestSubnetObstacles(t *testing.T) {
 	}{
 		{
 			"overlap", v1alpha1.KeaSubnetParameters{Subnet: "10.70.3.0/24"}, v1alpha1.ReasonSubnetOverlaps, "server kea1 has 10.70.0.0/16 (subnet-id 70)",
-			func(*v1alpha1.KeaSubnet) { fx.sendMapCommand("subnet4-del", jsonObject{"id": 70}) },
+			func(*v1alpha1.KeaSubnet) { fx.sendCommand("subnet4-del", jsonObject{"id": 70}) },
 		},
 		{
 			"ids", v1alpha1.KeaSubnetParameters{Subnet: "10.71.0.0/24"}, v1alpha1.ReasonSubnetIDsDiffer, "ID 5 on server kea1 and ID 7 on server kea2",
-			func(*v1alpha1.KeaSubnet) { fx.sendMapCommand("subnet4-del", jsonObject{"id": 5}) },
+			func(*v1alpha1.KeaSubnet) { fx.sendCommand("subnet4-del", jsonObject{"id": 5}) },
 		},
 		{
 			"phones", v1alpha1.KeaSubnetParameters{Subnet: phones.Prefix}, v1alpha1.ReasonOpaqueOption, "vendor-encapsulated-options",
@@ -148,7 +148,7 @@ func TestSubnetObstacles(t *testing.T) {
 				SharedNetworkName: new("floor-1"),
 			}, v1alpha1.ReasonSharedNetworkNotFound, "server kea2 has no shared network floor-1",
 			func(*v1alpha1.KeaSubnet) {
-				(&fixture{t: t, kea: second.Kea}).sendMapCommand("network4-add", jsonObject{"shared-networks": []jsonObject{{"name": "floor-1", "subnet4": []jsonObject{}}}})
+				(&fixture{t: t, kea: second.Kea}).sendCommand("network4-add", jsonObject{"shared-networks": []jsonObject{{"name": "floor-1", "subnet4": []jsonObject{}}}})
 			},
 		},
 		{

@@ -234,8 +234,7 @@ func TestSubnetPair(t *testing.T) {
 			updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) {
 				metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationKeyConfirmRemovals, "true")
 			})
-			p.deleteObject(n)
-			p.awaitDeletion(n)
+			p.deleteObjectAndWait(n)
 			d.stop()
 			p.expectNoLeaseConflicts()
 
@@ -265,7 +264,7 @@ func TestSubnetPair(t *testing.T) {
 func TestSubnetAdoptedByPair(t *testing.T) {
 	t.Parallel()
 	p, relay := newRelayedPair(t, testenv.LoadBalancing)
-	p.sendMapCommand("subnet4-add", jsonObject{"subnet4": []jsonObject{{
+	p.sendCommand("subnet4-add", jsonObject{"subnet4": []jsonObject{{
 		"id":     7,
 		"subnet": "10.64.3.0/24",
 		"pools":  []jsonObject{{"pool": "10.64.3.4 - 10.64.3.254", "pool-id": 1}},
@@ -310,7 +309,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	p.awaitConditions(p.newConfig(), isHealthy)
 
 	cut.Store(true)
-	p.awaitConditions(p.newConfig(), someServe, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
+	p.awaitConditions(p.newConfig(), isReady, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
 	n := p.newSubnet("web", v1alpha1.KeaSubnetParameters{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}})
 	p.createObject(n)
 	p.awaitConditions(n, condition{
@@ -325,14 +324,14 @@ func TestSubnetWithoutPartner(t *testing.T) {
 
 	// A change waits, too, while devices are served as before.
 	cut.Store(true)
-	p.awaitConditions(p.newConfig(), someServe, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
+	p.awaitConditions(p.newConfig(), isReady, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
 	updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("new") })
 	p.awaitConditions(n, isReady, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "server kea2 cannot be reached"})
 	cut.Store(false)
 	p.awaitConditions(n, readyOnAllServers...)
 
 	p.kea2.Stop()
-	p.sendMapCommand("ha-maintenance-start", nil) // kea1 gives up a partner that does not answer this.
+	p.sendCommand("ha-maintenance-start", nil) // kea1 gives up a partner that does not answer this.
 	d := startDevices(t, relay, macOf(1), macOf(2))
 	down := p.newSubnet("db", v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
 	p.createObject(down)

@@ -93,7 +93,7 @@ func TestRestoreFetchesLeases(t *testing.T) {
 		p.kea1.Stop()
 		standby := *p.fixture
 		standby.kea = p.kea2.Kea
-		standby.sendMapCommand("ha-maintenance-start", nil) // The standby takes over from a partner that does not answer.
+		standby.sendCommand("ha-maintenance-start", nil) // The standby takes over from a partner that does not answer.
 		first := awaitLeaseIn(t, relay, macOf(1), "10.64.3.1")
 		p.kea1.Start(t)
 		p.kea1.AwaitHAState(t, testenv.HotStandby)
@@ -200,7 +200,7 @@ func TestLeasesLostAtRestart(t *testing.T) {
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
 	n := fx.createSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
-	fx.awaitConditions(n, isReady, warned(v1alpha1.ReasonLeasesLostAtRestart, "ConfigWrite"))
+	fx.awaitConditions(n, isReady, hasWarning(v1alpha1.ReasonLeasesLostAtRestart, "ConfigWrite"))
 	leased := awaitLeaseIn(t, relay, macOf(1), "10.64.3.1")
 	fx.kea.Restart(t)
 	expectEqual(t, "the second device's address", awaitLeaseIn(t, relay, macOf(2), "10.64.3.1"), leased)
@@ -282,8 +282,7 @@ func TestDeleteSubnetWithHeldReservation(t *testing.T) {
 			if err := fx.keaClient.AddReservation(t.Context(), target, held); err != nil {
 				t.Fatal(err)
 			}
-			fx.deleteObject(n)
-			fx.awaitDeletion(n)
+			fx.deleteObjectAndWait(n)
 			if r, err := fx.keaClient.Reservation(t.Context(), kea.TargetDatabase, derivedSubnetID, held.Identifier); err == nil {
 				t.Errorf("the database still has %+v", r)
 			}

@@ -97,9 +97,9 @@ func TestStartUpChecks(t *testing.T) {
 	fx.kea.Restart(t)
 
 	// Kea accepts the same change as a command, and then cannot start.
-	fx.sendMapCommand("network4-subnet-add", jsonObject{"name": "floor", "id": 5})
-	fx.awaitConditions(refused, warned(v1alpha1.ReasonSharedNetworkConflict, "Kea cannot start"))
-	fx.sendMapCommand("config-write", jsonObject{})
+	fx.sendCommand("network4-subnet-add", jsonObject{"name": "floor", "id": 5})
+	fx.awaitConditions(refused, hasWarning(v1alpha1.ReasonSharedNetworkConflict, "Kea cannot start"))
+	fx.sendCommand("config-write", jsonObject{})
 	fx.kea.Stop()
 	if err := fx.kea.TryStart(); err == nil {
 		t.Error("Kea starts although authoritative differs from the shared network")
@@ -115,7 +115,7 @@ func TestHAServerName(t *testing.T) {
 	typo := p.createSubnet("typo", subnetParams{Subnet: "10.5.0.0/24", HAServerName: new("kea-1")})
 	named := p.createSubnet("named", subnetParams{Subnet: "10.6.0.0/24", HAServerName: new("kea1")})
 	p.awaitConditions(typo, syncedButNotReady(v1alpha1.ReasonRefused, "set spec.forProvider.haServerName to one of kea1, kea2")[0])
-	p.awaitConditions(named, isReady, isSynced, warned(v1alpha1.ReasonHAServerName, "haServerName is not applied"))
+	p.awaitConditions(named, isReady, isSynced, hasWarning(v1alpha1.ReasonHAServerName, "haServerName is not applied"))
 	expectEqual(t, "the name beside an unnamed subnet", name(named), nil)
 	p.awaitSubnetIdle(named)
 
@@ -174,8 +174,7 @@ func TestTenantReach(t *testing.T) {
 	fx.kea.Restart(t)
 	awaitSubnetInKea(t, fx.keaClient, id, true)
 	expectEqual(t, "the relay", fx.getSubnetInKea(harmless).RelayAddresses[0], addr("192.0.2.2"))
-	fx.deleteObject(harmless)
-	fx.awaitDeletion(harmless)
+	fx.deleteObjectAndWait(harmless)
 	awaitSubnetInKea(t, fx.keaClient, id, false)
 
 	setAccess([]string{"10.64.0.1"}, []string{"floor"})
@@ -183,8 +182,8 @@ func TestTenantReach(t *testing.T) {
 	fx.awaitConditions(member, isReady, isSynced)
 	expectNoWarning(t, inside)
 	setAccess(nil, nil)
-	fx.awaitConditions(inside, isReady, warned(v1alpha1.ReasonOutsideAccess, "relay 10.64.0.1"))
-	fx.awaitConditions(member, isReady, warned(v1alpha1.ReasonOutsideAccess, `shared network "floor"`))
+	fx.awaitConditions(inside, isReady, hasWarning(v1alpha1.ReasonOutsideAccess, "relay 10.64.0.1"))
+	fx.awaitConditions(member, isReady, hasWarning(v1alpha1.ReasonOutsideAccess, `shared network "floor"`))
 }
 
 // TestSubnetWarnings checks the settings that Kea accepts although they do not work.
@@ -221,17 +220,17 @@ func TestSubnetWarnings(t *testing.T) {
 		OptionData: []v1alpha1.OptionData{{Name: "routers", NeverSend: new(true)}},
 	})
 
-	fx.awaitConditions(nobody, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], warned(v1alpha1.ReasonUndefinedClass, "typo"))
+	fx.awaitConditions(nobody, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], hasWarning(v1alpha1.ReasonUndefinedClass, "typo"))
 	fx.awaitConditions(known, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools")[0])
-	fx.awaitConditions(pooled, isReady, warned(v1alpha1.ReasonRouterAddress, "inside pool"))
-	fx.awaitConditions(outside, isReady, warned(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
-	fx.awaitConditions(nested, isReady, isSynced, warned(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
+	fx.awaitConditions(pooled, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "inside pool"))
+	fx.awaitConditions(outside, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
+	fx.awaitConditions(nested, isReady, isSynced, hasWarning(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
 	fx.awaitConditions(cut, syncedButNotReady(v1alpha1.ReasonRefused, "domain-search")[0])
 	fx.awaitConditions(empty, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "routers")[0])
 	fx.awaitConditions(boot, isReady, isSynced)
 	expectNoWarning(t, boot)
 	fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: mac, Subnet: "10.8.0.0/24", IPAddress: "10.8.0.10"}))
-	fx.awaitConditions(boot, isReady, warned(v1alpha1.ReasonBootClassesOnPool, `"pxe"`))
+	fx.awaitConditions(boot, isReady, hasWarning(v1alpha1.ReasonBootClassesOnPool, `"pxe"`))
 	for _, network := range []string{"10.4.0.1", "10.5.0.1"} {
 		if _, err := relay.Offer(otherMAC, addr(network), time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
 			t.Errorf("a client behind %s gets %v, want no answer", network, err)

@@ -56,7 +56,7 @@ func TestNetworkWithMachines(t *testing.T) {
 	fx.awaitSubnetIdle(n)
 
 	for i := range 12 {
-		fx.sendMapCommand("lease4-add", jsonObject{
+		fx.sendCommand("lease4-add", jsonObject{
 			"ip-address": fmt.Sprintf("10.64.3.%d", 100+i),
 			"hw-address": macOf(100 + i),
 			"subnet-id":  id,

@@ -84,8 +84,7 @@ func TestTidyUp(t *testing.T) {
 	run("kubectl apply --filename=all.yaml")
 	fx.awaitConditions(config, isReady)
 	fx.awaitConditions(late, isReady, isSynced)
-	fx.deleteObject(late)
-	fx.awaitDeletion(late)
+	fx.deleteObjectAndWait(late)
 	written++ // for that one
 	untouched("the Secret was made again")
 

@@ -37,7 +37,7 @@ func TestCircuitIDInSharedSubnet(t *testing.T) {
 	existing := fx.createReservationByIdentifier("existing", v1alpha1.IdentifierTypeCircuitID, "'v1'", reservationParams{IPAddress: addressOf(10)})
 	fx.awaitConditions(existing, isReady)
 	share()
-	fx.awaitConditions(existing, isReady, warned(v1alpha1.ReasonOutsideAccess, "spec.access[].identifiers"))
+	fx.awaitConditions(existing, isReady, hasWarning(v1alpha1.ReasonOutsideAccess, "spec.access[].identifiers"))
 
 	added := fx.createReservationByIdentifier("added", v1alpha1.IdentifierTypeCircuitID, "'v2'", reservationParams{IPAddress: addressOf(11)})
 	fx.awaitConditions(added, syncedButNotReady(v1alpha1.ReasonNotAllowed, "spec.access[].identifiers")...)
@@ -53,8 +53,7 @@ func TestCircuitIDInSharedSubnet(t *testing.T) {
 		return err
 	})
 	expectEqual(t, "the lease after a restart", awaitLease(t, relay, macOf(2), onCircuit("v1")), addressOf(10))
-	fx.deleteObject(existing)
-	fx.awaitDeletion(existing)
+	fx.deleteObjectAndWait(existing)
 	if awaitLease(t, relay, macOf(2), onCircuit("v1")) == addressOf(10) {
 		t.Error("a machine got the address of a deleted reservation")
 	}
@@ -89,7 +88,7 @@ func TestCompetingBootFile(t *testing.T) {
 			if source == "" && r.GetCondition(v1alpha1.TypeWarning).Status != corev1.ConditionTrue {
 				return nil
 			}
-			return compareConditions(r, []condition{warned(v1alpha1.ReasonOptionProblem, "from "+source+",")})
+			return compareConditions(r, []condition{hasWarning(v1alpha1.ReasonOptionProblem, "from "+source+",")})
 		})
 	}
 	// config-set keeps the host here, so that only the change of the configuration enqueues the resource.
@@ -126,8 +125,7 @@ func TestDeletionKeepsPrefixes(t *testing.T) {
 	router.SetDelegatedPrefixes(delegatedPrefixes)
 	fx.createHost(router)
 	r := fx.createReadyReservation6(fx.newReservation6("router", mac, ip6("50")))
-	fx.deleteObject(r)
-	fx.awaitDeletion(r)
+	fx.deleteObjectAndWait(r)
 
 	got := fx.getHost(mac)
 	if got == nil {

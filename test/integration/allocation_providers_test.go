@@ -4,7 +4,6 @@ package integration
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -95,7 +94,9 @@ func awaitOneWinner(t *testing.T, sites [2]*fixture, rivals [2]*v1alpha1.KeaRese
 				reason = v1alpha1.ReasonNoFreeAddress
 			}
 			winner = rivals[1-i]
-			if errors.Join(compareConditions(winner, []condition{isReady}), compareConditions(loser, syncedButNotReady(reason, ""))) == nil && loser.Status.AtProvider.IPAddress == "" {
+			hasWon := compareConditions(winner, []condition{isReady}) == nil
+			hasLost := compareConditions(loser, syncedButNotReady(reason, "")) == nil
+			if hasWon && hasLost && loser.Status.AtProvider.IPAddress == "" {
 				return nil
 			}
 		}

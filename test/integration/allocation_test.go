@@ -164,7 +164,8 @@ func TestAllocationSkipsInfrastructure(t *testing.T) {
 		}},
 	})
 	fx.awaitAddress(fx.createAllocatingReservation(1, allocateFromPools, inSubnet(prefix)), "127.0.0.8")
-	fx.awaitConditions(fx.createAllocatingReservation(2, allocateFromPools, inSubnet(prefix)), syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "1 reserved, 0 leased")...)
+	second := fx.createAllocatingReservation(2, allocateFromPools, inSubnet(prefix))
+	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "1 reserved, 0 leased")...)
 }
 
 // A reservation can be created before its KeaSubnet, skips the router, and uses a pool that grows.

@@ -71,7 +71,8 @@ func TestChangeLog(t *testing.T) {
 
 	var got []string
 	for _, e := range shared.changes.getEntries(fx.namespace) {
-		got = append(got, fmt.Sprint(e.GetOperation(), " ", e.GetProvider(), " ", e.GetApiVersion(), " ", e.GetKind(), " ", e.GetName(), " ", e.GetExternalName(), e.GetErrorMessage()))
+		got = append(got, fmt.Sprint(e.GetOperation(), " ", e.GetProvider(), " ", e.GetApiVersion(), " ", e.GetKind(), " ",
+			e.GetName(), " ", e.GetExternalName(), e.GetErrorMessage()))
 	}
 	const what = " provider-kea:dev kea.crossplane.io/v1alpha1 KeaReservation vm01 " + mac
 	want := []string{"OPERATION_TYPE_CREATE" + what, "OPERATION_TYPE_UPDATE" + what, "OPERATION_TYPE_UPDATE" + what, "OPERATION_TYPE_DELETE" + what}

@@ -47,7 +47,12 @@ var configCRDs = []string{"kea.crossplane.io_clusterproviderconfigs.yaml", "kea.
 
 const reservationCRD = "kea.crossplane.io_keareservations.yaml"
 
-var allCRDs = append([]string{reservationCRD, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml", "kea.crossplane.io_keasubnet6s.yaml"}, configCRDs...)
+var allCRDs = append([]string{
+	reservationCRD,
+	"kea.crossplane.io_keareservation6s.yaml",
+	"kea.crossplane.io_keasubnets.yaml",
+	"kea.crossplane.io_keasubnet6s.yaml",
+}, configCRDs...)
 
 // newCluster starts a cluster with VitiStack's CRDs, some of the provider's CRDs, and only the permissions
 // that Crossplane grants. A test that changes neither CRDs nor permissions uses borrowCluster instead.
@@ -110,7 +115,7 @@ func startCluster(t *testing.T, crds ...string) *cluster {
 // waiting 15 seconds for the Lease to expire.
 func (c *cluster) startProvider(flags ...string) {
 	c.t.Helper()
-	if p := c.provider; p != nil && p.cmd.ProcessState != nil && !p.cmd.ProcessState.Success() {
+	if c.provider != nil && c.provider.hasCrashed() {
 		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: leadership.LeaseName}}
 		if err := c.client.Delete(c.t.Context(), lease); client.IgnoreNotFound(err) != nil {
 			c.t.Fatal(err)

@@ -47,7 +47,9 @@ func TestManyConfigurations(t *testing.T) {
 	for i := range all {
 		config := fx.newConfig()
 		config.Name = fmt.Sprint("team", i)
-		config.Spec.SnapshotInterval.Duration, config.Spec.Timeout.Duration = 30*time.Second, 10*time.Second // the defaults
+		// These are the defaults.
+		config.Spec.SnapshotInterval.Duration = 30 * time.Second
+		config.Spec.Timeout.Duration = 10 * time.Second
 		if i%2 == 1 {
 			config.Spec.Servers[0].URL = strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)
 		}
@@ -79,7 +81,9 @@ func TestManyConfigurations(t *testing.T) {
 func watchDescriptors(k *testenv.Kea) (peak func() int) {
 	result := make(chan int)
 	go func() {
-		for highest, tick := 0, time.Tick(10*time.Millisecond); ; {
+		highest := 0
+		tick := time.Tick(10 * time.Millisecond)
+		for {
 			files, _ := filepath.Glob(filepath.Join(k.Dir, "*.pid"))
 			for _, file := range files {
 				pid, _ := os.ReadFile(file) // Both reads fail while Kea restarts.

@@ -26,7 +26,10 @@ func TestClockBehindProxy(t *testing.T) {
 	fx.createObject(r)
 	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
 	fx.sendCommand("lease4-add", jsonObject{"ip-address": addressOf(100), "hw-address": mac, "valid-lft": 3600, "expire": end.Unix()})
-	fx.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, "ended at "+end.Format(time.RFC3339)), leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "check the clock"))
+	fx.awaitConditions(r,
+		isNotReady(v1alpha1.ReasonAwaitingLease, "ended at "+end.Format(time.RFC3339)),
+		leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "check the clock"),
+	)
 	fx.sendCommand("leases-reclaim", jsonObject{"remove": false})
 	fx.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, subnet+": the address is reserved as soon as"))
 }
@@ -51,7 +54,10 @@ func TestNoDHCPv6Lease(t *testing.T) {
 	waiting := fx.newReservation6("waiting", macOf(2))
 	fx.createObject(waiting)
 	fx.awaitConditions(fixed, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "link-layer DUID"))
-	fx.awaitConditions(waiting, isNotReady(v1alpha1.ReasonAwaitingLease, "set interface"), isNotReady(v1alpha1.ReasonAwaitingLease, "that names the device's DUID"))
+	fx.awaitConditions(waiting,
+		isNotReady(v1alpha1.ReasonAwaitingLease, "set interface"),
+		isNotReady(v1alpha1.ReasonAwaitingLease, "that names the device's DUID"),
+	)
 }
 
 func TestOverdueHoldOfFormerCluster(t *testing.T) {

@@ -123,10 +123,14 @@ func (fx *dualStack) awaitPinnedIPv6Address(m *dualStackMachine, id kea.Identifi
 	children := &v1alpha1.KeaReservation6List{}
 	testenv.Eventually(fx.t, m.name+" to have one ready KeaReservation6", func(ctx context.Context) error {
 		err := fx.client.List(ctx, children, client.InNamespace(fx.namespace), client.MatchingLabels{expand.LabelNetworkConfiguration: m.name})
-		if all := children.Items; err == nil && (len(all) != 1 || !expand.IsReady(&all[0]) || all[0].DeletionTimestamp != nil) {
-			err = fmt.Errorf("it has %+v", all)
+		if err != nil {
+			return err
 		}
-		return err
+		all := children.Items
+		if len(all) != 1 || !expand.IsReady(&all[0]) || all[0].DeletionTimestamp != nil {
+			return fmt.Errorf("it has %+v", all)
+		}
+		return nil
 	})
 	fx.awaitIPv6Reason(m, vitistack.ReasonIPv6Reserved)
 	fx.awaitPhase(m.nc, vitistack.PhaseReady)

@@ -59,7 +59,8 @@ func (fx *dualStack) countAPIWritesSince(version string) (writes int) {
 			if !ok {
 				fx.t.Fatalf("the watch failed: %+v", e.Object)
 			}
-			if writes++; o.GetResourceVersion() == latest[i] {
+			writes++
+			if o.GetResourceVersion() == latest[i] {
 				break
 			}
 		}

@@ -88,7 +88,8 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 		pc.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: s.dhcp6.kea.URL}}}
 	}
 	s.createObject(pc)
-	s.machine, s.boot = s.createReservation(1, reservationParams{IPAddress: addressOf(50)}), s.newBootCheck(1, addressOf(50))
+	s.machine = s.createReservation(1, reservationParams{IPAddress: addressOf(50)})
+	s.boot = s.newBootCheck(1, addressOf(50))
 	s.awaitConditions(s.machine, readyOnAllServers...)
 	s.subject = pc
 	s.configLabel = s.namespace
@@ -151,6 +152,12 @@ func (s *failingSite) awaitWorkingSite(p *prometheusServer) {
 		s.namespace, s.configLabel)
 }
 
+// Values for the parameter present of awaitSubjectCondition.
+const (
+	conditionPresent = true
+	conditionAbsent  = false
+)
+
 // awaitSubjectCondition waits until the subject has a condition, or no longer has it. A provider configuration must list the
 // condition's reason first, for kubectl.
 func (s *failingSite) awaitSubjectCondition(want condition, present bool) {
@@ -165,10 +172,14 @@ func (s *failingSite) awaitSubjectCondition(want condition, present bool) {
 			return err
 		}
 		c := o.Status.GetCondition(want.Type)
+		found := c.Status == want.Status && c.Reason == want.Reason && strings.Contains(c.Message, want.Message)
+		mismatch := fmt.Errorf("the conditions are %+v", o.Status.Conditions)
+		if found != present {
+			return mismatch
+		}
 		_, isConfig := s.subject.(*v1alpha1.ClusterProviderConfig)
-		has := c.Status == want.Status && c.Reason == want.Reason && strings.Contains(c.Message, want.Message)
-		if has != present || has && isConfig && o.Status.Conditions[0].Reason != want.Reason {
-			return fmt.Errorf("the conditions are %+v", o.Status.Conditions)
+		if found && isConfig && o.Status.Conditions[0].Reason != want.Reason {
+			return mismatch
 		}
 		return nil
 	})

@@ -31,27 +31,173 @@ type failureCase struct {
 }
 
 var failureCases = []failureCase{
-	{"Disabled", oneServer, disableDHCP, isUnhealthy("dhcp-disable is in effect"), "0/1", "KeaNotServing"},
-	{"DisabledDHCPv6", withDHCPv6, disableDHCPv6, condition{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "dhcp-disable"}, "1/1", "KeaNotServing"},
-	{"PortTaken", oneServer, takePort, isUnhealthy("Failed to bind socket"), "0/1", "KeaNotServing"},
-	{"NoInterface", oneServer, withGlobal("interfaces-config", jsonObject{"interfaces": []string{}}), isUnhealthy("lists no interface"), "0/1", "KeaNotServing"},
-	{"ReloadFailed", oneServer, failReload, isUnhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
-	{"ReloadFailedWithDatabase", withDatabase, failReload, isUnhealthy("answers no client, because a reload"), "0/1", "KeaConfigDown"},
-	{"Stopped", oneServer, stopKea, isNotReady(v1alpha1.ReasonUnreachable, "(URL http://127.0.0.1:"), "0/1", "KeaConfigDown"},
-	{"PrimaryDisabled", withStandby, disableDHCP, isUnhealthy("server kea2: Kea does not take over"), "0/2", "KeaNotServing"},
-	{"PartnerRenumbered", withStandby, renumberStandby, isUnhealthy("reject each other's leases"), "2/2", "KeaServerUnhealthy"},
-	{"UndefinedClass", oneServer, restrictSubnet, isUnhealthy(`client class "typo" is not defined`), "1/1", "KeaServerUnhealthy"},
-	{"ReservationsIgnored", oneServer, ignoreReservations, isNotReady(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet"), "1/1", "KeaReservationsNotReady"},
-	{"InterfaceNotListed", oneServer, listOtherInterface, hasWarning(v1alpha1.ReasonMayBeIgnored, `interface "lo" is not in interfaces-config`), "", "KeaSubnetsMayBeIgnored"},
-	{"TwoPrefixesOnInterface", withDHCPv6, addSecondPrefix, hasWarning(v1alpha1.ReasonMayBeIgnored, "Kea selects 2001:db8:2::/64, not 2001:db8:3::/64"), "1/1", "KeaSubnetsMayBeIgnored"},
-	{"PoolFull", oneServer, fillPool, isNotReady(v1alpha1.ReasonNoLeaseToPin, "pool 10.123.0.100-10.123.0.102 of 10.123.0.0/24 is full"), "1/1", "KeaReservationsNotReady"},
-	{"Renumbered", oneServer, renumber, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "own lease of 10.123.0.50 has the former subnet-id 1"), "1/1", "KeaLeasesDiffer"},
-	{"WrongSecret", oneServer, misconfigure(wrongSecret), isNotReady(v1alpha1.ReasonSecretUnusable, "typo"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongPassword", withLogin, misconfigure(wrongPassword), isNotReady(v1alpha1.ReasonUnauthorized, "check username and password"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongPort", oneServer, misconfigure(wrongPort), isNotReady(v1alpha1.ReasonUnreachable, "server kea1: cannot reach Kea: connection refused"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongScheme", oneServer, misconfigure(wrongScheme), isNotReady(v1alpha1.ReasonUnreachable, "start the URL with http://"), "0/1", "KeaResourcesNotSynced"},
-	{"WrongKind", oneServer, referToWrongKind, isNotReady(v1alpha1.ReasonProviderConfigNotFound, "but a ClusterProviderConfig has that name"), "1/1", "KeaResourcesNotSynced"},
-	{"MachineInError", oneServer, mistypeMAC, isNotReady(vitistack.ReasonError, "eth0"), "1/1", "KeaNetworkConfigurationsFailed"},
+	{
+		name:    "Disabled",
+		setup:   oneServer,
+		cause:   disableDHCP,
+		want:    isUnhealthy("dhcp-disable is in effect"),
+		serving: "0/1",
+		alert:   "KeaNotServing",
+	},
+	{
+		name:    "DisabledDHCPv6",
+		setup:   withDHCPv6,
+		cause:   disableDHCPv6,
+		want:    condition{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "dhcp-disable"},
+		serving: "1/1",
+		alert:   "KeaNotServing",
+	},
+	{
+		name:    "PortTaken",
+		setup:   oneServer,
+		cause:   takePort,
+		want:    isUnhealthy("Failed to bind socket"),
+		serving: "0/1",
+		alert:   "KeaNotServing",
+	},
+	{
+		name:    "NoInterface",
+		setup:   oneServer,
+		cause:   withGlobal("interfaces-config", jsonObject{"interfaces": []string{}}),
+		want:    isUnhealthy("lists no interface"),
+		serving: "0/1",
+		alert:   "KeaNotServing",
+	},
+	{
+		name:    "ReloadFailed",
+		setup:   oneServer,
+		cause:   failReload,
+		want:    isUnhealthy("answers no client, because a reload"),
+		serving: "0/1",
+		alert:   "KeaConfigDown",
+	},
+	{
+		name:    "ReloadFailedWithDatabase",
+		setup:   withDatabase,
+		cause:   failReload,
+		want:    isUnhealthy("answers no client, because a reload"),
+		serving: "0/1",
+		alert:   "KeaConfigDown",
+	},
+	{
+		name:    "Stopped",
+		setup:   oneServer,
+		cause:   stopKea,
+		want:    isNotReady(v1alpha1.ReasonUnreachable, "(URL http://127.0.0.1:"),
+		serving: "0/1",
+		alert:   "KeaConfigDown",
+	},
+	{
+		name:    "PrimaryDisabled",
+		setup:   withStandby,
+		cause:   disableDHCP,
+		want:    isUnhealthy("server kea2: Kea does not take over"),
+		serving: "0/2",
+		alert:   "KeaNotServing",
+	},
+	{
+		name:    "PartnerRenumbered",
+		setup:   withStandby,
+		cause:   renumberStandby,
+		want:    isUnhealthy("reject each other's leases"),
+		serving: "2/2",
+		alert:   "KeaServerUnhealthy",
+	},
+	{
+		name:    "UndefinedClass",
+		setup:   oneServer,
+		cause:   restrictSubnet,
+		want:    isUnhealthy(`client class "typo" is not defined`),
+		serving: "1/1",
+		alert:   "KeaServerUnhealthy",
+	},
+	{
+		name:    "ReservationsIgnored",
+		setup:   oneServer,
+		cause:   ignoreReservations,
+		want:    isNotReady(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet"),
+		serving: "1/1",
+		alert:   "KeaReservationsNotReady",
+	},
+	{
+		name:  "InterfaceNotListed",
+		setup: oneServer,
+		cause: listOtherInterface,
+		want:  hasWarning(v1alpha1.ReasonMayBeIgnored, `interface "lo" is not in interfaces-config`),
+		alert: "KeaSubnetsMayBeIgnored",
+	},
+	{
+		name:    "TwoPrefixesOnInterface",
+		setup:   withDHCPv6,
+		cause:   addSecondPrefix,
+		want:    hasWarning(v1alpha1.ReasonMayBeIgnored, "Kea selects 2001:db8:2::/64, not 2001:db8:3::/64"),
+		serving: "1/1",
+		alert:   "KeaSubnetsMayBeIgnored",
+	},
+	{
+		name:    "PoolFull",
+		setup:   oneServer,
+		cause:   fillPool,
+		want:    isNotReady(v1alpha1.ReasonNoLeaseToPin, "pool 10.123.0.100-10.123.0.102 of 10.123.0.0/24 is full"),
+		serving: "1/1",
+		alert:   "KeaReservationsNotReady",
+	},
+	{
+		name:    "Renumbered",
+		setup:   oneServer,
+		cause:   renumber,
+		want:    leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "own lease of 10.123.0.50 has the former subnet-id 1"),
+		serving: "1/1",
+		alert:   "KeaLeasesDiffer",
+	},
+	{
+		name:    "WrongSecret",
+		setup:   oneServer,
+		cause:   misconfigure(wrongSecret),
+		want:    isNotReady(v1alpha1.ReasonSecretUnusable, "typo"),
+		serving: "0/1",
+		alert:   "KeaResourcesNotSynced",
+	},
+	{
+		name:    "WrongPassword",
+		setup:   withLogin,
+		cause:   misconfigure(wrongPassword),
+		want:    isNotReady(v1alpha1.ReasonUnauthorized, "check username and password"),
+		serving: "0/1",
+		alert:   "KeaResourcesNotSynced",
+	},
+	{
+		name:    "WrongPort",
+		setup:   oneServer,
+		cause:   misconfigure(wrongPort),
+		want:    isNotReady(v1alpha1.ReasonUnreachable, "server kea1: cannot reach Kea: connection refused"),
+		serving: "0/1",
+		alert:   "KeaResourcesNotSynced",
+	},
+	{
+		name:    "WrongScheme",
+		setup:   oneServer,
+		cause:   misconfigure(wrongScheme),
+		want:    isNotReady(v1alpha1.ReasonUnreachable, "start the URL with http://"),
+		serving: "0/1",
+		alert:   "KeaResourcesNotSynced",
+	},
+	{
+		name:    "WrongKind",
+		setup:   oneServer,
+		cause:   referToWrongKind,
+		want:    isNotReady(v1alpha1.ReasonProviderConfigNotFound, "but a ClusterProviderConfig has that name"),
+		serving: "1/1",
+		alert:   "KeaResourcesNotSynced",
+	},
+	{
+		name:    "MachineInError",
+		setup:   oneServer,
+		cause:   mistypeMAC,
+		want:    isNotReady(vitistack.ReasonError, "eth0"),
+		serving: "1/1",
+		alert:   "KeaNetworkConfigurationsFailed",
+	},
 }
 
 // TestFailures checks that a condition and an alert report each failure that costs a machine its address.
@@ -69,7 +215,7 @@ func TestFailures(t *testing.T) {
 			s := newFailingSite(t, c.environment, tc.setup)
 			s.awaitWorkingSite(prometheus)
 			repair := tc.cause(s)
-			s.awaitSubjectCondition(tc.want, true)
+			s.awaitSubjectCondition(tc.want, conditionPresent)
 			if s.boot() == nil {
 				t.Error("the machine still gets its address")
 			}
@@ -78,7 +224,7 @@ func TestFailures(t *testing.T) {
 			}
 			prometheus.awaitData(t, `ALERTS{alertname=%q,config=%q}`, tc.alert, s.configLabel)
 			repair()
-			s.awaitSubjectCondition(tc.want, false)
+			s.awaitSubjectCondition(tc.want, conditionAbsent)
 			s.awaitWorkingSite(prometheus)
 			s.expectNothingStale()
 		})
@@ -183,7 +329,8 @@ func addSecondPrefix(s *failingSite) func() {
 func fillPool(s *failingSite) func() {
 	r := s.createReservation(2, reservationParams{})
 	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
-	s.subject, s.boot = r, s.newBootCheck(2, "")
+	s.subject = r
+	s.boot = s.newBootCheck(2, "")
 	for n := range 3 {
 		s.createLease(macOf(10+n), addressOf(100+n))
 	}
@@ -208,7 +355,8 @@ func misconfigure(mistake func(*failingSite, *v1alpha1.ProviderConfigSpec)) func
 		correct := pc.Spec.DeepCopy()
 		updateObject(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { mistake(s, pc.GetSpec()) })
 		s.awaitServingCount("0/1")
-		s.subject, s.boot = s.createReservation(2, reservationParams{IPAddress: addressOf(51)}), s.newBootCheck(2, addressOf(51))
+		s.subject = s.createReservation(2, reservationParams{IPAddress: addressOf(51)})
+		s.boot = s.newBootCheck(2, addressOf(51))
 		return func() { updateObject(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec = *correct }) }
 	}
 }
@@ -240,7 +388,9 @@ func referToWrongKind(s *failingSite) func() {
 	r := s.newNumberedReservation(2)
 	r.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind
 	s.createObject(r)
-	s.subject, s.boot, s.configLabel = r, s.newBootCheck(2, addressOf(2)), ""
+	s.subject = r
+	s.boot = s.newBootCheck(2, addressOf(2))
+	s.configLabel = ""
 	return func() {
 		updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) {
 			r.Spec.ProviderConfigReference.Kind = v1alpha1.ClusterProviderConfigKind
@@ -252,8 +402,9 @@ func mistypeMAC(s *failingSite) func() {
 	s.createNetworkNamespace(subnet)
 	nc := s.newNetworkConfiguration("web", macOf(2)+"x")
 	s.createObject(nc)
+	s.subject = nc
 	// Only a pinned address survives the end of its lease, because Kea offers the pool's addresses in turn.
-	s.subject, s.boot = nc, func() error {
+	s.boot = func() error {
 		first := awaitLease(s.t.(*testing.T), s.relay, macOf(2))
 		s.awaitSnapshots(2)
 		s.sendCommand("lease4-del", jsonObject{"ip-address": first})

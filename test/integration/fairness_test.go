@@ -76,7 +76,8 @@ func TestNamespacesTakeTurns(t *testing.T) {
 		hosts = append(hosts, page.Reservations()...)
 	}
 	// The running reconciles blur the order by up to 32 places.
-	if place := slices.IndexFunc(hosts, func(r kea.Reservation) bool { return r.Identifier.Value == macOf(backlog+1) }); place < 0 || place > backlog-50 {
+	place := slices.IndexFunc(hosts, func(r kea.Reservation) bool { return r.Identifier.Value == macOf(backlog+1) })
+	if place < 0 || place > backlog-50 {
 		t.Errorf("the neighbor's reservation is number %d of %d", place, len(all))
 	}
 }

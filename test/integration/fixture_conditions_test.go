@@ -27,6 +27,14 @@ type condition struct {
 	Message string // a substring of the message
 }
 
+// matches reports whether an actual condition has the expected status, reason and message.
+func (want condition) matches(got xpv2.Condition) bool {
+	if want.Reason != "" && got.Reason != want.Reason {
+		return false
+	}
+	return got.Status == want.Status && strings.Contains(got.Message, want.Message)
+}
+
 // conditionedObject is a resource with Crossplane's conditions.
 type conditionedObject interface {
 	client.Object
@@ -106,7 +114,7 @@ func compareConditions(o conditionedObject, want []condition) error {
 	var errs []error
 	for _, w := range want {
 		c := o.GetCondition(w.Type)
-		if c.Status != w.Status || (w.Reason != "" && c.Reason != w.Reason) || !strings.Contains(c.Message, w.Message) || c.ObservedGeneration != o.GetGeneration() {
+		if !w.matches(c) || c.ObservedGeneration != o.GetGeneration() {
 			errs = append(errs, fmt.Errorf("%s is %s %s %q, observed at %d of %d",
 				w.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, o.GetGeneration()))
 		}

@@ -72,10 +72,13 @@ func awaitOffer(t *testing.T, relay *testenv.Relay, hw, ip string, code byte, va
 	t.Helper()
 	testenv.Eventually(t, fmt.Sprintf("an offer of %s with %q to %s", ip, value, hw), func(context.Context) error {
 		offer, err := relay.Offer(hw, addr(ip), time.Second, code)
-		if err == nil && (offer.Address != addr(ip) || string(offer.Options[code]) != value) {
-			err = fmt.Errorf("the offer has %s and %q", offer.Address, offer.Options[code])
+		if err != nil {
+			return err
 		}
-		return err
+		if offer.Address != addr(ip) || string(offer.Options[code]) != value {
+			return fmt.Errorf("the offer has %s and %q", offer.Address, offer.Options[code])
+		}
+		return nil
 	})
 }
 
@@ -112,10 +115,14 @@ func (s relayedSite) awaitOffer(hw, address, bootFile string, sends ...testenv.D
 	s.t.Helper()
 	testenv.Eventually(s.t, fmt.Sprintf("an offer of %q with %q for %s", address, bootFile, hw), func(context.Context) error {
 		got, err := s.relay.Discover(hw, addr(addressOf(0)), time.Second, sends...)
-		if err == nil && (address != "" && got.Address != addr(address) || got.BootFile != bootFile) {
-			err = fmt.Errorf("Kea offers %s with %q", got.Address, got.BootFile)
+		if err != nil {
+			return err
 		}
-		return err
+		wrongAddress := address != "" && got.Address != addr(address)
+		if wrongAddress || got.BootFile != bootFile {
+			return fmt.Errorf("Kea offers %s with %q", got.Address, got.BootFile)
+		}
+		return nil
 	})
 }
 

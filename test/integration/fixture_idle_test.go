@@ -177,7 +177,7 @@ func (fx *fixture) expectReservationsUnchanged(during string, before map[string]
 	diff := ""
 	for name, was := range before {
 		if now[name] != was {
-			written = written + 1
+			written++
 			diff = cmp.Diff(was, now[name])
 		}
 	}
@@ -205,7 +205,13 @@ func (fx *fixture) expectNothingStale() {
 		}
 		return out
 	}
-	for before, after := []string(nil), versions(fx.t.Context()); !slices.Equal(before, after); before, after = after, versions(fx.t.Context()) {
+	var previous []string
+	for {
+		current := versions(fx.t.Context())
+		if slices.Equal(previous, current) {
+			break
+		}
+		previous = current
 		fx.awaitSnapshots(3)
 	}
 	changes := func() int {

@@ -27,7 +27,11 @@ func (fx *fixture) awaitLogLine(parts ...string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("a log line with %q", parts), func(context.Context) error {
 		for _, line := range fx.provider.getLogLinesWith(fx.namespace) {
-			if !strings.Contains(line, `"level":"debug"`) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
+			if strings.Contains(line, `"level":"debug"`) {
+				continue
+			}
+			isMissing := func(part string) bool { return !strings.Contains(line, part) }
+			if !slices.ContainsFunc(parts, isMissing) {
 				return nil
 			}
 		}
@@ -41,12 +45,17 @@ func (fx *fixture) countReconciles(name string) int {
 	fx.t.Helper()
 	n := 0
 	for _, line := range fx.provider.getLogLinesWith(fx.namespace) {
-		var told struct {
+		if !strings.Contains(line, `"Reconciling"`) {
+			continue
+		}
+		var entry struct {
 			Controller string
 			Request    types.NamespacedName
 		}
-		if strings.Contains(line, `"Reconciling"`) && json.Unmarshal([]byte(line), &told) == nil &&
-			strings.HasPrefix(told.Controller, "managed/") && told.Request == fx.newObjectKey(name) {
+		if err := json.Unmarshal([]byte(line), &entry); err != nil {
+			continue
+		}
+		if strings.HasPrefix(entry.Controller, "managed/") && entry.Request == fx.newObjectKey(name) {
 			n++
 		}
 	}
@@ -111,7 +120,12 @@ var pollingCommands = []string{
 func (fx *fixture) countNonPollingCommands() int {
 	fx.t.Helper()
 	n, err := fx.tryCountCommandsWhere(fx.t.Context(), func(command string) bool {
-		return !slices.ContainsFunc(pollingCommands, func(look string) bool { return command == look || command == kea.DHCPv6.Name(look) })
+		for _, polling := range pollingCommands {
+			if command == polling || command == kea.DHCPv6.Name(polling) {
+				return false
+			}
+		}
+		return true
 	})
 	if err != nil {
 		fx.t.Fatal(err)
@@ -145,7 +159,7 @@ func (fx *fixture) expectNoSecretLeak(secrets ...string) {
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	told := map[string]string{
+	outputs := map[string]string{
 		"the log":        fx.provider.getLog(),
 		"the metrics":    metrics,
 		"the change log": fmt.Sprint(shared.changes.getEntries(fx.namespace)),
@@ -158,9 +172,9 @@ func (fx *fixture) expectNoSecretLeak(secrets ...string) {
 		if err != nil {
 			fx.t.Fatal(err)
 		}
-		told[fmt.Sprintf("%T", l)] = string(b)
+		outputs[fmt.Sprintf("%T", l)] = string(b)
 	}
-	for where, text := range told {
+	for where, text := range outputs {
 		for _, secret := range secrets {
 			if strings.Contains(text, secret) || strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(secret))) {
 				fx.t.Errorf("%s tells what is in a Secret", where)

@@ -91,14 +91,23 @@ func (fx *fixture) getSubnetInKea(n *v1alpha1.KeaSubnet) kea.SubnetConfig {
 	return c
 }
 
-// awaitSubnetInKea waits until a subnet exists on a server, or until it no longer exists.
-func awaitSubnetInKea(t testing.TB, keaClient *kea.Client, id uint32, there bool) {
+// awaitSubnetInKea waits until a server has a subnet.
+func awaitSubnetInKea(t testing.TB, keaClient *kea.Client, id uint32) {
 	t.Helper()
-	testenv.Eventually(t, fmt.Sprintf("Kea to have subnet %d: %t", id, there), func(ctx context.Context) error {
+	testenv.Eventually(t, fmt.Sprintf("Kea to have subnet %d", id), func(ctx context.Context) error {
 		_, err := keaClient.SubnetConfig(ctx, id)
-		if there && err != nil || !there && !errors.Is(err, kea.ErrNotFound) {
-			return errors.Join(errors.New("not so yet"), err)
+		return err
+	})
+}
+
+// awaitNoSubnetInKea waits until a server does not have a subnet.
+func awaitNoSubnetInKea(t testing.TB, keaClient *kea.Client, id uint32) {
+	t.Helper()
+	testenv.Eventually(t, fmt.Sprintf("Kea not to have subnet %d", id), func(ctx context.Context) error {
+		_, err := keaClient.SubnetConfig(ctx, id)
+		if errors.Is(err, kea.ErrNotFound) {
+			return nil
 		}
-		return nil
+		return errors.Join(err, errors.New("the subnet still exists"))
 	})
 }

@@ -37,7 +37,8 @@ func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace 
 
 func (fx *fixture) updateNetworkStatus(nn *crds.NetworkNamespace, prefix string) {
 	fx.t.Helper()
-	nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now() // one that is not set would be written as null
+	nn.Status.IPv4Prefix = prefix
+	nn.Status.Created = metav1.Now() // The zero value would be sent as null.
 	if err := fx.client.Status().Update(fx.t.Context(), nn); err != nil {
 		fx.t.Fatal(err)
 	}

@@ -36,7 +36,8 @@ func TestImportLeases(t *testing.T) {
 	}
 	args := []string{"--leases", "--manage", "--kea-url", fx.kea.URL, "--kea-dhcp6-url", fx.kea6.URL, "--config-ref", "ClusterProviderConfig/" + fx.namespace}
 	expectEqual(t, "the number of subnets and reservations", len(fx.applyImport(t, args...)), 2+2*len(machines))
-	if again := runProgram(t, 0, "", append([]string{"import"}, args...)...); strings.Contains(again.stdout, "KeaReservation") || strings.Contains(again.stderr, "skipped: lease") {
+	again := runProgram(t, 0, "", append([]string{"import"}, args...)...)
+	if strings.Contains(again.stdout, "KeaReservation") || strings.Contains(again.stderr, "skipped: lease") {
 		t.Errorf("a second import lists the leases again:\n%s%s", again.stdout, again.stderr)
 	}
 
@@ -108,7 +109,8 @@ func TestImportLeasesSkips(t *testing.T) {
 	}
 	expectEqual(t, "the uses of the hostname", strings.Count(strings.ToLower(got.stdout), "www"), 1)
 	expectContains(t, "the manifests", got.stdout, "name: www-kind-id-000212345701-10-1-0-0-24", "ipAddress: 10.1.0.11")
-	if other := runProgram(t, 0, "", "import", "--leases", "--manage", "--subnet", "2", "--kea-url", fx.kea.URL); strings.Contains(other.stdout, "KeaReservation") {
+	other := runProgram(t, 0, "", "import", "--leases", "--manage", "--subnet", "2", "--kea-url", fx.kea.URL)
+	if strings.Contains(other.stdout, "KeaReservation") {
 		t.Errorf("--subnet 2 has no lease to reserve, but the output is:\n%s", other.stdout)
 	}
 }

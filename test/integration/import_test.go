@@ -69,7 +69,8 @@ func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 		}
 		if context, _ := members["user-context"].(jsonObject); context[kea.MarkerKey] != nil {
 			markers++
-			if delete(context, kea.MarkerKey); len(context) == 0 {
+			delete(context, kea.MarkerKey)
+			if len(context) == 0 {
 				delete(members, "user-context")
 			}
 		}
@@ -265,7 +266,9 @@ func TestImportFromDatabase(t *testing.T) {
 	expectContains(t, "the notes", runProgram(t, 0, "", append(command, "--manage")...).stderr,
 		"skipped: reservation "+macOf(1)+" (10.123.0.1) in subnet-id 1: the provider would move it", "KeaReservations: 1,")
 	// The reservation works at once. As the import's caution says, the subnet needs the hook library.
-	managed := parseObjects(t, runProgram(t, 0, "", "import", "--kea-url", fx.kea.URL, "--manage", "-n", fx.namespace, "--config-ref", "ClusterProviderConfig/"+fx.namespace).stdout)
+	imported := runProgram(t, 0, "", "import", "--kea-url", fx.kea.URL, "--manage", "-n", fx.namespace,
+		"--config-ref", "ClusterProviderConfig/"+fx.namespace)
+	managed := parseObjects(t, imported.stdout)
 	expectEqual(t, "the number of resources", len(managed), 2)
 	fx.createObject(&managed[1])
 	fx.awaitConditions(fx.newReservation(managed[1].GetName(), v1alpha1.KeaReservationParameters{}), isReady, isSynced)

@@ -95,7 +95,13 @@ func TestExternalDNS(t *testing.T) {
 		Hostname:    new("web"),
 		IPAddresses: []string{"2001:db8:123::4"},
 	}
-	for _, r := range []client.Object{fx.newNumberedReservation(1), paused, fx.newReservation("waiting", reservationParams{HWAddress: macOf(3), Hostname: new("waiting")}), ipv4, ipv6} {
+	for _, r := range []client.Object{
+		fx.newNumberedReservation(1),
+		paused,
+		fx.newReservation("waiting", reservationParams{HWAddress: macOf(3), Hostname: new("waiting")}),
+		ipv4,
+		ipv6,
+	} {
 		fx.createObject(r)
 	}
 	fx.awaitConditions(ipv4, isReady)
@@ -109,7 +115,8 @@ func TestExternalDNS(t *testing.T) {
 			for _, m := range regexp.MustCompile(verb+`: (\S+) \d+ IN (A+) +(\S+)`).FindAllStringSubmatch(string(text), -1) {
 				got = append(got, strings.Join(m[1:], " "))
 			}
-			if slices.Sort(got); !slices.Equal(got, want) || strings.Contains(string(text), "level=error") {
+			slices.Sort(got)
+			if !slices.Equal(got, want) || strings.Contains(string(text), "level=error") {
 				return fmt.Errorf("want %q in the log:\n%s", want, text)
 			}
 			return err

@@ -5,6 +5,7 @@ package integration
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -59,8 +60,10 @@ func removeSubnetsTemporarily(fx *fixture, r *v1alpha1.KeaReservation, nc *vitis
 		return nil
 	})
 	lostMachines := watchViolations(fx, &vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
-		if i := nc.Status.NetworkInterfaces; len(i) != 1 || fmt.Sprint(i[0].IPv4Addresses) != "[10.123.0.110]" || nc.Status.Phase == vitistack.PhaseError {
-			return fmt.Errorf("it is %s with %+v: %s", nc.Status.Phase, i, nc.Status.Message)
+		interfaces := nc.Status.NetworkInterfaces
+		showsAddress := len(interfaces) == 1 && slices.Equal(interfaces[0].IPv4Addresses, []string{"10.123.0.110"})
+		if !showsAddress || nc.Status.Phase == vitistack.PhaseError {
+			return fmt.Errorf("it is %s with %+v: %s", nc.Status.Phase, interfaces, nc.Status.Message)
 		}
 		return nil
 	})

@@ -234,8 +234,10 @@ func (s *lifecycleFixture) compareKeaState(ctx context.Context, keaClient *kea.C
 	}
 	owner, _ := ownership.MarkOf(o.userContext)
 	got := keaState{owner.Resource, o.bootFile, strings.TrimPrefix(o.nextServer, "0.0.0.0")}
-	if got != want || (err != nil) != (want == keaState{}) {
-		return fmt.Errorf("Kea has %+v (exists: %t), want %+v", got, err == nil, want)
+	exists := err == nil
+	shouldExist := want != keaState{}
+	if got != want || exists != shouldExist {
+		return fmt.Errorf("Kea has %+v (exists: %t), want %+v", got, exists, want)
 	}
 	return nil
 }
@@ -271,8 +273,14 @@ func (s *lifecycleFixture) countWrites() int {
 	return n
 }
 
-// awaitBootFileSaved waits until Kea's configuration file contains a boot file, or no longer contains it.
-func (s *lifecycleFixture) awaitBootFileSaved(bootFile string, contained bool) {
+// Values for the parameter contained of awaitKeaFile.
+const (
+	fileContains = true
+	fileLacks    = false
+)
+
+// awaitKeaFile waits until Kea's configuration file contains a boot file, or no longer contains it.
+func (s *lifecycleFixture) awaitKeaFile(bootFile string, contained bool) {
 	s.t.Helper()
 	text := s.inFile(bootFile)
 	testenv.Eventually(s.t, fmt.Sprintf("%s in Kea's file: %t", text, contained), func(context.Context) error {

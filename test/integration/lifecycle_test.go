@@ -272,11 +272,11 @@ func testRestartBeforeSave(s *lifecycleFixture) {
 	r := s.createReadyResource("web")
 	s.kea.Restart(s.t)
 	s.awaitKeaState(ownedBy(r, firstFile))
-	s.awaitBootFileSaved(firstFile, true)
+	s.awaitKeaFile(firstFile, fileContains)
 
 	s.deleteObjectAndWait(r)
 	s.kea.Restart(s.t)
-	s.awaitBootFileSaved(firstFile, false)
+	s.awaitKeaFile(firstFile, fileLacks)
 	s.expectKeaState(keaState{})
 }
 
@@ -357,7 +357,7 @@ func testWithoutUpdate(s *lifecycleFixture) {
 // and a new resource in the same namespace gets it back.
 func testWithoutDelete(s *lifecycleFixture) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	r := s.createReadyResource("web", withPolicies(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize))
+	r := s.createReadyResource("web", withPolicies(withoutDelete...))
 	awaitDependent := s.createDependent()
 	s.awaitKeaState(adoptedBy(r, firstFile))
 	s.deleteObjectAndWait(r)

@@ -38,7 +38,8 @@ func TestLog(t *testing.T) {
 	fx.awaitLogLine("Resource recovered", "/vm02")
 
 	machine := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "vm03"}}
-	machine.Spec.Name, machine.Spec.Provider = "vm03", fx.namespace // Each value is logged only once.
+	machine.Spec.Name = "vm03"
+	machine.Spec.Provider = fx.namespace // Each value is logged only once.
 	fx.createObject(machine)
 	fx.awaitLogLine("spec.provider must be kea or empty")
 }

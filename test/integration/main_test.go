@@ -61,7 +61,8 @@ func TestMain(m *testing.M) {
 
 func runTests(m *testing.M) (int, error) {
 	// Tests mostly wait. More than four per core only add heartbeats and polling to a busy machine.
-	if err := flag.Set("test.parallel", strconv.Itoa(min(4*goruntime.GOMAXPROCS(0), 16))); err != nil {
+	parallel := min(4*goruntime.GOMAXPROCS(0), 16)
+	if err := flag.Set("test.parallel", strconv.Itoa(parallel)); err != nil {
 		return 1, err
 	}
 	flag.Parse()
@@ -135,7 +136,14 @@ func vitiStackCRDs() ([]string, error) {
 
 func newClient(plane *testenv.ControlPlane) (client.WithWatch, error) {
 	s := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{corev1.AddToScheme, coordinationv1.AddToScheme, rbacv1.AddToScheme, extv1.AddToScheme, v1alpha1.AddToScheme, vitistack.AddToScheme} {
+	for _, add := range []func(*runtime.Scheme) error{
+		corev1.AddToScheme,
+		coordinationv1.AddToScheme,
+		rbacv1.AddToScheme,
+		extv1.AddToScheme,
+		v1alpha1.AddToScheme,
+		vitistack.AddToScheme,
+	} {
 		if err := add(s); err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -32,15 +33,15 @@ func TestMachine(t *testing.T) {
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.awaitHost(first, "10.123.0.110")
 	fx.awaitHost(second, "10.123.0.111")
-	type told struct {
+	type interfaceStatus struct {
 		MAC, IP, Subnet string
 		Reserved        bool
 	}
-	var got []told
+	var got []interfaceStatus
 	for _, i := range nc.Status.NetworkInterfaces {
-		got = append(got, told{i.MacAddress, fmt.Sprint(i.IPv4Addresses), i.IPv4Subnet, i.DHCPReserved})
+		got = append(got, interfaceStatus{i.MacAddress, fmt.Sprint(i.IPv4Addresses), i.IPv4Subnet, i.DHCPReserved})
 	}
-	want := []told{{"00:02:12:00:00:0A", "[10.123.0.110]", subnet, true}, {"00-02-12-00-00-0b", "[10.123.0.111]", subnet, true}}
+	want := []interfaceStatus{{"00:02:12:00:00:0A", "[10.123.0.110]", subnet, true}, {"00-02-12-00-00-0b", "[10.123.0.111]", subnet, true}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("status.networkInterfaces: -want, +got:\n%s", diff)
 	}
@@ -87,7 +88,7 @@ func TestMachineOff(t *testing.T) {
 	fx.sendCommand("lease4-del", map[string]any{"ip-address": address})
 
 	var r *v1alpha1.KeaReservation
-	awaitReserved := func(what string, is func() bool) {
+	awaitReserved := func(what string, reached func() bool) {
 		t.Helper()
 		testenv.Eventually(t, "the machine's address "+what, func(ctx context.Context) error {
 			all := &v1alpha1.KeaReservationList{}
@@ -98,9 +99,10 @@ func TestMachineOff(t *testing.T) {
 				return fmt.Errorf("there are %d KeaReservations", len(all.Items))
 			}
 			r = &all.Items[0]
-			i := nc.Status.NetworkInterfaces
-			if nc.Status.Phase != vitistack.PhaseReady || len(i) != 1 || !i[0].DHCPReserved || fmt.Sprint(i[0].IPv4Addresses) != "["+address+"]" || !is() {
-				return fmt.Errorf("%s has %+v: %s", formatConditions(r), i, nc.Status.Message)
+			interfaces := nc.Status.NetworkInterfaces
+			showsAddress := len(interfaces) == 1 && interfaces[0].DHCPReserved && slices.Equal(interfaces[0].IPv4Addresses, []string{address})
+			if nc.Status.Phase != vitistack.PhaseReady || !showsAddress || !reached() {
+				return fmt.Errorf("%s has %+v: %s", formatConditions(r), interfaces, nc.Status.Message)
 			}
 			return nil
 		})

@@ -30,7 +30,7 @@ func TestManagedNetworks(t *testing.T) {
 	adopted := fx.awaitSubnetWithPrefix(first)
 	expectEqual(t, "the subnet-id", *adopted.Status.AtProvider.SubnetID, 7)
 	fx.kea.Restart(t)
-	awaitSubnetInKea(t, fx.keaClient, 7, true)
+	awaitSubnetInKea(t, fx.keaClient, 7)
 
 	fx.updateNetworkStatus(nn, second)
 	made := fx.awaitSubnetWithPrefix(second)
@@ -46,6 +46,6 @@ func TestManagedNetworks(t *testing.T) {
 	fx.deleteObject(nn)
 	fx.awaitDeletion(made)
 	fx.awaitDeletion(adopted)
-	awaitSubnetInKea(t, fx.keaClient, id, false)
-	awaitSubnetInKea(t, fx.keaClient, 7, true)
+	awaitNoSubnetInKea(t, fx.keaClient, id)
+	awaitSubnetInKea(t, fx.keaClient, 7)
 }

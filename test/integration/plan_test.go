@@ -79,7 +79,10 @@ func TestPlanThenApply(t *testing.T) {
 
 	// The same manifests are now updates of stored resources. Only the blocked ones remain.
 	for i, e := range runPlan(t, 1, manifests, args...).Entries {
-		if first := report.Entries[i]; len(e.Servers) > 0 || (e.Action == plan.Blocked) != (first.Action == plan.Blocked) {
+		first := report.Entries[i]
+		wasBlocked := first.Action == plan.Blocked
+		isBlocked := e.Action == plan.Blocked
+		if len(e.Servers) > 0 || isBlocked != wasBlocked {
 			t.Errorf("%s: the first plan said %s, and the second says %s %s %v", e.Name, first.Action, e.Action, e.Reason, e.Changes)
 		}
 	}

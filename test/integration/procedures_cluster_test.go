@@ -209,10 +209,16 @@ func (s *site) awaitSubnetOwner() {
 	testenv.Eventually(s.t, "the NetworkNamespace to control its KeaSubnet", func(ctx context.Context) error {
 		all := &v1alpha1.KeaSubnetList{}
 		err := s.client.List(ctx, all, client.InNamespace(s.namespace))
-		if err == nil && (len(all.Items) != 1 || !metav1.IsControlledBy(&all.Items[0], nn) || len(all.Items[0].Spec.ForProvider.OptionData) != 2) {
-			err = fmt.Errorf("the KeaSubnets are %+v", all.Items)
+		if err != nil {
+			return err
 		}
-		return err
+		if len(all.Items) == 1 {
+			only := &all.Items[0]
+			if metav1.IsControlledBy(only, nn) && len(only.Spec.ForProvider.OptionData) == 2 {
+				return nil
+			}
+		}
+		return fmt.Errorf("the KeaSubnets are %+v", all.Items)
 	})
 }
 

@@ -19,7 +19,12 @@ import (
 
 var (
 	ownedByAnother = syncedButNotReady(v1alpha1.ReasonOwnedByAnother, "")
-	withoutDelete  = xpv2.ManagementPolicies{xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize}
+	withoutDelete  = xpv2.ManagementPolicies{
+		xpv2.ManagementActionObserve,
+		xpv2.ManagementActionCreate,
+		xpv2.ManagementActionUpdate,
+		xpv2.ManagementActionLateInitialize,
+	}
 )
 
 func adoptCamera(s *site) {
@@ -28,7 +33,11 @@ func adoptCamera(s *site) {
 
 // runFirstExample runs the README's example for the hand-made subnet.
 func runFirstExample(s *site) {
-	s.runShell(s.getManualCode("../README.md", "kind: KeaReservation", "http://kea1.example.com:8000", s.kea.URL, "crossplane-system", s.namespace, "10.64.3.", "10.123.0."))
+	s.runShell(s.getManualCode("../README.md", "kind: KeaReservation",
+		"http://kea1.example.com:8000", s.kea.URL,
+		"crossplane-system", s.namespace,
+		"10.64.3.", "10.123.0.",
+	))
 }
 
 const compositionPage = "../examples/composition/README.md"

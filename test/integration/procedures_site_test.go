@@ -304,7 +304,8 @@ func (s *site) getFullLifetime(offer testenv.DHCPAnswer) (time.Duration, error) 
 
 func formatWithoutMarker(o jsonObject) string {
 	userContext, _ := o["user-context"].(jsonObject)
-	if delete(userContext, kea.MarkerKey); len(userContext) == 0 {
+	delete(userContext, kea.MarkerKey)
+	if len(userContext) == 0 {
 		delete(o, "user-context")
 	}
 	text, _ := json.Marshal(o)
@@ -322,7 +323,18 @@ func (before siteState) compareWith(after, changes siteState) error {
 	var errs []error
 	for key := range keys {
 		want, expected := changes[key]
-		if got := after[key]; expected != (got != before[key]) || expected && (!strings.Contains(got, want) || want == removed && got != "") {
+		got := after[key]
+		changed := got != before[key]
+		var ok bool
+		switch {
+		case !expected:
+			ok = !changed
+		case want == removed:
+			ok = changed && got == ""
+		default:
+			ok = changed && strings.Contains(got, want)
+		}
+		if !ok {
 			errs = append(errs, fmt.Errorf("%s (a change is expected: %t, to %q)\nbefore: %s\nafter:  %s",
 				key, expected, want, before[key], got))
 		}

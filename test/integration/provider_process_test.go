@@ -97,6 +97,11 @@ func (p *provider) kill() {
 	_ = p.cmd.Wait()
 }
 
+// hasCrashed reports whether the process has exited with an error or was killed.
+func (p *provider) hasCrashed() bool {
+	return p.cmd.ProcessState != nil && !p.cmd.ProcessState.Success()
+}
+
 func (p *provider) getLog() string {
 	b, _ := os.ReadFile(p.logFile)
 	return string(b)

@@ -68,8 +68,10 @@ func TestDHCP6Servers(t *testing.T) {
 	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = fx.kea.URL })
 	fx.awaitConditions(config, isReady, isHealthy, isDHCP6Ready)
 	fx.awaitConditions(r6, isReady, isSynced)
-	if st := config.Status.DHCP6; st.Serving != "1/1" || len(st.Servers) != 1 || st.Servers[0].State != v1alpha1.ServerUp || st.Servers[0].Version == "" {
-		t.Errorf("status.dhcp6 is %+v, want one server that is Up", st)
+	status := config.Status.DHCP6
+	oneServerUp := len(status.Servers) == 1 && status.Servers[0].State == v1alpha1.ServerUp
+	if !oneServerUp || status.Serving != "1/1" || status.Servers[0].Version == "" {
+		t.Errorf("status.dhcp6 is %+v, want one server that is Up", status)
 	}
 
 	t.Log("While kea-dhcp6 is down, IPv4 reservations are created and deleted.")
@@ -126,15 +128,21 @@ func TestDHCP6Servers(t *testing.T) {
 		Kinds:  controller.Kinds,
 		Reader: fx.client,
 	}.List(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
-	if got := orphans.Reservations; err != nil || len(got) != 1 || got[0].Kind.Name != v1alpha1.KeaReservation6Kind || got[0].Device != orphan.Identifier {
+	got := orphans.Reservations
+	onlyTheOrphan := len(got) == 1 && got[0].Kind.Name == v1alpha1.KeaReservation6Kind && got[0].Device == orphan.Identifier
+	if err != nil || !onlyTheOrphan {
 		t.Errorf("the orphans are %+v (error: %v), want the KeaReservation6 of %s", got, err, otherMAC)
 	}
 	testenv.Eventually(t, "one orphan in status.dhcp6", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(config), config)
-		if st := config.Status; err == nil && (st.DHCP6 == nil || st.DHCP6.Orphans != 1 || st.Orphans != 0) {
-			err = fmt.Errorf("status.dhcp6 is %+v, and status.orphans is %d", st.DHCP6, st.Orphans)
+		if err != nil {
+			return err
 		}
-		return err
+		status := config.Status
+		if status.DHCP6 == nil || status.DHCP6.Orphans != 1 || status.Orphans != 0 {
+			return fmt.Errorf("status.dhcp6 is %+v, and status.orphans is %d", status.DHCP6, status.Orphans)
+		}
+		return nil
 	})
 
 	t.Log("A KeaReservation6 protects its configuration.")

@@ -87,7 +87,8 @@ func TestStatusShowsLeasedIPv6Address(t *testing.T) {
 	fx.createObject(two)
 	fx.createMachine(m)
 	fx.awaitIPv6Status(two, "False: reserved in Kea: 1 of 2; eth1: "+eth1+" sends the same DUID as "+eth0, first, second)
-	if host, err := fx.kea6Client.Reservation(t.Context(), kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeDUID, Value: shared}); err != nil || host.IPAddress != first {
+	host, err := fx.kea6Client.Reservation(t.Context(), kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeDUID, Value: shared})
+	if err != nil || host.IPAddress != first {
 		t.Errorf("kea-dhcp6 has %+v, %v; want %s", host, err, first)
 	}
 	fx.deleteObject(two)

@@ -23,7 +23,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// A resource in any namespace keeps the leases of its device, so each test of expireLease has its own machines.
+// Values for the parameter expireLease of withRelease.
+const (
+	expireLeases = true
+	keepLeases   = false
+)
+
+// withRelease sets spec.release. A resource in any namespace protects the leases of its device, so each
+// test of expireLease uses its own MAC addresses.
 
 func withRelease(delay time.Duration, expireLease bool) func(*v1alpha1.ClusterProviderConfig) {
 	return func(c *v1alpha1.ClusterProviderConfig) {
@@ -37,6 +44,12 @@ func poolOfThree() testenv.KeaOptions {
 		Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressOf(100) + " - " + addressOf(102)}}},
 	}
 }
+
+// Values for the parameter held of awaitHold.
+const (
+	withHold    = true
+	withoutHold = false
+)
 
 // awaitHold waits until Kea has the reservation of the n-th machine, with or without a hold.
 func awaitHold(fx *fixture, n int, held bool) {
@@ -79,7 +92,7 @@ func TestUndoPrune(t *testing.T) {
 	s := c.newRelayedSite(testenv.KeaOptions{})
 	relay := s.relay
 	config := s.newConfig()
-	withRelease(time.Hour, true)(config)
+	withRelease(time.Hour, expireLeases)(config)
 	s.createObject(config)
 
 	running := awaitLease(t, relay, macOf(1))
@@ -109,7 +122,7 @@ func TestUndoPrune(t *testing.T) {
 		r := s.newReservation(name, p)
 		s.createObject(r)
 		s.awaitAddress(r, before[rs[i].Name])
-		awaitHold(s.fixture, i+1, false)
+		awaitHold(s.fixture, i+1, withoutHold)
 		expectEqual(t, "the lease of "+name, awaitLease(t, relay, p.HWAddress), before[rs[i].Name])
 	}
 }
@@ -119,7 +132,7 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	t.Parallel()
 	o := subnetWithID(1)
 	o.Subnets[0].Reservations = []map[string]any{{"hw-address": macOf(1), "ip-address": addressOf(40), "boot-file-name": "file.pxe"}}
-	s := newRelayedSite(t, o, withRelease(time.Hour, false))
+	s := newRelayedSite(t, o, withRelease(time.Hour, keepLeases))
 	r := s.createReservation(1, reservationParams{})
 	s.awaitAddress(r, addressOf(40))
 	updateObject(s.fixture, r, withAddress(addressOf(50)))
@@ -127,7 +140,7 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	s.deleteObjectAndWait(r)
 
 	s.kea.Restart(t)
-	awaitHold(s.fixture, 1, true)
+	awaitHold(s.fixture, 1, withHold)
 	s.awaitOffer(macOf(1), addressOf(50), "file.pxe")
 	s.awaitAddress(s.createReservation(1, reservationParams{}), addressOf(50))
 }
@@ -141,13 +154,13 @@ func TestUndoCRDDeletion(t *testing.T) {
 	c.startProvider()
 	s := c.newRelayedSite(testenv.KeaOptions{})
 	config := s.newConfig()
-	withRelease(time.Hour, true)(config)
+	withRelease(time.Hour, expireLeases)(config)
 	s.createObject(config)
 	address := awaitLease(t, s.relay, macOf(1))
 	s.awaitAddress(s.createReservation(1, reservationParams{}), address)
 
 	c.uninstallCRD(reservationCRD)
-	awaitHold(s.fixture, 1, true)
+	awaitHold(s.fixture, 1, withHold)
 	if err := s.relay.Renew(macOf(1), addr(address), testenv.Patience); err != nil {
 		t.Errorf("the renewal during the delay: %v", err)
 	}
@@ -155,7 +168,7 @@ func TestUndoCRDDeletion(t *testing.T) {
 
 	c.installCRDs(reservationCRD)
 	s.awaitAddress(s.createReservation(1, reservationParams{}), address)
-	awaitHold(s.fixture, 1, false)
+	awaitHold(s.fixture, 1, withoutHold)
 	expectEqual(t, "the lease after the undo", awaitLease(t, s.relay, macOf(1)), address)
 }
 
@@ -167,7 +180,7 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 	s := c.newRelayedSite(poolOfThree())
 	proxy := newInterceptor(t, s.kea)
 	config := s.newConfig()
-	withRelease(time.Second, true)(config)
+	withRelease(time.Second, expireLeases)(config)
 	config.Spec.Servers[0].URL = proxy.URL
 	s.createObject(config)
 
@@ -198,11 +211,15 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 // A held reservation is deleted on time, and only then do the leases of a machine that is gone end.
 func TestReleaseOnTime(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, poolOfThree(), withRelease(15*time.Second, true))
+	s := newRelayedSite(t, poolOfThree(), withRelease(15*time.Second, expireLeases))
 	gone := awaitLease(t, s.relay, macOf(1011))
 	renewing := awaitLease(t, s.relay, macOf(1012))
 	stranger := awaitLease(t, s.relay, macOf(1019))
-	rs := []*v1alpha1.KeaReservation{s.createReservation(1011, reservationParams{}), s.createReservation(1012, reservationParams{}), s.createReservation(1013, reservationParams{IPAddress: stranger})}
+	rs := []*v1alpha1.KeaReservation{
+		s.createReservation(1011, reservationParams{}),
+		s.createReservation(1012, reservationParams{}),
+		s.createReservation(1013, reservationParams{IPAddress: stranger}),
+	}
 	s.awaitDistinctAddresses(rs...)
 	s.backdateLease(macOf(1012), renewing)
 	s.deleteObjectAndWait(rs[1])
@@ -236,7 +253,7 @@ func TestMachinesPassThroughPool(t *testing.T) {
 	}{"NoDelay": {0, 1101, 1110}, "Delay": {time.Hour, 1201, 1205}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newRelayedSite(t, poolOfThree(), withRelease(tc.delay, true))
+			s := newRelayedSite(t, poolOfThree(), withRelease(tc.delay, expireLeases))
 			for n := tc.first; n <= tc.last; n++ {
 				r := s.createReservation(n, reservationParams{})
 				s.awaitAddress(r, awaitLease(t, s.relay, macOf(n)))
@@ -248,7 +265,7 @@ func TestMachinesPassThroughPool(t *testing.T) {
 
 func TestHeldAddressIsWanted(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, poolOfThree(), withRelease(time.Hour, true))
+	s := newRelayedSite(t, poolOfThree(), withRelease(time.Hour, expireLeases))
 	address := awaitLease(t, s.relay, macOf(1021))
 	old := s.createReservation(1021, reservationParams{})
 	s.awaitAddress(old, address)
@@ -263,7 +280,7 @@ func TestHeldAddressIsWanted(t *testing.T) {
 		other.awaitConditions(r, syncedButNotReady(want, "is released at 20")...)
 		other.deleteObjectAndWait(r)
 	}
-	awaitHold(s.fixture, 1021, true)
+	awaitHold(s.fixture, 1021, withHold)
 
 	t.Log("A new network card in the same namespace gets the address at once.")
 	s.awaitConditions(s.createReservation(1023, reservationParams{IPAddress: address}), isReady)
@@ -279,13 +296,13 @@ func TestHeldAddressIsWanted(t *testing.T) {
 		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	})
 	other.awaitAddress(r, addressOf(24))
-	awaitHold(s.fixture, 1024, false)
+	awaitHold(s.fixture, 1024, withoutHold)
 }
 
 func TestEarlyReleaseKeepsLeaseOfNamedDevice(t *testing.T) {
 	t.Parallel()
 	elsewhere := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24"}
-	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), elsewhere}}, withRelease(time.Hour, true))
+	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), elsewhere}}, withRelease(time.Hour, expireLeases))
 	address := awaitLease(t, s.relay, macOf(1025))
 	s.deleteObjectAndWait(s.createReadyReservation(s.newReservation("old", reservationParams{HWAddress: macOf(1025), IPAddress: address})))
 	s.createReadyReservation(s.newReservation("moved", reservationParams{Subnet: elsewhere.Prefix, HWAddress: macOf(1025), IPAddress: "10.124.0.25"}))
@@ -296,7 +313,7 @@ func TestEarlyReleaseKeepsLeaseOfNamedDevice(t *testing.T) {
 
 func TestFullRangeReleasesOldest(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(time.Hour, false))
+	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(time.Hour, keepLeases))
 	from := new(allocateBetween(10, 11))
 	first := s.createReservation(1, reservationParams{Allocate: from})
 	second := s.createReservation(2, reservationParams{Allocate: from})
@@ -306,14 +323,18 @@ func TestFullRangeReleasesOldest(t *testing.T) {
 	s.deleteObjectAndWait(first)
 	s.awaitAddress(s.createReservation(3, reservationParams{Allocate: from}), before["vm2"])
 	s.awaitOffer(macOf(3), before["vm2"], "")
-	awaitHold(s.fixture, 1, true)
+	awaitHold(s.fixture, 1, withHold)
 
 	t.Log("Without expireLease, a leased address is not free, and the message says until when.")
 	expectEqual(t, "the lease", awaitLease(t, s.relay, macOf(1)), before["vm1"])
 	s.awaitSnapshots(2)
 	s.awaitConditions(s.createReservation(4, reservationParams{Allocate: from}), syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "")...)
-	awaitHold(s.fixture, 1, true)
-	s.awaitConditions(s.createReservation(5, reservationParams{IPAddress: before["vm1"]}), isReady, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "ends at 20"))
+	awaitHold(s.fixture, 1, withHold)
+	s.awaitConditions(
+		s.createReservation(5, reservationParams{IPAddress: before["vm1"]}),
+		isReady,
+		leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "ends at 20"),
+	)
 }
 
 // A deletion that the provider sees before the NetworkConfigurations still ends the lease.
@@ -324,7 +345,7 @@ func TestLeaseEndsAfterStart(t *testing.T) {
 	c.startProvider()
 	s := c.newRelayedSite(testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressOf(100) + "/32"}}}})
 	config := s.newConfig()
-	withRelease(0, true)(config)
+	withRelease(0, expireLeases)(config)
 	s.createObject(config)
 	leased := awaitLease(t, s.relay, macOf(1))
 	r := s.createReservation(1, reservationParams{})
@@ -349,7 +370,7 @@ func TestLeaseEndsAfterStart(t *testing.T) {
 // expireLease touches no lease of a machine that remains, or of a reservation that the resource did not own.
 func TestLeasesThatStay(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(0, true))
+	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(0, expireLeases))
 	leases := map[int]string{}
 	for n := 1031; n <= 1033; n++ {
 		leases[n] = awaitLease(t, s.relay, macOf(n))
@@ -384,7 +405,7 @@ func TestLeasesThatStay(t *testing.T) {
 func TestReleaseOnReturningServer(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	updateObject(p.fixture, p.newConfigRef(), withRelease(15*time.Second, true))
+	updateObject(p.fixture, p.newConfigRef(), withRelease(15*time.Second, expireLeases))
 	for _, m := range []*member{p.kea1, p.kea2} {
 		(&fixture{t: t, kea: m.Kea}).sendCommand("lease4-add", jsonObject{
 			"ip-address": addressOf(100),
@@ -396,7 +417,7 @@ func TestReleaseOnReturningServer(t *testing.T) {
 	p.awaitSnapshots(4)
 	r := p.createReadyReservation(p.newReservation("vm1", reservationParams{HWAddress: macOf(1041)}))
 	p.deleteObjectAndWait(r)
-	awaitHold(p.fixture, 1041, true)
+	awaitHold(p.fixture, 1041, withHold)
 	p.kea2.Hang(t)
 	awaitHostReleased(t, p.kea1.keaClient, 1, 1041)
 	p.kea2.Resume(t)
@@ -423,7 +444,7 @@ func TestReleaseOfLostReservation(t *testing.T) {
 			c.startProvider()
 			s := c.newRelayedSite(testenv.KeaOptions{})
 			config := s.newConfig()
-			withRelease(tc.delay, true)(config)
+			withRelease(tc.delay, expireLeases)(config)
 			s.createObject(config)
 			address := awaitLease(t, s.relay, macOf(1))
 			r := s.createReservation(1, reservationParams{BootFileName: new("own.efi")})
@@ -449,7 +470,7 @@ func TestReleaseOfLostReservation(t *testing.T) {
 				return
 			}
 			expectEqual(t, "the lease is active", isLeased(t, s.keaClient, address), true)
-			awaitHold(s.fixture, 1, true)
+			awaitHold(s.fixture, 1, withHold)
 			s.awaitOffer(macOf(1), address, "own.efi")
 		})
 	}
@@ -459,7 +480,7 @@ func TestReleaseOfLostReservation(t *testing.T) {
 func TestReplacedCardInDHCPv6(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	updateObject(fx.fixture, fx.newConfigRef(), withRelease(time.Hour, true))
+	updateObject(fx.fixture, fx.newConfigRef(), withRelease(time.Hour, expireLeases))
 	fx.awaitSnapshots(2)
 	old := &dualStackMachine{mac: macOf(1051), duid: "00:03:00:01:" + macOf(1051)}
 	replaced := &dualStackMachine{mac: macOf(1052), duid: "00:03:00:01:" + macOf(1052)}

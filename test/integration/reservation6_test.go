@@ -131,7 +131,8 @@ func TestReservation6InMemory(t *testing.T) {
 	t.Run("RefusedAddAndKill", func(t *testing.T) {
 		fx := fx.newSubtestFixture(t)
 		hw := macOf(5)
-		owner, _ := ownership.OwnerOf(fx.getHost(fx.createReadyReservation6(fx.newReservation6("marker", macOf(105), ip6("51"))).Spec.ForProvider.HWAddress))
+		fx.createReadyReservation6(fx.newReservation6("marker", macOf(105), ip6("51")))
+		owner, _ := ownership.OwnerOf(fx.getHost(macOf(105)))
 		owner.Resource = fx.namespace + "/killed"
 		kept := newHost6(hw, ip6("50"), ip6("51"))
 		kept.UserContext = ownership.WithMark(nil, owner, nil)

@@ -45,7 +45,10 @@ func testOnlyPersistenceSurvivesOutage(t *testing.T, c *cluster, proxy *apiProxy
 		fx.createReadyReservation(fx.newNumberedReservation(7))
 		testenv.Eventually(t, "the save", func(context.Context) error {
 			file, err := os.ReadFile(fx.kea.Config)
-			return errors.Join(err, errorIf(persist == v1alpha1.HostPersistenceConfigWrite && !bytes.Contains(file, []byte(macOf(7))), "the file lacks the reservation"))
+			if persist == v1alpha1.HostPersistenceConfigWrite && !bytes.Contains(file, []byte(macOf(7))) {
+				return errors.Join(err, errors.New("the file lacks the reservation"))
+			}
+			return err
 		})
 		checks = append(checks, func() {
 			fx.kea.Restart(t)

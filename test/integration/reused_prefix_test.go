@@ -194,7 +194,7 @@ func reuseAfterRestart(fx *reuseFixture) {
 	fx.awaitRefusal()
 
 	fx.kea.Restart(fx.t)
-	awaitSubnetInKea(fx.t, fx.keaClient, fx.id, true)
+	awaitSubnetInKea(fx.t, fx.keaClient, fx.id)
 	fx.awaitRefusal()
 	if err := fx.client.Get(fx.t.Context(), client.ObjectKeyFromObject(fx.generated), fx.generated); err != nil {
 		fx.t.Fatalf("the first KeaSubnet has given up the subnet: %v", err)

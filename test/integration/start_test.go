@@ -89,7 +89,8 @@ func (c *cluster) awaitRevisionEvent(message string) {
 		return err
 	})
 	e := l.Items[0]
-	if e.Message != message || e.Type != corev1.EventTypeWarning || e.InvolvedObject.Name != revisionName || e.InvolvedObject.Kind != "ProviderRevision" {
+	aboutRevision := e.InvolvedObject.Kind == "ProviderRevision" && e.InvolvedObject.Name == revisionName
+	if !aboutRevision || e.Type != corev1.EventTypeWarning || e.Message != message {
 		c.t.Errorf("the event is %+v", e)
 	}
 }

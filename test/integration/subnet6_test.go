@@ -126,7 +126,7 @@ func TestSubnet6WithMachine(t *testing.T) {
 	fx.awaitConditions(s, waits("1 active lease (2001:db8:9000::/56)"))
 	fx.sendCommand("lease6-del", jsonObject{"ip-address": "2001:db8:9000::", "type": "IA_PD"})
 	fx.awaitDeletion(s)
-	awaitSubnetInKea(t, fx.keaClient, id, false)
+	awaitNoSubnetInKea(t, fx.keaClient, id)
 }
 
 // handMadeSubnets6 returns subnets with the settings that a KeaSubnet6 has no fields for.
@@ -182,8 +182,8 @@ func TestSubnet6Adoption(t *testing.T) {
 	fx.awaitConditions(plain, readyOnAllServers...)
 	fx.sendCommand("subnet6-del", jsonObject{"id": 7})
 	fx.sendCommand("subnet6-del", jsonObject{"id": *plain.Status.AtProvider.SubnetID})
-	awaitSubnetInKea(t, fx.keaClient, 7, true)
-	awaitSubnetInKea(t, fx.keaClient, uint32(*plain.Status.AtProvider.SubnetID), true)
+	awaitSubnetInKea(t, fx.keaClient, 7)
+	awaitSubnetInKea(t, fx.keaClient, uint32(*plain.Status.AtProvider.SubnetID))
 	if diff := cmp.Diff(before, read()); diff != "" {
 		t.Errorf("the restored subnet: -before +after:\n%s", diff)
 	}
@@ -327,7 +327,7 @@ func TestSubnet6OfNetwork(t *testing.T) {
 	(&fixture{t: t, kea: fx.kea6}).sendCommand("lease6-del", jsonObject{"ip-address": got})
 	fx.deleteObject(nn)
 	fx.awaitDeletion(s)
-	awaitSubnetInKea(t, fx.kea6Client, uint32(*s.Status.AtProvider.SubnetID), false)
+	awaitNoSubnetInKea(t, fx.kea6Client, uint32(*s.Status.AtProvider.SubnetID))
 }
 
 // TestPlanSubnet6OfNetwork previews --manage-subnets for a network whose subnets the running provider does not manage.

@@ -63,7 +63,7 @@ func TestHandWrittenSubnet(t *testing.T) {
 		Message: "overlaps pool 10.20.0.100-10.20.0.200",
 	})
 	fx.sendCommand("subnet4-del", jsonObject{"id": id})
-	awaitSubnetInKea(t, fx.keaClient, id, true)
+	awaitSubnetInKea(t, fx.keaClient, id)
 	check()
 }
 

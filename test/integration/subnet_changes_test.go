@@ -87,7 +87,7 @@ func TestSubnetChanges(t *testing.T) {
 	}
 	fx.awaitSubnetIdle(n)
 	fx.kea.Restart(t)
-	awaitSubnetInKea(t, fx.keaClient, derivedSubnetID, true)
+	awaitSubnetInKea(t, fx.keaClient, derivedSubnetID)
 	expectEqual(t, "the vendor option after a restart", offered(optionVendor), vendorData)
 }
 

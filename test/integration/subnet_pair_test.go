@@ -192,11 +192,11 @@ func TestSubnetPair(t *testing.T) {
 			n := p.newSubnet("web", v1alpha1.KeaSubnetParameters{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}})
 			p.createObject(n)
 			var machines []*v1alpha1.KeaReservation
-			for i := range reserved {
-				machines = append(machines, p.newReservation("vm"+i[15:], reservationParams{
-					HWAddress: i,
+			for hw := range reserved {
+				machines = append(machines, p.newReservation("vm"+hw[15:], reservationParams{
+					HWAddress: hw,
 					Subnet:    "10.64.3.0/24",
-					IPAddress: reserved[i].String(),
+					IPAddress: reserved[hw].String(),
 				}))
 				p.createObject(machines[len(machines)-1])
 			}
@@ -204,11 +204,13 @@ func TestSubnetPair(t *testing.T) {
 			for _, m := range machines {
 				p.awaitConditions(m, readyOnAllServers...)
 			}
-			right := func(hw string, a netip.Addr) bool {
-				own, isReserved := reserved[hw]
-				return isReserved && a == own || !isReserved && addr("10.64.3.100").Compare(a) <= 0
+			isExpectedAddress := func(hw string, a netip.Addr) bool {
+				if own, isReserved := reserved[hw]; isReserved {
+					return a == own
+				}
+				return a.Compare(addr("10.64.3.100")) >= 0
 			}
-			d.awaitRenewedLeases(t, hws, right)
+			d.awaitRenewedLeases(t, hws, isExpectedAddress)
 			p.expectNoLeaseConflicts()
 
 			d.mu.Lock()
@@ -221,9 +223,9 @@ func TestSubnetPair(t *testing.T) {
 			p.kea1.Start(t)
 			p.kea2.Start(t)
 			for _, m := range p.getMembers() {
-				awaitSubnetInKea(t, m.keaClient, derivedSubnetID, true)
+				awaitSubnetInKea(t, m.keaClient, derivedSubnetID)
 			}
-			d.awaitRenewedLeases(t, hws, right)
+			d.awaitRenewedLeases(t, hws, isExpectedAddress)
 			d.mu.Lock()
 			expectEqual(t, "the number of devices that lost their address", d.naks, 0)
 			d.mu.Unlock()
@@ -318,7 +320,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 		Reason:  v1alpha1.ReasonAwaitingServer,
 		Message: "server kea2 cannot be reached",
 	})
-	awaitSubnetInKea(t, p.kea1.keaClient, derivedSubnetID, false)
+	awaitNoSubnetInKea(t, p.kea1.keaClient, derivedSubnetID)
 	cut.Store(false)
 	p.awaitConditions(n, readyOnAllServers...)
 
@@ -336,10 +338,10 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	down := p.newSubnet("db", v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
 	p.createObject(down)
 	p.awaitConditions(down, readyExceptOn(p.kea2)...)
-	awaitSubnetInKea(t, p.kea1.keaClient, derivedSubnetID+256, true)
+	awaitSubnetInKea(t, p.kea1.keaClient, derivedSubnetID+256)
 	p.kea2.Start(t)
-	awaitSubnetInKea(t, p.kea2.keaClient, derivedSubnetID+256, true)
-	awaitSubnetInKea(t, p.kea2.keaClient, derivedSubnetID, true)
+	awaitSubnetInKea(t, p.kea2.keaClient, derivedSubnetID+256)
+	awaitSubnetInKea(t, p.kea2.keaClient, derivedSubnetID)
 	p.awaitConditions(down, readyOnAllServers...)
 	p.awaitSubnetIdle(down)
 	d.awaitRenewedLeases(t, []string{macOf(1), macOf(2)}, func(string, netip.Addr) bool { return true })

@@ -244,7 +244,7 @@ func TestRestoreOutsideNetwork(t *testing.T) {
 		}
 		fx.kea.Restart(t)
 		resume()
-		awaitSubnetInKea(t, fx.keaClient, 5, true)
+		awaitSubnetInKea(t, fx.keaClient, 5)
 		restored := fx.getSubnetInKea(n)
 		expectEqual(t, "the number of restored relays", len(restored.RelayAddresses), 0)
 		expectEqual(t, "the address of the subnet's own client", awaitLeaseIn(t, relay, macOf(1), "10.5.0.1"), addr("10.5.0.100"))

@@ -172,10 +172,10 @@ func TestTenantReach(t *testing.T) {
 	fx.awaitConditions(harmless, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 10.65.0.1")[0])
 	id := uint32(*harmless.Status.AtProvider.SubnetID)
 	fx.kea.Restart(t)
-	awaitSubnetInKea(t, fx.keaClient, id, true)
+	awaitSubnetInKea(t, fx.keaClient, id)
 	expectEqual(t, "the relay", fx.getSubnetInKea(harmless).RelayAddresses[0], addr("192.0.2.2"))
 	fx.deleteObjectAndWait(harmless)
-	awaitSubnetInKea(t, fx.keaClient, id, false)
+	awaitNoSubnetInKea(t, fx.keaClient, id)
 
 	setAccess([]string{"10.64.0.1"}, []string{"floor"})
 	fx.awaitConditions(inside, isReady, isSynced)
@@ -220,7 +220,10 @@ func TestSubnetWarnings(t *testing.T) {
 		OptionData: []v1alpha1.OptionData{{Name: "routers", NeverSend: new(true)}},
 	})
 
-	fx.awaitConditions(nobody, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], hasWarning(v1alpha1.ReasonUndefinedClass, "typo"))
+	fx.awaitConditions(nobody,
+		syncedButNotReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0],
+		hasWarning(v1alpha1.ReasonUndefinedClass, "typo"),
+	)
 	fx.awaitConditions(known, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools")[0])
 	fx.awaitConditions(pooled, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "inside pool"))
 	fx.awaitConditions(outside, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
@@ -261,7 +264,10 @@ func TestRefusedAdoptedSubnet(t *testing.T) {
 	fx.awaitConditions(n, readyOnAllServers...)
 	check := func(context.Context) error {
 		c := fx.getSubnetInKea(n)
-		if c.BootFileName != "a" || len(c.OptionData) != 1 || c.Pools[0].Range.Last != addr("10.5.0.110") || len(c.Pools[0].ClientClasses) != 1 {
+		if c.BootFileName != "a" ||
+			len(c.OptionData) != 1 ||
+			c.Pools[0].Range.Last != addr("10.5.0.110") ||
+			len(c.Pools[0].ClientClasses) != 1 {
 			return fmt.Errorf("Kea has %+v", c)
 		}
 		return nil

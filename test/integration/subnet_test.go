@@ -45,7 +45,7 @@ func TestNetworkWithMachines(t *testing.T) {
 	}
 
 	fx.kea.Restart(t)
-	awaitSubnetInKea(t, fx.keaClient, id, true)
+	awaitSubnetInKea(t, fx.keaClient, id)
 	for _, m := range machines {
 		testenv.Eventually(t, m.Name+" to be back", func(ctx context.Context) error {
 			_, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(m.Spec.ForProvider.HWAddress))
@@ -76,7 +76,7 @@ func TestNetworkWithMachines(t *testing.T) {
 		metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationKeyConfirmRemovals, "true")
 	})
 	fx.awaitDeletion(n)
-	awaitSubnetInKea(t, fx.keaClient, id, false)
+	awaitNoSubnetInKea(t, fx.keaClient, id)
 }
 
 // TestSubnetRefusedLifetime covers the refusals that Kea reports without a position in the command.

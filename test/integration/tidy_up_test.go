@@ -46,7 +46,11 @@ func TestTidyUp(t *testing.T) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
 		cmd.Dir = dir
-		cmd.Env = append(os.Environ(), "KUBECONFIG="+filepath.Join(dir, "kubeconfig"), "KUBECACHEDIR="+dir, "PATH="+shared.plane.Env.BinaryAssetsDirectory+":"+os.Getenv("PATH"))
+		cmd.Env = append(os.Environ(),
+			"KUBECONFIG="+filepath.Join(dir, "kubeconfig"),
+			"KUBECACHEDIR="+dir,
+			"PATH="+shared.plane.Env.BinaryAssetsDirectory+":"+os.Getenv("PATH"),
+		)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, out)
 		}

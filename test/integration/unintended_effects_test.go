@@ -131,7 +131,10 @@ func TestDeletionKeepsPrefixes(t *testing.T) {
 	if got == nil {
 		t.Fatal("the whole reservation was deleted")
 	}
-	expectEqual(t, "the remaining host", fmt.Sprint(got.Hostname, got.DelegatedPrefixes(), got.Addresses(), got.UserContext), fmt.Sprint("router", delegatedPrefixes, []string{}, jsonObject{}))
+	expectEqual(t, "the remaining host",
+		fmt.Sprint(got.Hostname, got.DelegatedPrefixes(), got.Addresses(), got.UserContext),
+		fmt.Sprint("router", delegatedPrefixes, []string{}, jsonObject{}),
+	)
 	leased, err := relay.Lease(relay6.Device{DUID: relay6.LinkLayerDUID(mac), IAID: 1}, addr(ip6("1")), testenv.Patience)
 	if err != nil || leased == addr(ip6("50")) {
 		t.Errorf("the router got %s and the error %v, want an address of the pool", leased, err)

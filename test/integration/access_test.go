@@ -17,8 +17,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestAccess: the labels of a namespace give the right to use a provider configuration, and take it
-// away, at once. What is in Kea stays then, and goes with its resource.
+// TestAccess checks that a namespace's labels grant and revoke access to a provider configuration
+// immediately. After the revocation, the reservation stays in Kea until its resource is deleted.
 func TestAccess(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
@@ -40,8 +40,8 @@ func TestAccess(t *testing.T) {
 	fx.awaitNoHost(mac)
 }
 
-// TestTenantHosts: a ProviderConfig cannot have the provider connect to its own node, unless the address
-// is allowed, as 127.0.0.1 is in these tests. A ClusterProviderConfig can.
+// TestTenantHosts checks that a ProviderConfig cannot make the provider connect to its own node, unless the
+// address is allowed, as 127.0.0.1 is in these tests. A ClusterProviderConfig has no such limit.
 func TestTenantHosts(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.2:0")

@@ -94,7 +94,7 @@ func TestAllocationPrecedence(t *testing.T) {
 	// No snapshot shows the following changes, so the provider must find them when it writes.
 	fx.createLease(macOf(3), addressOf(103))
 	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(3)), IPAddress: addr(addressOf(33))})
-	fx.createLease(otherMAC, addressOf(33)) // Another device's lease is no reason to give up an adopted address.
+	fx.createLease(otherMAC, addressOf(33)) // Another device's lease does not release an adopted address.
 	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(5)), IPAddress: addr(addressOf(35))})
 	fx.createLease(macOf(99), addressOf(35))
 	fx.createLease(mac, addressOf(10))

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// changeLog is a change log service, as Crossplane's sidecar is one.
+// A changeLog is a change log service, like Crossplane's sidecar.
 type changeLog struct {
 	changelogs.UnimplementedChangeLogServiceServer
 
@@ -26,6 +26,7 @@ type changeLog struct {
 	entries []*changelogs.ChangeLogEntry
 }
 
+// startChangeLog serves a changeLog on a Unix socket.
 func startChangeLog(socket string) (*changeLog, error) {
 	l, err := net.Listen("unix", socket)
 	if err != nil {
@@ -45,7 +46,7 @@ func (c *changeLog) SendChangeLog(_ context.Context, r *changelogs.SendChangeLog
 	return &changelogs.SendChangeLogResponse{}, nil
 }
 
-// getEntries lists the entries about what is in a namespace, in the order they came.
+// getEntries returns the entries about the resources of a namespace, in the order of their arrival.
 func (c *changeLog) getEntries(namespace string) []*changelogs.ChangeLogEntry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -58,7 +59,8 @@ func (c *changeLog) getEntries(namespace string) []*changelogs.ChangeLogEntry {
 	return out
 }
 
-// TestChangeLog: the change log service receives every change of a host reservation, including a restore.
+// TestChangeLog checks that the change log service receives every change of a host reservation, including a
+// restore.
 func TestChangeLog(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})

@@ -32,7 +32,7 @@ type cluster struct {
 	plane *testenv.ControlPlane
 	stop  func()
 
-	kubeconfig []byte   // the provider's
+	kubeconfig []byte   // the provider's credentials
 	env        []string // additional variables of the provider
 }
 
@@ -41,8 +41,8 @@ const revisionName, revisionUID = "provider-kea-0123456789ab", "5c3f0f3e-5d3c-4a
 // crossplaneVerbs are the verbs that Crossplane grants a provider on its own kinds.
 var crossplaneVerbs = []string{"get", "list", "watch", "update", "patch", "create"}
 
-// configCRDs are the CRDs that Crossplane creates with the package. That of KeaReservations comes
-// when it is activated.
+// configCRDs are the CRDs that Crossplane creates when it installs the package. The CRD of KeaReservation is
+// created only when it is activated.
 var configCRDs = []string{"kea.crossplane.io_clusterproviderconfigs.yaml", "kea.crossplane.io_providerconfigs.yaml"}
 
 const reservationCRD = "kea.crossplane.io_keareservations.yaml"
@@ -86,7 +86,7 @@ func startCluster(t *testing.T, crds ...string) *cluster {
 	if c.kubeconfig, err = user.KubeConfig(); err != nil {
 		t.Fatal(err)
 	}
-	// The rules of the ClusterRole that Crossplane's RBAC manager makes.
+	// These are the rules of the ClusterRole that Crossplane's RBAC manager creates.
 	c.grantPermissions("crossplane:provider:"+revisionName+":system",
 		rbacv1.PolicyRule{
 			APIGroups: []string{v1alpha1.Group},
@@ -146,6 +146,7 @@ func crdFiles(names []string) []string {
 	return out
 }
 
+// installCRDs installs CRDs from package/crds.
 func (c *cluster) installCRDs(files ...string) {
 	c.t.Helper()
 	_, err := envtest.InstallCRDs(c.plane.Config, envtest.CRDInstallOptions{
@@ -158,7 +159,7 @@ func (c *cluster) installCRDs(files ...string) {
 	}
 }
 
-// uninstallCRD removes a CRD and waits until it is gone, with all that there was.
+// uninstallCRD deletes a CRD, and waits until the CRD and its resources are gone.
 func (c *cluster) uninstallCRD(file string) {
 	c.t.Helper()
 	if err := envtest.UninstallCRDs(c.plane.Config, envtest.CRDInstallOptions{Paths: crdFiles([]string{file}), MaxTime: testenv.Patience}); err != nil {
@@ -169,7 +170,7 @@ func (c *cluster) uninstallCRD(file string) {
 	fx.awaitDeletion(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: resource + "." + group}})
 }
 
-// grantPermissions lets the provider do something in all namespaces.
+// grantPermissions binds a new ClusterRole with these rules to the provider.
 func (c *cluster) grantPermissions(name string, rules ...rbacv1.PolicyRule) {
 	c.t.Helper()
 	meta := metav1.ObjectMeta{Name: name}
@@ -187,7 +188,7 @@ func (c *cluster) grantPermissions(name string, rules ...rbacv1.PolicyRule) {
 	}
 }
 
-// clusterRole is the one that users are told to apply.
+// clusterRole returns the ClusterRole provider-kea from cluster/install.yaml.
 func clusterRole(t *testing.T) *rbacv1.ClusterRole {
 	t.Helper()
 	manifest, err := os.ReadFile(filepath.Join(testenv.Root(), "cluster", "install.yaml"))
@@ -204,7 +205,7 @@ func clusterRole(t *testing.T) *rbacv1.ClusterRole {
 	return nil
 }
 
-// awaitLogText waits until a text was logged.
+// awaitLogText waits until the provider's log contains a text.
 func (c *cluster) awaitLogText(text string) {
 	c.t.Helper()
 	testenv.Eventually(c.t, fmt.Sprintf("%q in the log", text), func(context.Context) error {

@@ -10,8 +10,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestConflict checks that a resource names the host that has its address, and gets the address
-// once it is free. Two resources can swap addresses by way of a third address.
+// TestConflict checks that a resource names the host that has its address, and gets the address once it is
+// free. Two resources can swap addresses through a third address.
 func TestConflict(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})

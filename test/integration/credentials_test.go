@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestSecrets: credentials, a CA and a client certificate come from Secrets, and are those of the
-// Secrets also when these are made or changed later. Nothing tells what is in them.
+// TestSecrets checks that the provider reads credentials, a CA and a client certificate from Secrets, even if
+// the Secrets are created or changed later. No output reveals their content.
 func TestSecrets(t *testing.T) {
 	t.Parallel()
 	const user, before, after = "provider", "s3cret-Bei7eeyo", "s3cret-thoo0Sha"
@@ -51,7 +51,7 @@ func TestSecrets(t *testing.T) {
 	clientSecret := fx.createSecret("client", first.IssueSecret(t))
 	fx.createReadyReservation(fx.newNumberedReservation(11))
 
-	// Kea gets another password, and a certificate of another CA.
+	// Kea gets a new password, and a certificate from a different CA.
 	fx.kea.Stop()
 	if err := os.WriteFile(filepath.Join(fx.kea.Dir, testenv.PasswordFile), []byte(after), 0o600); err != nil {
 		t.Fatal(err)

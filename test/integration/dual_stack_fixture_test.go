@@ -43,6 +43,7 @@ type dualStackMachine struct {
 	address netip.Addr
 }
 
+// newDualStack starts both daemons and creates a provider configuration for them.
 func newDualStack(t *testing.T) *dualStack {
 	t.Helper()
 	var o4, o6 testenv.KeaOptions
@@ -75,6 +76,7 @@ func (fx *dualStack) bootMachine(m *dualStackMachine) {
 	m.address = fx.requestLease6(m)
 }
 
+// requestLease6 returns the address that a machine gets in a DHCPv6 exchange.
 func (fx *dualStack) requestLease6(m *dualStackMachine) netip.Addr {
 	fx.t.Helper()
 	device := relay6.Device{DUID: m.duid, IAID: 1}
@@ -88,11 +90,13 @@ func (fx *dualStack) requestLease6(m *dualStackMachine) netip.Addr {
 	return address
 }
 
+// sendCommand6 sends a raw command to kea-dhcp6.
 func (fx *dualStack) sendCommand6(command string, arguments jsonObject) {
 	fx.t.Helper()
 	(&fixture{t: fx.t, kea: fx.kea6}).sendCommand(command, arguments)
 }
 
+// createMachine creates a machine's NetworkConfiguration.
 func (fx *dualStack) createMachine(m *dualStackMachine) {
 	fx.t.Helper()
 	m.nc = fx.newNetworkConfiguration(m.name, m.mac)

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestFairness: the server of a tenant hangs, and does not answer for as long as this test may take. The tenant
-// has more KeaReservations than the provider has workers. One of another tenant is Ready all the same.
+// TestFairness checks that a hanging server does not block other tenants, even if its tenant has more
+// KeaReservations than the provider has workers.
 func TestFairness(t *testing.T) {
 	t.Parallel()
 	const crowd = 100 // The provider of the tests has 64 workers.

@@ -15,8 +15,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestFields: what the spec sets is in Kea, and goes when the spec no longer sets it; an option that it
-// never set stays. What Kea makes of each value is in the contract suite of internal/kea.
+// TestFields checks that Kea receives the fields of the spec, and that a field is reset when it is removed
+// from the spec. An option that the spec never set stays. The contract tests in internal/kea cover how Kea
+// stores each value.
 func TestFields(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
@@ -47,7 +48,7 @@ func TestFields(t *testing.T) {
 	fx.awaitConditions(r, isReady, isSynced)
 	expectEqual(t, "what Kea has", fieldsOf(fx.getHost(mac)), "|||||222=CAFE")
 
-	// What Kea refuses is not hidden by the address, which stays.
+	// A refused option is reported although the address stays reserved.
 	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "dns-servers", Data: "10.0.0.2"}}
 	})

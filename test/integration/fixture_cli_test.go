@@ -25,10 +25,10 @@ import (
 
 // This file runs the provider's subcommands, such as import and plan.
 
-// programOutput is the output of a command.
+// programOutput is the output of a subcommand.
 type programOutput struct{ stdout, stderr string }
 
-// runProgram runs the program with a standard input, and checks its exit status.
+// runProgram runs the provider's binary with a standard input, and checks its exit status.
 func runProgram(t *testing.T, status int, stdin string, args ...string) programOutput {
 	t.Helper()
 	var stdout, stderr bytes.Buffer

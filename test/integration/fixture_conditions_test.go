@@ -19,7 +19,7 @@ import (
 
 // This file describes the conditions that tests expect, and waits for them.
 
-// condition describes an expected condition. An empty Reason matches any reason.
+// A condition describes an expected condition. An empty Reason matches any reason.
 type condition struct {
 	Type    xpv2.ConditionType
 	Status  corev1.ConditionStatus
@@ -35,7 +35,7 @@ func (want condition) matches(got xpv2.Condition) bool {
 	return got.Status == want.Status && strings.Contains(got.Message, want.Message)
 }
 
-// conditionedObject is a resource with Crossplane's conditions.
+// A conditionedObject is a resource with Crossplane's conditions.
 type conditionedObject interface {
 	client.Object
 	GetCondition(ct xpv2.ConditionType) xpv2.Condition
@@ -49,36 +49,41 @@ var (
 
 var isDHCP6Ready = condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue}
 
-// readyOnAllServers is a KeaReservation that every server has.
+// readyOnAllServers are the conditions of a resource that every server has.
 var readyOnAllServers = []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
 
-// syncedButNotReady is what a resource is that waits or is blocked: which is no error.
+// syncedButNotReady returns the conditions of a resource that waits or is blocked without an error:
+// Synced=True and Ready=False.
 func syncedButNotReady(reason xpv2.ConditionReason, message string) []condition {
 	return []condition{isSynced, {Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message}}
 }
 
+// isNotReady expects Ready=False, regardless of Synced.
 func isNotReady(reason xpv2.ConditionReason, message string) condition {
 	return condition{xpv2.TypeReady, corev1.ConditionFalse, reason, message}
 }
 
-// isNotSynced is what a resource is whose Kea cannot be asked.
+// isNotSynced expects Synced=False, as for a resource whose Kea is unreachable.
 func isNotSynced(message string) condition {
 	return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
 }
 
+// isUnhealthy expects Healthy=False with the reason ServersNotServing.
 func isUnhealthy(message string) condition {
 	return condition{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, message}
 }
 
+// dhcp6NotReady expects DHCP6Ready=False.
 func dhcp6NotReady(reason xpv2.ConditionReason, message string) condition {
 	return condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionFalse, Reason: reason, Message: message}
 }
 
-// leaseConfirmed is LeaseConfirmed with a status, a reason and a part of the message.
+// leaseConfirmed expects the condition LeaseConfirmed.
 func leaseConfirmed(status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) condition {
 	return condition{Type: v1alpha1.TypeLeaseConfirmed, Status: status, Reason: reason, Message: message}
 }
 
+// hasWarning expects Warning=True.
 func hasWarning(reason xpv2.ConditionReason, message string) condition {
 	return condition{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
 }
@@ -96,7 +101,7 @@ func (fx *fixture) awaitConditions(o conditionedObject, want ...condition) {
 	})
 }
 
-// hasConditions checks the conditions of a KeaReservation.
+// hasConditions returns a check of conditions for awaitEachReservation.
 func hasConditions(want ...condition) func(*v1alpha1.KeaReservation) error {
 	return func(r *v1alpha1.KeaReservation) error { return compareConditions(r, want) }
 }
@@ -109,7 +114,8 @@ func expectNoWarning(t *testing.T, o conditionedObject) {
 	}
 }
 
-// compareConditions reports the conditions that are unexpected or belong to an earlier generation.
+// compareConditions returns an error for each condition that is unexpected or belongs to an earlier
+// generation.
 func compareConditions(o conditionedObject, want []condition) error {
 	var errs []error
 	for _, w := range want {

@@ -34,7 +34,8 @@ func (fx *fixture) newConfig() *v1alpha1.ClusterProviderConfig {
 	}
 }
 
-// newConfigRef names the fixture's ClusterProviderConfig.
+// newConfigRef returns a ClusterProviderConfig that has only the name of the fixture's configuration, for use
+// with updateObject or awaitConditions.
 func (fx *fixture) newConfigRef() *v1alpha1.ClusterProviderConfig {
 	return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}
 }
@@ -63,7 +64,7 @@ func (fx *fixture) awaitConfigReady() {
 	fx.awaitConditions(fx.newConfigRef(), isReady)
 }
 
-// awaitServingCount waits for the column SERVING.
+// awaitServingCount waits for a value of status.serving, such as "2/2".
 func (fx *fixture) awaitServingCount(want string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "SERVING "+want, func(ctx context.Context) error {

@@ -32,6 +32,7 @@ func newRelayedFixture6(t *testing.T, o testenv.KeaOptions) (*fixture, *relay6.R
 	return shared.newFixture6(t, k, k.URL, testenv.StartKea(t, testenv.KeaOptions{}).URL), relay
 }
 
+// newDevice6 returns the n-th machine as a DHCPv6 client with a link-layer DUID.
 func newDevice6(n int) relay6.Device {
 	return relay6.Device{DUID: relay6.LinkLayerDUID(macOf(n)), IAID: 1}
 }
@@ -88,6 +89,7 @@ type relayedSite struct {
 	relay *testenv.Relay
 }
 
+// newRelayedSite creates a fixture whose Kea serves a relay. It takes the same arguments as newFixture.
 func newRelayedSite(t *testing.T, o testenv.KeaOptions, change ...func(*v1alpha1.ClusterProviderConfig)) relayedSite {
 	relay := testenv.NewRelay(t, 1)
 	relay.Configure(0, &o)
@@ -103,6 +105,7 @@ func (c *cluster) newRelayedSite(o testenv.KeaOptions) relayedSite {
 	return s
 }
 
+// createReservation creates the KeaReservation of the n-th machine without waiting for it.
 func (s relayedSite) createReservation(n int, p reservationParams) *v1alpha1.KeaReservation {
 	p.HWAddress = macOf(n)
 	r := s.newReservation(fmt.Sprintf("vm%d", n), p)
@@ -126,6 +129,7 @@ func (s relayedSite) awaitOffer(hw, address, bootFile string, sends ...testenv.D
 	})
 }
 
+// expectNoHost fails the test if Kea has a host for the n-th machine.
 func (s relayedSite) expectNoHost(n int) {
 	s.t.Helper()
 	if r := s.getHost(macOf(n)); r != nil {

@@ -24,7 +24,7 @@ const (
 	inDatabase = "database"
 )
 
-// errNoHost says that Kea has no such host reservation.
+// errNoHost means that Kea has no such host.
 var errNoHost = errors.New("Kea has no reservation of it")
 
 // delegatedPrefixes contains the delegated prefixes of a hand-made DHCPv6 reservation.
@@ -39,7 +39,7 @@ func newHost6(hw string, addresses ...string) kea.Reservation {
 	return r
 }
 
-// createHost adds a reservation to Kea without the provider.
+// createHost adds a host to subnet 1 in Kea's memory.
 func (fx *fixture) createHost(r kea.Reservation) {
 	fx.t.Helper()
 	r.SubnetID = 1
@@ -48,7 +48,8 @@ func (fx *fixture) createHost(r kea.Reservation) {
 	}
 }
 
-// createHostFromJSON adds a host reservation outside the provider, as the JSON object that Kea gets.
+// createHostFromJSON adds a host to subnet 1 with a raw command. The members in more are added to the host,
+// or replace its members.
 func (fx *fixture) createHostFromJSON(target, hw, ip string, more jsonObject) {
 	fx.t.Helper()
 	h := jsonObject{"subnet-id": 1, "hw-address": hw, "ip-address": ip}
@@ -56,7 +57,7 @@ func (fx *fixture) createHostFromJSON(target, hw, ip string, more jsonObject) {
 	fx.sendCommand("reservation-add", jsonObject{"reservation": h, "operation-target": target})
 }
 
-// deleteHost deletes a reservation behind the provider's back.
+// deleteHost deletes a device's host from subnet 1 in Kea's memory.
 func (fx *fixture) deleteHost(hw string) {
 	fx.t.Helper()
 	if err := fx.keaClient.DeleteReservation(fx.t.Context(), kea.TargetMemory, 1, kea.HWAddress(hw)); err != nil {
@@ -64,12 +65,13 @@ func (fx *fixture) deleteHost(hw string) {
 	}
 }
 
-// getHost returns a device's reservation in Kea's memory, or nil.
+// getHost returns a device's host in subnet 1 in Kea's memory, or nil.
 func (fx *fixture) getHost(hw string) *kea.Reservation {
 	fx.t.Helper()
 	return fx.getHostIn(kea.TargetMemory, hw)
 }
 
+// getHostIn is like getHost, but reads from the given store.
 func (fx *fixture) getHostIn(place kea.OperationTarget, hw string) *kea.Reservation {
 	fx.t.Helper()
 	r, err := fx.keaClient.Reservation(fx.t.Context(), place, 1, kea.HWAddress(hw))
@@ -82,8 +84,8 @@ func (fx *fixture) getHostIn(place kea.OperationTarget, hw string) *kea.Reservat
 	return &r
 }
 
-// getHostAddress returns the address that Kea has reserved for a device in a subnet; ""
-// if it has none.
+// getHostAddress returns the address that Kea's memory reserves for a device in a subnet, or "" if the device
+// has no host.
 func (fx *fixture) getHostAddress(ctx context.Context, subnetID uint32, hw string) (string, error) {
 	r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(hw))
 	switch {
@@ -95,7 +97,8 @@ func (fx *fixture) getHostAddress(ctx context.Context, subnetID uint32, hw strin
 	return r.IPAddress.String(), nil
 }
 
-// getHostJSON returns a host reservation of subnet 1 as Kea writes it, or errNoHost.
+// getHostJSON returns a host of subnet 1 as Kea's own JSON, or errNoHost. The JSON shows details that
+// kea.Client omits or normalizes.
 func (fx *fixture) getHostJSON(ctx context.Context, target, hw string) (string, error) {
 	a, err := fx.trySendCommand(ctx, "reservation-get", jsonObject{
 		"subnet-id":        1,
@@ -114,7 +117,7 @@ func (fx *fixture) getHostJSON(ctx context.Context, target, hw string) (string, 
 	return string(a.Arguments), nil
 }
 
-// awaitHost waits until Kea's memory has the device's reservation with an address.
+// awaitHost waits until Kea's memory reserves an address for a device in subnet 1.
 func (fx *fixture) awaitHost(hw, ip string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("Kea to hold %s for %s", ip, hw), func(ctx context.Context) error {
@@ -126,8 +129,8 @@ func (fx *fixture) awaitHost(hw, ip string) {
 	})
 }
 
-// awaitHostInDatabase waits until the hosts-database has a device's reservation with an
-// address, and memory none.
+// awaitHostInDatabase waits until the hosts-database reserves an address for a device, and Kea's memory has
+// no host for the device.
 func (fx *fixture) awaitHostInDatabase(hw, ip string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("the database to hold %s for %s", ip, hw), func(ctx context.Context) error {
@@ -162,10 +165,10 @@ func (fx *fixture) awaitHostAddresses(place kea.OperationTarget, hw string, want
 	})
 }
 
-// awaitHostJSON waits until a check of Kea's host reservation passes. A host that is not there is nil.
+// awaitHostJSON waits until the JSON of a host passes a check. The check receives nil for a missing host.
 func (fx *fixture) awaitHostJSON(target, hw, what string, check func(jsonObject) error) {
 	fx.t.Helper()
-	var last error // of the check; the one that time ends in says nothing
+	var last error // The check's last error explains more than the final timeout.
 	testenv.Eventually(fx.t, what, func(ctx context.Context) error {
 		text, err := fx.getHostJSON(ctx, target, hw)
 		var h jsonObject
@@ -180,7 +183,7 @@ func (fx *fixture) awaitHostJSON(target, hw, what string, check func(jsonObject)
 	})
 }
 
-// awaitNoHost waits until Kea's memory has nothing of a device.
+// awaitNoHost waits until Kea's memory has no host for a device in subnet 1.
 func (fx *fixture) awaitNoHost(hw string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "Kea to let go of "+hw, func(ctx context.Context) error {
@@ -192,7 +195,7 @@ func (fx *fixture) awaitNoHost(hw string) {
 	})
 }
 
-// awaitNoHosts waits until Kea has no host reservation.
+// awaitNoHosts waits until Kea has no hosts at all.
 func (fx *fixture) awaitNoHosts() {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "Kea to have no host reservation", func(ctx context.Context) error {
@@ -208,7 +211,7 @@ func (fx *fixture) awaitNoHosts() {
 // hostWriteLogLine matches a line of Kea's log about a command that changes a reservation.
 var hostWriteLogLine = regexp.MustCompile(`(?m)^.*COMMAND_RECEIVED.*'reservation-(add|update|del)'.*$`)
 
-// countHostWritesInKeaLog counts the commands that have reached Kea and change reservations.
+// countHostWritesInKeaLog counts the commands in Kea's log that add, update or delete a host.
 func (fx *fixture) countHostWritesInKeaLog() int {
 	return len(hostWriteLogLine.FindAllString(fx.kea.Log(), -1))
 }

@@ -26,8 +26,8 @@ import (
 
 // This file waits until the provider is idle, and checks that it stays idle.
 
-// awaitReservationsIdle waits until nothing is done for KeaReservations while Kea is read several times. It waits in
-// vain for one that is reconciled or written again and again.
+// awaitReservationsIdle reconciles KeaReservations, and then waits until the provider leaves them alone. It
+// times out if the provider keeps reconciling or writing.
 func (fx *fixture) awaitReservationsIdle(rs ...*v1alpha1.KeaReservation) {
 	fx.t.Helper()
 	fx.awaitRequestedReconciles(rs...)
@@ -38,8 +38,9 @@ func (fx *fixture) awaitReservationsIdle(rs ...*v1alpha1.KeaReservation) {
 	fx.awaitNoActivity(all...)
 }
 
-// awaitAllReservationsIdle waits until nothing is due for the KeaReservations of the fixture, and none is written to any
-// more: a change may enqueue a resource once more, and a write to Kea is reported a moment later.
+// awaitAllReservationsIdle reconciles all of the fixture's KeaReservations, and waits until none changes
+// during two snapshots. The second wait is needed because a change can enqueue a resource again, and the
+// status reports a write to Kea with a delay.
 func (fx *fixture) awaitAllReservationsIdle() {
 	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}
@@ -61,7 +62,7 @@ func (fx *fixture) awaitAllReservationsIdle() {
 	})
 }
 
-// awaitSubnetIdle is awaitReservationsIdle for a KeaSubnet.
+// awaitSubnetIdle is like awaitReservationsIdle for a KeaSubnet.
 func (fx *fixture) awaitSubnetIdle(n *v1alpha1.KeaSubnet) {
 	fx.t.Helper()
 	fx.awaitRequestedReconcile(n)
@@ -85,9 +86,8 @@ func (fx *fixture) awaitRequestedReconcile(r lifecycle.Resource) {
 	})
 }
 
-// awaitRequestedReconciles waits until nothing is due for KeaReservations any more: neither what follows a create, nor
-// what is tried again later, for which a busy machine gives reason. Each is asked to be looked at, and what
-// was due becomes part of that.
+// awaitRequestedReconciles requests a reconcile of each KeaReservation and waits for the results. That
+// reconcile absorbs any pending work, such as the follow-up of a creation or a retry on a busy machine.
 func (fx *fixture) awaitRequestedReconciles(rs ...*v1alpha1.KeaReservation) {
 	fx.t.Helper()
 	const requested = meta.AnnotationKeyReconcileRequestedAt
@@ -104,12 +104,14 @@ func (fx *fixture) awaitRequestedReconciles(rs ...*v1alpha1.KeaReservation) {
 	})
 }
 
-// activity is what does not change while nothing happens.
+// activity contains the values that stay constant while the provider is idle.
 type activity struct {
 	version              string
 	reconciles, commands int
 }
 
+// getActivity returns a resource's version and number of reconciles, and the fixture's number of non-polling
+// commands.
 func (fx *fixture) getActivity(r client.Object) activity {
 	fx.t.Helper()
 	if err := fx.client.Get(fx.t.Context(), client.ObjectKeyFromObject(r), r); err != nil {
@@ -118,7 +120,8 @@ func (fx *fixture) getActivity(r client.Object) activity {
 	return activity{r.GetResourceVersion(), fx.countReconciles(r.GetName()), fx.countNonPollingCommands()}
 }
 
-// awaitNoActivity is awaitReservationsIdle for resources of which nothing is due any more.
+// awaitNoActivity waits until the activity of the resources stays constant during four snapshots. The
+// resources must have no pending reconcile.
 func (fx *fixture) awaitNoActivity(all ...client.Object) {
 	fx.t.Helper()
 	state := func() (out []activity) {
@@ -141,8 +144,8 @@ func (fx *fixture) awaitNoActivity(all ...client.Object) {
 	})
 }
 
-// getReservationVersions returns the current KeaReservations, with their resourceVersion, by name. It returns
-// either the named KeaReservations or all of the fixture's.
+// getReservationVersions returns the JSON of KeaReservations by name, including their resourceVersion.
+// Without arguments, it returns all of the fixture's KeaReservations.
 func (fx *fixture) getReservationVersions(of ...*v1alpha1.KeaReservation) map[string]string {
 	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}
@@ -158,7 +161,7 @@ func (fx *fixture) getReservationVersions(of ...*v1alpha1.KeaReservation) map[st
 	return out
 }
 
-// formatReservation is a KeaReservation as a text, a field in each line.
+// formatReservation returns a KeaReservation as JSON with one field per line.
 func formatReservation(t testing.TB, r *v1alpha1.KeaReservation) string {
 	t.Helper()
 	r.ManagedFields = nil
@@ -169,7 +172,8 @@ func formatReservation(t testing.TB, r *v1alpha1.KeaReservation) string {
 	return string(b)
 }
 
-// expectReservationsUnchanged makes sure that none of these KeaReservations was written to.
+// expectReservationsUnchanged fails the test if a KeaReservation differs from an earlier result of
+// getReservationVersions.
 func (fx *fixture) expectReservationsUnchanged(during string, before map[string]string) {
 	fx.t.Helper()
 	now := fx.getReservationVersions()

@@ -19,7 +19,7 @@ import (
 // jsonObject is a JSON object.
 type jsonObject = map[string]any
 
-// jsonObjects returns the objects of a JSON list.
+// jsonObjects returns the objects in a JSON list.
 func jsonObjects(v any) (out []jsonObject) {
 	all, _ := v.([]any)
 	for _, o := range all {
@@ -30,14 +30,15 @@ func jsonObjects(v any) (out []jsonObject) {
 	return out
 }
 
-// keaResponse is what Kea answers to a command.
+// keaResponse is Kea's response to a command.
 type keaResponse struct {
 	Result    int             `json:"result"`
 	Text      string          `json:"text"`
 	Arguments json.RawMessage `json:"arguments"`
 }
 
-// sendCommand sends Kea a command that succeeds, and returns the arguments of the answer.
+// sendCommand sends a raw command to Kea and returns the arguments of the response. It fails the test unless
+// the command succeeds.
 func (fx *fixture) sendCommand(name string, arguments any) json.RawMessage {
 	fx.t.Helper()
 	a, err := fx.trySendCommand(fx.t.Context(), name, arguments)
@@ -47,7 +48,7 @@ func (fx *fixture) sendCommand(name string, arguments any) json.RawMessage {
 	return a.Arguments
 }
 
-// trySendCommand sends Kea a command and returns its answer, whatever the result.
+// trySendCommand sends a raw command to Kea and returns the response, regardless of its result code.
 func (fx *fixture) trySendCommand(ctx context.Context, name string, arguments any) (keaResponse, error) {
 	body, err := json.Marshal(jsonObject{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
 	if err != nil {
@@ -74,8 +75,8 @@ func (fx *fixture) trySendCommand(ctx context.Context, name string, arguments an
 	return all[0], nil
 }
 
-// escapeNonASCII writes each rune that is not ASCII as \uXXXX: Kea takes \u00e9 for the byte E9, and é for
-// the two bytes of UTF-8.
+// escapeNonASCII writes each non-ASCII rune as \uXXXX. Kea reads \u00e9 as the byte E9, but reads an
+// unescaped character as its UTF-8 bytes.
 func escapeNonASCII(body []byte) string {
 	var b strings.Builder
 	for _, r := range string(body) {
@@ -88,7 +89,8 @@ func escapeNonASCII(body []byte) string {
 	return b.String()
 }
 
-// decodeLatin1 is the counterpart of escaped. In the names of members Kea writes bytes as they are.
+// decodeLatin1 converts each byte to a rune, which reverses escapeNonASCII. Kea does not escape the bytes in
+// the names of members.
 func decodeLatin1(text []byte) string {
 	var b strings.Builder
 	for _, c := range text {
@@ -97,7 +99,7 @@ func decodeLatin1(text []byte) string {
 	return b.String()
 }
 
-// getKeaConfig returns Kea's running configuration, as config-set takes it.
+// getKeaConfig returns Kea's running configuration as arguments for config-set.
 func (fx *fixture) getKeaConfig() jsonObject {
 	fx.t.Helper()
 	var c jsonObject
@@ -108,8 +110,8 @@ func (fx *fixture) getKeaConfig() jsonObject {
 	return c
 }
 
-// updateKeaConfig changes Kea's running configuration by config-set, which costs it its hosts in memory:
-// the configuration that is sent has none but those that stand in Kea's file.
+// updateKeaConfig changes Kea's running configuration with config-set. It omits the hosts of the top-level
+// subnets, so Kea loses those hosts.
 func (fx *fixture) updateKeaConfig(change func(dhcp4 jsonObject)) {
 	fx.t.Helper()
 	c := fx.getKeaConfig()
@@ -121,7 +123,7 @@ func (fx *fixture) updateKeaConfig(change func(dhcp4 jsonObject)) {
 	fx.sendCommand("config-set", c)
 }
 
-// createLease gives a device a lease that it obtained just now.
+// createLease adds a new one-hour lease to subnet 1, without a DHCP exchange.
 func (fx *fixture) createLease(hw, ip string) {
 	fx.t.Helper()
 	fx.sendCommand("lease4-add", map[string]any{"ip-address": ip, "hw-address": hw, "subnet-id": 1, "valid-lft": 3600})

@@ -26,11 +26,12 @@ import (
 
 // This file creates, updates, watches and deletes Kubernetes objects of any kind.
 
-// newObjectKey names an object of the fixture's namespace.
+// newObjectKey returns the key of an object in the fixture's namespace.
 func (fx *fixture) newObjectKey(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: fx.namespace, Name: name}
 }
 
+// createObject creates a Kubernetes object.
 func (fx *fixture) createObject(o client.Object) {
 	fx.t.Helper()
 	if err := fx.client.Create(fx.t.Context(), o); err != nil {
@@ -50,10 +51,10 @@ func (fx *fixture) applyManifest(manifest string) {
 	}
 }
 
-// createSecret makes a Secret.
+// createSecret creates a Secret in the fixture's namespace.
 func (fx *fixture) createSecret(name string, data map[string]string) *corev1.Secret {
 	fx.t.Helper()
-	// kubectl apply leaves what it was given in an annotation.
+	// kubectl apply copies the manifest, including the secret data, into an annotation.
 	applied, err := json.Marshal(map[string]any{"stringData": data})
 	if err != nil {
 		fx.t.Fatal(err)
@@ -70,7 +71,8 @@ func (fx *fixture) createSecret(name string, data map[string]string) *corev1.Sec
 	return o
 }
 
-// getFieldJSON returns a field of a KeaReservation or ClusterProviderConfig as JSON, "" if it is not set.
+// getFieldJSON returns a field of a KeaReservation or ClusterProviderConfig as JSON, or "" if the field is
+// not set.
 func (fx *fixture) getFieldJSON(kind, name string, path ...string) string {
 	fx.t.Helper()
 	u := &unstructured.Unstructured{}
@@ -93,7 +95,7 @@ func (fx *fixture) getFieldJSON(kind, name string, path ...string) string {
 	return string(b)
 }
 
-// updateObject updates an object, and retries on a conflict.
+// updateObject reads an object, applies a change and writes the object. It retries after a conflict.
 func updateObject[T client.Object](fx *fixture, o T, change func(T)) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "edit "+o.GetName(), func(ctx context.Context) error {
@@ -105,6 +107,7 @@ func updateObject[T client.Object](fx *fixture, o T, change func(T)) {
 	})
 }
 
+// deleteObject requests the deletion of an object without waiting. A missing object is not an error.
 func (fx *fixture) deleteObject(o client.Object, opts ...client.DeleteOption) {
 	fx.t.Helper()
 	if err := fx.client.Delete(fx.t.Context(), o, opts...); err != nil && !kerrors.IsNotFound(err) {
@@ -151,8 +154,8 @@ func (fx *fixture) awaitAdoptionEvent(name string) (found corev1.Event) {
 	return found
 }
 
-// watchViolations watches the fixture's objects of a kind and records each state of an object that fails a
-// check. The function that is returned ends the watch and returns them.
+// watchViolations watches the fixture's objects of a kind, and records each version that fails a check and
+// each deletion. The returned function stops the watch and returns the records.
 func watchViolations[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
 	fx.t.Helper()
 	w, err := fx.client.Watch(fx.t.Context(), list, client.InNamespace(fx.namespace))
@@ -168,7 +171,7 @@ func watchViolations[O client.Object](fx *fixture, list client.ObjectList, check
 		for e := range w.ResultChan() {
 			o, ok := e.Object.(O)
 			switch {
-			case stopped.Load(): // the end of the watch is an event too
+			case stopped.Load(): // Stopping the watch also sends an event.
 			case !ok || e.Type == watch.Deleted:
 				found = append(found, fmt.Sprintf("event %s of a %T", e.Type, e.Object))
 			default:

@@ -62,8 +62,8 @@ func (fx *fixture) countReconciles(name string) int {
 	return n
 }
 
-// getOwnMetrics returns the provider's metrics for this fixture, so that the metrics of other tests cannot
-// stand in for them.
+// getOwnMetrics returns only the metrics of the fixture's provider configuration, so that the metrics of
+// other tests cannot satisfy a check.
 func (fx *fixture) getOwnMetrics(ctx context.Context) (string, error) {
 	text, err := fx.provider.getMetrics(ctx)
 	var own strings.Builder
@@ -75,8 +75,8 @@ func (fx *fixture) getOwnMetrics(ctx context.Context) (string, error) {
 	return own.String(), err
 }
 
-// countCommands counts the commands of a kind that the provider has sent to the fixture's servers, according
-// to its metrics.
+// countCommands returns how often the provider has sent a command to the fixture's servers, according to its
+// metrics.
 func (fx *fixture) countCommands(command string) int {
 	fx.t.Helper()
 	n, err := fx.tryCountCommands(fx.t.Context(), command)
@@ -86,11 +86,12 @@ func (fx *fixture) countCommands(command string) int {
 	return n
 }
 
+// tryCountCommands is like countCommands, but sums several commands and returns any error.
 func (fx *fixture) tryCountCommands(ctx context.Context, commands ...string) (int, error) {
 	return fx.tryCountCommandsWhere(ctx, func(command string) bool { return slices.Contains(commands, command) })
 }
 
-// tryCountCommandsWhere counts the commands that a function picks.
+// tryCountCommandsWhere is like tryCountCommands for the commands that a function selects.
 func (fx *fixture) tryCountCommandsWhere(ctx context.Context, pick func(command string) bool) (int, error) {
 	counts, err := fx.provider.getCommandCounts(ctx, fx.namespace)
 	sum := 0
@@ -102,21 +103,20 @@ func (fx *fixture) tryCountCommandsWhere(ctx context.Context, pick func(command 
 	return sum, err
 }
 
-// countHostWrites counts what the provider has sent to make and change reservations.
+// countHostWrites counts the provider's commands that add or update a host.
 func (fx *fixture) countHostWrites() int {
 	fx.t.Helper()
 	return fx.countCommands("reservation-add") + fx.countCommands("reservation-update")
 }
 
-// pollingCommands are the commands of heartbeats, snapshots and probes, which change
-// nothing: reservation-del, of a host that cannot be, asks whether the
-// hosts-database is there.
+// pollingCommands are the commands of heartbeats, snapshots and probes, which change nothing. The provider
+// probes the hosts-database with a reservation-del for a host that cannot exist.
 var pollingCommands = []string{
 	"status-get", "subnet4-list", "subnet4-get", "reservation-get-page", "lease4-get-page", "lease4-get-by-hw-address",
 	"list-commands", "version-get", "config-get", "statistic-get", "reservation-del",
 }
 
-// countNonPollingCommands counts the commands that are none of these.
+// countNonPollingCommands counts the provider's commands except pollingCommands.
 func (fx *fixture) countNonPollingCommands() int {
 	fx.t.Helper()
 	n, err := fx.tryCountCommandsWhere(fx.t.Context(), func(command string) bool {
@@ -133,7 +133,7 @@ func (fx *fixture) countNonPollingCommands() int {
 	return n
 }
 
-// awaitMoreCommands waits until the provider has sent a command this many times more.
+// awaitMoreCommands waits until the provider has sent a command n more times.
 func (fx *fixture) awaitMoreCommands(command string, n int) {
 	fx.t.Helper()
 	want := fx.countCommands(command) + n
@@ -146,13 +146,14 @@ func (fx *fixture) awaitMoreCommands(command string, n int) {
 	})
 }
 
-// awaitSnapshots waits until the provider has taken this many more snapshots.
+// awaitSnapshots waits until the provider has taken n more snapshots.
 func (fx *fixture) awaitSnapshots(n int) {
 	fx.t.Helper()
 	fx.awaitMoreCommands(fx.family.Name("subnet4-list"), n)
 }
 
-// expectNoSecretLeak makes sure that secret texts, plain or in base64, are nowhere in what the provider writes.
+// expectNoSecretLeak fails the test if a secret appears, plain or in base64, in the provider's log, metrics,
+// change log, events or resources.
 func (fx *fixture) expectNoSecretLeak(secrets ...string) {
 	fx.t.Helper()
 	metrics, err := fx.provider.getMetrics(fx.t.Context())

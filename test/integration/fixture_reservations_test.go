@@ -18,7 +18,7 @@ import (
 
 // This file builds, creates and awaits KeaReservations and KeaReservation6s.
 
-// reservationParams, with an alias that keeps the tables of tests readable.
+// reservationParams shortens the type's name in tests.
 type reservationParams = v1alpha1.KeaReservationParameters
 
 // newReservation returns a KeaReservation for the fixture's Kea without creating it.
@@ -32,7 +32,8 @@ func (fx *fixture) newReservation(name string, p v1alpha1.KeaReservationParamete
 	return r
 }
 
-// newNumberedReservation returns the n-th KeaReservation with a fixed address, without creating it.
+// newNumberedReservation returns the KeaReservation vm<n> with macOf(n) and addressOf(n), without creating
+// it.
 func (fx *fixture) newNumberedReservation(n int) *v1alpha1.KeaReservation {
 	return fx.newReservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{
 		HWAddress: macOf(n),
@@ -40,7 +41,7 @@ func (fx *fixture) newNumberedReservation(n int) *v1alpha1.KeaReservation {
 	})
 }
 
-// newStaticReservation is a KeaReservation of mac with an address of its own.
+// newStaticReservation returns a KeaReservation of mac with a fixed address, without creating it.
 func (fx *fixture) newStaticReservation(name, ip string) *v1alpha1.KeaReservation {
 	return fx.newReservation(name, reservationParams{HWAddress: mac, IPAddress: ip})
 }
@@ -81,21 +82,24 @@ func allocateBetween(first, last int) v1alpha1.Allocation {
 	return v1alpha1.Allocation{First: addressOf(first), Last: addressOf(last)}
 }
 
-// withAddress asks for another address.
+// withAddress sets the address in the spec.
 func withAddress(ip string) func(*v1alpha1.KeaReservation) {
 	return func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = ip }
 }
 
+// inSubnet sets the subnet in the spec.
 func inSubnet(prefix string) func(*v1alpha1.KeaReservation) {
 	return func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = prefix }
 }
 
+// withoutLateInitialize allows every management action except LateInitialize.
 func withoutLateInitialize(r *v1alpha1.KeaReservation) {
 	r.SetManagementPolicies(xpv2.ManagementPolicies{
 		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionDelete,
 	})
 }
 
+// pauseReservation sets the annotation that pauses reconciliation.
 func pauseReservation(r *v1alpha1.KeaReservation) {
 	metav1.SetMetaDataAnnotation(&r.ObjectMeta, meta.AnnotationKeyReconciliationPaused, "true")
 }
@@ -129,8 +133,8 @@ func (fx *fixture) awaitDistinctAddresses(rs ...*v1alpha1.KeaReservation) map[st
 	return addresses
 }
 
-// awaitEachReservation waits until check finds each of these KeaReservations as wanted. It lists them: to read
-// a hundred one by one takes longer than what is waited for.
+// awaitEachReservation waits until each KeaReservation passes a check. It lists the resources, because
+// reading 100 of them individually takes longer than the awaited change.
 func (fx *fixture) awaitEachReservation(what string, rs []*v1alpha1.KeaReservation, check func(*v1alpha1.KeaReservation) error) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, what, func(ctx context.Context) error {
@@ -175,6 +179,7 @@ func (fx *fixture) createReadyReservation6(r *v1alpha1.KeaReservation6) *v1alpha
 	return r
 }
 
+// updateReservation6 changes spec.forProvider of a KeaReservation6.
 func (fx *fixture) updateReservation6(r *v1alpha1.KeaReservation6, change func(*reservation6Params)) {
 	fx.t.Helper()
 	updateObject(fx, r, func(r *v1alpha1.KeaReservation6) { change(&r.Spec.ForProvider) })

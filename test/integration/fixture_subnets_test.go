@@ -29,8 +29,8 @@ func poolIn(network string) []v1alpha1.SubnetPool {
 	return []v1alpha1.SubnetPool{{First: network + ".100", Last: network + ".110"}}
 }
 
-// newSubnet returns a KeaSubnet without creating it. The fixture's Kea does not have the default
-// prefix.
+// newSubnet returns a KeaSubnet without creating it. The default prefix is 10.64.3.0/24, which the fixture's
+// Kea does not have.
 func (fx *fixture) newSubnet(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
 	if p.Subnet == "" {
 		p.Subnet = "10.64.3.0/24"
@@ -60,7 +60,7 @@ func (fx *fixture) createSubnet(name string, p subnetParams) *v1alpha1.KeaSubnet
 	return n
 }
 
-// awaitSubnetWithPrefix waits until there is a KeaSubnet with a prefix, and it is Ready.
+// awaitSubnetWithPrefix waits for a Ready KeaSubnet with a prefix, and returns it.
 func (fx *fixture) awaitSubnetWithPrefix(prefix string) *v1alpha1.KeaSubnet {
 	fx.t.Helper()
 	found := &v1alpha1.KeaSubnet{}
@@ -81,7 +81,7 @@ func (fx *fixture) awaitSubnetWithPrefix(prefix string) *v1alpha1.KeaSubnet {
 	return found
 }
 
-// getSubnetInKea returns the subnet of a Ready KeaSubnet as the fixture's Kea has it.
+// getSubnetInKea returns Kea's configuration of the subnet of a Ready KeaSubnet.
 func (fx *fixture) getSubnetInKea(n *v1alpha1.KeaSubnet) kea.SubnetConfig {
 	fx.t.Helper()
 	c, err := fx.keaClient.SubnetConfig(fx.t.Context(), uint32(*n.Status.AtProvider.SubnetID))

@@ -24,12 +24,14 @@ import (
 const subnet = "10.123.0.0/24"
 
 const (
+	// mac and otherMAC are the MAC addresses of two devices.
 	mac      = "00:02:12:34:56:78"
 	otherMAC = "00:02:12:00:00:02"
-	// vendorData is the content of an option that Kea stores and does not return.
+	// vendorData is the content of an option that Kea stores but does not return.
 	vendorData = "01040a00004d"
 )
 
+// macOf returns the MAC address of the n-th machine.
 func macOf(n int) string { return fmt.Sprintf("00:02:12:34:%02x:%02x", 0x57+n/256, n%256) }
 
 // addressOf returns the n-th address of the fixture's subnet.
@@ -51,9 +53,9 @@ type fixture struct {
 	namespace string
 	// family is the family of kea.
 	family kea.Family
-	// keaClient sends commands to Kea directly, without the provider.
+	// keaClient sends commands to Kea directly, bypassing the provider.
 	keaClient *kea.Client
-	// httpClient replaces the default client of ask.
+	// httpClient replaces the default client of trySendCommand.
 	httpClient *http.Client
 }
 
@@ -71,8 +73,8 @@ func newFixture(t testing.TB, o testenv.KeaOptions, change ...func(*v1alpha1.Clu
 	return fx
 }
 
-// newBareFixture creates a fixture with neither a Kea nor a provider configuration. Its config()
-// points to the URL.
+// newBareFixture creates a fixture with neither a Kea nor a provider configuration. newConfig uses the URL as
+// the server.
 func newBareFixture(t testing.TB, url string) *fixture {
 	t.Helper()
 	return shared.newFixture(t, &testenv.Kea{URL: url})
@@ -102,14 +104,15 @@ func (env *environment) newFixture6(t testing.TB, k *testenv.Kea, dhcp6URL, dhcp
 	return fx
 }
 
-// newSubtestFixture returns the fixture for use in a subtest.
+// newSubtestFixture returns a copy of the fixture that reports failures to a subtest.
 func (fx *fixture) newSubtestFixture(t *testing.T) *fixture {
 	out := *fx
 	out.t = t
 	return &out
 }
 
-// createNamespace must follow the start of Kea, so that Kea still runs when a failed test prints its resources.
+// createNamespace creates the fixture's namespace and registers its cleanup. Call it after starting Kea, so
+// that Kea still runs when a failed test prints its resources.
 func (fx *fixture) createNamespace() {
 	fx.t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "t-"}}
@@ -118,7 +121,7 @@ func (fx *fixture) createNamespace() {
 	fx.registerCleanup(fx.newConfigRef())
 }
 
-// connectToKea connects at to a Kea.
+// connectToKea sets keaClient to a client of the given server.
 func (fx *fixture) connectToKea(k *testenv.Kea, username, password string) {
 	fx.t.Helper()
 	keaClient, err := kea.NewClient(kea.Config{URL: k.URL, Family: fx.family, Username: username, Password: password})
@@ -129,7 +132,7 @@ func (fx *fixture) connectToKea(k *testenv.Kea, username, password string) {
 	fx.t.Cleanup(keaClient.Close)
 }
 
-// expectEqual fails the test where a value is not the one that is wanted.
+// expectEqual fails the test if got differs from want.
 func expectEqual[T comparable](t testing.TB, what string, got, want T) {
 	t.Helper()
 	if got != want {
@@ -137,7 +140,7 @@ func expectEqual[T comparable](t testing.TB, what string, got, want T) {
 	}
 }
 
-// expectContains fails the test where a text lacks a part.
+// expectContains fails the test for each part that a text lacks.
 func expectContains(t *testing.T, what, text string, parts ...string) {
 	t.Helper()
 	for _, p := range parts {

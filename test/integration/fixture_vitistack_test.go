@@ -17,7 +17,8 @@ import (
 
 // This file builds, creates and awaits VitiStack's NetworkNamespaces and NetworkConfigurations.
 
-// createNetworkNamespace is a NetworkNamespace whose reservations are created on the fixture's Kea.
+// createNetworkNamespace creates the NetworkNamespace net, which has a prefix and uses the fixture's provider
+// configuration.
 func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace {
 	fx.t.Helper()
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
@@ -35,6 +36,7 @@ func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace 
 	return nn
 }
 
+// updateNetworkStatus sets the IPv4 prefix and writes the whole status, as VitiStack's operator does.
 func (fx *fixture) updateNetworkStatus(nn *crds.NetworkNamespace, prefix string) {
 	fx.t.Helper()
 	nn.Status.IPv4Prefix = prefix
@@ -44,6 +46,8 @@ func (fx *fixture) updateNetworkStatus(nn *crds.NetworkNamespace, prefix string)
 	}
 }
 
+// newNetworkConfiguration returns a NetworkConfiguration with one interface for each MAC address, without
+// creating it.
 func (fx *fixture) newNetworkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
 	nc.Spec.Name = name

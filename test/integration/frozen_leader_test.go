@@ -16,9 +16,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestFrozenLeader: a leader is stopped with work in its queue, and goes on when another one has taken over and
-// done that work and more. It begins nothing, writes to no KeaReservation, and ends. Commands to Kea that it was
-// about to send may still arrive, and its successor undoes them.
+// TestFrozenLeader suspends a leader that has work in its queue, and resumes it after a successor has done
+// that work and more. The old leader must start nothing new, write to no KeaReservation, and exit. Commands
+// that it was about to send may still reach Kea, and the successor reverts them.
 func TestFrozenLeader(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
@@ -32,7 +32,7 @@ func TestFrozenLeader(t *testing.T) {
 		fx.createObject(all[i])
 	}
 	fx.awaitEachReservation("Ready", all, hasConditions(isReady, isSynced))
-	// move gives each of them the address that is this much higher than its first.
+	// move sets each reservation to its original address plus an offset.
 	move := func(by int) error {
 		for i, r := range all {
 			patch := fmt.Sprintf(`{"spec":{"forProvider":{"ipAddress":"10.123.0.%d"}}}`, 1+i+by)
@@ -50,7 +50,7 @@ func TestFrozenLeader(t *testing.T) {
 		fx.awaitEachReservation("Ready", all, hasConditions(isReady, isSynced))
 	}
 
-	// The first one is stopped in the midst of changes, while more of them arrive.
+	// Suspend the first provider while it applies changes and more changes arrive.
 	frozen := c.provider
 	before := fx.countHostWritesInKeaLog()
 	moved := make(chan error, 1)
@@ -65,9 +65,9 @@ func TestFrozenLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.startProvider()
-	// The first one answers no question about its metrics now.
+	// The suspended provider cannot serve its metrics.
 	fx.provider = c.provider
-	t.Cleanup(func() { _ = frozen.cmd.Process.Signal(syscall.SIGCONT) }) // Else it could not be ended.
+	t.Cleanup(func() { _ = frozen.cmd.Process.Signal(syscall.SIGCONT) }) // A suspended process cannot shut down.
 	awaitMoved()
 	if err := move(2 * fleet); err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestFrozenLeader(t *testing.T) {
 	if err := frozen.cmd.Process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
-	_ = frozen.cmd.Wait() // It has lost its lease.
+	_ = frozen.cmd.Wait() // The provider exits because it has lost its Lease.
 	fx.awaitSnapshots(2)
 	const aboutToBeSent = 3 // See servers.minWindow.
 	if n := fx.countHostWritesInKeaLog() - writes; n > 2*aboutToBeSent {

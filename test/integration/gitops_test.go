@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestApplied: what a user has written stays as he wrote it, so that he can apply it again. The provider fills in
-// the address beside it.
+// TestApplied checks that the provider changes no field that the user has set, so that the user can apply the
+// same manifest again. The provider only adds the address.
 func TestApplied(t *testing.T) {
 	t.Parallel()
 	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
@@ -62,7 +62,7 @@ spec:
 	expectEqual(t, "the generation after the same was applied again", r.Generation, generation)
 	fx.awaitConditions(fx.newConfigRef(), isReady)
 
-	// There is nothing to write to it: a provider that may not write Secrets reserves as well.
+	// The provider creates no connection Secret, so it needs no permission to write Secrets.
 	if err := fx.client.Get(t.Context(), fx.newObjectKey("nothing"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
 		t.Errorf("the Secret that writeConnectionSecretToRef names: %v, want none", err)
 	}

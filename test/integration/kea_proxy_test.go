@@ -19,16 +19,16 @@ import (
 
 // This file contains the proxies that tests put between the provider and Kea.
 
-// commandFilter is an HTTP proxy in front of a Kea, as sites have one that gives an account reads alone.
-// It answers 403 to the commands that it refuses and records all that reach it.
+// A commandFilter is an HTTP proxy in front of Kea, like the proxies that sites use for read-only accounts.
+// It answers refused commands with status 403, and records all commands.
 type commandFilter struct {
 	refuses func(command string) bool
 
 	mu       sync.Mutex
-	commands []string // command names, in order; a refused one has an exclamation mark
+	commands []string // in order of arrival; a refused command ends with "!"
 }
 
-// changesKea reports whether a command may change what Kea has or how it runs.
+// changesKea reports whether a command may change Kea's data or state.
 func changesKea(command string) bool {
 	reads := []string{"list-commands", "build-report", "leases-reclaim-status"}
 	for _, suffix := range []string{"-get", "-get-page", "-get-all", "-list", "-get-by-hw-address", "-get-by-address", "-get-by-id", "-hash-get"} {
@@ -39,7 +39,8 @@ func changesKea(command string) bool {
 	return !slices.Contains(reads, command)
 }
 
-// startProxy has a provider configuration lead to the filter instead of to Kea.
+// startProxy returns a change of a provider configuration that starts the proxy and routes the first server
+// through it.
 func (f *commandFilter) startProxy(t *testing.T) func(*v1alpha1.ClusterProviderConfig) {
 	t.Helper()
 	return func(c *v1alpha1.ClusterProviderConfig) {
@@ -58,7 +59,7 @@ func (f *commandFilter) serveCommand(w http.ResponseWriter, r *http.Request, kea
 	var c struct {
 		Command string `json:"command"`
 	}
-	_ = json.Unmarshal(body, &c) // what is no command is refused as such
+	_ = json.Unmarshal(body, &c) // An invalid body counts as an empty command.
 	refused := f.refuses(c.Command)
 	f.recordCommand(c.Command, refused)
 	w.Header().Set("Content-Type", "application/json")
@@ -92,7 +93,7 @@ func (f *commandFilter) recordCommand(command string, refused bool) {
 	f.commands = append(f.commands, command)
 }
 
-// getRefusedCommands counts the commands that were refused, and names them.
+// getRefusedCommands returns the number of refused commands and their distinct names.
 func (f *commandFilter) getRefusedCommands() (n int, names []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -136,8 +137,8 @@ func newInterceptor(t testing.TB, k *testenv.Kea) *interceptor {
 	return i
 }
 
-// runBefore runs a function before the next such command for a device. If the function returns false,
-// the connection breaks and Kea does not receive the command.
+// runBefore runs a hook once, before the next matching command for a device. If the hook returns false, the
+// connection breaks and Kea does not receive the command.
 func (i *interceptor) runBefore(command, hw string, hook func() (forward bool)) {
 	i.mu.Lock()
 	defer i.mu.Unlock()

@@ -21,8 +21,8 @@ import (
 
 const reasonNoSubnets = "NoSubnets"
 
-// TestLateSubnets: a Kea that answers and has no subnets yet, because a sidecar sends config-set
-// later, takes no known address out of a status, not even for a moment.
+// TestLateSubnets checks that no status loses its address, even briefly, while Kea runs without subnets. Kea
+// does so when a sidecar sends config-set after the start.
 func TestLateSubnets(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
@@ -94,13 +94,14 @@ func removeSubnetsTemporarily(fx *fixture, r *v1alpha1.KeaReservation, nc *vitis
 	return absent, append(lostReservations(), lostMachines()...)
 }
 
-// TestSubnetsThatComeLater: a reservation made while Kea has no subnets is no error and not lost.
+// TestSubnetsThatComeLater checks that a reservation that is created while Kea has no subnets is applied once
+// the subnets exist.
 func TestSubnetsThatComeLater(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Extra: jsonObject{"subnet4": []any{}}})
 	r := fx.newStaticReservation("vm01", "10.123.0.50")
 	fx.createObject(r)
-	fx.kea.Restart(t) // It is for a minute after a start that no subnets are too few.
+	fx.kea.Restart(t) // Missing subnets count as a problem only for a minute after Kea starts.
 	pc := fx.newConfig()
 	fx.awaitConditions(pc, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
 	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "no subnets"})

@@ -12,13 +12,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestLease: a machine without a lease waits, which is no error. Once it has one, that address is in the
-// spec and reserved, whatever lease the machine gets later.
+// TestLease checks that a machine without a lease waits without an error. Its first leased address is then
+// written to the spec and stays reserved, even if the machine later gets another lease.
 func TestLease(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	r := fx.newReservation("vm01", reservationParams{HWAddress: mac})
-	// As those of a NetworkConfiguration have it: one reconcile must do, since none follows that sets it.
+	// A generated KeaReservation already has its external name. No second reconcile follows to set the name,
+	// so the first must suffice.
 	r.Annotations = map[string]string{meta.AnnotationKeyExternalName: mac}
 	fx.createObject(r)
 	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, mac)...)

@@ -63,7 +63,7 @@ func newLifecycleFixture(t *testing.T, env *environment, kind lifecycleKind) *li
 	return &lifecycleFixture{fx, kind.dialect, kind}
 }
 
-// getServerSettings returns the servers and the host settings of the suite's family for modification.
+// getServerSettings returns the servers and the host settings of the fixture's family for modification.
 func (s *lifecycleFixture) getServerSettings(spec *v1alpha1.ClusterProviderConfigSpec) (*[]v1alpha1.Server, *v1alpha1.HostPersistence) {
 	if s.family == kea.DHCPv6 {
 		return &spec.DHCP6.Servers, &spec.DHCP6.Hosts.Persist
@@ -71,13 +71,13 @@ func (s *lifecycleFixture) getServerSettings(spec *v1alpha1.ClusterProviderConfi
 	return &spec.Servers, &spec.Hosts.Persist
 }
 
-// enableConfigWrite makes the servers of the suite's family save their configuration.
+// enableConfigWrite makes the servers of the fixture's family save their configuration.
 func (s *lifecycleFixture) enableConfigWrite(spec *v1alpha1.ClusterProviderConfigSpec) {
 	_, persist := s.getServerSettings(spec)
 	*persist = v1alpha1.HostPersistenceConfigWrite
 }
 
-// getOpaqueOptionName is how messages name the opaque option.
+// getOpaqueOptionName returns the name of the opaque option in messages.
 func (s *lifecycleFixture) getOpaqueOptionName() string {
 	return fmt.Sprintf("option %d", s.opaqueOption.Code)
 }
@@ -132,7 +132,7 @@ func (s *lifecycleFixture) createResource(name string, changes ...resourceChange
 	return r
 }
 
-// createReadyResource is add followed by a wait for Ready.
+// createReadyResource is like createResource, but waits until the resource is Ready.
 func (s *lifecycleFixture) createReadyResource(name string, changes ...resourceChange) lifecycle.Resource {
 	s.t.Helper()
 	r := s.createResource(name, changes...)
@@ -156,6 +156,7 @@ func (s *lifecycleFixture) createDependent() (awaitInKea func()) {
 	}
 }
 
+// updateResource applies changes to a stored resource.
 func (s *lifecycleFixture) updateResource(r lifecycle.Resource, changes ...resourceChange) {
 	s.t.Helper()
 	updateObject(s.fixture, r, func(r lifecycle.Resource) {
@@ -165,7 +166,7 @@ func (s *lifecycleFixture) updateResource(r lifecycle.Resource, changes ...resou
 	})
 }
 
-// patchSpec applies a merge patch to the spec. Unlike update, it can send an empty list.
+// patchSpec applies a merge patch to the spec. Unlike updateResource, it can send an empty list.
 func (s *lifecycleFixture) patchSpec(r lifecycle.Resource, spec string) {
 	s.t.Helper()
 	if err := s.client.Patch(s.t.Context(), r, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
@@ -200,6 +201,7 @@ func (s *lifecycleFixture) updateKeaObject(change func(*keaObject)) {
 	s.setKeaObject(o)
 }
 
+// getKeaObject reads the object from Kea.
 func (s *lifecycleFixture) getKeaObject() keaObject {
 	s.t.Helper()
 	o, err := s.kind.read(s.t.Context(), s.keaClient)
@@ -217,7 +219,7 @@ func ownedBy(r lifecycle.Resource, bootFile string) keaState {
 	return keaState{owner: lifecycle.Name(r), bootFile: bootFile}
 }
 
-// adoptedBy is the state of an object with the unmanaged setting of newHandMadeObject.
+// adoptedBy returns the state of an adopted object, which keeps the unmanaged setting of newHandMadeObject.
 func adoptedBy(r lifecycle.Resource, bootFile string) keaState {
 	return keaState{lifecycle.Name(r), bootFile, handMadeServer}
 }
@@ -227,6 +229,7 @@ func newHandMadeObject(bootFile string) keaObject {
 	return keaObject{bootFile: bootFile, nextServer: handMadeServer}
 }
 
+// compareKeaState returns an error unless the object in Kea has the expected state.
 func (s *lifecycleFixture) compareKeaState(ctx context.Context, keaClient *kea.Client, want keaState) error {
 	o, err := s.kind.read(ctx, keaClient)
 	if err != nil && !errors.Is(err, kea.ErrNotFound) {

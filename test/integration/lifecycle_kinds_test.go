@@ -39,7 +39,7 @@ type lifecycleKind struct {
 	dialect       dialect
 	// markerKind is the kind that the ownership marker names, if any.
 	markerKind string
-	// newResource returns a resource that names the suite's object. unrelated names another object.
+	// newResource returns a resource that names the suite's object. newUnrelatedResource names another object.
 	newResource, newUnrelatedResource func(fx *fixture, name string) lifecycle.Resource
 	// setBootFile and setOptions change the spec.
 	setBootFile func(lifecycle.Resource, string)

@@ -30,18 +30,18 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// environment is a control plane, by way of its client, and the provider that serves it.
+// An environment is the client of a control plane, and the provider that serves the control plane.
 type environment struct {
 	client   client.WithWatch
 	provider *provider
 }
 
-// shared is what almost all tests of the package share.
+// shared is the environment that most tests use.
 var shared struct {
 	environment
 
 	plane   *testenv.ControlPlane
-	program string // the provider's
+	program string // the path of the provider's binary
 	changes *changeLog
 }
 
@@ -97,9 +97,9 @@ func runTests(m *testing.M) (int, error) {
 	}
 	defer shared.changes.server.Stop()
 	flags := []string{
-		"--debug",                         // Tests read in the log what is reconciled.
+		"--debug",                         // Tests count the reconciles in the log.
 		"--max-concurrent-reconciles=64",  // Tests whose Kea hangs must not make the others wait.
-		"--allowed-kea-hosts=*,127.0.0.1", // Servers of tests are on this machine.
+		"--allowed-kea-hosts=*,127.0.0.1", // The tests' servers run on this machine.
 		"--poll-state-metric=1s",          // A test waits for the metrics.
 		// The parallel tests can overload this API server for longer than a Lease allows. Tests that stop the
 		// provider or the API server have their own cluster, and keep leader election.
@@ -148,9 +148,9 @@ func newClient(plane *testenv.ControlPlane) (client.WithWatch, error) {
 			return nil, err
 		}
 	}
-	// Our type has only what the provider reads; these are what a user writes.
+	// The provider's type has only the fields that it reads. Tests write the complete type, as users do.
 	s.AddKnownTypes(crds.GroupVersion, &crds.NetworkNamespace{}, &crds.NetworkNamespaceList{})
 	cfg := rest.CopyConfig(plane.Config)
-	cfg.QPS = -1 // Tests that wait ask often, and are not to wait for each other.
+	cfg.QPS = -1 // Polling tests must not throttle each other.
 	return client.NewWithWatch(cfg, client.Options{Scheme: s})
 }

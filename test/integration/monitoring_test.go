@@ -124,9 +124,9 @@ func selectorsOf(expr string) []string {
 	return out
 }
 
-// getMonitoringExpressions returns the expressions of the dashboard as Grafana sends them for a provider configuration,
-// and the selectors in them and in the alert rules, whose own expressions have data only when something is
-// wrong.
+// getMonitoringExpressions returns the dashboard's expressions as Grafana sends them for a provider
+// configuration, followed by the selectors in the dashboard and in the alert rules. It omits the alerts' full
+// expressions, which have data only during a failure.
 func getMonitoringExpressions(t *testing.T, config string) []string {
 	t.Helper()
 	var rules struct {
@@ -170,7 +170,7 @@ func getMonitoringExpressions(t *testing.T, config string) []string {
 	return append(out, selectors...)
 }
 
-// queryPrometheus returns the values that a Prometheus has for an expression now. It is an error if there are none.
+// queryPrometheus returns the current values of an expression, or an error if there are none.
 func queryPrometheus(ctx context.Context, prometheus, expr string) (string, error) {
 	text, err := httpGet(ctx, prometheus+"/api/v1/query?query="+url.QueryEscape(expr))
 	if err != nil {

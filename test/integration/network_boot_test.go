@@ -50,7 +50,7 @@ func (fx *dualStack) requestLeaseWithClientID(clientID string) string {
 	return address.String()
 }
 
-// requestBackdatedLease is requestLeaseWithClientID for a lease that began some time ago.
+// requestBackdatedLease is like requestLeaseWithClientID, but backdates the lease by age.
 func (fx *dualStack) requestBackdatedLease(clientID string, age time.Duration) string {
 	fx.t.Helper()
 	address := fx.requestLeaseWithClientID(clientID)

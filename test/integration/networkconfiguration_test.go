@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestMachine is the life of a machine with two interfaces: it gets its leases, then its reservations,
-// loses an interface, moves to another network, and is deleted.
+// TestMachine follows a machine with two interfaces. The machine gets its leases and reservations, loses an
+// interface, moves to another network, and is deleted.
 func TestMachine(t *testing.T) {
 	t.Parallel()
 	const first, second = "00:02:12:00:00:0a", "00:02:12:00:00:0b"
@@ -74,8 +74,8 @@ func TestMachine(t *testing.T) {
 	fx.awaitNoHosts()
 }
 
-// TestMachineOff: a machine that is switched off keeps its address when its network becomes wider, when a user
-// deletes its KeaReservation, when a backup is restored, and when its provider configuration gets another name.
+// TestMachineOff checks that a machine that is switched off keeps its address when its network is widened,
+// its KeaReservation is deleted, a backup is restored, or its provider configuration is renamed.
 func TestMachineOff(t *testing.T) {
 	t.Parallel()
 	const hw, address, wider = "00:02:12:00:00:0a", "10.123.0.110", "10.123.0.0/23"
@@ -118,7 +118,8 @@ func TestMachineOff(t *testing.T) {
 	fx.deleteObject(r)
 	awaitReserved("with its next KeaReservation", func() bool { return r.UID != before })
 
-	// A backup has the KeaReservation before the NetworkConfiguration. Kubernetes deletes it, as its owner is missing.
+	// A restore creates the KeaReservation before the NetworkConfiguration. Kubernetes deletes the
+	// KeaReservation because its owner is missing.
 	backup := r.DeepCopy()
 	fx.deleteObject(nc)
 	fx.awaitDeletion(r)
@@ -139,7 +140,8 @@ func TestMachineOff(t *testing.T) {
 	fx.createObject(nc)
 	awaitReserved("after a backup was restored", func() bool { return r.UID != backup.UID })
 
-	// Kea keeps one reservation for each device: the second KeaReservation gets it when the first one goes.
+	// Kea keeps one reservation per device, which the second KeaReservation inherits when the first is
+	// deleted.
 	renamed := fx.newConfig()
 	renamed.Name += "-renamed"
 	fx.createObject(renamed)

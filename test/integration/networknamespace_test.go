@@ -11,9 +11,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestManagedNetworks: the provider takes over from kea-operator, which has made a subnet in the memory of Kea. That one outlasts a
-// restart of Kea from now on, and stays when its NetworkNamespace has another prefix, or is deleted. The new network has a
-// subnet, too, and a machine; it goes with them.
+// TestManagedNetworks adopts a subnet that kea-operator has created in Kea's memory. The adopted subnet
+// survives a restart of Kea, and stays when its NetworkNamespace changes its prefix or is deleted. The subnet
+// that the provider creates for the new prefix is deleted with the NetworkNamespace.
 func TestManagedNetworks(t *testing.T) {
 	t.Parallel()
 	const hw, first, second = "00:02:12:00:00:0a", "10.65.0.0/24", "10.66.0.0/24"

@@ -17,8 +17,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// testOldUsages: what a version before 72cf8b1 made can go, and with it its namespace. A finalizer of someone else
-// stays.
+// testOldUsages checks that the provider removes its finalizer from the ProviderConfigUsages that versions
+// before 72cf8b1 created, so that they do not block the deletion of a namespace. Other finalizers stay.
 func (c *cluster) testOldUsages() {
 	c.t.Helper()
 	const kind = "ProviderConfigUsage"

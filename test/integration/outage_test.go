@@ -12,9 +12,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestOutage: Kea stops, and returns with nothing in memory. KeaReservations that are made, changed and deleted
-// meanwhile report the outage, and are carried out when Kea is back. The others are restored, also one whose
-// address is in no spec and whose lease is gone.
+// TestOutage stops Kea and starts it again with empty memory. KeaReservations that are created, changed or
+// deleted meanwhile report the outage, and are applied when Kea is back. The others are restored, including a
+// reservation that has neither an address in its spec nor a lease.
 func TestOutage(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})

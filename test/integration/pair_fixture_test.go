@@ -19,8 +19,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// pair is a fixture with two Kea servers in high availability, which keep reservations in memory.
-// Both are in the fixture's configuration, and each has its own subnet-id for the fixture's subnet.
+// A pair is a fixture with two Kea servers in high availability, which keep reservations in memory. The
+// provider configuration lists both. Each server can have its own subnet-id for the fixture's subnet.
 type pair struct {
 	*fixture
 
@@ -28,13 +28,13 @@ type pair struct {
 	subnetsDiffer bool
 }
 
-// member is one server of a pair.
+// A member is one server of a pair.
 type member struct {
 	*testenv.Kea
 
 	t    testing.TB
 	name string
-	// keaClient talks to the server outside the provider.
+	// keaClient sends commands to the server directly, bypassing the provider.
 	keaClient *kea.Client
 	// subnetID is the ID of the fixture's subnet on the server.
 	subnetID uint32
@@ -42,13 +42,14 @@ type member struct {
 	target kea.OperationTarget
 }
 
-// newPair makes a hot-standby pair, and waits until both servers can be used.
+// newPair starts a hot-standby pair with the subnet-ids 1 and 7, and waits until the provider uses both
+// servers.
 func newPair(t *testing.T, env *environment) *pair {
 	t.Helper()
 	return newPairInMode(t, env, testenv.HotStandby, subnetWithID(1), subnetWithID(7))
 }
 
-// newPairInMode makes a pair in a mode, and waits until both servers can be used.
+// newPairInMode starts a pair in a high-availability mode, and waits until the provider uses both servers.
 func newPairInMode(t *testing.T, env *environment, mode string, first, second testenv.KeaOptions) *pair {
 	t.Helper()
 	keas := testenv.StartKeaPair(t, mode, first, second)
@@ -76,7 +77,7 @@ func (p *pair) awaitBothServers() {
 	}
 }
 
-// subnetWithID returns the options of a Kea that has the fixture's subnet under an id.
+// subnetWithID returns the options of a Kea that has the fixture's subnet with the given subnet-id.
 func subnetWithID(id int) testenv.KeaOptions {
 	s := testenv.DefaultSubnet()
 	s.ID = id
@@ -93,8 +94,8 @@ func newMember(t *testing.T, name string, k *testenv.Kea, o testenv.KeaOptions) 
 	return &member{Kea: k, t: t, name: name, keaClient: keaClient, subnetID: uint32(o.Subnets[0].ID), target: kea.TargetMemory}
 }
 
-// newConfig is the pair's ClusterProviderConfig as it is made. A server that hangs costs a command two
-// seconds.
+// newConfig returns the pair's initial ClusterProviderConfig. A command to a hanging server times out after
+// two seconds.
 func (p *pair) newConfig() *v1alpha1.ClusterProviderConfig {
 	c := p.fixture.newConfig()
 	c.Spec.Servers = []v1alpha1.Server{{Name: p.kea1.name, URL: p.kea1.URL}, {Name: p.kea2.name, URL: p.kea2.URL}}
@@ -104,7 +105,8 @@ func (p *pair) newConfig() *v1alpha1.ClusterProviderConfig {
 
 func (p *pair) getMembers() []*member { return []*member{p.kea1, p.kea2} }
 
-// createReplicatedReservations creates KeaReservations, numbered(1) and those that follow, and waits until both servers have them.
+// createReplicatedReservations creates the numbered KeaReservations 1 to n, and waits until both servers have
+// them.
 func (p *pair) createReplicatedReservations(n int) []*v1alpha1.KeaReservation {
 	p.t.Helper()
 	var out []*v1alpha1.KeaReservation
@@ -116,7 +118,8 @@ func (p *pair) createReplicatedReservations(n int) []*v1alpha1.KeaReservation {
 	return out
 }
 
-// awaitHostsOnBoth waits until both servers have the addresses of KeaReservations, and the status says so.
+// awaitHostsOnBoth waits until both servers have the hosts of the KeaReservations, and each status reports
+// that.
 func (p *pair) awaitHostsOnBoth(rs []*v1alpha1.KeaReservation) {
 	p.t.Helper()
 	p.awaitEachReservation("Replicated", rs, hasConditions(readyOnAllServers...))
@@ -125,7 +128,7 @@ func (p *pair) awaitHostsOnBoth(rs []*v1alpha1.KeaReservation) {
 	}
 }
 
-// getHost reads what the server has of a device; nil if nothing.
+// getHost returns a device's host on the server, or nil.
 func (m *member) getHost(hw string) *kea.Reservation {
 	m.t.Helper()
 	r, err := m.keaClient.Reservation(m.t.Context(), m.target, m.subnetID, kea.HWAddress(hw))
@@ -138,7 +141,7 @@ func (m *member) getHost(hw string) *kea.Reservation {
 	return &r
 }
 
-// getHostAddress is the address that the server has for a device; the zero Addr if none.
+// getHostAddress returns the address that the server reserves for a device, or the zero Addr.
 func (m *member) getHostAddress(hw string) netip.Addr {
 	m.t.Helper()
 	if r := m.getHost(hw); r != nil {
@@ -147,7 +150,7 @@ func (m *member) getHostAddress(hw string) netip.Addr {
 	return netip.Addr{}
 }
 
-// awaitHosts waits until the server has the addresses of all these KeaReservations.
+// awaitHosts waits until the server reserves the addresses of the KeaReservations.
 func (m *member) awaitHosts(rs []*v1alpha1.KeaReservation) {
 	m.t.Helper()
 	for _, r := range rs {
@@ -163,7 +166,7 @@ func (m *member) awaitHosts(rs []*v1alpha1.KeaReservation) {
 	}
 }
 
-// readyExceptOn is a KeaReservation that one server is not known to have.
+// readyExceptOn returns the conditions of a Ready resource that is not confirmed on one server.
 func readyExceptOn(m *member) []condition {
 	return []condition{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionFalse, Message: m.name}}
 }

@@ -20,14 +20,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestPairReplicates: the address of a lease that one server has is reserved on both, each with its own subnet-id.
-// Changes and deletions reach both, too.
+// TestPairReplicates checks that an address that only one server has leased is reserved on both servers, each
+// with its own subnet-id. Changes and deletions also reach both servers.
 func TestPairReplicates(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
 	r := p.newReservation("vm01", reservationParams{HWAddress: mac, Hostname: new("vm01")})
 	p.createObject(r)
-	// Kea replicates leases of DHCP traffic, and not those that are added by command.
+	// Kea replicates leases from DHCP exchanges, but not leases that a command adds.
 	(&fixture{t: t, kea: p.kea2.Kea}).sendCommand("lease4-add", jsonObject{
 		"ip-address": "10.123.0.150",
 		"hw-address": mac,
@@ -54,8 +54,8 @@ func TestPairReplicates(t *testing.T) {
 	}
 }
 
-// TestPairHangs: one server hangs while reservations are made, changed and deleted. The other one serves. The
-// one that hung returns with the data that it had, and is brought up to date.
+// TestPairHangs creates, changes and deletes reservations while one server hangs. The other server applies
+// the changes at once. The hanging server resumes with its old data, and is then brought up to date.
 func TestPairHangs(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
@@ -82,8 +82,8 @@ func TestPairHangs(t *testing.T) {
 	p.awaitBothServers()
 }
 
-// TestPairServerReplaced: the url of a server leads to another machine, which is empty and gets all reservations.
-// An event reports those that stay behind on the old one.
+// TestPairServerReplaced points the URL of a server to an empty Kea, which must get all reservations. An
+// event reports the reservations that remain on the old Kea.
 func TestPairServerReplaced(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
@@ -109,9 +109,9 @@ func TestPairServerReplaced(t *testing.T) {
 	old.awaitHosts(rs)
 }
 
-// TestPairMovesToDatabase: a server whose configuration file has its reservations gets a database. They move
-// there: the database has each of them before memory loses it, so that there is no moment in which a device
-// could get another address.
+// TestPairMovesToDatabase adds a database to a server whose configuration file contains its reservations.
+// Each reservation must be in the database before it is removed from memory, so that its device never gets
+// another address.
 func TestPairMovesToDatabase(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
@@ -141,7 +141,7 @@ func TestPairMovesToDatabase(t *testing.T) {
 	p.awaitHostsOnBoth(rs)
 }
 
-// addDatabase adds a hosts-database to the configuration file of a server that does not run.
+// addDatabase adds a hosts-database to the configuration file of a stopped server.
 func (m *member) addDatabase(db *testenv.Postgres) {
 	m.t.Helper()
 	b, err := os.ReadFile(m.Config)
@@ -167,8 +167,8 @@ func (m *member) addDatabase(db *testenv.Postgres) {
 	m.target = kea.TargetDatabase
 }
 
-// TestPairProviderKilled: the provider is killed when it has made reservations on one server while the other one
-// hangs, and when it has deleted them on the one. Its successor does the same on the other.
+// TestPairProviderKilled kills the provider after it has written to one server while the other server hangs.
+// The next provider must complete the work on the other server, for both creations and deletions.
 func TestPairProviderKilled(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)

@@ -16,7 +16,7 @@ var postgresOnce struct {
 	stop func()
 }
 
-// createDatabase is an empty hosts-database on the one server that all tests share.
+// createDatabase creates an empty hosts-database on the PostgreSQL server that all tests share.
 func createDatabase(t *testing.T) *testenv.Postgres {
 	t.Helper()
 	postgresOnce.Lock()

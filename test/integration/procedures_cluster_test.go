@@ -128,7 +128,8 @@ func moveToAnotherShard(s *site) {
 	s.awaitSnapshots(2)
 }
 
-// sendEtcdRequest sends a request to the JSON gateway of the cluster's etcd, and returns the key-value pairs in the response.
+// sendEtcdRequest sends a request to the JSON gateway of the cluster's etcd, and returns the key-value pairs
+// in the response.
 func (s *site) sendEtcdRequest(method string, request map[string][]byte) []struct{ Key, Value []byte } {
 	s.t.Helper()
 	body, _ := json.Marshal(request)

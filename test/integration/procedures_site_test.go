@@ -364,7 +364,8 @@ func manualCode(t testing.TB, page, text string) string {
 	return ""
 }
 
-// getManualCode returns the manualCode with the example's names replaced. replacements are pairs of old and new text.
+// getManualCode is like manualCode, but replaces the example's names. replacements are pairs of old and new
+// text.
 func (s *site) getManualCode(page, text string, replacements ...string) string {
 	s.t.Helper()
 	return strings.NewReplacer(replacements...).Replace(manualCode(s.t, page, text))

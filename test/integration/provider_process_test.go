@@ -26,17 +26,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// provider is the provider's program, running.
+// A provider is a running process of the provider's binary.
 type provider struct {
-	metrics string // the address
+	metrics string // the address of the metrics endpoint
 	logFile string
 	cmd     *exec.Cmd
 
 	lastScrape lastScrape
 }
 
-// startProvider starts the provider's program and waits until it is ready. The
-// folder is its own.
+// startProvider starts the provider's binary and waits until it is ready. It writes the kubeconfig and the
+// log to dir.
 func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provider, error) {
 	file := filepath.Join(dir, "kubeconfig")
 	if err := os.WriteFile(file, kubeconfig, 0o600); err != nil {
@@ -56,7 +56,7 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 		return nil, err
 	}
 	defer func() { _ = log.Close() }()
-	// A poll that never comes shows that changes come as events.
+	// The long poll interval proves that the provider reacts to events.
 	p.cmd = exec.Command(shared.program, "--poll=24h", "--metrics-bind-address="+p.metrics, "--health-probe-bind-address="+health)
 	p.cmd.Args = slices.Concat(p.cmd.Args, testenv.ShippedFlags(), flags)
 	// Cached objects share their parts (see cached.Share), so an edit in place would corrupt many of them.
@@ -86,12 +86,13 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	return nil, fmt.Errorf("the provider did not get ready:\n%s", tail(p.getLog(), 30))
 }
 
+// stop shuts the provider down gracefully.
 func (p *provider) stop() {
 	_ = p.cmd.Process.Signal(syscall.SIGTERM)
 	_ = p.cmd.Wait()
 }
 
-// kill ends the provider like a crash.
+// kill terminates the provider as a crash would.
 func (p *provider) kill() {
 	_ = p.cmd.Process.Kill()
 	_ = p.cmd.Wait()
@@ -102,6 +103,7 @@ func (p *provider) hasCrashed() bool {
 	return p.cmd.ProcessState != nil && !p.cmd.ProcessState.Success()
 }
 
+// getLog returns the provider's complete log.
 func (p *provider) getLog() string {
 	b, _ := os.ReadFile(p.logFile)
 	return string(b)
@@ -178,7 +180,7 @@ func (p *provider) getCommandCounts(ctx context.Context, config string) (map[str
 	return out, nil
 }
 
-// httpGet reads a URL; another status than 200 is an error.
+// httpGet returns the body at a URL. Any status except 200 is an error.
 func httpGet(ctx context.Context, url string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -197,6 +199,7 @@ func httpGet(ctx context.Context, url string) (string, error) {
 	return string(b), err
 }
 
+// tail returns the last lines of a text.
 func tail(s string, lines int) string {
 	all := strings.Split(strings.TrimSpace(s), "\n")
 	return strings.Join(all[max(0, len(all)-lines):], "\n")

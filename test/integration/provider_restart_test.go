@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// normalizedSpecs are specs that Kea holds in another spelling than they have.
+// normalizedSpecs lists specs that Kea stores in a different spelling.
 var normalizedSpecs = map[string]reservationParams{
 	"hex":       {OptionData: []v1alpha1.OptionData{{Code: new(int32(222)), Data: "0xcafe", CSVFormat: new(false)}}},
 	"domains":   {OptionData: []v1alpha1.OptionData{{Name: "domain-search", Data: "A.Example.COM,b.example.com"}}},
@@ -29,12 +29,12 @@ var normalizedSpecs = map[string]reservationParams{
 	"not-ascii": {BootFileName: new("é.pxe"), ServerHostname: new("bücher")},
 }
 
-// errorLogLine matches a line of Kea's log that says something is wrong.
+// errorLogLine matches an error in Kea's log.
 var errorLogLine = regexp.MustCompile(`(?m)^.* (ERROR|FATAL) +\[.*$`)
 
-// TestProviderRestart: a provider that starts finds reservations as it left them, also where Kea spells
-// a value in its own way, and writes to neither side. It sees what was changed while none ran. Kea's log
-// has no errors from any of it.
+// TestProviderRestart checks that a restarted provider writes neither to Kea nor to the resources, even if
+// Kea has normalized a value. The provider must also apply the changes that were made while it was stopped.
+// Kea must log no error.
 func TestProviderRestart(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
@@ -95,7 +95,8 @@ func TestProviderRestart(t *testing.T) {
 	}
 }
 
-// getRestartInvariants returns what a restart of the provider changes nothing of, by KeaReservation.
+// getRestartInvariants returns the state that a provider restart must not change: the spec, status and host
+// of each KeaReservation, by name.
 func getRestartInvariants(fx *fixture, rs []*v1alpha1.KeaReservation, target string) map[string]string {
 	fx.t.Helper()
 	out := map[string]string{}

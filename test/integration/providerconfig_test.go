@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestProviderConfigDeletion: a configuration that is deleted stays until nothing uses it, and gets no
-// new users.
+// TestProviderConfigDeletion checks that a deleted provider configuration remains until no resource uses it,
+// and accepts no new resources.
 func TestProviderConfigDeletion(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
@@ -35,7 +35,7 @@ func TestProviderConfigDeletion(t *testing.T) {
 	late := fx.newNumberedReservation(13)
 	fx.createObject(late)
 	fx.awaitConditions(late, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "because it is being deleted"})
-	// As the message says to find them.
+	// The message recommends this field selector.
 	users := &v1alpha1.KeaReservationList{}
 	fields := client.MatchingFields{
 		"spec.providerConfigRef.kind": v1alpha1.ClusterProviderConfigKind,
@@ -52,8 +52,8 @@ func TestProviderConfigDeletion(t *testing.T) {
 	fx.deleteObjectAndWait(late)
 }
 
-// TestNamespaceDeletion: a namespace that is deleted takes a ProviderConfig, its Secret and the
-// reservations that need them along, in an order that is chance, and leaves nothing in Kea.
+// TestNamespaceDeletion deletes a namespace with a ProviderConfig, its Secret and its reservations.
+// Kubernetes deletes them in an arbitrary order, and nothing may remain in Kea.
 func TestNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	login := map[string]string{"username": "provider", "password": "s3cret-Wai4ahxu"}

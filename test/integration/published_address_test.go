@@ -47,7 +47,8 @@ func TestPublishedAddressSurvivesRestart(t *testing.T) {
 				})
 			}
 			restartWithoutOwner := func() {
-				// A restore does not enqueue the waiting resource, whose message is to show the restart.
+				// A restore does not enqueue the waiting resource, so request a reconcile that refreshes its
+				// message.
 				updateObject(fx.fixture, waiting, func(r resource.Managed) {
 					meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconcileRequestedAt: r.GetResourceVersion()})
 				})

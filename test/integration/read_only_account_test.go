@@ -12,8 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestReadOnlyAccount: an account that may only read serves what is only observed, and no command is
-// tried that would write. A resource that is to be written names the command that is refused.
+// TestReadOnlyAccount checks that a read-only account is enough for observed resources, and that the provider
+// attempts no write. A resource that needs a write names the refused command.
 func TestReadOnlyAccount(t *testing.T) {
 	t.Parallel()
 	f := &commandFilter{refuses: changesKea}

@@ -9,8 +9,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestReservationModes: a reservation that Kea is configured to ignore is not Ready, and the provider
-// configuration warns of the setting. Both follow a new configuration of Kea.
+// TestReservationModes checks that a reservation is not Ready while Kea is configured to ignore it, and that
+// the provider configuration warns about the setting. The provider detects each change of the setting.
 func TestReservationModes(t *testing.T) {
 	t.Parallel()
 	const inSubnet = "reservations-in-subnet"

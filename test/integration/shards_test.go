@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// newConfiguredFixture creates a fixture in its own cluster, with labels on its provider configuration.
-// Its provider is the one that was started last, also when another one is started later.
+// newConfiguredFixture creates a fixture whose provider configuration has labels. The fixture keeps the
+// cluster's current provider, even if another provider is started later.
 func (c *cluster) newConfiguredFixture(t *testing.T, labels map[string]string) *fixture {
 	t.Helper()
 	fx := new(*c.environment).newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
@@ -42,8 +42,9 @@ func (p *provider) countCommandsTo(t *testing.T, fx *fixture) int {
 	return n
 }
 
-// TestShards: two providers share an API server. One serves the configurations with shard=a, and the other one all
-// the rest. Each leads its shard, serves it alone, and takes over a configuration whose label changes.
+// TestShards runs two providers on one API server. One serves the configurations with shard=a, and the other
+// serves the rest. Each provider leads its shard, contacts only its own servers, and takes over a
+// configuration whose label changes.
 func TestShards(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)

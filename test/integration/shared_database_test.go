@@ -9,9 +9,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestSharedDatabase: a hosts-database shared with kea-dhcp6 has rows that reservation-get-page counts and then
-// leaves out: a thousand of them in a row make an empty page that is not the end. The provider sees
-// its reservations behind such rows: it writes nothing while they are there, and restores one that is removed.
+// TestSharedDatabase covers a hosts-database that is shared with kea-dhcp6. reservation-get-page counts the
+// DHCPv6 rows but omits them, so 1000 consecutive rows yield an empty page that is not the last page. The
+// provider must find its reservations after such a page: it must not rewrite them, and must restore a removed
+// reservation.
 func TestSharedDatabase(t *testing.T) {
 	t.Parallel()
 	db := createDatabase(t)

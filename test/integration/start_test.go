@@ -18,14 +18,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// missingPermissions is what the provider says that it lacks without the ClusterRole.
+// missingPermissions is the provider's message when the ClusterRole is missing.
 const missingPermissions = "Missing permissions: get, list, watch namespaces; list, watch, patch networkconfigurations.vitistack.io; " +
 	"patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io; delete keareservations.kea.crossplane.io: " +
 	"apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount"
 
-// TestStart: the provider starts before its CRDs, its ClusterRole and VitiStack's permissions are
-// there, says what it lacks, and goes on when it comes. It goes on, too, when a CRD is gone for a while.
-// Its pod is one that Crossplane makes: with a leader election, and nothing to write to.
+// TestStart starts the provider before its CRDs and its ClusterRole exist. The provider must report what is
+// missing, and continue once it is installed. The provider must also survive the temporary removal of a CRD.
+// As in Crossplane's pod, it runs with leader election and without a writable directory.
 func TestStart(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
@@ -61,14 +61,14 @@ func TestStart(t *testing.T) {
 	c.testDHCP6AfterUpgrade(fx)
 	c.testOldUsages()
 
-	// The CRD goes, and all KeaReservations with it.
+	// Deleting the CRD deletes all KeaReservations.
 	c.uninstallCRD(reservationCRD)
 	fx.awaitNoHosts()
 	c.installCRDs(reservationCRD)
 	fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
 	fx.awaitHost(otherMAC, "10.123.0.110")
 
-	// A provider that starts while the CRD goes lets it go.
+	// A provider that starts during the deletion of the CRD lets the deletion complete.
 	c.provider.stop()
 	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.KeaReservationGroupResource.String()}}
 	fx.deleteObject(crd)

@@ -15,9 +15,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestDatabase: where Kea has a hosts-database, reservations are kept there. One in memory, which Kea
-// would use instead, moves. A resource that is deleted while Kea is down is gone only when Kea is back
-// and has removed the reservation. Rows that Kea cannot read harm no one but their devices.
+// TestDatabase checks that reservations are stored in Kea's hosts-database. A reservation in memory, which
+// Kea would prefer, is moved there. A deletion waits while Kea is down. Rows that Kea cannot read affect only
+// their own devices.
 func TestDatabase(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Postgres: createDatabase(t)})
@@ -43,8 +43,8 @@ func TestDatabase(t *testing.T) {
 	}
 }
 
-// TestReadOnlyDatabase: where reservations would be written to a database that Kea only reads, the
-// provider configuration says what to set instead, and that works.
+// TestReadOnlyDatabase checks that the provider configuration reports a read-only hosts-database, and that
+// the remedy in the message works.
 func TestReadOnlyDatabase(t *testing.T) {
 	t.Parallel()
 	db := createDatabase(t)
@@ -64,8 +64,9 @@ func TestReadOnlyDatabase(t *testing.T) {
 	fx.awaitHost(mac, "10.123.0.50")
 }
 
-// TestHostCache: with libdhcp_host_cache before a database, Kea refuses to update a host that it has not
-// read since its start ("host ID 0 not found"). The resource names the hook library.
+// TestHostCache checks that a resource names libdhcp_host_cache as the cause of a refusal. With that hook
+// library, Kea refuses to update a database host that it has not read since its start ("host ID 0 not
+// found").
 func TestHostCache(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{
@@ -80,9 +81,9 @@ func TestHostCache(t *testing.T) {
 	expectEqual(t, "hostname", fx.getHostIn(kea.TargetDatabase, mac).Hostname, "by-hand")
 }
 
-// TestNotSaved: config-write would empty an option in Kea's configuration file whose content Kea does not
-// return. It is not sent, the provider configuration names the option, and reservations are made all the
-// same.
+// TestNotSaved checks that the provider does not send config-write if that would erase an option whose
+// content Kea does not return. The provider configuration names the option, and reservations are still
+// created.
 func TestNotSaved(t *testing.T) {
 	t.Parallel()
 	net := testenv.DefaultSubnet()

@@ -54,7 +54,7 @@ func TestHandWrittenSubnet(t *testing.T) {
 	check()
 	fx.awaitSubnetIdle(n)
 
-	// A spec that cannot be applied must not keep the subnet away, or change it when it returns.
+	// An invalid spec must neither prevent the restore nor change the restored subnet.
 	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[1].Pool = "10.20.0.0/25" })
 	fx.awaitConditions(n, condition{
 		Type:    xpv2.TypeReady,

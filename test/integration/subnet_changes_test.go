@@ -23,8 +23,8 @@ const (
 	optionLifetime = 51
 )
 
-// TestSubnetChanges: a subnet is changed while it serves. Devices get what is new, and nothing is written to Kea again and again,
-// also not for the vendor option, whose content Kea does not return.
+// TestSubnetChanges changes a subnet while it serves devices. The devices must get the new settings. The
+// provider must not write repeatedly, even for the vendor option, whose content Kea does not return.
 func TestSubnetChanges(t *testing.T) {
 	t.Parallel()
 	relay := testenv.NewRelay(t, 1)
@@ -58,7 +58,8 @@ func TestSubnetChanges(t *testing.T) {
 	expectEqual(t, "the vendor option", offered(optionVendor), vendorData)
 	fx.awaitSubnetIdle(n)
 
-	// Kea does not answer renewals of an address that is in no pool any more: the device has it until the lease ends.
+	// Kea ignores the renewal of an address outside all pools. The device keeps the address until its lease
+	// ends.
 	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.Pools = pool("10.64.3.200", "10.64.3.210")
 		n.Spec.ForProvider.ValidLifetime = nil
@@ -91,8 +92,8 @@ func TestSubnetChanges(t *testing.T) {
 	expectEqual(t, "the vendor option after a restart", offered(optionVendor), vendorData)
 }
 
-// TestSubnetObstacles: what is in the way on either of two servers is found before anything is written, and named. When it is
-// gone, the subnet is made.
+// TestSubnetObstacles checks that an obstacle on either of two servers is reported before anything is
+// written. The subnet is created once the obstacle is removed.
 func TestSubnetObstacles(t *testing.T) {
 	t.Parallel()
 	relay := testenv.NewRelay(t, 1)
@@ -119,7 +120,7 @@ func TestSubnetObstacles(t *testing.T) {
 		p       v1alpha1.KeaSubnetParameters
 		reason  xpv2.ConditionReason
 		message string
-		// remove takes the obstacle away: in Kea, or by another spec.
+		// remove removes the obstacle by changing Kea or the spec.
 		remove func(*v1alpha1.KeaSubnet)
 	}{
 		{
@@ -153,7 +154,7 @@ func TestSubnetObstacles(t *testing.T) {
 		},
 		{
 			"member", v1alpha1.KeaSubnetParameters{Subnet: floor.Prefix}, v1alpha1.ReasonSharedNetworkNotFound, "server kea2 has no shared network floor-1",
-			func(*v1alpha1.KeaSubnet) {}, // The case before has added it.
+			func(*v1alpha1.KeaSubnet) {}, // The previous case adds the shared network.
 		},
 		{
 			"left", v1alpha1.KeaSubnetParameters{

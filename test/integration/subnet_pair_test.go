@@ -28,7 +28,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// newRelayedPair is a pair in a mode whose servers answer the devices behind a relay.
+// newRelayedPair starts a pair whose servers answer the devices behind a relay.
 func newRelayedPair(t *testing.T, mode string) (*pair, *testenv.Relay) {
 	t.Helper()
 	relay := testenv.NewRelay(t, 2)
@@ -40,19 +40,19 @@ func newRelayedPair(t *testing.T, mode string) (*pair, *testenv.Relay) {
 	return newPairInMode(t, &shared.environment, mode, options[0], options[1]), relay
 }
 
-// devices ask for addresses, and renew their leases, until they are stopped.
+// devices simulates DHCP clients that request and renew leases until stop is called.
 type devices struct {
 	relay *testenv.Relay
 	stop  func()
 
-	mu sync.Mutex // guards what follows
-	// addresses is the address of each device, and renewed how often it has been renewed.
+	mu sync.Mutex // guards the following fields
+	// addresses and renewals contain each device's address and its number of renewals.
 	addresses map[string]netip.Addr
 	renewals  map[string]int
 	naks      int
 }
 
-// startDevices has devices of 10.64.3.0/24 ask for addresses from now on.
+// startDevices starts DHCP clients in 10.64.3.0/24.
 func startDevices(t *testing.T, relay *testenv.Relay, hws ...string) *devices {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -69,7 +69,7 @@ func startDevices(t *testing.T, relay *testenv.Relay, hws ...string) *devices {
 	t.Cleanup(d.stop)
 	for _, hw := range hws {
 		asking.Go(func() {
-			turns := time.NewTicker(200 * time.Millisecond) // Each device has its times.
+			turns := time.NewTicker(200 * time.Millisecond) // Each device has its own ticker.
 			defer turns.Stop()
 			for ctx.Err() == nil {
 				d.requestOrRenewLease(hw)
@@ -83,9 +83,9 @@ func startDevices(t *testing.T, relay *testenv.Relay, hws ...string) *devices {
 	return d
 }
 
-// requestOrRenewLease has a device do what is next: get an address, or renew the lease.
+// requestOrRenewLease renews a device's lease, or requests a lease if the device has none.
 func (d *devices) requestOrRenewLease(hw string) {
-	const patience = time.Second // Then a device asks again.
+	const patience = time.Second // A device retries after this time.
 	d.mu.Lock()
 	has, leased := d.addresses[hw]
 	d.mu.Unlock()
@@ -108,7 +108,8 @@ func (d *devices) requestOrRenewLease(hw string) {
 	}
 }
 
-// awaitRenewedLeases waits until all devices have an address that a function accepts, and have renewed the lease since.
+// awaitRenewedLeases waits until each device has a distinct address that a function accepts, and has renewed
+// its lease since the call.
 func (d *devices) awaitRenewedLeases(t *testing.T, hws []string, accepts func(hw string, a netip.Addr) bool) {
 	t.Helper()
 	d.mu.Lock()
@@ -132,8 +133,8 @@ func (d *devices) awaitRenewedLeases(t *testing.T, hws []string, accepts func(hw
 	})
 }
 
-// getLeaseConflicts returns what the servers' logs say of leases that one has refused to the other, after which they give up high
-// availability.
+// getLeaseConflicts returns the log lines about lease updates that one server has rejected. Such conflicts
+// make the servers terminate high availability.
 func (p *pair) getLeaseConflicts() (out []string) {
 	for _, m := range p.getMembers() {
 		for line := range strings.Lines(m.Log()) {
@@ -145,7 +146,7 @@ func (p *pair) getLeaseConflicts() (out []string) {
 	return out
 }
 
-// expectNoLeaseConflicts fails the test if a server has refused a lease.
+// expectNoLeaseConflicts fails the test if a server has rejected a lease update of its partner.
 func (p *pair) expectNoLeaseConflicts() {
 	p.t.Helper()
 	for _, line := range p.getLeaseConflicts() {
@@ -153,8 +154,9 @@ func (p *pair) expectNoLeaseConflicts() {
 	}
 }
 
-// useDefaultHeartbeatDelay gives a stopped server Kea's default heartbeat-delay: after a restart, it waits for its partner for about ten
-// seconds before it serves. With the delay of other tests, it may serve before a busy provider has read it.
+// useDefaultHeartbeatDelay gives a stopped server Kea's default heartbeat-delay. After a restart, the server
+// then waits about ten seconds for its partner. With the shorter delay of other tests, it may serve before a
+// busy provider has read it.
 func (m *member) useDefaultHeartbeatDelay() {
 	m.t.Helper()
 	b, err := os.ReadFile(m.Config)
@@ -171,9 +173,10 @@ func (m *member) useDefaultHeartbeatDelay() {
 	}
 }
 
-// TestSubnetPair: a subnet and its machines are applied together, while devices ask all the time. All are served, and no server
-// refuses a lease of the other, after which they would give up high availability. So it is when both are restarted with files
-// that lack the subnet: it is there again before they serve, and no device loses its address. The subnet is deleted while they still ask.
+// TestSubnetPair creates a subnet and its reservations together while devices send requests continuously. All
+// devices must be served, and neither server may reject a lease of its partner. Both servers then restart
+// with files that lack the subnet, which must be restored before any device loses its address. Finally, the
+// subnet is deleted while the requests continue.
 func TestSubnetPair(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []string{testenv.HotStandby, testenv.LoadBalancing} {
@@ -261,8 +264,9 @@ func TestSubnetPair(t *testing.T) {
 	}
 }
 
-// TestSubnetAdoptedByPair: one of two servers that share the load has a subnet, as kea-operator leaves it. Each gets one half of
-// its pool, though the spec names none, and no address goes to two devices.
+// TestSubnetAdoptedByPair adopts a subnet that exists on only one server of a load-balancing pair, as
+// kea-operator leaves it. Each server must get half of the pool, although the spec names no pool, and no
+// address may be leased to two devices.
 func TestSubnetAdoptedByPair(t *testing.T) {
 	t.Parallel()
 	p, relay := newRelayedPair(t, testenv.LoadBalancing)
@@ -287,9 +291,9 @@ func TestSubnetAdoptedByPair(t *testing.T) {
 	p.expectNoLeaseConflicts()
 }
 
-// TestSubnetWithoutPartner: the provider cannot reach one server of a pair. It writes nothing as
-// long as the other one works with it, and says so. Once the other server serves alone, it gets new
-// subnets at once. The unavailable server gets them when it returns, without polling.
+// TestSubnetWithoutPartner makes one server of a pair unreachable for the provider. While the partners still
+// cooperate, the provider writes nothing and reports why. Once the reachable server serves alone, it gets new
+// subnets immediately. The other server gets them when it returns, without polling.
 func TestSubnetWithoutPartner(t *testing.T) {
 	t.Parallel()
 	p, relay := newRelayedPair(t, testenv.HotStandby)
@@ -302,7 +306,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	through.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) }
 	way := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if cut.Load() {
-			panic(http.ErrAbortHandler) // It ends the connection.
+			panic(http.ErrAbortHandler) // This closes the connection.
 		}
 		through.ServeHTTP(w, r)
 	}))
@@ -324,7 +328,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	cut.Store(false)
 	p.awaitConditions(n, readyOnAllServers...)
 
-	// A change waits, too, while devices are served as before.
+	// An update also waits, and the subnet keeps serving.
 	cut.Store(true)
 	p.awaitConditions(p.newConfig(), isReady, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
 	updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("new") })
@@ -333,7 +337,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	p.awaitConditions(n, readyOnAllServers...)
 
 	p.kea2.Stop()
-	p.sendCommand("ha-maintenance-start", nil) // kea1 gives up a partner that does not answer this.
+	p.sendCommand("ha-maintenance-start", nil) // kea1 takes over from a partner that does not answer.
 	d := startDevices(t, relay, macOf(1), macOf(2))
 	down := p.newSubnet("db", v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
 	p.createObject(down)

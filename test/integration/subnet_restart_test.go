@@ -123,7 +123,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 		relay.Configure(i, &options[i])
 	}
 	p := newPairInMode(t, &shared.environment, testenv.HotStandby, options[0], options[1])
-	var stalled sync.RWMutex // is locked while the heartbeats of the provider wait
+	var stalled sync.RWMutex // is locked to block the provider's heartbeats
 	var heartbeats, syncing, added atomic.Int32
 	bothAdded := make(chan struct{})
 	updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) {

@@ -22,9 +22,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestTidyUp: the Secret is made again, the provider configuration is deleted by mistake, and that is undone as
-// its message says: no KeaReservation is written to, and Kea keeps all. Then everything is deleted by one file,
-// the Secret first, and goes.
+// TestTidyUp recreates the Secret, deletes the provider configuration by mistake, and undoes that deletion as
+// the message advises. None of these steps may write to a KeaReservation or to Kea. Finally, one kubectl
+// command deletes everything, starting with the Secret, and must complete.
 func TestTidyUp(t *testing.T) {
 	t.Parallel()
 	login := map[string]string{"username": "provider", "password": "s3cret-eiT8ohgh"}
@@ -89,7 +89,7 @@ func TestTidyUp(t *testing.T) {
 	fx.awaitConditions(config, isReady)
 	fx.awaitConditions(late, isReady, isSynced)
 	fx.deleteObjectAndWait(late)
-	written++ // for that one
+	written++ // The late reservation caused one write.
 	untouched("the Secret was made again")
 
 	run("kubectl delete --wait=false clusterproviderconfigs.kea.crossplane.io " + config.Name)
@@ -103,7 +103,7 @@ func TestTidyUp(t *testing.T) {
 	}
 	untouched("the deletion was undone")
 
-	run("kubectl delete --filename=all.yaml") // It waits until all are gone.
+	run("kubectl delete --filename=all.yaml") // kubectl waits until all objects are deleted.
 	fx.awaitNoHosts()
 }
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestVersion: the program tells its version without a cluster.
+// TestVersion checks that the binary prints its version without a cluster.
 func TestVersion(t *testing.T) {
 	t.Parallel()
 	out, err := exec.Command(shared.program, "version").CombinedOutput()

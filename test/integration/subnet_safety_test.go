@@ -92,7 +92,7 @@ func TestStartUpChecks(t *testing.T) {
 	}}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
 	refused := fx.createSubnet("refused", subnetParams{Subnet: "10.5.0.0/24", SharedNetworkName: new("floor")})
 	joined := fx.createSubnet("joined", subnetParams{Subnet: "10.7.0.0/24", SharedNetworkName: new("floor")})
-	fx.awaitConditions(refused, syncedButNotReady(v1alpha1.ReasonRefused, `authoritative is true in the subnet but false in shared network "floor"`)[0])
+	fx.awaitConditions(refused, isNotReady(v1alpha1.ReasonRefused, `authoritative is true in the subnet but false in shared network "floor"`))
 	fx.awaitConditions(joined, isReady, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
 	fx.kea.Restart(t)
 
@@ -114,7 +114,7 @@ func TestHAServerName(t *testing.T) {
 	name := func(n *v1alpha1.KeaSubnet) any { return p.getSubnetInKea(n).UserContext["ha-server-name"] }
 	typo := p.createSubnet("typo", subnetParams{Subnet: "10.5.0.0/24", HAServerName: new("kea-1")})
 	named := p.createSubnet("named", subnetParams{Subnet: "10.6.0.0/24", HAServerName: new("kea1")})
-	p.awaitConditions(typo, syncedButNotReady(v1alpha1.ReasonRefused, "set spec.forProvider.haServerName to one of kea1, kea2")[0])
+	p.awaitConditions(typo, isNotReady(v1alpha1.ReasonRefused, "set spec.forProvider.haServerName to one of kea1, kea2"))
 	p.awaitConditions(named, isReady, isSynced, hasWarning(v1alpha1.ReasonHAServerName, "haServerName is not applied"))
 	expectEqual(t, "the name beside an unnamed subnet", name(named), nil)
 	p.awaitSubnetIdle(named)
@@ -161,15 +161,15 @@ func TestTenantReach(t *testing.T) {
 	listed := relayed("listed", "10.20.2.0/24", "192.0.2.1")
 	harmless := relayed("harmless", "10.20.3.0/24", "192.0.2.2")
 	member := fx.createSubnet("member", subnetParams{Subnet: "10.20.4.0/24", SharedNetworkName: new("floor")})
-	fx.awaitConditions(inside, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 10.64.0.1")[0])
-	fx.awaitConditions(listed, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 192.0.2.1")[0])
-	fx.awaitConditions(member, syncedButNotReady(v1alpha1.ReasonNotAllowed, `shared network "floor"`)[0])
+	fx.awaitConditions(inside, isNotReady(v1alpha1.ReasonNotAllowed, "relay 10.64.0.1"))
+	fx.awaitConditions(listed, isNotReady(v1alpha1.ReasonNotAllowed, "relay 192.0.2.1"))
+	fx.awaitConditions(member, isNotReady(v1alpha1.ReasonNotAllowed, `shared network "floor"`))
 	fx.awaitConditions(harmless, isReady, isSynced)
 	expectEqual(t, "the number of subnet4-add", fx.countCommands("subnet4-add"), 1)
 
 	// A subnet that serves keeps serving, and can still be deleted, while its change is refused.
 	updateObject(fx, harmless, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Relay.IPAddresses = []string{"10.65.0.1"} })
-	fx.awaitConditions(harmless, syncedButNotReady(v1alpha1.ReasonNotAllowed, "relay 10.65.0.1")[0])
+	fx.awaitConditions(harmless, isNotReady(v1alpha1.ReasonNotAllowed, "relay 10.65.0.1"))
 	id := uint32(*harmless.Status.AtProvider.SubnetID)
 	fx.kea.Restart(t)
 	awaitSubnetInKea(t, fx.keaClient, id)
@@ -221,15 +221,15 @@ func TestSubnetWarnings(t *testing.T) {
 	})
 
 	fx.awaitConditions(nobody,
-		syncedButNotReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0],
+		isNotReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`),
 		hasWarning(v1alpha1.ReasonUndefinedClass, "typo"),
 	)
-	fx.awaitConditions(known, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools")[0])
+	fx.awaitConditions(known, isNotReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools"))
 	fx.awaitConditions(pooled, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "inside pool"))
 	fx.awaitConditions(outside, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
 	fx.awaitConditions(nested, isReady, isSynced, hasWarning(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
-	fx.awaitConditions(cut, syncedButNotReady(v1alpha1.ReasonRefused, "domain-search")[0])
-	fx.awaitConditions(empty, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "routers")[0])
+	fx.awaitConditions(cut, isNotReady(v1alpha1.ReasonRefused, "domain-search"))
+	fx.awaitConditions(empty, isNotReady(v1alpha1.ReasonIgnoredByKea, "routers"))
 	fx.awaitConditions(boot, isReady, isSynced)
 	expectNoWarning(t, boot)
 	fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: mac, Subnet: "10.8.0.0/24", IPAddress: "10.8.0.10"}))
@@ -276,7 +276,7 @@ func TestRefusedAdoptedSubnet(t *testing.T) {
 		updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = options })
 	}
 	setOptions(router, v1alpha1.OptionData{Name: "ntp-servers", Data: "time.example"})
-	refused := syncedButNotReady(v1alpha1.ReasonRefused, "")[0]
+	refused := isNotReady(v1alpha1.ReasonRefused, "")
 	fx.awaitConditions(n, refused)
 	fx.kea.Restart(t)
 	testenv.Eventually(t, "the last good settings", check)

@@ -83,7 +83,7 @@ func awaitOffer(t *testing.T, relay *testenv.Relay, hw, ip string, code byte, va
 	})
 }
 
-// A newRelayedSite is a Kea with hand-made configuration, and the relay of its machines.
+// A relayedSite is a Kea with hand-made configuration, and the relay of its machines.
 type relayedSite struct {
 	*fixture
 	relay *testenv.Relay

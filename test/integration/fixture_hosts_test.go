@@ -25,7 +25,7 @@ const (
 )
 
 // errNoHost means that Kea has no such host.
-var errNoHost = errors.New("Kea has no reservation of it")
+var errNoHost = errors.New("Kea has no such host")
 
 // delegatedPrefixes contains the delegated prefixes of a hand-made DHCPv6 reservation.
 var delegatedPrefixes = []kea.DelegatedPrefix{{Prefix: "2001:db8:9000::/56", Excluded: "2001:db8:9000:1::/64"}, {Prefix: "2001:db8:9001::/56"}}
@@ -186,7 +186,7 @@ func (fx *fixture) awaitHostJSON(target, hw, what string, check func(jsonObject)
 // awaitNoHost waits until Kea's memory has no host for a device in subnet 1.
 func (fx *fixture) awaitNoHost(hw string) {
 	fx.t.Helper()
-	testenv.Eventually(fx.t, "Kea to let go of "+hw, func(ctx context.Context) error {
+	testenv.Eventually(fx.t, "Kea to have no host for "+hw, func(ctx context.Context) error {
 		r, err := fx.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
 		if errors.Is(err, kea.ErrNotFound) {
 			return nil

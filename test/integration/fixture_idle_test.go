@@ -52,11 +52,11 @@ func (fx *fixture) awaitAllReservationsIdle() {
 		all = append(all, &l.Items[i])
 	}
 	fx.awaitRequestedReconciles(all...)
-	testenv.Eventually(fx.t, "the KeaReservations to be written to no more", func(context.Context) error {
+	testenv.Eventually(fx.t, "the KeaReservations to stop changing", func(context.Context) error {
 		before := fx.getReservationVersions()
 		fx.awaitSnapshots(2)
 		if !maps.Equal(before, fx.getReservationVersions()) {
-			return errors.New("some were written to during the last snapshot")
+			return errors.New("a KeaReservation changed during the last two snapshots")
 		}
 		return nil
 	})
@@ -96,7 +96,7 @@ func (fx *fixture) awaitRequestedReconciles(rs ...*v1alpha1.KeaReservation) {
 			metav1.SetMetaDataAnnotation(&r.ObjectMeta, requested, r.ResourceVersion)
 		})
 	}
-	fx.awaitEachReservation("to be looked at", rs, func(r *v1alpha1.KeaReservation) error {
+	fx.awaitEachReservation("the requested reconciles", rs, func(r *v1alpha1.KeaReservation) error {
 		if r.Status.LastHandledReconcileAt != r.Annotations[requested] {
 			return fmt.Errorf("status.lastHandledReconcileAt is %q", r.Status.LastHandledReconcileAt)
 		}
@@ -128,13 +128,13 @@ func (fx *fixture) awaitNoActivity(all ...client.Object) {
 		fx.t.Helper()
 		for _, r := range all {
 			if fx.countReconciles(r.GetName()) == 0 {
-				fx.t.Fatal("the log does not tell of reconciles: this test would see nothing")
+				fx.t.Fatal("the log contains no reconcile of the resource, so the test cannot detect activity")
 			}
 			out = append(out, fx.getActivity(r))
 		}
 		return out
 	}
-	testenv.Eventually(fx.t, "nothing to be done any more", func(context.Context) error {
+	testenv.Eventually(fx.t, "the provider to be idle", func(context.Context) error {
 		before := state()
 		fx.awaitSnapshots(4)
 		if after := state(); !slices.Equal(before, after) {
@@ -186,7 +186,7 @@ func (fx *fixture) expectReservationsUnchanged(during string, before map[string]
 		}
 	}
 	if written > 0 {
-		fx.t.Errorf("%s, %d of %d KeaReservations were written to that need nothing, one of them so, -before, +now:\n%s",
+		fx.t.Errorf("%s, %d of %d KeaReservations changed without a cause; for example, -before, +now:\n%s",
 			during, written, len(before), diff)
 	}
 }

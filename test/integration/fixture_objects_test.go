@@ -123,7 +123,7 @@ func (fx *fixture) awaitDeletion(o client.Object) {
 		if kerrors.IsNotFound(err) {
 			return nil
 		}
-		return errors.Join(err, errors.New("it is still there"))
+		return errors.Join(err, errors.New("the object still exists"))
 	})
 }
 

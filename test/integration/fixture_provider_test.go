@@ -140,7 +140,7 @@ func (fx *fixture) awaitMoreCommands(command string, n int) {
 	testenv.Eventually(fx.t, fmt.Sprintf("%d more %s", n, command), func(ctx context.Context) error {
 		got, err := fx.tryCountCommands(ctx, command)
 		if err == nil && got < want {
-			err = fmt.Errorf("there are %d less", want-got)
+			err = fmt.Errorf("%d commands are missing", want-got)
 		}
 		return err
 	})
@@ -178,7 +178,7 @@ func (fx *fixture) expectNoSecretLeak(secrets ...string) {
 	for where, text := range outputs {
 		for _, secret := range secrets {
 			if strings.Contains(text, secret) || strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(secret))) {
-				fx.t.Errorf("%s tells what is in a Secret", where)
+				fx.t.Errorf("%s reveals the content of a Secret", where)
 			}
 		}
 	}

@@ -149,13 +149,13 @@ func (fx *fixture) awaitEachReservation(what string, rs []*v1alpha1.KeaReservati
 		var errs []error
 		for _, r := range rs {
 			if found[r.Name] == nil {
-				errs = append(errs, errors.New(r.Name+" is not there"))
+				errs = append(errs, errors.New(r.Name+" does not exist"))
 			} else if err := check(found[r.Name]); err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", r.Name, err))
 			}
 		}
 		if len(errs) > 0 {
-			return fmt.Errorf("%d of %d are not so, the first: %w", len(errs), len(rs), errs[0])
+			return fmt.Errorf("%d of %d KeaReservations fail the check; the first: %w", len(errs), len(rs), errs[0])
 		}
 		return nil
 	})

@@ -56,13 +56,14 @@ func decodeAnswer(req request, raw []byte, out any) error {
 	if limit, ok := errors.AsType[*LimitError](err); ok {
 		return limit
 	}
-	shape, otherShape := errors.AsType[*json.SemanticError](err)
-	if otherShape {
+	shapeErr, hasWrongShape := errors.AsType[*json.SemanticError](err)
+	if hasWrongShape {
 		// The arguments precede the result code but matter only on success, so decode again without
 		// them to find the result code.
 		a, err = readAnswer(raw, nil, options)
 	}
-	if int64(len(raw)) > req.maxAnswer() && (err == nil || errors.Is(err, io.ErrUnexpectedEOF)) {
+	isValidSoFar := err == nil || errors.Is(err, io.ErrUnexpectedEOF) // An oversized response is cut off.
+	if isValidSoFar && int64(len(raw)) > req.maxAnswer() {
 		return tooLarge(req.Command, req.maxAnswer())
 	}
 	if err != nil {
@@ -79,8 +80,8 @@ func decodeAnswer(req request, raw []byte, out any) error {
 		*req.text = a.Text
 	}
 	switch {
-	case otherShape:
-		return shapeError(req.Command, shape)
+	case hasWrongShape:
+		return shapeError(req.Command, shapeErr)
 	case out != nil && !a.Arguments.found:
 		return shapeError(req.Command, errors.New("the arguments are missing"))
 	}

@@ -132,7 +132,8 @@ type Client struct {
 // http or https, has no host, or contains credentials.
 func NewClient(cfg Config) (*Client, error) {
 	if path, isSocket := SocketPath(cfg.URL); isSocket && cfg.ReadOnly {
-		cfg.URL, cfg.Transport = "http://socket:1", socketTransport{path} // The transport ignores the URL.
+		cfg.Transport = socketTransport{path}
+		cfg.URL = "http://socket:1" // The transport ignores the URL.
 	}
 	u, err := parseURL(cfg.URL)
 	if err != nil {

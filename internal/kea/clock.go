@@ -16,18 +16,18 @@ type clock struct{ ahead atomic.Int64 }
 // second, and responses take time to arrive.
 const leastAhead = 5 * time.Second
 
-// set updates the offset from a response's Date header. sent and came are the local times of the
-// request and the response.
-func (c *clock) set(date string, sent, came time.Time) {
-	told, err := http.ParseTime(date)
+// set updates the offset from a response's Date header. sent and received are the local times of
+// the request and the response.
+func (c *clock) set(date string, sent, received time.Time) {
+	serverTime, err := http.ParseTime(date)
 	if err != nil {
 		return
 	}
 	ahead := time.Duration(0)
-	if told.After(came) {
-		ahead = told.Sub(came)
-	} else if told.Before(sent) {
-		ahead = told.Sub(sent)
+	if serverTime.After(received) {
+		ahead = serverTime.Sub(received)
+	} else if serverTime.Before(sent) {
+		ahead = serverTime.Sub(sent)
 	}
 	if ahead.Abs() < leastAhead {
 		ahead = 0

@@ -69,8 +69,11 @@ type Configuration struct {
 func (c *Configuration) MixesHAServerNames() bool {
 	var named, unnamed bool
 	for _, p := range c.Subnets {
-		named = named || p.HAServerName != ""
-		unnamed = unnamed || p.HAServerName == ""
+		if p.HAServerName == "" {
+			unnamed = true
+		} else {
+			named = true
+		}
 	}
 	return named && unnamed
 }
@@ -115,9 +118,20 @@ func (g Globals) Defines(class string) bool {
 // DependsOnRequest reports whether Kea or a hook can assign a class according to the content of a
 // request, before Kea chooses a pool.
 func (g Globals) DependsOnRequest(class string) bool {
+	definition := g.Classes[class]
+	if definition.Tested && !definition.OnlyAdditional {
+		return true
+	}
+	return isBuiltInRequestClass(class)
+}
+
+// isBuiltInRequestClass reports whether Kea or a hook assigns a class to requests without a definition.
+func isBuiltInRequestClass(class string) bool {
+	if class == "BOOTP" {
+		return true
+	}
 	hasPrefix := func(prefix string) bool { return strings.HasPrefix(class, prefix) }
-	return g.Classes[class].Tested && !g.Classes[class].OnlyAdditional || class == "BOOTP" ||
-		slices.ContainsFunc([]string{"VENDOR_CLASS_", "HA_", "AFTER_", "EXTERNAL_", "SPAWN_"}, hasPrefix)
+	return slices.ContainsFunc([]string{"VENDOR_CLASS_", "HA_", "AFTER_", "EXTERNAL_", "SPAWN_"}, hasPrefix)
 }
 
 // HostDatabase is one hosts-database.

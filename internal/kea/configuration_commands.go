@@ -35,9 +35,11 @@ func getConfiguration[T any](ctx context.Context, c *Client) (*T, error) {
 		DHCP6 *T `json:"Dhcp6"`
 	}
 	err := c.run(ctx, request{Command: commandConfigGet, limit: configAnswer, entries: configLimits(commandConfigGet)}, &answer)
-	switch daemons := [...]*T{DHCPv4: answer.DHCP4, DHCPv6: answer.DHCP6}; {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+	daemons := [...]*T{DHCPv4: answer.DHCP4, DHCPv6: answer.DHCP6}
+	switch {
 	case daemons[c.family] != nil:
 		return daemons[c.family], nil
 	case daemons[c.family.Other()] != nil:

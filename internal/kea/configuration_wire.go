@@ -52,7 +52,10 @@ type wireSocket struct {
 }
 
 func (s wireSocket) hasClearTextLogin() bool {
-	return s.Authentication != nil && slices.ContainsFunc(s.Authentication.Clients, func(l wireLogin) bool { return bool(l.User || l.Password) })
+	if s.Authentication == nil {
+		return false
+	}
+	return slices.ContainsFunc(s.Authentication.Clients, func(l wireLogin) bool { return bool(l.User || l.Password) })
 }
 
 func (s wireSocket) isUnprotected() bool {
@@ -151,7 +154,7 @@ func (c *wireClass) class() Class {
 	hasServer := c.NextServer != "" && c.NextServer != "0.0.0.0"
 	return Class{
 		OnlyAdditional: c.OnlyAdditional,
-		Tested:         c.Test+c.TemplateTest != "",
+		Tested:         c.Test != "" || c.TemplateTest != "",
 		Boots:          c.BootFileName != "" || hasServer || c.Options.boots,
 		BootFileOption: c.Options.bootFile,
 	}
@@ -202,8 +205,10 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 	}
 	out.Backend = len(w.Control.Databases) > 0
 	out.ServerAddresses = w.serverAddresses()
-	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
-	out.DropsLeases = w.Leases.Type == "memfile" && (w.Sanity.LeaseChecks == "fix-del" || w.Sanity.LeaseChecks == "del")
+	if w.Leases.Type == "memfile" {
+		out.VolatileLeases = w.Leases.Persist != nil && !*w.Leases.Persist
+		out.DropsLeases = w.Sanity.LeaseChecks == "fix-del" || w.Sanity.LeaseChecks == "del"
+	}
 	out.ClearTextLogin = slices.ContainsFunc(w.Sockets, wireSocket.hasClearTextLogin)
 	out.UnprotectedSocket = slices.ContainsFunc(w.Sockets, wireSocket.isUnprotected)
 	for _, s := range w.Sockets {
@@ -238,11 +243,15 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 		out.Identifiers = slices.Clone(defaultIdentifiers[f])
 	}
 	lists := addressLists{}
-	global := w.over(SubnetPolicy{ReservationsInSubnet: true, Options: SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}}, lists)
+	keaDefaults := SubnetPolicy{
+		ReservationsInSubnet: true,
+		Options:              SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}},
+	}
+	global := w.override(keaDefaults, lists)
 	global.HAServerName = "" // The hook does not read the global user-context.
 	for i := range w.Networks {
 		n := &w.Networks[i]
-		if err := out.addSubnets(n.Subnets, n.over(global, lists), n.selector(), lists); err != nil {
+		if err := out.addSubnets(n.Subnets, n.override(global, lists), n.selector(), lists); err != nil {
 			return Configuration{}, err
 		}
 		out.addOpaque("shared network "+n.Name, n.Options)
@@ -255,12 +264,12 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 		out.Globals.Classes[c.Name] = c.class()
 		out.addOpaque("class "+c.Name, c.Options)
 	}
-	names := map[string]bool{}
+	haServerNames := map[string]bool{}
 	for _, p := range out.Subnets {
-		names[p.HAServerName] = true
+		haServerNames[p.HAServerName] = true
 	}
+	out.SameHAServerNames = len(out.Subnets) > 1 && len(haServerNames) == 1
 	out.SubnetDigests = w.digests()
-	out.SameHAServerNames = len(out.Subnets) > 1 && len(names) == 1
 	out.addOutlines(w)
 	out.addLevel("the global level", &w.wireLevel)
 	return out, nil
@@ -276,7 +285,7 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 		if _, twice := c.Subnets[w.ID]; twice {
 			return fmt.Errorf("the subnet-id %d occurs twice", w.ID)
 		}
-		policy := w.over(inherited, lists)
+		policy := w.override(inherited, lists)
 		name := "subnet " + w.Prefix.String()
 		policy.Prefix = w.Prefix
 		for _, p := range w.Pools {
@@ -314,8 +323,8 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 	return nil
 }
 
-// over returns the inherited policy, overridden by the values that this level sets.
-func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
+// override returns the inherited policy, overridden by the values that this level sets.
+func (w *wireLevel) override(p SubnetPolicy, lists addressLists) SubnetPolicy {
 	for to, from := range map[*bool]*bool{
 		&p.ReservationsGlobal:    w.Global,
 		&p.ReservationsInSubnet:  w.InSubnet,
@@ -329,7 +338,9 @@ func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
 		p.HAServerName = name
 	}
 	p.Options = w.Options.forAll(lists).Or(p.Options)
-	p.BootFileOption = p.BootFileOption || w.Options.bootFile
+	if w.Options.bootFile {
+		p.BootFileOption = true
+	}
 	return p
 }
 

@@ -49,7 +49,8 @@ func (p *pool) use(ctx context.Context, timeout time.Duration, send func(http.Ro
 	if s == nil {
 		return ctx.Err()
 	}
-	if err = send(s.transport); err != nil {
+	err = send(s.transport)
+	if err != nil {
 		s.close()
 	}
 	s.answered.Store(err == nil)
@@ -122,18 +123,24 @@ type trackedConn struct {
 	ended func(byServer bool)
 }
 
+// Arguments of trackedConn.ended.
+const (
+	closedByServer = true
+	closedByClient = false
+)
+
 // Read implements net.Conn.
 func (c *trackedConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if err != nil {
-		c.once.Do(func() { c.ended(true) })
+		c.once.Do(func() { c.ended(closedByServer) })
 	}
 	return n, err
 }
 
 // Close implements net.Conn.
 func (c *trackedConn) Close() error {
-	c.once.Do(func() { c.ended(false) })
+	c.once.Do(func() { c.ended(closedByClient) })
 	return c.Conn.Close()
 }
 
@@ -143,10 +150,16 @@ func (c *trackedConn) Close() error {
 func (c *Client) HidesExit(conf *Configuration) bool { return c.hidesExit(conf) }
 
 func hidesExit(cfg Config, u *url.URL) func(*Configuration) bool {
-	always := cfg.DisableKeepAlives || cfg.Proxy && usesProxy(http.ProxyFromEnvironment, u)
-	isPort := func(port uint16) bool { return strconv.Itoa(int(port)) == cmp.Or(u.Port(), defaultPort(u)) }
+	isProxied := cfg.Proxy && usesProxy(http.ProxyFromEnvironment, u)
+	isPortOfURL := func(port uint16) bool { return strconv.Itoa(int(port)) == cmp.Or(u.Port(), defaultPort(u)) }
 	return func(conf *Configuration) bool {
-		// With Config.Transport, the connections are the caller's concern.
-		return always || cfg.Transport == nil && (conf == nil || !slices.ContainsFunc(conf.SocketPorts, isPort))
+		if cfg.DisableKeepAlives || isProxied {
+			return true
+		}
+		if cfg.Transport != nil {
+			return false // The connections are the caller's concern.
+		}
+		connectsToKeaItself := conf != nil && slices.ContainsFunc(conf.SocketPorts, isPortOfURL)
+		return !connectsToKeaItself
 	}
 }

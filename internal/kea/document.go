@@ -161,15 +161,24 @@ func (l Level) HasUserContext() bool { return l.Settings[memberUserContext] != n
 
 // InheritedOptions returns the options that a subnet gets from its shared network and from the global level.
 func (d *Document) InheritedOptions(s SubnetConfig, network string) (fromNetwork, global []OptionData) {
-	notIn := func(closer, options []OptionData) []OptionData {
-		return slices.DeleteFunc(slices.Clone(options), func(o OptionData) bool {
-			return slices.ContainsFunc(closer, func(c OptionData) bool {
-				return c.Code == o.Code && c.Space == o.Space && (len(c.ClientClasses) == 0 || slices.Equal(c.ClientClasses, o.ClientClasses))
-			})
-		})
+	fromNetwork = withoutOverridden(d.Networks[network].Options, s.OptionData)
+	global = withoutOverridden(d.Global.Options, slices.Concat(s.OptionData, fromNetwork))
+	return fromNetwork, global
+}
+
+// withoutOverridden returns the inherited options that no option of a more specific level overrides.
+func withoutOverridden(inherited, specific []OptionData) []OptionData {
+	return slices.DeleteFunc(slices.Clone(inherited), func(o OptionData) bool {
+		return slices.ContainsFunc(specific, o.isOverriddenBy)
+	})
+}
+
+// isOverriddenBy reports whether all clients of the option get an option of a more specific level instead.
+func (o OptionData) isOverriddenBy(specific OptionData) bool {
+	if specific.Code != o.Code || specific.Space != o.Space {
+		return false
 	}
-	fromNetwork = notIn(s.OptionData, d.Networks[network].Options)
-	return fromNetwork, notIn(slices.Concat(s.OptionData, fromNetwork), d.Global.Options)
+	return len(specific.ClientClasses) == 0 || slices.Equal(specific.ClientClasses, o.ClientClasses)
 }
 
 // SharedNetworkIn is like SharedNetwork, but sends no command if the Document of a configuration, which may be nil,
@@ -300,12 +309,14 @@ func (d *Document) addHosts(subnetID uint32, list jsontext.Value) {
 	in := jsontext.NewDecoder(bytes.NewBuffer(list), answerOptions)
 	_ = eachEntry(in, func() error { // The list is absent or has been decoded before.
 		raw, err := in.ReadValue()
-		if r := new(Reservation); r.UnmarshalJSON(raw) == nil && len(raw) <= maxHost {
-			r.SubnetID = subnetID
-			d.Hosts = append(d.Hosts, HostOf(r))
-		} else {
+		r := new(Reservation)
+		parseErr := r.UnmarshalJSON(raw)
+		if parseErr != nil || len(raw) > maxHost {
 			d.Unparsable++
+			return err
 		}
+		r.SubnetID = subnetID
+		d.Hosts = append(d.Hosts, HostOf(r))
 		return err
 	})
 }

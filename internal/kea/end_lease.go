@@ -25,7 +25,8 @@ func (c *Client) EndLease(ctx context.Context, l Lease) error {
 	err := c.run(ctx, request{Command: command, Arguments: map[string]any{memberIPAddress: l.IPAddress}}, &raw)
 	if errors.Is(err, ErrNotFound) {
 		return nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
 	var members map[string]jsontext.Value
@@ -33,7 +34,10 @@ func (c *Client) EndLease(ctx context.Context, l Lease) error {
 	if err = errors.Join(err, decode(raw, &members)); err != nil {
 		return shapeError(c.family.Name(command), err)
 	}
-	if stored.HWAddress != l.HWAddress || stored.ClientID != l.ClientID || stored.DUID != l.DUID || !stored.CLTT.Add(-c.clock.get()).Equal(l.CLTT) {
+	hasOtherClient := stored.HWAddress != l.HWAddress || stored.ClientID != l.ClientID || stored.DUID != l.DUID
+	localCLTT := stored.CLTT.Add(-c.clock.get())
+	wasRenewed := !localCLTT.Equal(l.CLTT)
+	if hasOtherClient || wasRenewed {
 		return fmt.Errorf("cannot end the lease of %s: %w", l.IPAddress, ErrLeaseChanged)
 	}
 
@@ -49,9 +53,10 @@ func (c *Client) EndLease(ctx context.Context, l Lease) error {
 		req.Command = "lease4-update"
 		req.Arguments = members
 	}
-	if err = c.run(ctx, req, nil); err != nil {
+	err = c.run(ctx, req, nil)
+	if err != nil {
 		// lease4-update reports a missing lease with the same result code as other conflicts.
-		if _, again := c.LeaseOfAddress(ctx, l.IPAddress); errors.Is(again, ErrNotFound) {
+		if _, readErr := c.LeaseOfAddress(ctx, l.IPAddress); errors.Is(readErr, ErrNotFound) {
 			return nil
 		}
 	}

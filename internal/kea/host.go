@@ -32,7 +32,13 @@ func HostOf(r *Reservation) Host {
 	if h, ok := new(hostParser).parse(raw); ok {
 		return h
 	}
-	return Host{SubnetID: r.SubnetID, more: uint32(len(r.MoreAddresses)), Identifier: r.Identifier, IPAddress: r.IPAddress, json: string(raw)} //nolint:gosec // Bounded by maxHost.
+	return Host{
+		SubnetID:   r.SubnetID,
+		more:       uint32(len(r.MoreAddresses)), //nolint:gosec // Bounded by maxHost.
+		Identifier: r.Identifier,
+		IPAddress:  r.IPAddress,
+		json:       string(raw),
+	}
 }
 
 // Reservation parses the host. The caller may modify the result.

@@ -57,11 +57,11 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 		}
 		switch member {
 		case memberSubnetID:
-			id, err := strconv.ParseUint(string(value), 10, 32)
+			subnetID, err := strconv.ParseUint(string(value), 10, 32)
 			if err != nil {
 				return Host{}, false
 			}
-			h.SubnetID = uint32(id)
+			h.SubnetID = uint32(subnetID)
 		case memberHWAddress, memberClientID, memberDUID, memberCircuitID, memberFlexID:
 			if id != (span{}) {
 				return Host{}, false
@@ -75,7 +75,8 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 			if decode(p.text[from:], &addresses) != nil || !allIPv6(addresses) {
 				return Host{}, false
 			}
-			h.IPAddress, h.more = addresses[0], uint32(len(addresses)-1) //nolint:gosec // Bounded by maxHost.
+			h.IPAddress = addresses[0]
+			h.more = uint32(len(addresses) - 1) //nolint:gosec // Bounded by maxHost.
 		}
 		p.text = append(p.text, ',')
 	}
@@ -110,11 +111,20 @@ func checkMember(name string, value jsontext.Value) (isSet, ok bool) {
 	case memberSubnetID:
 		return true, kind == jsontext.KindNumber
 	case memberHWAddress, memberClientID, memberDUID, memberCircuitID, memberFlexID, memberIPAddress, "next-server":
-		return isSet && string(value) != `"`+noAddress+`"`, kind == jsontext.KindString && isPlain(value)
+		if string(value) == `"`+noAddress+`"` {
+			isSet = false
+		}
+		return isSet, kind == jsontext.KindString && isPlain(value)
 	case memberClientClasses:
-		return isSet, kind == jsontext.KindBeginArray && (!isSet || decode(value, new([]string)) == nil)
+		if isSet && kind == jsontext.KindBeginArray {
+			return true, decode(value, new([]string)) == nil
+		}
+		return isSet, kind == jsontext.KindBeginArray
 	case memberOptionData:
-		return isSet, kind == jsontext.KindBeginArray && (!isSet || decode(value, new([]OptionData)) == nil)
+		if isSet && kind == jsontext.KindBeginArray {
+			return true, decode(value, new([]OptionData)) == nil
+		}
+		return isSet, kind == jsontext.KindBeginArray
 	case memberIPAddresses, memberPrefixes:
 		return isSet, kind == jsontext.KindBeginArray
 	case memberUserContext:

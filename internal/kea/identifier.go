@@ -120,7 +120,7 @@ func ParseIdentifier(typeName, value string) (Identifier, error) {
 		return Identifier{}, fmt.Errorf("unknown identifier type %q: use client-id, duid, circuit-id or flex-id", typeName)
 	}
 	raw, err := hex.DecodeString(withoutSeparators(strings.TrimPrefix(value, "0x")))
-	if len(value) >= len("''") && value[0] == '\'' && value[len(value)-1] == '\'' {
+	if isSingleQuoted(value) {
 		raw = []byte(value[1 : len(value)-1])
 		err = nil
 	}
@@ -135,6 +135,10 @@ func ParseIdentifier(typeName, value string) (Identifier, error) {
 		return Identifier{t, withColons(raw)}, nil
 	}
 	return Identifier{t, strings.ToUpper(hex.EncodeToString(raw))}, nil
+}
+
+func isSingleQuoted(s string) bool {
+	return len(s) >= len("''") && strings.HasPrefix(s, "'") && strings.HasSuffix(s, "'")
 }
 
 // Compare orders identifiers by type and value.
@@ -176,8 +180,8 @@ func identifiersOf(id Identifier) identifiers {
 // identifier returns the identifier that is set, if any.
 func (m *identifiers) identifier() Identifier {
 	for i, value := range m.members() {
-		if t := IdentifierType(i + 1); *value != "" { //nolint:gosec // There are five.
-			return readIdentifier(t, *value)
+		if *value != "" {
+			return readIdentifier(IdentifierType(i+1), *value) //nolint:gosec // There are five.
 		}
 	}
 	return Identifier{}
@@ -196,20 +200,27 @@ func (i Identifier) DUID() Identifier {
 // EmbeddedMAC returns the Ethernet address inside a client-id of type 1 (RFC 2132, section 9.14) or a
 // link-layer DUID (RFC 8415, sections 11.2 and 11.4). It returns the zero value for any other identifier.
 func (i Identifier) EmbeddedMAC() Identifier {
-	const mac = len("00:00:00:00:00:00")
-	has := func(prefix string, rest int) bool {
-		return strings.HasPrefix(i.Value, prefix) && len(i.Value) == len(prefix)+rest
+	const (
+		macLength  = len("00:00:00:00:00:00")
+		timeLength = len("00:00:00:00:")
+	)
+	hasForm := func(prefix string, restLength int) bool {
+		return strings.HasPrefix(i.Value, prefix) && len(i.Value) == len(prefix)+restLength
 	}
-	switch {
-	case i.Type == TypeClientID && has("01", 2*macBytes):
-		return HWAddress(i.Bytes()[len("01:"):])
-	case i.Type == TypeClientID:
+	switch i.Type {
+	case TypeClientID:
+		if hasForm("01", 2*macBytes) {
+			return HWAddress(i.Bytes()[len("01:"):])
+		}
 		return i.DUID().EmbeddedMAC()
-	case i.Type == TypeDUID && (has("00:03:00:01:", mac) || has("00:01:00:01:", len("00:00:00:00:")+mac)):
-		return HWAddress(i.Value[len(i.Value)-mac:])
-	default:
-		return Identifier{}
+	case TypeDUID:
+		isLinkLayer := hasForm("00:03:00:01:", macLength)
+		isLinkLayerWithTime := hasForm("00:01:00:01:", timeLength+macLength)
+		if isLinkLayer || isLinkLayerWithTime {
+			return HWAddress(i.Value[len(i.Value)-macLength:])
+		}
 	}
+	return Identifier{}
 }
 
 // IsGroup reports whether a hardware address is a multicast or broadcast address, which IEEE 802
@@ -274,12 +285,21 @@ func isCanonical(s string) bool {
 		return false
 	}
 	for i := range len(s) {
-		switch c := s[i]; {
-		case i%3 == 2 && c != ':', i%3 != 2 && (c < '0' || c > '9') && (c < 'a' || c > 'f'):
+		isBetweenBytes := i%3 == 2
+		if isBetweenBytes && s[i] != ':' {
+			return false
+		}
+		if !isBetweenBytes && !isLowerHexDigit(s[i]) {
 			return false
 		}
 	}
 	return true
+}
+
+func isLowerHexDigit(c byte) bool {
+	isDecimal := '0' <= c && c <= '9'
+	isLetter := 'a' <= c && c <= 'f'
+	return isDecimal || isLetter
 }
 
 func withColons(raw []byte) string {

@@ -28,7 +28,11 @@ var readOptions = json.JoinOptions(
 	json.WithUnmarshalers(readers),
 )
 
-var readers = json.JoinUnmarshalers(json.UnmarshalFromFunc(readString), json.UnmarshalFromFunc(readNumber), json.UnmarshalFromFunc(readRaw))
+var readers = json.JoinUnmarshalers(
+	json.UnmarshalFromFunc(readString),
+	json.UnmarshalFromFunc(readNumber),
+	json.UnmarshalFromFunc(readRaw),
+)
 
 // writeOptions are the options for encoding JSON for Kea.
 var writeOptions = json.JoinOptions(
@@ -83,7 +87,11 @@ func readRaw(d *jsontext.Decoder, v *stdjson.RawMessage) error {
 	if err != nil {
 		return err
 	}
-	*v, err = jsontext.AppendFormat(nil, raw, jsontext.PreserveRawStrings(true), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
+	*v, err = jsontext.AppendFormat(nil, raw,
+		jsontext.PreserveRawStrings(true),
+		jsontext.AllowInvalidUTF8(true),
+		jsontext.AllowDuplicateNames(true),
+	)
 	return err
 }
 
@@ -97,13 +105,21 @@ func writeString(e *jsontext.Encoder, s string) error {
 	}
 	raw := append(e.AvailableBuffer(), '"')
 	for _, b := range []byte(s) {
-		if b < utf8.RuneSelf && b >= ' ' && b != '"' && b != '\\' {
-			raw = append(raw, b)
-		} else {
+		if needsEscape(b) {
 			raw = fmt.Appendf(raw, `\u%04x`, b)
+		} else {
+			raw = append(raw, b)
 		}
 	}
 	return e.WriteValue(append(raw, '"'))
+}
+
+// needsEscape reports whether a byte must be escaped in a JSON string that is not valid UTF-8.
+func needsEscape(b byte) bool {
+	if b == '"' || b == '\\' {
+		return true
+	}
+	return b < ' ' || b >= utf8.RuneSelf
 }
 
 func writeNumber(e *jsontext.Encoder, n stdjson.Number) error { return e.WriteValue(jsontext.Value(n)) }
@@ -177,7 +193,8 @@ func eachEntry(d *jsontext.Decoder, read func() error) error {
 func upTo[T any](limit int, command, kind string) *json.Unmarshalers {
 	n := 0
 	return json.UnmarshalFromFunc(func(*jsontext.Decoder, T) error {
-		if n++; n > limit {
+		n++
+		if n > limit {
 			return tooMany(command, kind, limit)
 		}
 		return errors.ErrUnsupported // Fall back to the default decoding.
@@ -223,15 +240,16 @@ func (l *entries[T]) add(raw []byte) {
 		l.parsed = slices.Grow(l.parsed, min(l.limit, pageEntries)-fewEntries)
 	}
 	l.last = append(l.last[:0], raw...)
-	if v, err := l.parse(raw); err != nil {
+	entry, err := l.parse(raw)
+	if err != nil {
 		l.unreadable = append(l.unreadable, &MalformedError{
 			Command: l.command,
 			Reason:  l.name(raw) + " has an unexpected format",
 			cause:   err,
 		})
-	} else {
-		l.parsed = append(l.parsed, v)
+		return
 	}
+	l.parsed = append(l.parsed, entry)
 }
 
 // A lookup returns a few entries, although its limit is high. A list with more than fewEntries is

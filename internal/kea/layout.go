@@ -93,7 +93,8 @@ func (w *wireConfiguration) serverAddresses() []netip.Addr {
 		texts = append(texts, w.Classes[i].NextServer)
 	}
 	for _, text := range texts {
-		if a, err := netip.ParseAddr(text[strings.LastIndexByte(text, '/')+1:]); err == nil && !a.IsUnspecified() {
+		withoutInterface := text[strings.LastIndexByte(text, '/')+1:]
+		if a, err := netip.ParseAddr(withoutInterface); err == nil && !a.IsUnspecified() {
 			out = append(out, a)
 		}
 	}

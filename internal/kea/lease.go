@@ -89,7 +89,11 @@ func (t IdentifierType) InLeases() bool {
 func (l Lease) Identifiers() iter.Seq[Identifier] {
 	return func(yield func(Identifier) bool) {
 		for _, t := range [...]IdentifierType{TypeHWAddress, TypeClientID, TypeDUID} {
-			if id := l.Identifier(t); !id.IsZero() && !yield(id) {
+			id := l.Identifier(t)
+			if id.IsZero() {
+				continue
+			}
+			if !yield(id) {
 				return
 			}
 		}
@@ -121,7 +125,10 @@ func (l Lease) BelongsTo(id Identifier) bool { return !id.IsZero() && l.Identifi
 // MayBelongTo is like BelongsTo, but also accepts a DHCPv6 lease that does not show the type of the
 // identifier. Such a lease is not known to belong to another device.
 func (l Lease) MayBelongTo(id Identifier) bool {
-	return l.BelongsTo(id) || l.IPAddress.Is6() && l.Identifier(id.Type).IsZero()
+	if l.BelongsTo(id) {
+		return true
+	}
+	return l.IPAddress.Is6() && l.Identifier(id.Type).IsZero()
 }
 
 // IsNamedBy reports whether the client-id of a DHCPv4 lease contains the IAID and the DUID of this
@@ -146,8 +153,11 @@ func (c *Client) CanLookUpLeases(id Identifier) bool {
 	if c.family == DHCPv6 {
 		return id.Type == TypeDUID // Kea 3.0 has no lease6-get-by-hw-address.
 	}
-	// Kea reserves for a client-id of one byte, but refuses to look up its leases.
-	return id.Type == TypeHWAddress || id.Type == TypeClientID && len(id.Value) > len("01")
+	if id.Type == TypeClientID {
+		// Kea reserves for a client-id of one byte, but refuses to look up its leases.
+		return len(id.Value) > len("01")
+	}
+	return id.Type == TypeHWAddress
 }
 
 // LeaseOfAddress returns the lease of an address in any state (lease4-get), or ErrNotFound.
@@ -172,7 +182,9 @@ func (c *Client) LeaseOfAddress(ctx context.Context, ip netip.Addr) (Lease, erro
 // lease4-get-by-client-id or lease6-get-by-duid); see CanLookUpLeases. Having no leases is not an
 // error. If some leases cannot be parsed, it returns the others together with a *MalformedError.
 func (c *Client) LeasesOf(ctx context.Context, id Identifier) ([]Lease, error) {
-	list, err := c.leases(ctx, "lease4-get-by-"+id.Type.String(), map[string]any{id.Type.String(): id.Bytes()}, maxOwned, nil, nil)
+	command := "lease4-get-by-" + id.Type.String()
+	args := map[string]any{id.Type.String(): id.Bytes()}
+	list, err := c.leases(ctx, command, args, maxOwned, nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +207,7 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 		for range maxPages {
 			list, err := c.leases(ctx, command, map[string]any{"limit": limit, "from": from}, limit, &page.Took, page.Leases)
 			if err == nil && list.count() == limit {
-				from, err = nextLeases(list, from)
+				from, err = nextLeaseCursor(list, from)
 			}
 			if err != nil {
 				yield(LeasePage{}, err)
@@ -203,7 +215,11 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 			}
 			page.Leases = slices.DeleteFunc(list.parsed, Lease.isPrefix)
 			page.Unreadable = list.unreadable
-			if list.count() > 0 && !yield(page, nil) || list.count() < limit {
+			if list.count() == 0 {
+				return
+			}
+			isLastPage := list.count() < limit
+			if !yield(page, nil) || isLastPage {
 				return
 			}
 		}
@@ -211,9 +227,9 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 	}
 }
 
-// nextLeases returns the address after which the next page starts. Pages are sorted, so this is the
+// nextLeaseCursor returns the address after which the next page starts. Pages are sorted, so this is the
 // last address of page.
-func nextLeases(page *leaseList, from string) (string, error) {
+func nextLeaseCursor(page *leaseList, from string) (string, error) {
 	var last struct {
 		IPAddress netip.Addr `json:"ip-address"`
 	}
@@ -313,10 +329,10 @@ func (f Family) leaseParser() func(raw []byte) (Lease, error) {
 }
 
 func (w *wireLease) lease(f Family) (Lease, error) {
-	switch {
-	case !f.Has(w.IPAddress):
+	if !f.Has(w.IPAddress) {
 		return Lease{}, errors.New("the lease has no " + f.Name("IPv4") + " address")
-	case w.DUID == emptyDUID:
+	}
+	if w.DUID == emptyDUID {
 		w.DUID = ""
 	}
 	l := Lease{

@@ -75,7 +75,10 @@ func (c *Client) machine() string {
 }
 
 func isLocalDatabaseHost(host string) bool {
+	if host == "" || host == "localhost" {
+		return true
+	}
 	address, _ := netip.ParseAddr(host)
 	isSocket := strings.HasPrefix(host, "/")
-	return host == "" || host == "localhost" || address.IsLoopback() || isSocket
+	return address.IsLoopback() || isSocket
 }

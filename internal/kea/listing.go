@@ -73,8 +73,10 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 	}
 	page, next, found, err := l.client.reservationPage(ctx, l.size, l.at, l.hosts)
 	if refusal, ok := errors.AsType[*RejectedError](err); ok {
-		err = l.narrow(ctx, refusal)
-		return ReservationPage{}, err == nil && !l.memoryOnly, err
+		if err := l.narrow(ctx, refusal); err != nil {
+			return ReservationPage{}, false, err
+		}
+		return ReservationPage{}, !l.memoryOnly, nil
 	}
 	switch {
 	case err != nil:
@@ -84,7 +86,7 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 		l.hosts = page.Hosts
 		if l.refusal != nil {
 			l.readable = 0
-			l.refused = l.refused - uint64(len(page.Hosts)+len(page.Unreadable))
+			l.refused -= uint64(len(page.Hosts) + len(page.Unreadable))
 		}
 		l.size = min(4*l.size, l.limit)
 	case l.refusal != nil:
@@ -92,14 +94,14 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 	case l.memoryOnly || l.size == allRows:
 		return ReservationPage{}, false, nil
 	default:
-		return page, true, l.cross(ctx, page.Took)
+		return page, true, l.crossGap(ctx, page.Took)
 	}
 	return page, true, nil
 }
 
-// cross advances past an empty page and chooses the next page size. took is the empty page's
+// crossGap advances past an empty page and chooses the next page size. took is the empty page's
 // response time.
-func (l *listing) cross(ctx context.Context, took time.Duration) error {
+func (l *listing) crossGap(ctx context.Context, took time.Duration) error {
 	l.enterDatabase()
 	l.at.id += l.size
 	if l.size < l.limit {
@@ -135,7 +137,7 @@ func (l *listing) enterDatabase() {
 func (l *listing) narrow(ctx context.Context, refusal *RejectedError) error {
 	l.enterDatabase()
 	if !l.alive {
-		_, refused, err := l.look(ctx, 1, allRows)
+		_, refused, err := l.probePage(ctx, 1, allRows)
 		if err != nil || refused {
 			return cmp.Or(err, error(refusal))
 		}
@@ -150,24 +152,27 @@ func (l *listing) narrow(ctx context.Context, refusal *RejectedError) error {
 // and continues after it.
 func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	var err error
-	// behind reports whether the refused row's ID is at most id. It returns true after an error,
+	// reachesRow reports whether the refused row's ID is at most id. It returns true after an error,
 	// which ends the search.
-	behind := func(id uint64) bool {
-		var host, refused bool
-		for _, size := range []uint64{1, l.refused} {
-			if err == nil && !host && !refused {
-				host, refused, err = l.look(ctx, size, id)
-			}
+	reachesRow := func(id uint64) bool {
+		if err != nil {
+			return true
 		}
-		return err != nil || host || !refused
+		var hasHost, refused bool
+		hasHost, refused, err = l.probePage(ctx, 1, id)
+		isEmpty := !hasHost && !refused
+		if err == nil && isEmpty { // Rows of the other family may precede the refused row.
+			hasHost, refused, err = l.probePage(ctx, l.refused, id)
+		}
+		return err != nil || hasHost || !refused
 	}
 	first := l.at.id + l.refused // the lowest ID that the row can have
 	before := first - 1
 	step := uint64(1)
-	if behind(before) {
+	if reachesRow(before) {
 		return ReservationPage{}, false, cmp.Or(err, error(l.refusal)) // No row caused the refusal, or it was deleted.
 	}
-	for !behind(before + step) {
+	for !reachesRow(before + step) {
 		before += step
 		if before >= first+nearby {
 			step *= 2
@@ -178,7 +183,8 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	}
 	id := before + step
 	for id-before > 1 {
-		if middle := (before + id) / 2; behind(middle) {
+		middle := (before + id) / 2
+		if reachesRow(middle) {
 			id = middle
 		} else {
 			before = middle
@@ -192,7 +198,8 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	l.refusal = nil
 	l.readable = 0
 	l.refused = 0
-	l.at.id, l.size = id, 1 // Refused rows are often adjacent.
+	l.at.id = id
+	l.size = 1 // Refused rows are often adjacent.
 	return ReservationPage{Unreadable: []error{unreadable}, Source: TargetDatabase}, true, nil
 }
 
@@ -201,12 +208,12 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 // in the IDs before those rows.
 const nearby = 16
 
-// look reports whether a page contains a host of this family or a row that Kea refuses to read.
-func (l *listing) look(ctx context.Context, size, from uint64) (host, refused bool, err error) {
-	_, _, host, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from}, nil)
+// probePage reports whether a page contains a host of this family or a row that Kea refuses to read.
+func (l *listing) probePage(ctx context.Context, size, from uint64) (hasHost, refused bool, err error) {
+	_, _, hasHost, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from}, nil)
 	_, refused = errors.AsType[*RejectedError](err)
 	if refused {
 		err = nil
 	}
-	return host, refused, err
+	return hasHost, refused, err
 }

@@ -61,8 +61,9 @@ func (s Selector) Overlap(other Selector) string {
 			return "relay " + relay.String()
 		}
 	}
+	hasRelays := len(s.Relays) > 0 || len(other.Relays) > 0
 	switch {
-	case s.Interface != "" && s.Interface == other.Interface && len(s.Relays)+len(other.Relays) == 0:
+	case !hasRelays && s.Interface != "" && s.Interface == other.Interface:
 		return fmt.Sprintf("interface %q", s.Interface)
 	case s.InterfaceID != "" && s.InterfaceID == other.InterfaceID:
 		return fmt.Sprintf("interface-id %q", s.InterfaceID)

@@ -39,8 +39,11 @@ type OptionData struct {
 // whether or not the option has content. Writing such an option back would erase its content.
 // (Contract test OpaqueOptions.)
 func (o OptionData) Opaque() bool {
-	return o.CSVFormat != nil && !*o.CSVFormat && o.Data == ""
+	return o.inBytes() && o.Data == ""
 }
+
+// inBytes reports whether csv-format is false, which means that the data consists of raw bytes.
+func (o OptionData) inBytes() bool { return o.CSVFormat != nil && !*o.CSVFormat }
 
 // Clone returns a deep copy.
 func (o OptionData) Clone() OptionData {
@@ -93,19 +96,22 @@ const DefaultSpace = "dhcp4"
 func (o *OptionData) Unreadable() string {
 	definition, _ := o.Definition(nil)
 	form := definition.form
+	isList := form != valueForm && form != textForm
 	parts := strings.Split(o.Data, ",")
 	switch {
-	case form == otherForm, o.Data == "" && form == addressListForm:
+	case form == otherForm:
+		return ""
+	case o.Data == "" && form == addressListForm:
 		return ""
 	case o.Data == "" && form == domainListForm && o.Space == DHCPv6.Space():
 		return ""
 	case o.Data == "":
 		return "has no data"
-	case o.CSVFormat != nil && !*o.CSVFormat:
+	case o.inBytes():
 		return ""
 	case parts[0] == "":
 		return "begins with a comma"
-	case form != valueForm && form != textForm && slices.Contains(parts, ""):
+	case isList && slices.Contains(parts, ""):
 		return "has an empty value between two commas or after the last comma"
 	default:
 		return ""
@@ -117,22 +123,26 @@ func (o *OptionData) Unreadable() string {
 // becomes a plain one. Kea sends an empty domain list if spaces separate the domains, as they do in
 // resolv.conf, so those spaces become commas.
 func (o OptionData) Whole() OptionData {
-	if o.CSVFormat != nil && !*o.CSVFormat {
+	if o.inBytes() {
 		return o
 	}
-	switch definition, _ := o.Definition(nil); {
+	definition, _ := o.Definition(nil)
+	switch {
 	case definition.form == textForm && strings.Contains(o.Data, ","):
 		o.CSVFormat = new(false)
 		o.Data = "'" + strings.ReplaceAll(o.Data, `\,`, ",") + "'"
 	case definition.form == domainListForm:
-		o.Data = strings.Join(strings.FieldsFunc(o.Data, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }), ", ")
+		domains := strings.FieldsFunc(o.Data, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+		o.Data = strings.Join(domains, ", ")
 	}
 	return o
 }
 
 // AsSent returns a standard option without the extra values that Kea stores but does not send.
 func (o OptionData) AsSent() OptionData {
-	if !strings.Contains(o.Data, ",") || strings.Contains(o.Data, `\`) || o.CSVFormat != nil && !*o.CSVFormat {
+	hasSeveralValues := strings.Contains(o.Data, ",")
+	hasEscapes := strings.Contains(o.Data, `\`)
+	if !hasSeveralValues || hasEscapes || o.inBytes() {
 		return o
 	}
 	if d, _ := o.Definition(nil); d.form == valueForm && d.MaxValues > 0 {

@@ -68,7 +68,10 @@ func (d OptionDefinition) Defines(o OptionData) bool {
 	if d.Space != cmp.Or(o.Space, DefaultSpace) {
 		return false
 	}
-	return d.Code == o.Code || o.Code == 0 && d.Name == o.Name
+	if d.Code == o.Code {
+		return true
+	}
+	return o.Code == 0 && d.Name == o.Name
 }
 
 // Definition returns the definition of the option. It searches the entries of option-def first,

@@ -86,7 +86,7 @@ func (c *Client) certificateReason(err error) string {
 	case errors.As(err, &name):
 		return "its certificate does not match the URL's host or the configured server name: set the server name to a name in the certificate" +
 			parenthesized(c.tlsNames.ServerName)
-	case errors.As(err, &invalid) && invalid.Reason == x509.Expired && !isFirst(verification.UnverifiedCertificates, invalid.Cert):
+	case errors.As(err, &invalid) && invalid.Reason == x509.Expired && !isServerCertificate(verification.UnverifiedCertificates, invalid.Cert):
 		return "the CA certificate that signed its certificate has expired or is not valid yet: configure the current CA certificate" +
 			parenthesized(c.tlsNames.CA) + ", and replace it in Kea too if Kea sends it"
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
@@ -96,8 +96,8 @@ func (c *Client) certificateReason(err error) string {
 	}
 }
 
-// isFirst reports whether c is the server's own certificate, which is the first in the chain.
-func isFirst(sent []*x509.Certificate, c *x509.Certificate) bool {
+// isServerCertificate reports whether c is the server's own certificate, which is the first in the chain.
+func isServerCertificate(sent []*x509.Certificate, c *x509.Certificate) bool {
 	return len(sent) > 0 && sent[0].Equal(c)
 }
 
@@ -124,9 +124,9 @@ func (c *Client) tlsReason(err error) string {
 
 func (c *Client) timeoutReason(err error) string {
 	var op *net.OpError
-	var timeout net.Error
+	timedOut := errors.Is(err, context.DeadlineExceeded) || isTimeout(err)
 	switch {
-	case !errors.Is(err, context.DeadlineExceeded) && (!errors.As(err, &timeout) || !timeout.Timeout()):
+	case !timedOut:
 		return ""
 	case errors.As(err, &op) && op.Op == "dial":
 		return "no connection in time: check the URL and any firewall or NetworkPolicy in between"
@@ -157,7 +157,9 @@ func (c *Client) connectionReason(err error) string {
 // isClosed reports whether the server closed the connection. net/http does not export its "server
 // closed idle connection" error.
 func isClosed(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
-		errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) ||
+	return errors.Is(err, io.EOF) ||
+		errors.Is(err, io.ErrUnexpectedEOF) ||
+		errors.Is(err, syscall.ECONNRESET) ||
+		errors.Is(err, syscall.EPIPE) ||
 		strings.Contains(err.Error(), "server closed idle connection")
 }

@@ -73,7 +73,10 @@ func (r *Reservation) SetAddresses(addresses ...netip.Addr) {
 
 // HasAddress reports whether an address is one of the reserved addresses.
 func (r *Reservation) HasAddress(a netip.Addr) bool {
-	return a.IsValid() && (r.IPAddress == a || slices.Contains(r.MoreAddresses, a))
+	if !a.IsValid() {
+		return false
+	}
+	return r.IPAddress == a || slices.Contains(r.MoreAddresses, a)
 }
 
 // TextField is a text field of a host reservation, with its name in Kea's JSON.

@@ -120,7 +120,9 @@ func (c *Client) UpdateReservation(ctx context.Context, target OperationTarget, 
 		if _, unreachable := errors.AsType[*UnreachableError](err); unreachable {
 			return err
 		}
-		if err != nil || slices.ContainsFunc(all, func(o Reservation) bool { return o.SubnetID != r.SubnetID }) {
+		isInOtherSubnet := func(o Reservation) bool { return o.SubnetID != r.SubnetID }
+		mayHaveOtherHost := err != nil || slices.ContainsFunc(all, isInOtherSubnet)
+		if mayHaveOtherHost {
 			if err := c.DeleteReservation(ctx, target, r.SubnetID, r.Identifier); err != nil {
 				return err
 			}

@@ -45,29 +45,30 @@ func (p ReservationPage) Reservations() []Reservation {
 // Database rows that Kea cannot read are skipped and reported in Unreadable. If the database is
 // shared with the other daemon, a page can exceed limit; see listing.go.
 func (c *Client) ReservationPages(ctx context.Context, limit int) iter.Seq2[ReservationPage, error] {
-	return c.reservationPages(ctx, limit, false)
+	return c.reservationPages(ctx, limit, TargetDatabase)
 }
 
 // MemoryPages is like ReservationPages but stops after the hosts in memory. It may also return some
 // hosts from the database, because Kea moves on to the next source by itself.
 func (c *Client) MemoryPages(ctx context.Context, limit int) iter.Seq2[ReservationPage, error] {
-	return c.reservationPages(ctx, limit, true)
+	return c.reservationPages(ctx, limit, TargetMemory)
 }
 
-func (c *Client) reservationPages(ctx context.Context, limit int, memoryOnly bool) iter.Seq2[ReservationPage, error] {
+// reservationPages lists the stores in Kea's order, and stops after lastStore.
+func (c *Client) reservationPages(ctx context.Context, limit int, lastStore OperationTarget) iter.Seq2[ReservationPage, error] {
 	return func(yield func(ReservationPage, error) bool) {
 		if limit <= 0 {
 			yield(ReservationPage{}, fmt.Errorf("cannot list host reservations: the limit is %d, but must be positive", limit))
 			return
 		}
-		l := &listing{client: c, limit: uint64(limit), size: uint64(limit), memoryOnly: memoryOnly}
+		l := &listing{client: c, limit: uint64(limit), size: uint64(limit), memoryOnly: lastStore == TargetMemory}
 		for range maxPages {
-			page, found, err := l.next(ctx)
+			page, more, err := l.next(ctx)
 			if err != nil {
 				yield(ReservationPage{}, err)
 				return
 			}
-			if !found || !yield(page, nil) {
+			if !more || !yield(page, nil) {
 				return
 			}
 		}
@@ -92,7 +93,10 @@ func (c cursor) target() OperationTarget {
 
 // before reports whether c comes before d in a listing.
 func (c cursor) before(d cursor) bool {
-	return c.source < d.source || c.source == d.source && c.id < d.id
+	if c.source != d.source {
+		return c.source < d.source
+	}
+	return c.id < d.id
 }
 
 // reservationPage reads up to limit rows after from, and returns the cursor for the next page.

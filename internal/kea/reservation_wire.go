@@ -42,7 +42,8 @@ func (r *Reservation) UnmarshalJSON(raw []byte) error {
 		out.SetAddresses(w.IPAddresses...)
 	}
 	if string(out.Extra[memberPrefixes]) == "[]" {
-		if delete(out.Extra, memberPrefixes); len(out.Extra) == 0 {
+		delete(out.Extra, memberPrefixes)
+		if len(out.Extra) == 0 {
 			out.Extra = nil
 		}
 	}

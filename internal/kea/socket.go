@@ -28,7 +28,11 @@ func (t socketTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	body := &socketBody{conn, r.Context().Err, context.AfterFunc(r.Context(), func() { _ = conn.Close() })}
+	body := &socketBody{
+		conn:       conn,
+		contextErr: r.Context().Err,
+		stop:       context.AfterFunc(r.Context(), func() { _ = conn.Close() }),
+	}
 	if _, err := io.Copy(conn, r.Body); err != nil {
 		return nil, errors.Join(r.Context().Err(), err, body.Close())
 	}

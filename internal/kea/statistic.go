@@ -50,16 +50,16 @@ func (c *Client) lastSample(ctx context.Context, name string) (string, error) {
 func (c *Client) statistic(ctx context.Context, name string) ([]sample, error) {
 	var statistics map[string][]sample
 	err := c.run(ctx, request{Command: commandStatisticGet, Arguments: map[string]string{memberName: name}}, &statistics)
-	_, limit := errors.AsType[*LimitError](err)
-	if cannotSay(err) || limit {
+	_, exceedsLimit := errors.AsType[*LimitError](err)
+	if isUnavailable(err) || exceedsLimit {
 		return nil, nil
 	}
 	return statistics[name], err
 }
 
-// cannotSay reports whether err means that the server is reachable but does not provide the
+// isUnavailable reports whether err means that the server is reachable but does not provide the
 // information.
-func cannotSay(err error) bool {
+func isUnavailable(err error) bool {
 	var (
 		unsupported  *UnsupportedError
 		rejected     *RejectedError

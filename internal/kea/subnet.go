@@ -110,7 +110,9 @@ var errNoRange = errors.New("cannot find the range of a pool")
 func (p Pool) String() string {
 	for bits := range p.First.BitLen() + 1 {
 		prefix := netip.PrefixFrom(p.First, bits)
-		if prefix.Masked().Addr() == p.First && prefix.Contains(p.Last) && !prefix.Contains(p.Last.Next()) {
+		startsAtFirst := prefix.Masked().Addr() == p.First
+		endsAtLast := prefix.Contains(p.Last) && !prefix.Contains(p.Last.Next())
+		if startsAtFirst && endsAtLast {
 			return prefix.String()
 		}
 	}
@@ -152,7 +154,8 @@ func number(a netip.Addr) *big.Int { return new(big.Int).SetBytes(a.AsSlice()) }
 // Offset returns the address that follows another address at a distance, or the zero Addr if there is none.
 func Offset(a netip.Addr, distance *big.Int) netip.Addr {
 	n := number(a)
-	if n.Add(n, distance); n.Sign() < 0 || n.BitLen() > a.BitLen() {
+	n.Add(n, distance)
+	if n.Sign() < 0 || n.BitLen() > a.BitLen() {
 		return netip.Addr{}
 	}
 	out, _ := netip.AddrFromSlice(n.FillBytes(make([]byte, a.BitLen()/8)))
@@ -265,14 +268,26 @@ func (l *levelOptions) add(o OptionData) {
 	if len(l.servers) < maxAddresses {
 		l.servers = append(l.servers, o.infrastructure()...)
 	}
-	l.boots = l.boots || o.Space == DefaultSpace && (o.Code == codeBootServer || o.Code == codeBootFile)
-	l.bootFile = l.bootFile || o.Space == DefaultSpace && o.Code == codeBootFile && (o.NeverSend == nil || !*o.NeverSend)
-	switch {
-	case o.Space != DefaultSpace || !o.isForAll():
-	case o.Code == codeRouters && l.routers == nil:
-		l.routers = &o
-	case o.Code == codeDNSServers && l.dnsServers == nil:
-		l.dnsServers = &o
+	if o.Space != DefaultSpace {
+		return
+	}
+	switch o.Code {
+	case codeBootServer:
+		l.boots = true
+	case codeBootFile:
+		l.boots = true
+		isWithheld := o.NeverSend != nil && *o.NeverSend
+		if !isWithheld {
+			l.bootFile = true
+		}
+	case codeRouters:
+		if l.routers == nil && o.isForAll() {
+			l.routers = &o
+		}
+	case codeDNSServers:
+		if l.dnsServers == nil && o.isForAll() {
+			l.dnsServers = &o
+		}
 	}
 }
 
@@ -310,7 +325,7 @@ const maxAddresses = 63
 // addresses returns the addresses in an option's data.
 func (o OptionData) addresses() [][4]byte {
 	out := [][4]byte{}
-	if o.CSVFormat != nil && !*o.CSVFormat {
+	if o.inBytes() {
 		raw, _ := hex.DecodeString(o.Data) // Kea always returns valid hexadecimal digits.
 		for len(raw) >= 4 && len(out) < maxAddresses {
 			out = append(out, [4]byte(raw))
@@ -319,7 +334,11 @@ func (o OptionData) addresses() [][4]byte {
 		return out
 	}
 	for field := range strings.SplitSeq(o.Data, ",") {
-		if ip, err := netip.ParseAddr(strings.TrimSpace(field)); err == nil && ip.Is4() && len(out) < maxAddresses {
+		ip, err := netip.ParseAddr(strings.TrimSpace(field))
+		if err != nil || !ip.Is4() {
+			continue
+		}
+		if len(out) < maxAddresses {
 			out = append(out, ip.As4())
 		}
 	}

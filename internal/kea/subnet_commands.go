@@ -123,19 +123,20 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	add := request{Command: "network4-add", Arguments: map[string]any{"shared-networks": []any{network}}, effect: once}
 	period := int(math.Ceil((2 * c.timeout).Seconds())) // The pause covers two commands.
 	disable := request{Command: "dhcp-disable", Arguments: map[string]int{"max-period": period, "origin-id": pauseOrigin}, effect: once}
+	enable := request{Command: "dhcp-enable", Arguments: map[string]int{"origin-id": pauseOrigin}}
 	return c.admitted(ctx, disable, func() error {
 		defer c.dissolved.Store(false)
 		// Clean up even if the caller has given up, or if a command may not have arrived.
-		ending := context.WithoutCancel(ctx)
+		cleanupCtx := context.WithoutCancel(ctx)
 		err := c.send(ctx, disable, nil)
 		if err == nil {
 			err = c.send(ctx, add, nil)
-			if dissolved := c.send(ending, dissolve, nil); !errors.Is(dissolved, ErrNotFound) {
-				err = errors.Join(err, dissolved)
+			if dissolveErr := c.send(cleanupCtx, dissolve, nil); !errors.Is(dissolveErr, ErrNotFound) {
+				err = errors.Join(err, dissolveErr)
 			}
 		}
-		if enabled := c.send(ending, request{Command: "dhcp-enable", Arguments: map[string]int{"origin-id": pauseOrigin}}, nil); enabled != nil {
-			err = errors.Join(err, fmt.Errorf("DHCP may be disabled for up to %d s: %w", period, enabled))
+		if enableErr := c.send(cleanupCtx, enable, nil); enableErr != nil {
+			err = errors.Join(err, fmt.Errorf("DHCP may be disabled for up to %d s: %w", period, enableErr))
 		}
 		return err
 	})

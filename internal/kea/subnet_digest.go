@@ -41,7 +41,11 @@ func (w *wireSubnet) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 		case "reservations":
 			return
 		case memberUserContext:
-			eachMember(value, func(name string, _ jsontext.Value) { w.digest.Marked = w.digest.Marked || name == MarkerKey })
+			eachMember(value, func(name string, _ jsontext.Value) {
+				if name == MarkerKey {
+					w.digest.Marked = true
+				}
+			})
 		}
 		_, _ = hash.Write([]byte(name)) // A hash never returns an error.
 		_, _ = hash.Write(value)

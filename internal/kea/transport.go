@@ -119,7 +119,7 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 	var status int
 	send := func(t http.RoundTripper) (err error) {
 		start := time.Now()
-		status, err = c.login(ctx, t, req, body, response)
+		status, err = c.postWithLogins(ctx, t, req, body, response)
 		took = time.Since(start)
 		return err
 	}
@@ -129,21 +129,21 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 		err = c.pool.use(ctx, c.timeout, send)
 	}
 	if err != nil {
-		return took, c.withPort(c.transportError(ctx, req.Command, err))
+		return took, c.withPortHint(c.transportError(ctx, req.Command, err))
 	}
 	// Decoding counts towards neither the timeout nor the response time.
 	if err := c.statusError(req.Command, status, response.Bytes()); err != nil {
-		return took, c.withPort(err)
+		return took, c.withPortHint(err)
 	}
-	return took, c.withPort(decodeAnswer(req, response.Bytes(), out))
+	return took, c.withPortHint(decodeAnswer(req, response.Bytes(), out))
 }
 
 // maxAnswer returns the maximum size of the response in bytes.
 func (r request) maxAnswer() int64 { return cmp.Or(r.limit, smallAnswer) }
 
-// login sends a request with the last accepted login, and tries the others in turn after an HTTP
-// 401. This is safe for writes because Kea has not run the command.
-func (c *Client) login(ctx context.Context, t http.RoundTripper, req request, body []byte, response *bytes.Buffer) (status int, err error) {
+// postWithLogins sends a request with the last accepted login, and tries the others in turn after
+// an HTTP 401. This is safe for writes because Kea has not run the command.
+func (c *Client) postWithLogins(ctx context.Context, t http.RoundTripper, req request, body []byte, response *bytes.Buffer) (status int, err error) {
 	first := c.accepted.Load()
 	for i := range len(c.logins) {
 		n := (int(first) + i) % len(c.logins)
@@ -184,10 +184,10 @@ func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, bod
 	if err != nil {
 		return 0, err
 	}
-	came := time.Now()
-	c.clock.set(resp.Header.Get("Date"), sent, came)
+	received := time.Now()
+	c.clock.set(resp.Header.Get("Date"), sent, received)
 	if req.took != nil {
-		*req.took = came.Sub(sent)
+		*req.took = received.Sub(sent)
 	}
 	defer func() { _ = resp.Body.Close() }()
 	if err := redirectOf(resp); err != nil {
@@ -196,7 +196,8 @@ func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, bod
 	response.Reset()
 	// Preallocate from Content-Length, but do not trust it beyond firstBuffer.
 	const firstBuffer = 1 << 20
-	response.Grow(int(min(max(0, resp.ContentLength), firstBuffer)) + bytes.MinRead)
+	expectedSize := min(max(0, resp.ContentLength), firstBuffer)
+	response.Grow(int(expectedSize) + bytes.MinRead)
 	if _, err := response.ReadFrom(io.LimitReader(resp.Body, req.maxAnswer()+1)); err != nil {
 		return 0, &bodyError{err}
 	}
@@ -208,8 +209,8 @@ type bodyError struct{ error }
 
 func (e *bodyError) Unwrap() error { return e.error }
 
-// withPort adds a hint about the default port to err if the URL has no port.
-func (c *Client) withPort(err error) error {
+// withPortHint adds a hint about the default port to err if the URL has no port.
+func (c *Client) withPortHint(err error) error {
 	if c.impliedPort == "" {
 		return err
 	}

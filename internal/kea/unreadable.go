@@ -66,16 +66,17 @@ func (c *Client) explainRefusal(ctx context.Context, err error, command string, 
 		return err
 	}
 	isRefused := func(args map[string]any) bool {
-		_, refused := errors.AsType[*RejectedError](c.run(ctx, request{Command: command, Arguments: args}, nil))
+		err := c.run(ctx, request{Command: command, Arguments: args}, nil)
+		_, refused := errors.AsType[*RejectedError](err)
 		return refused
 	}
-	others := maps.Clone(args)
+	unused := maps.Clone(args)
 	if _, byAddress := args[memberIPAddress]; byAddress {
-		others[memberIPAddress] = [...]string{DHCPv4: noIPAddress, DHCPv6: noIPv6Address}[c.family]
+		unused[memberIPAddress] = [...]string{DHCPv4: noIPAddress, DHCPv6: noIPv6Address}[c.family]
 	} else {
-		others[memberIdentifier] = noHWAddress
+		unused[memberIdentifier] = noHWAddress
 	}
-	if isRefused(others) || !isRefused(args) {
+	if isRefused(unused) || !isRefused(args) {
 		return err
 	}
 	selector, _ := json.Marshal(args)

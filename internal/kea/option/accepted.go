@@ -34,12 +34,15 @@ func acceptedOption(o kea.OptionData, observed, accepted []kea.OptionData) *kea.
 		if satisfies(h, o) {
 			return &observed[i]
 		}
-		if found == nil && sameClasses(h, o) && h.Whole().Data == h.Data { // An entry that Kea would cut must be rewritten.
+		if found == nil && sameClasses(h, o) && isSentWhole(h) { // An entry that Kea would cut must be rewritten.
 			found = &observed[i]
 		}
 	}
 	return found
 }
+
+// isSentWhole reports whether Kea sends all of an entry's data as it is written.
+func isSentWhole(o kea.OptionData) bool { return o.Whole().Data == o.Data }
 
 // NotKept names a desired option that Kea did not store although it accepted the write. It returns
 // "" if Kea stored all options, in any spelling. For example, PostgreSQL and MySQL do not store the

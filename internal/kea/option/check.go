@@ -3,6 +3,7 @@
 package option
 
 import (
+	"bytes"
 	"encoding/hex"
 	"fmt"
 	"net/netip"
@@ -132,13 +133,15 @@ func (e entry) bytes() []byte {
 }
 
 func checkNeverSend(e entry) *Problem {
-	switch {
-	case !isSet(e.NeverSend):
+	if !isSet(e.NeverSend) {
 		return nil
+	}
+	setsServerIdentifier := e.is(codeServerIdentifier) && len(e.values()) > 0
+	switch {
 	case e.is(codeRouters, codeDNSServers, codeDomainName):
 		return e.problem(Ignored, "is sent even though neverSend is set: remove the entry; "+
 			"to withhold the option from some clients, set it in Kea only for client classes that exclude them")
-	case e.is(codeSubnetMask, codeLeaseTime), e.is(codeServerIdentifier) && len(e.values()) > 0:
+	case e.is(codeSubnetMask, codeLeaseTime), setsServerIdentifier:
 		return e.problem(Ignored, "is sent even though neverSend is set, because every lease needs it: remove the entry")
 	default:
 		return nil
@@ -170,8 +173,9 @@ func checkEmpty(e entry) *Problem {
 func checkExtraValues(e entry) *Problem {
 	limit := e.definition.MaxValues
 	count := len(e.values())
+	hasExtraValues := limit != 0 && count > limit
 	switch {
-	case limit == 0, count <= limit, inBytes(e.OptionData), e.suppressed():
+	case !hasExtraValues, inBytes(e.OptionData), e.suppressed():
 		return nil
 	case e.is(codeDomainName):
 		return e.problem(Refused, "takes one domain, and Kea would cut %q at the comma: keep one domain, and list the search domains in the option domain-search", e.Data)
@@ -185,7 +189,11 @@ func checkExtraValues(e entry) *Problem {
 // sub-options. Kea returns no data for a container, which identifies one even without definitions.
 func checkSuboptionBytes(e entry) *Problem {
 	raw := e.bytes()
-	if len(raw) == 0 || e.suppressed() || !slices.ContainsFunc(e.observed, kea.OptionData.Opaque) || isSuboptionList(e.OptionData, raw) {
+	if len(raw) == 0 || e.suppressed() {
+		return nil
+	}
+	isContainer := slices.ContainsFunc(e.observed, kea.OptionData.Opaque)
+	if !isContainer || isSuboptionList(e.OptionData, raw) {
 		return nil
 	}
 	return e.problem(Ignored, "reaches clients empty or incomplete, because its data is not a sequence of sub-options (code, length, value): "+
@@ -236,7 +244,11 @@ func checkExtraBytes(e entry) *Problem {
 		return nil
 	}
 	kept := entry{OptionData: e.observed[0]}.bytes()
-	if len(kept) == 0 || len(kept) >= len(raw) || !slices.Equal(kept, raw[:len(kept)]) || isPadding(raw[len(kept):]) {
+	if len(kept) == 0 {
+		return nil
+	}
+	dropped, keepsStart := bytes.CutPrefix(raw, kept)
+	if !keepsStart || len(dropped) == 0 || isPadding(dropped) {
 		return nil
 	}
 	return e.problem(Ignored, "has %d bytes, and Kea sends only the first %d: shorten the data", len(raw), len(kept))
@@ -245,11 +257,15 @@ func checkExtraBytes(e entry) *Problem {
 // checkContainer finds a sub-option of option 43 without the option that would carry it.
 func checkContainer(e entry) *Problem {
 	const vendorSpace = "vendor-encapsulated-options-space"
-	carries := func(o kea.OptionData) bool {
-		d, known := o.Definition(e.definitions)
-		return d.Encapsulates == vendorSpace || !known && space(o) == kea.DefaultSpace && e.definitions == nil
+	mayCarry := func(o kea.OptionData) bool {
+		definition, known := o.Definition(e.definitions)
+		if known {
+			return definition.Encapsulates == vendorSpace
+		}
+		// If option-def is unknown, any custom DHCPv4 option may be the container.
+		return e.definitions == nil && space(o) == kea.DefaultSpace
 	}
-	if e.Space != vendorSpace || e.suppressed() || slices.ContainsFunc(e.level, carries) {
+	if e.Space != vendorSpace || e.suppressed() || slices.ContainsFunc(e.level, mayCarry) {
 		return nil
 	}
 	return e.problem(Ignored, "is not sent without the option that contains it: add {name: vendor-encapsulated-options} to the same optionData list")
@@ -261,9 +277,10 @@ func checkAddresses(e entry) *Problem {
 		return nil
 	}
 	for _, value := range e.values() {
-		if a, err := netip.ParseAddr(strings.TrimSpace(value)); err != nil || a.Is6() != isDHCPv6(e.OptionData) {
+		value = strings.TrimSpace(value)
+		if a, err := netip.ParseAddr(value); err != nil || a.Is6() != isDHCPv6(e.OptionData) {
 			return e.problem(Warning, "takes only IP addresses of the subnet's family, so Kea refuses %q: list addresses, separated by commas",
-				strings.TrimSpace(value))
+				value)
 		}
 	}
 	return nil
@@ -284,8 +301,9 @@ func checkComputed(e entry) *Problem {
 // options are sent more than once.
 func checkRepeated(e entry) *Problem {
 	conflicts := func(o kea.OptionData) bool {
-		same := sameCode(o, e.OptionData) || e.defined && e.definition.Defines(o)
-		return same && sameClasses(o, e.OptionData) && normalData(o) != normalData(e.OptionData)
+		hasSameDefinition := e.defined && e.definition.Defines(o)
+		isSameOption := sameCode(o, e.OptionData) || hasSameDefinition
+		return isSameOption && sameClasses(o, e.OptionData) && normalData(o) != normalData(e.OptionData)
 	}
 	if !isTopLevel(e.OptionData) || isPerVendor(e.OptionData) || !slices.ContainsFunc(e.earlier, conflicts) {
 		return nil

@@ -15,8 +15,15 @@ import (
 // classes. A field that the desired option omits has Kea's default.
 func satisfies(observed, want kea.OptionData) bool {
 	sameData := normalData(observed) == normalData(want) || normalData(observed.AsSent()) == normalData(want)
-	return sameData && sameFlags(observed, want) &&
-		(want.CSVFormat == nil || observed.CSVFormat == nil || *want.CSVFormat == *observed.CSVFormat)
+	return sameData && sameFlags(observed, want) && sameFormat(observed, want)
+}
+
+// sameFormat reports whether two options agree on csv-format. An unset csv-format matches either value.
+func sameFormat(a, b kea.OptionData) bool {
+	if a.CSVFormat == nil || b.CSVFormat == nil {
+		return true
+	}
+	return *a.CSVFormat == *b.CSVFormat
 }
 
 // sameClasses reports whether two options are for the same client classes.
@@ -49,7 +56,10 @@ func sameCode(observed, want kea.OptionData) bool {
 	if want.Code != 0 && observed.Code != 0 {
 		return observed.Code == want.Code
 	}
-	return observed.Name == want.Name && (want.Name != "" || observed.Code == want.Code)
+	if want.Name != "" {
+		return observed.Name == want.Name
+	}
+	return observed.Name == "" && observed.Code == want.Code
 }
 
 // These options appear once per vendor. Their data starts with the vendor's enterprise number (RFC
@@ -63,10 +73,14 @@ const (
 
 // isPerVendor reports whether an option appears once per vendor.
 func isPerVendor(o kea.OptionData) bool {
-	if isDHCPv6(o) {
-		return o.Code == codeVendorClass6 || o.Code == codeVendorInfo6 || o.Name == nameVendorClass6 || o.Name == nameVendorInfo6
+	if !isTopLevel(o) {
+		return false
 	}
-	return isTopLevel(o) && (o.Code == codeVendorClass || o.Code == codeVendorInfo || o.Name == nameVendorClass || o.Name == nameVendorInfo)
+	is := func(code uint16, name string) bool { return o.Code == code || o.Name == name }
+	if isDHCPv6(o) {
+		return is(codeVendorClass6, nameVendorClass6) || is(codeVendorInfo6, nameVendorInfo6)
+	}
+	return is(codeVendorClass, nameVendorClass) || is(codeVendorInfo, nameVendorInfo)
 }
 
 // enterprise returns the enterprise number of a vendor option; 0 for other options.
@@ -116,7 +130,9 @@ func normalData(o kea.OptionData) string {
 }
 
 func hexDigits(data string) (string, bool) {
-	if text := strings.TrimSpace(data); len(text) > 1 && text[0] == '\'' && text[len(text)-1] == '\'' {
+	text := strings.TrimSpace(data)
+	isSingleQuoted := len(text) > 1 && strings.HasPrefix(text, "'") && strings.HasSuffix(text, "'")
+	if isSingleQuoted {
 		return hex.EncodeToString([]byte(text[1 : len(text)-1])), true
 	}
 	s := strings.NewReplacer(":", "", " ", "").Replace(strings.ToLower(data))

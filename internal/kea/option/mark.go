@@ -40,7 +40,11 @@ func Marks(all, want []kea.OptionData) []string {
 func wasManaged(o kea.OptionData, all []kea.OptionData, before []string) bool {
 	prefix := markPrefix + space(o) + "/"
 	for _, id := range []string{o.Name, strconv.Itoa(int(o.Code))} {
-		if slices.Contains(before, prefix+id+"#"+fingerprint(o)) || (slices.Contains(before, prefix+id) && alone(o, all, sameCode)) {
+		if slices.Contains(before, prefix+id+"#"+fingerprint(o)) {
+			return true
+		}
+		// A name without a fingerprint identifies an entry only if no other entry has its code.
+		if slices.Contains(before, prefix+id) && alone(o, all, sameCode) {
 			return true
 		}
 	}

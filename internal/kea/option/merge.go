@@ -19,7 +19,7 @@ func Merge(observed, want []kea.OptionData, before []string) []kea.OptionData {
 		switch w := slices.Index(paired, i); {
 		case w >= 0:
 			out = append(out, mergeOption(h, want[w]))
-		case !wasManaged(h, observed, before) || twin(h, observed, paired):
+		case !wasManaged(h, observed, before) || duplicatesPaired(h, observed, paired):
 			out = append(out, h.Clone())
 		}
 	}
@@ -42,16 +42,20 @@ func pairOptions(observed, want []kea.OptionData, before []string) []int {
 	for i := range paired {
 		paired[i] = -1
 	}
-	for _, fits := range []func(h, w kea.OptionData) bool{
-		satisfies,
-		func(h, w kea.OptionData) bool { return sameClasses(h, w) && wasManaged(h, observed, before) },
-		func(h, w kea.OptionData) bool {
-			return sameClasses(h, w) && alone(h, observed, sameEntry) && alone(w, want, sameEntry)
-		},
-	} {
+	isManagedEntry := func(h, w kea.OptionData) bool {
+		return sameClasses(h, w) && wasManaged(h, observed, before)
+	}
+	isOnlyCandidate := func(h, w kea.OptionData) bool {
+		return sameClasses(h, w) && alone(h, observed, sameEntry) && alone(w, want, sameEntry)
+	}
+	// The rules are in order of precedence.
+	for _, fits := range []func(h, w kea.OptionData) bool{satisfies, isManagedEntry, isOnlyCandidate} {
 		for i, w := range want {
 			for j, h := range observed {
-				if paired[i] < 0 && !taken[j] && Same(h, w) && fits(h, w) {
+				if paired[i] >= 0 || taken[j] {
+					continue
+				}
+				if Same(h, w) && fits(h, w) {
 					paired[i] = j
 					taken[j] = true
 				}
@@ -61,9 +65,9 @@ func pairOptions(observed, want []kea.OptionData, before []string) []int {
 	return paired
 }
 
-// twin reports whether an entry duplicates a paired entry. The marker then refers to the paired
-// entry, not to the duplicate.
-func twin(o kea.OptionData, observed []kea.OptionData, paired []int) bool {
+// duplicatesPaired reports whether an entry duplicates a paired entry. The marker then refers to the
+// paired entry, not to the duplicate.
+func duplicatesPaired(o kea.OptionData, observed []kea.OptionData, paired []int) bool {
 	return slices.ContainsFunc(paired, func(i int) bool {
 		return i >= 0 && Same(observed[i], o) && fingerprint(observed[i]) == fingerprint(o)
 	})

@@ -26,7 +26,11 @@ func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 				continue
 			}
 			own := normalData(w)
-			if added, ok := strings.CutPrefix(normalData(h), own); ok && added != "" && areSuboptions(h, added, observed) {
+			appended, startsWithOwn := strings.CutPrefix(normalData(h), own)
+			if !startsWithOwn || appended == "" {
+				continue
+			}
+			if areSuboptions(h, appended, observed) {
 				out[i].Data = own
 			}
 		}
@@ -38,12 +42,15 @@ func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 // reservation has.
 func areSuboptions(parent kea.OptionData, data string, all []kea.OptionData) bool {
 	raw, err := hex.DecodeString(data)
-	for err == nil && len(raw) > 0 {
+	if err != nil {
+		return false
+	}
+	for len(raw) > 0 {
 		code, rest, ok := firstSuboption(parent, raw)
 		if !ok || !slices.ContainsFunc(all, func(o kea.OptionData) bool { return !isTopLevel(o) && o.Code == code }) {
 			return false
 		}
 		raw = rest
 	}
-	return err == nil
+	return true
 }

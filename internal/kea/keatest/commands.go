@@ -87,11 +87,17 @@ func (s *Server) execute(req request) answer {
 		return empty("0 found.", nil)
 	}
 	a := c.run(s, req.Arguments)
-	toHosts := strings.HasPrefix(req.Command, "reservation-") && writes(req.Command) && !strings.Contains(string(req.Arguments), `"memory"`)
-	if s.options.ReadOnlyBehind && toHosts && a.Result != resultError {
+	if s.options.ReadOnlyBehind && req.writesToDatabase() && a.Result != resultError {
 		return failure(textReadOnly)
 	}
 	return a
+}
+
+// writesToDatabase reports whether a request changes a host in the hosts-database.
+func (r request) writesToDatabase() bool {
+	writesHost := strings.HasPrefix(r.Command, "reservation-") && writes(r.Command)
+	targetsMemory := strings.Contains(string(r.Arguments), `"memory"`)
+	return writesHost && !targetsMemory
 }
 
 // loads reports whether a hook library is loaded.

@@ -10,9 +10,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// configGet answers with what package kea reads, as Kea 3.0.3 writes it: what is not set is left
-// out below the global level, and at the global level there with its default. Like Kea it has
-// credentials.
+// configGet returns the members that package kea reads, as Kea 3.0.3 writes them: an unset member
+// has its default at the global level, and is omitted at the other levels. As in Kea, the response
+// contains credentials.
 func (s *Server) configGet(json.RawMessage) answer {
 	o := &s.options
 	unset := Level{ReservationsGlobal: new(false), ReservationsInSubnet: new(true), ReservationsOutOfPool: new(false)}
@@ -122,7 +122,7 @@ func (o *Options) globalDefaults() object {
 	return out
 }
 
-// subnetObjects are the subnets of a shared network, or those that are in none.
+// subnetObjects returns the subnets of a shared network, or the subnets outside any network for "".
 func (s *Server) subnetObjects(network string) []object {
 	out := []object{}
 	for _, n := range s.subnets {
@@ -135,7 +135,7 @@ func (s *Server) subnetObjects(network string) []object {
 	return out
 }
 
-// hostObjects are the hosts in memory of a subnet; they have no subnet-id there.
+// hostObjects returns a subnet's hosts in memory, which have no subnet-id in a configuration.
 func (s *Server) hostObjects(subnetID uint32) []object {
 	hosts := s.memory.find(func(r kea.Reservation) bool { return r.SubnetID == subnetID })
 	out := make([]object, 0, len(hosts))

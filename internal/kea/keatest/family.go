@@ -64,13 +64,18 @@ func (s *Server) addToMemory6(r kea.Reservation) error {
 	h := host{Reservation: r}
 	addresses := r.Addresses()
 	taken := slices.IndexFunc(addresses, func(a netip.Addr) bool {
-		return slices.ContainsFunc(s.memory.find(func(o kea.Reservation) bool { return o.SubnetID == r.SubnetID }), func(o host) bool { return o.isFoundBy(a) })
+		inSubnet := s.memory.find(func(o kea.Reservation) bool { return o.SubnetID == r.SubnetID })
+		return slices.ContainsFunc(inSubnet, func(o host) bool { return o.isFoundBy(a) })
 	})
 	if taken >= 0 && !s.options.AddressesNotUnique {
 		h.unindexed = addresses[taken:]
 	}
-	if err := s.clashed(s.memory.add(h, false), s.memory, r); err != nil || h.unindexed == nil {
+	result := s.memory.add(h, allowSharedAddresses)
+	if err := s.clashError(result, s.memory, r); err != nil {
 		return err
+	}
+	if h.unindexed == nil {
+		return nil
 	}
 	return fmt.Errorf("failed to add address reservation for host using %s to the IPv6 subnet id '%d' for address/prefix %s: "+
 		"There's already reservation for this address/prefix", r.Identifier, r.SubnetID, h.unindexed[0])

@@ -71,7 +71,9 @@ func (s *Server) count(command string) *armed {
 	defer s.mu.Unlock()
 	s.commands[command]++
 	for _, f := range s.faults {
-		if (f.Command != "" && f.Command != command) || f.Times < 0 {
+		matches := f.Command == "" || f.Command == command
+		isExhausted := f.Times < 0
+		if !matches || isExhausted {
 			continue
 		}
 		if f.Times > 0 {

@@ -100,11 +100,13 @@ func (o *Options) parseHost(raw json.RawMessage) (r kea.Reservation, hasSubnet b
 		return r, false, err
 	}
 	for name := range m {
-		if _, unknown := r.Extra[name]; unknown && !isPrefixMember(name) || o.refusesMember(name) {
+		_, isExtra := r.Extra[name]
+		isUnknown := isExtra && !isPrefixMember(name)
+		if isUnknown || o.refusesMember(name) {
 			return r, false, fmt.Errorf("unsupported configuration parameter '%s'", name)
 		}
 	}
-	if addresses := r.Addresses(); len(slices.Compact(slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare))) < len(addresses) {
+	if hasDuplicates(r.Addresses()) {
 		return r, false, errors.New("failed on attempt to add a duplicated reservation for an address")
 	}
 	var kinds []string
@@ -123,6 +125,11 @@ func (o *Options) parseHost(raw json.RawMessage) (r kea.Reservation, hasSubnet b
 	}
 	_, hasSubnet = m["subnet-id"]
 	return r, hasSubnet, o.canonical(&r)
+}
+
+func hasDuplicates(addresses []netip.Addr) bool {
+	sorted := slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare)
+	return len(slices.Compact(sorted)) < len(addresses)
 }
 
 // hostObject returns a host as Kea does, with all defaults filled in.

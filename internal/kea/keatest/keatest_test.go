@@ -94,7 +94,7 @@ func TestHang(t *testing.T) {
 		_, err := c.Status(ctx)
 		done <- err
 	}()
-	for k.Commands()["status-get"] == 0 { // It has arrived, and hangs.
+	for k.Commands()["status-get"] == 0 { // Wait until the server has received the command.
 		select {
 		case err := <-done:
 			t.Fatalf("it did not hang: %v", err)
@@ -170,8 +170,10 @@ func TestRestartReloadAndSubnets(t *testing.T) {
 	if diff := cmp.Diff(want, after); err != nil || diff != "" {
 		t.Errorf("after: %v, -want +got:\n%s", err, diff)
 	}
-	if n, m := len(k.Reservations(kea.TargetMemory)), len(k.Reservations(kea.TargetDatabase)); n != 0 || m != 1 {
-		t.Errorf("after a restart there are %d hosts in memory and %d in the database, want 0 and 1", n, m)
+	inMemory := len(k.Reservations(kea.TargetMemory))
+	inDatabase := len(k.Reservations(kea.TargetDatabase))
+	if inMemory != 0 || inDatabase != 1 {
+		t.Errorf("after a restart there are %d hosts in memory and %d in the database, want 0 and 1", inMemory, inDatabase)
 	}
 	k.PutReservation(kea.TargetMemory, reservation())
 	k.SetSubnets(keatest.Subnet(7, "10.9.0.0/24"))

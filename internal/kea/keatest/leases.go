@@ -154,7 +154,7 @@ func (s *Server) leasesWhere(keep func(lease) bool) []lease {
 	return slices.DeleteFunc(all, func(l lease) bool { return !keep(l) })
 }
 
-// leaseList answers with leases and further arguments.
+// leaseList returns a response with the leases and the additional arguments.
 func leaseList(leases []lease, args object) answer {
 	list := make([]object, 0, len(leases))
 	for _, l := range leases {

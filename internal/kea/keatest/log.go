@@ -59,7 +59,8 @@ type logged struct {
 func logLine(req request, outcome string) string {
 	var args logged
 	_ = json.Unmarshal(req.Arguments, &args) // Unparsable arguments are omitted.
-	return strings.Join(append(append([]string{req.Command}, args.words()...), "->", outcome), " ")
+	words := slices.Concat([]string{req.Command}, args.words(), []string{"->", outcome})
+	return strings.Join(words, " ")
 }
 
 func (l *logged) words() []string {

@@ -12,8 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// networkAdd adds a shared network with its subnets, one after the other by their ids. One that is refused ends that, and
-// the shared network stays, with those that came before.
+// networkAdd adds a shared network, and then its subnets in the order of their IDs. It stops at the first
+// subnet that is refused, and keeps the shared network and the subnets that it has added.
 func (s *Server) networkAdd(raw json.RawMessage) answer {
 	var args struct {
 		Networks []struct {
@@ -73,7 +73,9 @@ func (s *Server) networkDel(raw json.RawMessage) answer {
 		Name   string `json:"name"`
 		Action string `json:"subnets-action"`
 	}
-	if err := json.Unmarshal(raw, &args); err != nil || args.Action != "" && args.Action != "keep" {
+	err := json.Unmarshal(raw, &args)
+	keepsSubnets := args.Action == "" || args.Action == "keep"
+	if err != nil || !keepsSubnets {
 		return failure("keatest only keeps the subnets of a shared network")
 	}
 	if !s.networks[args.Name] {
@@ -89,7 +91,7 @@ func (s *Server) networkDel(raw json.RawMessage) answer {
 	return success(fmt.Sprintf("IPv4 shared network '%s' deleted", args.Name), object{memberNetworks: []object{{memberName: args.Name}}})
 }
 
-// membership are the arguments of network4-subnet-add and network4-subnet-del.
+// membership contains the arguments of network4-subnet-add and network4-subnet-del.
 type membership struct {
 	Name string `json:"name"`
 	ID   uint32 `json:"id"`

@@ -36,7 +36,7 @@ type Options struct {
 	// Database is the hosts-database. Without one, host reservations are in memory. Servers can
 	// share one.
 	Database *Database
-	// DatabaseReadOnly is readonly of the database.
+	// DatabaseReadOnly sets the database's readonly parameter.
 	DatabaseReadOnly bool
 	// ReadOnlyBehind adds a second, read-only hosts-database. Writes to the first database succeed
 	// but return the second one's error.
@@ -98,7 +98,10 @@ type OptionDef struct {
 
 // forbids reports whether the account may not send a command.
 func (o *Options) forbids(command string) bool {
-	return slices.Contains(o.Forbidden, command) || o.ReadOnly && writes(command)
+	if slices.Contains(o.Forbidden, command) {
+		return true
+	}
+	return o.ReadOnly && writes(command)
 }
 
 // writes reports whether a command changes something.

@@ -55,15 +55,23 @@ func (o *Options) definition(d kea.OptionData) (OptionDef, bool) {
 		if def.Space == "" {
 			def.Space = o.family().Space()
 		}
-		if def.Space == space && (d.Name != "" && def.Name == d.Name || d.Name == "" && def.Code == d.Code) {
+		if def.Space == space && def.isNamedBy(d) {
 			return def, true
 		}
 	}
 	return OptionDef{}, false
 }
 
-// canonicalOption gives an option the form in which Kea keeps it: the name for the code and the
-// reverse, the space, the flags, hexadecimal data in upper case.
+// isNamedBy reports whether an option has the definition's name. An option without a name must have its code.
+func (def OptionDef) isNamedBy(d kea.OptionData) bool {
+	if d.Name != "" {
+		return def.Name == d.Name
+	}
+	return def.Code == d.Code
+}
+
+// canonicalOption normalizes an option as Kea does when it stores the option. It fills in the name,
+// the code, the space and the flags, and converts hexadecimal data to upper case.
 func (o *Options) canonicalOption(d *kea.OptionData) error {
 	if d.Space == "" {
 		d.Space = o.family().Space()
@@ -90,7 +98,7 @@ func (o *Options) canonicalOption(d *kea.OptionData) error {
 	return canonicalData(d, def, csv)
 }
 
-// canonicalData gives the data of an option the form in which Kea keeps them.
+// canonicalData normalizes an option's data as Kea does when it stores the option.
 func canonicalData(d *kea.OptionData, def OptionDef, csv bool) error {
 	if csv && def.Type == typeEmpty {
 		if d.Data != "" {
@@ -112,20 +120,21 @@ func canonicalData(d *kea.OptionData, def OptionDef, csv bool) error {
 	return nil
 }
 
-// optionBytes reads hexadecimal data: digits, with 0x before or colons or spaces between them, or
-// 'text'.
+// optionBytes parses 'quoted text' or hexadecimal digits. The digits may start with 0x, and may be
+// separated by colons or spaces.
 func optionBytes(s string) ([]byte, error) {
 	if len(s) >= 2 && s[0] == '\'' && s[len(s)-1] == '\'' {
 		return []byte(s[1 : len(s)-1]), nil
 	}
-	raw, err := hex.DecodeString(strings.NewReplacer(":", "", " ", "").Replace(strings.TrimPrefix(s, "0x")))
+	digits := strings.NewReplacer(":", "", " ", "").Replace(strings.TrimPrefix(s, "0x"))
+	raw, err := hex.DecodeString(digits)
 	if err != nil {
 		return nil, errors.New("no hexadecimal digits")
 	}
 	return raw, nil
 }
 
-// optionObject is an option as Kea answers it: without the content of one of type empty.
+// optionObject returns an option as Kea reports it. Kea omits the content of an option of type empty.
 func (o *Options) optionObject(d kea.OptionData) object {
 	out := object{"code": d.Code, "space": d.Space, "always-send": *d.AlwaysSend, "never-send": *d.NeverSend}
 	if d.Name != "" {
@@ -147,7 +156,7 @@ func (o *Options) optionObject(d kea.OptionData) object {
 	return out
 }
 
-// optionObjects are options as Kea answers them in a configuration.
+// optionObjects returns options as Kea reports them in a configuration.
 func (o *Options) optionObjects(in []kea.OptionData) []object {
 	out := make([]object, 0, len(in))
 	for _, d := range in {
@@ -166,7 +175,8 @@ func (o *Options) refusalOf(r kea.Reservation) string {
 	}
 	for _, d := range r.OptionData {
 		why := d.Unreadable()
-		if slices.ContainsFunc(o.OptionDefs, func(def OptionDef) bool { return def.Code == d.Code }) && strings.HasPrefix(d.Data, ",") {
+		isCustom := slices.ContainsFunc(o.OptionDefs, func(def OptionDef) bool { return def.Code == d.Code })
+		if isCustom && strings.HasPrefix(d.Data, ",") {
 			why = "begins with a comma"
 		}
 		if why != "" {

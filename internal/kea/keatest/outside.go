@@ -69,7 +69,7 @@ func (s *Server) PutRefused(r kea.Reservation) {
 func (s *Server) put(target kea.OperationTarget, h host) {
 	s.DropReservation(target, h.Reservation)
 	h.Reservation = s.canonical(h.Reservation)
-	s.place(target).add(h, false)
+	s.place(target).add(h, allowSharedAddresses)
 }
 
 // DropReservation removes the host with the subnet-id and identifier of r, if there is one.

@@ -20,7 +20,7 @@ const (
 	textReadOnly     = "PostgreSQL host database backend is configured to operate in read only mode"
 )
 
-// writeArguments are those of reservation-add and reservation-update.
+// writeArguments contains the arguments of reservation-add and reservation-update.
 type writeArguments struct {
 	Target      string          `json:"operation-target"`
 	Reservation json.RawMessage `json:"reservation"`
@@ -100,7 +100,8 @@ func (s *Server) addTo(p *store, r kea.Reservation) error {
 			h.OptionData[i].ClientClasses = nil
 		}
 	}
-	return s.clashed(p.add(h, !s.options.AddressesNotUnique), p, r)
+	result := p.add(h, s.options.AddressesNotUnique)
+	return s.clashError(result, p, r)
 }
 
 func (o *Options) parseWrite(raw json.RawMessage) (kea.Reservation, writeArguments, bool, error) {
@@ -134,8 +135,8 @@ func (s *Server) errNoSubnet(id uint32) error {
 	return fmt.Errorf("%s subnet with ID of '%d' is not configured", s.options.family().Name("IPv4"), id)
 }
 
-// clashed returns the error that the store p reports for a conflict.
-func (s *Server) clashed(c clash, p *store, r kea.Reservation) error {
+// clashError returns the error that the store p reports for a conflict.
+func (s *Server) clashError(c clash, p *store, r kea.Reservation) error {
 	switch {
 	case c == noClash:
 		return nil

@@ -35,10 +35,10 @@ type host struct {
 	id uint64
 	kea.Reservation
 
-	family     kea.Family   // of the store through which it was added
-	unindexed  []netip.Addr // the addresses by which Kea does not find it
-	unreadable bool         // it is answered so that it cannot be parsed
-	refusal    string       // why Kea refuses to read it; "" if it does not
+	family     kea.Family   // the family of the daemon that added the host
+	unindexed  []netip.Addr // the addresses that are missing from Kea's index
+	unreadable bool         // whether the host is returned in a form that cannot be parsed
+	refusal    string       // Kea's error when it reads the host; "" if the host is readable
 }
 
 func newStore() *store { return &store{rows: &rows{}} }
@@ -62,8 +62,11 @@ const (
 	sameAddress
 )
 
+// allowSharedAddresses makes store.add accept an address that another host has.
+const allowSharedAddresses = true
+
 // add adds a host unless it clashes with another.
-func (t *store) add(h host, unique bool) clash {
+func (t *store) add(h host, mayShareAddresses bool) clash {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, other := range t.hosts {
@@ -71,12 +74,14 @@ func (t *store) add(h host, unique bool) clash {
 		case other.family != t.family || other.SubnetID != h.SubnetID:
 		case other.Identifier == h.Identifier:
 			return sameIdentifier
-		case unique && slices.ContainsFunc(h.Addresses(), other.HasAddress):
+		case !mayShareAddresses && slices.ContainsFunc(h.Addresses(), other.HasAddress):
 			return sameAddress
 		}
 	}
 	t.last++
-	h.id, h.family, h.Reservation = t.last, t.family, h.Clone()
+	h.id = t.last
+	h.family = t.family
+	h.Reservation = h.Clone()
 	t.hosts = append(t.hosts, h)
 	return noClash
 }
@@ -157,10 +162,14 @@ func checkColumns(r kea.Reservation) error {
 		texts = append(texts, *f.Text)
 	}
 	for _, o := range r.OptionData {
-		if o.CSVFormat != nil && *o.CSVFormat {
-			texts = append(texts, o.Data)
+		if o.CSVFormat == nil {
+			continue
 		}
-		if n := len(o.Data) / 2; o.CSVFormat != nil && !*o.CSVFormat && n > maxRawOption {
+		if *o.CSVFormat {
+			texts = append(texts, o.Data)
+			continue
+		}
+		if n := len(o.Data) / 2; n > maxRawOption {
 			return fmt.Errorf("Could not create bind array for inserting DHCP host option: type=%03d, len=%d", o.Code, n)
 		}
 	}

@@ -171,8 +171,12 @@ func (s *Server) subnetGet(raw json.RawMessage) answer {
 		return failure("invalid number of arguments for the 'subnet4-get' command. Expecting 'id' or 'subnet'")
 	}
 	for _, n := range s.subnets {
-		if (args.ID != nil && n.ID == *args.ID) || (args.Subnet != nil && n.Prefix.String() == *args.Subnet) {
-			return success(fmt.Sprintf("Info about IPv4 subnet %s (id %d) returned", n.Prefix, n.ID), object{s.options.family().Name(memberSubnets): []object{s.options.subnetObject(n.SubnetConfig)}})
+		matchesID := args.ID != nil && n.ID == *args.ID
+		matchesPrefix := args.Subnet != nil && n.Prefix.String() == *args.Subnet
+		if matchesID || matchesPrefix {
+			text := fmt.Sprintf("Info about IPv4 subnet %s (id %d) returned", n.Prefix, n.ID)
+			member := s.options.family().Name(memberSubnets)
+			return success(text, object{member: []object{s.options.subnetObject(n.SubnetConfig)}})
 		}
 	}
 	if args.ID != nil {

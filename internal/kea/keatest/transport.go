@@ -80,7 +80,10 @@ func (s *Server) answer(r *http.Request) httpAnswer {
 	}
 	var req request
 	switch {
-	case r.Method != http.MethodPost, r.Header.Get("Content-Type") != "application/json", r.ContentLength < 0, wideEscape.Match(body):
+	case r.Method != http.MethodPost,
+		r.Header.Get("Content-Type") != "application/json",
+		r.ContentLength < 0,
+		wideEscape.Match(body):
 		return httpError(http.StatusBadRequest)
 	case !s.authorized(r):
 		return httpError(http.StatusUnauthorized)

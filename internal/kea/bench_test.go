@@ -39,8 +39,8 @@ func leaseJSON(n int) string {
 		n>>8, n&0xff, n, n>>8, n&0xff, n>>8, n&0xff)
 }
 
-// first reads the first page.
-func first[T any](t testing.TB, pages iter.Seq2[T, error]) T {
+// firstPage reads the first page.
+func firstPage[T any](t testing.TB, pages iter.Seq2[T, error]) T {
 	t.Helper()
 	for page, err := range pages {
 		if err != nil {
@@ -60,7 +60,7 @@ func BenchmarkHostPage(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if page := first(b, c.MemoryPages(b.Context(), pageSize)); len(page.Hosts) != pageSize {
+		if page := firstPage(b, c.MemoryPages(b.Context(), pageSize)); len(page.Hosts) != pageSize {
 			b.Fatalf("got %d hosts", len(page.Hosts))
 		}
 	}
@@ -74,7 +74,7 @@ func BenchmarkLeasePage(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if page := first(b, c.LeasePages(b.Context(), pageSize)); len(page.Leases) != pageSize {
+		if page := firstPage(b, c.LeasePages(b.Context(), pageSize)); len(page.Leases) != pageSize {
 			b.Fatalf("got %d leases", len(page.Leases))
 		}
 	}
@@ -85,8 +85,8 @@ func BenchmarkLeasePage(b *testing.B) {
 func TestPageAllocations(t *testing.T) {
 	const perPage = 200
 	for name, read := range map[string]func(*kea.Client) int{
-		"hosts":  func(c *kea.Client) int { return len(first(t, c.MemoryPages(t.Context(), pageSize)).Hosts) },
-		"leases": func(c *kea.Client) int { return len(first(t, c.LeasePages(t.Context(), pageSize)).Leases) },
+		"hosts":  func(c *kea.Client) int { return len(firstPage(t, c.MemoryPages(t.Context(), pageSize)).Hosts) },
+		"leases": func(c *kea.Client) int { return len(firstPage(t, c.LeasePages(t.Context(), pageSize)).Leases) },
 	} {
 		entry := hostJSON
 		perEntry := 1

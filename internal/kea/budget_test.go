@@ -71,8 +71,13 @@ func (s *budgetServer) await(connections, waiting int) {
 		defer budgets.mu.Unlock()
 		b := budgets.byEndpoint[s.Listener.Addr().String()]
 		open := int(s.connections.Load())
-		if open != connections || (b == nil) != (connections == 0) || b != nil && len(b.waiting) != waiting {
+		hasBudget := b != nil
+		wantBudget := connections != 0
+		if open != connections || hasBudget != wantBudget {
 			return fmt.Errorf("there are %d connections, and the budget is %+v", open, b)
+		}
+		if hasBudget && len(b.waiting) != waiting {
+			return fmt.Errorf("%d commands are waiting, and the budget is %+v", len(b.waiting), b)
 		}
 		return nil
 	})

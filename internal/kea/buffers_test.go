@@ -33,7 +33,7 @@ func TestResultsOutliveResponses(t *testing.T) {
 		"Host":           {host, readHost},
 		"UnparsableHost": {`{"hw-address": "00:02:12:00:00:01", "ip-address": "nonsense"}`, readHost},
 		"HostPage": {`{"hosts": [` + host + `], "next": {"from": 1}}`, func(c *kea.Client) func() string {
-			return describe(first(t, c.MemoryPages(t.Context(), 1)), nil)
+			return describe(firstPage(t, c.MemoryPages(t.Context(), 1)), nil)
 		}},
 		"Lease": {leaseJSON(1), func(c *kea.Client) func() string {
 			return describe(c.LeaseOfAddress(t.Context(), netip.MustParseAddr("10.123.0.1")))

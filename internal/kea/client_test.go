@@ -62,7 +62,7 @@ func TestRequest(t *testing.T) {
 		_, _ = io.WriteString(w, `[{"result": 0}]`)
 	}))
 	t.Cleanup(srv.Close)
-	// A proxy in front of Kea may have a path for it.
+	// The URL of a proxy in front of Kea may contain a path.
 	c := newClient(t, kea.Config{URL: srv.URL + "/kea/dhcp4", Username: "admin", Password: "s3cret"})
 	r := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51")
 	r.Hostname = "a<b>&\u2028"
@@ -75,7 +75,11 @@ func TestRequest(t *testing.T) {
 	if diff := cmp.Diff(want, body); diff != "" {
 		t.Errorf("body: -want +got:\n%s", diff)
 	}
-	if got.Method != http.MethodPost || got.URL.Path != "/kea/dhcp4" || got.Header.Get("Content-Type") != "application/json" || got.ContentLength != int64(len(body)) || got.TransferEncoding != nil {
+	if got.Method != http.MethodPost ||
+		got.URL.Path != "/kea/dhcp4" ||
+		got.Header.Get("Content-Type") != "application/json" ||
+		got.ContentLength != int64(len(body)) ||
+		got.TransferEncoding != nil {
 		t.Errorf("got %s %s, %v, length %d, encoding %v", got.Method, got.URL.Path, got.Header, got.ContentLength, got.TransferEncoding)
 	}
 	if user, password, _ := got.BasicAuth(); user != "admin" || password != "s3cret" {
@@ -89,7 +93,7 @@ func TestRequest(t *testing.T) {
 	}
 	for name := range got.Header {
 		if strings.Contains(name, "Idempotency") {
-			t.Errorf("the mark for net/http went over the wire: %v", got.Header)
+			t.Errorf("the idempotency header was sent to the server: %v", got.Header)
 		}
 	}
 }
@@ -121,7 +125,7 @@ func TestBasicAuthentication(t *testing.T) {
 	}
 }
 
-// answering is a server that answers every command with body.
+// answering returns the client configuration for a fake server that answers every command with body.
 func answering(body string) kea.Config {
 	return kea.Config{
 		URL: "http://kea.test",
@@ -190,7 +194,7 @@ func TestMayWrite(t *testing.T) {
 	for command, write := range writes {
 		err := write()
 		if class(err) == "unreachable" {
-			t.Errorf("%s: %v says something of the server", command, err)
+			t.Errorf("%s: %v wrongly reports that the server is unreachable", command, err)
 		}
 		if !errors.Is(err, errNo) || k.Commands()[command] != 0 {
 			t.Errorf("%s: %v, sent %d times, want %v and none", command, err, k.Commands()[command], errNo)
@@ -237,7 +241,7 @@ func TestCheckAddress(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 	if n := requests.Load(); n != 1 {
-		t.Errorf("the server got %d requests, want that of before", n)
+		t.Errorf("the server got %d requests, want only the first request", n)
 	}
 }
 
@@ -249,7 +253,7 @@ func TestProxy(t *testing.T) {
 		_, _ = w.Write([]byte(`[{"result": 0, "arguments": []}]`))
 	}))
 	defer proxy.Close()
-	t.Setenv("HTTP_PROXY", proxy.URL) // net/http reads it once in a process.
+	t.Setenv("HTTP_PROXY", proxy.URL) // net/http reads the variable only once per process.
 	t.Setenv("NO_PROXY", "")
 	for _, use := range []bool{false, true} {
 		c, err := kea.NewClient(kea.Config{

@@ -13,9 +13,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// withBytes returns a reservation whose texts all contain the invalid UTF-8 byte E9 next to a valid
-// multi-byte character.
-func withBytes() kea.Reservation {
+// hostWithInvalidUTF8 returns a reservation whose texts all contain the invalid UTF-8 byte E9
+// next to a valid multi-byte character.
+func hostWithInvalidUTF8() kea.Reservation {
 	const text = "a\xe9\u00fcb"
 	r := host(hw1, "10.123.0.51")
 	r.Hostname = text
@@ -31,7 +31,7 @@ func withBytes() kea.Reservation {
 // has deleted the host.
 func contractBytes(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	want := withBytes()
+	want := hostWithInvalidUTF8()
 	if st.target == kea.TargetMemory {
 		s.mustAdd(t, s.target, want)
 		for range 2 {
@@ -101,8 +101,9 @@ func contractClassNames(t *testing.T, st stand) {
 	r.OptionData = []kea.OptionData{{Code: 230, Data: "0102", ClientClasses: []string{"b ", "a"}}}
 	s.mustAdd(t, s.target, r)
 	got, err := s.Reservation(t.Context(), s.target, subnetA, hw1)
-	if want := []string{"b", "a", "a b"}; err != nil || !slices.Equal(got.ClientClasses, want) || !slices.Equal(kea.ClassNames(r.ClientClasses), want) {
-		t.Errorf("got %q, %v, and ClassNames has %q, want %q", got.ClientClasses, err, kea.ClassNames(r.ClientClasses), want)
+	predicted := kea.ClassNames(r.ClientClasses)
+	if want := []string{"b", "a", "a b"}; err != nil || !slices.Equal(got.ClientClasses, want) || !slices.Equal(predicted, want) {
+		t.Errorf("got %q, %v, and ClassNames returns %q, want %q", got.ClientClasses, err, predicted, want)
 	}
 	if want := r.OptionData[0].ClientClasses; st.target == kea.TargetMemory && !slices.Equal(got.OptionData[0].ClientClasses, want) {
 		t.Errorf("the option: got %q, want %q", got.OptionData[0].ClientClasses, want)

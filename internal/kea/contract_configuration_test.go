@@ -17,10 +17,10 @@ import (
 // raw43 is an option whose content Kea does not return.
 var raw43 = map[string]any{"code": 43, "csv-format": false, "data": "010107"}
 
-// rich sets everything that Configuration reads, at every level.
-var rich = more{fake: richFake, real: richReal}
+// allSettings sets everything that Configuration reads, at every level.
+var allSettings = customization{fake: allSettingsFake, real: allSettingsReal}
 
-func richReal(o *testenv.KeaOptions) {
+func allSettingsReal(o *testenv.KeaOptions) {
 	options := []any{raw43}
 	o.Extra["reservations-global"] = true
 	o.Extra["ip-reservations-unique"] = false
@@ -43,7 +43,7 @@ func richReal(o *testenv.KeaOptions) {
 	b.Extra = map[string]any{"reservations-global": false, "reservations-in-subnet": false}
 }
 
-func richFake(o *keatest.Options) {
+func allSettingsFake(o *keatest.Options) {
 	options := []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "010107"}}
 	o.Global = keatest.Level{ReservationsGlobal: new(true), OptionData: options}
 	o.AddressesNotUnique = true
@@ -93,7 +93,7 @@ func contractConfiguration(t *testing.T, st stand) {
 		t.Errorf("the defaults: %v, -want +got:\n%s", err, diff)
 	}
 
-	s := st.start(t, setup{more: rich})
+	s := st.start(t, setup{custom: allSettings})
 	r := host(hw1, "10.123.0.51")
 	r.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "010107"}, {Name: "routers", NeverSend: new(true)}}
 	s.mustAdd(t, kea.TargetMemory, r)

@@ -75,7 +75,7 @@ func contractHostCache(t *testing.T, st stand) {
 	// The cache looks up the host's ID, which is 0 for every host that a command sends.
 	wantClass(t, "an update of another", s.UpdateReservation(ctx, kea.TargetDatabase, host(hw2, "10.123.0.53")), "ok")
 	for _, hw := range []kea.Identifier{hw1, hw2} {
-		wantClass(t, "a delete works, and reads as if not", s.DeleteReservation(ctx, kea.TargetDatabase, subnetA, hw), "not found")
+		wantClass(t, "a delete that succeeds but reports not found", s.DeleteReservation(ctx, kea.TargetDatabase, subnetA, hw), "not found")
 		_, err = s.Reservation(ctx, kea.TargetDatabase, subnetA, hw)
 		wantClass(t, "Reservation after the delete", err, "not found")
 	}
@@ -163,7 +163,7 @@ func TestSeveralDatabases(t *testing.T) {
 		"ReadOnlyFirst":  {databases: []any{readOnly, writable}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := testenv.StartKea(t, testenv.KeaOptions{Postgres: postgres, MariaDB: mariadb}) // With the hook libraries of both.
+			k := testenv.StartKea(t, testenv.KeaOptions{Postgres: postgres, MariaDB: mariadb}) // Loads the hook libraries of both databases.
 			k.Stop()
 			setDatabases(t, k.Config, tc.databases)
 			k.Start(t)
@@ -174,8 +174,12 @@ func TestSeveralDatabases(t *testing.T) {
 				t.Errorf("AddReservation(...): %v, want it refused as read-only", err)
 			}
 			_, err := c.Reservation(t.Context(), kea.TargetDatabase, 1, hw1)
-			if (err == nil) != tc.written || err != nil && !errors.Is(err, kea.ErrNotFound) {
-				t.Errorf("Reservation(...): %v, want it there: %t", err, tc.written)
+			var wantErr error
+			if !tc.written {
+				wantErr = kea.ErrNotFound
+			}
+			if !errors.Is(err, wantErr) {
+				t.Errorf("Reservation(...): %v, want %v", err, wantErr)
 			}
 			if err := c.DeleteReservation(t.Context(), kea.TargetDatabase, 1, hw1); !kea.IsReadOnly(err) {
 				t.Errorf("DeleteReservation(...): %v, want it refused as read-only", err)

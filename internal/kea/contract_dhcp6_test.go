@@ -175,7 +175,7 @@ func (s dualStack) roundTrip(t *testing.T) {
 	read.Hostname = "renamed"
 	r.Hostname = "renamed"
 	wantClass(t, "an update of what was read", s.UpdateReservation(t.Context(), s.target, read), "ok")
-	s.wantRefused(t, "the listing", []kea.Reservation{bare, r}, "")
+	s.wantListing(t, "the listing", []kea.Reservation{bare, r}, "")
 	s.wantHost(t, r.Identifier, &r)
 	s.wantHost(t, hw1, &bare)
 
@@ -193,8 +193,8 @@ func (s dualStack) roundTrip(t *testing.T) {
 	s.wantHost(t, hw1, nil)
 }
 
-// In memory, a host that was refused because of its address stays. A lookup by address does not
-// find it.
+// In memory, Kea keeps a host that it has refused because of a taken address. A lookup of that
+// address does not find the host.
 func (s dualStack) refusedAdd(t *testing.T) {
 	holder := host6(duid(1), ip6(11), ip6(12))
 	late := host6(duid(2), ip6(13), ip6(12))
@@ -202,7 +202,7 @@ func (s dualStack) refusedAdd(t *testing.T) {
 	wantClass(t, "a taken address", s.AddReservation(t.Context(), s.target, late), "rejected")
 	s.wantHolders(t, ip6(12), holder.Identifier)
 	if s.target == kea.TargetMemory {
-		s.wantRefused(t, "the listing", []kea.Reservation{holder, late}, "")
+		s.wantListing(t, "the listing", []kea.Reservation{holder, late}, "")
 		s.wantHolders(t, ip6(13), late.Identifier)
 		s.wantHost(t, late.Identifier, &late)
 	}
@@ -262,12 +262,18 @@ func (s dualStack) configuration(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !slices.Equal(c.Identifiers, []string{"hw-address", "duid"}) || !slices.Equal(c.MACSources, []string{"any"}) || !c.AddressesUnique || len(c.HostDatabases) != 1 {
+	if !slices.Equal(c.Identifiers, []string{"hw-address", "duid"}) ||
+		!slices.Equal(c.MACSources, []string{"any"}) ||
+		!c.AddressesUnique ||
+		len(c.HostDatabases) != 1 {
 		t.Errorf("got the identifiers %v, mac-sources %v, unique %t and databases %v",
 			c.Identifiers, c.MACSources, c.AddressesUnique, c.HostDatabases)
 	}
-	if a, b := c.Subnets[subnetA], c.Subnets[subnetB]; !a.ReservationsInSubnet || a.ReservationsGlobal || !b.ReservationsGlobal || b.Prefix != prefixB {
-		t.Errorf("got the subnets %+v", c.Subnets)
+	if a := c.Subnets[subnetA]; !a.ReservationsInSubnet || a.ReservationsGlobal {
+		t.Errorf("subnet A: got %+v", a)
+	}
+	if b := c.Subnets[subnetB]; !b.ReservationsGlobal || b.Prefix != prefixB {
+		t.Errorf("subnet B: got %+v", b)
 	}
 	if o := c.OpaqueOptions; len(o) != 1 || o[0].Option.Code != 94 || o[0].Where != "subnet "+prefixB.String() {
 		t.Errorf("got the opaque options %+v", o)
@@ -283,16 +289,16 @@ func (s dualStack) sharedDatabase(t *testing.T) {
 		t.Errorf("ProbeDatabase: got %t, %v", has, err)
 	}
 	var hosts4 []kea.Reservation
-	for i := range 12 { // more than one page of wantRefused
+	for i := range 12 { // more than one page of wantListing
 		hosts4 = append(hosts4, host(kea.HWAddress(fmt.Sprintf("02:00:00:00:00:%02x", i)), ""))
 	}
 	s.dhcp4.mustAdd(t, kea.TargetDatabase, hosts4...)
 	r := host6(hosts4[0].Identifier, ip6(11))
 	s.mustAdd(t, kea.TargetDatabase, r)
 	wantClass(t, "an update", s.UpdateReservation(t.Context(), kea.TargetDatabase, r), "ok")
-	s.wantRefused(t, "kea-dhcp6", []kea.Reservation{r}, "")
+	s.wantListing(t, "kea-dhcp6", []kea.Reservation{r}, "")
 	s.wantHost(t, r.Identifier, &r)
-	s.dhcp4.wantRefused(t, "kea-dhcp4", hosts4, "")
+	s.dhcp4.wantListing(t, "kea-dhcp4", hosts4, "")
 }
 
 // Only SQL can create a row that serves both daemons. An update or a delete through kea-dhcp6 removes
@@ -382,7 +388,8 @@ func (s dualStack) leases(t *testing.T) {
 		for _, l := range leases {
 			got = append(got, fmt.Sprint(l.IPAddress, " ", l.IAID, " ", l.BelongsTo(duid(1)), " ", l.BelongsTo(hw1)))
 		}
-		if slices.Sort(got); !slices.Equal(got, []string{"2001:db8:123::100 7 true true", "2001:db8:123::101 8 true false"}) {
+		slices.Sort(got)
+		if !slices.Equal(got, []string{"2001:db8:123::100 7 true true", "2001:db8:123::101 8 true false"}) {
 			t.Errorf("%s: got %q", what, got)
 		}
 	}
@@ -418,7 +425,7 @@ func (s dualStack) subnets(t *testing.T) {
 	both := []kea.SubnetConfig{minimal, full}
 	wantAdded := func(reason string) {
 		for _, n := range both {
-			s.wantSubnet(t, reason, added(n))
+			s.wantSubnet(t, reason, withKeaDefaults(n))
 			wantClass(t, "DeleteSubnet", s.DeleteSubnet(t.Context(), n.ID), "ok")
 		}
 	}
@@ -435,7 +442,8 @@ func (s dualStack) subnets(t *testing.T) {
 	}
 	defer poller.Close()
 	for range 3 {
-		if listed, err := poller.Subnets(t.Context()); err != nil || slices.ContainsFunc(listed, func(n kea.Subnet) bool { return n.SharedNetwork == kea.TemporaryNetwork }) {
+		listed, err := poller.Subnets(t.Context())
+		if err != nil || slices.ContainsFunc(listed, func(n kea.Subnet) bool { return n.SharedNetwork == kea.TemporaryNetwork }) {
 			t.Errorf("Subnets: got %+v, %v; want no member of the temporary network", listed, err)
 		}
 	}
@@ -452,7 +460,7 @@ func (s dualStack) subnets(t *testing.T) {
 		wantClass(t, "AddSubnet", s.AddSubnet(t.Context(), n), "ok")
 	}
 	minimal.RapidCommit = new(false) // subnet6-add sets this default, and network6-add does not.
-	for _, n := range []kea.SubnetConfig{added(minimal), added(full)} {
+	for _, n := range []kea.SubnetConfig{withKeaDefaults(minimal), withKeaDefaults(full)} {
 		s.wantSubnet(t, "After AddSubnet:", n)
 		wantClass(t, "writing what was read", s.UpdateSubnet(t.Context(), n), "ok")
 	}
@@ -462,7 +470,7 @@ func (s dualStack) subnets(t *testing.T) {
 		"a preferred lifetime above its old bounds": func(n *kea.SubnetConfig) { n.PreferredLifetime = new(uint32(4000)) },
 		"a DHCPv4 member": func(n *kea.SubnetConfig) { n.BootFileName = "boot" },
 	} {
-		n := added(full)
+		n := withKeaDefaults(full)
 		change(&n)
 		wantClass(t, what, s.UpdateSubnet(t.Context(), n), "rejected")
 	}

@@ -92,7 +92,11 @@ func TestHighAvailability(t *testing.T) {
 	}
 	got := s.HA[0]
 	t.Logf("%+v", got)
-	if got.Mode != "hot-standby" || got.ServerName != "kea1" || got.Role != "primary" || got.State == "" || got.PeerName != "kea2" {
+	if got.Mode != "hot-standby" ||
+		got.ServerName != "kea1" ||
+		got.Role != "primary" ||
+		got.State == "" ||
+		got.PeerName != "kea2" {
 		t.Errorf("Status: got %+v", got)
 	}
 	err = firstError(newClient(t, kea.Config{URL: fmt.Sprintf("http://127.0.0.1:%d", listener)}).ReservationPages(t.Context(), 1))

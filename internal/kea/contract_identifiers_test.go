@@ -62,8 +62,11 @@ func checkLeaseLookups(t *testing.T, s *server) {
 	}
 	clientID := kea.Identifier{Type: kea.TypeClientID, Value: "FF000000070003AA"}
 	duid := kea.Identifier{Type: kea.TypeDUID, Value: "00:03:aa"}
-	if got, err := s.LeasesOf(t.Context(), clientID); err != nil || len(got) != 1 || !got[0].BelongsTo(clientID) || !got[0].BelongsTo(duid) {
-		t.Errorf("the leases of %s: got %v, %v", clientID, got, err)
+	leases, err := s.LeasesOf(t.Context(), clientID)
+	if err != nil || len(leases) != 1 {
+		t.Errorf("the leases of %s: got %v, %v", clientID, leases, err)
+	} else if l := leases[0]; !l.BelongsTo(clientID) || !l.BelongsTo(duid) {
+		t.Errorf("got the lease %v, want it to belong to %s and %s", l, clientID, duid)
 	}
 	if got, err := s.LeasesOf(t.Context(), kea.Identifier{Type: kea.TypeClientID, Value: "01BB"}); err != nil || len(got) != 0 {
 		t.Errorf("the leases of an unknown client-id: got %v, %v", got, err)
@@ -73,7 +76,7 @@ func checkLeaseLookups(t *testing.T, s *server) {
 			t.Errorf("the lease of %s: got %v, %v, want state %d", ip, got, err, state)
 		}
 	}
-	_, err := s.LeaseOfAddress(t.Context(), netip.MustParseAddr("10.123.0.152"))
+	_, err = s.LeaseOfAddress(t.Context(), netip.MustParseAddr("10.123.0.152"))
 	wantClass(t, "an address without a lease", err, "not found")
 }
 
@@ -84,7 +87,7 @@ func contractAddRace(t *testing.T, st stand) {
 		t.Skip("only PostgreSQL has a helper that makes two adds overlap")
 	}
 	var db *testenv.Postgres
-	first := st.start(t, setup{more: more{real: func(o *testenv.KeaOptions) { db = o.Postgres }}})
+	first := st.start(t, setup{custom: customization{real: func(o *testenv.KeaOptions) { db = o.Postgres }}})
 	servers := []*server{first, startReal(t, setup{}, postgres{db})}
 	address := netip.MustParseAddr("10.123.0.9")
 	db.OverlapNextAdds(t)

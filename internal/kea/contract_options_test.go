@@ -73,12 +73,12 @@ func contractOptions(t *testing.T, st stand) {
 			},
 		},
 		"DefinedAsHexadecimal": {
-			"csv-format false stays.",
+			"Kea keeps csv-format false for an option that has a definition.",
 			[]kea.OptionData{{Name: "domain-name-servers", Data: "0a000002", CSVFormat: new(false)}},
 			[]kea.OptionData{option("domain-name-servers", 6, false, "0A000002")},
 		},
 		"Text": {
-			"Data in text stays as it was written: blanks, case, final dots and zeros.",
+			"Kea returns text data unchanged, including spaces, case, trailing dots and leading zeros.",
 			[]kea.OptionData{
 				{
 					Name: "domain-name-servers",
@@ -96,7 +96,7 @@ func contractOptions(t *testing.T, st stand) {
 			[]kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2", CSVFormat: new(false)}}, nil,
 		},
 		"TextOfTypeEmpty": {
-			"An option of type empty takes no values, though it can have bytes.",
+			"Kea rejects text data for an option of type empty, which accepts only bytes.",
 			[]kea.OptionData{{Code: 43, Data: "0104"}}, nil,
 		},
 		"UndefinedAsText": {
@@ -104,7 +104,7 @@ func contractOptions(t *testing.T, st stand) {
 			[]kea.OptionData{{Code: 230, Data: "0102", CSVFormat: new(true)}}, nil,
 		},
 		"NeverSend": {
-			"Without data, Kea answers neither data nor csv-format.",
+			"Kea returns neither data nor csv-format for a never-send option without data.",
 			[]kea.OptionData{{Name: "routers", NeverSend: new(true)}, {Name: "routers", NeverSend: new(true), Data: "10.123.0.1"}},
 			[]kea.OptionData{noData, never},
 		},
@@ -122,7 +122,7 @@ func contractOptions(t *testing.T, st stand) {
 			if tc.want == nil {
 				wantClass(t, tc.reason, err, "rejected")
 				if !kea.IsInvalid(err) {
-					t.Errorf("%s %v is not known to be refused each time", tc.reason, err)
+					t.Errorf("%s IsInvalid(%v) = false, want true", tc.reason, err)
 				}
 				return
 			}
@@ -143,9 +143,9 @@ func contractOptions(t *testing.T, st stand) {
 // the part before the first comma.
 func contractSentOptions(t *testing.T, st stand) {
 	client := testenv.NewRelay(t, 1)
-	s := st.start(t, setup{more: more{real: func(o *testenv.KeaOptions) { client.Configure(0, o) }}})
+	s := st.start(t, setup{custom: customization{real: func(o *testenv.KeaOptions) { client.Configure(0, o) }}})
 	if s.fake != nil {
-		return // It serves no DHCP client.
+		return // keatest serves no DHCP clients.
 	}
 	escaped := map[kea.OperationTarget]string{kea.TargetMemory: "a,b", kea.TargetDatabase: `a\`}[s.target]
 	for _, tc := range []struct {
@@ -170,10 +170,10 @@ func contractSentOptions(t *testing.T, st stand) {
 	}
 }
 
-// An option of type empty may hold content that Kea does not return, and one without content looks
-// the same. Writing back what was read erases it.
+// Kea does not return the content of an option of type empty, so the option looks the same with and
+// without content. Writing the returned option back erases its content.
 func contractOpaqueOptions(t *testing.T, st stand) {
-	s := st.start(t, setup{more: rich})
+	s := st.start(t, setup{custom: allSettings})
 	r := host(hw1, "10.123.0.51")
 	r.OptionData = []kea.OptionData{
 		{Code: 43, CSVFormat: new(false), Data: "01040A00004D"},
@@ -190,7 +190,7 @@ func contractOpaqueOptions(t *testing.T, st stand) {
 		option("container", 222, false, ""),
 		option("vendor-encapsulated-options", 43, false, ""),
 		option("", 230, false, ""),
-		option("number", 223, false, "05010107"), // It encapsulates too, but is not empty.
+		option("number", 223, false, "05010107"), // This option also encapsulates a space, but its type is not empty.
 	}
 	got, err := s.Reservation(t.Context(), s.target, subnetA, hw1)
 	if diff := cmp.Diff(want, got.OptionData, compare); err != nil || diff != "" {

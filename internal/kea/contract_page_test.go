@@ -15,16 +15,16 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// seen summarizes a page.
-type seen struct {
+// pageSummary summarizes a page.
+type pageSummary struct {
 	Source kea.OperationTarget
 	Last   []byte // the last byte of each hardware address
 }
 
-// listing reads all pages.
-func (s *server) listing(t *testing.T, limit int) []seen {
+// pageSummaries reads all pages, and summarizes those that contain hosts.
+func (s *server) pageSummaries(t *testing.T, limit int) []pageSummary {
 	t.Helper()
-	var out []seen
+	var out []pageSummary
 	for page, err := range s.ReservationPages(t.Context(), limit) {
 		if err != nil || page.Unreadable != nil {
 			t.Fatalf("page %d: %v, %v", len(out), err, page.Unreadable)
@@ -32,7 +32,7 @@ func (s *server) listing(t *testing.T, limit int) []seen {
 		if len(page.Hosts) == 0 {
 			continue
 		}
-		p := seen{Source: page.Source}
+		p := pageSummary{Source: page.Source}
 		for _, r := range page.Reservations() {
 			var b byte
 			if _, err := fmt.Sscanf(r.Identifier.Value[len(r.Identifier.Value)-2:], "%x", &b); err != nil {
@@ -61,19 +61,19 @@ func (s *server) all(t *testing.T) []kea.Reservation {
 // Pages cover memory and then the database, never mix the two, and report the correct source.
 func contractPages(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	if got := s.listing(t, 2); got != nil {
+	if got := s.pageSummaries(t, 2); got != nil {
 		t.Errorf("an empty server: got %v", got)
 	}
-	var want []seen
+	var want []pageSummary
 	for i := range 5 {
 		s.mustAdd(t, s.target, hostIn(uint32(1+i%2), kea.HWAddress(fmt.Sprintf("00:00:00:00:00:%02x", i)), ""))
 	}
-	want = []seen{{s.target, []byte{0, 1}}, {s.target, []byte{2, 3}}, {s.target, []byte{4}}}
-	if diff := cmp.Diff(want, s.listing(t, 2)); diff != "" {
+	want = []pageSummary{{s.target, []byte{0, 1}}, {s.target, []byte{2, 3}}, {s.target, []byte{4}}}
+	if diff := cmp.Diff(want, s.pageSummaries(t, 2)); diff != "" {
 		t.Errorf("one source, all subnets: -want +got:\n%s", diff)
 	}
-	want = []seen{{s.target, []byte{0, 1, 2, 3, 4}}}
-	if diff := cmp.Diff(want, s.listing(t, 5)); diff != "" {
+	want = []pageSummary{{s.target, []byte{0, 1, 2, 3, 4}}}
+	if diff := cmp.Diff(want, s.pageSummaries(t, 5)); diff != "" {
 		t.Errorf("a page that is just full: -want +got:\n%s", diff)
 	}
 	for _, err := range s.ReservationPages(t.Context(), 0) {
@@ -85,11 +85,11 @@ func contractPages(t *testing.T, st stand) {
 	for i := range 3 {
 		s.mustAdd(t, kea.TargetMemory, host(kea.HWAddress(fmt.Sprintf("00:00:00:00:00:a%x", i)), ""))
 	}
-	want = []seen{
+	want = []pageSummary{
 		{kea.TargetMemory, []byte{0xa0, 0xa1}}, {kea.TargetMemory, []byte{0xa2}}, // short at the boundary
 		{kea.TargetDatabase, []byte{0, 1}}, {kea.TargetDatabase, []byte{2, 3}}, {kea.TargetDatabase, []byte{4}},
 	}
-	if diff := cmp.Diff(want, s.listing(t, 2)); diff != "" {
+	if diff := cmp.Diff(want, s.pageSummaries(t, 2)); diff != "" {
 		t.Errorf("two sources: -want +got:\n%s", diff)
 	}
 }

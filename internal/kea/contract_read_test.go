@@ -91,7 +91,7 @@ func contractNotUnique(t *testing.T, st stand) {
 		t.Errorf("ReservationsByAddress: %v, -want +got:\n%s", err, diff)
 	}
 	// This is why ReservationsByAddress does not use reservation-get.
-	want := 0 // the first of them
+	want := 0 // In memory, Kea returns the first host.
 	if st.target == kea.TargetDatabase {
 		want = 1
 	}
@@ -102,7 +102,7 @@ func contractNotUnique(t *testing.T, st stand) {
 	s.mustAdd(t, s.target, c)
 	wantClass(t, "an update to a taken address", s.UpdateReservation(t.Context(), s.target, host(c.Identifier, "10.123.0.51")), "ok")
 
-	// And this is why DeleteReservation names the identifier.
+	// A delete by address removes all hosts with the address, which is why DeleteReservation names the identifier.
 	wantResult(t, "reservation-del by address", s.raw(t, "reservation-del",
 		`{"operation-target": "`+string(s.target)+`", "subnet-id": 1, "ip-address": "10.123.0.51"}`), 0)
 	if got := s.all(t); got != nil {
@@ -110,8 +110,8 @@ func contractNotUnique(t *testing.T, st stand) {
 	}
 }
 
-// full returns a host with every field that this client knows, plus Kea fields that it does not.
-func full() kea.Reservation {
+// fullReservation returns a host with every field that this client knows, plus Kea fields that it does not.
+func fullReservation() kea.Reservation {
 	r := host(hw1, "10.123.0.51")
 	r.Hostname = "host.Example"
 	r.ClientClasses = []string{"b", "a"}
@@ -150,7 +150,7 @@ func full() kea.Reservation {
 // A host round-trips unchanged, so fields that other tools set survive an update.
 func contractRoundTrip(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	want := full()
+	want := fullReservation()
 	s.mustAdd(t, s.target, want)
 	for _, after := range []string{"the add", "the first update", "the second update"} {
 		got, err := s.Reservation(t.Context(), s.target, subnetA, want.Identifier)
@@ -170,7 +170,7 @@ func contractRoundTrip(t *testing.T, st stand) {
 	}
 }
 
-// Kea answers with each byte above 0x7f escaped as a character of its own, and refuses escapes
+// Kea escapes each byte above 0x7f as a separate character in its responses, and rejects escapes
 // above \u00ff.
 func contractText(t *testing.T, st stand) {
 	s := st.start(t, setup{})

@@ -86,27 +86,27 @@ func contractUnreadable(t *testing.T, st stand) {
 	}
 	_, err = s.ReservationsByID(ctx, hw1)
 	wantClass(t, "ReservationsByID", err, "rejected")
-	s.wantRefused(t, "an option", good, "2")
+	s.wantListing(t, "an option", good, "2")
 	wantClass(t, "a host with its address", s.AddReservation(ctx, s.target, host(kea.HWAddress("00:00:00:00:00:04"), "10.123.0.51")), "rejected")
 	wantClass(t, "an update, which does not read it", s.UpdateReservation(ctx, s.target, host(hw1, "10.123.0.51")), "ok")
-	s.wantRefused(t, "it has been replaced", append(good[:2:2], host(hw1, "10.123.0.51")), "")
+	s.wantListing(t, "it has been replaced", append(good[:2:2], host(hw1, "10.123.0.51")), "")
 	wantClass(t, "an update to one that cannot be read", s.UpdateReservation(ctx, s.target, bad), "ok")
-	s.wantRefused(t, "it is back", good, "4-5")
+	s.wantListing(t, "it is back", good, "4-5")
 	wantClass(t, "DeleteReservation", s.DeleteReservation(ctx, s.target, subnetA, hw1), "ok")
-	s.wantRefused(t, "it has been removed", good, "")
+	s.wantListing(t, "it has been removed", good, "")
 
 	wantResult(t, "a DUID that is too short", s.raw(t, "reservation-add", `{"operation-target": "database", "reservation": {"subnet-id": 1, "duid": "ab"}}`), 0)
-	s.wantRefused(t, "a DUID", good, "4-6")
+	s.wantListing(t, "a DUID", good, "4-6")
 	if st.mySQL {
 		bad.OptionData = nil
 		bad.UserContext = map[string]any{"a": strings.Repeat("x", 8192)}
 		s.mustAdd(t, s.target, bad)
-		s.wantRefused(t, "a user-context", good, "4-7")
+		s.wantListing(t, "a user-context", good, "4-7")
 	}
 }
 
-// wantRefused checks which hosts a listing has, and which rows Kea refuses to read.
-func (s *server) wantRefused(t *testing.T, reason string, hosts []kea.Reservation, rows string) {
+// wantListing checks which hosts a listing returns, and which rows Kea refuses to read.
+func (s *server) wantListing(t *testing.T, reason string, hosts []kea.Reservation, rows string) {
 	t.Helper()
 	got := []kea.Reservation(nil)
 	refused := ""

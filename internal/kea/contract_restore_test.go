@@ -109,7 +109,7 @@ func TestConfigurationBackend(t *testing.T) {
 func TestSubnetDigests(t *testing.T) {
 	t.Parallel()
 	for name, start := range map[string]func() *server{
-		"keatest": func() *server { return startFake(t, setup{}, false) },
+		"keatest": func() *server { return startFake(t, setup{}, kea.TargetMemory) },
 		"kea":     func() *server { return startReal(t, setup{}, nil) },
 	} {
 		s := start()

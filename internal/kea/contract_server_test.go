@@ -37,14 +37,19 @@ func contractServer(t *testing.T, st stand) {
 		}
 	}
 	if slices.Contains(commands, "subnet6-select-test") {
-		t.Error("ListCommands: there is subnet6-select-test, by which kea-dhcp6 is told from kea-dhcp4")
+		t.Error("ListCommands: got subnet6-select-test, which only kea-dhcp6 should have")
 	}
 	version, err := s.Version(t.Context())
 	if err != nil || !strings.HasPrefix(version, "3.") || strings.ContainsAny(version, " \n") {
 		t.Errorf("Version: got %q, %v, want 3.something", version, err)
 	}
 	status, err := s.Status(t.Context())
-	if err != nil || status.PID <= 0 || status.Uptime < 0 || status.Uptime > time.Minute || status.Reload > status.Uptime+time.Second || status.HA != nil {
+	if err != nil ||
+		status.PID <= 0 ||
+		status.Uptime < 0 ||
+		status.Uptime > time.Minute ||
+		status.Reload > status.Uptime+time.Second ||
+		status.HA != nil {
 		t.Errorf("Status: got %+v, %v", status, err)
 	}
 	if got := s.raw(t, "no-such-command", "{}"); got != 2 {

@@ -31,12 +31,15 @@ func newClient(t *testing.T, cfg kea.Config) *kea.Client {
 func (s *server) config(url string, o setup) kea.Config {
 	cfg := kea.Config{URL: url, Username: o.username, Password: o.password}
 	if o.tls != nil {
-		cfg.TLS = o.tls.clientConfig(o.wantsClients)
+		cfg.TLS = o.tls.clientConfig()
+		if o.mutualTLS {
+			cfg.TLS = o.tls.clientConfigWithCertificate()
+		}
 	}
 	return cfg
 }
 
-func startFake(t *testing.T, o setup, database bool) *server {
+func startFake(t *testing.T, o setup, target kea.OperationTarget) *server {
 	t.Helper()
 	options := keatest.Options{
 		Subnets:            fakeSubnets(o),
@@ -48,14 +51,14 @@ func startFake(t *testing.T, o setup, database bool) *server {
 		HostBackend:        o.hostBackend,
 		HostCache:          o.hostCache,
 	}
-	if o.more.fake != nil {
-		o.more.fake(&options)
+	if o.custom.fake != nil {
+		o.custom.fake(&options)
 	}
 	if o.tls != nil {
-		options.TLS = o.tls.serverConfig(o.wantsClients)
+		options.TLS = o.tls.serverConfig(o.mutualTLS)
 	}
 	s := &server{target: kea.TargetMemory, other: kea.TargetDatabase}
-	if database {
+	if target == kea.TargetDatabase {
 		options.Database = keatest.NewDatabase()
 		s.target, s.other = s.other, s.target
 	}
@@ -128,7 +131,7 @@ func startReal(t *testing.T, o setup, db database) *server {
 	options := testenv.KeaOptions{Interfaces: []string{}, Subnets: realSubnets(o), Username: o.username, Password: o.password}
 	if o.tls != nil {
 		options.TLS = o.tls.ca.IssueFiles(t, t.TempDir())
-		options.TLS.RequireClientCertificate = o.wantsClients
+		options.TLS.RequireClientCertificate = o.mutualTLS
 	}
 	if o.notUnique {
 		options.HostsUnique = new(false)
@@ -152,8 +155,8 @@ func startReal(t *testing.T, o setup, db database) *server {
 		options.Extra["hosts-database"] = databaseOptions(o, db)
 		s.addDHCPv6Hosts = func(n int) { db.addDHCPv6(t, n) }
 	}
-	if o.more.real != nil {
-		o.more.real(&options)
+	if o.custom.real != nil {
+		o.custom.real(&options)
 	}
 	k := testenv.StartKea(t, options)
 	s.Client = newClient(t, s.config(k.URL, o))

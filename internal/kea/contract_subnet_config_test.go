@@ -27,7 +27,7 @@ func pool(first, last string) kea.Pool {
 	return kea.Pool{First: netip.MustParseAddr(first), Last: netip.MustParseAddr(last)}
 }
 
-// fullSubnet has all that SubnetConfig knows, with options as Kea returns them.
+// fullSubnet returns a DHCPv4 subnet that sets most fields of SubnetConfig. Its options are in the form that Kea returns.
 func fullSubnet() kea.SubnetConfig {
 	s := subnetConfig(21, "10.21.0.0/24")
 	s.Pools = []kea.PoolConfig{
@@ -63,8 +63,8 @@ func fullSubnet() kea.SubnetConfig {
 	return s
 }
 
-// added returns a subnet with what Kea adds to one that sets none of it.
-func added(s kea.SubnetConfig) kea.SubnetConfig {
+// withKeaDefaults returns the subnet with the default values that Kea adds when it stores a subnet.
+func withKeaDefaults(s kea.SubnetConfig) kea.SubnetConfig {
 	s = s.AsKept()
 	for _, seconds := range []**uint32{&s.ValidLifetime, &s.MinValidLifetime, &s.MaxValidLifetime} {
 		if *seconds == nil {
@@ -84,7 +84,7 @@ func added(s kea.SubnetConfig) kea.SubnetConfig {
 	return s
 }
 
-// wantSubnet fails the test unless the server has just this subnet.
+// wantSubnet fails the test unless the server's subnet with want.ID equals want.
 func (s *server) wantSubnet(t *testing.T, reason string, want kea.SubnetConfig) {
 	t.Helper()
 	got, err := s.SubnetConfig(t.Context(), want.ID)
@@ -93,7 +93,7 @@ func (s *server) wantSubnet(t *testing.T, reason string, want kea.SubnetConfig) 
 	}
 }
 
-// contractSubnetConfig: a subnet reads back as AsKept says, and can be written as it was read.
+// contractSubnetConfig checks that Kea returns a subnet as AsKept predicts, and accepts that form in an update.
 func contractSubnetConfig(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	lifetime := subnetConfig(22, "10.22.0.0/24")
@@ -111,10 +111,10 @@ func contractSubnetConfig(t *testing.T, st stand) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantClass(t, tc.reason, s.AddSubnet(t.Context(), tc.config), "ok")
-			want := added(tc.config)
+			want := withKeaDefaults(tc.config)
 			s.wantSubnet(t, tc.reason, want)
 			wantClass(t, "writing what was read", s.UpdateSubnet(t.Context(), want), "ok")
-			s.wantSubnet(t, "What was written as it was read:", want)
+			s.wantSubnet(t, "After writing back the subnet that was read:", want)
 		})
 	}
 	_, err := s.SubnetConfig(t.Context(), unknownSubnet)
@@ -139,7 +139,7 @@ func contractAddSubnet(t *testing.T, st stand) {
 		config kea.SubnetConfig
 		want   string
 	}{
-		"NoID":         {"Kea does not choose ids.", subnetConfig(0, "10.20.0.0/24"), "rejected"},
+		"NoID":         {"Kea rejects a subnet without an ID.", subnetConfig(0, "10.20.0.0/24"), "rejected"},
 		"HighestID":    {"Kea rejects the reserved subnet ID 4294967295.", subnetConfig(4294967295, "10.20.0.0/24"), "rejected"},
 		"HighID":       {"Kea accepts subnet ID 4294967294.", subnetConfig(4294967294, "10.29.0.0/24"), "ok"},
 		"IDInUse":      {"Kea rejects a subnet ID that is in use.", subnetConfig(subnetA, "10.20.0.0/24"), "rejected"},
@@ -148,7 +148,7 @@ func contractAddSubnet(t *testing.T, st stand) {
 		"PoolOutside":  {"Kea rejects a pool outside the prefix.", pools(pool("10.21.0.1", "10.21.0.9")), "rejected"},
 		"PoolPartly":   {"Kea rejects a pool that is partly outside the prefix.", pools(pool("10.20.0.1", "10.20.1.9")), "rejected"},
 		"PoolsOverlap": {"Kea rejects pools that share an address.", pools(pool("10.20.0.9", "10.20.0.19"), pool("10.20.0.1", "10.20.0.9")), "rejected"},
-		"PoolReversed": {"The last address is before the first.", pools(pool("10.20.0.9", "10.20.0.1")), "rejected"},
+		"PoolReversed": {"Kea rejects a pool whose last address is below its first address.", pools(pool("10.20.0.9", "10.20.0.1")), "rejected"},
 		"Lifetimes": {"Kea rejects a minimum lifetime above the valid lifetime.", with(func(s *kea.SubnetConfig) {
 			s.ValidLifetime = new(uint32(10))
 			s.MinValidLifetime = new(uint32(20))
@@ -170,12 +170,12 @@ func contractAddSubnet(t *testing.T, st stand) {
 	}
 }
 
-// contractOverlappingSubnets: of two subnets that a client could be in, it gets the one with the lower id, not the smaller one.
+// contractOverlappingSubnets checks that Kea selects the matching subnet with the lowest ID, not the most specific subnet.
 func contractOverlappingSubnets(t *testing.T, st stand) {
 	client := testenv.NewRelay(t, 1)
-	s := st.start(t, setup{more: more{real: func(o *testenv.KeaOptions) { client.Configure(0, o) }}})
+	s := st.start(t, setup{custom: customization{real: func(o *testenv.KeaOptions) { client.Configure(0, o) }}})
 	if s.fake != nil {
-		return // It serves no DHCP client.
+		return // keatest serves no DHCP clients.
 	}
 	for _, step := range []struct {
 		id           uint32
@@ -192,17 +192,17 @@ func contractOverlappingSubnets(t *testing.T, st stand) {
 		config.OptionData = []kea.OptionData{{Name: "routers", Data: fmt.Sprintf("10.0.0.%d", step.id)}}
 		wantClass(t, step.prefix, s.AddSubnets(t.Context(), []kea.SubnetConfig{config}), "ok")
 		if got := offered(t, client, netip.MustParseAddr("10.20.0.0"), 3)[3]; !slices.Equal(got, []byte{10, 0, 0, step.wantedRouter}) {
-			t.Errorf("with %s, a client of 10.20.0.0/24 gets the router %v, want that of the subnet with id %d",
+			t.Errorf("with %s, a client of 10.20.0.0/24 gets the router %v, want the router of the subnet with id %d",
 				step.prefix, got, step.wantedRouter)
 		}
 	}
 }
 
-// contractClosedSubnet: a subnet for a client class that does not exist serves nobody.
+// contractClosedSubnet checks that a subnet that is restricted to an undefined client class serves no client.
 func contractClosedSubnet(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	if s.fake != nil {
-		return // It serves no DHCP client.
+		return // keatest serves no DHCP clients.
 	}
 	config := subnetConfig(20, "10.20.0.0/24")
 	wantClass(t, "add", s.AddSubnet(t.Context(), config), "ok")
@@ -212,7 +212,8 @@ func contractClosedSubnet(t *testing.T, st stand) {
 	wantResult(t, "a client of the closed subnet", s.raw(t, "subnet4-select-test", `{"address": "10.20.0.10"}`), 3)
 }
 
-// contractUpdateSubnet: an update replaces all of a subnet but its reservations and its place in a shared network.
+// contractUpdateSubnet checks that an update replaces all settings of a subnet, but keeps its reservations and its
+// membership in a shared network.
 func contractUpdateSubnet(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	s.mustAdd(t, s.target, hostIn(subnetB, hw1, "10.124.0.51"))
@@ -221,9 +222,9 @@ func contractUpdateSubnet(t *testing.T, st stand) {
 	full.Prefix = netip.MustParsePrefix("10.124.0.0/24")
 	full.Pools = nil
 	wider := subnetConfig(subnetB, "10.124.0.0/16")
-	for reason, config := range map[string]kea.SubnetConfig{"An update sets every known field.": full, "The same network, wider.": wider} {
+	for reason, config := range map[string]kea.SubnetConfig{"An update sets every known field.": full, "An update can widen the prefix.": wider} {
 		wantClass(t, reason, s.UpdateSubnet(t.Context(), config), "ok")
-		s.wantSubnet(t, reason, added(config))
+		s.wantSubnet(t, reason, withKeaDefaults(config))
 	}
 	list, err := s.Subnets(t.Context())
 	if err != nil || len(list) != 2 || list[1].SharedNetwork != "shared" {
@@ -238,7 +239,7 @@ func contractUpdateSubnet(t *testing.T, st stand) {
 	wantClass(t, "an unknown id", s.UpdateSubnet(t.Context(), subnetConfig(unknownSubnet, "10.77.0.0/24")), "not found")
 	s.wantSubnet(t, "A refused update changes nothing.", before)
 
-	// An option of type empty has content that is not returned: see contractOpaqueOptions.
+	// Kea does not return the content of an option of type empty; see contractOpaqueOptions.
 	opaque := subnetConfig(subnetA, "10.123.0.0/24")
 	opaque.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "010107"}}
 	wantClass(t, "an opaque option", s.UpdateSubnet(t.Context(), opaque), "ok")
@@ -248,7 +249,7 @@ func contractUpdateSubnet(t *testing.T, st stand) {
 	}
 }
 
-// contractDeleteSubnet: a subnet goes whatever is in it, with its reservations in memory.
+// contractDeleteSubnet checks that Kea deletes a subnet even if it is in use, together with its reservations in memory.
 func contractDeleteSubnet(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	s.mustAdd(t, s.target, host(hw1, "10.123.0.51"))
@@ -299,15 +300,17 @@ func (s *server) sharedNetwork(t *testing.T) {
 		wantClass(t, step.reason, step.run(), step.want)
 	}
 	list, err := s.Subnets(t.Context())
-	if err != nil || len(list) != 2 || list[0].SharedNetwork != "" || list[1].SharedNetwork != "shared" {
+	if err != nil || len(list) != 2 {
 		t.Errorf("got %v, %v", list, err)
+	} else if list[0].SharedNetwork != "" || list[1].SharedNetwork != "shared" {
+		t.Errorf("got %v, want only the second subnet in the shared network", list)
 	}
 	if n, err := s.SharedNetwork(t.Context(), "shared"); err != nil || len(n.Members) != 1 || n.Members[0].ID != subnetB {
 		t.Errorf("SharedNetwork: got %+v, %v", n, err)
 	}
 }
 
-// servesDHCP reports whether a server says that DHCP is not disabled.
+// servesDHCP reports whether DHCP is enabled according to status-get.
 func (s *server) servesDHCP(t *testing.T) bool {
 	t.Helper()
 	var status struct {
@@ -322,8 +325,8 @@ func (s *server) servesDHCP(t *testing.T) bool {
 	return !*status.DHCP.Disabled
 }
 
-// contractAddSubnets: subnets that are added at once are those that AddSubnet makes. If one is refused, some of the others
-// are there, and nothing else is left.
+// contractAddSubnets checks that AddSubnets creates the same subnets as AddSubnet. If Kea rejects a subnet, some of the
+// other subnets may exist, but the temporary network is deleted and DHCP is enabled.
 func contractAddSubnets(t *testing.T, st stand) {
 	a := subnetConfig(30, "10.30.0.0/24")
 	b := fullSubnet()
@@ -331,7 +334,7 @@ func contractAddSubnets(t *testing.T, st stand) {
 	d := subnetConfig(33, "10.33.0.0/24")
 	unreadable := c.Clone()
 	unreadable.Extra = extra("foo", "1")
-	s := st.start(t, setup{}) // One for all, so that each refusal is followed by others.
+	s := st.start(t, setup{}) // The cases share a server, so that further commands follow a refusal.
 	for name, tc := range map[string]struct {
 		reason string
 		add    []kea.SubnetConfig
@@ -365,7 +368,7 @@ func contractAddSubnets(t *testing.T, st stand) {
 			}
 			for _, n := range tc.add {
 				if tc.class == "ok" {
-					s.wantSubnet(t, "As if it had been added alone:", added(n))
+					s.wantSubnet(t, "As if it had been added alone:", withKeaDefaults(n))
 				}
 			}
 			wantClass(t, "the temporary network", s.DissolveTemporaryNetwork(t.Context()), "not found")
@@ -379,8 +382,8 @@ func contractAddSubnets(t *testing.T, st stand) {
 	}
 }
 
-// contractSubnetsLost: subnets that are made by commands are gone after a restart and a reload, but for those that
-// config-write kept.
+// contractSubnetsLost checks that a restart or a reload loses the subnets that commands have added, unless
+// config-write has saved them.
 func contractSubnetsLost(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	kept := fullSubnet()
@@ -392,7 +395,7 @@ func contractSubnetsLost(t *testing.T, st stand) {
 		lose()
 		_, err := s.SubnetConfig(t.Context(), lost.ID)
 		wantClass(t, "a subnet after a "+what, err, "not found")
-		s.wantSubnet(t, "A written subnet after a "+what+":", added(kept))
+		s.wantSubnet(t, "A written subnet after a "+what+":", withKeaDefaults(kept))
 	}
 }
 
@@ -404,7 +407,7 @@ func contractSubnetWithoutLeases(t *testing.T, st stand) {
 	}
 	s := st.start(t, setup{
 		survivesOutage: true,
-		more: more{real: func(o *testenv.KeaOptions) {
+		custom: customization{real: func(o *testenv.KeaOptions) {
 			leases := maps.Clone(o.Extra["hosts-database"].(map[string]any))
 			delete(leases, "readonly")
 			o.Extra["lease-database"] = leases
@@ -425,10 +428,10 @@ func contractSubnetWithoutLeases(t *testing.T, st stand) {
 		t.Errorf("AddSubnet: got %v", err)
 	}
 	_, err = s.SubnetConfig(t.Context(), 21)
-	wantClass(t, "the subnet that was not added, as Kea says", err, "ok")
+	wantClass(t, "the subnet after the rejected add", err, "ok")
 	wantClass(t, "DeleteSubnet", s.DeleteSubnet(t.Context(), 21), "rejected")
 	_, err = s.SubnetConfig(t.Context(), 21)
-	wantClass(t, "the subnet that was not deleted, as Kea says", err, "not found")
+	wantClass(t, "the subnet after the rejected delete", err, "not found")
 	wantClass(t, "AddSubnets", s.AddSubnets(t.Context(), []kea.SubnetConfig{subnetConfig(22, "10.22.0.0/24")}), "rejected")
 	list, err := s.Subnets(t.Context())
 	if err != nil || !slices.Contains(list, kea.Subnet{ID: 22, Prefix: netip.MustParsePrefix("10.22.0.0/24")}) {

@@ -71,7 +71,7 @@ func contractSubnetsChanged(t *testing.T, st stand) {
 	}
 }
 
-// contractSubnetContent: the hosts and the leases under a subnet-id are listed.
+// contractSubnetContent checks that ReservationsIn and LeasesIn list the hosts and the leases with a subnet ID.
 func contractSubnetContent(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	s.mustAdd(t, s.target, host(hw1, "10.123.0.51"))
@@ -94,7 +94,7 @@ func contractSubnetContent(t *testing.T, st stand) {
 // that a DHCP client receives from a real Kea.
 func contractSubnetOptions(t *testing.T, st stand) {
 	if st.target == kea.TargetDatabase {
-		return // A hosts-database has no part in this.
+		return // A hosts-database does not affect a subnet's options.
 	}
 	addresses := func(last ...byte) [][4]byte {
 		out := [][4]byte{}
@@ -120,7 +120,7 @@ func contractSubnetOptions(t *testing.T, st stand) {
 			CSVFormat: new(false),
 			Data:      "0a0000070a000008",
 		}}, addresses(1), addresses(7, 8)},
-		{"Empty", "An empty option hides what is inherited.", nil, list{{Name: routers}, {Code: 6, CSVFormat: new(false)}}, addresses(), addresses()},
+		{"Empty", "An empty option hides the inherited option.", nil, list{{Name: routers}, {Code: 6, CSVFormat: new(false)}}, addresses(), addresses()},
 		{"NeverSend", "Kea sends the routers option despite never-send.", nil, list{{Name: routers, Data: "10.0.0.9", NeverSend: new(true)}}, addresses(9), addresses(2)},
 		{"NeverSendEmpty", "A never-send option without data hides the inherited option.", nil, list{{Name: routers, NeverSend: new(true)}}, addresses(), addresses(2)},
 		{"Class", "An option that is restricted to a client class is ignored.", nil, list{{
@@ -178,7 +178,7 @@ func contractSubnetOptions(t *testing.T, st stand) {
 		subnets = append(subnets, r)
 	}
 	client := testenv.NewRelay(t, 1)
-	s := st.start(t, setup{more: more{
+	s := st.start(t, setup{custom: customization{
 		fake: func(o *keatest.Options) {
 			o.Subnets = fake
 			o.SharedNetworks = fakeNetworks

@@ -32,7 +32,7 @@ func (s *server) write(t *testing.T, command, target string, hw kea.Identifier, 
 	return s.raw(t, command, fmt.Sprintf(`{"operation-target": %q, "reservation": {"subnet-id": 1, "hw-address": %q, "ip-address": %q}}`, target, hw, ip))
 }
 
-// del is a reservation-del of the first address.
+// del sends a raw reservation-del for hw1.
 func (s *server) del(t *testing.T, target string) int {
 	t.Helper()
 	return s.raw(t, "reservation-del", fmt.Sprintf(`{"operation-target": %q, "subnet-id": 1, "identifier-type": "hw-address", "identifier": %q}`, target, hw1))

@@ -29,16 +29,16 @@ type setup struct {
 	username       string
 	password       string
 	survivesOutage bool // on-fail: serve-retry-continue
-	readOnly       bool // the database
-	hostBackend    bool // loaded, also without a database
+	readOnly       bool // the hosts-database is read-only
+	hostBackend    bool // a host backend is loaded even without a database
 	hostCache      bool // libdhcp_host_cache
-	more           more // that the server is configured with
-	tls            *pki // HTTPS with its server certificate
-	wantsClients   bool // a client certificate is required
+	custom         customization
+	tls            *pki // enables HTTPS
+	mutualTLS      bool // a client certificate is required
 }
 
-// more is one configuration change, expressed for both keatest and a real Kea.
-type more struct {
+// customization is one configuration change, expressed for both keatest and a real Kea.
+type customization struct {
 	fake func(*keatest.Options)
 	real func(*testenv.KeaOptions)
 }
@@ -48,11 +48,11 @@ type server struct {
 	*kea.Client
 
 	url    string
-	target kea.OperationTarget // where the hosts of this stand are kept
+	target kea.OperationTarget // the store that the tests write hosts to
 	other  kea.OperationTarget
 
-	fake            *keatest.Server // nil for a real one
-	addDHCPv6Hosts  func(n int)     // to the database
+	fake            *keatest.Server // nil for a real Kea
+	addDHCPv6Hosts  func(n int)     // adds rows of kea-dhcp6 to the database
 	restart         func()
 	loseDatabase    func()
 	restoreDatabase func()
@@ -85,8 +85,8 @@ func stands(t *testing.T) []stand {
 	first := testenv.StartPostgres(t)
 	mysql := testenv.StartMariaDB(t)
 	return []stand{
-		{"keatest/memory", kea.TargetMemory, func(t *testing.T, o setup) *server { return startFake(t, o, false) }, false},
-		{"keatest/database", kea.TargetDatabase, func(t *testing.T, o setup) *server { return startFake(t, o, true) }, false},
+		{"keatest/memory", kea.TargetMemory, func(t *testing.T, o setup) *server { return startFake(t, o, kea.TargetMemory) }, false},
+		{"keatest/database", kea.TargetDatabase, func(t *testing.T, o setup) *server { return startFake(t, o, kea.TargetDatabase) }, false},
 		{"kea/memory", kea.TargetMemory, func(t *testing.T, o setup) *server { return startReal(t, o, nil) }, false},
 		{"kea/postgresql", kea.TargetDatabase, func(t *testing.T, o setup) *server {
 			return startReal(t, o, postgres{first.NewDatabase(t)})
@@ -101,7 +101,7 @@ func stands(t *testing.T) []stand {
 func TestContract(t *testing.T) {
 	t.Parallel()
 	// These cases do not depend on where hosts are stored.
-	server := []string{
+	storeIndependent := []string{
 		"Server", "Instance", "LeasesChanged", "MissingHooks", "BasicAuth", "LoginInUTF8", "TLS", "Expired", "ClientCertificate",
 		"Subnets", "SubnetsChanged", "SubnetOptions", "Leases", "EndLease", "LeasePages",
 		"SubnetConfig", "AddSubnet", "OverlappingSubnets", "ClosedSubnet", "UpdateSubnet", "SharedNetwork", "AddSubnets", "SubnetsLost",
@@ -172,9 +172,9 @@ func TestContract(t *testing.T) {
 	}
 	for _, s := range stands(t) {
 		t.Run(s.name, func(t *testing.T) {
-			t.Parallel() // Mostly, they wait for servers to start.
+			t.Parallel() // The tests spend most of their time waiting for servers to start.
 			for _, p := range parts {
-				if s.target == kea.TargetMemory || !slices.Contains(server, p.name) {
+				if s.target == kea.TargetMemory || !slices.Contains(storeIndependent, p.name) {
 					t.Run(p.name, func(t *testing.T) {
 						if s.mySQL && p.name == "Reread" { // The case tries every standard option.
 							testenv.SkipUnlessAllTests(t)

@@ -42,12 +42,12 @@ func contractTLS(t *testing.T, st stand) {
 	s := st.start(t, setup{tls: known, username: "admin", password: "s3cret"})
 	_, err := s.Version(t.Context())
 	wantClass(t, "the CA that signed it", err, "ok")
-	wantReason(t, "another CA", kea.Config{URL: s.url, TLS: other.clientConfig(false)}, "signed by an unknown CA")
+	wantReason(t, "another CA", kea.Config{URL: s.url, TLS: other.clientConfig()}, "signed by an unknown CA")
 	wantReason(t, "the CAs of the system", kea.Config{URL: s.url}, "signed by an unknown CA")
-	wrong := known.clientConfig(false)
+	wrong := known.clientConfig()
 	wrong.ServerName = "other.example"
 	wantReason(t, "another name", kea.Config{URL: s.url, TLS: wrong}, "does not match the URL")
-	named := known.clientConfig(false)
+	named := known.clientConfig()
 	named.ServerName = "kea.example"
 	_, err = newClient(t, kea.Config{URL: s.url, TLS: named, Username: "admin", Password: "s3cret"}).Version(t.Context())
 	wantClass(t, "a name in the certificate", err, "ok")
@@ -60,32 +60,32 @@ func contractTLS(t *testing.T, st stand) {
 func contractClientCertificate(t *testing.T, st stand) {
 	known := newPKI(t)
 	other := newPKI(t)
-	s := st.start(t, setup{tls: known, wantsClients: true})
+	s := st.start(t, setup{tls: known, mutualTLS: true})
 	_, err := s.Version(t.Context())
 	wantClass(t, "with a client certificate", err, "ok")
 
 	// The ARM's example of an HTTPS socket requires both a client certificate and a login. The
 	// password may be empty.
 	for _, password := range []string{"s3cret", ""} {
-		both := st.start(t, setup{tls: known, wantsClients: true, username: "admin", password: password})
+		both := st.start(t, setup{tls: known, mutualTLS: true, username: "admin", password: password})
 		_, err = both.Version(t.Context())
 		wantClass(t, "with a client certificate and basic authentication", err, "ok")
-		_, err = newClient(t, kea.Config{URL: both.url, TLS: known.clientConfig(true)}).Version(t.Context())
+		_, err = newClient(t, kea.Config{URL: both.url, TLS: known.clientConfigWithCertificate()}).Version(t.Context())
 		wantClass(t, "with a client certificate alone", err, "unauthorized")
 		_, err = newClient(t, kea.Config{
 			URL:      both.url,
-			TLS:      known.clientConfig(false),
+			TLS:      known.clientConfig(),
 			Username: "admin",
 			Password: password,
 		}).Version(t.Context())
 		wantClass(t, "with basic authentication alone", err, "unreachable")
 	}
-	_, err = newClient(t, kea.Config{URL: s.url, TLS: known.clientConfig(false)}).Version(t.Context())
+	_, err = newClient(t, kea.Config{URL: s.url, TLS: known.clientConfig()}).Version(t.Context())
 	wantClass(t, "without", err, "unreachable")
 	if err != nil && !strings.Contains(err.Error(), "client certificate") {
 		t.Errorf("without: %q does not name what is missing", err)
 	}
-	foreign := known.clientConfig(false)
+	foreign := known.clientConfig()
 	foreign.Certificates = other.client.TLS()
 	_, err = newClient(t, kea.Config{URL: s.url, TLS: foreign}).Version(t.Context())
 	wantClass(t, "with one of another CA", err, "unreachable")
@@ -108,10 +108,10 @@ func contractExpired(t *testing.T, st stand) {
 	valid := newPKI(t)
 	old := newPKI(t, testenv.Expired)
 	s := st.start(t, setup{tls: old})
-	wantReason(t, "a CA certificate that has expired", kea.Config{URL: s.url, TLS: old.clientConfig(false)}, "the CA certificate that signed its certificate has expired")
+	wantReason(t, "a CA certificate that has expired", kea.Config{URL: s.url, TLS: old.clientConfig()}, "the CA certificate that signed its certificate has expired")
 
-	asks := st.start(t, setup{tls: valid, wantsClients: true})
-	shows := valid.clientConfig(false)
-	shows.Certificates = valid.ca.Issue(t, "client", testenv.Expired).TLS()
-	wantReason(t, "a client certificate that has expired", kea.Config{URL: asks.url, TLS: shows}, "the client certificate has expired")
+	mutual := st.start(t, setup{tls: valid, mutualTLS: true})
+	expiredClient := valid.clientConfig()
+	expiredClient.Certificates = valid.ca.Issue(t, "client", testenv.Expired).TLS()
+	wantReason(t, "a client certificate that has expired", kea.Config{URL: mutual.url, TLS: expiredClient}, "the client certificate has expired")
 }

@@ -17,7 +17,7 @@ func contractAdd(t *testing.T, st stand) {
 		want   string
 	}{
 		"InPool":           {"Kea accepts a reserved address inside a pool.", host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.150"), "ok"},
-		"OutOfPool":        {"An address out of all pools is fine.", host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.9"), "ok"},
+		"OutOfPool":        {"Kea accepts a reserved address outside all pools.", host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.9"), "ok"},
 		"NoAddress":        {"A host need not have an address.", host(kea.HWAddress("00:00:00:00:00:03"), ""), "ok"},
 		"NetworkAddress":   {"Kea accepts the network address, so the caller must reject it.", host(kea.HWAddress("00:00:00:00:00:04"), "10.123.0.0"), "ok"},
 		"Broadcast":        {"Kea accepts the broadcast address, so the caller must reject it.", host(kea.HWAddress("00:00:00:00:00:05"), "10.123.0.255"), "ok"},
@@ -47,7 +47,7 @@ func contractAdd(t *testing.T, st stand) {
 			Identifier: kea.HWAddress("00:00:00:00:00:0e"),
 			Extra:      extra("foo", "1"),
 		}, "rejected"},
-		"UnknownOption": {"An option name without a definition.", kea.Reservation{
+		"UnknownOption": {"Kea rejects an option name without a definition.", kea.Reservation{
 			SubnetID:   subnetA,
 			Identifier: kea.HWAddress("00:00:00:00:00:0f"),
 			OptionData: []kea.OptionData{{Name: "nonesuch", Data: "1"}},
@@ -75,8 +75,8 @@ func contractAddConflict(t *testing.T, st stand) {
 		want   string
 	}{
 		"Identical":          {"Kea rejects a repeated add, so the caller must read the host after a lost response.", there, "rejected"},
-		"SameHWAddress":      {"One host for each identifier and subnet.", host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51"), "rejected"},
-		"SameAddress":        {"One host for each address.", host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.50"), "rejected"},
+		"SameHWAddress":      {"Kea rejects a second host with the same identifier in a subnet.", host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51"), "rejected"},
+		"SameAddress":        {"Kea rejects a second host with the same address.", host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.50"), "rejected"},
 		"OtherSubnet":        {"The same identifier in another subnet is another host.", hostIn(subnetB, kea.HWAddress("00:00:00:00:0a:01"), "10.124.0.50"), "ok"},
 		"FreeAddress":        {"A host with a new identifier and a free address is accepted.", host(kea.HWAddress("00:00:00:00:00:03"), "10.123.0.53"), "ok"},
 		"BothWithoutAddress": {"Two hosts without an address do not conflict.", host(kea.HWAddress("00:00:00:00:00:04"), ""), "ok"},

@@ -45,8 +45,12 @@ func TestMACInDHCPv6(t *testing.T) {
 		if err != nil || len(leases) != 1 {
 			t.Fatalf("%s: got the leases %v, %v; want one", tc.name, leases, err)
 		}
-		if l := leases[0]; l.IPAddress != got || l.IAID != tc.device.IAID || l.BelongsTo(mac) != tc.shown || !l.MayBelongTo(mac) {
-			t.Errorf("%s: got the lease %+v; want %s, showing the MAC address: %t", tc.name, l, got, tc.shown)
+		l := leases[0]
+		if l.IPAddress != got || l.IAID != tc.device.IAID {
+			t.Errorf("%s: got the lease %+v; want %s with the IAID %d", tc.name, l, got, tc.device.IAID)
+		}
+		if l.BelongsTo(mac) != tc.shown || !l.MayBelongTo(mac) {
+			t.Errorf("%s: got the lease %+v; want it to show the MAC address: %t", tc.name, l, tc.shown)
 		}
 	}
 }

@@ -26,5 +26,5 @@ func StandardOptions() []string {
 // StandardOptions6 returns the options that are built into kea-dhcp6.
 func StandardOptions6() []OptionDefinition { return standardOptions6 }
 
-// ParseHost reads a host of the form that Kea writes.
+// ParseHost parses a host with the fast parser, which accepts only the form that Kea writes.
 func ParseHost(raw []byte) (Host, bool) { return new(hostParser).parse(raw) }

@@ -43,7 +43,7 @@ func FuzzAnswer(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		c := newClient(t, answering(string(body)))
-		runs := reads(t.Context(), c)
+		runs := readCalls(t.Context(), c)
 		runs["Status"] = func() error {
 			_, err := c.Status(t.Context())
 			return err
@@ -178,7 +178,7 @@ func FuzzSubnetConfig(f *testing.F) {
 			t.Errorf("-first +clone:\n%s", diff)
 		}
 		if kept := first.AsKept(); !cmp.Equal(kept, kept.AsKept(), compare) {
-			t.Errorf("AsKept of %+v is not as it is kept", kept)
+			t.Errorf("AsKept is not idempotent for %+v", kept)
 		}
 	})
 }
@@ -200,7 +200,7 @@ func FuzzReservation(f *testing.F) {
 		}
 		var out bytes.Buffer
 		e := json.NewEncoder(&out)
-		e.SetEscapeHTML(false) // It would write unknown members in another way.
+		e.SetEscapeHTML(false) // HTML escaping would change the encoding of unknown members.
 		if err := e.Encode(first); err != nil {
 			t.Fatalf("cannot write what was read: %v", err)
 		}
@@ -209,7 +209,7 @@ func FuzzReservation(f *testing.F) {
 		}
 		byValue := cmp.Transformer("byValue", func(raw json.RawMessage) (v any) {
 			if err := json.Unmarshal(raw, &v); err != nil {
-				t.Fatalf("an unknown member is no JSON: %v", err)
+				t.Fatalf("an unknown member is not JSON: %v", err)
 			}
 			return v
 		})
@@ -277,15 +277,17 @@ func FuzzHost(f *testing.F) {
 			return
 		}
 		c := newClient(t, answering(`[{"result": 0, "arguments": {"hosts": [`+string(in)+`], "next": {"from": 1, "source-index": 0}}}]`))
-		page := first(t, c.MemoryPages(t.Context(), 1))
+		page := firstPage(t, c.MemoryPages(t.Context(), 1))
 		if len(page.Hosts)+len(page.Unreadable) != 1 {
 			t.Fatalf("got %d hosts, and %v", len(page.Hosts), page.Unreadable)
 		}
 		var want kea.Reservation
 		err := json.Unmarshal(in, &want)
 		if err != nil || len(page.Unreadable) > 0 {
+			acceptsInvalidHost := err != nil && len(page.Hosts) > 0
 			// A page may reject a valid host only if it is too large or nested too deeply.
-			if err != nil && len(page.Hosts) > 0 || err == nil && len(in) < 100 {
+			rejectsSmallValidHost := err == nil && len(in) < 100
+			if acceptsInvalidHost || rejectsSmallValidHost {
 				t.Fatalf("by itself: %v, in a page: %v", err, page.Unreadable)
 			}
 			return

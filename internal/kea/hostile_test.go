@@ -83,7 +83,7 @@ func TestHostile(t *testing.T) {
 			c := newClient(t, hostile(tc.body))
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			runs := reads(t.Context(), c)
+			runs := readCalls(t.Context(), c)
 			runs["AllPages"] = func() error { return lastError(c.ReservationPages(t.Context(), 1)) }
 			runs["AllLeases"] = func() error { return lastError(c.LeasePages(t.Context(), 1)) }
 			err := runs[tc.run]()
@@ -104,7 +104,7 @@ func TestHostile(t *testing.T) {
 	}
 }
 
-// lastError reads all pages.
+// lastError reads all pages, and returns the error that ends the iteration, if any.
 func lastError[T any](pages iter.Seq2[T, error]) error {
 	for _, err := range pages {
 		if err != nil {
@@ -144,8 +144,12 @@ func TestTextsAreLimited(t *testing.T) {
 	if !errors.As(err, &rejected) || len(rejected.Text) > 1024 {
 		t.Fatalf("got %.100v", err)
 	}
-	if text := err.Error(); len(text) > 600 || !utf8.ValidString(text) || strings.ContainsRune(text, 7) || !strings.HasSuffix(text, "…") {
-		t.Errorf("got %q", text)
+	text := err.Error()
+	if len(text) > 600 || !strings.HasSuffix(text, "…") {
+		t.Errorf("got %q, want a truncated text", text)
+	}
+	if !utf8.ValidString(text) || strings.ContainsRune(text, 7) {
+		t.Errorf("got %q, want a printable text", text)
 	}
 	version, err := newClient(t, answering(`[{"result": 0, "arguments": {}, "text": "`+long+`"}]`)).Version(t.Context())
 	if err != nil || len(version) > 128 || !utf8.ValidString(version) {

@@ -28,8 +28,11 @@ func TestParseIdentifier(t *testing.T) {
 		{"hw-address", "00:02:12:34:56:78", "", "unknown identifier type"},
 	} {
 		id, err := kea.ParseIdentifier(c.kind, c.value)
-		if id.ExternalName() != c.externalName || (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
+		if id.ExternalName() != c.externalName || (err == nil) != (c.problem == "") {
 			t.Errorf("ParseIdentifier(%q, %q) = %q, %v; want %q, %q", c.kind, c.value, id.ExternalName(), err, c.externalName, c.problem)
+		}
+		if err != nil && !strings.Contains(err.Error(), c.problem) {
+			t.Errorf("ParseIdentifier(%q, %q): got the error %q, want %q in it", c.kind, c.value, err, c.problem)
 		}
 		if again, _ := kea.ParseExternalName(c.externalName); again != id {
 			t.Errorf("ParseExternalName(%q) = %v, want %v", c.externalName, again, id)

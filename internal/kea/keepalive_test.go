@@ -57,16 +57,17 @@ func TestDisconnected(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ask := func(closes bool) {
-		announce.Store(closes)
+	sendCommand := func() {
 		if _, err := client.Status(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
-	ask(false)
+	sendCommand()
 	client.Close()
-	ask(true)
-	ask(false)
+	announce.Store(true)
+	sendCommand()
+	announce.Store(false)
+	sendCommand()
 	if len(disconnects) > 0 {
 		t.Fatal("a connection that the client closed was reported")
 	}

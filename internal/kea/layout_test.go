@@ -25,7 +25,8 @@ func TestLayoutContainsServersOfOtherLevels(t *testing.T) {
 		t.Fatal(err)
 	}
 	layout, _ := c.Layout(1)
-	if got, want := fmt.Sprint(layout.Infrastructure), "[10.0.0.1 10.0.0.2 10.0.0.3 10.0.0.4 10.0.0.5]"; got != want {
+	const want = "[10.0.0.1 10.0.0.2 10.0.0.3 10.0.0.4 10.0.0.5]"
+	if got := fmt.Sprint(layout.Infrastructure); got != want {
 		t.Errorf("Layout(1).Infrastructure = %s, want %s", got, want)
 	}
 }

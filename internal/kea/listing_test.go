@@ -61,7 +61,7 @@ func (s *listStand) put(t *testing.T, rows ...string) {
 	}
 }
 
-// list returns how many hosts a listing has, and the rows that Kea refused to read.
+// list returns the number of hosts in a listing, and the rows that Kea refused to read.
 func (s *listStand) list(t *testing.T) (hosts int, refused string) {
 	t.Helper()
 	s.ResetLog()

@@ -7,11 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestWhole: the text of an option is sent whole, and everything else as it is written.
+// TestWhole checks that Whole rewrites the data that Kea would truncate, and leaves all other data unchanged.
 func TestWhole(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
@@ -53,14 +55,14 @@ func TestWhole(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := tc.in.Whole()
-			if got.Data != tc.data || (got.CSVFormat == nil) != (tc.csvFormat == nil) || got.CSVFormat != nil && *got.CSVFormat != *tc.csvFormat {
+			if got.Data != tc.data || !cmp.Equal(got.CSVFormat, tc.csvFormat) {
 				t.Errorf("%s\nWhole(): %+v", tc.reason, got)
 			}
 		})
 	}
 }
 
-// TestTextOptions: a real Kea takes each of these options for one text, and keeps all of it.
+// TestTextOptions checks that a real Kea treats each text option as one string, and stores the whole string.
 func TestTextOptions(t *testing.T) {
 	k := testenv.StartKea(t, testenv.KeaOptions{})
 	c := newClient(t, kea.Config{URL: k.URL})

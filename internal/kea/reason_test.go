@@ -11,18 +11,12 @@ import (
 	"io"
 	"net"
 	"os"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
-
-func portOf(t *testing.T, port int) string {
-	t.Helper()
-	return strconv.Itoa(port)
-}
 
 // The messages for failures that are hard to provoke. None may contain values that change between
 // attempts.
@@ -81,8 +75,13 @@ func TestReason(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := kea.Reason(tc.https, fmt.Errorf("Post %q: %w", "http://10.1.2.3:8000", tc.err))
-			if !strings.Contains(got, tc.want) || strings.Contains(got, "54321") || strings.Contains(got, ":53") || strings.Contains(got, "8000") {
-				t.Errorf("got %q, want %q in it and no address", got, tc.want)
+			if !strings.Contains(got, tc.want) {
+				t.Errorf("got %q, want %q in it", got, tc.want)
+			}
+			for _, port := range []string{"54321", ":53", "8000"} {
+				if strings.Contains(got, port) {
+					t.Errorf("got %q, want no address in it", got)
+				}
 			}
 		})
 	}

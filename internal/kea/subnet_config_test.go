@@ -41,7 +41,8 @@ func TestSubnetConfigClone(t *testing.T) {
 	c.ClientClasses[0] = "changed"
 	c.AdditionalClasses[0] = "changed"
 	c.RelayAddresses[0] = c.RelayAddresses[1]
-	c.UserContext["crossplane"].(map[string]any)["name"], c.Extra["store-extended-info"][0] = "changed", 'f'
+	c.UserContext["crossplane"].(map[string]any)["name"] = "changed"
+	c.Extra["store-extended-info"][0] = 'f'
 	if diff := cmp.Diff(fullSubnet(), s, compare); diff != "" {
 		t.Errorf("a change of the copy changed the original: -want +got:\n%s", diff)
 	}
@@ -62,13 +63,16 @@ func TestPoolText(t *testing.T) {
 	} {
 		var p kea.Pool
 		err := p.UnmarshalText([]byte(in))
-		if (err == nil) != (want != "") || err == nil && p.String() != want {
-			t.Errorf("%q: got %s, %v, want %s", in, p, err, want)
+		if isValid := want != ""; (err == nil) != isValid {
+			t.Errorf("%q: got the error %v, want valid: %t", in, err, isValid)
+		}
+		if err == nil && p.String() != want {
+			t.Errorf("%q: got %s, want %s", in, p, want)
 		}
 	}
 }
 
-// TestAddSubnetsFaults: whatever fails, DHCP is enabled and the temporary network dissolved, as far as the server answers.
+// TestAddSubnetsFaults checks that AddSubnets tries to dissolve the temporary network and to enable DHCP after a failure.
 func TestAddSubnetsFaults(t *testing.T) {
 	const (
 		disable, enable = "dhcp-disable", "dhcp-enable"
@@ -108,8 +112,8 @@ func TestAddSubnetsFaults(t *testing.T) {
 	}
 }
 
-// TestAddSubnetsEnds: a caller that gives up while subnets are added does not leave DHCP disabled, and Admit and MayWrite
-// cannot come in between.
+// TestAddSubnetsEnds checks that canceling AddSubnets does not leave DHCP disabled. Admit and MayWrite are called only
+// once, so they cannot block the cleanup.
 func TestAddSubnetsEnds(t *testing.T) {
 	k := keatest.NewOffline(t, keatest.Options{})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -135,7 +139,10 @@ func TestAddSubnetsEnds(t *testing.T) {
 	if err != nil && !errors.Is(err, context.Canceled) {
 		t.Errorf("AddSubnets: %v", err)
 	}
-	if log := k.Log(); !slices.Contains(log, "network4-del -> 0") || log[len(log)-1] != "dhcp-enable -> 0" || admitted != 1 || asked != 1 {
-		t.Errorf("got %v, admitted %d times, asked %d times", log, admitted, asked)
+	if log := k.Log(); !slices.Contains(log, "network4-del -> 0") || log[len(log)-1] != "dhcp-enable -> 0" {
+		t.Errorf("got the commands %v, want network4-del and finally dhcp-enable", log)
+	}
+	if admitted != 1 || asked != 1 {
+		t.Errorf("got %d calls of Admit and %d of MayWrite, want 1 each", admitted, asked)
 	}
 }

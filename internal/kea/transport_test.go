@@ -42,12 +42,12 @@ func TestAnswers(t *testing.T) {
 		"Unsupported":       {"Result 2 means that the command is unsupported.", 200, `[{"result": 2, "text": "?"}]`, "unsupported", "does not support"},
 		"Empty":             {"Result 3 means not found.", 200, `[{"result": 3, "text": "none"}]`, "not found", ""},
 		"DatabaseLost":      {"A lost database connection is a rejection, not a missing object.", 200, `[{"result": 1, "text": "fatal database error or connectivity lost"}]`, "rejected", "connectivity"},
-		"ControlAgent":      {"A Control Agent without its kea-dhcp4.", 200, `[{"result": 1, "text": "unable to forward command to the dhcp4 service: No such file or directory. The server is likely to be offline"}]`, "unreachable", "Control Agent"},
+		"ControlAgent":      {"A Control Agent that cannot reach kea-dhcp4 is treated as unreachable.", 200, `[{"result": 1, "text": "unable to forward command to the dhcp4 service: No such file or directory. The server is likely to be offline"}]`, "unreachable", "Control Agent"},
 		"RedirectNowhere":   {"A redirect without a Location header.", 302, "", "unreachable", "HTTP 302"},
 		"Unauthorized":      {"Wrong credentials.", 401, `{"result": 401, "text": "Unauthorized"}`, "unauthorized", "check username and password"},
 		"Forbidden":         {"HTTP 403 suggests using the control socket instead of the high-availability listener.", 403, `{"result": 403, "text": "Forbidden"}`, "unauthorized", "control socket"},
 		"BadRequest":        {"HTTP 400 from Kea is a rejection.", 400, `{"result": 400, "text": "Bad Request"}`, "rejected", "Bad Request"},
-		"ForeignBadRequest": {"A web server whose port wants TLS.", 400, "Client sent an HTTP request to an HTTPS server.\n", "unreachable", "https://"},
+		"ForeignBadRequest": {"HTTP 400 from a web server that requires TLS suggests https.", 400, "Client sent an HTTP request to an HTTPS server.\n", "unreachable", "https://"},
 		"Timeout":           {"HTTP 408 from Kea is treated as unreachable.", 408, `{"result": 408, "text": "Request Timeout"}`, "unreachable", "408"},
 		"ServerError":       {"HTTP 500 is treated as unreachable.", 500, `{"result": 500}`, "unreachable", "500"},
 		"Unavailable":       {"HTTP 503 is attributed to a proxy in front of Kea.", 503, "<html>", "unreachable", "the proxy in front of Kea got no response from Kea"},
@@ -57,7 +57,7 @@ func TestAnswers(t *testing.T) {
 		"Nothing":           {"An empty body.", 200, "", "malformed", "not valid Kea JSON or is truncated"},
 		"EmptyArray":        {"An empty array is malformed.", 200, "[]", "malformed", "not valid Kea JSON or is truncated"},
 		"TwoAnswers":        {"Two responses to a command for one service are malformed.", 200, `[{"result": 0}, {"result": 0}]`, "malformed", ""},
-		"NoResult":          {"A result that is missing is not 0.", 200, `[{"text": "hello"}]`, "malformed", ""},
+		"NoResult":          {"A response without a result is malformed, not a success.", 200, `[{"text": "hello"}]`, "malformed", ""},
 		"ResultIsText":      {"A result that is a string is malformed.", 200, `[{"result": "0"}]`, "malformed", ""},
 		"TrailingData":      {"Data after the response is malformed.", 200, goodAnswer + "x", "malformed", ""},
 		"Null":              {"A JSON null body is malformed.", 200, "null", "malformed", ""},
@@ -101,13 +101,14 @@ func TestMissingLists(t *testing.T) {
 		}))
 		t.Cleanup(srv.Close)
 		c := newClient(t, kea.Config{URL: srv.URL})
-		for name, run := range reads(t.Context(), c) {
+		for name, run := range readCalls(t.Context(), c) {
 			wantClass(t, name+" with the arguments "+arguments, run(), "malformed")
 		}
 	}
 }
 
-func reads(ctx context.Context, c *kea.Client) map[string]func() error {
+// readCalls returns calls of the client's main read methods, by name.
+func readCalls(ctx context.Context, c *kea.Client) map[string]func() error {
 	ip := host(hw1, "10.123.0.51").IPAddress
 	return map[string]func() error{
 		"Subnets": func() error {
@@ -235,7 +236,7 @@ func TestTimeouts(t *testing.T) {
 	_, err = short.Version(t.Context())
 	wantClass(t, "our own limit", err, "unreachable")
 	if !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("%v is no context.DeadlineExceeded", err)
+		t.Errorf("%v is not a context.DeadlineExceeded", err)
 	}
 
 	c := newClient(t, k.ClientConfig())
@@ -253,32 +254,35 @@ func TestTimeouts(t *testing.T) {
 
 func TestConnectionRefused(t *testing.T) {
 	wantReason(t, "no listener", kea.Config{
-		URL:    "http://127.0.0.1:" + portOf(t, freePort(t)),
+		URL:    fmt.Sprintf("http://127.0.0.1:%d", freePort(t)),
 		Advice: "ask for help",
 	}, "connection refused", "; ask for help")
 }
 
-// refuse is a network in which nothing listens.
-type refuse struct{}
+// refusingTransport refuses every connection.
+type refusingTransport struct{}
 
-func (refuse) RoundTrip(*http.Request) (*http.Response, error) { return nil, syscall.ECONNREFUSED }
+func (refusingTransport) RoundTrip(*http.Request) (*http.Response, error) {
+	return nil, syscall.ECONNREFUSED
+}
 
-// page is a web server that is not Kea.
-type page struct{}
+// htmlTransport responds like a web server that is not Kea.
+type htmlTransport struct{}
 
-func (page) RoundTrip(*http.Request) (*http.Response, error) {
+func (htmlTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader("<html>"))}, nil
 }
 
 func TestPorts(t *testing.T) {
 	const rest = ": add the port of Kea's control socket, such as :8000"
-	wantReason(t, "no port", kea.Config{URL: "http://kea.example", Transport: refuse{}}, "connection refused", "which means 80"+rest)
+	wantReason(t, "no port", kea.Config{URL: "http://kea.example", Transport: refusingTransport{}}, "connection refused", "which means 80"+rest)
 	wantReason(t, "no port, with TLS", kea.Config{
 		URL:       "https://kea.example",
-		Transport: refuse{},
+		Transport: refusingTransport{},
 	}, "connection refused", "which means 443"+rest)
-	if _, err := newClient(t, kea.Config{URL: "http://kea.example", Transport: page{}}).Version(t.Context()); err == nil || !strings.Contains(err.Error(), "which means 80"+rest) {
-		t.Errorf("no port, and a web server at that of the scheme: %v", err)
+	_, err := newClient(t, kea.Config{URL: "http://kea.example", Transport: htmlTransport{}}).Version(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "which means 80"+rest) {
+		t.Errorf("no port, and a web server on the default port: %v", err)
 	}
 	wantReason(t, "a digit too many", kea.Config{URL: "http://127.0.0.1:80000"}, "the port in its URL is too high")
 }

@@ -85,7 +85,7 @@ func TestReadOnlyAccount(t *testing.T) {
 	k := keatest.NewOffline(t, keatest.Options{ReadOnly: true, Database: keatest.NewDatabase(), Forbidden: []string{"config-get"}})
 	c := newClient(t, k.ClientConfig())
 	ip := netip.MustParseAddr("10.123.0.51")
-	for name, run := range reads(t.Context(), c) {
+	for name, run := range readCalls(t.Context(), c) {
 		want := "ok"
 		switch name {
 		case "Reservation":

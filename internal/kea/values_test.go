@@ -32,7 +32,7 @@ func TestParseHWAddress(t *testing.T) {
 		"Mixed":      {"Mixed separators are rejected.", "00:02-12:34-ab:cd", ""},
 		"WebDashes":  {"Non-breaking hyphens are rejected as separators.", "00‑02‑12‑34‑ab‑cd", ""},
 		"Blanks":     {"Surrounding whitespace is ignored.", " " + good + "\n", good},
-		"NotEqual":   {"A digit is missing, and which one cannot be known.", "00:02:12:34:ab:c", ""},
+		"NotEqual":   {"An address with a missing digit is rejected.", "00:02:12:34:ab:c", ""},
 		"Multicast":  {"The parser accepts a multicast address.", "01:00:5e:00:00:01", "01:00:5e:00:00:01"},
 	}
 	for name, tc := range cases {
@@ -95,7 +95,7 @@ func TestLeaseActive(t *testing.T) {
 }
 
 func TestReservationClone(t *testing.T) {
-	r := full()
+	r := fullReservation()
 	r.Extra = extra("new", "1")
 	c := r.Clone()
 	if diff := cmp.Diff(r, c, compare); diff != "" {
@@ -109,7 +109,7 @@ func TestReservationClone(t *testing.T) {
 	c.UserContext["crossplane"].(map[string]any)["cluster"] = "changed"
 	c.UserContext["list"].([]any)[3].(map[string]any)["deep"] = "changed"
 	c.Extra["new"][0] = '2'
-	want := full()
+	want := fullReservation()
 	want.Extra = extra("new", "1")
 	if diff := cmp.Diff(want, r, compare); diff != "" {
 		t.Errorf("a change of the copy changed the original: -want +got:\n%s", diff)

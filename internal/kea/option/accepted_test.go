@@ -11,24 +11,24 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/option"
 )
 
-func gold(o *kea.OptionData) { o.ClientClasses = []string{"gold"} }
+func forGoldClass(o *kea.OptionData) { o.ClientClasses = []string{"gold"} }
 
-// raw is an entry of option 43 as a spec has it. Kea answers it without its data.
-func raw(data string, classes ...string) kea.OptionData {
+// option43 returns a desired entry of option 43. Kea returns such an entry without its data.
+func option43(data string, classes ...string) kea.OptionData {
 	return kea.OptionData{Code: 43, Data: data, CSVFormat: new(false), ClientClasses: classes}
 }
 
-// TestWithAcceptedSpelling: what Kea has made of the wanted options is no difference.
+// TestWithAcceptedSpelling checks that Kea's own spelling of a desired option does not count as a difference.
 func TestWithAcceptedSpelling(t *testing.T) {
 	t.Parallel()
 	never := kea.OptionData{Name: "ntp-servers", Code: 42, Space: "dhcp4", NeverSend: new(true)}
-	other := change(change(keaRouters, gold), func(o *kea.OptionData) { o.Data = "10.123.0.7" })
+	other := change(change(keaRouters, forGoldClass), func(o *kea.OptionData) { o.Data = "10.123.0.7" })
 	otherWant := kea.OptionData{Code: 3, Data: "10.123.0.8", ClientClasses: []string{"gold"}}
 	cases := map[string]struct {
 		reason                   string
 		want, observed, accepted []kea.OptionData
-		// unknown is how many differ while nothing is known of a write, and differs how many do then.
-		unknown, differs int
+		// These are the numbers of differences without and with the accepted options.
+		withoutAccepted, withAccepted int
 	}{
 		"Hex": {
 			reason:   "Hexadecimal data is the same in every spelling.",
@@ -41,44 +41,44 @@ func TestWithAcceptedSpelling(t *testing.T) {
 			observed: []kea.OptionData{keaDNS},
 		},
 		"NeverSend": {
-			reason:   "Kea answers an option that it never sends without its data.",
-			want:     []kea.OptionData{{Code: 42, Data: "10.123.0.1", NeverSend: new(true)}},
-			observed: []kea.OptionData{never},
-			accepted: []kea.OptionData{never},
-			unknown:  1,
+			reason:          "Kea returns a never-send option without its data.",
+			want:            []kea.OptionData{{Code: 42, Data: "10.123.0.1", NeverSend: new(true)}},
+			observed:        []kea.OptionData{never},
+			accepted:        []kea.OptionData{never},
+			withoutAccepted: 1,
 		},
 		"OneOfTwo": {
-			reason:   "Each of two entries for an option is compared with its own accepted form.",
-			want:     []kea.OptionData{{Code: 3, Data: "10.123.0.1"}, otherWant},
-			observed: []kea.OptionData{keaRouters, other},
-			accepted: []kea.OptionData{keaRouters, other},
-			unknown:  1,
+			reason:          "Each of two entries for an option is compared with its own accepted form.",
+			want:            []kea.OptionData{{Code: 3, Data: "10.123.0.1"}, otherWant},
+			observed:        []kea.OptionData{keaRouters, other},
+			accepted:        []kea.OptionData{keaRouters, other},
+			withoutAccepted: 1,
 		},
 		"TwoHidden": {
-			reason:   "Each of two entries whose data Kea does not return is compared with its own accepted form.",
-			want:     []kea.OptionData{raw("0104"), raw("0105", "gold")},
-			observed: []kea.OptionData{opaque(), change(opaque(), gold)},
-			accepted: []kea.OptionData{opaque(), change(opaque(), gold)},
-			unknown:  2,
+			reason:          "Each of two entries whose data Kea does not return is compared with its own accepted form.",
+			want:            []kea.OptionData{option43("0104"), option43("0105", "gold")},
+			observed:        []kea.OptionData{opaque(), change(opaque(), forGoldClass)},
+			accepted:        []kea.OptionData{opaque(), change(opaque(), forGoldClass)},
+			withoutAccepted: 2,
 		},
 		"Drifted": {
-			reason:   "An option that differs from both the desired and the accepted form has drifted.",
-			want:     []kea.OptionData{{Code: 3, Data: "10.123.0.9"}},
-			observed: []kea.OptionData{keaRouters},
-			accepted: []kea.OptionData{change(keaRouters, func(o *kea.OptionData) { o.Data = "10.123.0.8" })},
-			unknown:  1,
-			differs:  1,
+			reason:          "An option that differs from both the desired and the accepted form has drifted.",
+			want:            []kea.OptionData{{Code: 3, Data: "10.123.0.9"}},
+			observed:        []kea.OptionData{keaRouters},
+			accepted:        []kea.OptionData{change(keaRouters, func(o *kea.OptionData) { o.Data = "10.123.0.8" })},
+			withoutAccepted: 1,
+			withAccepted:    1,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			merged := option.Merge(tc.observed, tc.want, option.Marks(tc.observed, tc.want))
-			if all := option.Differences(tc.observed, merged); len(all) != tc.unknown {
-				t.Errorf("%s\nDifferences(...): %v, want %d", tc.reason, all, tc.unknown)
+			if all := option.Differences(tc.observed, merged); len(all) != tc.withoutAccepted {
+				t.Errorf("%s\nDifferences(...): %v, want %d", tc.reason, all, tc.withoutAccepted)
 			}
-			if all := option.Differences(tc.observed, option.WithAcceptedSpelling(merged, tc.want, tc.observed, tc.accepted)); len(all) != tc.differs {
-				t.Errorf("%s\nDifferences(...) from what was accepted: %v, want %d", tc.reason, all, tc.differs)
+			if all := option.Differences(tc.observed, option.WithAcceptedSpelling(merged, tc.want, tc.observed, tc.accepted)); len(all) != tc.withAccepted {
+				t.Errorf("%s\nDifferences(...) with the accepted options: %v, want %d", tc.reason, all, tc.withAccepted)
 			}
 		})
 	}
@@ -106,7 +106,7 @@ func TestNotKept(t *testing.T) {
 		},
 		"Hidden": {
 			reason: "An option whose data Kea does not return counts as stored.",
-			want:   []kea.OptionData{raw("0104")},
+			want:   []kea.OptionData{option43("0104")},
 			got:    []kea.OptionData{opaque()},
 		},
 		"Guard": {
@@ -130,7 +130,7 @@ func TestNotKept(t *testing.T) {
 		"TwoEntries": {
 			reason: "Nothing is reported if Kea stored both entries of an option.",
 			want:   []kea.OptionData{guarded, {Code: 6, Data: "10.0.0.2"}},
-			got:    []kea.OptionData{keaDNS, change(keaDNS, gold)},
+			got:    []kea.OptionData{keaDNS, change(keaDNS, forGoldClass)},
 		},
 	}
 	for name, tc := range cases {
@@ -143,7 +143,7 @@ func TestNotKept(t *testing.T) {
 	}
 }
 
-// TestDifferences: an entry that is there twice is not the same as one.
+// TestDifferences checks that a duplicate entry counts as a difference.
 func TestDifferences(t *testing.T) {
 	t.Parallel()
 	want := []kea.Difference{{Field: "option 6 (domain-name-servers)", Want: "10.0.0.2,10.0.0.3"}}
@@ -152,24 +152,24 @@ func TestDifferences(t *testing.T) {
 	}
 }
 
-// TestPutBack: each entry has the content of the one for the same client classes.
+// TestPutBack checks that each opaque entry gets the content of the desired entry with the same client classes.
 func TestPutBack(t *testing.T) {
 	t.Parallel()
-	old := []kea.OptionData{change(opaque(), gold), opaque(), keaDNS}
-	got := option.PutBack(old, []kea.OptionData{raw("0104"), raw("0105", "gold"), keaRouters})
-	if diff := cmp.Diff([]kea.OptionData{raw("0105", "gold"), raw("0104"), keaDNS}, got); diff != "" {
+	old := []kea.OptionData{change(opaque(), forGoldClass), opaque(), keaDNS}
+	got := option.PutBack(old, []kea.OptionData{option43("0104"), option43("0105", "gold"), keaRouters})
+	if diff := cmp.Diff([]kea.OptionData{option43("0105", "gold"), option43("0104"), keaDNS}, got); diff != "" {
 		t.Errorf("PutBack(...): -want, +got:\n%s", diff)
 	}
 }
 
-// TestLost: options whose content Kea does not return are erased by a write, unless the wanted ones have it.
+// TestLost checks that an opaque option counts as lost unless a desired option sets its content.
 func TestLost(t *testing.T) {
 	t.Parallel()
 	other := change(opaque(), func(o *kea.OptionData) {
 		o.Name = ""
 		o.Code = 224
 	})
-	want := []kea.OptionData{raw("0104")}
+	want := []kea.OptionData{option43("0104")}
 	all := option.Merge([]kea.OptionData{keaDNS, opaque(), other}, want, nil)
 	if diff := cmp.Diff([]kea.OptionData{other}, option.Lost(all, want)); diff != "" {
 		t.Errorf("Lost(...): -want, +got:\n%s", diff)

@@ -164,7 +164,11 @@ func TestCheckAgainstKea(t *testing.T) {
 			if tc.message == "" && len(problems) > 0 {
 				t.Errorf("Check() = %v, want no problem", problems)
 			}
-			if got := problems.Messages(tc.severity); tc.message != "" && (len(problems) != 1 || len(got) != 1 || !strings.Contains(got[0], tc.message)) {
+			if tc.message == "" {
+				return
+			}
+			got := problems.Messages(tc.severity)
+			if len(problems) != 1 || len(got) != 1 || !strings.Contains(got[0], tc.message) {
 				t.Errorf("Check() = %v, want severity %d and %q", problems, tc.severity, tc.message)
 			}
 		})

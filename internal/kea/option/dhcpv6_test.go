@@ -34,7 +34,10 @@ func TestCheckDHCPv6(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := option.Check(tc.desired, tc.observed, []kea.OptionDefinition{})
-			if (len(got) == 0) != (tc.want == "") || len(got) > 0 && !strings.Contains(got[0].Message, tc.want) {
+			if wantProblem := tc.want != ""; (len(got) > 0) != wantProblem {
+				t.Fatalf("got %v, want a problem: %t", got, wantProblem)
+			}
+			if len(got) > 0 && !strings.Contains(got[0].Message, tc.want) {
 				t.Errorf("got %v, want %q", got, tc.want)
 			}
 		})

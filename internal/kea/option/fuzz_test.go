@@ -10,8 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/option"
 )
 
-// FuzzMerge: what is made of options that are there and options that are wanted is what is wanted:
-// with it, nothing is left to do.
+// FuzzMerge checks that Merge is idempotent: merging the same desired options again changes nothing.
 func FuzzMerge(f *testing.F) {
 	for _, seed := range [][2]string{
 		{`[]`, `[{"name": "routers", "data": "10.0.0.1"}]`},
@@ -32,17 +31,18 @@ func FuzzMerge(f *testing.F) {
 			return
 		}
 		for _, o := range wants {
-			if o.Name == "" && o.Code == 0 || len(o.Extra) > 0 {
-				return // The API takes no such option.
+			isUnnamed := o.Name == "" && o.Code == 0
+			if isUnnamed || len(o.Extra) > 0 {
+				return // The API does not accept such an option.
 			}
 		}
 		merged := option.Merge(has, wants, nil)
 		if len(option.Lost(merged, wants)) > 0 {
-			return // It is not written.
+			return // The provider does not write options that would lose content.
 		}
 		again := option.Merge(merged, wants, option.Marks(merged, wants))
 		if diff := option.Differences(merged, again); len(diff) > 0 {
-			t.Errorf("something is left to do: %+v", diff)
+			t.Errorf("the second merge changes the options: %+v", diff)
 		}
 	})
 }

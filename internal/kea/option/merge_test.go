@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/option"
 )
 
-// Options as Kea answers them.
+// Options in the form that Kea returns.
 var (
 	keaDNS = kea.OptionData{
 		Name:       "domain-name-servers",
@@ -45,7 +45,7 @@ func change(o kea.OptionData, with func(*kea.OptionData)) kea.OptionData {
 	return o
 }
 
-// opaque is an option as Kea answers it without its content.
+// opaque returns option 43 in the form that Kea returns, which is without its content.
 func opaque() kea.OptionData {
 	return kea.OptionData{Name: "vendor-encapsulated-options", Code: 43, Space: "dhcp4", CSVFormat: new(false)}
 }
@@ -61,21 +61,21 @@ func TestMerge(t *testing.T) {
 		marks    []string
 	}{
 		"Added": {
-			reason:   "A wanted option is added as the spec has it; others stay as they are.",
+			reason:   "A desired option is added in the spec's spelling, and other options are unchanged.",
 			observed: []kea.OptionData{keaRouters},
 			want:     []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.9"}},
 			options:  []kea.OptionData{keaRouters, {Name: "domain-name-servers", Data: "10.0.0.9"}},
 			marks:    []string{"option-data/dhcp4/domain-name-servers"},
 		},
 		"ByCode": {
-			reason:   "An option is the same by name and by code; what the spec leaves out is Kea's default.",
+			reason:   "An option is matched by its code, and the fields that the spec omits are reset to Kea's defaults.",
 			observed: []kea.OptionData{keaRouters, keaDNS},
 			want:     []kea.OptionData{{Code: 6, Data: "10.0.0.9"}},
 			options:  []kea.OptionData{keaRouters, {Name: "domain-name-servers", Code: 6, Data: "10.0.0.9"}},
 			marks:    []string{"option-data/dhcp4/6"},
 		},
 		"AsItIs": {
-			reason:   "An option that is as wanted stays as Kea writes it.",
+			reason:   "An option that matches the spec keeps Kea's spelling.",
 			observed: []kea.OptionData{keaDNS},
 			want:     []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2,10.0.0.3"}},
 			options:  []kea.OptionData{keaDNS},
@@ -89,7 +89,7 @@ func TestMerge(t *testing.T) {
 			marks:    []string{"option-data/dhcp4/6"},
 		},
 		"NoLongerWanted": {
-			reason:   "An option that was managed and is no longer wanted goes; one that was never managed stays.",
+			reason:   "A managed option that is no longer wanted is removed, and an unmanaged option is kept.",
 			observed: []kea.OptionData{keaRouters, keaDNS},
 			before:   []string{"option-data/dhcp4/domain-name-servers"},
 			options:  []kea.OptionData{keaRouters},
@@ -101,13 +101,13 @@ func TestMerge(t *testing.T) {
 			options:  []kea.OptionData{keaRouters},
 		},
 		"TwoVendors": {
-			reason:  "Two vendors of option 125 are two options, each with a mark of its own.",
+			reason:  "The entries of option 125 for two vendors get separate names in the marker.",
 			want:    []kea.OptionData{{Code: 125, Data: "2234"}, {Code: 125, Data: "3561"}},
 			options: []kea.OptionData{{Code: 125, Data: "2234"}, {Code: 125, Data: "3561"}},
 			marks:   []string{"option-data/dhcp4/125#14aa8c36", "option-data/dhcp4/125#48c1d011"},
 		},
 		"SecondVendorStays": {
-			reason:   "The entry of another vendor stays, though the mark has the option's name alone.",
+			reason:   "Another vendor's entry is kept, although the marker lists the option without a fingerprint.",
 			observed: []kea.OptionData{vendor("2234"), vendor("3561")},
 			before:   []string{"option-data/dhcp4/125"},
 			want:     []kea.OptionData{{Code: 125, Data: "2234"}},
@@ -136,22 +136,22 @@ func TestMerge(t *testing.T) {
 		},
 		"Guarded": {
 			reason:   "An entry for a client class is kept when an unrestricted entry is added.",
-			observed: []kea.OptionData{change(keaRouters, gold)},
+			observed: []kea.OptionData{change(keaRouters, forGoldClass)},
 			want:     []kea.OptionData{{Name: "routers", Data: "10.123.0.2"}},
-			options:  []kea.OptionData{change(keaRouters, gold), {Name: "routers", Data: "10.123.0.2"}},
+			options:  []kea.OptionData{change(keaRouters, forGoldClass), {Name: "routers", Data: "10.123.0.2"}},
 			marks:    []string{"option-data/dhcp4/routers#0ecd895f"},
 		},
 		"GuardedReplaced": {
 			reason:   "Of several entries, the managed entry with the same client classes is replaced.",
-			observed: []kea.OptionData{change(keaRouters, gold), keaRouters},
+			observed: []kea.OptionData{change(keaRouters, forGoldClass), keaRouters},
 			before:   []string{"option-data/dhcp4/routers#2e5fb1e6"},
 			want:     []kea.OptionData{{Name: "routers", Data: "10.123.0.2"}},
-			options:  []kea.OptionData{change(keaRouters, gold), {Name: "routers", Code: 3, Data: "10.123.0.2"}},
+			options:  []kea.OptionData{change(keaRouters, forGoldClass), {Name: "routers", Code: 3, Data: "10.123.0.2"}},
 			marks:    []string{"option-data/dhcp4/routers#0ecd895f"},
 		},
 		"HiddenReplaced": {
 			reason:   "Of several entries whose data Kea does not return, each is replaced by the one for the same classes.",
-			observed: []kea.OptionData{opaque(), change(opaque(), gold)},
+			observed: []kea.OptionData{opaque(), change(opaque(), forGoldClass)},
 			want: []kea.OptionData{
 				{Code: 43, Data: "0104", CSVFormat: new(false)},
 				{Code: 43, Data: "0105", CSVFormat: new(false), ClientClasses: []string{"gold"}},
@@ -163,7 +163,7 @@ func TestMerge(t *testing.T) {
 			marks: []string{"option-data/dhcp4/43#0dd2bf1c", "option-data/dhcp4/43#6908e908"},
 		},
 		"AlwaysSendReset": {
-			reason:   "A flag that the spec does not set is Kea's default.",
+			reason:   "A flag that the spec does not set is reset to Kea's default.",
 			observed: []kea.OptionData{change(keaDNS, func(o *kea.OptionData) { o.AlwaysSend = new(true) })},
 			before:   []string{"option-data/dhcp4/domain-name-servers"},
 			want:     []kea.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2, 10.0.0.3"}},
@@ -171,7 +171,7 @@ func TestMerge(t *testing.T) {
 			marks:    []string{"option-data/dhcp4/domain-name-servers"},
 		},
 		"NeverSendReset": {
-			reason:   "An option that Kea was told never to send is sent if the spec sets it. Kea answers it without data.",
+			reason:   "A never-send option, which Kea returns without data, is replaced if the spec sets the option.",
 			observed: []kea.OptionData{{Name: "routers", Code: 3, Space: "dhcp4", NeverSend: new(true)}},
 			want:     []kea.OptionData{{Name: "routers", Data: "10.123.0.1"}},
 			options:  []kea.OptionData{{Name: "routers", Code: 3, Data: "10.123.0.1"}},
@@ -183,7 +183,7 @@ func TestMerge(t *testing.T) {
 			options:  []kea.OptionData{{Name: "routers", Code: 3, Space: "dhcp4", NeverSend: new(true)}},
 		},
 		"FormatChanges": {
-			reason: "Data in text replaces hexadecimal data together with its format.",
+			reason: "Text data replaces hexadecimal data, and resets csv-format.",
 			observed: []kea.OptionData{change(keaDNS, func(o *kea.OptionData) {
 				o.Data = "0A000002"
 				o.CSVFormat = new(false)
@@ -228,8 +228,8 @@ func TestMerge(t *testing.T) {
 	}
 }
 
-// TestWithoutSuboptions: what Kea puts into the data of an option itself is no difference; what somebody else has
-// written there is one.
+// TestWithoutSuboptions checks that the sub-options that Kea appends to an option's data are removed, and that any
+// other data is kept.
 func TestWithoutSuboptions(t *testing.T) {
 	t.Parallel()
 	container := kea.OptionData{Code: 223, Data: "05", CSVFormat: new(false)}
@@ -237,7 +237,7 @@ func TestWithoutSuboptions(t *testing.T) {
 	for data, want := range map[string]string{
 		"05":             "05",
 		"05010107":       "05",
-		"05010107010107": "05",       // With each exchange.
+		"05010107010107": "05",       // Kea has appended the sub-option twice.
 		"05020107":       "05020107", // There is no such sub-option.
 		"0501":           "0501",
 		"06010107":       "06010107",
@@ -249,8 +249,8 @@ func TestWithoutSuboptions(t *testing.T) {
 	}
 }
 
-// TestTextInQuotes: text that is written as bytes is what Kea answers for it, also where one of several entries of an
-// option is no longer wanted.
+// TestTextInQuotes checks that quoted text equals the hexadecimal data that Kea returns for it. The marker must also
+// identify such an entry when the entry is no longer wanted.
 func TestTextInQuotes(t *testing.T) {
 	t.Parallel()
 	path := func(data, class string) kea.OptionData {
@@ -260,15 +260,15 @@ func TestTextInQuotes(t *testing.T) {
 	observed := []kea.OptionData{path("2F612C726F", "a"), path("2F622C726F", "b")}
 	marks := option.Marks(want, want)
 	if all := option.Differences(observed, option.Merge(observed, want, marks)); len(all) > 0 {
-		t.Errorf("What Kea answers is a difference: %v", all)
+		t.Errorf("Kea's hexadecimal data counts as a difference: %v", all)
 	}
 	if diff := cmp.Diff(observed[:1], option.Merge(observed, want[:1], marks)); diff != "" {
 		t.Errorf("An entry that is no longer wanted stays: -want, +got:\n%s", diff)
 	}
 }
 
-// TestCutText: an option that an earlier version has written, of which the device does not get all, is written again,
-// although it was accepted so.
+// TestCutText checks that an option that Kea would truncate is rewritten, even if its spelling is among the accepted
+// options.
 func TestCutText(t *testing.T) {
 	t.Parallel()
 	for _, o := range []kea.OptionData{

@@ -31,7 +31,8 @@ func (m *Mirror) Usage(names []string, infrastructure []netip.Addr, now time.Tim
 		for _, sub := range used.subnets {
 			// Of several subnets with one prefix, a reservation uses the first.
 			known := locations[sub.Prefix]
-			if sub.Prefix.Addr().Is4() && (len(known) == 0 || known[len(known)-1].server != used) {
+			repeatsPrefix := len(known) > 0 && known[len(known)-1].server == used
+			if sub.Prefix.Addr().Is4() && !repeatsPrefix {
 				locations[sub.Prefix] = append(known, location{used, sub.ID})
 			}
 		}
@@ -46,13 +47,16 @@ func (m *Mirror) Usage(names []string, infrastructure []netip.Addr, now time.Tim
 			}
 			reserved = slices.Concat(reserved, at.server.reserved[at.subnetID], kea.Within(prefix, at.server.reserved[GlobalSubnetID]))
 			leased = append(leased, kea.Within(prefix, at.server.leased)...)
-			leasesKnown = leasesKnown && at.server.leasesKnown
+			if !at.server.leasesKnown {
+				leasesKnown = false
+			}
 		}
 		if len(layouts) == 0 || !leasesKnown {
 			unknown = append(unknown, prefix)
 			continue
 		}
-		counted = append(counted, allocation.Count(prefix, append(layouts, kea.Layout{Infrastructure: infrastructure}), reserved, leased))
+		layouts = append(layouts, kea.Layout{Infrastructure: infrastructure})
+		counted = append(counted, allocation.Count(prefix, layouts, reserved, leased))
 	}
 	slices.SortFunc(counted, func(a, b allocation.SubnetUsage) int {
 		return cmp.Or(cmp.Compare(b.UsedShare(), a.UsedShare()), a.Subnet.Compare(b.Subnet))

@@ -84,14 +84,20 @@ func TopicsChanged(topics ...Topic) Changes {
 
 // Empty reports whether there is no change.
 func (c *Changes) Empty() bool {
-	return !c.Everything && !c.Servers && !c.Restarted && len(c.Topics)+len(c.Renewed) == 0
+	if c.Everything || c.Servers || c.Restarted {
+		return false
+	}
+	return len(c.Topics) == 0 && len(c.Renewed) == 0
 }
 
 // Concerns reports whether the changes may affect which addresses of a subnet are free.
 func (c *Changes) Concerns(subnet netip.Prefix) bool {
+	if c.Everything || c.Servers {
+		return true
+	}
 	_, changed := c.Topics[PrefixTopic(subnet)]
 	_, configured := c.Topics[ConfigTopic(subnet)]
-	if c.Everything || c.Servers || changed || configured {
+	if changed || configured {
 		return true
 	}
 	for t := range c.Topics {

@@ -22,7 +22,8 @@ func (m *Mirror) compareHosts(c *Changes, s *server, before, now *hosts, at kea.
 			if room >= 0 {
 				m.addTombstone(at, o)
 			}
-		case o != n && (o.unreadable != n.unreadable || !o.Same(&n.Host)):
+		case o == n: // The snapshot has reused the entry.
+		case o.unreadable != n.unreadable || !o.Same(&n.Host):
 			m.addHost(c, &o.Host)
 			m.addHost(c, &n.Host)
 		}

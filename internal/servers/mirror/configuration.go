@@ -41,7 +41,7 @@ func (s *server) findReservedOutside() {
 func compareConfigurations(c *Changes, before, now *server) {
 	a := before.settings.Configuration
 	b := now.settings.Configuration
-	all := a != b && (a == nil || b == nil || !reflect.DeepEqual(a.Globals, b.Globals) || a.MixesHAServerNames() != b.MixesHAServerNames())
+	all := affectsAllSubnets(a, b)
 	if a == b && maps.Equal(before.reservedOutside, now.reservedOutside) {
 		return
 	}
@@ -54,6 +54,18 @@ func compareConfigurations(c *Changes, before, now *server) {
 		addRivals(c, a, b)
 		addRivals(c, b, a)
 	}
+}
+
+// affectsAllSubnets reports whether a change of the configuration can change the inherited values or
+// the warnings of every subnet. An unknown configuration is nil.
+func affectsAllSubnets(before, now *kea.Configuration) bool {
+	if before == now {
+		return false
+	}
+	if before == nil || now == nil {
+		return true
+	}
+	return !reflect.DeepEqual(before.Globals, now.Globals) || before.MixesHAServerNames() != now.MixesHAServerNames()
 }
 
 // addRivals adds the subnets of a configuration that compete for clients with a subnet that is different in the
@@ -69,7 +81,10 @@ func addRivals(c *Changes, in, other *kea.Configuration) {
 			continue
 		}
 		for j, sub := range subnets {
-			if i != j && (changed.Prefix.Overlaps(sub.Prefix) || selectors[i].Overlap(selectors[j]) != "") {
+			if i == j {
+				continue
+			}
+			if changed.Prefix.Overlaps(sub.Prefix) || selectors[i].Overlap(selectors[j]) != "" {
 				c.add(ConfigTopic(sub.Prefix), "")
 			}
 		}

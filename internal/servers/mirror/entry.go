@@ -35,13 +35,18 @@ func (e *entry) Memory() int { return e.Host.Memory() + len(e.resource) }
 func (m *Mirror) newEntry(h kea.Host) *entry {
 	e := &entry{Host: h}
 	userContext := h.UserContext()
-	if owner, marked := ownership.MarkOf(userContext); marked && owner.Cluster == m.cluster && owner.Kind == m.kind {
-		e.resource = owner.Resource
-		if hold, held := ownership.HoldOf(userContext); held {
-			e.hold = new(hold)
-		}
-	} else if marked && owner.Kind == m.kind {
-		_, e.foreignHold = ownership.HoldOf(userContext)
+	owner, marked := ownership.MarkOf(userContext)
+	if !marked || owner.Kind != m.kind {
+		return e
+	}
+	hold, held := ownership.HoldOf(userContext)
+	if owner.Cluster != m.cluster {
+		e.foreignHold = held
+		return e
+	}
+	e.resource = owner.Resource
+	if held {
+		e.hold = new(hold)
 	}
 	return e
 }

@@ -85,12 +85,14 @@ func (h *hosts) remove(k Key) {
 	if old.ours() {
 		h.ours--
 	}
-	if h.subnets[k.SubnetID]--; h.subnets[k.SubnetID] == 0 {
+	h.subnets[k.SubnetID]--
+	if h.subnets[k.SubnetID] == 0 {
 		delete(h.subnets, k.SubnetID)
 	}
 	h.byAddress.remove(old)
 	for _, id := range [...]kea.Identifier{k.ID.EmbeddedMAC(), k.ID.DUID()} {
-		if delete(h.byEmbedded[id], k); len(h.byEmbedded[id]) == 0 {
+		delete(h.byEmbedded[id], k)
+		if len(h.byEmbedded[id]) == 0 {
 			delete(h.byEmbedded, id)
 		}
 	}
@@ -123,8 +125,8 @@ const (
 	maxHoldersBytes = 64 << 10
 )
 
-// holdersBut returns the first few hosts that have an address and belong to other devices.
-func (h *hosts) holdersBut(k addressKey, isOwn func(kea.Identifier) bool) []kea.Reservation {
+// otherHolders returns the first few hosts that have an address and belong to other devices.
+func (h *hosts) otherHolders(k addressKey, isOwn func(kea.Identifier) bool) []kea.Reservation {
 	var out []kea.Reservation
 	size := 0
 	for e := range h.byAddress.of(k) {
@@ -132,7 +134,8 @@ func (h *hosts) holdersBut(k addressKey, isOwn func(kea.Identifier) bool) []kea.
 			continue
 		}
 		size += e.Size()
-		if len(out) == maxHolders || len(out) > 0 && size > maxHoldersBytes {
+		tooLarge := len(out) > 0 && size > maxHoldersBytes // The first holder may have any size.
+		if len(out) == maxHolders || tooLarge {
 			break
 		}
 		out = append(out, e.Reservation())

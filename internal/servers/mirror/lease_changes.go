@@ -35,7 +35,10 @@ func compareLeases(c *Changes, older, newer *leases) {
 // compareLease compares the lease of an address with its older form. The zero lease means no lease.
 func (l *leases) compareLease(c *Changes, a netip.Addr, older kea.Lease) {
 	newer := l.byAddress.get(a)
-	sameHolder := older.HWAddress == newer.HWAddress && older.ClientID == newer.ClientID && older.DUID == newer.DUID && older.IAID == newer.IAID
+	sameHolder := older.HWAddress == newer.HWAddress &&
+		older.ClientID == newer.ClientID &&
+		older.DUID == newer.DUID &&
+		older.IAID == newer.IAID
 	if sameHolder && older.SubnetID == newer.SubnetID && older.State == newer.State {
 		if newer.CLTT.After(older.CLTT) {
 			l.addRenewal(c, newer)

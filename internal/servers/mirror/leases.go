@@ -96,7 +96,7 @@ func (l *LeaseListing) Add(page []kea.Lease) {
 	known := l.mirror.knownLeases(l.server)
 	for i := range page {
 		l.leases.add(&page[i], l.leases.asked, known)
-		if ended := l.leases.ended[page[i].IPAddress]; ended != nil && ended.State == kea.LeaseStateDefault && !ended.Active(l.leases.asked.Add(-reclaimTime)) {
+		if ended := l.leases.ended[page[i].IPAddress]; ended != nil && isUnreclaimed(ended, l.leases.asked) {
 			l.leases.unreclaimed[ended.IPAddress] = ended
 		}
 	}
@@ -104,6 +104,11 @@ func (l *LeaseListing) Add(page []kea.Lease) {
 
 // reclaimTime is ample for Kea to reclaim an expired lease, which it does every 10 seconds by default.
 const reclaimTime = time.Minute
+
+// isUnreclaimed reports whether a lease expired so long ago that Kea should have reclaimed it.
+func isUnreclaimed(lease *kea.Lease, now time.Time) bool {
+	return lease.State == kea.LeaseStateDefault && !lease.Active(now.Add(-reclaimTime))
+}
 
 // unreclaimedOf returns an unreclaimed lease of a device in a subnet, or nil.
 func (l *leases) unreclaimedOf(subnetID uint32, id kea.Identifier) *kea.Lease {
@@ -136,8 +141,13 @@ func (l *leases) add(lease *kea.Lease, now time.Time, known *leases) {
 	old := l.byAddress.get(lease.IPAddress)
 	l.byAddress[lease.IPAddress] = known.byAddress.reuse(lease)
 	l.subnets[lease.SubnetID] = true
+	if lease.State != kea.LeaseStateDefault {
+		return // A declined lease belongs to no device.
+	}
 	for id := range lease.Identifiers() {
-		if k := hashOf(id); lease.State == kea.LeaseStateDefault && (old.State != lease.State || !old.BelongsTo(id)) {
+		indexed := old.State == kea.LeaseStateDefault && old.BelongsTo(id)
+		if !indexed {
+			k := hashOf(id)
 			l.byDevice[k] = append(l.byDevice[k], lease.IPAddress)
 		}
 	}

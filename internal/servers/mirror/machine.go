@@ -43,7 +43,8 @@ func (m *Mirror) ActiveMachine(name string, subnetID uint32, device kea.Identifi
 	if !ok {
 		return nil
 	}
-	return s.machine(kea.Subnet{ID: subnetID}, device, m.family, now, func(_ selection.Site, id kea.Identifier) []kea.Lease { return s.leases.anywhere(id) })
+	inAllSubnets := func(_ selection.Site, id kea.Identifier) []kea.Lease { return s.leases.anywhere(id) }
+	return s.machine(kea.Subnet{ID: subnetID}, device, m.family, now, inAllSubnets)
 }
 
 // LeasedSubnets returns the subnet IDs of a device's active leases on a server.
@@ -62,8 +63,11 @@ func (m *Mirror) LeasedSubnets(name string, device kea.Identifier) (out []uint32
 // It returns nil if the subnet's configuration is unknown.
 func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Family, now time.Time, leasesOf func(selection.Site, kea.Identifier) []kea.Lease) *selection.Machine {
 	site, known := selection.SiteOf(family, s.settings.Configuration, subnet.ID)
-	if !known || subnet.Prefix.IsValid() && site.Subnets[0].Prefix != subnet.Prefix {
+	if !known {
 		return nil
+	}
+	if subnet.Prefix.IsValid() && site.Subnets[0].Prefix != subnet.Prefix {
+		return nil // The configuration describes a different subnet with the same ID.
 	}
 	site.Now = now
 	scopes := []uint32{GlobalSubnetID}
@@ -122,7 +126,7 @@ func (s *server) embedding(device kea.Identifier, scopes []uint32) (out []kea.Id
 func (s *server) addOthers(m *selection.Machine, addresses []netip.Addr) {
 	for _, l := range m.Site.Leases {
 		for _, st := range s.stores {
-			m.Site.Hosts = append(m.Site.Hosts, st.holdersBut(addressKey{l.SubnetID, l.IPAddress}, m.Sends)...)
+			m.Site.Hosts = append(m.Site.Hosts, st.otherHolders(addressKey{l.SubnetID, l.IPAddress}, m.Sends)...)
 		}
 	}
 	for _, a := range addresses {

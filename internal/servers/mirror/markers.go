@@ -32,16 +32,17 @@ type Orphan struct {
 // again later would prefer the old address to the device's newer lease.
 func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, error)) ([]Orphan, error) {
 	var out []Orphan
-	tombstone := m.matching(func(st *store) map[Key]*entry { return st.tombstones }, (*entry).ours)
-	for i, e := range append(tombstone, m.owned()...) {
+	tombstones := m.matching(func(st *store) map[Key]*entry { return st.tombstones }, (*entry).ours)
+	for i, e := range append(tombstones, m.owned()...) {
+		isTombstone := i < len(tombstones)
 		ok, err := exists(e.resource, e.Identifier)
 		switch {
 		case err != nil:
 			return nil, err
 		case ok:
-		case i < len(tombstone) && e.hold != nil && e.IPAddress.IsValid(): // It is restored until its hold ends.
-		case i < len(tombstone):
-			m.forgetTombstones(e)
+		case isTombstone && e.hold != nil && e.IPAddress.IsValid(): // It is restored until its hold ends.
+		case isTombstone:
+			m.forgetTombstone(e)
 		default:
 			o := Orphan{Resource: e.resource, Device: e.Identifier, IPAddress: e.IPAddress, SubnetID: e.SubnetID, Store: e.at}
 			if e.hold != nil {
@@ -106,8 +107,8 @@ func (m *Mirror) matching(list func(*store) map[Key]*entry, matches func(*entry)
 	return out
 }
 
-// forgetTombstones drops a tombstone unless it has been replaced in the meantime.
-func (m *Mirror) forgetTombstones(e storedEntry) {
+// forgetTombstone drops a tombstone unless it has been replaced in the meantime.
+func (m *Mirror) forgetTombstone(e storedEntry) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if st := m.store(e.at); st != nil && st.tombstones[e.key()] == e.entry {

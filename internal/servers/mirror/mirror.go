@@ -92,8 +92,10 @@ func (s Settings) leasesShow(t kea.IdentifierType, subnetID uint32) bool {
 	if t == kea.TypeHWAddress || s.Configuration == nil {
 		return t.InLeases()
 	}
-	outline, known := s.Configuration.Outlines[subnetID]
-	return t.InLeases() && (!known || outline.MatchClientID)
+	if outline, known := s.Configuration.Outlines[subnetID]; known && !outline.MatchClientID {
+		return false
+	}
+	return t.InLeases()
 }
 
 // places returns where the server keeps hosts.

@@ -3,6 +3,7 @@
 package mirror
 
 import (
+	"cmp"
 	"net/netip"
 	"reflect"
 	"slices"
@@ -27,12 +28,12 @@ func (m *Mirror) PutHost(at kea.Store, k Key, r *kea.Reservation, cause string) 
 		if cause == "" {
 			m.addTombstone(at, old)
 		}
-		return m.changesOfMove(old, nil, cause)
+		return m.changesOfHost(old, nil, cause)
 	}
 	now := m.newEntry(kea.HostOf(r))
 	st.put(now)
 	delete(st.tombstones, k)
-	return m.changesOfMove(old, now, cause)
+	return m.changesOfHost(old, now, cause)
 }
 
 // PutBack records a host that was restored after a restart of Kea. It returns false if Kea may have
@@ -59,15 +60,18 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 	return true
 }
 
-// changesOfMove returns the topics that a change of one host affects. The resources that wait for one of its
+// changesOfHost returns the topics that a change of one host affects. The resources that wait for one of its
 // addresses describe the host in their conditions. Its device is affected if the owner has changed or the cause is unknown.
-func (m *Mirror) changesOfMove(old, now *entry, cause string) Changes {
+func (m *Mirror) changesOfHost(old, now *entry, cause string) Changes {
 	var c Changes
-	if old == now || old != nil && now != nil && old.Same(&now.Host) {
+	if old == now {
+		return c
+	}
+	if old != nil && now != nil && old.Same(&now.Host) {
 		return c
 	}
 	if cause == "" {
-		m.addDevice(&c, hwOf(old, now), "")
+		m.addDevice(&c, cmp.Or(old, now).Identifier, "")
 	}
 	for _, e := range []*entry{old, now} {
 		if e != nil {
@@ -87,13 +91,6 @@ func (m *Mirror) changesOfMove(old, now *entry, cause string) Changes {
 	return c
 }
 
-func hwOf(old, now *entry) kea.Identifier {
-	if old != nil {
-		return old.Identifier
-	}
-	return now.Identifier
-}
-
 // addTombstone remembers a reservation of this cluster that has disappeared from all stores of a
 // server, as the basis for restoring it. The caller must hold the lock.
 func (m *Mirror) addTombstone(at kea.Store, e *entry) {
@@ -101,7 +98,9 @@ func (m *Mirror) addTombstone(at kea.Store, e *entry) {
 		return
 	}
 	for name, s := range m.servers {
-		if has := name == at.Server || at.Server == "" && s.settings.Shared; !has || s.contains(e.key()) {
+		sharesStore := at.Server == "" && s.settings.Shared
+		usesStore := name == at.Server || sharesStore
+		if !usesStore || s.contains(e.key()) {
 			continue
 		}
 		if st, ok := s.stores[s.settings.Primary]; ok {
@@ -233,9 +232,13 @@ func (m *Mirror) PutLeasesOf(name string, id kea.Identifier, all []kea.Lease, as
 	defer m.mu.Unlock()
 	var c Changes
 	s, ok := m.servers[name]
-	if ok && !asked.Before(s.leases.asked) && !asked.Before(s.leases.askedOf[id]) { // Otherwise the mirror is more recent.
-		s.leases.putDevice(&c, id, all, asked)
+	if !ok {
+		return c
 	}
+	if asked.Before(s.leases.asked) || asked.Before(s.leases.askedOf[id]) {
+		return c // The mirror is more recent.
+	}
+	s.leases.putDevice(&c, id, all, asked)
 	return c
 }
 

@@ -39,7 +39,10 @@ func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string)
 	if s.putSubnets != nil {
 		s.putSubnets[sub.ID] = put
 	}
-	if old, listed := s.index.byID[sub.ID]; gone && !listed || !gone && old == sub {
+	old, listed := s.index.byID[sub.ID]
+	alreadyDeleted := gone && !listed
+	alreadyListed := !gone && old == sub
+	if alreadyDeleted || alreadyListed {
 		return c
 	}
 	s.subnets = withSubnet(s.subnets, sub.ID, put)

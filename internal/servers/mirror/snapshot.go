@@ -51,7 +51,8 @@ func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 	if s, ok := m.servers[name]; ok {
 		s.putSubnets = map[uint32]*kea.Subnet{}
 		for place, st := range s.stores {
-			if st.snapshots++; st.snapshots == 1 {
+			st.snapshots++
+			if st.snapshots == 1 {
 				st.putDuringSnapshot = map[Key]struct{}{}
 			}
 			snapshot.stores[st] = st.commits
@@ -74,7 +75,8 @@ func (m *Mirror) Abandon(snapshot *Snapshot) {
 // end stops the stores from remembering single reads for the snapshot. The caller must hold the lock.
 func (s *Snapshot) end() {
 	for st := range s.stores {
-		if st.snapshots--; st.snapshots == 0 {
+		st.snapshots--
+		if st.snapshots == 0 {
 			st.putDuringSnapshot = nil
 		}
 	}
@@ -119,7 +121,11 @@ func (m *Mirror) unchanged(at kea.Store, page []kea.Host) []*entry {
 		return out
 	}
 	for i := range page {
-		if e := st.byKey[Key{page[i].SubnetID, page[i].Identifier}]; e != nil && e.Host == page[i] && !e.unread && !e.unreadable {
+		e := st.byKey[Key{page[i].SubnetID, page[i].Identifier}]
+		if e == nil || e.Host != page[i] {
+			continue
+		}
+		if !e.unread && !e.unreadable { // Otherwise the host needs a new entry without these flags.
 			out[i] = e
 		}
 	}
@@ -208,10 +214,17 @@ func (m *Mirror) PossiblyMissed(snapshot *Snapshot, unreadable bool) map[kea.Ope
 		if !ok {
 			continue
 		}
+		rowsSkipped := unreadable && place == kea.TargetDatabase
 		for k, e := range st.byKey {
+			if !e.ours() && !rowsSkipped {
+				continue
+			}
 			_, listed := h.byKey[k]
 			_, read := st.putDuringSnapshot[k]
-			if !e.ours() && (!unreadable || place != kea.TargetDatabase) || listed || read || (s.settings.SubnetsKnown && !snapshot.has(k.SubnetID)) {
+			if listed || read {
+				continue
+			}
+			if s.settings.SubnetsKnown && !snapshot.hasSubnet(k.SubnetID) {
 				continue
 			}
 			out[place] = append(out[place], k)
@@ -220,7 +233,7 @@ func (m *Mirror) PossiblyMissed(snapshot *Snapshot, unreadable bool) map[kea.Ope
 	return out
 }
 
-func (s *Snapshot) has(subnetID uint32) bool {
+func (s *Snapshot) hasSubnet(subnetID uint32) bool {
 	_, ok := s.ids[subnetID]
 	return ok
 }
@@ -251,14 +264,14 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	}
 	maps.DeleteFunc(next.options, func(id uint32, _ kea.SubnetOptions) bool {
 		_, known := settings.Policies[id]
-		return known || !snapshot.has(id)
+		return known || !snapshot.hasSubnet(id)
 	})
 	next.updateMissing(&c, snapshot.subnets, now)
 	next.index = last.index
 	if !slices.Equal(last.subnets, next.subnets) {
 		next.index = indexOf(next.subnets)
 	}
-	maps.DeleteFunc(next.layouts, func(id uint32, _ layout) bool { return !snapshot.has(id) })
+	maps.DeleteFunc(next.layouts, func(id uint32, _ layout) bool { return !snapshot.hasSubnet(id) })
 	compareSettings(&c, last, next)
 	c.Servers = last.settings.Primary != settings.Primary
 	switch {
@@ -326,11 +339,12 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 func (m *Mirror) commitStore(snapshot *Snapshot, place kea.OperationTarget, last *store, s *server) *store {
 	read, isRead := snapshot.hosts[place]
 	shared := place == kea.TargetDatabase && s.settings.Shared
+	stoppedSharing := !shared && last == m.shared
 	st := last
 	switch {
 	case shared && m.shared != nil:
 		st = m.shared
-	case last == nil || !shared && last == m.shared:
+	case last == nil || stoppedSharing:
 		st = newStore()
 		snapshot.stores[st] = 0
 		st.snapshots = 1
@@ -365,7 +379,11 @@ func compareSettings(c *Changes, before, now *server) {
 
 // sameSettings reports whether two settings agree in everything that affects all subnets.
 func sameSettings(a, b Settings) bool {
-	return a.Primary == b.Primary && a.Database == b.Database && a.MayServeOtherDaemon == b.MayServeOtherDaemon && a.SubnetsKnown == b.SubnetsKnown && a.LeasesKnown == b.LeasesKnown &&
+	return a.Primary == b.Primary &&
+		a.Database == b.Database &&
+		a.MayServeOtherDaemon == b.MayServeOtherDaemon &&
+		a.SubnetsKnown == b.SubnetsKnown &&
+		a.LeasesKnown == b.LeasesKnown &&
 		slices.Equal(a.Identifiers, b.Identifiers)
 }
 
@@ -376,11 +394,16 @@ func comparePolicies(c *Changes, before, now *server) {
 	a := before.settings.Configuration
 	b := now.settings.Configuration
 	compared := a != b && a != nil && b != nil
-	all := compared && (!reflect.DeepEqual(a.Globals, b.Globals) || a.AddressesUnique != b.AddressesUnique)
+	all := compared && globalsDiffer(a, b)
+	changed := func(id uint32, p kea.SubnetPolicy) bool {
+		if last, ok := before.settings.Policies[id]; !ok || !reflect.DeepEqual(last, p) {
+			return true
+		}
+		return compared && outlinesDiffer(a, b, id)
+	}
 	networks := map[string]bool{}
 	for id, p := range now.settings.Policies {
-		last, ok := before.settings.Policies[id]
-		if all || !ok || !reflect.DeepEqual(last, p) || compared && (!reflect.DeepEqual(a.Outlines[id], b.Outlines[id]) || a.Selectors[id].IsZero() != b.Selectors[id].IsZero()) {
+		if all || changed(id, p) {
 			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
 			if compared {
 				networks[a.Outlines[id].SharedNetwork] = true
@@ -401,24 +424,37 @@ func comparePolicies(c *Changes, before, now *server) {
 	}
 }
 
+// globalsDiffer reports whether two configurations differ in a setting that applies to all subnets.
+func globalsDiffer(a, b *kea.Configuration) bool {
+	return !reflect.DeepEqual(a.Globals, b.Globals) || a.AddressesUnique != b.AddressesUnique
+}
+
+// outlinesDiffer reports whether two configurations differ in a subnet's outline, or in whether the
+// subnet has a selector.
+func outlinesDiffer(a, b *kea.Configuration, id uint32) bool {
+	return !reflect.DeepEqual(a.Outlines[id], b.Outlines[id]) || a.Selectors[id].IsZero() != b.Selectors[id].IsZero()
+}
+
 // replaceHosts replaces the hosts with the hosts of a snapshot. Hosts that were read individually
 // during the snapshot are kept, and so are the hosts of subnets that are missing for a short time.
 // The latter take at most twice the memory of the largest snapshot, because a server could list
 // different subnets each time.
-func (st *store) replaceHosts(lastSnapshot *hosts, s *server) {
+func (st *store) replaceHosts(next *hosts, s *server) {
 	last := st.hosts
-	st.hosts = lastSnapshot
+	st.hosts = next
 	st.commits++
 	for k := range st.putDuringSnapshot {
-		lastSnapshot.remove(k)
+		next.remove(k)
 		if e := last.byKey[k]; e != nil {
-			lastSnapshot.put(e)
+			next.put(e)
 		}
 	}
 	if missing := s.missingIDs(); len(missing) > 0 {
 		for k, e := range last.byKey {
-			if _, listed := lastSnapshot.byKey[k]; !listed && missing[k.SubnetID] && lastSnapshot.memory < 2*max(s.maxSize, leastRoom) {
-				lastSnapshot.put(e)
+			_, listed := next.byKey[k]
+			hasRoom := next.memory < 2*max(s.maxSize, leastRoom)
+			if !listed && missing[k.SubnetID] && hasRoom {
+				next.put(e)
 			}
 		}
 	}

@@ -73,7 +73,9 @@ func (m *Mirror) Overlapping(name string, prefix netip.Prefix) (out []kea.Subnet
 	for bits := range prefix.Bits() + 1 {
 		outer := netip.PrefixFrom(prefix.Addr(), bits).Masked()
 		for _, sub := range s.index.from(outer) {
-			if sub.Prefix != outer && (bits < prefix.Bits() || !prefix.Contains(sub.Prefix.Addr())) {
+			// Only the last round, in which outer is the prefix itself, collects the subnets inside the prefix.
+			inside := bits == prefix.Bits() && prefix.Contains(sub.Prefix.Addr())
+			if sub.Prefix != outer && !inside {
 				break
 			}
 			out = append(out, sub)

@@ -35,7 +35,7 @@ func (s *server) resolve(ref kea.SubnetRef) (kea.Subnet, bool) {
 	return kea.Subnet{}, false
 }
 
-func names(ref kea.SubnetRef, sub kea.Subnet) bool {
+func refersTo(ref kea.SubnetRef, sub kea.Subnet) bool {
 	if ref.Prefix.IsValid() {
 		return sub.Prefix == ref.Prefix
 	}
@@ -46,7 +46,7 @@ func names(ref kea.SubnetRef, sub kea.Subnet) bool {
 // listing.
 func (s *server) checkMissing(ref kea.SubnetRef) error {
 	for sub := range s.missing {
-		if names(ref, sub) {
+		if refersTo(ref, sub) {
 			return fmt.Errorf("Kea does not list %s any more: %w", ref, ErrSubnetMissing)
 		}
 	}
@@ -56,8 +56,8 @@ func (s *server) checkMissing(ref kea.SubnetRef) error {
 // updateMissing records which subnets the next snapshot lacks, and adds the subnets that were added
 // or removed to the changes. A subnet that is missing for a short time does not count as removed.
 func (s *server) updateMissing(c *Changes, next []kea.Subnet, now time.Time) {
-	before := set(s.subnets)
-	after := set(next)
+	before := subnetSet(s.subnets)
+	after := subnetSet(next)
 	ids := map[uint32]struct{}{}
 	prefixes := map[netip.Prefix]struct{}{}
 	for _, sub := range s.subnets {
@@ -77,7 +77,9 @@ func (s *server) updateMissing(c *Changes, next []kea.Subnet, now time.Time) {
 	for sub, since := range s.missing {
 		_, sameID := ids[sub.ID]
 		_, samePrefix := prefixes[sub.Prefix]
-		if sameID || samePrefix || now.Sub(since) >= SubnetGrace || len(s.missing) > maxMissing {
+		replaced := sameID || samePrefix
+		graceEnded := now.Sub(since) >= SubnetGrace
+		if replaced || graceEnded || len(s.missing) > maxMissing {
 			delete(s.missing, sub)
 			c.subnet(sub)
 		}
@@ -88,7 +90,7 @@ func (s *server) updateMissing(c *Changes, next []kea.Subnet, now time.Time) {
 // maxMissing limits the number of missing subnets to the number that a server can have.
 const maxMissing = 100_000
 
-func set(subnets []kea.Subnet) map[kea.Subnet]struct{} {
+func subnetSet(subnets []kea.Subnet) map[kea.Subnet]struct{} {
 	out := make(map[kea.Subnet]struct{}, len(subnets))
 	for _, sub := range subnets {
 		out[sub] = struct{}{}

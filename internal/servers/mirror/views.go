@@ -177,7 +177,12 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 	var machine *selection.Machine
 	isDevice := func(id kea.Identifier) bool { return id == q.Device }
 	// A subnet's host may repeat the address of the machine's own global host.
-	isMachine := func(id kea.Identifier) bool { return isDevice(id) || machine != nil && machine.Sends(id) }
+	isMachine := func(id kea.Identifier) bool {
+		if isDevice(id) {
+			return true
+		}
+		return machine != nil && machine.Sends(id)
+	}
 	for i := range views {
 		v := &views[i]
 		if !v.SubnetFound {
@@ -192,10 +197,10 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 			}
 		}
 		for _, a := range addresses {
-			v.Holders = append(v.Holders, st.holdersBut(addressKey{v.Subnet.ID, a}, isDevice)...)
+			v.Holders = append(v.Holders, st.otherHolders(addressKey{v.Subnet.ID, a}, isDevice)...)
 			v.Holders = append(v.Holders, st.lostHolder(addressKey{v.Subnet.ID, a}, q.Device)...)
 			if v.Settings.Policies[v.Subnet.ID].ReservationsGlobal {
-				v.Holders = append(v.Holders, st.holdersBut(addressKey{GlobalSubnetID, a}, isMachine)...)
+				v.Holders = append(v.Holders, st.otherHolders(addressKey{GlobalSubnetID, a}, isMachine)...)
 			}
 			switch l, ok := s.leases.byAddress.find(a); {
 			case !ok:
@@ -203,7 +208,7 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 				v.Occupants = append(v.Occupants, l)
 			case !l.Active(now):
 			case l.BelongsTo(q.Device):
-				if c := v.Settings.Configuration; l.SubnetID != v.Subnet.ID && (c == nil || !slices.Contains(c.NetworkOf(v.Subnet.ID), l.SubnetID)) {
+				if !v.inNetwork(l.SubnetID) {
 					v.Stranded = append(v.Stranded, l)
 				}
 			case v.Anonymous || l.MayBelongTo(q.Device):
@@ -213,6 +218,15 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 			}
 		}
 	}
+}
+
+// inNetwork reports whether a subnet is the view's subnet, or is known to be in the same shared network.
+func (v *View) inNetwork(subnetID uint32) bool {
+	if subnetID == v.Subnet.ID {
+		return true
+	}
+	c := v.Settings.Configuration
+	return c != nil && slices.Contains(c.NetworkOf(v.Subnet.ID), subnetID)
 }
 
 // GlobalSubnetID is the subnet-id of global reservations.
@@ -292,7 +306,8 @@ func (m *Mirror) Canary(at kea.Store, k Key) (Key, bool) {
 			if other == k || e.unreadable {
 				continue
 			}
-			if seen++; seen == 1 || other.less(canary) {
+			seen++
+			if seen == 1 || other.less(canary) {
 				canary = other
 			}
 			if seen == maxCanaries {

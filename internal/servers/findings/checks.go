@@ -9,16 +9,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A need returns the reason why a check cannot run on a server, or "".
-type need func(*Server) string
+// A reasonFunc returns the reason why an input of a check is unknown for a server, or "".
+type reasonFunc func(*Server) string
 
 // A check examines one server.
 type check struct {
-	code  string
-	needs []need
-	// wants are needs without which the check runs, but may miss problems.
-	wants []need
-	run   func(*Server) []Finding
+	code string
+	// skipReasons cover the inputs without which the check cannot run.
+	skipReasons []reasonFunc
+	// partialReasons cover the inputs without which the check runs, but may miss problems.
+	partialReasons []reasonFunc
+	run            func(*Server) []Finding
 	// success is the message if run returns nothing.
 	success string
 	// inStatus makes Warnings run the check. The check must be cheap, its messages must not change
@@ -38,10 +39,10 @@ var dhcp4, dhcp6 = new(kea.DHCPv4), new(kea.DHCPv6)
 
 // A comparison examines two servers that should have the same content.
 type comparison struct {
-	code    string
-	needs   []need
-	run     func(pair) []Finding
-	success string
+	code        string
+	skipReasons []reasonFunc
+	run         func(pair) []Finding
+	success     string
 }
 
 // A SetCheck examines the servers of one family together.
@@ -56,120 +57,174 @@ var checks = []check{
 	{code: "connection", run: checkConnection},
 	{code: "tls", run: checkTLS},
 	{code: "login", run: checkLogin},
-	{code: "version", needs: []need{answer}, run: checkVersion, inHealthy: true},
+	{code: "version", skipReasons: []reasonFunc{whyNoAnswer}, run: checkVersion, inHealthy: true},
 	{
-		code:    "control-sockets",
-		needs:   []need{answer, configuration},
-		run:     checkControlSockets,
-		success: "the control sockets meet the security requirements of Kea 3.1 and newer",
-	},
-	{code: "hooks", needs: []need{answer}, run: checkHooks, success: "host_cmds, subnet_cmds and lease_cmds are loaded"},
-	{
-		code:      "serving",
-		needs:     []need{answer},
-		wants:     []need{configuration},
-		run:       CheckServing,
-		inHealthy: true,
-		success:   "Kea listens for DHCP requests",
-	},
-	{code: "configuration", needs: []need{answer}, run: checkConfiguration, inStatus: true, success: "the configuration is readable"},
-	{code: "snapshot", needs: []need{answer}, wants: []need{wholeDatabase}, run: checkSnapshot},
-	{code: "clock", needs: []need{answer}, run: checkClock, inStatus: true, success: "the clocks differ by less than a minute"},
-	{code: "storage", needs: []need{answer, storage}, run: checkStorage, inHealthy: true, inStatus: true},
-	{code: "restart", needs: []need{answer, configuration}, run: checkRestart},
-	{
-		code:     "reservation-settings",
-		needs:    []need{answer, configuration},
-		run:      checkReservationSettings,
-		inStatus: true,
-		success:  "Kea looks up reservations by hardware address in every subnet",
+		code:        "control-sockets",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration},
+		run:         checkControlSockets,
+		success:     "the control sockets meet the security requirements of Kea 3.1 and newer",
 	},
 	{
-		code:    "ignored-reservations",
-		needs:   []need{answer, configuration, hosts},
-		wants:   []need{wholeDatabase},
-		run:     checkIgnoredReservations,
-		success: "no setting makes Kea ignore an existing reservation",
+		code:        "hooks",
+		skipReasons: []reasonFunc{whyNoAnswer},
+		run:         checkHooks,
+		success:     "host_cmds, subnet_cmds and lease_cmds are loaded",
 	},
 	{
-		code:    "reservation-selection",
-		needs:   []need{answer, configuration, hosts},
-		wants:   []need{wholeDatabase, leases},
-		run:     checkSelection,
-		success: "no reservation hides another reservation or leaves its client without an address",
+		code:           "serving",
+		skipReasons:    []reasonFunc{whyNoAnswer},
+		partialReasons: []reasonFunc{whyNoConfiguration},
+		run:            CheckServing,
+		inHealthy:      true,
+		success:        "Kea listens for DHCP requests",
 	},
 	{
-		code:    "match-client-id",
-		needs:   []need{answer, configuration},
-		run:     checkMatchClientID,
-		only:    dhcp4,
-		success: "Kea identifies clients by hardware address in every subnet",
+		code:        "configuration",
+		skipReasons: []reasonFunc{whyNoAnswer},
+		run:         checkConfiguration,
+		inStatus:    true,
+		success:     "the configuration is readable",
 	},
 	{
-		code:     "mac-sources",
-		needs:    []need{answer, configuration},
-		run:      checkMACSources,
-		only:     dhcp6,
-		inStatus: true,
-		success:  "Kea takes a client's hardware address from its DUID and from relay option 79",
-	},
-	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, inHealthy: true, success: "no subnets overlap"},
-	{
-		code:      "undefined-classes",
-		needs:     []need{answer, configuration},
-		run:       checkClasses,
-		inHealthy: true,
-		success:   "shared networks, subnets and pools name only usable client classes",
+		code:           "snapshot",
+		skipReasons:    []reasonFunc{whyNoAnswer},
+		partialReasons: []reasonFunc{whyNoDatabase},
+		run:            checkSnapshot,
 	},
 	{
-		code:    "options",
-		needs:   []need{answer, document},
-		wants:   []need{hosts, wholeDatabase},
-		run:     checkOptions,
-		success: "clients receive every option as it is written",
+		code:        "clock",
+		skipReasons: []reasonFunc{whyNoAnswer},
+		run:         checkClock,
+		inStatus:    true,
+		success:     "the clocks differ by less than a minute",
 	},
 	{
-		code:    "full-pools",
-		needs:   []need{answer, configuration, hosts, leases},
-		wants:   []need{wholeDatabase},
-		run:     checkPools,
-		only:    dhcp4,
-		success: "every pool is less than 90% full",
+		code:        "storage",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoStorage},
+		run:         checkStorage,
+		inHealthy:   true,
+		inStatus:    true,
+	},
+	{code: "restart", skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration}, run: checkRestart},
+	{
+		code:        "reservation-settings",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration},
+		run:         checkReservationSettings,
+		inStatus:    true,
+		success:     "Kea looks up reservations by hardware address in every subnet",
 	},
 	{
-		code:    "duplicate-addresses",
-		needs:   []need{answer, hosts},
-		wants:   []need{wholeDatabase},
-		run:     checkDuplicates,
-		success: "no address is reserved for two clients",
-	},
-	{code: "ha-state", needs: []need{answer}, run: checkHAState, inHealthy: true, success: notHA},
-	{
-		code:      "ha-server-name",
-		needs:     []need{answer, configuration},
-		run:       checkHAServerName,
-		inHealthy: true,
-		inStatus:  true,
-		success:   "no subnet lacks an ha-server-name that it needs",
+		code:           "ignored-reservations",
+		skipReasons:    []reasonFunc{whyNoAnswer, whyNoConfiguration, whyNoHosts},
+		partialReasons: []reasonFunc{whyNoDatabase},
+		run:            checkIgnoredReservations,
+		success:        "no setting makes Kea ignore an existing reservation",
 	},
 	{
-		code:      "unreadable-rows",
-		needs:     []need{answer, hosts},
-		wants:     []need{wholeDatabase},
-		run:       checkUnreadable,
-		inHealthy: true,
-		inStatus:  true,
-		success:   "every reservation is readable",
+		code:           "reservation-selection",
+		skipReasons:    []reasonFunc{whyNoAnswer, whyNoConfiguration, whyNoHosts},
+		partialReasons: []reasonFunc{whyNoDatabase, whyNoLeases},
+		run:            checkSelection,
+		success:        "no reservation hides another reservation or leaves its client without an address",
+	},
+	{
+		code:        "match-client-id",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration},
+		run:         checkMatchClientID,
+		only:        dhcp4,
+		success:     "Kea identifies clients by hardware address in every subnet",
+	},
+	{
+		code:        "mac-sources",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration},
+		run:         checkMACSources,
+		only:        dhcp6,
+		inStatus:    true,
+		success:     "Kea takes a client's hardware address from its DUID and from relay option 79",
+	},
+	{
+		code:        "overlapping-subnets",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoSubnets},
+		run:         checkOverlaps,
+		inHealthy:   true,
+		success:     "no subnets overlap",
+	},
+	{
+		code:        "undefined-classes",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration},
+		run:         checkClasses,
+		inHealthy:   true,
+		success:     "shared networks, subnets and pools name only usable client classes",
+	},
+	{
+		code:           "options",
+		skipReasons:    []reasonFunc{whyNoAnswer, whyNoDocument},
+		partialReasons: []reasonFunc{whyNoHosts, whyNoDatabase},
+		run:            checkOptions,
+		success:        "clients receive every option as it is written",
+	},
+	{
+		code:           "full-pools",
+		skipReasons:    []reasonFunc{whyNoAnswer, whyNoConfiguration, whyNoHosts, whyNoLeases},
+		partialReasons: []reasonFunc{whyNoDatabase},
+		run:            checkPools,
+		only:           dhcp4,
+		success:        "every pool is less than 90% full",
+	},
+	{
+		code:           "duplicate-addresses",
+		skipReasons:    []reasonFunc{whyNoAnswer, whyNoHosts},
+		partialReasons: []reasonFunc{whyNoDatabase},
+		run:            checkDuplicates,
+		success:        "no address is reserved for two clients",
+	},
+	{code: "ha-state", skipReasons: []reasonFunc{whyNoAnswer}, run: checkHAState, inHealthy: true, success: notHA},
+	{
+		code:        "ha-server-name",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration},
+		run:         checkHAServerName,
+		inHealthy:   true,
+		inStatus:    true,
+		success:     "no subnet lacks an ha-server-name that it needs",
+	},
+	{
+		code:           "unreadable-rows",
+		skipReasons:    []reasonFunc{whyNoAnswer, whyNoHosts},
+		partialReasons: []reasonFunc{whyNoDatabase},
+		run:            checkUnreadable,
+		inHealthy:      true,
+		inStatus:       true,
+		success:        "every reservation is readable",
 	},
 }
 
 const codePartner = "ha-partner"
 
 var comparisons = []comparison{
-	{"subnets-differ", []need{answer, subnets}, compareSubnets, "the servers have the same subnets"},
-	{"subnet-ids-differ", []need{answer, subnets}, compareSubnetIDs, "each subnet has the same ID on all servers"},
-	{"pools-differ", []need{answer, configuration, subnets}, comparePools, "no pools differ between high-availability partners"},
-	{"reservations-differ", []need{answer, subnets, hosts, wholeDatabase}, compareReservations, "the servers have the same reservations"},
+	{
+		code:        "subnets-differ",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoSubnets},
+		run:         compareSubnets,
+		success:     "the servers have the same subnets",
+	},
+	{
+		code:        "subnet-ids-differ",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoSubnets},
+		run:         compareSubnetIDs,
+		success:     "each subnet has the same ID on all servers",
+	},
+	{
+		code:        "pools-differ",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoConfiguration, whyNoSubnets},
+		run:         comparePools,
+		success:     "no pools differ between high-availability partners",
+	},
+	{
+		code:        "reservations-differ",
+		skipReasons: []reasonFunc{whyNoAnswer, whyNoSubnets, whyNoHosts, whyNoDatabase},
+		run:         compareReservations,
+		success:     "the servers have the same reservations",
+	},
 }
 
 // Codes returns the codes of a family's checks, in the order in which Check reports them.
@@ -216,7 +271,7 @@ func Check(servers []*Server, more ...SetCheck) []Finding {
 }
 
 func (c check) runOn(s *Server) []Finding {
-	if reason := unmet(c.needs, s); reason != "" {
+	if reason := firstReason(c.skipReasons, s); reason != "" {
 		return report(Skipped, "%s", reason)
 	}
 	found := c.run(s)
@@ -227,7 +282,7 @@ func (c check) runOn(s *Server) []Finding {
 			found[i].InSetup = false
 		}
 	}
-	if reason := unmet(c.wants, s); reason != "" {
+	if reason := firstReason(c.partialReasons, s); reason != "" {
 		found = append(found, report(Skipped, "checked in part, because %s", reason)...)
 	}
 	return orPassed(found, c.success)
@@ -236,14 +291,17 @@ func (c check) runOn(s *Server) []Finding {
 func (c comparison) runOn(servers []*Server) []Finding {
 	var out []Finding
 	for _, s := range servers {
-		if reason := unmet(c.needs, s); reason != "" && (len(servers) > 1 || s.Err != nil) {
+		if len(servers) == 1 && s.Err == nil {
+			continue // A single server needs no comparison.
+		}
+		if reason := firstReason(c.skipReasons, s); reason != "" {
 			out = append(out, report(Skipped, "%s: %s", s.Name, reason)...)
 		}
 	}
 	if missing := missingPartners(servers); len(out) == 0 && len(missing) > 0 {
 		out = report(Skipped, "the partner %s was not given", FirstFew(missing))
 	}
-	readable := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool { return unmet(c.needs, s) != "" })
+	readable := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool { return firstReason(c.skipReasons, s) != "" })
 	for _, p := range pairsOf(readable) {
 		out = append(out, c.run(p)...)
 	}
@@ -268,9 +326,10 @@ func orPassed(found []Finding, success string) []Finding {
 	return found
 }
 
-func unmet(needs []need, s *Server) string {
-	for _, n := range needs {
-		if reason := n(s); reason != "" {
+// firstReason returns the first reason that applies to a server, or "".
+func firstReason(reasons []reasonFunc, s *Server) string {
+	for _, why := range reasons {
+		if reason := why(s); reason != "" {
 			return reason
 		}
 	}
@@ -280,46 +339,46 @@ func unmet(needs []need, s *Server) string {
 // NotRead ends the message of each check that is skipped because its server could not be read.
 const NotRead = "the server could not be read"
 
-func answer(s *Server) string {
+func whyNoAnswer(s *Server) string {
 	if s.Err != nil {
 		return NotRead
 	}
 	return ""
 }
 
-func configuration(s *Server) string {
+func whyNoConfiguration(s *Server) string {
 	if s.Configuration == nil {
 		return "the configuration could not be read"
 	}
 	return ""
 }
 
-func document(s *Server) string {
-	if s.Configuration == nil || s.Configuration.Document == nil {
+func whyNoDocument(s *Server) string {
+	if !s.hasDocument() {
 		return "the configuration could not be read"
 	}
 	return ""
 }
 
-func wholeDatabase(s *Server) string {
+func whyNoDatabase(s *Server) string {
 	if s.DatabaseErr != nil {
 		return s.DatabaseErr.Error()
 	}
 	return ""
 }
 
-func storage(s *Server) string {
+func whyNoStorage(s *Server) string {
 	if s.Storage == "" && s.StorageErr == nil {
 		return "the storage of reservations could not be determined"
 	}
 	return ""
 }
 
-func subnets(s *Server) string { return unreadable("subnets", s.SubnetsErr) }
-func hosts(s *Server) string   { return unreadable("reservations", s.HostsErr) }
-func leases(s *Server) string  { return unreadable("leases", s.LeasesErr) }
+func whyNoSubnets(s *Server) string { return whyUnreadable("subnets", s.SubnetsErr) }
+func whyNoHosts(s *Server) string   { return whyUnreadable("reservations", s.HostsErr) }
+func whyNoLeases(s *Server) string  { return whyUnreadable("leases", s.LeasesErr) }
 
-func unreadable(objects string, err error) string {
+func whyUnreadable(objects string, err error) string {
 	if err == nil {
 		return ""
 	}

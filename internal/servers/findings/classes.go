@@ -44,36 +44,44 @@ func UnusableClasses(globals kea.Globals, subnet kea.Outline, network []string) 
 			})
 		}
 	}
-	out = append(out, unusable(globals, subnet.Admitted, true, noClient)...)
+	out = append(out, unusable(globals, subnet.Admitted, admittedList, noClient)...)
 	if len(out) > 0 && len(out) == len(subnet.Admitted) {
 		out[0].ServesNobody = !early
 	}
 	if len(network) > 0 {
-		found := unusable(globals, network, true, fmt.Sprintf("it admits no client to shared network %q", subnet.SharedNetwork))
+		found := unusable(globals, network, admittedList, fmt.Sprintf("it admits no client to shared network %q", subnet.SharedNetwork))
 		if len(found) == len(network) {
 			found[len(found)-1].ServesNobody = !globals.EarlyLookup
 		}
 		out = append(out, found...)
 	}
-	out = append(out, unusable(globals, subnet.Additional, false, noSettings)...)
+	out = append(out, unusable(globals, subnet.Additional, additionalList, noSettings)...)
 	for _, p := range subnet.Pools {
 		if len(p.Admitted) > 0 {
 			effect := fmt.Sprintf("it admits to pool %s only clients whose reservation names it", p.Range)
-			for _, c := range unusable(globals, p.Admitted, true, effect) {
+			for _, c := range unusable(globals, p.Admitted, admittedList, effect) {
 				c.guardsPool = true
 				out = append(out, c)
 			}
 		}
-		out = append(out, unusable(globals, p.Additional, false, noSettings)...)
+		out = append(out, unusable(globals, p.Additional, additionalList, noSettings)...)
 	}
 	return out
 }
 
-// unusable returns the unusable classes of a list. admits is whether the list is client-classes.
-func unusable(globals kea.Globals, classes []string, admits bool, effect string) []UnusableClass {
+// A classList is a setting that lists client classes.
+type classList int
+
+const (
+	admittedList   classList = iota // client-classes
+	additionalList                  // evaluate-additional-classes
+)
+
+// unusable returns the unusable classes of a list.
+func unusable(globals kea.Globals, classes []string, list classList, effect string) []UnusableClass {
 	var out []UnusableClass
 	for _, class := range classes {
-		if admits && globals.Classes[class].OnlyAdditional {
+		if list == admittedList && globals.Classes[class].OnlyAdditional {
 			out = append(out, UnusableClass{Class: class, Problem: "has only-in-additional-list", Effect: effect})
 		} else if !globals.Defines(class) {
 			out = append(out, UnusableClass{Class: class, Problem: "is not defined", Effect: effect})
@@ -114,7 +122,7 @@ func checkClasses(s *Server) []Finding {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.NetworkClasses)) {
-		add("shared network "+name, unusable(c.Globals, c.NetworkClasses[name].Additional, false, noSettings))
+		add("shared network "+name, unusable(c.Globals, c.NetworkClasses[name].Additional, additionalList, noSettings))
 	}
 	var out []Finding
 	for _, sub := range s.sortedSubnets() {

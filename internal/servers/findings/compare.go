@@ -38,7 +38,10 @@ func pairsOf(servers []*Server) []pair {
 	if len(servers) == 0 {
 		return nil
 	}
-	reference := servers[max(0, slices.IndexFunc(servers, func(s *Server) bool { return paired[s] }))]
+	reference := servers[0]
+	if i := slices.IndexFunc(servers, func(s *Server) bool { return paired[s] }); i >= 0 {
+		reference = servers[i]
+	}
 	for _, s := range servers {
 		if !paired[s] && s != reference {
 			out = append(out, pair{a: reference, b: s})
@@ -61,10 +64,13 @@ func (p pair) severity() Severity {
 // hub shares only the subnets that name its relationship with that server.
 func (s *Server) subnetsFor(other *Server) map[netip.Prefix]uint32 {
 	r, partners := s.relationWith(other)
+	isHub := len(s.HA) > 1
 	out := map[netip.Prefix]uint32{}
 	for _, sub := range s.sortedSubnets() {
-		if partners && len(s.HA) > 1 && s.Configuration != nil {
-			if name := s.Configuration.Subnets[sub.ID].HAServerName; name != "" && name != r.ServerName && name != r.PeerName {
+		if partners && isHub && s.Configuration != nil {
+			name := s.Configuration.Subnets[sub.ID].HAServerName
+			namesRelationship := name == r.ServerName || name == r.PeerName
+			if name != "" && !namesRelationship {
 				continue
 			}
 		}
@@ -159,7 +165,9 @@ func comparePools(p pair) []Finding {
 	}
 	var items []string
 	for _, sub := range p.commonSubnets() {
-		if a, b := pools(p.a, sub.a), pools(p.b, sub.b); a != b {
+		a := pools(p.a, sub.a)
+		b := pools(p.b, sub.b)
+		if a != b {
 			items = append(items, fmt.Sprintf("%s has %s on %s and %s on %s", sub.prefix, a, p.a.Name, b, p.b.Name))
 		}
 	}

@@ -77,8 +77,10 @@ func checkTLS(s *Server) []Finding {
 }
 
 func checkLogin(s *Server) []Finding {
-	switch rejected, unauthorized := errors.AsType[*kea.UnauthorizedError](s.Err); {
-	case unauthorized && rejected.Status == http.StatusUnauthorized && !s.HasLogin && rejected.Hint != "":
+	rejected, unauthorized := errors.AsType[*kea.UnauthorizedError](s.Err)
+	loginMissing := unauthorized && rejected.Status == http.StatusUnauthorized && !s.HasLogin
+	switch {
+	case loginMissing && rejected.Hint != "":
 		return report(Error, "Kea requires a user name and a password (HTTP 401); %s", rejected.Hint)
 	case unauthorized:
 		return []Finding{{
@@ -171,7 +173,7 @@ func checkHooks(s *Server) []Finding {
 		Message:  "required hook libraries are not loaded",
 		Remedy:   "add them to hooks-libraries in " + s.file() + " and reload Kea; if they are loaded, allow the account their commands",
 		Paste:    strings.Join(libraries, ", "),
-		InSetup:  document(s) == "" && s.hookLines() != nil,
+		InSetup:  s.hasDocument() && s.hookLines() != nil,
 	})
 	if s.Capabilities.HostCache && s.Storage == kea.TargetDatabase {
 		out = append(out, Finding{
@@ -217,7 +219,7 @@ func checkSnapshot(s *Server) []Finding {
 	case s.SnapshotErr != nil:
 		return report(Error, "%v", s.SnapshotErr)
 	case s.HostsErr != nil:
-		return report(Skipped, "%s", hosts(s))
+		return report(Skipped, "%s", whyNoHosts(s))
 	}
 	read := Count(len(s.Hosts[kea.TargetMemory])+len(s.Hosts[kea.TargetDatabase]), "reservation")
 	if s.SubnetsErr == nil {

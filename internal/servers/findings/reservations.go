@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // Parts of Kea's configuration that make Kea honor reservations.
@@ -30,7 +31,7 @@ func checkReservationSettings(s *Server) []Finding {
 			Message:  "host-reservation-identifiers does not include hw-address, so Kea ignores all reservations by MAC address",
 			Remedy:   "add hw-address in Kea's configuration",
 			Paste:    s.identifiersWith(kea.TypeHWAddress),
-			InSetup:  document(s) == "",
+			InSetup:  s.hasDocument(),
 		})
 	}
 	if s.Family == kea.DHCPv6 && !s.looksUp(kea.TypeDUID) {
@@ -89,7 +90,7 @@ func checkIgnoredReservations(s *Server) []Finding {
 		case !s.looksUp(h.Identifier.Type):
 			byType = append(byType, describeHost(h))
 			types[h.Identifier.Type] = true
-		case h.SubnetID == 0:
+		case h.SubnetID == mirror.GlobalSubnetID:
 			if !usesGlobal && !s.Configuration.Globals.EarlyLookup {
 				global = append(global, describeHost(h))
 			}
@@ -131,12 +132,13 @@ func checkMatchClientID(s *Server) []Finding {
 	for _, h := range s.AllHosts() {
 		reserved[h.SubnetID] = true
 	}
-	matching := func(hasReservations bool) []string {
-		return s.subnetsWith(func(id uint32, p kea.SubnetPolicy) bool {
-			has := reserved[id] || reserved[0] && p.ReservationsGlobal || s.HostsErr != nil || s.DatabaseErr != nil
-			return s.Configuration.Outlines[id].MatchClientID && has == hasReservations
-		})
-	}
+	hostsUnknown := s.HostsErr != nil || s.DatabaseErr != nil
+	matchesClientID := func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.Outlines[id].MatchClientID }
+	affected := s.subnetsWith(func(id uint32, p kea.SubnetPolicy) bool {
+		usesGlobalHosts := p.ReservationsGlobal && reserved[mirror.GlobalSubnetID]
+		mayHaveHosts := reserved[id] || usesGlobalHosts || hostsUnknown
+		return mayHaveHosts && matchesClientID(id, p)
+	})
 	f := Finding{
 		Severity: Warning,
 		Message: "match-client-id is true for %s, so a machine whose firmware and operating system send different client IDs " +
@@ -146,10 +148,10 @@ func checkMatchClientID(s *Server) []Finding {
 			"and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs",
 		Paste: `"match-client-id": false`,
 	}
-	if affected := matching(true); len(affected) > 0 {
+	if len(affected) > 0 {
 		return naming(affected, f)
 	}
-	return naming(matching(false), Finding{
+	return naming(s.subnetsWith(matchesClientID), Finding{
 		Severity: Info,
 		Message:  "match-client-id is true for %s, which matters only once machines with a reservation boot from the network",
 	})
@@ -164,8 +166,10 @@ func checkMACSources(s *Server) []Finding {
 		return nil
 	}
 	f := Finding{Severity: Info, Remedy: "add the missing sources in " + s.file() + ", or use the default", Paste: `"mac-sources": ["any"]`}
+	duid := slices.Contains(sources, "duid")
 	// config-get returns client-link-addr-option for its alias rfc6939 too.
-	switch duid, relay := slices.Contains(sources, "duid"), slices.Contains(sources, "client-link-addr-option"); {
+	relay := slices.Contains(sources, "client-link-addr-option")
+	switch {
 	case duid && relay:
 		return nil
 	case duid:
@@ -215,11 +219,14 @@ func checkDuplicates(s *Server) []Finding {
 func (s *Server) duplicatesOfGlobals(holders map[addressKey][]holder) []Finding {
 	var items []string
 	for _, h := range s.AllHosts() {
-		if h.SubnetID == 0 || s.Configuration != nil && !s.Configuration.Subnets[h.SubnetID].ReservationsGlobal {
+		if h.SubnetID == mirror.GlobalSubnetID {
 			continue
 		}
+		if s.Configuration != nil && !s.Configuration.Subnets[h.SubnetID].ReservationsGlobal {
+			continue // Kea ignores global reservations in this subnet.
+		}
 		for _, a := range h.Addresses() {
-			for _, global := range holders[addressKey{0, a}] {
+			for _, global := range holders[addressKey{mirror.GlobalSubnetID, a}] {
 				if machineOf(global.Identifier) != machineOf(h.Identifier) {
 					items = append(items, describeHost(h)+", and "+describeHost(global.Host))
 				}

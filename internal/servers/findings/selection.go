@@ -15,9 +15,10 @@ import (
 // and reservations because of which a client gets no address.
 func checkSelection(s *Server) []Finding {
 	subnetsOf := s.expectedSubnets()
+	inMemory := kea.Store{Server: s.Name, Place: kea.TargetMemory}
 	var hidden, silencing []string
 	for store, h := range s.AllHosts() {
-		if store == kea.TargetDatabase && s.Mirror.HasHost(kea.Store{Server: s.Name, Place: kea.TargetMemory}, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
+		if store == kea.TargetDatabase && s.Mirror.HasHost(inMemory, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
 			continue // A database row behind a copy in memory is checked as that copy.
 		}
 		var machines []*selection.Machine
@@ -57,10 +58,13 @@ func PreferredTo(h *kea.Host, machines ...*selection.Machine) (winner *kea.Reser
 			})
 			got := selection.Predict(site, client)
 			// Kea also fails to serve a global address if a host without an address hides it. That host is the cause.
-			if !got.Served() && !site.Subnets[0].Prefix.Contains(h.IPAddress) {
-				silences = silences || selection.Predict(site.Without(h.SubnetID, h.Identifier), client).Served()
+			mayBeCause := !got.Served() && !site.Subnets[0].Prefix.Contains(h.IPAddress)
+			if mayBeCause && !silences {
+				silences = selection.Predict(site.Without(h.SubnetID, h.Identifier), client).Served()
 			}
-			used = used || got.Uses(h.SubnetID, h.Identifier) || got.TakesFrom(site, new(h.Reservation()))
+			if !used {
+				used = got.Uses(h.SubnetID, h.Identifier) || got.TakesFrom(site, new(h.Reservation()))
+			}
 			if got[0].Host != nil {
 				winner = got[0].Host
 			}
@@ -98,5 +102,11 @@ func (s *Server) expectedSubnets() func(*kea.Host) []uint32 {
 // hosts that the settings disable.
 func honors(site selection.Site, h *kea.Host) bool {
 	sub := site.Subnets[0]
-	return slices.Contains(site.Identifiers, h.Identifier.Type.String()) && (h.SubnetID == 0 && sub.Global || h.SubnetID != 0 && sub.Honors(h.IPAddress))
+	if !slices.Contains(site.Identifiers, h.Identifier.Type.String()) {
+		return false
+	}
+	if h.SubnetID == mirror.GlobalSubnetID {
+		return sub.Global
+	}
+	return sub.Honors(h.IPAddress)
 }

@@ -33,12 +33,16 @@ func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outl
 	}
 	var lowest uint32
 	for id, other := range c.Selectors {
-		if id == sub.ID || found && id > lowest {
+		foundLowerRival := found && id > lowest
+		if id == sub.ID || foundLowerRival {
 			continue
 		}
 		clients := selector.Overlap(other)
-		if clients == "" || outline.SharedNetwork != "" && outline.SharedNetwork == c.Outlines[id].SharedNetwork {
+		if clients == "" {
 			continue
+		}
+		if outline.SharedNetwork != "" && outline.SharedNetwork == c.Outlines[id].SharedNetwork {
+			continue // The subnets of a shared network serve their clients together.
 		}
 		rival := kea.Subnet{ID: id, Prefix: c.Subnets[id].Prefix}
 		contest := Contest{rival, sub, clients}
@@ -48,7 +52,8 @@ func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outl
 			first = outline
 		}
 		// A subnet with client classes passes the other clients on.
-		if rival.Prefix.IsValid() && len(first.Admitted)+len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0 {
+		admitsAll := len(first.Admitted) == 0 && len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0
+		if rival.Prefix.IsValid() && admitsAll {
 			out = contest
 			found = true
 			lowest = id
@@ -67,7 +72,7 @@ func LostContest(c *kea.Configuration, sub kea.Subnet) string {
 
 // checkSelectors needs the Document, which only the commands read, because its cost is quadratic.
 func checkSelectors(s *Server) []Finding {
-	if document(s) != "" {
+	if !s.hasDocument() {
 		return nil
 	}
 	var items []string
@@ -86,7 +91,10 @@ func checkSelectors(s *Server) []Finding {
 // UnlistedInterface explains that Kea does not listen on the interface of a subnet, or returns "". CheckServing reports
 // a server without any interface.
 func UnlistedInterface(globals kea.Globals, name string) string {
-	if name == "" || len(globals.Interfaces) == 0 || slices.Contains(globals.Interfaces, name) || slices.Contains(globals.Interfaces, "*") {
+	if name == "" || len(globals.Interfaces) == 0 {
+		return ""
+	}
+	if slices.Contains(globals.Interfaces, name) || slices.Contains(globals.Interfaces, "*") {
 		return ""
 	}
 	return fmt.Sprintf("interface %q is not in interfaces-config, so Kea does not answer the clients on that link", name)

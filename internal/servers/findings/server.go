@@ -85,6 +85,9 @@ func (s *Server) AllHosts() iter.Seq2[kea.OperationTarget, *kea.Host] {
 	}
 }
 
+// hasDocument reports whether the server's configuration was read in full detail.
+func (s *Server) hasDocument() bool { return s.Configuration != nil && s.Configuration.Document != nil }
+
 // subnetsWith returns the sorted prefixes of the configured subnets that match.
 func (s *Server) subnetsWith(matches func(id uint32, p kea.SubnetPolicy) bool) []string {
 	var prefixes []netip.Prefix

@@ -61,7 +61,10 @@ func (s *Server) mayHaveSocket() bool {
 	}
 	words := strings.FieldsFunc(strings.Join(s.SocketErrors, " "), func(r rune) bool { return r == ' ' || r == ',' })
 	return slices.ContainsFunc(interfaces, func(name string) bool {
-		return !slices.Contains(words, name) && (name != "*" || !slices.Contains(words, "bind"))
+		if name == "*" && slices.Contains(words, "bind") {
+			return false // A port that cannot be bound is probably taken on every interface.
+		}
+		return !slices.Contains(words, name)
 	})
 }
 

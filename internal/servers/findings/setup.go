@@ -23,7 +23,7 @@ type Setup struct {
 
 // SetupOf returns false if the server lacks nothing, if its configuration is unknown, or if it must be upgraded first.
 func SetupOf(s *Server) (Setup, bool) {
-	if s.Err != nil || document(s) != "" || kea.IsTooOld(s.Capabilities.Version) {
+	if s.Err != nil || !s.hasDocument() || kea.IsTooOld(s.Capabilities.Version) {
 		return Setup{}, false
 	}
 	lines := slices.Concat(s.socketLines(), s.hookLines())
@@ -48,8 +48,8 @@ func (s *Server) behindAgent() bool {
 }
 
 func (s *Server) servesNoHTTP() bool {
-	return document(s) == "" &&
-		!slices.ContainsFunc(s.Configuration.Document.Sockets, func(c kea.ControlSocket) bool { return strings.HasPrefix(c.Type, "http") })
+	isHTTP := func(c kea.ControlSocket) bool { return strings.HasPrefix(c.Type, "http") }
+	return s.hasDocument() && !slices.ContainsFunc(s.Configuration.Document.Sockets, isHTTP)
 }
 
 func (s *Server) httpSocket() string {

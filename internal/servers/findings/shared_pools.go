@@ -180,5 +180,8 @@ func (s ServerPools) ranges() (out []kea.Pool) {
 // the classes of the server and its partners.
 func (s ServerPools) mayAssign(class string) bool {
 	name, isHAClass := strings.CutPrefix(class, kea.HAClassPrefix)
-	return !isHAClass || slices.ContainsFunc(s.HA, func(r kea.HAStatus) bool { return name == r.ServerName || name == r.PeerName })
+	if !isHAClass {
+		return true
+	}
+	return slices.ContainsFunc(s.HA, func(r kea.HAStatus) bool { return name == r.ServerName || name == r.PeerName })
 }

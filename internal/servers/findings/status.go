@@ -13,7 +13,7 @@ import (
 func Warnings(s *Server) []string {
 	var out []string
 	for _, c := range checks {
-		if !c.inStatus || !c.appliesTo(s.Family) || unmet(c.needs, s) != "" {
+		if !c.inStatus || !c.appliesTo(s.Family) || firstReason(c.skipReasons, s) != "" {
 			continue
 		}
 		for _, f := range c.run(s) {
@@ -30,7 +30,7 @@ func Warnings(s *Server) []string {
 func Problems(s *Server, all []*Server) (out []string) {
 	var found []Finding
 	for _, c := range checks {
-		if c.inHealthy && c.appliesTo(s.Family) && unmet(c.needs, s) == "" {
+		if c.inHealthy && c.appliesTo(s.Family) && firstReason(c.skipReasons, s) == "" {
 			found = append(found, c.run(s)...)
 		}
 	}

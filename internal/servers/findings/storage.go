@@ -22,7 +22,8 @@ func checkStorage(s *Server) []Finding {
 	}
 	var out []Finding
 	c := s.Configuration
-	if c != nil && s.Storage == kea.TargetDatabase && slices.ContainsFunc(c.HostDatabases, func(d kea.HostDatabase) bool { return d.ReadOnly }) {
+	isReadOnly := func(d kea.HostDatabase) bool { return d.ReadOnly }
+	if c != nil && s.Storage == kea.TargetDatabase && slices.ContainsFunc(c.HostDatabases, isReadOnly) {
 		out = append(out, Finding{
 			Severity: Error,
 			Message:  "one of Kea's hosts-databases is read-only",
@@ -90,7 +91,8 @@ func checkRestart(s *Server) []Finding {
 		unsaveable[0].Severity = Warning
 	}
 	objects := "subnets and reservations"
-	if s.Storage == kea.TargetDatabase || s.Storage == "" && len(c.HostDatabases) > 0 {
+	wouldUseDatabase := s.Storage == "" && len(c.HostDatabases) > 0
+	if s.Storage == kea.TargetDatabase || wouldUseDatabase {
 		objects = "subnets"
 	}
 	lost := Finding{

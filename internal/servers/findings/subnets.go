@@ -13,8 +13,11 @@ import (
 // Hides reports whether Kea selects outer for the clients of inner. Kea selects the matching subnet
 // with the lowest ID, not the one with the longest prefix. selector is the selector of inner.
 func Hides(outer, inner kea.Subnet, selector kea.Selector) bool {
-	return selector.IsZero() && inner.SharedNetwork == "" &&
-		outer.ID < inner.ID && outer.Prefix.Bits() <= inner.Prefix.Bits() && outer.Prefix.Overlaps(inner.Prefix)
+	if !selector.IsZero() || inner.SharedNetwork != "" {
+		return false // The selection of inner does not depend on its prefix alone.
+	}
+	encloses := outer.Prefix.Bits() <= inner.Prefix.Bits() && outer.Prefix.Overlaps(inner.Prefix)
+	return encloses && outer.ID < inner.ID
 }
 
 func checkOverlaps(s *Server) []Finding {
@@ -79,7 +82,9 @@ func checkPools(s *Server) []Finding {
 		for _, p := range outline.Pools {
 			size := poolSize(p.Range)
 			taken := countIn(used[sub.ID], p.Range)
-			hasFree[n] = hasFree[n] || taken < size
+			if taken < size {
+				hasFree[n] = true
+			}
 			if taken*100 >= size*FullPercent {
 				pools = append(pools, crowded{n, fmt.Sprintf("pool %s of %s: %d of %d addresses are used, %d of them leased",
 					p.Range, sub.Prefix, taken, size, countIn(leased[sub.ID], p.Range))})
@@ -116,13 +121,17 @@ func usedAddresses(s *Server) (leased, used map[uint32][]netip.Addr) {
 	used = map[uint32][]netip.Addr{}
 	for _, l := range s.Leases {
 		end, _ := l.Expires()
-		if l.Active(s.ReadAt) || l.State == kea.LeaseStateDeclined && end.After(s.ReadAt) {
+		stillDeclined := l.State == kea.LeaseStateDeclined && end.After(s.ReadAt)
+		if l.Active(s.ReadAt) || stillDeclined {
 			leased[l.SubnetID] = append(leased[l.SubnetID], l.IPAddress)
 			used[l.SubnetID] = append(used[l.SubnetID], l.IPAddress)
 		}
 	}
 	for _, h := range s.AllHosts() {
-		if p := s.Configuration.Subnets[h.SubnetID]; h.IPAddress.IsValid() && p.ReservationsInSubnet && !p.IgnoresAddress(h.IPAddress) {
+		if !h.IPAddress.IsValid() {
+			continue
+		}
+		if p := s.Configuration.Subnets[h.SubnetID]; p.ReservationsInSubnet && !p.IgnoresAddress(h.IPAddress) {
 			used[h.SubnetID] = append(used[h.SubnetID], h.IPAddress)
 		}
 	}

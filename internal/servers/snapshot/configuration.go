@@ -34,6 +34,10 @@ type subnetsState struct {
 	changed string
 }
 
+func (s subnetsState) equal(o subnetsState) bool {
+	return s.changed == o.changed && slices.Equal(s.list, o.list)
+}
+
 // subnetsStateOf returns the state of the listed subnets. It returns an error only if Kea does not
 // answer.
 func (r *Reader) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnetsState, error) {
@@ -55,22 +59,25 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 		return nil
 	}
 	now, err := r.subnetsStateOf(ctx, draft.Subnets())
-	if err != nil || !r.inspection.due && now.changed == r.inspection.subnets.changed && slices.Equal(now.list, r.inspection.subnets.list) {
+	if err != nil {
 		return err
+	}
+	if !r.inspection.due && now.equal(r.inspection.subnets) {
+		return nil
 	}
 	r.notify(r.mirror.OutdateLayouts(r.name))
 	reloaded := r.inspection.due
 	var c kea.Configuration
 	limit := r.options().ConfigurationLimit
 	err = errTooManyToInspect(limit)
-	few := draft.Count(kea.TargetMemory) <= limit
-	if !few && !r.inspection.due && r.inspection.configuration != nil {
+	tooManyHosts := draft.Count(kea.TargetMemory) > limit
+	if tooManyHosts && !reloaded && r.inspection.configuration != nil {
 		r.inspection.subnets = now
 		r.inspection.configuration = withSubnets(*r.inspection.configuration, now.list)
 		r.hooks.ConfigurationChanged(nil, reloaded)
 		return nil
 	}
-	if few {
+	if !tooManyHosts {
 		c, err = r.configuration(ctx)
 	}
 	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable || ctx.Err() != nil {
@@ -123,7 +130,8 @@ func (r *Reader) ReadConfiguration(ctx context.Context) {
 
 func (r *Reader) configuration(ctx context.Context) (kea.Configuration, error) {
 	if o := r.options(); o.Once {
-		return r.client().DetailedConfiguration(ctx, o.WithoutHooks && r.Lacks(kea.HookHostCmds))
+		withHosts := o.WithoutHooks && r.Lacks(kea.HookHostCmds)
+		return r.client().DetailedConfiguration(ctx, withHosts)
 	}
 	return r.client().Configuration(ctx)
 }

@@ -20,8 +20,10 @@ func (r *Reader) confirm(ctx context.Context, draft *mirror.Snapshot, settings m
 		delete(unconfirmed, kea.TargetMemory)
 	}
 	database := kea.Store{Server: r.name, Place: kea.TargetDatabase}
-	_, had := r.mirror.Canary(database, mirror.Key{})
-	if settings.Database && draft.Count(kea.TargetDatabase) == 0 && (had && !r.databaseReadOnly() || r.DatabaseLost()) {
+	_, hadRows := r.mirror.Canary(database, mirror.Key{})
+	listedAsEmpty := settings.Database && draft.Count(kea.TargetDatabase) == 0
+	hadWritableRows := hadRows && !r.databaseReadOnly()
+	if listedAsEmpty && (hadWritableRows || r.DatabaseLost()) {
 		if err := r.CheckDatabase(ctx); err != nil {
 			return err
 		}
@@ -29,8 +31,11 @@ func (r *Reader) confirm(ctx context.Context, draft *mirror.Snapshot, settings m
 			delete(unconfirmed, kea.TargetDatabase)
 		}
 	}
-	if !settings.Database && (had || r.DatabaseLost()) && r.databaseRemoved(ctx) {
-		delete(unconfirmed, kea.TargetDatabase)
+	if !settings.Database {
+		hadDatabase := hadRows || r.DatabaseLost()
+		if hadDatabase && r.databaseRemoved(ctx) {
+			delete(unconfirmed, kea.TargetDatabase)
+		}
 	}
 	for place, keys := range unconfirmed {
 		for _, k := range keys {

@@ -19,5 +19,5 @@
 //
 // The reader's [Source] reads single objects between snapshots, and is safe for concurrent use.
 //
-// Package snapshot/findings checks what was read.
+// Package findings checks what was read.
 package snapshot

@@ -80,7 +80,7 @@ func (s *Source) pageLeases(ctx context.Context, add func(kea.LeasePage) error) 
 		if err := pause(ctx, time.Since(began)); err != nil {
 			return 0, err
 		}
-		pages = pages + 1
+		pages++
 		began = time.Now()
 	}
 	return pages, nil

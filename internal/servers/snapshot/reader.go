@@ -206,7 +206,7 @@ func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime
 	if err != nil {
 		return fmt.Errorf("cannot list subnets: %w", err)
 	}
-	if len(subnets) == 0 && r.mirror.LastSnapshot(r.name).IsZero() && uptime < mirror.SubnetGrace && !r.options().Once {
+	if len(subnets) == 0 && r.waitsForSubnets(uptime) {
 		return ErrNoSubnets
 	}
 	if subnets, err = r.hooks.SubnetsListed(ctx, subnets, r.memoryLost); err != nil {
@@ -219,6 +219,15 @@ func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime
 		r.notify(r.readSubnetOptions(ctx, id))
 	}
 	return nil
+}
+
+// waitsForSubnets reports whether the first snapshot must wait for a Kea without subnets, which may
+// not have received its configuration yet.
+func (r *Reader) waitsForSubnets(uptime time.Duration) bool {
+	if r.options().Once {
+		return false // No later snapshot would read the server.
+	}
+	return uptime < mirror.SubnetGrace && r.mirror.LastSnapshot(r.name).IsZero()
 }
 
 // readHosts reads the server's reservations. If elsewhere is true, it skips the hosts-database,

@@ -15,7 +15,8 @@ import (
 func KeepIfSameText(last, next error) error {
 	var rejected *kea.RejectedError
 	var malformed *kea.MalformedError
-	if (errors.As(next, &rejected) || errors.As(next, &malformed)) && last != nil && letters(last.Error()) == letters(next.Error()) {
+	quotesKea := errors.As(next, &rejected) || errors.As(next, &malformed)
+	if quotesKea && last != nil && letters(last.Error()) == letters(next.Error()) {
 		return last
 	}
 	return next

@@ -45,10 +45,11 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 	if err != nil {
 		return mirror.Settings{}, err
 	}
+	otherDaemonExcluded := o.DHCP4Only && o.Client.Family() != kea.DHCPv6
 	out := mirror.Settings{
 		Primary:             kea.TargetMemory,
 		Database:            database,
-		MayServeOtherDaemon: database && (!o.DHCP4Only || o.Client.Family() == kea.DHCPv6),
+		MayServeOtherDaemon: database && !otherDaemonExcluded,
 		SubnetsKnown:        !r.Lacks(kea.HookSubnetCmds) || r.substitute != nil,
 		LeasesKnown:         !r.Lacks(kea.HookLeaseCmds),
 	}
@@ -107,5 +108,6 @@ func (r *Reader) hasDatabase(ctx context.Context, draft *mirror.Snapshot) (bool,
 // databaseReadOnly reports whether Kea's first hosts-database is read-only. Kea writes to the
 // databases in order and stops at the first refusal, so nothing can be written in that case.
 func (r *Reader) databaseReadOnly() bool {
-	return r.inspection.configuration != nil && len(r.inspection.configuration.HostDatabases) > 0 && r.inspection.configuration.HostDatabases[0].ReadOnly
+	c := r.inspection.configuration
+	return c != nil && len(c.HostDatabases) > 0 && c.HostDatabases[0].ReadOnly
 }

@@ -24,7 +24,8 @@ func (set *Set) AwaitAddress(device mirror.Topic, subnet netip.Prefix, waits boo
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if !waits {
-		if delete(a.devices[subnet], device); len(a.devices[subnet]) == 0 {
+		delete(a.devices[subnet], device)
+		if len(a.devices[subnet]) == 0 {
 			delete(a.devices, subnet)
 		}
 		return
@@ -44,7 +45,8 @@ func (set *Set) AddressesReleased(addresses ...netip.Addr) {
 	for _, a := range addresses {
 		released.Merge(mirror.TopicsChanged(mirror.AddressTopic(a)))
 	}
-	if due := set.awaitingAddress.take(released); set.notify != nil && !due.Empty() {
+	due := set.awaitingAddress.take(released)
+	if set.notify != nil && !due.Empty() {
 		set.notify(due)
 	}
 }

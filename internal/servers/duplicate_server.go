@@ -61,7 +61,12 @@ func (set *Set) Shares(o *Set) bool {
 // Covers reports whether every server of o is known to be a server of this set too.
 func (set *Set) Covers(o *Set) bool {
 	own := set.All()
-	return !slices.ContainsFunc(o.All(), func(s *Server) bool { return !slices.ContainsFunc(own, s.isSame) })
+	for _, s := range o.All() {
+		if !slices.ContainsFunc(own, s.isSame) {
+			return false
+		}
+	}
+	return true
 }
 
 func (s *Server) isSame(o *Server) bool {

@@ -101,7 +101,9 @@ func (h *health) failed(now time.Time, interval time.Duration) {
 func (h *health) read(now time.Time) {
 	if !h.serves() {
 		h.since = now
-		h.changed = h.changed || h.state != ""
+		if h.state != "" {
+			h.changed = true
+		}
 	}
 	h.state = Up
 }
@@ -145,6 +147,12 @@ func (e *notUsedError) Error() string {
 
 // Unwrap returns the reason.
 func (e *notUsedError) Unwrap() error { return e.err }
+
+// isUnreachable reports whether an error means that a server did not answer.
+func isUnreachable(err error) bool {
+	_, unreachable := errors.AsType[*kea.UnreachableError](err)
+	return unreachable
+}
 
 // IsUnavailable reports whether an error means that a server did not answer, or that the command
 // was not sent because the server is unavailable.

@@ -84,8 +84,11 @@ func (id *identity) checkSingleProcess(ctx context.Context, connections int) err
 	if unpooled == nil {
 		return nil
 	}
-	if !id.balanced && !id.reachesSeveral(ctx, append(slices.Repeat([]*kea.Client{unpooled}, connections), id.settings().client)) {
-		return nil
+	if !id.balanced {
+		clients := append(slices.Repeat([]*kea.Client{unpooled}, connections), id.settings().client)
+		if !id.reachesSeveral(ctx, clients) {
+			return nil
+		}
 	}
 	// Confirm with new connections only. The first difference may have been a restart, or a
 	// kept-alive connection to a server that is being replaced.
@@ -120,5 +123,8 @@ func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) b
 	wg.Wait()
 	instances = slices.DeleteFunc(instances, func(instance string) bool { return instance == "" })
 	processes = slices.DeleteFunc(processes, func(p process) bool { return p.asked.IsZero() })
-	return len(slices.Compact(instances)) > 1 || slices.ContainsFunc(processes, func(p process) bool { return p.differs(processes[0]) })
+	if len(slices.Compact(instances)) > 1 {
+		return true
+	}
+	return slices.ContainsFunc(processes, func(p process) bool { return p.differs(processes[0]) })
 }

@@ -27,10 +27,14 @@ type intervalReport struct {
 // has changed anyway, and when the report has become wrong.
 func (r *intervalReport) update(configured, actual time.Duration, reservations int) time.Duration {
 	known := max(r.reported, configured)
-	if r.contradictions++; actual < 2*known && 2*actual > known {
+	withinFactorOfTwo := actual < 2*known && 2*actual > known
+	if withinFactorOfTwo {
 		r.contradictions = 0
+	} else {
+		r.contradictions++
 	}
-	if r.contradictions >= intervalConfirmations || configured != r.configured || reservations != r.reservations {
+	changedAnyway := configured != r.configured || reservations != r.reservations
+	if changedAnyway || r.contradictions >= intervalConfirmations {
 		*r = intervalReport{configured: configured, reservations: reservations}
 		if actual >= configured+intervalPrecision {
 			r.reported = actual.Round(intervalPrecision)

@@ -72,10 +72,15 @@ func (p *leasePoller) RefreshLeases(ctx context.Context, id kea.Identifier) erro
 	}
 	// Count every request, even if the leases are fresh: the rate predicts the requests that
 	// follow.
-	few := p.lookups.Allow()
+	mayLookUp := p.lookups.Allow()
 	fresh := func() bool { return p.mirror.AgeOfLeases(p.name, id, time.Now()) < freshLease }
-	if fresh() || !few && p.readAllLeases(ctx) == nil && fresh() {
+	if fresh() {
 		return nil
+	}
+	if !mayLookUp {
+		if err := p.readAllLeases(ctx); err == nil && fresh() {
+			return nil
+		}
 	}
 	return p.source.ReadLeasesOf(ctx, id)
 }
@@ -253,8 +258,9 @@ func (p *leasePoller) readAwaited(ctx context.Context) error {
 	p.checks.changed = changed
 	// A device that was checked before counts a quarter. Such devices may be looked up repeatedly,
 	// and a lookup takes Kea much less time than a page.
+	cost := added + (len(due)-added)/4
 	needsAll := func(id kea.Identifier) bool { return !p.source.CanLookUpLeases(id) }
-	if slices.ContainsFunc(due, needsAll) || !p.lookups.AllowN(time.Now(), added+(len(due)-added)/4) {
+	if slices.ContainsFunc(due, needsAll) || !p.lookups.AllowN(time.Now(), cost) {
 		return p.readAllLeases(ctx)
 	}
 	slices.SortFunc(due, kea.Identifier.Compare) // A fixed order makes Kea's log easier to follow.

@@ -51,7 +51,10 @@ func (l *Lock) release(set *Set) {
 // read it, so listing a server's URL without valid credentials does not delay its other users.
 func (set *Set) competesWith(o *Set) bool {
 	theirs := o.everRead()
-	return set == o || slices.ContainsFunc(set.everRead(), func(s *Server) bool { return slices.ContainsFunc(theirs, s.isSame) })
+	if set == o {
+		return true
+	}
+	return slices.ContainsFunc(set.everRead(), func(s *Server) bool { return slices.ContainsFunc(theirs, s.isSame) })
 }
 
 func (set *Set) everRead() []*Server {

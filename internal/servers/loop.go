@@ -69,7 +69,9 @@ func (l *loop) run(ctx context.Context) {
 		case wait:
 			l.wait(ctx, until)
 		case checkLeases:
-			l.tick.overdue = s.checkLeases(ctx) != nil || l.tick.overdue
+			if err := s.checkLeases(ctx); err != nil {
+				l.tick.overdue = true
+			}
 		case pollRestart:
 			l.tick.phase = tickEnded
 			l.pollRestart(ctx)
@@ -168,12 +170,20 @@ func (l *loop) advance(ctx context.Context, what action) {
 		l.server.updateStatus(func(st *ServerStatus) { st.Err = err })
 	default:
 		l.tick.phase = tickEnded
-		if (errors.Is(err, syscall.ECONNREFUSED) || l.watch.hidden && seemsStopped(err)) && l.server.CheckUsable() == nil {
+		if l.suggestsExit(err) && l.server.CheckUsable() == nil {
 			l.watch.begin(l.tick.ended) // This may be the first sign of a restart.
 		}
 		l.server.failed(withoutCommand(err))
 	}
 	l.setProbed()
+}
+
+// suggestsExit reports whether the error of an action may mean that Kea has exited.
+func (l *loop) suggestsExit(err error) bool {
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		return true
+	}
+	return l.watch.hidden && seemsStopped(err) // A proxy accepts connections while Kea is stopped.
 }
 
 // act performs one action of a tick. It returns an error if the server is unusable.
@@ -234,7 +244,8 @@ func (l *loop) ask(ctx context.Context) error {
 		l.refusalsTried = time.Now()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
-	if s.answered(s.identity.balanced) && !restarted { // A restarted Kea refuses machines until it is restored.
+	flapping := s.answered(s.identity.balanced)
+	if flapping && !restarted { // A restarted Kea refuses machines until it is restored.
 		return errFlapping
 	}
 	if err := s.checkDistinct(); err != nil {
@@ -300,10 +311,17 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 		s.set.log.Info("Kea server restarted or reloaded its configuration", "server", s.Name)
 		s.setStatus(func(status *ServerStatus) { status.Restarts++ })
 	}
-	if changed := st.Disabled != last.Disabled || !slices.Equal(st.SocketErrors, last.SocketErrors) || !slices.Equal(st.HA, last.HA); changed && !restarted {
+	if !restarted && servingChanged(last, st) {
 		s.updateProblems() // After a restart, the snapshot does this.
 	}
 	return restarted, nil
+}
+
+// servingChanged reports whether two statuses differ in a value that determines which clients Kea answers.
+func servingChanged(before, now kea.Status) bool {
+	return now.Disabled != before.Disabled ||
+		!slices.Equal(now.SocketErrors, before.SocketErrors) ||
+		!slices.Equal(now.HA, before.HA)
 }
 
 // probe identifies the Kea process and its capabilities. It sends no write command.

@@ -150,9 +150,9 @@ func (m *monitor) answered(balanced bool) (flapping bool) {
 	now := time.Now()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var unreachable *kea.UnreachableError
-	_, several := errors.AsType[severalProcessesError](m.status.Err)
-	if m.health.state == Suspect || errors.As(m.status.Err, &unreachable) || several && !balanced {
+	_, wasBalanced := errors.AsType[severalProcessesError](m.status.Err)
+	balancerRemoved := wasBalanced && !balanced
+	if m.health.state == Suspect || isUnreachable(m.status.Err) || balancerRemoved {
 		m.health.answered(now)
 	}
 	return m.health.flapping(now, m.settings().interval)
@@ -161,16 +161,24 @@ func (m *monitor) answered(balanced bool) (flapping bool) {
 // failed records why the server is unusable. If the cause changes, the resources that wait for the server are
 // enqueued, unless the server stays unreachable. Other resources keep their last observed state.
 func (m *monitor) failed(err error) {
-	var before, now *kea.UnreachableError
-	var waited bool
+	var newCause bool
 	m.updateStatus(func(st *ServerStatus) {
 		m.health.failed(time.Now(), m.settings().interval)
-		waited = st.Err != nil && text(st.Err) != text(err) && (!errors.As(st.Err, &before) || !errors.As(err, &now))
+		newCause = causeChanged(st.Err, err)
 		st.Err = err
 	})
-	if waited {
+	if newCause {
 		m.notifier.Notify(m.notifier.takeOnReturn())
 	}
+}
+
+// causeChanged reports whether a server that was already unusable is unusable for a different reason.
+func causeChanged(before, now error) bool {
+	if before == nil || text(before) == text(now) {
+		return false
+	}
+	staysUnreachable := isUnreachable(before) && isUnreachable(now)
+	return !staysUnreachable
 }
 
 // recovered records a successful snapshot.

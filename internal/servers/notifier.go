@@ -67,9 +67,16 @@ func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
 		}
 		s.EnqueueOnReturn(topics...)
 		// The server may have returned, or left the configuration, since the first check.
-		removed := !slices.Contains(set.All(), s)
-		some = some || s.CheckAnswers() != nil && !removed
-		all = all && s.CheckUsable() != nil && !removed
+		if !slices.Contains(set.All(), s) {
+			all = false
+			continue
+		}
+		if !some && s.CheckAnswers() != nil {
+			some = true
+		}
+		if all && s.CheckUsable() == nil {
+			all = false
+		}
 	}
 	return some, all
 }

@@ -37,7 +37,11 @@ func processOf(st kea.Status, asked, answered time.Time) process {
 // answered.
 func (p process) restartedBy(st kea.Status, asked, answered time.Time) bool {
 	now := processOf(st, asked, answered)
-	return now.pid != p.pid || now.boot.after(p.boot, 0) || asked.Add(-st.Reload-time.Second).After(p.reload)
+	if now.pid != p.pid || now.boot.after(p.boot, 0) {
+		return true
+	}
+	earliestReload := asked.Add(-st.Reload - time.Second)
+	return earliestReload.After(p.reload)
 }
 
 // differs reports whether two heartbeats certainly found different processes.
@@ -49,7 +53,11 @@ func (p process) differs(o process) bool {
 // process answered. In that case p did not replace the previous process. Kea subtracts two times
 // in whole seconds, so a process that has just started can report an uptime of one second.
 func (p process) isBeside(last process) bool {
-	return last.pid != 0 && p.differs(last) && p.boot.latest.Add(time.Second).Before(last.asked)
+	if last.pid == 0 {
+		return false // No process has answered before.
+	}
+	wasRunning := p.boot.latest.Add(time.Second).Before(last.asked)
+	return wasRunning && p.differs(last)
 }
 
 // span is the period within which an event happened.

@@ -56,9 +56,10 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 		if !slices.Contains(next, s) {
 			departed = append(departed, Departure{Server: s.Name, URL: s.current.Load().url, Reservations: set.Mirror.Owned(s.Name)})
 			set.remove(s)
-			// A replacement enqueues all resources once it has been read.
 			changes.Merge(s.takeOnReturn())
-			changes.Everything = changes.Everything || len(added) == 0
+			if len(added) == 0 { // A replacement enqueues all resources once it has been read.
+				changes.Everything = true
+			}
 			changes.Servers = true
 		}
 	}

@@ -123,8 +123,12 @@ func (l *loop) pollRestart(ctx context.Context) {
 		return
 	}
 	l.watch.end()
-	if err == nil && (s.CheckUsable() != nil || s.identity.process.restartedBy(st, asked, time.Now())) {
+	if err != nil {
+		return
+	}
+	returned := s.CheckUsable() != nil
+	if returned || s.identity.process.restartedBy(st, asked, time.Now()) {
 		l.tick.overdue = true
-		l.watch.lastDisconnect = time.Time{} // The disconnect was no habit of a proxy.
+		l.watch.lastDisconnect = time.Time{} // Kea caused the disconnect, not a proxy that closes idle connections.
 	}
 }

@@ -79,6 +79,9 @@ func (s *saver) nextSave(delay time.Duration) time.Time {
 	return at
 }
 
+// hasUnsaved reports whether there is anything to save.
+func (s *saver) hasUnsaved() bool { return !s.nextSave(0).IsZero() }
+
 // saveLast saves the remaining changes when the loop ends.
 func (s *saver) saveLast(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveDelay)
@@ -93,7 +96,10 @@ func (s *saver) saveLast(ctx context.Context) {
 // otherwise all report that they are not persisted after each start of the provider, and report the
 // opposite a few seconds later.
 func (s *saver) scheduleUnrecorded() (first bool) {
-	if !s.Persists() || !s.nextSave(0).IsZero() || !slices.ContainsFunc(s.restorers, Restorer.NeedsSave) {
+	if !s.Persists() || s.hasUnsaved() {
+		return false
+	}
+	if !slices.ContainsFunc(s.restorers, Restorer.NeedsSave) {
 		return false
 	}
 	s.mu.Lock()
@@ -166,7 +172,7 @@ func (s *saver) reportUnsaveable(settings mirror.Settings) {
 	err := checkSaveable(settings.Configuration)
 	_, reported := errors.AsType[*unsaveableError](s.monitor.currentStatus().SaveErr)
 	switch {
-	case err != nil && (settings.Primary == kea.TargetMemory || !s.nextSave(0).IsZero()):
+	case err != nil && (settings.Primary == kea.TargetMemory || s.hasUnsaved()):
 		s.monitor.updateStatus(func(st *ServerStatus) { st.SaveErr = err })
 	case err == nil && reported:
 		s.retrySave()

@@ -5,8 +5,6 @@ package servers
 import (
 	"errors"
 	"time"
-
-	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 const (
@@ -97,7 +95,9 @@ func (s state) next(now time.Time) (action, time.Time) {
 			return enqueue, now
 		}
 	}
-	if s.tick.phase != tickEnded && s.usable && !s.unsaved.IsZero() && !now.Before(s.unsaved) {
+	maySave := s.usable && s.tick.phase != tickEnded
+	saveDue := !s.unsaved.IsZero() && !now.Before(s.unsaved)
+	if maySave && saveDue {
 		return save, now
 	}
 	due := s.nextTick(now)
@@ -153,9 +153,13 @@ func (l *loop) state() state {
 		out.leases = at
 	}
 	out.waiting = s.awaitsReturn()
-	var unreachable *kea.UnreachableError
-	if err := s.currentStatus().Err; err != nil && !errors.As(err, &unreachable) && !errors.Is(err, errFlapping) {
+	if isRefusal(s.currentStatus().Err) {
 		out.refusedAt = l.lastFullRead
 	}
 	return out
+}
+
+// isRefusal reports whether the error of a server means that the server answers, but cannot be read.
+func isRefusal(err error) bool {
+	return err != nil && !isUnreachable(err) && !errors.Is(err, errFlapping)
 }

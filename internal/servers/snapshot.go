@@ -66,7 +66,8 @@ func (sn *snapshots) take(ctx context.Context) error {
 	}
 	s.reportUnsaveable(o.Settings)
 	reservations := s.mirror.Reservations(s.Name)
-	s.recovered(s.mirror.LastSnapshot(s.Name), reservations, sn.interval.update(s.current.Load().interval, sn.every(), reservations))
+	interval := sn.interval.update(s.current.Load().interval, sn.every(), reservations)
+	s.recovered(s.mirror.LastSnapshot(s.Name), reservations, interval)
 	o.Changes.Merge(s.takeOnReturn())
 	s.Notify(o.Changes)
 	return nil
@@ -124,8 +125,12 @@ func (sn *snapshots) SharedDatabase() (shared, readElsewhere bool) {
 		return false, false
 	}
 	usesDatabase := func(o *Server) bool { return s.mirror.Settings(o.Name).Primary == kea.TargetDatabase }
-	return true, usesDatabase(s) && slices.ContainsFunc(s.set.before(s), func(o *Server) bool {
+	if !usesDatabase(s) {
+		return true, false
+	}
+	readsDatabase := func(o *Server) bool {
 		recent := time.Since(s.mirror.LastSnapshot(o.Name)) < 2*o.loop.snapshots.every()
 		return o.CheckAnswers() == nil && recent && usesDatabase(o)
-	})
+	}
+	return true, slices.ContainsFunc(s.set.before(s), readsDatabase)
 }

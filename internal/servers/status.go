@@ -60,23 +60,35 @@ func (st ServerStatus) Serves() bool { return st.State == Up && !st.Silent && st
 
 // IsHealthy reports whether the server serves and has no problem.
 func (st ServerStatus) IsHealthy() bool {
-	return st.Serves() && len(st.Problems)+len(st.MissingHooks) == 0 && st.SaveErr == nil
+	hasProblem := len(st.Problems) > 0 || len(st.MissingHooks) > 0 || st.SaveErr != nil
+	return st.Serves() && !hasProblem
 }
 
 // isPassive reports whether the server leaves all clients to its partners.
 func (st ServerStatus) isPassive() bool {
-	return len(st.HA) > 0 && !slices.ContainsFunc(st.HA, func(r kea.HAStatus) bool {
-		return r.State != "backup" && (r.Role != "standby" || r.State != "hot-standby")
-	})
+	for _, r := range st.HA {
+		standsBy := r.Role == "standby" && r.State == "hot-standby"
+		if !standsBy && r.State != "backup" {
+			return false
+		}
+	}
+	return len(st.HA) > 0
+}
+
+// answersOnlyCommands reports whether Kea is running, but answers no client.
+func (st ServerStatus) answersOnlyCommands() bool {
+	if errors.Is(st.Err, kea.ErrNoLeaseManager) {
+		return true
+	}
+	return st.State == Up && st.Silent
 }
 
 // markIdleStandbys marks the passive servers as silent if their partners are. A standby takes over only when
 // heartbeats fail, and a server without DHCP sockets still answers heartbeats.
 func markIdleStandbys(all []ServerStatus) {
-	isSilent := func(st ServerStatus) bool {
-		return !st.isPassive() && (st.State == Up && st.Silent || errors.Is(st.Err, kea.ErrNoLeaseManager))
-	}
-	if !slices.ContainsFunc(all, isSilent) || slices.ContainsFunc(all, func(st ServerStatus) bool { return st.Serves() && !st.isPassive() }) {
+	activeButSilent := func(st ServerStatus) bool { return !st.isPassive() && st.answersOnlyCommands() }
+	activeAndServing := func(st ServerStatus) bool { return !st.isPassive() && st.Serves() }
+	if !slices.ContainsFunc(all, activeButSilent) || slices.ContainsFunc(all, activeAndServing) {
 		return
 	}
 	for i, st := range all {
@@ -90,10 +102,20 @@ func markIdleStandbys(all []ServerStatus) {
 // sameStatus reports whether two statuses are equal. It ignores LastRead, which changes with every
 // snapshot.
 func sameStatus(a, b ServerStatus) bool {
-	return a.Version == b.Version && a.Storage == b.Storage && slices.Equal(a.HA, b.HA) && slices.Equal(a.MissingHooks, b.MissingHooks) &&
-		a.State == b.State && a.Since.Equal(b.Since) && a.Reservations == b.Reservations && a.SnapshotInterval == b.SnapshotInterval &&
-		slices.Equal(a.Problems, b.Problems) && a.Silent == b.Silent &&
-		slices.Equal(a.Warnings, b.Warnings) && text(a.Err) == text(b.Err) && text(a.SubnetsErr) == text(b.SubnetsErr) && text(a.SaveErr) == text(b.SaveErr)
+	return a.Version == b.Version &&
+		a.Storage == b.Storage &&
+		slices.Equal(a.HA, b.HA) &&
+		slices.Equal(a.MissingHooks, b.MissingHooks) &&
+		a.State == b.State &&
+		a.Since.Equal(b.Since) &&
+		a.Reservations == b.Reservations &&
+		a.SnapshotInterval == b.SnapshotInterval &&
+		slices.Equal(a.Problems, b.Problems) &&
+		a.Silent == b.Silent &&
+		slices.Equal(a.Warnings, b.Warnings) &&
+		text(a.Err) == text(b.Err) &&
+		text(a.SubnetsErr) == text(b.SubnetsErr) &&
+		text(a.SaveErr) == text(b.SaveErr)
 }
 
 func text(err error) string {

@@ -67,7 +67,9 @@ func (s *Server) forComparison() (own *findings.Server, all []*findings.Server) 
 			one.Subnets = one.Configuration.SubnetList()
 		}
 		for _, sub := range one.Subnets {
-			marked[sub.Prefix] = marked[sub.Prefix] || one.Configuration.SubnetDigests[sub.ID].Marked
+			if one.Configuration.SubnetDigests[sub.ID].Marked {
+				marked[sub.Prefix] = true
+			}
 		}
 	}
 	for _, one := range all {
@@ -115,8 +117,8 @@ func (s *Server) ForChecks() *findings.Server {
 		out.Hosts = s.mirror.AllHosts(s.Name)
 		out.Leases = s.mirror.AllLeases(s.Name)
 		out.ReadAt = status.LastRead
-		out.SubnetsErr = s.lacking(kea.HookSubnetCmds)
-		out.LeasesErr = s.lacking(kea.HookLeaseCmds)
+		out.SubnetsErr = s.checkHook(kea.HookSubnetCmds)
+		out.LeasesErr = s.checkHook(kea.HookLeaseCmds)
 		out.DatabaseErr = s.Result().DatabaseErr
 	case out.Capabilities.Version == "" || listedTwice || IsUnavailable(err):
 		out.Err = err
@@ -124,7 +126,7 @@ func (s *Server) ForChecks() *findings.Server {
 		out.SubnetsErr = err
 		out.HostsErr = err
 		out.LeasesErr = err
-	case slices.ContainsFunc([]error{snapshot.ErrNoDatabase, snapshot.ErrDatabaseReadOnly, snapshot.ErrDatabaseUnclear}, func(e error) bool { return errors.Is(err, e) }):
+	case isStorageError(err):
 		out.StorageErr = err
 		out.SubnetsErr = errNoStorage
 		out.HostsErr = errNoStorage
@@ -147,8 +149,15 @@ var (
 	errNoSnapshot = errors.New("the snapshot check failed")
 )
 
-// lacking returns an error if the server lacks a hook library.
-func (s *Server) lacking(hook string) error {
+// isStorageError reports whether an error means that Kea cannot store reservations as Config.Storage demands.
+func isStorageError(err error) bool {
+	return errors.Is(err, snapshot.ErrNoDatabase) ||
+		errors.Is(err, snapshot.ErrDatabaseReadOnly) ||
+		errors.Is(err, snapshot.ErrDatabaseUnclear)
+}
+
+// checkHook returns an error if the server lacks a hook library.
+func (s *Server) checkHook(hook string) error {
 	if s.Lacks(hook) {
 		return &kea.UnsupportedError{Hook: hook, Family: s.set.family}
 	}

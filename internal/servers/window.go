@@ -85,13 +85,19 @@ func (w *window) inKea(took time.Duration) time.Duration {
 // isIdle reports whether the callers have stopped sending commands. The caller holds mu.
 func (w *window) isIdle() bool { return w.inFlight == 0 && time.Since(w.lastAnswer) > idleWindow }
 
+// hasPaused reports whether a run of commands has ended: all its commands are answered, or the
+// remaining commands seem to hang. The caller holds mu.
+func (w *window) hasPaused() bool { return w.inFlight == 0 || time.Since(w.lastAnswer) >= maxSilence }
+
 // burstEnded reports once that the connections of a larger window are no longer needed.
 func (w *window) burstEnded() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	ended := w.grown && w.isIdle()
-	w.grown = w.grown && !ended
-	return ended
+	if !w.grown || !w.isIdle() {
+		return false
+	}
+	w.grown = false
+	return true
 }
 
 // enter blocks until a command may be sent. After a nil result, the caller must call leave.
@@ -124,10 +130,11 @@ func (w *window) reserve() (pause time.Duration, ok bool) {
 		w.size = minWindow
 		w.answers = nil
 	}
-	if w.size == minWindow && (w.inFlight == 0 || time.Since(w.lastAnswer) >= maxSilence) {
+	if w.size == minWindow && w.hasPaused() {
 		w.sent = 0
 	}
-	if w.inFlight >= w.size || w.size == minWindow && w.sent >= maxRun {
+	needsPause := w.size == minWindow && w.sent >= maxRun
+	if w.inFlight >= w.size || needsPause {
 		w.full = true
 		return 0, false
 	}
@@ -138,7 +145,9 @@ func (w *window) reserve() (pause time.Duration, ok bool) {
 		if pause > 0 && w.sent < batch {
 			pause = 0
 		} else {
-			w.full = w.full || pause > 0
+			if pause > 0 {
+				w.full = true
+			}
 			w.sent = 0
 			w.nextBatch = time.Now().Add(max(0, pause) + batchPeriod)
 		}
@@ -172,7 +181,9 @@ func (w *window) answered(took time.Duration) {
 		w.size = min(max(w.nextSize(), minWindow), kea.MaxConnections)
 		w.answers = w.answers[:0]
 		w.full = false
-		w.grown = w.grown || w.size > minWindow
+		if w.size > minWindow {
+			w.grown = true
+		}
 	}
 }
 

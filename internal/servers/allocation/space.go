@@ -108,7 +108,8 @@ func subtract(included, gaps []span) Space {
 			if len(gaps) > 0 {
 				end = min(end, gaps[0].from)
 			}
-			s.spans, s.ends = append(s.spans, span{next, end}), append(s.ends, s.Size()+end-next)
+			s.spans = append(s.spans, span{next, end})
+			s.ends = append(s.ends, s.Size()+end-next)
 			next = end
 		}
 	}

@@ -98,7 +98,8 @@ func (w *Write) Add(server string, fields []Field) {
 	w.Servers = append(w.Servers, server)
 	for _, f := range fields {
 		i := slices.IndexFunc(w.Fields, func(o Field) bool {
-			return o.Name == f.Name && o.Old == f.Old && o.New == f.New && !slices.Contains(o.Servers, server)
+			sameChange := o.Name == f.Name && o.Old == f.Old && o.New == f.New
+			return sameChange && !slices.Contains(o.Servers, server)
 		})
 		if i < 0 {
 			i = len(w.Fields)

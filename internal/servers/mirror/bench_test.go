@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// fleet is how many devices the benchmarks have.
+// fleet is the number of devices in the benchmarks.
 const fleet = 50_000
 
 var wide = kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix("10.0.0.0/8")}
@@ -60,7 +60,7 @@ func BenchmarkSnapshot(b *testing.B) {
 	}
 }
 
-// BenchmarkCommit is the comparison of two snapshots alone.
+// BenchmarkCommit measures only the comparison of two snapshots.
 func BenchmarkCommit(b *testing.B) {
 	c := fleetOf(fleet)
 	m := mirror.New(cluster)
@@ -79,7 +79,7 @@ func BenchmarkCommit(b *testing.B) {
 	}
 }
 
-// BenchmarkViews is what is known of one device of a fleet.
+// BenchmarkViews measures the query for one device of a fleet.
 func BenchmarkViews(b *testing.B) {
 	m := mirror.New(cluster)
 	takeSnapshot(m, fleetOf(fleet), inMemory, noon)

@@ -10,8 +10,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// heap returns how many bytes are in use.
-func heap() int {
+// heapInUse returns how many bytes are in use.
+func heapInUse() int {
 	runtime.GC()
 	runtime.GC()
 	var s runtime.MemStats
@@ -19,38 +19,41 @@ func heap() int {
 	return int(s.HeapAlloc)
 }
 
-// keeps returns how many bytes a mirror keeps for each of n hosts, or leases.
-func keeps(c *content, n int) int {
-	before := heap()
+// bytesPerObject returns the heap that a mirror retains for each of n hosts or leases.
+func bytesPerObject(c *content, n int) int {
+	before := heapInUse()
 	m := mirror.New(cluster)
 	takeSnapshot(m, *c, inMemory, noon)
-	after := heap()
+	after := heapInUse()
 	runtime.KeepAlive(m)
 	runtime.KeepAlive(c)
 	return (after - before) / n
 }
 
-// TestMemoryPerHost: a marked host takes what docs/reference/servers.md says, and about what is counted for it.
+// TestMemoryPerHost checks that a marked host takes no more memory than snapshot/limits.go assumes,
+// and that Host.Memory estimates the size within a factor of two.
 func TestMemoryPerHost(t *testing.T) {
-	const n, most = 20_000, 450
+	const n, limit = 20_000, 450
 	hosts := fleetOf(n)
 	hosts.leases = nil
-	got := keeps(&hosts, n)
+	got := bytesPerObject(&hosts, n)
 	counted := pageOf(hosts.memory[:1])[0]
-	if got > most || got < most/4 || got > 2*counted.Memory() || counted.Memory() > 2*got {
-		t.Errorf("a host takes %d bytes, and %d are counted for it, want %d at most", got, counted.Memory(), most)
+	inRange := got <= limit && got >= limit/4
+	estimateIsClose := got <= 2*counted.Memory() && counted.Memory() <= 2*got
+	if !inRange || !estimateIsClose {
+		t.Errorf("a host takes %d bytes, and %d are counted for it, want %d at most", got, counted.Memory(), limit)
 	}
 	t.Logf("%d bytes", got)
 }
 
-// TestMemoryPerLease: so does a lease.
+// TestMemoryPerLease checks that a lease takes no more memory than snapshot/limits.go assumes.
 func TestMemoryPerLease(t *testing.T) {
-	const n, most = 20_000, 400
+	const n, limit = 20_000, 400
 	leases := fleetOf(n)
 	leases.memory = nil
-	got := keeps(&leases, n)
-	if got > most || got < most/4 {
-		t.Errorf("a lease takes %d bytes, want %d at most", got, most)
+	got := bytesPerObject(&leases, n)
+	if got > limit || got < limit/4 {
+		t.Errorf("a lease takes %d bytes, want %d at most", got, limit)
 	}
 	t.Logf("%d bytes", got)
 }

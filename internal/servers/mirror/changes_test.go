@@ -28,7 +28,7 @@ func TestTopics(t *testing.T) {
 	}
 }
 
-// TestChangesMerge: a change with two causes concerns both resources.
+// TestChangesMerge checks that a topic with two different causes affects both resources.
 func TestChangesMerge(t *testing.T) {
 	t.Parallel()
 	const a, b, c mirror.Topic = "id/a", "id/b", "ip/c"
@@ -62,7 +62,7 @@ func TestChangesMerge(t *testing.T) {
 	}
 }
 
-// TestTooManyTopics: topics are listed one by one as long as they are not too many.
+// TestTooManyTopics checks that Everything replaces the topics once there are more than 100,000.
 func TestTooManyTopics(t *testing.T) {
 	t.Parallel()
 	var c mirror.Changes

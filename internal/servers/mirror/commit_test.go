@@ -188,7 +188,7 @@ func TestCommit(t *testing.T) {
 	}
 }
 
-// TestCommitPlaces is about a server whose hosts are in two places, each compared on its own.
+// TestCommitPlaces checks that the memory and the database of a server are compared separately.
 func TestCommitPlaces(t *testing.T) {
 	t.Parallel()
 	subnets := []kea.Subnet{subnet1}
@@ -256,7 +256,7 @@ func TestCommitSingleReads(t *testing.T) {
 		next   changes
 	}{
 		"Added": {
-			reason: "A host that was added meanwhile is known, though the snapshot lacks it.",
+			reason: "A host that was added during the snapshot is kept, although the snapshot lacks it.",
 			put:    func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), new(host(mac1, ip(9))), "ns/a") },
 			want:   "10.1.0.9",
 		},
@@ -305,7 +305,8 @@ func TestCommitSingleReads(t *testing.T) {
 	}
 }
 
-// TestAbandon: the content of a failed snapshot is discarded, and single reads continue to work.
+// TestAbandon checks that the content of a failed snapshot is discarded, and that single reads are
+// kept.
 func TestAbandon(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory)
@@ -322,7 +323,7 @@ func TestAbandon(t *testing.T) {
 		t.Errorf("LastSnapshot(...): %s, want the time of the previous snapshot, %s", got, noon)
 	}
 	// The next snapshot overrides a read that preceded it.
-	checkChanges(t, "The next snapshot is compared with all that was known.", enqueued([]kea.Identifier{mac2}, ip(2)),
+	checkChanges(t, "The next snapshot is compared with the previous snapshot and the single reads.", enqueued([]kea.Identifier{mac2}, ip(2)),
 		takeSnapshot(m, content{
 			subnets: []kea.Subnet{subnet1},
 			memory:  []kea.Reservation{host(mac1, ip(1))},

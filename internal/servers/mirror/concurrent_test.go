@@ -12,8 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestConcurrent is for the race detector: snapshots, single reads and views run at the same time.
-// A device whose host is always there is seen in every view, whatever else changes.
+// TestConcurrent runs snapshots, single reads and views concurrently, for the race detector. A host
+// that never changes must appear in every view.
 func TestConcurrent(t *testing.T) {
 	t.Parallel()
 	const rounds, readers = 200, 4
@@ -54,22 +54,22 @@ func TestConcurrent(t *testing.T) {
 				m.PutRefusal(memory, key(hw), mirror.Refusal{})
 				m.PutNormalizedForm(memory, key(hw), mirror.NormalizedForm{})
 				m.PutSubnetOptions("kea1", 1, kea.SubnetOptions{})
-				m.Forget(about(hw), me)
+				m.Forget(queryFor(hw), me)
 				m.Copies("kea1", hw)
 				m.Canary(memory, key(hw))
 				m.Unconfirmed("kea1", key(hw))
-				views, errs := m.Views([]string{"kea1"}, about(mac1), at)
+				views, errs := m.Views([]string{"kea1"}, queryFor(mac1), at)
 				if len(errs) > 0 || len(views) != 2 || views[1].Host == nil {
-					t.Errorf("Views(...): %v, %v, want the host that is always there", views, errs)
+					t.Errorf("Views(...): %v, %v, want the unchanged host", views, errs)
 				}
 			}
 		})
 	}
 	wg.Wait()
-	if v, _ := m.Views([]string{"kea1"}, about(mac2), noon); len(v) != 2 {
+	if v, _ := m.Views([]string{"kea1"}, queryFor(mac2), noon); len(v) != 2 {
 		t.Errorf("Views(...): %d, want 2", len(v))
 	}
 	if _, ok := mirror.New(cluster).Canary(memory, key(mac1)); ok {
-		t.Error("Canary(...): one of a server that was never read")
+		t.Error("Canary(...): found a host on a server that was never read")
 	}
 }

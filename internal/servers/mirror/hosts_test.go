@@ -46,7 +46,7 @@ func TestPutHost(t *testing.T) {
 			want:   caused(nil, ip(1)),
 		},
 		"Field": {
-			reason: "The conflict of another resource names the hostname.",
+			reason: "A new hostname changes the address's topic, because the conflict message of another resource names the hostname.",
 			known:  mine(),
 			read:   mine(named("a")),
 			cause:  cause,
@@ -92,7 +92,7 @@ func TestPutHost(t *testing.T) {
 		},
 		"GoneAbroad": {
 			reason: "A host of another cluster gets no tombstone.",
-			known:  new(host(mac1, ip(1), ownedBy(abroad))),
+			known:  new(host(mac1, ip(1), ownedBy(otherCluster))),
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"NeverThere": {reason: "A host that never existed gets no tombstone.", want: changes{}},
@@ -184,9 +184,9 @@ func TestPutHolders(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: tc.known}, inMemory)
 			checkChanges(t, tc.reason, tc.want, m.PutHolders(memory, 1, ip(1), tc.found))
-			asks := about(mac3)
-			asks.Addresses = []netip.Addr{ip(1)}
-			views, _ := m.Views([]string{"kea1"}, asks, noon)
+			q := queryFor(mac3)
+			q.Addresses = []netip.Addr{ip(1)}
+			views, _ := m.Views([]string{"kea1"}, q, noon)
 			var holders []string
 			for _, r := range views[0].Holders {
 				holders = append(holders, r.Identifier.Value)
@@ -203,8 +203,8 @@ func TestPutHolders(t *testing.T) {
 	}
 }
 
-// TestHoldersLeft: the others of several hosts with one address still have it when one of them has
-// gone.
+// TestHoldersLeft checks that removing one of several hosts with the same address leaves the other
+// hosts as its holders.
 func TestHoldersLeft(t *testing.T) {
 	t.Parallel()
 	all := []kea.Identifier{mac1, mac2, kea.HWAddress("00:00:00:00:00:04")}
@@ -221,9 +221,9 @@ func TestHoldersLeft(t *testing.T) {
 				}
 				m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: known}, inMemory)
 				m.PutHost(memory, key(all[gone]), nil, "")
-				asks := about(mac3)
-				asks.Addresses = []netip.Addr{ip(1)}
-				views, _ := m.Views([]string{"kea1"}, asks, noon)
+				q := queryFor(mac3)
+				q.Addresses = []netip.Addr{ip(1)}
+				views, _ := m.Views([]string{"kea1"}, q, noon)
 				var got []kea.Identifier
 				for _, r := range views[0].Holders {
 					got = append(got, r.Identifier)
@@ -236,7 +236,7 @@ func TestHoldersLeft(t *testing.T) {
 	}
 }
 
-// TestCanary is about another host that shows that a store is there.
+// TestCanary checks the choice of a second host whose presence proves that a store is available.
 func TestCanary(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, database: []kea.Reservation{host(mac1, ip(1))}}, inDatabase)
@@ -244,7 +244,7 @@ func TestCanary(t *testing.T) {
 		t.Errorf("Canary(...): %v, %t, want %v", k, ok, key(mac1))
 	}
 	if k, ok := m.Canary(database, key(mac1)); ok {
-		t.Errorf("Canary(...): %v, want none beside the host itself", k)
+		t.Errorf("Canary(...): %v, want none, because the store has no other host", k)
 	}
 	if k, ok := m.Canary(memory, key(mac2)); ok {
 		t.Errorf("Canary(...): %v, want none in memory", k)
@@ -254,7 +254,9 @@ func TestCanary(t *testing.T) {
 		host(mac2, ip(2)),
 		{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}},
 	}}, noon)
-	if inDB, inMem := sc.Count(kea.TargetDatabase), sc.Count(kea.TargetMemory); inDB != 2 || inMem != 0 {
+	inDB := sc.Count(kea.TargetDatabase)
+	inMem := sc.Count(kea.TargetMemory)
+	if inDB != 2 || inMem != 0 {
 		t.Errorf("Count(...): %d in the database and %d in memory, want 2 and 0", inDB, inMem)
 	}
 }

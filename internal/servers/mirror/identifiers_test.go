@@ -10,8 +10,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// A lease is the device's own if it shows the device's identifier, and otherwise it is another
-// device's. It is neither if leases cannot show that type of identifier.
+// A lease belongs to a device if it contains the device's identifier, and otherwise to another device.
+// The holder is unknown if leases cannot contain that type of identifier.
 func TestLeasesByIdentifier(t *testing.T) {
 	withClientID := func(l *kea.Lease) { l.ClientID = "ff:00:00:00:07:00:03:aa" }
 	clientID := kea.Identifier{Type: kea.TypeClientID, Value: "FF000000070003AA"}
@@ -36,7 +36,7 @@ func TestLeasesByIdentifier(t *testing.T) {
 				subnets: []kea.Subnet{subnet1},
 				leases:  []kea.Lease{lease(mac1, ip(5), noon, withClientID)},
 			}, c.settings, noon.Add(1))
-			q := about(c.device)
+			q := queryFor(c.device)
 			q.Addresses = []netip.Addr{ip(5)}
 			views, _ := m.Views([]string{"kea1"}, q, noon)
 			if v := views[0]; len(v.Leases) != c.own || len(v.Occupants) != c.occupants || v.Anonymous != (c.own+c.occupants == 0) {

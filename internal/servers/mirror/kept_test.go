@@ -14,19 +14,19 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-type answer string
+type fixedAnswer string
 
 // RoundTrip answers any command.
-func (a answer) RoundTrip(r *http.Request) (*http.Response, error) {
+func (a fixedAnswer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(string(a))), Request: r}, nil
 }
 
-// listed returns a host as a page has it.
-func listed(t *testing.T, host string) []kea.Host {
+// decodePage returns the page that the client decodes from the JSON of one host.
+func decodePage(t *testing.T, host string) []kea.Host {
 	t.Helper()
 	c, err := kea.NewClient(kea.Config{
 		URL:       "http://kea.test",
-		Transport: answer(fmt.Sprintf(`[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": 1, "source-index": 0}}}]`, host)),
+		Transport: fixedAnswer(fmt.Sprintf(`[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": 1, "source-index": 0}}}]`, host)),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -40,8 +40,8 @@ func listed(t *testing.T, host string) []kea.Host {
 	return nil
 }
 
-// TestWrittenDifferently: a host that is written in another way than before has not changed; it is known
-// as it was written last.
+// TestWrittenDifferently checks that a host does not count as changed if only the formatting of its
+// JSON differs.
 func TestWrittenDifferently(t *testing.T) {
 	t.Parallel()
 	const first = `{"hostname": "", "hw-address": "00:00:00:00:00:01", "ip-address": "10.1.0.1", "subnet-id": 1, "user-context": {"a": "\u00e9", "b": 1}}`
@@ -64,7 +64,7 @@ func TestWrittenDifferently(t *testing.T) {
 				at = at.Add(time.Second)
 				sc := m.BeginSnapshot("kea1", at)
 				sc.SetSubnets([]kea.Subnet{subnet1})
-				sc.AddHosts(kea.TargetMemory, listed(t, host))
+				sc.AddHosts(kea.TargetMemory, decodePage(t, host))
 				return m.Commit(sc, inMemory, at)
 			}
 			read(first)

@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// addresses returns those of leases, in their order.
+// addresses returns the addresses of the leases, in the same order.
 func addresses(all []kea.Lease) []string {
 	var out []string
 	for _, l := range all {
@@ -22,7 +22,7 @@ func addresses(all []kea.Lease) []string {
 	return out
 }
 
-// TestLeases is about which leases of a device a view has.
+// TestLeases checks which leases of a device a view contains.
 func TestLeases(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
@@ -88,14 +88,14 @@ func listing(m *mirror.Mirror, asked time.Time, all ...kea.Lease) *mirror.LeaseL
 	return l
 }
 
-// TestPutLeases covers lease reads that overtake each other. Each case begins with the lease .1,
-// asked for at noon.
+// TestPutLeases covers lease reads that complete out of order. Each case starts with the lease of
+// 10.1.0.1, which was requested at noon.
 func TestPutLeases(t *testing.T) {
 	t.Parallel()
-	all := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
+	readAll := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
 		return m.PutLeases("kea1", listing(m, noon.Add(after), leases...))
 	}
-	of := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
+	lookUp := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
 		return m.PutLeasesOf("kea1", mac1, leases, noon.Add(after))
 	}
 	first := lease(mac1, ip(1), noon)
@@ -113,7 +113,7 @@ func TestPutLeases(t *testing.T) {
 			age:    50 * time.Second,
 			leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				return of(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
+				return lookUp(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
 			},
 		},
 		"AllRenewed": {
@@ -121,7 +121,7 @@ func TestPutLeases(t *testing.T) {
 			age:    50 * time.Second,
 			leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				return all(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
+				return readAll(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
 			},
 		},
 		"RenewedOneOfTwo": {
@@ -130,8 +130,8 @@ func TestPutLeases(t *testing.T) {
 			leases: []string{"10.1.0.1", "10.1.0.2"},
 			want:   enqueued([]kea.Identifier{mac1}),
 			do: func(m *mirror.Mirror) mirror.Changes {
-				all(m, 10*time.Second, first, second)
-				return all(m, 20*time.Second, lease(mac1, ip(1), noon.Add(15*time.Second)), second)
+				readAll(m, 10*time.Second, first, second)
+				return readAll(m, 20*time.Second, lease(mac1, ip(1), noon.Add(15*time.Second)), second)
 			},
 		},
 		"Other": {
@@ -139,34 +139,34 @@ func TestPutLeases(t *testing.T) {
 			age:    50 * time.Second,
 			leases: []string{"10.1.0.2"},
 			want:   both,
-			do:     func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second, second) },
+			do:     func(m *mirror.Mirror) mirror.Changes { return lookUp(m, 10*time.Second, second) },
 		},
 		"AllOther": {
 			reason: "A new address in a paged read changes the topics of the device and both addresses.",
 			age:    50 * time.Second,
 			leases: []string{"10.1.0.2"},
 			want:   both,
-			do:     func(m *mirror.Mirror) mirror.Changes { return all(m, 10*time.Second, second) },
+			do:     func(m *mirror.Mirror) mirror.Changes { return readAll(m, 10*time.Second, second) },
 		},
 		"None": {
 			reason: "A device lookup without leases removes the device's lease.",
 			age:    50 * time.Second,
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
-			do:     func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second) },
+			do:     func(m *mirror.Mirror) mirror.Changes { return lookUp(m, 10*time.Second) },
 		},
 		"AskedBefore": {
 			reason: "A device lookup that was requested before the last paged read is ignored.",
 			age:    time.Minute,
 			leases: []string{"10.1.0.1"},
-			do:     func(m *mirror.Mirror) mirror.Changes { return of(m, -time.Second, second) },
+			do:     func(m *mirror.Mirror) mirror.Changes { return lookUp(m, -time.Second, second) },
 		},
 		"Overtaken": {
 			reason: "Of two lookups for a device, the lookup that was requested later wins.",
 			age:    50 * time.Second,
 			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				of(m, 10*time.Second, second)
-				return of(m, 5*time.Second, first)
+				lookUp(m, 10*time.Second, second)
+				return lookUp(m, 5*time.Second, first)
 			},
 		},
 		"PagesOvertaken": {
@@ -174,8 +174,8 @@ func TestPutLeases(t *testing.T) {
 			age:    50 * time.Second,
 			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				of(m, 10*time.Second, second)
-				return all(m, 5*time.Second, first)
+				lookUp(m, 10*time.Second, second)
+				return readAll(m, 5*time.Second, first)
 			},
 		},
 		"PagesByPages": {
@@ -183,8 +183,8 @@ func TestPutLeases(t *testing.T) {
 			age:    50 * time.Second,
 			leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				all(m, 10*time.Second, second)
-				return all(m, 5*time.Second, first)
+				readAll(m, 10*time.Second, second)
+				return readAll(m, 5*time.Second, first)
 			},
 		},
 		"SnapshotByPages": {
@@ -194,7 +194,7 @@ func TestPutLeases(t *testing.T) {
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
-				all(m, 10*time.Second, second)
+				readAll(m, 10*time.Second, second)
 				return m.Commit(sc, inMemory, noon.Add(11*time.Second))
 			},
 		},
@@ -204,8 +204,8 @@ func TestPutLeases(t *testing.T) {
 			leases: []string{"10.1.0.1"},
 			want:   both,
 			do: func(m *mirror.Mirror) mirror.Changes {
-				of(m, 5*time.Second, second)
-				return all(m, 10*time.Second, first)
+				lookUp(m, 5*time.Second, second)
+				return readAll(m, 10*time.Second, first)
 			},
 		},
 		"SnapshotOvertaken": {
@@ -215,7 +215,7 @@ func TestPutLeases(t *testing.T) {
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
-				of(m, 10*time.Second, second)
+				lookUp(m, 10*time.Second, second)
 				return m.Commit(sc, inMemory, noon.Add(11*time.Second))
 			},
 		},
@@ -223,8 +223,8 @@ func TestPutLeases(t *testing.T) {
 			reason: "An empty device lookup wins over a paged read that was requested earlier.",
 			age:    50 * time.Second,
 			do: func(m *mirror.Mirror) mirror.Changes {
-				of(m, 10*time.Second)
-				return all(m, 5*time.Second, first)
+				lookUp(m, 10*time.Second)
+				return readAll(m, 5*time.Second, first)
 			},
 		},
 		"OtherServer": {
@@ -255,22 +255,22 @@ func TestPutLeases(t *testing.T) {
 	}
 }
 
-// TestPutLeasesOfPassedOn: an address that another device has got since is that device's, though
-// the first one is read later.
+// TestPutLeasesOfPassedOn checks that a lookup of an address's former holder does not remove the lease
+// of its new holder.
 func TestPutLeasesOfPassedOn(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{lease(mac1, ip(9), noon)}}, inMemory)
 	m.PutLeasesOf("kea1", mac2, []kea.Lease{lease(mac2, ip(9), noon.Add(time.Second))}, noon.Add(2*time.Second))
 	m.PutLeasesOf("kea1", mac1, nil, noon.Add(3*time.Second))
-	in := about(mac1)
-	in.Addresses = []netip.Addr{ip(9)}
-	views, _ := m.Views([]string{"kea1"}, in, noon.Add(4*time.Second))
+	q := queryFor(mac1)
+	q.Addresses = []netip.Addr{ip(9)}
+	views, _ := m.Views([]string{"kea1"}, q, noon.Add(4*time.Second))
 	if o := views[0].Occupants; len(o) != 1 || o[0].HWAddress != mac2 {
 		t.Errorf("Views(...): occupants %+v, want %s", o, mac2)
 	}
 }
 
-// TestOccupants is about leases that other devices have of the address that is wanted.
+// TestOccupants checks which leases of other devices occupy a requested address.
 func TestOccupants(t *testing.T) {
 	t.Parallel()
 	declined := lease(kea.Identifier{}, ip(9), noon, state(kea.LeaseStateDeclined))
@@ -309,9 +309,9 @@ func TestOccupants(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, leases: tc.leases}, inMemory)
-			in := about(mac1)
-			in.Addresses = []netip.Addr{ip(9)}
-			views, _ := m.Views([]string{"kea1"}, in, noon.Add(tc.at))
+			q := queryFor(mac1)
+			q.Addresses = []netip.Addr{ip(9)}
+			views, _ := m.Views([]string{"kea1"}, q, noon.Add(tc.at))
 			if diff := cmp.Diff(tc.want, addresses(views[0].Occupants)); diff != "" {
 				t.Errorf("%s\nViews(...): -want, +got:\n%s", tc.reason, diff)
 			}

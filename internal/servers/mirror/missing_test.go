@@ -12,60 +12,61 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestSubnetGrace follows a subnet that Kea stops listing, and its host in memory.
+// TestSubnetGrace checks the grace period of a subnet that Kea stops listing, and of its host in
+// memory.
 func TestSubnetGrace(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1, subnet2}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}
 	without := content{subnets: []kea.Subnet{subnet2}}
-	type stands struct {
+	type observation struct {
 		Err, Found bool
 		Missing    int
 	}
-	standsAt := func(m *mirror.Mirror, at time.Time) stands {
-		views, errs := m.Views([]string{"kea1"}, about(mac1), at)
-		return stands{
+	observe := func(m *mirror.Mirror, at time.Time) observation {
+		views, errs := m.Views([]string{"kea1"}, queryFor(mac1), at)
+		return observation{
 			Err:     len(errs) > 0,
 			Found:   len(views) > 0 && views[0].SubnetFound && views[0].Host != nil,
 			Missing: len(m.Missing("kea1")),
 		}
 	}
 	steps := map[string][]struct {
-		reason string
-		after  time.Duration
-		has    content
-		want   changes
-		stands stands
+		reason   string
+		after    time.Duration
+		has      content
+		want     changes
+		observed observation
 	}{
 		"Removed": {
-			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
-			{"The grace period starts at the first snapshot that lacks the subnet.", 69 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, observation{Err: true, Missing: 1}},
+			{"The grace period starts at the first snapshot that lacks the subnet.", 69 * time.Second, without, changes{}, observation{Err: true, Missing: 1}},
 			{"After the grace period, the subnet and its hosts are removed.", 70 * time.Second, without, changes{
 				Subnets:   []string{"1:10.1.0.0/24"},
 				Devices:   enqueued([]kea.Identifier{mac1}).Devices,
 				Addresses: enqueued(nil, ip(1)).Addresses,
-			}, stands{}},
+			}, observation{}},
 		},
 		"Back": {
-			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
-			{"A subnet that returns with its hosts changes no topic.", 40 * time.Second, full, changes{}, stands{Found: true}},
-			{"The grace period restarts when the subnet disappears again.", 80 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, observation{Err: true, Missing: 1}},
+			{"A subnet that returns with its hosts changes no topic.", 40 * time.Second, full, changes{}, observation{Found: true}},
+			{"The grace period restarts when the subnet disappears again.", 80 * time.Second, without, changes{}, observation{Err: true, Missing: 1}},
 		},
 		"BackWithoutHosts": {
-			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, observation{Err: true, Missing: 1}},
 			{
 				"If a subnet returns without its hosts, the hosts are removed.", 40 * time.Second, content{subnets: full.subnets},
-				enqueued([]kea.Identifier{mac1}, ip(1)), stands{},
+				enqueued([]kea.Identifier{mac1}, ip(1)), observation{},
 			},
 		},
 		"Replaced": {
 			{
-				"A subnet whose id has another prefix now is gone at once.", 10 * time.Second,
+				"A subnet is removed immediately if its ID is listed with a different prefix.", 10 * time.Second,
 				content{subnets: []kea.Subnet{{ID: 1, Prefix: subnet2.Prefix}}},
 				changes{
 					Subnets:   []string{"1:10.1.0.0/24", "1:10.2.0.0/24", "2:10.2.0.0/24"},
 					Devices:   enqueued([]kea.Identifier{mac1}).Devices,
 					Addresses: enqueued(nil, ip(1)).Addresses,
-				}, stands{Missing: 0},
+				}, observation{Missing: 0},
 			},
 		},
 	}
@@ -75,7 +76,7 @@ func TestSubnetGrace(t *testing.T) {
 			for _, step := range script {
 				at := noon.Add(step.after)
 				checkChanges(t, step.reason, step.want, takeSnapshot(m, step.has, inMemory, at))
-				if diff := cmp.Diff(step.stands, standsAt(m, at)); diff != "" {
+				if diff := cmp.Diff(step.observed, observe(m, at)); diff != "" {
 					t.Errorf("%s\n-want, +got:\n%s", step.reason, diff)
 				}
 			}
@@ -83,12 +84,12 @@ func TestSubnetGrace(t *testing.T) {
 	}
 }
 
-// TestHostsToReread is about the hosts that a listing lacks and that are to be read by themselves.
+// TestHostsToReread checks which of the hosts that a listing lacks must be read individually.
 func TestHostsToReread(t *testing.T) {
 	t.Parallel()
 	before := content{
 		subnets:  []kea.Subnet{subnet1, subnet2},
-		memory:   []kea.Reservation{host(mac1, ip(1), ownedBy(me)), host(mac2, ip(2)), host(mac3, ip(3), ownedBy(abroad))},
+		memory:   []kea.Reservation{host(mac1, ip(1), ownedBy(me)), host(mac2, ip(2)), host(mac3, ip(3), ownedBy(otherCluster))},
 		database: []kea.Reservation{host(mac1, ip(1), ownedBy(other))},
 	}
 	cases := map[string]struct {

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestOrphans: each reservation of a resource that does not exist is an orphan.
+// TestOrphans checks that each reservation of a missing resource is an orphan.
 func TestOrphans(t *testing.T) {
 	t.Parallel()
 	mine := host(mac1, ip(1), ownedBy(me))
@@ -28,16 +28,16 @@ func TestOrphans(t *testing.T) {
 	}
 	cases := map[string]struct {
 		reason   string
-		there    []device
+		existing []device
 		memory   []kea.Reservation
 		database []kea.Reservation
 		kea2     []kea.Reservation
 		want     []string
 	}{
 		"Exists": {
-			reason: "A reservation whose resource exists is not an orphan.",
-			there:  []device{{"ns/a", mac1}},
-			memory: []kea.Reservation{mine},
+			reason:   "A reservation whose resource exists is not an orphan.",
+			existing: []device{{"ns/a", mac1}},
+			memory:   []kea.Reservation{mine},
 		},
 		"Gone": {
 			reason: "A reservation whose resource does not exist is an orphan.",
@@ -45,20 +45,20 @@ func TestOrphans(t *testing.T) {
 			want:   []string{"memory@kea1 1"},
 		},
 		"OtherName": {
-			reason: "A reservation is an orphan even if a resource with another name has its device.",
-			there:  []device{{"ns/b", mac1}},
-			memory: []kea.Reservation{mine},
-			want:   []string{"memory@kea1 1"},
+			reason:   "A reservation is an orphan even if a resource with another name has its device.",
+			existing: []device{{"ns/b", mac1}},
+			memory:   []kea.Reservation{mine},
+			want:     []string{"memory@kea1 1"},
 		},
 		"OtherMAC": {
-			reason: "A reservation is an orphan if its resource now has another device.",
-			there:  []device{{"ns/a", mac2}},
-			memory: []kea.Reservation{mine},
-			want:   []string{"memory@kea1 1"},
+			reason:   "A reservation is an orphan if its resource now has another device.",
+			existing: []device{{"ns/a", mac2}},
+			memory:   []kea.Reservation{mine},
+			want:     []string{"memory@kea1 1"},
 		},
 		"Abroad": {
 			reason: "A reservation of another cluster is not an orphan.",
-			memory: []kea.Reservation{host(mac1, ip(1), ownedBy(abroad))},
+			memory: []kea.Reservation{host(mac1, ip(1), ownedBy(otherCluster))},
 		},
 		"Unmarked": {reason: "A reservation without a marker is not an orphan.", memory: []kea.Reservation{host(mac1, ip(1))}},
 		"Unreadable": {
@@ -92,8 +92,8 @@ func TestOrphans(t *testing.T) {
 			fill(second, content{subnets: subnets, memory: tc.kea2}, noon)
 			m.Commit(second, inMemory, noon)
 			got, err := m.Orphans(func(resource string, hw kea.Identifier) (bool, error) {
-				m.Drop("kea3") // It may use the mirror.
-				return slices.Contains(tc.there, device{resource, hw}), nil
+				m.Drop("kea3") // The callback may lock the mirror.
+				return slices.Contains(tc.existing, device{resource, hw}), nil
 			})
 			var stores []string
 			for _, o := range got {
@@ -110,7 +110,7 @@ func TestOrphans(t *testing.T) {
 	}
 }
 
-// TestOrphansUnknown: nothing is returned if it is unknown whether a resource exists.
+// TestOrphansUnknown checks that Orphans fails if it cannot determine whether a resource exists.
 func TestOrphansUnknown(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}, inMemory)
@@ -124,7 +124,7 @@ func TestOrphansUnknown(t *testing.T) {
 	}
 }
 
-// TestOrphansForgetsTombstones: the address of a reservation that has gone is kept for its resource alone.
+// TestOrphansForgetsTombstones checks that a tombstone is kept only while its resource exists.
 func TestOrphansForgetsTombstones(t *testing.T) {
 	t.Parallel()
 	for _, exists := range []bool{true, false} {
@@ -132,7 +132,7 @@ func TestOrphansForgetsTombstones(t *testing.T) {
 		m := withSnapshot(full, inMemory)
 		takeSnapshot(m, content{subnets: full.subnets}, inMemory, noon.Add(time.Minute))
 		if viewOf(t, m, mac1, noon).Tombstone == nil {
-			t.Fatal("what has gone is not known")
+			t.Fatal("the lost reservation has no tombstone")
 		}
 		if _, err := m.Orphans(func(resource string, hw kea.Identifier) (bool, error) {
 			return exists && resource == me.Resource && hw == mac1, nil
@@ -140,7 +140,7 @@ func TestOrphansForgetsTombstones(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := viewOf(t, m, mac1, noon).Tombstone != nil; got != exists {
-			t.Errorf("Orphans(...) of a resource that exists %t: kept %t", exists, got)
+			t.Errorf("Orphans(...): the resource exists: %t, but the tombstone was kept: %t", exists, got)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestSubnetOptions is about what the devices of a subnet get.
+// TestSubnetOptions checks how the mirror records the routers and DNS servers of a subnet.
 func TestSubnetOptions(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1, subnet2}}
@@ -44,7 +44,9 @@ func TestSubnetOptions(t *testing.T) {
 		check(step.reason, step.want, true)
 	}
 	m.PutSubnetOptions("kea1", 2, kea.SubnetOptions{})
-	if one, all := m.SubnetsToReread("kea1", 1), m.SubnetsToReread("kea1", 10); len(one) != 1 || len(all) != 2 {
+	one := m.SubnetsToReread("kea1", 1)
+	all := m.SubnetsToReread("kea1", 10)
+	if len(one) != 1 || len(all) != 2 {
 		t.Errorf("SubnetsToReread(...): %v and %v, want one and two", one, all)
 	}
 
@@ -64,7 +66,10 @@ func TestSubnetOptions(t *testing.T) {
 
 	never := mirror.New(cluster)
 	c := never.PutSubnetOptions("kea1", 1, kea.SubnetOptions{Routers: router})
-	if _, asked := never.SubnetOptions("kea1", 1); asked || !c.Empty() || never.SubnetsToReread("kea1", 1) != nil || never.Missing("kea1") != nil {
+	if _, asked := never.SubnetOptions("kea1", 1); asked || !c.Empty() {
 		t.Error("a server that was never read has options")
+	}
+	if never.SubnetsToReread("kea1", 1) != nil || never.Missing("kea1") != nil {
+		t.Error("a server that was never read has subnets")
 	}
 }

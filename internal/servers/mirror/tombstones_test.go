@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestTombstones follows a reservation that has gone.
+// TestTombstones checks which events keep, replace or drop the tombstone of a lost reservation.
 func TestTombstones(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("theirs"))}}
@@ -67,11 +67,11 @@ func TestTombstones(t *testing.T) {
 		},
 		"Forgotten": {
 			reason: "Forget drops the device's tombstone.",
-			then:   func(m *mirror.Mirror) { m.Forget(about(mac1), me) },
+			then:   func(m *mirror.Mirror) { m.Forget(queryFor(mac1), me) },
 		},
 		"OtherForgotten": {
 			reason: "Forget for another device keeps the tombstone.",
-			then:   func(m *mirror.Mirror) { m.Forget(about(mac2), me) },
+			then:   func(m *mirror.Mirror) { m.Forget(queryFor(mac2), me) },
 			want:   "theirs",
 		},
 	}
@@ -91,13 +91,13 @@ func TestTombstones(t *testing.T) {
 	}
 }
 
-// TestTombstonesInDatabase: what has gone from one place and is in no other is remembered for the
-// place that reservations are written to.
+// TestTombstonesInDatabase checks that the tombstone of a host is kept in the primary store, even if
+// the host disappeared from another store.
 func TestTombstonesInDatabase(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}, inDatabase)
 	m.PutHost(memory, key(mac1), nil, "")
-	views, _ := m.Views([]string{"kea1"}, about(mac1), noon)
+	views, _ := m.Views([]string{"kea1"}, queryFor(mac1), noon)
 	if len(views) != 2 || views[0].Tombstone == nil || views[1].Tombstone != nil {
 		t.Errorf("Views(...): %+v, want a tombstone in the first view, which is the database", views)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestUnconfirmed is about a write whose outcome is not known.
+// TestUnconfirmed checks how long the outcome of a write stays unknown.
 func TestUnconfirmed(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("known"))}}
@@ -98,8 +98,8 @@ func TestUnconfirmed(t *testing.T) {
 	}
 }
 
-// TestWritesRemembered: what Kea made of a write, and what it refused, is part of the view until
-// the resource is gone.
+// TestWritesRemembered checks that a view contains the normalized form and the refusal of a write
+// until Forget is called.
 func TestWritesRemembered(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}
@@ -108,13 +108,16 @@ func TestWritesRemembered(t *testing.T) {
 	m.PutRefusal(memory, key(mac1), mirror.Refusal{Want: host(mac1, ip(1)), Message: "no"})
 	takeSnapshot(m, full, inMemory, noon.Add(time.Minute))
 	v := viewOf(t, m, mac1, noon)
-	if v.NormalizedForm == nil || v.NormalizedForm.Got.Hostname != "a." || v.Refusal == nil || v.Refusal.Message != "no" {
-		t.Errorf("Views(...): %+v and %+v, want what was recorded", v.NormalizedForm, v.Refusal)
+	if v.NormalizedForm == nil || v.NormalizedForm.Got.Hostname != "a." {
+		t.Errorf("Views(...): %+v, want the recorded normalized form", v.NormalizedForm)
+	}
+	if v.Refusal == nil || v.Refusal.Message != "no" {
+		t.Errorf("Views(...): %+v, want the recorded refusal", v.Refusal)
 	}
 	if v := viewOf(t, m, mac2, noon); v.NormalizedForm != nil || v.Refusal != nil {
 		t.Errorf("Views(...) of another device: %+v and %+v, want none", v.NormalizedForm, v.Refusal)
 	}
-	m.Forget(about(mac1), me)
+	m.Forget(queryFor(mac1), me)
 	if v := viewOf(t, m, mac1, noon); v.NormalizedForm != nil || v.Refusal != nil || v.Host == nil {
 		t.Errorf("Views(...) after Forget: %+v and %+v, want none, and the host", v.NormalizedForm, v.Refusal)
 	}

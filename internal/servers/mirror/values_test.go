@@ -33,9 +33,9 @@ var (
 	inMemory   = mirror.Settings{Primary: kea.TargetMemory, SubnetsKnown: true, LeasesKnown: true}
 	inDatabase = mirror.Settings{Primary: kea.TargetDatabase, Database: true, SubnetsKnown: true, LeasesKnown: true}
 
-	me     = ownership.Owner{Cluster: cluster, Resource: "ns/a"}
-	other  = ownership.Owner{Cluster: cluster, Resource: "ns/b"}
-	abroad = ownership.Owner{Cluster: "c2", Resource: "ns/a"}
+	me           = ownership.Owner{Cluster: cluster, Resource: "ns/a"}
+	other        = ownership.Owner{Cluster: cluster, Resource: "ns/b"}
+	otherCluster = ownership.Owner{Cluster: "c2", Resource: "ns/a"}
 )
 
 // ip returns an address of the first subnet.
@@ -71,24 +71,24 @@ func lease(hw kea.Identifier, address netip.Addr, cltt time.Time, change ...func
 
 func state(n int) func(*kea.Lease) { return func(l *kea.Lease) { l.State = n } }
 
-// about returns the query for a device in the first subnet.
-func about(hw kea.Identifier) mirror.Query {
+// queryFor returns the query for a device in the first subnet.
+func queryFor(hw kea.Identifier) mirror.Query {
 	return mirror.Query{Device: hw, Subnet: subnet(kea.SubnetRef{Prefix: subnet1.Prefix})}
 }
 
-// subnet returns the subnet of a query that is the same on all servers.
+// subnet returns a Query.Subnet function that names the same subnet on all servers.
 func subnet(ref kea.SubnetRef) func(string) kea.SubnetRef {
 	return func(string) kea.SubnetRef { return ref }
 }
 
-// content is what one server holds.
+// content contains the subnets, reservations and leases of one server.
 type content struct {
 	subnets          []kea.Subnet
 	memory, database []kea.Reservation
 	leases           []kea.Lease
 }
 
-// fill reads the content of a server into a snapshot. The leases are asked for at the same time.
+// fill adds the content of a server to a snapshot. at is when the leases were requested.
 func fill(snapshot *mirror.Snapshot, c content, at time.Time) {
 	snapshot.SetSubnets(c.subnets)
 	for place, hosts := range map[kea.OperationTarget][]kea.Reservation{kea.TargetMemory: c.memory, kea.TargetDatabase: c.database} {
@@ -97,7 +97,7 @@ func fill(snapshot *mirror.Snapshot, c content, at time.Time) {
 	snapshot.BeginLeases(at).Add(c.leases)
 }
 
-// pageOf returns reservations as a page has them.
+// pageOf converts reservations to a page of hosts.
 func pageOf(all []kea.Reservation) []kea.Host {
 	page := make([]kea.Host, 0, len(all))
 	for i := range all {
@@ -106,7 +106,7 @@ func pageOf(all []kea.Reservation) []kea.Host {
 	return page
 }
 
-// takeSnapshot reads what kea1 holds at a time, and commits it.
+// takeSnapshot commits a snapshot of kea1 with the given content.
 func takeSnapshot(m *mirror.Mirror, c content, s mirror.Settings, at time.Time) mirror.Changes {
 	sc := m.BeginSnapshot("kea1", at)
 	fill(sc, c, at)
@@ -129,12 +129,13 @@ func withSnapshot(c content, s mirror.Settings) *mirror.Mirror {
 	return m
 }
 
-// changes are Changes with topics by their kind: the causes, "" for none, by device and address.
+// changes describes expected mirror.Changes, with the topics grouped by kind. The values of Devices
+// and Addresses are the causes, or "" for an external change.
 type changes struct {
 	Everything, Servers bool
 	Devices             map[kea.Identifier]string
 	Addresses           map[string]string
-	// Subnets by id and prefix.
+	// Subnets have the form "ID:prefix".
 	Subnets []string
 }
 
@@ -174,10 +175,10 @@ func checkChanges(t *testing.T, reason string, want changes, got mirror.Changes)
 	}
 }
 
-// viewOf returns the first of the views of a device on kea1.
+// viewOf returns the view of a device in the primary store of kea1.
 func viewOf(t *testing.T, m *mirror.Mirror, hw kea.Identifier, at time.Time) mirror.View {
 	t.Helper()
-	views, errs := m.Views([]string{"kea1"}, about(hw), at)
+	views, errs := m.Views([]string{"kea1"}, queryFor(hw), at)
 	if len(views) == 0 {
 		t.Fatalf("Views(...): none: %v", errs)
 	}

@@ -15,8 +15,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// seen is what is compared of a View: hosts by their hostname, holders by their identifier.
-type seen struct {
+// viewSummary contains the fields of a View that the tests compare. Host is a hostname, and Holders
+// are identifiers.
+type viewSummary struct {
 	Store       string
 	Primary     bool
 	SubnetFound bool
@@ -25,10 +26,10 @@ type seen struct {
 	Holders     []string
 }
 
-func seenOf(views []mirror.View) []seen {
-	var out []seen
+func summarize(views []mirror.View) []viewSummary {
+	var out []viewSummary
 	for _, v := range views {
-		s := seen{Store: v.Store.String(), Primary: v.Primary, SubnetFound: v.SubnetFound, SubnetID: v.Subnet.ID}
+		s := viewSummary{Store: v.Store.String(), Primary: v.Primary, SubnetFound: v.SubnetFound, SubnetID: v.Subnet.ID}
 		if v.Host != nil {
 			s.Host = v.Host.Hostname
 		}
@@ -70,13 +71,13 @@ func TestViews(t *testing.T) {
 		settings mirror.Settings
 		set      func(*mirror.Settings)
 		change   func(*mirror.Query)
-		want     []seen
+		want     []viewSummary
 	}{
 		"Memory": {
 			reason:   "A server without a database has one view.",
 			settings: inMemory,
 			content:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
-			want:     []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
+			want:     []viewSummary{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
 		},
 		"Database": {
 			reason:   "A server with a database has two views, and the primary store comes first.",
@@ -86,7 +87,7 @@ func TestViews(t *testing.T) {
 				memory:   []kea.Reservation{host(mac1, ip(1), named("copy"))},
 				database: []kea.Reservation{host(mac1, ip(1), named("vm01"))},
 			},
-			want: []seen{
+			want: []viewSummary{
 				{Store: "database@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"},
 				{Store: "memory@kea1", SubnetFound: true, SubnetID: 1, Host: "copy"},
 			},
@@ -96,45 +97,45 @@ func TestViews(t *testing.T) {
 			settings: inDatabase,
 			set:      func(s *mirror.Settings) { s.Primary = kea.TargetMemory },
 			content:  content{subnets: subnets, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
-			want: []seen{
+			want: []viewSummary{
 				{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1},
 				{Store: "database@kea1", SubnetFound: true, SubnetID: 1, Host: "vm01"},
 			},
 		},
 		"NoSubnet": {
-			reason:   "Without the subnet there is nothing in the view.",
+			reason:   "The view is empty if the server lacks the subnet.",
 			settings: inMemory,
 			content:  content{subnets: []kea.Subnet{subnet2}, memory: []kea.Reservation{{SubnetID: 0, Identifier: mac1}}},
-			want:     []seen{{Store: "memory@kea1", Primary: true}},
+			want:     []viewSummary{{Store: "memory@kea1", Primary: true}},
 		},
 		"SubnetID": {
 			reason:   "A subnet-id that the server lists is found.",
 			settings: inMemory,
 			change:   func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 2}) },
 			content:  content{subnets: subnets},
-			want:     []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 2}},
+			want:     []viewSummary{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 2}},
 		},
 		"SubnetIDUnknown": {
 			reason:   "A subnet-id that the server does not list is not found.",
 			settings: inMemory,
 			change:   func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 3}) },
 			content:  content{subnets: subnets},
-			want:     []seen{{Store: "memory@kea1", Primary: true}},
+			want:     []viewSummary{{Store: "memory@kea1", Primary: true}},
 		},
 		"SubnetsUnknown": {
-			reason:   "Where the server cannot list its subnets, a subnet-id is taken as it is.",
+			reason:   "A subnet-id is accepted unchecked if the server cannot list its subnets.",
 			settings: inMemory,
 			set:      func(s *mirror.Settings) { s.SubnetsKnown = false },
 			change:   func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 1}) },
 			content:  content{memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
-			want:     []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
+			want:     []viewSummary{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
 		},
 		"PrefixUnknown": {
 			reason:   "A prefix is not found if the server cannot list its subnets.",
 			settings: inMemory,
 			set:      func(s *mirror.Settings) { s.SubnetsKnown = false },
 			content:  content{},
-			want:     []seen{{Store: "memory@kea1", Primary: true}},
+			want:     []viewSummary{{Store: "memory@kea1", Primary: true}},
 		},
 		"Holders": {
 			reason:   "Holders are the subnet's other hosts with the address, excluding global hosts by default.",
@@ -142,7 +143,7 @@ func TestViews(t *testing.T) {
 			set:      global(false),
 			change:   wants(9),
 			content:  content{subnets: subnets, memory: holders},
-			want: []seen{{
+			want: []viewSummary{{
 				Store:       "memory@kea1",
 				Primary:     true,
 				SubnetFound: true,
@@ -157,7 +158,7 @@ func TestViews(t *testing.T) {
 			set:      global(true),
 			change:   wants(9),
 			content:  content{subnets: subnets, memory: holders},
-			want: []seen{{
+			want: []viewSummary{{
 				Store:       "memory@kea1",
 				Primary:     true,
 				SubnetFound: true,
@@ -177,7 +178,7 @@ func TestViews(t *testing.T) {
 					{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(1)},
 				},
 			},
-			want: []seen{{
+			want: []viewSummary{{
 				Store:       "memory@kea1",
 				Primary:     true,
 				SubnetFound: true,
@@ -195,7 +196,7 @@ func TestViews(t *testing.T) {
 				memory:   []kea.Reservation{host(mac2, ip(9))},
 				database: []kea.Reservation{host(mac3, ip(9))},
 			},
-			want: []seen{
+			want: []viewSummary{
 				{Store: "database@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Holders: []string{mac3.Value}},
 				{Store: "memory@kea1", SubnetFound: true, SubnetID: 1, Holders: []string{mac2.Value}},
 			},
@@ -207,23 +208,23 @@ func TestViews(t *testing.T) {
 			if tc.set != nil {
 				tc.set(&settings)
 			}
-			in := about(mac1)
+			q := queryFor(mac1)
 			if tc.change != nil {
-				tc.change(&in)
+				tc.change(&q)
 			}
 			for i := range tc.want {
 				slices.Sort(tc.want[i].Holders)
 			}
-			views, errs := withSnapshot(tc.content, settings).Views([]string{"kea1"}, in, noon)
-			if diff := cmp.Diff(tc.want, seenOf(views), equate()); diff != "" || len(errs) > 0 {
+			views, errs := withSnapshot(tc.content, settings).Views([]string{"kea1"}, q, noon)
+			if diff := cmp.Diff(tc.want, summarize(views), equate()); diff != "" || len(errs) > 0 {
 				t.Errorf("%s\nViews(...): %v, -want, +got:\n%s", tc.reason, errs, diff)
 			}
 		})
 	}
 }
 
-// TestViewsOfServers is about several servers, one of which was never read and one of which has
-// just stopped listing the subnet.
+// TestViewsOfServers queries four servers. kea4 was never read, and kea3 has just stopped listing the
+// subnet.
 func TestViewsOfServers(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}}, inMemory)
@@ -243,18 +244,18 @@ func TestViewsOfServers(t *testing.T) {
 		fill(sc, c.content, c.at)
 		m.Commit(sc, inMemory, c.at)
 	}
-	// The lease is on one server, so the host that has its address on the other is a holder.
+	// The device's lease is on kea2, so the host that reserves the same address on kea1 is a holder.
 	m.PutHost(memory, key(mac2), new(host(mac2, ip(7))), "")
-	views, errs := m.Views([]string{"kea4", "kea3", "kea2", "kea1"}, about(mac1), noon)
-	want := []seen{
+	views, errs := m.Views([]string{"kea4", "kea3", "kea2", "kea1"}, queryFor(mac1), noon)
+	want := []viewSummary{
 		{Store: "memory@kea2", Primary: true, SubnetFound: true, SubnetID: 20},
 		{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Holders: []string{mac2.Value}},
 	}
-	if diff := cmp.Diff(want, seenOf(views), equate()); diff != "" {
+	if diff := cmp.Diff(want, summarize(views), equate()); diff != "" {
 		t.Errorf("Views(...): in the order of the names: -want, +got:\n%s", diff)
 	}
 	if len(errs) != 2 || errs["kea4"] == nil || !errors.Is(errs["kea3"], mirror.ErrSubnetMissing) {
-		t.Errorf("Views(...): errors %v, want one of kea4, and that kea3 misses the subnet", errs)
+		t.Errorf("Views(...): errors %v, want an error for kea4, and ErrSubnetMissing for kea3", errs)
 	}
 	if sub, ok := m.Resolve("kea2", kea.SubnetRef{Prefix: subnet1.Prefix}); !ok || sub.ID != 20 {
 		t.Errorf("Resolve(...): %v, %t, want subnet-id 20", sub, ok)
@@ -282,7 +283,7 @@ func TestStores(t *testing.T) {
 	}
 }
 
-// TestCopies is about the reservations of a device under any subnet-id.
+// TestCopies checks that Copies finds the reservations of a device under every subnet-id.
 func TestCopies(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{

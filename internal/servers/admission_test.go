@@ -14,28 +14,28 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// slow makes Kea take its time for each command, and counts how many are sent at a time.
-type slow struct {
+// slowTransport delays each command as a busy Kea does, and counts the concurrent commands.
+type slowTransport struct {
 	http.RoundTripper
 
 	takes time.Duration
-	// one has room for the command that Kea works on.
-	one chan struct{}
+	// executing is a semaphore, because Kea executes one command at a time.
+	executing chan struct{}
 
-	mu         sync.Mutex // guards what follows
-	sent, most int
+	mu                     sync.Mutex // guards the fields below
+	inFlight, mostInFlight int
 }
 
-// RoundTrip sends a command when those before it are done.
-func (s *slow) RoundTrip(r *http.Request) (*http.Response, error) {
+// RoundTrip sends a command after the earlier commands have been answered.
+func (s *slowTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	s.count(1)
 	defer s.count(-1)
 	select {
-	case s.one <- struct{}{}:
+	case s.executing <- struct{}{}:
 	case <-r.Context().Done():
 		return nil, r.Context().Err()
 	}
-	defer func() { <-s.one }()
+	defer func() { <-s.executing }()
 	select {
 	case <-time.After(s.takes):
 	case <-r.Context().Done():
@@ -44,11 +44,11 @@ func (s *slow) RoundTrip(r *http.Request) (*http.Response, error) {
 	return s.RoundTripper.RoundTrip(r)
 }
 
-func (s *slow) count(n int) {
+func (s *slowTransport) count(n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.sent += n
-	s.most = max(s.most, s.sent)
+	s.inFlight += n
+	s.mostInFlight = max(s.mostInFlight, s.inFlight)
 }
 
 // TestSlowKea checks that a slow Kea is not mistaken for a hanging Kea, however many callers there
@@ -59,7 +59,7 @@ func TestSlowKea(t *testing.T) {
 		t.Run(takes.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newFixture(t, 1)
-				k := &slow{RoundTripper: fx.config.Servers[0].Kea.Transport, takes: takes, one: make(chan struct{}, 1)}
+				k := &slowTransport{RoundTripper: fx.config.Servers[0].Kea.Transport, takes: takes, executing: make(chan struct{}, 1)}
 				fx.config.Servers[0].Kea.Transport = k
 				fx.config.Servers[0].Kea.Timeout = timeout
 				fx.start()
@@ -68,7 +68,7 @@ func TestSlowKea(t *testing.T) {
 
 				var all sync.WaitGroup
 				for i := range workers {
-					all.Go(func() { applyOne(t, fx.set.All()[0], i) })
+					all.Go(func() { addAndReadBack(t, fx.set.All()[0], i) })
 				}
 				all.Wait()
 				if st := fx.set.Servers()[0]; st.Err != nil || !st.Since.Equal(since) {
@@ -77,16 +77,16 @@ func TestSlowKea(t *testing.T) {
 				if got := len(fx.keas[0].Reservations(kea.TargetMemory)); got != workers {
 					t.Errorf("Kea has %d reservations, want %d", got, workers)
 				}
-				if k.most > 4 {
-					t.Errorf("%d commands were sent at a time, want 4 at most", k.most)
+				if k.mostInFlight > 4 {
+					t.Errorf("%d commands were sent at a time, want 4 at most", k.mostInFlight)
 				}
 			})
 		})
 	}
 }
 
-// applyOne adds a reservation and reads it back, as a controller does.
-func applyOne(t *testing.T, s *Server, i int) {
+// addAndReadBack adds a reservation and reads it back, as a controller does.
+func addAndReadBack(t *testing.T, s *Server, i int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

@@ -51,7 +51,7 @@ func (fx *fixture) view(device kea.Identifier, addresses ...netip.Addr) mirror.V
 	return views[0]
 }
 
-func (fx *fixture) wantNotified(topic mirror.Topic) {
+func (fx *fixture) expectNotified(topic mirror.Topic) {
 	fx.t.Helper()
 	if _, ok := fx.takeNotified().Topics[topic]; !ok {
 		fx.t.Errorf("%s was not notified", topic)
@@ -79,7 +79,7 @@ func TestOtherDaemonIsNotAnEmptyServer(t *testing.T) {
 					}
 					fx.config.Servers = []ServerConfig{{Name: "kea1", Kea: client}}
 					fx.start()
-					fx.tick(3 * mirror.SubnetGrace)
+					fx.advance(3 * mirror.SubnetGrace)
 					err := fx.set.Servers()[0].Err
 					if !errors.Is(err, kea.ErrOtherDaemon) || !strings.Contains(err.Error(), "set the URL to "+family.Daemon()) {
 						t.Errorf("got %v, want the remedy for the other daemon", err)
@@ -106,8 +106,8 @@ func TestEveryAddressOfADHCPv6HostIsTaken(t *testing.T) {
 		}
 		holder.SetAddresses(ip6(1), ip6(3))
 		fx.keas[0].PutReservation(kea.TargetMemory, holder)
-		fx.tick(2 * fx.config.Interval)
-		fx.wantNotified(mirror.AddressTopic(ip6(2)))
+		fx.advance(2 * fx.config.Interval)
+		fx.expectNotified(mirror.AddressTopic(ip6(2)))
 		if v := fx.view(other, ip6(2)); len(v.Holders) != 0 {
 			t.Errorf("the released address has the holders %v", v.Holders)
 		}
@@ -136,8 +136,8 @@ func TestWhoHoldsADHCPv6Lease(t *testing.T) {
 			}
 		}
 		fx.keas[0].AddLease(lease6(1, "00:02:09", mac)) // The operating system takes over from the firmware.
-		fx.tick(2 * fx.config.Interval)
-		fx.wantNotified(mirror.DeviceTopic(mac))
+		fx.advance(2 * fx.config.Interval)
+		fx.expectNotified(mirror.DeviceTopic(mac))
 	})
 }
 
@@ -148,18 +148,18 @@ func TestWaitingForADHCPv6LeaseIsCheap(t *testing.T) {
 		fx := newFixture6(t)
 		fx.start()
 		for i := range 100 {
-			fx.awaitLease(i)
+			fx.markAwaitingLease(i)
 		}
-		fx.tick(2 * time.Second)
+		fx.advance(2 * time.Second)
 		k := fx.keas[0]
 		k.ResetCommands()
-		fx.tick(10 * time.Second)
+		fx.advance(10 * time.Second)
 		if n := k.Commands()["lease6-get-page"]; n != 0 {
 			t.Errorf("the leases were listed %d times although none changed", n)
 		}
 		k.AddLease(lease6(1, "00:02:01", machine(7).Identifier))
-		fx.tick(2 * time.Second)
-		fx.wantNotified(mirror.DeviceTopic(machine(7).Identifier))
+		fx.advance(2 * time.Second)
+		fx.expectNotified(mirror.DeviceTopic(machine(7).Identifier))
 		if n := k.Commands()["lease6-get-page"]; n != 1 {
 			t.Errorf("the leases were listed %d times after one change, want once", n)
 		}

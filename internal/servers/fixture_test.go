@@ -57,8 +57,8 @@ func (fx *fixture) start() {
 	synctest.Wait()
 }
 
-// tick lets time pass, and waits for everything that is due then.
-func (fx *fixture) tick(d time.Duration) {
+// advance advances the clock, and waits for the work that has become due.
+func (fx *fixture) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
@@ -72,7 +72,7 @@ func (fx *fixture) takeNotified() mirror.Changes {
 	return c
 }
 
-// machine returns the i-th of many reservations.
+// machine returns the reservation of the i-th machine.
 func machine(i int) kea.Reservation {
 	return kea.Reservation{
 		SubnetID:   1,
@@ -81,8 +81,8 @@ func machine(i int) kea.Reservation {
 	}
 }
 
-// putMany adds n reservations to the memory of the first server.
-func (fx *fixture) putMany(n int) {
+// putReservations adds n reservations to the memory of the first server.
+func (fx *fixture) putReservations(n int) {
 	for i := range n {
 		fx.keas[0].PutReservation(kea.TargetMemory, machine(i))
 	}

@@ -69,7 +69,7 @@ func TestHostileServer(t *testing.T) {
 					t.Errorf("%s It sent %d pages, want %d", tc.reason, n, tc.pages)
 				}
 				before := h.commands(command)
-				fx.tick(20 * time.Second)
+				fx.advance(20 * time.Second)
 				if n := h.commands(command) - before; n != 0 {
 					t.Errorf("%s It was read again: %d pages", tc.reason, n)
 				}
@@ -97,7 +97,7 @@ func TestChangingTexts(t *testing.T) {
 		"Leases":      {"Varying error texts from lease4-get-page are announced at most once.", "lease4-get-page", func(n int) string { return refusal("lease4-get-page", n) }, 1},
 		"Malformed":   {"Varying malformed pages are announced at most once.", "reservation-get-page", func(n int) string { return fmt.Sprintf(page, `5`, -n) }, 1},
 		"Relation":    {"A constantly changing high-availability state causes a limited number of announcements.", "status-get", haState, 22},
-		"SeveralKind": {"Errors of alternating types cause a limited number of announcements.", "status-get", severalKinds, 22},
+		"SeveralKind": {"Errors of alternating types cause a limited number of announcements.", "status-get", alternatingErrors, 22},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -136,7 +136,7 @@ func TestChangingTexts(t *testing.T) {
 					}, nil)
 					fx.keas[0].PutReservation(kea.TargetMemory, r)
 				}
-				fx.tick(10 * time.Second)
+				fx.advance(10 * time.Second)
 				if owned := fx.set.Mirror.Owned("kea1"); owned != resources {
 					t.Fatalf("the mirror contains %d reservations of the cluster, want %d", owned, resources)
 				}
@@ -154,16 +154,16 @@ func TestChangingTexts(t *testing.T) {
 	}
 }
 
-// haState is a status with another state each time.
+// haState returns an answer to status-get with a different high-availability state for each n.
 func haState(n int) string {
 	return fmt.Sprintf(`[{"result": 0, "arguments": {"pid": 1000, "uptime": %d, "reload": %d, "high-availability": [{"ha-servers": {"local": {"state": "state-%d"}}}]}}]`,
-		int(time.Since(started).Seconds()), int(time.Since(started).Seconds()), n)
+		int(time.Since(synctestStart).Seconds()), int(time.Since(synctestStart).Seconds()), n)
 }
 
-// started is when time begins in a bubble of synctest.
-var started = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+// synctestStart is the initial time of a synctest bubble.
+var synctestStart = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// severalKinds is an answer that is not understood, then a refusal, then a missing command.
-func severalKinds(n int) string {
+// alternatingErrors cycles through a malformed answer, a rejection and an unsupported command.
+func alternatingErrors(n int) string {
 	return []string{`[]`, `[{"result": 1, "text": "no"}]`, `[{"result": 2}]`}[n%3]
 }

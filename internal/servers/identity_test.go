@@ -10,16 +10,16 @@ import (
 	"time"
 )
 
-// late holds every other answer back.
-type late struct {
+// lateTransport delays every second answer.
+type lateTransport struct {
 	http.RoundTripper
 
 	by time.Duration
 	n  atomic.Int64
 }
 
-// RoundTrip sends a command, and may be late with the answer.
-func (l *late) RoundTrip(r *http.Request) (*http.Response, error) {
+// RoundTrip implements http.RoundTripper.
+func (l *lateTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
 	if l.n.Add(1)%2 == 0 {
 		time.Sleep(l.by)
@@ -32,7 +32,7 @@ func (l *late) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestLateAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t, 1)
-		fx.config.Servers[0].Kea.Transport = &late{RoundTripper: fx.config.Servers[0].Kea.Transport, by: 5 * time.Second}
+		fx.config.Servers[0].Kea.Transport = &lateTransport{RoundTripper: fx.config.Servers[0].Kea.Transport, by: 5 * time.Second}
 		fx.start()
 		time.Sleep(time.Minute)
 		since := fx.set.Servers()[0].Since

@@ -40,9 +40,10 @@ func TestIntervalReport(t *testing.T) {
 func TestDistanceKeepsInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t, 1)
-		fx.putMany(10)
+		fx.putReservations(10)
 		d := startDistant(fx, time.Second, time.Millisecond)
-		if every, st := fx.set.All()[0].loop.snapshots.every(), fx.set.Servers()[0]; every != fx.config.Interval || st.SnapshotInterval != 0 {
+		every := fx.set.All()[0].loop.snapshots.every()
+		if st := fx.set.Servers()[0]; every != fx.config.Interval || st.SnapshotInterval != 0 {
 			t.Errorf("with a distant Kea, the interval is %s and the status has %s, want %s and 0",
 				every, st.SnapshotInterval, fx.config.Interval)
 		}
@@ -51,8 +52,9 @@ func TestDistanceKeepsInterval(t *testing.T) {
 		d.takes = 2 * time.Second
 		d.mu.Unlock()
 		fx.keas[0].PutReservation(kea.TargetMemory, machine(10))
-		fx.tick(time.Minute + 30*time.Second)
-		if every, st := fx.set.All()[0].loop.snapshots.every(), fx.set.Servers()[0]; every <= 2*fx.config.Interval || st.SnapshotInterval != every.Round(intervalPrecision) {
+		fx.advance(time.Minute + 30*time.Second)
+		every = fx.set.All()[0].loop.snapshots.every()
+		if st := fx.set.Servers()[0]; every <= 2*fx.config.Interval || st.SnapshotInterval != every.Round(intervalPrecision) {
 			t.Errorf("with a slow Kea, the interval is %s and the status has %s, want a longer interval in both",
 				every, st.SnapshotInterval)
 		}

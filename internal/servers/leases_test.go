@@ -69,7 +69,7 @@ func TestLeaseChecks(t *testing.T) {
 			changed: subnets(1),
 			active:  now.Add(-time.Hour),
 		}, false, 30 * time.Second, 5 * time.Second},
-		"Expensive": {"Reading the leases of a large fleet takes a quarter of the time at most.", leaseChecks{
+		"Expensive": {"Reading the leases of a large fleet takes at most 25% of Kea's time.", leaseChecks{
 			ended:   now,
 			changed: subnets(1),
 			active:  now,
@@ -85,8 +85,8 @@ func TestLeaseChecks(t *testing.T) {
 	}
 }
 
-// lease gives the i-th machine a lease on the first server.
-func (fx *fixture) lease(i int) {
+// addLease gives the i-th machine a lease on the first server.
+func (fx *fixture) addLease(i int) {
 	r := machine(i)
 	fx.keas[0].AddLease(kea.Lease{
 		HWAddress:     r.Identifier,
@@ -97,8 +97,8 @@ func (fx *fixture) lease(i int) {
 	})
 }
 
-// awaitLease makes the i-th machine wait for a lease on the first server.
-func (fx *fixture) awaitLease(i int) {
+// markAwaitingLease records that the i-th machine waits for a lease on the first server.
+func (fx *fixture) markAwaitingLease(i int) {
 	fx.set.All()[0].AwaitLease(mirror.Key{SubnetID: 1, ID: machine(i).Identifier}, true)
 }
 
@@ -111,11 +111,11 @@ func (fx *fixture) knowsLease(i int) bool {
 // during a snapshot and after a slow snapshot.
 func TestLookAtOnce(t *testing.T) {
 	skipIfShort(t)
-	const hosts, takes = 3000, 2 * time.Second // for each of four pages, and one of leases
-	const maxPause = 100 * time.Millisecond    // after a page, with a margin
+	const hosts, takes = 3000, 2 * time.Second // Four pages of hosts and one page of leases each take this long.
+	const maxPause = 100 * time.Millisecond    // The pause after a page, plus a margin.
 	for name, tc := range map[string]struct {
 		reason        string
-		others        int // that wait for a lease from the beginning
+		others        int // The number of devices that wait for a lease from the start.
 		after, within time.Duration
 	}{
 		"During": {"During a snapshot, a lease is looked up as soon as the current page has arrived.", 0, 31 * time.Second, takes + maxPause},
@@ -125,7 +125,7 @@ func TestLookAtOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newFixture(t, 1)
-				fx.putMany(hosts)
+				fx.putReservations(hosts)
 				var slow atomic.Bool
 				h := &scripted{
 					RoundTripper: fx.config.Servers[0].Kea.Transport,
@@ -138,15 +138,15 @@ func TestLookAtOnce(t *testing.T) {
 					},
 				}
 				fx.config.Servers[0].Kea.Transport = h
-				fx.lease(hosts)
+				fx.addLease(hosts)
 				fx.start()
 				for i := range tc.others {
-					fx.awaitLease(i)
+					fx.markAwaitingLease(i)
 				}
 				slow.Store(true)
 				time.Sleep(tc.after)
-				fx.lease(hosts + 1)
-				fx.awaitLease(hosts + 1)
+				fx.addLease(hosts + 1)
+				fx.markAwaitingLease(hosts + 1)
 				if fx.knowsLease(hosts + 1) {
 					t.Fatal("the lease is known before it was looked up")
 				}
@@ -165,15 +165,15 @@ func TestWaitTogether(t *testing.T) {
 		const devices = 100
 		fx, h := startScripted(t, func(*Config) {}, func(string, int) string { return "" })
 		for i := range devices {
-			fx.awaitLease(i)
+			fx.markAwaitingLease(i)
 		}
-		fx.tick(70 * time.Second) // No snapshot is due for the next seconds.
+		fx.advance(70 * time.Second) // No snapshot is due for the next seconds.
 		for i := range devices {
-			fx.lease(i)
+			fx.addLease(i)
 		}
 		lookups := h.commands("lease4-get-by-hw-address")
 		pages := h.commands("lease4-get-page")
-		fx.tick(2 * time.Second)
+		fx.advance(2 * time.Second)
 		lookups = h.commands("lease4-get-by-hw-address") - lookups
 		pages = h.commands("lease4-get-page") - pages
 		if !fx.knowsLease(devices - 1) {
@@ -195,7 +195,7 @@ func TestLookupRefused(t *testing.T) {
 			}
 			return ""
 		})
-		fx.awaitLease(0)
+		fx.markAwaitingLease(0)
 		time.Sleep(time.Minute)
 		if n := h.commands("lease4-get-by-hw-address"); n == 0 || n > 61 {
 			t.Errorf("%d lookups in a minute", n)

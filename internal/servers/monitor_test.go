@@ -51,7 +51,7 @@ func TestInitial(t *testing.T) {
 					if i > 0 {
 						tc.steps[i-1](fx)
 					}
-					fx.tick(10 * time.Minute)
+					fx.advance(10 * time.Minute)
 					st := fx.set.Servers()[0]
 					if got := (seen{st.State, st.Initial}); got != want {
 						t.Errorf("%s\nafter %d steps: %+v, want %+v", tc.reason, i, got, want)
@@ -77,15 +77,15 @@ func TestTrackUnavailable(t *testing.T) {
 		}
 		check("both serve", false, false)
 		fx.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse})
-		fx.tick(fx.config.Interval)
+		fx.advance(fx.config.Interval)
 		check("one serves", true, false)
 		fx.keas[0].Fail(keatest.Fault{Kind: keatest.Refuse})
-		fx.tick(fx.config.Interval)
+		fx.advance(fx.config.Interval)
 		check("none serves", true, true)
 		for _, k := range fx.keas {
 			k.ClearFaults()
 		}
-		fx.tick(2 * fx.config.Interval)
+		fx.advance(2 * fx.config.Interval)
 		check("both serve again", false, false)
 		if diff := cmp.Diff(mirror.TopicsChanged("id/a", "ip/b").Topics, fx.takeNotified().Topics); diff != "" {
 			t.Errorf("Enqueued: -want, +got:\n%s", diff)

@@ -33,8 +33,8 @@ func TestReadOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const hosts = snapshot.RoutineConfigurationLimit + 1
 		fx := newFixture(t, 2)
-		fx.putMany(hosts)
-		fx.lease(0)
+		fx.putReservations(hosts)
+		fx.addLease(0)
 		fx.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse})
 		fx.config.Restorers = []NewRestorer{func(*Server) Restorer { panic("a restorer was created") }}
 		var last string
@@ -54,8 +54,8 @@ func TestReadOnce(t *testing.T) {
 		if err := s.Client().AddReservation(t.Context(), kea.TargetMemory, machine(hosts)); !errors.Is(err, kea.ErrReadOnlyClient) {
 			t.Errorf("AddReservation: %v, want ErrReadOnlyClient", err)
 		}
-		fx.awaitLease(1)
-		fx.tick(time.Hour)
+		fx.markAwaitingLease(1)
+		fx.advance(time.Hour)
 		if err := errors.Join(s.RefreshLeases(t.Context(), machine(1).Identifier), s.CheckDatabase(t.Context())); err != nil {
 			t.Error(err)
 		}
@@ -80,7 +80,7 @@ func TestReadOnceUnusable(t *testing.T) {
 		"SameProcess": {func(fx *fixture) {
 			// The first URL answers later than the second.
 			fx.config.Servers[1].Kea.Transport = fx.config.Servers[0].Kea.Transport
-			fx.config.Servers[0].Kea.Transport = &late{RoundTripper: fx.config.Servers[0].Kea.Transport, by: time.Second}
+			fx.config.Servers[0].Kea.Transport = &lateTransport{RoundTripper: fx.config.Servers[0].Kea.Transport, by: time.Second}
 		}, "the same kea-dhcp4 process as server kea1", false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -26,7 +26,7 @@ type stoppable struct {
 	*fixture
 
 	stopped atomic.Bool
-	// attempts counts all commands, and failures counts the failures that the metrics see.
+	// attempts counts all commands, and failures counts the failures that the metrics record.
 	attempts, failures atomic.Int64
 }
 
@@ -43,7 +43,7 @@ func startStoppable(t *testing.T, changes ...func(*kea.Config)) *stoppable {
 		change(&fx.config.Servers[0].Kea)
 	}
 	fx.start()
-	fx.tick(time.Minute + time.Second)
+	fx.advance(time.Minute + time.Second)
 	return fx
 }
 
@@ -58,21 +58,21 @@ func (fx *stoppable) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (fx *stoppable) disconnect() { fx.set.All()[0].loop.reportDisconnect() }
 
-// attemptsDuring lets time pass, and returns the number of commands in that time.
+// attemptsDuring advances the clock, and returns the number of commands that were sent meanwhile.
 func (fx *stoppable) attemptsDuring(d time.Duration) int64 {
 	before := fx.attempts.Load()
-	fx.tick(d)
+	fx.advance(d)
 	return fx.attempts.Load() - before
 }
 
 // restartAfter keeps Kea stopped for a while, and checks how soon the new process is read.
 func (fx *stoppable) restartAfter(outage, within time.Duration) {
 	fx.t.Helper()
-	fx.tick(outage)
+	fx.advance(outage)
 	fx.keas[0].Restart()
 	fx.stopped.Store(false)
 	started := time.Now()
-	fx.tick(within)
+	fx.advance(within)
 	if read := fx.set.Mirror.LastSnapshot("kea1"); read.Before(started) {
 		fx.t.Errorf("after an outage of %s, Kea was not read within %s", outage, within)
 	}
@@ -113,7 +113,7 @@ func TestRepeatedRestarts(t *testing.T) {
 					fx.stopped.Store(true)
 					fx.disconnect()
 					fx.restartAfter(outage, minPollGap)
-					fx.tick(3 * time.Second)
+					fx.advance(3 * time.Second)
 				}
 			})
 		})
@@ -166,7 +166,7 @@ func TestShortRestartsAreNoOutage(t *testing.T) {
 			fx.stopped.Store(true)
 			fx.disconnect()
 			fx.restartAfter(1250*time.Millisecond, minPollGap)
-			fx.tick(11 * time.Second)
+			fx.advance(11 * time.Second)
 		}
 		if fx.takeNotified().Servers || fx.failures.Load() > 0 {
 			t.Errorf("the status changed, or the metrics counted %d failures", fx.failures.Load())
@@ -194,10 +194,10 @@ func TestWatchCost(t *testing.T) {
 			idle := fx.attemptsDuring(time.Minute)
 			var got int64
 			for range 12 {
-				got -= fx.attempts.Load()
+				before := fx.attempts.Load()
 				fx.disconnect()
-				fx.tick(5 * time.Second)
-				got += fx.attempts.Load()
+				fx.advance(5 * time.Second)
+				got += fx.attempts.Load() - before
 			}
 			if got != idle+1 {
 				t.Errorf("got %d commands, want %d and one poll after the first disconnect", got, idle)
@@ -211,15 +211,16 @@ func TestWatchCost(t *testing.T) {
 			before := fx.attempts.Load()
 			fx.disconnect()
 			// One poll times out, and then both attempts of the heartbeat.
-			fx.tick(3*kea.DefaultTimeout + time.Second)
-			if got, state := fx.attempts.Load()-before, fx.set.Servers()[0].State; got != 3 || state != Down {
+			fx.advance(3*kea.DefaultTimeout + time.Second)
+			got := fx.attempts.Load() - before
+			if state := fx.set.Servers()[0].State; got != 3 || state != Down {
 				t.Errorf("the server is %s after %d commands, want Down after 3", state, got)
 			}
 		})
 	})
 }
 
-// TestRestartOfRealKea checks that Kea's exit is noticed without a heartbeat, of which the next is
+// TestRestartOfRealKea checks that Kea's exit is detected without a heartbeat. The next heartbeat is
 // due in ten minutes.
 func TestRestartOfRealKea(t *testing.T) {
 	for name, tc := range map[string]struct {

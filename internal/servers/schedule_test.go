@@ -12,7 +12,7 @@ func TestNext(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	ago := func(d time.Duration) time.Time { return now.Add(-d) }
 	const interval, never = 30 * time.Second, 1000 * time.Hour
-	// A server that was read ten seconds ago, a second after its last tick.
+	// The server was read ten seconds ago, and its last tick ended one second ago.
 	idle := state{
 		tick:          tick{began: ago(1100 * time.Millisecond), ended: ago(time.Second), took: 100 * time.Millisecond},
 		usable:        true,

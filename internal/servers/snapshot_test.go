@@ -19,45 +19,45 @@ import (
 func TestSnapshotEvery(t *testing.T) {
 	skipIfShort(t)
 	for name, tc := range map[string]struct {
-		reason     string
-		hosts      int
-		way, takes time.Duration
-		comes      time.Duration // how long an answer comes, once it has begun
-		every      time.Duration
+		reason         string
+		hosts          int
+		latency, takes time.Duration
+		transfer       time.Duration // The time from the headers of a page to its body.
+		every          time.Duration
 	}{
 		"Quick":  {"Pages that cost little are read at the interval.", 1100, 0, 10 * time.Millisecond, 0, 30 * time.Second},
 		"Far":    {"Network latency does not extend the snapshot interval.", 1100, time.Second, 10 * time.Millisecond, 0, 30 * time.Second},
 		"Narrow": {"A slow transfer of the response body does not extend the snapshot interval.", 1100, 0, 10 * time.Millisecond, 2 * time.Second, 30 * time.Second},
-		"Costly": {"Pages take a sixtieth of the time at most.", 1100, 20 * time.Millisecond, time.Second, 0, 120 * time.Second},
+		"Costly": {"Pages take at most 1/60 of Kea's time.", 1100, 20 * time.Millisecond, time.Second, 0, 120 * time.Second},
 		"Most":   {"The snapshot interval is extended to at most ten times the configured interval.", 1100, 0, 8 * time.Second, 0, 300 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newFixture(t, 1)
-				fx.putMany(tc.hosts)
+				fx.putReservations(tc.hosts)
 				h := &scripted{
 					RoundTripper: fx.config.Servers[0].Kea.Transport,
 					sent:         map[string]int{},
 					reply: func(command string, _ int) string {
-						time.Sleep(tc.way)
+						time.Sleep(tc.latency)
 						if command == "reservation-get-page" {
 							time.Sleep(tc.takes)
 						}
 						return ""
 					},
 				}
-				fx.config.Servers[0].Kea.Transport = narrow{h, tc.comes}
+				fx.config.Servers[0].Kea.Transport = slowPages{h, tc.transfer}
 				fx.config.Servers[0].Kea.Timeout = 10 * time.Second
 				fx.start()
 				time.Sleep(2 * time.Minute)
 				before := h.commands("subnet4-list")
-				while := min(20*tc.every, 40*time.Minute)
-				time.Sleep(while)
-				// A tick more or less: that is when it is decided.
-				least := int(while / (tc.every + 12*time.Second))
-				most := int(while / tc.every)
+				period := min(20*tc.every, 40*time.Minute)
+				time.Sleep(period)
+				// A snapshot starts only with a tick, so each interval may be longer than tc.every.
+				least := int(period / (tc.every + 12*time.Second))
+				most := int(period / tc.every)
 				if got := h.commands("subnet4-list") - before; got < least || got > most {
-					t.Errorf("%s It was read %d times in %s, want %d to %d times", tc.reason, got, while, least, most)
+					t.Errorf("%s It was read %d times in %s, want %d to %d times", tc.reason, got, period, least, most)
 				}
 				if st := fx.set.Servers()[0]; st.State != Up || st.Reservations != tc.hosts {
 					t.Errorf("the server is %s, with %d reservations: %v", st.State, st.Reservations, st.Err)
@@ -67,22 +67,22 @@ func TestSnapshotEvery(t *testing.T) {
 	}
 }
 
-// narrow is a transport whose pages come slowly.
-type narrow struct {
+// slowPages is a transport that delays the response body of each page of reservations.
+type slowPages struct {
 	*scripted
-	comes time.Duration
+	transfer time.Duration
 }
 
-func (n narrow) RoundTrip(r *http.Request) (*http.Response, error) {
+func (n slowPages) RoundTrip(r *http.Request) (*http.Response, error) {
 	before := n.commands("reservation-get-page")
 	resp, err := n.scripted.RoundTrip(r)
 	if err == nil && n.commands("reservation-get-page") > before {
-		resp.Body = &slowBody{resp.Body, n.comes}
+		resp.Body = &slowBody{resp.Body, n.transfer}
 	}
 	return resp, err
 }
 
-// slowBody is a body that comes after some time.
+// slowBody delays the first read of a response body.
 type slowBody struct {
 	io.ReadCloser
 	after time.Duration
@@ -98,7 +98,7 @@ func (b *slowBody) Read(p []byte) (int, error) {
 // for a server that does not answer.
 func TestUntilTried(t *testing.T) {
 	skipIfShort(t)
-	const hosts, takes = 3000, 3 * time.Second // for each of four pages
+	const hosts, takes = 3000, 3 * time.Second // Each of the four pages takes this long.
 	for name, tc := range map[string]struct {
 		reason  string
 		servers int
@@ -130,7 +130,7 @@ func TestUntilTried(t *testing.T) {
 						return ""
 					},
 				}
-				fx.putMany(hosts)
+				fx.putReservations(hosts)
 				if tc.fault != nil {
 					fx.keas[0].Fail(*tc.fault)
 				}

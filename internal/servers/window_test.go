@@ -54,7 +54,7 @@ func startDistant(fx *fixture, delay, takes time.Duration) *distant {
 	d := &distant{RoundTripper: fx.config.Servers[0].Kea.Transport, delay: delay, takes: takes}
 	fx.config.Servers[0].Kea.Transport = d
 	fx.start()
-	fx.tick(time.Minute + time.Second)
+	fx.advance(time.Minute + time.Second)
 	return d
 }
 

@@ -18,7 +18,7 @@ func deviceNumber(n int) kea.Identifier {
 func TestPick(t *testing.T) {
 	const unused, expired, leased, reserved = allocation.Unused, allocation.Expired, allocation.Leased, allocation.Reserved
 	cases := map[string]struct {
-		// uses are those of the addresses from 10.0.0.1.
+		// uses contains the use of each address, starting at 10.0.0.1.
 		uses  []allocation.Use
 		want  netip.Addr
 		usage allocation.Usage
@@ -36,7 +36,8 @@ func TestPick(t *testing.T) {
 			space := allocation.SpaceOf(netip.PrefixFrom(nth(0), 24), between(1, len(c.uses)))
 			for n := range 50 { // Each device visits the addresses in its own order.
 				got, usage := space.Pick(deviceNumber(n), func(a netip.Addr) allocation.Use { return c.uses[a.As4()[3]-1] })
-				if got != c.want || !got.IsValid() && usage != c.usage {
+				wrongUsage := !got.IsValid() && usage != c.usage // The usage is complete only if no address is free.
+				if got != c.want || wrongUsage {
 					t.Fatalf("device %d gets %v with the usage %+v, want %v and %+v", n, got, usage, c.want, c.usage)
 				}
 			}
@@ -44,15 +45,16 @@ func TestPick(t *testing.T) {
 	}
 }
 
-// Writers that do not know of each other rarely choose the same address, and find it quickly, even
-// if one block of used addresses fills 95 % of a /16.
+// Independent writers rarely choose the same address, and find a free address quickly, even if one
+// block of used addresses fills 95% of a /16.
 func TestPickSpreads(t *testing.T) {
 	const devices, lastUsed = 200, 65534 * 95 / 100
 	space := allocation.SpaceOf(netip.PrefixFrom(nth(0), 16), between(1, 65534))
 	chosen := map[netip.Addr]bool{}
 	visits := 0
 	use := func(a netip.Addr) allocation.Use {
-		if visits++; a.Compare(nth(lastUsed)) <= 0 {
+		visits++
+		if a.Compare(nth(lastUsed)) <= 0 {
 			return allocation.Reserved
 		}
 		return allocation.Unused

@@ -93,20 +93,22 @@ func owned(r *kea.Reservation) { r.UserContext = map[string]any{kea.MarkerKey: m
 
 // lease leases the first n addresses of the pool of subnet 10.
 func (s *Server) lease(n int) {
-	for a := netip.MustParseAddr("10.0.0.100"); n > 0; a, n = a.Next(), n-1 {
+	a := netip.MustParseAddr("10.0.0.100")
+	for range n {
 		s.Leases = append(s.Leases, kea.Lease{IPAddress: a, SubnetID: 10, CLTT: now, ValidLifetime: time.Hour})
+		a = a.Next()
 	}
 }
 
-func (s *Server) join(partner, state string) {
+func (s *Server) addHAPartner(partner, state string) {
 	s.HA = append(s.HA, kea.HAStatus{ServerName: s.Name, Role: "primary", State: state, PeerName: partner})
 }
 
-func (s *Server) nameSubnet(id uint32, name string) {
+func (s *Server) setHAServerName(id uint32, name string) {
 	s.editPolicy(id, func(p *kea.SubnetPolicy) { p.HAServerName = name })
 }
 
-func (s *Server) ignorePool() {
+func (s *Server) enableOutOfPool() {
 	s.editPolicy(10, func(p *kea.SubnetPolicy) {
 		p.ReservationsOutOfPool = true
 		p.Pools = []kea.Pool{pool("10.0.0.100-10.0.0.109")}
@@ -138,7 +140,8 @@ func (s *Server) fillMirror() {
 	}, now)
 }
 
-// expect checks the severity and code of every finding that is not OK, and a part of their text.
+// expect checks the severity and code of every finding that is not OK, and that their texts contain a
+// substring.
 func expect(t *testing.T, found []Finding, want, text string) {
 	t.Helper()
 	var got []string
@@ -259,11 +262,11 @@ func TestCheckOneServer(t *testing.T) {
 			s.reserve(memory, 10, 1, "")
 		}, "warning reservation-settings, error ignored-reservations", "false for 10.0.0.0/24", 1},
 		"OutsidePool": {func(s *Server) {
-			s.ignorePool()
+			s.enableOutOfPool()
 			s.reserve(memory, 10, 1, "10.0.0.5")
 		}, "warning reservation-settings", pasteOutOfPool, 1},
 		"InsidePool": {func(s *Server) {
-			s.ignorePool()
+			s.enableOutOfPool()
 			s.reserve(memory, 10, 1, "10.0.0.105")
 		},
 			"warning reservation-settings, error ignored-reservations", "02:00:00:00:00:01 with 10.0.0.105", 1},
@@ -395,31 +398,31 @@ func TestCheckOneServer(t *testing.T) {
 			"error unreadable-rows", "WHERE host_id BETWEEN 41 AND 45;", 1},
 		"Unparsable": {func(s *Server) { s.Unparsable = 3 }, "warning unreadable-rows", "3 items", 1},
 
-		"PassiveBackup": {edit: func(s *Server) { s.join("", "passive-backup") }},
-		"Terminated":    {func(s *Server) { s.join("", "terminated") }, "error ha-state", "ha-reset", 0},
-		"PartnerDown":   {func(s *Server) { s.join("", "partner-down") }, "warning ha-state", "alone", 0},
+		"PassiveBackup": {edit: func(s *Server) { s.addHAPartner("", "passive-backup") }},
+		"Terminated":    {func(s *Server) { s.addHAPartner("", "terminated") }, "error ha-state", "ha-reset", 0},
+		"PartnerDown":   {func(s *Server) { s.addHAPartner("", "partner-down") }, "warning ha-state", "alone", 0},
 		"Interrupted": {func(s *Server) {
-			s.join("", "hot-standby")
+			s.addHAPartner("", "hot-standby")
 			s.HA[0].PeerInterrupted = true
 		}, "warning ha-state", "lost contact", 0},
-		"Waiting": {func(s *Server) { s.join("", "waiting") }, "warning ha-state", "not normal operation", 0},
+		"Waiting": {func(s *Server) { s.addHAPartner("", "waiting") }, "warning ha-state", "not normal operation", 0},
 		"NamedWithoutHA": {edit: func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
-			s.nameSubnet(10, "kea1")
+			s.setHAServerName(10, "kea1")
 		}},
 		"AllNamed": {edit: func(s *Server) {
-			s.join("", "hot-standby")
-			s.nameSubnet(10, "kea1")
+			s.addHAPartner("", "hot-standby")
+			s.setHAServerName(10, "kea1")
 		}},
 		"MixedNames": {func(s *Server) {
-			s.join("", "hot-standby")
+			s.addHAPartner("", "hot-standby")
 			s.addSubnet(11, "10.0.1.0/24")
-			s.nameSubnet(10, "kea1")
+			s.setHAServerName(10, "kea1")
 		},
 			"error ha-server-name", "set for 10.0.0.0/24 but not for 10.0.1.0/24", 1},
 		"HubWithoutNames": {func(s *Server) {
-			s.join("", "hot-standby")
-			s.join("", "hot-standby")
+			s.addHAPartner("", "hot-standby")
+			s.addHAPartner("", "hot-standby")
 		}, "error ha-server-name", "missing for 10.0.0.0/24", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -492,8 +495,8 @@ func TestCheckSeveralServers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a := healthy("kea1")
 			b := healthy("kea2")
-			a.join("kea2", "hot-standby")
-			b.join("kea1", "hot-standby")
+			a.addHAPartner("kea2", "hot-standby")
+			b.addHAPartner("kea1", "hot-standby")
 			tc.edit(a, b)
 			expect(t, checkAll([]*Server{a, b}), tc.want, tc.text)
 		})
@@ -512,13 +515,13 @@ func TestCheckHub(t *testing.T) {
 		s.reserve(memory, 11, 1, "")
 	}
 	for id, branch := range map[uint32]*Server{10: east, 11: west} {
-		hub.join(branch.Name, "hot-standby")
-		hub.nameSubnet(id, branch.Name)
-		branch.join("hub", "hot-standby")
+		hub.addHAPartner(branch.Name, "hot-standby")
+		hub.setHAServerName(id, branch.Name)
+		branch.addHAPartner("hub", "hot-standby")
 	}
 	expect(t, checkAll([]*Server{east, west, hub}), "", "")
 	hub.addSubnet(12, "10.0.2.0/24")
-	hub.nameSubnet(12, "west")
+	hub.setHAServerName(12, "west")
 	expect(t, checkAll([]*Server{east, west, hub}), "error subnets-differ", "west lacks 10.0.2.0/24")
 }
 
@@ -549,7 +552,8 @@ func TestUnreadServer(t *testing.T) {
 	}
 }
 
-// TestWarningsDoNotVary checks that Kea's defaults cause no warning, and that leases change none.
+// TestWarningsDoNotVary checks that Kea's defaults cause no warning, and that the warnings do not
+// change with the leases.
 func TestWarningsDoNotVary(t *testing.T) {
 	s := healthy("kea1")
 	s.Persist = false

@@ -29,7 +29,7 @@ func healthy6(name string) *Server {
 	return s
 }
 
-func withSecond(address string) func(*kea.Reservation) {
+func withSecondAddress(address string) func(*kea.Reservation) {
 	return func(r *kea.Reservation) { r.SetAddresses(r.IPAddress, netip.MustParseAddr(address)) }
 }
 
@@ -63,19 +63,19 @@ func TestCheckDHCPv6(t *testing.T) {
 		"DuplicateSecondAddress": {func(a, b *Server) {
 			for _, s := range []*Server{a, b} {
 				s.reserve(memory, 10, 1, "2001:db8::5")
-				s.reserve(memory, 10, 2, "2001:db8::4", withSecond("2001:db8::5"))
+				s.reserve(memory, 10, 2, "2001:db8::4", withSecondAddress("2001:db8::5"))
 			}
 		}, "error duplicate-addresses, error duplicate-addresses", `"service": ["dhcp6"]`, 0},
 		"SecondAddressDiffers": {func(a, b *Server) {
 			a.reserve(memory, 10, 1, "2001:db8::4")
-			b.reserve(memory, 10, 1, "2001:db8::4", withSecond("2001:db8::5"))
+			b.reserve(memory, 10, 1, "2001:db8::4", withSecondAddress("2001:db8::5"))
 		}, "warning reservations-differ", "differs in ip-addresses", 0},
 		"AddressesInAnotherOrder": {edit: func(a, b *Server) {
-			a.reserve(memory, 10, 1, "2001:db8::5", withSecond("2001:db8::4"))
-			b.reserve(memory, 10, 1, "2001:db8::4", withSecond("2001:db8::5"))
+			a.reserve(memory, 10, 1, "2001:db8::5", withSecondAddress("2001:db8::4"))
+			b.reserve(memory, 10, 1, "2001:db8::4", withSecondAddress("2001:db8::5"))
 		}},
 		"SubnetMissing": {func(a, _ *Server) { a.addSubnet(11, "2001:db8:1::/64") }, "warning subnets-differ", "subnet6-get", 0},
-		"PartnerNotGiven": {func(a, _ *Server) { a.join("kea3", "hot-standby") },
+		"PartnerNotGiven": {func(a, _ *Server) { a.addHAPartner("kea3", "hot-standby") },
 			"error ha-partner, skipped subnets-differ, skipped subnet-ids-differ, skipped pools-differ, skipped reservations-differ", "spec.dhcp6.servers", 0},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -53,7 +53,7 @@ func TestServingProblems(t *testing.T) {
 	}
 }
 
-// The reference must name Healthy and the warnings for exactly the checks that run there.
+// The reference must list the checks that the Healthy condition and the status warnings report.
 func TestStatusIsDocumented(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/reference/commands.md")
 	if err != nil {
@@ -61,7 +61,13 @@ func TestStatusIsDocumented(t *testing.T) {
 	}
 	for _, c := range checks {
 		row := regexp.MustCompile("(?m)^\\| `" + c.code + "` \\|.*\\|(.*)\\|$").FindStringSubmatch(string(page))
-		if row == nil || strings.Contains(row[1], "`Healthy`") != c.inHealthy || c.inStatus && !strings.Contains(row[1], "warnings") {
+		if row == nil {
+			t.Errorf("check %s has no row in docs/reference/commands.md", c.code)
+			continue
+		}
+		namesHealthy := strings.Contains(row[1], "`Healthy`")
+		omitsWarnings := c.inStatus && !strings.Contains(row[1], "warnings")
+		if namesHealthy != c.inHealthy || omitsWarnings {
 			t.Errorf("check %s has inHealthy %t and inStatus %t: update its row in docs/reference/commands.md",
 				c.code, c.inHealthy, c.inStatus)
 		}

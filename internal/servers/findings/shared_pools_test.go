@@ -19,8 +19,8 @@ func TestSharedPools(t *testing.T) {
 		})
 	}
 	partners := func(a, b *Server) {
-		a.join(b.Name, "hot-standby")
-		b.join(a.Name, "hot-standby")
+		a.addHAPartner(b.Name, "hot-standby")
+		b.addHAPartner(a.Name, "hot-standby")
 	}
 	useDatabase := func(s *Server, host string) {
 		s.Configuration.Globals.LeaseDatabase = kea.LeaseDatabase{Type: "mysql", Name: "kea", Host: host}
@@ -51,15 +51,15 @@ func TestSharedPools(t *testing.T) {
 		"BesidePair": {func(a, _, c *Server) { partners(a, c) }, whole},
 		"OtherPair": {func(a, b, c *Server) {
 			partners(a, c)
-			b.join("d", "hot-standby")
+			b.addHAPartner("d", "hot-standby")
 		}, whole},
 		"SameHANames": {func(a, b, c *Server) {
 			partners(a, c)
 			b.HA = a.HA
 		}, whole},
 		"TwoPrimaries": {func(a, b, _ *Server) {
-			a.join("", "passive-backup")
-			b.join("", "passive-backup")
+			a.addHAPartner("", "passive-backup")
+			b.addHAPartner("", "passive-backup")
 		}, whole},
 		"Branches": {func(a, b, c *Server) {
 			partners(a, c)

@@ -27,7 +27,7 @@ func TestInspectLimit(t *testing.T) {
 		before    *kea.Configuration
 		restarted bool
 		sent      int
-		subnets   []uint32 // whose configuration is known
+		subnets   []uint32 // The subnets whose configuration is known.
 	}{
 		"Few":           {hosts: limit, restarted: true, sent: 1, subnets: []uint32{1, 2, 3}},
 		"Many":          {hosts: limit + 1, restarted: true},
@@ -62,7 +62,7 @@ func TestInspectLimit(t *testing.T) {
 				t.Errorf("the configuration of the subnets %d is known, want %d", known, tc.subnets)
 			}
 			if known == nil && s.inspection.err == nil {
-				t.Error("nothing says that the configuration is not checked")
+				t.Error("no error reports that the configuration was not checked")
 			}
 		})
 	}

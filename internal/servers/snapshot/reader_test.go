@@ -77,9 +77,12 @@ func TestStorageWithoutConfiguration(t *testing.T) {
 			tc.options.ConfigurationLimit = RoutineConfigurationLimit
 			r := newTestReader(t, k, tc.options)
 			o, err := r.Read(t.Context(), time.Hour)
-			if got := r.Result(); err != nil || o.Settings.Primary != tc.want || got.DatabaseUnknown != tc.unknown || got.ConfigurationErr == nil {
-				t.Errorf("Read: storage %q, %v, result %+v; want storage %q and DatabaseUnknown %t",
-					o.Settings.Primary, err, got, tc.want, tc.unknown)
+			if err != nil {
+				t.Fatalf("Read: %v", err)
+			}
+			if got := r.Result(); o.Settings.Primary != tc.want || got.DatabaseUnknown != tc.unknown || got.ConfigurationErr == nil {
+				t.Errorf("Read: storage %q, result %+v; want storage %q and DatabaseUnknown %t",
+					o.Settings.Primary, got, tc.want, tc.unknown)
 			}
 			if n := k.Commands()["reservation-del"]; n > 0 {
 				t.Errorf("reservation-del was sent %d times", n)

@@ -38,10 +38,14 @@ func (r deletionRepeater) AfterRestart(ctx context.Context, snapshot *mirror.Sna
 		if !inMemory || !snapshot.ListsWithoutHold(kea.TargetMemory, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
 			continue
 		}
-		if err := (server{r.server, executorOf(r.server.Set(), h)}).holdAgain(ctx, h); servers.IsUnavailable(err) {
+		err := server{r.server, executorOf(r.server.Set(), h)}.holdAgain(ctx, h)
+		if servers.IsUnavailable(err) {
 			return fmt.Errorf("cannot restore the held reservation of %s: %w", h.Resource, err)
-		} else if err != nil { // A refusal must not block every later snapshot.
-			r.server.Log("Cannot restore a held reservation", "resource", kea.Printable(h.Resource, kea.MaxMessage), "reason", kea.Printable(err.Error(), kea.MaxMessage))
+		}
+		if err != nil { // A refusal must not block every later snapshot.
+			r.server.Log("Cannot restore a held reservation",
+				"resource", kea.Printable(h.Resource, kea.MaxMessage),
+				"reason", kea.Printable(err.Error(), kea.MaxMessage))
 		}
 	}
 	return nil
@@ -58,7 +62,7 @@ func (r deletionRepeater) repeatRemovals(ctx context.Context, snapshot *mirror.S
 		if err != nil {
 			return fmt.Errorf("cannot check whether a deleted reservation returned from Kea's configuration file: %w", err)
 		}
-		if has, marked := ownership.OwnerOf(got); !marked || has != owner {
+		if gotOwner, marked := ownership.OwnerOf(got); !marked || gotOwner != owner {
 			continue
 		}
 		var left *kea.Reservation

@@ -48,10 +48,12 @@ func (e *executor) allocate(ctx context.Context) error {
 			e.desired.Addresses = decide.Addresses(v.stores, e.desired)
 			e.desired.LateInitialized = true
 		}
-		if e.setOffer(v); !e.desired.Offer.Address.IsValid() {
+		e.setOffer(v)
+		if !e.desired.Offer.Address.IsValid() {
 			return nil
 		}
-		if leased, err := e.readLeaseOfAddress(ctx, v, e.desired.Offer.Address); err != nil || !leased {
+		leased, err := e.readLeaseOfAddress(ctx, v, e.desired.Offer.Address)
+		if err != nil || !leased {
 			return err
 		}
 	}
@@ -77,7 +79,9 @@ func (e *executor) readLeaseOfAddress(ctx context.Context, v views, a netip.Addr
 			return nil
 		}
 		inUse, err := s.ReadLeaseOfAddress(ctx, a)
-		leased.CompareAndSwap(false, inUse)
+		if inUse {
+			leased.Store(true)
+		}
 		return err
 	})
 	return leased.Load(), err
@@ -87,8 +91,7 @@ func (e *executor) readLeaseOfAddress(ctx context.Context, v views, a netip.Addr
 // the device is enqueued when that may have changed.
 func (e *executor) setOffer(v views) {
 	e.desired.Offer = decide.Offer{}
-	hasSubnet := func(store decide.View) bool { return store.Primary && store.SubnetFound && !store.Unavailable }
-	first := slices.IndexFunc(v.stores, hasSubnet)
+	first := slices.IndexFunc(v.stores, servesSubnet)
 	if first < 0 || !e.allocates(v) {
 		return
 	}
@@ -146,7 +149,11 @@ func hookMissing(server, hook, what string) decide.Offer {
 func (e *executor) awaitedServer(v views) string {
 	for _, s := range v.servers {
 		lacksSubnet := slices.ContainsFunc(v.stores, func(store decide.View) bool { return store.Server == s.Name && !store.SubnetFound })
-		if v.errs[s.Name] != nil && !lacksSubnet && !e.set.IsShared() && !isTakenOver(s, v) && !isBackup(s, v) {
+		if v.errs[s.Name] == nil || lacksSubnet || e.set.IsShared() {
+			continue
+		}
+		servesClients := !isTakenOver(s, v) && !isBackup(s, v)
+		if servesClients {
 			return s.Name
 		}
 	}
@@ -155,13 +162,19 @@ func (e *executor) awaitedServer(v views) string {
 
 // isTakenOver reports whether a reachable server has taken over the clients of an unreachable server.
 func isTakenOver(down *servers.Server, v views) bool {
-	isPeer := func(r kea.HAStatus) bool {
-		// A server that has not answered since the provider started has no known name in its pair.
-		return r.State == "partner-down" && (len(v.servers) == 2 || r.PeerName == down.Name ||
-			slices.ContainsFunc(down.HA(), func(own kea.HAStatus) bool { return own.ServerName == r.PeerName }))
+	replacesDown := func(r kea.HAStatus) bool {
+		if r.State != "partner-down" {
+			return false
+		}
+		if len(v.servers) == 2 {
+			// A server that has not answered since the provider started has no known name in its pair.
+			return true
+		}
+		isPeer := func(own kea.HAStatus) bool { return own.ServerName == r.PeerName }
+		return r.PeerName == down.Name || slices.ContainsFunc(down.HA(), isPeer)
 	}
 	return slices.ContainsFunc(v.servers, func(s *servers.Server) bool {
-		return v.errs[s.Name] == nil && slices.ContainsFunc(s.HA(), isPeer)
+		return v.errs[s.Name] == nil && slices.ContainsFunc(s.HA(), replacesDown)
 	})
 }
 
@@ -170,8 +183,11 @@ func isTakenOver(down *servers.Server, v views) bool {
 // therefore counts as a backup if the reachable servers account for all active roles.
 func isBackup(down *servers.Server, v views) bool {
 	isActive := func(r kea.HAStatus) bool { return r.Role != "backup" }
-	if own := down.HA(); len(own) > 0 || !slices.Contains(v.unread, down.Name) {
-		return len(own) > 0 && !slices.ContainsFunc(own, isActive)
+	if own := down.HA(); len(own) > 0 {
+		return !slices.ContainsFunc(own, isActive)
+	}
+	if !slices.Contains(v.unread, down.Name) {
+		return false // The server has answered, and reported no high-availability role.
 	}
 	var reachable []kea.HAStatus
 	for _, s := range v.servers {

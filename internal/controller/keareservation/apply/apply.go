@@ -85,9 +85,10 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 		}
 		read, failed := e.confirm(ctx)
 		e.unconfirmed = failed != nil
-		if failed != nil || !read || !e.decide(e.views((*servers.Server).CheckAnswers)).Withdraws() {
-			return plan.Warnings, cmp.Or(err, failed)
+		if failed == nil && read && e.currentPlan().Withdraws() {
+			continue // The address is contested, and the next round withdraws it.
 		}
+		return plan.Warnings, cmp.Or(err, failed)
 	}
 	return nil, errContended
 }
@@ -97,7 +98,8 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 func (e *executor) write(ctx context.Context) (_ decide.Plan, err error) {
 	var steps []decide.Step
 	for attempt := range attempts {
-		plan, failed := e.plan(ctx, attempt == 0)
+		trustsKea := attempt == 0
+		plan, failed := e.plan(ctx, trustsKea)
 		if failed != nil {
 			return decide.Plan{}, cmp.Or(err, failed) // The first error is more informative.
 		}
@@ -126,9 +128,11 @@ func blocked(p decide.Plan) error {
 
 // isRefusal reports whether Kea refused a command, rather than not answering it.
 func isRefusal(err error) bool {
-	var r *kea.RejectedError
-	var b *servers.BlockedError
-	return !errors.As(err, &b) && (errors.As(err, &r) || errors.Is(err, kea.ErrNotFound))
+	if _, isBlocked := errors.AsType[*servers.BlockedError](err); isBlocked {
+		return false
+	}
+	_, rejected := errors.AsType[*kea.RejectedError](err)
+	return rejected || errors.Is(err, kea.ErrNotFound)
 }
 
 // execute runs the steps of a plan, in order on each server and on all servers in parallel. An
@@ -139,21 +143,23 @@ func (e *executor) execute(ctx context.Context, steps []decide.Step) error {
 		own[step.Server] = append(own[step.Server], step)
 	}
 	involved := slices.DeleteFunc(slices.Clone(e.set.All()), func(s *servers.Server) bool { return len(own[s.Name]) == 0 })
-	return servers.Outcome(servers.EachForWrite(involved, func(s *servers.Server, before []error) error {
+	results := servers.EachForWrite(involved, func(s *servers.Server, before []error) error {
 		if err := errors.Join(before...); err != nil && e.set.IsShared() {
 			// A copy in a server's memory must not be removed before the database has the
 			// reservation.
 			return err
 		}
-		return server{s, e}.executeAll(ctx, own[s.Name], len(before) > 0)
-	}), e.topic())
+		afterOthers := len(before) > 0
+		return server{s, e}.executeAll(ctx, own[s.Name], afterOthers)
+	})
+	return servers.Outcome(results, e.topic())
 }
 
-// executeAll runs the steps of one server in order. after means that another server, which may use
+// executeAll runs the steps of one server in order. afterOthers means that another server, which may use
 // the same database, has already run its steps.
-func (s server) executeAll(ctx context.Context, steps []decide.Step, after bool) error {
+func (s server) executeAll(ctx context.Context, steps []decide.Step, afterOthers bool) error {
 	for _, step := range steps {
-		if after && step.Store.Place == kea.TargetDatabase && s.hasAlready(ctx, step) {
+		if afterOthers && step.Store.Place == kea.TargetDatabase && s.hasAlready(ctx, step) {
 			continue
 		}
 		if err := s.take(ctx, step); err != nil {
@@ -171,7 +177,10 @@ func (s server) executeAll(ctx context.Context, steps []decide.Step, after bool)
 // server has just written it.
 func (s server) hasAlready(ctx context.Context, step decide.Step) bool {
 	got, err := s.FetchHost(ctx, step.Store, keyOf(step.Want))
-	if err != nil || got == nil || step.Action == decide.Remove || !decide.Same(step.Want, *got) {
+	if err != nil || got == nil {
+		return false
+	}
+	if step.Action == decide.Remove || !decide.Same(step.Want, *got) {
 		return false
 	}
 	s.Notify(s.mirror.PutHost(step.Store, keyOf(step.Want), got, ""))

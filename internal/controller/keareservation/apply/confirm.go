@@ -54,5 +54,8 @@ func (e *executor) acceptsDuplicates(v views) bool {
 // kea-dhcp4 refuses a duplicate reliably, and only within one subnet in its own memory.
 func (s server) acceptsDuplicate(v decide.View) bool {
 	onlyMemory := v.Store.Place == kea.TargetMemory && len(s.mirror.Stores(s.Name)) == 1
-	return !onlyMemory || s.desired.Family == kea.DHCPv6 || !s.AddressesUnique() || len(subnetsOfHolders(v)) > 1
+	if !onlyMemory || s.desired.Family == kea.DHCPv6 {
+		return true
+	}
+	return !s.AddressesUnique() || usesGlobalReservations(v)
 }

@@ -36,7 +36,9 @@ func (e *executor) simulate(w *dryrun.Write) (warnings []string, _ error) {
 		if step.Action == decide.Remove {
 			result = nil
 		}
-		w.Replaces = w.Replaces || step.Action != decide.Add
+		if step.Action != decide.Add {
+			w.Replaces = true
+		}
 		w.Changes.Merge(e.mirror.PutHost(step.Store, keyOf(step.Want), result, e.desired.Cause()))
 	}
 	w.Adopts = e.operation(p.Steps) == servers.OperationAdopt
@@ -55,8 +57,10 @@ func (e *executor) changedFields(steps []decide.Step) (fields []dryrun.Field) {
 	if after == nil {
 		return fields
 	}
+	offered := e.desired.Offer.Address
+	allocates := offered.IsValid() && after.IPAddress == offered
 	for _, d := range decide.FieldDifferences(before, *after, e.desired) {
-		if offered := e.desired.Offer.Address; offered.IsValid() && d.Field == "ip-address" && after.IPAddress == offered {
+		if allocates && d.Field == "ip-address" {
 			d.Want = dryrun.Allocated
 		}
 		fields = append(fields, dryrun.Field{Name: d.Field, Old: d.Observed, New: d.Want})

@@ -4,7 +4,6 @@ package apply
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -20,26 +19,39 @@ import (
 // servers that have lost them. It skips unavailable servers, and sends no command if nothing is due.
 // existing must have HasHeir and NamesDevice.
 func MaintainHeld(ctx context.Context, set *servers.Set, existing decide.Others) error {
-	var errs []error
+	var firstErr error
 	for _, h := range set.Mirror.Held() {
 		i := slices.IndexFunc(set.All(), func(s *servers.Server) bool { return s.Name == h.Server })
 		if i < 0 || set.All()[i].CheckAnswers() != nil {
 			continue
 		}
-		var err error
-		switch due := !time.Now().Before(h.Until) && !existing.HasHeir(h.Resource, h.SubnetID, h.Identifier); {
-		case due && h.Lost:
-			err = server{set.All()[i], executorOf(set, h)}.releaseLostHeld(ctx, h, existing.NamesDevice(h.Identifier))
-		case due && set.Mirror.HasHost(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}): // It may have been released with another copy.
-			err = releaseHeld(ctx, set, h, existing.NamesDevice(h.Identifier))
-		case h.Lost:
-			err = server{set.All()[i], executorOf(set, h)}.restoreHeld(ctx, h)
+		err := maintainHeldOn(ctx, set.All()[i], h, existing)
+		if err == nil || isWaiting(err) || servers.IsUnavailable(err) {
+			continue
 		}
-		if _, waits := errors.AsType[*WaitingError](err); err != nil && !waits && !servers.IsUnavailable(err) && len(errs) == 0 {
-			errs = append(errs, wrap("cannot maintain the held reservation of "+h.Resource, err))
+		if firstErr == nil {
+			firstErr = wrap("cannot maintain the held reservation of "+h.Resource, err)
 		}
 	}
-	return errors.Join(errs...)
+	return firstErr
+}
+
+// maintainHeldOn releases or restores one held reservation of a server, if necessary.
+func maintainHeldOn(ctx context.Context, s *servers.Server, h mirror.Held, existing decide.Others) error {
+	set := s.Set()
+	expired := !time.Now().Before(h.Until)
+	due := expired && !existing.HasHeir(h.Resource, h.SubnetID, h.Identifier)
+	key := mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}
+	switch {
+	case due && h.Lost:
+		return server{s, executorOf(set, h)}.releaseLostHeld(ctx, h, existing.NamesDevice(h.Identifier))
+	case due && set.Mirror.HasHost(h.Store, key): // It may have been released with another copy.
+		return releaseHeld(ctx, set, h, existing.NamesDevice(h.Identifier))
+	case h.Lost:
+		return server{s, executorOf(set, h)}.restoreHeld(ctx, h)
+	default:
+		return nil
+	}
 }
 
 // executorOf returns an executor that stands in for the deleted resource of a held reservation.
@@ -65,7 +77,8 @@ func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
 	want := h.Reservation()
 	want.OptionData = option.WithoutLost(want.OptionData, nil)
 	sub, served := s.mirror.Resolve(s.Name, s.desired.Subnet)
-	if !served || h.IPAddress.IsValid() && sub.Prefix.IsValid() && !sub.Prefix.Contains(h.IPAddress) {
+	outsideSubnet := h.IPAddress.IsValid() && sub.Prefix.IsValid() && !sub.Prefix.Contains(h.IPAddress)
+	if !served || outsideSubnet {
 		return nil
 	}
 	if s.addressTaken(ctx, want) {
@@ -86,8 +99,11 @@ func (s server) holdAgain(ctx context.Context, h mirror.Held) error {
 	want := h.Reservation()
 	want.OptionData = option.WithoutLost(want.OptionData, nil)
 	got, err := s.FetchHost(ctx, h.Store, keyOf(want))
-	if _, marked := ownership.OwnerOf(got); err != nil || got == nil || marked {
+	if err != nil || got == nil {
 		return err
+	}
+	if _, marked := ownership.OwnerOf(got); marked {
+		return nil
 	}
 	if !slices.Equal(got.Addresses(), want.Addresses()) && s.addressTaken(ctx, want) {
 		return nil

@@ -29,7 +29,8 @@ func (e *executor) expiresLease() bool {
 func (s server) endLeases(ctx context.Context, left []decide.Copy) error {
 	for _, c := range left {
 		sub, served := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID})
-		if _, marked := ownership.OwnerOf(&c.Host); !marked || !served || !s.mirror.Settings(s.Name).LeasesKnown {
+		_, marked := ownership.OwnerOf(&c.Host)
+		if !marked || !served || !s.mirror.Settings(s.Name).LeasesKnown {
 			continue
 		}
 		if err := s.RefreshLeases(ctx, s.desired.Device); err != nil {
@@ -53,15 +54,19 @@ func (s server) endLeases(ctx context.Context, left []decide.Copy) error {
 }
 
 func (s server) endLease(ctx context.Context, subnetID uint32, a netip.Addr) error {
-	l, err := s.Client().LeaseOfAddress(ctx, a)
-	if errors.Is(err, kea.ErrNotFound) || err == nil && !decide.EndsLease(l, subnetID, s.desired.Device, s.deletion.Time, time.Now()) {
+	lease, err := s.Client().LeaseOfAddress(ctx, a)
+	if errors.Is(err, kea.ErrNotFound) {
 		return nil
 	}
-	if err == nil {
-		err = s.Client().EndLease(ctx, l)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		_, err = s.ReadLeaseOfAddress(ctx, a)
+	if !decide.EndsLease(lease, subnetID, s.desired.Device, s.deletion.Time, time.Now()) {
+		return nil
 	}
+	if err := s.Client().EndLease(ctx, lease); err != nil {
+		return err
+	}
+	_, err = s.ReadLeaseOfAddress(ctx, a)
 	return err
 }

@@ -94,8 +94,9 @@ func LogUnmarkedAdoption(set *servers.Set, desired decide.Desired) bool {
 	e := newExecutor(set, desired)
 	var names []string
 	var host kea.Reservation
+	const ownsUnmarked = true
 	for _, s := range set.All() {
-		for _, c := range decide.Remains(server{s, e}.copies(), e.owner, desired.Grant, true) {
+		for _, c := range decide.Remains(server{s, e}.copies(), e.owner, desired.Grant, ownsUnmarked) {
 			if _, marked := ownership.OwnerOf(&c.Host); !marked {
 				names = append(names, s.Name)
 				host = c.Host

@@ -51,7 +51,8 @@ func Observe(set *servers.Set, desired decide.Desired) (Observation, error) {
 			}
 			o.Servers = append(o.Servers, sp)
 			if sp.SubnetID != 0 && !sp.Unavailable {
-				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, o.State.LacksLease() && !o.Anonymous)
+				awaitsLease := o.State.LacksLease() && !o.Anonymous
+				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, awaitsLease)
 			}
 		}
 		if slices.Contains(v.unread, s.Name) {
@@ -60,7 +61,8 @@ func Observe(set *servers.Set, desired decide.Desired) (Observation, error) {
 	}
 	if o.State == decide.AwaitingLease && !o.Releases { // This follows AwaitLease, so that no change of the pools is missed.
 		full := func(name string, subnetID uint32) []kea.Pool {
-			return v.servers[slices.IndexFunc(v.servers, func(s *servers.Server) bool { return s.Name == name })].FullPools(subnetID)
+			i := slices.IndexFunc(v.servers, func(s *servers.Server) bool { return s.Name == name })
+			return v.servers[i].FullPools(subnetID)
 		}
 		if message := decide.PoolsExhausted(v.stores, desired, full); message != "" {
 			o.State = decide.NoLeaseToPin
@@ -111,9 +113,10 @@ func Refresh(ctx context.Context, set *servers.Set, desired decide.Desired, adds
 		return err
 	}
 	unconfirmed := slices.ContainsFunc(v.stores, func(v decide.View) bool { return e.mirror.Unconfirmed(v.Server, e.key(v)) })
-	if a := decide.InheritedAddress(v.stores, desired); adds && a.IsValid() && e.decide(v).State == decide.Pending {
+	inherited := decide.InheritedAddress(v.stores, desired)
+	if adds && inherited.IsValid() && e.decide(v).State == decide.Pending {
 		// A global reservation does not keep Kea from leasing its address to another device.
-		if _, err := e.readLeaseOfAddress(ctx, v, a); err != nil {
+		if _, err := e.readLeaseOfAddress(ctx, v, inherited); err != nil {
 			return err
 		}
 	}
@@ -130,6 +133,9 @@ func Refresh(ctx context.Context, set *servers.Set, desired decide.Desired, adds
 func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 	desired := e.desired
 	fromLease := decide.AddressComesFromLease(v.stores, desired)
+	// An add detects an existing reservation, so the host is then read only if something blocks the add.
+	readsHostFirst := fromLease && !adds
+	readsHostIfBlocked := fromLease && adds
 	adopts := e.adoptsAddress(v)
 	err := e.onEach(v, func(s server, v decide.View) error {
 		if desired.Family == kea.DHCPv4 { // Only a KeaReservation reports the subnet's options.
@@ -141,7 +147,7 @@ func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 				return err
 			}
 		}
-		if fromLease && !adds || adopts || e.mirror.Unconfirmed(s.Name, e.key(v)) {
+		if readsHostFirst || adopts || e.mirror.Unconfirmed(s.Name, e.key(v)) {
 			if err := s.refreshHost(ctx, e.key(v)); err != nil {
 				return err
 			}
@@ -151,8 +157,11 @@ func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 		}
 		return nil
 	})
-	if err != nil || !fromLease || !adds || e.decide(e.views((*servers.Server).CheckAnswers)).State == decide.Pending {
+	if err != nil {
 		return err
+	}
+	if !readsHostIfBlocked || e.currentPlan().State == decide.Pending {
+		return nil
 	}
 	return e.onEach(v, func(s server, v decide.View) error { return s.refreshHost(ctx, e.key(v)) })
 }

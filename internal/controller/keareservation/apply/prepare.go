@@ -16,8 +16,8 @@ import (
 )
 
 // plan reads the hosts that the plan depends on, and returns the plan for the reachable servers.
-// With trusting, it skips reads for conflicts that Kea detects itself.
-func (e *executor) plan(ctx context.Context, trusting bool) (decide.Plan, error) {
+// With trustsKea, it skips reads for conflicts that Kea detects itself.
+func (e *executor) plan(ctx context.Context, trustsKea bool) (decide.Plan, error) {
 	v, err := e.viewsOfAnswering()
 	if err != nil {
 		return decide.Plan{}, err
@@ -27,7 +27,7 @@ func (e *executor) plan(ctx context.Context, trusting bool) (decide.Plan, error)
 	}
 	hosts := true
 	holders := true
-	if trusting {
+	if trustsKea {
 		hosts, holders = e.hostsToRead(v)
 	}
 	if hosts {
@@ -40,7 +40,8 @@ func (e *executor) plan(ctx context.Context, trusting bool) (decide.Plan, error)
 			return decide.Plan{}, err
 		}
 	}
-	if v, err = e.viewsOfAnswering(); err != nil {
+	v, err = e.viewsOfAnswering()
+	if err != nil {
 		return decide.Plan{}, err
 	}
 	p := e.decide(v)
@@ -56,19 +57,23 @@ func (e *executor) plan(ctx context.Context, trusting bool) (decide.Plan, error)
 // an update or adoption needs the current host. kea-dhcp6 serves a host even after it has refused
 // the host's address, so its holders are always read.
 func (e *executor) hostsToRead(v views) (hosts, holders bool) {
-	if len(v.servers) != 1 || len(v.stores) != 1 || v.stores[0].Store.Place != kea.TargetMemory {
+	singleStore := len(v.servers) == 1 && len(v.stores) == 1
+	if !singleStore || v.stores[0].Store.Place != kea.TargetMemory {
 		return true, true
 	}
 	view := v.stores[0]
 	s := v.servers[0]
-	if view.Host != nil || s.Capabilities().HostCache || e.mirror.Unconfirmed(s.Name, e.key(view)) || (view.Policy != nil && view.Policy.ReservationsGlobal) {
+	hostMayExist := view.Host != nil || e.mirror.Unconfirmed(s.Name, e.key(view))
+	if hostMayExist || s.Capabilities().HostCache || usesGlobalReservations(view) {
 		return true, true
 	}
 	p := e.decide(v)
-	if p.State != decide.Pending || len(p.Steps) != 1 || p.Steps[0].Action != decide.Add {
+	onlyAdds := p.State == decide.Pending && len(p.Steps) == 1 && p.Steps[0].Action == decide.Add
+	if !onlyAdds {
 		return true, true
 	}
-	return false, !s.AddressesUnique() || e.desired.Family == kea.DHCPv6
+	mayServeDuplicate := !s.AddressesUnique() || e.desired.Family == kea.DHCPv6
+	return false, mayServeDuplicate
 }
 
 // readHosts reads the device's host in every store.
@@ -150,7 +155,9 @@ func (s server) readHoldersOf(ctx context.Context, subnetID uint32, a netip.Addr
 			return taken, fmt.Errorf("cannot look up the reservations of %s: %w", a, err)
 		}
 		s.Notify(s.mirror.PutHolders(at, subnetID, a, s.withRefused(holders, at, subnetID, a)))
-		taken = taken || slices.ContainsFunc(holders, func(r kea.Reservation) bool { return r.Identifier != id })
+		if slices.ContainsFunc(holders, func(r kea.Reservation) bool { return r.Identifier != id }) {
+			taken = true
+		}
 	}
 	return taken, nil
 }
@@ -158,10 +165,15 @@ func (s server) readHoldersOf(ctx context.Context, subnetID uint32, a netip.Addr
 // subnetsOfHolders returns the subnet-ids under which another host may have an address of the
 // subnet: the subnet's own id, and the global id if Kea uses global reservations.
 func subnetsOfHolders(v decide.View) []uint32 {
-	if v.Policy != nil && v.Policy.ReservationsGlobal {
+	if usesGlobalReservations(v) {
 		return []uint32{v.Subnet.ID, mirror.GlobalSubnetID}
 	}
 	return []uint32{v.Subnet.ID}
+}
+
+// usesGlobalReservations reports whether Kea looks up global reservations for the subnet of a view.
+func usesGlobalReservations(v decide.View) bool {
+	return v.Policy != nil && v.Policy.ReservationsGlobal
 }
 
 // addressesToCheck returns the addresses that may be written to a server and that the device does
@@ -175,7 +187,11 @@ func addressesToCheck(v decide.View, addresses []netip.Addr, lastObserved *kea.R
 		return slices.DeleteFunc(out, v.Host.HasAddress)
 	}
 	if last := cmp.Or(v.Tombstone, lastObserved); last != nil {
-		out = append(out, slices.DeleteFunc(last.Addresses(), func(a netip.Addr) bool { return slices.Contains(addresses, a) })...)
+		for _, a := range last.Addresses() {
+			if !slices.Contains(addresses, a) {
+				out = append(out, a)
+			}
+		}
 	}
 	return out
 }

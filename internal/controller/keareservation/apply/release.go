@@ -39,6 +39,9 @@ func (d Deletion) executor(set *servers.Set, desired decide.Desired) *executor {
 	return e
 }
 
+// abandons reports whether the deletion proceeds without a server.
+func (d Deletion) abandons(server string) bool { return slices.Contains(d.Abandon, server) }
+
 // WaitingError reports that a reservation has been removed from every reachable server, but
 // unreachable servers may still have it.
 type WaitingError struct {
@@ -55,6 +58,12 @@ func (e *WaitingError) Error() string {
 		decide.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), decide.NamesOf(e.Family).ServersField)
 }
 
+// isWaiting reports whether err is a *WaitingError.
+func isWaiting(err error) bool {
+	_, ok := errors.AsType[*WaitingError](err)
+	return ok
+}
+
 // Remains reports whether Delete has work to do. It is true until every server has confirmed that
 // the reservation is gone, so it is also true after an error, which Delete then reports. Remains
 // sends no command if the mirror contains the reservation.
@@ -62,7 +71,7 @@ func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, d De
 	e := d.executor(set, desired)
 	for _, s := range set.All() {
 		known := decide.Remains(server{s, e}.copies(), e.owner, desired.Grant, e.deletion.Unmarked)
-		if len(known) > 0 && !slices.Contains(d.Abandon, s.Name) {
+		if len(known) > 0 && !d.abandons(s.Name) {
 			return true
 		}
 	}
@@ -98,11 +107,13 @@ func (e *executor) release(ctx context.Context) error {
 	leaseErrs := map[*servers.Server]error{}
 	if !holds && e.expiresLease() {
 		// The leases end first: once a shared database has lost the reservation, nothing would repeat this.
-		for _, r := range servers.Each(e.set.All(), func(one *servers.Server) error {
-			left, err := server{one, e}.leftovers(ctx)
-			return cmp.Or(err, server{one, e}.endLeases(ctx, left))
-		}) {
-			if r.Err != nil && e.set.IsShared() && !slices.Contains(e.deletion.Abandon, r.Server.Name) {
+		results := servers.Each(e.set.All(), func(one *servers.Server) error {
+			s := server{one, e}
+			left, err := s.leftovers(ctx)
+			return cmp.Or(err, s.endLeases(ctx, left))
+		})
+		for _, r := range results {
+			if r.Err != nil && e.set.IsShared() && !e.deletion.abandons(r.Server.Name) {
 				r.Server.EnqueueOnReturn(e.topic())
 				return r.Err
 			}
@@ -122,6 +133,12 @@ func (e *executor) release(ctx context.Context) error {
 		}
 		return err
 	})
+	e.logRelease()
+	return e.releaseError(results)
+}
+
+// logRelease logs the accepted steps as a deletion or as a hold.
+func (e *executor) logRelease() {
 	op := servers.OperationDelete
 	for i, step := range e.accepted.steps {
 		if step.Action != decide.Remove && decide.IsHeld(&step.Want) {
@@ -131,6 +148,11 @@ func (e *executor) release(ctx context.Context) error {
 		}
 	}
 	e.logChange(op)
+}
+
+// releaseError returns the errors of the servers that answered. Without such errors, it returns a
+// *WaitingError if an unavailable server may still store the reservation.
+func (e *executor) releaseError(results []servers.Result) error {
 	waiting := &WaitingError{Family: e.desired.Family}
 	var errs []error
 	for _, r := range results {
@@ -171,7 +193,8 @@ func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.H
 		rest = decide.WithHold(c.Host, s.desired, s.owner, hold)
 		stays = true
 	}
-	if _, served := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID}); stays && served && !c.Unreadable {
+	_, served := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID})
+	if stays && served && !c.Unreadable {
 		step.Action = decide.Update
 		step.Want = rest
 		step.Old = &c.Host
@@ -188,16 +211,26 @@ func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.H
 // server. If the server's content is unknown, it returns one empty placeholder. It returns nothing
 // for an abandoned server, or for a database from which another server removes them.
 func (s server) lastKnownLeftovers() []decide.Copy {
-	if slices.Contains(s.deletion.Abandon, s.Name) {
+	if s.deletion.abandons(s.Name) {
 		return nil
 	}
-	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
-	unconfirmed := found && s.mirror.Unconfirmed(s.Name, mirror.Key{SubnetID: sub.ID, ID: s.desired.Device})
-	// A database that Kea has lost appears to be empty.
-	if s.mirror.LastSnapshot(s.Name).IsZero() || unconfirmed || s.DatabaseLost() && !s.isServedElsewhere() {
+	if s.contentUnknown() {
 		return []decide.Copy{{}}
 	}
 	return decide.Remains(s.copies(), s.owner, s.desired.Grant, s.deletion.Unmarked)
+}
+
+// contentUnknown reports whether the mirror cannot tell if the server stores a reservation of the device.
+func (s server) contentUnknown() bool {
+	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
+	if found && s.mirror.Unconfirmed(s.Name, mirror.Key{SubnetID: sub.ID, ID: s.desired.Device}) {
+		return true
+	}
+	if s.mirror.LastSnapshot(s.Name).IsZero() {
+		return true
+	}
+	// A database that Kea has lost appears to be empty.
+	return s.DatabaseLost() && !s.isServedElsewhere()
 }
 
 // isServedElsewhere reports whether another server that answers has the same hosts-database.
@@ -209,28 +242,41 @@ func (s server) isServedElsewhere() bool {
 }
 
 // copies returns the reservations of the device that a server may hold for the desired reservation:
-// those in the subnet, and those with its mark wherever they are. Held reservations are left to their own
-// executor, which concerns itself with no others.
+// those in the subnet, and those with its ownership marker in any subnet.
 func (s server) copies() []decide.Copy {
 	settings := s.mirror.Settings(s.Name)
 	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
 	var out []decide.Copy
 	for _, c := range s.mirror.Copies(s.Name, s.desired.Device) {
-		o, marked := ownership.OwnerOf(&c.Host)
-		hold, held := ownership.HoldOf(c.Host.UserContext)
-		if s.held == nil && held && s.set.Release().Delay > 0 || s.held != nil && hold != s.held.Hold {
+		if !s.isResponsibleFor(c.Host) {
 			continue
 		}
-		if found && c.Host.SubnetID == sub.ID || marked && s.desired.Grant.IsOwn(o, s.owner) {
-			out = append(out, decide.Copy{
-				Store:              c.Store,
-				Primary:            c.Store.Place == settings.Primary,
-				Host:               c.Host,
-				MayHaveOtherFamily: !marked && !s.desired.Adopt && c.Store.Place == kea.TargetDatabase && settings.MayServeOtherDaemon,
-			})
+		owner, marked := ownership.OwnerOf(&c.Host)
+		inSubnet := found && c.Host.SubnetID == sub.ID
+		hasOwnMarker := marked && s.desired.Grant.IsOwn(owner, s.owner)
+		if !inSubnet && !hasOwnMarker {
+			continue
 		}
+		mayServeBothDaemons := c.Store.Place == kea.TargetDatabase && settings.MayServeOtherDaemon
+		out = append(out, decide.Copy{
+			Store:              c.Store,
+			Primary:            c.Store.Place == settings.Primary,
+			Host:               c.Host,
+			MayHaveOtherFamily: mayServeBothDaemons && !marked && !s.desired.Adopt,
+		})
 	}
 	return out
+}
+
+// isResponsibleFor reports whether the executor may release a host. The executor of a held reservation
+// releases only the hosts with that hold. A resource's executor skips held hosts while the set has a
+// release delay.
+func (e *executor) isResponsibleFor(host kea.Reservation) bool {
+	hold, held := ownership.HoldOf(host.UserContext)
+	if e.held != nil {
+		return hold == e.held.Hold
+	}
+	return !held || e.set.Release().Delay <= 0
 }
 
 // leftovers reads the reservations that the server has to release.
@@ -257,21 +303,25 @@ func (s server) leftovers(ctx context.Context) ([]decide.Copy, error) {
 			// Confirm an unexpected miss. Once the resource is gone, nothing would delete the reservation.
 			err = s.readHostEverywhere(ctx, k)
 		}
-		switch {
-		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.deletion.Unmarked) == ownHost:
+		if err == nil {
+			continue
+		}
+		if !kea.IsUnreadable(err) {
+			return nil, fmt.Errorf("cannot read the reservation on server %s for %s: %w", s.Name, s.desired.Device, err)
+		}
+		switch owner := s.ownerOfUnreadable(k, s.deletion.Unmarked); {
+		case owner == ownHost:
 			unreadable = append(unreadable, k)
-		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.deletion.Unmarked) == unknownOwner && !slices.Contains(s.deletion.Abandon, s.Name):
+		case owner == unknownOwner && !s.deletion.abandons(s.Name):
 			return nil, fmt.Errorf("cannot determine the owner of the reservation on server %[1]s for %[2]s: %[3]w; to leave the reservation in Kea, set the annotation kea.crossplane.io/abandon: %[1]s",
 				s.Name, s.desired.Device, err)
-		case kea.IsUnreadable(err):
-		case err != nil:
-			return nil, fmt.Errorf("cannot read the reservation on server %s for %s: %w", s.Name, s.desired.Device, err)
 		}
 	}
 	left := decide.Remains(s.copies(), s.owner, s.desired.Grant, s.deletion.Unmarked)
 	for _, k := range unreadable {
 		at := kea.Store{Server: s.Name, Place: kea.TargetDatabase}
-		if i := slices.IndexFunc(left, func(c decide.Copy) bool { return c.Store.Place == at.Place && keyOf(c.Host) == k }); i >= 0 {
+		i := slices.IndexFunc(left, func(c decide.Copy) bool { return c.Store.Place == at.Place && keyOf(c.Host) == k })
+		if i >= 0 {
 			left[i].Unreadable = true
 		} else {
 			left = append(left, decide.Copy{Store: at, Host: kea.Reservation{SubnetID: k.SubnetID, Identifier: k.ID}})

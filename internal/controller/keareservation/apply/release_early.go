@@ -4,7 +4,7 @@ package apply
 
 import (
 	"context"
-	"errors"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -39,7 +39,7 @@ func (e *executor) earlyReleases(v views) []kea.Reservation {
 // oldestHeld returns the oldest held reservation whose release frees an address of the device's range or
 // pools, if those are full. Releasing another namespace's reservation needs the adoption policy Any.
 func (e *executor) oldestHeld(v views) []kea.Reservation {
-	i := slices.IndexFunc(v.stores, func(s decide.View) bool { return s.Primary && s.SubnetFound && !s.Unavailable })
+	i := slices.IndexFunc(v.stores, servesSubnet)
 	if i < 0 {
 		return nil
 	}
@@ -57,18 +57,44 @@ func (e *executor) oldestHeld(v views) []kea.Reservation {
 		if h.Server != at.Server || h.SubnetID != at.Subnet.ID || !space.Contains(h.IPAddress) {
 			continue
 		}
-		l := e.mirror.LeaseOf(h.Server, h.IPAddress)
-		now := time.Now()
-		staysLeased := l.State == kea.LeaseStateDeclined || l.Active(now) && (!h.ExpireLease || e.isNamed(h.Identifier) || !decide.EndsLease(l, h.SubnetID, h.Identifier, h.Since, now))
-		others := e.desired.Others
-		needed := others.HasHeir != nil && others.HasHeir(h.Resource, h.SubnetID, h.Identifier) || others.NamesAddress != nil && others.NamesAddress(at.Subnet.Prefix, h.IPAddress)
-		if !staysLeased && !needed && (takeover == ownership.TakeAny || e.desired.Grant.SameNamespace(ownership.Owner{Cluster: e.owner.Cluster, Resource: h.Resource}, e.owner)) {
+		if e.staysLeased(h) || e.isNeeded(h, at.Subnet.Prefix) {
+			continue
+		}
+		formerOwner := ownership.Owner{Cluster: e.owner.Cluster, Resource: h.Resource}
+		if takeover == ownership.TakeAny || e.desired.Grant.SameNamespace(formerOwner, e.owner) {
 			return []kea.Reservation{h.Reservation()}
 		}
 	}
 	return nil
 }
 
+// staysLeased reports whether the address of a held reservation would be leased or declined even after
+// the release.
+func (e *executor) staysLeased(h mirror.Held) bool {
+	lease := e.mirror.LeaseOf(h.Server, h.IPAddress)
+	now := time.Now()
+	if lease.State == kea.LeaseStateDeclined {
+		return true
+	}
+	if !lease.Active(now) {
+		return false
+	}
+	if !h.ExpireLease || e.isNamed(h.Identifier) {
+		return true // The release leaves the device's leases alone.
+	}
+	return !decide.EndsLease(lease, h.SubnetID, h.Identifier, h.Since, now)
+}
+
+// isNeeded reports whether another resource inherits a held reservation or names its address.
+func (e *executor) isNeeded(h mirror.Held, subnet netip.Prefix) bool {
+	others := e.desired.Others
+	if others.HasHeir != nil && others.HasHeir(h.Resource, h.SubnetID, h.Identifier) {
+		return true
+	}
+	return others.NamesAddress != nil && others.NamesAddress(subnet, h.IPAddress)
+}
+
+// isNamed reports whether a resource that is not being deleted names a device.
 func (e *executor) isNamed(device kea.Identifier) bool {
 	return e.desired.Others.NamesDevice != nil && e.desired.Others.NamesDevice(device)
 }
@@ -96,9 +122,11 @@ func (e *executor) releaseEarly(ctx context.Context) (released bool, _ error) {
 	early := e.earlyReleases(v)
 	for _, h := range e.mirror.Held() {
 		k := mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}
-		switch run := e.set.DryRun; {
-		case !slices.ContainsFunc(early, func(r kea.Reservation) bool { return keyOf(r) == k }) || v.errs[h.Server] != nil:
+		selected := slices.ContainsFunc(early, func(r kea.Reservation) bool { return keyOf(r) == k })
+		if !selected || v.errs[h.Server] != nil {
 			continue
+		}
+		switch run := e.set.DryRun; {
 		case h.Lost:
 			e.mirror.ForgetHeld(h)
 		case run != nil:
@@ -108,9 +136,10 @@ func (e *executor) releaseEarly(ctx context.Context) (released bool, _ error) {
 			sameMachine := slices.ContainsFunc(v.stores, func(s decide.View) bool {
 				return s.Machine != nil && s.Machine.Sends(h.Identifier)
 			})
-			err = releaseHeld(ctx, e.set, h, sameMachine || e.isNamed(h.Identifier))
+			keepsLease := sameMachine || e.isNamed(h.Identifier)
+			err = releaseHeld(ctx, e.set, h, keepsLease)
 		}
-		if _, waits := errors.AsType[*WaitingError](err); err != nil && !waits {
+		if err != nil && !isWaiting(err) {
 			return false, wrap("cannot release the reservation of the deleted "+h.Resource, err)
 		}
 		released = true

@@ -19,22 +19,35 @@ import (
 // The resource's status counts only for a server that was unusable during the deletion, because any other
 // server may have released the reservation already.
 func (s server) lostCopies() []decide.Copy {
-	if s.held != nil || s.set.Release().Delay == 0 && !s.expiresLease() {
+	if s.held != nil {
 		return nil
 	}
+	if s.set.Release().Delay == 0 && !s.expiresLease() {
+		return nil // The release would only delete the reservation.
+	}
 	views, _ := s.mirror.Views([]string{s.Name}, s.query(), time.Now())
-	if len(views) == 0 || !views[0].SubnetFound || views[0].Store.Place != kea.TargetMemory || slices.ContainsFunc(views, func(v mirror.View) bool { return v.Host != nil }) {
+	if len(views) == 0 {
 		return nil
+	}
+	primary := views[0]
+	if !primary.SubnetFound || primary.Store.Place != kea.TargetMemory {
+		return nil
+	}
+	if slices.ContainsFunc(views, func(v mirror.View) bool { return v.Host != nil }) {
+		return nil // The reservation is not lost.
 	}
 	desired := s.desired
 	if !s.deletion.Unmarked || s.Since().Before(s.deletion.Time) {
 		desired.Past.LastObserved = nil
 	}
-	last := decide.LastGood(s.view(views[0], false), desired, s.owner)
-	if last == nil || decide.IsHeld(last) || len(views[0].Occupants) > 0 {
+	const unavailable = false // leftovers has checked that the server answers.
+	last := decide.LastGood(s.view(primary, unavailable), desired, s.owner)
+	if last == nil || decide.IsHeld(last) || len(primary.Occupants) > 0 {
 		return nil
 	}
-	return decide.Remains([]decide.Copy{{Store: views[0].Store, Primary: true, Host: *last, Lost: true}}, s.owner, desired.Grant, false)
+	lost := decide.Copy{Store: primary.Store, Primary: true, Host: *last, Lost: true}
+	const ownsUnmarked = false
+	return decide.Remains([]decide.Copy{lost}, s.owner, desired.Grant, ownsUnmarked)
 }
 
 // holdLost adds a lost reservation with its hold, unless there is no hold or another device has the address now.
@@ -57,7 +70,7 @@ func (s server) holdLost(ctx context.Context, c decide.Copy, hold ownership.Hold
 
 // releaseLostHeld ends the hold of a reservation that a server has lost. The server may still have its leases.
 func (s server) releaseLostHeld(ctx context.Context, h mirror.Held, keepsLease bool) error {
-	s.deletion = (Deletion{Time: h.Since, KeepsLease: keepsLease})
+	s.deletion = Deletion{Time: h.Since, KeepsLease: keepsLease}
 	if s.expiresLease() {
 		if err := s.endLeases(ctx, []decide.Copy{{Host: h.Reservation()}}); err != nil {
 			return err

@@ -51,7 +51,8 @@ func (e *executor) restoringSteps(v views) []decide.Step {
 	steps := e.decide(v).Steps
 	published := e.desired.Past.LastObserved.Addresses()
 	for _, step := range steps {
-		if step.Action != decide.Add || step.Store.Place != kea.TargetMemory || !slices.Equal(step.Want.Addresses(), published) {
+		addsToMemory := step.Action == decide.Add && step.Store.Place == kea.TargetMemory
+		if !addsToMemory || !slices.Equal(step.Want.Addresses(), published) {
 			return nil
 		}
 	}

@@ -38,7 +38,9 @@ func (s server) ownerOfUnreadable(k mirror.Key, ownsUnmarked bool) ownerKind {
 		return ownHost
 	case len(copies) > 0:
 		return anotherOwner
-	case s.desired.Past.WriteStarted || ownsUnmarked && !s.mirror.Settings(s.Name).MayServeOtherDaemon:
+	case s.desired.Past.WriteStarted:
+		return ownHost
+	case ownsUnmarked && !s.mirror.Settings(s.Name).MayServeOtherDaemon:
 		return ownHost
 	default:
 		return unknownOwner

@@ -93,7 +93,8 @@ func (e *executor) views(check func(*servers.Server) error) views {
 		}
 	}
 	for _, v := range stores {
-		out.stores = append(out.stores, e.view(v, out.errs[v.Server] != nil))
+		unavailable := out.errs[v.Server] != nil
+		out.stores = append(out.stores, e.view(v, unavailable))
 	}
 	return out
 }
@@ -150,16 +151,19 @@ func (e *executor) viewsOrLastKnown() (views, error) {
 // check returns an error if the state of a desired reservation is unknown: no server that can be
 // used has its subnet, and another server may have it.
 func (v views) check() error {
-	mayHave := len(v.unread) > 0
-	usable := false
+	subnetMayExist := len(v.unread) > 0
+	anyUsable := false
 	for _, store := range v.stores {
-		if !store.Unavailable && store.SubnetFound {
+		switch {
+		case !store.Unavailable && store.SubnetFound:
 			return nil
+		case !store.Unavailable:
+			anyUsable = true
+		case store.SubnetFound:
+			subnetMayExist = true
 		}
-		usable = usable || !store.Unavailable
-		mayHave = mayHave || store.SubnetFound
 	}
-	if usable && !mayHave {
+	if anyUsable && !subnetMayExist {
 		return nil
 	}
 	var errs []error
@@ -169,21 +173,25 @@ func (v views) check() error {
 	return errors.Join(errs...)
 }
 
+// servesSubnet reports whether a view is the primary store of an available server that has the subnet.
+func servesSubnet(v decide.View) bool { return v.Primary && v.SubnetFound && !v.Unavailable }
+
 // onEach calls do in parallel with the primary view of each available server that has the subnet.
 // An unreachable server causes no error as long as another server answers; the device is enqueued
 // when the server returns.
 func (e *executor) onEach(v views, do func(server, decide.View) error) error {
-	var some []*servers.Server
-	of := map[*servers.Server]decide.View{}
+	var serving []*servers.Server
+	viewOf := map[*servers.Server]decide.View{}
 	for _, s := range v.servers {
 		for _, store := range v.stores {
-			if store.Server == s.Name && !store.Unavailable && store.Primary && store.SubnetFound {
-				some = append(some, s)
-				of[s] = store
+			if store.Server == s.Name && servesSubnet(store) {
+				serving = append(serving, s)
+				viewOf[s] = store
 			}
 		}
 	}
-	return servers.Outcome(servers.Each(some, func(s *servers.Server) error { return do(server{s, e}, of[s]) }), e.topic())
+	results := servers.Each(serving, func(s *servers.Server) error { return do(server{s, e}, viewOf[s]) })
+	return servers.Outcome(results, e.topic())
 }
 
 // enqueueOnReturn arranges for the device to be enqueued when one of the unavailable servers returns.
@@ -199,9 +207,10 @@ func (e *executor) enqueueOnReturn(v views) {
 // returns.
 func (e *executor) enqueueForPlan(p decide.Plan, v views) {
 	for _, s := range v.servers {
-		if slices.Contains(v.unread, s.Name) || slices.ContainsFunc(p.Servers, func(sp decide.ServerPlan) bool {
+		missesWrite := func(sp decide.ServerPlan) bool {
 			return sp.Name == s.Name && sp.Unavailable && !decide.InfoOf(sp.State).UpToDate
-		}) {
+		}
+		if slices.Contains(v.unread, s.Name) || slices.ContainsFunc(p.Servers, missesWrite) {
 			s.EnqueueOnReturn(e.topic())
 		}
 	}
@@ -245,4 +254,9 @@ func (e *executor) key(v decide.View) mirror.Key {
 // decide returns the plan for the desired reservation.
 func (e *executor) decide(v views) decide.Plan {
 	return decide.Decide(v.stores, e.desired, e.owner)
+}
+
+// currentPlan returns the plan for the servers that answer, according to the mirror's current content.
+func (e *executor) currentPlan() decide.Plan {
+	return e.decide(e.views((*servers.Server).CheckAnswers))
 }

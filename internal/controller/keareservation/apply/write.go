@@ -110,11 +110,16 @@ func (s server) update(ctx context.Context, step decide.Step) error {
 		return s.putBack(ctx, step, werr)
 	}
 	s.record(step, got)
-	if isRefusal(werr) && s.Capabilities().HostCache && step.Store.Place == kea.TargetDatabase {
+	if isRefusal(werr) && s.cachesHostsOf(step.Store) {
 		return s.refuse(step, untilRestart, fmt.Sprintf("%v: with %s loaded, Kea refuses to update hosts of a database that are in its cache: "+
 			"unload the hook library, or flush its cache (cache-flush)", werr, kea.HookHostCache))
 	}
 	return s.checkReadBack(ctx, step, got, werr)
+}
+
+// cachesHostsOf reports whether Kea's host cache is in front of a store.
+func (s server) cachesHostsOf(store kea.Store) bool {
+	return s.Capabilities().HostCache && store.Place == kea.TargetDatabase
 }
 
 // putBack restores the old reservation after a failed update deleted it. A refused change is not
@@ -123,7 +128,8 @@ func (s server) putBack(ctx context.Context, step decide.Step, werr error) error
 	if err := s.putOldBack(ctx, step); err != nil {
 		return errors.Join(werr, err)
 	}
-	if taken := s.addressTaken(ctx, step.Want); isRefusal(werr) && !taken {
+	taken := s.addressTaken(ctx, step.Want)
+	if isRefusal(werr) && !taken {
 		return s.refuse(step, untilSpecChanges, fmt.Sprintf("%v; the failed update deleted the reservation, so the previous reservation was restored", werr))
 	}
 	return errors.Join(werr, errors.New("the failed update deleted the reservation, so the previous reservation was restored"))
@@ -158,9 +164,9 @@ func (s server) checkReadBack(ctx context.Context, step decide.Step, got *kea.Re
 		_ = s.addressTaken(ctx, step.Want)
 		return werr
 	}
-	wanted, _ := ownership.OwnerOf(&step.Want)
-	has, _ := ownership.OwnerOf(got)
-	if !slices.Equal(got.Addresses(), step.Want.Addresses()) || wanted != has {
+	wantOwner, _ := ownership.OwnerOf(&step.Want)
+	gotOwner, _ := ownership.OwnerOf(got)
+	if !slices.Equal(got.Addresses(), step.Want.Addresses()) || gotOwner != wantOwner {
 		// Report a refusal, which makes Apply plan again.
 		return &kea.RejectedError{Command: "the write", Text: "another client changed the reservation at the same time"}
 	}
@@ -234,7 +240,8 @@ func (s server) remove(ctx context.Context, step decide.Step) error {
 	}
 	if err != nil {
 		s.mirror.SetUnconfirmed(step.Store, k, nil)
-		return errors.Join(wrap("cannot remove the reservation", err), s.readHost(servers.WithReadBack(ctx, err), step.Store, k))
+		readErr := s.readHost(servers.WithReadBack(ctx, err), step.Store, k)
+		return errors.Join(wrap("cannot remove the reservation", err), readErr)
 	}
 	s.record(step, nil)
 	return nil

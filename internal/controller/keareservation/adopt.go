@@ -24,7 +24,8 @@ func (s environment) desiredWithPrecedence(mg *Reservation, scope lifecycle.Scop
 		return desired, err
 	}
 	if desired.Adopt && !desired.Grant.Denies(desired.Subnet) {
-		desired.Adopt, desired.Others.Protected = s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) }).Adoption()
+		rivals := s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) })
+		desired.Adopt, desired.Others.Protected = rivals.Adoption()
 	}
 	return desired, nil
 }
@@ -40,8 +41,8 @@ func (s environment) rivals(mg *Reservation, sameSubnet func(*Reservation) bool)
 // sameSubnet reports whether two KeaReservations are in the same subnet. One may name the subnet by
 // its prefix and the other by its ID.
 func sameSubnet(a, b *Reservation) bool {
-	if x, y := a.Status.SubnetID, b.Status.SubnetID; x != nil && y != nil {
-		return *x == *y
+	if a.Status.SubnetID != nil && b.Status.SubnetID != nil {
+		return *a.Status.SubnetID == *b.Status.SubnetID
 	}
 	return a.subnetErr == nil && b.subnetErr == nil && a.Subnet == b.Subnet
 }
@@ -50,9 +51,12 @@ func sameSubnet(a, b *Reservation) bool {
 // the write would erase an option or the management policies forbid updates. Deleting the resource
 // still deletes the reservation. The adoption is reported once per generation.
 func (e *external) reportUnmarkedAdoption(mg *Reservation, o apply.Observation) {
-	previous := xpv2.ConditionedStatus{Conditions: e.conditions}
 	updates := len(o.Steps) > 0 && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
-	if updates || !mg.Past().DeletesUnmarked || !lifecycle.AnnouncesAdoption(mg.Resource, e.past.DeletesUnmarked, previous.GetCondition(xpv2.TypeReady)) {
+	if updates || !mg.Past().DeletesUnmarked {
+		return
+	}
+	previous := xpv2.ConditionedStatus{Conditions: e.conditions}
+	if !lifecycle.AnnouncesAdoption(mg.Resource, e.past.DeletesUnmarked, previous.GetCondition(xpv2.TypeReady)) {
 		return
 	}
 	if apply.LogUnmarkedAdoption(e.scope.Servers, e.desired) {

@@ -21,10 +21,25 @@ import (
 func (s environment) namedByAnother(mg *Reservation, scope lifecycle.Scope) func(netip.Prefix, netip.Addr) bool {
 	return func(subnet netip.Prefix, address netip.Addr) bool {
 		return slices.ContainsFunc(s.with(mirror.AddressTopic(address)), func(other *Reservation) bool {
-			names := slices.Contains(other.Status.Addresses, address) || slices.Contains(other.Addresses, address) && scope.MayUse(other.Resource, subnet)
-			return names && lifecycle.Name(other) != lifecycle.Name(mg) && slices.Contains(s.Sets.Sharing(connection.RefOf(mg.Resource)), connection.RefOf(other.Resource))
+			if lifecycle.Name(other) == lifecycle.Name(mg) || !namesAddress(other, scope, subnet, address) {
+				return false
+			}
+			return s.sharesServers(connection.RefOf(mg.Resource), other)
 		})
 	}
+}
+
+// namesAddress reports whether a resource has an address in its status, or may request it in its spec.
+func namesAddress(mg *Reservation, scope lifecycle.Scope, subnet netip.Prefix, address netip.Addr) bool {
+	if slices.Contains(mg.Status.Addresses, address) {
+		return true
+	}
+	return slices.Contains(mg.Addresses, address) && scope.MayUse(mg.Resource, subnet)
+}
+
+// sharesServers reports whether a resource uses any Kea server of a provider configuration.
+func (s environment) sharesServers(ref connection.Ref, mg *Reservation) bool {
+	return slices.Contains(s.Sets.Sharing(ref), connection.RefOf(mg.Resource))
 }
 
 // publishedByAnother returns [decide.Others.PublishedBy] for a resource. It considers the resources
@@ -35,10 +50,15 @@ func (s environment) publishedByAnother(mg *Reservation, scope lifecycle.Scope) 
 		var names []string
 		topic := mirror.AddressTopic(address)
 		for _, other := range s.with(topic) {
-			p := &other.Status
-			inSubnet := p.Subnet == subnet.Prefix.String() || convert.SubnetID(p.SubnetID) == subnet.ID
-			if inSubnet && externalKeyOf(other) != externalKeyOf(mg) && slices.Contains(publishedBy(other), topic) &&
-				slices.Contains(s.Sets.Sharing(connection.RefOf(mg.Resource)), connection.RefOf(other.Resource)) && scope.MayUse(other.Resource, subnet.Prefix) {
+			status := &other.Status
+			inSubnet := status.Subnet == subnet.Prefix.String() || convert.SubnetID(status.SubnetID) == subnet.ID
+			if !inSubnet || externalKeyOf(other) == externalKeyOf(mg) {
+				continue
+			}
+			if !slices.Contains(publishedBy(other), topic) {
+				continue
+			}
+			if s.sharesServers(connection.RefOf(mg.Resource), other) && scope.MayUse(other.Resource, subnet.Prefix) {
 				names = append(names, lifecycle.Name(other))
 			}
 		}
@@ -74,6 +94,7 @@ func shortageOf(s *v1alpha1.AddressShortage) allocation.Usage {
 	if s == nil {
 		return allocation.Usage{}
 	}
-	reserved, leased := uint64(s.Reserved), uint64(s.Leased) //nolint:gosec // The counts come from shortageStatus.
-	return allocation.Usage{Total: reserved + leased, Reserved: reserved, Leased: leased}
+	u := allocation.Usage{Reserved: uint64(s.Reserved), Leased: uint64(s.Leased)} //nolint:gosec // The counts come from shortageStatus.
+	u.Total = u.Reserved + u.Leased
+	return u
 }

@@ -78,7 +78,8 @@ func (im *importer) check(h *host) {
 func (im *importer) isUnused(h *host) bool {
 	first := h.copies[0].Host
 	return slices.ContainsFunc(im.Servers, func(s *imports.Server) bool {
-		winner, silences := findings.PreferredTo(first, im.Set.Mirror.ActiveMachine(s.Name, first.SubnetID, h.device, time.Now()))
+		machine := im.Set.Mirror.ActiveMachine(s.Name, first.SubnetID, h.device, time.Now())
+		winner, silences := findings.PreferredTo(first, machine)
 		return winner != nil || silences
 	})
 }

@@ -42,7 +42,11 @@ func setWarnings(mg *Reservation, o apply.Observation) {
 // reservesRouter reports whether the address is one of the subnet's routers. The gateway in the
 // status covers the time after a start in which the subnet's options have not been read.
 func reservesRouter(mg *Reservation, o apply.Observation) bool {
-	return o.Address().Is4() && (slices.Contains(o.Options.Routers, o.Address().As4()) || mg.Status.Gateway == o.Address().String())
+	address := o.Address()
+	if !address.Is4() {
+		return false
+	}
+	return slices.Contains(o.Options.Routers, address.As4()) || mg.Status.Gateway == address.String()
 }
 
 // keepTransitions keeps the last transition time of conditions that are the same as before the
@@ -62,7 +66,7 @@ func keepTransitions(mg *Reservation, before []xpv2.Condition) {
 func ready(mg *Reservation, o apply.Observation, m moment) (xpv2.Condition, bool) {
 	info := decide.InfoOf(o.State)
 	switch {
-	case lifecycle.ObserveOnly(mg) && o.Observed != nil && o.Observed.IPAddress.IsValid():
+	case lifecycle.ObserveOnly(mg) && hasReservedAddress(o):
 		return observeOnlyReady(o), true
 	case o.State == decide.Reserved:
 		return reserved(o.Message), true
@@ -70,7 +74,7 @@ func ready(mg *Reservation, o apply.Observation, m moment) (xpv2.Condition, bool
 		return lifecycle.Unavailable(info.Reason, joinNonEmpty(": ", o.Message, remedy(mg, o.State))), true
 	case o.Ignored != "":
 		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored), true
-	case o.Observed != nil && o.Observed.IPAddress.IsValid() && acceptsAddresses(mg, o.Observed.Addresses()):
+	case hasReservedAddress(o) && acceptsAddresses(mg, o.Observed.Addresses()):
 		// Other fields differ, but the address is reserved.
 		return reserved(differs(o)), true
 	case m == beforeWrite && mayCreate(mg, o):
@@ -80,11 +84,18 @@ func ready(mg *Reservation, o apply.Observation, m moment) (xpv2.Condition, bool
 	}
 }
 
+// hasReservedAddress reports whether Kea has a reservation with an address for the device.
+func hasReservedAddress(o apply.Observation) bool {
+	return o.Observed != nil && o.Observed.IPAddress.IsValid()
+}
+
 // remedy returns the remedy for a state. If a NetworkConfiguration controls the resource, the
 // subnet comes from VitiStack and has to be corrected there.
 func remedy(mg *Reservation, s decide.State) string {
 	family := mg.Family
-	if c := metav1.GetControllerOf(mg); s == decide.SubnetNotFound && c != nil && c.Kind == "NetworkConfiguration" {
+	controller := metav1.GetControllerOf(mg)
+	generated := controller != nil && controller.Kind == "NetworkConfiguration"
+	if s == decide.SubnetNotFound && generated {
 		return "add the subnet to Kea, or correct " + decide.NamesOf(family).PrefixField + " of the machine's NetworkNamespace"
 	}
 	if s == decide.AwaitingLease && lifecycle.ObserveOnly(mg) {
@@ -148,10 +159,14 @@ func replicated(mg *Reservation, o apply.Observation) xpv2.Condition {
 	}
 	var missing []string
 	for _, s := range o.Servers {
-		if decide.InfoOf(s.State).UpToDate || (s.Exists && lifecycle.ObserveOnly(mg)) || (s.State == decide.SubnetNotFound && o.Subnet.ID != 0) {
-			continue // Servers of a hub-and-spoke setup may lack a subnet that others have.
+		switch {
+		case decide.InfoOf(s.State).UpToDate:
+		case s.Exists && lifecycle.ObserveOnly(mg):
+		case s.State == decide.SubnetNotFound && o.Subnet.ID != 0:
+			// Servers of a hub-and-spoke setup may lack a subnet that others have.
+		default:
+			missing = append(missing, joinNonEmpty(": ", s.Name, s.Message))
 		}
-		missing = append(missing, joinNonEmpty(": ", s.Name, s.Message))
 	}
 	return lifecycle.Replicated(missing)
 }

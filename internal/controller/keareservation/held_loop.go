@@ -46,7 +46,9 @@ func (k *kind) Maintain(ctx context.Context, env lifecycle.Env, log logging.Logg
 			running.Go(func() {
 				defer busy.Delete(ref)
 				apply.EnqueueStarved(set)
-				if err := apply.MaintainHeld(ctx, set, decide.Others{HasHeir: s.hasHeir(ref, set), NamesDevice: s.isNamed}); err != nil && ctx.Err() == nil {
+				existing := decide.Others{HasHeir: s.hasHeir(ref, set), NamesDevice: s.isNamed}
+				err := apply.MaintainHeld(ctx, set, existing)
+				if err != nil && ctx.Err() == nil {
 					log.Info("Cannot release or restore a held reservation", "config", ref.String(), "error", err)
 					pause(ctx, heldRetry)
 				}
@@ -69,13 +71,22 @@ func pause(ctx context.Context, d time.Duration) bool {
 func (s environment) hasHeir(ref connection.Ref, set *servers.Set) decide.HasHeir {
 	return func(resource string, subnetID uint32, device kea.Identifier) bool {
 		return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool {
-			if meta.WasDeleted(mg) || lifecycle.ObserveOnly(mg) || mg.Past().Obstacle == decide.NoAccess || !strings.HasPrefix(resource, mg.GetNamespace()+"/") {
+			sameNamespace := strings.HasPrefix(resource, mg.GetNamespace()+"/")
+			if !sameNamespace || !mayInherit(mg) {
 				return false
 			}
 			desired, err := desiredOf(mg)
-			return err == nil && slices.Contains(s.Sets.Sharing(ref), connection.RefOf(mg.Resource)) && apply.IsInSubnet(set, desired, subnetID)
+			return err == nil && s.sharesServers(ref, mg) && apply.IsInSubnet(set, desired, subnetID)
 		})
 	}
+}
+
+// mayInherit reports whether a resource is in a state to take over a held reservation.
+func mayInherit(mg *Reservation) bool {
+	if meta.WasDeleted(mg) || lifecycle.ObserveOnly(mg) {
+		return false
+	}
+	return mg.Past().Obstacle != decide.NoAccess
 }
 
 // isNamed reports whether a resource that is not being deleted names a device.
@@ -93,5 +104,8 @@ func (s environment) resourceExists(resource string, device kea.Identifier) bool
 // machineRemains reports whether the device of a deleted resource is still in use, because it has moved to
 // another resource or to another DHCP provider.
 func (s environment) machineRemains(mg *Reservation) bool {
-	return s.isNamed(mg.Device) || s.Composer != nil && s.Composer.Lists(mg.Resource)
+	if s.isNamed(mg.Device) {
+		return true
+	}
+	return s.Composer != nil && s.Composer.Lists(mg.Resource)
 }

@@ -70,11 +70,12 @@ type importer struct {
 
 // Import implements lifecycle.Kind.
 func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
-	for _, part := range eachHost(ctx, from, func(im *importer, h *host) {
+	parts := eachHost(ctx, from, func(im *importer, h *host) {
 		if err := im.importReservation(h); err != nil {
 			im.Note(imports.Skipped, h.String(), err.Error())
 		}
-	}) {
+	})
+	for _, part := range parts {
 		out.Merge(part.Result)
 	}
 	if from.Leases {
@@ -136,7 +137,8 @@ func (im *importer) hosts() []*host {
 // keyOf uses the subnet's prefix if every server can resolve that prefix to one subnet.
 func (im *importer) keyOf(on *imports.Server, subnetID uint32, device kea.Identifier) hostKey {
 	prefix, known := on.Prefixes[subnetID]
-	if known && !slices.ContainsFunc(im.Servers, func(s *imports.Server) bool { return !s.ResolvesPrefixes() || s.Uses[prefix] > 1 }) {
+	cannotResolve := func(s *imports.Server) bool { return !s.ResolvesPrefixes() || s.Uses[prefix] > 1 }
+	if known && !slices.ContainsFunc(im.Servers, cannotResolve) {
 		return hostKey{prefix: prefix, device: device}
 	}
 	return hostKey{subnetID: subnetID, device: device}
@@ -159,9 +161,10 @@ func (im *importer) importReservation(h *host) error {
 	}
 	first := h.copies[0]
 	r := first.Reservation()
-	if err := h.checkAgreement(&r); err != nil && owner.Resource == "" {
-		return err
-	} else if err != nil {
+	if err := h.checkAgreement(&r); err != nil {
+		if owner.Resource == "" {
+			return err
+		}
 		im.Note(imports.Caution, h.String(), err.Error()+"; the manifest has the values of the former")
 	}
 	if r.SubnetID != 0 && !first.server.MayHave(kea.SubnetRef{ID: r.SubnetID}) {
@@ -230,7 +233,10 @@ func outranked(device kea.Identifier) string {
 const noSuchDevice = "no device has this hardware address"
 
 func matchesNoDevice(id kea.Identifier) bool {
-	return id.Type == kea.TypeHWAddress && (id.IsGroup() || id.Value == "00:00:00:00:00:00")
+	if id.Type != kea.TypeHWAddress {
+		return false
+	}
+	return id.IsGroup() || id.Value == "00:00:00:00:00:00"
 }
 
 // checkReserved returns an error unless the provider would report a resource as Ready without changing
@@ -257,7 +263,8 @@ func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
 	}
 	for _, s := range o.Servers {
 		// The plan reports this problem only once the ownership marker is written.
-		if im.Set.Mirror.Settings(s.Name).Shared && s.SubnetID != 0 && s.SubnetID != o.Subnet.ID {
+		hasOtherID := s.SubnetID != 0 && s.SubnetID != o.Subnet.ID
+		if im.Set.Mirror.Settings(s.Name).Shared && hasOtherID {
 			return false, fmt.Errorf("server %s shares the hosts-database, but has another ID for the subnet and ignores the reservation", s.Name)
 		}
 		if s.State == decide.Pending && !s.Exists {

@@ -46,11 +46,12 @@ func importLeases(ctx context.Context, from *imports.Source, out *imports.Result
 	leases := im.leases(now)
 	im.noteSideEffects(leases)
 	out.Merge(im.Result)
-	for _, part := range inParallel(ctx, from, leases, func(im *importer, l *activeLease) {
+	parts := inParallel(ctx, from, leases, func(im *importer, l *activeLease) {
 		if err := im.importLease(l, now); err != nil {
 			im.Note(imports.Skipped, l.String(), err.Error())
 		}
-	}) {
+	})
+	for _, part := range parts {
 		out.Merge(part.Result)
 	}
 	return nil
@@ -148,26 +149,29 @@ func (im *importer) noteSideEffects(leases []*activeLease) {
 	}
 	const changes = "a reservation moves a machine from the class UNKNOWN to KNOWN, which can change its options and boot file: check that before you apply the reservations for leases"
 	namesKnown := func(text string) bool { return strings.Contains(strings.ToUpper(text), "KNOWN") }
-	for _, l := range slices.CompactFunc(slices.Clone(leases), func(a, b *activeLease) bool {
-		return a.server == b.server && a.SubnetID == b.SubnetID
-	}) {
+	sameSubnet := func(a, b *activeLease) bool { return a.server == b.server && a.SubnetID == b.SubnetID }
+	for _, l := range slices.CompactFunc(slices.Clone(leases), sameSubnet) {
 		d := l.server.Document()
 		subnet := d.Subnets[l.SubnetID]
-		options := slices.Concat(d.Global.Options, d.Networks[l.server.Configuration.Outlines[l.SubnetID].SharedNetwork].Options, subnet.OptionData)
+		network := l.server.Configuration.Outlines[l.SubnetID].SharedNetwork
+		options := slices.Concat(d.Global.Options, d.Networks[network].Options, subnet.OptionData)
 		for _, p := range subnet.Pools {
 			options = append(options, p.OptionData...)
 		}
 		for _, class := range d.Classes {
 			options = append(options, class.Options...)
-			caution(namesKnown(class.Test) || class.Name == "KNOWN" || class.Name == "UNKNOWN", "client class "+class.Name, changes)
+			dependsOnKnown := namesKnown(class.Test) || class.Name == "KNOWN" || class.Name == "UNKNOWN"
+			caution(dependsOnKnown, "client class "+class.Name, changes)
 		}
 		for _, o := range options {
 			caution(slices.ContainsFunc(o.ClientClasses, namesKnown), kea.OptionName(o), changes)
 		}
-		caution(bytes.ContainsRune(subnet.Extra["pd-pools"], '{'), "subnet "+subnet.Prefix.String(), "the leases of delegated prefixes get no reservation")
+		delegatesPrefixes := bytes.ContainsRune(subnet.Extra["pd-pools"], '{')
+		caution(delegatesPrefixes, "subnet "+subnet.Prefix.String(), "the leases of delegated prefixes get no reservation")
 	}
 	for _, h := range im.hosts() {
-		caution(!h.device.Type.InLeases() && !h.copies[0].IPAddress.IsValid(), h.String(), "the reservation for the lease of the same machine would hide it: remove that machine's manifest")
+		mayBeHidden := !h.device.Type.InLeases() && !h.copies[0].IPAddress.IsValid()
+		caution(mayBeHidden, h.String(), "the reservation for the lease of the same machine would hide it: remove that machine's manifest")
 	}
 }
 
@@ -191,14 +195,15 @@ func (im *importer) importLease(l *activeLease, now time.Time) error {
 		return fmt.Errorf("server %s has no subnet %d that contains the address", l.server.Name, l.SubnetID)
 	}
 	reserved := slices.DeleteFunc(slices.Clone(machine.Site.Hosts), func(h kea.Reservation) bool { return !machine.Sends(h.Identifier) })
-	manager := cmp.Or(im.Managers[imports.Key{
-		Subnet: kea.SubnetRef{Prefix: l.prefix},
-		Device: l.device,
-	}], im.Managers[imports.Key{Subnet: kea.SubnetRef{ID: l.SubnetID}, Device: l.device}])
+	byPrefix := imports.Key{Subnet: kea.SubnetRef{Prefix: l.prefix}, Device: l.device}
+	byID := imports.Key{Subnet: kea.SubnetRef{ID: l.SubnetID}, Device: l.device}
+	manager := cmp.Or(im.Managers[byPrefix], im.Managers[byID])
+	hasAddress := func(h kea.Reservation) bool { return h.HasAddress(l.IPAddress) }
+	hasAddressForUnknownDevice := func(h kea.Reservation) bool { return hasAddress(h) && !h.Identifier.Type.InLeases() }
 	switch {
-	case slices.ContainsFunc(reserved, func(h kea.Reservation) bool { return h.HasAddress(l.IPAddress) }):
+	case slices.ContainsFunc(reserved, hasAddress):
 		return nil
-	case slices.ContainsFunc(machine.Site.Hosts, func(h kea.Reservation) bool { return h.HasAddress(l.IPAddress) && !h.Identifier.Type.InLeases() }):
+	case slices.ContainsFunc(machine.Site.Hosts, hasAddressForUnknownDevice):
 		return errors.New("the address is already reserved by circuit-id or flex-id, which a lease does not show")
 	case len(reserved) > 0:
 		return errors.New("the machine already has a reservation without this address: run provider explain " + l.IPAddress.String())
@@ -219,7 +224,8 @@ func (im *importer) importLease(l *activeLease, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	switch o, err := apply.Observe(im.Set, desired); {
+	o, err := apply.Observe(im.Set, desired)
+	switch {
 	case err != nil:
 		return err
 	case o.State != decide.Pending:

@@ -24,10 +24,17 @@ func reservationName(host hostKey, hostname string) string {
 	key := "-" + deviceInName(host.device) + "-" + subnetInName(host)
 
 	label, _, _ := strings.Cut(strings.ToLower(hostname), ".")
-	words := strings.FieldsFunc(label, func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	words := strings.FieldsFunc(label, isSeparator)
 	label = strings.Join(words, "-")
 	label = label[:min(len(label), validation.DNS1123LabelMaxLength-len(key))]
 	return cmp.Or(strings.TrimSuffix(label, "-"), "host") + key
+}
+
+// isSeparator reports whether a character is neither a lowercase ASCII letter nor a digit.
+func isSeparator(r rune) bool {
+	isLetter := 'a' <= r && r <= 'z'
+	isDigit := '0' <= r && r <= '9'
+	return !isLetter && !isDigit
 }
 
 // deviceInName returns the digits of a hardware address. Other identifiers can have 255 bytes, so

@@ -36,7 +36,13 @@ const longestWait = 10 * time.Minute
 // awaitsSuccessor reports whether the deletion waits for a successor that is about to be created.
 // Leaving the reservation before the successor exists could orphan it.
 func (e *external) awaitsSuccessor(mg *Reservation) bool {
-	return e.Composer != nil && len(lifecycle.Abandoned(mg)) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && e.Composer.Recreates(mg.Resource)
+	if e.Composer == nil || len(lifecycle.Abandoned(mg)) > 0 {
+		return false
+	}
+	if time.Since(mg.GetDeletionTimestamp().Time) >= longestWait {
+		return false
+	}
+	return e.Composer.Recreates(mg.Resource)
 }
 
 // errAwaitingSuccessor explains why a deleted resource stays.
@@ -62,8 +68,13 @@ func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
 		Rivals: e.rivalsInSubnet(mg),
 		Scope:  e.scope,
 		IsMissing: func(ctx context.Context) (bool, error) {
-			o, err := e.read(ctx, false)
-			return err == nil && len(e.desired.Addresses) > 0 && o.Observed == nil && o.State == decide.Pending, err
+			const addsNext = false
+			o, err := e.read(ctx, addsNext)
+			if err != nil {
+				return false, err
+			}
+			canRestore := len(e.desired.Addresses) > 0 && o.State == decide.Pending
+			return o.Observed == nil && canRestore, nil
 		},
 		Restore: func(ctx context.Context) error {
 			_, err := apply.Apply(ctx, e.scope.Servers, e.desired)

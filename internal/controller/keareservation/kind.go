@@ -128,7 +128,8 @@ func (*kind) Topics(r lifecycle.Resource) []mirror.Topic {
 		ids = append(ids, convert.SubnetID(s.SubnetID))
 	}
 	for i, id := range ids {
-		add(mirror.SubnetIDTopic(id), id != 0 && (i == 0 || id != ids[0]))
+		repeatsFirst := i > 0 && id == ids[0]
+		add(mirror.SubnetIDTopic(id), id != 0 && !repeatsFirst)
 	}
 	// The SubnetNotFound message lists the existing subnets.
 	add(mirror.AnySubnet, mg.Past().Obstacle == decide.NoSubnet)

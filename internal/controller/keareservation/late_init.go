@@ -28,11 +28,7 @@ func pin(mg *Reservation, o apply.Observation) bool {
 	if len(mg.Addresses) > 0 || o.Provisional || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
 		return false
 	}
-	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && slices.Equal(o.Observed.Addresses(), o.Addresses)
-	switch {
-	case decide.InfoOf(o.State).UpToDate:
-	case o.State == decide.Pending && (reserved || toBeReserved(mg, o)):
-	default:
+	if !isOrWillBeReserved(mg, o) {
 		return false
 	}
 	if len(o.Addresses) == 0 || len(o.Addresses) > maxAddresses {
@@ -40,6 +36,18 @@ func pin(mg *Reservation, o apply.Observation) bool {
 	}
 	mg.SetAddresses(o.Addresses)
 	return true
+}
+
+// isOrWillBeReserved reports whether Kea has reserved the planned addresses, or the next write reserves them.
+func isOrWillBeReserved(mg *Reservation, o apply.Observation) bool {
+	if decide.InfoOf(o.State).UpToDate {
+		return true
+	}
+	if o.State != decide.Pending {
+		return false
+	}
+	reserved := hasReservedAddress(o) && slices.Equal(o.Observed.Addresses(), o.Addresses)
+	return reserved || toBeReserved(mg, o)
 }
 
 // toBeReserved reports whether the management policies let the address be reserved now.

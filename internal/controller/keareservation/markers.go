@@ -37,21 +37,23 @@ func (k *kind) Marked(_ context.Context, set *servers.Set) (out []lifecycle.Mark
 		for place, hosts := range set.Mirror.AllHosts(s.Name) {
 			for _, h := range hosts {
 				userContext := h.UserContext()
-				if owner, marked := ownership.MarkOf(userContext); marked && owner.Kind == ownership.KindOf(k.info.Family) {
-					_, held := ownership.HoldOf(userContext)
-					subnet, _ := set.Mirror.Resolve(s.Name, kea.SubnetRef{ID: h.SubnetID})
-					out = append(out, lifecycle.Marked{
-						Object: lifecycle.Object{
-							Subnet:    kea.SubnetRef{Prefix: subnet.Prefix, ID: h.SubnetID},
-							SubnetID:  h.SubnetID,
-							Device:    h.Identifier,
-							Addresses: h.Addresses(),
-						},
-						Owner: owner,
-						Store: kea.Store{Server: s.Name, Place: place},
-						Held:  held,
-					})
+				owner, marked := ownership.MarkOf(userContext)
+				if !marked || owner.Kind != ownership.KindOf(k.info.Family) {
+					continue
 				}
+				_, held := ownership.HoldOf(userContext)
+				subnet, _ := set.Mirror.Resolve(s.Name, kea.SubnetRef{ID: h.SubnetID})
+				out = append(out, lifecycle.Marked{
+					Object: lifecycle.Object{
+						Subnet:    kea.SubnetRef{Prefix: subnet.Prefix, ID: h.SubnetID},
+						SubnetID:  h.SubnetID,
+						Device:    h.Identifier,
+						Addresses: h.Addresses(),
+					},
+					Owner: owner,
+					Store: kea.Store{Server: s.Name, Place: place},
+					Held:  held,
+				})
 			}
 		}
 	}
@@ -61,7 +63,7 @@ func (k *kind) Marked(_ context.Context, set *servers.Set) (out []lifecycle.Mark
 // Stored implements lifecycle.Kind.
 func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resource {
 	mg := Parse(r)
-	sameSubnet := mg.Subnet.ID == m.SubnetID || mg.Subnet.Prefix.IsValid() && (mg.Subnet.Prefix == m.Subnet.Prefix || !m.Subnet.Prefix.IsValid())
+	sameSubnet := mayNameSubnetOf(mg.Subnet, m)
 	if mg.Device == m.Device && sameSubnet {
 		return nil
 	}
@@ -78,6 +80,18 @@ func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resour
 	}
 	stored, _ := newResource(k.info.Family, p, m.Addresses)
 	return stored
+}
+
+// mayNameSubnetOf reports whether the subnet in a spec can be the subnet of a marked reservation. Any prefix
+// matches if the prefix of the reservation's subnet is unknown.
+func mayNameSubnetOf(subnet kea.SubnetRef, m lifecycle.Marked) bool {
+	if subnet.ID == m.SubnetID {
+		return true
+	}
+	if !subnet.Prefix.IsValid() {
+		return false
+	}
+	return !m.Subnet.Prefix.IsValid() || subnet.Prefix == m.Subnet.Prefix
 }
 
 // Assume implements lifecycle.Kind. The status lets the resource follow a subnet that is widened.

@@ -79,7 +79,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 		if mg.Past().Accepted != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}
-	case o.Observed != nil && (!decide.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
+	case o.Observed != nil && showsObserved(mg, o):
 		out.setReservation(o.Observed)
 	}
 	out.Lease = leaseOf(last.Lease, o.Lease, now)
@@ -98,6 +98,12 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 		})
 	}
 	return out
+}
+
+// showsObserved reports whether the status may show the reservation in Kea. Only an observe-only resource
+// shows a reservation that belongs to someone else.
+func showsObserved(mg *Reservation, o apply.Observation) bool {
+	return !decide.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)
 }
 
 // awaitsRestore reports whether the status must keep a reservation that Kea has lost, because the
@@ -119,14 +125,21 @@ func awaitsRestore(mg *Reservation, o apply.Observation) bool {
 // wasReloaded reports whether the status must keep the last good reservation, because Kea has an
 // unmarked reservation again and may not accept the spec.
 func wasReloaded(mg *Reservation, o apply.Observation) bool {
-	if o.Observed == nil || len(o.Steps) == 0 || !mg.Past().Managed || !lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
+	if o.Observed == nil || len(o.Steps) == 0 {
 		return false
 	}
-	_, marked := ownership.OwnerOf(o.Observed)
+	if !mg.Past().Managed || !lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
+		return false
+	}
+	if _, marked := ownership.OwnerOf(o.Observed); marked {
+		return false
+	}
 	inKea := o.Observed.Addresses()
-	// A resource that becomes Ready must show the addresses that Kea has.
-	readyWithOthers := o.State == decide.Pending && acceptsAddresses(mg, inKea) && !slices.Equal(inKea, mg.Status.Addresses)
-	return !marked && !readyWithOthers && mg.Past().Accepted == nil
+	becomesReady := o.State == decide.Pending && acceptsAddresses(mg, inKea)
+	if becomesReady && !slices.Equal(inKea, mg.Status.Addresses) {
+		return false // A resource that becomes Ready must show the addresses that Kea has.
+	}
+	return mg.Past().Accepted == nil
 }
 
 // lastSeen returns the states of the servers. For a server that has been down since the provider
@@ -138,8 +151,12 @@ func lastSeen(mg *Reservation, servers []decide.ServerPlan) []decide.ServerPlan 
 	}
 	out := slices.Clone(servers)
 	for i, s := range out {
+		if s.State != decide.Unknown {
+			continue
+		}
 		for _, last := range mg.Status.Servers {
-			if s.State == decide.Unknown && last.Name == s.Name && last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil {
+			hadReservation := last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil
+			if last.Name == s.Name && hadReservation {
 				out[i] = decide.ServerPlan{
 					Name:        s.Name,
 					State:       decide.Reserved,
@@ -214,9 +231,13 @@ func leaseOf(before *v1alpha1.Lease6, l *kea.Lease, now time.Time) *v1alpha1.Lea
 	if !finite {
 		return out
 	}
-	if before != nil && before.IPAddress == out.IPAddress && before.Expires != nil && before.Expires.After(now) && !before.Expires.After(ends) {
-		out.Expires = before.Expires
-		return out
+	if before != nil && before.IPAddress == out.IPAddress && before.Expires != nil {
+		stillValid := before.Expires.After(now)
+		shortened := before.Expires.After(ends)
+		if stillValid && !shortened {
+			out.Expires = before.Expires
+			return out
+		}
 	}
 	out.Expires = &metav1.Time{Time: ends}
 	return out

@@ -18,11 +18,14 @@ func GrantOf(access []v1alpha1.Access, namespace map[string]string, counts func(
 	g := ownership.Grant{Limited: len(access) > 0}
 	for i := range access {
 		rule := ruleOf(&access[i])
-		if (counts == nil || counts(access[i])) && selects(access[i].Namespaces, namespace) {
+		applies := counts == nil || counts(access[i])
+		if applies && selects(access[i].Namespaces, namespace) {
 			g.Rules = append(g.Rules, rule)
 		} else {
 			g.Others = append(g.Others, rule.Prefixes...)
-			g.OthersUnlimited = g.OthersUnlimited || rule.Prefixes == nil
+			if rule.Prefixes == nil {
+				g.OthersUnlimited = true
+			}
 		}
 	}
 	return g

@@ -58,7 +58,8 @@ func (e Environment) HasFiles() bool { return e.CAFile != "" || e.CertFile != ""
 // TLS Secret. The namespace is empty for a ClusterProviderConfig.
 func (e Environment) SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace string) []types.NamespacedName {
 	names := SecretNames(spec, namespace)
-	if namespace == "" && e.TLSSecret.Name != "" && len(environmentServers(spec)) > 0 && !slices.Contains(names, e.TLSSecret) {
+	needsTLSSecret := namespace == "" && e.TLSSecret.Name != "" && len(environmentServers(spec)) > 0
+	if needsTLSSecret && !slices.Contains(names, e.TLSSecret) {
 		names = append(names, e.TLSSecret)
 	}
 	return names
@@ -134,7 +135,8 @@ func (e Environment) credentials(secrets Secrets) (map[string][]byte, error) {
 		maps.Copy(data, fromSecret)
 	}
 	// Like kea-operator, send no password together with a client certificate.
-	if e.Username != "" && (data[corev1.TLSCertKey] == nil || e.LoginWithCertificate) {
+	certificateReplacesLogin := data[corev1.TLSCertKey] != nil && !e.LoginWithCertificate
+	if e.Username != "" && !certificateReplacesLogin {
 		data[keyUsername] = []byte(e.Username)
 		data[keyPassword] = []byte(e.Password)
 	}

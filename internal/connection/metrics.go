@@ -165,18 +165,18 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 			continue
 		}
 		tried := false
-		serves := false
+		anyUp := false
 		for _, st := range e.set.Servers() {
 			up := st.State == servers.Up
 			if st.State != "" { // The first snapshot has been attempted.
 				tried = true
-				serves = serves || up
 				gauge(serverUpDesc, oneIf(up), config, daemon, st.Name)
 				gauge(servingDesc, oneIf(st.Serves()), config, daemon, st.Name)
 				gauge(healthyDesc, oneIf(st.IsHealthy()), config, daemon, st.Name)
 				out <- prometheus.MustNewConstMetric(restartsDesc, prometheus.CounterValue, float64(st.Restarts), config, daemon, st.Name)
 			}
 			if up {
+				anyUp = true
 				for state, n := range haStates(st.HA) {
 					gauge(haStateDesc, float64(n), config, daemon, st.Name, state)
 				}
@@ -188,7 +188,7 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 			}
 		}
 		if tried {
-			gauge(configUpDesc, oneIf(serves && e.err == nil), config, daemon)
+			gauge(configUpDesc, oneIf(anyUp && e.err == nil), config, daemon)
 		}
 	}
 	// Missing provider configurations share an empty label, which bounds the number of time series.

@@ -114,14 +114,31 @@ func (h AllowedHosts) restrict(s *servers.ServerConfig) {
 
 // SendsPasswordInClear reports whether a password is sent to a remote server over plain HTTP.
 func (n DialSettings) SendsPasswordInClear(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) bool {
-	c := credentialsOf(spec, server)
-	hasLogin := c.Source == xpv2.CredentialsSourceSecret || usesEnvironment(c) && n.Environment.Username != ""
-	u, err := url.Parse(server.URL)
-	if err != nil || u.Scheme != "http" || !hasLogin {
+	if !n.hasLogin(credentialsOf(spec, server)) {
 		return false
 	}
-	a, err := netip.ParseAddr(u.Hostname())
-	return !strings.EqualFold(u.Hostname(), "localhost") && (err != nil || !a.IsLoopback())
+	u, err := url.Parse(server.URL)
+	if err != nil || u.Scheme != "http" {
+		return false
+	}
+	return !isLoopback(u.Hostname())
+}
+
+// hasLogin reports whether credentials provide a user name and a password.
+func (n DialSettings) hasLogin(c *v1alpha1.Credentials) bool {
+	if usesEnvironment(c) {
+		return n.Environment.Username != ""
+	}
+	return c.Source == xpv2.CredentialsSourceSecret
+}
+
+// isLoopback reports whether a host is localhost or a loopback address.
+func isLoopback(host string) bool {
+	if strings.EqualFold(host, "localhost") {
+		return true
+	}
+	a, err := netip.ParseAddr(host)
+	return err == nil && a.IsLoopback()
 }
 
 // AllowedHosts is the allowlist of hosts for namespaced ProviderConfigs. The zero value allows no
@@ -228,6 +245,9 @@ func (h AllowedHosts) MayAllow(host string) bool {
 func (h AllowedHosts) allowsName(host string) bool {
 	host = canonicalHost(host)
 	return h.all || slices.ContainsFunc(h.names, func(n string) bool {
-		return host == n || strings.HasPrefix(n, ".") && strings.HasSuffix(host, n)
+		if strings.HasPrefix(n, ".") {
+			return strings.HasSuffix(host, n)
+		}
+		return host == n
 	})
 }

@@ -108,6 +108,7 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		secure, tlsSecrets, tlsErr := r.part(tlsPart)
 		out := servers.ServerConfig{
 			Name: s.Name,
+			Err:  worseError(loginErr, tlsErr),
 			Kea: kea.Config{
 				Family:      r.family,
 				URL:         s.URL,
@@ -120,16 +121,27 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 				LoginHint:   login.LoginHint,
 			},
 		}
-		switch {
-		case loginErr != nil && (tlsErr == nil || tlsErr.Kept || !loginErr.Kept):
-			out.Err = loginErr
-		case tlsErr != nil:
-			out.Err = tlsErr
-		}
 		cfg.Servers = append(cfg.Servers, out)
 		all = append(all, loginSecrets, tlsSecrets)
 	}
 	return cfg, fingerprint(spec, all...)
+}
+
+// worseError returns the error to report for a server, or nil. An error that makes the server unusable takes
+// precedence over an error for which the former Secrets are kept. Otherwise the login's error comes first.
+func worseError(loginErr, tlsErr *SecretError) error {
+	switch {
+	case loginErr == nil && tlsErr == nil:
+		return nil
+	case loginErr == nil:
+		return tlsErr
+	case tlsErr == nil:
+		return loginErr
+	case loginErr.Kept && !tlsErr.Kept:
+		return tlsErr
+	default:
+		return loginErr
+	}
 }
 
 // part returns the client settings of one part and the Secrets that they came from. If the current

@@ -68,8 +68,10 @@ func isKept(err error) bool {
 // use Secrets in its own namespace, because its author may not be allowed to read other namespaces.
 // Invalid names are rejected here because client-go's error for them looks transient.
 func secretName(r v1alpha1.SecretReference, namespace string) (types.NamespacedName, error) {
+	invalidName := len(validation.IsDNS1123Subdomain(r.Name)) > 0
+	invalidNamespace := r.Namespace != "" && len(validation.IsDNS1123Label(r.Namespace)) > 0
 	switch {
-	case len(validation.IsDNS1123Subdomain(r.Name)) > 0 || (r.Namespace != "" && len(validation.IsDNS1123Label(r.Namespace)) > 0):
+	case invalidName || invalidNamespace:
 		return types.NamespacedName{}, fmt.Errorf("cannot read Secret %q: the name is not a valid Secret name: correct the reference",
 			strings.TrimPrefix(r.Namespace+"/"+r.Name, "/"))
 	case namespace == "":
@@ -204,8 +206,9 @@ func loginsOf(username, password []byte) []kea.Login {
 		func(v []byte) string { return kea.ReadFromFile(lineOf(v)) },
 		func(v []byte) string { return kea.ReadFromFile(firstWord(string(v))) },
 	} {
-		if l := (kea.Login{Username: read(username), Password: read(password)}); l != out[len(out)-1] && l != out[0] {
-			out = append(out, l)
+		login := kea.Login{Username: read(username), Password: read(password)}
+		if !slices.Contains(out, login) {
+			out = append(out, login)
 		}
 	}
 	return out
@@ -231,11 +234,11 @@ func oddities(username, password string) string {
 }
 
 func oddity(s string) string {
-	isLetter := func(r rune) bool { return r > unicode.MaxASCII }
+	isNonASCII := func(r rune) bool { return r > unicode.MaxASCII }
 	switch {
 	case !utf8.ValidString(s):
 		return "is not valid UTF-8"
-	case len(s) > 1 && strings.ContainsRune(`"'`, rune(s[0])) && s[0] == s[len(s)-1]:
+	case isQuoted(s):
 		return "is enclosed in quotes, which are sent as part of it"
 	case isEncoded(s):
 		return "appears to be encoded with base64 twice: encode it once, or use stringData"
@@ -245,17 +248,26 @@ func oddity(s string) string {
 		return "contains several lines"
 	case strings.TrimSpace(s) != s:
 		return "begins or ends with whitespace"
-	case strings.ContainsFunc(s, isLetter):
+	case strings.ContainsFunc(s, isNonASCII):
 		return "contains non-ASCII characters, which Kea may decode differently: use only ASCII"
 	default:
 		return ""
 	}
 }
 
+// isQuoted reports whether s begins and ends with the same quotation mark.
+func isQuoted(s string) bool {
+	return len(s) > 1 && strings.ContainsRune(`"'`, rune(s[0])) && s[0] == s[len(s)-1]
+}
+
 // isEncoded reports whether s is the base64 encoding of printable text. An alphanumeric password
 // can also be valid base64, but it rarely decodes to printable text.
 func isEncoded(s string) bool {
 	v, err := base64.StdEncoding.DecodeString(s)
+	if err != nil || len(v) <= 2 {
+		return false
+	}
 	text := textOf(v)
-	return err == nil && len(v) > 2 && utf8.ValidString(text) && !strings.ContainsFunc(strings.TrimSpace(text), func(r rune) bool { return !unicode.IsPrint(r) })
+	isUnprintable := func(r rune) bool { return !unicode.IsPrint(r) }
+	return utf8.ValidString(text) && !strings.ContainsFunc(strings.TrimSpace(text), isUnprintable)
 }

@@ -146,8 +146,11 @@ func (sets *Sets) Sharing(ref Ref) []Ref {
 	sets.mu.Lock()
 	defer sets.mu.Unlock()
 	own := sets.entries[ref].set
+	if own == nil {
+		return out
+	}
 	for other, e := range sets.entries {
-		if other != ref && own != nil && e.set != nil && own.Shares(e.set) {
+		if other != ref && e.set != nil && own.Shares(e.set) {
 			out = append(out, other)
 		}
 	}
@@ -158,7 +161,8 @@ func (sets *Sets) Sharing(ref Ref) []Ref {
 // called when the result changes.
 func (sets *Sets) Usable(ref Ref) bool {
 	running, ok := sets.Running(ref)
-	return ok && slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.Err == nil && st.State != "" })
+	isUsable := func(st servers.ServerStatus) bool { return st.Err == nil && st.State != "" }
+	return ok && slices.ContainsFunc(running.Servers(), isUsable)
 }
 
 // entry returns the entry of a provider configuration, and whether there is one.

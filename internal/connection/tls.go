@@ -115,7 +115,9 @@ func readPEM(v []byte) (out pemContent) {
 			out.problem = fmt.Errorf("PEM block %d %w", n, err)
 		}
 	}
-	if len(out.certificates)+len(out.keys) == 0 && (blocks == 0 || errors.Is(out.problem, errDamaged)) {
+	nothingUsable := len(out.certificates)+len(out.keys) == 0
+	mayBeOtherFormat := blocks == 0 || errors.Is(out.problem, errDamaged)
+	if nothingUsable && mayBeOtherFormat {
 		out.problem = notPEM(v, text)
 	}
 	return out

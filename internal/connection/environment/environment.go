@@ -54,8 +54,14 @@ type Ignored struct{ Name, Reason string }
 // HasServers reports whether the environment names a Kea server.
 func (s Settings) HasServers() bool { return len(s.Connection.URLs) > 0 }
 
-func (s Settings) usesTLS() bool {
-	return slices.ContainsFunc(slices.Concat(s.Connection.URLs, s.Connection.DHCP6URLs), func(u string) bool { return strings.HasPrefix(u, "https:") })
+func (s Settings) usesTLS() bool { return s.anyURLStartsWith("https:") }
+
+// usesHTTP reports whether any server is reached over HTTP or HTTPS, and not over a Unix socket.
+func (s Settings) usesHTTP() bool { return s.anyURLStartsWith("http") }
+
+func (s Settings) anyURLStartsWith(prefix string) bool {
+	urls := slices.Concat(s.Connection.URLs, s.Connection.DHCP6URLs)
+	return slices.ContainsFunc(urls, func(u string) bool { return strings.HasPrefix(u, prefix) })
 }
 
 // Limits of the ClusterProviderConfig's schema.
@@ -99,7 +105,7 @@ func (v *variables) settings() (Settings, error) {
 	if !s.usesTLS() {
 		v.ignore("no server URL starts with https://", tlsVariables...)
 	}
-	if !slices.ContainsFunc(slices.Concat(c.URLs, c.DHCP6URLs), func(u string) bool { return strings.HasPrefix(u, "http") }) && v.err() == nil {
+	if !s.usesHTTP() && v.err() == nil {
 		v.ignore("a Unix socket has no login", usernameVariable, passwordVariable)
 	}
 	c.DisableKeepAlives = v.isTrue("KEA_DISABLE_KEEPALIVES")

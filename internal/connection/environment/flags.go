@@ -73,7 +73,8 @@ func (f Flags) Rename(getenv func(string) string, err error) error {
 	text := err.Error()
 	for _, r := range f.replacements() {
 		// With --kea-url, a missing setting is also named as a flag.
-		if r.value != "" || len(f.URLs) > 0 && r.variable != passwordVariable && getenv(r.variable) == "" {
+		suggestsFlag := len(f.URLs) > 0 && r.variable != passwordVariable && getenv(r.variable) == ""
+		if r.value != "" || suggestsFlag {
 			text = strings.ReplaceAll(text, r.variable, r.flag)
 		}
 	}

@@ -127,7 +127,7 @@ func completeURL(value, scheme string, port int, listVariable string) (string, e
 	if u.Port() == "" && port != 0 {
 		u.Host = net.JoinHostPort(u.Hostname(), strconv.Itoa(port))
 	}
-	if n, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || n == 0) {
+	if u.Port() != "" && !isPort(u.Port()) {
 		return "", fmt.Errorf("the port must be a number from 1 to %d", math.MaxUint16)
 	}
 	u.Host = strings.ToLower(u.Host)
@@ -138,10 +138,21 @@ func completeURL(value, scheme string, port int, listVariable string) (string, e
 	return out, nil
 }
 
+// isPort reports whether a text is a number from 1 to 65535.
+func isPort(text string) bool {
+	n, err := strconv.ParseUint(text, 10, 16)
+	return err == nil && n > 0
+}
+
 // isServerURL rejects URLs that url.Parse accepts but that result from a typing error. For example,
 // "http//kea" and "http:/kea" get a second scheme and then have the host "http".
 func isServerURL(u *url.URL) bool {
 	isScheme := func(s string) bool { return s == "http" || s == "https" }
 	host := u.Hostname()
-	return isScheme(u.Scheme) && host != "" && !isScheme(host) && !strings.ContainsAny(host, `"'`) && !strings.HasSuffix(u.Host, ":") && u.Fragment == ""
+	if !isScheme(u.Scheme) || host == "" || isScheme(host) {
+		return false
+	}
+	hasQuotes := strings.ContainsAny(host, `"'`)
+	hasEmptyPort := strings.HasSuffix(u.Host, ":")
+	return !hasQuotes && !hasEmptyPort && u.Fragment == ""
 }

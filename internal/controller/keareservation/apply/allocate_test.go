@@ -80,7 +80,10 @@ func (a *allocator) watch(before, now lifecycle.Resource) {
 	a.fixture.watch(before, now)
 	r := keareservation.Parse(now)
 	for _, address := range slices.Concat(r.Addresses, r.Status.Addresses) {
-		if a.published.IsValid() && a.published != address || (address == a.added) != (a.rival == nil) {
+		replacesPublished := a.published.IsValid() && a.published != address
+		keepsFirst := address == a.added
+		mustKeepFirst := a.rival == nil
+		if replacesPublished || keepsFirst != mustKeepFirst {
 			a.t.Errorf("%s is published after %v, and the first add was for %s; the commands were %v",
 				address, a.published, a.added, a.sent)
 		}
@@ -118,8 +121,8 @@ func (a allocator) run(t *testing.T) (sent []string) {
 	return sent
 }
 
-// Whichever command fails, an address that another device has too is never published, an
-// uncontested address is kept, and the device gets an address in the end.
+// Whichever command fails, the provider never publishes an address that another device also has, keeps an
+// uncontested address, and eventually gives the device an address.
 func TestAllocationFaults(t *testing.T) {
 	rival := kea.HWAddress("02:00:00:00:00:02")
 	reserves := func(a *allocator, address netip.Addr) {

@@ -21,8 +21,8 @@ func machine(i int) (hw kea.Identifier, ip string) {
 	return kea.HWAddress(fmt.Sprintf("02:00:00:02:%02x:%02x", i/256, i%256)), fmt.Sprintf("10.64.%d.%d", 1+i/200, 1+i%200)
 }
 
-// TestCommandsPerMachine: a machine costs Kea the reservation-add, one read that confirms it, and a
-// share of the pages of leases. The batch comes at the pace of an API server.
+// TestCommandsPerMachine checks that a machine costs Kea one reservation-add, one read that confirms it, and a
+// share of the lease pages. The resources are created at the pace of an API server.
 func TestCommandsPerMachine(t *testing.T) {
 	skipIfShort(t)
 	const batch, pace = 400, 20 * time.Millisecond
@@ -30,11 +30,12 @@ func TestCommandsPerMachine(t *testing.T) {
 		hw, ip := machine(i)
 		fx.kea.AddLease(fx.lease([]string{hw.Value, ip}))
 	}
-	// The reads of leases, single ones and pages, are to be at most this part of the machines.
+	// share is the maximum number of lease reads per machine, counting single reads and pages.
 	const share = 0.2
 	for name, tc := range map[string]struct {
 		reason string
-		// before is done for each machine before the provider starts, or just before it is wanted.
+		// before runs for each machine before the provider starts, and just runs right before the machine's
+		// resource is created.
 		before, just func(*fixture, int)
 		leases       float64
 	}{
@@ -126,7 +127,7 @@ func TestCommandsPerMachine(t *testing.T) {
 	})
 }
 
-// checkReserved makes sure that each machine is reserved with the address of its lease.
+// checkReserved checks that each machine has a reservation for the address of its lease.
 func checkReserved(t *testing.T, fx *fixture, batch int) {
 	t.Helper()
 	observed := map[kea.Identifier]netip.Addr{}
@@ -144,7 +145,7 @@ func checkReserved(t *testing.T, fx *fixture, batch int) {
 	}
 }
 
-// checkCommands makes sure of what a batch costs Kea, beside the routine of reading.
+// checkCommands checks the commands that a batch sends to Kea, apart from the periodic reads.
 func checkCommands(t *testing.T, reason string, fx *fixture, batch, reads int, leases float64) {
 	t.Helper()
 	got := fx.kea.Commands()
@@ -166,14 +167,15 @@ func checkCommands(t *testing.T, reason string, fx *fixture, batch, reads int, l
 	t.Logf("%s %v", reason, got)
 }
 
-// TestAddWithoutReading is about what turns up after the last snapshot: Kea refuses the add, what
-// is there is read then, and decides. Where Kea would not refuse, it is read before.
+// TestAddWithoutReading covers reservations that appear after the last snapshot. Kea refuses the add, and the
+// provider then reads the reservation and plans again. If Kea would not refuse the add, the provider reads
+// first.
 func TestAddWithoutReading(t *testing.T) {
 	const mac = "02:00:00:01:00:01"
 	cases := map[string]struct {
 		reason string
 		config string
-		// known is in memory before the snapshot, and put is after it.
+		// known is added to memory before the snapshot, and put is added after the snapshot.
 		known, put string
 		want       string
 		state      string
@@ -332,7 +334,8 @@ func TestAddWithoutReading(t *testing.T) {
 				if added && !slices.Equal(read, tc.before) {
 					t.Errorf("%s Before the add it sent %q, want %q", tc.reason, read, tc.before)
 				}
-				// An address that is not reserved is not kept: the next lease may have another.
+				// An unreserved address must not stay in the spec, because the next lease may have a different
+				// address.
 				if pinned := fx.resource("vm01").Addresses; !strings.HasPrefix(tc.state, "Reserved") && tc.want == mac && len(pinned) > 0 {
 					t.Errorf("%s The address %s stays in the spec", tc.reason, pinned)
 				}

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestCopies is about the reservations that a server may hold for a resource that goes.
+// TestCopies checks which reservations on a server are considered when a resource is deleted.
 func TestCopies(t *testing.T) {
 	set, err := servers.New(servers.Config{
 		Cluster: "c1",

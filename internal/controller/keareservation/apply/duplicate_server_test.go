@@ -11,8 +11,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestOneServerTwice: a Kea that the configuration names twice is used once, and reported under its second
-// name. Its reservations do not conflict with themselves, and are removed with their resources.
+// TestOneServerTwice checks that a server that the configuration lists twice is used once, and that its second
+// name has an error. Its reservations do not conflict with themselves, and are deleted with their resources.
 func TestOneServerTwice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t)
@@ -22,13 +22,13 @@ func TestOneServerTwice(t *testing.T) {
 		fx.config.Servers = append(fx.config.Servers, servers.ServerConfig{Name: "again", Kea: again})
 		fx.start()
 		defer fx.stop()
-		fx.tick(fx.config.Interval) // Both are read at once at first, and the next heartbeat compares them.
+		fx.tick(fx.config.Interval) // The first reads are concurrent, so only the next heartbeat detects the duplicate.
 		if err := fx.set.Servers()[1].Err; err == nil || !strings.Contains(err.Error(), "the same kea-dhcp4 process as server kea1") {
 			t.Errorf("the second name: %v", err)
 		}
 		fx.step("want vm01 " + mac + " 10.64.0.50")
 		fx.tick(2 * fx.config.Interval)
-		// Whether the second one was read before depends on which of them was faster.
+		// The state of the second name depends on which name was read first.
 		if got := fx.state("vm01"); !strings.HasPrefix(got, "Reserved 10.64.0.50 (again is ") {
 			t.Errorf("the resource is %q, want it Reserved and without the second name", got)
 		}

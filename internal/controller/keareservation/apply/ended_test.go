@@ -10,8 +10,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 )
 
-// TestEnded: a caller that still has servers which are closed, as its provider configuration is
-// another process's by now, changes nothing in Kea.
+// TestEnded checks that a stopped set sends no command to Kea. A caller can still hold such a set after its
+// provider configuration has moved to another process.
 func TestEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t)

@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestHealthEnqueues: a server that becomes unavailable and returns enqueues the devices that could
-// not be served meanwhile, and no others.
+// TestHealthEnqueues checks that a server that returns from an outage enqueues only the devices that could not
+// be served during the outage.
 func TestHealthEnqueues(t *testing.T) {
 	const reserved = 20
 	for name, tc := range map[string]struct {

@@ -15,37 +15,38 @@ import (
 )
 
 const (
-	// window is how long after a script a fault can still begin: long enough for a snapshot and its
-	// consequences.
+	// window is how long after a script a fault can still begin. It covers a snapshot and the resulting
+	// reconciles.
 	window = 35 * time.Second
-	// recovery is the time after that in which everything must have become as it was wanted.
+	// recovery is the time after the window within which the expected state must be reached.
 	recovery = outageTime + 90*time.Second
-	// rest is the time after that in which nothing may be written: a snapshot, and what follows it.
-	rest = 35 * time.Second
-	// beat is between two attempts of the controller.
-	beat = 5 * time.Second
-	// commandsMore is how many more commands a fault may cost a server than it gets without one in the
+	// quietPeriod is the time after the recovery in which nothing may be written. It covers a snapshot and the
+	// resulting reconciles.
+	quietPeriod = 35 * time.Second
+	// retryInterval is the time between two attempts of the controller.
+	retryInterval = 5 * time.Second
+	// maxExtraCommands is how many more commands a server may receive with a fault than without one, in the
 	// same time.
-	commandsMore = 400
+	maxExtraCommands = 400
 )
 
 // result is the state after a script has run.
 type result struct {
-	// kea is what each store of each server has, a reservation a line, and resources is how each
-	// resource stands.
+	// kea has one line for each reservation in each store of each server. resources has the state of each
+	// resource.
 	kea, resources []string
-	// ours is what each server has beside the reservations of others.
+	// ours contains each server's reservations, except those of other owners.
 	ours [][]string
 	// wrong lists violations of the invariants that apply to every script.
 	wrong []string
-	// met reports whether the fault has met its command.
-	met bool
-	// counts are the commands in the time in which faults begin, total those of each server, and took is
-	// the time of all that.
+	// injected reports whether the fault was injected.
+	injected bool
+	// counts contains the commands that were sent while a fault could begin. total is the number of commands
+	// that each server received, and took is the duration of the run.
 	counts map[place]int
 	total  map[int]int
 	took   time.Duration
-	// sent are all commands, for people.
+	// sent lists all commands, for failure messages.
 	sent []string
 }
 
@@ -60,21 +61,25 @@ func (s script) play(fx *fixture, on setup, f *fault, at place, want *result) (o
 	for _, k := range fx.keas {
 		k.ResetLog()
 	}
-	in.count(true)
+	in.startCounting()
 	began := time.Now()
-	fx.take(on, s.act)
-	fx.pass(window)
-	in.count(false)
-	for end := time.Now().Add(recovery); f != nil && time.Now().Before(end) && (!in.over() || !fx.is(want)); {
-		fx.tick(beat)
+	fx.runSteps(on, s.act)
+	fx.advance(window)
+	in.stopCounting()
+	deadline := time.Now().Add(recovery)
+	for f != nil && time.Now().Before(deadline) {
+		if in.over() && fx.matches(want) {
+			break
+		}
+		fx.tick(retryInterval)
 	}
 	for _, k := range fx.keas {
 		out.sent = append(out.sent, "-- "+k.ClientConfig().URL)
 		out.sent = append(out.sent, k.Log()...)
 		k.ResetLog()
 	}
-	fx.pass(rest)
-	out.met = in.met
+	fx.advance(quietPeriod)
+	out.injected = in.injected
 	out.counts = in.counts
 	out.total = in.total
 	out.took = time.Since(began)
@@ -90,8 +95,8 @@ func (s script) play(fx *fixture, on setup, f *fault, at place, want *result) (o
 	return out
 }
 
-// ours returns what each server has beside the reservations of others; with the store, if that is
-// another one than it writes to.
+// ours returns each server's reservations, except those of other owners. A line starts with the store if the
+// provider does not write to that store.
 func (fx *fixture) ours(on setup, theirs []string) [][]string {
 	out := make([][]string, len(fx.keas))
 	for i := range fx.keas {
@@ -110,15 +115,15 @@ func (fx *fixture) ours(on setup, theirs []string) [][]string {
 	return out
 }
 
-// pass lets time pass, in which the controller tries again what has failed.
-func (fx *fixture) pass(d time.Duration) {
+// advance advances the clock in steps, so that the controller retries the failed reconciles.
+func (fx *fixture) advance(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
-		fx.tick(beat)
+		fx.tick(retryInterval)
 	}
 }
 
-// is reports whether everything is as it is wanted.
-func (fx *fixture) is(want *result) bool {
+// matches reports whether the resources and Kea are in the expected state.
+func (fx *fixture) matches(want *result) bool {
 	return slices.Equal(fx.states(), want.resources) && slices.Equal(fx.allHosts(), want.kea)
 }
 
@@ -146,7 +151,7 @@ func (fx *fixture) allHosts() []string {
 	return out
 }
 
-// hostsOf returns what is in the stores of a server.
+// hostsOf returns the reservations in all stores of a server.
 func (fx *fixture) hostsOf(server int) []stored {
 	var out []stored
 	for _, store := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
@@ -160,7 +165,7 @@ func (fx *fixture) hostsOf(server int) []stored {
 	return out
 }
 
-// full returns all of a reservation on a server.
+// full describes a reservation with its server, its store and all of its fields.
 func (s stored) full(server int) string {
 	raw, err := json.Marshal(s.host)
 	if err != nil {
@@ -178,8 +183,8 @@ func (fx *fixture) states() []string {
 	return out
 }
 
-// check returns what is wrong with a run without a fault: each server must hold the hosts that the
-// script expects in the store that it writes to, and the resources must be in the expected states.
+// check returns the problems of a run without a fault. Each server must have the expected hosts in the store
+// that the provider writes to, and the resources must be in the expected states.
 func (s script) check(got result, on setup) []string {
 	out := got.wrong
 	for server := range on.servers() {
@@ -193,7 +198,7 @@ func (s script) check(got result, on setup) []string {
 	return out
 }
 
-// violations returns what is wrong with a run that a fault met, compared with the one without a fault.
+// violations returns the problems of a run with a fault, compared with the run without a fault.
 func (got result) violations(want result) []string {
 	out := got.wrong
 	if diff := cmp.Diff(want.kea, got.kea); diff != "" {
@@ -203,7 +208,7 @@ func (got result) violations(want result) []string {
 		out = append(out, "resources, -without the fault +with it:\n"+diff)
 	}
 	for server, n := range got.total {
-		if most := int(float64(want.total[server])*float64(got.took)/float64(want.took)) + commandsMore; n > most {
+		if most := int(float64(want.total[server])*float64(got.took)/float64(want.took)) + maxExtraCommands; n > most {
 			out = append(out, fmt.Sprintf("kea%d was sent %d commands, want %d at most", server, n, most))
 		}
 	}

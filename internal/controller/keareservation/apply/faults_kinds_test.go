@@ -16,20 +16,21 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// outageTime is how long a fault lasts that does: longer than it takes to find a server to be down.
+// outageTime is the duration of a lasting fault. It exceeds the time that the provider needs to detect that a
+// server is down.
 const outageTime = 45 * time.Second
 
-// fault is something that goes wrong with one command, or with a server from that command on.
+// fault is a failure of one command, or of a server from that command on.
 type fault struct {
 	name, what string
-	// lasts is how long all commands of the server meet the fault; 0 means that only the one does.
+	// lasts is how long the fault affects all commands to the server. With 0, it affects only one command.
 	lasts time.Duration
-	// database means that it happens to servers with a database only.
+	// database means that the fault applies only to servers with a database.
 	database bool
-	// begin happens to Kea just before the command, and end when the fault has lasted; nil for nothing.
+	// begin is called just before the command, and end when the fault is over. Both may be nil.
 	begin, end func(*keatest.Server)
-	// answer answers a command that meets the fault; nil means as Kea does.
-	answer func(*met) (*http.Response, error)
+	// answer responds to an affected command. If it is nil, Kea responds.
+	answer func(*interceptedCommand) (*http.Response, error)
 }
 
 var faults = []fault{
@@ -38,7 +39,7 @@ var faults = []fault{
 	{
 		name: "hang",
 		what: "Kea neither executes the command nor responds.",
-		answer: func(m *met) (*http.Response, error) {
+		answer: func(m *interceptedCommand) (*http.Response, error) {
 			<-m.request.Context().Done()
 			return nil, m.request.Context().Err()
 		},
@@ -53,8 +54,8 @@ var faults = []fault{
 	{
 		name: "answer lost",
 		what: "Kea executes the command, and the connection breaks.",
-		answer: func(m *met) (*http.Response, error) {
-			_, _ = m.pass()
+		answer: func(m *interceptedCommand) (*http.Response, error) {
+			_, _ = m.forward()
 			return nil, io.EOF
 		},
 	},
@@ -66,8 +67,8 @@ var faults = []fault{
 	{
 		name: "cut JSON",
 		what: "Kea executes the command, and the response is truncated.",
-		answer: func(m *met) (*http.Response, error) {
-			resp, err := m.pass()
+		answer: func(m *interceptedCommand) (*http.Response, error) {
+			resp, err := m.forward()
 			if err != nil {
 				return nil, err
 			}
@@ -81,9 +82,9 @@ var faults = []fault{
 		name:  "result 1 to writes",
 		what:  "Kea refuses all writes for 45 s, as with a standby database.",
 		lasts: outageTime,
-		answer: func(m *met) (*http.Response, error) {
+		answer: func(m *interceptedCommand) (*http.Response, error) {
 			if !m.writes() {
-				return m.pass()
+				return m.forward()
 			}
 			return m.reply(http.StatusOK, `[{"result": 1, "text": "cannot execute DELETE in a read-only transaction"}]`), nil
 		},
@@ -95,8 +96,8 @@ var faults = []fault{
 	{
 		name: "crash",
 		what: "Kea executes the command, and restarts before it responds.",
-		answer: func(m *met) (*http.Response, error) {
-			_, _ = m.pass()
+		answer: func(m *interceptedCommand) (*http.Response, error) {
+			_, _ = m.forward()
 			m.at.kea.Restart()
 			return nil, io.EOF
 		},
@@ -121,8 +122,8 @@ var faults = []fault{
 	{
 		name: "provider killed",
 		what: "Kea executes the command, and the provider restarts before it receives the response.",
-		answer: func(m *met) (*http.Response, error) {
-			_, _ = m.pass()
+		answer: func(m *interceptedCommand) (*http.Response, error) {
+			_, _ = m.forward()
 			m.at.fx.api.killed.Store(true)
 			m.at.fx.kill()
 			return nil, context.Canceled
@@ -134,20 +135,20 @@ func readOnly(is bool) func(*keatest.Server) {
 	return func(s *keatest.Server) { s.Configure(func(o *keatest.Options) { o.DatabaseReadOnly = is }) }
 }
 
-func refused(*met) (*http.Response, error) { return nil, io.EOF }
+func refused(*interceptedCommand) (*http.Response, error) { return nil, io.EOF }
 
-func status(code int) func(*met) (*http.Response, error) {
-	return func(m *met) (*http.Response, error) {
+func status(code int) func(*interceptedCommand) (*http.Response, error) {
+	return func(m *interceptedCommand) (*http.Response, error) {
 		return m.reply(code, fmt.Sprintf(`{"result": %d, "text": "%s"}`, code, http.StatusText(code))), nil
 	}
 }
 
-func text(body string) func(*met) (*http.Response, error) {
-	return func(m *met) (*http.Response, error) { return m.reply(http.StatusOK, body), nil }
+func text(body string) func(*interceptedCommand) (*http.Response, error) {
+	return func(m *interceptedCommand) (*http.Response, error) { return m.reply(http.StatusOK, body), nil }
 }
 
-// met is a command that meets a fault.
-type met struct {
+// interceptedCommand is a command on its way to Kea.
+type interceptedCommand struct {
 	at      *pipe
 	command string
 	body    []byte
@@ -155,27 +156,27 @@ type met struct {
 	by      *injection
 }
 
-// pass has Kea execute the command.
-func (m *met) pass() (*http.Response, error) { return m.at.kea.RoundTrip(m.request) }
+// forward passes the command to Kea.
+func (m *interceptedCommand) forward() (*http.Response, error) { return m.at.kea.RoundTrip(m.request) }
 
-func (m *met) reply(code int, body string) *http.Response {
+func (m *interceptedCommand) reply(code int, body string) *http.Response {
 	return &http.Response{StatusCode: code, Body: io.NopCloser(strings.NewReader(body)), Request: m.request}
 }
 
-func (m *met) writes() bool { return isWrite(m.command) }
+func (m *interceptedCommand) writes() bool { return isWrite(m.command) }
 
 func isWrite(command string) bool {
 	return command == "reservation-add" || command == "reservation-update" || command == "reservation-del"
 }
 
-// stopped has a command wait until Kea goes on, whether its client does or not.
-func stopped(m *met) (*http.Response, error) {
+// stopped queues a command until Kea resumes. Kea then executes the command even if the client has given up.
+func stopped(m *interceptedCommand) (*http.Response, error) {
 	answered := make(chan *http.Response, 1)
 	late := m.request.Clone(context.Background())
 	late.Body = io.NopCloser(bytes.NewReader(m.body))
 	m.by.mu.Lock()
 	m.by.queue = append(m.by.queue, func() {
-		resp, err := m.at.kea.RoundTrip(late) //nolint:bodyclose // The client does, if it still waits.
+		resp, err := m.at.kea.RoundTrip(late) //nolint:bodyclose // The client closes the body if it is still waiting.
 		if err == nil {
 			answered <- resp
 		}
@@ -189,30 +190,30 @@ func stopped(m *met) (*http.Response, error) {
 	}
 }
 
-// resume marks that what is queued is to be executed; injection does it.
+// resume does nothing. A fault needs an end function so that the injection executes the queued commands.
 func resume(*keatest.Server) {}
 
-// place is a command of a run: the n-th of its name that a server gets.
+// place identifies a command of a run: the n-th command with that name that a server receives.
 type place struct {
 	server  int
 	command string
 	nth     int
 }
 
-// injection has a fault meet the command at a place. Without a fault it counts commands.
+// injection injects a fault into the command at a place. Without a fault, it only counts the commands.
 type injection struct {
 	fault *fault
 	at    place
 
-	mu     sync.Mutex // guards what follows
-	counts map[place]int
-	met    bool
-	until  time.Time
-	queue  []func()
-	// counting is set while faults begin. total counts the commands of each server since then.
+	mu       sync.Mutex // guards the fields below
+	counts   map[place]int
+	injected bool
+	until    time.Time
+	queue    []func()
+	// counting is set while a fault can begin. total counts each server's commands since counting started.
 	counting bool
 	total    map[int]int
-	// stray are commands that would write a reservation of others.
+	// stray contains the commands that would write a reservation of another owner.
 	stray []string
 }
 
@@ -220,22 +221,22 @@ func newInjection(f *fault, at place) *injection {
 	return &injection{fault: f, at: at, counts: map[place]int{}, total: map[int]int{}}
 }
 
-// roundTrip passes a command to Kea, unless the fault meets it.
+// roundTrip passes a command to Kea, unless the fault answers it.
 func (i *injection) roundTrip(p *pipe, command string, body []byte, r *http.Request) (*http.Response, error) {
-	m := &met{at: p, command: command, body: body, request: r, by: i}
-	first, meets := i.arrives(m)
+	m := &interceptedCommand{at: p, command: command, body: body, request: r, by: i}
+	first, affected := i.record(m)
 	if first {
 		i.begin(p)
 	}
-	if !meets || i.fault.answer == nil {
-		return m.pass()
+	if !affected || i.fault.answer == nil {
+		return m.forward()
 	}
 	return i.fault.answer(m)
 }
 
-// arrives counts a command, and reports whether it is the first that meets the fault, and whether it
-// meets it at all.
-func (i *injection) arrives(m *met) (first, meets bool) {
+// record counts a command. It reports whether the fault begins with this command, and whether the fault
+// affects the command.
+func (i *injection) record(m *interceptedCommand) (first, affected bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.total[m.at.n]++
@@ -248,19 +249,20 @@ func (i *injection) arrives(m *met) (first, meets bool) {
 	if i.fault == nil || i.at.server != m.at.n {
 		return false, false
 	}
-	first = !i.met && i.counting && i.at.command == m.command && i.at.nth == i.counts[place{m.at.n, m.command, 0}]
+	isTarget := i.at.command == m.command && i.at.nth == i.counts[place{m.at.n, m.command, 0}]
+	first = isTarget && i.counting && !i.injected
 	if first {
-		i.met = true
+		i.injected = true
 		i.until = time.Now().Add(i.fault.lasts)
 	}
 	return first, first || time.Now().Before(i.until)
 }
 
-// probe is the identifier of a host that does not exist, which the provider deletes to see whether
-// there is a database.
+// probe is the identifier of a host that does not exist. The provider deletes that host to check whether Kea
+// has a database.
 const probe = "63726f7373706c616e652d70726f76696465722d6b6561"
 
-// begin has the fault happen to Kea, and ends it when it has lasted.
+// begin applies the fault to Kea, and schedules its end.
 func (i *injection) begin(p *pipe) {
 	if i.fault.begin != nil {
 		i.fault.begin(p.kea)
@@ -280,14 +282,18 @@ func (i *injection) begin(p *pipe) {
 	})
 }
 
-// count begins the time in which commands are counted, and faults begin, or ends it.
-func (i *injection) count(on bool) {
+// startCounting starts the period in which commands are counted and a fault can begin.
+func (i *injection) startCounting() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.counting = on
-	if on {
-		clear(i.total)
-	}
+	i.counting = true
+	clear(i.total)
+}
+
+func (i *injection) stopCounting() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.counting = false
 }
 
 // commandOf returns the name of a command.
@@ -299,7 +305,7 @@ func commandOf(body []byte) (string, error) {
 	return c.Name, err
 }
 
-// over reports whether the fault has ended, and time has passed since.
+// over reports whether the fault has ended.
 func (i *injection) over() bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()

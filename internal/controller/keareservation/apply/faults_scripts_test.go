@@ -12,13 +12,13 @@ import (
 // setup describes the servers that a script runs on.
 type setup struct {
 	name, what string
-	// config is what the step `config` takes, and store is where the servers keep reservations.
+	// config contains the arguments of the step `config`, and store is where the servers store reservations.
 	config string
 	store  kea.OperationTarget
-	// bare means that the database has no reservations of others, by which one that is lost could be
-	// told from an empty one.
+	// bare means that the database has no reservations of other owners. A lost database then looks the same as
+	// an empty database.
 	bare bool
-	// saved means that Kea saves what is in its memory, some seconds after a change.
+	// saved means that Kea's memory is saved to its file a few seconds after a change.
 	saved bool
 	// dhcpv6 means that the servers are kea-dhcp6.
 	dhcpv6 bool
@@ -80,16 +80,15 @@ func (s setup) servers() int {
 
 func (s setup) shared() bool { return strings.Contains(s.config, "shared") }
 
-// script is what users do, or happens to Kea, and what comes of it.
+// script is a sequence of user actions and events in Kea, with the expected result.
 type script struct {
 	name, what string
-	// file are the reservations that Kea has in its configuration file, or database, from the
-	// beginning.
+	// file contains the initial reservations in Kea's configuration file or database.
 	file []string
-	// before are steps that no fault meets, and act are those that faults meet.
+	// before contains the steps that run without faults, and act the steps that run with faults.
 	before, act []string
-	// hosts are, at the end, those of the store beside the reservations of others, and resources how
-	// the resources stand.
+	// hosts are the expected reservations at the end, except those of other owners. resources are the expected
+	// states of the resources.
 	hosts, resources []string
 	// reads means that faults are also injected into the routine reads. These reads are the same
 	// after every script, and some scripts exist to test them.
@@ -216,7 +215,7 @@ func (s script) begin(fx *fixture, on setup) (theirs []string) {
 	if on.dhcpv6 {
 		fx.useDHCPv6()
 	}
-	fx.take(on, []string{"config subnet=2:10.65.0.0/16 " + on.config})
+	fx.runSteps(on, []string{"config subnet=2:10.65.0.0/16 " + on.config})
 	fx.startKeas()
 	for i, k := range fx.keas {
 		for _, r := range others(on, i) {
@@ -239,15 +238,15 @@ func (s script) begin(fx *fixture, on setup) (theirs []string) {
 		k.KeepInFile()
 	}
 	fx.start()
-	fx.take(on, s.before)
+	fx.runSteps(on, s.before)
 	if on.saved {
-		fx.pass(3 * beat)
+		fx.advance(3 * retryInterval)
 	}
 	return theirs
 }
 
-// take takes steps.
-func (fx *fixture) take(on setup, steps []string) {
+// runSteps runs steps in the setup's family and store.
+func (fx *fixture) runSteps(on setup, steps []string) {
 	for _, step := range on.translate(steps...) {
 		if lease, ok := strings.CutPrefix(step, "lease "); ok { // Servers of a pair exchange leases.
 			for _, k := range fx.keas {
@@ -265,10 +264,9 @@ type stored struct {
 	host  kea.Reservation
 }
 
-// others are the reservations that belong to no resource here, of each kind that could be mistaken
-// for one of ours: next to its address, with its device in another subnet or globally, with the bytes
-// of its device as another identifier, of another cluster, with an option whose content is not
-// returned.
+// others returns reservations of other owners that could be mistaken for the resource's reservation. They have
+// a neighboring address, the same device in another subnet or globally, the device's bytes as another
+// identifier type, another cluster's marker, or an option whose content Kea does not return.
 func others(on setup, server int) []stored {
 	mark := map[string]any{"crossplane": map[string]any{"cluster": "c2", "resource": "ns/vm01"}, "note": "theirs"}
 	ip := func(last byte) netip.Addr { return netip.AddrFrom4([4]byte{10, 64, 0, last}) }
@@ -296,15 +294,18 @@ func others(on setup, server int) []stored {
 	}
 	var out []stored
 	for _, h := range hosts {
-		// Memory has none of a subnet that is not configured, a database can. With an option whose
-		// content is not returned, nothing is saved.
+		// Only a database can store a host of a subnet that is not configured.
+		lacksSubnet := h.SubnetID == 3
+		// An option whose content Kea does not return prevents every save.
+		blocksSave := on.saved && len(h.OptionData) > 0
 		// kea-dhcp6 cannot update a host in memory with one command if its device has a global host.
 		blocksUpdate := h.SubnetID == 0 && on.dhcpv6 && on.store == kea.TargetMemory
-		if h.SubnetID != 3 && !blocksUpdate && (!on.saved || len(h.OptionData) == 0) {
+		if !lacksSubnet && !blocksSave && !blocksUpdate {
 			out = append(out, stored{kea.TargetMemory, h})
 		}
 	}
-	if on.store == kea.TargetMemory || on.bare || on.shared() && server > 0 {
+	filledByFirstServer := on.shared() && server > 0
+	if on.store == kea.TargetMemory || on.bare || filledByFirstServer {
 		return out
 	}
 	for i, h := range hosts {

@@ -17,7 +17,7 @@ func checkTable(t *testing.T, commands map[string][]string) {
 	var out strings.Builder
 	out.WriteString("# Faults of Kea\n\n<!-- Made by: go test ./internal/controller/keareservation/apply -run TestFaults -update -->\n\n")
 	fmt.Fprintf(&out, "`make test` runs one case in %d. Faults hit the first %d uses of each command, and only the first use of a periodic read. "+
-		"A server may receive at most %d more commands than without the fault.\n", thinning, mostOfAKind, commandsMore)
+		"A server may receive at most %d more commands than without the fault.\n", sampleInterval, maxPerCommand, maxExtraCommands)
 	out.WriteString("\n| Setup | Description |\n|---|---|\n")
 	for _, s := range setups {
 		fmt.Fprintf(&out, "| %s | %s |\n", s.name, s.what)

@@ -14,17 +14,17 @@ import (
 	"testing/synctest"
 )
 
-var everyFault = flag.Bool("every-fault", false, "have each fault meet each command, not one in thinning of these cells")
+var everyFault = flag.Bool("every-fault", false, "inject every fault into every command instead of running a sample")
 
-// thinning is how many cells there are for one that is run as a rule. It has no divisor in common with
-// the number of faults, so that each of these, and each command, has its turn.
-const thinning = 97
+// By default, one in sampleInterval cells is run. The interval is coprime with the number of faults, so that
+// the sample includes every fault and every command.
+const sampleInterval = 97
 
-// TestFaults injects every fault into every command of a few scripts. A resource is reconciled with
-// faults_kinds_test.go between the provider and Kea, on the setups and in the scripts of
-// faults_scripts_test.go. When the fault is over, everything must be as faults_invariants_test.go
-// wants it. The table in testdata/faults.md lists the cells. By default only a sample is run. To
-// run all cells (ten minutes of CPU time) or one script, or to write the table:
+// TestFaults injects every fault into every command of a few scripts. faults_kinds_test.go defines the faults,
+// and faults_scripts_test.go defines the setups and the scripts. After a fault, the invariants in
+// faults_invariants_test.go must hold. A cell is one fault in one command, and the table in testdata/faults.md
+// lists the cells. By default only a sample is run. To run all cells (ten minutes of CPU time) or one script,
+// or to write the table:
 //
 //	go test ./internal/controller/keareservation/apply -run TestFaults -every-fault
 //	go test ./internal/controller/keareservation/apply -run TestFaults/MoveAddress -every-fault
@@ -62,12 +62,12 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// walk goes through the cells of a script.
+// walk iterates over the cells of a script.
 type walk struct {
 	script script
-	// turn counts cells, ran those that were run, and missed those in which the fault met no command.
+	// turn counts all cells, ran the cells that were run, and missed the cells whose command was never sent.
 	turn, ran, missed int
-	// commands are those that faults meet.
+	// commands contains the names of the commands into which faults are injected.
 	commands map[string]bool
 }
 
@@ -84,7 +84,7 @@ func (w *walk) through(t *testing.T, on setup) {
 				continue
 			}
 			w.turn++
-			if !*everyFault && w.turn%thinning != 0 && !w.mayLeak(f, at) {
+			if !*everyFault && w.turn%sampleInterval != 0 && !w.mayLeak(f, at) {
 				continue
 			}
 			w.cell(t, on, &f, at, want)
@@ -98,17 +98,21 @@ func (w *walk) through(t *testing.T, on setup) {
 // mayLeak reports whether a cell makes a failed deletion look successful. No later reconcile could
 // repair that, so these cells are part of every sample.
 func (w *walk) mayLeak(f fault, at place) bool {
-	return w.script.name == "Delete" && (f.name == "result 3" || f.name == "restart" && at.command == "config-write")
+	if w.script.name != "Delete" {
+		return false
+	}
+	restartsBeforeSave := f.name == "restart" && at.command == "config-write"
+	return f.name == "result 3" || restartsBeforeSave
 }
 
-// cell has one fault meet one command.
+// cell injects one fault into one command.
 func (w *walk) cell(t *testing.T, on setup, f *fault, at place, want result) {
 	t.Helper()
 	w.ran++
 	var got result
 	synctest.Test(t, func(t *testing.T) { got = w.script.play(newFixture(t), on, f, at, &want) })
-	if !got.met {
-		w.missed++ // Two servers, and the loop of each, do not send everything in the same order each time.
+	if !got.injected {
+		w.missed++ // With two servers, the order of the commands varies between runs.
 	}
 	for _, wrong := range got.violations(want) {
 		t.Errorf("%s: %s at %s %d of kea%d: %s\n%s", on.name, f.name, at.command, at.nth, at.server, wrong, strings.Join(got.sent, "\n"))
@@ -116,19 +120,19 @@ func (w *walk) cell(t *testing.T, on setup, f *fault, at place, want result) {
 }
 
 const (
-	// mostOfAKind is how many commands of a name faults meet, on each server.
-	mostOfAKind = 6
-	// mostOfRoutine is the same for those that read a server all the time.
-	mostOfRoutine = 1
+	// maxPerCommand limits how many commands with the same name get a fault, on each server.
+	maxPerCommand = 6
+	// maxPerRoutineCommand is that limit for the periodic reads.
+	maxPerRoutineCommand = 1
 )
 
-// places returns the commands that faults meet.
+// places returns the commands into which faults are injected.
 func (w *walk) places(want result) []place {
 	var out []place
 	for at, n := range want.counts {
-		most := mostOfAKind
+		most := maxPerCommand
 		if isRoutineCommand(at.command) {
-			most = mostOfRoutine
+			most = maxPerRoutineCommand
 			if !w.script.reads {
 				continue
 			}

@@ -28,8 +28,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// skipIfShort skips a test that takes a minute with the race detector, which finds no more in that
-// test than in the scripts.
+// skipIfShort skips a test that takes a minute with the race detector. The scripts expose the same races.
 func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
@@ -164,7 +163,9 @@ func (fx *fixture) printf(format string, args ...any) {
 
 // hosts describes each reservation of a store in one line.
 func (fx *fixture) hosts(server int, place kea.OperationTarget) []string {
-	if place == kea.TargetDatabase && (fx.options.Database == nil || server > 0 && fx.memory2) {
+	memoryOnly := server > 0 && fx.memory2
+	hasDatabase := fx.options.Database != nil && !memoryOnly
+	if place == kea.TargetDatabase && !hasDatabase {
 		return nil
 	}
 	all := fx.keas[server].Reservations(place)

@@ -25,11 +25,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// TestModel lets random things happen to a few devices: resources come, change and go, others
-// change Kea, Kea restarts, loses its database and fails, and time passes. Then all faults end, and
-// everything comes to rest. What Kea holds, and what each resource says, must be what a small
-// reference implementation says of the same Kea. A failure prints its steps, the shortest that were
-// found, as a script could have them. For more than a hundred histories of each kind, others each time:
+// TestModel applies random steps to a few devices: resources are created, edited and deleted, other clients
+// change Kea, Kea restarts, loses its database or fails, and time passes. Then all faults end, and the
+// provider settles. Kea's content and the state of each resource must match a small reference implementation.
+// A failure prints the shortest failing history as a script. To run more than 100 histories per case, with a
+// random seed:
 //
 //	go test ./internal/controller/keareservation/apply -run TestModel -rapid.checks=2000 -rapid.seed=0
 func TestModel(t *testing.T) {
@@ -42,7 +42,7 @@ func TestModel(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			history := rapid.SliceOfN(operation(c.database, c.servers), 1, 40)
 			rapid.Check(t, func(rt *rapid.T) {
-				// Drawn before the bubble begins: rapid keeps to its own goroutine.
+				// Draw outside the synctest bubble, because rapid must stay on its own goroutine.
 				steps := history.Draw(rt, "history")
 				var errs []string
 				synctest.Test(t, func(t *testing.T) { errs = runModel(t, c.database, c.servers, steps) })
@@ -54,7 +54,7 @@ func TestModel(t *testing.T) {
 	}
 }
 
-// The histories are the same each time: one that finds a fault must not stop an unrelated change.
+// The seed is fixed, so that a newly found failure cannot block an unrelated change.
 func init() { _ = flag.Set("rapid.seed", "1") }
 
 const (
@@ -64,7 +64,7 @@ const (
 
 func device(i int) string { return fmt.Sprintf("02:00:00:01:00:%02x", i) }
 
-// operation draws a step. Devices 1 and 2 are wanted by resources; 3 and 4 belong to others.
+// operation draws a step. Devices 1 and 2 have resources; devices 3 and 4 belong to other owners.
 func operation(database bool, servers int) *rapid.Generator[string] {
 	store := kea.TargetMemory
 	if database {
@@ -85,8 +85,7 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 		at := pick("server", []string{"kea", "kea2"}[:servers]...)
 		put := fmt.Sprintf("%s put %s %s %s site=s%d%s", at, store, device(every), ip, ours, mark)
 		steps := []string{
-			// With the annotation, as others put reservations of these devices with other
-			// addresses.
+			// The resources adopt, because other clients reserve different addresses for these devices.
 			fmt.Sprintf("want vm%d %s%s adopt",
 				ours, device(ours), fields), fmt.Sprintf("want vm%d %s %s%s adopt", ours, device(ours), ip, fields),
 			fmt.Sprintf("delete vm%d", ours), put, fmt.Sprintf("%s del %s %s", at, store, device(every)),
@@ -100,16 +99,15 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 	})
 }
 
-// model is a fixture together with what is known about it from outside.
+// model is a fixture together with the state that the test tracks independently.
 type model struct {
 	*fixture
 
 	store kea.OperationTarget
 	errs  []string
-	// foreign are, by server, the reservations of devices that no resource wants, as they were last
-	// put.
+	// foreign contains each server's reservations of devices without a resource, as they were last written.
 	foreign []map[string]string
-	// leases are, by server, those that were given out, by address.
+	// leases contains each server's leases by address.
 	leases []map[string]kea.Lease
 }
 
@@ -117,7 +115,7 @@ func (m *model) errorf(format string, args ...any) {
 	m.errs = append(m.errs, fmt.Sprintf(format, args...))
 }
 
-// runModel takes the steps, lets everything come to rest, and returns what is wrong then.
+// runModel runs the steps, lets the provider settle, and returns the violations.
 func runModel(t *testing.T, database bool, servers int, steps []string) []string {
 	m := &model{fixture: newFixture(t), store: kea.TargetMemory}
 	m.fail = m.errorf
@@ -133,15 +131,15 @@ func runModel(t *testing.T, database bool, servers int, steps []string) []string
 	m.start()
 	defer m.stop()
 	for _, line := range steps {
-		m.take(line)
+		m.runIfPossible(line)
 	}
-	m.rest()
+	m.endFaults()
 	m.check()
 	return m.errs
 }
 
-// take takes a step, if it makes sense at this point.
-func (m *model) take(line string) {
+// runIfPossible runs a step, unless the API server or Kea would refuse it.
+func (m *model) runIfPossible(line string) {
 	words := strings.Fields(line)
 	verb := words[0]
 	server := 0
@@ -181,7 +179,7 @@ func (m *model) take(line string) {
 		if m.store == kea.TargetMemory {
 			clear(m.foreign[server])
 		}
-		m.tick(2 * time.Second) // Two within a second look like one.
+		m.tick(2 * time.Second) // Two restarts within one second are indistinguishable.
 	}
 }
 
@@ -192,7 +190,7 @@ func (m *model) taken(server int, ip, hw string) bool {
 	})
 }
 
-// line describes what the store of a server has of a device.
+// line describes a device's reservation on a server, or returns "" if there is none.
 func (m *model) line(server int, hw string) string {
 	for _, h := range m.keas[server].Reservations(m.store) {
 		if h.Identifier.Value == hw {
@@ -202,8 +200,8 @@ func (m *model) line(server int, hw string) string {
 	return ""
 }
 
-// rest ends all faults, and lets time pass until nothing is left to do.
-func (m *model) rest() {
+// endFaults ends all faults, lets the provider settle, and checks that it then writes nothing.
+func (m *model) endFaults() {
 	for _, k := range m.keas {
 		k.ClearFaults()
 		k.RestoreDatabase()
@@ -236,7 +234,7 @@ func (m *model) check() {
 		want := decide.Reserved
 		ok := true
 		for server := range m.keas {
-			state, right := m.reference(r, m.promised(r), m.keas[server].Reservations(m.store))
+			state, right := m.reference(r, m.expectedAddress(r), m.keas[server].Reservations(m.store))
 			if state != decide.Reserved {
 				want = state
 				ok = right
@@ -269,8 +267,8 @@ func (m *model) checkServer(server int) {
 	}
 }
 
-// reference says how a resource must stand, given what Kea holds at rest, and whether Kea holds
-// what it must for that.
+// reference returns the expected state of a resource for a server's final reservations, and whether those
+// reservations are correct for that state.
 func (m *model) reference(r *keareservation.Reservation, a netip.Addr, hosts []kea.Reservation) (decide.State, bool) {
 	var observed *kea.Reservation
 	for i, h := range hosts {
@@ -291,15 +289,23 @@ func (m *model) reference(r *keareservation.Reservation, a netip.Addr, hosts []k
 	}
 	owner, _ := ownership.OwnerOf(observed)
 	spec := r.Resource.(*v1alpha1.KeaReservation).Spec.ForProvider
-	right := observed.IPAddress == a && owner.Resource == lifecycle.Name(r) && (spec.Hostname == nil || observed.Hostname == *spec.Hostname)
-	for _, w := range convert.Each(spec.OptionData, convert.OptionOf) {
-		right = right && slices.ContainsFunc(observed.OptionData, func(o kea.OptionData) bool { return o.Code == w.Code && o.Data == w.Data })
+	if observed.IPAddress != a || owner.Resource != lifecycle.Name(r) {
+		return decide.Reserved, false
 	}
-	return decide.Reserved, right
+	if spec.Hostname != nil && observed.Hostname != *spec.Hostname {
+		return decide.Reserved, false
+	}
+	for _, want := range convert.Each(spec.OptionData, convert.OptionOf) {
+		isWanted := func(o kea.OptionData) bool { return o.Code == want.Code && o.Data == want.Data }
+		if !slices.ContainsFunc(observed.OptionData, isWanted) {
+			return decide.Reserved, false
+		}
+	}
+	return decide.Reserved, true
 }
 
-// promised returns the address that a resource is to have.
-func (m *model) promised(r *keareservation.Reservation) netip.Addr {
+// expectedAddress returns the address that a resource must have.
+func (m *model) expectedAddress(r *keareservation.Reservation) netip.Addr {
 	if len(r.Addresses) > 0 {
 		return r.Addresses[0]
 	}
@@ -321,7 +327,10 @@ func (m *model) newestLease(hw kea.Identifier) *kea.Lease {
 	for _, leases := range m.leases {
 		var own *kea.Lease
 		for _, l := range leases {
-			if l.HWAddress == hw && (own == nil || l.CLTT.After(own.CLTT) || l.CLTT.Equal(own.CLTT) && l.IPAddress.Less(own.IPAddress)) {
+			if l.HWAddress != hw {
+				continue
+			}
+			if own == nil || isPreferred(l, *own) {
 				own = &l
 			}
 		}
@@ -330,4 +339,12 @@ func (m *model) newestLease(hw kea.Identifier) *kea.Lease {
 		}
 	}
 	return newest
+}
+
+// isPreferred reports whether lease a is newer than lease b. The lower address breaks a tie.
+func isPreferred(a, b kea.Lease) bool {
+	if a.CLTT.Equal(b.CLTT) {
+		return a.IPAddress.Less(b.IPAddress)
+	}
+	return a.CLTT.After(b.CLTT)
 }

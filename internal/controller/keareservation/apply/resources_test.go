@@ -132,7 +132,8 @@ func (fx *fixture) state(name string) string {
 	}
 	var lagging []string
 	for _, s := range r.Status.Servers {
-		if s.State == v1alpha1.ServerStateUnknown || s.State != v1alpha1.ServerStateReserved && ready.Status == corev1.ConditionTrue {
+		lagsBehindReady := s.State != v1alpha1.ServerStateReserved && ready.Status == corev1.ConditionTrue
+		if s.State == v1alpha1.ServerStateUnknown || lagsBehindReady {
 			lagging = append(lagging, fmt.Sprintf("%s is %s", s.Name, s.State))
 		}
 	}

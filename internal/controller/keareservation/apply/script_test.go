@@ -70,7 +70,7 @@ func runScript(t *testing.T, file string) {
 	}
 }
 
-// lines ends text with a line break, unless there is none.
+// lines appends a line break to a text, unless the text is empty.
 func lines(text string) []byte {
 	if text == "" {
 		return nil

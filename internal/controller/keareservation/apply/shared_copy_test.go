@@ -34,9 +34,8 @@ func (g *guard) RoundTrip(r *http.Request) (*http.Response, error) {
 	return g.RoundTripper.RoundTrip(r)
 }
 
-// TestSharedCopy: one database is behind two servers, and the second one has a copy in memory. The copy
-// stays until the database has the reservation, also where that cannot be written through the first
-// server.
+// TestSharedCopy uses two servers with one database, of which the second has a copy in memory. The copy must
+// stay until the database has the reservation, even if the write through the first server fails.
 func TestSharedCopy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t)

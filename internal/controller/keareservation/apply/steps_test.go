@@ -19,7 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// step takes one step of a script and returns what it prints.
+// step runs one step of a script and returns its output.
 func (fx *fixture) step(line string) string {
 	words := strings.Fields(line)
 	verb := words[0]
@@ -53,7 +53,7 @@ func (fx *fixture) step(line string) string {
 	return fx.report()
 }
 
-// report returns what was printed, and what has changed since the last report.
+// report returns the output and the changes since the last report.
 func (fx *fixture) report() string {
 	out := fx.printed
 	fx.printed = nil
@@ -72,7 +72,7 @@ func (fx *fixture) report() string {
 	return strings.Join(append(out, fx.changedStatus()...), "\n")
 }
 
-// reportServer returns what was sent to a server, and what it holds otherwise than before.
+// reportServer returns the commands that a server received, and the changes of its reservations.
 func (fx *fixture) reportServer(i int, server *keatest.Server) []string {
 	sent := "> "
 	at := ""
@@ -103,7 +103,7 @@ func (fx *fixture) reportServer(i int, server *keatest.Server) []string {
 	return out
 }
 
-// changedStatus returns what is known of the servers, if that has changed since it was printed.
+// changedStatus returns the status of each server whose status has changed since the last report.
 func (fx *fixture) changedStatus() []string {
 	if fx.set == nil {
 		return nil
@@ -159,7 +159,7 @@ func (fx *fixture) stepRoutine([]string) {
 	}
 }
 
-// stepMeanwhile: `meanwhile COMMAND kea …` does that just before Kea gets the next such command.
+// stepMeanwhile: `meanwhile COMMAND kea …` runs the kea step just before Kea receives the next COMMAND.
 // COMMAND can list alternatives, separated by |.
 func (fx *fixture) stepMeanwhile(words []string) { fx.meanwhile[words[0]] = words[2:] }
 
@@ -322,10 +322,10 @@ func (fx *fixture) option(s string) kea.OptionData {
 	return o
 }
 
-// stepTick: `tick 30s` lets time pass.
+// stepTick: `tick 30s` advances the clock.
 func (fx *fixture) stepTick(words []string) { fx.tick(fx.duration(words[0])) }
 
-// stepKea: `kea …` is what others do to Kea.
+// stepKea: `kea …` changes Kea without the provider.
 func (fx *fixture) stepKea(k *keatest.Server, words []string) {
 	verb := words[0]
 	rest := words[1:]

@@ -15,8 +15,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestSubnetOptions: what the devices of a subnet get is read with Kea's configuration, and from the subnet
-// alone where that is not readable. A change is noticed without a reload of Kea, and concerns the subnet only.
+// TestSubnetOptions checks that a subnet's options are read from Kea's configuration, or from the subnet alone
+// if the configuration is unreadable. A change is detected without a reload of Kea, and notifies only the
+// topics of that subnet.
 func TestSubnetOptions(t *testing.T) {
 	subnets := func(options ...kea.OptionData) []keatest.SubnetConfig {
 		a := keatest.Subnet(1, "10.64.0.0/16")
@@ -82,7 +83,7 @@ func TestSubnetOptions(t *testing.T) {
 						t.Errorf("%s\nObserve(...).Options: %v, -want, +got:\n%s", step.reason, err, diff)
 					}
 					got := taken()
-					got.Servers = false // Its status has how many reservations there are.
+					got.Servers = false // A server's status includes the number of reservations.
 					want := mirror.Changes{}
 					if step.changed {
 						want = mirror.TopicsChanged("subnet/1", "subnet/10.64.0.0/16", mirror.AnySubnet)

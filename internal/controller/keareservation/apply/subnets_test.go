@@ -33,8 +33,8 @@ func TestOwnersInDHCPv6(t *testing.T) {
 	})
 }
 
-// TestOwners: the servers know the ids of its subnets, and whose the marks on a device's reservations are, on all
-// servers, once it has read them.
+// TestOwners checks that Owners returns the owners of a device's reservations on all servers, and that
+// SubnetID resolves only an existing subnet.
 func TestOwners(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t)
@@ -63,8 +63,10 @@ func TestOwners(t *testing.T) {
 		check("marked differently", "ns/vm01", "ns/vm02")
 		elsewhere := desired
 		elsewhere.Subnet.Prefix = netip.MustParsePrefix("10.65.0.0/16")
-		if available, there := apply.SubnetID(fx.set, desired), apply.SubnetID(fx.set, elsewhere); available != 1 || there != 0 {
-			t.Errorf("SubnetID(...): %d, and %d of a subnet that is not there", available, there)
+		existing := apply.SubnetID(fx.set, desired)
+		missing := apply.SubnetID(fx.set, elsewhere)
+		if existing != 1 || missing != 0 {
+			t.Errorf("SubnetID(...): %d, and %d of a subnet that is not there", existing, missing)
 		}
 	})
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestAdoptsFirst: of several that take a device's reservation over one may, the
-// same one whoever is asked.
+// TestAdoptsFirst checks that only one of several resources may adopt a device's reservation, and that all of
+// them agree on that resource.
 func TestAdoptsFirst(t *testing.T) {
 	adopting := func(name string, created time.Time, change func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 		return wanted(func(mg *v1alpha1.KeaReservation) {
@@ -135,10 +135,11 @@ func TestAdoptsFirst(t *testing.T) {
 	}
 }
 
-// TestAdoptsAcrossConfigurations: a resource counts whatever configuration it reaches the server
-// by, but holds nothing up if that cannot use the server, as it has no credentials for it.
+// TestAdoptsAcrossConfigurations covers a rival that names the same server in another provider configuration,
+// which lacks credentials. The rival's reservations are protected, but the rival does not block the adoption.
 func TestAdoptsAcrossConfigurations(t *testing.T) {
-	mg, rival := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "a" }), wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "0" })
+	mg := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "a" })
+	rival := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "0" })
 	for _, r := range []*v1alpha1.KeaReservation{mg, rival} {
 		r.Annotations = map[string]string{v1alpha1.AnnotationKeyAdopt: "true"}
 		r.SetConditions(xpv2.Available(), xpv2.ReconcileSuccess())

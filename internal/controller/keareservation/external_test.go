@@ -113,8 +113,8 @@ func TestAdoptionEvent(t *testing.T) {
 	}
 }
 
-// TestContentLost: a reservation that Kea has lost comes back without an option whose content Kea had not
-// returned, and a warning says so.
+// TestContentLost checks the warning when a lost reservation is restored without an option whose content Kea
+// never returned.
 func TestContentLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := keatest.NewOffline(t, keatest.Options{})

@@ -39,8 +39,16 @@ func FuzzDesired(f *testing.F) {
 		if parsed, err := kea.ParseHWAddress(desired.Device.Value); err != nil || parsed != desired.Device {
 			t.Errorf("the hardware address is %q", desired.Device)
 		}
-		if p := desired.Subnet.Prefix; p.IsValid() == (desired.Subnet.ID != 0) || p.IsValid() && (p != p.Masked() || !p.Addr().Is4()) || len(desired.Addresses) > 0 && !desired.Addresses[0].Is4() {
-			t.Errorf("got %+v", desired)
+		prefix := desired.Subnet.Prefix
+		if hasID := desired.Subnet.ID != 0; prefix.IsValid() == hasID {
+			t.Errorf("want either a prefix or a subnet ID, got %+v", desired)
+		}
+		isCanonical := prefix == prefix.Masked() && prefix.Addr().Is4()
+		if prefix.IsValid() && !isCanonical {
+			t.Errorf("want a masked IPv4 prefix, got %+v", desired)
+		}
+		if len(desired.Addresses) > 0 && !desired.Addresses[0].Is4() {
+			t.Errorf("want an IPv4 address, got %+v", desired)
 		}
 		if slices.ContainsFunc(lifecycle.Abandoned(mg), func(name string) bool {
 			return name == "" || strings.Contains(name, ",") || strings.TrimSpace(name) != name

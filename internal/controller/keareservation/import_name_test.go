@@ -26,7 +26,8 @@ func TestReservationName(t *testing.T) {
 		strings.Repeat("a", 99):         strings.Repeat("a", 37),
 		strings.Repeat("a", 36) + "-bc": strings.Repeat("a", 36),
 	} {
-		if got, want := reservationName(key, hostname), want+"-000212345678-10-20-0-0-24"; got != want {
+		want += "-000212345678-10-20-0-0-24"
+		if got := reservationName(key, hostname); got != want {
 			t.Errorf("reservationName(%q) = %q, want %q", hostname, got, want)
 		}
 	}

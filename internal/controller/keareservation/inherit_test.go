@@ -20,7 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestInherits: a resource that is deleted leaves its reservation to whom gets it, and to no one else.
+// TestInherits checks that a deleted resource leaves its reservation only to a resource that inherits it.
 func TestInherits(t *testing.T) {
 	same := func(*v1alpha1.KeaReservation) {}
 	now := &metav1.Time{Time: someTime}
@@ -28,7 +28,8 @@ func TestInherits(t *testing.T) {
 		reason string
 		before func(*v1alpha1.KeaReservation)
 		after  func(*v1alpha1.KeaReservation)
-		// leaves is whether the first one leaves the reservation, gets whether the other one takes it.
+		// leaves means that the first resource leaves its reservation in Kea, and gets means that the second
+		// resource inherits the reservation.
 		leaves, gets bool
 		// closing means that the provider configuration is being deleted.
 		closing bool

@@ -57,8 +57,8 @@ func TestTopicsOf(t *testing.T) {
 	}
 }
 
-// made is a KeaReservation without an address, unless it is changed.
-func made(changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
+// newReservation returns a KeaReservation without an address, and applies the changes to it.
+func newReservation(changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	return wanted(func(mg *v1alpha1.KeaReservation) {
 		mg.Spec.ForProvider.IPAddress = ""
 		for _, change := range changes {
@@ -89,33 +89,33 @@ func TestExpectsAddress(t *testing.T) {
 	}{
 		"New": {
 			reason: "An address copied from a lease counts as expected until it is reserved.",
-			mg:     made(pending, expecting),
+			mg:     newReservation(pending, expecting),
 			want:   true,
 		},
 		"Failed": {
 			reason: "An address copied from a lease still counts as expected after a failed create.",
-			mg:     made(pending, expecting, ready("False", xpv2.ReasonCreating)),
+			mg:     newReservation(pending, expecting, ready("False", xpv2.ReasonCreating)),
 			want:   true,
 		},
 		"Reserved": {
 			reason: "A reserved address no longer counts as expected.",
-			mg:     made(pending, expecting, withAddress, ready("True", v1alpha1.ReasonReserved)),
+			mg:     newReservation(pending, expecting, withAddress, ready("True", v1alpha1.ReasonReserved)),
 		},
 		"Lost": {
 			reason: "An address does not count as expected while Kea lacks the subnet.",
-			mg:     made(pending, expecting, ready("False", v1alpha1.ReasonSubnetNotFound)),
+			mg:     newReservation(pending, expecting, ready("False", v1alpha1.ReasonSubnetNotFound)),
 		},
 		"Edited": {
 			reason: "An address that a user changed does not count as expected.",
-			mg:     made(pending, expecting, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.51" }),
+			mg:     newReservation(pending, expecting, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.51" }),
 		},
 		"Wanted": {
 			reason: "An address without the expected-address annotation does not count as expected.",
-			mg:     made(pending, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.50" }),
+			mg:     newReservation(pending, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.50" }),
 		},
 		"Restored": {
 			reason: "The address of a resource restored from a backup does not count as expected.",
-			mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) {
+			mg: newReservation(pending, expecting, func(r *v1alpha1.KeaReservation) {
 				r.CreationTimestamp = metav1.NewTime(time.Now().Add(time.Hour))
 			}),
 		},

@@ -17,7 +17,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestPin: the address of a lease is filled in once before it is reserved, not before each attempt.
+// TestPin checks that a leased address is written to the spec before the first create, and not before each
+// retry.
 func TestPin(t *testing.T) {
 	address := netip.MustParseAddr("10.123.0.50")
 	observed := &kea.Reservation{IPAddress: address}
@@ -100,7 +101,7 @@ func TestPin(t *testing.T) {
 	}
 }
 
-// TestUnpins: an address that was filled in and not reserved goes.
+// TestUnpins checks when a late-initialized address that was not reserved is removed from the spec.
 func TestUnpins(t *testing.T) {
 	boom := errors.New("boom")
 	blocked := func(state decide.State) error { return &servers.BlockedError{State: string(state), Message: "blocked"} }

@@ -120,7 +120,8 @@ func TestPast(t *testing.T) {
 		for _, edit := range tc.edits {
 			edit(r)
 		}
-		if got, want := flagsOf(Parse(r).Past()), strings.Join(slices.Sorted(strings.FieldsSeq(tc.want)), " "); got != want {
+		want := strings.Join(slices.Sorted(strings.FieldsSeq(tc.want)), " ")
+		if got := flagsOf(Parse(r).Past()); got != want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, want)
 		}
 	}

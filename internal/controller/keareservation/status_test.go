@@ -26,7 +26,7 @@ var (
 	someTime = time.Date(2026, 11, 1, 12, 0, 0, 0, time.UTC)
 )
 
-// wanted is a KeaReservation that is fully managed.
+// wanted returns a fully managed KeaReservation, and applies the change to it.
 func wanted(change func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	mg := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", Generation: 3}}
 	mg.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
@@ -41,15 +41,15 @@ func policies(p ...xpv2.ManagementAction) func(*v1alpha1.KeaReservation) {
 
 func observed(ip netip.Addr) *kea.Reservation { return &kea.Reservation{SubnetID: 1, IPAddress: ip} }
 
-// seen is an observation.
-func seen(state decide.State, change func(*apply.Observation)) apply.Observation {
+// observationIn returns an observation in a state, and applies the change to it.
+func observationIn(state decide.State, change func(*apply.Observation)) apply.Observation {
 	o := apply.Observation{Observation: decide.Observation{Plan: decide.Plan{State: state}}}
 	change(&o)
 	return o
 }
 
-// stands is a condition without what differs from run to run.
-type stands struct {
+// conditionSummary is a condition without the fields that vary between runs.
+type conditionSummary struct {
 	Status  corev1.ConditionStatus
 	Reason  xpv2.ConditionReason
 	Message string
@@ -58,7 +58,7 @@ type stands struct {
 func TestSetStatus(t *testing.T) {
 	const untilLeaseEnds = " until that lease ends at 2026-11-01T13:00:00Z: to free the address sooner, stop the other host and send lease4-del to every server"
 	type want struct {
-		Ready, LeaseConfirmed, Replicated stands
+		Ready, LeaseConfirmed, Replicated conditionSummary
 	}
 	servers := func(st decide.State) []decide.ServerPlan {
 		return []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: st, Exists: true}}
@@ -76,7 +76,7 @@ func TestSetStatus(t *testing.T) {
 		"Reserved": {
 			reason: "LeaseConfirmed is True if the device has leased the reserved address.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.Reserved, func(o *apply.Observation) {
+			o: observationIn(decide.Reserved, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
@@ -84,14 +84,14 @@ func TestSetStatus(t *testing.T) {
 				o.Servers = servers(decide.Reserved)
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"OtherLease": {
-			reason: "A device that has another address is reported, and the reservation is ready all the same.",
+			reason: "A device with a different address is reported, but the reservation is still Ready.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.Reserved, func(o *apply.Observation) {
+			o: observationIn(decide.Reserved, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
@@ -99,15 +99,15 @@ func TestSetStatus(t *testing.T) {
 				o.Servers = servers(decide.Reserved)
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "the device has 10.123.0.51; it gets the reserved address at its next DHCP request"},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "the device has 10.123.0.51; it gets the reserved address at its next DHCP request"},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"Ignored": {
-			reason: "A reservation that Kea ignores is not ready though every server holds it, and the device is not promised its address.",
+			reason: "A reservation that Kea ignores is not Ready although every server stores it, and the message does not promise the address.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.IgnoredByKea, func(o *apply.Observation) {
+			o: observationIn(decide.IgnoredByKea, func(o *apply.Observation) {
 				o.Message = "Kea ignores the reservation: x"
 				o.Ignored = "Kea ignores the reservation: x"
 				o.Exists = true
@@ -117,15 +117,15 @@ func TestSetStatus(t *testing.T) {
 				o.Servers = servers(decide.IgnoredByKea)
 			}),
 			want: want{
-				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "the device has 10.123.0.51; Kea ignores the reservation: x"},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "the device has 10.123.0.51; Kea ignores the reservation: x"},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"TwoLeases": {
-			reason: "Two leases under two client-ids are named with the remedy, though one of them is the reserved address.",
+			reason: "Two leases with different client-ids are reported with the remedy, even if one of them has the reserved address.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.Reserved, func(o *apply.Observation) {
+			o: observationIn(decide.Reserved, func(o *apply.Observation) {
 				os := lease(ip51)
 				firmware := lease(ip50)
 				os.ClientID = "01:02"
@@ -138,18 +138,18 @@ func TestSetStatus(t *testing.T) {
 				o.Leases = []decide.ServerLease{{Lease: *os, Server: "kea1"}, {Lease: *firmware, Server: "kea1"}}
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "the device has two active leases: 10.123.0.50 under client-id ff:01 and 10.123.0.51 under client-id 01:02: " +
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "the device has two active leases: 10.123.0.50 under client-id ff:01 and 10.123.0.51 under client-id 01:02: " +
 					"it was reinstalled, or its firmware and its operating system send different client-ids; " +
 					"first delete the unused lease of each such device with lease4-del, and then set match-client-id: false for the subnet in Kea, " +
 					"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"InUse": {
 			reason: "If another device has leased the reserved address, the message names that device.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.Reserved, func(o *apply.Observation) {
+			o: observationIn(decide.Reserved, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
@@ -158,15 +158,15 @@ func TestSetStatus(t *testing.T) {
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99, so this device cannot get that address" + untilLeaseEnds},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99, so this device cannot get that address" + untilLeaseEnds},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"InUseAndOther": {
 			reason: "The message does not promise the reserved address while another device has leased it.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.Reserved, func(o *apply.Observation) {
+			o: observationIn(decide.Reserved, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
@@ -176,15 +176,15 @@ func TestSetStatus(t *testing.T) {
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99, so this device cannot get that address" + untilLeaseEnds},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99, so this device cannot get that address" + untilLeaseEnds},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"Declined": {
 			reason: "A declined address is reported as AddressDeclined.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.Reserved, func(o *apply.Observation) {
+			o: observationIn(decide.Reserved, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
@@ -193,41 +193,41 @@ func TestSetStatus(t *testing.T) {
 				o.Occupant.State = kea.LeaseStateDeclined
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressDeclined, "10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonAddressDeclined, "10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"Waiting": {
-			reason: "A device without a lease makes the resource wait, not fail.",
+			reason: "A resource whose device has no lease waits and does not fail.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.AwaitingLease, func(o *apply.Observation) {
+			o: observationIn(decide.AwaitingLease, func(o *apply.Observation) {
 				o.LeasesKnown = true
 				o.Servers = servers(decide.AwaitingLease)
 			}),
 			want: want{
-				stands{corev1.ConditionFalse, v1alpha1.ReasonAwaitingLease, decide.InfoOf(decide.AwaitingLease).Remedy},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonAwaitingLease, decide.InfoOf(decide.AwaitingLease).Remedy},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
 			},
 		},
 		"Observed": {
-			reason: "A reservation that is only observed is ready as it is, whoever owns it.",
+			reason: "An observe-only resource is Ready regardless of the reservation's owner.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
-			o: seen(decide.OwnedByAnother, func(o *apply.Observation) {
+			o: observationIn(decide.OwnedByAnother, func(o *apply.Observation) {
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
 				o.Servers = servers(decide.OwnedByAnother)
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"ObservedDiffers": {
 			reason: "An observe-only resource is Ready, and the message reports how Kea differs from the spec.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
-			o: seen(decide.Pending, func(o *apply.Observation) {
+			o: observationIn(decide.Pending, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
@@ -235,15 +235,15 @@ func TestSetStatus(t *testing.T) {
 				o.Differences = hostname
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"ObservedIgnored": {
-			reason: "A reservation that Kea ignores is not ready, though it is only observed.",
+			reason: "An observe-only resource is not Ready if Kea ignores the reservation.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
-			o: seen(decide.Pending, func(o *apply.Observation) {
+			o: observationIn(decide.Pending, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.LeasesKnown = true
@@ -251,25 +251,25 @@ func TestSetStatus(t *testing.T) {
 				o.Ignored = "Kea ignores the reservation: x"
 			}),
 			want: want{
-				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
-				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
 		"SubnetNotFound": {
 			reason: "A missing subnet is not reported as a missing lease hook.",
 			mg:     wanted(policies("*")),
-			o:      seen(decide.SubnetNotFound, func(o *apply.Observation) { o.Message = "no subnet" }),
+			o:      observationIn(decide.SubnetNotFound, func(o *apply.Observation) { o.Message = "no subnet" }),
 			want: want{
-				stands{corev1.ConditionFalse, v1alpha1.ReasonSubnetNotFound, "no subnet: " + decide.InfoOf(decide.SubnetNotFound).Remedy},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition"},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonSubnetNotFound, "no subnet: " + decide.InfoOf(decide.SubnetNotFound).Remedy},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition"},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
 			},
 		},
 		"Differs": {
 			reason: "A reservation stays Ready if only a field other than the address differs.",
 			mg:     wanted(policies("*")),
-			o: seen(decide.Pending, func(o *apply.Observation) {
+			o: observationIn(decide.Pending, func(o *apply.Observation) {
 				o.Subnet.ID = 1
 				o.Exists = true
 				o.Observed = observed(ip50)
@@ -278,21 +278,21 @@ func TestSetStatus(t *testing.T) {
 				o.Steps = []decide.Step{{Action: decide.Update}}
 			}),
 			want: want{
-				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea does not load libdhcp_lease_cmds.so, so leases cannot be looked up"},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonServersMissing, "missing or out of date on kea1"},
+				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea does not load libdhcp_lease_cmds.so, so leases cannot be looked up"},
+				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonServersMissing, "missing or out of date on kea1"},
 			},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			setStatus(Parse(tc.mg), tc.o, someTime, beforeWrite)
-			is := func(ct xpv2.ConditionType) stands {
+			is := func(ct xpv2.ConditionType) conditionSummary {
 				c := tc.mg.GetCondition(ct)
 				if c.ObservedGeneration != 3 {
 					t.Errorf("%s: observed generation %d, want the resource's", ct, c.ObservedGeneration)
 				}
-				return stands{c.Status, c.Reason, c.Message}
+				return conditionSummary{c.Status, c.Reason, c.Message}
 			}
 			got := want{is(xpv2.TypeReady), is(v1alpha1.TypeLeaseConfirmed), is(v1alpha1.TypeReplicated)}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
@@ -302,9 +302,9 @@ func TestSetStatus(t *testing.T) {
 	}
 }
 
-// TestAtProvider: the status has each field of what Kea holds, as Kea returns it.
+// TestAtProvider checks that the status contains each field of the reservation, as Kea returns it.
 func TestAtProvider(t *testing.T) {
-	o := seen(decide.Reserved, func(o *apply.Observation) {
+	o := observationIn(decide.Reserved, func(o *apply.Observation) {
 		o.Subnet = kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix("10.123.0.0/24")}
 		o.Exists = true
 		o.Observed = &kea.Reservation{
@@ -353,7 +353,7 @@ func TestAtProvider(t *testing.T) {
 	}
 }
 
-// TestFirstSubnetID: what the status says of a subnet does not follow which server is down.
+// TestFirstSubnetID checks that the subnet ID in the status does not depend on which server is down.
 func TestFirstSubnetID(t *testing.T) {
 	server := func(name string, id uint32, unavailable bool) decide.ServerPlan {
 		return decide.ServerPlan{Name: name, SubnetID: id, State: decide.Reserved, Exists: true, Unavailable: unavailable}
@@ -386,7 +386,7 @@ func TestFirstSubnetID(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(policies("*"))
-			setStatus(Parse(mg), seen(decide.Reserved, func(o *apply.Observation) {
+			setStatus(Parse(mg), observationIn(decide.Reserved, func(o *apply.Observation) {
 				o.Exists = true
 				o.Observed = observed(ip50)
 				o.Servers = tc.servers
@@ -523,8 +523,8 @@ func TestLeaseOf(t *testing.T) {
 func TestExists(t *testing.T) {
 	type want struct{ Exists, UpToDate bool }
 	steps := []decide.Step{{}}
-	absent := seen(decide.Pending, func(o *apply.Observation) { o.Steps = steps })
-	drifted := seen(decide.Pending, func(o *apply.Observation) {
+	absent := observationIn(decide.Pending, func(o *apply.Observation) { o.Steps = steps })
+	drifted := observationIn(decide.Pending, func(o *apply.Observation) {
 		o.Steps = steps
 		o.Exists = true
 		o.Observed = observed(ip50)
@@ -546,13 +546,13 @@ func TestExists(t *testing.T) {
 		"Waiting": {
 			reason: "A resource that waits for a lease triggers neither a create nor an update.",
 			mg:     wanted(policies("*")),
-			o:      seen(decide.AwaitingLease, nothing),
+			o:      observationIn(decide.AwaitingLease, nothing),
 			want:   want{true, true},
 		},
 		"Blocked": {
 			reason: "A blocked resource triggers neither a create nor an update.",
 			mg:     wanted(policies("*")),
-			o:      seen(decide.AddressConflict, nothing),
+			o:      observationIn(decide.AddressConflict, nothing),
 			want:   want{true, true},
 		},
 		"ObserveNothing": {
@@ -616,7 +616,7 @@ func TestSetExternalName(t *testing.T) {
 	}
 }
 
-// TestRemedyOfMachine: who has a machine of VitiStack corrects its network there.
+// TestRemedyOfMachine checks that the remedy for a VitiStack machine refers to its NetworkNamespace.
 func TestRemedyOfMachine(t *testing.T) {
 	byHand := wanted(func(*v1alpha1.KeaReservation) {})
 	machine := wanted(func(mg *v1alpha1.KeaReservation) {
@@ -631,7 +631,7 @@ func TestRemedyOfMachine(t *testing.T) {
 		byHand:  "update spec.forProvider.subnet",
 		machine: "correct status.ipv4Prefix of the machine's NetworkNamespace",
 	} {
-		if c, _ := ready(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
+		if c, _ := ready(Parse(mg), observationIn(decide.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
 			t.Errorf("ready(...): %q, want %q in it", c.Message, want)
 		}
 	}
@@ -641,12 +641,12 @@ func TestRemedyOfMachine(t *testing.T) {
 func TestStatusKeepsLastGood(t *testing.T) {
 	for state, want := range map[decide.State]string{decide.Refused: ip50.String(), decide.Reserved: ip50.String()} {
 		mg := wanted(policies("*"))
-		setStatus(Parse(mg), seen(state, func(o *apply.Observation) {
+		setStatus(Parse(mg), observationIn(state, func(o *apply.Observation) {
 			o.Observed = observed(ip50)
 			o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
 		}), someTime, beforeWrite)
 		for range 2 {
-			setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+			setStatus(Parse(mg), observationIn(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 		}
 		if p := mg.Status.AtProvider; p.IPAddress != want || p.Subnet != mg.Spec.ForProvider.Subnet {
 			t.Errorf("after state %s: address %q in subnet %q, want %q in the spec's subnet", state, p.IPAddress, p.Subnet, want)
@@ -658,19 +658,19 @@ func TestStatusKeepsLastGood(t *testing.T) {
 func TestStatusKeepsUnmanagedFields(t *testing.T) {
 	mg := wanted(policies("*"))
 	mg.Generation = 1
-	setStatus(Parse(mg), seen(decide.Reserved, func(o *apply.Observation) {
+	setStatus(Parse(mg), observationIn(decide.Reserved, func(o *apply.Observation) {
 		o.Observed = observed(ip50)
 		o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved, Exists: true}}
 		o.Observed.BootFileName = "hand-made.0"
 	}), someTime, beforeWrite)
 	for range 2 {
-		setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+		setStatus(Parse(mg), observationIn(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 	}
 	if r := Parse(mg).Past().Accepted; r == nil || r.BootFileName != "hand-made.0" {
 		t.Errorf("the reservation to restore is %+v, want the hand-made boot file", r)
 	}
 	mg.Generation++
-	setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+	setStatus(Parse(mg), observationIn(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 	if r := Parse(mg).Past().Accepted; r != nil {
 		t.Errorf("after a change of the spec, the accepted reservation is %+v, want none", r)
 	}

@@ -51,7 +51,7 @@ func TestGrantOf(t *testing.T) {
 			labels: map[string]string{"team": "db"},
 		},
 		"All": {
-			reason: "An empty selector is for all namespaces.",
+			reason: "An empty selector matches all namespaces.",
 			access: []v1alpha1.Access{entry(&v1alpha1.NamespaceSelector{}, "Never")},
 			want:   want{ownership.TakeNothing, true},
 		},

@@ -108,7 +108,9 @@ func TestAddressUsage(t *testing.T) {
 					}
 				}
 				expect("at first", "map[a pools 10.0.0.0/8:[100 97 1 2]]")
-				if first, second := u.update()[ref].metrics, u.update()[ref].metrics; first[0] != second[0] {
+				first := u.update()[ref].metrics
+				second := u.update()[ref].metrics
+				if first[0] != second[0] {
 					t.Error("the addresses were counted again without a new snapshot")
 				}
 

@@ -103,7 +103,7 @@ func TestEnvironmentRecipients(t *testing.T) {
 				tc.change(&env, s)
 			}
 			got := resolveWith(env, s, tc.namespace, Secrets{})
-			if (got.Err != nil) != (tc.wantErr != "") || got.Err != nil && !strings.Contains(got.Err.Error(), tc.wantErr) {
+			if !hasText(got.Err, tc.wantErr) {
 				t.Errorf("got the error %v, want %q", got.Err, tc.wantErr)
 			}
 			if (got.Kea.Password == "s3cret") != tc.wantLogin {
@@ -192,7 +192,9 @@ func TestEnvironmentKeepAlives(t *testing.T) {
 	spec.Servers = append(spec.Servers, v1alpha1.Server{Name: "kea2", URL: "https://other.example"})
 	cfg, _ := Resolve(spec, "", Secrets{})
 	DialSettings{Environment: Environment{URLs: []string{environmentURL}, DisableKeepAlives: true}}.Apply(DefaultRef, &cfg)
-	if named, other := cfg.Servers[0].Kea.DisableKeepAlives, cfg.Servers[1].Kea.DisableKeepAlives; !named || other {
+	named := cfg.Servers[0].Kea.DisableKeepAlives
+	other := cfg.Servers[1].Kea.DisableKeepAlives
+	if !named || other {
 		t.Errorf("keep-alives are disabled for the environment's server: %t, and for another server: %t", named, other)
 	}
 }

@@ -31,7 +31,11 @@ func FuzzParseRef(f *testing.F) {
 			t.Errorf("%+v reads as %+v, %v", r, again, err)
 		}
 		in := r.In(namespace)
-		if in.In(namespace) != in || (in.Kind == v1alpha1.ClusterProviderConfigKind) != (in.Namespace == "") && namespace != "" {
+		if again := in.In(namespace); again != in {
+			t.Errorf("in %q it is %+v, and then %+v", namespace, in, again)
+		}
+		isClusterScoped := in.Kind == v1alpha1.ClusterProviderConfigKind
+		if namespace != "" && isClusterScoped != (in.Namespace == "") {
 			t.Errorf("in %q it is %+v", namespace, in)
 		}
 	})

@@ -259,7 +259,7 @@ func TestSendsPasswordInClear(t *testing.T) {
 		own    *v1alpha1.Credentials
 		want   bool
 	}{
-		"Plain": {reason: "A password over plain http can be read.", url: "http://kea.example.com:8000", common: login, want: true},
+		"Plain": {reason: "A password is sent in clear text over http.", url: "http://kea.example.com:8000", common: login, want: true},
 		"Own": {
 			reason: "A server's own password is sent in clear text over http.",
 			url:    "http://10.0.0.1:8000",

@@ -22,7 +22,7 @@ func secretRef(namespace, name string) v1alpha1.SecretReference {
 	return v1alpha1.SecretReference{Namespace: namespace, Name: name}
 }
 
-// specOf is a configuration of one server that reads three Secrets.
+// specOf returns a configuration with one server that needs three Secrets.
 func specOf(namespace string) *v1alpha1.ProviderConfigSpec {
 	login := secretRef(namespace, "login")
 	client := secretRef(namespace, "client")
@@ -84,7 +84,7 @@ func TestSecretNames(t *testing.T) {
 			want:   []string{"a/login", "a/ca", "a/client"},
 		},
 		"Own": {
-			reason:    "A ProviderConfig reads its own namespace, named or not.",
+			reason:    "A ProviderConfig reads Secrets in its own namespace if the reference omits the namespace.",
 			spec:      specOf(""),
 			namespace: "b",
 			want:      []string{"b/login", "b/ca", "b/client"},
@@ -169,7 +169,8 @@ func TestResolve(t *testing.T) {
 			reason: "The error for a missing key lists the keys that the Secret contains.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				clear(data("login"))
-				data("login")["user"], data("login")["pass"] = []byte("provider"), []byte("s3cret")
+				data("login")["user"] = []byte("provider")
+				data("login")["pass"] = []byte("s3cret")
 			},
 			err: "key username in Secret ns/login is missing or empty: set the key; the Secret contains pass and user",
 		},
@@ -244,10 +245,14 @@ func TestResolve(t *testing.T) {
 					continue
 				}
 				got := cfg.Servers[0]
-				tlsOK := got.Kea.TLS.ServerName == "kea.example" && got.Kea.TLS.RootCAs != nil && len(got.Kea.TLS.Certificates) == 1 && !got.Kea.TLS.InsecureSkipVerify
-				got.Kea.TLS = nil
-				if got.Name != "kea1" || got.Kea.URL != "https://kea1.example:8000" || got.Kea.Username != "provider" || got.Kea.Password != "s3cret" ||
-					got.Kea.Timeout != time.Second || !tlsOK || cfg.Storage != servers.StorageMemory || !cfg.Persist || cfg.Interval != time.Minute {
+				tlsOK := got.Kea.TLS.ServerName == "kea.example" &&
+					got.Kea.TLS.RootCAs != nil &&
+					len(got.Kea.TLS.Certificates) == 1 &&
+					!got.Kea.TLS.InsecureSkipVerify
+				serverOK := got.Name == "kea1" && got.Kea.URL == "https://kea1.example:8000" && got.Kea.Timeout == time.Second
+				loginOK := got.Kea.Username == "provider" && got.Kea.Password == "s3cret"
+				setOK := cfg.Storage == servers.StorageMemory && cfg.Persist && cfg.Interval == time.Minute
+				if !tlsOK || !serverOK || !loginOK || !setOK {
 					t.Fatalf("%s\n%+v", tc.reason, cfg)
 				}
 			}

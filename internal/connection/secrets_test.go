@@ -104,7 +104,9 @@ func TestOddities(t *testing.T) {
 		"gr\xfcn":      "the password is not valid UTF-8",
 	} {
 		got := oddities("kea", password)
-		if !strings.HasPrefix(got, want) || (want == "") != (got == "") || (got != "" && strings.Contains(got, password)) {
+		matches := strings.HasPrefix(got, want) && (want == "") == (got == "")
+		revealsPassword := got != "" && strings.Contains(got, password)
+		if !matches || revealsPassword {
 			t.Errorf("oddities(kea, %q): %q, want %q", password, got, want)
 		}
 	}

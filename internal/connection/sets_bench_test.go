@@ -148,7 +148,7 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// resident returns a line of Linux's /proc/self/status in MB, as VmRSS; 0 elsewhere.
+// resident returns a value of Linux's /proc/self/status, such as VmRSS, in MB. It returns 0 on other systems.
 func resident(line string) float64 {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {

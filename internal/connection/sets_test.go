@@ -36,7 +36,7 @@ func serverAt(url string) servers.Config {
 	}
 }
 
-// listen counts how often all that use the provider configuration were notified.
+// listen counts the notifications for all users of a provider configuration.
 func listen(sets *Sets) *atomic.Int64 {
 	n := &atomic.Int64{}
 	sets.Listen(func(r Ref, c mirror.Changes) {
@@ -47,7 +47,7 @@ func listen(sets *Sets) *atomic.Int64 {
 	return n
 }
 
-// TestSetsNotify: users hear of each change once, and not of what they have heard.
+// TestSetsNotify checks that users are notified once of each change, and not of a repeated state.
 func TestSetsNotify(t *testing.T) {
 	t.Parallel()
 	sets := NewSets()
@@ -69,8 +69,8 @@ func TestSetsNotify(t *testing.T) {
 	}
 }
 
-// TestSetsWait: a caller that asks before a configuration was read gets the answer when it was, or
-// the end of its own context.
+// TestSetsWait checks that Get blocks until the configuration has been reconciled or the caller's context
+// ends.
 func TestSetsWait(t *testing.T) {
 	t.Parallel()
 	sets := NewSets()
@@ -98,7 +98,7 @@ func TestSetsWait(t *testing.T) {
 // hanging is a server that accepts commands and does not answer them.
 type hanging struct {
 	url string
-	// asked and left have a value for each command that came, and that was given up.
+	// asked receives a value for each command that arrives, and left for each command that the client cancels.
 	asked, left chan struct{}
 }
 
@@ -106,7 +106,7 @@ func newHanging(t *testing.T) *hanging {
 	t.Helper()
 	h := &hanging{asked: make(chan struct{}, 10), left: make(chan struct{}, 10)}
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		// The server sees the client go once the body is read.
+		// The server detects that the client has disconnected only after reading the body.
 		_, _ = r.Body.Read(make([]byte, 1<<10))
 		h.asked <- struct{}{}
 		<-r.Context().Done()
@@ -160,8 +160,8 @@ func TestSetsOpen(t *testing.T) {
 	sets.Wait()
 }
 
-// TestSetsReadAgain: servers are read again when their configuration has changed, and not when only
-// other things have, such as who may use them.
+// TestSetsReadAgain checks that servers are read again when their configuration changes, but not when
+// unrelated settings such as spec.access change.
 func TestSetsReadAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := keatest.NewOffline(t, keatest.Options{})
@@ -177,7 +177,7 @@ func TestSetsReadAgain(t *testing.T) {
 			if _, _, err := sets.Open(ctx, ref, cfg, step.fingerprint); err != nil {
 				t.Fatal(err)
 			}
-			time.Sleep(time.Minute) // Of the bubble's clock.
+			time.Sleep(time.Minute) // This advances the synctest clock.
 			if n := server.Commands()["version-get"]; n != step.probes {
 				t.Errorf("with the fingerprint %s it has been probed %d times, want %d", step.fingerprint, n, step.probes)
 			}
@@ -185,7 +185,7 @@ func TestSetsReadAgain(t *testing.T) {
 	})
 }
 
-// TestSetsInvalid: a configuration that no client can be made of is an error to its users. A
+// TestSetsInvalid checks that users get an error for a configuration from which no client can be created. A
 // running set keeps its last valid configuration.
 func TestSetsInvalid(t *testing.T) {
 	t.Parallel()
@@ -214,7 +214,7 @@ func TestSetsInvalid(t *testing.T) {
 	open("http://kea.invalid", "b", "")
 }
 
-// TestCheckNew: only a topic that was refused hears when the reason is another one, or none.
+// TestCheckNew checks that only a refused topic is notified when the reason changes or is cleared.
 func TestCheckNew(t *testing.T) {
 	t.Parallel()
 	const first, second mirror.Topic = "id/a", "id/b"
@@ -236,7 +236,7 @@ func TestCheckNew(t *testing.T) {
 	})
 	for _, step := range []struct {
 		what  string
-		err   error // nil if it can be used again
+		err   error // nil if the configuration is usable again
 		heard []mirror.Topic
 		asks  []mirror.Topic
 	}{
@@ -263,14 +263,14 @@ func TestCheckNew(t *testing.T) {
 	}
 }
 
-// TestMetrics: a server that is removed, and a configuration that is gone, leave no metrics behind.
+// TestMetrics checks that a removed server and a deleted configuration leave no metrics behind.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	mine := Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "metrics", Name: "a"}
 	two := serverAt("http://kea1.invalid:8000")
 	two.Servers = append(two.Servers, servers.ServerConfig{Name: "kea2", Kea: kea.Config{URL: "http://kea2.invalid:8000"}})
 	ctx, cancel := context.WithCancel(t.Context())
-	cancel() // No command is sent: those that are counted below are the test's.
+	cancel() // The set sends no command, so only the test's commands are counted.
 	sets := NewSets()
 	send := func(cfg servers.Config) {
 		for _, s := range cfg.Servers {
@@ -301,7 +301,7 @@ func TestMetrics(t *testing.T) {
 	has("kea1", "kea2")
 	open(one, "one")
 	has("kea1")
-	send(both) // They were under way.
+	send(both) // These commands were still in flight.
 	has("kea1")
 	sets.Close(mine)
 	has()
@@ -309,8 +309,8 @@ func TestMetrics(t *testing.T) {
 	has()
 }
 
-// TestGauges: what is known of provider configurations, their servers and their KeaReservations is in the
-// metrics, until a configuration is gone.
+// TestGauges checks that the metrics report provider configurations, their servers and their KeaReservations
+// until the configuration is deleted.
 func TestGauges(t *testing.T) {
 	t.Parallel()
 	server := keatest.New(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.64.0.0/16")}})
@@ -443,8 +443,7 @@ func serversIn(t *testing.T, config string) []string {
 	return slices.Compact(out)
 }
 
-// TestSetsSharing: provider configurations that reach the same server are known by its URL,
-// however that is spelled.
+// TestSetsSharing checks that provider configurations share a server if their URLs are equivalent.
 func TestSetsSharing(t *testing.T) {
 	t.Parallel()
 	sets := NewSets()
@@ -460,7 +459,7 @@ func TestSetsSharing(t *testing.T) {
 		"written": "http://kea3.invalid:80/",
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
-		cancel() // It is about the configuration alone.
+		cancel() // No command is sent.
 		if _, _, err := sets.Open(ctx, named(name), serverAt(url), ""); err != nil {
 			t.Fatal(err)
 		}

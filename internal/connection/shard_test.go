@@ -43,7 +43,7 @@ func TestShardServes(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		ref    Ref
-		want   string // the one of the three shards
+		want   string // the shard that serves the configuration
 	}{
 		"Labelled": {reason: "A configuration is served by the shard that its labels name.", ref: cluster("a"), want: a},
 		"Other":    {reason: "A configuration labelled for shard b is not served by shard a.", ref: cluster("b"), want: b},
@@ -54,7 +54,7 @@ func TestShardServes(t *testing.T) {
 		},
 		"Unlabelled": {reason: "A configuration without labels is served by the notin shard.", ref: cluster("unlabelled"), want: rest},
 		"Namespaced": {
-			reason: "A ProviderConfig is not the ClusterProviderConfig of its name.",
+			reason: "A ProviderConfig is distinct from the ClusterProviderConfig with the same name.",
 			ref:    Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "b"},
 			want:   a,
 		},
@@ -101,7 +101,7 @@ func TestShardLeaseName(t *testing.T) {
 	}{
 		"Same": {reason: "Identical selectors have the same Lease name.", a: "shard=a", b: "shard=a", same: true},
 		"Spelling": {
-			reason: "Selectors that mean the same should have one Lease.",
+			reason: "Equivalent selectors have the same Lease name.",
 			a:      "shard in (b,a), x!=y",
 			b:      "x notin (y),shard in (a, b)",
 			same:   true,

@@ -96,7 +96,6 @@ func (a allocator) run(t *testing.T) (sent []string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		a.fixture = newFixture(t)
-		a.api.watch = a.watch
 		a.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr("10.64.0.10"), Last: netip.MustParseAddr("10.64.0.11")}}
 		if a.place == kea.TargetDatabase {
 			a.options.Database = keatest.NewDatabase()
@@ -105,6 +104,7 @@ func (a allocator) run(t *testing.T) (sent []string) {
 		a.config.Servers[0].Kea.Transport = &a
 		a.start()
 		defer a.stop()
+		a.api.Watch = a.watch
 		a.ctx = context.WithValue(a.ctx, reconcileKey{}, true)
 		a.step("want vm01 " + mac + " allocate")
 		for attempt := 0; !strings.HasPrefix(a.state("vm01"), "Reserved"); attempt++ {

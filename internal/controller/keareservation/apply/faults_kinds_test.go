@@ -124,7 +124,7 @@ var faults = []fault{
 		what: "Kea executes the command, and the provider restarts before it receives the response.",
 		answer: func(m *interceptedCommand) (*http.Response, error) {
 			_, _ = m.forward()
-			m.at.fx.api.killed.Store(true)
+			m.at.fx.api.RefusesWrites.Store(true)
 			m.at.fx.kill()
 			return nil, context.Canceled
 		},

@@ -23,6 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/lifecycletest"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -38,6 +39,8 @@ func skipIfShort(t *testing.T) {
 
 // cluster is the UID in this cluster's ownership markers.
 const cluster = "c1"
+
+const namespace = lifecycletest.Namespace
 
 // fixture contains fake Kea servers, an API server, and a provider with the reconciler of one kind.
 type fixture struct {
@@ -59,9 +62,8 @@ type fixture struct {
 	// injection is nil if no fault is injected.
 	injection *injection
 
-	api    apiServer
+	api    *lifecycletest.APIServer
 	kind   lifecycle.Kind
-	lister *lifecycle.Lister
 	grants map[string]ownership.Grant
 
 	// These fields belong to the running provider. kill cancels ctx.
@@ -104,7 +106,6 @@ func newFixture(t testing.TB) *fixture {
 	}
 	fx.options.LeaseDatabaseHost = "db" // Otherwise, two servers with the same pool cause a warning.
 	fx.config.Notify = fx.notify
-	fx.api.watch = fx.watch
 	return fx
 }
 

@@ -151,11 +151,11 @@ func (m *model) runIfPossible(line string) {
 	}
 	switch verb {
 	case "delete":
-		if r := m.api.get(words[1]); r == nil || meta.WasDeleted(r) {
+		if r := m.api.Stored(words[1]); r == nil || meta.WasDeleted(r) {
 			return
 		}
 	case "want":
-		if r := m.api.get(words[1]); r != nil && meta.WasDeleted(r) {
+		if r := m.api.Stored(words[1]); r != nil && meta.WasDeleted(r) {
 			return
 		}
 	case "kea put":
@@ -257,7 +257,7 @@ func (m *model) checkServer(server int) {
 	}
 	for _, h := range hosts {
 		owner, marked := ownership.OwnerOf(&h)
-		if name := strings.TrimPrefix(owner.Resource, "ns/"); marked && owner.Cluster == cluster && m.api.get(name) == nil {
+		if name := strings.TrimPrefix(owner.Resource, "ns/"); marked && owner.Cluster == cluster && m.api.Stored(name) == nil {
 			m.errorf("the resource of %s is gone", hostLine(h))
 		}
 		same := slices.IndexFunc(hosts, func(o kea.Reservation) bool { return o.IPAddress == h.IPAddress && o.Identifier != h.Identifier })

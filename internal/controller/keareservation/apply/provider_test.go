@@ -6,26 +6,22 @@ import (
 	"context"
 	"net/netip"
 	"slices"
-	"strings"
 	"testing/synctest"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"k8s.io/apimachinery/pkg/runtime"
-	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	watch "sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/lifecycletest"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // This file runs the provider's reconciler. It replaces only the work queue, so that resources are reconciled
@@ -37,25 +33,14 @@ func (fx *fixture) start() {
 	if fx.kea == nil {
 		fx.startKeas()
 	}
-	if fx.lister == nil {
-		informers := testenv.Informers()
-		informer, err := informers.GetInformer(fx.t.Context(), fx.kind.Info().New())
-		fx.must(err)
-		fx.api.store = informer.(toolscache.SharedInformer).GetStore()
-		fx.lister = lifecycle.NewLister(informers, fx.kind)
-		fx.must(fx.lister.Fill(fx.t.Context()))
+	if fx.api == nil {
+		fx.api = lifecycletest.NewAPIServer(fx.t, fx.kind)
+		fx.api.Watch = fx.watch
 	}
 	families := lifecycle.Kinds{fx.kind}.NewFamilies()
 	fx.sets = families.Of(fx.family)
 	fx.sets.Listen(func(_ connection.Ref, c mirror.Changes) { fx.config.Notify(c) })
-	fx.reconciler = lifecycle.NewReconciler(&fx.api, lifecycle.Options{
-		Logger:             logging.NewNopLogger(),
-		Poll:               time.Hour,
-		ManagementPolicies: true,
-		Metrics:            lifecycle.NewMetrics(),
-		Families:           families,
-		Usage:              users.NewTracker(nil),
-	}, fx.lister, withGrants{fx.kind, fx.grants}, fx)
+	fx.reconciler = fx.api.NewReconciler(withGrants{fx.kind, fx.grants}, families, fx)
 	fx.ctx, fx.kill = context.WithCancel(context.Background())
 	fx.configure()
 }
@@ -81,7 +66,7 @@ func (fx *fixture) stop() {
 
 // restartIfKilled starts the provider again after a fault has killed it.
 func (fx *fixture) restartIfKilled() {
-	if fx.api.killed.Swap(false) {
+	if fx.api.RefusesWrites.Swap(false) {
 		fx.stepProvider(nil)
 	}
 }
@@ -191,7 +176,7 @@ func (fx *fixture) due() []string {
 		return fx.due()
 	}
 	for topic, cause := range c.Topics {
-		for _, r := range fx.lister.With(topic) {
+		for _, r := range fx.api.Lister.With(topic) {
 			if cause != fx.kind.Info().Name+" "+lifecycle.Name(r) {
 				fx.enqueued[r.GetName()] = true
 			}
@@ -204,14 +189,14 @@ func (fx *fixture) due() []string {
 func (fx *fixture) restoreAll() {
 	env := lifecycle.Env{
 		Sets:     fx.sets,
-		All:      fx.lister,
+		All:      fx.api.Lister,
 		Recorder: fx,
 		OpenScope: func(_ context.Context, r lifecycle.Resource) (lifecycle.Scope, error) {
 			return fx.scopeOf(r), nil
 		},
 	}
 	for _, name := range fx.names() {
-		if r := fx.api.get(name); !meta.WasDeleted(r) {
+		if r := fx.api.Stored(name); !meta.WasDeleted(r) {
 			_, _ = fx.kind.(lifecycle.LossRestorer).Restore(fx.ctx, env, r)
 		}
 	}
@@ -225,13 +210,9 @@ func (fx *fixture) reconcile(name string) {
 }
 
 // names returns the sorted names of the resources.
-func (fx *fixture) names() (out []string) {
-	if fx.api.store == nil {
+func (fx *fixture) names() []string {
+	if fx.api == nil {
 		return nil
 	}
-	for _, key := range fx.api.store.ListKeys() {
-		out = append(out, strings.TrimPrefix(key, namespace+"/"))
-	}
-	slices.Sort(out)
-	return out
+	return fx.api.Names()
 }

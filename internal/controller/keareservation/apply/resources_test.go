@@ -5,7 +5,6 @@ package apply_test
 import (
 	"fmt"
 	"net/netip"
-	"strconv"
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -13,7 +12,6 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
@@ -65,24 +63,21 @@ func (fx *fixture) stepWant(words []string) {
 	}
 	setSpec(r, p)
 	keareservation.Parse(r).SetAddresses(addresses)
-	fx.api.put(r)
+	fx.api.Store(r)
 	fx.reconcile(name)
 	fx.settle()
 }
 
 // storedOrNew returns a copy of a stored resource, or a new resource with the API server's defaults.
 func (fx *fixture) storedOrNew(name string) lifecycle.Resource {
-	if r := fx.api.get(name); r != nil {
+	if r := fx.api.Stored(name); r != nil {
 		return deepCopy(r)
 	}
-	r := fx.kind.Info().New()
-	r.SetNamespace(namespace)
-	r.SetName(name)
-	r.SetUID(types.UID(strconv.Itoa(fx.api.version)))
-	r.SetCreationTimestamp(metav1.Now().Rfc3339Copy())
-	r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
-	r.SetProviderConfigReference(&xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "default"})
-	return r
+	return fx.api.NewResource(name)
+}
+
+func deepCopy(r lifecycle.Resource) lifecycle.Resource {
+	return r.DeepCopyObject().(lifecycle.Resource)
 }
 
 func setSpec(r lifecycle.Resource, p v1alpha1.KeaReservationParameters) {
@@ -103,16 +98,16 @@ func setSpec(r lifecycle.Resource, p v1alpha1.KeaReservationParameters) {
 
 // stepDelete: `delete NAME` deletes a resource.
 func (fx *fixture) stepDelete(words []string) {
-	r := deepCopy(fx.api.get(words[0]))
+	r := deepCopy(fx.api.Stored(words[0]))
 	r.SetDeletionTimestamp(new(metav1.Now().Rfc3339Copy()))
-	fx.api.put(r)
+	fx.api.Store(r)
 	fx.reconcile(words[0])
 	fx.settle()
 }
 
 // resource returns a stored resource, which must exist.
 func (fx *fixture) resource(name string) *keareservation.Reservation {
-	return keareservation.Parse(fx.api.get(name))
+	return keareservation.Parse(fx.api.Stored(name))
 }
 
 // state summarizes the status of a resource: the error of the last reconcile, or else the Ready condition

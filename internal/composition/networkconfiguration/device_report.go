@@ -11,7 +11,6 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -168,11 +167,11 @@ func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) 
 		lease:       in.Lease,
 		awaitsLease: past.Obstacle == decide.NoLease && past.Service != decide.NotServed,
 		lacksSubnet: past.Obstacle == decide.NoSubnet,
-		waiting:     conditionText(r, mac, ready),
+		waiting:     readyMessage(r, mac, past),
 	}
 	out.gateway, out.nameservers = subnetOptionsOf(r)
-	awaitsServer := ready.Reason == v1alpha1.ReasonAwaitingServer
-	awaitsAllocation := awaitsServer || ready.Reason == v1alpha1.ReasonNoFreeAddress
+	awaitsServer := past.Obstacle == decide.NoServer
+	awaitsAllocation := awaitsServer || past.Obstacle == decide.NoAddress
 	switch {
 	case expand.IsReady(r) && len(in.Reserved) > 0:
 		out.allReserved = in.Reserved
@@ -223,21 +222,4 @@ func subnetOptionsOf(child expand.Child) (gateway string, nameservers []string) 
 		return r.Status.AtProvider.Gateway, r.Status.AtProvider.DNSServers
 	}
 	return "", nil
-}
-
-// conditionText returns the message of a KeaReservation's condition.
-func conditionText(r expand.Child, mac kea.Identifier, c xpv2.Condition) string {
-	switch {
-	case c.Message != "":
-		return fmt.Sprintf("%s: %s", mac, c.Message)
-	case c.Reason != "" && c.Reason != xpv2.ReasonCreating:
-		return fmt.Sprintf("%s: %s %s is not ready: %s", mac, expand.KindOf(keareservation.Parse(r).Family), r.GetName(), c.Reason)
-	}
-	return creatingMessage(mac)
-}
-
-// creatingMessage is the single message used from before the KeaReservation exists until Kea has the
-// reservation. A message for each intermediate step would cost a status write.
-func creatingMessage(mac kea.Identifier) string {
-	return fmt.Sprintf("%s is waiting for its reservation to be created", mac)
 }

@@ -27,6 +27,8 @@ type Past struct {
 	Service  decide.Service
 	// Current means that the last observation was for the current spec.
 	Current bool
+	// Creating means that the resource awaits its first observation, or the result of a create.
+	Creating bool
 
 	// Existed means that Kea had a reservation, with or without an address, at the last observation.
 	Existed bool
@@ -66,6 +68,7 @@ func (r *Reservation) Past() Past {
 		Obstacle:           reason.Obstacle,
 		Service:            reason.Service,
 		Current:            stored.isCurrent(),
+		Creating:           ready.Reason == "" || ready.Reason == xpv2.ReasonCreating,
 		Existed:            stored.existed(),
 		MayExist:           stored.mayExist(),
 		HasAddress:         stored.hasAddress(),

@@ -276,6 +276,8 @@ const (
 	NoAccess
 	NoLease
 	NoSubnet
+	NoAddress
+	NoServer
 	OtherOwner
 	AddressTaken
 	OtherObstacle
@@ -323,11 +325,11 @@ var reasons = map[string]Evidence{
 	"AddressConflict":    {AddressTaken, Overwrites, NotServed, anyTime, notInDoctor},
 	"AddressDiffers":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
 	"AddressNotInSubnet": {OtherObstacle, Restores, NotServed, anyTime, inDoctor},
-	"AwaitingServer":     {OtherObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
+	"AwaitingServer":     {NoServer, Restores, MayBeServed, beforeWrite, notInDoctor},
 	"HookMissing":        {OtherObstacle, Restores, MayBeServed, anyTime, notInDoctor},
 	"MayServeDHCPv4":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
 	"MayServeDHCPv6":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
-	"NoFreeAddress":      {OtherObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
+	"NoFreeAddress":      {NoAddress, Restores, MayBeServed, beforeWrite, notInDoctor},
 	"OpaqueOption":       {OtherObstacle, Restores, Served, anyTime, notInDoctor},
 	"OtherReservation":   {OtherObstacle, Restores, NotServed, beforeWrite, notInDoctor},
 	"Refused":            {OtherObstacle, Overwrites, Served, anyTime, inDoctor},

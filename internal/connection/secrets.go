@@ -203,8 +203,8 @@ func lineOf(v []byte) string {
 func loginsOf(username, password []byte) []kea.Login {
 	out := []kea.Login{{Username: lineOf(username), Password: lineOf(password)}}
 	for _, read := range []func([]byte) string{
-		func(v []byte) string { return kea.ReadFromFile(lineOf(v)) },
-		func(v []byte) string { return kea.ReadFromFile(firstWord(string(v))) },
+		func(v []byte) string { return kea.DecodeLatin1(lineOf(v)) },
+		func(v []byte) string { return kea.DecodeLatin1(firstWord(string(v))) },
 	} {
 		login := kea.Login{Username: read(username), Password: read(password)}
 		if !slices.Contains(out, login) {

@@ -30,7 +30,7 @@ func TestLogins(t *testing.T) {
 		"NewlinePassword": {"A password that is only a newline is empty.", "kea", "\n", []kea.Login{{Username: "kea"}}},
 		"UTF-16": {"UTF-16 with a byte-order mark is decoded, and the raw bytes are tried next.", "\xfe\xff\x00k", utf16, []kea.Login{
 			{Username: "k", Password: "s3cret"},
-			{Username: "\u00fe\u00ff\x00k", Password: kea.ReadFromFile("\xff\xfes\x003\x00c\x00r\x00e\x00t\x00")},
+			{Username: "\u00fe\u00ff\x00k", Password: kea.DecodeLatin1("\xff\xfes\x003\x00c\x00r\x00e\x00t\x00")},
 		}},
 		"NoMark": {"UTF-16 without a byte-order mark is decoded, and the raw bytes are tried next.", "k\x00e\x00a\x00", "s\x003\x00", []kea.Login{
 			{Username: "kea", Password: "s3"},

@@ -66,7 +66,7 @@ func readString(d *jsontext.Decoder, s *string) error {
 		*s = string(raw[1 : len(raw)-1])
 		return nil
 	}
-	unquoted, _ := jsontext.AppendUnquote(nil, ReadFromFile(string(raw))) // Replaces unpaired surrogates.
+	unquoted, _ := jsontext.AppendUnquote(nil, DecodeLatin1(string(raw))) // Replaces unpaired surrogates.
 	*s = bytesOf(string(unquoted))
 	return nil
 }
@@ -134,9 +134,9 @@ func isPlain(raw []byte) bool {
 	return true
 }
 
-// ReadFromFile returns s as kea-dhcp4 reads it from its configuration or from a password file,
-// where each byte becomes one character (contract test LoginInUTF8).
-func ReadFromFile(s string) string {
+// DecodeLatin1 converts each byte of s to one character. kea-dhcp4 reads its configuration and its
+// password files in this way (contract test LoginInUTF8).
+func DecodeLatin1(s string) string {
 	var b strings.Builder
 	for i := range len(s) {
 		b.WriteRune(rune(s[i]))

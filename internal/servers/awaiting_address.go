@@ -17,19 +17,23 @@ type awaitingAddress struct {
 	devices map[netip.Prefix]map[mirror.Topic]struct{}
 }
 
-// AwaitAddress records whether a device waits for a free address in a subnet. A waiting device is
-// notified once, when an address of the subnet, the subnet itself or the status of a server changes.
-func (set *Set) AwaitAddress(device mirror.Topic, subnet netip.Prefix, waits bool) {
+// RemoveAddressWaiter records that a device no longer waits for a free address in a subnet.
+func (set *Set) RemoveAddressWaiter(device mirror.Topic, subnet netip.Prefix) {
 	a := &set.awaitingAddress
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !waits {
-		delete(a.devices[subnet], device)
-		if len(a.devices[subnet]) == 0 {
-			delete(a.devices, subnet)
-		}
-		return
+	delete(a.devices[subnet], device)
+	if len(a.devices[subnet]) == 0 {
+		delete(a.devices, subnet)
 	}
+}
+
+// AddAddressWaiter records that a device waits for a free address in a subnet. The device is notified
+// once, when an address of the subnet, the subnet itself or the status of a server changes.
+func (set *Set) AddAddressWaiter(device mirror.Topic, subnet netip.Prefix) {
+	a := &set.awaitingAddress
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	if a.devices == nil {
 		a.devices = map[netip.Prefix]map[mirror.Topic]struct{}{}
 	}

@@ -109,9 +109,12 @@ func (p *leasePoller) snapshotRead(o snapshot.Outcome) {
 	p.checks.ended = time.Now()
 }
 
-// AwaitLease records whether a device waits for a lease. The leases of waiting devices are checked
+// AddLeaseWaiter records that a device waits for a lease. The leases of waiting devices are checked
 // between snapshots.
-func (p *leasePoller) AwaitLease(k mirror.Key, waits bool) { p.awaiting.set(k, waits) }
+func (p *leasePoller) AddLeaseWaiter(k mirror.Key) { p.awaiting.add(k) }
+
+// RemoveLeaseWaiter records that a device does not wait for a lease.
+func (p *leasePoller) RemoveLeaseWaiter(k mirror.Key) { p.awaiting.remove(k) }
 
 // AwaitingLease returns the topics of the devices that wait for a lease in a subnet.
 func (p *leasePoller) AwaitingLease(subnetID uint32) (out []mirror.Topic) {
@@ -133,14 +136,15 @@ type awaitingLease struct {
 	devices map[mirror.Key]bool
 }
 
-// set adds a device if it waits, and removes it otherwise.
-func (a *awaitingLease) set(k mirror.Key, waits bool) {
+func (a *awaitingLease) remove(k mirror.Key) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !waits {
-		delete(a.devices, k)
-		return
-	}
+	delete(a.devices, k)
+}
+
+func (a *awaitingLease) add(k mirror.Key) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	if _, known := a.devices[k]; known {
 		return
 	}
@@ -279,7 +283,7 @@ func (p *leasePoller) leasesChanged(ctx context.Context, devices map[mirror.Key]
 	changed := map[uint32]string{}
 	for k := range devices {
 		if _, ok := p.mirror.Resolve(p.name, kea.SubnetRef{ID: k.SubnetID}); !ok {
-			p.awaiting.set(k, false) // Kea no longer has the subnet.
+			p.awaiting.remove(k) // Kea no longer has the subnet.
 			delete(devices, k)
 			continue
 		}

@@ -99,7 +99,7 @@ func (fx *fixture) addLease(i int) {
 
 // markAwaitingLease records that the i-th machine waits for a lease on the first server.
 func (fx *fixture) markAwaitingLease(i int) {
-	fx.set.All()[0].AwaitLease(mirror.Key{SubnetID: 1, ID: machine(i).Identifier}, true)
+	fx.set.All()[0].AddLeaseWaiter(mirror.Key{SubnetID: 1, ID: machine(i).Identifier})
 }
 
 // knowsLease reports whether the mirror contains a lease of the i-th machine.

@@ -120,7 +120,7 @@ func (s *Server) authorized(r *http.Request) bool {
 		return true
 	}
 	user, password, _ := r.BasicAuth()
-	return user == kea.ReadFromFile(s.options.Username) && password == kea.ReadFromFile(s.options.Password)
+	return user == kea.DecodeLatin1(s.options.Username) && password == kea.DecodeLatin1(s.options.Password)
 }
 
 func (s *Server) forbids(command string) bool {

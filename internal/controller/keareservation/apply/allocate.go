@@ -100,9 +100,13 @@ func (e *executor) setOffer(v views) {
 		prefix = policy.Prefix
 	}
 	// Register first, so that a change during the search is not missed.
-	e.set.AwaitAddress(e.topic(), prefix, true)
+	e.set.AddAddressWaiter(e.topic(), prefix)
 	e.desired.Offer = e.offer(v, prefix)
-	e.set.AwaitAddress(e.topic(), prefix, !e.desired.Offer.Address.IsValid())
+	if e.desired.Offer.Address.IsValid() {
+		e.set.RemoveAddressWaiter(e.topic(), prefix)
+	} else {
+		e.set.AddAddressWaiter(e.topic(), prefix) // A change during the search has ended the registration.
+	}
 }
 
 // offer returns a free address of the subnet, or the reason why there is none.

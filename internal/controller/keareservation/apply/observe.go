@@ -51,15 +51,19 @@ func Observe(set *servers.Set, desired decide.Desired) (Observation, error) {
 			}
 			o.Servers = append(o.Servers, sp)
 			if sp.SubnetID != 0 && !sp.Unavailable {
-				awaitsLease := o.State.LacksLease() && !o.Anonymous
-				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, awaitsLease)
+				key := mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}
+				if o.State.LacksLease() && !o.Anonymous {
+					s.AddLeaseWaiter(key)
+				} else {
+					s.RemoveLeaseWaiter(key)
+				}
 			}
 		}
 		if slices.Contains(v.unread, s.Name) {
 			o.Servers = append(o.Servers, decide.ServerPlan{Name: s.Name, State: decide.Unknown, Message: v.errs[s.Name].Error()})
 		}
 	}
-	if o.State == decide.AwaitingLease && !o.Releases { // This follows AwaitLease, so that no change of the pools is missed.
+	if o.State == decide.AwaitingLease && !o.Releases { // This follows AddLeaseWaiter, so that no change of the pools is missed.
 		full := func(name string, subnetID uint32) []kea.Pool {
 			i := slices.IndexFunc(v.servers, func(s *servers.Server) bool { return s.Name == name })
 			return v.servers[i].FullPools(subnetID)
@@ -194,7 +198,7 @@ func Expect(set *servers.Set, desired decide.Desired) bool {
 	}
 	_ = e.onEach(v, func(s server, v decide.View) error {
 		if v.Settings.LeasesKnown {
-			s.AwaitLease(e.key(v), true)
+			s.AddLeaseWaiter(e.key(v))
 		}
 		return nil
 	})
@@ -226,7 +230,7 @@ func Forget(set *servers.Set, desired decide.Desired) {
 func StopWaiting(set *servers.Set, desired decide.Desired) {
 	for _, s := range set.All() {
 		if sub, ok := set.Mirror.Resolve(s.Name, desired.SubnetOn(s.Name)); ok {
-			s.AwaitLease(mirror.Key{SubnetID: sub.ID, ID: desired.Device}, false)
+			s.RemoveLeaseWaiter(mirror.Key{SubnetID: sub.ID, ID: desired.Device})
 		}
 	}
 }

@@ -24,9 +24,11 @@ import (
 
 // flagsOf lists the boolean fields of a past that are true, and the reservations that it has.
 func flagsOf(p Past) string {
+	p.Creating = false // See TestPastCreating.
 	var out []string
 	for _, f := range reflect.VisibleFields(reflect.TypeOf(p)) {
-		if k := f.Type.Kind(); (k == reflect.Bool || k == reflect.Pointer) && !reflect.ValueOf(p).FieldByIndex(f.Index).IsZero() {
+		isFlag := f.Type.Kind() == reflect.Bool || f.Type.Kind() == reflect.Pointer
+		if isFlag && !reflect.ValueOf(p).FieldByIndex(f.Index).IsZero() {
 			out = append(out, f.Name)
 		}
 	}
@@ -154,4 +156,22 @@ func TestPastValues(t *testing.T) {
 
 func isNotReady(reason xpv2.ConditionReason) func(*v1alpha1.KeaReservation) {
 	return func(mg *v1alpha1.KeaReservation) { mg.SetConditions(lifecycle.Unavailable(string(reason), "")) }
+}
+
+func TestPastCreating(t *testing.T) {
+	for name, tc := range map[string]struct {
+		conditions []xpv2.Condition
+		want       bool
+	}{
+		"New":         {want: true},
+		"Creating":    {conditions: []xpv2.Condition{xpv2.Creating(), lifecycle.Replicated(nil)}, want: true},
+		"Unavailable": {conditions: []xpv2.Condition{xpv2.Unavailable(), lifecycle.Replicated(nil)}},
+		"Reserved":    {conditions: []xpv2.Condition{reserved(""), lifecycle.Replicated(nil)}},
+	} {
+		r := &v1alpha1.KeaReservation{}
+		r.SetConditions(tc.conditions...)
+		if got := Parse(r).Past().Creating; got != tc.want {
+			t.Errorf("%s: Creating is %t, want %t", name, got, tc.want)
+		}
+	}
 }

@@ -29,10 +29,13 @@ func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Pro
 		bare := decide.Desired{Prefix: prefix, ObserveOnly: true}
 		views = withSubnet(views)
 		for _, w := range decide.Decide(views, bare, ownership.Owner{}).Warnings {
+			isAboutRouter := w.Router.IsValid()
 			// A reservation keeps Kea from leasing the address of a router.
-			if !w.IsFinding && (!w.Router.IsValid() || !reserved[w.Router] || !prefix.Contains(w.Router)) {
-				out = append(out, imports.Problem{Subject: subject, Message: w.Message, Harmful: w.Ineffective || w.Router.IsValid()})
+			routerIsReserved := isAboutRouter && reserved[w.Router] && prefix.Contains(w.Router)
+			if w.IsFinding || routerIsReserved {
+				continue
 			}
+			out = append(out, imports.Problem{Subject: subject, Message: w.Message, Harmful: w.Ineffective || isAboutRouter})
 		}
 		if c := views[0].Config; prefix.Addr().Is4() && !timersAscend(c.RenewTimer, c.RebindTimer, c.ValidLifetime) {
 			out = append(out, imports.Problem{

@@ -35,13 +35,15 @@ func desiredOf(mg lifecycle.Resource) (desired decide.Desired, err error) {
 
 // noteSettingsInKea updates the annotation that names the settings that the spec omits.
 func noteSettingsInKea(mg lifecycle.Resource, p decide.Plan) {
-	switch {
-	case p.Observed == nil || p.Foreign || lifecycle.ObserveOnly(mg):
-	case len(p.Unmanaged) == 0:
-		meta.RemoveAnnotations(mg, v1alpha1.AnnotationKeySettingsInKea)
-	default:
-		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeySettingsInKea: kea.Printable(strings.Join(p.Unmanaged, ", "), kea.MaxMessage/2)})
+	if p.Observed == nil || p.Foreign || lifecycle.ObserveOnly(mg) {
+		return
 	}
+	if len(p.Unmanaged) == 0 {
+		meta.RemoveAnnotations(mg, v1alpha1.AnnotationKeySettingsInKea)
+		return
+	}
+	names := kea.Printable(strings.Join(p.Unmanaged, ", "), kea.MaxMessage/2)
+	meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeySettingsInKea: names})
 }
 
 // prefixOf parses spec.forProvider.subnet and clears its host bits.

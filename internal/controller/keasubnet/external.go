@@ -26,7 +26,9 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	desired.IsDeleted = ownerDeleted(env.All, rivals)
 	desired.Generated = isGenerated(mg)
 	if meta.WasDeleted(mg) && k.Past(mg).IsNew() {
-		if set, running := env.Sets.Running(connection.RefOf(mg)); err != nil || !running || !apply.Inherits(set, desired) {
+		set, running := env.Sets.Running(connection.RefOf(mg))
+		inheritsSubnet := err == nil && running && apply.Inherits(set, desired)
+		if !inheritsSubnet {
 			return lifecycle.NothingToDelete(), nil
 		}
 	}
@@ -77,18 +79,34 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 		}
 	}
 	mayUpdate := lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
-	mayWrite := p.Observed != nil && mayUpdate || p.Observed == nil && !e.desired.NoCreate
-	if mayWrite && (len(p.Steps) > 0 || decide.InfoOf(p.State).Retried) {
+	mayWrite := mayUpdate
+	if p.Observed == nil {
+		mayWrite = !e.desired.NoCreate
+	}
+	needsWrite := len(p.Steps) > 0 || decide.InfoOf(p.State).Retried
+	if needsWrite && mayWrite {
 		// Restoring a lost subnet is an update, so that the resource does not report Creating again.
 		// Create or Update sets the status.
-		restores := e.desired.Past.Subnet.ID != 0 && mayUpdate
+		restores := e.desired.Past.HadSubnet() && mayUpdate
 		return managed.ExternalObservation{ResourceExists: p.Observed != nil || restores, Diff: p.Difference()}, nil
 	}
 	e.setStatus(mg, p)
-	if pastOf(mg).Managed && lifecycle.AnnouncesAdoption(mg, e.desired.Past.Managed, e.wasReady) && apply.LogUnmarkedAdoption(e.scope.Servers, e.desired, p) {
+	e.announceUnmarkedAdoption(mg, p)
+	return managed.ExternalObservation{ResourceExists: !missing, ResourceUpToDate: true}, nil
+}
+
+// announceUnmarkedAdoption logs the adoption of a subnet that stays without an ownership marker, and
+// records an event. Call it after setStatus.
+func (e *external) announceUnmarkedAdoption(mg lifecycle.Resource, p decide.Plan) {
+	isManaged := pastOf(mg).Managed
+	wasManaged := e.desired.Past.Managed
+	if !isManaged || !lifecycle.AnnouncesAdoption(mg, wasManaged, e.wasReady) {
+		return
+	}
+	isUnmarked := apply.LogUnmarkedAdoption(e.scope.Servers, e.desired, p)
+	if isUnmarked {
 		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
 	}
-	return managed.ExternalObservation{ResourceExists: !missing, ResourceUpToDate: true}, nil
 }
 
 // Create adds the subnet to every server.
@@ -105,7 +123,8 @@ func (e *external) Update(ctx context.Context, mg lifecycle.Resource) (managed.E
 // subnet is in use.
 func (e *external) Delete(ctx context.Context, mg lifecycle.Resource) (managed.ExternalDelete, error) {
 	if e.hasSuccessor() {
-		if abandoned, err := e.handOver().Run(ctx); !abandoned {
+		abandoned, err := e.handOver().Run(ctx)
+		if !abandoned {
 			return managed.ExternalDelete{}, err
 		}
 	}
@@ -135,7 +154,9 @@ func (e *external) remains(ctx context.Context, mg lifecycle.Resource) (bool, er
 // resource also manages, so that the subnet stays in Kea.
 func (e *external) toRelease() decide.Desired {
 	desired := e.desired
-	desired.Past.Managed = desired.Past.Managed && !e.rivals.ManagedByAnother()
+	if desired.Past.Managed && e.rivals.ManagedByAnother() {
+		desired.Past.Managed = false
+	}
 	return desired
 }
 
@@ -166,7 +187,11 @@ func (e *external) handOver() lifecycle.HandOver {
 // leases block the deletion. The servers restore such a subnet by themselves, unless the provider has
 // restarted too.
 func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource) bool {
-	if !e.desired.Past.Managed || lifecycle.ConfirmsRemovals(mg) || !apply.InUse(e.scope.Servers, e.desired.Past.Subnet.ID) {
+	if !e.desired.Past.Managed {
+		return false
+	}
+	deletionIsBlocked := !lifecycle.ConfirmsRemovals(mg) && apply.InUse(e.scope.Servers, e.desired.Past.Subnet.ID)
+	if !deletionIsBlocked {
 		return false
 	}
 	p, err := e.plan(ctx)
@@ -175,7 +200,11 @@ func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource)
 
 // restores reports whether a plan restores the subnet from the status.
 func (e *external) restores(p decide.Plan) bool {
-	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Past.Subnet.ID != 0 && !e.desired.NoCreate
+	if e.desired.NoCreate {
+		return false
+	}
+	isLost := p.Observed == nil && e.desired.Past.HadSubnet()
+	return isLost && len(p.Steps) > 0
 }
 
 // plan reads the subnet from Kea, unless the resource may not use the prefix.
@@ -200,5 +229,6 @@ func (e *external) applySpec(ctx context.Context, mg lifecycle.Resource) error {
 
 func (e *external) setStatus(mg lifecycle.Resource, p decide.Plan) {
 	lifecycle.ReportLosses(e.recorder, mg, lifecycle.Subnet, e.desired.Past.LostOptions, p.LostOptions)
-	setStatus(mg, p, p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID))
+	saved := p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID)
+	setStatus(mg, p, saved)
 }

@@ -132,7 +132,8 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	if !agree {
 		omitted = append(omitted, imports.Omission{Setting: "shared-network-name", Reason: imports.ServersDisagree})
 	}
-	if decide.ShareLoad(views, bare) && slices.ContainsFunc(config.Pools, func(p kea.PoolConfig) bool { return len(p.ClientClasses) == 0 }) {
+	hasNoClasses := func(p kea.PoolConfig) bool { return len(p.ClientClasses) == 0 }
+	if decide.ShareLoad(views, bare) && slices.ContainsFunc(config.Pools, hasNoClasses) {
 		config.Pools = nil
 		omitted = append(omitted, imports.Omission{
 			Setting: "pools",
@@ -208,7 +209,7 @@ func checkServed(views []decide.View, spec Spec) error {
 func inheritedSettings(views []decide.View, bare decide.Desired) (names []string) {
 	for i, v := range views {
 		own, _ := decide.Find(v.Subnets, bare)
-		network, known := v.Networks[own.SharedNetwork]
+		network, networkIsKnown := v.Networks[own.SharedNetwork]
 		// These two equal the shared network's, so the subnet needs no values of its own.
 		if v.Config.RelayAddresses != nil && slices.Equal(v.Config.RelayAddresses, network.Selector.Relays) {
 			names = append(names, "relay")
@@ -216,7 +217,8 @@ func inheritedSettings(views []decide.View, bare decide.Desired) (names []string
 		if v.Config.Interface != "" && v.Config.Interface == network.Selector.Interface {
 			names = append(names, "interface")
 		}
-		if known || own.SharedNetwork == "" && v.Configuration != nil {
+		inheritsKnownGlobals := own.SharedNetwork == "" && v.Configuration != nil
+		if networkIsKnown || inheritsKnownGlobals {
 			names = append(names, decide.Decide(views[i:i+1], bare, ownership.Owner{}).Inherited...)
 		} else {
 			names = slices.AppendSeq(names, maps.Keys(v.Config.Defaults()))

@@ -37,7 +37,9 @@ func (p parents) copiedInto(config kea.SubnetConfig, omitted []imports.Omission)
 	}
 	// Outside a shared network, Kea selects only one subnet for a relay.
 	network := p.document.SharedNetworks[p.network]
-	if slices.Equal(p.subnet.RelayAddresses, network.Selector.Relays) && slices.ContainsFunc(network.Members, func(m kea.NetworkMember) bool { return m.ID < p.subnet.ID }) {
+	usesNetworkRelays := slices.Equal(p.subnet.RelayAddresses, network.Selector.Relays)
+	hasLowerID := func(m kea.NetworkMember) bool { return m.ID < p.subnet.ID }
+	if usesNetworkRelays && slices.ContainsFunc(network.Members, hasLowerID) {
 		delete(members, "relay")
 	}
 	out, err := members.Subnet()
@@ -47,7 +49,9 @@ func (p parents) copiedInto(config kea.SubnetConfig, omitted []imports.Omission)
 	fromNetwork, global := p.document.InheritedOptions(p.subnet, p.network)
 	for _, o := range slices.Concat(fromNetwork, slices.DeleteFunc(global, p.classOverrides)) {
 		// A Kea without the option's definition would refuse the whole subnet.
-		if _, isStandard := o.Definition(nil); isStandard || o.Name == "" && o.Space == kea.FamilyOf(config.Prefix.Addr()).Space() {
+		_, isStandard := o.Definition(nil)
+		needsNoDefinition := o.Name == "" && o.Space == kea.FamilyOf(config.Prefix.Addr()).Space()
+		if isStandard || needsNoDefinition {
 			out.OptionData = append(out.OptionData, o)
 		}
 	}
@@ -56,7 +60,11 @@ func (p parents) copiedInto(config kea.SubnetConfig, omitted []imports.Omission)
 
 // providesRapidCommit reports whether the subnet inherits rapid-commit from its shared network.
 func (p parents) providesRapidCommit() bool {
-	return p.document != nil && p.document.SharedNetworks[p.network].RapidCommit && p.document.Subnets[p.subnet.ID].RapidCommit == nil
+	if p.document == nil {
+		return false
+	}
+	hasOwnValue := p.document.Subnets[p.subnet.ID].RapidCommit != nil
+	return !hasOwnValue && p.document.SharedNetworks[p.network].RapidCommit
 }
 
 // classOverrides reports whether a client class sets a global option. A copy in the subnet would take precedence

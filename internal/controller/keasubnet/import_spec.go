@@ -53,8 +53,11 @@ func ImportSubnet(s kea.SubnetConfig, network string, inherited []string, defini
 func addMembers(b *subnetBuilder, prefix netip.Prefix, members kea.Members) {
 	for _, f := range subnetFields(&Spec{}, &Status{}) {
 		value, set := members[f.name]
+		if !set || string(value) == `""` {
+			continue
+		}
 		isBound := members[kea.MemberValidLifetime] != nil && slices.Contains(kea.LifetimeBounds[kea.MemberValidLifetime], f.name)
-		if !set || string(value) == `""` || isBound || !hasField(prefix, f.name) {
+		if isBound || !hasField(prefix, f.name) {
 			continue
 		}
 		part := kea.Members{f.name: value}

@@ -94,7 +94,7 @@ func (*kind) Topics(mg lifecycle.Resource) []mirror.Topic {
 	}
 	out := []mirror.Topic{mirror.ConfigTopic(prefix), mirror.PrefixTopic(prefix)}
 	past := pastOf(mg)
-	if past.Subnet.ID != 0 {
+	if past.HadSubnet() {
 		out = append(out, mirror.SubnetIDTopic(past.Subnet.ID))
 	}
 	if former := past.Subnet.Prefix; former.IsValid() && former != prefix {

@@ -34,11 +34,8 @@ func pastOf(mg lifecycle.Resource) (out past) {
 		Blocked:      out.obstacle != decide.NoObstacle,
 		Denied:       out.obstacle == decide.NoAccess,
 	}
-	// Replicated is Unknown while the subnet is blocked or belongs to another resource.
-	mayManage := out.common.Existed && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown
-	onlyObserved := !last.Marked && (lifecycle.ObserveOnly(mg) || lifecycle.SpecChanged(mg))
 	out.Past = decide.Past{
-		Managed:       mayManage && !onlyObserved,
+		Managed:       out.common.Existed && wasManaged(mg, last),
 		History:       lifecycle.HistoryOf(mg, out.common),
 		Subnet:        kea.Subnet{ID: convert.SubnetID(last.SubnetID), SharedNetwork: last.SharedNetworkName},
 		Config:        SubnetFromStatus(last),
@@ -55,6 +52,20 @@ func pastOf(mg lifecycle.Resource) (out past) {
 		}
 	}
 	return out
+}
+
+// wasManaged reports whether the resource managed the subnet in its status, rather than only observing it.
+func wasManaged(mg lifecycle.Resource, last Status) bool {
+	// Replicated is Unknown while the subnet is blocked or belongs to another resource.
+	if mg.GetCondition(v1alpha1.TypeReplicated).Status == corev1.ConditionUnknown {
+		return false
+	}
+	if last.Marked {
+		return true
+	}
+	// Before a change of the spec, the management policies may have allowed only Observe.
+	onlyObserved := lifecycle.ObserveOnly(mg) || lifecycle.SpecChanged(mg)
+	return !onlyObserved
 }
 
 // lastOpaque returns the options in a status whose content Kea does not return.

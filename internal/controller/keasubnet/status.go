@@ -82,7 +82,8 @@ func ready(p decide.Plan) xpv2.Condition {
 
 // replicated returns the condition that reports whether the subnet is up to date on every server.
 func replicated(p decide.Plan) xpv2.Condition {
-	if p.State != decide.Served && p.State != decide.Pending || p.Foreign {
+	blocked := p.State != decide.Served && p.State != decide.Pending
+	if blocked || p.Foreign {
 		return lifecycle.NotReplicated()
 	}
 	var missing []string
@@ -115,7 +116,8 @@ func setWarnings(mg lifecycle.Resource, p decide.Plan) {
 	var reason xpv2.ConditionReason
 	var messages []string
 	// The warnings about another owner's subnet would disclose its settings.
-	if p.State != decide.OwnedByAnother && p.State != decide.NotAllowed && len(p.Warnings) > 0 {
+	mayDisclose := p.State != decide.OwnedByAnother && p.State != decide.NotAllowed
+	if mayDisclose && len(p.Warnings) > 0 {
 		reason = xpv2.ConditionReason(p.Warnings[0].Reason)
 		for _, w := range p.Warnings {
 			messages = append(messages, w.Message)

@@ -32,9 +32,9 @@ func newExecutor(set *servers.Set, desired decide.Desired) *executor {
 // topic enqueues the resources that manage the subnet.
 func (e *executor) topic() mirror.Topic { return mirror.ConfigTopic(e.desired.Prefix) }
 
-// plan reads the servers and decides. fresh is passed to views.
-func (e *executor) plan(ctx context.Context, fresh bool) ([]decide.View, decide.Plan, error) {
-	views, err := e.views(ctx, fresh)
+// plan reads the servers and decides.
+func (e *executor) plan(ctx context.Context, source listSource) ([]decide.View, decide.Plan, error) {
+	views, err := e.views(ctx, source)
 	if err != nil {
 		return nil, decide.Plan{}, err
 	}
@@ -50,7 +50,7 @@ func (e *executor) plan(ctx context.Context, fresh bool) ([]decide.View, decide.
 // Observe returns the state of a desired subnet. It returns an error if no server is available.
 func Observe(ctx context.Context, set *servers.Set, desired decide.Desired) (decide.Plan, error) {
 	e := newExecutor(set, desired)
-	views, p, err := e.plan(ctx, false)
+	views, p, err := e.plan(ctx, fromMirror)
 	if err == nil {
 		e.keep(views, p)
 	}
@@ -80,7 +80,8 @@ func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (resul
 	defer func() { e.notify() }()
 	err = changeSubnets(set, func() (err error) {
 		for range attempts {
-			if result, err = e.ensure(ctx); !isInvalid(err) {
+			result, err = e.ensure(ctx)
+			if !isInvalid(err) {
 				break
 			}
 		}
@@ -91,7 +92,7 @@ func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (resul
 
 // ensure makes one plan and executes it.
 func (e *executor) ensure(ctx context.Context) (result Result, _ error) {
-	_, p, err := e.plan(ctx, true)
+	_, p, err := e.plan(ctx, fromKea)
 	if err != nil {
 		return result, err
 	}
@@ -100,7 +101,8 @@ func (e *executor) ensure(ctx context.Context) (result Result, _ error) {
 	e.logChange(op, changed)
 	e.logChange(servers.OperationRollBack, reverted)
 	// A write without a response may have set the marker, and a later reconcile cannot tell that it is new.
-	result.Adopted = op == servers.OperationAdopt && (len(changed) > len(reverted) || servers.IsUnavailable(err))
+	mayHaveSetMarker := len(changed) > len(reverted) || servers.IsUnavailable(err)
+	result.Adopted = op == servers.OperationAdopt && mayHaveSetMarker
 	if result.Adopted {
 		for _, s := range e.set.All() {
 			if step, found := decide.NetStep(p.Steps, s.Name); found {
@@ -143,7 +145,7 @@ func (e *executor) execute(ctx context.Context, steps []decide.Step) (changed, r
 		if kept, ok := keptSubnet(s, step.Want.ID); ok && step.Old != nil && decide.Same(*step.Old, kept.Config) {
 			steps[i].Old = &kept.Config // A revert needs the content of opaque options.
 		}
-		cause := e.take(ctx, s, step)
+		cause := e.executeStep(ctx, s, step)
 		if cause == nil {
 			changed = append(changed, s.Name)
 			continue
@@ -181,11 +183,12 @@ func (e *executor) server(name string) *servers.Server {
 	return nil
 }
 
-// take executes one step.
-func (e *executor) take(ctx context.Context, s *servers.Server, step decide.Step) (err error) {
-	opens := (step.Old == nil || decide.IsClosed(*step.Old)) && !decide.IsClosed(step.Want)
-	if opens && e.desired.Past.Subnet.ID != 0 {
-		err = restoreWithLeases(ctx, s, []managedSubnet{{step.Want, step.To}}, true, func(subnets []managedSubnet) error {
+// executeStep writes one step to a server, and records the result.
+func (e *executor) executeStep(ctx context.Context, s *servers.Server, step decide.Step) (err error) {
+	wasOpen := step.Old != nil && !decide.IsClosed(*step.Old)
+	opens := !wasOpen && !decide.IsClosed(step.Want)
+	if opens && e.desired.Past.HadSubnet() {
+		err = restoreWithLeases(ctx, s, []managedSubnet{{step.Want, step.To}}, insideExclusively, func(subnets []managedSubnet) error {
 			return e.writeStep(ctx, s, step, subnets[0].Config)
 		})
 	} else {
@@ -199,7 +202,11 @@ func (e *executor) take(ctx context.Context, s *servers.Server, step decide.Step
 
 // writeStep writes a form of the step's subnet, and moves the subnet to the step's shared network.
 func (e *executor) writeStep(ctx context.Context, s *servers.Server, step decide.Step, config kea.SubnetConfig) error {
-	if err := e.write(ctx, s, step.Old != nil, config); err != nil {
+	write := e.update
+	if step.Old == nil {
+		write = e.add
+	}
+	if err := write(ctx, s, config); err != nil {
 		return err
 	}
 	if step.From != step.To && step.From != "" {
@@ -215,30 +222,42 @@ func (e *executor) writeStep(ctx context.Context, s *servers.Server, step decide
 	return nil
 }
 
-// write adds or replaces a subnet. While its lease database is unavailable, Kea executes the
-// command but reports a failure, so write reads the subnet back after an error.
-func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, want kea.SubnetConfig) error {
-	write := s.Client().AddSubnet
-	if replaces {
-		write = s.Client().UpdateSubnet
-	}
-	err := write(ctx, want)
+// add adds a subnet. While its lease database is unavailable, Kea executes the command but reports a
+// failure, so add reads the subnet back after an error.
+func (e *executor) add(ctx context.Context, s *servers.Server, want kea.SubnetConfig) error {
+	err := s.Client().AddSubnet(ctx, want)
 	if err == nil {
 		return nil
 	}
-	has, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), want.ID)
-	switch {
-	case rerr == nil && decide.Same(has, want):
+	has, readErr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), want.ID)
+	if readErr != nil {
+		return err
+	}
+	if decide.Same(has, want) {
 		return nil
-	case rerr == nil && !replaces && e.hasOwnMarker(has):
-		return e.write(ctx, s, true, want) // The server's loop has just restored the previous form.
+	}
+	if e.hasOwnMarker(has) {
+		return e.update(ctx, s, want) // The server's loop has just restored the previous form.
+	}
+	return err
+}
+
+// update replaces a subnet. Like add, it reads the subnet back after an error.
+func (e *executor) update(ctx context.Context, s *servers.Server, want kea.SubnetConfig) error {
+	err := s.Client().UpdateSubnet(ctx, want)
+	if err == nil {
+		return nil
+	}
+	has, readErr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), want.ID)
+	if readErr == nil && decide.Same(has, want) {
+		return nil
 	}
 	return err
 }
 
 // record remembers that a server has a subnet.
 func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network string) {
-	keepSubnet(s, managedSubnet{Config: has, SharedNetwork: network}, true)
+	keepWrittenSubnet(s, managedSubnet{Config: has, SharedNetwork: network})
 	e.set.Mirror.PutSubnetOwner(s.Name, has)
 	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, kea.Subnet{
 		ID:            has.ID,
@@ -249,32 +268,44 @@ func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network strin
 
 // undo reverts a step, which may have failed halfway or before it changed anything.
 func (e *executor) undo(ctx context.Context, s *servers.Server, step decide.Step) error {
-	var err error
+	revert := e.undoUpdate
 	if step.Old == nil {
-		if has, rerr := s.Client().SubnetConfig(ctx, step.Want.ID); rerr == nil && !e.hasOwnMarker(has) {
-			return nil // Kea refused the addition because someone else had just added the subnet.
-		}
-		err = e.remove(ctx, s, kea.Subnet{ID: step.Want.ID, Prefix: step.Want.Prefix.Masked()})
-	} else if err = e.write(ctx, s, true, decide.Restorable(*step.Old, e.desired)); err == nil {
-		if step.From != step.To {
-			if step.To != "" {
-				_ = s.Client().RemoveFromSharedNetwork(ctx, step.To, step.Want.ID) // The subnet may not have joined yet.
-			}
-			if step.From != "" {
-				_ = s.Client().AddToSharedNetwork(ctx, step.From, step.Want.ID) // The subnet may not have left yet.
-			}
-		}
-		e.record(s, decide.Restorable(*step.Old, e.desired), step.From)
+		revert = e.undoAdd
 	}
-	if err != nil {
+	if err := revert(ctx, s, step); err != nil {
 		return fmt.Errorf("cannot revert server %s: %w", s.Name, err)
 	}
 	return nil
 }
 
+func (e *executor) undoAdd(ctx context.Context, s *servers.Server, step decide.Step) error {
+	has, err := s.Client().SubnetConfig(ctx, step.Want.ID)
+	if err == nil && !e.hasOwnMarker(has) {
+		return nil // Kea refused the addition because someone else had just added the subnet.
+	}
+	return e.remove(ctx, s, kea.Subnet{ID: step.Want.ID, Prefix: step.Want.Prefix.Masked()})
+}
+
+func (e *executor) undoUpdate(ctx context.Context, s *servers.Server, step decide.Step) error {
+	previous := decide.Restorable(*step.Old, e.desired)
+	if err := e.update(ctx, s, previous); err != nil {
+		return err
+	}
+	if step.From != step.To {
+		if step.To != "" {
+			_ = s.Client().RemoveFromSharedNetwork(ctx, step.To, step.Want.ID) // The subnet may not have joined yet.
+		}
+		if step.From != "" {
+			_ = s.Client().AddToSharedNetwork(ctx, step.From, step.Want.ID) // The subnet may not have left yet.
+		}
+	}
+	e.record(s, previous, step.From)
+	return nil
+}
+
 // remove deletes a subnet from a server.
 func (e *executor) remove(ctx context.Context, s *servers.Server, sub kea.Subnet) error {
-	forgetSubnet(s, sub.ID, true)
+	forgetDeletedSubnet(s, sub.ID)
 	err := s.Client().DeleteSubnet(ctx, sub.ID)
 	if err != nil && !errors.Is(err, kea.ErrNotFound) {
 		if _, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), sub.ID); !errors.Is(rerr, kea.ErrNotFound) {

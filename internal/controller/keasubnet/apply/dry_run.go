@@ -19,7 +19,7 @@ import (
 
 // simulate is ensure for a dry run. It assumes that Kea accepts every step unchanged.
 func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool, _ error) {
-	_, p, err := e.plan(ctx, false)
+	_, p, err := e.plan(ctx, fromMirror)
 	if err != nil {
 		return false, err
 	}

@@ -25,7 +25,7 @@ func (e *executor) keep(views []decide.View, p decide.Plan) {
 		case on.State == decide.ServerServed, on.State == decide.ServerUnknown && p.State == decide.Served:
 			// An unavailable server gets the subnet as soon as it returns, because its partner may be
 			// serving the subnet by then.
-			keepSubnet(s, managedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork}, false)
+			keepSubnet(s, managedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork})
 		case v.Config != nil && e.isOwn(*v.Config):
 			own, _ := decide.Find(v.Subnets, e.desired)
 			e.keepObserved(s, *v.Config, own.SharedNetwork)
@@ -37,11 +37,12 @@ func (e *executor) keep(views []decide.View, p decide.Plan) {
 // covers a subnet whose change or deletion has been blocked since the provider started.
 func (e *executor) keepObserved(s *servers.Server, observed kea.SubnetConfig, network string) {
 	if _, kept := keptSubnet(s, observed.ID); !kept {
-		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, e.desired.Past.History.Managed(observed.UserContext, e.owner))
+		managed := e.desired.Past.History.Managed(observed.UserContext, e.owner)
+		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, managed)
 		if slices.Contains(e.desired.Past.Inherited, decide.FieldRelay) {
 			observed.RelayAddresses = nil
 		}
-		keepSubnet(s, managedSubnet{Config: decide.Restorable(observed, e.desired), SharedNetwork: network}, false)
+		keepSubnet(s, managedSubnet{Config: decide.Restorable(observed, e.desired), SharedNetwork: network})
 	}
 }
 
@@ -56,7 +57,7 @@ func (e *executor) forget(id uint32) {
 	for _, s := range e.set.All() {
 		kept, _ := keptSubnet(s, id)
 		if owner, _ := ownership.MarkOf(kept.Config.UserContext); owner.Resource == e.desired.Resource {
-			forgetSubnet(s, id, false)
+			forgetSubnet(s, id)
 		}
 	}
 }

@@ -15,6 +15,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
+// Values for the parameter locked of restoreWithLeases.
+const (
+	insideExclusively  = true
+	outsideExclusively = false
+)
+
 // restoreWithLeases calls add to put lost subnets on a server, and fetches their leases from the
 // server's partners. Where subnets have an ha-server-name, a returning server fetches only the leases
 // of the subnets that it has at that moment (lease_sync_filter.cc in Kea's source), and would give the
@@ -36,8 +42,11 @@ func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSub
 		}
 	}
 	err := add(added)
-	if servers.IsUnavailable(err) || err != nil && len(closed) == 0 {
+	if servers.IsUnavailable(err) {
 		return err
+	}
+	if err != nil && len(closed) == 0 {
+		return err // No closed subnet is left to open.
 	}
 	// The server may have left the waiting state while the subnets were added.
 	partners := slices.Compact(slices.Sorted(maps.Values(partnersToSync(ctx, s, lost))))
@@ -52,7 +61,9 @@ func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSub
 func syncAndOpen(ctx context.Context, s *servers.Server, partners []string, lost []managedSubnet, closed map[uint32]string) (err error) {
 	for _, partner := range partners {
 		if syncErr := s.Client().SyncLeases(ctx, partner); syncErr != nil {
-			withRestorer(s, func(r *restorer) { r.syncUnanswered = r.syncUnanswered || servers.IsUnavailable(syncErr) })
+			if servers.IsUnavailable(syncErr) {
+				withRestorer(s, func(r *restorer) { r.syncUnanswered = true })
+			}
 			s.Log("Cannot fetch the leases of restored subnets, so Kea may lease an address twice: send ha-sync to the server",
 				"partner", partner, "reason", kea.Printable(syncErr.Error(), kea.MaxMessage))
 		}
@@ -99,8 +110,9 @@ func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSub
 	}
 	partners := map[uint32]string{}
 	for _, r := range relationships {
+		partnerAnswers := r.PeerName != "" && !r.PeerInterrupted && r.State != "partner-down"
 		// A waiting server has yet to synchronize by itself.
-		if r.PeerName == "" || r.PeerInterrupted || r.State == "waiting" || r.State == "partner-down" {
+		if !partnerAnswers || r.State == "waiting" {
 			continue
 		}
 		for id, name := range names {

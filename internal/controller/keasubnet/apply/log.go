@@ -21,7 +21,7 @@ func (e *executor) operation(steps []decide.Step) servers.Operation {
 	for _, step := range steps {
 		if step.Old == nil {
 			op = servers.OperationCreate
-			if e.desired.Past.Subnet.ID != 0 {
+			if e.desired.Past.HadSubnet() {
 				op = servers.OperationRestore
 			}
 			continue

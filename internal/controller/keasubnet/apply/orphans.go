@@ -47,7 +47,11 @@ func Orphans(ctx context.Context, set *servers.Set, exists func(resource string,
 		}
 		for _, sub := range set.Mirror.Subnets(s.Name) {
 			o, orphaned, known, err := lastKnown(sub)
-			if err == nil && (orphaned || !known) && s.CheckAnswers() == nil {
+			if err != nil {
+				return out, err
+			}
+			needsRead := orphaned || !known
+			if needsRead && s.CheckAnswers() == nil {
 				config, readErr := s.Client().SubnetConfig(ctx, sub.ID)
 				if errors.Is(readErr, kea.ErrNotFound) {
 					continue
@@ -57,9 +61,9 @@ func Orphans(ctx context.Context, set *servers.Set, exists func(resource string,
 				}
 				set.Mirror.PutSubnetOwner(s.Name, config)
 				o, orphaned, _, err = lastKnown(sub)
-			}
-			if err != nil {
-				return out, err
+				if err != nil {
+					return out, err
+				}
 			}
 			if orphaned {
 				out = append(out, o)

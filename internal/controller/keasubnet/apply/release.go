@@ -58,14 +58,14 @@ func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confi
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
 	return changeSubnets(set, func() error {
-		own, lost, sharing, err := e.owned(ctx)
+		own, lost, shareLoad, err := e.owned(ctx)
 		if err != nil || len(own)+len(lost) == 0 {
 			return err
 		}
 		held := e.heldIn(slices.Concat(own, lost))
 		if err := e.checkEmpty(ctx, own, lost, held, confirmed); err != nil {
-			for _, o := range own {
-				if !desired.NoCreate {
+			if !desired.NoCreate {
+				for _, o := range own {
 					e.keepObserved(o.server, o.config, o.subnet.SharedNetwork)
 				}
 			}
@@ -85,12 +85,13 @@ func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confi
 			return err
 		}
 		for _, o := range lost {
-			forgetSubnet(o.server, o.subnet.ID, true)
+			forgetDeletedSubnet(o.server, o.subnet.ID)
 		}
-		if sharing && len(own) > 0 {
+		if shareLoad && len(own) > 0 {
 			// Both peers serve clients, and a peer without the subnet would reject its partner's leases.
 			for _, o := range own[:len(own)-1] {
-				if err := e.write(ctx, o.server, true, decide.Restorable(decide.Closed(o.config, e.owner), desired)); err != nil {
+				closed := decide.Restorable(decide.Closed(o.config, e.owner), desired)
+				if err := e.update(ctx, o.server, closed); err != nil {
 					return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 				}
 			}
@@ -125,7 +126,8 @@ func (e *executor) deleteHeld(ctx context.Context, held []mirror.Held) ([]mirror
 		if s == nil {
 			continue // The server has just been removed from the provider configuration.
 		}
-		if err := s.Client().DeleteReservation(ctx, h.Store.Place, h.SubnetID, h.Identifier); err != nil && !errors.Is(err, kea.ErrNotFound) {
+		err := s.Client().DeleteReservation(ctx, h.Store.Place, h.SubnetID, h.Identifier)
+		if err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return held[:i], fmt.Errorf("cannot delete the held reservation of %s from server %s: %w", h.Identifier, h.Server, err)
 		}
 	}
@@ -143,8 +145,8 @@ type ownedSubnet struct {
 // whether the servers are load-balancing peers. lost lists the servers that have restarted and are
 // about to restore the subnet. A subnet is deleted from all servers together, so an unavailable
 // server causes an error unless it is abandoned.
-func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing bool, err error) {
-	views, err := e.views(ctx, true)
+func (e *executor) owned(ctx context.Context) (own, lost []ownedSubnet, shareLoad bool, err error) {
+	views, err := e.views(ctx, fromKea)
 	if servers.IsUnavailable(err) {
 		var awaited []string
 		for _, s := range e.set.All() {
@@ -163,13 +165,16 @@ func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing 
 	id := decide.ID(views, e.desired)
 	for _, v := range decide.InOrder(views, e.desired) {
 		s := e.server(v.Server)
-		if s == nil || v.Unavailable != nil && slices.Contains(e.desired.Abandon, v.Server) {
-			continue // The server is abandoned, or has just been removed from the provider configuration.
+		if s == nil {
+			continue // The server has just been removed from the provider configuration.
 		}
-		own, found := decide.Find(v.Subnets, e.desired)
 		if v.Unavailable != nil {
+			if slices.Contains(e.desired.Abandon, v.Server) {
+				continue
+			}
 			return nil, nil, false, waitingFor([]string{v.Server}, v.Unavailable)
 		}
+		subnet, found := decide.Find(v.Subnets, e.desired)
 		if !found || v.Config == nil {
 			if kept, ok := keptSubnet(s, id); ok && e.isOwn(kept.Config) {
 				lost = append(lost, ownedSubnet{s, kea.Subnet{
@@ -181,10 +186,10 @@ func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing 
 			continue
 		}
 		if e.isOwn(*v.Config) {
-			out = append(out, ownedSubnet{s, own, *v.Config})
+			own = append(own, ownedSubnet{s, subnet, *v.Config})
 		}
 	}
-	return out, lost, decide.ShareLoad(views, e.desired), nil
+	return own, lost, decide.ShareLoad(views, e.desired), nil
 }
 
 // hasOwnMarker reports whether a subnet carries the marker of the resource or of a predecessor.
@@ -195,9 +200,15 @@ func (e *executor) hasOwnMarker(s kea.SubnetConfig) bool {
 // isOwn reports whether a subnet belongs to the resource. An unmarked subnet does if the resource
 // held it at the last observation and may still use the prefix.
 func (e *executor) isOwn(s kea.SubnetConfig) bool {
-	_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
-	verdict := e.desired.Verdict(e.owner, s)
-	return verdict == ownership.Own || verdict == ownership.Unowned && e.desired.Past.Managed && allowed
+	switch e.desired.Verdict(e.owner, s) {
+	case ownership.Own:
+		return true
+	case ownership.Unowned:
+		_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
+		return e.desired.Past.Managed && allowed
+	default:
+		return false
+	}
 }
 
 // waitingFor returns the error for a deletion that waits for unavailable servers.
@@ -294,7 +305,8 @@ func contentOf(hosts []kea.Reservation, leases []kea.Lease) mirror.Content {
 // check returns an error if leftovers block the deletion. It names this cluster's KeaReservations,
 // and the devices of all other reservations.
 func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed bool) error {
-	if len(l.marked) == 0 && (confirmed || len(l.unmarked)+len(l.leased) == 0) {
+	needsConfirmation := !confirmed && len(l.unmarked)+len(l.leased) > 0
+	if len(l.marked) == 0 && !needsConfirmation {
 		return nil
 	}
 	names := map[string]bool{}

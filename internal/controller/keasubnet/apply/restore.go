@@ -79,7 +79,7 @@ func changeSubnets(set *servers.Set, change func() error) error {
 		err := change()
 		for _, s := range set.All() {
 			withRestorer(s, func(r *restorer) {
-				// A save may have run between forgetSubnet and a slow subnet4-del.
+				// A save may have run between forgetDeletedSubnet and a slow subnet4-del.
 				for id, owner := range r.deleting {
 					s.MarkUnsaved(kea.TargetMemory, unsavedKey(id), &owner)
 				}
@@ -90,24 +90,35 @@ func changeSubnets(set *servers.Set, change func() error) error {
 	})
 }
 
-// keepSubnet records a subnet to restore. written means that it was just sent to Kea.
-func keepSubnet(s *servers.Server, m managedSubnet, written bool) {
+// keepSubnet records a subnet to restore.
+func keepSubnet(s *servers.Server, m managedSubnet) {
 	withRestorer(s, func(r *restorer) {
-		id := m.Config.ID
 		// The digest does not reveal that somebody moved the subnet to a different shared network.
-		before, known := r.kept[id]
+		before, known := r.kept[m.Config.ID]
 		moved := known && before.SharedNetwork != m.SharedNetwork
-		r.kept[id] = m
-		delete(r.deleted, id)
-		delete(r.deleting, id)
-		s.CancelRemoval(unsavedKey(id))
-		if written {
-			r.written[id] = true
-		}
-		if written || moved {
-			s.MarkUnsaved(kea.TargetMemory, unsavedKey(id), nil)
+		r.keep(m)
+		if moved {
+			s.MarkUnsaved(kea.TargetMemory, unsavedKey(m.Config.ID), nil)
 		}
 	})
+}
+
+// keepWrittenSubnet is keepSubnet for a subnet that was just sent to Kea.
+func keepWrittenSubnet(s *servers.Server, m managedSubnet) {
+	withRestorer(s, func(r *restorer) {
+		r.keep(m)
+		r.written[m.Config.ID] = true
+		s.MarkUnsaved(kea.TargetMemory, unsavedKey(m.Config.ID), nil)
+	})
+}
+
+// keep stores a subnet, and drops any record of its deletion. The caller holds mu.
+func (r *restorer) keep(m managedSubnet) {
+	id := m.Config.ID
+	r.kept[id] = m
+	delete(r.deleted, id)
+	delete(r.deleting, id)
+	r.server.CancelRemoval(unsavedKey(id))
 }
 
 // keptSubnet returns the subnet that is restored under an ID.
@@ -116,15 +127,20 @@ func keptSubnet(s *servers.Server, id uint32) (m managedSubnet, ok bool) {
 	return m, ok
 }
 
-// forgetSubnet stops restoring a subnet. removed means that it is being deleted from Kea.
-func forgetSubnet(s *servers.Server, id uint32, removed bool) {
+// forgetSubnet stops restoring a subnet.
+func forgetSubnet(s *servers.Server, id uint32) {
+	withRestorer(s, func(r *restorer) {
+		delete(r.kept, id)
+		delete(r.awaitingSave, id)
+	})
+}
+
+// forgetDeletedSubnet is forgetSubnet for a subnet that is being deleted from Kea.
+func forgetDeletedSubnet(s *servers.Server, id uint32) {
 	withRestorer(s, func(r *restorer) {
 		owner, known := ownership.MarkOf(r.kept[id].Config.UserContext)
 		delete(r.kept, id)
 		delete(r.awaitingSave, id)
-		if !removed {
-			return
-		}
 		if !known {
 			// The provider restarted while the resource was terminating, and never observed the subnet.
 			owner = ownership.Owner{Cluster: s.Set().Cluster}
@@ -176,22 +192,26 @@ func (r *restorer) deleteReturned(ctx context.Context, listed []kea.Subnet) ([]k
 	var remaining []kea.Subnet
 	for _, sub := range listed {
 		owner, removed := removals[unsavedKey(sub.ID)]
-		if removed {
-			c, err := r.server.Client().SubnetConfig(ctx, sub.ID)
-			if errors.Is(err, kea.ErrNotFound) {
-				continue
-			}
-			if err != nil {
-				return nil, fmt.Errorf("cannot check whether deleted subnet %s returned from Kea's configuration file: %w", sub.Prefix, err)
-			}
-			has, marked := ownership.MarkOf(c.UserContext)
-			_, wantedAgain := keptSubnet(r.server, sub.ID)
-			owner.Resource = cmp.Or(owner.Resource, has.Resource)
-			removed = marked && has == owner && !wantedAgain
-		}
 		if !removed {
 			remaining = append(remaining, sub)
-		} else if err := r.delete(ctx, sub, owner); err != nil {
+			continue
+		}
+		c, err := r.server.Client().SubnetConfig(ctx, sub.ID)
+		if errors.Is(err, kea.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, fmt.Errorf("cannot check whether deleted subnet %s returned from Kea's configuration file: %w", sub.Prefix, err)
+		}
+		inMarker, marked := ownership.MarkOf(c.UserContext)
+		owner.Resource = cmp.Or(owner.Resource, inMarker.Resource)
+		isDeletedSubnet := marked && inMarker == owner
+		_, wantedAgain := keptSubnet(r.server, sub.ID)
+		if !isDeletedSubnet || wantedAgain {
+			remaining = append(remaining, sub)
+			continue
+		}
+		if err := r.delete(ctx, sub, owner); err != nil {
 			return nil, err
 		}
 	}
@@ -237,7 +257,7 @@ func (r *restorer) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.
 		lost[i].Config = r.withoutOpaqueOptions(m.Config)
 	}
 	defer r.server.EnqueueWhenUsable(topics...)
-	err = restoreWithLeases(ctx, r.server, lost, false, func(subnets []managedSubnet) error { return r.add(ctx, subnets) })
+	err = restoreWithLeases(ctx, r.server, lost, outsideExclusively, func(subnets []managedSubnet) error { return r.add(ctx, subnets) })
 	r.markRestored(lost) // Kea may have executed a command whose answer was lost.
 	if servers.IsUnavailable(err) {
 		return nil, fmt.Errorf("cannot restore subnets: %w", err)
@@ -313,7 +333,8 @@ func (r *restorer) join(ctx context.Context, name string, members []kea.SubnetCo
 			r.server.Log("Restored a subnet outside its shared network", "address", c.Prefix.String(), "reason", conflict)
 			continue
 		}
-		if err = errors.Join(err, r.server.Client().AddToSharedNetwork(ctx, name, c.ID)); servers.IsUnavailable(err) {
+		err = errors.Join(err, r.server.Client().AddToSharedNetwork(ctx, name, c.ID))
+		if servers.IsUnavailable(err) {
 			break
 		}
 		network.Members = append(network.Members, kea.NetworkMember{

@@ -9,7 +9,7 @@ import (
 
 // KeepSubnet records a subnet to restore, as observing its resource does.
 func KeepSubnet(s *servers.Server, c kea.SubnetConfig, network string) {
-	keepSubnet(s, managedSubnet{Config: c, SharedNetwork: network}, false)
+	keepSubnet(s, managedSubnet{Config: c, SharedNetwork: network})
 }
 
 // KeptSubnet returns the subnet that is restored under an ID.

@@ -16,21 +16,28 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// views returns the view of each server. If fresh is true, it lists the subnets in Kea instead of
-// using the mirror. If no server can be reached, it returns an error, and the resource is enqueued
-// when a server returns.
-func (e *executor) views(ctx context.Context, fresh bool) ([]decide.View, error) {
+// A listSource selects where a view gets its list of subnets.
+type listSource int
+
+const (
+	fromMirror listSource = iota
+	fromKea
+)
+
+// views returns the view of each server. If no server can be reached, it returns an error, and the
+// resource is enqueued when a server returns.
+func (e *executor) views(ctx context.Context, source listSource) ([]decide.View, error) {
 	all := e.set.All()
 	views := make([]decide.View, len(all))
 	at := map[*servers.Server]*decide.View{}
 	for i, s := range all {
 		at[s] = &views[i]
 	}
-	results := servers.Each(all, func(s *servers.Server) error { return e.look(ctx, s, at[s], fresh) })
+	results := servers.Each(all, func(s *servers.Server) error { return e.readView(ctx, s, at[s], source) })
 	network := decide.SharedNetwork(views, e.desired)
 	for i, r := range results {
 		if r.Err == nil {
-			results[i].Err = e.addContext(ctx, r.Server, &views[i], network, fresh)
+			results[i].Err = e.addContext(ctx, r.Server, &views[i], network, source)
 		}
 	}
 	if err := servers.Outcome(results, e.topic()); err != nil {
@@ -40,7 +47,10 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]decide.View, error)
 	for i := range views {
 		v := &views[i]
 		// The subnet's ID on one server may belong to another subnet on this server.
-		if sub, listed := e.set.Mirror.Resolve(v.Server, kea.SubnetRef{ID: id}); listed && sub.Prefix.IsValid() && v.AllSubnets != nil && !sub.Prefix.Overlaps(e.desired.Prefix) {
+		sub, listed := e.set.Mirror.Resolve(v.Server, kea.SubnetRef{ID: id})
+		idIsUsedElsewhere := listed && sub.Prefix.IsValid() && !sub.Prefix.Overlaps(e.desired.Prefix)
+		hasOnlyOverlapping := v.AllSubnets != nil
+		if idIsUsedElsewhere && hasOnlyOverlapping {
 			v.Subnets = append(v.Subnets, sub)
 		}
 		if servers.IsUnavailable(results[i].Err) {
@@ -54,8 +64,8 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]decide.View, error)
 	return views, nil
 }
 
-// look fills the view of a server.
-func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, fresh bool) error {
+// readView fills the view of a server.
+func (e *executor) readView(ctx context.Context, s *servers.Server, v *decide.View, source listSource) error {
 	v.Server = s.Name
 	v.HA = s.HA()
 	v.HookMissing = s.Lacks(kea.HookSubnetCmds)
@@ -65,7 +75,7 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, 
 	if err := s.CheckAnswers(); err != nil || v.HookMissing {
 		return err
 	}
-	if fresh {
+	if source == fromKea {
 		listed, err := s.Client().Subnets(ctx)
 		if err != nil {
 			return fmt.Errorf("cannot list the subnets of server %s: %w", s.Name, err)
@@ -95,7 +105,7 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, 
 
 // addContext adds the subnet's current and desired shared network to a view, and a sample of the
 // other subnets if the server's configuration in the mirror is missing or may be out of date.
-func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.View, network string, fresh bool) error {
+func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.View, network string, source listSource) error {
 	if v.HookMissing {
 		return nil
 	}
@@ -103,7 +113,8 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 	v.Networks = map[string]kea.SharedNetwork{}
 	networks := []string{own.SharedNetwork, network, e.desired.Past.Subnet.SharedNetwork}
 	other := slices.IndexFunc(v.All(), func(sub kea.Subnet) bool { return sub.ID != own.ID })
-	sampled := other >= 0 && v.InOnePair() && (fresh || v.Configuration == nil)
+	configurationSuffices := source == fromMirror && v.Configuration != nil
+	sampled := other >= 0 && v.InOnePair() && !configurationSuffices
 	if sampled {
 		networks = append(networks, v.All()[other].SharedNetwork)
 	}
@@ -152,7 +163,9 @@ func describe(c mirror.Content, me ownership.Owner, desired decide.Desired) stri
 	hosts := 0
 	leases := 0
 	for _, h := range c.Hosts {
-		if !h.Marked || !desired.Grant.SameCluster(h.Owner, me) || h.Address.IsValid() && !desired.Prefix.Contains(h.Address) {
+		ofThisCluster := h.Marked && desired.Grant.SameCluster(h.Owner, me)
+		outsidePrefix := h.Address.IsValid() && !desired.Prefix.Contains(h.Address)
+		if !ofThisCluster || outsidePrefix {
 			hosts++
 		}
 	}

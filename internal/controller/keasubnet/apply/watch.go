@@ -105,9 +105,14 @@ func (w *watch) update(c *kea.Configuration) (changed []mirror.Topic) {
 func (r *restorer) NeedsSave() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	first := !r.server.HasSaved()
+	neverSaved := !r.server.HasSaved()
 	for id, digest := range r.current {
-		if _, kept := r.kept[id]; first && (kept || digest.Marked) || kept && !r.isInFile(id) {
+		_, kept := r.kept[id]
+		mayBeManaged := kept || digest.Marked
+		if neverSaved && mayBeManaged {
+			return true
+		}
+		if kept && !r.isInFile(id) {
 			return true
 		}
 	}

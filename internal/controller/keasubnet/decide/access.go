@@ -87,11 +87,21 @@ func (s *situation) name(other kea.Subnet) string {
 func (s *situation) isForeignRelay(v *View, relay netip.Addr) bool {
 	outside := s.isForeign(netip.PrefixFrom(relay, relay.BitLen()))
 	contains := func(p netip.Prefix) bool { return p.Contains(relay) }
-	if outside && (v.Configuration == nil || slices.ContainsFunc(s.desired.Grant.Others, contains)) {
+	if outside && v.Configuration == nil {
+		return true
+	}
+	if outside && slices.ContainsFunc(s.desired.Grant.Others, contains) {
 		return true
 	}
 	return slices.ContainsFunc(v.All(), func(other kea.Subnet) bool {
-		listed := v.Configuration != nil && slices.Contains(v.Configuration.Selectors[other.ID].Relays, relay)
-		return other.ID != s.id && (listed || contains(other.Prefix) && !contains(s.desired.Prefix)) && s.isForeign(other.Prefix)
+		if other.ID == s.id {
+			return false
+		}
+		listsRelay := v.Configuration != nil && slices.Contains(v.Configuration.Selectors[other.ID].Relays, relay)
+		selectedByAddress := contains(other.Prefix) && !contains(s.desired.Prefix)
+		if !listsRelay && !selectedByAddress {
+			return false
+		}
+		return s.isForeign(other.Prefix)
 	})
 }

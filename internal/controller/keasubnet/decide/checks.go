@@ -55,13 +55,16 @@ func (s *situation) before(v *View) (config kea.SubnetConfig, network string, ex
 	if v.Config != nil {
 		return *v.Config, v.network(s.desired), true
 	}
-	return s.desired.Past.Config, s.desired.Past.Subnet.SharedNetwork, s.desired.Past.Subnet.ID != 0
+	return s.desired.Past.Config, s.desired.Past.Subnet.SharedNetwork, s.desired.Past.HadSubnet()
 }
 
 // source returns the server whose configuration of the subnet is the basis for the given server.
 func (s *situation) source(v *View) *View {
-	if i := slices.IndexFunc(s.available, func(o *View) bool { return o.Config != nil }); v.Config == nil && i >= 0 {
-		return s.available[i]
+	if v.Config != nil {
+		return v
+	}
+	if first := s.firstWithSubnet(); first != nil {
+		return first
 	}
 	return v
 }
@@ -123,7 +126,8 @@ func checkPrefixPools(s *situation) *finding {
 		before, _, _ := s.before(v)
 		for _, id := range slices.Sorted(maps.Keys(v.Configuration.PrefixPools)) {
 			for _, pool := range v.Configuration.PrefixPools[id] {
-				if id == s.id || !pool.Overlaps(s.desired.Prefix) || pool.Overlaps(before.Prefix) {
+				isNewOverlap := pool.Overlaps(s.desired.Prefix) && !pool.Overlaps(before.Prefix)
+				if id == s.id || !isNewOverlap {
 					continue
 				}
 				if i := slices.IndexFunc(v.All(), func(other kea.Subnet) bool { return other.ID == id }); i >= 0 {
@@ -144,9 +148,13 @@ func (s *situation) overlaps() []netip.Prefix {
 	exists := false
 	for _, v := range s.views {
 		own, found := Find(v.Subnets, s.desired)
-		exists = exists || found
+		if !found {
+			continue
+		}
+		exists = true
 		for _, other := range v.Subnets {
-			if found && other.Prefix != own.Prefix && other.Prefix != s.desired.Prefix && other.Prefix.Overlaps(own.Prefix) {
+			hasSamePrefix := other.Prefix == own.Prefix || other.Prefix == s.desired.Prefix
+			if !hasSamePrefix && other.Prefix.Overlaps(own.Prefix) {
 				out = append(out, other.Prefix)
 			}
 		}

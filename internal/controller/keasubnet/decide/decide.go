@@ -91,7 +91,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 			s.available = append(s.available, &views[i])
 		}
 	}
-	p := Plan{State: Served, ID: s.id, Serves: !slices.ContainsFunc(views, s.lacksIt)}
+	p := Plan{State: Served, ID: s.id, Serves: !slices.ContainsFunc(views, s.lacksSubnet)}
 	if f := checkAllowed(s); f != nil {
 		return Plan{State: f.state, Message: f.message, Retained: desired.Past.History.Retained}
 	}
@@ -100,8 +100,8 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		p.Observed = v.Config
 		template = Reopened(*v.Config)
 		p.Inherited = s.inherited(v)
-		marked, _ := ownership.MarkOf(v.Config.UserContext)
-		p.Marked = desired.Grant.IsOwn(marked, owner)
+		inMarker, _ := ownership.MarkOf(v.Config.UserContext)
+		p.Marked = desired.Grant.IsOwn(inMarker, owner)
 	}
 	p.Foreign = s.foreign() != nil
 	p.LostOptions = s.lostOptions()
@@ -116,17 +116,20 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	division := s.division(template, peers)
 	s.wants = map[string]kea.SubnetConfig{}
 	restored := map[string]kea.SubnetConfig{}
-	lost := []string(nil)
+	var erasedOptions []string
 	for _, v := range inOrder(pointers(views), haServer) {
 		base := template
 		if v.Config != nil {
 			base = Reopened(*v.Config)
 		}
 		want := merged(base, s.id, desired, owner, division)
-		if parts := division.divided(want.Pools); v.Config == nil || s.peerGets(parts, peers, haServer) {
+		parts := division.divided(want.Pools)
+		if v.Config == nil || s.peerGets(parts, peers, haServer) {
 			want.Pools = parts
 		}
-		want, restorable := s.inherit(v, s.alignHAName(v, s.withLosses(v, want)))
+		want = s.withLosses(v, want)
+		want = s.alignHAName(v, want)
+		want, restorable := s.inherit(v, want)
 		if s.inheritsRelays(v) {
 			restorable.RelayAddresses = nil
 		}
@@ -138,7 +141,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		if step, needed := stepOf(v, want, desired, p.SharedNetwork); needed && v.Unavailable == nil {
 			p.Steps = append(p.Steps, step)
 			for _, o := range opaque(want, desired) {
-				lost = append(lost, kea.OptionName(o))
+				erasedOptions = append(erasedOptions, kea.OptionName(o))
 			}
 		}
 	}
@@ -157,16 +160,18 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	f := s.check()
 	partner := missingPartner(s.available, haServer)
+	mayBeMissingOnPartner := partner != "" && !p.Serves
 	switch {
-	case f != nil:
-	case len(p.Steps) == 0 && (partner == "" || p.Serves):
+	case f != nil: // The finding of a check takes precedence.
+	case len(p.Steps) == 0 && !mayBeMissingOnPartner:
 		return p
 	case desired.ObserveOnly:
 		p.State = Pending // Nothing will be written, so the obstacles to a write do not matter.
 		return p
-	case len(lost) > 0:
-		slices.Sort(lost)
-		f = &finding{OpaqueOption, fmt.Sprintf("Kea does not return the content of %s", strings.Join(slices.Compact(lost), ", "))}
+	case len(erasedOptions) > 0:
+		slices.Sort(erasedOptions)
+		names := strings.Join(slices.Compact(erasedOptions), ", ")
+		f = &finding{OpaqueOption, fmt.Sprintf("Kea does not return the content of %s", names)}
 	case partner != "":
 		f = s.awaiting(partner)
 	default:
@@ -194,8 +199,8 @@ func (s *situation) firstWithSubnet() *View {
 
 func hasClosed(v *View) bool { return v.Config != nil && IsClosed(*v.Config) }
 
-// lacksIt reports whether a server did not have the subnet when it was last read.
-func (s *situation) lacksIt(v View) bool {
+// lacksSubnet reports whether a server did not have the subnet when it was last read.
+func (s *situation) lacksSubnet(v View) bool {
 	_, found := Find(v.Subnets, s.desired)
 	return !found
 }
@@ -205,7 +210,10 @@ func (s *situation) lacksIt(v View) bool {
 func (s *situation) peerGets(parts []kea.PoolConfig, peers []string, haServer string) bool {
 	return slices.ContainsFunc(s.available, func(v *View) bool {
 		r, _ := v.relation(haServer)
-		return slices.Contains(peers, r.ServerName) && (v.Config == nil || slices.EqualFunc(v.Config.Pools, parts, sameRangeAndClasses))
+		if !slices.Contains(peers, r.ServerName) {
+			return false
+		}
+		return v.Config == nil || slices.EqualFunc(v.Config.Pools, parts, sameRangeAndClasses)
 	})
 }
 
@@ -228,7 +236,11 @@ func stepOf(v *View, want kea.SubnetConfig, desired Desired, network string) (St
 	if desired.SharedNetwork != nil || v.Config == nil {
 		step.To = network
 	}
-	return step, v.Config == nil || step.From != step.To || len(differences(*v.Config, want)) > 0
+	if v.Config == nil {
+		return step, true
+	}
+	movesSubnet := step.From != step.To
+	return step, movesSubnet || len(differences(*v.Config, want)) > 0
 }
 
 // serverPlanOf returns the state of the subnet on a server.

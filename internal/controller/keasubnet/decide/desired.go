@@ -78,6 +78,9 @@ type Past struct {
 	Marked      bool
 }
 
+// HadSubnet reports whether the resource has ever observed its subnet in Kea.
+func (p Past) HadSubnet() bool { return p.Subnet.ID != 0 }
+
 // Cause identifies the resource as the cause of a change in Kea, so that the change does not enqueue it.
 func (desired Desired) Cause() string { return KindOf(desired.Prefix) + " " + desired.Resource }
 
@@ -112,8 +115,11 @@ func Find(subnets []kea.Subnet, desired Desired) (kea.Subnet, bool) {
 		if s.Prefix == desired.Prefix {
 			return s, true
 		}
-		isPart := s.Prefix.Bits() > desired.Prefix.Bits()
-		if s.ID == desired.Past.Subnet.ID && (isPart || s.Prefix == desired.Past.Subnet.Prefix) && desired.Prefix.Overlaps(s.Prefix) {
+		if s.ID != desired.Past.Subnet.ID || !desired.Prefix.Overlaps(s.Prefix) {
+			continue
+		}
+		isNarrower := s.Prefix.Bits() > desired.Prefix.Bits()
+		if isNarrower || s.Prefix == desired.Past.Subnet.Prefix {
 			former = s
 		}
 	}
@@ -130,7 +136,7 @@ func ID(views []View, desired Desired) uint32 {
 	switch {
 	case desired.ID != 0:
 		return desired.ID
-	case desired.Past.Subnet.ID != 0:
+	case desired.Past.HadSubnet():
 		return desired.Past.Subnet.ID
 	default:
 		return IDOf(desired.Prefix)

@@ -80,7 +80,8 @@ func poolDifferences(observed, want []kea.PoolConfig) (out []kea.Difference) {
 		}
 		before.Range = p.Range
 		prefix := "pool " + p.Range.String() + " "
-		out = slices.Concat(out, memberDifferences(prefix, before.Members(), p.Members()), optionDifferences(prefix, before.OptionData, p.OptionData))
+		out = append(out, memberDifferences(prefix, before.Members(), p.Members())...)
+		out = append(out, optionDifferences(prefix, before.OptionData, p.OptionData)...)
 	}
 	for _, p := range removed {
 		out = append(out, kea.Difference{Field: "pool", Observed: p.Range.String()})
@@ -101,7 +102,12 @@ func memberDifferences(prefix string, observed, want kea.Members) (out []kea.Dif
 	names := slices.AppendSeq(slices.Collect(maps.Keys(observed)), maps.Keys(want))
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		if from, to := memberText(observed[name]), memberText(want[name]); from != to && name != fieldPools && name != "option-data" {
+		if name == fieldPools || name == "option-data" {
+			continue
+		}
+		from := memberText(observed[name])
+		to := memberText(want[name])
+		if from != to {
 			out = append(out, kea.Difference{Field: prefix + name, Observed: from, Want: to})
 		}
 	}

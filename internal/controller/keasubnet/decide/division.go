@@ -135,7 +135,11 @@ func dividingClasses(observed, want []kea.PoolConfig) (out []string) {
 		}
 		for _, b := range shares {
 			isBoundary := a.class != b.class && a.Last.Next() == b.First
-			if isBoundary && (!isListed(a) || !isListed(b)) {
+			if !isBoundary {
+				continue
+			}
+			dividedByHand := isListed(a) && isListed(b)
+			if !dividedByHand {
 				out = union(out, []string{a.class, b.class})
 			}
 		}

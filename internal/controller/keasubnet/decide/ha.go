@@ -44,7 +44,7 @@ func (v *View) HAName(c kea.SubnetConfig, network string) string {
 
 // knows reports whether a name belongs to one of the server's relationships.
 func (v *View) knows(name string) bool {
-	return name != "" && slices.ContainsFunc(v.HA, func(r kea.HAStatus) bool { return r.ServerName == name || r.PeerName == name })
+	return name != "" && slices.ContainsFunc(v.HA, func(r kea.HAStatus) bool { return hasMember(r, name) })
 }
 
 // InOnePair reports whether the server has exactly one relationship, and a partner in it. Such a
@@ -59,20 +59,22 @@ func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
 	}
 	for _, other := range v.All() {
 		otherName := v.Sample.HAServerName
-		known := other.ID == v.Sample.ID
-		if !known && v.Configuration != nil {
+		isSample := other.ID == v.Sample.ID
+		known := isSample
+		if !isSample && v.Configuration != nil {
 			var policy kea.SubnetPolicy
 			policy, known = v.Configuration.Subnets[other.ID]
 			otherName = policy.HAServerName
 		}
-		switch {
-		case !known || other.ID == ownID:
-		case v.knows(otherName):
+		if !known || other.ID == ownID {
+			continue
+		}
+		if v.knows(otherName) {
 			name = cmp.Or(name, otherName)
-		default:
+		} else {
 			unnamed = true
 		}
-		if known && other.ID != ownID && other.ID != v.Sample.ID && v.Configuration.SameHAServerNames {
+		if !isSample && v.Configuration.SameHAServerNames {
 			break // The sample is the first other subnet, and the remaining subnets add nothing.
 		}
 	}
@@ -83,9 +85,15 @@ func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
 // create a mix of subnets with and without the name. In a single pair the name has no other
 // effect. An existing mix is left as it is, and reported.
 func (s *situation) alignHAName(v *View, want kea.SubnetConfig) kea.SubnetConfig {
-	name := v.HAName(want, s.networkOn(v))
-	if !v.InOnePair() || v.Config != nil && v.knows(name) == v.knows(v.HAName(*v.Config, v.network(s.desired))) {
+	if !v.InOnePair() {
 		return want
+	}
+	name := v.HAName(want, s.networkOn(v))
+	if v.Config != nil {
+		wasNamed := v.knows(v.HAName(*v.Config, v.network(s.desired)))
+		if v.knows(name) == wasNamed {
+			return want
+		}
 	}
 	otherName, unnamed := v.otherHANames(s.id)
 	want.UserContext = maps.Clone(want.UserContext)
@@ -98,10 +106,20 @@ func (s *situation) alignHAName(v *View, want kea.SubnetConfig) kea.SubnetConfig
 	return want
 }
 
+// canUseHAName reports whether a name, which may be empty, is valid for a subnet on a server.
+func (s *situation) canUseHAName(v *View, name string) bool {
+	if len(v.HA) > 1 {
+		return v.knows(name)
+	}
+	if name == "" || !v.InOnePair() {
+		return true
+	}
+	return slices.ContainsFunc(s.views, func(other View) bool { return other.knows(name) })
+}
+
 // haNameProblem explains why Kea cannot use the name on a server, or returns "".
 func (s *situation) haNameProblem(v *View, name string) string {
-	known := slices.ContainsFunc(s.views, func(o View) bool { return o.knows(name) })
-	if len(v.HA) > 1 && v.knows(name) || len(v.HA) <= 1 && (name == "" || known || !v.InOnePair()) {
+	if s.canUseHAName(v, name) {
 		return ""
 	}
 	var names []string
@@ -130,7 +148,10 @@ func checkHAName(s *situation) *finding {
 			return &finding{Refused, problem}
 		}
 		wasNamed := existed && v.knows(v.HAName(before, formerNetwork))
-		if otherName, unnamed := v.otherHANames(s.id); v.knows(name) && !wasNamed && otherName == "" && unnamed {
+		becomesNamed := v.knows(name) && !wasNamed
+		otherName, unnamed := v.otherHANames(s.id)
+		allOthersUnnamed := otherName == "" && unnamed
+		if becomesNamed && allOthersUnnamed {
 			return &finding{Refused, fmt.Sprintf("shared network %q has an ha-server-name, but the other subnets of server %s have none, %s",
 				network, v.Server, mixAdvice)}
 		}
@@ -148,10 +169,11 @@ func (s *situation) haWarnings(v *View) []Warning {
 		return []Warning{{Reason: reasonHAServerName, IsFinding: true, Message: fmt.Sprintf(format, args...)}}
 	}
 	inSpec := haNameIn(s.desired.Want)
+	mayUseHA := func(other View) bool { return len(other.HA) > 0 || other.Unavailable != nil }
 	switch problem := s.haNameProblem(v, name); {
 	case problem != "":
 		return []Warning{{Reason: reasonHAServerName, IsFinding: true, Message: problem, Ineffective: len(v.HA) > 1}}
-	case inSpec != "" && !slices.ContainsFunc(s.views, func(o View) bool { return len(o.HA) > 0 || o.Unavailable != nil }):
+	case inSpec != "" && !slices.ContainsFunc(s.views, mayUseHA):
 		return warn("haServerName has no effect because no server uses high availability: remove the field")
 	case !v.InOnePair():
 		return nil

@@ -47,8 +47,11 @@ func (s *situation) inherited(v *View) []string {
 	parent := v.parentOf(network)
 	var names []string
 	for name, value := range values {
-		unchanged := created && value == last[name] && slices.Contains(s.desired.Past.Inherited, name)
-		if !slices.Contains(s.desired.Manages, name) && (value == parent[name] || unchanged) {
+		if slices.Contains(s.desired.Manages, name) {
+			continue
+		}
+		stillInherited := created && value == last[name] && slices.Contains(s.desired.Past.Inherited, name)
+		if value == parent[name] || stillInherited {
 			names = append(names, name)
 		}
 	}
@@ -64,10 +67,15 @@ func (s *situation) inherited(v *View) []string {
 // the network's clients, and a member does not need them. Once no server has the subnet, the network
 // may be gone or changed too, so the last observation also applies.
 func (s *situation) inheritsRelays(v *View) bool {
+	if slices.Contains(s.desired.Manages, FieldRelay) {
+		return false
+	}
 	v = s.source(v)
+	if v.Config == nil && slices.Contains(s.desired.Past.Inherited, FieldRelay) {
+		return true
+	}
 	config, network, _ := s.before(v)
-	equal := len(config.RelayAddresses) > 0 && slices.Equal(config.RelayAddresses, v.Networks[network].Selector.Relays)
-	return !slices.Contains(s.desired.Manages, FieldRelay) && (equal || v.Config == nil && slices.Contains(s.desired.Past.Inherited, FieldRelay))
+	return len(config.RelayAddresses) > 0 && slices.Equal(config.RelayAddresses, v.Networks[network].Selector.Relays)
 }
 
 // withoutOwnBounds removes the bounds of a lifetime unless the lifetime itself is listed. Kea
@@ -89,7 +97,9 @@ func (s *situation) inherit(v *View, want kea.SubnetConfig) (now, restored kea.S
 		want.UserContext = ownership.AsCreated(want.UserContext)
 	}
 	network := s.networkOn(v)
-	if _, former, _ := s.before(v); (former != network || v.Config == nil) && s.inheritsRelays(v) {
+	_, formerNetwork, _ := s.before(v)
+	isAddedOrMoved := v.Config == nil || network != formerNetwork
+	if isAddedOrMoved && s.inheritsRelays(v) {
 		want.RelayAddresses = nil
 	}
 	values := want.Defaults()
@@ -97,8 +107,11 @@ func (s *situation) inherit(v *View, want kea.SubnetConfig) (now, restored kea.S
 	names := s.inherited(v)
 	for name := range parent {
 		// A setting that the server does not return stays unset until the subnet moves.
-		changes := v.Config == nil || network != v.network(s.desired) || v.Config.Defaults()[name] != ""
-		if changes && values[name] == "" && !slices.Contains(names, name) {
+		staysUnset := !isAddedOrMoved && v.Config.Defaults()[name] == ""
+		if staysUnset {
+			continue
+		}
+		if values[name] == "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -29,7 +29,8 @@ func (s *situation) lastGoodSteps() []Step {
 	if slices.ContainsFunc(lastGoodChecks, func(check func(*situation) *finding) bool { return check(&last) != nil }) {
 		return nil
 	}
-	if steps := last.reapplySteps(s.desired.SharedNetwork != nil); len(steps) > 0 && s.refused(steps) == nil {
+	managesNetwork := s.desired.SharedNetwork != nil
+	if steps := last.reapplySteps(managesNetwork); len(steps) > 0 && s.refused(steps) == nil {
 		return steps
 	}
 	for _, config := range s.lastGoodConfigs() {
@@ -71,8 +72,11 @@ func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 			// The pools stay out of the marker, or their hand-made settings would count as managed.
 			step.Want.Pools = good.Want.Pools
 		}
-		if _, found := v.Networks[d.Past.Subnet.SharedNetwork]; managesNetwork && (found || d.Past.Subnet.SharedNetwork == "") {
-			step.To = d.Past.Subnet.SharedNetwork
+		lastNetwork := d.Past.Subnet.SharedNetwork
+		_, found := v.Networks[lastNetwork]
+		lastNetworkIsGone := lastNetwork != "" && !found
+		if managesNetwork && !lastNetworkIsGone {
+			step.To = lastNetwork
 		}
 		if step.To != step.From {
 			step.Want.RelayAddresses = good.Want.RelayAddresses
@@ -100,10 +104,14 @@ func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 			}
 		}
 		// The previous marker is lost. The fields that the spec names now are the closest match.
-		config.UserContext = ownership.WithMark(config.UserContext, s.owner, slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData)))
+		managed := slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData))
+		config.UserContext = ownership.WithMark(config.UserContext, s.owner, managed)
 		config = withLost(config, d.Past.LostOptions...)
-	} else if config = Reopened(*v.Config); d.Verdict(s.owner, config) != ownership.Own {
-		return nil // The resource has not adopted the subnet yet.
+	} else {
+		config = Reopened(*v.Config)
+		if d.Verdict(s.owner, config) != ownership.Own {
+			return nil // The resource has not adopted the subnet yet.
+		}
 	}
 	return []kea.SubnetConfig{Restorable(config, d), Restorable(config, Desired{})}
 }
@@ -113,7 +121,12 @@ func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 func (s *situation) addSteps(config kea.SubnetConfig) []Step {
 	s.network = SharedNetwork(s.views, s.desired)
 	for _, v := range s.available {
-		if _, found := v.Networks[s.network]; v.Config == nil && (!found || v.conflict(config, s.network) != "") {
+		if v.Config != nil {
+			continue
+		}
+		_, found := v.Networks[s.network]
+		canJoin := found && v.conflict(config, s.network) == ""
+		if !canJoin {
 			s.network = "" // Serving the clients outside the shared network is better than not at all.
 		}
 	}

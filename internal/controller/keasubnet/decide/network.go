@@ -70,7 +70,11 @@ func (s *situation) networkOn(v *View) string {
 func checkNetwork(s *situation) *finding {
 	for _, v := range s.available {
 		network := s.networkOn(v)
-		if _, found := v.Networks[network]; !found && network != "" && (v.Config == nil || network != v.network(s.desired)) {
+		if _, found := v.Networks[network]; found || network == "" {
+			continue
+		}
+		isMember := v.Config != nil && network == v.network(s.desired)
+		if !isMember {
 			return &finding{NetworkNotFound, fmt.Sprintf("server %s has no shared network %s", v.Server, network)}
 		}
 	}
@@ -81,8 +85,12 @@ func checkNetwork(s *situation) *finding {
 // already has is reported as a warning instead, so that it does not block other changes.
 func checkConflict(s *situation) *finding {
 	for _, v := range s.available {
-		if conflict := v.conflict(s.wants[v.Server], s.networkOn(v)); conflict != "" &&
-			(v.Config == nil || conflict != v.conflict(*v.Config, v.network(s.desired))) {
+		conflict := v.conflict(s.wants[v.Server], s.networkOn(v))
+		if conflict == "" {
+			continue
+		}
+		existsAlready := v.Config != nil && conflict == v.conflict(*v.Config, v.network(s.desired))
+		if !existsAlready {
 			return &finding{Refused, fmt.Sprintf("on server %s, %s", v.Server, conflict)}
 		}
 	}

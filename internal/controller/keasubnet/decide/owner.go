@@ -20,22 +20,26 @@ func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig)
 		Managed:   desired.Past.Managed,
 	}
 	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
-	if marked, _ := ownership.MarkOf(existing.UserContext); desired.inherits(c, marked, existing.ID) {
-		c.Grant.Inherits = []string{marked.Resource}
+	inMarker, _ := ownership.MarkOf(existing.UserContext)
+	if desired.inherits(c, inMarker, existing.ID) {
+		c.Grant.Inherits = []string{inMarker.Resource}
 	}
 	return c.Decide(existing.UserContext)
 }
 
 // inherits reports whether the owner in a marker has left its subnet to the claimant. Inheriting from another
 // namespace needs the adoption policy Any.
-func (desired Desired) inherits(c ownership.Claimant, marked ownership.Owner, subnetID uint32) bool {
-	if marked.Resource == "" || !c.Grant.SameCluster(marked, c.Owner) {
+func (desired Desired) inherits(c ownership.Claimant, inMarker ownership.Owner, subnetID uint32) bool {
+	if inMarker.Resource == "" || !c.Grant.SameCluster(inMarker, c.Owner) {
 		return false
 	}
-	if c.Grant.SameNamespace(marked, c.Owner) {
-		return desired.IsGone != nil && desired.IsGone(marked.Resource)
+	if c.Grant.SameNamespace(inMarker, c.Owner) {
+		return desired.IsGone != nil && desired.IsGone(inMarker.Resource)
 	}
-	return c.Takeover == ownership.TakeAny && desired.IsDeleted != nil && desired.IsDeleted(marked.Resource, subnetID)
+	if c.Takeover != ownership.TakeAny {
+		return false
+	}
+	return desired.IsDeleted != nil && desired.IsDeleted(inMarker.Resource, subnetID)
 }
 
 // foreign returns the first available server whose subnet the resource may not manage, or nil.
@@ -84,17 +88,28 @@ func (s *situation) retained(base kea.SubnetConfig) []string {
 	if len(history.Retained) == 0 {
 		return nil
 	}
-	return history.RetainedBeside(ownership.ManagedIn(merged(base, s.id, s.desired, s.owner, nil).UserContext))
+	want := merged(base, s.id, s.desired, s.owner, nil)
+	return history.RetainedBeside(ownership.ManagedIn(want.UserContext))
 }
 
 // keepsMarker reports whether the marker on a server stays as it is, even if it is missing or out of
 // date. That is the case for an observed subnet, and for a subnet that cannot be written without
 // erasing an opaque option.
 func (s *situation) keepsMarker(v *View, want kea.SubnetConfig) bool {
-	if v.Config == nil || s.desired.ObserveOnly {
-		return v.Config != nil
+	if v.Config == nil {
+		return false
+	}
+	if s.desired.ObserveOnly {
+		return true
+	}
+	wouldErase := opaque(want, s.desired)
+	if len(wouldErase) == 0 {
+		return false
 	}
 	// If the spec sets another opaque option, only the marker can tell whether Kea has its content.
-	unknown := len(opaque(want, s.desired))
-	return unknown > 0 && unknown == len(opaque(*v.Config, Desired{})) && s.desired.Verdict(s.owner, *v.Config) != ownership.TakenOver
+	opaqueInKea := opaque(*v.Config, Desired{})
+	if len(wouldErase) != len(opaqueInKea) {
+		return false
+	}
+	return s.desired.Verdict(s.owner, *v.Config) != ownership.TakenOver
 }

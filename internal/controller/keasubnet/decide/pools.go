@@ -188,7 +188,9 @@ func keptClasses(sources []kea.PoolConfig) (out []string) {
 	}
 	// Pools of different servers were joined. Both servers would lease from the result, so it has to
 	// be divided again.
-	if others := slices.DeleteFunc(slices.Clone(out), isHAClass); len(sources) > 1 && len(out)-len(others) > 1 {
+	others := slices.DeleteFunc(slices.Clone(out), isHAClass)
+	haClassCount := len(out) - len(others)
+	if len(sources) > 1 && haClassCount > 1 {
 		return union(nil, others)
 	}
 	return out

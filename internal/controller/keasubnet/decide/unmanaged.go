@@ -50,7 +50,11 @@ func (s *situation) unmanagedSettings(config kea.SubnetConfig) []string {
 // checkSettingsKnown finds a lost subnet whose resource has lost its status too, as in a restore from a
 // backup. Creating the subnet from the spec could give its clients no pool and no router.
 func checkSettingsKnown(s *situation) *finding {
-	if s.desired.Past.SettingsInKea == "" || s.desired.Past.Subnet.ID != 0 || s.desired.ObserveOnly || s.firstWithSubnet() != nil {
+	if s.desired.Past.SettingsInKea == "" || s.desired.ObserveOnly {
+		return nil
+	}
+	settingsAreKnown := s.desired.Past.HadSubnet() || s.firstWithSubnet() != nil
+	if settingsAreKnown {
 		return nil
 	}
 	return &finding{SettingsUnknown, fmt.Sprintf("Kea has lost the subnet, and neither the spec nor the status contains these settings (%s)",

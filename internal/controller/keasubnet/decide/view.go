@@ -56,13 +56,17 @@ type Sample struct {
 // relation returns the relationship that serves a subnet with the given ha-server-name. Kea
 // ignores the name if the server has only one relationship.
 func (v *View) relation(haServer string) (kea.HAStatus, bool) {
+	firstApplies := len(v.HA) == 1 || haServer == ""
 	for _, r := range v.HA {
-		if len(v.HA) == 1 || haServer == "" || r.ServerName == haServer || r.PeerName == haServer {
+		if firstApplies || hasMember(r, haServer) {
 			return r, true
 		}
 	}
 	return kea.HAStatus{}, false
 }
+
+// hasMember reports whether a name belongs to either server of a relationship.
+func hasMember(r kea.HAStatus, name string) bool { return r.ServerName == name || r.PeerName == name }
 
 // loadBalancingPeers returns the sorted names of the two servers that balance the load of a subnet,
 // or nil if there is no such pair.
@@ -120,15 +124,13 @@ func pointers(views []View) []*View {
 // provider cannot reach, or "".
 func missingPartner(available []*View, haServer string) string {
 	for _, v := range available {
-		r, ok := v.relation(haServer)
-		if !ok || r.PeerName == "" || !worksWithPartner(r) {
+		partner := v.workingPartner(haServer)
+		if partner == "" {
 			continue
 		}
-		known := slices.ContainsFunc(available, func(o *View) bool {
-			return slices.ContainsFunc(o.HA, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
-		})
-		if !known {
-			return r.PeerName
+		reachable := slices.ContainsFunc(available, func(other *View) bool { return other.runsAs(partner) })
+		if !reachable {
+			return partner
 		}
 	}
 	return ""
@@ -138,11 +140,26 @@ func missingPartner(available []*View, haServer string) string {
 // refuses its leases, so no client is served.
 func isHalfServed(available []*View, haServer string) bool {
 	return slices.ContainsFunc(available, func(v *View) bool {
-		r, ok := v.relation(haServer)
-		return ok && v.Config != nil && r.PeerName != "" && worksWithPartner(r) && slices.ContainsFunc(available, func(o *View) bool {
-			return o.Config == nil && slices.ContainsFunc(o.HA, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
-		})
+		partner := v.workingPartner(haServer)
+		if v.Config == nil || partner == "" {
+			return false
+		}
+		return slices.ContainsFunc(available, func(other *View) bool { return other.Config == nil && other.runsAs(partner) })
 	})
+}
+
+// workingPartner returns the name of the partner that must accept the server's leases, or "".
+func (v *View) workingPartner(haServer string) string {
+	r, ok := v.relation(haServer)
+	if !ok || !worksWithPartner(r) {
+		return ""
+	}
+	return r.PeerName
+}
+
+// runsAs reports whether a name is the server's own name in one of its relationships.
+func (v *View) runsAs(name string) bool {
+	return slices.ContainsFunc(v.HA, func(r kea.HAStatus) bool { return r.ServerName == name })
 }
 
 // worksWithPartner reports whether a server sends each lease to its partner before it answers.

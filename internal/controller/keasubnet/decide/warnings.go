@@ -84,7 +84,8 @@ func (s *situation) selectorWarnings(v *View) (out []Warning) {
 				"on server %s, %s: add the interface in Kea's configuration file, or correct the subnet's interface", v.Server, problem),
 		})
 	}
-	if contest, found := findings.ContestOf(v.Configuration, kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix.Masked()}, selector, outline); found {
+	own := kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix.Masked()}
+	if contest, found := findings.ContestOf(v.Configuration, own, selector, outline); found {
 		out = append(out, Warning{
 			Reason:    reasonMayBeIgnored,
 			IsFinding: true,
@@ -198,18 +199,21 @@ func (s *situation) poolWarnings(v *View) []Warning {
 	prefix := v.Config.Prefix.Masked()
 	peers := loadBalancingPeers(s.available, v.HAName(*v.Config, v.network(s.desired)))
 	for _, p := range v.Config.Pools {
+		hasNetworkAddress := p.Range.Contains(prefix.Addr())
+		hasBroadcastAddress := prefix.Addr().Is4() && p.Range.Contains(kea.LastAddress(prefix))
 		switch {
 		case prefix.Bits() >= prefix.Addr().BitLen()-1: // A /31 or /127 has no special address (RFC 3021, RFC 6164).
-		case prefix.Addr().Is6() && p.Range.Contains(prefix.Addr()):
+		case prefix.Addr().Is6() && hasNetworkAddress:
 			warn("pool %s contains %s, the anycast address of the subnet's routers, which Kea leases first: exclude the address from the pool", p.Range, prefix.Addr())
-		case prefix.Addr().Is4() && (p.Range.Contains(prefix.Addr()) || p.Range.Contains(kea.LastAddress(prefix))):
+		case hasNetworkAddress || hasBroadcastAddress:
 			warn("pool %s contains the network or broadcast address, which clients cannot use: exclude the address from the pool", p.Range)
 		}
 		// A class that the administrator defines may test for an HA_ class, so it gets no warning.
 		unscoped := func(class string) bool {
 			return slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN"}, class) || strings.HasPrefix(class, "VENDOR_CLASS_")
 		}
-		if len(peers) > 0 && (len(p.ClientClasses) == 0 || slices.ContainsFunc(p.ClientClasses, unscoped)) {
+		openToBothPeers := len(p.ClientClasses) == 0 || slices.ContainsFunc(p.ClientClasses, unscoped)
+		if len(peers) > 0 && openToBothPeers {
 			warn("both load-balancing servers lease from pool %s and can give one address to two clients: "+
 				"list the pool in spec.forProvider.pools without client classes, or use one pool and class per server", p.Range)
 		}

@@ -82,14 +82,17 @@ func (r *usageReconciler) release(ctx context.Context, ref connection.Ref, pc co
 	if !meta.FinalizerExists(pc, InUseFinalizer) {
 		return ctrl.Result{}, nil
 	}
-	if r.usage.Close(ref, pc.GetUID()) {
+	mayGainUser := r.usage.Close(ref, pc.GetUID())
+	if mayGainUser {
 		return ctrl.Result{RequeueAfter: usageDelay}, nil
 	}
 	by, err := r.usage.InUse(ctx, r.reader, ref, pc)
 	n, known := r.usage.Count(ref)
 	switch {
 	case kerrors.IsForbidden(err):
-		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, ref, pc, pc.GetUsers(), terminating(pc, "cannot check whether the configuration is in use, because the provider may not list "+r.usage.Kinds().List("s", "and")+", or get namespaces: "+gate.ApplyClusterRole))
+		message := "cannot check whether the configuration is in use, because the provider may not list " +
+			r.usage.Kinds().List("s", "and") + ", or get namespaces: " + gate.ApplyClusterRole
+		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, ref, pc, pc.GetUsers(), terminating(pc, message))
 	case err != nil:
 		return ctrl.Result{}, err
 	case len(by) > 0 && !known:

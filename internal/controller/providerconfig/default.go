@@ -104,7 +104,8 @@ func (r *defaultReconciler) update(ctx context.Context, current *v1alpha1.Cluste
 // apply stores the API server's response in object.
 func (r *defaultReconciler) apply(ctx context.Context, object *unstructured.Unstructured, resourceVersion string) error {
 	object.SetResourceVersion(resourceVersion)
-	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(object), client.FieldOwner(fieldManager), client.ForceOwnership); err != nil {
+	configuration := client.ApplyConfigurationFromUnstructured(object)
+	if err := r.client.Apply(ctx, configuration, client.FieldOwner(fieldManager), client.ForceOwnership); err != nil {
 		return fmt.Errorf("cannot apply %s from the KEA_* variables: %w", connection.DefaultRef, err)
 	}
 	return nil

@@ -4,7 +4,6 @@ package providerconfig
 
 import (
 	"context"
-	"time"
 
 	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
@@ -59,7 +58,7 @@ func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard conn
 				Named("defaultconfig").
 				For(&v1alpha1.ClusterProviderConfig{}, builder.WithPredicates(isDefault, edited)).
 				WatchesRawSource(atStart).
-				WithOptions(controller.Options{RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](10*time.Millisecond, time.Minute)}).
+				WithOptions(controller.Options{RateLimiter: rateLimiter()}).
 				Complete(xperrors.WithSilentRequeueOnConflict(r))
 		},
 	})

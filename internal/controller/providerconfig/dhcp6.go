@@ -52,7 +52,10 @@ func clearDHCP6Status(pc config, kinds lifecycle.Kinds, users int64) {
 	st := pc.GetStatus()
 	st.DHCP6 = nil
 	st.Conditions = slices.DeleteFunc(st.Conditions, func(c xpv2.Condition) bool {
-		return c.Type == v1alpha1.TypeDHCP6Healthy || c.Type == v1alpha1.TypeDHCP6Ready && users == 0
+		if c.Type == v1alpha1.TypeDHCP6Ready {
+			return users == 0
+		}
+		return c.Type == v1alpha1.TypeDHCP6Healthy
 	})
 	if users == 0 {
 		return

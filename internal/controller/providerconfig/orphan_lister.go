@@ -95,6 +95,7 @@ func (l OrphanLister) exists(ctx context.Context, k lifecycle.Kind) (lifecycle.E
 
 // configs returns one provider configuration, or all if only is zero.
 func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[connection.Ref]config, error) {
+	wantsAll := only == (connection.Ref{})
 	out := map[connection.Ref]config{}
 	for _, k := range []kind{namespaced, clusterWide} {
 		list := k.newList()
@@ -103,16 +104,19 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 		}
 		_ = apimeta.EachListItem(list, func(o runtime.Object) error { // The function returns no error.
 			pc := o.(config)
-			if ref := (connection.Ref{Kind: k.name, Namespace: pc.GetNamespace(), Name: pc.GetName()}); only == (connection.Ref{}) || only == ref {
+			ref := connection.Ref{Kind: k.name, Namespace: pc.GetNamespace(), Name: pc.GetName()}
+			if wantsAll || ref == only {
 				out[ref] = pc
 			}
 			return nil
 		})
 	}
-	if _, found := out[connection.DefaultRef]; !found && only == (connection.Ref{}) && len(l.Network.Environment.URLs) > 0 {
+	_, hasDefault := out[connection.DefaultRef]
+	needsDefault := wantsAll && len(l.Network.Environment.URLs) > 0
+	if needsDefault && !hasDefault {
 		return nil, fmt.Errorf("cannot find %s for the servers in the KEA_* variables: start the provider once, which creates it", connection.DefaultRef)
 	}
-	if len(out) == 0 && only != (connection.Ref{}) {
+	if len(out) == 0 && !wantsAll {
 		return nil, errConfigNotFound(only)
 	}
 	return out, nil

@@ -79,15 +79,18 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	isCounted := func(k lifecycle.Kind) bool { return r.usage.IsCounted(k.Info().Name) }
 	kinds := r.usage.Kinds().In(family)
 	// Without a cache, every resource would seem to be missing.
-	if !running.Probed() || slices.ContainsFunc(kinds, func(k lifecycle.Kind) bool { return !isCounted(k) && !isOptional(k) }) {
+	awaitsCache := func(k lifecycle.Kind) bool { return !isCounted(k) && !isOptional(k) }
+	if !running.Probed() || slices.ContainsFunc(kinds, awaitsCache) {
 		return ctrl.Result{RequeueAfter: orphansDelay}, nil
 	}
 	var found Orphans
-	hasSubnets := true
+	subnetsAreCached := true
 	for _, k := range kinds {
 		if !isCounted(k) {
-			hasSubnets = false
-		} else if err := found.add(ctx, ref, running, k, existsIn(ctx, r.configs, k)); err != nil {
+			subnetsAreCached = false
+			continue
+		}
+		if err := found.add(ctx, ref, running, k, existsIn(ctx, r.configs, k)); err != nil {
 			return ctrl.Result{}, fmt.Errorf("cannot count %ss without a %s: %w", k.Info().Object, k.Info().Name, err)
 		}
 	}
@@ -99,11 +102,13 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		next = orphansRecheck
 	}
 	// A server that has not been read may have the rest of the orphans that were counted before.
+	devicesComplete := !unread
+	subnetsComplete := !unread && subnetsAreCached && found.SubnetsErr == nil
 	update := func(stored *int64, counted int64, complete bool) int64 {
 		if counted > *stored {
 			next = orphansRecheck
 		}
-		if complete && !unread || counted > *stored {
+		if complete || counted > *stored {
 			*stored = counted
 		}
 		return *stored
@@ -115,8 +120,8 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		storedDevices = &dhcp6Status(pc).Orphans
 		storedSubnets = &dhcp6Status(pc).OrphanSubnets
 	}
-	r.sets.SetOrphans(ref, update(storedDevices, devices, true))
-	r.sets.SetOrphanSubnets(ref, update(storedSubnets, countObjects(found.Subnets), hasSubnets && found.SubnetsErr == nil))
+	r.sets.SetOrphans(ref, update(storedDevices, devices, devicesComplete))
+	r.sets.SetOrphanSubnets(ref, update(storedSubnets, countObjects(found.Subnets), subnetsComplete))
 	return ctrl.Result{RequeueAfter: next}, r.configs.patchStatus(ctx, pc, before)
 }
 

@@ -92,14 +92,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	res := ctrl.Result{}
-	var notServed *lifecycle.Info
-	for _, k := range r.usage.Kinds().In(family) {
-		if crd := k.Info().CRD; crd.Optional && k.Info().IsRequired(pc.GetSpec()) {
-			if r.kinds.Require(crd); r.kinds.Lacks(crd) {
-				notServed = k.Info()
-			}
-		}
-	}
+	notServed := r.requireOptionalKinds(pc)
 	if a.forbidden || notServed != nil {
 		res.RequeueAfter = permissionDelay
 	}
@@ -134,6 +127,22 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	r.health.record(ref, st.servers, a.err)
 	return res, r.writeStatus(ctx, pc, st)
+}
+
+// requireOptionalKinds tells the gate which optional kinds a provider configuration needs. It returns one
+// of those kinds that cannot be reconciled, or nil.
+func (r *reconciler) requireOptionalKinds(pc config) (notServed *lifecycle.Info) {
+	for _, k := range r.usage.Kinds().In(r.sets.Family()) {
+		info := k.Info()
+		if !info.CRD.Optional || !info.IsRequired(pc.GetSpec()) {
+			continue
+		}
+		r.kinds.Require(info.CRD)
+		if r.kinds.Lacks(info.CRD) {
+			notServed = info
+		}
+	}
+	return notServed
 }
 
 // closeDHCP6 stops the DHCPv6 set of a provider configuration without spec.dhcp6, and records the
@@ -203,7 +212,9 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config, sp
 	if err != nil {
 		return attempt{}, err
 	}
-	if _, running := r.sets.Running(ref); !running && len(found) < len(names) && namespaceTerminating(ctx, r.reader, pc) {
+	_, running := r.sets.Running(ref)
+	lacksSecret := len(found) < len(names)
+	if !running && lacksSecret && namespaceTerminating(ctx, r.reader, pc) {
 		for _, n := range names {
 			if _, ok := found[n]; !ok {
 				found[n] = connection.Secret{Err: errSecretDeletedFirst}
@@ -220,7 +231,9 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config, sp
 	a.set, departed, a.err = r.sets.Open(r.running, ref, cfg, fingerprint) // A set outlives the reconcile.
 	if _, ok := errors.AsType[*connection.SecretError](a.err); ok {
 		a.reason = v1alpha1.ReasonSecretUnusable
-		if n, known := r.usage.Count(ref); a.set != nil && known && n == 0 {
+		n, known := r.usage.Count(ref)
+		isUnused := known && n == 0
+		if a.set != nil && isUnused {
 			// No resource needs the old credentials, and the Secret may have been deleted to revoke
 			// them, so stop using them.
 			r.sets.Close(ref)
@@ -302,8 +315,11 @@ func (r *reconciler) writeStatus(ctx context.Context, pc config, st status) erro
 	pc.SetServers(st.servers, st.serving)
 	// Do not advance observedGeneration while Kea is unreachable. If an earlier version wrote the
 	// status without the field, add it only with the next change, so an upgrade causes no writes.
-	if st.ready.Reason != v1alpha1.ReasonUnreachable && (before.GetObservedGeneration() != 0 || !equality.Semantic.DeepEqual(before, pc)) {
-		pc.SetObservedGeneration(pc.GetGeneration())
+	if st.ready.Reason != v1alpha1.ReasonUnreachable {
+		hasField := before.GetObservedGeneration() != 0
+		if hasField || !equality.Semantic.DeepEqual(before, pc) {
+			pc.SetObservedGeneration(pc.GetGeneration())
+		}
 	}
 	return r.configs.patchStatus(ctx, pc, before)
 }

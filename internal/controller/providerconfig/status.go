@@ -80,18 +80,18 @@ func statusOf(family kea.Family, statuses []servers.ServerStatus) status {
 		}
 	}
 	out.serving = servingText(serving, len(statuses))
-	out.ready = readyOf(forReady, usable, len(forReady) < len(statuses))
+	anyWithoutProblem := len(forReady) < len(statuses)
+	out.ready = readyOf(forReady, usable, anyWithoutProblem)
 	out.healthy = healthyOf(forHealthy)
 	return out
 }
 
 func servingText(serving, of int) string { return fmt.Sprintf("%d/%d", serving, of) }
 
-// readyOf returns the Ready condition. It is True if fine is set, which means that at least one
-// server has no problem. Otherwise the message lists the problems of the usable servers, or of all
-// servers if none is usable.
-func readyOf(problems []problem, usable int, fine bool) xpv2.Condition {
-	if fine {
+// readyOf returns the Ready condition. It is True if at least one server has no problem. Otherwise
+// the message lists the problems of the usable servers, or of all servers if none is usable.
+func readyOf(problems []problem, usable int, anyWithoutProblem bool) xpv2.Condition {
+	if anyWithoutProblem {
 		c := xpv2.Available()
 		c.Reason = v1alpha1.ReasonProbeSucceeded
 		return c
@@ -216,7 +216,10 @@ func addSecretErrors(statuses []servers.ServerStatus, configured []servers.Serve
 	var secret *connection.SecretError
 	for _, s := range configured {
 		i := slices.IndexFunc(statuses, func(st servers.ServerStatus) bool { return st.Name == s.Name })
-		if i < 0 || !errors.As(s.Err, &secret) || errors.As(statuses[i].Err, &secret) {
+		if i < 0 || !errors.As(s.Err, &secret) {
+			continue
+		}
+		if _, alreadyReported := errors.AsType[*connection.SecretError](statuses[i].Err); alreadyReported {
 			continue
 		}
 		if secret.Kept {
@@ -238,7 +241,10 @@ func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration,
 	var first time.Time
 	found := false
 	for _, st := range statuses {
-		if isUsable(st) && (!found || st.Since.Before(first)) {
+		if !isUsable(st) {
+			continue
+		}
+		if !found || st.Since.Before(first) {
 			first = st.Since
 			found = true
 		}
@@ -335,17 +341,20 @@ func asReported(statuses []servers.ServerStatus, reported []v1alpha1.ServerStatu
 	out := slices.Clone(statuses)
 	for i := range out {
 		st := &out[i]
-		r := statusNamed(reported, st.Name)
-		if !st.Initial || r == nil || r.State == "" || r.Since == nil {
+		last := statusNamed(reported, st.Name)
+		hasReportedState := last != nil && last.State != "" && last.Since != nil
+		if !st.Initial || !hasReportedState {
 			continue
 		}
-		served := r.State == v1alpha1.ServerUp
+		isProbed := st.State != ""
+		isUp := st.State == servers.Up
+		wasUp := last.State == v1alpha1.ServerUp
 		switch {
-		case st.State == "" && !served:
+		case !isProbed && !wasUp:
 			st.State = servers.Down
-			st.Since = r.Since.Time
-		case st.State != "" && served == (st.State == servers.Up) && r.Since.Time.Before(st.Since):
-			st.Since = r.Since.Time
+			st.Since = last.Since.Time
+		case isProbed && isUp == wasUp && last.Since.Time.Before(st.Since):
+			st.Since = last.Since.Time
 		}
 	}
 	return out
@@ -357,7 +366,8 @@ func keepLastKnown(servers []v1alpha1.ServerStatus, statuses []servers.ServerSta
 	for i := range servers {
 		s := &servers[i]
 		r := statusNamed(reported, s.Name)
-		if r == nil || !statuses[i].Initial || statuses[i].Version != "" {
+		neverAnswered := statuses[i].Initial && statuses[i].Version == ""
+		if r == nil || !neverAnswered {
 			continue
 		}
 		s.Version = r.Version

@@ -54,7 +54,7 @@ func (u *Tracker) InUse(ctx context.Context, reader client.Reader, ref connectio
 	s := usageList{reader: reader, ref: ref, config: pc, barred: map[string]bool{}}
 	var failed error
 	for _, k := range u.kinds {
-		used, err := s.kind(ctx, k)
+		used, err := s.hasUser(ctx, k)
 		if used {
 			if known := u.countKinds(ref); len(known) > 0 {
 				return known, nil
@@ -79,11 +79,11 @@ func requires(pc resource.ProviderConfig, k lifecycle.Kind) bool {
 	return !ok || k.Info().IsRequired(c.GetSpec())
 }
 
-// kind reports whether any resource of a kind is a user. A kind without a CRD has no users.
-func (s usageList) kind(ctx context.Context, k lifecycle.Kind) (bool, error) {
+// hasUser reports whether any resource of a kind is a user. A kind without a CRD has no users.
+func (s usageList) hasUser(ctx context.Context, k lifecycle.Kind) (bool, error) {
 	all := []client.ListOption{client.InNamespace(s.ref.Namespace)}
-	its := append([]client.ListOption{client.MatchingFields{FieldConfigKind: s.ref.Kind, FieldConfigName: s.ref.Name}}, all...)
-	used, err := s.anyOf(ctx, k, its)
+	ofConfig := append([]client.ListOption{client.MatchingFields{FieldConfigKind: s.ref.Kind, FieldConfigName: s.ref.Name}}, all...)
+	used, err := s.anyOf(ctx, k, ofConfig)
 	if kerrors.IsBadRequest(err) {
 		// Kubernetes before 1.31, or a CRD of an older version, cannot select by these fields.
 		used, err = s.anyOf(ctx, k, all)
@@ -111,8 +111,12 @@ func (s usageList) anyOf(ctx context.Context, k lifecycle.Kind, opts []client.Li
 		if k.Past(r).Existed {
 			return true, nil
 		}
-		if barred, err := s.isBarred(ctx, r.GetNamespace()); !barred || err != nil {
-			return err == nil, err
+		barred, err := s.isBarred(ctx, r.GetNamespace())
+		if err != nil {
+			return false, err
+		}
+		if !barred {
+			return true, nil
 		}
 	}
 	return false, nil
@@ -128,7 +132,10 @@ func (s usageList) refused(k lifecycle.Kind, r lifecycle.Resource) bool {
 // namespace could block the deletion with a paused resource that has the finalizer.
 func (s usageList) isBarred(ctx context.Context, namespace string) (bool, error) {
 	cluster, ok := s.config.(*v1alpha1.ClusterProviderConfig)
-	if barred, known := s.barred[namespace]; known || !ok || len(cluster.Spec.Access) == 0 {
+	if !ok || len(cluster.Spec.Access) == 0 {
+		return false, nil
+	}
+	if barred, known := s.barred[namespace]; known {
 		return barred, nil
 	}
 	ns := &corev1.Namespace{}

@@ -184,15 +184,23 @@ func (u *Tracker) add(ref connection.Ref, kind string, n int64) {
 func (u *Tracker) setCounted(k lifecycle.Kind) {
 	u.mu.Lock()
 	u.counted[k.Info().Name] = true
-	u.known = u.known || !slices.ContainsFunc(u.kinds, func(k lifecycle.Kind) bool {
-		return !u.counted[k.Info().Name] && (u.lacks == nil || !u.lacks(k.Info().CRD))
-	})
+	if !u.known {
+		u.known = !slices.ContainsFunc(u.kinds, u.awaitsCount)
+	}
 	known := u.known
 	all := slices.Collect(maps.Keys(u.counts))
 	u.mu.Unlock()
 	if known {
 		u.announce(all...)
 	}
+}
+
+// awaitsCount reports whether a kind is served but not counted yet. The caller must hold mu.
+func (u *Tracker) awaitsCount(k lifecycle.Kind) bool {
+	if u.counted[k.Info().Name] {
+		return false
+	}
+	return u.lacks == nil || !u.lacks(k.Info().CRD)
 }
 
 // Kinds returns the registered kinds.
@@ -283,7 +291,8 @@ func (u *Tracker) Begin(ref connection.Ref, pc resource.ProviderConfig) (end fun
 func (u *Tracker) end(ref connection.Ref) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.beginning[ref]--; u.beginning[ref] == 0 {
+	u.beginning[ref]--
+	if u.beginning[ref] == 0 {
 		delete(u.beginning, ref)
 	}
 }

@@ -78,7 +78,11 @@ func (w *Writes) Add(o client.Object, err error) {
 // refused reports whether the API server definitely did not apply a write.
 func refused(err error) bool {
 	var status kerrors.APIStatus
-	return errors.As(err, &status) && status.Status().Code >= http.StatusBadRequest && status.Status().Code < http.StatusInternalServerError
+	if !errors.As(err, &status) {
+		return false
+	}
+	code := status.Status().Code
+	return code >= http.StatusBadRequest && code < http.StatusInternalServerError
 }
 
 // sweep drops writes older than maxLag, at most once per maxLag. The caller holds mu.

@@ -121,14 +121,16 @@ func (q *queue) add(req reconcile.Request, priority int, delay time.Duration) {
 	}
 	e.priority = max(e.priority, priority)
 	e.backend = backend
+	alreadyDue := known && e.timer == nil
 	switch {
-	case delay <= 0 || known && e.timer == nil:
+	case delay <= 0 || alreadyDue:
 		e.endDelay()
 		q.Queue.Add(req)
 		q.changed.Signal()
 	case !known || due.Before(e.due):
 		e.endDelay()
-		e.due, e.timer = due, time.AfterFunc(delay, func() {
+		e.due = due
+		e.timer = time.AfterFunc(delay, func() {
 			q.mu.Lock()
 			defer q.mu.Unlock()
 			if e.endDelay() {
@@ -182,7 +184,8 @@ func (q *queue) mayStart(backend string) bool {
 			own++
 		}
 	}
-	return backend == "" || own == 0 || own < q.options.Workers-len(q.running)
+	idle := q.options.Workers - len(q.running)
+	return backend == "" || own == 0 || own < idle
 }
 
 // Done implements kube.Queue.

@@ -81,13 +81,16 @@ type crdWatch struct {
 
 func newCRDWatch(c extclient.Interface, log logging.Logger, needs []Need, changed func()) *crdWatch {
 	w := &crdWatch{informers: map[string]cache.SharedIndexInformer{}, changed: changed}
-	keep := map[string]bool{}
+	// keepsSchema has an entry for each CRD to watch.
+	keepsSchema := map[string]bool{}
 	for _, n := range needs {
 		for _, crd := range n.CRDs {
-			keep[crd.name()] = keep[crd.name()] || crd.Schema
+			if !keepsSchema[crd.name()] {
+				keepsSchema[crd.name()] = crd.Schema
+			}
 		}
 	}
-	for name, schema := range keep {
+	for name, schema := range keepsSchema {
 		w.informers[name] = newInformer(c, log, name, schema, changed)
 	}
 	return w
@@ -157,17 +160,19 @@ func (w *crdWatch) split(needs []CRD) (CRDs, []CRD) {
 // serves reports whether an installed CRD meets a requirement. A CRD that is being deleted still
 // does, unless need.Created is set.
 func serves(crd *extv1.CustomResourceDefinition, need CRD) bool {
-	if crd == nil || need.Created && !crd.DeletionTimestamp.IsZero() {
+	if crd == nil {
 		return false
 	}
-	served := false
-	established := false
-	for _, v := range crd.Spec.Versions {
-		served = served || v.Served && (v.Name == need.Version || slices.Contains(need.Otherwise, v.Name))
+	if need.Created && !crd.DeletionTimestamp.IsZero() {
+		return false
 	}
-	for _, c := range crd.Status.Conditions {
-		established = established || c.Type == extv1.Established && c.Status == extv1.ConditionTrue
-	}
+	served := slices.ContainsFunc(crd.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool {
+		acceptable := v.Name == need.Version || slices.Contains(need.Otherwise, v.Name)
+		return v.Served && acceptable
+	})
+	established := slices.ContainsFunc(crd.Status.Conditions, func(c extv1.CustomResourceDefinitionCondition) bool {
+		return c.Type == extv1.Established && c.Status == extv1.ConditionTrue
+	})
 	return served && established
 }
 

@@ -163,13 +163,19 @@ func (g *Gate) Start(ctx context.Context) error {
 // requires.
 func (g *Gate) Lacks(crd CRD) bool {
 	_, missing := g.crds.split([]CRD{crd})
-	return g.crds.known() && (len(missing) > 0 || !g.isGranted(MayWatch(crd.GroupResource())...))
+	if !g.crds.known() {
+		return false
+	}
+	return len(missing) > 0 || !g.isGranted(MayWatch(crd.GroupResource())...)
 }
 
 // Meets reports whether the needs of a part are met, or are not known yet.
 func (g *Gate) Meets(n Need) bool {
 	_, missing := g.crds.split(n.CRDs)
-	return !g.crds.known() || len(missing) == 0 && g.isGranted(n.Permissions...)
+	if !g.crds.known() {
+		return true
+	}
+	return len(missing) == 0 && g.isGranted(n.Permissions...)
 }
 
 // PackageDeleted reports whether Kubernetes is deleting the objects of the provider's Crossplane package. The
@@ -208,7 +214,7 @@ func (g *Gate) isUnused(n Need) bool {
 
 // reviewLoop reviews the permissions periodically and when a CRD changes, until ctx is canceled.
 func (g *Gate) reviewLoop(ctx context.Context) {
-	t := permissionReport{log: g.log, announce: g.options.Announce}
+	report := permissionReport{log: g.log, announce: g.options.Announce}
 	failures := repeatLogger{logger: g.log}
 	for onTime := false; ctx.Err() == nil; {
 		pause := g.options.AskEvery
@@ -218,7 +224,7 @@ func (g *Gate) reviewLoop(ctx context.Context) {
 		}
 		failures.log("Cannot review permissions", err)
 		if err == nil {
-			t.found(lacking, onTime)
+			report.found(lacking, onTime)
 			if len(lacking) == 0 {
 				pause *= idleIntervalFactor
 			}

@@ -30,7 +30,7 @@ var (
 
 func seconds(n time.Duration) *metav1.Duration { return &metav1.Duration{Duration: n * time.Second} }
 
-// option has the attributes that Kea fills in, so that it reads back unchanged.
+// option returns an option with the attributes that Kea fills in, so that it reads back unchanged.
 func option(name string, code int32, data string) []v1alpha1.OptionData {
 	return []v1alpha1.OptionData{{
 		Name:          name,
@@ -44,7 +44,8 @@ func option(name string, code int32, data string) []v1alpha1.OptionData {
 	}}
 }
 
-// specs together set every field of the spec. Kea rejects ddns-ttl beside the other TTL settings.
+// specs returns specs that together set every field. Kea rejects ddns-ttl together with the other TTL
+// settings.
 func specs() map[string]v1alpha1.KeaSubnetParameters {
 	return map[string]v1alpha1.KeaSubnetParameters{
 		"Most": {
@@ -102,7 +103,7 @@ func TestEveryFieldIsTested(t *testing.T) {
 			pools = append(pools, p)
 		}
 	}
-	// Commands of their own set the shared network. TestPoolNotation covers Pool.
+	// Separate Kea commands set the shared network. TestPoolNotation covers Pool.
 	exempt := []string{"SharedNetworkName", "Pool"}
 	for _, values := range [][]any{subnets, pools} {
 		for f := range reflect.TypeOf(values[0]).Fields() {
@@ -149,7 +150,8 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// TestSettingsWithoutField: a hand-written subnet survives its adoption and a restore unchanged.
+// TestSettingsWithoutField checks that a hand-written subnet survives its adoption and a restore
+// unchanged.
 func TestSettingsWithoutField(t *testing.T) {
 	t.Parallel()
 	type object = map[string]any
@@ -236,7 +238,8 @@ func TestSubnetFromStatus(t *testing.T) {
 	}
 }
 
-// TestInvalidOtherSettings: a status that was edited by hand still restores its typed fields.
+// TestInvalidOtherSettings checks that a status with invalid otherSettings still restores its typed
+// fields.
 func TestInvalidOtherSettings(t *testing.T) {
 	for _, other := range []string{"", "{", "null", "[1]", `{"valid-lifetime": "long"}`} {
 		got := keasubnet.SubnetFromStatus(keasubnet.Status{KeaSubnetObservation: v1alpha1.KeaSubnetObservation{
@@ -263,7 +266,7 @@ func TestPoolNotation(t *testing.T) {
 	}
 }
 
-// TestEmptyValues: an empty value in the spec is managed, and removes the setting in Kea.
+// TestEmptyValues checks that an empty value in the spec is managed, and removes the setting in Kea.
 func TestEmptyValues(t *testing.T) {
 	spec := v1alpha1.KeaSubnetParameters{
 		Subnet:        "10.64.3.0/24",
@@ -289,7 +292,7 @@ func TestEmptyValues(t *testing.T) {
 	}
 }
 
-// plan returns the plan for one server, on which observed is nil if the subnet is missing.
+// plan returns the plan for one server. observed is nil if the server lacks the subnet.
 func plan(t *testing.T, spec v1alpha1.KeaSubnetParameters, observed *kea.SubnetConfig, last kea.SubnetConfig) decide.Plan {
 	t.Helper()
 	desired := decide.Desired{Prefix: netip.MustParsePrefix(spec.Subnet), Past: decide.Past{Config: last}}

@@ -43,7 +43,7 @@ func generatedIn(namespace string, changes ...func(*v1alpha1.KeaSubnet)) *v1alph
 }
 
 func asTerminating(s *v1alpha1.KeaSubnet) { s.DeletionTimestamp = new(metav1.Unix(1, 0)) }
-func asWritten(s *v1alpha1.KeaSubnet)     { s.Labels = nil }
+func asHandWritten(s *v1alpha1.KeaSubnet) { s.Labels = nil }
 
 func TestInheritFromOtherNamespace(t *testing.T) {
 	limitedTo := func(policy ownership.Takeover) ownership.Grant {
@@ -56,7 +56,7 @@ func TestInheritFromOtherNamespace(t *testing.T) {
 		self   lifecycle.Resource
 		others subnetList
 		grant  ownership.Grant
-		// cluster is in the subnet's marker. It defaults to the cluster of self.
+		// cluster is the cluster in the subnet's marker. It defaults to the cluster of self.
 		cluster string
 		want    ownership.Verdict
 	}{
@@ -68,7 +68,7 @@ func TestInheritFromOtherNamespace(t *testing.T) {
 		"OwnerStays":       {self: next, others: subnetList{generatedIn("old")}, want: ownership.OwnedByAnother},
 		"OwnerWidened":     {self: next, others: subnetList{generatedIn("old", widened)}, want: ownership.OwnedByAnother},
 		"OtherCluster":     {self: next, cluster: "c2", want: ownership.OwnedByAnother},
-		"SelfWritten":      {self: generatedIn("next", asWritten), want: ownership.OwnedByAnother},
+		"SelfWritten":      {self: generatedIn("next", asHandWritten), want: ownership.OwnedByAnother},
 		"SelfTerminating":  {self: generatedIn("next", asTerminating), want: ownership.OwnedByAnother},
 	}
 	for name, tc := range cases {
@@ -96,7 +96,7 @@ func TestHasTakenOver(t *testing.T) {
 	}{
 		"Manages":    {other: generatedIn("next"), allowed: true, want: true},
 		"Unobserved": {other: generatedIn("next", unobserved), allowed: true},
-		"Written":    {other: generatedIn("next", asWritten), allowed: true},
+		"Written":    {other: generatedIn("next", asHandWritten), allowed: true},
 		"OnlyStatus": {other: generatedIn("next")},
 	}
 	for name, tc := range cases {

@@ -13,13 +13,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// TestReadyOfHalf: the second server has lost the subnet, and refuses to add it again.
+// TestReadyOfHalf checks the Ready condition while only the first of two servers has the subnet.
 func TestReadyOfHalf(t *testing.T) {
 	prefix := netip.MustParsePrefix("10.64.3.0/24")
 	for state, want := range map[string]corev1.ConditionStatus{
-		"hot-standby":  corev1.ConditionFalse, // It refuses the leases of the first one.
+		"hot-standby":  corev1.ConditionFalse, // The second server refuses the first server's leases.
 		"partner-down": corev1.ConditionTrue,
-		"":             corev1.ConditionTrue, // They are no pair.
+		"":             corev1.ConditionTrue, // The servers are not a pair.
 	} {
 		has := kea.SubnetConfig{ID: 7, Prefix: prefix}
 		views := []decide.View{{Server: "kea1", Config: &has, Subnets: []kea.Subnet{{ID: 7, Prefix: prefix}}}, {Server: "kea2"}}

@@ -39,41 +39,44 @@ const (
 	hotStandby, loadBalancing = "hot-standby", "load-balancing"
 )
 
-// id is that which follows from the prefix.
+// prefix is the subnet under test, and id is the ID that is derived from the prefix.
 var (
 	prefix = netip.MustParsePrefix("10.64.3.0/24")
 	id     = decide.IDOf(prefix)
 )
 
-// pair is two servers, and a resource that is reconciled as the controller does: when something changes that it depends on.
+// pair is two HA servers and one resource. As in the controller, the resource is reconciled when one of
+// its topics changes.
 type pair struct {
 	t *testing.T
-	// mode of high availability.
+	// mode is the high-availability mode.
 	mode    string
 	keas    [2]*keatest.Server
 	set     *servers.Set
 	desired decide.Desired
-	// plan and err are of the last reconcile.
+	// plan and err are the results of the last reconcile.
 	plan decide.Plan
 	err  error
 	// adopted is the result of the last Apply.
 	adopted bool
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	changes mirror.Changes
-	// written is the last subnet that each server was told, and writes counts the changes of subnets on both.
+	// written contains the last write command that each server received. writes counts the write commands on
+	// both servers.
 	written [2]string
 	writes  int
-	// fault meets the change that is the faultAt-th, from 1.
+	// fault is injected into the write command with the number faultAt, counting from 1.
 	fault   keatest.FaultKind
 	faultAt int
-	// before is called before a change of subnets is sent to the n-th server; nil for nothing.
+	// before, if set, is called before a write command is sent to server n.
 	before func(n int, command string)
-	// listed is called once, when the first server has listed its subnets and the answer is on its way; nil for nothing.
+	// listed, if set, is called once, after the first server has executed subnet4-list and before the provider
+	// receives the response.
 	listed func()
 }
 
-// recorder passes commands on to the n-th server.
+// recorder records the write commands for server n, and forwards all commands to that server.
 type recorder struct {
 	*pair
 
@@ -93,7 +96,8 @@ func (r recorder) RoundTrip(req *http.Request) (*http.Response, error) {
 			r.before(r.n, command)
 		}
 		r.written[r.n] = string(raw)
-		if r.writes++; r.writes == r.faultAt {
+		r.writes++
+		if r.writes == r.faultAt {
 			r.keas[r.n].Fail(keatest.Fault{Command: command, Kind: r.fault, Times: 1})
 		}
 	}
@@ -105,7 +109,7 @@ func (r recorder) RoundTrip(req *http.Request) (*http.Response, error) {
 	return r.keas[r.n].RoundTrip(req)
 }
 
-// newPair starts two servers in a mode of high availability, and the provider. The function that it returns ends that.
+// newPair starts two servers in a high-availability mode, and the provider. stop stops the provider.
 func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pair, stop func()) {
 	t.Helper()
 	p = &pair{t: t, mode: mode, desired: decide.Desired{Prefix: prefix, Resource: "web/web"}}
@@ -138,22 +142,22 @@ func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pai
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { p.set.Run(ctx) })
-	p.pass(0)
+	p.advance(0)
 	return p, func() {
 		cancel()
 		running.Wait()
 	}
 }
 
-// setState sets the state of high availability on both servers.
+// setState sets the high-availability state of both servers.
 func (p *pair) setState(state string) {
 	second := map[string]string{hotStandby: "standby", loadBalancing: "secondary"}[p.mode]
 	p.keas[0].SetHA(kea.HAStatus{Mode: p.mode, ServerName: "a", Role: "primary", State: state, PeerName: "b"})
 	p.keas[1].SetHA(kea.HAStatus{Mode: p.mode, ServerName: "b", Role: second, State: state, PeerName: "a"})
 }
 
-// pass lets time pass, and then reconciles the resource as long as something changes that it depends on.
-func (p *pair) pass(d time.Duration) {
+// advance advances the fake clock, and then reconciles the resource until its topics stop changing.
+func (p *pair) advance(d time.Duration) {
 	p.t.Helper()
 	time.Sleep(d)
 	for range 10 {
@@ -174,10 +178,11 @@ func (p *pair) pass(d time.Duration) {
 	p.t.Error("each reconcile calls for another one")
 }
 
-// reconcile does what the controller does.
+// reconcile observes the subnet and applies the spec if necessary, as the controller does.
 func (p *pair) reconcile() {
 	p.plan, p.err = apply.Observe(p.t.Context(), p.set, p.desired)
-	if p.err != nil || p.plan.State != decide.Pending && !decide.InfoOf(p.plan.State).Retried {
+	needsApply := p.plan.State == decide.Pending || decide.InfoOf(p.plan.State).Retried
+	if p.err != nil || !needsApply {
 		return
 	}
 	result, err := apply.Apply(p.t.Context(), p.set, p.desired)
@@ -188,8 +193,9 @@ func (p *pair) reconcile() {
 	}
 }
 
-// has names what each server has of the subnet: its boot file, "closed" if it serves nobody, "none" without the subnet.
-func (p *pair) has() string {
+// subnetsInKea describes the subnet on each server: its boot file, "closed" if it serves no client, or
+// "none" if it is missing. It also clears all faults.
+func (p *pair) subnetsInKea() string {
 	p.t.Helper()
 	var out []string
 	for _, k := range p.keas {
@@ -214,8 +220,9 @@ func (p *pair) has() string {
 	return strings.Join(out, " ")
 }
 
-// boots gives the desired subnet a boot file, and a vendor option that Kea does not return.
-func (p *pair) boots(file string) {
+// setBootFile sets the boot file of the desired subnet, and a vendor option whose content Kea does not
+// return.
+func (p *pair) setBootFile(file string) {
 	p.desired.Want = kea.SubnetConfig{
 		BootFileName: file,
 		OptionData:   []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCC" + fmt.Sprintf("%02X", file[0])}},
@@ -223,13 +230,14 @@ func (p *pair) boots(file string) {
 	p.desired.Manages = []string{"boot-file-name"}
 }
 
-// TestServerFails: a server fails while the subnet is written to it. That is the primary, which comes last. Either both servers
-// have what is new, or none: a primary that alone has a subnet makes both give up high availability.
+// TestServerFails injects a fault into the write to the primary, which is written last. The primary must
+// never be the only server with the subnet, because both servers would then terminate high availability.
 func TestServerFails(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		fault  keatest.Fault
-		// added and updated are what the primary and the standby have after the fault met the command.
+		// added and updated describe the subnet on the primary and the standby after a fault in the add or update
+		// command.
 		added, updated string
 		fails          bool
 	}{
@@ -244,15 +252,15 @@ func TestServerFails(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					p, stop := newPair(t, hotStandby)
 					defer stop()
-					p.boots("a")
+					p.setBootFile("a")
 					if command == update {
 						p.reconcile()
-						p.boots("b")
+						p.setBootFile("b")
 					}
 					tc.fault.Command = command
 					p.keas[0].Fail(tc.fault)
 					p.reconcile()
-					if got := p.has(); got != want || (p.err != nil) != tc.fails {
+					if got := p.subnetsInKea(); got != want || (p.err != nil) != tc.fails {
 						t.Errorf("%s\nthe servers have %q, want %q; %v", tc.reason, got, want, p.err)
 					}
 				})
@@ -261,8 +269,9 @@ func TestServerFails(t *testing.T) {
 	}
 }
 
-// TestEveryFault: any change of the subnet on any server meets any fault. No server serves a subnet that its partner lacks at the
-// end, but a standby, which serves nobody. When the provider tries again, both are as wanted.
+// TestEveryFault injects each kind of fault into each write command. Afterwards only a standby, which
+// serves no clients, may have an open subnet that its partner lacks. A retry must bring both servers to
+// the desired state.
 func TestEveryFault(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the test is slow with the race detector, so it runs only without -short")
@@ -274,7 +283,7 @@ func TestEveryFault(t *testing.T) {
 	}{
 		add: {func(p *pair) { p.reconcile() }, "a a"},
 		update: {func(p *pair) {
-			p.boots("b")
+			p.setBootFile("b")
 			p.reconcile()
 		}, "b b"},
 		remove: {func(p *pair) { p.err = apply.Delete(p.t.Context(), p.set, p.desired, false) }, "none none"},
@@ -287,7 +296,7 @@ func TestEveryFault(t *testing.T) {
 						synctest.Test(t, func(t *testing.T) {
 							p, stop := newPair(t, mode)
 							defer stop()
-							p.boots("a")
+							p.setBootFile("a")
 							if name != add {
 								p.reconcile()
 							}
@@ -296,12 +305,12 @@ func TestEveryFault(t *testing.T) {
 							p.faultAt = at
 							step.do(p)
 							met = p.writes >= at
-							if got := p.has(); slices.Contains(bad, got) {
+							if got := p.subnetsInKea(); slices.Contains(bad, got) {
 								t.Errorf("after fault %d the servers have %q: %v", at, got, p.err)
 							}
-							p.pass(2 * interval)
+							p.advance(2 * interval)
 							step.do(p)
-							if got := p.has(); got != step.want || p.err != nil {
+							if got := p.subnetsInKea(); got != step.want || p.err != nil {
 								t.Errorf("at last, after fault %d, the servers have %q, want %q: %v", at, got, step.want, p.err)
 							}
 						})
@@ -312,14 +321,14 @@ func TestEveryFault(t *testing.T) {
 	}
 }
 
-// TestPutBackWhole: a server that is put back gets the content of options, too, that Kea does not return.
+// TestPutBackWhole checks that a revert includes the content of the options that Kea does not return.
 func TestPutBackWhole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
 		defer stop()
-		p.boots("a")
+		p.setBootFile("a")
 		p.reconcile()
-		p.boots("b")
+		p.setBootFile("b")
 		p.keas[0].Fail(keatest.Fault{Command: update, Kind: keatest.Reject})
 		p.reconcile()
 		if want := p.written[1]; !strings.Contains(want, "0104AABBCC61") {
@@ -328,8 +337,8 @@ func TestPutBackWhole(t *testing.T) {
 	})
 }
 
-// TestAddedWhileListed: a subnet that is newer than a snapshot's subnet list is not restored. For
-// several, DHCP would be disabled.
+// TestAddedWhileListed checks that a subnet that is newer than a snapshot's subnet list is not restored.
+// Restoring several subnets would disable DHCP.
 func TestAddedWhileListed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
@@ -341,14 +350,15 @@ func TestAddedWhileListed(t *testing.T) {
 			}
 		}
 		p.mu.Unlock()
-		p.pass(2 * interval)
+		p.advance(2 * interval)
 		if got := p.keas[0].Commands()[add]; got != 1 {
 			t.Errorf("the server was told %s %d times, want once", add, got)
 		}
 	})
 }
 
-// TestServerUnavailable: one server cannot be reached, and returns. The subnet gets there by itself: the provider need not look again.
+// TestServerUnavailable checks that an unreachable server gets the subnet when it returns, without
+// polling.
 func TestServerUnavailable(t *testing.T) {
 	cases := map[string]struct {
 		reason, state string
@@ -363,20 +373,21 @@ func TestServerUnavailable(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p, stop := newPair(t, hotStandby)
 				defer stop()
-				p.boots("a")
+				p.setBootFile("a")
 				p.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse})
 				p.setState(tc.state)
-				p.pass(2 * interval)
+				p.advance(2 * interval)
 				p.reconcile()
-				if p.plan.State != tc.want || tc.want != decide.Served && !strings.Contains(p.plan.Message, "server kea2 cannot be reached") {
+				lacksCause := tc.want != decide.Served && !strings.Contains(p.plan.Message, "server kea2 cannot be reached")
+				if p.plan.State != tc.want || lacksCause {
 					t.Errorf("%s\nit is %s %q, want %s", tc.reason, p.plan.State, p.plan.Message, tc.want)
 				}
-				if got := p.has(); got != tc.meanwhile { // That ends the faults, too.
+				if got := p.subnetsInKea(); got != tc.meanwhile { // This also clears the faults.
 					t.Errorf("%s\nthe servers have %q, want %q", tc.reason, got, tc.meanwhile)
 				}
 				p.setState(p.mode)
-				p.pass(2 * interval)
-				if got := p.has(); got != "a a" || p.plan.State != decide.Served {
+				p.advance(2 * interval)
+				if got := p.subnetsInKea(); got != "a a" || p.plan.State != decide.Served {
 					t.Errorf("%s\nafter its return, the servers have %q, and the subnet is %s %q",
 						tc.reason, got, p.plan.State, p.plan.Message)
 				}
@@ -385,8 +396,8 @@ func TestServerUnavailable(t *testing.T) {
 	}
 }
 
-// TestRestart: both servers restart. What they have then is mended by itself: a subnet that their files lack, and one that they
-// have as it was before the resource changed it.
+// TestRestart restarts both servers, and checks that the subnet is restored if their configuration files
+// lack it or contain an older version.
 func TestRestart(t *testing.T) {
 	for name, inFile := range map[string][]keatest.SubnetConfig{
 		"Lost": {keatest.Subnet(1, "10.123.0.0/24")},
@@ -399,14 +410,14 @@ func TestRestart(t *testing.T) {
 				for _, k := range p.keas {
 					k.SetSubnets(inFile...)
 				}
-				p.pass(2 * interval)
-				p.boots("a")
+				p.advance(2 * interval)
+				p.setBootFile("a")
 				p.reconcile()
-				before := p.has()
+				before := p.subnetsInKea()
 				p.keas[0].Restart()
 				p.keas[1].Restart()
-				p.pass(2 * interval)
-				if got := p.has(); before != "a a" || got != "a a" {
+				p.advance(2 * interval)
+				if got := p.subnetsInKea(); before != "a a" || got != "a a" {
 					t.Errorf("the servers had %q, and have %q after a restart, want a a", before, got)
 				}
 			})
@@ -414,27 +425,31 @@ func TestRestart(t *testing.T) {
 	}
 }
 
-// TestSaved: Kea is told to write its file, and has the subnet after a restart without the provider. It is not told where that
-// would erase an option that it does not return.
+// TestSaved checks that the subnet is saved to Kea's configuration file, and survives a restart without
+// the provider. The file is not written if that would erase an opaque option.
 func TestSaved(t *testing.T) {
 	for name, saved := range map[string]bool{"Whole": true, "OpaqueOption": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p, stop := newPair(t, hotStandby, func(c *servers.Config) { c.Persist = true })
-				p.boots("a")
+				p.setBootFile("a")
 				if saved {
 					p.desired.Want.OptionData = nil
 				}
 				p.reconcile()
 				early := apply.IsSaved(p.set, id)
-				p.pass(2 * interval)
+				p.advance(2 * interval)
 				if got := apply.IsSaved(p.set, id); early || got != saved {
 					t.Errorf("IsSaved(...): %t at once and %t later, want false and %t", early, got, saved)
 				}
 				stop()
 				p.keas[0].Restart()
 				p.keas[1].Restart()
-				if got, want := p.has(), map[bool]string{true: "a a", false: "none none"}[saved]; got != want {
+				want := "none none"
+				if saved {
+					want = "a a"
+				}
+				if got := p.subnetsInKea(); got != want {
 					t.Errorf("after a restart the servers have %q, want %q", got, want)
 				}
 			})
@@ -442,47 +457,48 @@ func TestSaved(t *testing.T) {
 	}
 }
 
-// TestSavedAgain: a subnet that somebody has removed from Kea and from its file is put back into both.
+// TestSavedAgain checks that a subnet that somebody has removed from Kea and from its configuration file
+// is restored in both.
 func TestSavedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby, func(c *servers.Config) { c.Persist = true })
-		p.boots("a")
+		p.setBootFile("a")
 		p.desired.Want.OptionData = nil
 		p.reconcile()
-		p.pass(2 * interval)
+		p.advance(2 * interval)
 		at := p.set.All()[0].Client()
 		if err := errors.Join(at.DeleteSubnet(t.Context(), id), at.WriteConfig(t.Context())); err != nil {
 			t.Fatal(err)
 		}
-		p.plan = decide.Plan{} // Nobody reconciles it: the server's loop does it alone.
-		p.pass(3 * interval)
+		p.plan = decide.Plan{} // Stop reconciling, so that only the server's loop can restore the subnet.
+		p.advance(3 * interval)
 		stop()
 		p.keas[0].Restart()
-		if got := p.has(); got != "a a" {
+		if got := p.subnetsInKea(); got != "a a" {
 			t.Errorf("after a restart the servers have %q, want a a", got)
 		}
 	})
 }
 
-// TestForget: a resource that is gone, and has left its subnet in Kea, no longer has that restored, also not by a server that
-// returns. One that never had the subnet changes nothing for its owner.
+// TestForget checks that Forget stops the servers from restoring the subnet, but only if it is called for
+// the subnet's owner.
 func TestForget(t *testing.T) {
 	for of, want := range map[string]string{"web/web": "none none", "db/web": "a a"} {
 		t.Run(of, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p, stop := newPair(t, hotStandby)
 				defer stop()
-				p.boots("a")
+				p.setBootFile("a")
 				p.reconcile()
 				gone := p.desired
 				gone.Resource = of
 				gone.Past.Subnet.ID = id
 				apply.Forget(p.set, gone)
-				p.plan = decide.Plan{} // Nobody reconciles it any more.
+				p.plan = decide.Plan{} // Stop reconciling.
 				p.keas[0].Restart()
 				p.keas[1].Restart()
-				p.pass(2 * interval)
-				if got := p.has(); got != want {
+				p.advance(2 * interval)
+				if got := p.subnetsInKea(); got != want {
 					t.Errorf("after a restart the servers have %q, want %q", got, want)
 				}
 			})
@@ -490,7 +506,7 @@ func TestForget(t *testing.T) {
 	}
 }
 
-// TestRelease: what is left in a subnet keeps it, and which of that may be lost.
+// TestRelease checks which reservations and leases block the deletion of a subnet.
 func TestRelease(t *testing.T) {
 	device := func(n byte) kea.Identifier { return kea.HWAddress(fmt.Sprintf("02:00:00:00:00:%02x", n)) }
 	host := func(p *pair, n byte, of *ownership.Owner) {
@@ -548,7 +564,7 @@ func TestRelease(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p, stop := newPair(t, hotStandby)
 				defer stop()
-				p.boots("a")
+				p.setBootFile("a")
 				p.reconcile()
 				tc.leave(p)
 				err := apply.Delete(t.Context(), p.set, p.desired, tc.confirmed)
@@ -557,7 +573,7 @@ func TestRelease(t *testing.T) {
 				if len(tc.want) > 0 {
 					left = "a a"
 				}
-				if got := p.has(); got != left || removed != (err == nil) || (err == nil) != (len(tc.want) == 0) {
+				if got := p.subnetsInKea(); got != left || removed != (err == nil) || (err == nil) != (len(tc.want) == 0) {
 					t.Errorf("%s\nRelease(...): %t, %v; the servers have %q, want %q", tc.reason, removed, err, got, left)
 				}
 				for _, part := range tc.want {

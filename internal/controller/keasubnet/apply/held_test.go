@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// TestReleaseWithHeldReservation checks that this cluster's held reservation leaves a tombstone, and
-// that another cluster's blocks the deletion.
+// TestReleaseWithHeldReservation checks that this cluster's held reservation leaves a tombstone, and that
+// another cluster's held reservation blocks the deletion.
 func TestReleaseWithHeldReservation(t *testing.T) {
 	for cluster, deleted := range map[string]bool{"c1": true, "c2": false} {
 		synctest.Test(t, func(t *testing.T) {
@@ -29,7 +29,7 @@ func TestReleaseWithHeldReservation(t *testing.T) {
 				IPAddress:   netip.MustParseAddr("10.5.0.10"),
 				UserContext: ownership.WithHold(marker, ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)}),
 			}))
-			fx.pass(2 * interval)
+			fx.advance(2 * interval)
 			err := apply.Delete(t.Context(), fx.set, desired, false)
 			if (err == nil) != deleted || fx.has(id) == deleted {
 				t.Errorf("cluster %s: Delete returned %v, want deleted = %t", cluster, err, deleted)

@@ -44,7 +44,7 @@ func TestRestoreOpensWithoutSync(t *testing.T) {
 				for _, k := range p.keas {
 					k.SetSubnets()
 				}
-				p.pass(2 * interval)
+				p.advance(2 * interval)
 				if tc.haServer != "" {
 					p.desired.Want.UserContext = map[string]any{decide.FieldHAServer: tc.haServer}
 					p.desired.Manages = []string{decide.FieldHAServer}
@@ -71,7 +71,7 @@ func TestRestoreOpensWithoutSync(t *testing.T) {
 				} else {
 					must(admin.DeleteSubnet(t.Context(), id))
 				}
-				p.pass(4 * interval)
+				p.advance(4 * interval)
 				after, err := admin.SubnetConfig(t.Context(), id)
 				must(err)
 				if syncs := p.keas[0].Commands()["ha-sync"]; syncs != tc.syncs || !decide.Same(before, after) {

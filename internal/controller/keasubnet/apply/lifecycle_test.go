@@ -21,12 +21,12 @@ func TestRefusedOnPair(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p, stop := newPair(t, mode)
 				defer stop()
-				p.boots("b")
+				p.setBootFile("b")
 				p.desired.Want.OptionData = []kea.OptionData{{Name: "router", Data: "10.64.3.1"}}
 				p.reconcile()
-				p.pass(2 * interval)
+				p.advance(2 * interval)
 				p.reconcile()
-				if got := p.has(); p.plan.State != decide.Refused || p.writes != 1 || got != "none none" {
+				if got := p.subnetsInKea(); p.plan.State != decide.Refused || p.writes != 1 || got != "none none" {
 					t.Errorf("the subnet is %s after %d writes, and the servers have %q; want Refused after one write",
 						p.plan.State, p.writes, got)
 				}
@@ -34,7 +34,7 @@ func TestRefusedOnPair(t *testing.T) {
 				p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
 				p.desired.Past.Config.BootFileName = "a"
 				_, err := apply.Apply(t.Context(), p.set, p.desired)
-				if got := p.has(); got != "a a" || err == nil {
+				if got := p.subnetsInKea(); got != "a a" || err == nil {
 					t.Errorf("the servers have %q, and the error is %v; want the last good subnet and the refusal", got, err)
 				}
 			})
@@ -61,12 +61,13 @@ func TestOrphans(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		p.pass(2 * interval)
+		p.advance(2 * interval)
 		exists := func(resource string, _ netip.Prefix) (bool, error) { return resource == "web/exists", nil }
 		for _, wantReads := range []int{3, 1} {
 			before := p.keas[0].Commands()["subnet4-get"]
 			orphans, err := apply.Orphans(t.Context(), p.set, exists)
-			if err != nil || len(orphans) != 1 || orphans[0].ID != 11 || orphans[0].Server != "kea1" {
+			foundOnly11 := len(orphans) == 1 && orphans[0].ID == 11 && orphans[0].Server == "kea1"
+			if err != nil || !foundOnly11 {
 				t.Errorf("Orphans(...) = %+v, %v; want subnet 11 on kea1", orphans, err)
 			}
 			if reads := p.keas[0].Commands()["subnet4-get"] - before; reads != wantReads {

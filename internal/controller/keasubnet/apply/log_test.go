@@ -25,18 +25,18 @@ func TestLog(t *testing.T) {
 		p, stop := newPair(t, hotStandby, func(c *servers.Config) { c.Log = log })
 		defer stop()
 		for _, file := range []string{"a", "a", "b"} {
-			p.boots(file)
+			p.setBootFile(file)
 			p.reconcile()
 		}
 		log.Expect(t, changed("create", "kea1 kea2"), changed("update", "kea1 kea2"))
 
-		p.pass(interval)
+		p.advance(interval)
 		p.keas[0].Restart()
-		p.pass(interval)
+		p.advance(interval)
 		log.Expect(t, "Kea server restarted or reloaded its configuration server=kea1", changed("restore", "kea1"))
 
 		p.keas[0].Fail(keatest.Fault{Kind: keatest.Reject, Command: update})
-		p.boots("c")
+		p.setBootFile("c")
 		p.reconcile()
 		log.Expect(t, changed("update", "kea2"), changed("rollback", "kea2"))
 
@@ -70,7 +70,7 @@ func TestLogAdoption(t *testing.T) {
 		expect(false, changed("adopt", "kea2"), changed("rollback", "kea2"))
 		expect(true, changed("adopt", "kea1 kea2"))
 
-		// Putting back a lost marker is not a second adoption.
+		// Restoring a lost marker is not a second adoption.
 		if err := p.set.All()[0].Client().UpdateSubnet(t.Context(), handMade); err != nil {
 			t.Fatal(err)
 		}

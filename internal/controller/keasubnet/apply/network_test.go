@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// TestRestoreIntoNetworks: of two subnets that are restored, one was in a shared network that is gone. The other one gets back
-// into its own.
+// TestRestoreIntoNetworks checks that a restored subnet rejoins its shared network, even if another
+// restored subnet's shared network no longer exists.
 func TestRestoreIntoNetworks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
@@ -26,7 +26,7 @@ func TestRestoreIntoNetworks(t *testing.T) {
 			config := kea.SubnetConfig{ID: id, Prefix: netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(id), 0, 0}), 24)}
 			apply.KeepSubnet(p.set.All()[0], config, network)
 		}
-		p.pass(2 * interval)
+		p.advance(2 * interval)
 		client, err := kea.NewClient(p.keas[0].ClientConfig())
 		if err != nil {
 			t.Fatal(err)

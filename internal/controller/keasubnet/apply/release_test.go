@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// TestReleaseAfterRestart: a resource is deleted when Kea has been restarted, and the provider has not noticed yet. The subnet
-// neither comes back later, nor is it taken for deleted while devices have leases in it.
+// TestReleaseAfterRestart deletes a resource after a restart of Kea that the provider has not detected
+// yet. An empty subnet must not be restored later, and a subnet with leases must still block the deletion.
 func TestReleaseAfterRestart(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason, mode     string
@@ -32,7 +32,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p, stop := newPair(t, tc.mode)
 				defer stop()
-				p.boots("a")
+				p.setBootFile("a")
 				p.reconcile()
 				if tc.leased {
 					p.keas[0].AddLease(kea.Lease{
@@ -44,13 +44,13 @@ func TestReleaseAfterRestart(t *testing.T) {
 					})
 					if tc.provider {
 						p.desired.Past.Subnet.ID = id
-						apply.Forget(p.set, p.desired) // A new provider knows nothing.
+						apply.Forget(p.set, p.desired) // A restarted provider has no record of the subnet.
 					}
 					if err := apply.Delete(t.Context(), p.set, p.desired, false); err == nil {
 						t.Error("Release(...): no error for a subnet with a lease")
 					}
 					p.plan.State = ""
-					p.pass(2 * interval)
+					p.advance(2 * interval)
 				}
 				for _, i := range tc.restarted {
 					p.keas[i].Restart()
@@ -58,9 +58,9 @@ func TestReleaseAfterRestart(t *testing.T) {
 				if err := apply.Delete(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
 					t.Errorf("%s\nRelease(...): %v", tc.reason, err)
 				}
-				p.plan.State = "" // Nobody reconciles it any more.
-				p.pass(2 * interval)
-				if got := p.has(); got != tc.want {
+				p.plan.State = "" // Stop reconciling.
+				p.advance(2 * interval)
+				if got := p.subnetsInKea(); got != tc.want {
 					t.Errorf("%s\nthe servers have %q, want %q", tc.reason, got, tc.want)
 				}
 			})
@@ -68,12 +68,13 @@ func TestReleaseAfterRestart(t *testing.T) {
 	}
 }
 
-// TestReleaseWhileRestored: a resource is deleted while the provider restores its subnet, before Kea has it.
+// TestReleaseWhileRestored deletes a resource while the provider is restoring its subnet, before Kea
+// receives the command.
 func TestReleaseWhileRestored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
 		defer stop()
-		p.boots("a")
+		p.setBootFile("a")
 		p.reconcile()
 		p.mu.Lock()
 		p.before = func(n int, command string) {
@@ -89,14 +90,14 @@ func TestReleaseWhileRestored(t *testing.T) {
 		p.mu.Unlock()
 		p.plan.State = ""
 		p.keas[0].Restart()
-		p.pass(2 * interval)
-		if got := p.has(); got != "none none" {
+		p.advance(2 * interval)
+		if got := p.subnetsInKea(); got != "none none" {
 			t.Errorf("the servers have %q, want none none", got)
 		}
 	})
 }
 
-// TestReleaseLeasesUnknown: leases that cannot be read keep the subnet until a user accepts their loss.
+// TestReleaseLeasesUnknown checks that unreadable leases block the deletion until a user confirms it.
 func TestReleaseLeasesUnknown(t *testing.T) {
 	for name, unknown := range map[string]func(*keatest.Server){
 		"Hook": func(k *keatest.Server) {
@@ -116,16 +117,16 @@ func TestReleaseLeasesUnknown(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p, stop := newPair(t, hotStandby)
 				defer stop()
-				p.boots("a")
+				p.setBootFile("a")
 				p.reconcile()
 				unknown(p.keas[0])
-				p.pass(2 * interval)
+				p.advance(2 * interval)
 				err := apply.Delete(t.Context(), p.set, p.desired, false)
-				if got := p.has(); got != "a a" || err == nil || !strings.Contains(err.Error(), "kea.crossplane.io/confirm-removals") {
+				if got := p.subnetsInKea(); got != "a a" || err == nil || !strings.Contains(err.Error(), "kea.crossplane.io/confirm-removals") {
 					t.Errorf("the servers have %q, want a a and an error that names the annotation: %v", got, err)
 				}
 				err = apply.Delete(t.Context(), p.set, p.desired, true)
-				if got := p.has(); got != "none none" || err != nil {
+				if got := p.subnetsInKea(); got != "none none" || err != nil {
 					t.Errorf("confirmed, the servers have %q, want none none: %v", got, err)
 				}
 			})

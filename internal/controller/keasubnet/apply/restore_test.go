@@ -81,7 +81,7 @@ func (fx *standalone) restartProvider() {
 		cancel()
 		running.Wait()
 	}
-	fx.pass(0)
+	fx.advance(0)
 }
 
 func (fx *standalone) setPersist(persist bool) {
@@ -90,7 +90,7 @@ func (fx *standalone) setPersist(persist bool) {
 	fx.must(err)
 }
 
-func (fx *standalone) pass(d time.Duration) {
+func (fx *standalone) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
@@ -162,7 +162,7 @@ func (fx *standalone) saves() int { return fx.kea.Commands()["config-write"] }
 func TestSavedAtStart(t *testing.T) {
 	for name, tc := range map[string]struct {
 		options keatest.Options
-		// killed has the first provider persist, but end without a save.
+		// killed means that the first provider process has persist enabled, but exits before it saves.
 		killed bool
 	}{
 		"PersistSetLater": {},
@@ -185,8 +185,10 @@ func TestSavedAtStart(t *testing.T) {
 					t.Error("IsSaved is false in the first reconcile, so the condition would flap")
 				}
 				fx.enqueued()
-				fx.pass(time.Hour)
-				if saves, enqueued := fx.saves(), fx.enqueued(); saves != 1 || len(enqueued) > 0 {
+				fx.advance(time.Hour)
+				saves := fx.saves()
+				enqueued := fx.enqueued()
+				if saves != 1 || len(enqueued) > 0 {
 					t.Errorf("got %d saves and the enqueued subnets %v, want 1 and none", saves, enqueued)
 				}
 				if !fx.isInFile(id) {
@@ -201,7 +203,7 @@ func TestSavedAtStart(t *testing.T) {
 func TestNothingToSave(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newStandalone(t, keatest.Options{}, true)
-		fx.pass(time.Hour)
+		fx.advance(time.Hour)
 		if got := fx.saves(); got != 0 {
 			t.Errorf("got %d saves, want none", got)
 		}
@@ -222,38 +224,40 @@ func TestNotSavedUntilSaved(t *testing.T) {
 		},
 		"EditedInKea": func(fx *standalone, id uint32) {
 			fx.edit(id, func(c *kea.SubnetConfig) { c.BootFileName = "by-hand" })
-			fx.pass(2 * interval)
+			fx.advance(2 * interval)
 		},
 		"MovedInKea": func(fx *standalone, id uint32) {
 			fx.must(fx.admin.AddToSharedNetwork(fx.t.Context(), "lan", id))
-			fx.pass(interval)
+			fx.advance(interval)
 			fx.observe(1)
 		},
 		"Restored": func(fx *standalone, _ uint32) {
 			fx.kea.Configure(func(*keatest.Options) {}) // The original file replaces the saved file.
-			fx.pass(interval)
+			fx.advance(interval)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newStandalone(t, keatest.Options{SharedNetworks: map[string]keatest.Level{"lan": {}}}, true)
 				id := fx.create(1)
-				fx.pass(2 * interval)
+				fx.advance(2 * interval)
 				fx.kea.Fail(keatest.Fault{Command: "config-write", Kind: keatest.Reject})
 				unsave(fx, id)
 				for range 2 {
 					if apply.IsSaved(fx.set, id) {
 						t.Error("IsSaved is true although Kea refuses to save")
 					}
-					fx.pass(2 * interval)
+					fx.advance(2 * interval)
 				}
 				if fx.set.Servers()[0].SaveErr == nil {
 					t.Error("the server's status does not report the failed save")
 				}
 				fx.enqueued()
 				fx.kea.ClearFaults()
-				fx.pass(2 * interval)
-				if saved, enqueued := apply.IsSaved(fx.set, id), fx.enqueued(); !saved || !slices.Equal(enqueued, []byte{1}) {
+				fx.advance(2 * interval)
+				saved := apply.IsSaved(fx.set, id)
+				enqueued := fx.enqueued()
+				if !saved || !slices.Equal(enqueued, []byte{1}) {
 					t.Errorf("after the save, IsSaved is %t and the enqueued subnets are %v, want true and [1]", saved, enqueued)
 				}
 				if !fx.isInFile(id) {
@@ -270,10 +274,10 @@ func TestPersistTurnedOff(t *testing.T) {
 		fx := newStandalone(t, keatest.Options{}, true)
 		fx.kea.Fail(keatest.Fault{Command: "config-write", Kind: keatest.Reject})
 		id := fx.create(1)
-		fx.pass(interval)
+		fx.advance(interval)
 		fx.setPersist(false)
 		fx.kea.ResetCommands()
-		fx.pass(3 * interval)
+		fx.advance(3 * interval)
 		if err := fx.set.Servers()[0].SaveErr; err != nil || fx.saves() > 0 || apply.IsSaved(fx.set, id) {
 			t.Errorf("got %d saves, IsSaved %t and the error %v, want 0, false and none", fx.saves(), apply.IsSaved(fx.set, id), err)
 		}
@@ -306,7 +310,7 @@ func TestConfigurationBackend(t *testing.T) {
 			t.Errorf("with nothing to save, got the warnings %q and the error %v, want only a warning", st.Warnings, st.SaveErr)
 		}
 		id := fx.create(1)
-		fx.pass(time.Hour)
+		fx.advance(time.Hour)
 		if err := fx.set.Servers()[0].SaveErr; !strings.Contains(fmt.Sprint(err), "config-control") || apply.IsSaved(fx.set, id) {
 			t.Errorf("got IsSaved %t and the error %v, want false and an error about config-control", apply.IsSaved(fx.set, id), err)
 		}
@@ -346,7 +350,7 @@ func TestDeletedBeforeSave(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fx := newStandalone(t, keatest.Options{}, true)
 				id := fx.create(1)
-				fx.pass(2 * interval)
+				fx.advance(2 * interval)
 				if tc.before != nil {
 					tc.before(fx, id)
 				}
@@ -359,8 +363,10 @@ func TestDeletedBeforeSave(t *testing.T) {
 				if tc.after != nil {
 					tc.after(fx, id)
 				}
-				fx.pass(2 * interval)
-				if has, inFile := fx.has(id), fx.isInFile(id); has != tc.want || inFile != tc.want {
+				fx.advance(2 * interval)
+				has := fx.has(id)
+				inFile := fx.isInFile(id)
+				if has != tc.want || inFile != tc.want {
 					t.Errorf("the subnet is in Kea: %t, and in the file: %t, want %t", has, inFile, tc.want)
 				}
 			})
@@ -384,16 +390,16 @@ func TestEditedWhileAnotherIsCreated(t *testing.T) {
 				fx.create(1)
 				id := fx.create(2)
 				fx.create(3)
-				fx.pass(2 * interval)
+				fx.advance(2 * interval)
 				fx.enqueued()
 
 				fx.edit(id, func(c *kea.SubnetConfig) { c.BootFileName = "by-hand" })
 				fx.create(4)
-				fx.pass(interval)
+				fx.advance(interval)
 				if got := fx.enqueued(); !slices.Equal(got, tc.want) {
 					t.Errorf("the snapshot enqueued the subnets %v, want %v", got, tc.want)
 				}
-				fx.pass(time.Hour)
+				fx.advance(time.Hour)
 				if got := fx.enqueued(); len(got) > 0 {
 					t.Errorf("later snapshots enqueued the subnets %v, want none", got)
 				}
@@ -408,7 +414,7 @@ func TestWriteReverted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newStandalone(t, keatest.Options{}, false)
 		id := fx.create(1)
-		fx.pass(2 * interval)
+		fx.advance(2 * interval)
 		before, err := fx.admin.SubnetConfig(t.Context(), id)
 		fx.must(err)
 		desired, _ := numbered(1)
@@ -417,7 +423,7 @@ func TestWriteReverted(t *testing.T) {
 		_, err = apply.Apply(t.Context(), fx.set, desired)
 		fx.must(errors.Join(err, fx.admin.UpdateSubnet(t.Context(), before)))
 		fx.enqueued()
-		fx.pass(interval)
+		fx.advance(interval)
 		if got := fx.enqueued(); !slices.Equal(got, []byte{1}) {
 			t.Errorf("the snapshot enqueued the subnets %v, want [1]", got)
 		}
@@ -437,7 +443,7 @@ func TestRestoreOmitsOpaqueOptions(t *testing.T) {
 			OptionData: options,
 			Pools:      []kea.PoolConfig{{Range: pool, OptionData: options}},
 		}, "")
-		fx.pass(interval)
+		fx.advance(interval)
 		got, err := fx.admin.SubnetConfig(t.Context(), id)
 		fx.must(err)
 		for _, options := range [][]kea.OptionData{got.OptionData, got.Pools[0].OptionData} {
@@ -490,7 +496,7 @@ func TestRestoreChecksNetwork(t *testing.T) {
 					c.Prefix = desired.Prefix
 					apply.KeepSubnet(fx.set.All()[0], c, "lan")
 				}
-				fx.pass(interval)
+				fx.advance(interval)
 				var got []string
 				for _, sub := range fx.set.Mirror.Subnets("kea1")[1:] {
 					got = append(got, sub.SharedNetwork)

@@ -31,12 +31,12 @@ func TestEnqueuedAfterReturn(t *testing.T) {
 		defer stop()
 		p.reconcile()
 		p.keas[0].Fail(keatest.Fault{Kind: keatest.Refuse})
-		p.pass(2 * interval)
+		p.advance(2 * interval)
 
 		returning.Store(p.set.All()[0])
 		p.keas[0].Restart()
 		p.keas[0].ClearFaults()
-		p.pass(2 * interval)
+		p.advance(2 * interval)
 		if !enqueued.Load() {
 			t.Error("the subnet was never enqueued")
 		}

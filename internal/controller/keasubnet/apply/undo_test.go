@@ -10,13 +10,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// TestUndoLeavesOthers: somebody else has added a subnet under the id since the provider listed them. Kea refuses the
-// resource's, and the other one stays.
+// TestUndoLeavesOthers adds another subnet with the same ID after the provider has listed the subnets. Kea
+// refuses the resource's subnet, and the revert must not delete the other subnet.
 func TestUndoLeavesOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
 		defer stop()
-		p.boots("a")
+		p.setBootFile("a")
 		p.before = func(n int, command string) {
 			if n != 0 || command != add {
 				return
@@ -32,19 +32,19 @@ func TestUndoLeavesOthers(t *testing.T) {
 			}
 		}
 		p.reconcile()
-		if got := p.has(); got != "other none" {
+		if got := p.subnetsInKea(); got != "other none" {
 			t.Errorf("the servers have %q, want the other's subnet on the first: %v", got, p.err)
 		}
 	})
 }
 
-// TestChangedWhileRestored: the resource changes after a restart of Kea, and its server's loop restores the subnet as it was
-// before the change arrives. Kea refuses to add it then.
+// TestChangedWhileRestored changes the spec after a restart of Kea. The server's loop restores the
+// previous form first, so Kea refuses the addition, and the provider must update the subnet instead.
 func TestChangedWhileRestored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
 		defer stop()
-		p.boots("a")
+		p.setBootFile("a")
 		p.reconcile()
 		kept, _ := apply.KeptSubnet(p.set.All()[0], id)
 		for _, k := range p.keas {
@@ -63,9 +63,9 @@ func TestChangedWhileRestored(t *testing.T) {
 				}
 			}
 		}
-		p.boots("b")
+		p.setBootFile("b")
 		p.reconcile()
-		if got := p.has(); got != "b b" || p.err != nil {
+		if got := p.subnetsInKea(); got != "b b" || p.err != nil {
 			t.Errorf("the servers have %q, want b b: %v", got, p.err)
 		}
 	})

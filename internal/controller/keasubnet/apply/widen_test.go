@@ -12,8 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// TestRestartAfterWidening: a subnet of Kea's file was adopted, and became wider. A restart brings the narrow one back, which
-// becomes wider again.
+// TestRestartAfterWidening adopts and widens a subnet from Kea's configuration file. A restart of Kea
+// loads the narrow prefix, and the provider must widen it again.
 func TestRestartAfterWidening(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)
@@ -22,17 +22,18 @@ func TestRestartAfterWidening(t *testing.T) {
 		for _, k := range p.keas {
 			k.SetSubnets(keatest.Subnet(1, "10.123.0.0/24"), keatest.Subnet(id, narrow.String()))
 		}
-		p.pass(2 * interval)
+		p.advance(2 * interval)
 		p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: narrow}
-		p.boots("a")
+		p.setBootFile("a")
 		p.reconcile()
-		p.desired.Past.Subnet.Prefix = prefix // The status has it now.
+		p.desired.Past.Subnet.Prefix = prefix // The status records the wider prefix.
 		before := p.plan.State
 		for _, k := range p.keas {
 			k.Restart()
 		}
-		p.pass(2 * interval)
-		if got := p.has(); got != "a a" || before != decide.Served || p.plan.State != decide.Served || p.plan.Observed.Prefix != prefix {
+		p.advance(2 * interval)
+		isWidened := p.plan.State == decide.Served && p.plan.Observed.Prefix == prefix
+		if got := p.subnetsInKea(); got != "a a" || before != decide.Served || !isWidened {
 			t.Errorf("it was %s, and is %s %q; the servers have %q, want a a", before, p.plan.State, p.plan.Message, got)
 		}
 	})

@@ -21,7 +21,7 @@ var (
 	prefix = netip.MustParsePrefix("10.64.3.0/24")
 )
 
-const id = 172000000 + 3 // any other than the one that follows from the prefix
+const id = 172000000 + 3 // differs from the ID that is derived from the prefix
 
 // newDesired returns a desired subnet for the prefix, with the given changes.
 func newDesired(change ...func(*decide.Desired)) decide.Desired {
@@ -32,15 +32,17 @@ func newDesired(change ...func(*decide.Desired)) decide.Desired {
 	return desired
 }
 
-// on returns the view of a server that has some subnets; the wanted one, if it is there, with this configuration.
-func on(server string, has *kea.SubnetConfig, others ...kea.Subnet) decide.View {
-	v := decide.View{Server: server, Subnets: others, Config: has}
-	if has != nil {
-		v.Subnets = append(v.Subnets, kea.Subnet{ID: has.ID, Prefix: has.Prefix})
+// on returns the view of a server. config is its copy of the desired subnet, or nil, and others are its
+// other subnets.
+func on(server string, config *kea.SubnetConfig, others ...kea.Subnet) decide.View {
+	v := decide.View{Server: server, Subnets: others, Config: config}
+	if config != nil {
+		v.Subnets = append(v.Subnets, kea.Subnet{ID: config.ID, Prefix: config.Prefix})
 	}
 	return v
 }
 
+// has returns the configuration of the desired subnet in Kea. It is unmarked if owner is nil.
 func has(id uint32, owner *ownership.Owner) *kea.SubnetConfig {
 	c := &kea.SubnetConfig{ID: id, Prefix: prefix}
 	if owner != nil {
@@ -53,13 +55,14 @@ func other(id uint32, prefix string) kea.Subnet {
 	return kea.Subnet{ID: id, Prefix: netip.MustParsePrefix(prefix)}
 }
 
-// paired returns the view of a server of a pair.
+// paired returns the view of a server in a hot-standby pair.
 func paired(v decide.View, name, role, state, peer string) decide.View {
 	v.HA = []kea.HAStatus{{Mode: "hot-standby", ServerName: name, Role: role, State: state, PeerName: peer}}
 	return v
 }
 
-// peers returns the view of a server that shares the load with another one: a, the primary, with b.
+// peers returns the view of a server in a load-balancing pair, in which a is the primary and b the
+// secondary.
 func peers(v decide.View, name, peer string) decide.View {
 	role := map[string]string{"a": "primary", "b": "secondary"}[name]
 	v.HA = []kea.HAStatus{{Mode: "load-balancing", ServerName: name, Role: role, State: "load-balancing", PeerName: peer}}
@@ -81,12 +84,12 @@ func TestDecide(t *testing.T) {
 		desired decide.Desired
 		views   []decide.View
 		want    decide.State
-		// message that the plan's contains, and steps, the servers that are written to, in order.
+		// message is a part of the plan's message. steps lists the servers that are written to, in order.
 		message string
 		steps   []string
 	}{
 		"New": {
-			reason:  "A new subnet is made on every server.",
+			reason:  "A new subnet is created on every server.",
 			desired: newDesired(),
 			views:   []decide.View{on("kea1", nil), on("kea2", nil)},
 			want:    decide.Pending,
@@ -175,7 +178,7 @@ func TestDecide(t *testing.T) {
 			views:   []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b")},
 		},
 		"OtherUnavailable": {
-			reason:  "A server that is no partner gets the subnet when it returns.",
+			reason:  "A server that is not a partner gets the subnet when it returns.",
 			desired: newDesired(),
 			want:    decide.Pending,
 			steps:   []string{"kea1"},
@@ -216,7 +219,7 @@ func TestDecide(t *testing.T) {
 			views:   []decide.View{on("kea1", has(5, nil)), on("kea2", has(7, nil))},
 		},
 		"OtherIDAsked": {
-			reason:  "The id of a subnet cannot be changed.",
+			reason:  "The ID of a subnet cannot be changed.",
 			desired: newDesired(func(desired *decide.Desired) { desired.ID = 9 }),
 			want:    decide.IDsDiffer,
 			message: "ID 5 on server kea1",
@@ -350,7 +353,8 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// TestDecideSharedNetwork: the shared network in which kea2 gets a subnet whose spec names none.
+// TestDecideSharedNetwork checks which shared network the subnet joins on kea2 if the spec names no
+// network.
 func TestDecideSharedNetwork(t *testing.T) {
 	t.Parallel()
 	in := func(network string) decide.View {
@@ -400,7 +404,7 @@ func TestIDOf(t *testing.T) {
 	}
 }
 
-// TestPools: the pools that each server gets.
+// TestPools checks which pools each server gets.
 func TestPools(t *testing.T) {
 	t.Parallel()
 	pool := func(first, last string, classes ...string) kea.PoolConfig {
@@ -481,7 +485,7 @@ func TestPools(t *testing.T) {
 	}
 }
 
-// TestFields: what a change of the spec makes of the subnet that Kea has.
+// TestFields checks how a change of the spec changes the subnet in Kea.
 func TestFields(t *testing.T) {
 	t.Parallel()
 	manage := func(want kea.SubnetConfig, fields ...string) decide.Desired {
@@ -502,7 +506,7 @@ func TestFields(t *testing.T) {
 		before decide.Desired
 		kept   func(*kea.SubnetConfig)
 		now    decide.Desired
-		// want has the members that are compared; nil if nothing is to be written.
+		// want contains the members to compare. It is nil if no write is expected.
 		want *kea.SubnetConfig
 	}{
 		"Same": {

@@ -213,7 +213,8 @@ func TestDivisionOfWidenedSubnet(t *testing.T) {
 	config.Prefix = netip.MustParsePrefix("10.64.3.0/25")
 	desired := withPools(t, "4-254")
 	desired.Past.Subnet = kea.Subnet{ID: id, Prefix: config.Prefix}
-	if got, want := divisionOf(converged(t, balancedPair(config, config), desired)), "4-65 a; 66-190 b; 191-254 a"; got != want {
+	const want = "4-65 a; 66-190 b; 191-254 a"
+	if got := divisionOf(converged(t, balancedPair(config, config), desired)); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -222,7 +223,8 @@ func TestDivisionEndsWithLoadBalancing(t *testing.T) {
 	t.Parallel()
 	config := ownDividedSubnet(t, "10-19 b; 100-109 a; 110-129 b; 130-139 a")
 	p := decide.Decide([]decide.View{on("kea1", config)}, withPools(t, "10-19; 100-139"), me)
-	if got, want := divisionOf(p.Servers[0].Want), "10-19; 100-139"; got != want {
+	const want = "10-19; 100-139"
+	if got := divisionOf(p.Servers[0].Want); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

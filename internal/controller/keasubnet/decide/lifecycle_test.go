@@ -61,7 +61,7 @@ func TestReopen(t *testing.T) {
 		if !p.HalfServed {
 			t.Errorf("after %d steps, the closed subnet counts as served", done)
 		}
-		if tc.blocked { // A spec that is blocked by now must not keep the subnet closed.
+		if tc.blocked { // A spec that has become blocked must not keep the subnet closed.
 			blocked := lost
 			blocked.SharedNetwork = new("missing")
 			p = plan(blocked)
@@ -169,7 +169,12 @@ func TestLastGood(t *testing.T) {
 		}
 		for _, s := range p.Steps {
 			owner, _ := ownership.MarkOf(s.Want.UserContext)
-			if s.Want.ID != id || s.Want.Prefix != prefix || s.Want.BootFileName != "good" || len(s.Want.RelayAddresses) > 0 || s.To != "" || owner != me {
+			if s.Want.ID != id ||
+				s.Want.Prefix != prefix ||
+				s.Want.BootFileName != "good" ||
+				len(s.Want.RelayAddresses) > 0 ||
+				s.To != "" ||
+				owner != me {
 				t.Errorf("%s: the step is %+v, want the last good subnet", name, s)
 			}
 		}

@@ -157,7 +157,7 @@ func TestPoolChanges(t *testing.T) {
 	}
 }
 
-// TestOpaquePoolOption: Kea returns option 43 without its data.
+// TestOpaquePoolOption checks changes to a pool with option 43, which Kea returns without its data.
 func TestOpaquePoolOption(t *testing.T) {
 	t.Parallel()
 	const managed = "100-200 43=0104"

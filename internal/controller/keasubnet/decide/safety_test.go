@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// site is one server with one unrelated subnet, and a KeaSubnet that it does not have yet.
+// site is one server with one unrelated subnet, and a KeaSubnet whose subnet the server does not have yet.
 type site struct {
 	view    decide.View
 	desired decide.Desired
@@ -35,7 +35,7 @@ func lifetime(seconds uint32) kea.Defaults {
 	return kea.SubnetConfig{ValidLifetime: &seconds}.Defaults()
 }
 
-// has gives the server the subnet, in a shared network unless that is "".
+// has adds the subnet to the server. network is its shared network, or "" for none.
 func (s *site) has(network string, c kea.SubnetConfig) {
 	c.ID = id
 	c.Prefix = prefix
@@ -233,7 +233,8 @@ func TestSafetyChecks(t *testing.T) {
 			if got == "" && len(p.Warnings) > 0 {
 				got = p.Warnings[0].Reason
 			}
-			if p.State != tc.want || !strings.Contains(got, tc.text) || tc.text == "" && got != "" {
+			unexpectedText := tc.text == "" && got != ""
+			if p.State != tc.want || !strings.Contains(got, tc.text) || unexpectedText {
 				t.Errorf("got %s %q %v, want %s %q", p.State, p.Message, p.Warnings, tc.want, tc.text)
 			}
 		})
@@ -260,7 +261,7 @@ func TestInherited(t *testing.T) {
 	cases := map[string]struct {
 		setup func(*site)
 		// written is the lifetime in the step ("none" without a step), and restored the lifetime
-		// after a restart. An empty one is left to Kea.
+		// after a restart. An empty value means that Kea sets the lifetime.
 		written, restored string
 	}{
 		"New":          {func(*site) {}, "", ""},

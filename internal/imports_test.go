@@ -54,8 +54,11 @@ func layerOf(dir string) int {
 // brokenRule returns the rule that forbids an import, or "".
 func brokenRule(dir, imported string) string {
 	inside, isInternal := strings.CutPrefix(imported, modulePath+"internal/")
-	usesKubernetes := strings.Contains(imported, "k8s.io/") || strings.Contains(imported, "crossplane") || strings.HasPrefix(imported, modulePath+"apis/") ||
-		isInternal && layerOf(inside) <= layerOf("connection") && !isKubernetesFree(inside)
+	usesDirectly := strings.Contains(imported, "k8s.io/") ||
+		strings.Contains(imported, "crossplane") ||
+		strings.HasPrefix(imported, modulePath+"apis/")
+	usesIndirectly := isInternal && layerOf(inside) <= layerOf("connection") && !isKubernetesFree(inside)
+	usesKubernetes := usesDirectly || usesIndirectly
 	switch {
 	case isInternal && layerOf(inside) < layerOf(dir):
 		return "a package imports only its own folder and later layers"

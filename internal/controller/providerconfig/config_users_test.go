@@ -119,8 +119,8 @@ func watched(n int) *users.Tracker {
 	return u
 }
 
-// watchedAlone returns a users.Tracker that has counted KeaReservations, but not yet KeaSubnets.
-func watchedAlone() *users.Tracker {
+// watchedWithoutSubnets returns a users.Tracker that has counted KeaReservations, but not yet KeaSubnets.
+func watchedWithoutSubnets() *users.Tracker {
 	u, count := newUsageTracker()
 	u.Register(keasubnet.V4)
 	if err := count(context.Background(), testenv.Informers()); err != nil {
@@ -129,8 +129,8 @@ func watchedAlone() *users.Tracker {
 	return u
 }
 
-// answers makes the matching KeaReservation list requests return err.
-func answers(when func(client.ListOptions) bool, err error) interceptor.Funcs {
+// failList makes the matching KeaReservation list requests return err.
+func failList(when func(client.ListOptions) bool, err error) interceptor.Funcs {
 	return interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
 		o := client.ListOptions{}
 		o.ApplyOptions(opts)
@@ -182,7 +182,7 @@ func TestRelease(t *testing.T) {
 			after:  time.Minute,
 		},
 		"CacheLags": {
-			reason: "A user that the cache does not have yet counts.",
+			reason: "A user that is not in the cache yet blocks the deletion.",
 			usage:  watched(0),
 			there:  []client.Object{reservation()},
 			stays:  "KeaReservations use this configuration: delete the resources listed by " + list,
@@ -238,38 +238,38 @@ func TestRelease(t *testing.T) {
 		"Forbidden": {
 			reason: "A configuration is kept if the provider may not list its users.",
 			usage:  unwatched(),
-			faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)),
+			faults: failList(always, kerrors.NewForbidden(keaReservations, "", nil)),
 			after:  10 * time.Second,
 			stays:  "cannot check whether the configuration is in use, because the provider may not list KeaReservations, or get namespaces: " + gate.ApplyClusterRole,
 		},
 		"NoCRD": {
 			reason: "A configuration is released if the KeaReservation CRD does not exist.",
 			usage:  unwatched(),
-			faults: answers(always, kerrors.NewNotFound(keaReservations, "")),
+			faults: failList(always, kerrors.NewNotFound(keaReservations, "")),
 		},
 		"NotServed": {
 			reason: "A configuration is kept if the KeaReservation CRD exists but is not served.",
 			usage:  unwatched(),
-			faults: answers(always, kerrors.NewNotFound(keaReservations, "")),
+			faults: failList(always, kerrors.NewNotFound(keaReservations, "")),
 			there:  []client.Object{crd},
 			err:    "cannot list KeaReservations",
 		},
 		"NoAnswer": {
 			reason: "A configuration is kept if listing its users fails.",
 			usage:  watched(0),
-			faults: answers(always, errors.New("no answer")),
+			faults: failList(always, errors.New("no answer")),
 			err:    "no answer",
 		},
 		"OldCRD": {
 			reason: "Without field selector support, a user of another configuration does not block the deletion.",
 			usage:  watched(0),
-			faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
+			faults: failList(hasFieldSelector, kerrors.NewBadRequest("field label not supported")),
 			there:  []client.Object{reservation(named("b"))},
 		},
 		"OldCRDAndUsed": {
 			reason: "Without field selector support, a user is still found and blocks the deletion.",
 			usage:  watched(1),
-			faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
+			faults: failList(hasFieldSelector, kerrors.NewBadRequest("field label not supported")),
 			there:  []client.Object{reservation()},
 			stays:  "1 KeaReservation uses this configuration: delete the resources listed by " + list,
 			after:  time.Minute,
@@ -288,7 +288,9 @@ func TestRelease(t *testing.T) {
 			if gone := kerrors.IsNotFound(err); gone != (tc.stays == "" && tc.err == "") {
 				t.Fatalf("%s\nit is gone: %t", tc.reason, gone)
 			}
-			if got := pc.GetCondition("Terminating"); got.Message != tc.stays || tc.stays != "" && got.Reason != "InUse" {
+			got := pc.GetCondition("Terminating")
+			wrongReason := tc.stays != "" && got.Reason != "InUse"
+			if got.Message != tc.stays || wrongReason {
 				t.Errorf("%s\nTerminating is %s %s %q", tc.reason, got.Status, got.Reason, got.Message)
 			}
 		})
@@ -346,8 +348,10 @@ func TestUndo(t *testing.T) {
 	}
 }
 
-// selects reports whether a list selects by fields.
-func selects(o client.ListOptions) bool { return o.FieldSelector != nil && !o.FieldSelector.Empty() }
+// hasFieldSelector reports whether a list selects by fields.
+func hasFieldSelector(o client.ListOptions) bool {
+	return o.FieldSelector != nil && !o.FieldSelector.Empty()
+}
 
 // TestReleaseBarred checks that a namespace without access to a configuration cannot block its
 // deletion with a resource that merely looks like a user. Only the status, which a tenant cannot

@@ -100,7 +100,11 @@ func TestDefaultConfig(t *testing.T) {
 			key := client.ObjectKey{Name: "default"}
 			for range 2 { // The second reconcile must not log again.
 				_, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key})
-				if tc.outdated && !kerrors.IsConflict(err) || !tc.outdated && err != nil {
+				asExpected := err == nil
+				if tc.outdated {
+					asExpected = kerrors.IsConflict(err)
+				}
+				if !asExpected {
 					t.Fatalf("got the error %v, want a conflict: %t", err, tc.outdated)
 				}
 			}
@@ -197,7 +201,10 @@ func TestDefaultConfig(t *testing.T) {
 		t.Errorf("applying one other field must change only that field: %+v", pc)
 	}
 	reconcileAfter(applyAsUser(`{"servers": [{"name": "mine", "url": "` + storedURL + `"}]}`))
-	if !belongsToUser(pc) || len(pc.Spec.Servers) != 1 || pc.Spec.Servers[0].Name != "mine" || pc.Spec.Credentials.Source != xpv2.CredentialsSourceNone {
+	if !belongsToUser(pc) ||
+		len(pc.Spec.Servers) != 1 ||
+		pc.Spec.Servers[0].Name != "mine" ||
+		pc.Spec.Credentials.Source != xpv2.CredentialsSourceNone {
 		t.Errorf("the object must equal the user's manifest: %+v", pc)
 	}
 }

@@ -73,7 +73,11 @@ func TestDHCP6Reconciler(t *testing.T) {
 				t.Errorf("DHCP6Ready is %q after %d writes, want %q after %d; CRD required: %t",
 					got, writes, tc.wantReason, tc.wantWrites, kinds.required)
 			}
-			if st := pc.Status; pc.GetCondition(xpv2.TypeReady).Reason != "" || pc.GetCondition(v1alpha1.TypeHealthy).Reason != "" || st.Serving != "" || st.ObservedGeneration != 0 {
+			st := pc.Status
+			if pc.GetCondition(xpv2.TypeReady).Reason != "" ||
+				pc.GetCondition(v1alpha1.TypeHealthy).Reason != "" ||
+				st.Serving != "" ||
+				st.ObservedGeneration != 0 {
 				t.Errorf("the status of kea-dhcp4 was changed: %+v", st)
 			}
 			if _, err := r.sets.Get(t.Context(), ref); !hasText(err, tc.wantErr) {

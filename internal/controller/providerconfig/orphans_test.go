@@ -31,7 +31,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// orphanMAC is the device of reservations in these tests, and writtenMAC is the same as users write it.
+// orphanMAC is the device of the reservations in these tests. writtenMAC is the same address in a notation
+// that users write.
 var orphanMAC = kea.HWAddress("00:02:12:34:56:7a")
 
 const writtenMAC = "00-02-12-34-56-7A"
@@ -40,7 +41,7 @@ func withMAC(hw string) func(*v1alpha1.KeaReservation) {
 	return func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.HWAddress = hw }
 }
 
-// markedHost is a reservation of the KeaReservation ns/vm01 of a cluster.
+// markedHost returns a reservation whose marker names the KeaReservation ns/vm01 in a cluster.
 func markedHost(cluster string) kea.Reservation {
 	return kea.Reservation{
 		SubnetID:    1,
@@ -79,8 +80,9 @@ func gauge(t *testing.T, name, config string) float64 {
 	return -1
 }
 
-// orphansOf is a reconciler with a ClusterProviderConfig "orphans" that has a status, and counts writes.
-func orphansOf(t *testing.T, u *users.Tracker, before int64, getErr error, objects ...client.Object) (r *orphansReconciler, pc *v1alpha1.ClusterProviderConfig, writes *int) {
+// newOrphansReconciler returns a reconciler, its ClusterProviderConfig "orphans", and a counter of status
+// writes. before is the initial status.orphans.
+func newOrphansReconciler(t *testing.T, u *users.Tracker, before int64, getErr error, objects ...client.Object) (r *orphansReconciler, pc *v1alpha1.ClusterProviderConfig, writes *int) {
 	t.Helper()
 	s := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(s), corev1.AddToScheme(s)); err != nil {
@@ -109,8 +111,8 @@ func orphansOf(t *testing.T, u *users.Tracker, before int64, getErr error, objec
 	}, pc, writes
 }
 
-// TestOrphans: what is in Kea without a KeaReservation is in the status and in a metric, and the status
-// is written when that has changed.
+// TestOrphans checks that the status and a metric count the reservations without a KeaReservation, and
+// that the status is written only when the count changes.
 func TestOrphans(t *testing.T) {
 	type result struct {
 		Orphans int64
@@ -181,7 +183,7 @@ func TestOrphans(t *testing.T) {
 		},
 		"Subnets": {
 			reason: "Counting orphans does not wait for the KeaSubnets to be cached.",
-			usage:  watchedAlone(),
+			usage:  watchedWithoutSubnets(),
 			host:   markedHost("here"),
 			want:   result{1, 1, 1, time.Minute, ""},
 		},
@@ -220,7 +222,7 @@ func TestOrphans(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				connection.NewSets().ForgetOrphans(refOf("orphans"))
-				r, pc, writes := orphansOf(t, tc.usage, tc.before, tc.getErr, tc.there...)
+				r, pc, writes := newOrphansReconciler(t, tc.usage, tc.before, tc.getErr, tc.there...)
 				if !tc.closed {
 					defer runSet(t, r.sets, tc.host, tc.second)()
 				}
@@ -249,7 +251,7 @@ func TestHeldReservationsAreCounted(t *testing.T) {
 		-61 * time.Minute: {0, 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			r, pc, _ := orphansOf(t, watched(0), 0, nil)
+			r, pc, _ := newOrphansReconciler(t, watched(0), 0, nil)
 			defer runSet(t, r.sets, heldHost("here", time.Now().Add(remaining)), false)()
 			res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)})
 			if err := errors.Join(err, r.configs.Get(t.Context(), client.ObjectKeyFromObject(pc), pc)); err != nil {
@@ -257,7 +259,10 @@ func TestHeldReservationsAreCounted(t *testing.T) {
 			}
 			held := gauge(t, "provider_kea_held_reservations", "orphans")
 			orphans := orphansMetric(t, "orphans")
-			if held != want.held || orphans != want.orphans || pc.Status.Orphans != int64(want.orphans) || res.RequeueAfter != time.Minute {
+			if held != want.held ||
+				orphans != want.orphans ||
+				pc.Status.Orphans != int64(want.orphans) ||
+				res.RequeueAfter != time.Minute {
 				t.Errorf("release in %s: %v held, %v orphans, status.orphans %d, next count in %s; want %+v and 1m",
 					remaining, held, orphans, pc.Status.Orphans, res.RequeueAfter, want)
 			}
@@ -288,16 +293,16 @@ func runSet(t *testing.T, sets *connection.Sets, host kea.Reservation, second bo
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	time.Sleep(time.Second) // Of the bubble's clock.
+	time.Sleep(time.Second) // fake clock
 	return func() {
 		cancel()
 		sets.Wait()
 	}
 }
 
-// TestOrphansGone: the metric of a configuration goes with it.
+// TestOrphansGone checks that a deleted configuration's metric is removed.
 func TestOrphansGone(t *testing.T) {
-	r, _, _ := orphansOf(t, watched(0), 0, nil)
+	r, _, _ := newOrphansReconciler(t, watched(0), 0, nil)
 	connection.NewSets().SetOrphans(refOf("gone"), 3)
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Name: "gone"}}); err != nil {
 		t.Fatal(err)
@@ -307,8 +312,8 @@ func TestOrphansGone(t *testing.T) {
 	}
 }
 
-// TestOrphanLister: each reservation of a KeaReservation that does not exist is listed, and what cannot
-// be read is an error beside them.
+// TestOrphanLister checks that each reservation without a KeaReservation is listed, and that an unreadable
+// server causes an error without hiding the other orphans.
 func TestOrphanLister(t *testing.T) {
 	t.Parallel()
 	serverWith := func(hosts ...kea.Reservation) string {

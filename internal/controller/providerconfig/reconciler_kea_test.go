@@ -51,7 +51,7 @@ func TestBadInputRests(t *testing.T) {
 			want:   v1alpha1.ReasonUnreachable,
 		},
 		"Unauthorized": {
-			reason: "Kea wants other credentials.",
+			reason: "Kea rejects the credentials.",
 			spoil:  func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials },
 			fault:  keatest.Unauthorized,
 			want:   v1alpha1.ReasonUnauthorized,

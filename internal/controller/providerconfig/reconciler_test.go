@@ -26,7 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// specOf is a configuration of one server that needs credentials.
+// specOf returns the spec of a configuration with one server that needs credentials.
 func specOf(namespace string) *v1alpha1.ProviderConfigSpec {
 	return &v1alpha1.ProviderConfigSpec{
 		Servers:     []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.invalid:8000"}},

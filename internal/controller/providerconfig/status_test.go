@@ -150,7 +150,11 @@ func TestProblems(t *testing.T) {
 			st := servers.ServerStatus{Name: "kea1", State: servers.Up}
 			tc.change(&st)
 			got := statusOf(kea.DHCPv4, []servers.ServerStatus{st})
-			if c := got.ready; c.Type != xpv2.TypeReady || c.Status != corev1.ConditionFalse || c.Reason != tc.want || c.Message != "server kea1: "+tc.message {
+			c := got.ready
+			if c.Type != xpv2.TypeReady ||
+				c.Status != corev1.ConditionFalse ||
+				c.Reason != tc.want ||
+				c.Message != "server kea1: "+tc.message {
 				t.Errorf("%s\n%s=%s %s %q", tc.reason, c.Type, c.Status, c.Reason, c.Message)
 			}
 			if message := got.servers[0].Message; message != tc.message {
@@ -160,14 +164,13 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-// secretError is what Resolve reports of a Secret that is missing.
+// secretError returns the error that Resolve reports for a missing Secret.
 func secretError() error {
 	cfg, _ := connection.Resolve(specOf("ns"), "", nil)
 	return cfg.Servers[0].Err
 }
 
-// TestStatusOf: what several servers make of the two conditions. With one, both
-// are True or False together.
+// TestStatusOf checks how the states of the servers determine the Ready and Healthy conditions.
 func TestStatusOf(t *testing.T) {
 	t.Parallel()
 	since := time.Date(2026, 1, 2, 4, 4, 5, 999, time.FixedZone("", 3600))
@@ -252,7 +255,7 @@ func TestStatusOf(t *testing.T) {
 			serving:  "0/1",
 		},
 		"AllDown": {
-			reason:   "Each server is named; the first gives the reason.",
+			reason:   "The message names each server, and the first server determines the reason.",
 			statuses: []servers.ServerStatus{server("kea1", servers.Down, snapshot.ErrNoDatabase), server("kea2", servers.Down, down)},
 			ready:    no(v1alpha1.ReasonNoHostDatabase, "server kea1: "+snapshot.ErrNoDatabase.Error()+"; server kea2: "+downText),
 			healthy:  no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+snapshot.ErrNoDatabase.Error()+"; server kea2 is Down since "+text+": "+downText),
@@ -307,7 +310,8 @@ func TestStatusOf(t *testing.T) {
 	}
 }
 
-// TestSecretErrors: a server whose own Secret cannot be used is reported with that, and counts as what it is.
+// TestSecretErrors checks that a server with an unusable Secret reports the error, and still counts as
+// serving if it is up.
 func TestSecretErrors(t *testing.T) {
 	t.Parallel()
 	const text = "cannot get Secret ns/login: not found: create the Secret, or correct the reference"
@@ -350,7 +354,10 @@ func TestSecretErrors(t *testing.T) {
 			statuses := []servers.ServerStatus{{Name: "kea1", State: servers.Up}, tc.serverStatus}
 			addSecretErrors(statuses, []servers.ServerConfig{{Name: "kea1"}, {Name: "kea2", Err: lostSecret(tc.kept)}})
 			got := statusOf(kea.DHCPv4, statuses)
-			if got.ready.Status != corev1.ConditionTrue || got.healthy.Reason != tc.healthy || got.serving != tc.serving || got.servers[1].Message != tc.message {
+			if got.ready.Status != corev1.ConditionTrue ||
+				got.healthy.Reason != tc.healthy ||
+				got.serving != tc.serving ||
+				got.servers[1].Message != tc.message {
 				t.Errorf("%s\nReady is %s, Healthy %s, %s serve, and the server says %q",
 					tc.reason, got.ready.Status, got.healthy.Reason, got.serving, got.servers[1].Message)
 			}
@@ -358,14 +365,16 @@ func TestSecretErrors(t *testing.T) {
 	}
 }
 
-// lostSecret is what Sets.Resolve reports of a Secret that is missing.
+// lostSecret returns the error that Sets.Resolve reports for a missing Secret. kept means that the
+// previous credentials are still in use.
 func lostSecret(kept bool) error {
 	secret, _ := errors.AsType[*connection.SecretError](secretError())
 	secret.Kept = kept
 	return secret
 }
 
-// TestAddProblem: Ready says that all goes on only if it does.
+// TestAddProblem checks that Ready reports that existing resources keep working only if a server is
+// usable.
 func TestAddProblem(t *testing.T) {
 	t.Parallel()
 	const secret = "cannot get Secret ns/login: not found: create the Secret, or correct the reference"
@@ -421,8 +430,8 @@ func TestAddProblem(t *testing.T) {
 	}
 }
 
-// TestServerStatus: what is known of a server is reported as it is. When one that serves was last
-// read changes all the time, and is left out.
+// TestServerStatus checks the fields of a server's status. lastRead is omitted for a serving server,
+// because the value changes constantly.
 func TestServerStatus(t *testing.T) {
 	t.Parallel()
 	since := time.Date(2026, 1, 2, 3, 4, 5, 999, time.UTC)
@@ -479,8 +488,8 @@ func TestServerStatus(t *testing.T) {
 	}
 }
 
-// TestUntilReport: a server that hangs from the beginning keeps the status waiting
-// for a moment only, and only if there is something to say.
+// TestUntilReport checks that a server that never answers delays the status only briefly, provided that
+// another server is usable.
 func TestUntilReport(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -488,10 +497,10 @@ func TestUntilReport(t *testing.T) {
 		return servers.ServerStatus{State: state, Since: now.Add(-ago)}
 	}
 	cases := map[string]struct {
-		reason   string
-		statuses []servers.ServerStatus
-		wait     time.Duration
-		one      bool
+		reason    string
+		statuses  []servers.ServerStatus
+		wait      time.Duration
+		anyUsable bool
 	}{
 		"None": {reason: "The status is not reported early while no server has answered.", statuses: []servers.ServerStatus{{}, {}}},
 		"OneDown": {
@@ -499,28 +508,30 @@ func TestUntilReport(t *testing.T) {
 			statuses: []servers.ServerStatus{server(servers.Down, time.Hour), {}},
 		},
 		"JustNow": {
-			reason:   "After the first server starts serving, the status waits briefly for the other server.",
-			statuses: []servers.ServerStatus{{}, server(servers.Up, time.Second)},
-			wait:     unprobedDelay - time.Second,
-			one:      true,
+			reason:    "After the first server starts serving, the status waits briefly for the other server.",
+			statuses:  []servers.ServerStatus{{}, server(servers.Up, time.Second)},
+			wait:      unprobedDelay - time.Second,
+			anyUsable: true,
 		},
 		"LongAgo": {
-			reason:   "A new server that hangs does not delay the status if another server has been serving for long.",
-			statuses: []servers.ServerStatus{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}},
-			one:      true,
+			reason:    "A new server that hangs does not delay the status if another server has been serving for long.",
+			statuses:  []servers.ServerStatus{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}},
+			anyUsable: true,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if wait, one := untilReport(tc.statuses, now); wait != tc.wait && one || one != tc.one {
-				t.Errorf("%s\nit waits for %s, one serves: %t", tc.reason, wait, one)
+			wait, anyUsable := untilReport(tc.statuses, now)
+			wrongWait := anyUsable && wait != tc.wait
+			if anyUsable != tc.anyUsable || wrongWait {
+				t.Errorf("%s\nthe status waits for %s, a server is usable: %t", tc.reason, wait, anyUsable)
 			}
 		})
 	}
 }
 
-// TestWarnOfPlainLogins: a password that is sent in clear is a warning of its server, beside others.
+// TestWarnOfPlainLogins checks that an unencrypted password is added to its server's other warnings.
 func TestWarnOfPlainLogins(t *testing.T) {
 	t.Parallel()
 	spec := &v1alpha1.ProviderConfigSpec{
@@ -535,7 +546,7 @@ func TestWarnOfPlainLogins(t *testing.T) {
 	}
 }
 
-// TestAsReported: that the provider was started is not news of a server.
+// TestAsReported checks that a restart of the provider is not reported as a change of a server's state.
 func TestAsReported(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -585,8 +596,8 @@ func TestAsReported(t *testing.T) {
 	}
 }
 
-// TestKeepLastKnown: what was known of a server that has not answered since the provider was started
-// stays in the status.
+// TestKeepLastKnown checks that the status keeps the last known details of a server that has not answered
+// since the provider started.
 func TestKeepLastKnown(t *testing.T) {
 	t.Parallel()
 	known := v1alpha1.ServerStatus{

@@ -2,5 +2,5 @@
 
 package cached
 
-// Len returns how many writes are kept.
+// Len returns the number of recorded writes.
 func (w *Writes) Len() int { return len(w.of) }

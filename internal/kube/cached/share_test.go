@@ -48,7 +48,7 @@ func decoded(t *testing.T, i int) *v1alpha1.KeaReservation {
 	return out
 }
 
-// TestShareKeepsAll checks that Share removes managedFields and nothing else, also when the object
+// TestShareKeepsAll checks that Share removes managedFields and nothing else, even when the object
 // is transformed twice and when later objects replace its values in the table.
 func TestShareKeepsAll(t *testing.T) {
 	variants := []func(*v1alpha1.KeaReservation){

@@ -31,7 +31,7 @@ type lagging struct {
 	client.Reader
 
 	at      time.Time
-	version string // empty if it is gone
+	version string // empty if the object is deleted
 }
 
 func (c lagging) Get(_ context.Context, _ client.ObjectKey, o client.Object, opts ...client.GetOption) error {

@@ -22,22 +22,22 @@ import (
 
 const priorityMany = -100
 
-// workplace is a queue with workers. The namespace of a request selects its duration, and the namespace's
+// workerPool is a queue with workers. The namespace of a request selects its duration, and the namespace's
 // first letter is its backend.
-type workplace struct {
+type workerPool struct {
 	queue priorityqueue.PriorityQueue[reconcile.Request]
 	takes map[string]time.Duration
 
-	mu sync.Mutex // guards what follows
-	// running and most are how many reconciles a namespace has running, and had at most.
+	mu sync.Mutex // guards the fields below
+	// running counts the running reconciles of each namespace, and most contains the highest count so far.
 	running, most map[string]int
-	// begun are the requests in the order in which they were begun, and when.
+	// begun lists the requests in the order in which they started, and at contains their start times.
 	begun []reconcile.Request
 	at    map[reconcile.Request]time.Time
 }
 
-// newWorkplace starts workers. It must be called in a synctest bubble, whose end they await.
-func newWorkplace(t *testing.T, workers, perSecond int, takes map[string]time.Duration) *workplace {
+// newWorkerPool starts workers, which run until the test ends. It must be called in a synctest bubble.
+func newWorkerPool(t *testing.T, workers, perSecond int, takes map[string]time.Duration) *workerPool {
 	t.Helper()
 	o := Options{
 		Workers:   workers,
@@ -46,7 +46,7 @@ func newWorkplace(t *testing.T, workers, perSecond int, takes map[string]time.Du
 	}
 	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Second, time.Minute)
 	q, _ := o.New("", backoff).(priorityqueue.PriorityQueue[reconcile.Request])
-	w := &workplace{queue: q, takes: takes, running: map[string]int{}, most: map[string]int{}, at: map[reconcile.Request]time.Time{}}
+	w := &workerPool{queue: q, takes: takes, running: map[string]int{}, most: map[string]int{}, at: map[reconcile.Request]time.Time{}}
 	var all sync.WaitGroup
 	for range workers {
 		all.Go(w.work)
@@ -58,7 +58,7 @@ func newWorkplace(t *testing.T, workers, perSecond int, takes map[string]time.Du
 	return w
 }
 
-func (w *workplace) work() {
+func (w *workerPool) work() {
 	for {
 		req, _, shutdown := w.queue.GetWithPriority()
 		if shutdown {
@@ -78,8 +78,8 @@ func (w *workplace) work() {
 	}
 }
 
-// after waits, and returns what was begun by then, and when.
-func (w *workplace) after(d time.Duration) (begun []reconcile.Request, at map[reconcile.Request]time.Time) {
+// after advances the fake clock, and returns the requests that have started and their start times.
+func (w *workerPool) after(d time.Duration) (begun []reconcile.Request, at map[reconcile.Request]time.Time) {
 	time.Sleep(d)
 	synctest.Wait()
 	w.mu.Lock()
@@ -87,7 +87,7 @@ func (w *workplace) after(d time.Duration) (begun []reconcile.Request, at map[re
 	return slices.Clone(w.begun), maps.Clone(w.at)
 }
 
-// times counts a request.
+// times returns how often a request has started.
 func times(begun []reconcile.Request, req reconcile.Request) int {
 	return len(begun) - len(slices.DeleteFunc(slices.Clone(begun), func(r reconcile.Request) bool { return r == req }))
 }
@@ -104,14 +104,14 @@ func requests(namespace string, n int) []reconcile.Request {
 	return out
 }
 
-// TestQueueSharesWorkers: requests of one backend that take long leave workers to others, and use all
-// that they may.
+// TestQueueSharesWorkers checks that a slow backend uses its full share of the workers, and leaves the
+// other workers to other backends.
 func TestQueueSharesWorkers(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		workers int
 		hanging []string
-		// most is how many workers each of these has at the same time.
+		// most is the highest number of concurrent workers for each hanging backend.
 		most []int
 	}{
 		"One": {reason: "One backend gets at most half of the workers.", workers: 16, hanging: []string{"a"}, most: []int{8}},
@@ -141,7 +141,7 @@ func TestQueueSharesWorkers(t *testing.T) {
 				for _, n := range tc.hanging {
 					takes[n] = 10 * time.Second
 				}
-				w := newWorkplace(t, tc.workers, 500, takes)
+				w := newWorkerPool(t, tc.workers, 500, takes)
 				for _, n := range tc.hanging {
 					w.queue.AddWithOpts(priorityqueue.AddOpts{}, requests(n, 50)...)
 					w.after(0)
@@ -193,7 +193,7 @@ func TestQueueOrder(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorkplace(t, 1, 500, map[string]time.Duration{"running": time.Second})
+				w := newWorkerPool(t, 1, 500, map[string]time.Duration{"running": time.Second})
 				w.queue.Add(request("running", 0))
 				synctest.Wait()
 				for _, b := range tc.added {
@@ -211,7 +211,7 @@ func TestQueueOrder(t *testing.T) {
 func TestQueueDelays(t *testing.T) {
 	for _, delays := range [][]time.Duration{{time.Minute}, {time.Minute, time.Second}, {time.Second, time.Minute}, {time.Minute, 0}} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorkplace(t, 2, 500, nil)
+			w := newWorkerPool(t, 2, 500, nil)
 			req := request("a", 0)
 			start := time.Now()
 			for _, d := range delays {
@@ -226,7 +226,7 @@ func TestQueueDelays(t *testing.T) {
 
 func TestQueueBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkplace(t, 2, 500, nil)
+		w := newWorkerPool(t, 2, 500, nil)
 		req := request("a", 0)
 		for _, want := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second} {
 			start := time.Now()
@@ -238,12 +238,12 @@ func TestQueueBackoff(t *testing.T) {
 	})
 }
 
-// TestQueueLeavesNoDebt: after waves that each concern all of 20,000 resources, a new one does not wait
-// for what the waves have used of the rate.
+// TestQueueLeavesNoDebt enqueues all resources repeatedly, and checks that the rate limit does not make a
+// new resource wait for that backlog.
 func TestQueueLeavesNoDebt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const perSecond, resources = 50, 2000
-		w := newWorkplace(t, 16, perSecond, map[string]time.Duration{"a": time.Millisecond})
+		w := newWorkerPool(t, 16, perSecond, map[string]time.Duration{"a": time.Millisecond})
 		for range 8 {
 			AddWithPriority(w.queue, priorityMany, requests("a", resources)...)
 			time.Sleep(200 * time.Millisecond)

@@ -16,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
-// TestStopsUnderLoad stops the controller in the middle of its work, some hundred times: it does so when a CRD
-// has changed, and when another replica is to take over. A queue that hands out a request while it is shut
-// down has hung there, and no new machine got a reservation after that; the test would then not end.
+// TestStopsUnderLoad repeatedly stops a busy controller, as happens when a CRD changes or another replica
+// takes over. The test hangs if the queue deadlocks while it hands out a request during shutdown. In
+// production, no new machine would get a reservation after such a deadlock.
 func TestStopsUnderLoad(t *testing.T) {
 	const (
 		stops    = 200

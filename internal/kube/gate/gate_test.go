@@ -234,7 +234,8 @@ func TestLacks(t *testing.T) {
 	}
 }
 
-// TestOptionalCRD checks that the gate reports what an optional kind lacks only once it is required.
+// TestOptionalCRD checks that the gate reports an optional kind's missing CRD or permissions only once the
+// kind is required.
 func TestOptionalCRD(t *testing.T) {
 	kind := machines
 	kind.Optional = true

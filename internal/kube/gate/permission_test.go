@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// installed selects the remedies for a provider that runs under a Crossplane revision, or without
+// useRemediesFor selects the remedies for a provider that runs under a Crossplane revision, or without
 // Crossplane if revision is empty.
-func installed(t *testing.T, revision string) {
+func useRemediesFor(t *testing.T, revision string) {
 	t.Helper()
 	beyond := ApplyClusterRole
 	granted := RemedyForOwnKinds
@@ -42,7 +42,7 @@ func TestMissingText(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			installed(t, tc.revision)
+			useRemediesFor(t, tc.revision)
 			if diff := cmp.Diff(tc.want, missingText(lacking)); diff != "" {
 				t.Errorf("%s\nmissingText(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -51,7 +51,7 @@ func TestMissingText(t *testing.T) {
 }
 
 func TestPermissionReport(t *testing.T) {
-	installed(t, "provider-kea-1")
+	useRemediesFor(t, "provider-kea-1")
 	machines := schema.GroupResource{Group: "example.com", Resource: "machines"}
 	get := May("get", schema.GroupResource{Resource: "namespaces"})
 	list := May("list", schema.GroupResource{Group: "kea.crossplane.io", Resource: "keareservations"})
@@ -62,63 +62,63 @@ func TestPermissionReport(t *testing.T) {
 		lacksGet   = lacks + "get namespaces: " + ApplyClusterRole
 		lacksAll   = lacks + "get namespaces; list, watch machines.example.com; patch machines.example.com/status: " + ApplyClusterRole
 	)
-	// A look is one access review. It is on time if the timer triggered it.
-	type look struct {
+	// A review is the result of one access review. onTime means that the timer triggered the review.
+	type review struct {
 		lacking []Permission
 		onTime  bool
 	}
 	cases := map[string]struct {
-		reason string
-		looks  []look
-		want   []string
+		reason  string
+		reviews []review
+		want    []string
 	}{
-		"Nothing": {reason: "Nothing is reported if no permission is missing.", looks: []look{{nil, false}, {nil, true}}},
+		"Nothing": {reason: "Nothing is reported if no permission is missing.", reviews: []review{{nil, false}, {nil, true}}},
 		"Once": {
-			reason: "Missing permissions are reported once, grouped by resource.",
-			looks:  []look{{all, false}, {all, true}, {all, true}, {all, true}},
-			want:   []string{lacksAll},
+			reason:  "Missing permissions are reported once, grouped by resource.",
+			reviews: []review{{all, false}, {all, true}, {all, true}, {all, true}},
+			want:    []string{lacksAll},
 		},
 		"Crossplane": {
-			reason: "A missing permission on the provider's own kinds is attributed to Crossplane's RBAC manager.",
-			looks:  []look{{[]Permission{list}, false}, {[]Permission{list}, true}},
-			want:   []string{lacks + crossplane},
+			reason:  "A missing permission on the provider's own kinds is attributed to Crossplane's RBAC manager.",
+			reviews: []review{{[]Permission{list}, false}, {[]Permission{list}, true}},
+			want:    []string{lacks + crossplane},
 		},
 		"Secrets": {
-			reason: "A missing permission on Secrets is attributed to Crossplane's RBAC manager.",
-			looks:  []look{{MayWatch(Secrets), false}, {MayWatch(Secrets), true}},
-			want:   []string{lacks + "list, watch secrets: " + RemedyForOwnKinds},
+			reason:  "A missing permission on Secrets is attributed to Crossplane's RBAC manager.",
+			reviews: []review{{MayWatch(Secrets), false}, {MayWatch(Secrets), true}},
+			want:    []string{lacks + "list, watch secrets: " + RemedyForOwnKinds},
 		},
 		"Both": {
-			reason: "Each missing permission is reported with its own remedy.",
-			looks:  []look{{[]Permission{list, get}, false}, {[]Permission{list, get}, true}},
-			want:   []string{lacksGet + ". " + crossplane},
+			reason:  "Each missing permission is reported with its own remedy.",
+			reviews: []review{{[]Permission{list, get}, false}, {[]Permission{list, get}, true}},
+			want:    []string{lacksGet + ". " + crossplane},
 		},
 		"Start": {
-			reason: "Permissions that are missing only briefly at start-up are not reported.",
-			looks:  []look{{[]Permission{get}, false}, {all, false}, {all, false}, {nil, true}},
+			reason:  "Permissions that are missing only briefly at start-up are not reported.",
+			reviews: []review{{[]Permission{get}, false}, {all, false}, {all, false}, {nil, true}},
 		},
 		"More": {
-			reason: "Additional missing permissions cause a new report.",
-			looks:  []look{{[]Permission{get}, false}, {[]Permission{get}, true}, {all, false}, {all, true}},
-			want:   []string{lacksGet, lacksAll},
+			reason:  "Additional missing permissions cause a new report.",
+			reviews: []review{{[]Permission{get}, false}, {[]Permission{get}, true}, {all, false}, {all, true}},
+			want:    []string{lacksGet, lacksAll},
 		},
 		"Partly": {
-			reason: "A partial grant that only one review observes causes no new report.",
-			looks:  []look{{all, false}, {all, true}, {[]Permission{get}, true}, {nil, true}},
-			want:   []string{lacksAll},
+			reason:  "A partial grant that only one review observes causes no new report.",
+			reviews: []review{{all, false}, {all, true}, {[]Permission{get}, true}, {nil, true}},
+			want:    []string{lacksAll},
 		},
 		"Again": {
-			reason: "Permissions that are granted and then revoked are reported again.",
-			looks:  []look{{all, false}, {all, true}, {nil, true}, {all, false}, {all, true}},
-			want:   []string{lacksAll, lacksAll},
+			reason:  "Permissions that are granted and then revoked are reported again.",
+			reviews: []review{{all, false}, {all, true}, {nil, true}, {all, false}, {all, true}},
+			want:    []string{lacksAll, lacksAll},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			var got []string
 			permissionReport := permissionReport{log: logging.NewNopLogger(), announce: func(m string) { got = append(got, m) }}
-			for _, l := range tc.looks {
-				permissionReport.found(l.lacking, l.onTime)
+			for _, r := range tc.reviews {
+				permissionReport.found(r.lacking, r.onTime)
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\npermissionReport.found(...): -want, +got:\n%s", tc.reason, diff)

@@ -186,7 +186,9 @@ func TestGuard(t *testing.T) {
 				if err == nil {
 					_ = resp.Body.Close()
 				}
-				if (err == nil) != tc.want || err != nil && !errors.Is(err, errNotLeader) {
+				sent := err == nil
+				wrongError := !sent && !errors.Is(err, errNotLeader)
+				if sent != tc.want || wrongError {
 					t.Errorf("%s\nRoundTrip(%s %s): %v, want it sent: %t", tc.reason, tc.method, tc.path, err, tc.want)
 				}
 			})

@@ -118,7 +118,9 @@ func TestWatchOnce(t *testing.T) {
 	lost := false
 	u.Listen(func(ref connection.Ref) {
 		n, _ := u.Count(ref)
-		lost = lost || ref == refOf("a") && n < 2
+		if ref == refOf("a") && n < 2 {
+			lost = true
+		}
 	})
 	for range 2 {
 		if err := count(t.Context(), testenv.Informers(userOf("a"), userOf("a", func(r *v1alpha1.KeaReservation) { r.Name = "b" }))); err != nil {
@@ -174,7 +176,7 @@ func terminating() *v1alpha1.ClusterProviderConfig {
 	return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", DeletionTimestamp: new(metav1.Now())}}
 }
 
-// userOf is a resource that uses a ClusterProviderConfig, unless it is changed.
+// userOf returns a KeaReservation that uses a ClusterProviderConfig, with the given changes applied.
 func userOf(config string, changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", Finalizers: []string{managed.FinalizerName}}}
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config}
@@ -188,7 +190,8 @@ func refOf(name string) connection.Ref {
 	return connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name}
 }
 
-// TestInUseAsksSeldom: while users are known, the API server is not asked for them at each change.
+// TestInUseAsksSeldom checks that InUse lists the users in the API server only once per listInterval while
+// users are counted.
 func TestInUseAsksSeldom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		u := NewTracker(nil)

@@ -29,10 +29,10 @@ type Certificate struct {
 // A CertificateOption changes the template of a certificate.
 type CertificateOption func(*x509.Certificate)
 
-// Expired makes a certificate end an hour ago.
+// Expired sets a certificate's expiry to one hour ago.
 func Expired(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Hour) }
 
-// Authority makes a certificate that of a CA.
+// Authority turns a certificate into a CA certificate.
 func Authority(c *x509.Certificate) {
 	c.IsCA = true
 	c.BasicConstraintsValid = true

@@ -80,7 +80,7 @@ func newControlPlane(crdPaths, featureGates []string) (*ControlPlane, func(), er
 }
 
 func startAPIServer(bin, dir string, crdPaths, featureGates []string) (*envtest.Environment, error) {
-	assets, err := mortalAssets(bin, dir)
+	assets, err := wrapWithDeathSignal(bin, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func startAPIServer(bin, dir string, crdPaths, featureGates []string) (*envtest.
 	return env, nil
 }
 
-func administrator(env *envtest.Environment) (*ControlPlane, error) {
+func addAdministrator(env *envtest.Environment) (*ControlPlane, error) {
 	user, err := env.AddUser(envtest.User{Name: "administrator", Groups: []string{"system:masters"}}, nil)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create an administrator: %w", err)
@@ -118,7 +118,7 @@ func administrator(env *envtest.Environment) (*ControlPlane, error) {
 }
 
 func startControllers(env *envtest.Environment, bin, dir string) (*ControlPlane, *process, error) {
-	c, err := administrator(env)
+	c, err := addAdministrator(env)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -152,13 +152,13 @@ func startManager(bin, dir string, kubeconfig []byte) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := p.ready(func(ctx context.Context) error { return healthy(ctx, port) }); err != nil {
+	if err := p.awaitReady(func(ctx context.Context) error { return checkHealth(ctx, port) }); err != nil {
 		return nil, fmt.Errorf("cannot start kube-controller-manager: %w", err)
 	}
 	return p, nil
 }
 
-func healthy(ctx context.Context, port int) error {
+func checkHealth(ctx context.Context, port int) error {
 	client := &http.Client{Transport: &http.Transport{
 		DisableKeepAlives: true,
 		TLSClientConfig:   &tls.Config{InsecureSkipVerify: true},

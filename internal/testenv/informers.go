@@ -12,7 +12,8 @@ import (
 
 // Informers returns informers of one kind whose cache contains objects. No API server is needed.
 func Informers(objects ...client.Object) cache.Informers {
-	i := informer{toolscache.NewSharedIndexInformer(nil, nil, 0, toolscache.Indexers{toolscache.NamespaceIndex: toolscache.MetaNamespaceIndexFunc})}
+	indexers := toolscache.Indexers{toolscache.NamespaceIndex: toolscache.MetaNamespaceIndexFunc}
+	i := informer{toolscache.NewSharedIndexInformer(nil, nil, 0, indexers)}
 	for _, o := range objects {
 		_ = i.GetStore().Add(o) // It fails only without a name.
 	}
@@ -38,13 +39,13 @@ func (i informer) AddEventHandler(h toolscache.ResourceEventHandler) (toolscache
 	for _, o := range i.GetStore().List() {
 		h.OnAdd(o, true)
 	}
-	return told{}, nil
+	return syncedRegistration{}, nil
 }
 
-// told is the registration of a handler that has already received all objects.
-type told struct {
+// syncedRegistration is the registration of a handler that has already received all objects.
+type syncedRegistration struct {
 	toolscache.ResourceEventHandlerRegistration
 }
 
 // HasSynced implements cache.ResourceEventHandlerRegistration.
-func (told) HasSynced() bool { return true }
+func (syncedRegistration) HasSynced() bool { return true }

@@ -47,7 +47,8 @@ func NewKea(dir string, o KeaOptions) (*Kea, func(), error) {
 	if _, err := hackBin("kea"); err != nil { // Install first, outside the start timeout.
 		return nil, nil, err
 	}
-	if o.Interfaces == nil && o.DHCPPort == 0 && o.Extra["interfaces-config"] == nil {
+	usesDefaultInterface := o.Interfaces == nil && o.Extra["interfaces-config"] == nil
+	if usesDefaultInterface && o.DHCPPort == 0 {
 		var err error
 		if o.DHCPPort, err = freeDHCPPort(); err != nil {
 			return nil, nil, err
@@ -109,7 +110,7 @@ func (k *Kea) Ended() bool { return k.process.ended() }
 // Stop shuts Kea down gracefully, even if it is hanging.
 func (k *Kea) Stop() {
 	if k.hung {
-		_ = k.process.cmd.Process.Signal(syscall.SIGCONT) // it may have ended already
+		_ = k.process.cmd.Process.Signal(syscall.SIGCONT) // The process may have exited already.
 		k.hung = false
 	}
 	k.process.stop()
@@ -124,25 +125,22 @@ func (k *Kea) Kill() {
 // Hang suspends Kea. Its sockets still accept connections, but nothing responds.
 func (k *Kea) Hang(tb testing.TB) {
 	tb.Helper()
-	k.hang(tb, true)
+	k.signal(tb, syscall.SIGSTOP)
+	k.hung = true
 }
 
 // Resume continues a suspended Kea with its memory intact.
 func (k *Kea) Resume(tb testing.TB) {
 	tb.Helper()
-	k.hang(tb, false)
+	k.signal(tb, syscall.SIGCONT)
+	k.hung = false
 }
 
-func (k *Kea) hang(tb testing.TB, hang bool) {
+func (k *Kea) signal(tb testing.TB, s syscall.Signal) {
 	tb.Helper()
-	s := syscall.SIGCONT
-	if hang {
-		s = syscall.SIGSTOP
-	}
 	if err := k.process.cmd.Process.Signal(s); err != nil {
 		tb.Fatalf("cannot send Kea %s: %v", s, err)
 	}
-	k.hung = hang
 }
 
 // Restart kills Kea and starts it again. Kea loses the hosts in memory, and keeps its leases.
@@ -190,7 +188,7 @@ func (k *Kea) start() error {
 	// reused.
 	stale, _ := filepath.Glob(filepath.Join(k.Dir, "*.pid")) // the pattern is valid
 	for _, file := range stale {
-		_ = os.Remove(file) // if that fails, Kea says so
+		_ = os.Remove(file) // If the file remains and blocks the start, Kea reports an error.
 	}
 	command := append([]string{hack("kea"), "run", k.Config}, k.options.arguments()...)
 	if limit := k.options.MaxFiles; limit > 0 {
@@ -200,16 +198,16 @@ func (k *Kea) start() error {
 	if err != nil {
 		return err
 	}
-	if err := p.ready(k.answers); err != nil {
+	if err := p.awaitReady(k.checkAPI); err != nil {
 		return fmt.Errorf("cannot start Kea: %w\nIf Kea itself is at fault, run hack/kea up to see the cause", err)
 	}
 	k.process = p
 	return nil
 }
 
-// answers checks that the API responds. With TLS it only completes a handshake, because a request
+// checkAPI checks that the API responds. With TLS it only completes a handshake, because a request
 // may need a client certificate that only the test has.
-func (k *Kea) answers(ctx context.Context) error {
+func (k *Kea) checkAPI(ctx context.Context) error {
 	if k.options.SocketOnly {
 		conn, err := new(net.Dialer).DialContext(ctx, "unix", filepath.Join(k.Dir, socketFile))
 		if err != nil {

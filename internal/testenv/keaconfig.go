@@ -37,7 +37,7 @@ type KeaOptions struct {
 	Subnets []Subnet
 
 	// Hooks replace the default host_cmds, subnet_cmds and lease_cmds. An
-	// empty list that is not nil means none.
+	// empty, non-nil list loads none of them.
 	Hooks []string
 
 	// HookParameters are the parameters of hooks, by library.
@@ -72,8 +72,8 @@ type KeaOptions struct {
 	// HostsUnique sets ip-reservations-unique, which defaults to true.
 	HostsUnique *bool
 
-	// Interfaces to serve DHCP on. The default is a free port of the loopback interface. An empty list that is
-	// not nil means none.
+	// Interfaces to serve DHCP on. The default is a free port of the loopback interface. An empty, non-nil
+	// list selects no interface.
 	Interfaces []string
 
 	// DHCPPort and RelayPort replace port 67 or 547 for requests and for responses to relays. Zero
@@ -101,9 +101,9 @@ type Subnet struct {
 	ID            int
 	Prefix        string
 	Pools         []string
-	SharedNetwork string           // the name of the shared network it is in
-	Reservations  []map[string]any // static ones, as Kea's configuration has them
-	Extra         map[string]any   // merged in at last
+	SharedNetwork string           // the name of the subnet's shared network, if any
+	Reservations  []map[string]any // static reservations, in the format of Kea's configuration
+	Extra         map[string]any   // merged in last, and overrides other settings
 }
 
 // KeaTLS names PEM files.

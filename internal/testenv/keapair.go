@@ -26,9 +26,10 @@ func StartKeaPair(tb testing.TB, mode string, kea1, kea2 KeaOptions) [2]*Kea {
 	return StartKeaPairBy(tb, mode, kea1, kea2, func(_, _, address string) string { return address })
 }
 
-// StartKeaPairBy is like StartKeaPair but lets the test route the traffic between the partners. by
-// returns the address at which the server from reaches the server to, which listens on address.
-func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, by func(from, to, address string) string) [2]*Kea {
+// StartKeaPairBy is like StartKeaPair but lets the test route the traffic between the partners.
+// route receives the names of both servers and the listen address of the destination. It returns the
+// address to connect to instead.
+func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, route func(from, to, address string) string) [2]*Kea {
 	tb.Helper()
 	var listens [2]string
 	options := []KeaOptions{kea1, kea2}
@@ -45,7 +46,7 @@ func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, by func(f
 	var out [2]*Kea
 	for i, o := range options {
 		addresses := listens
-		addresses[1-i] = by(peerName(i), peerName(1-i), listens[1-i])
+		addresses[1-i] = route(peerName(i), peerName(1-i), listens[1-i])
 		var peers []any
 		for j, a := range addresses {
 			peers = append(peers, map[string]any{"name": peerName(j), "role": peerRole(mode, j), "url": "http://" + a + "/"})

@@ -19,27 +19,27 @@ func TestKeaPair(t *testing.T) {
 			// By default, a takeover needs a minute and eleven unanswered clients.
 			o := KeaOptions{MaxResponseDelay: 2 * time.Second, MaxUnackedClients: new(0)}
 			keas := StartKeaPair(t, mode, o, o)
-			both := func() {
+			awaitBothInMode := func() {
 				t.Helper()
 				keas[0].AwaitHAState(t, mode)
 				keas[1].AwaitHAState(t, mode)
 			}
 			addHost(t, keas[0], http.DefaultClient, "10.123.0.50", "memory")
 			http.DefaultClient.CloseIdleConnections()
-			if n := hosts(t, keas[1], http.DefaultClient); n != 0 {
+			if n := countHosts(t, keas[1], http.DefaultClient); n != 0 {
 				t.Errorf("Kea replicates host reservations: kea2 has %d", n)
 			}
 
 			keas[1].Hang(t)
 			keas[0].AwaitHAState(t, "partner-down")
 			keas[1].Resume(t)
-			both()
+			awaitBothInMode()
 
 			keas[0].Kill()
 			keas[1].AwaitHAState(t, "partner-down")
 			keas[0].Start(t)
-			both()
-			keas[1].Hang(t) // Stop ends it all the same.
+			awaitBothInMode()
+			keas[1].Hang(t) // The cleanup must be able to stop a suspended server.
 		})
 	}
 }

@@ -26,7 +26,7 @@ type MariaDB struct {
 func StartMariaDB(tb testing.TB) *MariaDB {
 	tb.Helper()
 	NeedsServer(tb)
-	if _, err := hackBin("kea"); err != nil { // it has MariaDB too
+	if _, err := hackBin("kea"); err != nil { // hack/kea also installs MariaDB.
 		tb.Fatal(err)
 	}
 	port, err := freePort()
@@ -60,7 +60,7 @@ func (m *MariaDB) Stop() {
 	m.process.stop()
 }
 
-// Kill kills the server. What was committed stays.
+// Kill kills the server. Committed transactions are preserved.
 func (m *MariaDB) Kill() { m.process.kill() }
 
 // Hang suspends the server until Resume is called.

@@ -44,7 +44,7 @@ func StartPostgres(tb testing.TB) *Postgres {
 // NewPostgres starts a PostgreSQL that keeps its data in dir, and returns a
 // database on it and the function that stops it.
 func NewPostgres(dir string) (*Postgres, func(), error) {
-	if _, err := hackBin("kea"); err != nil { // it has PostgreSQL too
+	if _, err := hackBin("kea"); err != nil { // hack/kea also installs PostgreSQL.
 		return nil, nil, err
 	}
 	port, err := freePort()
@@ -109,7 +109,7 @@ func startDatabase(command, dir string, env []string) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	return proc, proc.ready(func(context.Context) error {
+	return proc, proc.awaitReady(func(context.Context) error {
 		_, err := os.Stat(ready)
 		return err
 	})

@@ -16,14 +16,14 @@ import (
 // stopLimit is how long a process may take to exit before it is killed.
 const stopLimit = 20 * time.Second
 
-// errGone means that a process exited before it was ready.
-var errGone = errors.New("the process exited")
+// errExited means that a process exited before it was ready.
+var errExited = errors.New("the process exited")
 
 // A process is a running program whose output goes to a file.
 type process struct {
 	cmd  *exec.Cmd
 	log  string
-	done chan struct{} // closed once it has ended
+	done chan struct{} // closed when the process has exited
 }
 
 // startProcess starts a program that exits with the test process, even if that is killed. Output is
@@ -45,20 +45,20 @@ func startProcess(log string, env []string, name string, args ...string) (*proce
 	}
 	p := &process{cmd: cmd, log: log, done: make(chan struct{})}
 	go func() {
-		_ = cmd.Wait() // how it ended is in cmd.ProcessState
+		_ = cmd.Wait() // cmd.ProcessState records the exit status.
 		close(p.done)
 	}()
 	return p, nil
 }
 
-// ready waits until check succeeds. If the process exits first or the wait times out, the process
+// awaitReady waits until check succeeds. If the process exits first or the wait times out, the process
 // is killed and the error includes the end of its log.
-func (p *process) ready(check func(context.Context) error) error {
+func (p *process) awaitReady(check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 	err := pollUntilSuccess(ctx, func(ctx context.Context) error {
 		if p.ended() {
-			return fmt.Errorf("%w with %s", errGone, p.cmd.ProcessState)
+			return fmt.Errorf("%w with %s", errExited, p.cmd.ProcessState)
 		}
 		return check(ctx)
 	})
@@ -78,15 +78,15 @@ func (p *process) ended() bool {
 	}
 }
 
-// signal sends s and waits for the process to exit. It kills the process after within.
-func (p *process) signal(s os.Signal, within time.Duration) {
+// signal sends s and waits for the process to exit. It kills the process after the timeout.
+func (p *process) signal(s os.Signal, timeout time.Duration) {
 	if p == nil {
 		return
 	}
-	_ = p.cmd.Process.Signal(s) // it may have ended already
+	_ = p.cmd.Process.Signal(s) // The process may have exited already.
 	select {
 	case <-p.done:
-	case <-time.After(within):
+	case <-time.After(timeout):
 		_ = p.cmd.Process.Kill()
 		<-p.done
 	}

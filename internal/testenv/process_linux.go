@@ -15,10 +15,10 @@ func DieWithParent(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 }
 
-// mortalAssets fills dir with wrapper scripts that give envtest's programs the same parent-death
-// signal. DieWithParent cannot be used because envtest starts the programs itself. Without setpriv,
-// it returns bin.
-func mortalAssets(bin, dir string) (string, error) {
+// wrapWithDeathSignal fills dir with wrapper scripts that give envtest's programs a parent-death
+// signal, and returns dir. DieWithParent cannot be used because envtest starts the programs itself.
+// If setpriv is not installed, the function returns bin.
+func wrapWithDeathSignal(bin, dir string) (string, error) {
 	setpriv, err := exec.LookPath("setpriv")
 	if err != nil {
 		return bin, nil // Tests still work, but a killed test leaves its servers running.

@@ -9,4 +9,4 @@ import "os/exec"
 // DieWithParent does nothing outside Linux, so a killed test leaves its servers running.
 func DieWithParent(*exec.Cmd) {}
 
-func mortalAssets(bin, _ string) (string, error) { return bin, nil }
+func wrapWithDeathSignal(bin, _ string) (string, error) { return bin, nil }

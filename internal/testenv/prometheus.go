@@ -48,7 +48,7 @@ func StartPrometheus(tb testing.TB, config string) string {
 	}
 	tb.Cleanup(p.stop)
 	url := "http://" + address
-	err = p.ready(func(ctx context.Context) error {
+	err = p.awaitReady(func(ctx context.Context) error {
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/-/ready", nil)
 		if err != nil {
 			return err

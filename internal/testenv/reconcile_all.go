@@ -20,8 +20,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// ReconcileAll requests a reconcile of every resource of some kinds, and returns the changes of their conditions.
-// In a quiet cluster, a change shows a status that would have waited for the poll. An empty namespace means all.
+// ReconcileAll requests a reconcile of every resource of the given kinds, and returns the changes to
+// their conditions. In an idle cluster, a change reveals a stale status that only the next poll would
+// have corrected. An empty namespace selects all namespaces.
+//
 // Only managed resources confirm the request, so list their kinds last.
 func ReconcileAll(tb testing.TB, c client.Client, namespace string, kinds ...schema.GroupVersionKind) (diff string) {
 	tb.Helper()
@@ -45,13 +47,16 @@ func ReconcileAll(tb testing.TB, c client.Client, namespace string, kinds ...sch
 	for _, o := range slices.Backward(all) {
 		before := conditionsOf(o)
 		_, managed, _ := unstructured.NestedMap(o.Object, "spec", "forProvider")
+		confirmsRequest := managed && !strings.Contains(before, "ReconcilePaused")
 		Eventually(tb, "a reconcile of "+o.GetName(), func(ctx context.Context) error {
-			err := c.Get(ctx, client.ObjectKeyFromObject(&o), &o)
-			handled, _, _ := unstructured.NestedString(o.Object, "status", "lastHandledReconcileAt")
-			if err == nil && managed && handled != token && !strings.Contains(before, "ReconcilePaused") {
-				err = errors.New("the request has not been handled")
+			if err := c.Get(ctx, client.ObjectKeyFromObject(&o), &o); err != nil {
+				return err
 			}
-			return err
+			handled, _, _ := unstructured.NestedString(o.Object, "status", "lastHandledReconcileAt")
+			if confirmsRequest && handled != token {
+				return errors.New("the request has not been handled")
+			}
+			return nil
 		})
 		if after := conditionsOf(o); after != before {
 			diff += fmt.Sprintf("%s %s/%s had\n%sand has\n%s", o.GetKind(), o.GetNamespace(), o.GetName(), before, after)

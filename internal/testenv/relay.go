@@ -36,11 +36,20 @@ var (
 	ErrIgnored = errors.New("the DHCP server ignores the message")
 )
 
-// Types of messages, and codes of options (RFC 2132).
+// Message types (RFC 2132).
 const (
-	dhcpDiscover, dhcpRequest, dhcpNAK                    = 1, 3, 6
-	optionRequested, optionType, optionServer, optionList = 50, 53, 54, 55
-	optionSubnet                                          = 118 // RFC 3011
+	dhcpDiscover = 1
+	dhcpRequest  = 3
+	dhcpNAK      = 6
+)
+
+// Option codes (RFC 2132).
+const (
+	optionRequested = 50
+	optionType      = 53
+	optionServer    = 54
+	optionList      = 55
+	optionSubnet    = 118 // RFC 3011
 )
 
 // NewRelay returns a relay that forwards to the given number of Kea servers.
@@ -94,7 +103,7 @@ type DHCPAnswer struct {
 }
 
 // Offer sends a DHCPDISCOVER that requests options, and returns the first offer. subnet is any
-// address in the device's subnet. It returns ErrNoAnswer after within.
+// address in the device's subnet. It returns ErrNoAnswer if no server answers in time.
 func (r *Relay) Offer(hw string, subnet netip.Addr, within time.Duration, options ...byte) (DHCPAnswer, error) {
 	var list []byte // An empty parameter request list is malformed.
 	if len(options) > 0 {
@@ -129,7 +138,8 @@ func (r *Relay) Lease(hw string, subnet netip.Addr, within time.Duration, sends 
 		return netip.Addr{}, err
 	}
 	requested := option(optionRequested, offer.Address.AsSlice()...)
-	got, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpRequest, requested, option(optionServer, offer.Options[optionServer]...), encode(sends))
+	server := option(optionServer, offer.Options[optionServer]...)
+	got, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpRequest, requested, server, encode(sends))
 	return got.Address, err
 }
 
@@ -142,15 +152,24 @@ func (r *Relay) Renew(hw string, address netip.Addr, within time.Duration) error
 func option(code byte, data ...byte) []byte { return append([]byte{code, byte(len(data))}, data...) }
 
 // Field offsets in a DHCP message (RFC 2131).
-const atNumber, atClient, atOffered, atRelay, atHardware, atFile, atCookie, atOptions = 4, 12, 16, 24, 28, 108, 236, 240
+const (
+	atNumber   = 4  // xid
+	atClient   = 12 // ciaddr
+	atOffered  = 16 // yiaddr
+	atRelay    = 24 // giaddr
+	atHardware = 28 // chaddr
+	atFile     = 108
+	atCookie   = 236
+	atOptions  = 240
+)
 
 // ask sends a message to all servers, and returns the first answer.
-func (r *Relay) ask(hw string, subnet, has netip.Addr, within time.Duration, kind byte, options ...[]byte) (DHCPAnswer, error) {
+func (r *Relay) ask(hw string, subnet, ciaddr netip.Addr, within time.Duration, kind byte, options ...[]byte) (DHCPAnswer, error) {
 	device, err := net.ParseMAC(hw)
 	if err != nil {
 		return DHCPAnswer{}, err
 	}
-	answers, forget := r.send(device, subnet, has, kind, options...)
+	answers, forget := r.send(device, subnet, ciaddr, kind, options...)
 	defer forget()
 	var control <-chan []byte
 	if r.control.IsValid() {
@@ -159,23 +178,23 @@ func (r *Relay) ask(hw string, subnet, has netip.Addr, within time.Duration, kin
 	}
 	select {
 	case answer := <-answers:
-		return read(answer)
+		return parseAnswer(answer)
 	case <-control:
 		if len(answers) == 0 {
 			return DHCPAnswer{}, ErrIgnored
 		}
-		return read(<-answers)
+		return parseAnswer(<-answers)
 	case <-time.After(within):
 		return DHCPAnswer{}, ErrNoAnswer
 	}
 }
 
 // send sends a message to all servers. The channel receives the first answer until forget is called.
-func (r *Relay) send(device net.HardwareAddr, subnet, has netip.Addr, kind byte, options ...[]byte) (_ <-chan []byte, forget func()) {
+func (r *Relay) send(device net.HardwareAddr, subnet, ciaddr netip.Addr, kind byte, options ...[]byte) (_ <-chan []byte, forget func()) {
 	m := make([]byte, atOptions)
 	copy(m, []byte{1, 1, 6, 1}) // BOOTREQUEST, Ethernet, 6-byte address, 1 hop
-	if has.IsValid() {
-		copy(m[atClient:], has.AsSlice())
+	if ciaddr.IsValid() {
+		copy(m[atClient:], ciaddr.AsSlice())
 	}
 	copy(m[atRelay:], []byte{127, 0, 0, 1})
 	copy(m[atHardware:], device)
@@ -190,7 +209,7 @@ func (r *Relay) send(device net.HardwareAddr, subnet, has netip.Addr, kind byte,
 	r.mu.Unlock()
 	binary.BigEndian.PutUint32(m[atNumber:], number)
 	for _, s := range r.servers {
-		_, _ = r.conn.WriteTo(m, s) // One that is down does not answer.
+		_, _ = r.conn.WriteTo(m, s) // A server that is down causes a missing answer, not an error.
 	}
 	return answers, func() {
 		r.mu.Lock()
@@ -220,7 +239,7 @@ func (r *Relay) read() {
 	}
 }
 
-func read(answer []byte) (DHCPAnswer, error) {
+func parseAnswer(answer []byte) (DHCPAnswer, error) {
 	out := DHCPAnswer{Address: netip.AddrFrom4([4]byte(answer[atOffered:])), Options: map[byte][]byte{}}
 	out.BootFile = string(bytes.TrimRight(answer[atFile:atCookie], "\x00"))
 	out.NextServer = netip.AddrFrom4([4]byte(answer[atOffered+4:]))

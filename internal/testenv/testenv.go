@@ -88,7 +88,7 @@ func pollUntilSuccess(ctx context.Context, check func(context.Context) error) er
 	var last error
 	for wait := first; ; wait = min(wait*3/2, longest) {
 		err := check(ctx)
-		if err == nil || errors.Is(err, errGone) {
+		if err == nil || errors.Is(err, errExited) {
 			return err
 		}
 		if last == nil || ctx.Err() == nil {

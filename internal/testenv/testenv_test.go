@@ -29,8 +29,8 @@ type answer struct {
 	Arguments map[string]any `json:"arguments"`
 }
 
-// ask sends Kea one command.
-func ask(t *testing.T, k *Kea, c *http.Client, command string, arguments map[string]any) answer {
+// sendCommand sends Kea one command.
+func sendCommand(t *testing.T, k *Kea, c *http.Client, command string, arguments map[string]any) answer {
 	t.Helper()
 	body, err := json.Marshal(map[string]any{"command": command, "service": []string{"dhcp4"}, "arguments": arguments})
 	if err != nil {
@@ -56,7 +56,7 @@ func ask(t *testing.T, k *Kea, c *http.Client, command string, arguments map[str
 
 func addHost(t *testing.T, k *Kea, c *http.Client, ip, target string) {
 	t.Helper()
-	got := ask(t, k, c, "reservation-add", map[string]any{
+	got := sendCommand(t, k, c, "reservation-add", map[string]any{
 		"operation-target": target,
 		"reservation": map[string]any{
 			"subnet-id":  1,
@@ -69,9 +69,9 @@ func addHost(t *testing.T, k *Kea, c *http.Client, ip, target string) {
 	}
 }
 
-func hosts(t *testing.T, k *Kea, c *http.Client) int {
+func countHosts(t *testing.T, k *Kea, c *http.Client) int {
 	t.Helper()
-	got := ask(t, k, c, "reservation-get-all", map[string]any{"subnet-id": 1})
+	got := sendCommand(t, k, c, "reservation-get-all", map[string]any{"subnet-id": 1})
 	all, _ := got.Arguments["hosts"].([]any)
 	return len(all)
 }
@@ -79,17 +79,17 @@ func hosts(t *testing.T, k *Kea, c *http.Client) int {
 func TestKeaRestartLosesMemoryHosts(t *testing.T) {
 	k := StartKea(t, KeaOptions{})
 	addHost(t, k, http.DefaultClient, "10.123.0.50", "memory")
-	if n := hosts(t, k, http.DefaultClient); n != 1 {
+	if n := countHosts(t, k, http.DefaultClient); n != 1 {
 		t.Errorf("before the restart: want 1 host, got %d", n)
 	}
 
 	pid := k.PID()
 	k.Restart(t)
 	http.DefaultClient.CloseIdleConnections()
-	if n := hosts(t, k, http.DefaultClient); n != 0 {
+	if n := countHosts(t, k, http.DefaultClient); n != 0 {
 		t.Errorf("after the restart: want no hosts, got %d", n)
 	}
-	if got := ask(t, k, http.DefaultClient, "status-get", nil).Arguments["pid"]; got != float64(k.PID()) || k.PID() == pid {
+	if got := sendCommand(t, k, http.DefaultClient, "status-get", nil).Arguments["pid"]; got != float64(k.PID()) || k.PID() == pid {
 		t.Errorf("want a new pid %d, as Kea tells it: got %v, old %d", k.PID(), got, pid)
 	}
 	if !strings.Contains(k.Log(), "DHCP4_STARTED") {
@@ -102,9 +102,9 @@ func TestKeaRestartKeepsLeases(t *testing.T) {
 	defer http.DefaultClient.CloseIdleConnections()
 	isLeased := func() bool {
 		http.DefaultClient.CloseIdleConnections()
-		return ask(t, k, http.DefaultClient, "lease4-get", map[string]any{"ip-address": "10.123.0.100"}).Result == 0
+		return sendCommand(t, k, http.DefaultClient, "lease4-get", map[string]any{"ip-address": "10.123.0.100"}).Result == 0
 	}
-	ask(t, k, http.DefaultClient, "lease4-add", map[string]any{"ip-address": "10.123.0.100", "hw-address": "00:02:12:34:56:78"})
+	sendCommand(t, k, http.DefaultClient, "lease4-add", map[string]any{"ip-address": "10.123.0.100", "hw-address": "00:02:12:34:56:78"})
 
 	k.Restart(t)
 	if !isLeased() {
@@ -123,12 +123,12 @@ func TestKeaWithPostgres(t *testing.T) {
 	addHost(t, k, http.DefaultClient, "10.123.0.50", "database")
 	k.Restart(t)
 	http.DefaultClient.CloseIdleConnections()
-	if n := hosts(t, k, http.DefaultClient); n != 1 {
+	if n := countHosts(t, k, http.DefaultClient); n != 1 {
 		t.Errorf("after the restart: want 1 host, got %d", n)
 	}
 
 	other := StartKea(t, KeaOptions{Postgres: p.NewDatabase(t)})
-	if n := hosts(t, other, http.DefaultClient); n != 0 {
+	if n := countHosts(t, other, http.DefaultClient); n != 0 {
 		t.Errorf("in a new database: want no hosts, got %d", n)
 	}
 	k.Stop()
@@ -136,7 +136,7 @@ func TestKeaWithPostgres(t *testing.T) {
 	p.Start(t)
 	k.Start(t)
 	http.DefaultClient.CloseIdleConnections()
-	if n := hosts(t, k, http.DefaultClient); n != 1 {
+	if n := countHosts(t, k, http.DefaultClient); n != 1 {
 		t.Errorf("after the database's restart: want 1 host, got %d", n)
 	}
 }
@@ -159,7 +159,7 @@ func TestKeaWithEveryOption(t *testing.T) {
 			{ID: 3, Prefix: "10.125.0.0/24", SharedNetwork: "both", Extra: map[string]any{"valid-lifetime": 60}},
 		},
 		Hooks:          []string{HookHostCmds, HookSubnetCmds, HookLeaseCmds, HookHA},
-		HookParameters: map[string]any{HookHA: ha(t)},
+		HookParameters: map[string]any{HookHA: haParameters(t)},
 		Extra:          map[string]any{"multi-threading": map[string]any{"enable-multi-threading": true}},
 	})
 	c := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{
@@ -168,10 +168,10 @@ func TestKeaWithEveryOption(t *testing.T) {
 	}}}
 	defer c.CloseIdleConnections()
 
-	if n := hosts(t, k, c); n != 1 {
+	if n := countHosts(t, k, c); n != 1 {
 		t.Errorf("want the static host, got %d", n)
 	}
-	subnets, _ := ask(t, k, c, "subnet4-list", nil).Arguments["subnets"].([]any)
+	subnets, _ := sendCommand(t, k, c, "subnet4-list", nil).Arguments["subnets"].([]any)
 	if len(subnets) != 3 {
 		t.Errorf("want 3 subnets, got %v", subnets)
 	}
@@ -191,7 +191,7 @@ func TestKeaWithEveryOption(t *testing.T) {
 	}
 }
 
-func ha(t *testing.T) map[string]any {
+func haParameters(t *testing.T) map[string]any {
 	t.Helper()
 	peers := []any{}
 	for i, role := range []string{"primary", "standby"} {
@@ -219,11 +219,11 @@ func TestKeaSecurityChecks(t *testing.T) {
 	}
 }
 
-// A Kea that cannot start has to say why.
+// If Kea cannot start, the error must include the cause from Kea's log.
 func TestKeaWithABadConfiguration(t *testing.T) {
 	NeedsServer(t)
 	_, _, err := NewKea(t.TempDir(), KeaOptions{Extra: map[string]any{"nonsense": true}})
-	if err == nil || !strings.Contains(err.Error(), "nonsense") || !errors.Is(err, errGone) {
+	if err == nil || !strings.Contains(err.Error(), "nonsense") || !errors.Is(err, errExited) {
 		t.Errorf("want an error with Kea's own words, got: %v", err)
 	}
 }
@@ -270,7 +270,7 @@ func TestServersDieWithTheTest(t *testing.T) {
 		select {}
 	}
 	victim := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
-	victim.Env = append(os.Environ(), "TESTENV_VICTIM=yes", "TMPDIR="+t.TempDir()) // it cannot remove its files
+	victim.Env = append(os.Environ(), "TESTENV_VICTIM=yes", "TMPDIR="+t.TempDir()) // A killed test cannot remove its files.
 	out, err := victim.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -287,7 +287,7 @@ func TestServersDieWithTheTest(t *testing.T) {
 	}
 	for _, pid := range []int{kea, postgres} {
 		Eventually(t, "the end of process "+strconv.Itoa(pid), func(context.Context) error {
-			if ended(pid) {
+			if hasExited(pid) {
 				return nil
 			}
 			return errors.New("it runs")
@@ -295,8 +295,8 @@ func TestServersDieWithTheTest(t *testing.T) {
 	}
 }
 
-// ended counts a zombie as exited, because a container may have no process that reaps orphans.
-func ended(pid int) bool {
+// hasExited counts a zombie as exited, because a container may have no process that reaps orphans.
+func hasExited(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err == nil {
 		return strings.Contains(string(stat), ") Z ")

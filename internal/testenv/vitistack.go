@@ -10,7 +10,7 @@ import (
 )
 
 // VitiStackCRDs returns the directory of the CRDs in the module github.com/vitistack/crds. It
-// downloads the module if necessary, because the provider does not import it.
+// downloads the module if necessary.
 func VitiStackCRDs() (string, error) {
 	cmd := exec.Command("go", "mod", "download", "-json", "github.com/vitistack/crds")
 	cmd.Dir = Root()

@@ -56,7 +56,7 @@ func LinkLayerDUID(mac string) string { return "00:03:00:01:" + mac }
 var ErrNoAddress = errors.New("the DHCPv6 server has no address for the device")
 
 // Lease obtains a lease with SOLICIT and REQUEST, and returns the address. subnet is any address in
-// the device's subnet. It returns testenv.ErrNoAnswer if a message is not answered within the time.
+// the device's subnet. It returns testenv.ErrNoAnswer if Kea does not answer a message in time.
 func (r *Relay) Lease(d Device, subnet netip.Addr, within time.Duration) (netip.Addr, error) {
 	solicit, err := d.solicit()
 	if err != nil {

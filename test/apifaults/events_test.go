@@ -56,7 +56,7 @@ func interrupted(step func(*fixture)) func(*fixture) {
 	return func(fx *fixture) {
 		fx.interrupt.Store(true)
 		step(fx)
-		fx.pass(time.Minute)
+		fx.advance(time.Minute)
 		if fx.interrupt.Load() {
 			fx.t.Fatal("the provider did not write to Kea")
 		}
@@ -64,13 +64,14 @@ func interrupted(step func(*fixture)) func(*fixture) {
 	}
 }
 
-// eventKinds lists how each kind creates a resource, and an unowned object that a restart of Kea loses.
+// eventKinds lists two steps for each kind. create creates a resource, and byHand adds an unowned
+// object that Kea loses when it restarts.
 var eventKinds = []struct {
 	kind   *kind
 	create func(*fixture)
 	byHand func(*fixture, ...kea.OptionData)
-	// opaque is the code of an option whose content Kea does not return.
-	opaque uint16
+	// opaqueCode is the code of an option whose content Kea does not return.
+	opaqueCode uint16
 }{
 	{&reservations, reserve("a", address("10.123.0.60")), reserveWithOptions, 43},
 	{&reservations6, reserve("a", address("10.123.0.60")), reserveWithOptions, 94},
@@ -78,7 +79,7 @@ var eventKinds = []struct {
 	{&subnets6, createSubnet("a", onlyPrefix), addSubnetWithOptions, 94},
 }
 
-func opaque(code uint16) kea.OptionData {
+func opaqueOption(code uint16) kea.OptionData {
 	return kea.OptionData{Code: code, CSVFormat: new(false), Data: "0102"}
 }
 
@@ -92,14 +93,14 @@ func addSubnetWithOptions(fx *fixture, options ...kea.OptionData) {
 	fx.onKea(0, func(c *kea.Client) error { return c.AddSubnet(fx.t.Context(), s) })
 }
 
-// TestAdoptionEvent checks that an adoption is reported although it does not happen in the first
-// attempt, or not as the mirror predicted.
+// TestAdoptionEvent checks that an adoption is reported even if the first attempt fails, or if the
+// mirror does not contain the object yet.
 func TestAdoptionEvent(t *testing.T) {
 	for _, k := range eventKinds {
 		byHand := func(fx *fixture) { k.byHand(fx) }
 		failUpdates := func(kind keatest.FaultKind) func(*fixture) {
 			return func(fx *fixture) {
-				fx.keas[0].Fail(keatest.Fault{Kind: kind, Command: k.kind.commands + "update", Times: 1})
+				fx.keas[0].Fail(keatest.Fault{Kind: kind, Command: k.kind.commandPrefix + "update", Times: 1})
 			}
 		}
 		for name, adopt := range map[string]func(*fixture){
@@ -107,15 +108,16 @@ func TestAdoptionEvent(t *testing.T) {
 			"FirstWriteRejected": steps(byHand, settle, failUpdates(keatest.Reject), k.create),
 			"FirstWriteTimesOut": steps(byHand, settle, failUpdates(keatest.Hang), k.create),
 			"NotInMirror":        steps(settle, byHand, k.create),
-			"OpaqueNotInMirror":  steps(settle, func(fx *fixture) { k.byHand(fx, opaque(k.opaque)) }, k.create),
+			"OpaqueNotInMirror":  steps(settle, func(fx *fixture) { k.byHand(fx, opaqueOption(k.opaqueCode)) }, k.create),
 		} {
 			t.Run(k.kind.name+"/"+name, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					fx := newFixture(t, k.kind, 1)
 					defer func() { fx.provider.end() }()
 					adopt(fx)
-					fx.pass(2 * time.Minute)
-					if ready := fx.get("a").GetCondition(xpv2.TypeReady); ready.Status != corev1.ConditionTrue || !slices.Contains(fx.events, "AdoptedExternalResource") {
+					fx.advance(2 * time.Minute)
+					ready := fx.get("a").GetCondition(xpv2.TypeReady)
+					if ready.Status != corev1.ConditionTrue || !slices.Contains(fx.events, "AdoptedExternalResource") {
 						t.Errorf("Ready is %s %q and the events are %q, want True and an adoption", ready.Status, ready.Message, fx.events)
 					}
 				})
@@ -132,21 +134,22 @@ func TestContentLost(t *testing.T) {
 			"NoFault":                     restartKeas,
 			"ResponseLost":                interrupted(restartKeas),
 			"ProviderRestartsAfterWrite":  steps(interrupted(restartKeas), stopProvider),
-			"BothRestartAfterRestore":     steps(restartKeas, func(fx *fixture) { fx.pass(time.Minute) }, stopProvider, restartKeas),
+			"BothRestartAfterRestore":     steps(restartKeas, func(fx *fixture) { fx.advance(time.Minute) }, stopProvider, restartKeas),
 			"SpecChangesWhileBothAreDown": steps(stopProvider, restartKeas, update(func(resource.Managed) {})),
 		} {
 			t.Run(k.kind.name+"/"+name, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					fx := newFixture(t, k.kind, 1)
-					k.byHand(fx, opaque(k.opaque))
+					k.byHand(fx, opaqueOption(k.opaqueCode))
 					steps(k.create, settle)(fx)
 					defer func() { fx.provider.end() }()
 					restore(fx)
-					fx.pass(2 * time.Minute)
+					fx.advance(2 * time.Minute)
 					if lost := slices.DeleteFunc(fx.events, func(r event.Reason) bool { return r != "ContentLost" }); len(lost) != 1 {
 						t.Errorf("%d ContentLost events, want 1", len(lost))
 					}
-					if c := fx.get("a").GetCondition(v1alpha1.TypeWarning); c.Status != corev1.ConditionTrue || !strings.Contains(c.Message, "restored without option") {
+					c := fx.get("a").GetCondition(v1alpha1.TypeWarning)
+					if c.Status != corev1.ConditionTrue || !strings.Contains(c.Message, "restored without option") {
 						t.Errorf("Warning is %s %q, want the lost option", c.Status, c.Message)
 					}
 				})

@@ -43,12 +43,12 @@ type fixture struct {
 	// writes lists the provider's writes while counting is true.
 	counting bool
 	writes   []string
-	// fault, if not nil, hits the write with the number at. Once injected, it also hits all writes
-	// before the time until.
-	fault    *fault
-	at       int
-	injected bool
-	until    time.Time
+	// fault, if not nil, is injected into write number faultAt, counting from 1. It then also affects
+	// all writes before faultUntil.
+	fault      *fault
+	faultAt    int
+	injected   bool
+	faultUntil time.Time
 
 	// interrupt selects the provider's next write to Kea for an interruption.
 	interrupt atomic.Bool
@@ -67,8 +67,11 @@ func newFixture(t *testing.T, of *kind, servers int) *fixture {
 		t.Fatal(err)
 	}
 	fx := &fixture{t: t, kind: of}
-	fx.api = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}, &v1alpha1.KeaSubnet{}, &v1alpha1.KeaSubnet6{}).
-		WithObjects(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: "pc"}}).Build()
+	fx.api = fake.NewClientBuilder().
+		WithScheme(s).
+		WithStatusSubresource(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}, &v1alpha1.KeaSubnet{}, &v1alpha1.KeaSubnet6{}).
+		WithObjects(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: "pc"}}).
+		Build()
 	for range servers {
 		k := keatest.NewOffline(t, keatest.Options{DHCPv6: of.family == kea.DHCPv6})
 		for _, r := range fx.foreignReservations() {
@@ -111,20 +114,20 @@ func (fx *fixture) write(p *provider, w write) error {
 	}
 	if fx.counting {
 		fx.writes = append(fx.writes, w.verb)
-		if fx.fault != nil && !fx.injected && len(fx.writes) == fx.at {
+		if fx.fault != nil && !fx.injected && len(fx.writes) == fx.faultAt {
 			fx.injected = true
-			fx.until = time.Now().Add(fx.fault.lasts)
+			fx.faultUntil = time.Now().Add(fx.fault.lasts)
 			return fx.fault.answer(fx, w)
 		}
 	}
-	if fx.injected && time.Now().Before(fx.until) {
+	if fx.injected && time.Now().Before(fx.faultUntil) {
 		return fx.fault.answer(fx, w)
 	}
 	return w.do()
 }
 
-// pass advances the simulated clock, and reconciles the resources whenever they are due.
-func (fx *fixture) pass(d time.Duration) {
+// advance moves the simulated clock forward, and reconciles the resources whenever they are due.
+func (fx *fixture) advance(d time.Duration) {
 	if fx.provider == nil {
 		fx.startProvider()
 	}
@@ -192,7 +195,7 @@ func edit[T resource.Managed](fx *fixture, name string, change func(T)) {
 
 func (fx *fixture) delete(name string) { fx.must(fx.api.Delete(fx.t.Context(), fx.get(name))) }
 
-// onKea calls use with a client of the server with an index.
+// onKea calls use with a client for fx.keas[server].
 func (fx *fixture) onKea(server int, use func(*kea.Client) error) {
 	c, err := kea.NewClient(fx.keas[server].ClientConfig())
 	fx.must(err)
@@ -200,7 +203,7 @@ func (fx *fixture) onKea(server int, use func(*kea.Client) error) {
 	fx.must(use(c))
 }
 
-// subnets returns the subnets of the server with an index.
+// subnets returns the subnets of fx.keas[server].
 func (fx *fixture) subnets(server int) (out []kea.SubnetConfig) {
 	fx.onKea(server, func(c *kea.Client) error {
 		listed, err := c.Subnets(fx.t.Context())

@@ -24,9 +24,9 @@ type kind struct {
 	newList func() resource.ManagedList
 	// newController returns the parts of the kind's controller for one provider process.
 	newController func(client.Client, event.Recorder, lifecycle.Options) (controller, error)
-	// commands is the prefix of the kind's Kea commands.
-	commands string
-	// owned describes each object on the server with an index that carries this cluster's marker. A
+	// commandPrefix is the prefix of the kind's Kea commands.
+	commandPrefix string
+	// owned describes each object on fx.keas[server] that has this cluster's ownership marker. A
 	// description begins with the owner's namespace and name.
 	owned   func(fx *fixture, server int) []string
 	scripts []script

@@ -18,7 +18,7 @@ import (
 var kinds = []*kind{&reservations, &reservations6, &subnets, &subnets6}
 
 const (
-	// sampleRate is the number of cases for each case that runs without -every-fault. It equals the
+	// sampleRate selects the sample: without -every-fault, one case in sampleRate runs. It equals the
 	// number of faults, so that each write receives one fault.
 	sampleRate = 13
 	// extraCommands is the number of additional Kea commands that a fault may cause.
@@ -28,7 +28,7 @@ const (
 // A script is a scenario in which a user changes resources, or something happens to Kea.
 type script struct {
 	name, what string
-	// before prepares the scenario, and may be nil. Faults hit only the writes that follow act.
+	// before prepares the scenario, and may be nil. Faults are injected only once act has begun.
 	before, act func(*fixture)
 	// want is what kind.owned returns for each server at the end, and ready is the reason of the Ready
 	// condition of the only remaining resource. Both are empty if nothing must remain.
@@ -44,37 +44,38 @@ type script struct {
 type result struct {
 	// state describes Kea and the resources, and problems lists the violated checks.
 	state, problems []string
-	// writes lists the API server writes that a fault could hit.
+	// writes lists the API server writes into which a fault can be injected.
 	writes []string
 	// commands counts the Kea commands that read or write a single object.
 	commands int
 	injected bool
 }
 
-// play runs a script and injects a fault into the write with the number at. A nil fault injects nothing.
+// play runs a script and injects a fault into write number at, counting from 1. f may be nil.
 func (s script) play(t *testing.T, k *kind, servers int, f *fault, at int) result {
 	fx := newFixture(t, k, servers)
 	foreign := fx.keaState()
 	if s.before != nil {
 		s.before(fx)
 	}
-	fx.pass(20 * time.Second)
+	fx.advance(20 * time.Second)
 	defer func() { fx.provider.end() }()
 	fx.fault = f
-	fx.at = at
+	fx.faultAt = at
 	fx.counting = true
 	for _, server := range fx.keas {
 		server.ResetCommands()
 	}
 	s.act(fx)
-	fx.pass(40 * time.Second)
+	fx.advance(40 * time.Second)
 	fx.counting = false
-	fx.pass(100 * time.Second)
+	fx.advance(100 * time.Second)
 
 	out := result{writes: fx.writes, injected: fx.injected}
 	for _, server := range fx.keas {
 		for command, n := range server.Commands() {
-			if strings.HasPrefix(command, k.commands) && command != "reservation-get-page" && command != k.family.Name("subnet4-list") {
+			listsObjects := command == "reservation-get-page" || command == k.family.Name("subnet4-list")
+			if strings.HasPrefix(command, k.commandPrefix) && !listsObjects {
 				out.commands += n
 			}
 			if command == k.family.Name(s.never) {
@@ -105,7 +106,9 @@ func (s script) check(fx *fixture) (problems []string) {
 		reasons = append(reasons, mg.GetName()+" "+string(mg.GetCondition(xpv2.TypeReady).Reason))
 	}
 	owner, _, _ := strings.Cut(strings.TrimPrefix(s.want, namespace+"/"), " ")
-	if got, want := strings.Join(reasons, ", "), strings.TrimSpace(owner+" "+string(s.ready)); got != want {
+	got := strings.Join(reasons, ", ")
+	want := strings.TrimSpace(owner + " " + string(s.ready))
+	if got != want {
 		problems = append(problems, fmt.Sprintf("the resources and their Ready reasons are %q, want %q", got, want))
 	}
 	return problems
@@ -158,7 +161,8 @@ func (s script) playWithFaults(t *testing.T, k *kind, servers int) (want result)
 	}
 	for at, what := range want.writes {
 		for i, f := range faults {
-			if !*everyFault && (i+3*at+servers+len(s.name))%sampleRate != 0 {
+			inSample := (i+3*at+servers+len(s.name))%sampleRate == 0
+			if !*everyFault && !inSample {
 				continue
 			}
 			var got result

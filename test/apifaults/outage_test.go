@@ -28,9 +28,9 @@ func makeUnavailable(keas ...*keatest.Server) {
 	}
 }
 
-// bringBack restarts servers and makes them available. They lose the reservations that are not in
-// their configuration files.
-func bringBack(keas ...*keatest.Server) {
+// restartAndClearFaults restarts servers and makes them available. They lose the reservations that
+// are not in their configuration files.
+func restartAndClearFaults(keas ...*keatest.Server) {
 	for _, k := range keas {
 		k.Restart()
 		k.ClearFaults()
@@ -44,34 +44,34 @@ func TestWritesWhileUnavailable(t *testing.T) {
 		reason string
 		// single means that there is one server, not two.
 		single bool
-		happen func(fx *fixture)
+		act    func(fx *fixture)
 	}{
-		"Restarted": {reason: "A restart changes nothing for the resource.", happen: func(fx *fixture) { bringBack(fx.keas...) }},
+		"Restarted": {reason: "A restart changes nothing for the resource.", act: func(fx *fixture) { restartAndClearFaults(fx.keas...) }},
 		"OneUnavailable": {
 			reason: "The outage of one of two servers causes no write if both servers have the reservation.",
-			happen: func(fx *fixture) {
+			act: func(fx *fixture) {
 				makeUnavailable(fx.keas[1])
-				fx.pass(5 * time.Minute)
-				bringBack(fx.keas[1])
+				fx.advance(5 * time.Minute)
+				restartAndClearFaults(fx.keas[1])
 			},
 		},
 		"Edited": {
 			reason: "An error that the status already reports is not written again.",
-			happen: func(fx *fixture) {
+			act: func(fx *fixture) {
 				makeUnavailable(fx.keas...)
 				edit(fx, "a", hostname(new("b")))
-				fx.pass(time.Minute)
+				fx.advance(time.Minute)
 				fx.writes = nil
-				fx.pass(5 * time.Minute)
+				fx.advance(5 * time.Minute)
 				fx.counting = false
 				edit(fx, "a", hostname(nil))
-				bringBack(fx.keas...)
+				restartAndClearFaults(fx.keas...)
 			},
 		},
 		"RestoreFails": {
 			reason: "A missing Secret does not block the restore of an existing reservation.",
 			single: true,
-			happen: func(fx *fixture) {
+			act: func(fx *fixture) {
 				fx.provider.sets.Fail(connection.DefaultRef, errors.New("no Secret"))
 				fx.counting = false
 				fx.keas[0].Restart()
@@ -82,14 +82,18 @@ func TestWritesWhileUnavailable(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fx := newFixture(t, &reservations, map[bool]int{true: 1, false: 2}[tc.single])
+				serverCount := 2
+				if tc.single {
+					serverCount = 1
+				}
+				fx := newFixture(t, &reservations, serverCount)
 				reserve("a", address("10.123.0.50"))(fx)
-				fx.pass(time.Minute)
+				fx.advance(time.Minute)
 				defer fx.provider.end()
 				before := fx.state()
 				fx.counting = true
-				tc.happen(fx)
-				fx.pass(5 * time.Minute)
+				tc.act(fx)
+				fx.advance(5 * time.Minute)
 				if len(fx.writes) > 0 {
 					t.Errorf("%s\nwrites: %q, want none", tc.reason, fx.writes)
 				}
@@ -118,14 +122,15 @@ func TestAbandon(t *testing.T) {
 				fx := newFixture(t, tc.kind, 2)
 				steps(tc.create, whileKea2IsDown(deleteA))(fx)
 				defer fx.provider.end()
-				fx.pass(5 * time.Minute)
-				if c := fx.get("a").GetCondition(xpv2.TypeSynced); c.Reason != xpv2.ReasonReconcileError || !strings.Contains(c.Message, tc.message) {
+				fx.advance(5 * time.Minute)
+				c := fx.get("a").GetCondition(xpv2.TypeSynced)
+				if c.Reason != xpv2.ReasonReconcileError || !strings.Contains(c.Message, tc.message) {
 					t.Fatalf("Synced is %s %q, want an error that contains %q", c.Reason, c.Message, tc.message)
 				}
 				edit(fx, "a", func(mg resource.Managed) {
 					meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAbandon: "kea2"})
 				})
-				fx.pass(time.Minute)
+				fx.advance(time.Minute)
 				for _, mg := range fx.list() {
 					t.Errorf("the resource remains although kea2 is abandoned: %s", mg.GetCondition(xpv2.TypeSynced).Message)
 				}
@@ -134,8 +139,8 @@ func TestAbandon(t *testing.T) {
 	}
 }
 
-// TestRefusedRests checks that a new resource whose provider configuration is broken waits for the
-// repair. Each retry would report the error again.
+// TestRefusedRests checks that a new resource whose provider configuration is broken is not retried
+// until the configuration is repaired. Each retry would report the error again.
 func TestRefusedRests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t, &reservations, 1)
@@ -144,14 +149,16 @@ func TestRefusedRests(t *testing.T) {
 		sets := fx.provider.sets
 		sets.Fail(connection.DefaultRef, errors.New("no Secret"))
 		reserve("a", address("10.123.0.50"))(fx)
-		fx.pass(time.Minute)
-		if c := fx.get("a").GetCondition(xpv2.TypeSynced); !strings.Contains(c.Message, "no Secret") || time.Until(fx.provider.queue["a"].due) < 5*time.Minute {
-			t.Errorf("Synced reports %q, and the next reconcile is in %s", c.Message, time.Until(fx.provider.queue["a"].due))
+		fx.advance(time.Minute)
+		synced := fx.get("a").GetCondition(xpv2.TypeSynced)
+		nextReconcile := time.Until(fx.provider.queue["a"].due)
+		if !strings.Contains(synced.Message, "no Secret") || nextReconcile < 5*time.Minute {
+			t.Errorf("Synced reports %q, and the next reconcile is in %s", synced.Message, nextReconcile)
 		}
 		if _, _, err := sets.Open(t.Context(), connection.DefaultRef, servers.Config{}, "1"); err != nil {
 			t.Fatal(err)
 		}
-		fx.pass(10 * time.Second)
+		fx.advance(10 * time.Second)
 		if got := fx.get("a").GetCondition(xpv2.TypeReady); got.Status != corev1.ConditionTrue {
 			t.Errorf("with the Secret, Ready is %s %s %q", got.Status, got.Reason, got.Message)
 		}

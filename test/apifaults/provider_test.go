@@ -112,8 +112,7 @@ func (p *provider) watch(all []resource.Managed) {
 		if it == nil {
 			it = &item{}
 			p.queue[mg.GetName()] = it
-		} else if it.seen.GetDeletionTimestamp() == nil && mg.GetDeletionTimestamp() != nil || // A real API server increments the generation.
-			resource.DesiredStateChanged().Update(event.UpdateEvent{ObjectOld: it.seen, ObjectNew: mg}) {
+		} else if desiredStateChanged(it.seen, mg) {
 			it.due = time.Now()
 		}
 		it.seen = mg
@@ -131,6 +130,14 @@ func (p *provider) watch(all []resource.Managed) {
 			it.due = time.Now()
 		}
 	}
+}
+
+// desiredStateChanged reports whether an update of a resource triggers a reconcile.
+func desiredStateChanged(before, after resource.Managed) bool {
+	if before.GetDeletionTimestamp() == nil && after.GetDeletionTimestamp() != nil {
+		return true // Unlike the fake client, a real API server increments the generation on deletion.
+	}
+	return resource.DesiredStateChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after})
 }
 
 // reconcileNext reconciles the first resource that is due, and reports whether there was one.

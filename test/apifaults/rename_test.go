@@ -30,7 +30,7 @@ func TestSuccessorWithoutFinalizer(t *testing.T) {
 				steps(tc.create("a"), settle)(fx)
 				defer fx.provider.end()
 				fx.counting = true
-				fx.at = 1
+				fx.faultAt = 1
 				fx.fault = &fault{
 					lasts: time.Hour,
 					answer: func(_ *fixture, w write) error {
@@ -41,7 +41,7 @@ func TestSuccessorWithoutFinalizer(t *testing.T) {
 					},
 				}
 				steps(tc.create("b"), deleteA)(fx)
-				fx.pass(time.Minute)
+				fx.advance(time.Minute)
 				if got := tc.kind.owned(fx, 0); len(got) != 1 {
 					t.Errorf("while the successor exists, Kea has %q, want one object", got)
 				}
@@ -50,7 +50,7 @@ func TestSuccessorWithoutFinalizer(t *testing.T) {
 						first.GetName(), first.GetCondition(xpv2.TypeSynced).Message)
 				}
 				deleteB(fx)
-				fx.pass(time.Minute)
+				fx.advance(time.Minute)
 				if got := tc.kind.owned(fx, 0); len(got) > 0 || len(fx.list()) > 0 {
 					t.Errorf("after both deletions, Kea has %q and %d resources remain, want none", got, len(fx.list()))
 				}

@@ -13,13 +13,13 @@ import (
 )
 
 // reservations6 runs the scripts of KeaReservation, whose steps adapt to the fixture's family, and
-// the scripts for what only DHCPv6 has.
+// an additional script for delegated prefixes.
 var reservations6 = kind{
 	name:          v1alpha1.KeaReservation6Kind,
 	family:        kea.DHCPv6,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaReservation6List{} },
 	newController: controllerOf(keareservation.V6),
-	commands:      "reservation-",
+	commandPrefix: "reservation-",
 	owned:         ownedReservations,
 	scripts: append(reservationScripts(), script{
 		name:   "RestorePrefix",
@@ -32,8 +32,13 @@ var reservations6 = kind{
 }
 
 // toDHCPv6 translates the addresses, the option and the derived subnet ID of the scripts.
-var toDHCPv6 = strings.NewReplacer("10.123.0.", "2001:db8:123::", prefix, "2001:db8:20::/64", "10.20.0.", "2001:db8:20::",
-	"routers", "dns-servers", "169083008", "304489330")
+var toDHCPv6 = strings.NewReplacer(
+	"10.123.0.", "2001:db8:123::",
+	prefix, "2001:db8:20::/64",
+	"10.20.0.", "2001:db8:20::",
+	"routers", "dns-servers",
+	"169083008", "304489330",
+)
 
 // inFamily translates the DHCPv4 values in a text to a family.
 func inFamily(f kea.Family, text string) string {
@@ -53,7 +58,8 @@ func reserveWithPrefix(fx *fixture) {
 	}
 }
 
-// stopProvider makes the provider lose its memory. The fixture restarts it before the next reconcile.
+// stopProvider stops the provider, which loses its in-memory state. The fixture starts a new provider
+// before the next reconcile.
 func stopProvider(fx *fixture) { fx.provider.end() }
 
-func restartKeas(fx *fixture) { bringBack(fx.keas...) }
+func restartKeas(fx *fixture) { restartAndClearFaults(fx.keas...) }

@@ -24,7 +24,7 @@ var reservations = kind{
 	name:          v1alpha1.KeaReservationKind,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaReservationList{} },
 	newController: controllerOf(keareservation.V4),
-	commands:      "reservation-",
+	commandPrefix: "reservation-",
 	owned:         ownedReservations,
 	scripts:       reservationScripts(),
 }
@@ -47,14 +47,14 @@ func reservationScripts() []script {
 		name:   "Expected",
 		what:   "A NetworkConfiguration creates the resource with the leased address.",
 		before: lease("10.123.0.50"),
-		act:    reserve("a", expected("10.123.0.50")),
+		act:    reserve("a", withExpectedAddress("10.123.0.50")),
 		want:   "ns/a 10.123.0.50",
 		ready:  v1alpha1.ReasonReserved,
 	}, {
 		name:   "ExpectedAnother",
 		what:   "The device has leased a different address in the meantime.",
 		before: lease("10.123.0.51"),
-		act:    reserve("a", expected("10.123.0.50")),
+		act:    reserve("a", withExpectedAddress("10.123.0.50")),
 		want:   "ns/a 10.123.0.51",
 		ready:  v1alpha1.ReasonReserved,
 	}, {
@@ -186,15 +186,16 @@ func withRefusedOptions(mg resource.Managed) {
 	}
 }
 
-// expected sets the fields with which the NetworkConfiguration controller creates the resource of a
-// device that has a lease.
-func expected(a string) func(resource.Managed) {
+// withExpectedAddress sets the fields that the NetworkConfiguration controller sets when it creates
+// the resource for a device with a lease.
+func withExpectedAddress(a string) func(resource.Managed) {
 	return func(mg resource.Managed) {
 		address(a)(mg)
 		mg.SetFinalizers([]string{managed.FinalizerName})
 		meta.SetExternalName(mg, mac)
 		meta.SetExternalCreatePending(mg, time.Now())
-		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: keareservation.Parse(mg.(lifecycle.Resource)).Addresses[0].String()})
+		inSpec := keareservation.Parse(mg.(lifecycle.Resource)).Addresses[0]
+		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: inSpec.String()})
 	}
 }
 

@@ -15,7 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// TestWritesDuringShortage checks when a resource that waits for a free address gets new counts.
+// TestWritesDuringShortage checks which changes update the counts of reserved and leased addresses
+// in the status of a resource that waits for a free address.
 func TestWritesDuringShortage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t, &reservations, 1)
@@ -38,7 +39,7 @@ func TestWritesDuringShortage(t *testing.T) {
 		expect := func(after string, writes int, counts string) {
 			t.Helper()
 			fx.writes = nil
-			fx.pass(12 * time.Minute) // Includes a poll.
+			fx.advance(12 * time.Minute) // Includes a poll.
 			if got := fx.get("a").GetCondition(xpv2.TypeReady).Message; len(fx.writes) != writes || !strings.Contains(got, counts) {
 				t.Errorf("after %s: %d writes and the message %q, want %d and %q", after, len(fx.writes), got, writes, counts)
 			}

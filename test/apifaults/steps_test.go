@@ -24,7 +24,7 @@ func steps(all ...func(*fixture)) func(*fixture) {
 }
 
 // settle lets the provider react to the preceding steps.
-func settle(fx *fixture) { fx.pass(10 * time.Second) }
+func settle(fx *fixture) { fx.advance(10 * time.Second) }
 
 // update returns a step that changes resource "a".
 func update[T resource.Managed](change func(T)) func(*fixture) {

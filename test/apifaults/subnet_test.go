@@ -22,7 +22,7 @@ var subnets = kind{
 	name:          v1alpha1.KeaSubnetKind,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaSubnetList{} },
 	newController: controllerOf(keasubnet.V4),
-	commands:      "subnet4-",
+	commandPrefix: "subnet4-",
 	owned:         ownedSubnets,
 	scripts: []script{{
 		name:  "Create",
@@ -110,7 +110,7 @@ var subnets6 = kind{
 	family:        kea.DHCPv6,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaSubnet6List{} },
 	newController: controllerOf(keasubnet.V6),
-	commands:      "subnet6-",
+	commandPrefix: "subnet6-",
 	owned:         ownedSubnets,
 	scripts:       subnets.scripts,
 }
@@ -191,7 +191,8 @@ func addSubnetByHand(userContext map[string]any) func(*fixture) {
 	return func(fx *fixture) {
 		config := kea.SubnetConfig{ID: 7, Prefix: fx.prefix(), BootFileName: "by-hand.efi", UserContext: userContext}
 		if fx.kind.family == kea.DHCPv6 {
-			config.BootFileName, config.InterfaceID = "", config.BootFileName
+			config.InterfaceID = config.BootFileName
+			config.BootFileName = ""
 		}
 		for i := range fx.keas {
 			fx.onKea(i, func(c *kea.Client) error { return c.AddSubnet(fx.t.Context(), config) })

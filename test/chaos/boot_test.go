@@ -175,7 +175,8 @@ func (fx *fixture) rebootAll() error {
 	return nil
 }
 
-// checkReboot returns an error unless the operating system alone got its former address.
+// checkReboot returns an error if the firmware got the operating system's address, or if the
+// operating system's address changed.
 func (m *bootedMachine) checkReboot(firmware, system netip.Addr) error {
 	if firmware == m.address {
 		return fmt.Errorf("the firmware of %s got %s, which is leased to the operating system", m.name(), firmware)
@@ -187,7 +188,7 @@ func (m *bootedMachine) checkReboot(firmware, system netip.Addr) error {
 }
 
 // watchBooted lists the NetworkConfigurations until ctx ends, and returns an error for the first booted
-// machine that published another address than its operating system's.
+// machine that published an address other than its operating system's.
 func (fx *fixture) watchBooted(ctx context.Context) error {
 	return firstViolation(ctx, func() (first error) {
 		all := &vitistack.NetworkConfigurationList{}

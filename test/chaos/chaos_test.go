@@ -41,7 +41,7 @@ func TestChaos(t *testing.T) {
 	if *timeFlag == 0 && *historyFlag == "" {
 		t.Skip("this test takes minutes: run make chaos")
 	}
-	program := build(t, true)
+	program := build(t, withRaceDetector)
 	fx := newFixture(t, program)
 	playRecorded(t, fx, cmp.Or(*historyFlag, "testdata/*.txt"))
 	if *historyFlag != "" {
@@ -60,7 +60,7 @@ func TestChaos(t *testing.T) {
 		start := time.Now()
 		if wrong := fx.play(h); wrong != "" {
 			t.Errorf("SEED=%d, round %d:\n%s\n\nHistory:\n%s", seed, n, wrong, h)
-			t.Fatal(retry(t, program, h))
+			t.Fatal(shrink(t, program, h))
 		}
 		fmt.Printf("chaos: round %d: %d steps, passed after %.0f s\n", n, len(h), time.Since(start).Seconds())
 	}
@@ -96,7 +96,7 @@ func summary(counts map[string]int) string {
 // play plays one round: the history, the recovery, an outage of kea-dhcp6, and the deletion of all
 // resources. It returns the violated checks, or "" if the round passed.
 func (fx *fixture) play(h history) string {
-	if wrong := fx.live(h); wrong != "" {
+	if wrong := fx.runAndAwait(h); wrong != "" {
 		return wrong
 	}
 	if wrong := fx.checkNothingStale(); wrong != "" {
@@ -108,7 +108,7 @@ func (fx *fixture) play(h history) string {
 	if wrong := fx.correctRefused(); wrong != "" {
 		return "after the correction of the refused KeaSubnets: " + wrong
 	}
-	if wrong := fx.withoutDHCP6(); wrong != "" {
+	if wrong := fx.checkDHCP6Outage(); wrong != "" {
 		return wrong
 	}
 	for _, s := range fx.fleet.liveSubnets(families...) {
@@ -116,7 +116,9 @@ func (fx *fixture) play(h history) string {
 			return err.Error()
 		}
 	}
-	for _, name := range slices.Concat(slices.Collect(maps.Keys(fx.fleet.machines)), slices.Collect(maps.Keys(fx.fleet.reservations))) {
+	machines := slices.Collect(maps.Keys(fx.fleet.machines))
+	reservations := slices.Collect(maps.Keys(fx.fleet.reservations))
+	for _, name := range slices.Concat(machines, reservations) {
 		if err := fx.deleteObject([]string{name}); err != nil {
 			return err.Error()
 		}
@@ -130,7 +132,7 @@ func (fx *fixture) play(h history) string {
 	if err := fx.clear(); err != nil {
 		return err.Error()
 	}
-	return fx.broken()
+	return fx.findRaceOrPanic()
 }
 
 // correctRefused removes the option that Kea refuses from all KeaSubnets, and waits for the result.
@@ -148,8 +150,8 @@ func (fx *fixture) correctRefused() string {
 	return fx.await(families...)
 }
 
-// live runs a history and waits for the recovery. It returns the violated checks.
-func (fx *fixture) live(h history) (wrong string) {
+// runAndAwait runs a history and waits for the provider to recover. It returns the violated checks.
+func (fx *fixture) runAndAwait(h history) (wrong string) {
 	ctx, cancel := context.WithCancel(fx.t.Context())
 	watchers := []func(context.Context) error{fx.watchRanges}
 	// These two watchers list all resources of a kind, which would distort the soak test.
@@ -184,15 +186,15 @@ func (fx *fixture) live(h history) (wrong string) {
 	if err := fx.rebootAll(); err != nil {
 		return err.Error()
 	}
-	return cmp.Or(fx.await(families...), fx.broken())
+	return cmp.Or(fx.await(families...), fx.findRaceOrPanic())
 }
 
-// broken returns the first data race or panic in the logs of the replicas.
-func (fx *fixture) broken() string {
+// findRaceOrPanic returns the first data race or panic in the logs of the replicas.
+func (fx *fixture) findRaceOrPanic() string {
 	for _, name := range replicas {
 		if p, ok := fx.targets[name].(*program); ok {
-			if broken := p.broken(); broken != "" {
-				return name + ": " + broken
+			if report := p.findRaceOrPanic(); report != "" {
+				return name + ": " + report
 			}
 		}
 	}
@@ -204,12 +206,12 @@ func (fx *fixture) broken() string {
 func (fx *fixture) run(h history) error {
 	began := time.Now()
 	users := make(chan error, 1)
-	go func() { users <- fx.steps(began, h.others()) }()
-	err := fx.steps(began, h.faults())
-	return errors.Join(err, fx.restore(), fx.try(fx.webhook.remove), <-users)
+	go func() { users <- fx.runSteps(began, h.withoutFaults()) }()
+	err := fx.runSteps(began, h.faults())
+	return errors.Join(err, fx.endFaults(), fx.try(fx.webhook.remove), <-users)
 }
 
-func (fx *fixture) steps(began time.Time, h history) error {
+func (fx *fixture) runSteps(began time.Time, h history) error {
 	for _, s := range h {
 		select {
 		case <-fx.t.Context().Done():
@@ -223,8 +225,8 @@ func (fx *fixture) steps(began time.Time, h history) error {
 	return nil
 }
 
-// restore ends all faults.
-func (fx *fixture) restore() error {
+// endFaults mends all links, and thaws or starts all targets.
+func (fx *fixture) endFaults() error {
 	for _, l := range fx.links {
 		l.mend()
 	}
@@ -261,8 +263,8 @@ func (fx *fixture) clear() error {
 	return err
 }
 
-// retry searches for the shortest part of a history that fails on new servers.
-func retry(t *testing.T, program string, h history) string {
+// shrink searches for the shortest part of a history that fails on new servers.
+func shrink(t *testing.T, program string, h history) string {
 	t.Helper()
 	fails := func(h history) bool {
 		if h.sharesDevices() {

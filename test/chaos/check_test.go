@@ -27,7 +27,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// pinned is the reservation that a device must have in Kea.
+// pinned is the expected reservation of a device, and the expected state of its resource.
 type pinned struct {
 	config, name string // of the provider configuration, and of the resource or the machine
 	id           identity
@@ -35,6 +35,14 @@ type pinned struct {
 	addresses    []netip.Addr
 	hostname     string
 	state        string // the state of a resource that is not Ready
+}
+
+// mustBeInKea reports whether the provider must have written the reservation.
+func (p pinned) mustBeInKea() bool {
+	if p.hostname != "" {
+		return true // A hostname is written even before the device has an address.
+	}
+	return p.addresses != nil && p.state == ""
 }
 
 // pinned returns the expected reservations of all devices in a family.
@@ -55,7 +63,7 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 		for _, n := range r.addresses {
 			p.addresses = append(p.addresses, addressIn(family, n))
 		}
-		if f.waits(r) {
+		if f.waitsForOwner(r) {
 			p.state = string(v1alpha1.ReasonAddressConflict)
 		} else if r.rangeFirst != 0 {
 			p.addresses, p.state = l.allocation(f, name)
@@ -76,7 +84,11 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 		}
 	}
 	for i, p := range out {
-		if family == kea.DHCPv4 && p.state == string(v1alpha1.ReasonAwaitingLease) && !l.available(f, addressRange{p.config, poolFirst}, p.id).IsValid() {
+		if family != kea.DHCPv4 || p.state != string(v1alpha1.ReasonAwaitingLease) {
+			continue
+		}
+		poolIsFull := !l.available(f, addressRange{p.config, poolFirst}, p.id).IsValid()
+		if poolIsFull {
 			out[i].state = string(v1alpha1.ReasonNoLeaseToPin)
 		}
 	}
@@ -99,20 +111,34 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 func (f fleet) pinnedInMachine(family kea.Family, name string, device int) (pinned, bool) {
 	namespace, _, _ := strings.Cut(name, "/")
 	p := pinned{config: f.configs[namespace], name: name, id: byMAC(device), subnetID: 1}
-	if duid := (identity{kea.TypeDUID, device}); family == kea.DHCPv6 && f.leased[kea.DHCPv4][device] == duid && f.leased[kea.DHCPv6][device] == duid {
+	duid := identity{kea.TypeDUID, device}
+	leasesShareDUID := f.leased[kea.DHCPv4][device] == duid && f.leased[kea.DHCPv6][device] == duid
+	if family == kea.DHCPv6 && leasesShareDUID {
 		p.id = duid
 	}
 	p.addresses, p.state = f.leasedTo(family, p.id)
 	return p, family == kea.DHCPv4 || slices.Contains(configs6, p.config)
 }
 
-// leasedTo returns the address of the lease that shows an identity, or else the state of a resource
-// that waits for that lease. Every DHCPv4 lease shows the hardware address.
+// leasedTo returns the address that is leased to an identity. If there is no such lease, it returns
+// the state of a resource that waits for the lease.
 func (f fleet) leasedTo(family kea.Family, id identity) (addresses []netip.Addr, state string) {
-	if shown, found := f.leased[family][id.device]; found && (shown == id || family == kea.DHCPv4 && id.by == kea.TypeHWAddress) {
+	if f.hasLease(family, id) {
 		return []netip.Addr{addressIn(family, id.device)}, ""
 	}
 	return nil, string(v1alpha1.ReasonAwaitingLease)
+}
+
+// hasLease reports whether a device has a lease that contains the identifier of id.
+func (f fleet) hasLease(family kea.Family, id identity) bool {
+	inLease, found := f.leased[family][id.device]
+	if !found {
+		return false
+	}
+	if family == kea.DHCPv4 && id.by == kea.TypeHWAddress {
+		return true // Every DHCPv4 lease contains the hardware address.
+	}
+	return inLease == id
 }
 
 // violations describes how the servers differ from the fleet, or returns "" if they match. Each Kea
@@ -132,7 +158,7 @@ func (fx *fixture) violations(ctx context.Context, families []kea.Family) string
 		all := fx.fleet.pinned(family, fx.ledger)
 		for _, s := range fx.serversIn(family) {
 			got, err := s.hosts(ctx, all)
-			compare("the reservations of "+s.name, s.wanted(all), got, err)
+			compare("the reservations of "+s.name, s.wantedHosts(all), got, err)
 			got, err = s.subnets(ctx, fx.fleet)
 			compare("the subnets of "+s.name, fx.fleet.wantedSubnets(s), got, err)
 		}
@@ -159,20 +185,21 @@ func difference(want, got []string) string {
 	}
 	var b strings.Builder
 	for _, line := range slices.Sorted(maps.Keys(counts)) {
-		if n := counts[line]; n != 0 {
-			sign := map[bool]string{true: "+", false: "-"}[n > 0]
-			fmt.Fprintf(&b, "\n  %s %s", sign, line)
+		switch {
+		case counts[line] > 0:
+			fmt.Fprintf(&b, "\n  + %s", line)
+		case counts[line] < 0:
+			fmt.Fprintf(&b, "\n  - %s", line)
 		}
 	}
 	return b.String()
 }
 
-// wanted returns the lines that server.hosts must return.
-func (s *server) wanted(all []pinned) []string {
+// wantedHosts returns the lines that server.hosts must return.
+func (s *server) wantedHosts(all []pinned) []string {
 	out := slices.Clone(s.foreign)
 	for _, p := range all {
-		// A hostname is written even before the device has an address.
-		if p.config == s.config && (p.addresses != nil && p.state == "" || p.hostname != "") {
+		if p.config == s.config && p.mustBeInKea() {
 			out = append(out, fmt.Sprintf("%s %d %s %s ours", p.id.identifier(), p.subnetID, p.addresses, p.hostname))
 		}
 	}
@@ -264,11 +291,20 @@ func describeResource(r resource.ModernManaged, device string, inSpec ...string)
 	return fmt.Sprintf("%s %s %s %s %s", r.GetNamespace(), device, config, addresses, readiness(r, wanted...))
 }
 
-// readiness returns "Ready" if the wanted conditions are true, or else the first one that is not.
+// waitingReasons lists the Ready reasons of a resource that waits for an address.
+var waitingReasons = []xpv2.ConditionReason{
+	v1alpha1.ReasonAwaitingLease,
+	v1alpha1.ReasonNoLeaseToPin,
+	v1alpha1.ReasonNoFreeAddress,
+	v1alpha1.ReasonAddressConflict,
+}
+
+// readiness returns "Ready" if the wanted conditions are true. Otherwise it describes the first
+// condition that is not true.
 func readiness(r resource.Conditioned, wanted ...xpv2.ConditionType) string {
 	for _, t := range wanted {
 		if c := r.GetCondition(t); c.Status != corev1.ConditionTrue {
-			if t == xpv2.TypeReady && slices.Contains([]xpv2.ConditionReason{v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoLeaseToPin, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAddressConflict}, c.Reason) {
+			if t == xpv2.TypeReady && slices.Contains(waitingReasons, c.Reason) {
 				return string(c.Reason)
 			}
 			return fmt.Sprintf("%s %s %s: %s", t, c.Status, c.Reason, c.Message)
@@ -399,7 +435,8 @@ func (fx *fixture) await(families ...kea.Family) string {
 	}
 }
 
-// checkNothingStale checks that reconciling every resource of a quiet cluster changes nothing in Kea and no condition.
+// checkNothingStale reconciles every resource of an idle cluster, and checks that neither Kea nor any
+// condition changes.
 func (fx *fixture) checkNothingStale() string {
 	kinds := []schema.GroupVersionKind{vitistack.NetworkConfigurationGroupVersionKind}
 	for _, k := range controller.Kinds {
@@ -421,7 +458,8 @@ func (fx *fixture) checkNothingStale() string {
 		return n
 	}
 	before := changes()
-	if diff := testenv.ReconcileAll(fx.t, fx.client, "", kinds...); diff != "" || changes() != before {
+	diff := testenv.ReconcileAll(fx.t, fx.client, "", kinds...)
+	if diff != "" || changes() != before {
 		return fmt.Sprintf("a reconcile made %d changes in Kea, and these changes of conditions:\n%s", changes()-before, diff)
 	}
 	return ""

@@ -61,8 +61,8 @@ func (fx *fixture) contend(args []string) error {
 	return nil
 }
 
-// waits reports whether the owner still has the address that a resource names.
-func (f fleet) waits(r *reserved) bool {
+// waitsForOwner reports whether the owner still has the address that a resource names.
+func (f fleet) waitsForOwner(r *reserved) bool {
 	owner := f.reservations[r.owner]
 	return owner != nil && slices.Contains(owner.addresses, r.addresses[0])
 }
@@ -98,23 +98,32 @@ func (fx *fixture) watchOwners(ctx context.Context) (first error) {
 // owners contains the resource that last published each address.
 type owners map[slot]lifecycle.Resource
 
+// record updates the owners, and returns an error if a resource has taken another resource's address.
 func (o owners) record(all []lifecycle.Resource) (err error) {
 	for _, r := range all {
 		for _, a := range keareservation.Parse(r).Status.Addresses {
 			at := slot{r.GetProviderConfigReference().Name, a}
-			device := keareservation.Parse(r).Device
-			keeps := func(owner lifecycle.Resource) bool {
-				ownersDevice := keareservation.Parse(owner).Device
-				return owner.GetUID() == o[at].GetUID() && ownersDevice != device && owner.GetDeletionTimestamp() == nil &&
-					slices.Contains(keareservation.Parse(owner).Addresses, a)
-			}
-			if o[at] != nil && o[at].GetUID() != r.GetUID() && slices.ContainsFunc(all, keeps) {
+			if tookAddress(r, o[at], a, all) {
 				err = errors.Join(err, fmt.Errorf("%s passed from %s to %s", a, nameOf(o[at]), nameOf(r)))
 			}
 			o[at] = r
 		}
 	}
 	return err
+}
+
+// tookAddress reports whether r has published an address that the previous owner still specifies for
+// a different device. previous may be nil, and all contains the current version of every resource.
+func tookAddress(r, previous lifecycle.Resource, address netip.Addr, all []lifecycle.Resource) bool {
+	if previous == nil || previous.GetUID() == r.GetUID() {
+		return false
+	}
+	i := slices.IndexFunc(all, func(other lifecycle.Resource) bool { return other.GetUID() == previous.GetUID() })
+	if i < 0 || all[i].GetDeletionTimestamp() != nil {
+		return false // The previous owner was deleted.
+	}
+	owner := keareservation.Parse(all[i])
+	return owner.Device != keareservation.Parse(r).Device && slices.Contains(owner.Addresses, address)
 }
 
 // checkClients boots the DHCPv4 devices whose resources have named the same address, and returns the
@@ -127,9 +136,9 @@ func (fx *fixture) checkClients() string {
 		holder := r
 		address := addressOf(r.addresses[0])
 		relay := fx.relays[r.config]
-		if fx.fleet.waits(r) {
+		if fx.fleet.waitsForOwner(r) {
 			holder = fx.fleet.reservations[r.owner]
-			// A full pool causes no offer.
+			// The error is ignored, because Kea sends no offer if the pool is full.
 			if offer, _ := relay.Offer(macOf(r.id.device), address, requestTimeout); offer.Address == address {
 				return fmt.Sprintf("the device of %s was offered %s, which belongs to %s", name, address, r.owner)
 			}

@@ -27,12 +27,12 @@ func (fx *fixture) createReservation6(args []string) error {
 	}
 	r := &reserved{family: kea.DHCPv6, config: args[1], id: id}
 	if args[3] != fromLease {
-		if r.addresses, err = numbers(args[3]); err != nil {
+		if r.addresses, err = parseNumbers(args[3]); err != nil {
 			return err
 		}
 	}
 	fx.fleet.reservations[args[0]] = r
-	return fx.createObject(newReservation6(args[0], r.config, subnet6, id, expanded(r.addresses)...))
+	return fx.createObject(newReservation6(args[0], r.config, subnet6, id, expandedAddresses(r.addresses)...))
 }
 
 func newReservation6(name, config, prefix string, id identity, addresses ...string) *v1alpha1.KeaReservation6 {
@@ -48,8 +48,8 @@ func newReservation6(name, config, prefix string, id identity, addresses ...stri
 	return mg
 }
 
-// expanded returns IPv6 addresses with all their zeros, which is not how Kea spells them.
-func expanded(numbers []int) (out []string) {
+// expandedAddresses returns IPv6 addresses in uncompressed form, which differs from the form that Kea returns.
+func expandedAddresses(numbers []int) (out []string) {
 	for _, n := range numbers {
 		out = append(out, address6Of(n).StringExpanded())
 	}
@@ -70,15 +70,19 @@ func (f fleet) finishMoves() {
 	}
 }
 
-// withoutDHCP6 kills all kea-dhcp6 servers, creates a machine in each namespace, and checks that
+// checkDHCP6Outage kills all kea-dhcp6 servers, creates a machine in each namespace, and checks that
 // IPv4 is unaffected. It then restarts the servers, and returns the violated checks.
-func (fx *fixture) withoutDHCP6() string {
+func (fx *fixture) checkDHCP6Outage() string {
 	for _, s := range fx.serversIn(kea.DHCPv6) {
 		s.kill()
 	}
 	for i, namespace := range namespaces {
 		device := strconv.Itoa(firstDevice - i) // No history uses these numbers.
-		err := errors.Join(fx.lease(kea.DHCPv4, device), fx.lease(kea.DHCPv6, device), fx.createMachine([]string{namespace + "/vm" + device, device}))
+		err := errors.Join(
+			fx.lease(kea.DHCPv4, device),
+			fx.lease(kea.DHCPv6, device),
+			fx.createMachine([]string{namespace + "/vm" + device, device}),
+		)
 		if err != nil {
 			return err.Error()
 		}
@@ -89,7 +93,7 @@ func (fx *fixture) withoutDHCP6() string {
 	if wrong := fx.await(kea.DHCPv4); wrong != "" {
 		return "while kea-dhcp6 was down: " + wrong
 	}
-	if err := errors.Join(fx.restore(), fx.settleLeases(kea.DHCPv6)); err != nil {
+	if err := errors.Join(fx.endFaults(), fx.settleLeases(kea.DHCPv6)); err != nil {
 		return err.Error()
 	}
 	if wrong := fx.await(families...); wrong != "" {

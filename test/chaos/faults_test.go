@@ -90,7 +90,12 @@ func (h *webhook) kill() {
 				Rule: admissionv1.Rule{
 					APIGroups:   []string{v1alpha1.Group},
 					APIVersions: []string{"*"},
-					Resources:   []string{"keareservations", "keareservations/status", "keareservation6s", "keareservation6s/status", "keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status"},
+					Resources: []string{
+						"keareservations", "keareservations/status",
+						"keareservation6s", "keareservation6s/status",
+						"keasubnets", "keasubnets/status",
+						"keasubnet6s", "keasubnet6s/status",
+					},
 				},
 			}},
 		}},
@@ -105,5 +110,6 @@ func (h *webhook) start() error {
 }
 
 func (h *webhook) remove(ctx context.Context) error {
-	return client.IgnoreNotFound(h.client.Delete(ctx, &admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "chaos"}}))
+	config := &admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "chaos"}}
+	return client.IgnoreNotFound(h.client.Delete(ctx, config))
 }

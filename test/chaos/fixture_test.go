@@ -105,12 +105,12 @@ type server struct {
 
 func newFixture(t testing.TB, program string) *fixture {
 	t.Helper()
-	theirs, err := testenv.VitiStackCRDs()
+	vitiStackCRDs, err := testenv.VitiStackCRDs()
 	if err != nil {
 		t.Fatal(err)
 	}
 	fx := &fixture{t: t, targets: map[string]target{}, links: map[string]*link{}, fleet: newFleet(), ledger: newLedger()}
-	fx.plane = testenv.StartControlPlane(t, filepath.Join(testenv.Root(), "package", "crds"), theirs)
+	fx.plane = testenv.StartControlPlane(t, filepath.Join(testenv.Root(), "package", "crds"), vitiStackCRDs)
 	fx.targets["apiserver"] = newAPIServer(t, fx.plane)
 	if fx.client, err = newClient(fx.plane.Config); err != nil {
 		t.Fatal(err)
@@ -125,14 +125,14 @@ func newFixture(t testing.TB, program string) *fixture {
 		t.Fatal(err)
 	}
 	for _, name := range replicas {
-		l := fx.link(name+"-apiserver", api.Host)
+		l := fx.createLink(name+"-apiserver", api.Host)
 		fx.targets[name] = newReplica(t, name, program, l.address(), fx.plane.Kubeconfig)
 	}
 	return fx
 }
 
-// link creates a named link.
-func (fx *fixture) link(name, to string) *link {
+// createLink creates a named link.
+func (fx *fixture) createLink(name, to string) *link {
 	fx.t.Helper()
 	l := newLink(fx.t, to)
 	fx.links[name] = l
@@ -203,18 +203,20 @@ func (fx *fixture) startKeas() {
 	fx.targets["postgres"] = &database{t: fx.t, begin: postgres.Start, end: postgres.Stop}
 	for _, family := range families {
 		o := keaOptions(family)
-		suffix := map[kea.Family]string{kea.DHCPv6: "v6"}[family]
+		suffix := ""
 		o.MaxResponseDelay = 2 * time.Second // No fault lasts for Kea's default of one minute.
 		if family == kea.DHCPv6 {
+			suffix = "v6"
 			o.MaxUnackedClients = new(0) // This pair has no DHCP clients, so its standby would never take over.
 		}
-		pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, relayed(o, pairConfig, 0), relayed(o, pairConfig, 1), func(from, to, address string) string {
-			return fx.link(from+suffix+"-"+to+suffix, address).address()
-		})
+		throughLink := func(from, to, address string) string {
+			return fx.createLink(from+suffix+"-"+to+suffix, address).address()
+		}
+		pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, relayed(o, pairConfig, 0), relayed(o, pairConfig, 1), throughLink)
 		fx.addServer(&server{Kea: pair[0], name: "kea1" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		fx.addServer(&server{Kea: pair[1], name: "kea2" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		o.Postgres = postgres
-		o.Extra["hosts-database"] = postgres.HostsDatabase(survives)
+		o.Extra["hosts-database"] = postgres.HostsDatabase(reconnectSettings)
 		fx.addServer(&server{
 			Kea:    testenv.StartKea(fx.t, relayed(o, postgresConfig, 0)),
 			name:   "kea3" + suffix,
@@ -227,7 +229,7 @@ func (fx *fixture) startKeas() {
 	o := keaOptions(kea.DHCPv4)
 	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: maria.Start, end: maria.Kill}, maria}
 	o.MariaDB = maria
-	o.Extra["hosts-database"] = maria.HostsDatabase(survives)
+	o.Extra["hosts-database"] = maria.HostsDatabase(reconnectSettings)
 	fx.addServer(&server{
 		Kea:    testenv.StartKea(fx.t, relayed(o, mysqlConfig, 0)),
 		name:   "kea4",
@@ -248,7 +250,7 @@ func (fx *fixture) addServer(s *server) {
 	s.client = direct
 	fx.keas = append(fx.keas, s)
 	fx.targets[s.name] = s
-	fx.link("provider-"+s.name, strings.TrimPrefix(s.URL, "http://"))
+	fx.createLink("provider-"+s.name, strings.TrimPrefix(s.URL, "http://"))
 }
 
 // serversIn returns the Kea servers of a family.
@@ -256,8 +258,8 @@ func (fx *fixture) serversIn(family kea.Family) []*server {
 	return slices.DeleteFunc(slices.Clone(fx.keas), func(s *server) bool { return s.family != family })
 }
 
-// survives keeps Kea running while its database is unavailable. By default, Kea exits.
-var survives = map[string]any{
+// reconnectSettings keeps Kea running while its database is unavailable. By default, Kea exits.
+var reconnectSettings = map[string]any{
 	"on-fail":             "serve-retry-continue",
 	"max-reconnect-tries": 1000,
 	"reconnect-wait-time": 500,
@@ -291,8 +293,8 @@ func (fx *fixture) recordUnmanaged() {
 	}
 }
 
-// find returns the Kea server with a name.
-func (fx *fixture) find(name string) (*server, error) {
+// findServer returns the Kea server with the given name.
+func (fx *fixture) findServer(name string) (*server, error) {
 	for _, s := range fx.keas {
 		if s.name == name {
 			return s, nil
@@ -356,10 +358,17 @@ func newClient(cfg *rest.Config) (client.Client, error) {
 	}
 	s.AddKnownTypes(crds.GroupVersion, &crds.NetworkNamespace{})
 	cfg = rest.CopyConfig(cfg)
-	cfg.QPS, cfg.Timeout = -1, 5*time.Second // The API server may be frozen.
+	cfg.QPS = -1
+	cfg.Timeout = 5 * time.Second // The API server may be frozen.
 	cfg.WarningHandler = rest.NoWarnings{}
 	return client.New(cfg, client.Options{Scheme: s})
 }
+
+// Values for the race argument of build.
+const (
+	withRaceDetector    = true
+	withoutRaceDetector = false
+)
 
 // build builds the provider.
 func build(t testing.TB, race bool) string {

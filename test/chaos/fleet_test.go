@@ -29,7 +29,7 @@ type fleet struct {
 	configs      map[string]string               // the provider configuration of the machines of each namespace
 	machines     map[string]*machine             // NetworkConfigurations, by namespace/name
 	reservations map[string]*reserved            // resources that users create, by namespace/name
-	leased       map[kea.Family]map[int]identity // the devices that have a lease, as the lease shows them
+	leased       map[kea.Family]map[int]identity // the identity in the lease of each device
 	subnets      map[network]*managedSubnet
 	booted       map[int]*bootedMachine // the machines that boot from the network, by device
 }
@@ -97,7 +97,7 @@ func (fx *fixture) try(do func(context.Context) error) error {
 
 // createMachine implements "machine NAME DEVICES". It creates a NetworkConfiguration.
 func (fx *fixture) createMachine(args []string) error {
-	devices, err := numbers(args[1])
+	devices, err := parseNumbers(args[1])
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func newMachine(name string, devices []int) *vitistack.NetworkConfiguration {
 // network with the fixed subnet is dual-stack.
 func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
 	nn := &crds.NetworkNamespace{ObjectMeta: meta(name)}
-	nn.Annotations = placedBy(config)
+	nn.Annotations = providerConfigAnnotations(config)
 	nn.Spec.DatacenterIdentifier = "dc1"
 	nn.Spec.SupervisorIdentifier = "sv1"
 	nn.Spec.ClusterIdentifier = "cluster1"
@@ -152,7 +152,7 @@ func (fx *fixture) setDevices(args []string) error {
 		return nil // Its creation was dropped from the history.
 	}
 	var err error
-	if m.devices, err = numbers(args[1]); err != nil {
+	if m.devices, err = parseNumbers(args[1]); err != nil {
 		return err
 	}
 	return edit(fx, &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}, func(nc *vitistack.NetworkConfiguration) {
@@ -164,7 +164,7 @@ func (fx *fixture) setDevices(args []string) error {
 func (fx *fixture) move(args []string) error {
 	fx.fleet.configs[args[0]] = args[1]
 	nn := &crds.NetworkNamespace{ObjectMeta: meta(args[0] + "/net")}
-	return edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = placedBy(args[1]) })
+	return edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = providerConfigAnnotations(args[1]) })
 }
 
 // createReservation implements "reserve NAME CONFIG IDENTITY ADDRESS". It creates a KeaReservation.
@@ -199,11 +199,11 @@ func (fx *fixture) setAddress(args []string) error {
 		return nil
 	}
 	var err error
-	if r.addresses, err = numbers(args[1]); err != nil {
+	if r.addresses, err = parseNumbers(args[1]); err != nil {
 		return err
 	}
 	if r.family == kea.DHCPv6 {
-		return fx.setParameter(r.object(args[0]), "ipAddresses", expanded(r.addresses))
+		return fx.setParameter(r.object(args[0]), "ipAddresses", expandedAddresses(r.addresses))
 	}
 	return fx.setParameter(r.object(args[0]), "ipAddress", addressOf(r.addresses[0]))
 }
@@ -282,8 +282,8 @@ func nameOf(o client.Object) string {
 	return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}.String()
 }
 
-// placedBy returns the annotations that assign a provider configuration to a NetworkNamespace.
-func placedBy(config string) map[string]string {
+// providerConfigAnnotations returns the annotations that assign a provider configuration to a NetworkNamespace.
+func providerConfigAnnotations(config string) map[string]string {
 	return map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + config}
 }
 
@@ -295,8 +295,8 @@ func interfaces(devices []int) []crds.NetworkConfigurationInterface {
 	return out
 }
 
-// numbers parses a list of devices, such as 1,2,3.
-func numbers(s string) ([]int, error) {
+// parseNumbers parses a list of device or address numbers, such as 1,2,3.
+func parseNumbers(s string) ([]int, error) {
 	var out []int
 	for f := range strings.SplitSeq(s, ",") {
 		n, err := strconv.Atoi(f)
@@ -308,8 +308,8 @@ func numbers(s string) ([]int, error) {
 	return out, nil
 }
 
-// list formats a list of devices, such as 1,2,3.
-func list(devices []int) string {
+// formatNumbers sorts and formats device or address numbers, such as 1,2,3.
+func formatNumbers(devices []int) string {
 	var out []string
 	for _, d := range slices.Sorted(slices.Values(devices)) {
 		out = append(out, strconv.Itoa(d))

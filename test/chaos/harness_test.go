@@ -62,7 +62,7 @@ func TestPlan(t *testing.T) {
 }
 
 // TestPlanUsesAllVerbs checks that random histories contain every verb with the right number of
-// arguments, and that a round stays within its numbers.
+// arguments, and that a round uses no device numbers of the next round.
 func TestPlanUsesAllVerbs(t *testing.T) {
 	counts := map[string]int{}
 	for seed := range uint64(20) {
@@ -94,9 +94,21 @@ func TestSharesDevices(t *testing.T) {
 		lines  []string
 		want   bool
 	}{
-		"GivenUp": {"A released device can move to another machine.", []string{"0 machine a/x 1,2", "1 devices a/x 1", "2 machine a/y 2", "3 delete a/x", "4 machine a/z 1"}, false},
-		"Kept":    {"Two machines have device 2.", []string{"0 machine a/x 1,2", "2 machine a/y 2"}, true},
-		"Again":   {"A device that was added later counts too.", []string{"0 machine a/x 1", "1 devices a/x 1,2", "2 machine a/y 2"}, true},
+		"GivenUp": {
+			reason: "A released device can move to another machine.",
+			lines:  []string{"0 machine a/x 1,2", "1 devices a/x 1", "2 machine a/y 2", "3 delete a/x", "4 machine a/z 1"},
+			want:   false,
+		},
+		"Kept": {
+			reason: "Two machines have device 2.",
+			lines:  []string{"0 machine a/x 1,2", "2 machine a/y 2"},
+			want:   true,
+		},
+		"Again": {
+			reason: "Two machines have device 2, which was added to the first machine later.",
+			lines:  []string{"0 machine a/x 1", "1 devices a/x 1,2", "2 machine a/y 2"},
+			want:   true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var h history
@@ -145,11 +157,15 @@ func TestShortest(t *testing.T) {
 		"None":  {"Every history fails.", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := shortest(all, time.Now().Add(time.Hour), func(h history) bool {
-				return !slices.ContainsFunc(tc.needed, func(i int) bool {
-					return !slices.ContainsFunc(h, func(s step) bool { return s.at == all[i].at })
-				})
-			})
+			hasAllNeededSteps := func(h history) bool {
+				for _, i := range tc.needed {
+					if !slices.ContainsFunc(h, func(s step) bool { return s.at == all[i].at }) {
+						return false
+					}
+				}
+				return true
+			}
+			got := shortest(all, time.Now().Add(time.Hour), hasAllNeededSteps)
 			var want history
 			for _, i := range tc.needed {
 				want = append(want, all[i])
@@ -216,7 +232,11 @@ func TestLedger(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger()
 			l.leases[slot{pairConfig, addressOf(leased)}] = rangeLease{identity{kea.TypeDUID, leaseholder}, time.Now().Add(-time.Minute)}
-			if err := l.record(tc.resources); (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
+			err := l.record(tc.resources)
+			if wantError := tc.want != ""; (err != nil) != wantError {
+				t.Fatalf("record(...): %v, want %q", err, tc.want)
+			}
+			if err != nil && !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("record(...): %v, want %q", err, tc.want)
 			}
 		})

@@ -75,34 +75,34 @@ func (h history) faults() history {
 	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return !verbs[s.verb].fault })
 }
 
-// others returns all other steps.
-func (h history) others() history {
+// withoutFaults returns the steps that neither begin nor end a fault.
+func (h history) withoutFaults() history {
 	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return verbs[s.verb].fault })
 }
 
 // sharesDevices reports whether two machines have the same device at the same time. That happens if
 // a shortened history lacks the step in which the first machine released the device.
 func (h history) sharesDevices() bool {
-	of := map[string]string{} // the machine of each device
+	machineOf := map[string]string{} // by device
 	for _, s := range h {
 		switch s.verb {
 		case "machine", "devices", "delete":
-			maps.DeleteFunc(of, func(_, machine string) bool { return machine == s.args[0] })
+			maps.DeleteFunc(machineOf, func(_, machine string) bool { return machine == s.args[0] })
 		}
 		if s.verb != "machine" && s.verb != "devices" {
 			continue
 		}
 		for device := range strings.SplitSeq(s.args[1], ",") {
-			if of[device] != "" {
+			if machineOf[device] != "" {
 				return true
 			}
-			of[device] = s.args[0]
+			machineOf[device] = s.args[0]
 		}
 	}
 	return false
 }
 
-// contains reports whether the history has a step with a verb.
+// contains reports whether the history has a step with the given verb.
 func (h history) contains(verb string) bool {
 	return slices.ContainsFunc(h, func(s step) bool { return s.verb == verb })
 }

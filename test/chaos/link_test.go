@@ -16,10 +16,10 @@ type link struct {
 	listener net.Listener
 	to       string
 
-	mu     sync.Mutex    // guards the fields below
-	open   chan struct{} // closed while data passes
-	broken bool
-	conns  map[net.Conn]bool
+	mu      sync.Mutex    // guards the fields below
+	open    chan struct{} // closed while data passes
+	severed bool
+	conns   map[net.Conn]bool
 }
 
 // newLink creates a link to an address.
@@ -59,7 +59,7 @@ func (l *link) cut() {
 // sever resets all current and new connections.
 func (l *link) sever() {
 	l.mu.Lock()
-	l.broken = true
+	l.severed = true
 	l.mu.Unlock()
 	l.reset()
 }
@@ -68,7 +68,7 @@ func (l *link) sever() {
 func (l *link) mend() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.broken = false
+	l.severed = false
 	select {
 	case <-l.open:
 	default:
@@ -127,8 +127,10 @@ func (l *link) copy(to, from net.Conn) {
 	for {
 		n, err := from.Read(buffer)
 		ended := errors.Is(err, io.EOF)
+		readFailed := err != nil && !ended
 		l.wait()
-		if _, failed := to.Write(buffer[:n]); failed != nil || err != nil && !ended {
+		_, writeErr := to.Write(buffer[:n])
+		if readFailed || writeErr != nil {
 			_ = to.Close()
 			_ = from.Close()
 			return
@@ -155,7 +157,7 @@ func (l *link) add(c net.Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.conns[c] = true
-	return !l.broken
+	return !l.severed
 }
 
 // drop closes a connection.

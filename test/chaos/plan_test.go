@@ -37,7 +37,7 @@ type shape struct {
 	subnetChange time.Duration // the mean time between two steps on KeaSubnets; 0 for no KeaSubnets
 	rangeChange  time.Duration // the mean time between two steps in address ranges; 0 for no allocation
 	boot         time.Duration // the mean time between two new machines that boot from the network; 0 for none
-	contends     bool          // whether resources name the addresses of others
+	contends     bool          // whether resources may specify an address that another resource owns
 	moves        bool          // whether namespaces move to other servers
 }
 
@@ -87,9 +87,10 @@ func plan(random *rand.Rand, of shape) history {
 
 const (
 	firstDevice = 256
-	// Each round has numbersPerRound numbers for its devices and networks. The numbers repeat after
-	// this many rounds.
-	numbersPerRound, rounds = 250, 100
+	// numbersPerRound is how many numbers a round can use for its devices and networks.
+	numbersPerRound = 250
+	// rounds is the number of rounds after which the numbers repeat.
+	rounds = 100
 	// addressOffset separates the addresses that KeaReservations specify from the leased addresses,
 	// which have their devices' numbers.
 	addressOffset = 100 * 256
@@ -154,13 +155,14 @@ func (p *planner) create(at time.Duration) {
 		p.fleet.reservations[name] = p.reserve6(at, name)
 	default:
 		m := &machine{devices: p.devices(at, 1+p.rand.IntN(2))}
-		p.add(at, "machine", name, list(m.devices))
+		p.add(at, "machine", name, formatNumbers(m.devices))
 		p.fleet.machines[name] = m
 	}
 	p.names = append(p.names, name)
 }
 
-// reserve6 adds a KeaReservation6. Half of those that can wait for a lease do so.
+// reserve6 adds a KeaReservation6. If leases contain its type of identifier, the resource waits for
+// a lease with a probability of 50%.
 func (p *planner) reserve6(at time.Duration, name string) *reserved {
 	r := &reserved{family: kea.DHCPv6, config: pick(p, configs6), id: identity{pick(p, identifierTypes6), p.number}}
 	addresses := p.addresses(r.family)
@@ -172,23 +174,23 @@ func (p *planner) reserve6(at time.Duration, name string) *reserved {
 	return r
 }
 
-// addresses returns the address that belongs to the last number. In DHCPv6, it may add a second one.
+// addresses returns the address for the last used number. In DHCPv6, it may add a second address.
 func (p *planner) addresses(family kea.Family) string {
 	if family == kea.DHCPv6 && p.rand.IntN(2) == 0 {
-		return list([]int{p.number + addressOffset, p.number + secondOffset})
+		return formatNumbers([]int{p.number + addressOffset, p.number + secondOffset})
 	}
 	return strconv.Itoa(p.number + addressOffset)
 }
 
-// lease usually adds a lease, shortly before or after a time.
+// lease adds a lease in 7 of 8 cases, between 2 s before and 6 s after the given time.
 func (p *planner) lease(at time.Duration, verb string, id identity) {
 	if p.rand.IntN(8) > 0 {
 		p.add(max(0, at+p.within(8*time.Second)-2*time.Second), verb, id.String())
 	}
 }
 
-// devices returns devices that no machine has. Most of them have leases, or get them soon. Some
-// of the DHCPv6 leases show only a DUID, which the device's DHCPv4 lease links to its MAC.
+// devices returns n devices that belong to no machine. Most have leases, or get leases soon. Some
+// DHCPv6 leases contain only a DUID, which the device's DHCPv4 lease links to its MAC.
 func (p *planner) devices(at time.Duration, n int) []int {
 	var out []int
 	for range n {
@@ -255,10 +257,10 @@ func (p *planner) edit(at time.Duration, name string) {
 	case len(m.devices) > 1:
 		p.free = append(p.free, m.devices[0])
 		m.devices = m.devices[1:]
-		p.add(at, "devices", name, list(m.devices))
+		p.add(at, "devices", name, formatNumbers(m.devices))
 	default:
 		m.devices = append(m.devices, p.devices(at, 1)...)
-		p.add(at, "devices", name, list(m.devices))
+		p.add(at, "devices", name, formatNumbers(m.devices))
 	}
 }
 

@@ -157,8 +157,8 @@ func newReplica(t testing.TB, name, binary, address string, kubeconfig []byte) *
 	return p
 }
 
-// broken returns the first data race or panic in the replica's log.
-func (p *program) broken() string {
+// findRaceOrPanic returns the first data race or panic in the replica's log.
+func (p *program) findRaceOrPanic() string {
 	b, err := os.ReadFile(p.log)
 	if err != nil {
 		return err.Error()
@@ -179,7 +179,7 @@ func newAPIServer(t testing.TB, plane *testenv.ControlPlane) *program {
 		t.Fatal(err)
 	}
 	p := &program{log: filepath.Join(t.ArtifactDir(), "kube-apiserver.log")}
-	pid, args, err := child("kube-apiserver", "--secure-port="+api.Port())
+	pid, args, err := findChildProcess("kube-apiserver", "--secure-port="+api.Port())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,9 +193,9 @@ func newAPIServer(t testing.TB, plane *testenv.ControlPlane) *program {
 	return p
 }
 
-// child finds a child process of this test by its name and one argument, and returns its command
-// line.
-func child(name, argument string) (pid int, args []string, err error) {
+// findChildProcess finds a child process of this test by its name and one argument, and returns its
+// command line.
+func findChildProcess(name, argument string) (pid int, args []string, err error) {
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, file := range files {
 		line, err := os.ReadFile(file)

@@ -43,8 +43,8 @@ func (p *planner) ranges(of shape) {
 	}
 }
 
-// open starts to use a range. Its leases and explicit addresses come first, so that no allocation
-// may choose them. The allocations follow at once, while the provider's snapshot is out of date.
+// open starts to use a range. Its leases and explicit addresses come first, so the allocations
+// must avoid them. The allocations follow at once, while the provider's snapshot is out of date.
 func (p *rangePlanner) open(at time.Duration, of addressRange) {
 	r := &plannedRange{addressRange: of}
 	p.ranges = append(p.ranges, r)

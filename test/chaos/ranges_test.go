@@ -116,7 +116,9 @@ func (fx *fixture) occupy(args []string) error {
 		return err
 	}
 	at := slot{args[0], addressOf(address)}
-	fx.onServers(kea.DHCPv4, at.config, func(ctx context.Context, s *server) { err = errors.Join(err, s.lease(ctx, 1, id, at.address)) })
+	fx.onServers(kea.DHCPv4, at.config, func(ctx context.Context, s *server) {
+		err = errors.Join(err, s.lease(ctx, 1, id, at.address))
+	})
 	if err != nil {
 		fx.endLease(at)
 		return nil
@@ -146,7 +148,9 @@ func (fx *fixture) endLease(at slot) {
 }
 
 func (fx *fixture) releaseSlot(at slot) (err error) {
-	fx.onServers(kea.DHCPv4, at.config, func(ctx context.Context, s *server) { err = errors.Join(err, s.release(ctx, at.address)) })
+	fx.onServers(kea.DHCPv4, at.config, func(ctx context.Context, s *server) {
+		err = errors.Join(err, s.release(ctx, at.address))
+	})
 	return err
 }
 
@@ -221,13 +225,15 @@ func (l *ledger) record(all []v1alpha1.KeaReservation) error {
 
 // checkLeases returns an error if a resource has another device's leased address, or an address
 // other than the one that its own device has leased. All leases precede the allocations of a range.
-func (l *ledger) checkLeases(r *v1alpha1.KeaReservation, has slot) error {
+func (l *ledger) checkLeases(r *v1alpha1.KeaReservation, published slot) error {
 	device := externalNameOf(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier)
 	for at, lease := range l.leases {
 		holder := lease.id.identifier().ExternalName()
-		isKnown := r.CreationTimestamp.Sub(lease.since) > freshLease
-		if holder != device && at == has || holder == device && at != has && isKnown {
-			return fmt.Errorf("%s published %s for %s while %s was leased to %s", nameOf(r), has.address, device, at.address, holder)
+		providerKnowsLease := r.CreationTimestamp.Sub(lease.since) > freshLease
+		tookOthersLease := holder != device && at == published
+		ignoredOwnLease := holder == device && at != published && providerKnowsLease
+		if tookOthersLease || ignoredOwnLease {
+			return fmt.Errorf("%s published %s for %s while %s was leased to %s", nameOf(r), published.address, device, at.address, holder)
 		}
 	}
 	return nil
@@ -262,7 +268,8 @@ func (l *ledger) available(f fleet, in addressRange, id identity) netip.Addr {
 	}
 	for _, n := range in.usable() {
 		holder, isLeased := l.leases[slot{in.config, addressOf(n)}]
-		if !taken[addressOf(n)] && (!isLeased || holder.id == id) {
+		leasedToOther := isLeased && holder.id != id
+		if !taken[addressOf(n)] && !leasedToOther {
 			return addressOf(n)
 		}
 	}

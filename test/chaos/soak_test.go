@@ -21,8 +21,8 @@ import (
 
 var fleetFlag = flag.Int("fleet", 5000, "number of machines and reservations in the soak test")
 
-// maxFleet is the largest fleet for which there are enough numbers. Each resource uses about two,
-// and later changes use more.
+// maxFleet is the largest fleet for which there are enough device and address numbers. Each resource
+// uses about two numbers, and later changes use more.
 const maxFleet = 10_000
 
 // soak returns the shape of the soak test. Each minute, 1% of the fleet changes and about one fault
@@ -56,17 +56,17 @@ func BenchmarkSoak(b *testing.B) {
 	counts := map[string]int{}
 	h.count(counts)
 	fmt.Printf("soak: SEED=%d:%s\n", seed, summary(counts))
-	fx := newFixture(b, build(b, false))
+	fx := newFixture(b, build(b, withoutRaceDetector))
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
 	sampled := make(chan []sample, 1)
-	go func() { sampled <- fx.sample(ctx, of.start) }()
-	if wrong := fx.live(h); wrong != "" {
+	go func() { sampled <- fx.collectSamples(ctx, of.start) }()
+	if wrong := fx.runAndAwait(h); wrong != "" {
 		b.Fatalf("SEED=%d: %s", seed, wrong)
 	}
 	cancel()
 	samples := <-sampled
-	if what := grown(samples); what != "" {
+	if what := describeGrowth(samples); what != "" {
 		b.Errorf("SEED=%d: %s", seed, what)
 	}
 	b.ReportMetric(0, "ns/op") // The duration is an input, not a result.
@@ -83,8 +83,8 @@ type sample struct {
 // sampleEvery is the time between two samples.
 const sampleEvery = time.Minute
 
-// sample collects samples after an initial delay, until ctx ends.
-func (fx *fixture) sample(ctx context.Context, from time.Duration) []sample {
+// collectSamples collects samples after an initial delay, until ctx ends.
+func (fx *fixture) collectSamples(ctx context.Context, from time.Duration) []sample {
 	began := time.Now()
 	var out []sample
 	next := time.NewTimer(from)
@@ -96,7 +96,7 @@ func (fx *fixture) sample(ctx context.Context, from time.Duration) []sample {
 		case <-next.C:
 			next.Reset(sampleEvery)
 		}
-		s, err := fx.leader(ctx)
+		s, err := fx.sampleLeader(ctx)
 		if err != nil {
 			fmt.Printf("soak: no sample: %v\n", err)
 			continue
@@ -108,8 +108,8 @@ func (fx *fixture) sample(ctx context.Context, from time.Duration) []sample {
 	}
 }
 
-// leader returns a sample of the replica with the most goroutines. The standby runs no controllers.
-func (fx *fixture) leader(ctx context.Context) (sample, error) {
+// sampleLeader returns a sample of the replica with the most goroutines. The standby runs no controllers.
+func (fx *fixture) sampleLeader(ctx context.Context) (sample, error) {
 	var most sample
 	for _, name := range replicas {
 		p, ok := fx.targets[name].(*program)
@@ -168,10 +168,10 @@ func readMetrics(ctx context.Context, url string) (map[string]float64, error) {
 	return out, nil
 }
 
-// grown describes the values that grew by more than 10% plus a margin between the second and the
-// last quarter of the samples, or returns "". The first quarter is ignored, because caches fill
-// then.
-func grown(samples []sample) string {
+// describeGrowth describes the values that grew by more than 10% plus a margin between the second and
+// the last quarter of the samples, or returns "". It ignores the first quarter, in which the caches
+// are still filling.
+func describeGrowth(samples []sample) string {
 	const quarters = 4
 	n := len(samples) / quarters
 	if n == 0 {
@@ -180,7 +180,7 @@ func grown(samples []sample) string {
 	before := samples[n : 2*n]
 	after := samples[len(samples)-n:]
 	var out []string
-	for _, of := range []struct {
+	for _, metric := range []struct {
 		what   string
 		margin float64
 		value  func(sample) float64
@@ -189,11 +189,11 @@ func grown(samples []sample) string {
 		{"goroutines", 10, func(s sample) float64 { return s.goroutines }},
 		{"file descriptors", 5, func(s sample) float64 { return s.descriptors }},
 	} {
-		was := mean(before, of.value)
-		is := mean(after, of.value)
-		fmt.Printf("soak: %s: %.1f in the second quarter, %.1f in the last\n", of.what, was, is)
-		if is > 1.1*was+of.margin {
-			out = append(out, fmt.Sprintf("%s have grown from %.1f to %.1f", of.what, was, is))
+		was := mean(before, metric.value)
+		is := mean(after, metric.value)
+		fmt.Printf("soak: %s: %.1f in the second quarter, %.1f in the last\n", metric.what, was, is)
+		if is > 1.1*was+metric.margin {
+			out = append(out, fmt.Sprintf("%s have grown from %.1f to %.1f", metric.what, was, is))
 		}
 	}
 	if slices.ContainsFunc(samples, func(s sample) bool { return s.pid != samples[0].pid }) {

@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// liveSubnets returns the subnets of some families that have not been deleted.
+// liveSubnets returns the subnets of the given families that have not been deleted.
 func (f fleet) liveSubnets(families ...kea.Family) (out []*managedSubnet) {
 	for _, s := range f.subnets {
 		if !s.deleted && slices.Contains(families, s.network.family()) {
@@ -29,10 +29,13 @@ func (f fleet) liveSubnets(families ...kea.Family) (out []*managedSubnet) {
 }
 
 // specifies reports whether a server must have a network exactly as a KeaSubnet specifies it. While
-// a spec is refused, the server may have any earlier form, but must have the subnet.
+// a spec is refused, the subnet must exist, but may have the settings of any earlier spec.
 func (f fleet) specifies(k *server, n network) bool {
 	s := f.subnets[n]
-	return s != nil && !s.deleted && !s.refused && s.config == k.config
+	if s == nil || s.deleted {
+		return false
+	}
+	return s.config == k.config && !s.refused
 }
 
 // wantedSubnets returns the lines that server.subnets must return.
@@ -92,8 +95,14 @@ func handMadeSettings(c kea.SubnetConfig) string {
 	for _, p := range c.Pools {
 		poolOptions = append(poolOptions, p.OptionData...)
 	}
-	return fmt.Sprintf("%s keeps %s, boot file %s, pd-pools %s, t1-percent %s, site %v, pool option %s", c.Prefix,
-		optionList(c.OptionData, isHandMadeOption), c.BootFileName, c.Extra["pd-pools"], c.Extra["t1-percent"], c.UserContext["site"], optionList(poolOptions, isHandMadeOption))
+	return fmt.Sprintf("%s keeps %s, boot file %s, pd-pools %s, t1-percent %s, site %v, pool option %s",
+		c.Prefix,
+		optionList(c.OptionData, isHandMadeOption),
+		c.BootFileName,
+		c.Extra["pd-pools"],
+		c.Extra["t1-percent"],
+		c.UserContext["site"],
+		optionList(poolOptions, isHandMadeOption))
 }
 
 func managedSettings(c kea.SubnetConfig) string {
@@ -135,7 +144,10 @@ func (f fleet) wantedKeaSubnets(family kea.Family) []string {
 
 // keaSubnets describes each KeaSubnet or each KeaSubnet6 in one line.
 func (fx *fixture) keaSubnets(ctx context.Context, family kea.Family) ([]string, error) {
-	all := map[kea.Family]resource.ManagedList{kea.DHCPv4: &v1alpha1.KeaSubnetList{}, kea.DHCPv6: &v1alpha1.KeaSubnet6List{}}[family]
+	var all resource.ManagedList = &v1alpha1.KeaSubnetList{}
+	if family == kea.DHCPv6 {
+		all = &v1alpha1.KeaSubnet6List{}
+	}
 	if err := fx.client.List(ctx, all); err != nil {
 		return nil, err
 	}

@@ -22,11 +22,16 @@ func (p *planner) subnets(of shape) {
 	sp := &subnetPlanner{planner: p}
 	for i, config := range slices.Concat(configs, configs6) {
 		sp.create(p.within(of.start), handMade[i], config)
-		sp.create(p.within(of.start), network(p.next())|handMade[i]&ipv6, config)
+		sp.create(p.within(of.start), sp.nextInFamilyOf(handMade[i]), config)
 	}
 	for at := of.start; at < of.length; at += p.about(of.subnetChange) {
 		sp.change(at)
 	}
+}
+
+// nextInFamilyOf returns an unused network in the same family as n.
+func (p *subnetPlanner) nextInFamilyOf(n network) network {
+	return network(p.next()) | (n & ipv6)
 }
 
 // create adds a KeaSubnet with a machine and a KeaReservation.
@@ -45,7 +50,7 @@ func (p *subnetPlanner) change(at time.Duration) {
 	servers := byFamily(n, serversOf, servers6Of)[p.live[i].config]
 	switch roll := p.rand.IntN(20); {
 	case roll < 3:
-		p.create(at, network(p.next())|n&ipv6, pick(p.planner, byFamily(n, configs, configs6)))
+		p.create(at, p.nextInFamilyOf(n), pick(p.planner, byFamily(n, configs, configs6)))
 	case roll < 7 && !n.isHandMade():
 		p.addFor(at, "subnet-delete", n)
 		p.live = slices.Delete(p.live, i, i+1)

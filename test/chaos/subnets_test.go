@@ -163,7 +163,9 @@ func (s *managedSubnet) setParameters(mg resource.ModernManaged) {
 }
 
 func (s *managedSubnet) resource() resource.ModernManaged {
-	mg := byFamily[resource.ModernManaged](s.network, &v1alpha1.KeaSubnet{ObjectMeta: meta(s.name)}, &v1alpha1.KeaSubnet6{ObjectMeta: meta(s.name)})
+	mg := byFamily[resource.ModernManaged](s.network,
+		&v1alpha1.KeaSubnet{ObjectMeta: meta(s.name)},
+		&v1alpha1.KeaSubnet6{ObjectMeta: meta(s.name)})
 	s.setParameters(mg)
 	mg.SetProviderConfigReference(referenceTo(s.config))
 	if s.network.isHandMade() {
@@ -230,7 +232,8 @@ func (s *managedSubnet) reservation(device int) resource.Managed {
 	prefix := s.network.prefix().String()
 	address := s.network.addressOf(device)
 	return byFamily[resource.Managed](s.network,
-		newReservation(name, s.config, prefix, byMAC(device), address), newReservation6(name, s.config, prefix, byMAC(device), address.String()))
+		newReservation(name, s.config, prefix, byMAC(device), address),
+		newReservation6(name, s.config, prefix, byMAC(device), address.String()))
 }
 
 // editSubnet implements "subnet-edit NETWORK REVISION". It changes the pool and an option, and
@@ -248,11 +251,13 @@ func (fx *fixture) correctSubnet(s *managedSubnet) error {
 	return edit(fx, s.resource(), s.setParameters)
 }
 
-// breakSubnet implements "subnet-refuse NETWORK". It adds an option that Kea refuses. It leaves a
-// KeaSubnet alone that has not reported its subnet yet, because no last good state exists then.
+// breakSubnet implements "subnet-refuse NETWORK". It adds an option that Kea refuses. It skips a
+// KeaSubnet that is not Ready yet, because such a KeaSubnet has no last good state.
 func (fx *fixture) breakSubnet(s *managedSubnet, _ []string) error {
 	return edit(fx, s.resource(), func(mg resource.ModernManaged) {
-		s.refused = s.refused || mg.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+		if mg.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue {
+			s.refused = true
+		}
 		s.setParameters(mg)
 	})
 }

@@ -26,45 +26,45 @@ var verbs map[string]verb
 
 func init() { // A variable initializer would be an initialization cycle.
 	verbs = map[string]verb{
-		"machine":   {2, false, (*fixture).createMachine},
-		"devices":   {2, false, (*fixture).setDevices},
-		"move":      {2, false, (*fixture).move},
-		"reserve":   {4, false, (*fixture).createReservation},
-		"reserve6":  {4, false, (*fixture).createReservation6},
-		"contend":   {3, false, (*fixture).contend},
-		"readdress": {2, false, (*fixture).setAddress},
-		"hostname":  {2, false, (*fixture).setHostname},
-		"delete":    {1, false, (*fixture).deleteObject},
-		"lease":     {1, false, leaseIn(kea.DHCPv4)},
-		"lease6":    {1, false, leaseIn(kea.DHCPv6)},
-		"remove":    {2, false, onReservation(remove)},
-		"rename":    {2, false, onReservation(rename)},
+		"machine":   {args: 2, do: (*fixture).createMachine},
+		"devices":   {args: 2, do: (*fixture).setDevices},
+		"move":      {args: 2, do: (*fixture).move},
+		"reserve":   {args: 4, do: (*fixture).createReservation},
+		"reserve6":  {args: 4, do: (*fixture).createReservation6},
+		"contend":   {args: 3, do: (*fixture).contend},
+		"readdress": {args: 2, do: (*fixture).setAddress},
+		"hostname":  {args: 2, do: (*fixture).setHostname},
+		"delete":    {args: 1, do: (*fixture).deleteObject},
+		"lease":     {args: 1, do: leaseIn(kea.DHCPv4)},
+		"lease6":    {args: 1, do: leaseIn(kea.DHCPv6)},
+		"remove":    {args: 2, do: onReservation(remove)},
+		"rename":    {args: 2, do: onReservation(rename)},
 
-		"boot":     {2, false, (*fixture).boot},
-		"register": {1, false, onBooted((*fixture).register)},
-		"reboot":   {1, false, onBooted((*fixture).reboot)},
+		"boot":     {args: 2, do: (*fixture).boot},
+		"register": {args: 1, do: onBooted((*fixture).register)},
+		"reboot":   {args: 1, do: onBooted((*fixture).reboot)},
 
-		"allocate": {4, false, (*fixture).allocate},
-		"occupy":   {3, false, (*fixture).occupy},
-		"vacate":   {2, false, (*fixture).vacate},
+		"allocate": {args: 4, do: (*fixture).allocate},
+		"occupy":   {args: 3, do: (*fixture).occupy},
+		"vacate":   {args: 2, do: (*fixture).vacate},
 
-		"subnet":         {2, false, (*fixture).createSubnet},
-		"subnet-machine": {2, false, onSubnet((*fixture).addMachine)},
-		"subnet-reserve": {2, false, onSubnet((*fixture).addReservation)},
-		"subnet-edit":    {2, false, onSubnet((*fixture).editSubnet)},
-		"subnet-refuse":  {1, false, onSubnet((*fixture).breakSubnet)},
-		"subnet-rename":  {2, false, onSubnet((*fixture).renameSubnet)},
-		"subnet-delete":  {1, false, onSubnet((*fixture).deleteSubnet)},
-		"subnet-drift":   {2, false, inKea(driftSubnet)},
-		"subnet-remove":  {2, false, inKea(removeSubnet)},
+		"subnet":         {args: 2, do: (*fixture).createSubnet},
+		"subnet-machine": {args: 2, do: onSubnet((*fixture).addMachine)},
+		"subnet-reserve": {args: 2, do: onSubnet((*fixture).addReservation)},
+		"subnet-edit":    {args: 2, do: onSubnet((*fixture).editSubnet)},
+		"subnet-refuse":  {args: 1, do: onSubnet((*fixture).breakSubnet)},
+		"subnet-rename":  {args: 2, do: onSubnet((*fixture).renameSubnet)},
+		"subnet-delete":  {args: 1, do: onSubnet((*fixture).deleteSubnet)},
+		"subnet-drift":   {args: 2, do: inKea(driftSubnet)},
+		"subnet-remove":  {args: 2, do: inKea(removeSubnet)},
 
-		"kill":   {1, true, onTarget(kill)},
-		"start":  {1, true, onTarget(target.start)},
-		"freeze": {1, true, onFreezer(freezer.freeze)},
-		"thaw":   {1, true, onFreezer(freezer.thaw)},
-		"cut":    {1, true, onLink((*link).cut)},
-		"sever":  {1, true, onLink((*link).sever)},
-		"mend":   {1, true, onLink((*link).mend)},
+		"kill":   {args: 1, fault: true, do: onTarget(kill)},
+		"start":  {args: 1, fault: true, do: onTarget(target.start)},
+		"freeze": {args: 1, fault: true, do: onFreezer(freezer.freeze)},
+		"thaw":   {args: 1, fault: true, do: onFreezer(freezer.thaw)},
+		"cut":    {args: 1, fault: true, do: onLink((*link).cut)},
+		"sever":  {args: 1, fault: true, do: onLink((*link).sever)},
+		"mend":   {args: 1, fault: true, do: onLink((*link).mend)},
 	}
 }
 
@@ -121,7 +121,7 @@ func onLink(do func(*link)) func(*fixture, []string) error {
 // administrator changes a device's reservation directly in Kea.
 func onReservation(do func(ctx context.Context, s *server, id kea.Identifier)) func(*fixture, []string) error {
 	return func(fx *fixture, args []string) error {
-		s, err := fx.find(args[0])
+		s, err := fx.findServer(args[0])
 		if err != nil {
 			return err
 		}
@@ -200,7 +200,7 @@ func (s *server) release(ctx context.Context, address netip.Addr) error {
 	return err
 }
 
-// settleLeases adds the missing leases of the fixed subnets to every Kea server of some families.
+// settleLeases adds the missing leases of the fixed subnets to every Kea server of the given families.
 func (fx *fixture) settleLeases(families ...kea.Family) error {
 	return fx.try(func(ctx context.Context) error {
 		for _, family := range families {

@@ -38,7 +38,7 @@ func NeedsAllocation(views []View, desired Desired) bool {
 // It prefers the device's previous address, which may be the zero Addr.
 func OfferFrom(subnet netip.Prefix, previous netip.Addr, layouts []kea.Layout, uses []func(netip.Addr) allocation.Use, desired Desired) Offer {
 	wanted := desired.Allocation.Range
-	named := desired.Others.NamesAddress
+	namedByOther := desired.Others.NamesAddress
 	where := "the pools of " + subnet.String()
 	remedy := "free an address, add a pool, or set a range outside the pools in "
 	if wanted != (kea.Pool{}) {
@@ -56,7 +56,7 @@ func OfferFrom(subnet netip.Prefix, previous netip.Addr, layouts []kea.Layout, u
 		for _, useOnServer := range uses {
 			use = max(use, useOnServer(a))
 		}
-		if use < allocation.Leased && named != nil && named(subnet, a) {
+		if use < allocation.Leased && namedByOther != nil && namedByOther(subnet, a) {
 			return allocation.Reserved
 		}
 		return use
@@ -130,11 +130,16 @@ func checkOffer(s *situation) *finding {
 // WithoutWithdrawn removes a withdrawn address from the tombstone in a view. A withdrawal whose
 // response was lost leaves a tombstone, and restoring its address would cause the conflict again.
 func WithoutWithdrawn(v View, desired Desired) View {
-	if v.Tombstone == nil || desired.Allocation == nil || !desired.Past.MayWithdraw || len(desired.Past.Published) > 0 {
+	if v.Tombstone == nil || desired.Allocation == nil {
+		return v
+	}
+	wasTentative := desired.Past.MayWithdraw && len(desired.Past.Published) == 0
+	if !wasTentative {
 		return v
 	}
 	address := v.Tombstone.IPAddress
-	if v.holder(address) != nil || slices.ContainsFunc(v.Occupants, func(l kea.Lease) bool { return l.IPAddress == address }) {
+	occupiesAddress := func(l kea.Lease) bool { return l.IPAddress == address }
+	if v.holder(address) != nil || slices.ContainsFunc(v.Occupants, occupiesAddress) {
 		v.Tombstone = new(v.Tombstone.Clone())
 		v.Tombstone.IPAddress = netip.Addr{}
 	}

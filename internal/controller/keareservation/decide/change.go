@@ -54,7 +54,8 @@ func (s *situation) changeOf(server serverViews) change {
 	if lost == nil {
 		base = s.withHidden(base, server)
 	}
-	c.want = withLost(merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner), lostIn(c.base, omits...))
+	want := merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner)
+	c.want = withLost(want, lostIn(c.base, omits...))
 	s.addWrite(&c)
 	s.addRemoval(&c)
 	s.addMove(&c)
@@ -75,9 +76,10 @@ func (s *situation) addWrite(c *change) {
 		accepted = &v.NormalizedForm.Got
 	}
 	c.differences = differences(c.base, withAcceptedSpelling(c.want, c.base, accepted, s.desired))
-	if v.Store.Place == kea.TargetDatabase && v.Settings.MayServeOtherDaemon && unmarked(v.Host) && !s.desired.Adopt {
+	rowMayServeBothDaemons := v.Store.Place == kea.TargetDatabase && v.Settings.MayServeOtherDaemon
+	if rowMayServeBothDaemons && unmarked(v.Host) && !s.desired.Adopt {
 		c.sharesRow = true
-		c.differences = slices.DeleteFunc(c.differences, func(d kea.Difference) bool { return d.Field == fieldMark })
+		c.differences = slices.DeleteFunc(c.differences, isMarkDifference)
 	}
 	if len(c.differences) > 0 {
 		old := v.Host.Clone()
@@ -89,13 +91,21 @@ func (s *situation) addWrite(c *change) {
 // The step runs after the database has been written.
 func (s *situation) addRemoval(c *change) {
 	hiding := c.server.hidingCopy()
-	inDatabase := c.server.primary.Host != nil || len(c.steps) > 0
-	if hiding == nil || !s.address.IsValid() && (!s.desired.setsMore() || !inDatabase) {
+	if hiding == nil {
 		return
 	}
-	other := slices.DeleteFunc(differences(*hiding, c.want), func(d kea.Difference) bool { return d.Field == fieldMark })
-	if c.server.primary.Unreadable || c.sharesRow && len(other) == 0 {
-		return // The copy provides the device's address or the ownership marker.
+	if !s.address.IsValid() {
+		inDatabase := c.server.primary.Host != nil || len(c.steps) > 0
+		if !inDatabase || !s.desired.setsMore() {
+			return // The copy hides neither an address nor any other field.
+		}
+	}
+	if c.server.primary.Unreadable {
+		return // The copy provides the device's address.
+	}
+	copyDifferences := slices.DeleteFunc(differences(*hiding, c.want), isMarkDifference)
+	if c.sharesRow && len(copyDifferences) == 0 {
+		return // The copy provides the ownership marker.
 	}
 	c.steps = append(c.steps, Step{Server: c.server.name(), Store: c.server.copy.Store, Action: Remove, Want: *hiding})
 	if c.server.primary.Host == nil {
@@ -103,9 +113,10 @@ func (s *situation) addRemoval(c *change) {
 		return
 	}
 	c.differences = append(c.differences, kea.Difference{Text: "a copy in memory hides the reservation in the database"})
-	other = slices.DeleteFunc(other, func(d kea.Difference) bool { return d.Field == fieldAddress || d.Field == fieldAddresses })
-	if len(other) > 0 {
-		c.warnings = append(c.warnings, "removed the copy in memory that hid the reservation in the database; the copy differed: "+describeAll(other))
+	isAddressDifference := func(d kea.Difference) bool { return d.Field == fieldAddress || d.Field == fieldAddresses }
+	copyDifferences = slices.DeleteFunc(copyDifferences, isAddressDifference)
+	if len(copyDifferences) > 0 {
+		c.warnings = append(c.warnings, "removed the copy in memory that hid the reservation in the database; the copy differed: "+describeAll(copyDifferences))
 	}
 }
 
@@ -118,7 +129,10 @@ func (s *situation) addMove(c *change) {
 		return
 	}
 	for _, at := range []*View{v, c.server.copy} {
-		if at == nil || at.Former == nil || len(lostOpaque(*at.Former, s.desired)) > 0 {
+		if at == nil || at.Former == nil {
+			continue
+		}
+		if len(lostOpaque(*at.Former, s.desired)) > 0 {
 			continue
 		}
 		c.steps = append(c.steps, Step{Server: at.Server, Store: at.Store, Action: Remove, Want: *at.Former})

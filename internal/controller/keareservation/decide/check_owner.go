@@ -96,7 +96,7 @@ func checkUnmarked(s *situation) *finding {
 		}
 		// A reservation that another store hides gives the device no address.
 		r := server.inForce()
-		if r != nil && unmarked(r) && s.moves(r) {
+		if r != nil && unmarked(r) && s.movesWithoutAdopt(r) {
 			return &finding{
 				state:  AddressDiffers,
 				server: server.name(),
@@ -122,9 +122,12 @@ func checkPromised(s *situation) *finding {
 	}
 }
 
-// moves reports whether a reservation would change its address without the adopt annotation.
-func (s *situation) moves(r *kea.Reservation) bool {
-	return !s.desired.Adopt && r.IPAddress.IsValid() && s.address.IsValid() && !hasExactly(r, s.addresses)
+// movesWithoutAdopt reports whether a reservation would change its address without the adopt annotation.
+func (s *situation) movesWithoutAdopt(r *kea.Reservation) bool {
+	if s.desired.Adopt {
+		return false
+	}
+	return r.IPAddress.IsValid() && s.address.IsValid() && !hasExactly(r, s.addresses)
 }
 
 func unmarked(r *kea.Reservation) bool {
@@ -134,42 +137,45 @@ func unmarked(r *kea.Reservation) bool {
 
 // ownsOne reports whether a reservation on any server has the resource's own marker.
 func (s *situation) ownsOne() bool {
-	return slices.ContainsFunc(append(slices.Clone(s.servers), s.unavailable...), func(server serverViews) bool {
-		return slices.ContainsFunc(server.hosts(), func(r *kea.Reservation) bool {
-			owner, marked := ownership.OwnerOf(r)
-			return marked && s.desired.Grant.IsOwn(owner, s.owner)
-		})
-	})
+	for _, server := range slices.Concat(s.servers, s.unavailable) {
+		for _, r := range server.hosts() {
+			if owner, marked := ownership.OwnerOf(r); marked && s.desired.Grant.IsOwn(owner, s.owner) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // withoutOthersLosses returns views without the tombstones of reservations that the resource could
 // not have taken over while they existed. The resource must not restore those reservations.
 func (s *situation) withoutOthersLosses(views []View) []View {
-	others := func(v View) bool { return v.Tombstone != nil && s.othersLoss(v.Tombstone) }
-	if !slices.ContainsFunc(views, others) {
+	hasOthersLoss := func(v View) bool { return v.Tombstone != nil && s.isOthersLoss(v.Tombstone) }
+	if !slices.ContainsFunc(views, hasOthersLoss) {
 		return views
 	}
 	out := slices.Clone(views)
 	for i, v := range out {
-		if others(v) {
+		if hasOthersLoss(v) {
 			out[i].Tombstone = nil
 		}
 	}
 	return out
 }
 
-func (s *situation) othersLoss(r *kea.Reservation) bool {
-	_, marked := ownership.OwnerOf(r)
-	other := ownedByOther(r, s.owner, s.desired.Grant)
-	differs := r.IPAddress.IsValid() && len(s.desired.Addresses) > 0 && !hasExactly(r, s.desired.Addresses)
-	switch {
-	case other:
+// isOthersLoss reports whether the resource must not restore the reservation in a tombstone.
+func (s *situation) isOthersLoss(r *kea.Reservation) bool {
+	if ownedByOther(r, s.owner, s.desired.Grant) {
 		return s.desired.Adopt && !s.takes(r)
-	case marked || s.desired.Past.Managed:
-		return false
-	default:
-		return !s.verdict(r).Allowed() || differs && !s.desired.Adopt
 	}
+	if !unmarked(r) || s.desired.Past.Managed {
+		return false // The reservation was the resource's own.
+	}
+	if !s.verdict(r).Allowed() {
+		return true
+	}
+	addressDiffers := r.IPAddress.IsValid() && len(s.desired.Addresses) > 0 && !hasExactly(r, s.desired.Addresses)
+	return addressDiffers && !s.desired.Adopt
 }
 
 // ownedByOther reports whether a reservation belongs to another resource.

@@ -50,7 +50,8 @@ func unfitForDatabase(r kea.Reservation, f kea.Family) string {
 			return fmt.Sprintf("%s has %d bytes, but Kea's hosts-database stores at most %d bytes of raw data; the limit does not apply to options written as values (see option-def) or to %s",
 				kea.OptionName(o), n, maxRawBytes, inMemory(f))
 		}
-		if (o.CSVFormat == nil || *o.CSVFormat) && strings.Contains(o.Data, `\,`) {
+		mayBeCSV := o.CSVFormat == nil || *o.CSVFormat
+		if mayBeCSV && strings.Contains(o.Data, `\,`) {
 			return fmt.Sprintf("Kea would cut %s at the escaped comma when it reads the option from its hosts-database; "+
 				"set csvFormat: false and put the text in single quotes", kea.OptionName(o))
 		}

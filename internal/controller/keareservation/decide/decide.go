@@ -96,7 +96,8 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	all := byServer(available)
 	s.servers = all[:0]
 	for _, server := range all {
-		if i := firstWith(s.servers, server.primary.Store); i >= 0 && s.servers[i].primary.Subnet.ID != server.primary.Subnet.ID {
+		first := firstWith(s.servers, server.primary.Store)
+		if first >= 0 && s.servers[first].primary.Subnet.ID != server.primary.Subnet.ID {
 			s.misnumbered = append(s.misnumbered, server)
 			continue
 		}
@@ -200,14 +201,17 @@ func checkAwaitingLease(s *situation) *finding {
 	default:
 		f.message += noLeaseHint(s.servers, s.desired)
 	}
-	known := false
+	leasesKnown := false
 	for _, c := range s.changes {
-		known = known || c.server.primary.Settings.LeasesKnown
-		if len(lostOpaque(c.want, s.desired)) == 0 && !c.updatesSharedRow() && !c.refused() {
+		if c.server.primary.Settings.LeasesKnown {
+			leasesKnown = true
+		}
+		mayEraseData := len(lostOpaque(c.want, s.desired)) > 0 || c.updatesSharedRow()
+		if !mayEraseData && !c.refused() {
 			f.steps = append(f.steps, c.steps...)
 		}
 	}
-	if !known {
+	if !leasesKnown {
 		f.state = HookMissing
 		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: add the library to hooks-libraries, or set %s",
 			s.servers[0].name(), kea.HookLeaseCmds, s.desired.Device, s.desired.names().Address)
@@ -271,8 +275,10 @@ func checkPublished(s *situation) *finding {
 
 // hasAddress reports whether the device has an address on a reachable server or in the resource's status.
 func (s *situation) hasAddress(a netip.Addr) bool {
-	last := s.desired.Past.LastObserved
-	return last != nil && last.HasAddress(a) || slices.ContainsFunc(s.views, func(v View) bool { return v.Host != nil && v.Host.HasAddress(a) })
+	if last := s.desired.Past.LastObserved; last != nil && last.HasAddress(a) {
+		return true
+	}
+	return slices.ContainsFunc(s.views, func(v View) bool { return v.Host != nil && v.Host.HasAddress(a) })
 }
 
 func moveRemedy(n *Names) string {
@@ -289,7 +295,9 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 	if s.isOrphan(holder) {
 		return s.orphanRemedy(server, holder) + "; otherwise, choose " + n.AnotherAddress
 	}
-	if c := server.primary.Settings.Configuration; c != nil && !c.AddressesUnique && !IsHeld(holder) {
+	configuration := server.primary.Settings.Configuration
+	keaAllowsDuplicates := configuration != nil && !configuration.AddressesUnique
+	if keaAllowsDuplicates && !IsHeld(holder) {
 		return "the provider reserves an address for only one device, even with ip-reservations-unique: false; choose " + n.AnotherAddress
 	}
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
@@ -304,14 +312,19 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 // checkOpaque finds an option whose content Kea does not return, and that the change would erase.
 func checkOpaque(s *situation) *finding {
 	for _, c := range s.changes {
-		if lost := s.opaqueIn(c); len(lost) > 0 && (c.server.primary.Host == nil || !onlyMark(c.differences)) {
-			return &finding{
-				state:  OpaqueOption,
-				server: c.server.name(),
-				message: s.on(c.server) +
-					fmt.Sprintf("Kea does not return the content of %s, and updating the reservation would erase that content (%s): %s",
-						kea.OptionName(lost[0]), c.what(), opaqueRemedy),
-			}
+		lost := s.opaqueIn(c)
+		if len(lost) == 0 {
+			continue
+		}
+		if c.server.primary.Host != nil && onlyMark(c.differences) {
+			continue // The reservation stays without the ownership marker; see note.
+		}
+		return &finding{
+			state:  OpaqueOption,
+			server: c.server.name(),
+			message: s.on(c.server) +
+				fmt.Sprintf("Kea does not return the content of %s, and updating the reservation would erase that content (%s): %s",
+					kea.OptionName(lost[0]), c.what(), opaqueRemedy),
 		}
 	}
 	return nil

@@ -14,7 +14,8 @@ import (
 // WithHold returns the reservation that stays in Kea for a time after its resource has been deleted.
 func WithHold(r kea.Reservation, desired Desired, owner ownership.Owner, h ownership.Hold) kea.Reservation {
 	r.OptionData = option.WithoutLost(option.PutBack(r.OptionData, desired.OptionData), nil)
-	r.UserContext = ownership.WithHold(ownership.WithMark(r.UserContext, owner, ownership.ManagedFields(&r)), h)
+	marked := ownership.WithMark(r.UserContext, owner, ownership.ManagedFields(&r))
+	r.UserContext = ownership.WithHold(marked, h)
 	return r
 }
 
@@ -53,24 +54,36 @@ func HeldInTheWay(views []View, desired Desired, owner ownership.Owner) (out []k
 			return ok && desired.Grant.IsOwn(marked, owner) && slices.ContainsFunc(v.Host.Addresses(), held.HasAddress)
 		})
 	}
-	add := func(r *kea.Reservation, released bool) {
-		marked, _ := ownership.OwnerOf(r)
-		if IsHeld(r) && marked.Cluster == owner.Cluster && (released || desired.Grant.SameNamespace(marked, owner)) && !desired.Others.HasHeir.of(r) {
-			out = append(out, *r)
+	inSameNamespace := func(held *kea.Reservation) bool {
+		marked, _ := ownership.OwnerOf(held)
+		return desired.Grant.SameNamespace(marked, owner)
+	}
+	addUnlessInherited := func(held *kea.Reservation) {
+		if !desired.Others.HasHeir.of(held) {
+			out = append(out, *held)
 		}
 	}
 	for _, v := range views {
 		for i := range v.Holders {
-			if r := &v.Holders[i]; slices.ContainsFunc(desired.Addresses, r.HasAddress) {
-				add(r, hasElsewhere(r))
+			r := &v.Holders[i]
+			if !slices.ContainsFunc(desired.Addresses, r.HasAddress) || !isHeldBy(r, owner) {
+				continue
+			}
+			if hasElsewhere(r) || inSameNamespace(r) {
+				addUnlessInherited(r)
 			}
 		}
 		if v.Machine == nil {
 			continue
 		}
 		for i := range v.Machine.Site.Hosts {
-			if r := &v.Machine.Site.Hosts[i]; v.Machine.Sends(r.Identifier) && (r.SubnetID != v.Subnet.ID || r.Identifier != desired.Device) {
-				add(r, false)
+			r := &v.Machine.Site.Hosts[i]
+			isDesired := r.SubnetID == v.Subnet.ID && r.Identifier == desired.Device
+			if isDesired || !v.Machine.Sends(r.Identifier) {
+				continue
+			}
+			if isHeldBy(r, owner) && inSameNamespace(r) {
+				addUnlessInherited(r)
 			}
 		}
 	}
@@ -112,5 +125,9 @@ func (has HasHeir) of(r *kea.Reservation) bool {
 // EndsLease reports whether releasing a reservation in a subnet ends a lease. A lease that was renewed
 // after the deletion belongs to a machine that is still running.
 func EndsLease(l kea.Lease, subnetID uint32, device kea.Identifier, deleted, now time.Time) bool {
-	return l.SubnetID == subnetID && l.BelongsTo(device) && l.Active(now) && !l.CLTT.Truncate(time.Second).After(deleted)
+	if l.SubnetID != subnetID || !l.BelongsTo(device) {
+		return false
+	}
+	renewedAfterDeletion := l.CLTT.Truncate(time.Second).After(deleted)
+	return l.Active(now) && !renewedAfterDeletion
 }

@@ -125,6 +125,11 @@ func (desired Desired) setsMore() bool {
 	return len(desired.ClientClasses) > 0 || len(desired.OptionData) > 0
 }
 
+// userNamesAddress reports whether the spec has an address that was not just late-initialized.
+func (desired Desired) userNamesAddress() bool {
+	return len(desired.Addresses) > 0 && !desired.LateInitialized
+}
+
 // Cause identifies the resource as the origin of a change in Kea, so that the change does not
 // enqueue the resource again.
 func (desired Desired) Cause() string { return desired.names().Kind + " " + desired.Resource }

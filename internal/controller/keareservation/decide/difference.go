@@ -26,9 +26,9 @@ func describeAll(all []kea.Difference) string {
 // differences lists the fields in which want differs from observed.
 func differences(observed, want kea.Reservation) []kea.Difference {
 	var out []kea.Difference
-	add := func(field, h, w string) {
-		if h != w {
-			out = append(out, kea.Difference{Field: field, Observed: h, Want: w})
+	add := func(field, observedText, wantText string) {
+		if observedText != wantText {
+			out = append(out, kea.Difference{Field: field, Observed: observedText, Want: wantText})
 		}
 	}
 	if observed.IPAddress != want.IPAddress || !slices.Equal(observed.MoreAddresses, want.MoreAddresses) {
@@ -79,6 +79,9 @@ func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desire
 	want.UserContext = nil
 	return differences(observed, want)
 }
+
+// isMarkDifference reports whether a difference concerns the ownership marker.
+func isMarkDifference(d kea.Difference) bool { return d.Field == fieldMark }
 
 // onlyMark reports whether nothing except the ownership marker differs.
 func onlyMark(all []kea.Difference) bool {

@@ -28,12 +28,13 @@ func (s serverViews) forecasts(device kea.Identifier) (out []forecast) {
 		return nil
 	}
 	sites := []selection.Site{m.Site}
-	if s.hasOtherHosts(device) || slices.ContainsFunc(m.Site.Subnets, func(sub selection.Subnet) bool { return !sub.InSubnet }) {
+	ignoresSubnetHosts := func(sub selection.Subnet) bool { return !sub.InSubnet }
+	if s.hasOtherHosts(device) || slices.ContainsFunc(m.Site.Subnets, ignoresSubnetHosts) {
 		sites = m.Site.Selections()
 	}
 	for _, site := range sites {
 		for _, c := range m.Clients {
-			out = append(out, forecast{site, c, m.Site.Subnets[0], device})
+			out = append(out, forecast{site: site, client: c, subnet: m.Site.Subnets[0], device: device})
 		}
 	}
 	return out
@@ -80,17 +81,22 @@ func (f forecast) isOther(h *kea.Reservation) bool {
 	return h != nil && (h.SubnetID != f.subnet.ID || h.Identifier != f.device)
 }
 
+// isOtherOfClient reports whether a host is a reservation other than the desired one that matches the client.
+func (f forecast) isOtherOfClient(h *kea.Reservation) bool {
+	return f.isOther(h) && slices.Contains(f.client.Identifiers, h.Identifier)
+}
+
 // reservedByOther returns an address that the client gets from a reservation other than the desired one,
 // and that reservation. It returns nil if there is none.
 func (f forecast) reservedByOther() (netip.Addr, *kea.Reservation) {
 	for _, o := range f.predict() {
 		if o.Host != nil && o.Host.HasAddress(o.Address) && !f.isOther(o.Host) {
-			continue
+			continue // The address comes from the desired reservation.
 		}
 		for i := range f.site.Hosts {
 			h := &f.site.Hosts[i]
 			applies := h.SubnetID != 0 || f.subnet.Global || h == o.Host
-			if applies && h.HasAddress(o.Address) && f.isOther(h) && slices.Contains(f.client.Identifiers, h.Identifier) {
+			if applies && h.HasAddress(o.Address) && f.isOtherOfClient(h) {
 				return o.Address, h
 			}
 		}
@@ -102,8 +108,11 @@ func (f forecast) reservedByOther() (netip.Addr, *kea.Reservation) {
 func (f forecast) hiddenBy(host kea.Reservation) (out []*kea.Reservation) {
 	after := f.with(host).predict()
 	for _, before := range f.predict() {
-		stays := func(o selection.Outcome) bool { return o.SubnetID == before.SubnetID && f.isOther(o.Host) }
-		if f.isOther(before.Host) && after.Uses(host.SubnetID, host.Identifier) && !slices.ContainsFunc(after, stays) {
+		if !f.isOther(before.Host) {
+			continue
+		}
+		stillUsesOther := func(o selection.Outcome) bool { return o.SubnetID == before.SubnetID && f.isOther(o.Host) }
+		if after.Uses(host.SubnetID, host.Identifier) && !slices.ContainsFunc(after, stillUsesOther) {
 			out = append(out, before.Host)
 		}
 	}
@@ -113,7 +122,7 @@ func (f forecast) hiddenBy(host kea.Reservation) (out []*kea.Reservation) {
 // otherHost returns another reservation in a subnet that matches the client, or nil.
 func (f forecast) otherHost() *kea.Reservation {
 	for i := range f.site.Hosts {
-		if h := &f.site.Hosts[i]; f.isOther(h) && h.SubnetID != 0 && slices.Contains(f.client.Identifiers, h.Identifier) {
+		if h := &f.site.Hosts[i]; h.SubnetID != 0 && f.isOtherOfClient(h) {
 			return h
 		}
 	}
@@ -127,7 +136,12 @@ func (f forecast) canLease() bool {
 
 // gets reports whether the client is certain to get one of the addresses.
 func (f forecast) gets(addresses []netip.Addr) bool {
-	return !slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool { return !slices.Contains(addresses, o.Address) })
+	for _, o := range f.predict() {
+		if !slices.Contains(addresses, o.Address) {
+			return false
+		}
+	}
+	return true
 }
 
 // addresses returns the addresses that the client may get; nil if it may get a new pool address or none.
@@ -145,19 +159,24 @@ func (f forecast) addresses() (out []netip.Addr) {
 // it has one.
 func (f forecast) keepsAnswer(host kea.Reservation) bool {
 	after := f.with(host)
-	has := f.addresses()
 	before := f.predict()
-	later := after.predict()
-	switch {
-	case !before.Served():
+	if !before.Served() {
 		return true
-	case has != nil:
-		return after.gets(has)
-	default:
-		return later.Served() && !slices.ContainsFunc(before, func(b selection.Outcome) bool {
-			return b.Address.IsValid() && !slices.ContainsFunc(later, func(o selection.Outcome) bool { return o.Address == b.Address })
-		})
 	}
+	if current := f.addresses(); current != nil {
+		return after.gets(current)
+	}
+	later := after.predict()
+	if !later.Served() {
+		return false
+	}
+	for _, earlier := range before {
+		sameAddress := func(o selection.Outcome) bool { return o.Address == earlier.Address }
+		if earlier.Address.IsValid() && !slices.ContainsFunc(later, sameAddress) {
+			return false
+		}
+	}
+	return true
 }
 
 // closesPool reports whether a write shuts the client out of a pool.
@@ -166,9 +185,8 @@ func (f forecast) closesPool(host kea.Reservation) bool {
 	for _, o := range f.with(host).predict() {
 		open = append(open, o.Pools...)
 	}
-	return slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool {
-		return slices.ContainsFunc(o.Pools, func(p kea.Pool) bool { return !slices.Contains(open, p) })
-	})
+	isClosed := func(p kea.Pool) bool { return !slices.Contains(open, p) }
+	return slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool { return slices.ContainsFunc(o.Pools, isClosed) })
 }
 
 // runsAt returns the address that the client has leased and would keep, or the zero Addr.
@@ -218,8 +236,9 @@ func InheritedAddress(views []View, desired Desired) netip.Addr {
 	if len(desired.Addresses) > 0 {
 		return netip.Addr{}
 	}
-	if a := firstOf(addressesOfOther(byServer(views), desired.Device)); a == Address(views, desired) {
-		return a
+	inherited := firstOf(addressesOfOther(byServer(views), desired.Device))
+	if inherited == Address(views, desired) {
+		return inherited
 	}
 	return netip.Addr{}
 }

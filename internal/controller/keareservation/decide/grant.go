@@ -89,14 +89,30 @@ func (s *situation) overreach() string {
 		return ""
 	}
 	for _, v := range s.allViews {
-		if !v.SubnetFound || slices.Contains(grant.ReachOf(cmp.Or(s.desired.Subnet.Prefix, v.Subnet.Prefix)).Identifiers, t.String()) {
+		if !v.SubnetFound {
 			continue
 		}
-		sharedSibling := func(o kea.Subnet) bool { return o.SharedNetwork == v.Subnet.SharedNetwork && grant.Shares(o.Prefix) }
-		if grant.Shares(v.Subnet.Prefix) || v.Subnet.SharedNetwork != "" && slices.ContainsFunc(v.Subnets, sharedSibling) {
+		reach := grant.ReachOf(cmp.Or(s.desired.Subnet.Prefix, v.Subnet.Prefix))
+		if slices.Contains(reach.Identifiers, t.String()) {
+			continue
+		}
+		if v.isSharedWithOthers(grant) {
 			return fmt.Sprintf("a %[1]s can match the clients of other namespaces that may use %[2]s or its shared network, "+
 				"and %[1]s is not listed in spec.access[].identifiers", t, s.desired.Subnet)
 		}
 	}
 	return ""
+}
+
+// isSharedWithOthers reports whether other namespaces may use the subnet, or any subnet of its shared network.
+func (v *View) isSharedWithOthers(grant ownership.Grant) bool {
+	if grant.Shares(v.Subnet.Prefix) {
+		return true
+	}
+	if v.Subnet.SharedNetwork == "" {
+		return false
+	}
+	return slices.ContainsFunc(v.Subnets, func(sibling kea.Subnet) bool {
+		return sibling.SharedNetwork == v.Subnet.SharedNetwork && grant.Shares(sibling.Prefix)
+	})
 }

@@ -29,7 +29,11 @@ func checkSilenced(s *situation) *finding {
 	for _, c := range s.changes {
 		host := c.server.primary.Host
 		for _, f := range c.server.forecasts(s.desired.Device) {
-			if host == nil || !f.silenced() || f.with(c.want).predict().Served() && !c.server.isTaken(s.addresses...) {
+			if host == nil || !f.silenced() {
+				continue
+			}
+			updateRepairs := f.with(c.want).predict().Served() && !c.server.isTaken(s.addresses...)
+			if updateRepairs {
 				continue
 			}
 			found = cmp.Or(found, &finding{
@@ -66,33 +70,51 @@ func checkHarm(s *situation) *finding {
 	return nil
 }
 
+// harmTo returns the harm that a change does to one client, or nil. The caller completes the finding.
 func (s *situation) harmTo(f forecast, c change) *finding {
 	after := f.with(c.want)
-	// In a shared network, the address of another reservation may never have reached the device.
-	unpromised := s.promised == nil || slices.Equal(s.promised, addressesOfOther(s.servers, s.desired.Device))
-	chosen := unpromised && (len(s.desired.Addresses) == 0 || s.desired.LateInitialized)
-	switch has := f.runsAt(); {
-	case chosen && has.IsValid() && !slices.Contains(after.addresses(), has) && after.gets(s.addresses):
-		return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: set %s to the address that the device should have",
-			has, s.desired.names().AddressField)}
-	case after.gets(s.addresses):
+	if after.gets(s.addresses) {
+		current := f.runsAt()
+		renumbers := current.IsValid() && !slices.Contains(after.addresses(), current)
+		if renumbers && s.providerChoseAddress() {
+			return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: set %s to the address that the device should have",
+				current, s.desired.names().AddressField)}
+		}
 		return nil
-	case !after.unobstructed().gets(s.addresses):
-		// A restore must not wait for a subnet that Kea may never select.
-		skipped := s.skippedBySibling(f)
-		if f.keepsAnswer(c.want) || skipped != "" && s.restores(c.server) {
+	}
+
+	if !after.unobstructed().gets(s.addresses) {
+		if f.keepsAnswer(c.want) {
 			return nil
 		}
-		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + cmp.Or(s.ignored(c.server), skipped, f.whyHarmful())}
-	case f.predict().Served() && !after.predict().Served() && !slices.Equal(s.addresses, s.desired.Past.Published):
+		skipped := s.skippedBySibling(f)
+		if skipped != "" && s.restores(c.server) {
+			return nil // A restore must not wait for a subnet that Kea may never select.
+		}
+		why := cmp.Or(s.ignored(c.server), skipped, f.whyHarmful())
+		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + why}
+	}
+
+	// Only another client's lease keeps the device from getting the address.
+	losesAnswer := f.predict().Served() && !after.predict().Served()
+	if losesAnswer && !slices.Equal(s.addresses, s.desired.Past.Published) {
 		return &finding{
 			steps: s.restoreLastGood(),
 			message: fmt.Sprintf(
 				"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...)),
 		}
-	default:
-		return nil
 	}
+	return nil
+}
+
+// providerChoseAddress reports whether neither the user nor the device's own reservation determines the
+// address to reserve.
+func (s *situation) providerChoseAddress() bool {
+	if s.desired.userNamesAddress() {
+		return false
+	}
+	// In a shared network, the address of another reservation may never have reached the device.
+	return s.promised == nil || slices.Equal(s.promised, addressesOfOther(s.servers, s.desired.Device))
 }
 
 // writesEarly reports whether a reservation without an address is to be added while the device waits
@@ -101,14 +123,18 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 func (s *situation) writesEarly(c *change) bool {
 	needed := s.desired.setsMore() || len(c.want.DelegatedPrefixes()) > 0
 	for _, f := range c.server.forecasts(s.desired.Device) {
-		before := f.canLease()
-		after := f.with(c.want).canLease()
+		canLeaseBefore := f.canLease()
+		canLeaseAfter := f.with(c.want).canLease()
+		closesSubnet := canLeaseBefore && !canLeaseAfter
 		// A device whose leases are invisible may be running in any pool.
-		if !f.keepsAnswer(c.want) || before && !after || c.server.primary.Anonymous && f.closesPool(c.want) {
+		mayCloseItsPool := c.server.primary.Anonymous && f.closesPool(c.want)
+		if !f.keepsAnswer(c.want) || closesSubnet || mayCloseItsPool {
 			c.deferred = f.whyHarmful()
 			return false
 		}
-		needed = needed || !before && after
+		if !canLeaseBefore && canLeaseAfter {
+			needed = true
+		}
 	}
 	return needed && !c.server.primary.ForeignTombstone
 }
@@ -162,8 +188,11 @@ func (s *situation) leaseObstacle(server serverViews, f forecast) string {
 
 // allocationWarnings reports that an allocation cannot tell whether the device already has an address.
 func allocationWarnings(s *situation) []Warning {
-	leased := s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed }) != nil
-	if s.desired.Allocation == nil || !s.address.IsValid() || !s.servers[0].primary.Anonymous || leased || !s.desired.Device.EmbeddedMAC().IsZero() {
+	if s.desired.Allocation == nil || !s.address.IsValid() {
+		return nil
+	}
+	leasesShowDevice := !s.servers[0].primary.Anonymous || !s.desired.Device.EmbeddedMAC().IsZero()
+	if leasesShowDevice || s.unattributedLease() != nil {
 		return nil
 	}
 	return []Warning{{

@@ -23,14 +23,22 @@ func (s *situation) bareHost(server serverViews) kea.Reservation {
 	return host
 }
 
-// hidden returns the reservations that the desired one hides. With anew, it omits those that are hidden
-// already, unless the device gets no answer at all.
-func (s *situation) hidden(server serverViews, anew bool) (out []*kea.Reservation) {
+// hidingScope selects the reservations that situation.hidden returns.
+type hidingScope int
+
+const (
+	allHidden hidingScope = iota
+	// newlyHidden omits the reservations that are hidden already, unless the device gets no answer at all.
+	newlyHidden
+)
+
+// hidden returns the reservations that the desired one hides.
+func (s *situation) hidden(server serverViews, scope hidingScope) (out []*kea.Reservation) {
 	if !server.hasOtherHosts(s.desired.Device) {
 		return nil
 	}
 	for _, f := range server.forecasts(s.desired.Device) {
-		if !anew || f.silenced() {
+		if scope == allHidden || f.silenced() {
 			f = f.without()
 		}
 		for _, h := range f.hiddenBy(s.bareHost(server)) {
@@ -45,8 +53,8 @@ func (s *situation) hidden(server serverViews, anew bool) (out []*kea.Reservatio
 
 // withHidden returns base with the settings of the hidden reservation that base lacks.
 func (s *situation) withHidden(base kea.Reservation, server serverViews) kea.Reservation {
-	hidden := s.hidden(server, true)
-	if len(hidden) != 1 || s.mayNotHide(server, hidden[0]) != nil {
+	hidden := s.hidden(server, newlyHidden)
+	if len(hidden) != 1 || s.hidingDenied(server, hidden[0]) != nil {
 		return base
 	}
 	from := hidden[0].Clone()
@@ -60,7 +68,8 @@ func (s *situation) withHidden(base kea.Reservation, server serverViews) kea.Res
 	if base.UserContext == nil {
 		base.UserContext = from.UserContext
 	}
-	base.OptionData = slices.Concat(base.OptionData, option.Unnamed(withoutOpaque(from, s.desired).OptionData, base.OptionData))
+	missingOptions := option.Unnamed(withoutOpaque(from, s.desired).OptionData, base.OptionData)
+	base.OptionData = slices.Concat(base.OptionData, missingOptions)
 	return base
 }
 
@@ -88,8 +97,8 @@ func checkHiding(s *situation) *finding {
 	return nil
 }
 
-// mayNotHide applies the adoption policy to a reservation.
-func (s *situation) mayNotHide(server serverViews, h *kea.Reservation) *finding {
+// hidingDenied returns a finding if the adoption policy forbids hiding a reservation, and otherwise nil.
+func (s *situation) hidingDenied(server serverViews, h *kea.Reservation) *finding {
 	takeover := s.takeover
 	if h.SubnetID != 0 && h.SubnetID != server.primary.Subnet.ID {
 		takeover, _ = s.desired.Grant.Allows(subnetOf(server, h).Prefix)
@@ -109,10 +118,10 @@ func (s *situation) mayNotHide(server serverViews, h *kea.Reservation) *finding 
 
 // losesSettings finds a hidden reservation whose settings the device would lose.
 func (s *situation) losesSettings(server serverViews) *finding {
-	hidden := s.hidden(server, true)
+	hidden := s.hidden(server, newlyHidden)
 	current := server.inForce()
 	for _, h := range hidden {
-		if f := s.mayNotHide(server, h); f != nil {
+		if f := s.hidingDenied(server, h); f != nil {
 			return f
 		}
 		lost := lostOpaque(*h, s.desired)
@@ -130,7 +139,9 @@ func (s *situation) losesSettings(server serverViews) *finding {
 
 // sameUnmanaged reports whether two reservations agree in the settings that the resource does not manage.
 func (s *situation) sameUnmanaged(a, b kea.Reservation) bool {
-	return onlyMark(differences(merged(a, 0, nil, s.desired, s.owner), merged(b, 0, nil, s.desired, s.owner)))
+	mergedA := merged(a, 0, nil, s.desired, s.owner)
+	mergedB := merged(b, 0, nil, s.desired, s.owner)
+	return onlyMark(differences(mergedA, mergedB))
 }
 
 // losesReserved finds an address or a delegated prefix that the device would lose.
@@ -142,21 +153,27 @@ func (s *situation) losesReserved(c change) *finding {
 			return s.otherReservation(c.server, h, "its delegated prefix cannot be copied, because Kea reserves a prefix only once")
 		}
 		a, h := now.reservedByOther()
-		if h == nil || s.verdict(h) == ownership.Own || c.server.inForce() != nil && after.gets(now.addresses()) {
+		if h == nil || s.verdict(h) == ownership.Own {
 			continue
 		}
-		if denied := s.mayNotHide(c.server, h); denied != nil {
+		if c.server.inForce() != nil && after.gets(now.addresses()) {
+			continue // The update does not change the device's address.
+		}
+		if denied := s.hidingDenied(c.server, h); denied != nil {
 			return denied
 		}
-		switch named := len(s.desired.Addresses) > 0 && !s.desired.LateInitialized; {
+		switch {
 		case h.SubnetID == c.want.SubnetID && slices.ContainsFunc(s.addresses, h.HasAddress):
 			return s.otherReservation(c.server, h, "its address cannot be copied, because Kea reserves an address only once in a subnet")
-		case slices.Contains(s.addresses, a), named && s.desired.Adopt:
+		case slices.Contains(s.addresses, a):
+			continue // The device keeps the address.
+		case s.desired.userNamesAddress() && s.desired.Adopt:
+			continue // The adopt annotation permits the new address.
 		case h.SubnetID == c.want.SubnetID:
 			return s.otherReservation(c.server, h, "it has the address "+a.String())
 		case !f.subnet.Prefix.Contains(a):
 			return s.otherReservation(c.server, h, "its address is outside "+s.desired.Subnet.String())
-		case named:
+		case s.desired.userNamesAddress():
 			return &finding{
 				state:   AddressDiffers,
 				message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, listText(s.addresses)),
@@ -175,7 +192,9 @@ func (s *situation) losesReserved(c change) *finding {
 func (f forecast) lostPrefix(later forecast) *kea.Reservation {
 	prefix := f.predict()[0].Prefix
 	for i := range f.site.Hosts {
-		if h := &f.site.Hosts[i]; f.isOther(h) && slices.Contains(h.DelegatedPrefixes(), prefix) && later.predict()[0].Prefix != prefix {
+		h := &f.site.Hosts[i]
+		reservesPrefix := f.isOther(h) && slices.Contains(h.DelegatedPrefixes(), prefix)
+		if reservesPrefix && later.predict()[0].Prefix != prefix {
 			return h
 		}
 	}
@@ -188,7 +207,10 @@ func checkUnused(s *situation) *finding {
 		if !c.server.hasOtherHosts(s.desired.Device) {
 			continue
 		}
-		if s.address.IsValid() && (c.server.inForce() != nil || s.restores(c.server)) || s.ignored(c.server) != "" {
+		if s.address.IsValid() && s.existsOrIsRestored(c.server) {
+			continue // See checkHonored.
+		}
+		if s.ignored(c.server) != "" {
 			continue // See checkHonored.
 		}
 		if h := s.preferred(c.server); h != nil {
@@ -199,6 +221,11 @@ func checkUnused(s *situation) *finding {
 		}
 	}
 	return nil
+}
+
+// existsOrIsRestored reports whether a server has a reservation of the device, or has lost one.
+func (s *situation) existsOrIsRestored(server serverViews) bool {
+	return server.inForce() != nil || s.restores(server)
 }
 
 // preferred returns a reservation that Kea prefers to the desired one, or nil.
@@ -212,8 +239,10 @@ func (s *situation) preferred(server serverViews) *kea.Reservation {
 			return h
 		}
 		for _, o := range f.predict() {
+			// A device without an address to reserve may still get a lease in the desired subnet.
+			mayStillLeaseHere := !s.address.IsValid() && o.SubnetID != f.subnet.ID
 			switch {
-			case f.isOther(o.Host) && (s.address.IsValid() || o.SubnetID == f.subnet.ID): // Otherwise a lease may still come here.
+			case f.isOther(o.Host) && !mayStillLeaseHere:
 				return o.Host
 			case !o.Served() && s.address.IsValid() && f.otherHost() != nil:
 				return f.otherHost()
@@ -254,7 +283,8 @@ func (s *situation) nameOther(server serverViews, h *kea.Reservation) string {
 
 // remedyFor returns the remedy for another reservation that is in the way.
 func (s *situation) remedyFor(server serverViews, h *kea.Reservation) string {
-	switch _, allowed := s.desired.Grant.Allows(subnetOf(server, h).Prefix); {
+	_, allowed := s.desired.Grant.Allows(subnetOf(server, h).Prefix)
+	switch {
 	case h.SubnetID != 0 && !allowed:
 		return "ask the administrator of Kea about that reservation"
 	case IsHeld(h):
@@ -286,7 +316,7 @@ func hidingWarnings(s *situation) (out []Warning) {
 		if server.inForce() == nil || s.preferred(server) != nil {
 			continue
 		}
-		for _, h := range s.hidden(server, false) {
+		for _, h := range s.hidden(server, allHidden) {
 			w := Warning{
 				Reason:    "HidesReservation",
 				IsFinding: true,

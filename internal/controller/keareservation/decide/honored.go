@@ -19,7 +19,10 @@ const noneYet = "00:00:00:00:00:00"
 // checkDevice finds a hardware address that no device has.
 func checkDevice(s *situation) *finding {
 	d := s.desired.Device
-	if d.Type != kea.TypeHWAddress || d.Value != noneYet && !d.IsGroup() {
+	if d.Type != kea.TypeHWAddress {
+		return nil
+	}
+	if d.Value != noneYet && !d.IsGroup() {
 		return nil
 	}
 	problem := fmt.Sprintf("no device has the hardware address %s", d)
@@ -56,6 +59,7 @@ func checkHonored(s *situation) *finding {
 	return nil
 }
 
+// ignored explains why Kea ignores the reservation on a server, with the remedy, or returns "".
 func (s *situation) ignored(server serverViews) string {
 	v := server.primary
 	if v.Unreadable {
@@ -64,15 +68,16 @@ func (s *situation) ignored(server serverViews) string {
 	if t := s.desired.Device.Type.String(); v.Settings.Identifiers != nil && !slices.Contains(v.Settings.Identifiers, t) {
 		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)
 	}
-	p := v.Policy
+	policy := v.Policy
 	switch {
-	case p == nil:
+	case policy == nil:
 		return ""
-	case !p.ReservationsInSubnet:
+	case !policy.ReservationsInSubnet:
 		return fmt.Sprintf("reservations-in-subnet is false for %s: set it to true in Kea's configuration", v.Subnet.Prefix)
 	}
 	for _, a := range s.addresses {
-		if p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool kea.Pool) bool { return pool.Contains(a) }) {
+		containsAddress := func(pool kea.Pool) bool { return pool.Contains(a) }
+		if policy.ReservationsOutOfPool && slices.ContainsFunc(policy.Pools, containsAddress) {
 			return fmt.Sprintf("reservations-out-of-pool is true for %s, and %s is inside a pool: "+
 				"set it to false in Kea's configuration, or choose an address outside the pools", v.Subnet.Prefix, a)
 		}
@@ -118,12 +123,19 @@ func (s *situation) occupant() *kea.Lease {
 	return s.leaseAmong(func(v *View) []kea.Lease { return v.Occupants })
 }
 
+// unattributedLease returns a lease of an address to reserve that may or may not be the device's, or nil.
+func (s *situation) unattributedLease() *kea.Lease {
+	return s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
+}
+
 // leaseAmong returns the first lease of an address to reserve among some leases of each server, or nil.
 func (s *situation) leaseAmong(leasesOf func(*View) []kea.Lease) *kea.Lease {
 	for _, server := range s.servers {
 		leases := leasesOf(server.primary)
-		if i := slices.IndexFunc(leases, func(l kea.Lease) bool { return slices.Contains(s.addresses, l.IPAddress) }); i >= 0 {
-			return &leases[i]
+		for i := range leases {
+			if slices.Contains(s.addresses, leases[i].IPAddress) {
+				return &leases[i]
+			}
 		}
 	}
 	return nil

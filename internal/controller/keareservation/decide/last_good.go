@@ -46,16 +46,22 @@ func (s *situation) undoReload(server serverViews) []Step {
 	v := server.primary
 	last := s.desired.Past.LastObserved
 	reloaded := server.inForce()
-	if !s.desired.Past.Managed || last == nil || !unmarked(reloaded) || len(lostOpaque(*reloaded, Desired{})) > 0 {
+	wasAdopted := s.desired.Past.Managed && last != nil
+	if !wasAdopted || !unmarked(reloaded) {
 		return nil
 	}
-	if reloaded == server.hidingCopy() && v.Host != nil && !unmarked(v.Host) && !v.Unreadable {
+	if len(lostOpaque(*reloaded, Desired{})) > 0 {
+		return nil // Replacing the reservation would erase an option whose content Kea does not return.
+	}
+	primaryIsIntact := v.Host != nil && !unmarked(v.Host) && !v.Unreadable
+	if reloaded == server.hidingCopy() && primaryIsIntact {
 		return []Step{{Server: v.Server, Store: server.copy.Store, Action: Remove, Want: *reloaded, Restore: true}}
 	}
 	if v.Store.Place != kea.TargetMemory || v.Host == nil || server.isTaken(last.Addresses()...) {
 		return nil
 	}
-	want := merged(*reloaded, v.Subnet.ID, last.Addresses(), s.managedIn(new(withoutOpaque(*last, Desired{}))), s.owner)
+	restorable := withoutOpaque(*last, Desired{})
+	want := merged(*reloaded, v.Subnet.ID, last.Addresses(), s.managedIn(&restorable), s.owner)
 	if onlyMark(differences(*reloaded, want)) || wasRefused(v.Refusal, want) {
 		return nil
 	}
@@ -65,10 +71,16 @@ func (s *situation) undoReload(server serverViews) []Step {
 // lastGood returns the reservation that a store had before it lost it; nil if none is known. A
 // tombstone is complete, but does not outlive the provider's process.
 func (s *situation) lastGood(v *View) *kea.Reservation {
-	last := s.desired.Past.LastObserved
-	isUnusable := func(a netip.Addr) bool { return unusable(v.Subnet.Prefix, a) != "" }
-	if v.Tombstone != nil || v.ForeignTombstone || last == nil || slices.ContainsFunc(last.Addresses(), isUnusable) {
+	if v.Tombstone != nil {
 		return v.Tombstone
+	}
+	last := s.desired.Past.LastObserved
+	if v.ForeignTombstone || last == nil {
+		return nil
+	}
+	isUnusable := func(a netip.Addr) bool { return unusable(v.Subnet.Prefix, a) != "" }
+	if slices.ContainsFunc(last.Addresses(), isUnusable) {
+		return nil
 	}
 	// LastObserved has no ownership marker. The new marker lists the fields that the desired state
 	// manages, so that removing one of them from the spec still removes it from Kea.

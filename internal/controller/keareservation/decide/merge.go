@@ -59,8 +59,16 @@ func merged(base kea.Reservation, subnetID uint32, addresses []netip.Addr, desir
 // Omits reports whether r has a field, other than its addresses, that the desired state does not manage.
 func (desired Desired) Omits(r kea.Reservation) bool {
 	omitsText := func(f kea.TextField) bool { return *f.Text != "" && desired.Texts[f.Name] == nil }
-	return slices.ContainsFunc(r.TextFields(), omitsText) || len(r.ClientClasses) > 0 && desired.ClientClasses == nil ||
-		len(option.Unnamed(r.OptionData, desired.OptionData)) > 0 || len(r.DelegatedPrefixes()) > 0
+	if slices.ContainsFunc(r.TextFields(), omitsText) {
+		return true
+	}
+	if len(r.ClientClasses) > 0 && desired.ClientClasses == nil {
+		return true
+	}
+	if len(option.Unnamed(r.OptionData, desired.OptionData)) > 0 {
+		return true
+	}
+	return len(r.DelegatedPrefixes()) > 0 // No spec manages delegated prefixes.
 }
 
 // retained returns the fields that only a predecessor has managed, according to all copies of the
@@ -79,7 +87,8 @@ func retained(views []View, desired Desired, owner ownership.Owner) []string {
 	if len(history.Retained) == 0 {
 		return nil
 	}
-	return history.RetainedBeside(ownership.ManagedIn(merged(base, base.SubnetID, nil, desired, owner).UserContext))
+	want := merged(base, base.SubnetID, nil, desired, owner)
+	return history.RetainedBeside(ownership.ManagedIn(want.UserContext))
 }
 
 // withAcceptedSpelling returns want with Kea's value in each managed field that still equals what Kea once

@@ -31,7 +31,9 @@ func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
 	if desired.Family == kea.DHCPv4 {
 		return ""
 	}
-	if v := servers[0].primary; v.Settings.Configuration == nil || v.Settings.Configuration.Selectors[v.Subnet.ID].IsZero() {
+	v := servers[0].primary
+	hasSelector := v.Settings.Configuration != nil && !v.Settings.Configuration.Selectors[v.Subnet.ID].IsZero()
+	if !hasSelector {
 		hint = " (" + needsInterface + ")"
 	}
 	if desired.Device.Type == kea.TypeHWAddress {
@@ -45,12 +47,13 @@ func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
 func PoolsExhausted(views []View, desired Desired, full func(server string, subnetID uint32) []kea.Pool) (message string) {
 	available, _ := split(views)
 	for _, server := range byServer(available) {
-		pools := full(server.name(), server.primary.Subnet.ID)
-		if len(pools) == 0 {
+		fullPools := full(server.name(), server.primary.Subnet.ID)
+		if len(fullPools) == 0 {
 			return ""
 		}
 		open := server.openPools(desired.Device)
-		if len(open) == 0 || slices.ContainsFunc(open, func(p kea.Pool) bool { return !slices.Contains(pools, p) }) {
+		hasFreeAddress := func(p kea.Pool) bool { return !slices.Contains(fullPools, p) }
+		if len(open) == 0 || slices.ContainsFunc(open, hasFreeAddress) {
 			return ""
 		}
 		message = fmt.Sprintf("pool %s of %s is full, so the device cannot get a lease there: enlarge the pool, or set %s to a free address outside the pool",
@@ -69,7 +72,8 @@ func (s serverViews) openPools(device kea.Identifier) (out []kea.Pool) {
 	for _, f := range s.forecasts(device) {
 		for _, o := range f.predict() {
 			if o.SubnetID == f.subnet.ID {
-				out = append(out, slices.DeleteFunc(slices.Clone(o.Pools), func(p kea.Pool) bool { return slices.Contains(out, p) })...)
+				isListed := func(p kea.Pool) bool { return slices.Contains(out, p) }
+				out = append(out, slices.DeleteFunc(slices.Clone(o.Pools), isListed)...)
 			}
 		}
 	}

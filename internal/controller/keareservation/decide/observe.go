@@ -92,7 +92,9 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	available, unavailable := split(views)
 	for _, s := range append(byServer(available), byServer(unavailable)...) {
 		if !s.primary.Unavailable {
-			o.LeasesKnown = o.LeasesKnown || s.primary.Settings.LeasesKnown
+			if s.primary.Settings.LeasesKnown {
+				o.LeasesKnown = true
+			}
 			for _, l := range s.primary.Leases {
 				o.Leases = append(o.Leases, ServerLease{Lease: l, Server: s.name()})
 			}
@@ -101,8 +103,9 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 			o.Observed = s.inForce()
 		}
 		for _, r := range s.hosts() {
-			other := ownedByOther(r, owner, desired.Grant)
-			o.Exists = o.Exists || !other
+			if !ownedByOther(r, owner, desired.Grant) {
+				o.Exists = true
+			}
 		}
 	}
 	if o.Provisional && isTentative(o.Observed, desired, owner) {
@@ -117,7 +120,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	}
 	s.setAddresses(o.Addresses)
 	o.Occupant = s.occupant()
-	o.Unattributed = s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
+	o.Unattributed = s.unattributedLease()
 	o.Stranded = s.stranded()
 	if o.Observed != nil {
 		s.setAddresses(o.Observed.Addresses())

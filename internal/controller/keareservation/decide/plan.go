@@ -77,7 +77,7 @@ func (p Plan) Difference() string {
 
 // FieldDifference is Difference without the ownership marker.
 func (p Plan) FieldDifference() string {
-	return describeAll(slices.DeleteFunc(slices.Clone(p.Differences), func(d kea.Difference) bool { return d.Field == fieldMark }))
+	return describeAll(slices.DeleteFunc(slices.Clone(p.Differences), isMarkDifference))
 }
 
 // ServerPlan is the state of a reservation on one server.
@@ -98,7 +98,7 @@ func (s *situation) plan(f *finding) Plan {
 		return Plan{State: f.state, Message: f.message} // Nothing else is the resource's to know.
 	}
 	p := Plan{State: f.state, Message: f.message, Addresses: s.addresses, Steps: onceForStore(f.steps)}
-	p.Provisional = s.contested.IsValid() || s.address.IsValid() && NeedsAllocation(s.allViews, s.desired)
+	p.Provisional = s.contested.IsValid() || s.addressIsOffer()
 	if f.state == Reserved {
 		p.Message = s.note()
 	}
@@ -106,7 +106,8 @@ func (s *situation) plan(f *finding) Plan {
 		if len(p.Differences) == 0 && len(s.opaqueIn(c)) == 0 {
 			p.Differences = c.differences
 		}
-		if slices.ContainsFunc(p.Steps, func(step Step) bool { return step.Server == c.server.name() && step.Action == Remove }) {
+		removesFromServer := func(step Step) bool { return step.Server == c.server.name() && step.Action == Remove }
+		if slices.ContainsFunc(p.Steps, removesFromServer) {
 			p.Warnings = append(p.Warnings, c.warnings...)
 		}
 		p.Servers = append(p.Servers, s.serverPlan(c, f))
@@ -125,13 +126,19 @@ func (s *situation) plan(f *finding) Plan {
 	return p
 }
 
+// addressIsOffer reports whether the address to reserve is only an offer, which Kea has not confirmed.
+func (s *situation) addressIsOffer() bool {
+	return s.address.IsValid() && NeedsAllocation(s.allViews, s.desired)
+}
+
 // onceForStore drops the steps that another server takes for the same store.
 func onceForStore(steps []Step) []Step {
 	var out []Step
 	for _, step := range steps {
-		if !slices.ContainsFunc(out, func(o Step) bool {
+		viaOtherServer := func(o Step) bool {
 			return o.Store == step.Store && o.Want.SubnetID == step.Want.SubnetID && o.Server != step.Server
-		}) {
+		}
+		if !slices.ContainsFunc(out, viaOtherServer) {
 			out = append(out, step)
 		}
 	}
@@ -157,8 +164,10 @@ func (s *situation) serverPlan(c change, f *finding) ServerPlan {
 		State:    Reserved,
 		Exists:   len(c.server.hosts()) > 0,
 	}
+	isProblem := f.state != Reserved && f.state != Pending
+	concernsServer := f.server == "" || f.server == out.Name
 	switch {
-	case f.state != Reserved && f.state != Pending && (f.server == "" || f.server == out.Name):
+	case isProblem && concernsServer:
 		out.State = f.state
 		out.Message = f.message
 	case len(c.steps) > 0 && len(s.opaqueIn(c)) == 0:

@@ -33,14 +33,25 @@ type Copy struct {
 func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, ownsUnmarked bool) []Copy {
 	var out []Copy
 	for _, c := range copies {
-		marked, ok := ownership.OwnerOf(&c.Host)
-		written := c.Primary || c.Store.Place == kea.TargetMemory
-		onlyPrefixes := !c.Host.IPAddress.IsValid() && len(c.Host.DelegatedPrefixes()) > 0
-		if (ok && g.IsOwn(marked, owner)) || (!ok && ownsUnmarked && written && !c.MayHaveOtherFamily && !onlyPrefixes) {
+		marker, isMarked := ownership.OwnerOf(&c.Host)
+		switch {
+		case isMarked && g.IsOwn(marker, owner):
+			out = append(out, c)
+		case !isMarked && ownsUnmarked && c.isRemovableWithoutMarker():
 			out = append(out, c)
 		}
 	}
 	return out
+}
+
+// isRemovableWithoutMarker reports whether the owner of a reservation may remove an unmarked copy.
+func (c Copy) isRemovableWithoutMarker() bool {
+	providerWritesStore := c.Primary || c.Store.Place == kea.TargetMemory
+	if !providerWritesStore || c.MayHaveOtherFamily {
+		return false
+	}
+	onlyPrefixes := !c.Host.IPAddress.IsValid() && len(c.Host.DelegatedPrefixes()) > 0
+	return !onlyPrefixes
 }
 
 // Unreserved returns the host that stays in Kea when its resource is deleted, or false if the whole host
@@ -69,9 +80,10 @@ func Same(want, got kea.Reservation) bool { return len(differences(got, want)) =
 // NotKept names a field of the desired reservation that Kea did not keep, though it accepted the
 // write; "" if it kept every field, even if in a different spelling.
 func NotKept(want, got kea.Reservation, desired Desired) string {
-	has := got.TextFields()
+	gotTexts := got.TextFields()
 	for i, f := range want.TextFields() {
-		if desired.Texts[f.Name] != nil && *f.Text != "" && *has[i].Text == "" {
+		dropped := *f.Text != "" && *gotTexts[i].Text == ""
+		if dropped && desired.Texts[f.Name] != nil {
 			return f.Name
 		}
 	}

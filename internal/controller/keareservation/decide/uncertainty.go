@@ -16,7 +16,8 @@ func uncertaintyWarnings(s *situation) (out []Warning) {
 		}
 		for _, f := range server.forecasts(s.desired.Device) {
 			why := cmp.Or(s.skippedBySibling(f), s.secondLease(server, f))
-			if w := (Warning{Reason: "MayBeIgnored", Message: why}); why != "" && !slices.Contains(out, w) {
+			w := Warning{Reason: "MayBeIgnored", Message: why}
+			if why != "" && !slices.Contains(out, w) {
 				out = append(out, w)
 			}
 		}
@@ -42,12 +43,19 @@ func (s *situation) skippedBySibling(f forecast) string {
 // secondLease explains that Kea may continue another lease of the client in the same subnet, and then
 // treats the lease of the reserved address as another client's. It returns "" otherwise.
 func (s *situation) secondLease(server serverViews, f forecast) string {
-	if len(f.site.Leases) < 2 || server.inForce() == nil || !s.address.Is4() || f.site.Subnets[0].ID != f.subnet.ID {
+	if len(f.site.Leases) < 2 || server.inForce() == nil || !s.address.Is4() {
+		return ""
+	}
+	if selected := f.site.Subnets[0]; selected.ID != f.subnet.ID {
 		return ""
 	}
 	f = f.unobstructed()
 	for _, l := range f.site.Leases {
-		if l.SubnetID == f.subnet.ID && l.IPAddress != s.address && !f.gets(s.addresses) && f.withoutLease(l.IPAddress).gets(s.addresses) {
+		if l.SubnetID != f.subnet.ID || l.IPAddress == s.address {
+			continue
+		}
+		blocksAddress := !f.gets(s.addresses) && f.withoutLease(l.IPAddress).gets(s.addresses)
+		if blocksAddress {
 			return fmt.Sprintf("Kea also stores a lease of %s for the device, and may therefore withhold %s until its current lease ends: "+
 				"send lease4-del for %[1]s to every server", l.IPAddress, s.address)
 		}

@@ -90,7 +90,10 @@ func (s serverViews) inForce() *kea.Reservation {
 	if s.copy == nil || s.copy.Host == nil {
 		return s.primary.Host
 	}
-	if s.primary.Host == nil || (s.copy.hides() && s.copy.Host.IPAddress.IsValid()) {
+	if s.primary.Host == nil {
+		return s.copy.Host
+	}
+	if s.copy.hides() && s.copy.Host.IPAddress.IsValid() {
 		return s.copy.Host
 	}
 	return s.primary.Host
@@ -210,17 +213,19 @@ func promisedAddresses(views []View, desired Desired) []netip.Addr {
 // there is none.
 func leaseInUse(views []View) *kea.Lease {
 	var used *kea.Lease
-	isContested := false
+	severalAddresses := false
 	for i := range views {
 		for j := range views[i].Leases {
 			l := &views[i].Leases[j]
-			isContested = isContested || (used != nil && l.IPAddress != used.IPAddress)
+			if used != nil && l.IPAddress != used.IPAddress {
+				severalAddresses = true
+			}
 			if used == nil || l.CLTT.After(used.CLTT) {
 				used = l
 			}
 		}
 	}
-	if !isContested {
+	if !severalAddresses {
 		return used // Most devices have one lease, which needs no copy.
 	}
 

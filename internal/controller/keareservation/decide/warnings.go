@@ -43,7 +43,8 @@ func settingWarnings(s *situation) []Warning {
 	var out []Warning
 	warn := func(reason string, messages ...string) {
 		for _, message := range messages {
-			if w := (Warning{Reason: reason, Message: message}); message != "" && !slices.Contains(out, w) {
+			w := Warning{Reason: reason, Message: message}
+			if message != "" && !slices.Contains(out, w) {
 				out = append(out, w)
 			}
 		}
@@ -71,8 +72,10 @@ func clientIDAsDUID(desired Desired) string {
 		return ""
 	}
 	clientID := kea.Identifier{Type: kea.TypeClientID, Value: strings.ToUpper(strings.ReplaceAll(desired.Device.Value, ":", ""))}
+	duid := clientID.DUID()
+	mac := clientID.EmbeddedMAC()
 	var correct string
-	switch duid, mac := clientID.DUID(), clientID.EmbeddedMAC(); {
+	switch {
 	case strings.HasPrefix(duid.Value, "00:"):
 		correct = "the duid " + duid.Value
 	case !mac.IsZero():
@@ -91,12 +94,15 @@ func (s *situation) competingBootFile(c *kea.Configuration, want kea.Reservation
 		d, _ := o.Definition(nil)
 		return d.Space == kea.DefaultSpace && d.Name == bootFileName && len(o.ClientClasses) == 0
 	}
-	if s.desired.Texts[bootFileName] == nil || want.BootFileName == "" || slices.ContainsFunc(s.desired.OptionData, isBootFile) {
+	setsFileField := s.desired.Texts[bootFileName] != nil && want.BootFileName != ""
+	if !setsFileField || slices.ContainsFunc(s.desired.OptionData, isBootFile) {
 		return ""
 	}
 	source := bootFileOptionSource(c, want)
 	if i := slices.IndexFunc(want.OptionData, isBootFile); i >= 0 {
-		if o := want.OptionData[i]; o.Data == want.BootFileName || o.NeverSend != nil && *o.NeverSend {
+		o := want.OptionData[i]
+		neverSent := o.NeverSend != nil && *o.NeverSend
+		if o.Data == want.BootFileName || neverSent {
 			return ""
 		}
 		source = "an unmanaged option of the reservation"
@@ -130,7 +136,10 @@ func bootFileOptionSource(c *kea.Configuration, host kea.Reservation) string {
 		}
 	}
 	for name, class := range c.Globals.Classes {
-		if class.BootFileOption && (slices.Contains(assigned, name) || c.Globals.DependsOnRequest(name)) {
+		if !class.BootFileOption {
+			continue
+		}
+		if slices.Contains(assigned, name) || c.Globals.DependsOnRequest(name) {
 			return "a client class"
 		}
 	}

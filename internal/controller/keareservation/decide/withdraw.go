@@ -47,8 +47,12 @@ func TentativeAddresses(views []View, desired Desired, owner ownership.Owner) []
 
 // IsAllocated reports whether the provider chose an address, so that another free address would do.
 func IsAllocated(views []View, desired Desired, address netip.Addr) bool {
+	if desired.Allocation == nil || len(desired.Addresses) > 0 {
+		return false
+	}
 	lease := leaseInUse(views)
-	return desired.Allocation != nil && len(desired.Addresses) == 0 && (lease == nil || lease.IPAddress != address)
+	comesFromLease := lease != nil && lease.IPAddress == address
+	return !comesFromLease
 }
 
 // contestedAddress returns a tentative address that the resource must give up, or the zero Addr. A
@@ -56,8 +60,13 @@ func IsAllocated(views []View, desired Desired, address netip.Addr) bool {
 // waits for the lease to end.
 func (s *situation) contestedAddress() netip.Addr {
 	for _, a := range TentativeAddresses(s.allViews, s.desired, s.owner) {
-		reserved := slices.ContainsFunc(s.servers, func(server serverViews) bool { return server.isTaken(a) })
-		if slices.Contains(s.addresses, a) && (reserved || s.occupant() != nil && IsAllocated(s.allViews, s.desired, a)) {
+		if !slices.Contains(s.addresses, a) {
+			continue
+		}
+		if slices.ContainsFunc(s.servers, func(server serverViews) bool { return server.isTaken(a) }) {
+			return a
+		}
+		if s.occupant() != nil && IsAllocated(s.allViews, s.desired, a) {
 			return a
 		}
 	}
@@ -93,7 +102,9 @@ func (s *situation) withdrawal(c change) Step {
 	step.Action = Update
 	step.Want = c.want
 	step.Old = new(v.Host.Clone())
-	step.Want.SetAddresses(slices.DeleteFunc(slices.Clone(s.desired.Past.Published), func(a netip.Addr) bool { return c.server.isTaken(a) })...)
+	isTaken := func(a netip.Addr) bool { return c.server.isTaken(a) }
+	stillFree := slices.DeleteFunc(slices.Clone(s.desired.Past.Published), isTaken)
+	step.Want.SetAddresses(stillFree...)
 	return step
 }
 
@@ -113,5 +124,6 @@ func withoutContested(r *kea.Reservation, desired Desired) *kea.Reservation {
 func (s *situation) managesAll(c change) bool {
 	managed := s.withHidden(kea.Reservation{}, c.server)
 	managed = merged(managed, c.want.SubnetID, s.addresses, s.desired, s.owner)
-	return Same(managed, c.want) && len(c.want.UserContext) == len(managed.UserContext) && len(c.want.Extra) == 0
+	hasForeignData := len(c.want.UserContext) != len(managed.UserContext) || len(c.want.Extra) > 0
+	return Same(managed, c.want) && !hasForeignData
 }

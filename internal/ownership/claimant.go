@@ -53,12 +53,14 @@ func (v Verdict) Allowed() bool { return v <= TakenOver }
 // Decide returns the verdict on an object with the given user-context.
 func (c Claimant) Decide(userContext map[string]any) Verdict {
 	owner, marked := MarkOf(userContext)
+	if !marked {
+		if c.Managed || c.Takeover >= TakeUnmarked {
+			return Unowned
+		}
+		return AdoptionDenied
+	}
 	protected := owner.Cluster == c.Owner.Cluster && slices.Contains(c.Protected, owner.Resource)
 	switch {
-	case !marked && (c.Managed || c.Takeover >= TakeUnmarked):
-		return Unowned
-	case !marked:
-		return AdoptionDenied
 	case c.Grant.IsOwn(owner, c.Owner):
 		return Own
 	case owner.Kind != c.Owner.Kind && owner.Resource != "":

@@ -8,7 +8,7 @@ import "maps"
 // added to Kea from one that it adopted.
 const createdKey = "created"
 
-// IsCreated reports whether a user-context is marked as that of an object that the provider added.
+// IsCreated reports whether the marker in a user-context records that the provider added the object.
 func IsCreated(userContext map[string]any) bool {
 	fields, _ := userContext[markKey].(map[string]any)
 	return fields[createdKey] == true
@@ -20,8 +20,9 @@ func AsCreated(userContext map[string]any) map[string]any {
 	if !marked {
 		return userContext
 	}
-	out := maps.Clone(userContext)
 	fields = maps.Clone(fields)
-	fields[createdKey], out[markKey] = true, fields
+	fields[createdKey] = true
+	out := maps.Clone(userContext)
+	out[markKey] = fields
 	return out
 }

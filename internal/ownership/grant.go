@@ -80,7 +80,8 @@ func (g Grant) ReachOf(subnet netip.Prefix) Reach {
 // Shares reports whether an entry that does not apply to the resource covers any part of a subnet. An
 // unknown (zero) prefix may be covered by any entry.
 func (g Grant) Shares(subnet netip.Prefix) bool {
-	return g.OthersUnlimited || slices.ContainsFunc(g.Others, func(p netip.Prefix) bool { return !subnet.IsValid() || p.Overlaps(subnet) })
+	mayOverlap := func(p netip.Prefix) bool { return !subnet.IsValid() || p.Overlaps(subnet) }
+	return g.OthersUnlimited || slices.ContainsFunc(g.Others, mayOverlap)
 }
 
 // SameCluster reports whether an ownership marker names the resource's cluster, under its current
@@ -97,7 +98,10 @@ func (g Grant) SameNamespace(marked, me Owner) bool {
 
 // IsOwn reports whether an ownership marker names the resource, or a resource that it inherits from.
 func (g Grant) IsOwn(marked, me Owner) bool {
-	return marked.Kind == me.Kind && g.SameCluster(marked, me) && (marked.Resource == me.Resource || slices.Contains(g.Inherits, marked.Resource))
+	if marked.Kind != me.Kind || !g.SameCluster(marked, me) {
+		return false
+	}
+	return marked.Resource == me.Resource || slices.Contains(g.Inherits, marked.Resource)
 }
 
 // Allows returns the adoption policy for a subnet, and whether the subnet may be used at all. If
@@ -137,8 +141,14 @@ func (g Grant) AllowsOn(subnet kea.SubnetRef, prefixes []netip.Prefix) (Takeover
 // covers reports whether a subnet is inside one of the prefixes. An unknown (zero) prefix is
 // covered only by a rule that allows every subnet.
 func (r Rule) covers(subnet netip.Prefix) bool {
-	return r.Prefixes == nil || slices.ContainsFunc(r.Prefixes, func(p netip.Prefix) bool {
-		return subnet.IsValid() && p.Bits() <= subnet.Bits() && p.Contains(subnet.Addr())
+	if r.Prefixes == nil {
+		return true
+	}
+	if !subnet.IsValid() {
+		return false
+	}
+	return slices.ContainsFunc(r.Prefixes, func(p netip.Prefix) bool {
+		return p.Bits() <= subnet.Bits() && p.Contains(subnet.Addr())
 	})
 }
 
@@ -154,6 +164,8 @@ func (g Grant) Denies(subnet kea.SubnetRef) bool {
 
 // NeedsPrefix reports whether a subnet ID must be resolved to a prefix before access is known.
 func (g Grant) NeedsPrefix(subnet kea.SubnetRef) bool {
-	_, allowed := g.Allows(netip.Prefix{})
-	return !subnet.Prefix.IsValid() && !g.Denies(subnet) && !allowed
+	if subnet.Prefix.IsValid() {
+		return false
+	}
+	return !g.Denies(subnet) && !g.AllowsEverySubnet()
 }

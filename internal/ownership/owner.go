@@ -157,11 +157,11 @@ func setList(marker map[string]any, key string, values []string) {
 
 // SameMark reports whether two reservations have the same owner, hold and managed fields.
 func SameMark(a, b *kea.Reservation) bool {
-	x, _ := OwnerOf(a)
-	y, _ := OwnerOf(b)
+	ownerA, _ := OwnerOf(a)
+	ownerB, _ := OwnerOf(b)
 	holdA, _ := HoldOf(a.UserContext)
 	holdB, _ := HoldOf(b.UserContext)
-	if x != y || holdA != holdB {
+	if ownerA != ownerB || holdA != holdB {
 		return false
 	}
 	managedA := ManagedFields(a)

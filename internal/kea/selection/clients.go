@@ -48,7 +48,11 @@ func (c Client) OwnsLease(l kea.Lease) bool {
 		return l.BelongsTo(c.Identifier(kea.TypeDUID)) && l.IAID == c.IAID
 	}
 	clientID := c.Identifier(kea.TypeClientID)
-	return l.BelongsTo(clientID) || l.BelongsTo(c.Identifier(kea.TypeHWAddress)) && (clientID.IsZero() || l.ClientID == "")
+	if l.BelongsTo(clientID) {
+		return true
+	}
+	hasOtherClientID := !clientID.IsZero() && l.ClientID != ""
+	return !hasOtherClientID && l.BelongsTo(c.Identifier(kea.TypeHWAddress))
 }
 
 // A Machine is a device with the site that serves it.

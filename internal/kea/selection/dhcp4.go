@@ -28,7 +28,8 @@ func (r *request) leases4() []kea.Lease {
 	hw := r.client.Identifier(kea.TypeHWAddress)
 	byClientID := func(sub Subnet, l kea.Lease) bool { return sub.MatchClientID && l.BelongsTo(clientID) }
 	byHWAddress := func(sub Subnet, l kea.Lease) bool {
-		return l.BelongsTo(hw) && (!sub.MatchClientID || clientID.IsZero() || l.ClientID == "")
+		clientIDDecides := sub.MatchClientID && !clientID.IsZero() && l.ClientID != ""
+		return !clientIDDecides && l.BelongsTo(hw)
 	}
 	for _, matches := range []func(Subnet, kea.Lease) bool{byClientID, byHWAddress} {
 		for _, sub := range r.Subnets {
@@ -70,8 +71,10 @@ func (r *request) discoverWith(lease kea.Lease) Prediction {
 func (r *request) reservingSubnet(from uint32) (Subnet, bool) {
 	global := r.found[globalID]
 	for _, sub := range r.ring(from) {
-		own := r.found[sub.ID]
-		if global != nil && sub.Global && sub.Prefix.Contains(global.IPAddress) || own != nil && own.IPAddress.IsValid() && sub.Honors(own.IPAddress) {
+		if global != nil && sub.Global && sub.Prefix.Contains(global.IPAddress) {
+			return sub, true
+		}
+		if own := r.found[sub.ID]; own != nil && own.IPAddress.IsValid() && sub.Honors(own.IPAddress) {
 			return sub, true
 		}
 	}

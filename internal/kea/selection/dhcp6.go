@@ -51,7 +51,8 @@ func (r *request) solicitWith(leases []kea.Lease) Prediction {
 	// Kea offers the first remaining lease. For a client with a host, it deletes unreserved leases
 	// until one lease remains (removeNonreservedLeases6).
 	for i, l := range leases {
-		if len(r.found) == 0 || s.reserved(l) || i == len(leases)-1 && !fresh.Served() {
+		isLastResort := i == len(leases)-1 && !fresh.Served()
+		if len(r.found) == 0 || s.reserved(l) || isLastResort {
 			return Prediction{s.finish(Outcome{SubnetID: l.SubnetID, Address: l.IPAddress})}
 		}
 	}
@@ -114,9 +115,11 @@ func (s *solicitation) mayKeep(l kea.Lease) bool {
 	if !s.current.InSubnet && !s.current.Global {
 		return open
 	}
-	return s.reserved(l) || open && !slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool {
-		return h.SubnetID == s.current.ID && h.HasAddress(l.IPAddress)
-	})
+	if s.reserved(l) {
+		return true
+	}
+	reservesAddress := func(h kea.Reservation) bool { return h.SubnetID == s.current.ID && h.HasAddress(l.IPAddress) }
+	return open && !slices.ContainsFunc(s.Hosts, reservesAddress)
 }
 
 // reserved reports whether a lease's address is reserved for the client.

@@ -26,7 +26,8 @@ type Verdict struct {
 func Explain(site Site, client Client) (Prediction, []Verdict) {
 	r := newRequest(&site, client)
 	p := Predict(site, client)
-	if slices.Contains(r.classes, DropClass) {
+	dropped := slices.Contains(r.classes, DropClass)
+	if dropped {
 		p = Prediction{{}}
 	}
 	var verdicts []Verdict
@@ -35,14 +36,19 @@ func Explain(site Site, client Client) (Prediction, []Verdict) {
 		if !slices.Contains(client.Identifiers, h.Identifier) {
 			continue
 		}
-		switch first := site.host(h.SubnetID, []kea.Identifier{h.Identifier}); {
+		first := site.host(h.SubnetID, []kea.Identifier{h.Identifier})
+		contributes := !dropped && p.TakesFrom(site, h)
+		verdict := Verdict{Host: h}
+		switch {
 		case first != h:
-			verdicts = append(verdicts, Verdict{h, false, "this reservation is in the hosts-database, and Kea finds the one in its memory first"})
-		case p.Uses(h.SubnetID, h.Identifier) || p.TakesFrom(site, h) && !slices.Contains(r.classes, DropClass):
-			verdicts = append(verdicts, Verdict{h, true, r.whyNotAddress(h, p)})
+			verdict.Reason = "this reservation is in the hosts-database, and Kea finds the one in its memory first"
+		case p.Uses(h.SubnetID, h.Identifier) || contributes:
+			verdict.Used = true
+			verdict.Reason = r.whyNotAddress(h, p)
 		default:
-			verdicts = append(verdicts, Verdict{h, false, r.whyNotUsed(h, p)})
+			verdict.Reason = r.whyNotUsed(h, p)
 		}
+		verdicts = append(verdicts, verdict)
 	}
 	return p, verdicts
 }
@@ -50,10 +56,15 @@ func Explain(site Site, client Client) (Prediction, []Verdict) {
 // TakesFrom reports whether the client gets anything from a host, although another host may supply the
 // settings: an address or a prefix in DHCPv6, or the classes of an early global lookup.
 func (p Prediction) TakesFrom(site Site, h *kea.Reservation) bool {
-	return h.SubnetID == globalID && site.Globals.EarlyLookup && len(h.ClientClasses) > 0 ||
-		site.Family == kea.DHCPv6 && slices.ContainsFunc(p, func(o Outcome) bool {
-			return h.HasAddress(o.Address) || slices.Contains(h.DelegatedPrefixes(), o.Prefix)
-		})
+	if h.SubnetID == globalID && site.Globals.EarlyLookup && len(h.ClientClasses) > 0 {
+		return true
+	}
+	if site.Family != kea.DHCPv6 {
+		return false
+	}
+	return slices.ContainsFunc(p, func(o Outcome) bool {
+		return h.HasAddress(o.Address) || slices.Contains(h.DelegatedPrefixes(), o.Prefix)
+	})
 }
 
 func (r *request) whyNotUsed(h *kea.Reservation, p Prediction) string {

@@ -56,7 +56,9 @@ func (p Prediction) Served() bool {
 
 // Uses reports whether the host with a subnet ID and identifier supplies the settings in any outcome.
 func (p Prediction) Uses(subnetID uint32, id kea.Identifier) bool {
-	return slices.ContainsFunc(p, func(o Outcome) bool { return o.Host != nil && o.Host.SubnetID == subnetID && o.Host.Identifier == id })
+	return slices.ContainsFunc(p, func(o Outcome) bool {
+		return o.Host != nil && o.Host.SubnetID == subnetID && o.Host.Identifier == id
+	})
 }
 
 // Predict returns what a client gets from a site.
@@ -88,8 +90,9 @@ func newRequest(site *Site, client Client) *request {
 	r := &request{Site: site, client: client, found: map[uint32]*kea.Reservation{}}
 	selected := site.Subnets[0]
 	early := site.Globals.EarlyLookup
+	usesGlobalHosts := selected.Global || early
 	// Only kea-dhcp4 skips the lookup if the selected subnet disables reservations.
-	looksUp := selected.Global || selected.InSubnet || early || site.Family == kea.DHCPv6
+	looksUp := usesGlobalHosts || selected.InSubnet || site.Family == kea.DHCPv6
 	for _, name := range site.Identifiers {
 		for _, id := range client.Identifiers {
 			if id.Type.String() == name && looksUp {
@@ -97,10 +100,11 @@ func newRequest(site *Site, client Client) *request {
 			}
 		}
 	}
-	if h := site.host(globalID, r.ids); h != nil && (selected.Global || early) {
+	if h := site.host(globalID, r.ids); h != nil && usesGlobalHosts {
 		r.found[globalID] = h
 	}
-	if selected.InSubnet || !early && len(r.found) == 0 {
+	fallsBackToSubnets := !early && r.found[globalID] == nil
+	if selected.InSubnet || fallsBackToSubnets {
 		r.findInSubnets()
 	}
 	r.classes = r.classesOfHosts()
@@ -110,9 +114,8 @@ func newRequest(site *Site, client Client) *request {
 func (r *request) findInSubnets() {
 	ids := r.ids
 	count := len(r.ids)
-	if c := r.client; r.Family == kea.DHCPv4 && !c.Identifier(kea.TypeDUID).IsZero() && c.Identifier(kea.TypeClientID).IsZero() &&
-		slices.Contains(r.Identifiers, kea.TypeClientID.String()) {
-		count++ // The DUID arrives in a client-id, even if the caller does not know that client-id.
+	if r.hasImpliedClientID() && slices.Contains(r.Identifiers, kea.TypeClientID.String()) {
+		count++
 	}
 	if len(r.Subnets) > count {
 		// Kea then reads all hosts of each identifier, and later ones replace earlier ones.
@@ -124,6 +127,15 @@ func (r *request) findInSubnets() {
 			r.found[sub.ID] = h
 		}
 	}
+}
+
+// hasImpliedClientID reports whether the client sends a client-id that the caller does not know. In DHCPv4,
+// a DUID always arrives in a client-id.
+func (r *request) hasImpliedClientID() bool {
+	if r.Family != kea.DHCPv4 {
+		return false
+	}
+	return !r.client.Identifier(kea.TypeDUID).IsZero() && r.client.Identifier(kea.TypeClientID).IsZero()
 }
 
 // classesOfHosts returns KNOWN or UNKNOWN, and the classes of the hosts that Kea is sure to use before
@@ -138,7 +150,8 @@ func (r *request) classesOfHosts() []string {
 		classes = append(classes, global.ClientClasses...)
 	}
 	globalHasClasses := global != nil && !r.Globals.EarlyLookup && len(global.ClientClasses) > 0
-	if h := r.hostIn(r.Subnets[0]); h != nil && (len(r.Subnets) == 1 && !r.Shared || globalHasClasses) {
+	subnetIsFinal := len(r.Subnets) == 1 && !r.Shared
+	if h := r.hostIn(r.Subnets[0]); h != nil && (subnetIsFinal || globalHasClasses) {
 		classes = append(classes, h.ClientClasses...)
 	}
 	return classes

@@ -73,12 +73,15 @@ func (s Site) Selections() []Site {
 	for _, sub := range s.Subnets[1:] {
 		modes := [2]bool{sub.Global, sub.InSubnet}
 		hasHost := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool { return h.SubnetID == sub.ID })
-		if hasHost || !seen[modes] {
-			seen[modes] = seen[modes] || !hasHost
-			other := s
-			other.Subnets = s.ring(sub.ID)
-			out = append(out, other)
+		if !hasHost {
+			if seen[modes] {
+				continue
+			}
+			seen[modes] = true
 		}
+		other := s
+		other.Subnets = s.ring(sub.ID)
+		out = append(out, other)
 	}
 	return out
 }
@@ -91,7 +94,9 @@ func (s Site) With(host kea.Reservation) Site {
 
 // Without returns the site after a host has been deleted.
 func (s Site) Without(subnetID uint32, id kea.Identifier) Site {
-	s.Hosts = slices.DeleteFunc(slices.Clone(s.Hosts), func(h kea.Reservation) bool { return h.SubnetID == subnetID && h.Identifier == id })
+	s.Hosts = slices.DeleteFunc(slices.Clone(s.Hosts), func(h kea.Reservation) bool {
+		return h.SubnetID == subnetID && h.Identifier == id
+	})
 	return s
 }
 
@@ -129,11 +134,22 @@ func rotated[T any](list []T, first int) []T {
 
 // Honors reports whether Kea uses the subnet's reservations of an address.
 func (sub Subnet) Honors(a netip.Addr) bool {
-	return sub.InSubnet && (!sub.OutOfPool || !slices.ContainsFunc(sub.Pools, func(p kea.PoolOutline) bool { return p.Range.Contains(a) }))
+	if !sub.InSubnet {
+		return false
+	}
+	if !sub.OutOfPool {
+		return true
+	}
+	inPool := slices.ContainsFunc(sub.Pools, func(p kea.PoolOutline) bool { return p.Range.Contains(a) })
+	return !inPool
 }
 
 // SkipsSubnetHosts reports whether the selected subnet makes Kea disregard the reservations of all subnets
 // of the shared network. Without the early lookup, kea-dhcp6 disregards them only for existing leases.
 func (s Site) SkipsSubnetHosts() bool {
-	return !s.Subnets[0].InSubnet && (s.Globals.EarlyLookup || !s.Subnets[0].Global)
+	selected := s.Subnets[0]
+	if selected.InSubnet {
+		return false
+	}
+	return s.Globals.EarlyLookup || !selected.Global
 }

@@ -35,7 +35,11 @@ func TestAgreesWithKea(t *testing.T) {
 						p, verdicts := selection.Explain(site, selection.Client{Identifiers: m.Identifiers, IAID: m.IAID})
 						got := s.Ask(m)
 						for _, v := range verdicts {
-							if !v.Used && (v.Reason == "" || len(p) == 1 && v.Host.Hostname != "" && v.Host.Hostname == got.Hostname) {
+							if v.Used {
+								continue
+							}
+							keaUsedHost := len(p) == 1 && v.Host.Hostname != "" && v.Host.Hostname == got.Hostname
+							if v.Reason == "" || keaUsedHost {
 								t.Fatalf("machine %d got %s, but the verdict is %+v\n%s", i, got, v, s.Site)
 							}
 						}
@@ -47,7 +51,9 @@ func TestAgreesWithKea(t *testing.T) {
 								i, got, describe(p), s.Site, selectiontest.DescribeLeases(site.Leases))
 						}
 						exchanges++
-						ambiguous += min(len(p)-1, 1)
+						if len(p) > 1 {
+							ambiguous++
+						}
 					}
 				}
 				compare()
@@ -67,12 +73,18 @@ func TestAgreesWithKea(t *testing.T) {
 func allows(site selection.Site, leases []kea.Lease, p selection.Prediction, got selectiontest.Answer) bool {
 	site.Leases = leases
 	if !got.Address.IsValid() {
+		if !p.Served() {
+			return true
+		}
+		// Predict does not know whether the pools are full.
 		fromPools := slices.ContainsFunc(p, func(o selection.Outcome) bool { return len(o.Pools) > 0 })
-		return !p.Served() || fromPools && !slices.ContainsFunc(p, func(o selection.Outcome) bool { return hasFreeAddress(site, o) })
+		return fromPools && !slices.ContainsFunc(p, func(o selection.Outcome) bool { return hasFreeAddress(site, o) })
 	}
 	return slices.ContainsFunc(p, func(o selection.Outcome) bool {
 		inPool := slices.ContainsFunc(o.Pools, func(p kea.Pool) bool { return p.Contains(got.Address) })
-		return (o.Address == got.Address || inPool && !leased(site, got.Address)) && settingsOf(o) == got.Settings
+		isFreePoolAddress := inPool && !leased(site, got.Address)
+		addressMatches := o.Address == got.Address || isFreePoolAddress
+		return addressMatches && settingsOf(o) == got.Settings
 	})
 }
 

@@ -102,13 +102,18 @@ func (g generator) inheritable(p int) map[string]any {
 
 func (g generator) addSubnets() {
 	count := 1 + g.Uint32N(3)
-	if g.Percent(10) || count > 1 && g.Percent(70) {
+	shared := g.Percent(10)
+	if !shared && count > 1 {
+		shared = g.Percent(70)
+	}
+	if shared {
 		g.Network = g.inheritable(15)
 	}
 	for id := range count {
 		sub := newSubnet(g.Family, id+1)
 		sub.Settings = g.inheritable(20)
-		for _, first := range []byte{10, 20}[:Pick(g.Dice, 0, 1, 1, 1, 1, 1, 2, 2)] {
+		poolCount := Pick(g.Dice, 0, 1, 1, 1, 1, 1, 2, 2)
+		for _, first := range []byte{10, 20}[:poolCount] {
 			sub.Pools = append(sub.Pools, Pool{
 				Range:   kea.Pool{First: sub.Address(first), Last: sub.Address(first + 2)},
 				Classes: Pick(g.Dice, nil, nil, nil, nil, []string{"KNOWN"}, []string{"UNKNOWN"}, []string{hostClass}),
@@ -141,7 +146,8 @@ func (g generator) machine(n, link uint32) Machine {
 	if g.Family == kea.DHCPv6 {
 		m.Identifiers = []kea.Identifier{duid}
 		// Kea prefers option 79 to the MAC in a link-layer DUID.
-		m.Option79 = g.Percent(50) || g.Simple && duid.EmbeddedMAC().IsZero()
+		needsOption79 := g.Simple && duid.EmbeddedMAC().IsZero() // A simple site reserves only by MAC.
+		m.Option79 = g.Percent(50) || needsOption79
 		if m.Option79 {
 			m.Identifiers = append(m.Identifiers, m.MAC)
 		} else if embedded := duid.EmbeddedMAC(); !embedded.IsZero() {
@@ -203,7 +209,8 @@ func (g generator) addHost(subnetID uint32, id kea.Identifier, sub Subnet) {
 		OptionData: []kea.OptionData{{Code: hostOption[g.Family], Data: name}},
 	}
 	a := g.address(sub)
-	if g.Percent(65) && !slices.ContainsFunc(g.Hosts, func(h kea.Reservation) bool { return h.SubnetID == subnetID && h.HasAddress(a) }) {
+	isTaken := slices.ContainsFunc(g.Hosts, func(h kea.Reservation) bool { return h.SubnetID == subnetID && h.HasAddress(a) })
+	if g.Percent(65) && !isTaken {
 		h.IPAddress = a
 	}
 	if !g.Simple && g.Percent(30) {

@@ -31,13 +31,19 @@ var (
 // timeout is reached only if Kea has crashed or hangs.
 const timeout = 10 * time.Second
 
-// Codes of options. The options by family are time zones, which accept any text.
+// hostOption and spareOption contain the codes of the time zone options of each family, which accept any text.
 var (
 	hostOption  = [...]uint16{kea.DHCPv4: 101, kea.DHCPv6: 42}
 	spareOption = [...]uint16{kea.DHCPv4: 100, kea.DHCPv6: 41}
 )
 
-const optionHostname, optionRequestList, optionClientID, optionRelayAgent, optionBootFileURL = 12, 55, 61, 82, 59
+const (
+	optionHostname    = 12
+	optionRequestList = 55
+	optionClientID    = 61
+	optionRelayAgent  = 82
+	optionBootFileURL = 59
+)
 
 // SpareOption returns an option that no generated host has. Answer.Spare contains its data.
 func SpareOption(f kea.Family, data string) kea.OptionData {
@@ -200,7 +206,8 @@ func (s *Server) Boot() {
 		}
 	}
 	for _, l := range s.Leases() {
-		if l.Active(time.Now()) && slices.ContainsFunc(s.Machines, func(m Machine) bool { return m.State == Stopped && m.OwnsLease(l) }) {
+		isStoppedOwner := func(m Machine) bool { return m.State == Stopped && m.OwnsLease(l) }
+		if l.Active(time.Now()) && slices.ContainsFunc(s.Machines, isStoppedOwner) {
 			l.CLTT = l.CLTT.Add(-l.ValidLifetime - time.Minute)
 			s.writeLease("lease4-update", l)
 		}
@@ -248,7 +255,8 @@ func (s *Server) Ask(m Machine) Answer {
 	if s.Family == kea.DHCPv6 {
 		return s.solicit(m)
 	}
-	host, spare := byte(hostOption[kea.DHCPv4]), byte(spareOption[kea.DHCPv4]) //nolint:gosec // DHCPv4 codes are bytes.
+	host := byte(hostOption[kea.DHCPv4])   //nolint:gosec // DHCPv4 codes are bytes.
+	spare := byte(spareOption[kea.DHCPv4]) //nolint:gosec // DHCPv4 codes are bytes.
 	requested := testenv.DHCPOption{Code: optionRequestList, Data: []byte{optionHostname, host, spare}}
 	offer, err := s.relay.Discover(m.MAC.Value, s.Subnet(m.Link).Address(1), timeout, append(m.options(), requested)...)
 	if errors.Is(err, testenv.ErrIgnored) {
@@ -266,7 +274,8 @@ func (s *Server) solicit(m Machine) Answer {
 	// Kea returns a reserved hostname only to a client that sends a name.
 	const name = "client"
 	fqdn := &dhcpv6.OptionGeneric{OptionCode: dhcpv6.OptionFQDN, OptionData: append([]byte{0, byte(len(name))}, name...)}
-	advertise, err := s.relay6.Solicit(m.device(), s.Subnet(m.Link).Address(1), timeout, &dhcpv6.OptIAPD{}, fqdn, dhcpv6.OptRequestedOption(optionBootFileURL, host, spare))
+	requested := dhcpv6.OptRequestedOption(optionBootFileURL, host, spare)
+	advertise, err := s.relay6.Solicit(m.device(), s.Subnet(m.Link).Address(1), timeout, &dhcpv6.OptIAPD{}, fqdn, requested)
 	s.Must(err)
 	ia := advertise.Options.OneIANA()
 	if ia == nil || ia.Options.OneAddress() == nil {

@@ -92,7 +92,8 @@ func (m Machine) OwnsLease(l kea.Lease) bool {
 	if l.IPAddress.Is6() {
 		return l.BelongsTo(m.Identifier(kea.TypeDUID)) && l.IAID == m.IAID
 	}
-	return l.BelongsTo(m.MAC) && (l.ClientID == "" || l.BelongsTo(m.Identifier(kea.TypeClientID)))
+	hasOtherClientID := l.ClientID != "" && !l.BelongsTo(m.Identifier(kea.TypeClientID))
+	return l.BelongsTo(m.MAC) && !hasOtherClientID
 }
 
 // Subnet returns the subnet with an ID.
@@ -134,7 +135,8 @@ func (s *Site) configuration() map[string]any {
 		subnets = append(subnets, s.subnetConfiguration(sub))
 	}
 	if s.Network != nil {
-		subnets, networks = nil, []any{merged(s.Network, map[string]any{"name": "shared", key: subnets})}
+		networks = []any{merged(s.Network, map[string]any{"name": "shared", key: subnets})}
+		subnets = nil
 	}
 	return merged(s.Settings, map[string]any{
 		key:               append(subnets, s.subnetConfiguration(controlSubnet(s.Family))),
@@ -159,7 +161,7 @@ func (s *Site) reservations(subnetID uint32) []any {
 	for _, h := range s.Hosts {
 		if h.SubnetID == subnetID {
 			var members map[string]any
-			_ = json.Unmarshal([]byte(toJSON(h)), &members) // Kea rejects the null of a failure.
+			_ = json.Unmarshal([]byte(toJSON(h)), &members) // After an error, members is null, which Kea rejects.
 			delete(members, "subnet-id")
 			out = append(out, members)
 		}

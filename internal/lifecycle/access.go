@@ -94,8 +94,9 @@ func (n *Namespaces) fill(ctx context.Context) error {
 	_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
 		AddFunc: n.announce,
 		UpdateFunc: func(before, now any) {
-			b, ok := before.(client.Object)
-			if a, isObject := now.(client.Object); ok && isObject && !maps.Equal(a.GetLabels(), b.GetLabels()) {
+			oldNamespace, oldOK := before.(client.Object)
+			newNamespace, newOK := now.(client.Object)
+			if oldOK && newOK && !maps.Equal(newNamespace.GetLabels(), oldNamespace.GetLabels()) {
 				n.announce(now)
 			}
 		},
@@ -156,11 +157,11 @@ func (c *kindController) grantOf(ctx context.Context, pc resource.ProviderConfig
 	if len(access) == 0 {
 		return ownership.Grant{FormerClusters: formerClusters(pc)}, nil
 	}
-	has, err := c.labels(ctx, namespace)
+	labels, err := c.labels(ctx, namespace)
 	if err != nil {
 		return ownership.Grant{}, err
 	}
-	g := connection.GrantOf(access, has, c.kind.Info().Allows)
+	g := connection.GrantOf(access, labels, c.kind.Info().Allows)
 	g.FormerClusters = formerClusters(pc)
 	return g, nil
 }
@@ -201,8 +202,9 @@ func (c *kindController) namespaceChanged(namespace string) {
 // spec.formerClusterUIDs changes.
 func enqueueOnAccess(en *enqueuer) handler.EventHandler {
 	return handler.Funcs{UpdateFunc: func(_ context.Context, e event.UpdateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-		changed := !equality.Semantic.DeepEqual(accessOf(e.ObjectOld), accessOf(e.ObjectNew)) || !slices.Equal(formerClusters(e.ObjectOld), formerClusters(e.ObjectNew))
-		if changed {
+		accessChanged := !equality.Semantic.DeepEqual(accessOf(e.ObjectOld), accessOf(e.ObjectNew))
+		formerClustersChanged := !slices.Equal(formerClusters(e.ObjectOld), formerClusters(e.ObjectNew))
+		if accessChanged || formerClustersChanged {
 			en.notify(connection.Ref{
 				Kind: v1alpha1.ClusterProviderConfigKind,
 				Name: e.ObjectNew.GetName(),

@@ -90,5 +90,6 @@ func removeCondition(r Resource, t xpv2.ConditionType) {
 // setUnobserved reports in Ready why a resource could not be observed for the first time.
 func setUnobserved(r, stored Resource, err error) {
 	r.SetConditions(stored.GetCondition(xpv2.TypeReady)) // An unchanged condition keeps its transition time.
-	SetConditions(r, Unavailable(string(cmp.Or(connection.ReasonOf(err), xpv2.ReasonReconcileError)), err.Error()))
+	reason := cmp.Or(connection.ReasonOf(err), xpv2.ReasonReconcileError)
+	SetConditions(r, Unavailable(string(reason), err.Error()))
 }

@@ -52,8 +52,8 @@ func (en *enqueuer) notify(ref connection.Ref, c mirror.Changes) {
 	if c.Empty() {
 		return
 	}
-	_, subnets := c.Topics[mirror.AnySubnet]
-	key := batchKey{ref: ref, many: c.Everything || subnets || len(c.Topics) > few}
+	_, subnetsChanged := c.Topics[mirror.AnySubnet]
+	key := batchKey{ref: ref, many: c.Everything || subnetsChanged || len(c.Topics) > few}
 	en.mu.Lock()
 	defer en.mu.Unlock()
 	p := en.pending[key]
@@ -110,8 +110,12 @@ func (en *enqueuer) concerned(ref connection.Ref, c mirror.Changes) []reconcile.
 	reqs := map[reconcile.Request]struct{}{}
 	add := func(all []Resource, cause string) {
 		for _, r := range all {
+			if connection.RefOf(r) != ref {
+				continue
+			}
 			req := reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}
-			if connection.RefOf(r) == ref && (cause == "" || en.kind+" "+req.String() != cause) {
+			causedChange := cause != "" && cause == en.kind+" "+req.String()
+			if !causedChange {
 				reqs[req] = struct{}{}
 			}
 		}

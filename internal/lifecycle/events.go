@@ -38,7 +38,8 @@ func Adopted(r Resource, object ObjectType, changes ...kea.Difference) event.Eve
 		if strings.HasSuffix(d.Field, "user-context") {
 			continue // Merging pools combines their user-contexts, which may contain secrets.
 		}
-		if text := fmt.Sprintf("%s %s (now %s)", d.Field, d.Observed, cmp.Or(d.Want, "removed")); d.Observed != "" && !slices.Contains(replaced, text) {
+		text := fmt.Sprintf("%s %s (now %s)", d.Field, d.Observed, cmp.Or(d.Want, "removed"))
+		if d.Observed != "" && !slices.Contains(replaced, text) {
 			replaced = append(replaced, text)
 		}
 	}

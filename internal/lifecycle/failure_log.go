@@ -46,7 +46,8 @@ func failureOf(r Resource) failure {
 		return failure{synced.Reason, synced.Message}
 	}
 	ready := r.GetCondition(xpv2.TypeReady)
-	if ready.Status != corev1.ConditionFalse || ready.Reason == xpv2.ReasonCreating || ready.Reason == v1alpha1.ReasonAwaitingLease {
+	isNormalWait := ready.Reason == xpv2.ReasonCreating || ready.Reason == v1alpha1.ReasonAwaitingLease
+	if ready.Status != corev1.ConditionFalse || isNormalWait {
 		return failure{}
 	}
 	return failure{ready.Reason, ready.Message}

@@ -47,7 +47,8 @@ func (h HandOver) Run(ctx context.Context) (abandoned bool, _ error) {
 	if err == nil {
 		err = h.awaitFinalizer()
 	}
-	return err != nil && len(Abandoned(h.Rivals.Self)) > 0, err
+	abandoned = err != nil && len(Abandoned(h.Rivals.Self)) > 0
+	return abandoned, err
 }
 
 // awaitFinalizer returns an error while the resource must wait for its successor to get the provider's

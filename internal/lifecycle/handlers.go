@@ -58,10 +58,19 @@ var enqueues = resource.DesiredStateChanged()
 // concerns accepts updates that affect the resource itself, or other resources that wait for it.
 func (h *eventHandler) concerns() predicate.Predicate {
 	return predicate.Or(enqueues, predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, ok := e.ObjectOld.(Resource)
-		now, isNow := e.ObjectNew.(Resource)
-		return ok && isNow && (yields(h.kind, before, now) || len(released(h.kind, before, now)) > 0)
+		before, now, ok := versionsOf(e)
+		if !ok {
+			return false
+		}
+		return yields(h.kind, before, now) || len(released(h.kind, before, now)) > 0
 	}})
+}
+
+// versionsOf returns a resource before and after an update, or false if the event concerns another type of object.
+func versionsOf(e event.UpdateEvent) (before, now Resource, ok bool) {
+	before, oldOK := e.ObjectOld.(Resource)
+	now, newOK := e.ObjectNew.(Resource)
+	return before, now, oldOK && newOK
 }
 
 // Create implements handler.EventHandler.
@@ -93,8 +102,7 @@ func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqu
 
 // Update implements handler.EventHandler.
 func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-	before, ok := e.ObjectOld.(Resource)
-	if now, isNow := e.ObjectNew.(Resource); ok && isNow {
+	if before, now, ok := versionsOf(e); ok {
 		if connection.RefOf(before) != connection.RefOf(now) {
 			h.forget(before)
 		}
@@ -139,8 +147,10 @@ func (h *eventHandler) enqueueSharing(r Resource, topics ...mirror.Topic) {
 // resource that was never allowed to use its subnet, but may remember something for another resource
 // with the same external key.
 func (h *eventHandler) forget(r Resource) {
-	past := h.kind.Past(r)
-	if set, ok := h.sets.Running(connection.RefOf(r)); ok && (past.Existed || !past.Denied) {
+	if h.kind.Past(r).neverAllowed() {
+		return
+	}
+	if set, ok := h.sets.Running(connection.RefOf(r)); ok {
 		h.kind.Forget(r, set)
 	}
 }

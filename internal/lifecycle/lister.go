@@ -126,8 +126,10 @@ func (l *Lister) ControlledBy(namespace string, uid types.UID) []Resource {
 
 // Older reports whether a was created before b. The namespace and the name break a tie.
 func Older(a, b client.Object) bool {
-	if at, bt := a.GetCreationTimestamp(), b.GetCreationTimestamp(); !at.Equal(&bt) {
-		return at.Before(&bt)
+	createdA := a.GetCreationTimestamp()
+	createdB := b.GetCreationTimestamp()
+	if !createdA.Equal(&createdB) {
+		return createdA.Before(&createdB)
 	}
 	return client.ObjectKeyFromObject(a).String() < client.ObjectKeyFromObject(b).String()
 }

@@ -133,15 +133,18 @@ func countConditions(kind *Info, all []Resource) map[connection.ResourceConditio
 	out := map[connection.ResourceCondition]int{}
 	for _, r := range all {
 		for _, t := range types {
-			if c := r.GetCondition(t); t != v1alpha1.TypeWarning || c.Status == corev1.ConditionTrue {
-				out[connection.ResourceCondition{
-					Kind:   kind.Name,
-					Config: connection.RefOf(r),
-					Type:   t,
-					Status: c.Status,
-					Reason: c.Reason,
-				}]++
+			c := r.GetCondition(t)
+			if t == v1alpha1.TypeWarning && c.Status != corev1.ConditionTrue {
+				continue
 			}
+			key := connection.ResourceCondition{
+				Kind:   kind.Name,
+				Config: connection.RefOf(r),
+				Type:   t,
+				Status: c.Status,
+				Reason: c.Reason,
+			}
+			out[key]++
 		}
 	}
 	return out

@@ -30,6 +30,9 @@ type Past struct {
 // IsNew reports whether the resource is not known to have observed or written an object.
 func (p Past) IsNew() bool { return !p.Existed && !p.WriteStarted }
 
+// neverAllowed reports whether spec.access has kept the resource from having an object in Kea.
+func (p Past) neverAllowed() bool { return p.Denied && !p.Existed }
+
 // wasPaused reports whether crossplane-runtime skipped the last reconcile because the resource was paused.
 func wasPaused(r Resource) bool {
 	return r.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused
@@ -38,8 +41,11 @@ func wasPaused(r Resource) bool {
 // isUnobserved reports whether Ready is missing, or only explains why Kea could not be read. Every observation
 // sets Replicated.
 func isUnobserved(r resource.Conditioned) bool {
+	if r.GetCondition(v1alpha1.TypeReplicated).Reason != "" {
+		return false
+	}
 	reason := r.GetCondition(xpv2.TypeReady).Reason
-	return r.GetCondition(v1alpha1.TypeReplicated).Reason == "" && (reason == "" || reason == xpv2.ReasonReconcileError || connection.IsReason(reason))
+	return reason == "" || reason == xpv2.ReasonReconcileError || connection.IsReason(reason)
 }
 
 // ObservedReady returns the Ready condition, or the zero value if the resource was never observed.

@@ -69,7 +69,8 @@ func (c *patchingClient) Status() client.SubResourceWriter {
 func (c *patchingClient) save(ctx context.Context, mg Resource) error {
 	state := stateFrom(ctx)
 	stored := state.stored
-	if slices.Equal(mg.GetFinalizers(), stored.GetFinalizers()) && maps.Equal(mg.GetAnnotations(), stored.GetAnnotations()) && sameSpec(mg, stored) {
+	sameMetadata := slices.Equal(mg.GetFinalizers(), stored.GetFinalizers()) && maps.Equal(mg.GetAnnotations(), stored.GetAnnotations())
+	if sameMetadata && sameSpec(mg, stored) {
 		return nil
 	}
 	patch, err := mergePatch(stored, mg)
@@ -117,7 +118,8 @@ func mergePatch(before, now Resource) (client.Patch, error) {
 	}
 	metadata["resourceVersion"] = before.GetResourceVersion()
 	fields["metadata"] = metadata
-	if raw, err = json.Marshal(fields); err != nil {
+	raw, err = json.Marshal(fields)
+	if err != nil {
 		return nil, fmt.Errorf("cannot write a patch: %w", err)
 	}
 	return client.RawPatch(types.MergePatchType, raw), nil

@@ -85,7 +85,8 @@ var resolvers sync.Map
 
 func policyOf(r Resource, enabled bool) managed.ManagementPoliciesChecker {
 	// Without order and duplicates, the CRD allows only a few keys.
-	key := fmt.Sprint(enabled, slices.Compact(slices.Sorted(slices.Values(r.GetManagementPolicies()))))
+	sorted := slices.Sorted(slices.Values(r.GetManagementPolicies()))
+	key := fmt.Sprint(enabled, slices.Compact(sorted))
 	policy, cached := resolvers.Load(key)
 	if !cached {
 		policy, _ = resolvers.LoadOrStore(key, managed.NewManagementPoliciesResolver(enabled, r.GetManagementPolicies()))

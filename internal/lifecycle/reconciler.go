@@ -68,12 +68,13 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 	if o.ChangeLogger != nil {
 		options = append(options, managed.WithChangeLogger(o.ChangeLogger))
 	}
+	kind := resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name))
 	return &scheduler{
 		kindController: c,
 		written:        patching.written,
 		poll:           o.Poll,
 		failures:       newFailureLog(o.Logger, c.kind.Info().Name),
-		reconciler:     managed.NewReconciler(clientManager{client: patching}, resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name)), options...),
+		reconciler:     managed.NewReconciler(clientManager{client: patching}, kind, options...),
 	}
 }
 

@@ -53,25 +53,40 @@ func withJitter(_ resource.Managed, interval time.Duration) time.Duration {
 // while only some servers are unavailable. All other errors are retried with backoff.
 func (s *scheduler) retry(r Resource, err error) reconcile.Result {
 	ref := connection.RefOf(r)
-	key := s.kind.ExternalKey(r)
-	some := true
-	all := true
-	if set, ok := s.sets.Running(ref); ok {
-		if key == "" {
-			return withBackoff()
-		}
-		some, all = set.TrackUnavailable(key)
-		some = some || !meta.WasDeleted(r) && s.sets.CheckNew(ref, key) != nil
+	set, running := s.sets.Running(ref)
+	if !running {
+		return s.atNextPoll(r)
 	}
-	if _, waits := errors.AsType[*WaitError](err); all || waits && some {
-		return reconcile.Result{RequeueAfter: withJitter(r, s.poll)}
+	key := s.kind.ExternalKey(r)
+	if key == "" {
+		return withBackoff()
+	}
+	someUnavailable, allUnavailable := set.TrackUnavailable(key)
+	// If CheckNew returns an error, it also arranges for the resource to be enqueued when the error changes.
+	willBeEnqueued := someUnavailable
+	if !someUnavailable && !meta.WasDeleted(r) {
+		willBeEnqueued = s.sets.CheckNew(ref, key) != nil
+	}
+	if allUnavailable {
+		return s.atNextPoll(r)
+	}
+	if _, waits := errors.AsType[*WaitError](err); waits && willBeEnqueued {
+		return s.atNextPoll(r)
 	}
 	return withBackoff()
 }
 
+// atNextPoll requeues a resource after the poll interval. An event can enqueue the resource earlier.
+func (s *scheduler) atNextPoll(r Resource) reconcile.Result {
+	return reconcile.Result{RequeueAfter: withJitter(r, s.poll)}
+}
+
 // untilComposerRuns returns how long to postpone a deletion, whose effect depends on whether the machine remains.
 func (c *kindController) untilComposerRuns(r Resource) time.Duration {
-	if meta.WasDeleted(r) && c.composer != nil && time.Since(c.started) < SyncLimit && c.composer.Starting() {
+	if !meta.WasDeleted(r) || c.composer == nil {
+		return 0
+	}
+	if time.Since(c.started) < SyncLimit && c.composer.Starting() {
 		return time.Second
 	}
 	return 0
@@ -86,10 +101,12 @@ func (c *kindController) untilTried(ctx context.Context, r Resource) time.Durati
 		}
 		return 0
 	}
-	switch _, err := configOf(ctx, c.reader, connection.RefOf(r)); {
+	_, err := configOf(ctx, c.reader, connection.RefOf(r))
+	justCreated := time.Since(r.GetCreationTimestamp().Time).Abs() <= readWait
+	switch {
 	case err == nil && !c.sets.Reconciled(connection.RefOf(r)):
 		return time.Until(c.started.Add(startWait))
-	case isConfigMissing(err) && time.Since(r.GetCreationTimestamp().Time).Abs() <= readWait && !meta.WasDeleted(r):
+	case isConfigMissing(err) && justCreated && !meta.WasDeleted(r):
 		// The resource and its provider configuration may have been created together, and their caches
 		// are updated independently.
 		return configPoll

@@ -42,12 +42,17 @@ func Allows(r resource.Manageable, a xpv2.ManagementAction) bool {
 // isPaused reports whether a resource is paused. An empty list of management policies pauses a
 // resource only if management policies are enabled, which the Synced condition then shows.
 func isPaused(r Resource) bool {
-	return meta.IsPaused(r) || len(r.GetManagementPolicies()) == 0 && wasPaused(r)
+	if meta.IsPaused(r) {
+		return true
+	}
+	return len(r.GetManagementPolicies()) == 0 && wasPaused(r)
 }
 
 // ObserveOnly reports whether the management policies of a resource allow no change in Kea.
 func ObserveOnly(r resource.Manageable) bool {
-	return !Allows(r, xpv2.ManagementActionCreate) && !Allows(r, xpv2.ManagementActionUpdate) && !Allows(r, xpv2.ManagementActionDelete)
+	return !Allows(r, xpv2.ManagementActionCreate) &&
+		!Allows(r, xpv2.ManagementActionUpdate) &&
+		!Allows(r, xpv2.ManagementActionDelete)
 }
 
 // Adopts reports whether a resource asks to take over an object that belongs to another resource.

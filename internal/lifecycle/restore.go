@@ -108,11 +108,12 @@ func (c *kindController) postpones(mg Resource) bool {
 		return false
 	}
 	ready := mg.GetCondition(xpv2.TypeReady)
+	readyAndUnchanged := ready.Status == corev1.ConditionTrue && ready.ObservedGeneration == mg.GetGeneration()
 	ref := connection.RefOf(mg)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	pending, running := r.pending[ref]
-	if !running || ready.Status != corev1.ConditionTrue || ready.ObservedGeneration != mg.GetGeneration() || !r.mayRestore(mg) {
+	if !running || !readyAndUnchanged || !r.mayRestore(mg) {
 		return false
 	}
 	pending.Merge(mirror.TopicsChanged(r.kind.ExternalKey(mg)))
@@ -123,7 +124,10 @@ func (c *kindController) postpones(mg Resource) bool {
 // YieldToRestore blocks while the kind restores more than 250 objects per second, so that the caller's start-up
 // does not compete for the CPU. A slow server leaves the CPU free, so the caller waits only for one measurement.
 func (c *Controller) YieldToRestore(ctx context.Context) {
-	const busyRate, perResource = 250, 300 * time.Microsecond // A restore of more resources takes longer to reach its rate.
+	const (
+		busyRate    = 250
+		perResource = 300 * time.Microsecond // A restore of more resources takes longer to reach its rate.
+	)
 	period := time.Duration(len(c.Lister.All())) * perResource
 	var r *restorer
 	finished := func(context.Context) (bool, error) {
@@ -133,7 +137,11 @@ func (c *Controller) YieldToRestore(ctx context.Context) {
 		return r != nil && r.isIdle(), nil
 	}
 	for wait.PollUntilContextTimeout(ctx, triedPoll, period, true, finished) != nil {
-		if r == nil || float64(r.written.Swap(0)) <= busyRate*period.Seconds() {
+		if r == nil {
+			return
+		}
+		writesInPeriod := r.written.Swap(0)
+		if float64(writesInPeriod) <= busyRate*period.Seconds() {
 			return
 		}
 	}
@@ -161,9 +169,12 @@ func (r *restorer) take(ref connection.Ref) mirror.Changes {
 // may admit commands.
 func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
 	set, running := r.sets.Running(ref)
+	if !running {
+		return
+	}
 	// Like a reconcile, a restore waits for the first snapshots, because any server may object.
 	tried := func(context.Context) (bool, error) { return set.UntilTried() == 0, nil }
-	if !running || wait.PollUntilContextCancel(ctx, triedPoll, true, tried) != nil {
+	if err := wait.PollUntilContextCancel(ctx, triedPoll, true, tried); err != nil {
 		return
 	}
 	all := r.lister.Of(ref)
@@ -196,10 +207,11 @@ func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
 		return
 	}
 	sent, err := k.Restore(ctx, r.env, mg)
-	if sent {
-		r.written.Add(1)
+	if !sent {
+		return
 	}
-	if !sent || r.changeLogger == nil {
+	r.written.Add(1)
+	if r.changeLogger == nil {
 		return
 	}
 	mg.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(r.kind.Info().Name)) // The cache omits it.
@@ -211,7 +223,15 @@ func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
 // mayRestore reports whether the managed reconciler would call the external client of a cached resource
 // with the right to create and update, and without writing the resource first.
 func (r *restorer) mayRestore(mg Resource) bool {
+	if meta.WasDeleted(mg) || meta.IsPaused(mg) {
+		return false
+	}
+	if !meta.FinalizerExists(mg, managed.FinalizerName) {
+		return false // The reconciler would save the finalizer first.
+	}
 	policy := policyOf(mg, r.policiesEnabled)
-	return !meta.WasDeleted(mg) && !meta.IsPaused(mg) && meta.FinalizerExists(mg, managed.FinalizerName) &&
-		!policy.IsPaused() && policy.Validate() == nil && policy.ShouldCreate() && policy.ShouldUpdate()
+	if policy.IsPaused() || policy.Validate() != nil {
+		return false
+	}
+	return policy.ShouldCreate() && policy.ShouldUpdate()
 }

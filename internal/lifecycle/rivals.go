@@ -83,13 +83,23 @@ func (r Rivals) successors(scope Scope) []Resource {
 	if scope.Servers == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(r.All), func(other Resource) bool {
-		if !r.mayInherit(other) || !mayWrite(other) || !Allows(other, xpv2.ManagementActionUpdate) || r.Kind.Past(other).Denied {
-			return true
-		}
-		set, running := r.Sets.Running(connection.RefOf(other))
-		return !running || !set.Covers(scope.Servers) || !r.SameObject(other) || !scope.Admits(other)
-	})
+	return slices.DeleteFunc(slices.Clone(r.All), func(other Resource) bool { return !r.isSuccessor(other, scope) })
+}
+
+// isSuccessor reports whether a rival inherits Self's object when Self is deleted.
+func (r Rivals) isSuccessor(other Resource, scope Scope) bool {
+	if !r.mayInherit(other) {
+		return false
+	}
+	mayUpdate := mayWrite(other) && Allows(other, xpv2.ManagementActionUpdate)
+	if !mayUpdate || r.Kind.Past(other).Denied {
+		return false
+	}
+	set, running := r.Sets.Running(connection.RefOf(other))
+	if !running || !set.Covers(scope.Servers) {
+		return false
+	}
+	return r.SameObject(other) && scope.Admits(other)
 }
 
 // mayInherit reports whether a rival's namespace lets it inherit Self's object.
@@ -106,8 +116,11 @@ func (r Rivals) mayInherit(other Resource) bool {
 func (r Rivals) ManagedByAnother() bool {
 	sharing := r.Sets.Sharing(connection.RefOf(r.Self))
 	return slices.ContainsFunc(r.All, func(other Resource) bool {
-		manages := !meta.WasDeleted(other) && !ObserveOnly(other) && other.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
-		return manages && Name(other) != Name(r.Self) && slices.Contains(sharing, connection.RefOf(other)) && r.SameObject(other)
+		manages := !meta.WasDeleted(other) && !ObserveOnly(other) && isReady(other)
+		if !manages || Name(other) == Name(r.Self) {
+			return false
+		}
+		return slices.Contains(sharing, connection.RefOf(other)) && r.SameObject(other)
 	})
 }
 
@@ -115,8 +128,12 @@ func (r Rivals) ManagedByAnother() bool {
 // as "namespace/name". That resource must be in the same namespace, and must be deleted, be in
 // deletion, or name another object now.
 func (r Rivals) InheritsFrom(owner string) bool {
-	return owner != Name(r.Self) && strings.HasPrefix(owner, r.Self.GetNamespace()+"/") &&
-		!slices.ContainsFunc(r.All, func(other Resource) bool { return Name(other) == owner && !meta.WasDeleted(other) })
+	inSameNamespace := strings.HasPrefix(owner, r.Self.GetNamespace()+"/")
+	if owner == Name(r.Self) || !inSameNamespace {
+		return false
+	}
+	ownerRemains := slices.ContainsFunc(r.All, func(other Resource) bool { return Name(other) == owner && !meta.WasDeleted(other) })
+	return !ownerRemains
 }
 
 // precedence ranks a resource against younger resources that have the adopt annotation.
@@ -146,8 +163,11 @@ func precedenceOf(k ControllerKind, r Resource) precedence {
 
 // yields reports whether an update of a resource lets a younger rival take its object over.
 func yields(k ControllerKind, before, now Resource) bool {
+	if !Adopts(before) {
+		return false
+	}
 	moved := connection.RefOf(before) != connection.RefOf(now)
-	return Adopts(before) && (moved || precedenceOf(k, before) > precedenceOf(k, now))
+	return moved || precedenceOf(k, before) > precedenceOf(k, now)
 }
 
 // mayWrite reports whether a resource may change anything in Kea.

@@ -43,7 +43,9 @@ type scheduler struct {
 func (s *scheduler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	result, err := s.schedule(ctx, req)
 	if kerrors.IsConflict(err) {
-		result, err = withBackoff(), nil // The cache does not have the provider's last write yet.
+		// The cache does not have the provider's last write yet.
+		result = withBackoff()
+		err = nil
 	}
 	switch {
 	case err != nil || result.Requeue: //nolint:staticcheck // See withBackoff.
@@ -76,9 +78,10 @@ func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconc
 	if s.isFinalized(stored) {
 		return reconcile.Result{}, nil
 	}
-	if d := max(s.untilTried(ctx, stored), s.untilComposerRuns(stored)); d > 0 || s.postpones(stored) {
+	delay := max(s.untilTried(ctx, stored), s.untilComposerRuns(stored))
+	if delay > 0 || s.postpones(stored) {
 		s.limit.refund()
-		return reconcile.Result{RequeueAfter: d}, nil
+		return reconcile.Result{RequeueAfter: delay}, nil
 	}
 	return s.run(ctx, req, stored)
 }
@@ -100,7 +103,8 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 	state := &reconcileState{stored: stored}
 	result, err := s.runOnce(ctx, req, state)
 	succeeded := err == nil && result.RequeueAfter > 0
-	if succeeded && state.inSync && state.stored.GetResourceVersion() == stored.GetResourceVersion() {
+	wroteNothing := state.inSync && state.stored.GetResourceVersion() == stored.GetResourceVersion()
+	if succeeded && wroteNothing {
 		s.limit.refund()
 	}
 	if state.rerun {

@@ -71,7 +71,8 @@ func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, erro
 	pc, err := configOf(ctx, c.reader, ref)
 	if isConfigMissing(err) {
 		for _, kind := range []string{v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind} {
-			if _, otherErr := configOf(ctx, c.reader, connection.Ref{Kind: kind, Name: ref.Name}.In(r.GetNamespace())); otherErr == nil && kind != ref.Kind {
+			sameName := connection.Ref{Kind: kind, Name: ref.Name}.In(r.GetNamespace())
+			if _, otherErr := configOf(ctx, c.reader, sameName); otherErr == nil && kind != ref.Kind {
 				err = connection.NotFoundError{Ref: ref, OtherKind: kind}
 			}
 		}
@@ -80,11 +81,11 @@ func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, erro
 		return Scope{}, err
 	}
 	grant, err := c.grantOf(ctx, pc, r.GetNamespace())
-	if err != nil && deleted {
-		grant, err = ownership.Grant{Limited: true}, nil // A resource needs no rights to delete its own object.
-	}
 	if err != nil {
-		return Scope{}, err
+		if !deleted {
+			return Scope{}, err
+		}
+		grant = ownership.Grant{Limited: true} // A resource needs no rights to delete its own object.
 	}
 	s := c.scope(ctx, r, nil, grant)
 	subnet, _ := c.kind.Subnet(r) // The connector reports an invalid subnet.
@@ -96,11 +97,13 @@ func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, erro
 	// subnet by its ID, the servers must resolve the ID first.
 	isNew := !deleted && IsNewUser(c.kind, r)
 	if isNew && !grant.NeedsPrefix(subnet) {
-		if s.endUsage, err = c.usage.Begin(ref, pc); err != nil {
+		s.endUsage, err = c.usage.Begin(ref, pc)
+		if err != nil {
 			return Scope{}, err
 		}
 	}
-	if s.Servers, err = c.serversOf(ctx, ref); err != nil {
+	s.Servers, err = c.serversOf(ctx, ref)
+	if err != nil {
 		s.Close()
 		return Scope{}, err
 	}
@@ -136,7 +139,8 @@ func (c *kindController) scopeNow(ctx context.Context, r Resource) (s Scope, ok 
 		return Scope{}, false
 	}
 	grant, err := c.grantOf(ctx, pc, r.GetNamespace())
-	return c.scope(ctx, r, running, grant), err == nil && !grant.Denies(subnet)
+	allowed := err == nil && !grant.Denies(subnet)
+	return c.scope(ctx, r, running, grant), allowed
 }
 
 func (c *kindController) scope(ctx context.Context, r Resource, servers *servers.Set, grant ownership.Grant) Scope {

@@ -65,7 +65,10 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 func (w statusWriter) setObservedGeneration(mg Resource) {
 	ready := mg.GetCondition(xpv2.TypeReady)
 	synced := mg.GetCondition(xpv2.TypeSynced)
-	if ready.ObservedGeneration == mg.GetGeneration() && (synced.Status == corev1.ConditionTrue || w.kind.Past(mg).Blocked) {
+	if ready.ObservedGeneration != mg.GetGeneration() {
+		return
+	}
+	if synced.Status == corev1.ConditionTrue || w.kind.Past(mg).Blocked {
 		mg.SetObservedGeneration(mg.GetGeneration())
 	}
 }

@@ -87,7 +87,9 @@ func (c *trackedClient) Observe(ctx context.Context, mg Resource) (managed.Exter
 
 // nextWrite reports whether the managed reconciler calls Create or Update after an observation.
 func nextWrite(o managed.ExternalObservation, policy managed.ManagementPoliciesChecker) (creates, updates bool) {
-	return !o.ResourceExists && policy.ShouldCreate(), o.ResourceExists && !o.ResourceUpToDate && policy.ShouldUpdate()
+	creates = !o.ResourceExists && policy.ShouldCreate()
+	updates = o.ResourceExists && !o.ResourceUpToDate && policy.ShouldUpdate()
+	return creates, updates
 }
 
 // prepareWrite makes the finalizer's patch record that the resource may have an object in Kea. An
@@ -120,7 +122,8 @@ func (c *trackedClient) Create(ctx context.Context, mg Resource) (managed.Extern
 func (c *trackedClient) Update(ctx context.Context, mg Resource) (managed.ExternalUpdate, error) {
 	update, err := locked(ctx, c.locks, mg, c.external.Update)
 	err = errors.Join(err, c.saveSpec(ctx, mg))
-	c.state.rerun = err == nil && isReady(mg) && !isReady(c.state.stored)
+	becameReady := isReady(mg) && !isReady(c.state.stored)
+	c.state.rerun = err == nil && becameReady
 	return update, c.state.track(err)
 }
 

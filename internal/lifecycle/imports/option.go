@@ -3,7 +3,6 @@
 package imports
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -57,7 +56,10 @@ func optionProblem(want, observed kea.OptionData, all []kea.OptionData, definiti
 	if observed.Opaque() {
 		return "Kea does not return the option's content: to import the option, define it with type binary in option-def"
 	}
-	if problem := cmp.Or(TextProblem(observed.Name, observed.Space, observed.Data), ClassesProblem(observed.ClientClasses)); problem != "" {
+	if problem := TextProblem(observed.Name, observed.Space, observed.Data); problem != "" {
+		return problem
+	}
+	if problem := ClassesProblem(observed.ClientClasses); problem != "" {
 		return problem
 	}
 	if !option.Wanted(observed, []kea.OptionData{want}) {

@@ -78,7 +78,11 @@ func (s *Server) Document() *kea.Document {
 // ResolvesPrefixes reports whether reservations should name their subnet by its prefix. They must not if the provider
 // can already use the server, but cannot list its subnets.
 func (s *Server) ResolvesPrefixes() bool {
-	return s.ListsSubnets && (!s.Lacks(kea.HookSubnetCmds) || s.Lacks(kea.HookHostCmds))
+	if !s.ListsSubnets {
+		return false
+	}
+	usableOnlyByID := s.Lacks(kea.HookSubnetCmds) && !s.Lacks(kea.HookHostCmds)
+	return !usableOnlyByID
 }
 
 // SubnetConfig returns the configuration of a subnet. It sends a command only if the Document lacks the subnet.

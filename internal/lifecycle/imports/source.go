@@ -81,13 +81,17 @@ func (s *Source) OwnerOf(defaultKind string, userContexts []map[string]any, keys
 	}
 	for _, userContext := range userContexts {
 		marked, ok := ownership.MarkOf(userContext)
-		if _, held := ownership.HoldOf(userContext); ok && (held || marked.Resource == "" || cmp.Or(marked.Kind, defaultKind) != s.Kind) {
+		if !ok {
+			continue
+		}
+		_, held := ownership.HoldOf(userContext)
+		unreadable := marked.Resource == ""
+		ofOtherKind := cmp.Or(marked.Kind, defaultKind) != s.Kind
+		if held || unreadable || ofOtherKind {
 			return owner, CheckUnowned(defaultKind, userContext)
 		}
-		if ok {
-			owner = marked
-			break
-		}
+		owner = marked
+		break
 	}
 	if owner.Resource != "" && !s.IncludeManaged {
 		return owner, fmt.Errorf("it already belongs to %s %s: to export it, add --include-managed", s.Kind, owner.Resource)

@@ -58,7 +58,7 @@ func TestOfferFrom(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			desired := in(none)
+			desired := desiredAt(none)
 			desired.Allocation = &decide.Allocation{Range: c.wanted}
 			desired.Others.NamesAddress = func(_ netip.Prefix, a netip.Addr) bool { return a == c.named }
 			layouts := []kea.Layout{{Pools: []kea.PoolOutline{{Range: kea.Pool{First: ip(10), Last: ip(11)}}}}}
@@ -87,7 +87,7 @@ func TestDecideAllocation(t *testing.T) {
 		}
 	}
 	own := has(host(ip(50), ownedBy(me)))
-	duplicate := observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})
+	duplicate := withHolders(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})
 	occupied := func(v *decide.View) { v.Occupants = []kea.Lease{{IPAddress: ip(50), HWAddress: otherMAC}} }
 	type changes = []func(*decide.View)
 	const pending, reserved, conflict = decide.Pending, decide.Reserved, decide.AddressConflict
@@ -99,65 +99,65 @@ func TestDecideAllocation(t *testing.T) {
 		step  string
 		shown netip.Addr
 	}{
-		"Offer": {desired: in(none, offer), state: pending, step: "add 10.123.0.50"},
+		"Offer": {desired: desiredAt(none, offer), state: pending, step: "add 10.123.0.50"},
 		"NoFreeAddress": {
-			desired: in(none, hostname("a"), offered(decide.Offer{State: decide.NoFreeAddress})),
+			desired: desiredAt(none, hostname("a"), offered(decide.Offer{State: decide.NoFreeAddress})),
 			state:   decide.NoFreeAddress,
 		},
 		// The address of a reservation that is found during the write is published before the adoption.
-		"OfferOutdated": {view: changes{has(host(ip(33)))}, desired: in(none, offer, mayWithdraw), state: pending, shown: ip(33)},
+		"OfferOutdated": {view: changes{has(host(ip(33)))}, desired: desiredAt(none, offer, mayWithdraw), state: pending, shown: ip(33)},
 
-		"Alone": {view: changes{own}, desired: in(none, allocates, mayWithdraw), state: reserved, shown: ip(50)},
+		"Alone": {view: changes{own}, desired: desiredAt(none, allocates, mayWithdraw), state: reserved, shown: ip(50)},
 		"AllocatedDuplicate": {
 			view:    changes{own, duplicate},
-			desired: in(none, allocates, mayWithdraw),
+			desired: desiredAt(none, allocates, mayWithdraw),
 			state:   pending,
 			step:    "remove 10.123.0.50",
 		},
-		"ExplicitDuplicate": {view: changes{own, duplicate}, desired: in(ip(50), mayWithdraw), state: pending, step: "remove 10.123.0.50"},
+		"ExplicitDuplicate": {view: changes{own, duplicate}, desired: desiredAt(ip(50), mayWithdraw), state: pending, step: "remove 10.123.0.50"},
 		"AllocatedIsLeased": {
 			view:    changes{own, occupied},
-			desired: in(none, allocates, mayWithdraw),
+			desired: desiredAt(none, allocates, mayWithdraw),
 			state:   pending,
 			step:    "remove 10.123.0.50",
 		},
-		"ExplicitIsLeased": {view: changes{own, occupied}, desired: in(ip(50), allocates, mayWithdraw), state: reserved, shown: ip(50)},
+		"ExplicitIsLeased": {view: changes{own, occupied}, desired: desiredAt(ip(50), allocates, mayWithdraw), state: reserved, shown: ip(50)},
 		"MoveIsReverted": {
 			view:    changes{own, duplicate},
-			desired: in(ip(50), published(ip(40))),
+			desired: desiredAt(ip(50), published(ip(40))),
 			state:   pending,
 			step:    "update 10.123.0.40",
 			shown:   ip(40),
 		},
 		"UnmanagedFieldStays": {
 			view:    changes{has(host(ip(50), ownedBy(me), withOptions(keaDNS))), duplicate},
-			desired: in(none, allocates, mayWithdraw),
+			desired: desiredAt(none, allocates, mayWithdraw),
 			state:   pending,
 			step:    "update none",
 		},
 
 		"PublishedDuplicate": {
 			view:    changes{own, duplicate},
-			desired: in(none, allocates, published(ip(50))),
+			desired: desiredAt(none, allocates, published(ip(50))),
 			state:   conflict,
 			shown:   ip(50),
 		},
 		"PublishedIsLeased": {
 			view:    changes{own, occupied},
-			desired: in(none, allocates, published(ip(50))),
+			desired: desiredAt(none, allocates, published(ip(50))),
 			state:   reserved,
 			shown:   ip(50),
 		},
-		"RestoredFromBackup": {view: changes{own, duplicate}, desired: in(none, allocates), state: conflict, shown: ip(50)},
+		"RestoredFromBackup": {view: changes{own, duplicate}, desired: desiredAt(none, allocates), state: conflict, shown: ip(50)},
 		"UnownedDuplicate": {
 			view:    changes{has(host(ip(50))), duplicate},
-			desired: in(none, allocates, mayWithdraw),
+			desired: desiredAt(none, allocates, mayWithdraw),
 			state:   conflict,
 			shown:   ip(50),
 		},
 		"AdoptedIsLeased": {
 			view:    changes{has(host(ip(50))), occupied},
-			desired: in(none, allocates, mayWithdraw),
+			desired: desiredAt(none, allocates, mayWithdraw),
 			state:   pending,
 			step:    "update 10.123.0.50",
 			shown:   ip(50),

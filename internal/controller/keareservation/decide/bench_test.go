@@ -10,34 +10,34 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 )
 
-// A decided case is what Decide is asked for most: about a reservation that is as it should be, and
+// A benchmarkCase is what Decide is asked for most: about a reservation that is as it should be, and
 // about one that is to be made.
-type decided struct {
+type benchmarkCase struct {
 	name    string
 	views   []decide.View
 	desired decide.Desired
 	want    decide.State
-	// most is how many allocations it may take, a little above what it took when this was written.
-	most float64
+	// maxAllocs is how many allocations it may take, a little above what it took when this was written.
+	maxAllocs float64
 }
 
-func decidedCases() []decided {
+func benchmarkCases() []benchmarkCase {
 	leased := func(v *decide.View) { v.Leases = append(v.Leases, lease(ip(50), noon)) }
 	observed := has(host(ip(50), ownedBy(me)))
-	return []decided{
-		{"Reserved", []decide.View{view("memory@kea1", observed, leased)}, in(ip(50)), decide.Reserved, 22},
+	return []benchmarkCase{
+		{"Reserved", []decide.View{view("memory@kea1", observed, leased)}, desiredAt(ip(50)), decide.Reserved, 22},
 		{"ReservedOnPair", []decide.View{
 			view("memory@kea1", observed, leased),
 			view("memory@kea2", observed, leased),
-		}, in(ip(50)), decide.Reserved, 38},
-		{"New", []decide.View{view("memory@kea1", leased)}, in(none), decide.Pending, 25},
+		}, desiredAt(ip(50)), decide.Reserved, 38},
+		{"New", []decide.View{view("memory@kea1", leased)}, desiredAt(none), decide.Pending, 25},
 	}
 }
 
 // BenchmarkDecide is what one decision costs. Observing a machine that is pinned takes one, pinning
 // it a few.
 func BenchmarkDecide(b *testing.B) {
-	for _, tc := range decidedCases() {
+	for _, tc := range benchmarkCases() {
 		b.Run(tc.name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
@@ -52,7 +52,7 @@ func BenchmarkDecide(b *testing.B) {
 // TestDecideAllocations: a decision allocates for the servers that there are, and not for what they
 // have.
 func TestDecideAllocations(t *testing.T) {
-	for _, tc := range decidedCases() {
+	for _, tc := range benchmarkCases() {
 		views := tc.views
 		for i := range views {
 			for n := range 200 {
@@ -62,8 +62,8 @@ func TestDecideAllocations(t *testing.T) {
 			}
 			views[i].Settings.Identifiers = append(views[i].Settings.Identifiers, "hw-address")
 		}
-		if got := testing.AllocsPerRun(100, func() { decide.Decide(views, tc.desired, me) }); got > tc.most {
-			t.Errorf("%s: Decide(...) allocates %.0f times, want %.0f at most", tc.name, got, tc.most)
+		if got := testing.AllocsPerRun(100, func() { decide.Decide(views, tc.desired, me) }); got > tc.maxAllocs {
+			t.Errorf("%s: Decide(...) allocates %.0f times, want %.0f at most", tc.name, got, tc.maxAllocs)
 		}
 	}
 }

@@ -25,37 +25,37 @@ func TestDecideAwaitingLease(t *testing.T) {
 		"NoLease": {
 			reason:  "Without address and lease nothing is written.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2")},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"Marked": {
 			reason:  "A reservation without an address is marked while it waits for a lease, so that it is deleted with its resource.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(none)))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    waiting([]string{"update memory@kea2 none"}, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"NothingLeftToDo": {
 			reason:  "A marked reservation that waits for a lease needs no write.",
 			views:   []decide.View{view("memory@kea1", has(host(none, ownedBy(me))))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"Opaque": {
 			reason:  "A reservation stays unmarked if the write would erase an option.",
 			views:   []decide.View{view("memory@kea1", has(host(none, withOptions(opaque()))))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"Refused": {
 			reason:  "A mark that Kea refused is not sent again.",
 			views:   []decide.View{view("memory@kea1", has(host(none)), refused)},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"LeaseOnTheOther": {
 			reason:  "An address leased on one server is reserved on all servers.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", leased(lease(ip(60), noon)))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the reservation is missing",
@@ -67,7 +67,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 		"HookMissing": {
 			reason:  "A server that cannot list leases is reported as HookMissing, not AwaitingLease.",
 			views:   []decide.View{view("memory@kea1", noHook)},
-			desired: in(none),
+			desired: desiredAt(none),
 			want: plan{
 				State: decide.HookMissing,
 				Message: "server kea1 does not load libdhcp_lease_cmds.so, so the lease of 00:02:12:34:56:78 cannot be looked up: " +
@@ -79,13 +79,13 @@ func TestDecideAwaitingLease(t *testing.T) {
 		"HookOnOneOfTwo": {
 			reason:  "The resource waits for a lease if at least one server can list leases.",
 			views:   []decide.View{view("memory@kea1", noHook), view("memory@kea2")},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"HookNotNeeded": {
 			reason:  "An address that is given needs no lease.",
 			views:   []decide.View{view("memory@kea1", noHook)},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the reservation is missing",
@@ -196,7 +196,7 @@ func TestDecideAddressInSubnet(t *testing.T) {
 			if tc.subnet != "" {
 				v.Subnet.Prefix = netip.MustParsePrefix(tc.subnet)
 			}
-			p := decide.Decide([]decide.View{v}, in(netip.MustParseAddr(tc.address)), me)
+			p := decide.Decide([]decide.View{v}, desiredAt(netip.MustParseAddr(tc.address)), me)
 			if p.State != tc.want || p.Message != tc.message {
 				t.Errorf("%s\nDecide(...): %s %q, want %s %q", tc.reason, p.State, p.Message, tc.want, tc.message)
 			}
@@ -213,7 +213,7 @@ func TestDecideLeaseOutsideSubnet(t *testing.T) {
 		"Renumbered": {
 			reason:  "A leased address outside the subnet's prefix is not reserved.",
 			views:   []decide.View{view("memory@kea1", leased(lease(netip.MustParseAddr("10.9.0.5"), noon))), view("memory@kea2")},
-			desired: in(none),
+			desired: desiredAt(none),
 			want: plan{
 				State:   decide.AddressNotInSubnet,
 				Message: "10.9.0.5 is not inside 10.123.0.0/24",

@@ -36,38 +36,38 @@ func TestDecideHonored(t *testing.T) {
 		"Honored": {
 			reason:  "Kea's defaults honor a reservation inside a pool.",
 			views:   []decide.View{view("memory@kea1", has(observed), policy(func(*kea.SubnetPolicy) {}), identifiers("duid", "hw-address"))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    fine,
 		},
 		"Unknown": {
 			reason:  "A reservation is assumed to be honored if Kea's reservation settings are unknown.",
 			views:   []decide.View{view("memory@kea1", has(observed))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    fine,
 		},
 		"Identifiers": {
 			reason:  "Kea ignores the reservation if host-reservation-identifiers lacks hw-address.",
 			views:   []decide.View{view("memory@kea1", has(observed), identifiers("client-id"))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    ignored("host-reservation-identifiers does not include hw-address: add it in Kea's configuration"),
 		},
 		"NotInSubnet": {
 			reason:  "Kea ignores the reservation if reservations-in-subnet is false.",
 			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false }))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    ignored("reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration"),
 		},
 		"InPool": {
 			reason:  "With reservations-out-of-pool, Kea ignores a reservation inside a pool.",
 			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: ignored("reservations-out-of-pool is true for 10.123.0.0/24, and 10.123.0.50 is inside a pool: " +
 				"set it to false in Kea's configuration, or choose an address outside the pools"),
 		},
 		"OutOfPool": {
 			reason:  "With reservations-out-of-pool, Kea honors a reservation outside the pools.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(49), ownedBy(me))), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
-			desired: in(ip(49)),
+			desired: desiredAt(ip(49)),
 			want:    plan{State: decide.Reserved, Address: "10.123.0.49", Servers: []string{"kea1 Reserved"}},
 		},
 		"NeverSend": {
@@ -77,7 +77,7 @@ func TestDecideHonored(t *testing.T) {
 				Code:      3,
 				NeverSend: new(true),
 			}))))},
-			desired: in(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
+			desired: desiredAt(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
 			want: plan{
 				State:   decide.IgnoredByKea,
 				Address: "10.123.0.50",
@@ -90,7 +90,7 @@ func TestDecideHonored(t *testing.T) {
 			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) {
 				r.Identifier = kea.HWAddress("00:00:00:00:00:00")
 			})))},
-			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
+			desired: desiredAt(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
 			want: plan{
 				State:   decide.IgnoredByKea,
 				Address: "10.123.0.50",
@@ -103,7 +103,7 @@ func TestDecideHonored(t *testing.T) {
 			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) {
 				r.Identifier = kea.HWAddress("bb:00:00:00:00:01")
 			})))},
-			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("bb:00:00:00:00:01") }),
+			desired: desiredAt(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("bb:00:00:00:00:01") }),
 			want: plan{
 				State:   decide.IgnoredByKea,
 				Address: "10.123.0.50",
@@ -117,7 +117,7 @@ func TestDecideHonored(t *testing.T) {
 			views: []decide.View{
 				view("memory@kea1", has(observed)), view("memory@kea2", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.IgnoredByKea,
 				Address: "10.123.0.50",
@@ -128,7 +128,7 @@ func TestDecideHonored(t *testing.T) {
 		"WrittenAllTheSame": {
 			reason:  "A reservation that Kea would ignore is still created, because Kea's configuration may change.",
 			views:   []decide.View{view("memory@kea1", identifiers("client-id"))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the reservation is missing",
@@ -158,7 +158,7 @@ func TestDecideOccupant(t *testing.T) {
 				CLTT:          noon,
 				ValidLifetime: time.Hour,
 			}))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79, so this device cannot get that address" + untilLeaseEnds),
 		},
 		"NoHardwareAddress": {
@@ -168,7 +168,7 @@ func TestDecideOccupant(t *testing.T) {
 				CLTT:          noon,
 				ValidLifetime: time.Hour,
 			}))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    reserved("10.123.0.50 is leased to another device, so this device cannot get that address" + untilLeaseEnds),
 		},
 		"Declined": {
@@ -179,13 +179,13 @@ func TestDecideOccupant(t *testing.T) {
 				CLTT:          noon,
 				ValidLifetime: time.Hour,
 			}))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    reserved("10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds),
 		},
 		"OtherAddress": {
 			reason:  "A lease of a different address produces no note.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(51), HWAddress: otherMAC}))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    reserved(""),
 		},
 	})

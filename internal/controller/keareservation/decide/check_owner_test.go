@@ -21,13 +21,13 @@ func TestDecideOwner(t *testing.T) {
 		"Other": {
 			reason:  "A reservation marked as another resource's stays as it is.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 OwnedByAnother"),
 		},
 		"Sibling": {
 			reason:  "A reservation owned by another resource in the same namespace is reported as OwnedBySibling.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(sibling))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.OwnedBySibling,
 				Message: "the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to KeaReservation " + sibling.Resource,
@@ -38,7 +38,7 @@ func TestDecideOwner(t *testing.T) {
 		"Inherited": {
 			reason: "A reservation inherited from a deleted resource is taken over with its address, even if spec.access forbids takeover.",
 			views:  []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(sibling))))},
-			desired: in(none, func(i *decide.Desired) {
+			desired: desiredAt(none, func(i *decide.Desired) {
 				i.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{}}, Inherits: []string{sibling.Resource}}
 			}),
 			want: plan{
@@ -52,7 +52,7 @@ func TestDecideOwner(t *testing.T) {
 		"OtherCluster": {
 			reason:  "The resource of that name in another cluster is another owner, which is not named.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: me.Resource}))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
 				"kea1 OwnedByAnother"),
 		},
@@ -61,14 +61,14 @@ func TestDecideOwner(t *testing.T) {
 			views: []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) {
 				r.UserContext = map[string]any{"crossplane": "?"}
 			})))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to an owner this provider does not know",
 				"kea1 OwnedByAnother"),
 		},
 		"Adopted": {
 			reason:  "The adopt annotation takes over another resource's reservation.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(vm02))))},
-			desired: in(ip(50), adopt),
+			desired: desiredAt(ip(50), adopt),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the ownership marker is missing or differs",
@@ -82,7 +82,7 @@ func TestDecideOwner(t *testing.T) {
 			views: []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) {
 				r.UserContext = map[string]any{"crossplane": "?"}
 			})))},
-			desired: in(ip(50), adopt),
+			desired: desiredAt(ip(50), adopt),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the ownership marker is missing or differs",
@@ -94,7 +94,7 @@ func TestDecideOwner(t *testing.T) {
 		"FormerCluster": {
 			reason:  "A marker with the resource's name and a former UID of the cluster counts as the resource's own.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(ownership.Owner{Cluster: "c0", Resource: me.Resource}))))},
-			desired: in(ip(50), formerly("c0")),
+			desired: desiredAt(ip(50), withFormerClusters("c0")),
 			want: plan{
 				State:   decide.Pending,
 				Message: "ip-address 10.123.0.51, wanted 10.123.0.50; the ownership marker is missing or differs",
@@ -106,21 +106,21 @@ func TestDecideOwner(t *testing.T) {
 		"OtherOfFormerCluster": {
 			reason:  "A marker with a former UID of the cluster and another resource's name belongs to another owner.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c0", Resource: vm02.Resource}))))},
-			desired: in(ip(50), formerly("c0")),
+			desired: desiredAt(ip(50), withFormerClusters("c0")),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
 				"kea1 OwnedByAnother"),
 		},
 		"OtherThanFormerCluster": {
 			reason:  "A marker with a cluster UID that is not listed as a former UID belongs to another owner.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: me.Resource}))))},
-			desired: in(ip(50), formerly("c0")),
+			desired: desiredAt(ip(50), withFormerClusters("c0")),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
 				"kea1 OwnedByAnother"),
 		},
 		"OnOneOfTwo": {
 			reason:  "Another owner on one server blocks the write on all servers, and the message names that server.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(50), ownedBy(vm02))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    blocked("on server kea2: the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 Pending", "kea2 OwnedByAnother"),
 		},
 		"InCopy": {
@@ -128,7 +128,7 @@ func TestDecideOwner(t *testing.T) {
 			views: []decide.View{
 				view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50), ownedBy(vm02)))),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 OwnedByAnother"),
 		},
 	})

@@ -25,7 +25,7 @@ func TestPublishedAddress(t *testing.T) {
 		"AlreadyInKea":  {view: view("memory@kea1", has(host(ip(50), ownedBy(me)))), state: decide.Reserved},
 	} {
 		t.Run(name, func(t *testing.T) {
-			desired := in(ip(50))
+			desired := desiredAt(ip(50))
 			desired.Past.LastObserved = tc.last
 			desired.Others.PublishedBy = func(kea.Subnet, netip.Addr) string { return "dhcp/other" }
 			p := decide.Decide([]decide.View{tc.view}, desired, me)

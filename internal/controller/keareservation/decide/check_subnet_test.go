@@ -27,7 +27,7 @@ func TestDecideSubnet(t *testing.T) {
 		"NotInKea": {
 			reason:  "The message names the missing subnet and lists the existing subnets.",
 			views:   []decide.View{view("memory@kea1", noSubnet(other))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.SubnetNotFound,
 				Message: "server kea1 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
@@ -38,7 +38,7 @@ func TestDecideSubnet(t *testing.T) {
 		"NoneAtAll": {
 			reason:  "The message reports that the server has no subnets.",
 			views:   []decide.View{view("memory@kea1", noSubnet())},
-			desired: in(none),
+			desired: desiredAt(none),
 			want: plan{
 				State:   decide.SubnetNotFound,
 				Message: "server kea1 has no 10.123.0.0/24; its subnets are: none",
@@ -49,7 +49,7 @@ func TestDecideSubnet(t *testing.T) {
 		"Many": {
 			reason:  "The message names ten subnets, however many there are.",
 			views:   []decide.View{view("memory@kea1", noSubnet(many...))},
-			desired: in(ip(50), func(i *decide.Desired) { i.Subnet = kea.SubnetRef{ID: 99} }),
+			desired: desiredAt(ip(50), func(i *decide.Desired) { i.Subnet = kea.SubnetRef{ID: 99} }),
 			want: plan{
 				State: decide.SubnetNotFound,
 				Message: "server kea1 has no subnet-id 99; its subnets are: 10.0.0.0/16 (subnet-id 1), 10.1.0.0/16 (subnet-id 2), 10.2.0.0/16 (subnet-id 3), " +
@@ -62,7 +62,7 @@ func TestDecideSubnet(t *testing.T) {
 		"HookMissing": {
 			reason:  "A server that cannot list subnets is reported as HookMissing, not SubnetNotFound.",
 			views:   []decide.View{view("memory@kea1", unlisted)},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State: decide.HookMissing,
 				Message: "server kea1 does not load libdhcp_subnet_cmds.so, so 10.123.0.0/24 cannot be looked up: " +
@@ -74,7 +74,7 @@ func TestDecideSubnet(t *testing.T) {
 		"OnOneOfTwo": {
 			reason:  "If only one server has the subnet, that server gets the reservation.",
 			views:   []decide.View{view("memory@kea1", noSubnet(other)), view("memory@kea2")},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the reservation is missing",
@@ -86,7 +86,7 @@ func TestDecideSubnet(t *testing.T) {
 		"OnNeitherOfTwo": {
 			reason:  "If no server has the subnet, the message comes from the first server that can list subnets.",
 			views:   []decide.View{view("memory@kea1", unlisted), view("memory@kea2", noSubnet(other))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.SubnetNotFound,
 				Message: "server kea2 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
@@ -99,7 +99,7 @@ func TestDecideSubnet(t *testing.T) {
 			views: []decide.View{
 				view("memory@kea1"), view("memory@kea2", func(v *decide.View) { v.Subnet.ID = 20 }),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the reservation is missing",

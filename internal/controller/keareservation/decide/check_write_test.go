@@ -24,13 +24,13 @@ func TestDecideOpaque(t *testing.T) {
 		"MarkOnly": {
 			reason:  "A reservation that lacks only the marker is Reserved, with a note, if marking it would erase an option.",
 			views:   []decide.View{view("database@kea1", has(host(ip(50), withOptions(opaque()))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    plan{State: decide.Reserved, Message: note, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}},
 		},
 		"MarkOnlyOnOneOfTwo": {
 			reason:  "An opaque option on one server does not prevent marking the reservation on the other server.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque())))), view("memory@kea2", has(host(ip(50))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the ownership marker is missing or differs",
@@ -44,7 +44,7 @@ func TestDecideOpaque(t *testing.T) {
 			views: []decide.View{
 				view("memory@kea1", has(host(ip(50), withOptions(opaque())))), view("memory@kea2", has(host(ip(50), ownedBy(me)))),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.Reserved,
 				Message: "on server kea1: " + note,
@@ -55,7 +55,7 @@ func TestDecideOpaque(t *testing.T) {
 		"Field": {
 			reason:  "A field is not updated if the update would erase an opaque option.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque()))))},
-			desired: in(ip(50), hostname("vm01")),
+			desired: desiredAt(ip(50), hostname("vm01")),
 			want: plan{
 				State:   decide.OpaqueOption,
 				Message: message("hostname none, wanted vm01; the ownership marker is missing or differs"),
@@ -66,7 +66,7 @@ func TestDecideOpaque(t *testing.T) {
 		"OnOneOfTwo": {
 			reason:  "No server is changed if the update would erase an opaque option on one server.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(51), ownedBy(me), withOptions(opaque()))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.OpaqueOption,
 				Address: "10.123.0.50",
@@ -77,7 +77,7 @@ func TestDecideOpaque(t *testing.T) {
 		"SetByTheSpec": {
 			reason:  "An option that the spec sets is written.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque()))))},
-			desired: in(ip(50), setsIt),
+			desired: desiredAt(ip(50), setsIt),
 			want: plan{
 				State:   decide.Pending,
 				Address: "10.123.0.50",
@@ -90,7 +90,7 @@ func TestDecideOpaque(t *testing.T) {
 		"CopyFirst": {
 			reason:  "A copy in memory is not moved into the database without the option's content.",
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, has(host(ip(50), withOptions(opaque()))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.OpaqueOption,
 				Message: message("the reservation is in memory but not in the database"),
@@ -103,7 +103,7 @@ func TestDecideOpaque(t *testing.T) {
 			views: []decide.View{
 				view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50), withOptions(opaque())))),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: plan{
 				State:   decide.OpaqueOption,
 				Message: message("a copy in memory hides the reservation in the database"),
@@ -128,7 +128,7 @@ func TestDecideRefusal(t *testing.T) {
 		"Same": {
 			reason:  "A change that Kea refused is not sent again.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
-			desired: in(ip(50), hostname("a")),
+			desired: desiredAt(ip(50), hostname("a")),
 			want: plan{
 				State:   decide.Refused,
 				Message: "cannot update the reservation: Kea says no",
@@ -139,7 +139,7 @@ func TestDecideRefusal(t *testing.T) {
 		"Other": {
 			reason:  "A change that differs from the refused change is sent.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
-			desired: in(ip(50), hostname("b")),
+			desired: desiredAt(ip(50), hostname("b")),
 			want: plan{
 				State:   decide.Pending,
 				Message: "hostname none, wanted b; the ownership marker is missing or differs",
@@ -151,7 +151,7 @@ func TestDecideRefusal(t *testing.T) {
 		"NoLongerWanted": {
 			reason:  "A refusal is ignored once the spec no longer needs the refused change.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}},
 		},
 		"OnOneOfTwo": {
@@ -159,7 +159,7 @@ func TestDecideRefusal(t *testing.T) {
 			views: []decide.View{
 				view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2", has(host(ip(50), ownedBy(me))), refusal(wanted("a"))),
 			},
-			desired: in(ip(50), hostname("a")),
+			desired: desiredAt(ip(50), hostname("a")),
 			want: plan{
 				State:   decide.Refused,
 				Message: "on server kea2: cannot update the reservation: Kea says no",
@@ -180,25 +180,25 @@ func TestDecidePending(t *testing.T) {
 		"New": {
 			reason:  "An address that is free is reserved.",
 			views:   []decide.View{view("memory@kea1")},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    pending("the reservation is missing", "add memory@kea1 10.123.0.50"),
 		},
 		"Adopted": {
 			reason:  "An unmarked reservation is marked and keeps its address.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50))))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    pending("the ownership marker is missing or differs", "update memory@kea1 10.123.0.50"),
 		},
 		"Upgraded": {
 			reason:  "A reservation without an address gets the leased address.",
 			views:   []decide.View{view("memory@kea1", has(host(none, ownedBy(me))), leased(lease(ip(50), noon)))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    pending("ip-address none, wanted 10.123.0.50", "update memory@kea1 10.123.0.50"),
 		},
 		"Tombstone": {
 			reason:  "A lost reservation is restored with its former address, not the leased address.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), leased(lease(ip(60), noon)))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    pending("the reservation is missing", "add memory@kea1 10.123.0.50"),
 		},
 		"CopyBeside": {
@@ -207,13 +207,13 @@ func TestDecidePending(t *testing.T) {
 				view("database@kea1", has(host(ip(50), ownedBy(me)))),
 				view("memory@kea1", notPrimary, has(host(ip(50)))),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    pending(hidden, "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyAlone": {
 			reason:  "A reservation that exists only in memory is added to the database with the same address, then removed from memory.",
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, has(host(ip(50))))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    pending("the reservation is in memory but not in the database", "add database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyOtherAddress": {
@@ -222,7 +222,7 @@ func TestDecidePending(t *testing.T) {
 				view("database@kea1", has(host(ip(51), ownedBy(me)))),
 				view("memory@kea1", notPrimary, has(host(ip(50)))),
 			},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    pending("ip-address 10.123.0.51, wanted 10.123.0.50; "+hidden, "update database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyInDatabase": {
@@ -231,13 +231,13 @@ func TestDecidePending(t *testing.T) {
 				view("memory@kea1", has(host(ip(50), ownedBy(me)))),
 				view("database@kea1", notPrimary, has(host(ip(51)))),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}},
 		},
 		"OneOfTwo": {
 			reason:  "A server whose reservation is up to date is not written to.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2")},
-			desired: in(none),
+			desired: desiredAt(none),
 			want: plan{
 				State:   decide.Pending,
 				Message: "the reservation is missing",
@@ -252,7 +252,7 @@ func TestDecidePending(t *testing.T) {
 				view("memory@kea1", has(host(ip(50), ownedBy(me)))),
 				view("memory@kea2", has(host(ip(51), ownedBy(me)))),
 			},
-			desired: in(none),
+			desired: desiredAt(none),
 			want: plan{
 				State:   decide.Pending,
 				Message: "ip-address 10.123.0.51, wanted 10.123.0.50",
@@ -268,7 +268,7 @@ func TestDecidePending(t *testing.T) {
 func TestRestoreRefused(t *testing.T) {
 	t.Parallel()
 	lostHost := host(ip(50), ownedBy(me, "option-data/dhcp4/222"), withOptions(kea.OptionData{Code: 222, Data: "x"}))
-	desired := in(ip(50), options(kea.OptionData{Code: 222, Data: "x"}))
+	desired := desiredAt(ip(50), options(kea.OptionData{Code: 222, Data: "x"}))
 	refusal := &mirror.Refusal{Want: *lostHost, Message: "no definition"}
 	plan := func() decide.Plan {
 		return decide.Decide([]decide.View{view("memory@kea1", lost(lostHost), func(v *decide.View) { v.Refusal = refusal })}, desired, me)

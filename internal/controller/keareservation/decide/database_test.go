@@ -103,7 +103,7 @@ func TestDecideDatabaseLimits(t *testing.T) {
 					state = decide.Refused
 					steps = 0
 				}
-				p := decide.Decide([]decide.View{view(store)}, in(ip(50), tc.change), me)
+				p := decide.Decide([]decide.View{view(store)}, desiredAt(ip(50), tc.change), me)
 				if p.State != state || len(p.Steps) != steps || want != "" && p.Message != want {
 					t.Errorf("%s\nDecide(...) for %s: %s %q, %d steps, want %s %q",
 						tc.reason, store, p.State, p.Message, len(p.Steps), state, want)

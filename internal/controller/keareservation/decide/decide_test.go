@@ -21,14 +21,14 @@ func TestDecidePrecedence(t *testing.T) {
 	t.Parallel()
 	v := view("memory@kea1", noSubnet(),
 		has(host(none, ownedBy(vm02), withOptions(opaque()))),
-		observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}),
+		withHolders(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}),
 		func(v *decide.View) { v.Settings.Identifiers = []string{"client-id"} },
 	)
-	i := in(none, limit())
+	i := desiredAt(none, limit())
 	steps := []struct {
 		want   decide.State
 		reason string
-		mend   func()
+		fix    func()
 	}{
 		{decide.NotAllowed, "NotAllowed takes precedence over every other state.", func() { i.Grant = ownership.Grant{} }},
 		{decide.SubnetNotFound, "SubnetNotFound takes precedence over OwnedByAnother.", func() {
@@ -53,7 +53,7 @@ func TestDecidePrecedence(t *testing.T) {
 		if p.State != step.want {
 			t.Fatalf("%s\nDecide(...): %s %q, want %s", step.reason, p.State, p.Message, step.want)
 		}
-		step.mend()
+		step.fix()
 	}
 }
 
@@ -63,36 +63,36 @@ func TestDecideTogether(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		reason  string
-		trouble func(*decide.View)
+		problem func(*decide.View)
 		change  func(*decide.Desired)
 		want    decide.State
 	}{
 		"OwnedByAnother": {
 			reason:  "Another owner on one server blocks the write on all servers.",
-			trouble: has(host(ip(50), ownedBy(vm02))),
+			problem: has(host(ip(50), ownedBy(vm02))),
 			want:    decide.OwnedByAnother,
 		},
 		"AddressNotInSubnet": {
 			reason: "An address outside the subnet on one server blocks the write on all servers.",
 			want:   decide.AddressNotInSubnet,
-			trouble: func(v *decide.View) {
+			problem: func(v *decide.View) {
 				v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24")
 			},
 		},
 		"AddressConflict": {
 			reason:  "An address conflict on one server blocks the write on all servers.",
-			trouble: observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}),
+			problem: withHolders(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}),
 			want:    decide.AddressConflict,
 		},
 		"OpaqueOption": {
 			reason:  "An option that would be erased on one server blocks the write on all servers.",
-			trouble: has(host(ip(51), ownedBy(me), withOptions(opaque()))),
+			problem: has(host(ip(51), ownedBy(me), withOptions(opaque()))),
 			want:    decide.OpaqueOption,
 		},
 		"Refused": {
 			reason: "A refusal by one server blocks the write on all servers.",
 			want:   decide.Refused,
-			trouble: func(v *decide.View) {
+			problem: func(v *decide.View) {
 				v.Refusal = &mirror.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
 			},
 		},
@@ -100,16 +100,16 @@ func TestDecideTogether(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			for _, views := range [][]decide.View{
-				{view("memory@kea1", tc.trouble), view("memory@kea2")},
-				{view("memory@kea1"), view("memory@kea2", tc.trouble)},
+				{view("memory@kea1", tc.problem), view("memory@kea2")},
+				{view("memory@kea1"), view("memory@kea2", tc.problem)},
 				{
 					view("database@kea1"),
 					view("memory@kea1", notPrimary),
-					view("database@kea2", tc.trouble),
+					view("database@kea2", tc.problem),
 					view("memory@kea2", notPrimary),
 				},
 			} {
-				p := decide.Decide(views, in(ip(50)), me)
+				p := decide.Decide(views, desiredAt(ip(50)), me)
 				if p.State != tc.want || len(p.Steps) != 0 {
 					t.Errorf("%s\nDecide(...): %v, want %s and no steps", tc.reason, planOf(p), tc.want)
 				}
@@ -210,7 +210,7 @@ func TestPlanDifference(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			i := in(ip(tc.address))
+			i := desiredAt(ip(tc.address))
 			if tc.change != nil {
 				tc.change(&i)
 			}
@@ -234,7 +234,7 @@ func TestPlanDifferenceOfTwo(t *testing.T) {
 	} {
 		p := decide.Decide([]decide.View{
 			view("memory@kea1", has(first)), view("memory@kea2", has(host(ip(51), ownedBy(me)))),
-		}, in(ip(50)), me)
+		}, desiredAt(ip(50)), me)
 		if got, want := p.Difference(), "ip-address 10.123.0.51, wanted 10.123.0.50"; got != want {
 			t.Errorf("Difference(), %s: %q, want %q", name, got, want)
 		}
@@ -249,7 +249,7 @@ func TestDecideSubnetIDs(t *testing.T) {
 	t.Parallel()
 	p := decide.Decide([]decide.View{
 		view("memory@kea1"), view("memory@kea2", func(v *decide.View) { v.Subnet.ID = 20 }),
-	}, in(ip(50)), me)
+	}, desiredAt(ip(50)), me)
 	var ids []uint32
 	for _, s := range p.Steps {
 		ids = append(ids, s.Want.SubnetID)

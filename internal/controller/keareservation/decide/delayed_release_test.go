@@ -27,7 +27,7 @@ func TestHeldInAnotherNamespace(t *testing.T) {
 		"Unmarked":        {view("memory@kea1", has(host(ip(50)))), 0},
 		"OnAnotherServer": {view("memory@kea1", has(host(ip(50), ownedBy(me)))), 1},
 	} {
-		desired := in(ip(50))
+		desired := desiredAt(ip(50))
 		desired.Past.Published = []netip.Addr{ip(50)}
 		if got := decide.HeldInTheWay([]decide.View{tc.view, returned}, desired, me); len(got) != tc.want {
 			t.Errorf("%s: %d reservations are released, want %d", name, len(got), tc.want)

@@ -115,7 +115,7 @@ func TestDecideDHCPv6(t *testing.T) {
 			prefix := netip.MustParsePrefix("2001:db8::/64")
 			holder := unmarked(tc.taken)
 			holder.Identifier = otherMAC
-			v := view("memory@kea1", has(tc.host), lost(tc.tombstone), observedOn(*holder))
+			v := view("memory@kea1", has(tc.host), lost(tc.tombstone), withHolders(*holder))
 			v.Subnet = kea.Subnet{ID: 1, Prefix: prefix}
 			desired := decide.Desired{
 				Spec:     decide.Spec{Family: kea.DHCPv6, Subnet: kea.SubnetRef{Prefix: prefix}, Device: device},

@@ -130,7 +130,7 @@ func TestDecideFields(t *testing.T) {
 			if tc.observed != nil {
 				before = tc.observed.Clone()
 			}
-			step := onlyStep(t, decide.Decide([]decide.View{v}, in(ip(50), tc.change), me))
+			step := onlyStep(t, decide.Decide([]decide.View{v}, desiredAt(ip(50), tc.change), me))
 			if diff := cmp.Diff(tc.want, step.Want, equate()); diff != "" {
 				t.Errorf("%s\nDecide(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -155,7 +155,7 @@ func TestDecideTombstone(t *testing.T) {
 		r.UserContext = ownership.WithList(r.UserContext, "lost", []string{"option 43 (vendor-encapsulated-options)"})
 	}
 	raw := kea.OptionData{Code: 43, Data: "0104", CSVFormat: new(false)}
-	taken := observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)})
+	taken := withHolders(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)})
 	nothing := func(*decide.View) {}
 	cases := map[string]struct {
 		reason  string
@@ -166,19 +166,19 @@ func TestDecideTombstone(t *testing.T) {
 		"PutBack": {
 			reason:  "A lost reservation is restored with its former address and known fields while another host has the desired address.",
 			view:    taken,
-			desired: in(ip(51)),
+			desired: desiredAt(ip(51)),
 			want:    *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters), listsLoss),
 		},
 		"Restored": {
 			view:    nothing,
 			reason:  "A lost reservation is restored with all known fields, and its marker lists the lost options.",
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters), listsLoss),
 		},
 		"SetByTheSpec": {
 			view:    nothing,
 			reason:  "An opaque option is restored with its data if the spec sets the option.",
-			desired: in(none, options(raw)),
+			desired: desiredAt(none, options(raw)),
 			want:    *host(ip(50), ownedBy(me, "option-data/dhcp4/43"), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, raw)),
 		},
 	}
@@ -199,7 +199,7 @@ func TestRemovedCopyWarning(t *testing.T) {
 	p := decide.Decide([]decide.View{
 		view("database@kea1", has(host(ip(50), ownedBy(me)))),
 		view("memory@kea1", notPrimary, has(inMemory)),
-	}, in(ip(50)), me)
+	}, desiredAt(ip(50)), me)
 	want := []string{"removed the copy in memory that hid the reservation in the database; the copy differed: hostname by-hand, wanted none"}
 	if diff := cmp.Diff(want, p.Warnings); diff != "" {
 		t.Errorf("warnings: -want, +got:\n%s", diff)

@@ -82,7 +82,7 @@ func TestIdentifierAccess(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := view("memory@kea1")
-			d := in(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/16")))
+			d := desiredAt(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/16")))
 			d.Device = circuit
 			others(&d, "10.0.0.0/8")
 			tc.edit(&v, &d)

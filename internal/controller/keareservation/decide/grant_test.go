@@ -55,7 +55,7 @@ func TestDecideNotAllowed(t *testing.T) {
 		v.Subnet = kea.Subnet{ID: 1}
 		v.Subnets = nil
 	}
-	all := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(51), noon)), observedOn(kea.Reservation{
+	all := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(51), noon)), withHolders(kea.Reservation{
 		Identifier: otherMAC,
 		IPAddress:  ip(50),
 	}))}
@@ -63,72 +63,72 @@ func TestDecideNotAllowed(t *testing.T) {
 		"OtherPrefix": {
 			reason:  "A subnet that no access rule covers is denied.",
 			views:   all,
-			desired: in(ip(50), limit(theirs)),
+			desired: desiredAt(ip(50), limit(theirs)),
 			want:    denied(byPrefix),
 		},
 		"NoRule": {
 			reason:  "A namespace without access rules is denied every subnet.",
 			views:   all,
-			desired: in(ip(50), limit()),
+			desired: desiredAt(ip(50), limit()),
 			want:    denied(byPrefix),
 		},
 		"NoSubnet": {
 			reason:  "A subnet is denied with the same message even if Kea does not have the subnet.",
 			views:   []decide.View{view("memory@kea1", noSubnet())},
-			desired: in(ip(50), limit(theirs)),
+			desired: desiredAt(ip(50), limit(theirs)),
 			want:    denied(byPrefix),
 		},
 		"NoServer": {
 			reason:  "A subnet is denied with the same message even if no server is reachable.",
-			desired: in(ip(50), limit(theirs)),
+			desired: desiredAt(ip(50), limit(theirs)),
 			want:    denied(byPrefix),
 		},
 		"Allowed": {
 			reason:  "A subnet is allowed if any access rule covers it.",
 			views:   []decide.View{view("memory@kea1")},
-			desired: in(ip(50), limit(theirs, ours)),
+			desired: desiredAt(ip(50), limit(theirs, ours)),
 			want:    add,
 		},
 		"ByID": {
 			reason:  "A subnet-id is allowed if its prefix is allowed.",
 			views:   []decide.View{view("memory@kea1")},
-			desired: in(ip(50), limit(ours), byID(1)),
+			desired: desiredAt(ip(50), limit(ours), byID(1)),
 			want:    add,
 		},
 		"ByIDDenied": {
 			reason:  "A subnet-id is denied if its prefix is not allowed.",
 			views:   all,
-			desired: in(ip(50), limit(theirs), byID(1)),
+			desired: desiredAt(ip(50), limit(theirs), byID(1)),
 			want:    denied(bySubnetID),
 		},
 		"ByIDNowhere": {
 			reason:  "A subnet-id that no server has is denied with the same message as a forbidden subnet-id.",
 			views:   []decide.View{view("memory@kea1", noSubnet(subnet))},
-			desired: in(ip(50), limit(theirs), byID(1)),
+			desired: desiredAt(ip(50), limit(theirs), byID(1)),
 			want:    denied(bySubnetID),
 		},
 		"ByIDUnlisted": {
 			reason:  "A subnet-id is denied if its prefix cannot be looked up.",
 			views:   []decide.View{view("memory@kea1", unlisted)},
-			desired: in(ip(50), limit(ours), byID(1)),
+			desired: desiredAt(ip(50), limit(ours), byID(1)),
 			want:    denied(bySubnetID),
 		},
 		"ByIDNoRule": {
 			reason:  "Without access rules, the message does not suggest naming the subnet by prefix.",
 			views:   all,
-			desired: in(ip(50), limit(), byID(1)),
+			desired: desiredAt(ip(50), limit(), byID(1)),
 			want:    denied("namespace ns may not use subnet-id 1 of this provider configuration"),
 		},
 		"ByIDOnOneOfTwo": {
 			reason:  "The prefix of a subnet-id must be allowed on every server, including unavailable servers.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", elsewhere, func(v *decide.View) { v.Unavailable = true })},
-			desired: in(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/24")), byID(1)),
+			desired: desiredAt(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/24")), byID(1)),
 			want:    denied(bySubnetID),
 		},
 		"ByIDEverywhere": {
 			reason:  "Where every subnet is allowed, a subnet-id needs no prefix.",
 			views:   []decide.View{view("memory@kea1", unlisted)},
-			desired: in(ip(50), limit(inside(ownership.TakeAny)), byID(1)),
+			desired: desiredAt(ip(50), limit(inside(ownership.TakeAny)), byID(1)),
 			want:    add,
 		},
 		"SubnetNotFound": {
@@ -137,7 +137,7 @@ func TestDecideNotAllowed(t *testing.T) {
 				ID:     7,
 				Prefix: netip.MustParsePrefix("10.9.0.0/16"),
 			}, kea.Subnet{ID: 8, Prefix: netip.MustParsePrefix("10.123.8.0/24")}))},
-			desired: in(ip(50), limit(ours)),
+			desired: desiredAt(ip(50), limit(ours)),
 			want: plan{
 				State:   decide.SubnetNotFound,
 				Message: "server kea1 has no 10.123.0.0/24; its subnets are: 10.123.8.0/24 (subnet-id 8)",
@@ -148,7 +148,7 @@ func TestDecideNotAllowed(t *testing.T) {
 		"SubnetNotFoundNone": {
 			reason:  "The message does not list subnets that the namespace may not use.",
 			views:   []decide.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}))},
-			desired: in(ip(50), limit(ours)),
+			desired: desiredAt(ip(50), limit(ours)),
 			want: plan{
 				State:   decide.SubnetNotFound,
 				Message: "server kea1 has no 10.123.0.0/24; its subnets are: none that this namespace may use",
@@ -163,7 +163,7 @@ func TestDecideNotAllowed(t *testing.T) {
 func TestObserveNotAllowed(t *testing.T) {
 	t.Parallel()
 	views := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(50), noon)))}
-	o := decide.Observe(views, in(ip(50), limit()), me)
+	o := decide.Observe(views, desiredAt(ip(50), limit()), me)
 	want := decide.Observation{Plan: decide.Plan{
 		State:   decide.NotAllowed,
 		Message: "namespace ns may not use 10.123.0.0/24 of this provider configuration",
@@ -182,28 +182,28 @@ func TestDesiredDenied(t *testing.T) {
 		desired         decide.Desired
 		denied, depends bool
 	}{
-		"Unlimited": {reason: "Without limits nothing is denied.", desired: in(none)},
+		"Unlimited": {reason: "Without limits nothing is denied.", desired: desiredAt(none)},
 		"Prefix": {
 			reason:  "A prefix outside the access rules is denied without a lookup.",
-			desired: in(none, limit(part)),
+			desired: desiredAt(none, limit(part)),
 			denied:  true,
 		},
-		"Allowed": {reason: "An allowed prefix needs no lookup.", desired: in(none, limit(all))},
+		"Allowed": {reason: "An allowed prefix needs no lookup.", desired: desiredAt(none, limit(all))},
 		"ID": {
 			reason:  "Access to a subnet-id depends on its prefix if the rules allow only some prefixes.",
-			desired: in(none, limit(part), byID(1)),
+			desired: desiredAt(none, limit(part), byID(1)),
 			depends: true,
 		},
 		"IDNoRule": {
 			reason:  "Without access rules, a subnet-id is denied regardless of its prefix.",
-			desired: in(none, limit(), byID(1)),
+			desired: desiredAt(none, limit(), byID(1)),
 			denied:  true,
 		},
 		"IDAnywhere": {
 			reason:  "A subnet-id needs no prefix lookup if a rule allows every subnet.",
-			desired: in(none, limit(part, all), byID(1)),
+			desired: desiredAt(none, limit(part, all), byID(1)),
 		},
-		"IDFree": {reason: "A subnet-id needs no prefix lookup if access is unlimited.", desired: in(none, byID(1))},
+		"IDFree": {reason: "A subnet-id needs no prefix lookup if access is unlimited.", desired: desiredAt(none, byID(1))},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -49,7 +49,7 @@ func TestRestoreLastGood(t *testing.T) {
 		},
 		"OptionsRefused": {view: view("memory@kea1", refusing(restored)), last: last, want: host(ip(50), ownedBy(me))},
 		"AddressTaken": {
-			view: view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})),
+			view: view("memory@kea1", withHolders(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})),
 			last: last,
 		},
 		"AddressNotUsable": {view: view("memory@kea1"), last: host(ip(255))},
@@ -57,7 +57,7 @@ func TestRestoreLastGood(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			desired := in(ip(51), options(append(tc.options, twoDomains)...))
+			desired := desiredAt(ip(51), options(append(tc.options, twoDomains)...))
 			desired.Past.LastObserved = tc.last
 			p := decide.Decide([]decide.View{tc.view}, desired, me)
 			if p.State != decide.InvalidOption {

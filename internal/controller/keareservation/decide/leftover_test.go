@@ -23,7 +23,7 @@ func TestDecideOrphan(t *testing.T) {
 		d.Others.Exists = func(string, kea.Identifier) bool { return false }
 	}
 	holder := func(owner ownership.Owner) func(*decide.View) {
-		return observedOn(*host(ip(50), ownedBy(owner), func(r *kea.Reservation) { r.Identifier = otherMAC }))
+		return withHolders(*host(ip(50), ownedBy(owner), func(r *kea.Reservation) { r.Identifier = otherMAC }))
 	}
 	blocked := func(state decide.State, message string) plan {
 		return plan{State: state, Message: message, Address: "10.123.0.50", Servers: []string{"kea1 " + string(state)}}
@@ -32,33 +32,33 @@ func TestDecideOrphan(t *testing.T) {
 		"HasAddress": {
 			reason:  "The message gives the command for the store that contains the orphan.",
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, holder(vm02))},
-			desired: in(ip(50), noResources),
+			desired: desiredAt(ip(50), noResources),
 			want:    blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79, which "+orphan+`"00:02:12:34:56:79"`+inMemory+otherwise),
 		},
 		"InDatabase": {
 			reason:  "Kea's configuration file has no copy of a database row.",
 			views:   []decide.View{view("database@kea1", holder(vm02))},
-			desired: in(ip(50), noResources),
+			desired: desiredAt(ip(50), noResources),
 			want: blocked(decide.AddressConflict,
 				"10.123.0.50 is reserved for 00:02:12:34:56:79, which "+orphan+`"00:02:12:34:56:79", "operation-target": "database"}} to server kea1`+otherwise),
 		},
 		"OtherCluster": {
 			reason:  "The resources of another cluster are unknown, so its reservations are no orphans.",
 			views:   []decide.View{view("memory@kea1", holder(ownership.Owner{Cluster: "c2", Resource: vm02.Resource}))},
-			desired: in(ip(50), noResources),
+			desired: desiredAt(ip(50), noResources),
 			want: blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79, which belongs to a KeaReservation of another cluster: "+
 				"choose another spec.forProvider.ipAddress, or remove that reservation"),
 		},
 		"HasDevice": {
 			reason:  "The device's own orphan can also be adopted.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
-			desired: in(ip(50), noResources),
+			desired: desiredAt(ip(50), noResources),
 			want:    blocked(decide.Orphaned, ownOrphan+`; to keep its address instead, set the annotation kea.crossplane.io/adopt: "true" on this resource`),
 		},
 		"TakeoverDenied": {
 			reason: "The message offers no annotation that spec.access would ignore.",
 			views:  []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
-			desired: in(ip(50), noResources, func(d *decide.Desired) {
+			desired: desiredAt(ip(50), noResources, func(d *decide.Desired) {
 				d.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{Takeover: ownership.TakeUnmarked}}}
 			}),
 			want: blocked(decide.Orphaned, ownOrphan),

@@ -17,7 +17,7 @@ import (
 )
 
 // model is a small model of the stores of some servers, as far as plans are concerned. Its hosts
-// have what Kea has, which is more than what Kea answers (see answer).
+// have what Kea has, which is more than what Kea answers (see asReturned).
 type model struct {
 	order  []kea.Store
 	stores map[kea.Store]*modelStore
@@ -71,8 +71,8 @@ func (m *model) primaryOf(at kea.Store) kea.Store {
 	return at
 }
 
-// answer returns a host as Kea answers it: an option 43 without its data.
-func answer(r *kea.Reservation) *kea.Reservation {
+// asReturned returns a host as Kea answers it: an option 43 without its data.
+func asReturned(r *kea.Reservation) *kea.Reservation {
 	if r == nil {
 		return nil
 	}
@@ -86,8 +86,8 @@ func answer(r *kea.Reservation) *kea.Reservation {
 	return &out
 }
 
-// stored returns what Kea makes of a host that it is given.
-func stored(r kea.Reservation) *kea.Reservation {
+// asStored returns what Kea makes of a host that it is given.
+func asStored(r kea.Reservation) *kea.Reservation {
 	out := r.Clone()
 	out.Hostname = strings.TrimSuffix(out.Hostname, ".")
 	for i := range out.OptionData {
@@ -115,7 +115,7 @@ func stored(r kea.Reservation) *kea.Reservation {
 }
 
 // execute takes a step as internal/controller/keareservation/apply does, and remembers what Kea made of it.
-func (m *model) execute(t *rapid.T, step decide.Step, i decide.Desired) {
+func (m *model) execute(t *rapid.T, step decide.Step, desired decide.Desired) {
 	st := m.stores[step.Store]
 	k := hostKey{step.Want.SubnetID, step.Want.Identifier}
 	_, exists := st.hosts[k]
@@ -139,35 +139,35 @@ func (m *model) execute(t *rapid.T, step decide.Step, i decide.Desired) {
 			}
 		}
 	}
-	st.hosts[k] = stored(step.Want)
-	got := answer(st.hosts[k])
+	st.hosts[k] = asStored(step.Want)
+	got := asReturned(st.hosts[k])
 	switch {
 	case decide.Same(step.Want, *got):
-	case !step.Restore && decide.NotKept(step.Want, *got, i) != "":
-		t.Fatalf("Kea of this model keeps everything, but %s: %+v", decide.NotKept(step.Want, *got, i), got)
+	case !step.Restore && decide.NotKept(step.Want, *got, desired) != "":
+		t.Fatalf("Kea of this model keeps everything, but %s: %+v", decide.NotKept(step.Want, *got, desired), got)
 	default:
 		st.normalizedForm = &mirror.NormalizedForm{Want: step.Want, Got: *got}
 	}
 }
 
 // views returns what is known of every store.
-func (m *model) views(i decide.Desired) []decide.View {
+func (m *model) views(desired decide.Desired) []decide.View {
 	var out []decide.View
 	for _, at := range m.order {
 		st := m.stores[at]
-		v := view(at.String(), leased(m.leases...), has(answer(st.hosts[hostKey{subnet.ID, mac}])))
+		v := view(at.String(), leased(m.leases...), has(asReturned(st.hosts[hostKey{subnet.ID, mac}])))
 		v.Primary = st.primary
 		v.NormalizedForm = st.normalizedForm
 		v.Refusal = st.refusal
 		if v.Host == nil && st.primary {
-			v.Tombstone = answer(st.tombstone)
+			v.Tombstone = asReturned(st.tombstone)
 		}
 		out = append(out, v)
 	}
 	for n := range out {
 		for k, r := range m.stores[out[n].Store].hosts {
 			if k.hw != mac {
-				out[n].Holders = append(out[n].Holders, *answer(r))
+				out[n].Holders = append(out[n].Holders, *asReturned(r))
 			}
 		}
 	}
@@ -207,7 +207,7 @@ func (m *model) drawHosts(t *rapid.T, at kea.Store) {
 			return
 		}
 		used[r.IPAddress] = r.IPAddress.IsValid()
-		st.hosts[hostKey{r.SubnetID, r.Identifier}] = stored(*r)
+		st.hosts[hostKey{r.SubnetID, r.Identifier}] = asStored(*r)
 	}
 	if rapid.Bool().Draw(t, at.String()+" has the device") {
 		put(drawHost(t, at.String()))
@@ -218,7 +218,7 @@ func (m *model) drawHosts(t *rapid.T, at kea.Store) {
 			r.UserContext = map[string]any{}
 		}
 		r.UserContext["crossplane"] = marked(me)["crossplane"]
-		st.tombstone = stored(*r)
+		st.tombstone = asStored(*r)
 	}
 	for n := range rapid.IntRange(0, 2).Draw(t, at.String()+" other hosts") {
 		r := drawHost(t, at.String())
@@ -229,7 +229,7 @@ func (m *model) drawHosts(t *rapid.T, at kea.Store) {
 		r := drawHost(t, at.String())
 		r.SubnetID = 2
 		r.IPAddress = netip.MustParseAddr("10.124.0.50")
-		st.hosts[hostKey{2, mac}] = stored(*r)
+		st.hosts[hostKey{2, mac}] = asStored(*r)
 	}
 }
 

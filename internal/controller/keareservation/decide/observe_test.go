@@ -43,31 +43,31 @@ func TestObserve(t *testing.T) {
 		"Nothing": {
 			reason:  "A missing reservation is Pending and does not exist.",
 			views:   []decide.View{view("memory@kea1")},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Pending, Observed: "", SubnetID: 1, LeasesKnown: true},
 		},
 		"NoSubnet": {
 			reason:  "Nothing is observed on a server that lacks the subnet.",
 			views:   []decide.View{view("memory@kea1", noSubnet())},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.SubnetNotFound},
 		},
 		"SecondServer": {
 			reason:  "A reservation on the second server is observed if the first server lacks the subnet.",
 			views:   []decide.View{view("memory@kea1", noSubnet()), view("memory@kea2", has(host(ip(50), ownedBy(me))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"Others": {
 			reason:  "Another owner's reservation is observed, but the desired reservation does not exist.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.OwnedByAnother, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"OthersOnOneOfTwo": {
 			reason:  "The desired reservation exists if one server has a reservation that the resource can own.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02)))), view("memory@kea2", has(host(ip(50))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.OwnedByAnother, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"Identifiers": {
@@ -75,7 +75,7 @@ func TestObserve(t *testing.T) {
 			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) {
 				v.Settings.Identifiers = []string{"hw-address"}
 			})},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyInForce": {
@@ -84,13 +84,13 @@ func TestObserve(t *testing.T) {
 				view("database@kea1", has(host(ip(50), ownedBy(me)))),
 				view("memory@kea1", notPrimary, has(host(ip(51)))),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyWithoutAddress": {
 			reason:  "A copy in memory without an address gives the device none, so the one in the database counts.",
 			views:   []decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(none)))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyInDatabase": {
@@ -99,7 +99,7 @@ func TestObserve(t *testing.T) {
 				view("memory@kea1", has(host(ip(50), ownedBy(me)))),
 				view("database@kea1", notPrimary, has(host(ip(51)))),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"FirstUnavailable": {
@@ -108,7 +108,7 @@ func TestObserve(t *testing.T) {
 				view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Unavailable = true }),
 				view("memory@kea2", has(host(ip(51), ownedBy(me))), func(v *decide.View) { v.Subnet.ID = 7 }),
 			},
-			desired: in(ip(51)),
+			desired: desiredAt(ip(51)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"Leases": {
@@ -116,19 +116,19 @@ func TestObserve(t *testing.T) {
 			views: []decide.View{
 				view("memory@kea1", leased(lease(ip(60), noon), lease(ip(61), noon.Add(-time.Minute)))), view("memory@kea2", leased(lease(ip(62), noon.Add(time.Minute)))),
 			},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    seen{State: decide.Pending, SubnetID: 1, Lease: "10.123.0.62", Leases: 3, LeasesKnown: true},
 		},
 		"LeasesUnknown": {
 			reason:  "Leases are unknown if the server cannot list them.",
 			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.Settings.LeasesKnown = false })},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Pending, SubnetID: 1},
 		},
 		"Ignored": {
 			reason:  "The observed reservation is ignored by Kea.",
 			views:   []decide.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want: seen{
 				State:       decide.IgnoredByKea,
 				Exists:      true,
@@ -141,7 +141,7 @@ func TestObserve(t *testing.T) {
 		"IgnoredNow": {
 			reason:  "Whether Kea ignores the reservation depends on the observed address, not the desired address.",
 			views:   []decide.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
-			desired: in(ip(49)),
+			desired: desiredAt(ip(49)),
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
 		},
 		"Occupied": {
@@ -150,7 +150,7 @@ func TestObserve(t *testing.T) {
 				view("memory@kea1"),
 				view("memory@kea2", func(v *decide.View) { v.Occupants = []kea.Lease{{IPAddress: ip(50), HWAddress: otherMAC}} }),
 			},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Pending, SubnetID: 1, LeasesKnown: true, Occupant: otherMAC},
 		},
 	}
@@ -197,37 +197,37 @@ func TestAddress(t *testing.T) {
 		"Given": {
 			reason:  "The address in the spec takes precedence over reservations and leases.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51))), leased(lease(ip(60), noon)))},
-			desired: in(ip(50)),
+			desired: desiredAt(ip(50)),
 			want:    found{Address: "10.123.0.50"},
 		},
 		"Reserved": {
 			reason:  "The address of an existing reservation takes precedence over a lease.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(51))), leased(lease(ip(60), noon)))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "10.123.0.51"},
 		},
 		"BeforeTombstone": {
 			reason:  "An existing reservation takes precedence over a lost reservation.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(52)))), view("memory@kea2", has(host(ip(51))))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "10.123.0.51"},
 		},
 		"Tombstone": {
 			reason:  "A lost reservation takes precedence over a lease.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(52))), leased(lease(ip(60), noon)))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "10.123.0.52"},
 		},
 		"WithoutAddress": {
 			reason:  "The leased address is used if the reservation has no address.",
 			views:   []decide.View{view("memory@kea1", has(host(none)), leased(lease(ip(60), noon)))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "10.123.0.60", FromLease: true},
 		},
 		"InForce": {
 			reason:  "The reservation in memory takes precedence over the reservation in the database.",
 			views:   []decide.View{view("database@kea1", has(host(ip(50)))), view("memory@kea1", notPrimary, has(host(ip(51))))},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "10.123.0.51"},
 		},
 		"Newest": {
@@ -235,7 +235,7 @@ func TestAddress(t *testing.T) {
 			views: []decide.View{
 				view("memory@kea1", leased(lease(ip(60), noon))), view("memory@kea2", leased(lease(ip(61), noon.Add(time.Second)), lease(ip(60), noon))),
 			},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "10.123.0.61", FromLease: true},
 		},
 		"NewestFirst": {
@@ -244,31 +244,31 @@ func TestAddress(t *testing.T) {
 				view("memory@kea1", leased(lease(ip(60), noon))),
 				view("memory@kea2", leased(lease(ip(61), noon.Add(-time.Second)))),
 			},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "10.123.0.60", FromLease: true},
 		},
 		"Waiting": {
 			reason:  "Without an address, a reservation or a lease, the resource waits for a lease.",
 			views:   []decide.View{view("memory@kea1")},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "none", NeedLease: true},
 		},
 		"WaitingOnOne": {
 			reason:  "The resource waits for a lease if at least one server can list leases.",
 			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.Settings.LeasesKnown = false }), view("memory@kea2")},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "none", NeedLease: true},
 		},
 		"CannotWait": {
 			reason:  "The resource does not wait for a lease if no server can list leases.",
 			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.Settings.LeasesKnown = false })},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "none"},
 		},
 		"NoSubnet": {
 			reason:  "The resource does not wait for a lease if no server has the subnet.",
 			views:   []decide.View{view("memory@kea1", noSubnet())},
-			desired: in(none),
+			desired: desiredAt(none),
 			want:    found{Address: "none"},
 		},
 	}

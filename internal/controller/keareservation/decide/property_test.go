@@ -34,42 +34,42 @@ func TestDecideConverges(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		m := drawModel(t)
-		i := drawDesired(t)
+		desired := drawDesired(t)
 		before := m.clone()
-		started := decide.Decide(m.views(i), i, me)
+		started := decide.Decide(m.views(desired), desired, me)
 		var p decide.Plan
 		for range 2 {
-			p = decide.Decide(m.views(i), i, me)
+			p = decide.Decide(m.views(desired), desired, me)
 			if len(p.Steps) == 0 {
 				break
 			}
 			for _, step := range p.Steps {
-				m.checkStep(t, step, i)
-				m.execute(t, step, i)
+				m.checkStep(t, step, desired)
+				m.execute(t, step, desired)
 			}
 		}
-		p = decide.Decide(m.views(i), i, me)
+		p = decide.Decide(m.views(desired), desired, me)
 		if len(p.Steps) > 0 {
 			t.Fatalf("two rounds were not enough: %+v (%s), after %+v\n%s", planOf(p), p.Difference(), planOf(started), m)
 		}
 		if !decide.InfoOf(p.State).UpToDate && !decide.InfoOf(p.State).Blocked {
 			t.Fatalf("the plan has no steps, but is neither up to date nor blocked: %+v", planOf(p))
 		}
-		checkUnharmed(t, before, m, i)
+		checkUnharmed(t, before, m, desired)
 		if p.State == decide.Reserved {
-			checkReserved(t, m, i, p)
+			checkReserved(t, m, desired, p)
 		}
 	})
 }
 
 // checkStep checks what a step would do before it is taken.
-func (m *model) checkStep(t *rapid.T, step decide.Step, i decide.Desired) {
+func (m *model) checkStep(t *rapid.T, step decide.Step, desired decide.Desired) {
 	if step.Want.Identifier != mac {
 		t.Fatalf("a step for another device: %+v", step)
 	}
 	st := m.stores[step.Store]
 	observed := st.hosts[hostKey{step.Want.SubnetID, mac}]
-	if observed != nil && ownedByOther(observed) && !i.Adopt {
+	if observed != nil && ownedByOther(observed) && !desired.Adopt {
 		t.Fatalf("a step on a reservation of another owner: %+v", step)
 	}
 	if step.Action == decide.Remove {
@@ -79,27 +79,27 @@ func (m *model) checkStep(t *rapid.T, step decide.Step, i decide.Desired) {
 		return
 	}
 	for _, o := range step.Want.OptionData {
-		if o.Opaque() && !slices.ContainsFunc(i.OptionData, func(w kea.OptionData) bool { return w.Code == o.Code && w.Opaque() }) {
+		if o.Opaque() && !slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool { return w.Code == o.Code && w.Opaque() }) {
 			t.Fatalf("a step would erase option %d: %+v", o.Code, step)
 		}
 	}
 }
 
-// leftAlone reports whether an existing reservation of the desired device must stay unchanged if no
+// mustStayUnchanged reports whether an existing reservation of the desired device must stay unchanged if no
 // reservation has the resource's own mark. A hidden reservation gives the device no address.
-func leftAlone(r *kea.Reservation, hidden bool, i decide.Desired) bool {
-	take, allowed := i.Grant.Allows(subnet.Prefix)
+func mustStayUnchanged(r *kea.Reservation, hidden bool, desired decide.Desired) bool {
+	take, allowed := desired.Grant.Allows(subnet.Prefix)
 	_, marked := ownership.OwnerOf(r)
 	switch {
 	case !allowed:
 		return true
 	case marked:
-		return ownedByOther(r) && (!i.Adopt || take != ownership.TakeAny)
-	case i.Past.Managed:
+		return ownedByOther(r) && (!desired.Adopt || take != ownership.TakeAny)
+	case desired.Past.Managed:
 		return false
 	}
-	differs := !hidden && r.IPAddress.IsValid() && len(i.Addresses) > 0 && r.IPAddress != i.Addresses[0]
-	return take == ownership.TakeNothing || differs && !i.Adopt
+	differs := !hidden && r.IPAddress.IsValid() && len(desired.Addresses) > 0 && r.IPAddress != desired.Addresses[0]
+	return take == ownership.TakeNothing || differs && !desired.Adopt
 }
 
 // ownsOne reports whether a reservation has the mark of the desired reservation's resource.
@@ -120,21 +120,21 @@ func ownedByOther(r *kea.Reservation) bool {
 }
 
 // checkUnharmed checks that everything outside the control of the desired reservation is unchanged.
-func checkUnharmed(t *rapid.T, before, after *model, i decide.Desired) {
-	for at, was := range before.stores {
-		is := after.stores[at]
-		for k, r := range was.hosts {
-			now := is.hosts[k]
+func checkUnharmed(t *rapid.T, before, after *model, desired decide.Desired) {
+	for at, old := range before.stores {
+		current := after.stores[at]
+		for k, r := range old.hosts {
+			now := current.hosts[k]
 			hidden := at.Place == kea.TargetDatabase && before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}] != nil &&
 				before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}].hosts[k] != nil
-			alone := leftAlone(r, hidden, i) && (ownedByOther(r) || !before.ownsOne())
-			if _, allowed := i.Grant.Allows(subnet.Prefix); k.hw != mac || alone || !allowed {
+			alone := mustStayUnchanged(r, hidden, desired) && (ownedByOther(r) || !before.ownsOne())
+			if _, allowed := desired.Grant.Allows(subnet.Prefix); k.hw != mac || alone || !allowed {
 				if diff := cmp.Diff(r, now, equate()); diff != "" {
 					t.Fatalf("%s: a reservation that does not belong to the resource has changed: -before, +after:\n%s", at, diff)
 				}
 				continue
 			}
-			if now == nil && !was.primary {
+			if now == nil && !old.primary {
 				// A copy goes. Where the primary store had none, it has its content now.
 				if primary := before.primaryOf(at); before.stores[primary].hosts[k] != nil {
 					continue
@@ -144,10 +144,10 @@ func checkUnharmed(t *rapid.T, before, after *model, i decide.Desired) {
 			if now == nil {
 				t.Fatalf("%s: the reservation is gone: %+v", at, r)
 			}
-			checkKept(t, r, now, i)
+			checkKept(t, r, now, desired)
 		}
-		for k, r := range is.hosts {
-			if was.hosts[k] == nil && k.hw != mac {
+		for k, r := range current.hosts {
+			if old.hosts[k] == nil && k.hw != mac {
 				t.Fatalf("%s: a reservation of another device has been added: %+v", at, r)
 			}
 		}
@@ -156,32 +156,32 @@ func checkUnharmed(t *rapid.T, before, after *model, i decide.Desired) {
 
 // checkKept checks that a reservation has still what neither the spec sets nor its former mark
 // names.
-func checkKept(t *rapid.T, was, now *kea.Reservation, i decide.Desired) {
-	marks := managesOf(was)
+func checkKept(t *rapid.T, old, now *kea.Reservation, desired decide.Desired) {
+	marks := managesOf(old)
 	for _, f := range []struct {
 		name     string
 		wanted   *string
-		was, now string
+		old, now string
 	}{
-		{"hostname", i.Texts["hostname"], was.Hostname, now.Hostname},
-		{"boot-file-name", i.Texts["boot-file-name"], was.BootFileName, now.BootFileName},
-		{"client-classes", classesText(i.ClientClasses), strings.Join(was.ClientClasses, ","), strings.Join(now.ClientClasses, ",")},
+		{"hostname", desired.Texts["hostname"], old.Hostname, now.Hostname},
+		{"boot-file-name", desired.Texts["boot-file-name"], old.BootFileName, now.BootFileName},
+		{"client-classes", classesText(desired.ClientClasses), strings.Join(old.ClientClasses, ","), strings.Join(now.ClientClasses, ",")},
 	} {
-		if f.wanted == nil && !slices.Contains(marks, f.name) && f.was != f.now {
-			t.Fatalf("%s was %q, and is %q", f.name, f.was, f.now)
+		if f.wanted == nil && !slices.Contains(marks, f.name) && f.old != f.now {
+			t.Fatalf("%s was %q, and is %q", f.name, f.old, f.now)
 		}
 	}
-	if was.UserContext["note"] != now.UserContext["note"] {
-		t.Fatalf("user-context was %v, and is %v", was.UserContext, now.UserContext)
+	if old.UserContext["note"] != now.UserContext["note"] {
+		t.Fatalf("user-context was %v, and is %v", old.UserContext, now.UserContext)
 	}
-	if diff := cmp.Diff(was.Extra, now.Extra, equate()); diff != "" {
+	if diff := cmp.Diff(old.Extra, now.Extra, equate()); diff != "" {
 		t.Fatalf("members that the client does not know: -before, +after:\n%s", diff)
 	}
-	for _, o := range was.OptionData {
+	for _, o := range old.OptionData {
 		managed := slices.ContainsFunc(marks, func(f string) bool {
 			return strings.HasPrefix(f, "option-data/dhcp4/"+o.Name) || strings.HasPrefix(f, fmt.Sprintf("option-data/dhcp4/%d", o.Code))
 		})
-		wanted := slices.ContainsFunc(i.OptionData, func(w kea.OptionData) bool {
+		wanted := slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool {
 			return w.Code == o.Code && slices.Equal(w.ClientClasses, o.ClientClasses) && (o.Code != 125 || w.Data == o.Data)
 		})
 		kept := slices.ContainsFunc(now.OptionData, func(n kea.OptionData) bool { return cmp.Equal(o, n, equate()) })
@@ -209,7 +209,7 @@ func managesOf(r *kea.Reservation) []string {
 }
 
 // checkReserved checks that the primary store of every server has what the spec sets.
-func checkReserved(t *rapid.T, m *model, i decide.Desired, p decide.Plan) {
+func checkReserved(t *rapid.T, m *model, desired decide.Desired, p decide.Plan) {
 	for at, st := range m.stores {
 		if !st.primary {
 			if r := st.hosts[hostKey{subnet.ID, mac}]; r != nil && at.Place == kea.TargetMemory {
@@ -221,13 +221,13 @@ func checkReserved(t *rapid.T, m *model, i decide.Desired, p decide.Plan) {
 		if r == nil || r.IPAddress != p.Address() {
 			t.Fatalf("%s: %+v, want %s", at, r, p.Address())
 		}
-		if i.Texts["hostname"] != nil && r.Hostname != strings.TrimSuffix(*i.Texts["hostname"], ".") {
-			t.Fatalf("%s: hostname %q, want %q", at, r.Hostname, *i.Texts["hostname"])
+		if desired.Texts["hostname"] != nil && r.Hostname != strings.TrimSuffix(*desired.Texts["hostname"], ".") {
+			t.Fatalf("%s: hostname %q, want %q", at, r.Hostname, *desired.Texts["hostname"])
 		}
-		if i.Texts["boot-file-name"] != nil && r.BootFileName != *i.Texts["boot-file-name"] {
-			t.Fatalf("%s: boot-file-name %q, want %q", at, r.BootFileName, *i.Texts["boot-file-name"])
+		if desired.Texts["boot-file-name"] != nil && r.BootFileName != *desired.Texts["boot-file-name"] {
+			t.Fatalf("%s: boot-file-name %q, want %q", at, r.BootFileName, *desired.Texts["boot-file-name"])
 		}
-		for _, w := range i.OptionData {
+		for _, w := range desired.OptionData {
 			if !slices.ContainsFunc(r.OptionData, func(o kea.OptionData) bool {
 				return o.Code == w.Code && strings.EqualFold(o.Data, w.Data) && slices.Equal(o.ClientClasses, w.ClientClasses) &&
 					isTrue(o.AlwaysSend) == isTrue(w.AlwaysSend)
@@ -245,20 +245,20 @@ func isTrue(b *bool) bool { return b != nil && *b }
 
 // drawDesired draws what is wanted.
 func drawDesired(t *rapid.T) decide.Desired {
-	i := in(none)
+	desired := desiredAt(none)
 	if rapid.Bool().Draw(t, "address given") {
-		i.Addresses = []netip.Addr{drawAddress(t, "wanted address")}
+		desired.Addresses = []netip.Addr{drawAddress(t, "wanted address")}
 	}
 	if rapid.Bool().Draw(t, "hostname set") {
 		// Kea drops the last dot of a name in this model: it stands for all that Kea spells
 		// otherwise.
-		i.Texts["hostname"] = new(rapid.SampledFrom([]string{"", "a", "b", "a."}).Draw(t, "wanted hostname"))
+		desired.Texts["hostname"] = new(rapid.SampledFrom([]string{"", "a", "b", "a."}).Draw(t, "wanted hostname"))
 	}
 	if rapid.Bool().Draw(t, "boot file set") {
-		i.Texts["boot-file-name"] = new(rapid.SampledFrom([]string{"", "x.efi"}).Draw(t, "wanted boot file"))
+		desired.Texts["boot-file-name"] = new(rapid.SampledFrom([]string{"", "x.efi"}).Draw(t, "wanted boot file"))
 	}
 	if rapid.Bool().Draw(t, "classes set") {
-		i.ClientClasses = rapid.SampledFrom([][]string{{}, {"gold"}, {"gold", "vip"}}).Draw(t, "wanted classes")
+		desired.ClientClasses = rapid.SampledFrom([][]string{{}, {"gold"}, {"gold", "vip"}}).Draw(t, "wanted classes")
 	}
 	for _, o := range []kea.OptionData{
 		{Code: 6, Data: "10.0.0.9"},
@@ -271,26 +271,26 @@ func drawDesired(t *rapid.T) decide.Desired {
 	} {
 		if rapid.IntRange(0, 3).Draw(t, "wanted option") == 0 {
 			if o.Name != "" {
-				if slices.ContainsFunc(i.OptionData, func(w kea.OptionData) bool { return w.Code == 6 }) {
+				if slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool { return w.Code == 6 }) {
 					continue
 				}
 				o.Code = 6
 			}
-			i.OptionData = append(i.OptionData, o)
+			desired.OptionData = append(desired.OptionData, o)
 		}
 	}
-	i.Adopt = rapid.IntRange(0, 3).Draw(t, "adopt") == 0
-	i.Past.Managed = rapid.Bool().Draw(t, "was reserved")
+	desired.Adopt = rapid.IntRange(0, 3).Draw(t, "adopt") == 0
+	desired.Past.Managed = rapid.Bool().Draw(t, "was reserved")
 	if rapid.Bool().Draw(t, "limited") {
-		i.Grant.Limited = true
+		desired.Grant.Limited = true
 		for range rapid.IntRange(0, 2).Draw(t, "rules") {
-			i.Grant.Rules = append(i.Grant.Rules, ownership.Rule{
+			desired.Grant.Rules = append(desired.Grant.Rules, ownership.Rule{
 				Prefixes: rapid.SampledFrom([][]netip.Prefix{nil, {subnet.Prefix}, {netip.MustParsePrefix("10.99.0.0/16")}}).Draw(t, "prefixes"),
 				Takeover: rapid.SampledFrom([]ownership.Takeover{ownership.TakeNothing, ownership.TakeUnmarked, ownership.TakeAny}).Draw(t, "take over"),
 			})
 		}
 	}
-	return i
+	return desired
 }
 
 func drawAddress(t *rapid.T, label string) netip.Addr {

@@ -86,7 +86,7 @@ func TestSettingWarnings(t *testing.T) {
 		"ClientIDWithMAC":  {duid("01:02:00:00:00:00:0a"), "with the hwAddress 02:00:00:00:00:0a"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			i := input{Desired: in(ip(50))}
+			i := input{Desired: desiredAt(ip(50))}
 			i.Texts["boot-file-name"] = new("a.efi")
 			tc.edit(&i)
 			configured := func(v *decide.View) {

@@ -48,7 +48,7 @@ func TestSharedStore(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := decide.Decide(tc.views, in(ip(50)), me)
+			p := decide.Decide(tc.views, desiredAt(ip(50)), me)
 			var steps []string
 			for _, s := range p.Steps {
 				steps = append(steps, fmt.Sprintf("%s %s through %s", s.Action, s.Store, s.Server))

@@ -91,9 +91,9 @@ func lease(address netip.Addr, cltt time.Time) kea.Lease {
 	return kea.Lease{IPAddress: address, HWAddress: mac, SubnetID: subnet.ID, CLTT: cltt, ValidLifetime: time.Hour}
 }
 
-// in returns a desired reservation for the device; its address is taken from elsewhere if it is not
+// desiredAt returns a desired reservation for the device; its address is taken from elsewhere if it is not
 // valid.
-func in(address netip.Addr, change ...func(*decide.Desired)) decide.Desired {
+func desiredAt(address netip.Addr, change ...func(*decide.Desired)) decide.Desired {
 	i := decide.Desired{
 		Spec:     decide.Spec{Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Texts: map[string]*string{}},
 		Resource: me.Resource,
@@ -117,8 +117,8 @@ func options(all ...kea.OptionData) func(*decide.Desired) {
 
 func adopt(i *decide.Desired) { i.Adopt = true }
 
-// formerly lists UIDs that the cluster had before.
-func formerly(clusters ...string) func(*decide.Desired) {
+// withFormerClusters lists UIDs that the cluster had before.
+func withFormerClusters(clusters ...string) func(*decide.Desired) {
 	return func(i *decide.Desired) { i.Grant.FormerClusters = clusters }
 }
 
@@ -162,7 +162,7 @@ func leased(all ...kea.Lease) func(*decide.View) {
 	return func(v *decide.View) { v.Leases = all }
 }
 
-func observedOn(holders ...kea.Reservation) func(*decide.View) {
+func withHolders(holders ...kea.Reservation) func(*decide.View) {
 	return func(v *decide.View) { v.Holders = holders }
 }
 

@@ -22,8 +22,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// limited is a provider configuration that namespaces of team web may use for some subnets.
-func limited(subnets ...string) *v1alpha1.ClusterProviderConfig {
+// configWithAccess is a provider configuration that namespaces of team web may use for some subnets.
+func configWithAccess(subnets ...string) *v1alpha1.ClusterProviderConfig {
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
 	pc.Spec.Access = []v1alpha1.Access{{
 		Namespaces: &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "web"}},
@@ -37,7 +37,7 @@ func limited(subnets ...string) *v1alpha1.ClusterProviderConfig {
 func TestNoLabels(t *testing.T) {
 	want := errors.New("no permission")
 	labels := func(context.Context, string) (map[string]string, error) { return nil, want }
-	if _, err := (&kindController{kind: things(nil), labels: labels}).grantOf(t.Context(), limited(), "ns"); !errors.Is(err, want) {
+	if _, err := (&kindController{kind: newFakeKind(nil), labels: labels}).grantOf(t.Context(), configWithAccess(), "ns"); !errors.Is(err, want) {
 		t.Errorf("grantOf(...): %v, want %v", err, want)
 	}
 	for _, pc := range []interface {
@@ -48,7 +48,7 @@ func TestNoLabels(t *testing.T) {
 			t.Errorf("%T has access without any", pc)
 		}
 	}
-	if g, err := (&kindController{kind: things(nil), labels: labels}).grantOf(t.Context(), &v1alpha1.ProviderConfig{}, "ns"); err != nil || g.Limited {
+	if g, err := (&kindController{kind: newFakeKind(nil), labels: labels}).grantOf(t.Context(), &v1alpha1.ProviderConfig{}, "ns"); err != nil || g.Limited {
 		t.Errorf("grantOf(...) of a ProviderConfig: %+v, %v, want no limits", g, err)
 	}
 	if _, err := (&Namespaces{}).labelsOf(t.Context(), "ns"); err == nil {
@@ -61,10 +61,10 @@ func TestNoLabels(t *testing.T) {
 func TestFormerClusters(t *testing.T) {
 	labels := func(context.Context, string) (map[string]string, error) { return map[string]string{}, nil }
 	open := &v1alpha1.ClusterProviderConfig{}
-	closed := limited()
+	closed := configWithAccess()
 	for _, pc := range []*v1alpha1.ClusterProviderConfig{open, closed} {
 		pc.Spec.FormerClusterUIDs = []string{"c0"}
-		if g, err := (&kindController{kind: things(nil), labels: labels}).grantOf(t.Context(), pc, "ns"); err != nil || !slices.Equal(g.FormerClusters, []string{"c0"}) {
+		if g, err := (&kindController{kind: newFakeKind(nil), labels: labels}).grantOf(t.Context(), pc, "ns"); err != nil || !slices.Equal(g.FormerClusters, []string{"c0"}) {
 			t.Errorf("grantOf(...): %+v, %v, want the former cluster c0", g, err)
 		}
 	}
@@ -82,8 +82,10 @@ func TestFormerClusters(t *testing.T) {
 
 // TestServes: a process reconciles the resources of its shard, counts them, and no others, deleted ones neither.
 func TestServes(t *testing.T) {
-	of := func(config string) *thing { return userOf(config, func(r *thing) { r.Name = "of-" + config }) }
-	all := []*thing{of("a"), of("b"), of("missing")}
+	of := func(config string) *testResource {
+		return userOf(config, func(r *testResource) { r.Name = "of-" + config })
+	}
+	all := []*testResource{of("a"), of("b"), of("missing")}
 	all[1].DeletionTimestamp = new(metav1.Now())
 	s := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(s); err != nil {
@@ -116,11 +118,11 @@ func TestServes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			k := things(&fakeExternal{})
+			k := newFakeKind(&fakeExternal{})
 			o := Options{Families: connection.NewFamilies(), Metrics: NewMetrics(), Shard: shard}
 			c := newKindController(kube, o, listerOf(t, all...), k)
 			(&stateRecorder{kindController: c, metrics: o.Metrics}).record(t.Context())
-			if got := counted(t, o.Metrics); !slices.Equal(got, []int{len(tc.want)}) {
+			if got := existsMetric(t, o.Metrics); !slices.Equal(got, []int{len(tc.want)}) {
 				t.Errorf("%s\nthe counts are %v, want %d", tc.reason, got, len(tc.want))
 			}
 			var enqueued []string
@@ -140,15 +142,15 @@ func TestServes(t *testing.T) {
 
 // TestStateMetrics: the metrics are those of crossplane-runtime's recorder, whose dashboards people have.
 func TestStateMetrics(t *testing.T) {
-	named := func(name string, conditions ...xpv2.Condition) *thing {
-		return newThing(func(r *thing) {
+	named := func(name string, conditions ...xpv2.Condition) *testResource {
+		return newResource(func(r *testResource) {
 			r.Name = name
 			r.SetConditions(conditions...)
 		})
 	}
 	o := Options{Families: connection.NewFamilies(), Metrics: NewMetrics()}
 	all := listerOf(t, named("new"), named("waits", xpv2.Unavailable(), xpv2.ReconcileSuccess()), named("fine", xpv2.Available(), xpv2.ReconcileSuccess()))
-	(&stateRecorder{kindController: newKindController(nil, o, all, things(&fakeExternal{})), metrics: o.Metrics}).record(t.Context())
+	(&stateRecorder{kindController: newKindController(nil, o, all, newFakeKind(&fakeExternal{})), metrics: o.Metrics}).record(t.Context())
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(o.Metrics)
 	families, err := registry.Gather()

@@ -24,17 +24,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// counter is a queue that counts what is added, by priority.
-type counter struct {
+// countingQueue is a queue that counts what is added, by priority.
+type countingQueue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 
 	added map[int]int
 }
 
-func (c *counter) Forget(reconcile.Request) {}
+func (c *countingQueue) Forget(reconcile.Request) {}
 
 // AddWithOpts implements priorityqueue.PriorityQueue.
-func (c *counter) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.Request) {
+func (c *countingQueue) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.Request) {
 	c.added[*o.Priority] += len(reqs)
 }
 
@@ -43,18 +43,18 @@ func TestEnqueuerPriorities(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const resources = 200
 		ref := connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "kea"}
-		var mgs []*thing
+		var mgs []*testResource
 		var everyone mirror.Changes
 		for i := range resources {
 			hw := fmt.Sprintf("00:02:12:00:%02x:%02x", i/256, i%256)
-			r := &thing{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: strconv.Itoa(i)}}
+			r := &testResource{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: strconv.Itoa(i)}}
 			r.Spec.ForProvider.HWAddress = hw
 			r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: ref.Kind, Name: ref.Name}
 			mgs = append(mgs, r)
 			everyone.Merge(mirror.TopicsChanged(mirror.DeviceTopic(kea.HWAddress(hw))))
 		}
 		en := newEnqueuer("KeaReservation", listerOf(t, mgs...))
-		q := &counter{added: map[int]int{}}
+		q := &countingQueue{added: map[int]int{}}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		var queue workqueue.TypedRateLimitingInterface[reconcile.Request] = q
@@ -74,15 +74,15 @@ func TestEnqueuerPriorities(t *testing.T) {
 // write caused it.
 func TestConcerned(t *testing.T) {
 	const device = "id/hw-address/00:02:12:34:56:78"
-	other := newThing(func(r *thing) {
+	other := newResource(func(r *testResource) {
 		r.Name = "b"
 		r.Spec.ForProvider.HWAddress = "00:02:12:34:56:79"
 	})
-	elsewhere := newThing(func(r *thing) {
+	elsewhere := newResource(func(r *testResource) {
 		r.Name = "c"
 		r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
 	})
-	all := listerOf(t, newThing(), other, elsewhere)
+	all := listerOf(t, newResource(), other, elsewhere)
 	changed := func(topic mirror.Topic, cause string) mirror.Changes {
 		return mirror.Changes{Topics: map[mirror.Topic]string{topic: cause}}
 	}
@@ -132,8 +132,8 @@ func TestHeadStart(t *testing.T) {
 			{reason: "A resource from the initial list is enqueued immediately.", asked: true, isInitial: true, want: 1},
 		} {
 			q := queueOf(t)
-			p.r.kind.(*thingKind).expects = tc.asked
-			h.Create(t.Context(), event.CreateEvent{Object: newThing(), IsInInitialList: tc.isInitial}, q)
+			p.r.kind.(*fakeKind).expects = tc.asked
+			h.Create(t.Context(), event.CreateEvent{Object: newResource(), IsInInitialList: tc.isInitial}, q)
 			if q.Len() != tc.want {
 				t.Errorf("%s\nafter Create(...) %d are enqueued, want %d", tc.reason, q.Len(), tc.want)
 			}
@@ -150,17 +150,17 @@ func TestHeadStart(t *testing.T) {
 func TestRivals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newFixture(t, &fakeExternal{}, config())
-		adopter := newThing(func(r *thing) { r.Annotations = map[string]string{v1alpha1.AnnotationKeyAdopt: "true"} })
+		adopter := newResource(func(r *testResource) { r.Annotations = map[string]string{v1alpha1.AnnotationKeyAdopt: "true"} })
 		h := &eventHandler{kindController: p.r.kindController}
-		h.Update(t.Context(), event.UpdateEvent{ObjectOld: newThing(), ObjectNew: newThing()}, queueOf(t))
+		h.Update(t.Context(), event.UpdateEvent{ObjectOld: newResource(), ObjectNew: newResource()}, queueOf(t))
 		if len(p.r.enqueuer.pending) > 0 {
 			t.Errorf("without a reason %v are enqueued", p.r.enqueuer.pending)
 		}
 		for name, do := range map[string]func(){
 			"Yields": func() {
-				h.Update(t.Context(), event.UpdateEvent{ObjectOld: adopter, ObjectNew: newThing()}, queueOf(t))
+				h.Update(t.Context(), event.UpdateEvent{ObjectOld: adopter, ObjectNew: newResource()}, queueOf(t))
 			},
-			"Gone": func() { h.Delete(t.Context(), event.DeleteEvent{Object: newThing()}, queueOf(t)) },
+			"Gone": func() { h.Delete(t.Context(), event.DeleteEvent{Object: newResource()}, queueOf(t)) },
 		} {
 			do()
 			if due := p.r.enqueuer.take(); len(due) != 1 {

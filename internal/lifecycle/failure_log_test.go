@@ -17,7 +17,7 @@ func TestFailureLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const resource = " providerConfig=ClusterProviderConfig/default kind=KeaReservation resource=ns/a "
 		external := &fakeExternal{ready: Unavailable(string(v1alpha1.ReasonAwaitingLease), "no lease")}
-		p := newFixture(t, external, newThing(protected, existed), config())
+		p := newFixture(t, external, newResource(withFinalizer, seenInKea), config())
 		p.mustReconcile(t)
 		p.log.Expect(t)
 

@@ -32,12 +32,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// thing is a resource of the kind that these tests are about. It is a KeaReservation, of which the kind knows little.
-type thing = v1alpha1.KeaReservation
+// testResource is a resource of the kind that these tests are about. It is a KeaReservation, of which the kind knows little.
+type testResource = v1alpha1.KeaReservation
 
-// newThing returns a resource that nothing has been done about.
-func newThing(changes ...func(*thing)) *thing {
-	r := &thing{ObjectMeta: metav1.ObjectMeta{
+// newResource returns a resource that nothing has been done about.
+func newResource(changes ...func(*testResource)) *testResource {
+	r := &testResource{ObjectMeta: metav1.ObjectMeta{
 		Namespace:         "ns",
 		Name:              "a",
 		UID:               "1",
@@ -53,15 +53,15 @@ func newThing(changes ...func(*thing)) *thing {
 	return r
 }
 
-func protected(r *thing) { r.Finalizers = []string{managed.FinalizerName} }
-func existed(r *thing)   { r.Status.AtProvider.IPAddress = "10.123.0.50" }
-func begun(r *thing)     { meta.SetExternalCreatePending(r, time.Now()) }
-func deleted(r *thing)   { r.DeletionTimestamp = new(metav1.Now()) }
-func denied(r *thing) {
+func withFinalizer(r *testResource) { r.Finalizers = []string{managed.FinalizerName} }
+func seenInKea(r *testResource)     { r.Status.AtProvider.IPAddress = "10.123.0.50" }
+func createPending(r *testResource) { meta.SetExternalCreatePending(r, time.Now()) }
+func deleted(r *testResource)       { r.DeletionTimestamp = new(metav1.Now()) }
+func denied(r *testResource) {
 	r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNotAllowed})
 }
-func may(p ...xpv2.ManagementAction) func(*thing) {
-	return func(r *thing) { r.Spec.ManagementPolicies = p }
+func withPolicies(p ...xpv2.ManagementAction) func(*testResource) {
+	return func(r *testResource) { r.Spec.ManagementPolicies = p }
 }
 
 // fakeExternal is an external client whose results the test decides.
@@ -79,7 +79,7 @@ type fakeExternal struct {
 }
 
 func (e *fakeExternal) Observe(_ context.Context, mg Resource) (managed.ExternalObservation, error) {
-	r := mg.(*thing)
+	r := mg.(*testResource)
 	e.calls = append(e.calls, "observe")
 	if e.lateInit {
 		r.Spec.ForProvider.IPAddress = "10.123.0.50"
@@ -94,7 +94,7 @@ func (e *fakeExternal) Observe(_ context.Context, mg Resource) (managed.External
 	}, e.observeErr
 }
 
-func (e *fakeExternal) write(call string, r *thing) error {
+func (e *fakeExternal) write(call string, r *testResource) error {
 	e.calls = append(e.calls, call)
 	r.SetConditions(e.ready.WithObservedGeneration(r.Generation))
 	if e.lateInitOnWrite {
@@ -108,11 +108,11 @@ func (e *fakeExternal) write(call string, r *thing) error {
 }
 
 func (e *fakeExternal) Create(_ context.Context, r Resource) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.write("create", r.(*thing))
+	return managed.ExternalCreation{}, e.write("create", r.(*testResource))
 }
 
 func (e *fakeExternal) Update(_ context.Context, r Resource) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.write("update", r.(*thing))
+	return managed.ExternalUpdate{}, e.write("update", r.(*testResource))
 }
 
 func (e *fakeExternal) Delete(context.Context, Resource) (managed.ExternalDelete, error) {
@@ -125,8 +125,8 @@ func (e *fakeExternal) Disconnect(context.Context) error {
 	return nil
 }
 
-// thingKind is the kind, with the external client of a test. It lacks the methods that this package does not call.
-type thingKind struct {
+// fakeKind is the kind, with the external client of a test. It lacks the methods that this package does not call.
+type fakeKind struct {
 	ControllerKind
 
 	info     Info
@@ -135,39 +135,39 @@ type thingKind struct {
 	restore  func(Resource) (bool, error)
 }
 
-func things(l *fakeExternal) *thingKind {
-	return &thingKind{
+func newFakeKind(l *fakeExternal) *fakeKind {
+	return &fakeKind{
 		external: l,
 		info: Info{
 			Name:    v1alpha1.KeaReservationKind,
 			CRD:     gate.Managed(v1alpha1.KeaReservationGroupResource),
-			New:     func() Resource { return &thing{} },
+			New:     func() Resource { return &testResource{} },
 			NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
 		},
 	}
 }
 
-func (k *thingKind) Info() *Info                          { return &k.info }
-func (*thingKind) SetExternalName(Resource) error         { return nil }
-func (*thingKind) Subnet(Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
-func (*thingKind) ExternalKey(r Resource) mirror.Topic    { return externalKeyOf(r.(*thing)) }
-func (k *thingKind) Topics(r Resource) []mirror.Topic     { return []mirror.Topic{k.ExternalKey(r)} }
-func (k *thingKind) Expect(Resource, Scope) bool          { return k.expects }
-func (*thingKind) Forget(Resource, *servers.Set)          {}
+func (k *fakeKind) Info() *Info                          { return &k.info }
+func (*fakeKind) SetExternalName(Resource) error         { return nil }
+func (*fakeKind) Subnet(Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
+func (*fakeKind) ExternalKey(r Resource) mirror.Topic    { return externalKeyOf(r.(*testResource)) }
+func (k *fakeKind) Topics(r Resource) []mirror.Topic     { return []mirror.Topic{k.ExternalKey(r)} }
+func (k *fakeKind) Expect(Resource, Scope) bool          { return k.expects }
+func (*fakeKind) Forget(Resource, *servers.Set)          {}
 
-func (k *thingKind) Restore(_ context.Context, _ Env, r Resource) (bool, error) { return k.restore(r) }
+func (k *fakeKind) Restore(_ context.Context, _ Env, r Resource) (bool, error) { return k.restore(r) }
 
-func (*thingKind) Past(r Resource) Past {
+func (*fakeKind) Past(r Resource) Past {
 	reason := r.GetCondition(xpv2.TypeReady).Reason
 	return Past{
-		Existed:      r.(*thing).Status.AtProvider.IPAddress != "",
+		Existed:      r.(*testResource).Status.AtProvider.IPAddress != "",
 		WriteStarted: !meta.GetExternalCreatePending(r).IsZero(),
 		Blocked:      reason == v1alpha1.ReasonAddressConflict,
 		Denied:       reason == v1alpha1.ReasonNotAllowed,
 	}
 }
 
-func (k *thingKind) Connect(ctx context.Context, env Env, r Resource) (_ ExternalClient, err error) {
+func (k *fakeKind) Connect(ctx context.Context, env Env, r Resource) (_ ExternalClient, err error) {
 	if meta.WasDeleted(r) && k.Past(r).IsNew() {
 		return NothingToDelete(), nil
 	}
@@ -175,17 +175,17 @@ func (k *thingKind) Connect(ctx context.Context, env Env, r Resource) (_ Externa
 	return k.external, err
 }
 
-func externalKeyOf(r *thing) mirror.Topic {
+func externalKeyOf(r *testResource) mirror.Topic {
 	return mirror.Topic("id/hw-address/" + r.Spec.ForProvider.HWAddress)
 }
 
-func listerOf(t *testing.T, all ...*thing) *Lister {
+func listerOf(t *testing.T, all ...*testResource) *Lister {
 	t.Helper()
 	objects := make([]client.Object, len(all))
 	for i, r := range all {
 		objects[i] = r
 	}
-	l := NewLister(testenv.Informers(objects...), things(nil))
+	l := NewLister(testenv.Informers(objects...), newFakeKind(nil))
 	if err := l.Fill(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -220,7 +220,7 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 	}
 	p := &fixture{sets: connection.NewSets(), kea: keatest.NewOffline(t, keatest.Options{})}
 	count := func(what string) { p.writes = append(p.writes, what) }
-	p.kube = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&thing{}).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{
+	p.kube = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&testResource{}).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, opts ...client.PatchOption) error {
 			count("patch")
 			if p.patchErr != nil {
@@ -262,7 +262,7 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 		Families:           connection.Families{DHCP4: p.sets},
 		Usage:              fakeUsage{},
 	}
-	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t), things(l)), p, p)
+	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t), newFakeKind(l)), p, p)
 	p.metrics = o.Metrics
 	return p
 }
@@ -283,9 +283,9 @@ func (p *fixture) mustReconcile(t *testing.T) reconcile.Result {
 }
 
 // get returns the resource; nil if it is gone.
-func (p *fixture) get(t *testing.T) *thing {
+func (p *fixture) get(t *testing.T) *testResource {
 	t.Helper()
-	r := &thing{}
+	r := &testResource{}
 	err := p.kube.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: "a"}, r)
 	if kerrors.IsNotFound(err) {
 		return nil
@@ -304,13 +304,13 @@ func config(changes ...func(*v1alpha1.ClusterProviderConfig)) *v1alpha1.ClusterP
 	return pc
 }
 
-func closing(pc *v1alpha1.ClusterProviderConfig) {
+func terminating(pc *v1alpha1.ClusterProviderConfig) {
 	pc.DeletionTimestamp = new(metav1.Now())
 	pc.Finalizers = []string{"in-use.crossplane.io"}
 }
 
-// when says when a result has a resource reconciled again.
-func when(r reconcile.Result) string {
+// nextReconcile says when a result has a resource reconciled again.
+func nextReconcile(r reconcile.Result) string {
 	switch {
 	case r.Requeue: //nolint:staticcheck // See withBackoff.
 		return "soon"

@@ -27,7 +27,7 @@ func TestHistograms(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := newFixture(t, external, newThing(), config())
+				p := newFixture(t, external, newResource(), config())
 				want := map[string]uint64{}
 				reconcileAndExpect := func(names ...string) {
 					t.Helper()
@@ -107,7 +107,7 @@ func TestCountOnlyAfterChanges(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := things(&fakeExternal{})
+	k := newFakeKind(&fakeExternal{})
 	o := Options{Families: connection.NewFamilies(), Metrics: NewMetrics(), Shard: shard}
 	r := userOf("a")
 	recorder := &stateRecorder{kindController: newKindController(kube, o, listerOf(t, r), k), metrics: o.Metrics}
@@ -138,7 +138,7 @@ func TestCountOnlyAfterChanges(t *testing.T) {
 		for range 2 {
 			o.Metrics.states.Exists.Reset()
 			recorder.record(t.Context())
-			counts = append(counts, counted(t, o.Metrics)...)
+			counts = append(counts, existsMetric(t, o.Metrics)...)
 		}
 		if diff := cmp.Diff(step.want, counts); diff != "" {
 			t.Errorf("counts in two intervals after %s: -want, +got:\n%s", step.name, diff)
@@ -146,8 +146,8 @@ func TestCountOnlyAfterChanges(t *testing.T) {
 	}
 }
 
-// counted returns the values of the metric that counts the existing resources.
-func counted(t *testing.T, m *Metrics) (out []int) {
+// existsMetric returns the values of the metric that counts the existing resources.
+func existsMetric(t *testing.T, m *Metrics) (out []int) {
 	t.Helper()
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(m.states.Exists)

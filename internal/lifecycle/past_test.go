@@ -13,21 +13,21 @@ import (
 )
 
 func TestHistoryOf(t *testing.T) {
-	restored := func(r *thing) { meta.SetExternalCreatePending(r, r.CreationTimestamp.Add(-time.Second)) }
-	retains := func(r *thing) { SetRetained(r, []string{"hostname", "pools"}) }
+	restored := func(r *testResource) { meta.SetExternalCreatePending(r, r.CreationTimestamp.Add(-time.Second)) }
+	retains := func(r *testResource) { SetRetained(r, []string{"hostname", "pools"}) }
 	fields := []string{"hostname", "pools"}
 	for name, tc := range map[string]struct {
 		reason   string
-		resource *thing
+		resource *testResource
 		past     Past
 		want     ownership.History
 	}{
-		"New":       {"The resource has written nothing.", newThing(), Past{}, ownership.History{New: true}},
-		"Blocked":   {"A resource whose creation has not started is still new, even if it has retained fields.", newThing(retains), Past{}, ownership.History{New: true, Retained: fields}},
-		"Started":   {"The marker can be the resource's own although the status was not saved.", newThing(begun, retains), Past{WriteStarted: true}, ownership.History{Retained: fields}},
-		"Restored":  {"A resource from a backup has not written the marker.", newThing(restored), Past{WriteStarted: true}, ownership.History{New: true}},
-		"Reclaimed": {"A resource from a backup has observed its object.", newThing(restored), Past{Existed: true}, ownership.History{}},
-		"Assumed":   {"A plan without a cluster treats the marker as the resource's own.", newThing(func(r *thing) { AssumeOwnMarker(r) }), Past{}, ownership.History{}},
+		"New":       {"The resource has written nothing.", newResource(), Past{}, ownership.History{New: true}},
+		"Blocked":   {"A resource whose creation has not started is still new, even if it has retained fields.", newResource(retains), Past{}, ownership.History{New: true, Retained: fields}},
+		"Started":   {"The marker can be the resource's own although the status was not saved.", newResource(createPending, retains), Past{WriteStarted: true}, ownership.History{Retained: fields}},
+		"Restored":  {"A resource from a backup has not written the marker.", newResource(restored), Past{WriteStarted: true}, ownership.History{New: true}},
+		"Reclaimed": {"A resource from a backup has observed its object.", newResource(restored), Past{Existed: true}, ownership.History{}},
+		"Assumed":   {"A plan without a cluster treats the marker as the resource's own.", newResource(func(r *testResource) { AssumeOwnMarker(r) }), Past{}, ownership.History{}},
 	} {
 		if diff := cmp.Diff(tc.want, HistoryOf(tc.resource, tc.past)); diff != "" {
 			t.Errorf("%s: %s\n-want, +got:\n%s", name, tc.reason, diff)

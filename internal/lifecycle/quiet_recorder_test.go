@@ -19,7 +19,7 @@ import (
 func TestEventLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &fixture{}
-		r := newThing()
+		r := newResource()
 		recorder := newQuietRecorder(p)
 		for _, e := range []event.Event{
 			event.Normal("UpdatedExternalResource", ""),
@@ -46,7 +46,7 @@ func TestEventLimits(t *testing.T) {
 
 func TestAdoptedOmitsUserContext(t *testing.T) {
 	change := kea.Difference{Field: "pool 10.0.0.1-10.0.0.9 user-context", Observed: `{"token":"secret"}`}
-	if diff := cmp.Diff(Adopted(newThing(), "subnet"), Adopted(newThing(), "subnet", change)); diff != "" {
+	if diff := cmp.Diff(Adopted(newResource(), "subnet"), Adopted(newResource(), "subnet", change)); diff != "" {
 		t.Errorf("the event: -want, +got:\n%s", diff)
 	}
 }

@@ -28,7 +28,7 @@ func TestReconcile(t *testing.T) {
 	errConflict := kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", boom)
 	cases := map[string]struct {
 		reason   string
-		it       *thing
+		mg       *testResource
 		external fakeExternal
 		config   *v1alpha1.ClusterProviderConfig // nil for none
 		// want is what was asked for, written and reported, and when the next reconcile is.
@@ -36,56 +36,56 @@ func TestReconcile(t *testing.T) {
 	}{
 		"Create": {
 			reason:   "The finalizer and the annotation come before the create, and the status after it.",
-			it:       newThing(),
+			mg:       newResource(),
 			config:   config(),
 			external: fakeExternal{missing: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun; polled",
 		},
 		"CreateWithAddress": {
 			reason:   "A late-initialized address is written in the same patch as the finalizer and the annotation.",
-			it:       newThing(),
+			mg:       newResource(),
 			config:   config(),
 			external: fakeExternal{missing: true, lateInit: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun 10.123.0.50; polled",
 		},
 		"Comes": {
 			reason:   "A resource that already has the finalizer and the annotation needs only a status write.",
-			it:       newThing(protected, begun),
+			mg:       newResource(withFinalizer, createPending),
 			config:   config(),
 			external: fakeExternal{missing: true, ready: ready},
 			want:     "observe create observe; status; Ready=Available Synced=ReconcileSuccess; begun; polled",
 		},
 		"FilledInLate": {
 			reason:   "An address that is late-initialized during Create is written afterwards.",
-			it:       newThing(protected, begun),
+			mg:       newResource(withFinalizer, createPending),
 			config:   config(),
 			external: fakeExternal{missing: true, lateInitOnWrite: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun 10.123.0.60; polled",
 		},
 		"CreateFails": {
 			reason:   "After a failed create, the Ready reason is Creating.",
-			it:       newThing(protected, begun),
+			mg:       newResource(withFinalizer, createPending),
 			config:   config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable(), err: boom},
 			want:     "observe create; status; Ready=Creating Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
 		},
 		"CreateBlocked": {
 			reason:   "If a create is blocked, Ready reports the blocking reason instead of Creating.",
-			it:       newThing(protected, begun),
+			mg:       newResource(withFinalizer, createPending),
 			config:   config(),
 			external: fakeExternal{missing: true, ready: conflict, err: boom},
 			want:     "observe create; status; Ready=AddressConflict Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
 		},
 		"NotReadBack": {
 			reason:   "A resource that is not Ready after Create is requeued soon.",
-			it:       newThing(protected, begun),
+			mg:       newResource(withFinalizer, createPending),
 			config:   config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable()},
 			want:     "observe create; status; Ready=Creating Synced=ReconcileSuccess; begun; soon",
 		},
 		"Update": {
 			reason:   "A successful update records an event.",
-			it:       newThing(protected, existed),
+			mg:       newResource(withFinalizer, seenInKea),
 			config:   config(),
 			external: fakeExternal{differs: true, ready: ready},
 			want:     "observe update observe; status; Ready=Available Synced=ReconcileSuccess; ; polled UpdatedExternalResource",
@@ -93,34 +93,34 @@ func TestReconcile(t *testing.T) {
 		"Drift": {
 			reason:   "A resource that was already Ready needs no second run.",
 			config:   config(),
-			it:       newThing(protected, existed, func(r *thing) { r.SetConditions(ready) }),
+			mg:       newResource(withFinalizer, seenInKea, func(r *testResource) { r.SetConditions(ready) }),
 			external: fakeExternal{differs: true, ready: ready},
 			want:     "observe update; status; Ready=Available Synced=ReconcileSuccess; ; polled UpdatedExternalResource",
 		},
 		"Adopt": {
 			reason:   "The annotation also precedes a first Update.",
-			it:       newThing(),
+			mg:       newResource(),
 			config:   config(),
 			external: fakeExternal{differs: true, ready: ready},
 			want:     "observe update observe; patch status; Ready=Available Synced=ReconcileSuccess; begun; polled UpdatedExternalResource",
 		},
 		"CreateAgain": {
 			reason:   "A resource whose status shows an object needs no annotation.",
-			it:       newThing(protected, existed),
+			mg:       newResource(withFinalizer, seenInKea),
 			config:   config(),
 			external: fakeExternal{missing: true, ready: ready},
 			want:     "observe create observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 		"CreateHasNoEffect": {
 			reason:   "The reconciler runs at most twice, and then backs off.",
-			it:       newThing(protected, begun),
+			mg:       newResource(withFinalizer, createPending),
 			config:   config(),
 			external: fakeExternal{missing: true, ineffective: true, ready: ready},
 			want:     "observe create observe create; status; Ready=Available Synced=ReconcileSuccess; begun; soon",
 		},
 		"AccessGranted": {
 			reason:   "An old NotAllowed condition must not suppress the finalizer before Create.",
-			it:       newThing(denied),
+			mg:       newResource(denied),
 			config:   config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable(), err: boom},
 			want:     "observe create; patch status; Ready=Creating Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
@@ -128,132 +128,132 @@ func TestReconcile(t *testing.T) {
 		"StillPaused": {
 			reason: "A paused resource causes no write when the provider starts.",
 			config: config(),
-			it:     newThing(may(), func(r *thing) { r.SetConditions(xpv2.ReconcilePaused().WithObservedGeneration(r.Generation)) }),
+			mg:     newResource(withPolicies(), func(r *testResource) { r.SetConditions(xpv2.ReconcilePaused().WithObservedGeneration(r.Generation)) }),
 			want:   "; ; Ready= Synced=ReconcilePaused; no finalizer; never",
 		},
 		"Nothing": {
 			reason:   "An up-to-date resource causes only one status write.",
-			it:       newThing(protected, existed),
+			mg:       newResource(withFinalizer, seenInKea),
 			config:   config(),
 			external: fakeExternal{ready: ready},
 			want:     "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 		"NoUpdates": {
 			reason:   "Update is not called if the management policies forbid it.",
-			it:       newThing(protected, existed, may(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate)),
+			mg:       newResource(withFinalizer, seenInKea, withPolicies(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate)),
 			config:   config(),
 			external: fakeExternal{differs: true},
 			want:     "observe; status; Ready= Synced=ReconcileSuccess; ; polled",
 		},
 		"Absent": {
 			reason:   "An observe-only resource reports an error if the external resource does not exist.",
-			it:       newThing(may(xpv2.ManagementActionObserve)),
+			mg:       newResource(withPolicies(xpv2.ManagementActionObserve)),
 			config:   config(),
 			external: fakeExternal{missing: true},
 			want:     "observe; status; Ready= Synced=ReconcileError observe failed: external resource does not exist; no finalizer; polled CannotObserveExternalResource",
 		},
 		"Denied": {
 			reason:   "A resource that is NotAllowed gets no finalizer.",
-			it:       newThing(),
+			mg:       newResource(),
 			config:   config(),
 			external: fakeExternal{ready: Unavailable(string(v1alpha1.ReasonNotAllowed), "")},
 			want:     "observe; status; Ready=NotAllowed Synced=ReconcileSuccess; no finalizer; polled",
 		},
 		"Paused": {
 			reason: "A paused resource is not observed or requeued.",
-			it:     newThing(may()),
+			mg:     newResource(withPolicies()),
 			config: config(),
 			want:   "; status; Ready= Synced=ReconcilePaused; no finalizer; never ReconciliationPaused",
 		},
 		"UnknownPolicies": {
 			reason: "Unsupported management policies are named in the Synced condition.",
-			it:     newThing(may(xpv2.ManagementActionCreate)),
+			mg:     newResource(withPolicies(xpv2.ManagementActionCreate)),
 			config: config(),
 			want:   "; status; Ready= Synced=ReconcileError `spec.managementPolicies` is set to a value([Create]) which is not supported. Check docs for supported policies; no finalizer; never CannotUseInvalidManagementPolicy",
 		},
 		"NoConfig": {
 			reason: "A missing provider configuration is reported and retried soon.",
-			it:     newThing(),
+			mg:     newResource(),
 			want:   `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; no finalizer; soon CannotConnectToProvider`,
 		},
 		"Closing": {
 			reason: "A configuration that is being deleted accepts no new users.",
-			it:     newThing(protected),
-			config: config(closing),
+			mg:     newResource(withFinalizer),
+			config: config(terminating),
 			want:   `; status; Ready=ReconcileError Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted; ; soon CannotConnectToProvider`,
 		},
 		"ClosingUsed": {
 			reason:   "A configuration that is being deleted still serves its existing users.",
-			it:       newThing(protected, existed),
-			config:   config(closing),
+			mg:       newResource(withFinalizer, seenInKea),
+			config:   config(terminating),
 			external: fakeExternal{ready: ready},
 			want:     "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 
 		"Delete": {
 			reason: "After a successful Delete, one patch removes the finalizer.",
-			it:     newThing(protected, existed, deleted),
+			mg:     newResource(withFinalizer, seenInKea, deleted),
 			config: config(),
 			want:   "observe delete; patch; gone; never DeletedExternalResource",
 		},
 		"DeleteAbsent": {
 			reason:   "No event is recorded if the external resource is already absent.",
-			it:       newThing(protected, existed, deleted),
+			mg:       newResource(withFinalizer, seenInKea, deleted),
 			config:   config(),
 			external: fakeExternal{missing: true},
 			want:     "observe; patch; gone; never",
 		},
 		"DeleteLater": {
 			reason:   "A conflict error during deletion requeues the resource without a status write or an event.",
-			it:       newThing(protected, existed, deleted),
+			mg:       newResource(withFinalizer, seenInKea, deleted),
 			config:   config(),
 			external: fakeExternal{observeErr: errConflict},
 			want:     "observe; ; Ready= Synced=; ; soon",
 		},
 		"DeleteFails": {
 			reason:   "A failed Delete is reported in the Synced condition and in an event.",
-			it:       newThing(protected, existed, deleted),
+			mg:       newResource(withFinalizer, seenInKea, deleted),
 			config:   config(),
 			external: fakeExternal{err: boom},
 			want:     "observe delete; status; Ready=Deleting Synced=ReconcileError delete failed: cannot reach Kea; ; soon CannotDeleteExternalResource",
 		},
 		"DeleteUntouched": {
 			reason: "A resource that was never created in Kea is deleted without Kea or a provider configuration.",
-			it:     newThing(protected, deleted),
+			mg:     newResource(withFinalizer, deleted),
 			want:   "; patch; gone; never",
 		},
 		"DeleteKept": {
 			reason: "Without the Delete policy, the resource is deleted and its object stays in Kea.",
-			it:     newThing(protected, existed, deleted, may(xpv2.ManagementActionObserve)),
+			mg:     newResource(withFinalizer, seenInKea, deleted, withPolicies(xpv2.ManagementActionObserve)),
 			want:   "; patch; gone; never",
 		},
 		"DeleteWithoutConfig": {
 			reason: "A resource that may exist in Kea keeps its finalizer while its provider configuration is missing.",
-			it:     newThing(protected, begun, deleted),
+			mg:     newResource(withFinalizer, createPending, deleted),
 			want:   `; status; Ready=ProviderConfigNotFound Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; begun; soon CannotConnectToProvider`,
 		},
 		"DeleteDenied": {
 			reason: "A resource that is NotAllowed and was never created is deleted without a provider configuration.",
-			it:     newThing(protected, begun, denied, deleted),
+			mg:     newResource(withFinalizer, createPending, denied, deleted),
 			want:   "; patch; gone; never",
 		},
 		"DeleteInOrder": {
 			reason: "Delete is not called until the other finalizers are removed.",
 			config: config(),
-			it:     newThing(protected, existed, deleted, func(r *thing) { r.Finalizers = append(r.Finalizers, "example.com/other") }),
+			mg:     newResource(withFinalizer, seenInKea, deleted, func(r *testResource) { r.Finalizers = append(r.Finalizers, "example.com/other") }),
 			want:   "observe; ; Ready= Synced=; ; soon",
 		},
 		"DeleteOthers": {
 			reason: "A deleted resource without the provider's finalizer is ignored.",
 			config: config(),
-			it:     newThing(existed, deleted, func(r *thing) { r.Finalizers = []string{"example.com/other"} }),
+			mg:     newResource(seenInKea, deleted, func(r *testResource) { r.Finalizers = []string{"example.com/other"} }),
 			want:   "; ; Ready= Synced=; no finalizer; never",
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				objects := []client.Object{tc.it}
+				objects := []client.Object{tc.mg}
 				if tc.config != nil {
 					objects = append(objects, tc.config)
 				}
@@ -262,7 +262,7 @@ func TestReconcile(t *testing.T) {
 				if err != nil {
 					t.Fatalf("%s\nReconcile(...): %v", tc.reason, err)
 				}
-				got := strings.Join(tc.external.calls, " ") + "; " + strings.Join(p.writes, " ") + "; " + describe(p.get(t)) + "; " + when(res)
+				got := strings.Join(tc.external.calls, " ") + "; " + strings.Join(p.writes, " ") + "; " + describe(p.get(t)) + "; " + nextReconcile(res)
 				for _, e := range p.events {
 					got += " " + string(e)
 				}
@@ -275,7 +275,7 @@ func TestReconcile(t *testing.T) {
 }
 
 // describe returns the conditions of a resource, and what the API server has of a create.
-func describe(r *thing) string {
+func describe(r *testResource) string {
 	if r == nil {
 		return "gone"
 	}
@@ -301,18 +301,18 @@ func describe(r *thing) string {
 func TestWritesOnce(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
-		meanwhile func(p *fixture, r *thing)
+		meanwhile func(p *fixture, r *testResource)
 		want      int
 	}{
-		"Same": {reason: "An unchanged status is not written again.", meanwhile: func(*fixture, *thing) {}},
+		"Same": {reason: "An unchanged status is not written again.", meanwhile: func(*fixture, *testResource) {}},
 		"Failed": {
 			reason:    "The status is written again after a write with an unknown outcome.",
-			meanwhile: func(p *fixture, r *thing) { p.r.written.Add(r, errors.New("timeout")) },
+			meanwhile: func(p *fixture, r *testResource) { p.r.written.Add(r, errors.New("timeout")) },
 			want:      1,
 		},
 		"Refused": {
 			reason: "The status is not written again after a write that the API server rejected.",
-			meanwhile: func(p *fixture, r *thing) {
+			meanwhile: func(p *fixture, r *testResource) {
 				p.r.written.Add(r, kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("changed")))
 			},
 		},
@@ -320,7 +320,7 @@ func TestWritesOnce(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newThing(protected, existed), config())
+				p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newResource(withFinalizer, seenInKea), config())
 				if _, err := p.reconcile(t); err != nil {
 					t.Fatal(err)
 				}
@@ -338,20 +338,20 @@ func TestWritesOnce(t *testing.T) {
 func TestBehind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &fakeExternal{ready: xpv2.Available()}
-		p := newFixture(t, l, newThing(protected, existed), config())
+		p := newFixture(t, l, newResource(withFinalizer, seenInKea), config())
 		later := p.get(t)
 		later.ResourceVersion = "1000"
 		p.r.written.Add(later, nil)
-		if res, err := p.reconcile(t); err != nil || when(res) != "soon" || len(l.calls) > 0 {
+		if res, err := p.reconcile(t); err != nil || nextReconcile(res) != "soon" || len(l.calls) > 0 {
 			t.Errorf("The cache gets the write later: others have their turn, and the backoff goes on.\nReconcile(...): %s, %v after %q",
-				when(res), err, l.calls)
+				nextReconcile(res), err, l.calls)
 		}
 	})
 }
 
 // TestObservedGeneration: what tools of other people read in the status that is written.
 func TestObservedGeneration(t *testing.T) {
-	const generation = 3 // that of newThing
+	const generation = 3 // that of newResource
 	ready := func(c xpv2.Condition, of int64) xpv2.Condition { return c.WithObservedGeneration(of) }
 	conflict := xpv2.Unavailable()
 	conflict.Reason = v1alpha1.ReasonAddressConflict
@@ -414,7 +414,7 @@ func TestObservedGeneration(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := newFixture(t, &fakeExternal{}, newThing(protected, existed))
+				p := newFixture(t, &fakeExternal{}, newResource(withFinalizer, seenInKea))
 				ctx := withState(t.Context(), &reconcileState{stored: p.get(t)})
 				mg := p.get(t)
 				mg.SetConditions(tc.ready, tc.synced)
@@ -437,7 +437,7 @@ func TestObservedGeneration(t *testing.T) {
 func TestConnectionSecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ref := &xpv2.LocalSecretReference{Name: "details"}
-		r := newThing(func(r *thing) { r.SetWriteConnectionSecretToReference(ref) })
+		r := newResource(func(r *testResource) { r.SetWriteConnectionSecretToReference(ref) })
 		p := newFixture(t, &fakeExternal{missing: true, lateInitOnWrite: true, ready: xpv2.Available()}, r, config())
 		p.mustReconcile(t)
 		r = p.get(t)

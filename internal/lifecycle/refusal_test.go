@@ -31,7 +31,7 @@ func TestRefusedWrite(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newThing(), config())
+				p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newResource(), config())
 				p.patchErr = tc.err
 				p.mustReconcile(t)
 				if synced := p.get(t).GetCondition(xpv2.TypeSynced); (synced.Reason == xpv2.ReasonReconcileError) != tc.reported {

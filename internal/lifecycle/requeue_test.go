@@ -21,8 +21,8 @@ import (
 )
 
 // annotated sets an annotation.
-func annotated(key, value string) func(*thing) {
-	return func(r *thing) { meta.AddAnnotations(r, map[string]string{key: value}) }
+func annotated(key, value string) func(*testResource) {
+	return func(r *testResource) { meta.AddAnnotations(r, map[string]string{key: value}) }
 }
 
 // TestPollInterval: a resource that is as wanted is reconciled again after crossplane.io/poll-interval, or the provider's own.
@@ -41,12 +41,12 @@ func TestPollInterval(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			it := newThing()
+			mg := newResource()
 			if tc.interval != "" {
-				annotated(meta.AnnotationKeyPollInterval, tc.interval)(it)
+				annotated(meta.AnnotationKeyPollInterval, tc.interval)(mg)
 			}
 			synctest.Test(t, func(t *testing.T) {
-				p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, it, config())
+				p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, mg, config())
 				if got := p.mustReconcile(t).RequeueAfter; got < tc.want || got > tc.want*11/10 {
 					t.Errorf("%s\nRequeueAfter is %s, want %s plus at most 10%% of jitter", tc.reason, got, tc.want)
 				}
@@ -58,7 +58,7 @@ func TestPollInterval(t *testing.T) {
 // TestReconcileRequest: the status says which crossplane.io/reconcile-requested-at was handled, and an event does so once.
 func TestReconcileRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newThing(protected, existed, annotated(meta.AnnotationKeyReconcileRequestedAt, "first")), config())
+		p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newResource(withFinalizer, seenInKea, annotated(meta.AnnotationKeyReconcileRequestedAt, "first")), config())
 		for range 2 {
 			if _, err := p.reconcile(t); err != nil {
 				t.Fatal(err)
@@ -76,16 +76,16 @@ func TestReconcileRequest(t *testing.T) {
 // TestOutage checks that a failed resource waits for Kea only after its status reports the failure.
 func TestOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newFixture(t, &fakeExternal{differs: true, observeErr: errors.New("cannot reach Kea")}, newThing(protected, existed), config())
+		p := newFixture(t, &fakeExternal{differs: true, observeErr: errors.New("cannot reach Kea")}, newResource(withFinalizer, seenInKea), config())
 		p.kea.Fail(keatest.Fault{Kind: keatest.Refuse})
 		time.Sleep(time.Minute)
 
 		p.statusErr = kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("changed"))
-		if got := when(p.mustReconcile(t)); got != "soon" {
+		if got := nextReconcile(p.mustReconcile(t)); got != "soon" {
 			t.Errorf("after a failed status write, the next reconcile is %q, want soon", got)
 		}
 		p.statusErr = nil
-		if got := when(p.mustReconcile(t)); got != "polled" {
+		if got := nextReconcile(p.mustReconcile(t)); got != "polled" {
 			t.Errorf("after the status write, the next reconcile is %q, want polled", got)
 		}
 	})
@@ -95,7 +95,7 @@ func TestOutage(t *testing.T) {
 // first reconcile, unless that reconcile never comes.
 func TestSlowStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newThing(protected, existed), config())
+		p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newResource(withFinalizer, seenInKea), config())
 		p.sets.Close(connection.DefaultRef)
 
 		time.Sleep(10 * time.Second)

@@ -20,20 +20,20 @@ import (
 )
 
 // newRestoreFixture returns a fixture whose kind calls restore to restore a resource.
-func newRestoreFixture(t *testing.T, r *thing, e *fakeExternal, restore func()) *fixture {
+func newRestoreFixture(t *testing.T, r *testResource, e *fakeExternal, restore func()) *fixture {
 	t.Helper()
 	fx := newFixture(t, e, r, config())
 	fx.r.lister = listerOf(t, r)
-	fx.r.kind.(*thingKind).restore = func(Resource) (bool, error) {
+	fx.r.kind.(*fakeKind).restore = func(Resource) (bool, error) {
 		restore()
 		return true, nil
 	}
 	return fx
 }
 
-func (p *fixture) keaRestarts(t *testing.T) {
+func (p *fixture) notifyKeaRestart(t *testing.T) {
 	t.Helper()
-	c := mirror.TopicsChanged(externalKeyOf(newThing()))
+	c := mirror.TopicsChanged(externalKeyOf(newResource()))
 	c.Restarted = true
 	restores := newRestorer(p.r.kindController, Options{ManagementPolicies: true}, Env{})
 	p.r.restorer.Store(restores)
@@ -51,31 +51,31 @@ func (p *fixture) isEnqueued() bool {
 func TestRestorer(t *testing.T) {
 	const observe, create, update = xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate
 	for name, tc := range map[string]struct {
-		change func(*thing)
+		change func(*testResource)
 		want   bool
 	}{
 		"Managed":             {want: true},
-		"WithoutDelete":       {change: may(observe, create, update), want: true},
-		"ObserveOnly":         {change: may(observe)},
-		"WithoutCreate":       {change: may(observe, update)},
-		"WithoutUpdate":       {change: may(observe, create)},
-		"UnsupportedPolicies": {change: may(create, update)},
-		"PausedByPolicies":    {change: may()},
-		"Paused": {change: func(r *thing) {
+		"WithoutDelete":       {change: withPolicies(observe, create, update), want: true},
+		"ObserveOnly":         {change: withPolicies(observe)},
+		"WithoutCreate":       {change: withPolicies(observe, update)},
+		"WithoutUpdate":       {change: withPolicies(observe, create)},
+		"UnsupportedPolicies": {change: withPolicies(create, update)},
+		"PausedByPolicies":    {change: withPolicies()},
+		"Paused": {change: func(r *testResource) {
 			meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
 		}},
 		"Deleted":          {change: deleted},
-		"WithoutFinalizer": {change: func(r *thing) { r.Finalizers = nil }},
+		"WithoutFinalizer": {change: func(r *testResource) { r.Finalizers = nil }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := newThing(protected, existed)
+				r := newResource(withFinalizer, seenInKea)
 				if tc.change != nil {
 					tc.change(r)
 				}
 				var restored atomic.Bool
 				fx := newRestoreFixture(t, r, &fakeExternal{}, func() { restored.Store(true) })
-				fx.keaRestarts(t)
+				fx.notifyKeaRestart(t)
 				if restored.Load() != tc.want || !fx.isEnqueued() {
 					t.Errorf("restored: %t, enqueued: %t; want %t and true", restored.Load(), fx.isEnqueued(), tc.want)
 				}
@@ -87,10 +87,10 @@ func TestRestorer(t *testing.T) {
 // TestDeletionWaitsForRestore checks that a deletion cannot finish while the object is on its way back to Kea.
 func TestDeletionWaitsForRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := newThing(protected, existed)
+		r := newResource(withFinalizer, seenInKea)
 		answer := make(chan struct{})
 		fx := newRestoreFixture(t, r, &fakeExternal{missing: true}, func() { <-answer })
-		fx.keaRestarts(t)
+		fx.notifyKeaRestart(t)
 		if err := fx.kube.Delete(t.Context(), r.DeepCopy()); err != nil {
 			t.Fatal(err)
 		}
@@ -115,7 +115,7 @@ func TestDeletionWaitsForRestore(t *testing.T) {
 func TestRestoreWaitsForFirstSnapshots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var restored atomic.Bool
-		fx := newRestoreFixture(t, newThing(protected, existed), &fakeExternal{}, func() { restored.Store(true) })
+		fx := newRestoreFixture(t, newResource(withFinalizer, seenInKea), &fakeExternal{}, func() { restored.Store(true) })
 		slow := keatest.NewOffline(t, keatest.Options{})
 		slow.Fail(keatest.Fault{Kind: keatest.Hang})
 		cfg := servers.Config{
@@ -125,7 +125,7 @@ func TestRestoreWaitsForFirstSnapshots(t *testing.T) {
 		if _, _, err := fx.sets.Open(t.Context(), connection.DefaultRef, cfg, "2"); err != nil {
 			t.Fatal(err)
 		}
-		fx.keaRestarts(t)
+		fx.notifyKeaRestart(t)
 		if restored.Load() {
 			t.Error("the object was restored before the second server was read")
 		}
@@ -139,23 +139,23 @@ func TestRestoreWaitsForFirstSnapshots(t *testing.T) {
 // TestRestoreComesFirst checks which reconciles wait for the restore of another resource.
 func TestRestoreComesFirst(t *testing.T) {
 	for name, tc := range map[string]struct {
-		change func(*thing)
+		change func(*testResource)
 		waits  bool
 	}{
-		"Unchanged": {func(*thing) {}, true},
-		"Edited":    {func(r *thing) { r.Generation++ }, false},
-		"NotReady":  {func(r *thing) { r.SetConditions(xpv2.Unavailable()) }, false},
+		"Unchanged": {func(*testResource) {}, true},
+		"Edited":    {func(r *testResource) { r.Generation++ }, false},
+		"NotReady":  {func(r *testResource) { r.SetConditions(xpv2.Unavailable()) }, false},
 		"Deleted":   {deleted, false},
-		"OtherConfiguration": {func(r *thing) {
+		"OtherConfiguration": {func(r *testResource) {
 			r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: connection.DefaultRef.Kind, Name: "other"}
 		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				answer := make(chan struct{})
-				fx := newRestoreFixture(t, newThing(protected, existed), &fakeExternal{}, func() { <-answer })
-				fx.keaRestarts(t)
-				r := newThing(protected, existed)
+				fx := newRestoreFixture(t, newResource(withFinalizer, seenInKea), &fakeExternal{}, func() { <-answer })
+				fx.notifyKeaRestart(t)
+				r := newResource(withFinalizer, seenInKea)
 				r.Spec.ForProvider.HWAddress = "00:02:12:34:56:79"
 				r.SetConditions(xpv2.Available().WithObservedGeneration(r.Generation))
 				tc.change(r)
@@ -185,10 +185,10 @@ func TestYieldToRestore(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				var all []*thing
+				var all []*testResource
 				stored := []client.Object{config()}
 				for i := range objects {
-					r := newThing(protected, existed)
+					r := newResource(withFinalizer, seenInKea)
 					r.Name = strconv.Itoa(i)
 					all = append(all, r)
 					stored = append(stored, r)
@@ -196,7 +196,7 @@ func TestYieldToRestore(t *testing.T) {
 				fx := newFixture(t, &fakeExternal{}, stored...)
 				fx.r.lister = listerOf(t, all...)
 				responses := time.Tick(time.Second / tc.perSecond)
-				fx.r.kind.(*thingKind).restore = func(Resource) (bool, error) {
+				fx.r.kind.(*fakeKind).restore = func(Resource) (bool, error) {
 					select {
 					case <-responses:
 					case <-t.Context().Done():
@@ -205,7 +205,7 @@ func TestYieldToRestore(t *testing.T) {
 				}
 				c := &Controller{Lister: fx.r.lister}
 				c.running.Store(fx.r.kindController)
-				fx.keaRestarts(t)
+				fx.notifyKeaRestart(t)
 
 				start := time.Now()
 				c.YieldToRestore(t.Context())

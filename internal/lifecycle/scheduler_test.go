@@ -28,7 +28,7 @@ func TestRateLimitRefund(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				external := &fakeExternal{ready: xpv2.Available()}
-				f := newFixture(t, external, newThing(protected, existed), config())
+				f := newFixture(t, external, newResource(withFinalizer, seenInKea), config())
 				f.mustReconcile(t)
 				tc.change(external)
 

@@ -17,54 +17,54 @@ import (
 func TestIsNew(t *testing.T) {
 	cases := map[string]struct {
 		reason        string
-		it            *thing
+		mg            *testResource
 		counts, isNew bool
 	}{
 		"Waits": {
 			reason: "A resource with the finalizer is a user, and is new until its creation starts.",
-			it:     newThing(protected),
+			mg:     newResource(withFinalizer),
 			counts: true,
 			isNew:  true,
 		},
 		"Reserved": {
 			reason: "A resource that was created in Kea is an existing user.",
-			it:     newThing(protected, existed),
+			mg:     newResource(withFinalizer, seenInKea),
 			counts: true,
 		},
 		"Creating": {
 			reason: "A resource whose creation has started is an existing user.",
-			it:     newThing(protected, begun),
+			mg:     newResource(withFinalizer, createPending),
 			counts: true,
 		},
-		"NoFinalizer": {reason: "A resource without the finalizer is not a user.", it: newThing(), isNew: true},
+		"NoFinalizer": {reason: "A resource without the finalizer is not a user.", mg: newResource(), isNew: true},
 		"FinalizerTaken": {
 			reason: "A resource whose finalizer was removed is not a user, even if it was created in Kea.",
-			it:     newThing(existed),
+			mg:     newResource(seenInKea),
 			isNew:  true,
 		},
 		"NotAllowed": {
 			reason: "A resource that is NotAllowed and was never created is not a user.",
-			it:     newThing(protected, denied),
+			mg:     newResource(withFinalizer, denied),
 			isNew:  true,
 		},
 		"Revoked": {
 			reason: "A resource that is NotAllowed is still a user if it was created in Kea.",
-			it:     newThing(protected, denied, existed),
+			mg:     newResource(withFinalizer, denied, seenInKea),
 			counts: true,
 		},
 		"Forged": {
 			reason: "The external-create-pending annotation does not make a NotAllowed resource a user, because a tenant can set it.",
-			it:     newThing(protected, denied, begun),
+			mg:     newResource(withFinalizer, denied, createPending),
 			isNew:  true,
 		},
 	}
-	k := things(nil)
+	k := newFakeKind(nil)
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := IsUser(k, tc.it); got != tc.counts {
+			if got := IsUser(k, tc.mg); got != tc.counts {
 				t.Errorf("%s\nisUser(...): %t", tc.reason, got)
 			}
-			if got := IsNewUser(k, tc.it); got != tc.isNew {
+			if got := IsNewUser(k, tc.mg); got != tc.isNew {
 				t.Errorf("%s\nisNew(...): %t", tc.reason, got)
 			}
 		})
@@ -82,8 +82,8 @@ func (fakeUsage) Begin(ref connection.Ref, pc resource.ProviderConfig) (end func
 }
 
 // userOf returns a resource that uses a ClusterProviderConfig.
-func userOf(config string, changes ...func(*thing)) *thing {
-	r := newThing(append(changes, protected)...)
+func userOf(config string, changes ...func(*testResource)) *testResource {
+	r := newResource(append(changes, withFinalizer)...)
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config}
 	return r
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// configWithAccess is a provider configuration that namespaces of team web may use for some subnets.
+// configWithAccess returns a provider configuration that lets the namespaces of team web use some subnets.
 func configWithAccess(subnets ...string) *v1alpha1.ClusterProviderConfig {
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
 	pc.Spec.Access = []v1alpha1.Access{{
@@ -32,8 +32,7 @@ func configWithAccess(subnets ...string) *v1alpha1.ClusterProviderConfig {
 	return pc
 }
 
-// TestNoLabels: while the labels of namespaces cannot be read, nothing is taken for forbidden or
-// allowed.
+// TestNoLabels checks that access is neither granted nor denied while the labels of namespaces cannot be read.
 func TestNoLabels(t *testing.T) {
 	want := errors.New("no permission")
 	labels := func(context.Context, string) (map[string]string, error) { return nil, want }
@@ -45,7 +44,7 @@ func TestNoLabels(t *testing.T) {
 		GetSpec() *v1alpha1.ProviderConfigSpec
 	}{&v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{}} {
 		if len(accessOf(pc)) > 0 {
-			t.Errorf("%T has access without any", pc)
+			t.Errorf("%T has access entries, want none", pc)
 		}
 	}
 	if g, err := (&kindController{kind: newFakeKind(nil), labels: labels}).grantOf(t.Context(), &v1alpha1.ProviderConfig{}, "ns"); err != nil || g.Limited {
@@ -56,8 +55,8 @@ func TestNoLabels(t *testing.T) {
 	}
 }
 
-// TestFormerClusters: the cluster's former UIDs apply with and without limits, and changing them
-// enqueues the resources.
+// TestFormerClusters checks that the cluster's former UIDs apply with and without spec.access, and that changing
+// them enqueues the resources.
 func TestFormerClusters(t *testing.T) {
 	labels := func(context.Context, string) (map[string]string, error) { return map[string]string{}, nil }
 	open := &v1alpha1.ClusterProviderConfig{}
@@ -80,7 +79,8 @@ func TestFormerClusters(t *testing.T) {
 	}
 }
 
-// TestServes: a process reconciles the resources of its shard, counts them, and no others, deleted ones neither.
+// TestServes checks that a process enqueues and counts only the resources of its shard. Deleted resources
+// are no exception.
 func TestServes(t *testing.T) {
 	of := func(config string) *testResource {
 		return userOf(config, func(r *testResource) { r.Name = "of-" + config })
@@ -140,7 +140,7 @@ func TestServes(t *testing.T) {
 	}
 }
 
-// TestStateMetrics: the metrics are those of crossplane-runtime's recorder, whose dashboards people have.
+// TestStateMetrics checks that the metrics match those of crossplane-runtime's recorder, which existing dashboards use.
 func TestStateMetrics(t *testing.T) {
 	named := func(name string, conditions ...xpv2.Condition) *testResource {
 		return newResource(func(r *testResource) {

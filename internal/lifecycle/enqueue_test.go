@@ -24,7 +24,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// countingQueue is a queue that counts what is added, by priority.
+// countingQueue counts the added requests by priority.
 type countingQueue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 
@@ -38,7 +38,7 @@ func (c *countingQueue) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.R
 	c.added[*o.Priority] += len(reqs)
 }
 
-// TestEnqueuerPriorities checks that the change of one device does not join the line of a large change.
+// TestEnqueuerPriorities checks that a change of one device does not wait behind a change of many devices.
 func TestEnqueuerPriorities(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const resources = 200
@@ -70,8 +70,8 @@ func TestEnqueuerPriorities(t *testing.T) {
 	})
 }
 
-// TestConcerned: a change enqueues the resources that depend on it, but not the resource whose own
-// write caused it.
+// TestConcerned checks that a change enqueues the resources that depend on it, except the resource whose own
+// write caused the change.
 func TestConcerned(t *testing.T) {
 	const device = "id/hw-address/00:02:12:34:56:78"
 	other := newResource(func(r *testResource) {
@@ -108,7 +108,7 @@ func TestConcerned(t *testing.T) {
 	}
 }
 
-// queueOf returns a queue that ends with the test.
+// queueOf returns a queue that is shut down when the test ends.
 func queueOf(t *testing.T) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 	t.Helper()
 	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
@@ -116,8 +116,8 @@ func queueOf(t *testing.T) workqueue.TypedRateLimitingInterface[reconcile.Reques
 	return q
 }
 
-// TestHeadStart: a new resource is held back for a moment if the servers are asked for what it needs, so that no status says
-// that it waits for that.
+// TestHeadStart checks that a new resource is enqueued with a delay while a lookup in Kea runs for it. The delay
+// avoids a status write that only reports the wait.
 func TestHeadStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newFixture(t, &fakeExternal{}, config())
@@ -154,7 +154,7 @@ func TestRivals(t *testing.T) {
 		h := &eventHandler{kindController: p.r.kindController}
 		h.Update(t.Context(), event.UpdateEvent{ObjectOld: newResource(), ObjectNew: newResource()}, queueOf(t))
 		if len(p.r.enqueuer.pending) > 0 {
-			t.Errorf("without a reason %v are enqueued", p.r.enqueuer.pending)
+			t.Errorf("after an update without a change, %v are enqueued", p.r.enqueuer.pending)
 		}
 		for name, do := range map[string]func(){
 			"Yields": func() {

@@ -48,9 +48,10 @@ func TestFailureLog(t *testing.T) {
 		if err := p.kube.Delete(t.Context(), p.get(t)); err != nil {
 			t.Fatal(err)
 		}
-		for _, external.err = range []error{errors.New("boom"), nil} {
-			p.mustReconcile(t)
-		}
+		external.err = errors.New("boom")
+		p.mustReconcile(t)
+		external.err = nil
+		p.mustReconcile(t)
 		p.log.Expect(t,
 			"Resource failed"+resource+"reason=ReconcileError error=delete failed: boom",
 			"Resource recovered"+resource+"reason=ReconcileError previousError=delete failed: boom",

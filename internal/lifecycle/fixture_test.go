@@ -32,10 +32,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// testResource is a resource of the kind that these tests are about. It is a KeaReservation, of which the kind knows little.
+// testResource is the resource of fakeKind, which uses only a few fields of a KeaReservation.
 type testResource = v1alpha1.KeaReservation
 
-// newResource returns a resource that nothing has been done about.
+// newResource returns a resource that has never been reconciled.
 func newResource(changes ...func(*testResource)) *testResource {
 	r := &testResource{ObjectMeta: metav1.ObjectMeta{
 		Namespace:         "ns",
@@ -125,7 +125,7 @@ func (e *fakeExternal) Disconnect(context.Context) error {
 	return nil
 }
 
-// fakeKind is the kind, with the external client of a test. It lacks the methods that this package does not call.
+// fakeKind is a kind whose external client is a fakeExternal. It lacks the methods that this package does not call.
 type fakeKind struct {
 	ControllerKind
 
@@ -192,7 +192,7 @@ func listerOf(t *testing.T, all ...*testResource) *Lister {
 	return l
 }
 
-// fixture is an API server with a resource and its provider configuration, which leads to a Kea server.
+// fixture contains a fake API server, a fake Kea server, and the reconciler of fakeKind.
 type fixture struct {
 	kube    client.Client
 	sets    *connection.Sets
@@ -282,7 +282,7 @@ func (p *fixture) mustReconcile(t *testing.T) reconcile.Result {
 	return result
 }
 
-// get returns the resource; nil if it is gone.
+// get returns the stored resource, or nil if it has been deleted.
 func (p *fixture) get(t *testing.T) *testResource {
 	t.Helper()
 	r := &testResource{}
@@ -309,7 +309,7 @@ func terminating(pc *v1alpha1.ClusterProviderConfig) {
 	pc.Finalizers = []string{"in-use.crossplane.io"}
 }
 
-// nextReconcile says when a result has a resource reconciled again.
+// nextReconcile describes when a result requeues the resource.
 func nextReconcile(r reconcile.Result) string {
 	switch {
 	case r.Requeue: //nolint:staticcheck // See withBackoff.

@@ -20,7 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// TestReconcile: what is done about a resource, written of it, and when it is looked at again.
+// TestReconcile checks the external calls, API writes and events of one reconcile, and when the next reconcile is due.
 func TestReconcile(t *testing.T) {
 	ready := xpv2.Available()
 	conflict := xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonAddressConflict}
@@ -31,7 +31,7 @@ func TestReconcile(t *testing.T) {
 		mg       *testResource
 		external fakeExternal
 		config   *v1alpha1.ClusterProviderConfig // nil for none
-		// want is what was asked for, written and reported, and when the next reconcile is.
+		// want lists the external calls, the API writes, the stored resource (see describe), the next reconcile and the events.
 		want string
 	}{
 		"Create": {
@@ -274,7 +274,8 @@ func TestReconcile(t *testing.T) {
 	}
 }
 
-// describe returns the conditions of a resource, and what the API server has of a create.
+// describe summarizes a resource's conditions, late-initialized address and finalizer. "begun" stands for the
+// external-create-pending annotation.
 func describe(r *testResource) string {
 	if r == nil {
 		return "gone"
@@ -297,7 +298,7 @@ func describe(r *testResource) string {
 	return out
 }
 
-// TestWritesOnce: what the API server has is not written again, unless that is not certain.
+// TestWritesOnce checks that an unchanged status is written again only after a write with an unknown outcome.
 func TestWritesOnce(t *testing.T) {
 	cases := map[string]struct {
 		reason    string
@@ -334,7 +335,7 @@ func TestWritesOnce(t *testing.T) {
 	}
 }
 
-// TestBehind: no reconcile begins with an older version of a resource than the provider wrote.
+// TestBehind checks that no reconcile starts from a version that is older than the provider's last write.
 func TestBehind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &fakeExternal{ready: xpv2.Available()}
@@ -343,15 +344,15 @@ func TestBehind(t *testing.T) {
 		later.ResourceVersion = "1000"
 		p.r.written.Add(later, nil)
 		if res, err := p.reconcile(t); err != nil || nextReconcile(res) != "soon" || len(l.calls) > 0 {
-			t.Errorf("The cache gets the write later: others have their turn, and the backoff goes on.\nReconcile(...): %s, %v after %q",
+			t.Errorf("While the cache lacks the last write, the resource is requeued with backoff.\nReconcile(...): %s, %v after %q",
 				nextReconcile(res), err, l.calls)
 		}
 	})
 }
 
-// TestObservedGeneration: what tools of other people read in the status that is written.
+// TestObservedGeneration checks status.observedGeneration and the order of the conditions, which GitOps tools read.
 func TestObservedGeneration(t *testing.T) {
-	const generation = 3 // that of newResource
+	const generation = 3 // the generation of newResource
 	ready := func(c xpv2.Condition, of int64) xpv2.Condition { return c.WithObservedGeneration(of) }
 	conflict := xpv2.Unavailable()
 	conflict.Reason = v1alpha1.ReasonAddressConflict
@@ -424,7 +425,9 @@ func TestObservedGeneration(t *testing.T) {
 					t.Fatal(err)
 				}
 				r := p.get(t)
-				if got, first := r.GetObservedGeneration(), r.Status.Conditions[0].Type; got != tc.want || first != xpv2.TypeSynced {
+				got := r.GetObservedGeneration()
+				first := r.Status.Conditions[0].Type
+				if got != tc.want || first != xpv2.TypeSynced {
 					t.Errorf("%s\nstatus.observedGeneration is %d, want %d; the first condition is %s", tc.reason, got, tc.want, first)
 				}
 			})
@@ -441,7 +444,8 @@ func TestConnectionSecret(t *testing.T) {
 		p := newFixture(t, &fakeExternal{missing: true, lateInitOnWrite: true, ready: xpv2.Available()}, r, config())
 		p.mustReconcile(t)
 		r = p.get(t)
-		if got, want := describe(r), "Ready=Available Synced=ReconcileSuccess; begun 10.123.0.60"; got != want {
+		const want = "Ready=Available Synced=ReconcileSuccess; begun 10.123.0.60"
+		if got := describe(r); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 		if diff := cmp.Diff(ref, r.GetWriteConnectionSecretToReference()); diff != "" {

@@ -25,7 +25,8 @@ func annotated(key, value string) func(*testResource) {
 	return func(r *testResource) { meta.AddAnnotations(r, map[string]string{key: value}) }
 }
 
-// TestPollInterval: a resource that is as wanted is reconciled again after crossplane.io/poll-interval, or the provider's own.
+// TestPollInterval checks that an up-to-date resource is requeued after crossplane.io/poll-interval, or after the
+// provider's poll interval.
 func TestPollInterval(t *testing.T) {
 	cases := map[string]struct {
 		reason, interval string
@@ -55,7 +56,8 @@ func TestPollInterval(t *testing.T) {
 	}
 }
 
-// TestReconcileRequest: the status says which crossplane.io/reconcile-requested-at was handled, and an event does so once.
+// TestReconcileRequest checks that the status records the handled crossplane.io/reconcile-requested-at, and that
+// only one event reports it.
 func TestReconcileRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newResource(withFinalizer, seenInKea, annotated(meta.AnnotationKeyReconcileRequestedAt, "first")), config())

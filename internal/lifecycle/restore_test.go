@@ -49,7 +49,11 @@ func (p *fixture) isEnqueued() bool {
 
 // TestRestorer checks which resources are restored ahead of the queue. All of them are enqueued.
 func TestRestorer(t *testing.T) {
-	const observe, create, update = xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate
+	const (
+		observe = xpv2.ManagementActionObserve
+		create  = xpv2.ManagementActionCreate
+		update  = xpv2.ManagementActionUpdate
+	)
 	for name, tc := range map[string]struct {
 		change func(*testResource)
 		want   bool
@@ -84,7 +88,7 @@ func TestRestorer(t *testing.T) {
 	}
 }
 
-// TestDeletionWaitsForRestore checks that a deletion cannot finish while the object is on its way back to Kea.
+// TestDeletionWaitsForRestore checks that a deletion cannot finish while the object is being restored.
 func TestDeletionWaitsForRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newResource(withFinalizer, seenInKea)

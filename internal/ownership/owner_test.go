@@ -21,10 +21,10 @@ func TestOwnerOf(t *testing.T) {
 		marked bool
 	}{
 		"NoHost": {reason: "A nil reservation has no marker."},
-		"None":   {reason: "A reservation without user-context has no mark.", host: with(nil)},
+		"None":   {reason: "A reservation without user-context has no marker.", host: with(nil)},
 		"Others": {reason: "Other keys in user-context are not a marker.", host: with(map[string]any{"note": "x"})},
 		"Ours": {
-			reason: "A mark names cluster and resource.",
+			reason: "A marker names a cluster and a resource.",
 			host: with(map[string]any{"crossplane": map[string]any{
 				"cluster":  "c1",
 				"resource": "ns/vm01",

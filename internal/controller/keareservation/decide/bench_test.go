@@ -10,14 +10,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 )
 
-// A benchmarkCase is what Decide is asked for most: about a reservation that is as it should be, and
-// about one that is to be made.
+// A benchmarkCase is one of the most frequent inputs of Decide: a reservation that is up to date, or a
+// reservation that must be created.
 type benchmarkCase struct {
 	name    string
 	views   []decide.View
 	desired decide.Desired
 	want    decide.State
-	// maxAllocs is how many allocations it may take, a little above what it took when this was written.
+	// maxAllocs is the limit of allocations per decision, slightly above the measured number.
 	maxAllocs float64
 }
 
@@ -34,8 +34,8 @@ func benchmarkCases() []benchmarkCase {
 	}
 }
 
-// BenchmarkDecide is what one decision costs. Observing a machine that is pinned takes one, pinning
-// it a few.
+// BenchmarkDecide measures one decision. Observing a pinned machine takes one decision, and pinning a
+// machine takes a few.
 func BenchmarkDecide(b *testing.B) {
 	for _, tc := range benchmarkCases() {
 		b.Run(tc.name, func(b *testing.B) {
@@ -49,8 +49,8 @@ func BenchmarkDecide(b *testing.B) {
 	}
 }
 
-// TestDecideAllocations: a decision allocates for the servers that there are, and not for what they
-// have.
+// TestDecideAllocations checks that the allocations of a decision depend on the number of servers, and not
+// on the number of their subnets, leases or identifiers.
 func TestDecideAllocations(t *testing.T) {
 	for _, tc := range benchmarkCases() {
 		views := tc.views

@@ -23,7 +23,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"NoLease": {
-			reason:  "Without address and lease nothing is written.",
+			reason:  "Nothing is written without an address or a lease.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2")},
 			desired: desiredAt(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
@@ -47,7 +47,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"Refused": {
-			reason:  "A mark that Kea refused is not sent again.",
+			reason:  "A marker that Kea refused is not sent again.",
 			views:   []decide.View{view("memory@kea1", has(host(none)), refused)},
 			desired: desiredAt(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
@@ -83,7 +83,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"HookNotNeeded": {
-			reason:  "An address that is given needs no lease.",
+			reason:  "An address in the spec needs no lease.",
 			views:   []decide.View{view("memory@kea1", noHook)},
 			desired: desiredAt(ip(50)),
 			want: plan{
@@ -121,14 +121,14 @@ func TestDecideAddressInSubnet(t *testing.T) {
 			message: "10.2.0.7 is not inside 10.1.0.0/24",
 		},
 		"Network": {
-			reason:  "No host has the network address.",
+			reason:  "The network address is rejected.",
 			subnet:  "10.1.0.0/24",
 			address: "10.1.0.0",
 			want:    decide.AddressNotInSubnet,
 			message: "10.1.0.0 is the network address of 10.1.0.0/24",
 		},
 		"Broadcast": {
-			reason:  "No host has the broadcast address.",
+			reason:  "The broadcast address is rejected.",
 			subnet:  "10.1.0.0/22",
 			address: "10.1.3.255",
 			want:    decide.AddressNotInSubnet,

@@ -151,7 +151,7 @@ func TestDecideOccupant(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"Leased": {
-			reason: "The note says which device has the address for now.",
+			reason: "The note names the device that currently leases the address.",
 			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{
 				IPAddress:     ip(50),
 				HWAddress:     otherMAC,

@@ -19,7 +19,7 @@ func TestDecideOwner(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"Other": {
-			reason:  "A reservation marked as another resource's stays as it is.",
+			reason:  "A reservation with another resource's marker is not changed.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
 			desired: desiredAt(ip(50)),
 			want:    blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 OwnedByAnother"),
@@ -50,7 +50,7 @@ func TestDecideOwner(t *testing.T) {
 			},
 		},
 		"OtherCluster": {
-			reason:  "The resource of that name in another cluster is another owner, which is not named.",
+			reason:  "A resource with the same name in another cluster is another owner, and the message does not name that resource.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: me.Resource}))))},
 			desired: desiredAt(ip(50)),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",

@@ -47,7 +47,7 @@ func TestDecideSubnet(t *testing.T) {
 			},
 		},
 		"Many": {
-			reason:  "The message names ten subnets, however many there are.",
+			reason:  "The message lists at most ten subnets.",
 			views:   []decide.View{view("memory@kea1", noSubnet(many...))},
 			desired: desiredAt(ip(50), func(i *decide.Desired) { i.Subnet = kea.SubnetRef{ID: 99} }),
 			want: plan{
@@ -95,7 +95,7 @@ func TestDecideSubnet(t *testing.T) {
 			},
 		},
 		"OtherID": {
-			reason: "Each server gets the subnet-id that the prefix has there.",
+			reason: "Each server's reservation uses that server's subnet-id for the prefix.",
 			views: []decide.View{
 				view("memory@kea1"), view("memory@kea2", func(v *decide.View) { v.Subnet.ID = 20 }),
 			},

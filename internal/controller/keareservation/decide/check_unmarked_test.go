@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// TestDecideTakeover is about reservations that are there already, and whose they are.
+// TestDecideTakeover checks which existing reservations a resource may adopt, take over or move.
 func TestDecideTakeover(t *testing.T) {
 	t.Parallel()
 	wasReserved := func(i *decide.Desired) { i.Past.Managed = true }

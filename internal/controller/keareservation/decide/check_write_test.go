@@ -264,7 +264,8 @@ func TestDecidePending(t *testing.T) {
 	})
 }
 
-// TestRestoreRefused: a lost reservation whose option Kea no longer knows is put back without its options, once.
+// TestRestoreRefused checks that a lost reservation is restored without its options if Kea refuses an option,
+// and that a refused restore is not repeated.
 func TestRestoreRefused(t *testing.T) {
 	t.Parallel()
 	lostHost := host(ip(50), ownedBy(me, "option-data/dhcp4/222"), withOptions(kea.OptionData{Code: 222, Data: "x"}))
@@ -274,11 +275,15 @@ func TestRestoreRefused(t *testing.T) {
 		return decide.Decide([]decide.View{view("memory@kea1", lost(lostHost), func(v *decide.View) { v.Refusal = refusal })}, desired, me)
 	}
 	got := plan()
-	if got.State != decide.Refused || len(got.Steps) != 1 || len(got.Steps[0].Want.OptionData) > 0 || got.Steps[0].Want.IPAddress != ip(50) {
-		t.Fatalf("Decide(...): %s %+v, want the address alone to be put back", got.State, got.Steps)
+	if got.State != decide.Refused {
+		t.Fatalf("Decide(...): %s, want %s", got.State, decide.Refused)
 	}
-	refusal.Restored = []kea.Reservation{got.Steps[0].Want}
+	restored := onlyStep(t, got).Want
+	if restored.IPAddress != ip(50) || len(restored.OptionData) > 0 {
+		t.Fatalf("Decide(...) restores %+v, want only the address", restored)
+	}
+	refusal.Restored = []kea.Reservation{restored}
 	if got := plan(); got.State != decide.Refused || len(got.Steps) > 0 {
-		t.Errorf("Decide(...) after that was refused, too: %s %+v, want nothing to be sent", got.State, got.Steps)
+		t.Errorf("Decide(...) after a refused restore: %s %+v, want nothing to be sent", got.State, got.Steps)
 	}
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// TestDecideDatabaseLimits: what a hosts-database does not keep is not sent to it, and is in memory as wanted.
+// TestDecideDatabaseLimits checks that values that a hosts-database cannot store are not sent to the database,
+// and that the limits do not apply to reservations in memory.
 func TestDecideDatabaseLimits(t *testing.T) {
 	t.Parallel()
 	const (
@@ -33,7 +34,7 @@ func TestDecideDatabaseLimits(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		change func(*decide.Desired)
-		want   string // "" if a database keeps it
+		want   string // "" if a database can store the reservation
 	}{
 		"Classes": {reason: "Client classes of 255 bytes, including the comma, fit in the database.", change: classes(127, 127)},
 		"ClassesMany": {
@@ -104,7 +105,8 @@ func TestDecideDatabaseLimits(t *testing.T) {
 					steps = 0
 				}
 				p := decide.Decide([]decide.View{view(store)}, desiredAt(ip(50), tc.change), me)
-				if p.State != state || len(p.Steps) != steps || want != "" && p.Message != want {
+				wrongMessage := want != "" && p.Message != want
+				if p.State != state || len(p.Steps) != steps || wrongMessage {
 					t.Errorf("%s\nDecide(...) for %s: %s %q, %d steps, want %s %q",
 						tc.reason, store, p.State, p.Message, len(p.Steps), state, want)
 				}

@@ -15,8 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestDecidePrecedence starts from a view with every trouble at once, and mends one after the
-// other.
+// TestDecidePrecedence starts from a view with all problems at once, and fixes one problem after another.
 func TestDecidePrecedence(t *testing.T) {
 	t.Parallel()
 	v := view("memory@kea1", noSubnet(),
@@ -57,8 +56,7 @@ func TestDecidePrecedence(t *testing.T) {
 	}
 }
 
-// TestDecideTogether puts each trouble on one of two servers: the other one, which has none, gets
-// no step either.
+// TestDecideTogether checks that a problem on one of two servers also prevents the steps on the other server.
 func TestDecideTogether(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
@@ -225,7 +223,7 @@ func TestPlanDifference(t *testing.T) {
 	}
 }
 
-// TestPlanDifferenceOfTwo is about the first server that differs in what can be written.
+// TestPlanDifferenceOfTwo checks that the difference comes from the first server that can be updated and needs an update.
 func TestPlanDifferenceOfTwo(t *testing.T) {
 	t.Parallel()
 	for name, first := range map[string]*kea.Reservation{
@@ -235,7 +233,8 @@ func TestPlanDifferenceOfTwo(t *testing.T) {
 		p := decide.Decide([]decide.View{
 			view("memory@kea1", has(first)), view("memory@kea2", has(host(ip(51), ownedBy(me)))),
 		}, desiredAt(ip(50)), me)
-		if got, want := p.Difference(), "ip-address 10.123.0.51, wanted 10.123.0.50"; got != want {
+		const want = "ip-address 10.123.0.51, wanted 10.123.0.50"
+		if got := p.Difference(); got != want {
 			t.Errorf("Difference(), %s: %q, want %q", name, got, want)
 		}
 		if len(p.Servers) != 2 || !p.Servers[0].Exists || !p.Servers[1].Exists {
@@ -244,7 +243,7 @@ func TestPlanDifferenceOfTwo(t *testing.T) {
 	}
 }
 
-// TestDecideSubnetIDs is about two servers where the prefix has different subnet-ids.
+// TestDecideSubnetIDs checks a prefix that has different subnet-ids on two servers.
 func TestDecideSubnetIDs(t *testing.T) {
 	t.Parallel()
 	p := decide.Decide([]decide.View{

@@ -12,7 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// TestHeldInAnotherNamespace checks that only Kea's content releases the hold of another namespace.
+// TestHeldInAnotherNamespace checks that the hold of another namespace is released only if another server has the
+// resource's own reservation of the address. The resource's status is not sufficient.
 func TestHeldInAnotherNamespace(t *testing.T) {
 	t.Parallel()
 	held := host(ip(50), ownedBy(ownership.Owner{Cluster: me.Cluster, Resource: "other/vm"}))

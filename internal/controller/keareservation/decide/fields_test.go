@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// TestDecideFields is about the reservation that the one step of a plan writes.
+// TestDecideFields checks the fields of the reservation that a plan writes.
 func TestDecideFields(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
@@ -23,12 +23,12 @@ func TestDecideFields(t *testing.T) {
 		want     kea.Reservation
 	}{
 		"New": {
-			reason: "A new reservation has identifier, address and mark, and nothing else.",
+			reason: "A new reservation has only an identifier, an address and a marker.",
 			change: func(*decide.Desired) {},
 			want:   kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me)},
 		},
 		"All": {
-			reason: "Every field of the spec is written, and named in the mark in order.",
+			reason: "Every field of the spec is written, and the marker lists the fields in sorted order.",
 			change: func(i *decide.Desired) {
 				i.Texts["hostname"] = new("a")
 				i.Texts["next-server"] = new("10.0.0.7")
@@ -82,7 +82,7 @@ func TestDecideFields(t *testing.T) {
 			},
 		},
 		"NoLongerWanted": {
-			reason: "A field that was managed and no longer is gets Kea's default; one that was not managed stays.",
+			reason: "A field that was removed from the spec reverts to Kea's default, and a field that was never managed keeps its value.",
 			observed: &kea.Reservation{
 				SubnetID:      1,
 				Identifier:    mac,
@@ -138,16 +138,16 @@ func TestDecideFields(t *testing.T) {
 				return
 			}
 			if diff := cmp.Diff(before, *tc.observed, equate()); diff != "" {
-				t.Errorf("Decide(...) changed what it was given: -before, +after:\n%s", diff)
+				t.Errorf("Decide(...) modified its arguments: -before, +after:\n%s", diff)
 			}
 			if diff := cmp.Diff(&before, step.Old, equate()); diff != "" {
-				t.Errorf("Decide(...): the step has not what there was: -want, +got:\n%s", diff)
+				t.Errorf("Decide(...): Step.Old is not the existing reservation: -want, +got:\n%s", diff)
 			}
 		})
 	}
 }
 
-// TestDecideTombstone is about what a lost reservation is restored from.
+// TestDecideTombstone checks which fields of a lost reservation are restored.
 func TestDecideTombstone(t *testing.T) {
 	t.Parallel()
 	before := host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, opaque()))

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// fuzzView is a server that has a host for the device.
+// fuzzView returns the view of a server that has a reservation of the device.
 func fuzzView(h *kea.Reservation) decide.View {
 	return decide.View{
 		View: mirror.View{
@@ -32,8 +32,8 @@ func fuzzView(h *kea.Reservation) decide.View {
 	}
 }
 
-// FuzzMark: whatever is in a user-context, it is read in the same way each time and is not changed by
-// that, and a reservation that is marked as another owner's is left alone.
+// FuzzMark checks, for any user-context, that Decide does not modify its input, plans no step for another
+// owner's reservation, and writes only the resource's own marker.
 func FuzzMark(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, `{"crossplane": {"cluster": "c1", "resource": "ns/vm01", "manages": ["hostname", 5]}, "site": [1.50]}`,
@@ -64,11 +64,11 @@ func FuzzMark(f *testing.F) {
 			t.Errorf("a reservation of %v is changed: %+v", owner, p.Steps)
 		}
 		if diff := cmp.Diff(before, h, cmpopts.EquateComparable(netip.Addr{})); diff != "" {
-			t.Errorf("it was changed: -before +after:\n%s", diff)
+			t.Errorf("Decide modified the reservation: -before +after:\n%s", diff)
 		}
 		for _, step := range p.Steps {
 			if o, _ := ownership.OwnerOf(&step.Want); o != me {
-				t.Errorf("it is written with the mark of %v", o)
+				t.Errorf("a step writes the marker of %v", o)
 			}
 		}
 	})

@@ -96,7 +96,9 @@ func TestIdentifierAccess(t *testing.T) {
 				got = o.Cautions[0].Reason
 				message = o.Cautions[0].Message
 			}
-			if got != tc.want || got != allowed && !strings.Contains(message, "spec.access[].identifiers") || strings.Contains(message, "10.99.") {
+			lacksRemedy := got != allowed && !strings.Contains(message, "spec.access[].identifiers")
+			revealsOtherSubnet := strings.Contains(message, "10.99.")
+			if got != tc.want || lacksRemedy || revealsOtherSubnet {
 				t.Errorf("Observe(...): %s with the message %q, want %s", got, message, tc.want)
 			}
 		})

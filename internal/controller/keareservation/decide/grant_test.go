@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// limit restricts a desired reservation to what the rules allow.
+// limit restricts a desired reservation to the subnets that the rules allow.
 func limit(rules ...ownership.Rule) func(*decide.Desired) {
 	return func(i *decide.Desired) { i.Grant = ownership.Grant{Limited: true, Rules: rules} }
 }
@@ -31,8 +31,7 @@ func byID(id uint32) func(*decide.Desired) {
 	return func(i *decide.Desired) { i.Subnet = kea.SubnetRef{ID: id} }
 }
 
-// TestDecideNotAllowed: what a resource may not use it learns nothing about, and nothing is done
-// for it.
+// TestDecideNotAllowed checks that the plan for a forbidden subnet has no steps and reveals nothing about Kea.
 func TestDecideNotAllowed(t *testing.T) {
 	t.Parallel()
 	ours := inside(ownership.TakeAny, "10.123.0.0/16")
@@ -126,7 +125,7 @@ func TestDecideNotAllowed(t *testing.T) {
 			want:    denied(bySubnetID),
 		},
 		"ByIDEverywhere": {
-			reason:  "Where every subnet is allowed, a subnet-id needs no prefix.",
+			reason:  "If every subnet is allowed, a subnet-id needs no prefix.",
 			views:   []decide.View{view("memory@kea1", unlisted)},
 			desired: desiredAt(ip(50), limit(inside(ownership.TakeAny)), byID(1)),
 			want:    add,
@@ -159,7 +158,7 @@ func TestDecideNotAllowed(t *testing.T) {
 	})
 }
 
-// TestObserveNotAllowed: an observation of what is not allowed has nothing of Kea.
+// TestObserveNotAllowed checks that the observation of a forbidden subnet contains no data from Kea.
 func TestObserveNotAllowed(t *testing.T) {
 	t.Parallel()
 	views := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(50), noon)))}

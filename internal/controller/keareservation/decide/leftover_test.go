@@ -43,7 +43,7 @@ func TestDecideOrphan(t *testing.T) {
 				"10.123.0.50 is reserved for 00:02:12:34:56:79, which "+orphan+`"00:02:12:34:56:79", "operation-target": "database"}} to server kea1`+otherwise),
 		},
 		"OtherCluster": {
-			reason:  "The resources of another cluster are unknown, so its reservations are no orphans.",
+			reason:  "The resources of another cluster are unknown, so its reservations are not reported as orphans.",
 			views:   []decide.View{view("memory@kea1", holder(ownership.Owner{Cluster: "c2", Resource: vm02.Resource}))},
 			desired: desiredAt(ip(50), noResources),
 			want: blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79, which belongs to a KeaReservation of another cluster: "+

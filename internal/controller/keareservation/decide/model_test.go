@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// model is a small model of the stores of some servers, as far as plans are concerned. Its hosts
-// have what Kea has, which is more than what Kea answers (see asReturned).
+// model simulates the stores of some servers. Its hosts contain everything that Kea stores, which is more
+// than Kea returns (see asReturned).
 type model struct {
 	order  []kea.Store
 	stores map[kea.Store]*modelStore
@@ -32,7 +32,7 @@ type hostKey struct {
 type modelStore struct {
 	primary bool
 	hosts   map[hostKey]*kea.Reservation
-	// What the provider remembers of the device's host.
+	// The remaining fields are the mirror's records of the device's host.
 	tombstone      *kea.Reservation
 	normalizedForm *mirror.NormalizedForm
 	refusal        *mirror.Refusal
@@ -51,7 +51,7 @@ func (m *model) clone() *model {
 	return out
 }
 
-// String lists the stores, for a test that fails.
+// String lists the hosts of all stores for a failure message.
 func (m *model) String() string {
 	var b strings.Builder
 	for _, at := range m.order {
@@ -71,7 +71,7 @@ func (m *model) primaryOf(at kea.Store) kea.Store {
 	return at
 }
 
-// asReturned returns a host as Kea answers it: an option 43 without its data.
+// asReturned returns a host as Kea reports it, without the data of option 43.
 func asReturned(r *kea.Reservation) *kea.Reservation {
 	if r == nil {
 		return nil
@@ -86,7 +86,7 @@ func asReturned(r *kea.Reservation) *kea.Reservation {
 	return &out
 }
 
-// asStored returns what Kea makes of a host that it is given.
+// asStored returns a host in the normalized form that Kea stores.
 func asStored(r kea.Reservation) *kea.Reservation {
 	out := r.Clone()
 	out.Hostname = strings.TrimSuffix(out.Hostname, ".")
@@ -114,7 +114,7 @@ func asStored(r kea.Reservation) *kea.Reservation {
 	return &out
 }
 
-// execute takes a step as internal/controller/keareservation/apply does, and remembers what Kea made of it.
+// execute runs a step as internal/controller/keareservation/apply does, and records Kea's normalized form.
 func (m *model) execute(t *rapid.T, step decide.Step, desired decide.Desired) {
 	st := m.stores[step.Store]
 	k := hostKey{step.Want.SubnetID, step.Want.Identifier}
@@ -125,11 +125,11 @@ func (m *model) execute(t *rapid.T, step decide.Step, desired decide.Desired) {
 		return
 	case decide.Add:
 		if exists {
-			t.Fatalf("a step adds what is there: %+v", step)
+			t.Fatalf("a step adds an existing host: %+v", step)
 		}
 	case decide.Update:
 		if !exists {
-			t.Fatalf("a step updates what is not there: %+v", step)
+			t.Fatalf("a step updates a missing host: %+v", step)
 		}
 	}
 	if step.Want.IPAddress.IsValid() {
@@ -144,13 +144,13 @@ func (m *model) execute(t *rapid.T, step decide.Step, desired decide.Desired) {
 	switch {
 	case decide.Same(step.Want, *got):
 	case !step.Restore && decide.NotKept(step.Want, *got, desired) != "":
-		t.Fatalf("Kea of this model keeps everything, but %s: %+v", decide.NotKept(step.Want, *got, desired), got)
+		t.Fatalf("the model keeps every field, but NotKept reports %s: %+v", decide.NotKept(step.Want, *got, desired), got)
 	default:
 		st.normalizedForm = &mirror.NormalizedForm{Want: step.Want, Got: *got}
 	}
 }
 
-// views returns what is known of every store.
+// views returns the view of every store.
 func (m *model) views(desired decide.Desired) []decide.View {
 	var out []decide.View
 	for _, at := range m.order {
@@ -174,7 +174,7 @@ func (m *model) views(desired decide.Desired) []decide.View {
 	return out
 }
 
-// drawModel draws servers and what their stores hold.
+// drawModel draws servers and the content of their stores.
 func drawModel(t *rapid.T) *model {
 	m := &model{stores: map[kea.Store]*modelStore{}}
 	for _, server := range []string{"kea1", "kea2"}[:rapid.IntRange(1, 2).Draw(t, "servers")] {
@@ -198,7 +198,8 @@ func drawModel(t *rapid.T) *model {
 	return m
 }
 
-// drawHosts draws the hosts of a store: the device's, in the subnet and in another one, and others.
+// drawHosts draws the hosts of a store: the device's hosts in the subnet and in another subnet, and the hosts
+// of other devices.
 func (m *model) drawHosts(t *rapid.T, at kea.Store) {
 	st := m.stores[at]
 	used := map[netip.Addr]bool{}

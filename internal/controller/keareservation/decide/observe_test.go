@@ -79,7 +79,7 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyInForce": {
-			reason: "The observed reservation is what Kea uses: a copy in memory before the one in the database.",
+			reason: "A copy in memory is observed instead of the reservation in the database, because Kea uses the copy.",
 			views: []decide.View{
 				view("database@kea1", has(host(ip(50), ownedBy(me)))),
 				view("memory@kea1", notPrimary, has(host(ip(51)))),
@@ -88,7 +88,7 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyWithoutAddress": {
-			reason:  "A copy in memory without an address gives the device none, so the one in the database counts.",
+			reason:  "The reservation in the database is observed if the copy in memory has no address.",
 			views:   []decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(none)))},
 			desired: desiredAt(ip(50)),
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
@@ -181,7 +181,7 @@ func TestObserve(t *testing.T) {
 	}
 }
 
-// TestAddress is about what address is reserved, and where it comes from.
+// TestAddress checks which address is reserved, and where that address comes from.
 func TestAddress(t *testing.T) {
 	t.Parallel()
 	type found struct {

@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Properties are tried more often than rapid's 100 times, as what goes wrong takes some coincidence, and
-// with the same values each time, as what they find must not stop an unrelated change. To look for more:
+// Each property is checked 1,000 times instead of rapid's default of 100, because most failures need a rare
+// combination of values. The seed is fixed, so that a new finding cannot block an unrelated change. To search further:
 //
 //	go test ./internal/controller/keareservation/decide -run TestDecideConverges -rapid.checks=100000 -rapid.seed=0
 func init() {
@@ -27,9 +27,8 @@ func init() {
 	_ = flag.Set("rapid.seed", "1")
 }
 
-// TestDecideConverges executes plans on a small model of Kea: whatever the stores hold, two rounds
-// lead to Reserved or to a state that needs something else to change, and the steps on the way
-// there harm nothing.
+// TestDecideConverges executes plans on a small model of Kea. For any content of the stores, two rounds must
+// end in an up-to-date or blocked state, and no step may do harm.
 func TestDecideConverges(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -62,7 +61,7 @@ func TestDecideConverges(t *testing.T) {
 	})
 }
 
-// checkStep checks what a step would do before it is taken.
+// checkStep checks that a step is harmless, before the step is executed.
 func (m *model) checkStep(t *rapid.T, step decide.Step, desired decide.Desired) {
 	if step.Want.Identifier != mac {
 		t.Fatalf("a step for another device: %+v", step)
@@ -86,7 +85,7 @@ func (m *model) checkStep(t *rapid.T, step decide.Step, desired decide.Desired) 
 }
 
 // mustStayUnchanged reports whether an existing reservation of the desired device must stay unchanged if no
-// reservation has the resource's own mark. A hidden reservation gives the device no address.
+// reservation has the resource's own marker. A hidden reservation gives the device no address.
 func mustStayUnchanged(r *kea.Reservation, hidden bool, desired decide.Desired) bool {
 	take, allowed := desired.Grant.Allows(subnet.Prefix)
 	_, marked := ownership.OwnerOf(r)
@@ -94,15 +93,19 @@ func mustStayUnchanged(r *kea.Reservation, hidden bool, desired decide.Desired) 
 	case !allowed:
 		return true
 	case marked:
-		return ownedByOther(r) && (!desired.Adopt || take != ownership.TakeAny)
+		takesOver := desired.Adopt && take == ownership.TakeAny
+		return ownedByOther(r) && !takesOver
 	case desired.Past.Managed:
 		return false
+	case take == ownership.TakeNothing:
+		return true
 	}
-	differs := !hidden && r.IPAddress.IsValid() && len(desired.Addresses) > 0 && r.IPAddress != desired.Addresses[0]
-	return take == ownership.TakeNothing || differs && !desired.Adopt
+	givesAddress := !hidden && r.IPAddress.IsValid()
+	wouldMove := givesAddress && len(desired.Addresses) > 0 && r.IPAddress != desired.Addresses[0]
+	return wouldMove && !desired.Adopt
 }
 
-// ownsOne reports whether a reservation has the mark of the desired reservation's resource.
+// ownsOne reports whether any reservation has the resource's own marker.
 func (m *model) ownsOne() bool {
 	for _, st := range m.stores {
 		for _, r := range st.hosts {
@@ -125,17 +128,19 @@ func checkUnharmed(t *rapid.T, before, after *model, desired decide.Desired) {
 		current := after.stores[at]
 		for k, r := range old.hosts {
 			now := current.hosts[k]
-			hidden := at.Place == kea.TargetDatabase && before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}] != nil &&
-				before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}].hosts[k] != nil
-			alone := mustStayUnchanged(r, hidden, desired) && (ownedByOther(r) || !before.ownsOne())
-			if _, allowed := desired.Grant.Allows(subnet.Prefix); k.hw != mac || alone || !allowed {
+			memory := before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}]
+			hidden := at.Place == kea.TargetDatabase && memory != nil && memory.hosts[k] != nil
+			claimed := before.ownsOne() && !ownedByOther(r)
+			protected := mustStayUnchanged(r, hidden, desired) && !claimed
+			_, allowed := desired.Grant.Allows(subnet.Prefix)
+			if k.hw != mac || protected || !allowed {
 				if diff := cmp.Diff(r, now, equate()); diff != "" {
 					t.Fatalf("%s: a reservation that does not belong to the resource has changed: -before, +after:\n%s", at, diff)
 				}
 				continue
 			}
 			if now == nil && !old.primary {
-				// A copy goes. Where the primary store had none, it has its content now.
+				// The copy was removed. If the primary store had no reservation, it must have received the copy's content.
 				if primary := before.primaryOf(at); before.stores[primary].hosts[k] != nil {
 					continue
 				}
@@ -154,8 +159,8 @@ func checkUnharmed(t *rapid.T, before, after *model, desired decide.Desired) {
 	}
 }
 
-// checkKept checks that a reservation has still what neither the spec sets nor its former mark
-// names.
+// checkKept checks that a reservation keeps every value that the spec does not set and that its former marker
+// does not list.
 func checkKept(t *rapid.T, old, now *kea.Reservation, desired decide.Desired) {
 	marks := managesOf(old)
 	for _, f := range []struct {
@@ -182,7 +187,8 @@ func checkKept(t *rapid.T, old, now *kea.Reservation, desired decide.Desired) {
 			return strings.HasPrefix(f, "option-data/dhcp4/"+o.Name) || strings.HasPrefix(f, fmt.Sprintf("option-data/dhcp4/%d", o.Code))
 		})
 		wanted := slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool {
-			return w.Code == o.Code && slices.Equal(w.ClientClasses, o.ClientClasses) && (o.Code != 125 || w.Data == o.Data)
+			otherVendor := o.Code == 125 && w.Data != o.Data // Option 125 occurs once for each vendor.
+			return w.Code == o.Code && slices.Equal(w.ClientClasses, o.ClientClasses) && !otherVendor
 		})
 		kept := slices.ContainsFunc(now.OptionData, func(n kea.OptionData) bool { return cmp.Equal(o, n, equate()) })
 		if !managed && !wanted && !kept {
@@ -208,7 +214,7 @@ func managesOf(r *kea.Reservation) []string {
 	return out
 }
 
-// checkReserved checks that the primary store of every server has what the spec sets.
+// checkReserved checks that the primary store of every server contains the values that the spec sets.
 func checkReserved(t *rapid.T, m *model, desired decide.Desired, p decide.Plan) {
 	for at, st := range m.stores {
 		if !st.primary {
@@ -228,14 +234,19 @@ func checkReserved(t *rapid.T, m *model, desired decide.Desired, p decide.Plan) 
 			t.Fatalf("%s: boot-file-name %q, want %q", at, r.BootFileName, *desired.Texts["boot-file-name"])
 		}
 		for _, w := range desired.OptionData {
-			if !slices.ContainsFunc(r.OptionData, func(o kea.OptionData) bool {
-				return o.Code == w.Code && strings.EqualFold(o.Data, w.Data) && slices.Equal(o.ClientClasses, w.ClientClasses) &&
+			isWanted := func(o kea.OptionData) bool {
+				return o.Code == w.Code &&
+					strings.EqualFold(o.Data, w.Data) &&
+					slices.Equal(o.ClientClasses, w.ClientClasses) &&
 					isTrue(o.AlwaysSend) == isTrue(w.AlwaysSend)
-			}) {
+			}
+			if !slices.ContainsFunc(r.OptionData, isWanted) {
 				t.Fatalf("%s: no option %+v in %+v", at, w, r.OptionData)
 			}
 		}
-		if owner, marked := ownership.OwnerOf(r); (!marked || owner != me) && p.Message == "" {
+		owner, marked := ownership.OwnerOf(r)
+		hasOwnMarker := marked && owner == me
+		if !hasOwnMarker && p.Message == "" {
 			t.Fatalf("%s: not marked, and the plan does not say why: %+v", at, r)
 		}
 	}
@@ -243,15 +254,14 @@ func checkReserved(t *rapid.T, m *model, desired decide.Desired, p decide.Plan) 
 
 func isTrue(b *bool) bool { return b != nil && *b }
 
-// drawDesired draws what is wanted.
+// drawDesired draws a desired reservation.
 func drawDesired(t *rapid.T) decide.Desired {
 	desired := desiredAt(none)
 	if rapid.Bool().Draw(t, "address given") {
 		desired.Addresses = []netip.Addr{drawAddress(t, "wanted address")}
 	}
 	if rapid.Bool().Draw(t, "hostname set") {
-		// Kea drops the last dot of a name in this model: it stands for all that Kea spells
-		// otherwise.
+		// The model drops the trailing dot of a name, as an example of all values that Kea normalizes.
 		desired.Texts["hostname"] = new(rapid.SampledFrom([]string{"", "a", "b", "a."}).Draw(t, "wanted hostname"))
 	}
 	if rapid.Bool().Draw(t, "boot file set") {

@@ -146,7 +146,7 @@ func TestPutBack(t *testing.T) {
 				t.Errorf("%s\nPutBack(...): -want, +got:\n%s", tc.reason, diff)
 			}
 			if diff := cmp.Diff(before, *tc.old, equate()); diff != "" {
-				t.Errorf("PutBack(...) changed what it was given: -before, +after:\n%s", diff)
+				t.Errorf("PutBack(...) modified its arguments: -before, +after:\n%s", diff)
 			}
 		})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestDecideSpelling is about values that Kea answers in another way than they were written.
+// TestDecideSpelling checks values that Kea returns in a different spelling from the one that was written.
 func TestDecideSpelling(t *testing.T) {
 	t.Parallel()
 	raw43 := kea.OptionData{Code: 43, Data: "010104", CSVFormat: new(false)}

@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 )
 
-// TestSharedStore: what several servers share is written once, through the first that can be reached.
+// TestSharedStore checks that a shared database is written once, through the first reachable server.
 func TestSharedStore(t *testing.T) {
 	t.Parallel()
 	shared := func(server string, change ...func(*decide.View)) decide.View {

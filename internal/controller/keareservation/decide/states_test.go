@@ -42,7 +42,7 @@ func stringConstants(t *testing.T, file, prefix string) []string {
 	return out
 }
 
-// TestStates: every State has an Info, whose reason and server state are those of the API.
+// TestStates checks that every State has an Info, and that the API defines the Info's reason and server state.
 func TestStates(t *testing.T) {
 	t.Parallel()
 	f, err := parser.ParseFile(token.NewFileSet(), "states.go", nil, 0)
@@ -75,13 +75,13 @@ func TestStates(t *testing.T) {
 	for _, s := range decide.States() {
 		info := decide.InfoOf(s)
 		if info.Reason != "" && !slices.Contains(reasons, info.Reason) {
-			t.Errorf("InfoOf(%s): the reason %s is not one of the API", s, info.Reason)
+			t.Errorf("InfoOf(%s): the API does not define the reason %s", s, info.Reason)
 		}
 		if !slices.Contains(servers, info.Server) {
-			t.Errorf("InfoOf(%s): the state %s of a server is not one of the API", s, info.Server)
+			t.Errorf("InfoOf(%s): the API does not define the server state %s", s, info.Server)
 		}
 		if info.Blocked && (info.Reason == "" || info.UpToDate) {
-			t.Errorf("InfoOf(%s): %+v, want a reason, and not up to date, as it is blocked", s, info)
+			t.Errorf("InfoOf(%s): %+v, want a blocked state to have a reason and not to be UpToDate", s, info)
 		}
 	}
 	if diff := cmp.Diff(decide.Info{}, decide.InfoOf("Nonsense")); diff != "" {

@@ -34,7 +34,7 @@ var (
 // ip returns an address of the subnet.
 func ip(last byte) netip.Addr { return netip.AddrFrom4([4]byte{10, 123, 0, last}) }
 
-// marked returns a user-context with the mark of an owner.
+// marked returns a user-context with an owner's marker.
 func marked(o ownership.Owner, manages ...any) map[string]any {
 	m := map[string]any{"cluster": o.Cluster, "resource": o.Resource}
 	if len(manages) > 0 {
@@ -60,7 +60,7 @@ func withOptions(options ...kea.OptionData) func(*kea.Reservation) {
 	return func(r *kea.Reservation) { r.OptionData = options }
 }
 
-// Options as Kea answers them.
+// Options as Kea returns them.
 var (
 	keaDNS = kea.OptionData{
 		Name:       "domain-name-servers",
@@ -82,7 +82,7 @@ var (
 	}
 )
 
-// opaque is an option as Kea answers it without its content.
+// opaque returns an option whose content Kea does not return.
 func opaque() kea.OptionData {
 	return kea.OptionData{Name: "vendor-encapsulated-options", Code: 43, Space: "dhcp4", CSVFormat: new(false)}
 }
@@ -91,8 +91,7 @@ func lease(address netip.Addr, cltt time.Time) kea.Lease {
 	return kea.Lease{IPAddress: address, HWAddress: mac, SubnetID: subnet.ID, CLTT: cltt, ValidLifetime: time.Hour}
 }
 
-// desiredAt returns a desired reservation for the device; its address is taken from elsewhere if it is not
-// valid.
+// desiredAt returns a desired reservation of the device. With the zero Addr, the spec names no address.
 func desiredAt(address netip.Addr, change ...func(*decide.Desired)) decide.Desired {
 	i := decide.Desired{
 		Spec:     decide.Spec{Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Texts: map[string]*string{}},
@@ -117,12 +116,12 @@ func options(all ...kea.OptionData) func(*decide.Desired) {
 
 func adopt(i *decide.Desired) { i.Adopt = true }
 
-// withFormerClusters lists UIDs that the cluster had before.
+// withFormerClusters sets the cluster's former UIDs.
 func withFormerClusters(clusters ...string) func(*decide.Desired) {
 	return func(i *decide.Desired) { i.Grant.FormerClusters = clusters }
 }
 
-// store reads a store as Store.String writes it.
+// store parses the result of Store.String.
 func store(name string) kea.Store {
 	place, server, _ := strings.Cut(name, "@")
 	return kea.Store{Server: server, Place: kea.OperationTarget(place)}
@@ -147,7 +146,7 @@ func view(name string, change ...func(*decide.View)) decide.View {
 	return v
 }
 
-// notPrimary makes a view one of the store that the server's reservations are not written to.
+// notPrimary changes a view to a store that the provider does not write the server's reservations to.
 func notPrimary(v *decide.View) { v.Primary = false }
 
 func has(r *kea.Reservation) func(*decide.View) {
@@ -166,7 +165,7 @@ func withHolders(holders ...kea.Reservation) func(*decide.View) {
 	return func(v *decide.View) { v.Holders = holders }
 }
 
-// noSubnet makes a view one of a server that lists other subnets only.
+// noSubnet changes a view to a server that has only other subnets.
 func noSubnet(others ...kea.Subnet) func(*decide.View) {
 	return func(v *decide.View) {
 		v.SubnetFound = false
@@ -175,8 +174,8 @@ func noSubnet(others ...kea.Subnet) func(*decide.View) {
 	}
 }
 
-// plan is what is compared of a Plan. A step is written as "add memory@kea1 10.123.0.50", a server
-// as "kea1 Pending".
+// plan contains the parts of a Plan that tests compare. A step is written as "add memory@kea1 10.123.0.50",
+// and a server as "kea1 Pending".
 type plan struct {
 	State   decide.State
 	Message string
@@ -221,12 +220,12 @@ func runDecide(t *testing.T, cases map[string]decideCase) {
 	}
 }
 
-// equate compares addresses by value, and nothing by how it is empty.
+// equate compares addresses by value, and treats nil and empty slices and maps as equal.
 func equate() cmp.Options {
 	return cmp.Options{cmpopts.EquateComparable(netip.Addr{}), cmpopts.EquateEmpty()}
 }
 
-// onlyStep returns the one step of a plan.
+// onlyStep returns the step of a plan, and fails the test unless the plan has exactly one step.
 func onlyStep(t *testing.T, p decide.Plan) decide.Step {
 	if len(p.Steps) != 1 {
 		t.Fatalf("Decide(...): %d steps, want 1: %v", len(p.Steps), planOf(p))

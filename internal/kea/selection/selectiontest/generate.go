@@ -206,7 +206,7 @@ func (g generator) addHost(subnetID uint32, id kea.Identifier, sub Subnet) {
 		SubnetID:   subnetID,
 		Identifier: id,
 		Hostname:   name,
-		OptionData: []kea.OptionData{{Code: hostOption[g.Family], Data: name}},
+		OptionData: []kea.OptionData{{Code: uint16(hostOption[g.Family]), Data: name}},
 	}
 	a := g.address(sub)
 	isTaken := slices.ContainsFunc(g.Hosts, func(h kea.Reservation) bool { return h.SubnetID == subnetID && h.HasAddress(a) })

@@ -33,8 +33,8 @@ const timeout = 10 * time.Second
 
 // hostOption and spareOption contain the codes of the time zone options of each family, which accept any text.
 var (
-	hostOption  = [...]uint16{kea.DHCPv4: 101, kea.DHCPv6: 42}
-	spareOption = [...]uint16{kea.DHCPv4: 100, kea.DHCPv6: 41}
+	hostOption  = [...]byte{kea.DHCPv4: 101, kea.DHCPv6: 42}
+	spareOption = [...]byte{kea.DHCPv4: 100, kea.DHCPv6: 41}
 )
 
 const (
@@ -47,7 +47,7 @@ const (
 
 // SpareOption returns an option that no generated host has. Answer.Spare contains its data.
 func SpareOption(f kea.Family, data string) kea.OptionData {
-	return kea.OptionData{Code: spareOption[f], Space: f.Space(), Data: data}
+	return kea.OptionData{Code: uint16(spareOption[f]), Space: f.Space(), Data: data}
 }
 
 // A Server is a real Kea that serves one site. Its methods fail the site's subtest on an error.
@@ -255,8 +255,8 @@ func (s *Server) Ask(m Machine) Answer {
 	if s.Family == kea.DHCPv6 {
 		return s.solicit(m)
 	}
-	host := byte(hostOption[kea.DHCPv4])   //nolint:gosec // DHCPv4 codes are bytes.
-	spare := byte(spareOption[kea.DHCPv4]) //nolint:gosec // DHCPv4 codes are bytes.
+	host := hostOption[kea.DHCPv4]
+	spare := spareOption[kea.DHCPv4]
 	requested := testenv.DHCPOption{Code: optionRequestList, Data: []byte{optionHostname, host, spare}}
 	offer, err := s.relay.Discover(m.MAC.Value, s.Subnet(m.Link).Address(1), timeout, append(m.options(), requested)...)
 	if errors.Is(err, testenv.ErrIgnored) {

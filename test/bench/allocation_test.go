@@ -53,10 +53,10 @@ func allocation(b *testing.B, n int) *report {
 		{what: "95% full: explicit addresses per second", got: explicit.rate()},
 		{what: "95% full: allocated addresses per second", got: allocated.rate()},
 		{what: "95% full: share of the explicit rate", got: allocated.shareOf(explicit)},
-		{what: "95% full: API writes per explicit address", got: each(explicit.writes, n)},
-		{what: "95% full: API writes per allocated address", got: each(allocated.writes, n)},
-		{what: "95% full: Kea commands per explicit address", got: each(explicit.commands, n)},
-		{what: "95% full: Kea commands per allocated address", got: each(allocated.commands, n)},
+		{what: "95% full: API writes per explicit address", got: formatPerItem(explicit.writes, n)},
+		{what: "95% full: API writes per allocated address", got: formatPerItem(allocated.writes, n)},
+		{what: "95% full: Kea commands per explicit address", got: formatPerItem(explicit.commands, n)},
+		{what: "95% full: Kea commands per allocated address", got: formatPerItem(allocated.commands, n)},
 	})
 	r.took = time.Since(began)
 	return r
@@ -80,7 +80,7 @@ func (s *batches) shareOf(other *batches) string {
 	return fmt.Sprintf("%.0f%%", 100*other.took.Seconds()/s.took.Seconds())
 }
 
-// compareAllocation starts a Kea in whose pool a number of addresses are used. It then creates n
+// compareAllocation starts a Kea whose pool contains the given number of used addresses. It then creates n
 // KeaReservations with explicit addresses, and n that allocate.
 func (w *world) compareAllocation(config string, used, n int) (explicit, allocated *batches) {
 	w.b.Helper()
@@ -88,13 +88,13 @@ func (w *world) compareAllocation(config string, used, n int) (explicit, allocat
 	next := poolSize
 	withAddress := func(p *v1alpha1.KeaReservationParameters) {
 		p.IPAddress = addressOf(next)
-		next = next + 1
+		next++
 	}
 	withAllocate := func(p *v1alpha1.KeaReservationParameters) { p.Allocate = &v1alpha1.Allocation{} }
 	w.addBatch(newBatches(), config, 2*workers, withAllocate) // This waits for the first snapshot.
 	defer w.profile("allocation-" + config)()
 
-	// The order is symmetric, so that neither side profits from warm caches or from a smaller fleet.
+	// The order is symmetric, so that neither side benefits from warm caches or from a smaller fleet.
 	explicit = newBatches()
 	allocated = newBatches()
 	w.addBatch(explicit, config, n/2, withAddress)
@@ -105,8 +105,8 @@ func (w *world) compareAllocation(config string, used, n int) (explicit, allocat
 	return explicit, allocated
 }
 
-// startPooledKea starts a Kea in whose pool the first addresses are used: half of them are leased,
-// and the other half are reserved.
+// startPooledKea starts a Kea and uses up the first addresses of its pool: half of them are leased, and
+// the other half are reserved.
 func (w *world) startPooledKea(used int) *testenv.Kea {
 	w.b.Helper()
 	dir := w.b.TempDir()
@@ -127,8 +127,8 @@ func (w *world) startPooledKea(used int) *testenv.Kea {
 // are Ready. It adds their cost to sum.
 func (w *world) addBatch(sum *batches, config string, n int, choose func(*v1alpha1.KeaReservationParameters)) {
 	w.b.Helper()
-	first := w.made
-	w.made += n
+	first := w.created
+	w.created += n
 	all := make([]*v1alpha1.KeaReservation, n)
 	for i := range all {
 		kr := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: nameOf(first + i)}}

@@ -57,7 +57,7 @@ func backlog(b *testing.B, n int) *report {
 				_ = cmd.Process.Kill()
 				_ = cmd.Wait()
 			}()
-			w.make(r.machines)
+			w.createMachines(r.machines)
 			return []row{{what: "kea-operator: neighbor's wait during a mass creation", got: seconds(w.newNeighbor()())}}
 		})
 	}
@@ -69,27 +69,27 @@ func backlog(b *testing.B, n int) *report {
 func (w *world) backlogs(n int) []row {
 	w.b.Helper()
 	w.startProvider()
-	w.made = n // The neighbors get the numbers after the fleet.
+	w.created = n // The neighbors get the numbers after the fleet.
 	w.newNeighbor()()
-	w.quiet()
+	w.awaitQuiet()
 	rows := []row{{what: "Neighbor's wait in an idle cluster", got: seconds(w.newNeighbor()())}}
 	during := func(what string, change func()) {
 		waiting := w.createNeighbor()
-		w.awaitTold(waiting, 1)
+		w.awaitAnyPhase(waiting, 1)
 		change()
 		w.lease(waiting)
-		afterLease := w.waitOf(waiting)
+		afterLease := w.timeUntilReady(waiting)
 		afterCreation := w.newNeighbor()
 		rows = append(rows, row{what: what, got: seconds(afterCreation()) + " / " + seconds(afterLease())})
 	}
 
 	before := w.cost()
 	start := time.Now()
-	during("Neighbor's wait during a mass creation", func() { w.makeFrom(0, n) })
+	during("Neighbor's wait during a mass creation", func() { w.createMachinesFrom(0, n) })
 	took := slices.MaxFunc(w.awaitReady(0, n), time.Time.Compare).Sub(start)
 	rows = append(rows,
 		row{what: "New machines pinned per second", got: fmt.Sprintf("%.1f", float64(n)/took.Seconds())},
-		row{what: "API writes per new machine", got: each(w.spentSince(before).writes, n)},
+		row{what: "API writes per new machine", got: formatPerItem(w.spentSince(before).writes, n)},
 		row{what: "Time to restore all reservations after a Kea restart", got: seconds(w.restartKea())})
 	rows = append(rows, w.powerCut()...)
 
@@ -104,37 +104,42 @@ func (w *world) backlogs(n int) []row {
 			return w.client.Patch(ctx, &all.Items[i], client.RawPatch(types.MergePatchType, patch))
 		})
 	})
-	w.quiet()
+	w.awaitQuiet()
 	during("Neighbor's wait during a mass deletion", func() {
 		w.parallel(n, 2*workers, func(ctx context.Context, i int) error {
-			// The garbage collector is too slow to cause a backlog. The list is sorted by name.
-			return errors.Join(w.client.Delete(ctx, networkConfiguration(i)), client.IgnoreNotFound(w.client.Delete(ctx, &all.Items[i])))
+			machineErr := w.client.Delete(ctx, networkConfiguration(i))
+			// Delete the KeaReservation too, because the garbage collector is too slow to cause a backlog.
+			// The list is sorted by name, so item i belongs to machine i.
+			reservationErr := client.IgnoreNotFound(w.client.Delete(ctx, &all.Items[i]))
+			return errors.Join(machineErr, reservationErr)
 		})
 	})
 	return rows
 }
 
-// newNeighbor creates a machine with a lease in the other namespace. The result is that of waitOf.
+// newNeighbor creates a machine with a lease in the other namespace. It returns the function from
+// timeUntilReady for that machine.
 func (w *world) newNeighbor() func() time.Duration {
 	w.b.Helper()
-	w.lease(w.made)
-	wait := w.waitOf(w.made)
+	w.lease(w.created)
+	wait := w.timeUntilReady(w.created)
 	w.createNeighbor()
 	return wait
 }
 
-// createNeighbor returns the machine's number.
+// createNeighbor creates a machine in the other namespace, and returns the machine's number.
 func (w *world) createNeighbor() int {
 	w.b.Helper()
-	nc := networkConfiguration(w.made)
+	nc := networkConfiguration(w.created)
 	nc.Namespace = neighbors
 	w.create(nc)
-	w.made++
-	return w.made - 1
+	w.created++
+	return w.created - 1
 }
 
-// waitOf returns a function that waits until a machine is Ready, and returns how long that took from now.
-func (w *world) waitOf(machine int) func() time.Duration {
+// timeUntilReady starts a timer. The returned function waits until the machine is Ready, and returns how
+// long that took.
+func (w *world) timeUntilReady(machine int) func() time.Duration {
 	start := time.Now()
 	return func() time.Duration { return w.awaitReady(machine, 1)[0].Sub(start) }
 }
@@ -161,7 +166,7 @@ func (w *world) restartKea() time.Duration {
 // time does not include the expiry of that Lease.
 func (w *world) powerCut() []row {
 	w.b.Helper()
-	w.quiet()
+	w.awaitQuiet()
 	w.stopProvider()
 	w.kea.Restart(w.b)
 	start := time.Now()
@@ -172,7 +177,7 @@ func (w *world) powerCut() []row {
 	w.awaitRestored()
 	took := time.Since(start)
 	stop()
-	w.quiet()
+	w.awaitQuiet()
 	return []row{{
 		what: "Time to restore all reservations after both restart",
 		got:  fmt.Sprintf("%s (the first after %s)", seconds(took), seconds(first)),

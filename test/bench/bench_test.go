@@ -25,7 +25,7 @@ var (
 	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md, and redraw the chart")
 )
 
-// parseSize reads a number of machines. More than 100,000 have no addresses.
+// parseSize parses a number of machines. The subnet has addresses for at most 100,000.
 func parseSize(s string) (int, error) {
 	thousands, isThousands := strings.CutSuffix(s, "k")
 	n, err := strconv.Atoi(thousands)
@@ -38,8 +38,7 @@ func parseSize(s string) (int, error) {
 	return n, nil
 }
 
-// patience is how long a step may take. A step is never a failure for being slow, only for not
-// getting there.
+// patience is the timeout of a step. It is long, because a step must fail only if it never finishes.
 const patience = 4 * time.Hour
 
 func TestMain(m *testing.M) {
@@ -50,7 +49,7 @@ func TestMain(m *testing.M) {
 // BenchmarkFleet measures the controllers with a real API server.
 func BenchmarkFleet(b *testing.B) { measure(b, fleet) }
 
-// measure repeats a run as often as -runs says, each time with its own servers.
+// measure repeats a run -runs times, each time with new servers.
 func measure(b *testing.B, run func(b *testing.B, machines int) *report) {
 	b.Helper()
 	n, err := parseSize(*sizeFlag)
@@ -69,12 +68,12 @@ func measure(b *testing.B, run func(b *testing.B, machines int) *report) {
 	for i := range *runsFlag {
 		b.Run(strconv.Itoa(i+1), func(b *testing.B) {
 			reports = append(reports, run(b, n))
-			b.ReportMetric(0, "ns/op") // How long it all took says nothing.
+			b.ReportMetric(0, "ns/op") // The total duration is meaningless.
 		})
 		if len(reports) <= i {
-			return // The run that failed has said why.
+			return // The failed run has reported its error.
 		}
-		// After each run: several of a large fleet take hours.
+		// Write the page after each run, because several runs with a large fleet take hours.
 		if !*writeFlag || *delayFlag != 0 {
 			continue
 		}
@@ -94,7 +93,7 @@ func fleet(b *testing.B, n int) *report {
 	fmt.Fprintln(os.Stdout, r.about)
 
 	w.startProvider()
-	nc, kr := w.templates()
+	nc, kr := w.createTemplates()
 	w.stopProvider()
 	r.limits = w.limits(nc, kr, min(n, 1000))
 	fmt.Fprintln(os.Stdout, r.limits)

@@ -34,7 +34,7 @@ func commands(b *testing.B, n int) *report {
 	}
 	b.Cleanup(stop)
 	r := &report{section: "Commands", machines: n}
-	r.about = fmt.Sprintf("%s; Kea %s; load average %s", machine(), keaVersion(b, kea.URL), loadAverage())
+	r.about = fmt.Sprintf("%s; Kea %s; load average %s", describeComputer(), keaVersion(b, kea.URL), loadAverage())
 	fmt.Fprintln(os.Stdout, r.about)
 
 	run := func(timeRow, memoryRow string, args ...string) []byte {
@@ -47,7 +47,8 @@ func commands(b *testing.B, n int) *report {
 	}
 	run("doctor: time", "doctor: peak resident memory, MB", "doctor")
 	manifests := run("import: time", "import: peak resident memory, MB", "import")
-	if got, want := bytes.Count(manifests, []byte("\nkind: ")), n+len(subnets); got != want {
+	want := n + len(subnets)
+	if got := bytes.Count(manifests, []byte("\nkind: ")); got != want {
 		b.Fatalf("import printed %d manifests, want %d", got, want)
 	}
 	file := filepath.Join(dir, "import.yaml")
@@ -116,13 +117,18 @@ func runCommand(b *testing.B, program string, args []string) commandRun {
 	for peak := 0.0; ; {
 		select {
 		case <-tick.C:
-			_, _, now := memory(cmd.Process.Pid)
-			peak = max(peak, now)
+			_, _, peakSoFar := memory(cmd.Process.Pid)
+			peak = max(peak, peakSoFar)
 		case err := <-exited:
 			if err != nil {
 				b.Fatalf("provider %s: %v\n%.2000s\n%.2000s", strings.Join(args, " "), err, &stderr, &stdout)
 			}
-			return commandRun{stdout.Bytes(), time.Since(began), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), peak}
+			return commandRun{
+				stdout: stdout.Bytes(),
+				took:   time.Since(began),
+				cpu:    cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(),
+				peak:   peak,
+			}
 		}
 	}
 }

@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -13,19 +14,20 @@ import (
 	"time"
 )
 
-// cost is what has been spent so far, and with since, what was spent in between.
+// cost contains the counters of all programs at one time, or the difference between two readings.
 type cost struct {
 	at time.Time
-	// writes are the API server's own count of requests that write, by verb and resource. Creating
-	// NetworkConfigurations and KeaSubnets is not among them: the benchmark does that.
+	// writes is the API server's count of write requests, by verb and resource. It excludes the creation
+	// of NetworkConfigurations and KeaSubnets, which the benchmark sends.
 	writes    map[string]float64
-	conflicts float64 // of these
-	// commands that Kea got from the provider, and the time that the provider waited for them.
+	conflicts float64 // writes that failed with status 409
+	// commands counts the commands that the provider sent to Kea. waited is their total duration in
+	// seconds.
 	commands map[string]float64
 	waited   float64
-	// reconciles of KeaReservations, and how many objects wait for one of any kind.
+	// reconciles counts the reconciles of KeaReservations. queued is the total depth of all work queues.
 	reconciles, queued float64
-	// CPU seconds of each program.
+	// cpu contains the CPU seconds of each program.
 	cpu map[string]float64
 }
 
@@ -36,12 +38,12 @@ const (
 	keaProgram       = "Kea"
 )
 
-// writing are the verbs of requests that change something.
-var writing = []string{"POST", "PUT", "PATCH", "APPLY", "DELETE", "DELETECOLLECTION"}
+// writeVerbs lists the verbs of write requests.
+var writeVerbs = []string{"POST", "PUT", "PATCH", "APPLY", "DELETE", "DELETECOLLECTION"}
 
-// ours are the API groups that the provider writes to. The API server and the controllers beside it
-// write to others: leases, flow schemas, service accounts.
-var ours = []string{"kea.crossplane.io", "vitistack.io", "events.k8s.io"}
+// providerGroups lists the API groups that the provider writes to. Kubernetes itself writes to other
+// groups, such as those of leases, flow schemas and service accounts.
+var providerGroups = []string{"kea.crossplane.io", "vitistack.io", "events.k8s.io"}
 
 func (w *world) cost() cost {
 	w.b.Helper()
@@ -74,7 +76,7 @@ func (w *world) readCost(ctx context.Context) (cost, error) {
 	return c, w.readProvider(ctx, &c)
 }
 
-// readProvider adds what the provider's own metrics have, if it runs.
+// readProvider adds the provider's metrics to c, if the provider is running.
 func (w *world) readProvider(ctx context.Context, c *cost) error {
 	if w.provider == nil {
 		return nil
@@ -83,30 +85,47 @@ func (w *world) readProvider(ctx context.Context, c *cost) error {
 	if err != nil {
 		return err
 	}
-	for _, s := range samples(text, "provider_kea_command_duration_seconds", "controller_runtime_reconcile_total", "workqueue_depth", "process_cpu_seconds_total") {
+	names := []string{
+		"provider_kea_command_duration_seconds",
+		"controller_runtime_reconcile_total",
+		"workqueue_depth",
+		"process_cpu_seconds_total",
+	}
+	for _, s := range samples(text, names...) {
 		c.addProvider(s)
 	}
 	return nil
 }
 
 func (c *cost) addAPI(s sample) {
-	l := s.labels
-	resource := l["resource"]
-	if l["subresource"] != "" {
-		resource += "/" + l["subresource"]
-	}
-	event := l["group"] == "" && resource == "events"
-	switch {
-	case s.name == "process_cpu_seconds_total":
+	if s.name == "process_cpu_seconds_total" {
 		c.cpu[apiServerProgram] = s.value
-	case !slices.Contains(writing, l["verb"]) || (!event && !slices.Contains(ours, l["group"])):
-	case l["verb"] == "POST" && (resource == "networkconfigurations" || resource == "keasubnets"):
-	default:
-		c.writes[l["verb"]+" "+resource] += s.value
-		if l["code"] == "409" {
-			c.conflicts += s.value
-		}
+		return
 	}
+	verb := s.labels["verb"]
+	resource := s.labels["resource"]
+	if s.labels["subresource"] != "" {
+		resource += "/" + s.labels["subresource"]
+	}
+	if !isProviderWrite(verb, s.labels["group"], resource) {
+		return
+	}
+	c.writes[verb+" "+resource] += s.value
+	if s.labels["code"] == "409" {
+		c.conflicts += s.value
+	}
+}
+
+// isProviderWrite reports whether a request to the API server counts as a write of the provider.
+func isProviderWrite(verb, group, resource string) bool {
+	if !slices.Contains(writeVerbs, verb) {
+		return false
+	}
+	if verb == "POST" && (resource == "networkconfigurations" || resource == "keasubnets") {
+		return false // The benchmark creates these objects.
+	}
+	isCoreEvent := group == "" && resource == "events"
+	return isCoreEvent || slices.Contains(providerGroups, group)
 }
 
 func (c *cost) addProvider(s sample) {
@@ -126,7 +145,7 @@ func (c *cost) addProvider(s sample) {
 	}
 }
 
-// since returns what was spent since an earlier cost of the same processes.
+// since returns the difference from an earlier reading of the same processes.
 func (c *cost) since(before cost) cost {
 	return cost{
 		at:         before.at,
@@ -157,10 +176,10 @@ func total(m map[string]float64) (sum float64) {
 	return sum
 }
 
-// each writes counts for one of n machines: the total, and the parts that are 2 % of it or more.
-func each(m map[string]float64, n int) string {
+// formatPerItem formats counts divided by n: the total, and each part that is at least 2% of the total.
+func formatPerItem(m map[string]float64, n int) string {
 	var parts []string
-	for _, k := range slices.SortedFunc(maps.Keys(m), func(a, b string) int { return compareDown(m[a], m[b], a, b) }) {
+	for _, k := range largestFirst(m) {
 		if m[k] >= total(m)/50 {
 			parts = append(parts, fmt.Sprintf("%s %.2f", k, m[k]/float64(n)))
 		}
@@ -172,47 +191,43 @@ func each(m map[string]float64, n int) string {
 	return out
 }
 
-// counted writes counts as they are, the largest first.
-func counted(m map[string]float64) string {
+// formatCounts formats the total and all counts, the largest first.
+func formatCounts(m map[string]float64) string {
 	if len(m) == 0 {
 		return "0"
 	}
 	var parts []string
-	for _, k := range slices.SortedFunc(maps.Keys(m), func(a, b string) int { return compareDown(m[a], m[b], a, b) }) {
+	for _, k := range largestFirst(m) {
 		parts = append(parts, fmt.Sprintf("%s %.0f", k, m[k]))
 	}
 	return fmt.Sprintf("%.0f (%s)", total(m), strings.Join(parts, ", "))
 }
 
-func compareDown(a, b float64, nameA, nameB string) int {
-	switch {
-	case a > b:
-		return -1
-	case a < b:
-		return 1
-	default:
-		return strings.Compare(nameA, nameB)
-	}
+// largestFirst returns the keys in descending order of their counts. Equal counts are sorted by key.
+func largestFirst(counts map[string]float64) []string {
+	return slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), strings.Compare(a, b))
+	})
 }
 
-// cpuSeconds returns the CPU time of a process as Linux counts it, 0 elsewhere.
+// cpuSeconds returns the CPU time of a process, or 0 on systems other than Linux.
 func cpuSeconds(pid int) float64 {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0
 	}
-	_, rest, _ := strings.Cut(string(b), ") ") // the program's name may have blanks in it
+	_, rest, _ := strings.Cut(string(b), ") ") // The program's name may contain spaces.
 	f := strings.Fields(rest)
 	if len(f) < 13 {
 		return 0
 	}
 	user, _ := strconv.ParseFloat(f[11], 64)
 	system, _ := strconv.ParseFloat(f[12], 64)
-	return (user + system) / 100 // Linux counts in hundredths of a second for programs, always.
+	return (user + system) / 100 // /proc reports CPU time in hundredths of a second.
 }
 
-// memory returns a process's resident memory in MB as Linux counts it: at present, what of that is its
-// own file, and the most since it started. All are 0 elsewhere.
+// memory returns a process's resident memory in MB: the current value, its file-backed part, and the peak
+// since the process started. All are 0 on systems other than Linux.
 func memory(pid int) (now, file, peak float64) {
 	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	for line := range strings.Lines(string(b)) {

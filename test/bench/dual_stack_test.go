@@ -44,19 +44,19 @@ func dualStack(b *testing.B, n int) *report {
 	r := &report{section: "Dual stack", machines: n, about: w.about()}
 	fmt.Fprintln(os.Stdout, r.about)
 	w.startProvider()
-	w.awaitReady(w.make(1), 1) // This machine waits for the provider's startup.
+	w.awaitReady(w.createMachines(1), 1) // This machine waits for the provider's startup.
 	w.awaitIPv6()
-	w.awaitCounted()
+	w.awaitReservationCount()
 
-	before := w.quiet()
+	before := w.awaitQuiet()
 	stop := w.profile("dual-stack")
-	w.awaitReady(w.make(n), n)
+	w.awaitReady(w.createMachines(n), n)
 	w.awaitIPv6()
 	spent := w.spentSince(before)
 	stop()
 	r.step("pinned", []row{
-		{what: "API writes per dual-stack machine", got: each(spent.writes, n)},
-		{what: "Kea commands per dual-stack machine", got: each(spent.commands, n)},
+		{what: "API writes per dual-stack machine", got: formatPerItem(spent.writes, n)},
+		{what: "Kea commands per dual-stack machine", got: formatPerItem(spent.commands, n)},
 		{what: "Provider CPU per dual-stack machine, ms", got: fmt.Sprintf("%.1f", 1000*spent.cpu[providerProgram]/float64(n))},
 	})
 	r.step("rest", w.rest())

@@ -12,11 +12,11 @@ import (
 	"net/http"
 )
 
-// errRefused is returned if Kea answers with another result than success.
+// errRefused is returned if the result of a command is not success.
 var errRefused = errors.New("Kea refuses it")
 
-// notThere is Kea's result where there is nothing.
-const notThere = 3
+// resultEmpty is Kea's result code for a command that found nothing.
+const resultEmpty = 3
 
 type object = map[string]any
 
@@ -26,7 +26,7 @@ type keaAnswer struct {
 	Arguments json.RawMessage `json:"arguments"`
 }
 
-// keaClient keeps as many connections to a Kea as it has callers.
+// keaClient sends commands to Kea. It keeps one connection open per concurrent caller.
 type keaClient struct {
 	url, service string
 	http         *http.Client
@@ -69,12 +69,12 @@ func (c *keaClient) do(ctx context.Context, command string, arguments any) error
 	return err
 }
 
-// lease gives machine i its lease.
+// lease adds the lease of machine i.
 func (c *keaClient) lease(ctx context.Context, i int) error {
 	return c.do(ctx, "lease4-add", object{"ip-address": addressOf(i), "hw-address": macOf(i), "subnet-id": 1, "valid-lft": 86400})
 }
 
-// host names machine i's reservation.
+// host returns the command arguments that identify machine i's reservation.
 func host(i int) object {
 	return object{"subnet-id": 1, "identifier-type": "hw-address", "identifier": macOf(i), "operation-target": "memory"}
 }
@@ -85,7 +85,8 @@ func (c *keaClient) has(ctx context.Context, i int) (bool, error) {
 	return err == nil && a.Result == 0, err
 }
 
-// hostCounter counts Kea's reservations: each call reads only those that came since the last one.
+// hostCounter counts Kea's reservations. Each read fetches only the reservations added since the last
+// read.
 type hostCounter struct {
 	client *keaClient
 	next   object
@@ -97,7 +98,7 @@ func (h *hostCounter) read(ctx context.Context) (int, error) {
 		arguments := object{"limit": 1000}
 		maps.Copy(arguments, h.next)
 		a, err := h.client.ask(ctx, "reservation-get-page", arguments)
-		if err != nil || a.Result == notThere {
+		if err != nil || a.Result == resultEmpty {
 			return h.count, err
 		}
 		var page struct {

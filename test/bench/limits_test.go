@@ -26,11 +26,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// rawSpace is the namespace of what is made to find out how fast the API server is.
-const rawSpace = "raw"
+// rawNamespace contains the objects that are created to measure the API server's limits.
+const rawNamespace = "raw"
 
-// limits are what the API server and Kea do in a second for clients that do nothing else, as many as
-// the provider has workers.
+// limits contains the requests per second that the API server and Kea allow for otherwise idle clients.
+// There is one client per worker of the provider.
 type limits struct {
 	machine  float64 // NetworkConfigurations created
 	create   float64 // KeaReservations created
@@ -51,11 +51,12 @@ func (l limits) String() string {
 		workers, l.machine, l.create, l.status, l.ncStatus, l.baseline(), l.add)
 }
 
-// templates makes a machine as the first one, and returns what the provider has made of it.
-func (w *world) templates() (*vitistack.NetworkConfiguration, *v1alpha1.KeaReservation) {
+// createTemplates creates the first machine, and returns its NetworkConfiguration and KeaReservation once
+// it is Ready.
+func (w *world) createTemplates() (*vitistack.NetworkConfiguration, *v1alpha1.KeaReservation) {
 	w.b.Helper()
-	w.awaitReady(w.make(1), 1)
-	w.quiet()
+	w.awaitReady(w.createMachines(1), 1)
+	w.awaitQuiet()
 	ctx := w.b.Context()
 	nc := networkConfiguration(0)
 	list := &v1alpha1.KeaReservationList{}
@@ -68,11 +69,11 @@ func (w *world) templates() (*vitistack.NetworkConfiguration, *v1alpha1.KeaReser
 	return nc, &list.Items[0]
 }
 
-// limits has the API server take n objects of each kind that the provider sends, and Kea three times
-// as many reservations, as fast as they can. The provider does not run.
+// limits sends each kind of API write n times, and 3n reservations to Kea, as fast as possible. The
+// provider must be stopped.
 func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReservation, n int) limits {
 	w.b.Helper()
-	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: rawSpace}})
+	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: rawNamespace}})
 	ncs := make([]*vitistack.NetworkConfiguration, n)
 	krs := make([]*v1alpha1.KeaReservation, n)
 	created := make([]*unstructured.Unstructured, n)
@@ -83,7 +84,7 @@ func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReser
 	var l limits
 	l.machine = w.rate(n, func(ctx context.Context, i int) error {
 		ncs[i] = networkConfiguration(i)
-		ncs[i].Namespace = rawSpace
+		ncs[i].Namespace = rawNamespace
 		return w.client.Create(ctx, ncs[i])
 	})
 	l.create = w.rate(n, func(ctx context.Context, i int) error {
@@ -128,8 +129,8 @@ func manifestOf(nc *vitistack.NetworkConfiguration, i int) (*unstructured.Unstru
 	return u, unstructured.SetNestedField(u.Object, addressOf(i), "spec", "forProvider", "ipAddress")
 }
 
-// rate calls do for 0 to n-1 by as many clients as the provider has workers, and returns how many
-// were done in a second.
+// rate calls do for 0 to n-1, with one client per worker of the provider, and returns the calls per
+// second.
 func (w *world) rate(n int, do func(ctx context.Context, i int) error) float64 {
 	w.b.Helper()
 	start := time.Now()
@@ -137,8 +138,8 @@ func (w *world) rate(n int, do func(ctx context.Context, i int) error) float64 {
 	return float64(n) / time.Since(start).Seconds()
 }
 
-// removeRaw removes what was made to find out the limits, the machines last: nothing is left for the
-// garbage collector then.
+// removeRaw deletes the objects that limits created. It deletes each KeaReservation before its machine, so
+// that the garbage collector has no work.
 func (w *world) removeRaw(ncs []*vitistack.NetworkConfiguration, krs []*v1alpha1.KeaReservation) {
 	w.b.Helper()
 	w.parallel(len(krs), workers, func(ctx context.Context, i int) error {
@@ -147,7 +148,7 @@ func (w *world) removeRaw(ncs []*vitistack.NetworkConfiguration, krs []*v1alpha1
 	})
 }
 
-// rawAdds is how many of n reservations another Kea, which has none, takes in a second.
+// rawAdds adds n reservations to a new, empty Kea, and returns the reservations per second.
 func (w *world) rawAdds(n int) float64 {
 	w.b.Helper()
 	k, stop, err := testenv.NewKea(w.b.TempDir(), testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}})

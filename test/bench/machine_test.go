@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// machine describes the computer, and of what the provider was built.
-func machine() string {
+// describeComputer returns the provider's commit, the date, the CPU and the Go version.
+func describeComputer() string {
 	cpu := runtime.GOARCH
 	b, _ := os.ReadFile("/proc/cpuinfo")
 	for line := range strings.Lines(string(b)) {
@@ -49,7 +49,7 @@ func commit() string {
 	return name
 }
 
-// loadAverage is the machine's load over one minute, "unknown" where Linux does not say.
+// loadAverage returns the one-minute load average, or "unknown" on systems other than Linux.
 func loadAverage() string {
 	b, _ := os.ReadFile("/proc/loadavg")
 	one, _, ok := strings.Cut(string(b), " ")
@@ -85,30 +85,30 @@ func (w *world) kubernetesVersion() string {
 	return strings.TrimPrefix(v.GitVersion, "v")
 }
 
-// otherMemory says what the API server, etcd and Kea have resident.
+// otherMemory formats the resident memory of the API server, etcd and Kea.
 func (w *world) otherMemory() string {
 	w.b.Helper()
 	keaNow, _, _ := memory(w.kea.PID())
 	var parts []string
-	for _, of := range []struct{ name, url string }{
+	for _, program := range []struct{ name, url string }{
 		{apiServerProgram, w.apiURL()}, {etcdProgram, w.plane.Env.ControlPlane.Etcd.URL.String()},
 	} {
 		c := w.plainHTTP
-		if of.name == apiServerProgram {
+		if program.name == apiServerProgram {
 			c = w.apiHTTP
 		}
-		text, err := get(w.b.Context(), c, of.url+"/metrics")
+		text, err := get(w.b.Context(), c, program.url+"/metrics")
 		if err != nil {
 			w.b.Fatal(err)
 		}
 		for _, s := range samples(text, "process_resident_memory_bytes") {
-			parts = append(parts, fmt.Sprintf("%s %.0f", of.name, s.value/1e6))
+			parts = append(parts, fmt.Sprintf("%s %.0f", program.name, s.value/1e6))
 		}
 	}
 	return strings.Join(append(parts, fmt.Sprintf("%s %.0f", keaProgram, keaNow)), ", ")
 }
 
-// sleep lets time pass in which nothing is to happen: that is what is measured.
+// sleep waits for a fixed time. It is for steps that measure an idle provider.
 func (w *world) sleep(d time.Duration) {
 	select {
 	case <-w.b.Context().Done():

@@ -28,7 +28,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
-// Machine i has a name, a hardware address and an address of its own.
+// Machine i has a unique name, hardware address and IP address.
 
 func nameOf(i int) string { return fmt.Sprintf("vm%06d", i) }
 
@@ -41,8 +41,8 @@ func addressOf(i int) string {
 	return netip.AddrFrom4(out).String()
 }
 
-// writeLeases writes Kea's lease file with a lease of each of n machines, from the first on: to add
-// that many one by one would take minutes.
+// writeLeases writes Kea's lease file with leases for n machines, starting at first. Adding that many
+// leases with commands would take minutes.
 func writeLeases(b *testing.B, dir string, first, n int) {
 	b.Helper()
 	f, err := os.Create(filepath.Join(dir, "kea-leases4.csv"))
@@ -72,23 +72,23 @@ func networkConfiguration(i int) *vitistack.NetworkConfiguration {
 	return nc
 }
 
-// make makes the next n machines, and returns the number of the first.
-func (w *world) make(n int) int {
+// createMachines creates the next n machines, and returns the number of the first.
+func (w *world) createMachines(n int) int {
 	w.b.Helper()
-	first := w.made
-	w.made += n
-	w.makeFrom(first, n)
+	first := w.created
+	w.created += n
+	w.createMachinesFrom(first, n)
 	return first
 }
 
-func (w *world) makeFrom(first, n int) {
+func (w *world) createMachinesFrom(first, n int) {
 	w.b.Helper()
 	w.parallel(n, 2*workers, func(ctx context.Context, i int) error {
 		return w.client.Create(ctx, networkConfiguration(first+i))
 	})
 }
 
-// parallel calls do for 0 to n-1, by this many clients at the same time.
+// parallel calls do for 0 to n-1, with the given number of concurrent clients.
 func (w *world) parallel(n, clients int, do func(ctx context.Context, i int) error) {
 	w.b.Helper()
 	ctx, cancel := context.WithCancelCause(w.b.Context())
@@ -117,7 +117,7 @@ func (w *world) parallel(n, clients int, do func(ctx context.Context, i int) err
 	}
 }
 
-// tracker knows since when each machine is Ready.
+// tracker records when each machine became Ready.
 type tracker struct {
 	mu       sync.Mutex
 	ready    map[string]time.Time
@@ -137,8 +137,8 @@ func track(b *testing.B, cfg *rest.Config, kind client.Object) *tracker {
 		b.Fatal(err)
 	}
 	if _, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    t.see,
-		UpdateFunc: func(_, o any) { t.see(o) },
+		AddFunc:    t.record,
+		UpdateFunc: func(_, o any) { t.record(o) },
 	}); err != nil {
 		b.Fatal(err)
 	}
@@ -159,7 +159,7 @@ func onlyPhase(o any) (any, error) {
 	return o, nil
 }
 
-func (t *tracker) see(o any) {
+func (t *tracker) record(o any) {
 	var name string
 	var reported, ready bool
 	switch o := o.(type) {
@@ -187,12 +187,12 @@ func (t *tracker) see(o any) {
 	}
 }
 
-// awaitReady waits until n machines from the first on are Ready, and returns since when each is.
+// awaitReady waits until n machines, starting at first, are Ready, and returns when each became Ready.
 func (w *world) awaitReady(first, n int) []time.Time {
 	w.b.Helper()
 	var out []time.Time
 	w.await(fmt.Sprintf("%d machines to be Ready", n), often, func(context.Context) error {
-		out = w.machines.since(first, n)
+		out = w.machines.readyTimes(first, n)
 		if len(out) < n {
 			return errBusy
 		}
@@ -201,9 +201,9 @@ func (w *world) awaitReady(first, n int) []time.Time {
 	return out
 }
 
-// since returns when each of n machines became Ready, nil while the last one is not: so there is no
-// need to go through tens of thousands each time.
-func (t *tracker) since(first, n int) []time.Time {
+// readyTimes returns when each of n machines became Ready. It returns nil until the last machine is Ready,
+// so that a poll does not scan tens of thousands of machines.
+func (t *tracker) readyTimes(first, n int) []time.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if _, ok := t.ready[nameOf(first+n-1)]; !ok {
@@ -218,8 +218,8 @@ func (t *tracker) since(first, n int) []time.Time {
 	return out
 }
 
-// awaitTold waits until n machines have a phase, whatever it is.
-func (w *world) awaitTold(first, n int) {
+// awaitAnyPhase waits until n machines, starting at first, report a phase.
+func (w *world) awaitAnyPhase(first, n int) {
 	w.b.Helper()
 	w.await(fmt.Sprintf("%d machines to have a phase", n), seldom, func(context.Context) error {
 		w.machines.mu.Lock()

@@ -28,7 +28,7 @@ var (
 	sampleLabel = regexp.MustCompile(`(\w+)="((?:[^"\\]|\\.)*)"`)
 )
 
-// samples returns the metrics of these names in a program's text.
+// samples parses Prometheus text, and returns the samples whose name starts with one of the names.
 func samples(text string, names ...string) []sample {
 	var out []sample
 	for line := range strings.Lines(text) {
@@ -61,7 +61,7 @@ func hasAnyPrefix(s string, prefixes []string) bool {
 	return false
 }
 
-// get returns the body that a URL has; another status than 200 is an error.
+// get returns the response body of a URL. Any status other than 200 is an error.
 func get(ctx context.Context, c *http.Client, url string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

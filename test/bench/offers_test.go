@@ -15,11 +15,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// offersPerSecond is how many clients ask. asking is the default duration, which covers three
-// heartbeats.
+// offersPerSecond is the rate of DHCPDISCOVERs. offersDuration is the default duration of a measurement,
+// which covers three heartbeats.
 const (
 	offersPerSecond = 100
-	asking          = 15 * time.Second
+	offersDuration  = 15 * time.Second
 )
 
 // offers is how long clients had to wait for an OFFER, in milliseconds.
@@ -49,11 +49,11 @@ var (
 // offers measures for the default duration.
 func (w *world) offers() offers {
 	w.b.Helper()
-	return w.offersFor(asking)
+	return w.offersFor(offersDuration)
 }
 
-// offersFor has perfdhcp ask Kea as a relay on the loopback interface does, which takes neither root
-// nor a network namespace. Nothing is leased.
+// offersFor runs perfdhcp as a relay on the loopback interface, which requires neither root nor a network
+// namespace. No address is leased.
 func (w *world) offersFor(d time.Duration) offers {
 	w.b.Helper()
 	command := perfdhcp()
@@ -68,7 +68,7 @@ func (w *world) offersFor(d time.Duration) offers {
 	average := averageDelay.FindSubmatch(out)
 	worst := worstDelay.FindSubmatch(out)
 	lost := drops.FindSubmatch(out)
-	if average == nil || worst == nil || lost == nil { // perfdhcp's status is 3 if an answer was missing
+	if average == nil || worst == nil || lost == nil { // err is ignored: perfdhcp exits with 3 if an answer was lost.
 		w.b.Fatalf("cannot read what perfdhcp says: %v\n%s", err, out)
 	}
 	var o offers
@@ -78,8 +78,8 @@ func (w *world) offersFor(d time.Duration) offers {
 	return o
 }
 
-// perfdhcp returns the command that runs it: of the PATH, or of Debian's packages that hack/kea has
-// unpacked, through their own loader. It returns nil if it is in neither.
+// perfdhcp returns the command that runs perfdhcp, or nil if it is not installed. It searches PATH, and
+// then the Debian packages that hack/kea has unpacked, which need their own loader.
 func perfdhcp() []string {
 	if path, err := exec.LookPath("perfdhcp"); err == nil {
 		return []string{path}

@@ -17,8 +17,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// operatorFirst is the number of the first machine of kea-operator, which no fleet has, and
-// operatorMachines is how many it gets at most.
+// operatorFirst is the number of kea-operator's first machine, which is above the numbers of any fleet.
+// operatorMachines limits the number of its machines.
 const (
 	operatorFirst    = 120_000
 	operatorMachines = 1000
@@ -82,26 +82,26 @@ type pinning struct {
 // machine is not measured: it shows that the program has started. The others are created at once.
 func (w *world) pin(pid, first, n int) pinning {
 	w.b.Helper()
-	w.makeFrom(first, 1)
+	w.createMachinesFrom(first, 1)
 	testenv.Eventually(w.b, "the first machine to be Ready", func(context.Context) error {
-		if len(w.machines.since(first, 1)) == 0 {
+		if len(w.machines.readyTimes(first, 1)) == 0 {
 			return errBusy
 		}
 		return nil
 	})
-	first = first + 1
-	n = n - 1
-	before := w.quiet()
+	first++
+	n--
+	before := w.awaitQuiet()
 	cpu := cpuSeconds(pid)
 	start := time.Now()
-	w.makeFrom(first, n)
+	w.createMachinesFrom(first, n)
 	took := slices.MaxFunc(w.awaitReady(first, n), time.Time.Compare).Sub(start)
 	spent := w.spentSince(before)
 	perMachine := func(seconds float64) float64 { return 1000 * seconds / float64(n) }
 	rss, _, _ := memory(pid)
 	return pinning{
 		rate:   float64(n) / took.Seconds(),
-		writes: each(spent.writes, n),
+		writes: formatPerItem(spent.writes, n),
 		memory: fmt.Sprintf("%.0f", rss),
 		cpu: fmt.Sprintf("%.1f (API server %.1f, etcd %.1f)", perMachine(cpuSeconds(pid)-cpu),
 			perMachine(spent.cpu[apiServerProgram]), perMachine(spent.cpu[etcdProgram])),
@@ -129,7 +129,7 @@ func (w *world) operator(program string, n int) pinning {
 	})
 	w.await("kea-operator's machines to be gone", seldom, func(ctx context.Context) error {
 		list := &vitistack.NetworkConfigurationList{}
-		if err := w.client.List(ctx, list); err != nil || len(list.Items) > w.made {
+		if err := w.client.List(ctx, list); err != nil || len(list.Items) > w.created {
 			return errBusy
 		}
 		return nil

@@ -61,7 +61,8 @@ func (w *world) startProvider() {
 		w.b.Fatalf("cannot start the provider: %v", err)
 	}
 	w.provider = p
-	if w.starts++; w.starts == 1 {
+	w.starts++
+	if w.starts == 1 {
 		w.b.Cleanup(w.stopProvider)
 	}
 	w.await("the provider to be ready", often, func(ctx context.Context) error {

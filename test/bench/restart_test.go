@@ -41,8 +41,8 @@ func restart(b *testing.B, n int) *report {
 	r := &report{section: "Restart", machines: n, about: w.about()}
 	fmt.Fprintln(os.Stdout, r.about)
 	w.startProvider()
-	w.awaitReady(w.make(n), n)
-	before := w.quiet()
+	w.awaitReady(w.createMachines(n), n)
+	before := w.awaitQuiet()
 
 	stop := w.profile("restart")
 	w.kea.Kill()
@@ -64,8 +64,8 @@ func restart(b *testing.B, n int) *report {
 			got:  fmt.Sprintf("%.2f s (%d NAKs)", seen.lastNAK.Sub(seen.first).Seconds(), seen.naks),
 		},
 		{what: "Provider CPU for the restore", got: fmt.Sprintf("%.2f s", spent.cpu[providerProgram])},
-		{what: "Kea commands per restored reservation", got: each(spent.commands, n)},
-		{what: "API writes for the restore", got: counted(spent.writes)},
+		{what: "Kea commands per restored reservation", got: formatPerItem(spent.commands, n)},
+		{what: "API writes for the restore", got: formatCounts(spent.writes)},
 	})
 	r.took = time.Since(began)
 	return r

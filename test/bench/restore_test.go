@@ -70,7 +70,7 @@ func (l *keaLink) added() []time.Time {
 	return l.adds
 }
 
-// BenchmarkRestore measures how fast the provider restores the reservations that a restart of Kea has lost.
+// BenchmarkRestore measures how fast the provider restores the reservations that Kea loses in a restart.
 func BenchmarkRestore(b *testing.B) { measure(b, restore) }
 
 // restore pins machines, and restarts Kea in each situation. With -previous, another build of the
@@ -84,8 +84,8 @@ func restore(b *testing.B, n int) *report {
 	r := &report{section: "Restore", machines: n, about: fmt.Sprintf("%s; distant Kea at %s", w.about(), distance())}
 	fmt.Fprintln(os.Stdout, r.about)
 	w.startProvider()
-	w.awaitReady(w.make(n), n)
-	w.quiet()
+	w.awaitReady(w.createMachines(n), n)
+	w.awaitQuiet()
 	w.stopProvider()
 	r.step("restore", []row{{what: "Baseline: the same adds from an idle client", got: fmt.Sprintf("%.2f s", float64(n)/w.rawAdds(n))}})
 
@@ -119,7 +119,7 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 	}
 	w.startProvider()
 	w.awaitRestored()
-	w.quiet()
+	w.awaitQuiet()
 	stop := w.profile("restore")
 	before := len(toKea.added())
 	w.kea.Kill()
@@ -131,14 +131,14 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 	adds, delays := w.watchRestore(toKea, before, relay)
 	stop()
 	w.awaitRestored()
-	w.quiet()
+	w.awaitQuiet()
 	w.stopProvider()
 	if s.losesLeases {
 		w.kea.Kill()
-		writeLeases(w.b, w.kea.Dir, 0, w.made)
+		writeLeases(w.b, w.kea.Dir, 0, w.created)
 		w.kea.Start(w.b)
 	}
-	if len(adds) < w.made {
+	if len(adds) < w.created {
 		return []row{
 			{what: s.time, got: fmt.Sprintf("stuck after %d reservations", len(adds))},
 			{what: s.start, got: notMeasured},
@@ -147,11 +147,11 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 	}
 	var sum, worst time.Duration
 	for _, d := range delays {
-		sum = sum + d
+		sum += d
 		worst = max(worst, d)
 	}
 	return []row{
-		{what: s.time, got: fmt.Sprintf("%.2f s", adds[w.made-1].Sub(adds[0]).Seconds())},
+		{what: s.time, got: fmt.Sprintf("%.2f s", adds[w.created-1].Sub(adds[0]).Seconds())},
 		{what: s.start, got: fmt.Sprintf("%.2f s", max(0, adds[0].Sub(restarted).Seconds()))},
 		{
 			what: s.offers,
@@ -167,7 +167,7 @@ func (w *world) watchRestore(toKea *keaLink, before int, relay *testenv.Relay) (
 	var clients sync.WaitGroup
 	tick := time.NewTicker(time.Second / offersPerSecond)
 	defer tick.Stop()
-	for progress := time.Now(); len(adds) < w.made && time.Since(progress) < stuckAfter; <-tick.C {
+	for progress := time.Now(); len(adds) < w.created && time.Since(progress) < stuckAfter; <-tick.C {
 		adds = toKea.added()[before:]
 		if len(adds) == 0 {
 			continue
@@ -176,7 +176,8 @@ func (w *world) watchRestore(toKea *keaLink, before int, relay *testenv.Relay) (
 		device := macOf(operatorFirst + len(adds)%1000)
 		clients.Go(func() {
 			sent := time.Now()
-			_, _ = relay.Offer(device, netip.MustParsePrefix(probed).Addr().Next(), renewalTimeout) // A lost offer counts with the timeout.
+			// The delay of a lost offer is the timeout.
+			_, _ = relay.Offer(device, netip.MustParsePrefix(probePrefix).Addr().Next(), renewalTimeout)
 			mu.Lock()
 			defer mu.Unlock()
 			delays = append(delays, time.Since(sent))
@@ -187,7 +188,7 @@ func (w *world) watchRestore(toKea *keaLink, before int, relay *testenv.Relay) (
 }
 
 // awaitRestored waits until Kea has a reservation for each machine.
-func (w *world) awaitRestored() { w.awaitReservations(w.made) }
+func (w *world) awaitRestored() { w.awaitReservations(w.created) }
 
 func (w *world) awaitReservations(want int) {
 	w.b.Helper()

@@ -20,17 +20,17 @@ const (
 	resting = 2 * time.Minute
 )
 
-// leasesPerSecond is how fast machines that wait get their leases.
+// leasesPerSecond is the rate at which waiting machines get their leases.
 const leasesPerSecond = 20
 
 // pinned creates n machines that have a lease, all at once.
 func (w *world) pinned(n int, l limits) []row {
 	w.b.Helper()
-	n-- // One is there as the template of the limits.
+	n-- // createTemplates has created the first machine.
 	defer w.profile("pinned")()
 	before := w.cost()
 	start := time.Now()
-	first := w.make(n)
+	first := w.createMachines(n)
 	wait := w.newNeighbor()
 	ready := w.awaitReady(first, n)
 	slices.SortFunc(ready, time.Time.Compare)
@@ -47,9 +47,9 @@ func (w *world) pinned(n int, l limits) []row {
 		{what: "Neighbor's wait during a mass creation", got: seconds(wait())},
 		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.baseline())},
 		{what: "Time until half of the new machines are Ready", got: seconds(ready[n/2].Sub(start))},
-		{what: "API writes per new machine", got: each(spent.writes, n)},
+		{what: "API writes per new machine", got: formatPerItem(spent.writes, n)},
 		{what: "API write conflicts per new machine", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n))},
-		{what: "Kea commands per new machine", got: each(spent.commands, n)},
+		{what: "Kea commands per new machine", got: formatPerItem(spent.commands, n)},
 		{
 			what: "Provider CPU per new machine, ms",
 			got:  fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram]),
@@ -67,8 +67,8 @@ func (w *world) pinned(n int, l limits) []row {
 // rest watches the fleet while nothing happens.
 func (w *world) rest() []row {
 	w.b.Helper()
-	w.quiet()
-	w.awaitCounted()
+	w.awaitQuiet()
+	w.awaitReservationCount()
 	w.sleep(settling)
 	defer w.profile("rest")()
 	before := w.cost()
@@ -77,13 +77,13 @@ func (w *world) rest() []row {
 	spent := now.since(before)
 	hours := resting.Hours()
 	return []row{
-		{what: "Idle: Kea commands per machine and hour", got: each(perHour(spent.commands, hours), w.made)},
+		{what: "Idle: Kea commands per machine and hour", got: formatPerItem(perHour(spent.commands, hours), w.created)},
 		{
 			what: "Idle: share of Kea's time",
 			got: fmt.Sprintf("%.2f%% (Kea's CPU: %.2f%%)",
 				100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds()),
 		},
-		{what: "Idle: API writes", got: counted(spent.writes)},
+		{what: "Idle: API writes", got: formatCounts(spent.writes)},
 		{what: "Idle: provider CPU, share of one core", got: fmt.Sprintf("%.2f%%", 100*spent.cpu[providerProgram]/resting.Seconds())},
 		{what: "Idle: resident memory, MB", got: fmt.Sprintf("%.0f", mean)},
 		{what: "Idle: highest resident memory, MB", got: fmt.Sprintf("%.0f", highest)},
@@ -97,15 +97,15 @@ func (w *world) sampleMemory(d time.Duration) (mean, highest float64) {
 	for range samples {
 		w.sleep(time.Second)
 		rss, _, _ := memory(w.provider.pid())
-		mean = mean + rss/float64(samples)
+		mean += rss / float64(samples)
 		highest = max(highest, rss)
 	}
 	return mean, highest
 }
 
-// awaitCounted waits until the status of the provider configuration says how many reservations there
-// are, which it does after the next snapshot.
-func (w *world) awaitCounted() {
+// awaitReservationCount waits until the provider configuration's status counts all reservations. The count
+// is updated after the next snapshot.
+func (w *world) awaitReservationCount() {
 	w.b.Helper()
 	w.await("the provider configuration to say how many reservations there are", seldom, func(ctx context.Context) error {
 		config := &v1alpha1.ClusterProviderConfig{}
@@ -117,7 +117,7 @@ func (w *world) awaitCounted() {
 			servers = append(servers, config.Status.DHCP6.Servers...)
 		}
 		for _, s := range servers {
-			if s.Reservations == nil || *s.Reservations < int64(w.made) {
+			if s.Reservations == nil || *s.Reservations < int64(w.created) {
 				return errBusy
 			}
 		}
@@ -133,13 +133,13 @@ func perHour(m map[string]float64, hours float64) map[string]float64 {
 	return out
 }
 
-// waiting makes two lots of machines that have no lease yet. Those of the first lot get theirs one
-// by one, those of the second all at once.
+// waiting creates two batches of n machines without a lease. The first batch gets its leases one by one,
+// and the second batch all at once.
 func (w *world) waiting(n int) []row {
 	w.b.Helper()
 	k := newKeaClient(w.kea.URL)
 	defer k.http.CloseIdleConnections()
-	first := w.makeWaiting(n)
+	first := w.createWaiting(n)
 	defer w.profile("waiting")()
 	leased := make([]time.Time, n)
 	tick := time.NewTicker(time.Second / leasesPerSecond)
@@ -156,15 +156,15 @@ func (w *world) waiting(n int) []row {
 		took[i] = at.Sub(leased[i])
 	}
 	slices.Sort(took)
-	w.quiet()
+	w.awaitQuiet()
 
 	before := w.cost()
-	first = w.makeWaiting(n)
-	made := w.cost()
+	first = w.createWaiting(n)
+	beforeLeases := w.cost()
 	start := time.Now()
 	w.parallel(n, workers, func(ctx context.Context, i int) error { return k.lease(ctx, first+i) })
 	all := slices.MaxFunc(w.awaitReady(first, n), time.Time.Compare).Sub(start)
-	now := w.quiet()
+	now := w.awaitQuiet()
 	return []row{
 		{
 			what: "Time from lease to Ready, p50 / p99",
@@ -175,40 +175,40 @@ func (w *world) waiting(n int) []row {
 			what: fmt.Sprintf("Time until Ready when %d machines get their leases at once", n),
 			got:  fmt.Sprintf("%s, %.1f per second", seconds(all), float64(n)/all.Seconds()),
 		},
-		{what: "API writes per waiting machine, before its lease", got: each(made.since(before).writes, n)},
-		{what: "API writes per waiting machine, after its lease", got: each(now.since(made).writes, n)},
-		{what: "Kea commands per waiting machine, after its lease", got: each(now.since(made).commands, n)},
+		{what: "API writes per waiting machine, before its lease", got: formatPerItem(beforeLeases.since(before).writes, n)},
+		{what: "API writes per waiting machine, after its lease", got: formatPerItem(now.since(beforeLeases).writes, n)},
+		{what: "Kea commands per waiting machine, after its lease", got: formatPerItem(now.since(beforeLeases).commands, n)},
 	}
 }
 
-func (w *world) makeWaiting(n int) int {
+func (w *world) createWaiting(n int) int {
 	w.b.Helper()
-	first := w.make(n)
-	w.awaitTold(first, n)
-	w.quiet()
+	first := w.createMachines(n)
+	w.awaitAnyPhase(first, n)
+	w.awaitQuiet()
 	return first
 }
 
-// percentile of durations in order.
+// percentile returns the p-th percentile of sorted durations.
 func percentile(in []time.Duration, p int) time.Duration {
 	return in[min(len(in)-1, len(in)*p/100)]
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
-// repair changes things behind the provider's back.
+// repair measures how the provider reacts to a changed provider configuration and to losses in Kea.
 func (w *world) repair(l limits) []row {
 	w.b.Helper()
 	defer w.profile("repair")()
-	rows := append(w.newWhileWoken(), w.foreignDeletion())
-	return append(rows, w.lostMemory(l)...)
+	rows := append(w.pinWhileAllEnqueued(), w.foreignDeletion())
+	return append(rows, w.restoreAfterRestart(l)...)
 }
 
-// newWhileWoken makes one machine while every KeaReservation is reconciled, as each has to be when
-// `access` of the provider configuration changes.
-func (w *world) newWhileWoken() []row {
+// pinWhileAllEnqueued creates one machine while every KeaReservation is enqueued. It enqueues them by
+// changing `access` in the provider configuration.
+func (w *world) pinWhileAllEnqueued() []row {
 	w.b.Helper()
-	w.lease(w.made)
+	w.lease(w.created)
 	config := &v1alpha1.ClusterProviderConfig{}
 	if err := w.client.Get(w.b.Context(), client.ObjectKey{Name: configName}, config); err != nil {
 		w.b.Fatal(err)
@@ -227,23 +227,23 @@ func (w *world) newWhileWoken() []row {
 		return err
 	})
 	start := time.Now()
-	took := w.awaitReady(w.make(1), 1)[0].Sub(start)
+	took := w.awaitReady(w.createMachines(1), 1)[0].Sub(start)
 	spent := w.spentSince(before)
 	return []row{
 		{
 			what: "Time to pin one machine while all resources are enqueued",
 			got:  fmt.Sprintf("%s (%.0f reconciles in all)", seconds(took), spent.reconciles),
 		},
-		{what: "API writes per enqueued resource", got: each(spent.writes, w.made)},
+		{what: "API writes per enqueued resource", got: formatPerItem(spent.writes, w.created)},
 	}
 }
 
-// foreignDeletion removes a reservation from Kea.
+// foreignDeletion deletes a reservation directly in Kea, and measures the repair.
 func (w *world) foreignDeletion() row {
 	w.b.Helper()
 	k := newKeaClient(w.kea.URL)
 	defer k.http.CloseIdleConnections()
-	machine := w.made / 2
+	machine := w.created / 2
 	if err := k.do(w.b.Context(), "reservation-del", host(machine)); err != nil {
 		w.b.Fatal(err)
 	}
@@ -258,14 +258,14 @@ func (w *world) foreignDeletion() row {
 	return row{what: "Time to repair a reservation that was deleted in Kea", got: seconds(time.Since(start))}
 }
 
-// lostMemory kills Kea and starts it: its reservations are gone then, its leases are not.
-func (w *world) lostMemory(l limits) []row {
+// restoreAfterRestart restarts Kea, which loses its reservations and keeps its leases.
+func (w *world) restoreAfterRestart(l limits) []row {
 	w.b.Helper()
-	w.quiet()
+	w.awaitQuiet()
 	before := w.cost()
 	took := w.restartKea()
 	spent := w.spentSince(before)
-	raw := float64(w.made) / l.add
+	raw := float64(w.created) / l.add
 	return []row{
 		{
 			what:  "Time to restore all reservations after a Kea restart",
@@ -273,17 +273,17 @@ func (w *world) lostMemory(l limits) []row {
 			limit: fmt.Sprintf("%.1f s at %.0f reservation-add a second", raw, l.add),
 		},
 		{what: "Restore rate as a share of Kea's baseline", got: fmt.Sprintf("%.0f%%", 100*raw/took.Seconds())},
-		{what: "Kea commands per restored reservation", got: each(spent.commands, w.made)},
-		{what: "API writes per restored reservation", got: each(spent.writes, w.made)},
+		{what: "Kea commands per restored reservation", got: formatPerItem(spent.commands, w.created)},
+		{what: "API writes per restored reservation", got: formatPerItem(spent.writes, w.created)},
 	}
 }
 
-// startUp starts a provider that finds everything in place. Before that, it has perfdhcp look at a
-// Kea that has nothing else to do, and after that at one whose provider is at rest.
+// startUp starts a provider that finds everything in place. It also measures Kea's DHCPOFFER delay twice:
+// without a provider, and with an idle provider.
 func (w *world) startUp() []row {
 	w.b.Helper()
-	w.quiet()
-	w.awaitCounted()
+	w.awaitQuiet()
+	w.awaitReservationCount()
 	w.stopProvider()
 	alone := w.offers()
 	before := w.cost()
@@ -293,14 +293,14 @@ func (w *world) startUp() []row {
 	w.await("reservations to be observed", sometimes, func(ctx context.Context) error {
 		now := newCost()
 		err := w.readProvider(ctx, &now)
-		if err == nil && now.reconciles < float64(w.made) {
+		if err == nil && now.reconciles < float64(w.created) {
 			err = errBusy
 		}
 		return err
 	})
-	// Some are looked at twice: before Kea has been read, and after that. All are when the last
-	// reconcile has ended, which is known to a second.
-	now := w.quiet()
+	// Some resources are reconciled twice: before and after the first snapshot. Startup therefore ends
+	// with the last reconcile, whose time is known to within a second.
+	now := w.awaitQuiet()
 	took := now.at.Sub(start)
 	_, _, peak := memory(w.provider.pid())
 	stop()
@@ -308,9 +308,9 @@ func (w *world) startUp() []row {
 	with := w.offersFor(time.Minute) // This includes a snapshot at the default interval.
 	return []row{
 		{what: "Startup: time to observe all resources", got: seconds(took)},
-		{what: "Startup: reservations written to Kea", got: counted(only(now.commands, "reservation-add", "reservation-update"))},
-		{what: "Startup: API writes", got: counted(spent.writes)},
-		{what: "Startup: commands to Kea", got: counted(now.commands)},
+		{what: "Startup: reservations written to Kea", got: formatCounts(only(now.commands, "reservation-add", "reservation-update"))},
+		{what: "Startup: API writes", got: formatCounts(spent.writes)},
+		{what: "Startup: commands to Kea", got: formatCounts(now.commands)},
 		{what: "Startup: CPU seconds of the provider", got: fmt.Sprintf("%.1f", now.cpu[providerProgram])},
 		{what: "Startup: CPU seconds of the API server", got: fmt.Sprintf("%.1f", spent.cpu[apiServerProgram])},
 		{what: "Startup: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak)},

@@ -20,7 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// subnetsName is the name of the provider configuration of the KeaSubnets, which have a Kea of their own.
+// subnetsName is the name of the KeaSubnets' provider configuration, which uses a separate Kea.
 const subnetsName = "subnets"
 
 func keaSubnet(i int) *v1alpha1.KeaSubnet {
@@ -54,12 +54,12 @@ func onlySubnets(b *testing.B, n int) *report {
 // It must be the last step, because it replaces the Kea under measurement and stops the provider.
 func (w *world) subnets(n int) []row {
 	w.b.Helper()
-	w.keaPort = freeUDP(w.b) // From now on, offers asks the Kea of the subnets.
+	w.keaPort = freeUDP(w.b) // This directs w.offers to the subnets' Kea.
 	k := testenv.StartKea(w.b, w.keaOptions())
 	w.kea = k
 	w.machines = track(w.b, w.plane.Config, &v1alpha1.KeaSubnet{})
 	w.create(providerConfig(subnetsName, w.delayed(k.URL)))
-	w.quiet()
+	w.awaitQuiet()
 	stopProfile := w.profile("subnets")
 	before := w.cost()
 	start := time.Now()
@@ -71,27 +71,27 @@ func (w *world) subnets(n int) []row {
 	spent := w.spentSince(before)
 
 	before = w.cost()
-	w.awaitHeartbeat(k) // By the next one, which notices the restart, clients ask for offers.
+	w.awaitHeartbeat(k) // This gives perfdhcp time to start before the next heartbeat detects the restart.
 	k.Restart(w.b)
 	meanwhile := w.offers()
 	restart := w.spentSince(before)
-	noticed := w.received(k, "status-get")
-	disabled := w.received(k, "dhcp-disable")
-	enabled := w.received(k, "dhcp-enable")
+	noticed := w.receivedAt(k, "status-get")
+	disabled := w.receivedAt(k, "dhcp-disable")
+	enabled := w.receivedAt(k, "dhcp-enable")
 	stopProfile()
 	w.stopProvider()
 	bare, bareCPU := w.bareSubnets(n)
 	return []row{
 		{what: "KeaSubnets: time until all are Ready", got: seconds(took)},
-		{what: "KeaSubnets: CPU seconds until all are Ready", got: each(cpu, 1)},
+		{what: "KeaSubnets: CPU seconds until all are Ready", got: formatPerItem(cpu, 1)},
 		{what: "KeaSubnets: time for the same writes without the provider", got: seconds(bare)},
-		{what: "KeaSubnets: CPU seconds for the same writes without the provider", got: each(bareCPU, 1)},
-		{what: "KeaSubnets: API writes per subnet", got: each(spent.writes, n)},
-		{what: "KeaSubnets: Kea commands per subnet", got: each(spent.commands, n)},
+		{what: "KeaSubnets: CPU seconds for the same writes without the provider", got: formatPerItem(bareCPU, 1)},
+		{what: "KeaSubnets: API writes per subnet", got: formatPerItem(spent.writes, n)},
+		{what: "KeaSubnets: Kea commands per subnet", got: formatPerItem(spent.commands, n)},
 		{what: "KeaSubnets: time to restore all after a Kea restart", got: fmt.Sprintf("%.2f s", enabled.Sub(noticed).Seconds())},
 		{what: "KeaSubnets: time with DHCP disabled during the restore", got: fmt.Sprintf("%.2f s", enabled.Sub(disabled).Seconds())},
 		{what: "KeaSubnets: longest DHCPOFFER delay during the restore", got: meanwhile.text()},
-		{what: "KeaSubnets: API writes per restored subnet", got: each(restart.writes, n)},
+		{what: "KeaSubnets: API writes per restored subnet", got: formatPerItem(restart.writes, n)},
 	}
 }
 
@@ -123,8 +123,10 @@ func (w *world) bareSubnets(n int) (time.Duration, map[string]float64) {
 		}
 		spec := mg.Spec.ForProvider
 		if err := c.do(ctx, "subnet4-add", object{"subnet4": []object{{
-			"id": n + i, "subnet": spec.Subnet, "option-data": spec.OptionData,
-			"pools": []object{{"pool": spec.Pools[0].First + "-" + spec.Pools[0].Last}},
+			"id":          n + i,
+			"subnet":      spec.Subnet,
+			"option-data": spec.OptionData,
+			"pools":       []object{{"pool": spec.Pools[0].First + "-" + spec.Pools[0].Last}},
 		}}}); err != nil {
 			return err
 		}
@@ -136,7 +138,7 @@ func (w *world) bareSubnets(n int) (time.Duration, map[string]float64) {
 	return took, after.since(before).cpu
 }
 
-// awaitHeartbeat waits until the provider has asked Kea how it is.
+// awaitHeartbeat waits until Kea receives the provider's next status-get.
 func (w *world) awaitHeartbeat(k *testenv.Kea) {
 	w.b.Helper()
 	count := func() int { return strings.Count(k.Log(), "'status-get'") }
@@ -149,8 +151,8 @@ func (w *world) awaitHeartbeat(k *testenv.Kea) {
 	})
 }
 
-// received returns when Kea first received a command since its last start, by its log.
-func (w *world) received(k *testenv.Kea, command string) time.Time {
+// receivedAt returns when Kea first received a command since its last start, according to Kea's log.
+func (w *world) receivedAt(k *testenv.Kea, command string) time.Time {
 	w.b.Helper()
 	line := regexp.MustCompile(fmt.Sprintf(`(?m)^(\S+ \S+) .*/%d\..* COMMAND_RECEIVED Received command '%s'`, k.PID(), command))
 	m := line.FindStringSubmatch(k.Log())

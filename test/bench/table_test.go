@@ -36,7 +36,7 @@ type report struct {
 	took     time.Duration
 }
 
-// step adds the rows of a step, and prints them: a large fleet takes an hour.
+// step adds the rows of a step. It prints them immediately, because a large fleet takes an hour.
 func (r *report) step(name string, rows []row) {
 	r.rows = append(r.rows, rows...)
 	for _, x := range rows {
@@ -48,7 +48,7 @@ func (r *report) step(name string, rows []row) {
 	}
 }
 
-// thousands writes 1000 as 1,000.
+// thousands formats 1000 as 1,000.
 func thousands(n int) string {
 	if n < 1000 {
 		return strconv.Itoa(n)
@@ -92,24 +92,26 @@ func median(reports []*report) *report {
 	out.about += fmt.Sprintf("; median of %d runs", len(sorted))
 	out.rows = nil
 	for i := range sorted[0].rows {
-		var of []row
+		var rows []row
 		for _, r := range sorted {
-			of = append(of, r.rows[i])
+			rows = append(rows, r.rows[i])
 		}
-		out.rows = append(out.rows, medianRow(of))
+		out.rows = append(out.rows, medianRow(rows))
 	}
 	return &out
 }
 
-// medianRow compares rows by the first number of what was measured.
-func medianRow(of []row) row {
+// medianRow returns the median of rows, compared by the first number in their values.
+func medianRow(rows []row) row {
 	first := func(r row) float64 {
 		v, _ := strconv.ParseFloat(number.FindString(r.got), 64)
 		return v
 	}
-	slices.SortStableFunc(of, func(a, b row) int { return cmp.Compare(first(a), first(b)) })
-	out := of[len(of)/2]
-	if least, most := first(of[0]), first(of[len(of)-1]); least != most {
+	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(first(a), first(b)) })
+	out := rows[len(rows)/2]
+	least := first(rows[0])
+	most := first(rows[len(rows)-1])
+	if least != most {
 		out.got += fmt.Sprintf(" [%g to %g]", least, most)
 	}
 	return out
@@ -151,7 +153,10 @@ func (r *report) write(file string) error {
 		return err
 	}
 	updated := r.update(string(page))
-	return errors.Join(os.WriteFile(file, []byte(updated), 0o600), os.WriteFile(chartPath(), []byte(chart(updated)), 0o600))
+	return errors.Join(
+		os.WriteFile(file, []byte(updated), 0o600),
+		os.WriteFile(chartPath(), []byte(chart(updated)), 0o600),
+	)
 }
 
 // update replaces one column of the section's table, or appends the column for a new size. The page
@@ -244,7 +249,11 @@ func TestUpdate(t *testing.T) {
 // Otherwise, a long run would replace the figure with a dash.
 func TestPageRows(t *testing.T) {
 	var code string
-	for _, file := range []string{"allocation_test.go", "backlog_test.go", "commands_test.go", "dual_stack_test.go", "operator_test.go", "restart_test.go", "restore_test.go", "steps_test.go", "subnets_test.go", "table_test.go"} {
+	files := []string{
+		"allocation_test.go", "backlog_test.go", "commands_test.go", "dual_stack_test.go", "operator_test.go",
+		"restart_test.go", "restore_test.go", "steps_test.go", "subnets_test.go", "table_test.go",
+	}
+	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -30,34 +30,34 @@ const (
 	namespace  = "machines"
 	neighbors  = "neighbors" // the namespace of another team
 	configName = "default"
-	// prefix is the subnet of the machines. It has room for 130,000, and no pool: leases are put
-	// into Kea rather than asked for.
+	// prefix is the subnet of the machines, with room for 130,000. It has no pool, because the benchmark
+	// adds leases directly instead of using DHCP.
 	prefix = "10.128.0.0/15"
-	// probed is the subnet that perfdhcp gets its offers from.
-	probed = "10.250.0.0/16"
+	// probePrefix is the subnet that perfdhcp gets its offers from.
+	probePrefix = "10.250.0.0/16"
 )
 
-// workers is how many of each kind the provider reconciles at the same time by default.
+// workers is the provider's default number of concurrent reconciles per kind.
 const workers = 16
 
-// world is what is measured: a control plane, a Kea, and the provider when it runs.
+// world contains the programs under measurement: a control plane, a Kea, and the provider.
 type world struct {
 	b                  *testing.B
 	plane              *testenv.ControlPlane
 	client             client.Client
 	apiHTTP, plainHTTP *http.Client
 	kea                *testenv.Kea
-	keaPort, relayPort int           // of DHCP
+	keaPort, relayPort int           // UDP ports for DHCP
 	delay              time.Duration // per command to Kea
 	program            string
-	kubeconfig         []byte // of the provider
+	kubeconfig         []byte // for the provider
 	provider           *provider
 	starts             int
 	machines           *tracker
-	made               int // machines so far
+	created            int // number of machines created so far
 }
 
-// newWorld starts everything but the provider. Kea finds leases of the first n machines.
+// newWorld starts everything except the provider. Kea starts with leases for the first n machines.
 func newWorld(b *testing.B, n int) *world {
 	b.Helper()
 	return newDelayedWorld(b, n, *delayFlag)
@@ -76,7 +76,7 @@ func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
 	w.client = newClient(b, w.plane.Config)
 	w.kubeconfig = w.plane.Kubeconfig
 	uncompressed := rest.CopyConfig(w.plane.Config)
-	uncompressed.DisableCompression = true // Compression would cost it more than the rest.
+	uncompressed.DisableCompression = true // Compression would dominate the API server's cost of serving its metrics.
 	if w.apiHTTP, err = rest.HTTPClientFor(uncompressed); err != nil {
 		b.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
 	}
 	b.Cleanup(stop)
 	w.kea = kea
-	w.network()
+	w.createNetworks()
 	w.machines = track(b, w.plane.Config, &vitistack.NetworkConfiguration{})
 	return w
 }
@@ -101,7 +101,7 @@ func (w *world) keaOptions() testenv.KeaOptions {
 			{ID: 1, Prefix: prefix},
 			{
 				ID:     2,
-				Prefix: probed,
+				Prefix: probePrefix,
 				Pools:  []string{"10.250.1.0 - 10.250.250.0"},
 				Extra: map[string]any{
 					"relay": map[string]any{"ip-addresses": []string{"127.0.0.1"}},
@@ -113,15 +113,16 @@ func (w *world) keaOptions() testenv.KeaOptions {
 	}
 }
 
-// network makes what machines need beside themselves, with the defaults that users get.
-func (w *world) network() {
+// createNetworks creates the provider configuration, and both namespaces with their NetworkNamespaces. All
+// settings have their default values.
+func (w *world) createNetworks() {
 	w.b.Helper()
 	w.create(providerConfig(configName, w.delayed(w.kea.URL)))
-	w.networkIn(namespace)
-	w.networkIn(neighbors)
+	w.createNetworkIn(namespace)
+	w.createNetworkIn(neighbors)
 }
 
-func (w *world) networkIn(namespace string) {
+func (w *world) createNetworkIn(namespace string) {
 	w.b.Helper()
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "net"}}
@@ -192,7 +193,7 @@ func newClient(b *testing.B, cfg *rest.Config) client.Client {
 	b.Helper()
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS = -1
-	cfg.WarningHandler = rest.NoWarnings{} // They are about names that Crossplane has chosen.
+	cfg.WarningHandler = rest.NoWarnings{} // The warnings are about names that Crossplane defines.
 	c, err := client.New(cfg, client.Options{Scheme: newScheme(b)})
 	if err != nil {
 		b.Fatal(err)
@@ -200,11 +201,11 @@ func newClient(b *testing.B, cfg *rest.Config) client.Client {
 	return c
 }
 
-// How often await checks: seldom where a check costs the API server something.
+// Polling intervals for await.
 const (
 	often     = 50 * time.Millisecond
-	sometimes = 250 * time.Millisecond // For what costs the provider some milliseconds to say.
-	seldom    = time.Second
+	sometimes = 250 * time.Millisecond // for checks that cost the provider a few milliseconds
+	seldom    = time.Second            // for checks that load the API server
 )
 
 // await waits until check returns nil.
@@ -227,12 +228,12 @@ func (w *world) await(what string, every time.Duration, check func(context.Conte
 	}
 }
 
-// errBusy is returned while something is still done.
+// errBusy is returned by a check whose condition is not met yet.
 var errBusy = errors.New("there is still work")
 
-// quiet waits until the provider has nothing left to do, and for three seconds has written nothing.
-// It returns what was spent until the last write.
-func (w *world) quiet() cost {
+// awaitQuiet waits until the provider's queues are empty, and it has neither written nor reconciled for
+// three seconds. It returns the first reading after the last activity.
+func (w *world) awaitQuiet() cost {
 	w.b.Helper()
 	last := w.cost()
 	w.await("the provider to be quiet", seldom, func(ctx context.Context) error {
@@ -240,7 +241,8 @@ func (w *world) quiet() cost {
 		if err != nil {
 			return err
 		}
-		if now.queued > 0 || total(now.writes) != total(last.writes) || now.reconciles != last.reconciles {
+		hasWorked := total(now.writes) != total(last.writes) || now.reconciles != last.reconciles
+		if hasWorked || now.queued > 0 {
 			last = now
 			return errBusy
 		}
@@ -252,10 +254,10 @@ func (w *world) quiet() cost {
 	return last
 }
 
-// spentSince waits until the provider is quiet, and returns what was spent until then.
+// spentSince waits until the provider is quiet, and returns the cost since an earlier reading.
 func (w *world) spentSince(before cost) cost {
 	w.b.Helper()
-	now := w.quiet()
+	now := w.awaitQuiet()
 	return now.since(before)
 }
 
@@ -280,12 +282,12 @@ func freeUDP(b *testing.B) int {
 	return addr.Port
 }
 
-// about describes what is measured, and on what.
+// about describes the environment: the computer, the versions and the load.
 func (w *world) about() string {
 	w.b.Helper()
 	return fmt.Sprintf("%s; Kea %s, Kubernetes %s; load average %s",
-		machine(), keaVersion(w.b, w.kea.URL), w.kubernetesVersion(), loadAverage())
+		describeComputer(), keaVersion(w.b, w.kea.URL), w.kubernetesVersion(), loadAverage())
 }
 
-// apiURL is the API server's, without a slash at the end.
+// apiURL returns the API server's URL without a trailing slash.
 func (w *world) apiURL() string { return strings.TrimSuffix(w.plane.Config.Host, "/") }

@@ -23,9 +23,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// awaitCondition waits until an object has a condition with this status, and
-// returns the object. Crossplane, whose objects these are, may rest for a minute
-// before it tries again.
+// awaitCondition waits until an object has a condition with this status, and returns the object.
+// Crossplane may wait a minute before it retries a reconcile.
 func (w *world) awaitCondition(t *testing.T, gvk schema.GroupVersionKind, key client.ObjectKey, condition string, status corev1.ConditionStatus) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{}
@@ -49,20 +48,20 @@ func (w *world) awaitCondition(t *testing.T, gvk schema.GroupVersionKind, key cl
 	return u
 }
 
-// awaitReserved waits until a KeaReservation is ready, and returns it.
-func (w *world) awaitReserved(t *testing.T, namespace, name string) *v1alpha1.KeaReservation {
+// awaitReservationReady waits until a KeaReservation is ready, and returns it.
+func (w *world) awaitReservationReady(t *testing.T, namespace, name string) *v1alpha1.KeaReservation {
 	t.Helper()
 	r := &v1alpha1.KeaReservation{}
 	testenv.Eventually(t, "KeaReservation "+namespace+"/"+name+" to be ready", func(ctx context.Context) error {
 		if err := w.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, r); err != nil {
 			return err
 		}
-		return isReady(r)
+		return checkReady(r)
 	})
 	return r
 }
 
-func isReady(r *v1alpha1.KeaReservation) error {
+func checkReady(r *v1alpha1.KeaReservation) error {
 	c := r.GetCondition(xpv2.TypeReady)
 	if c.Status != corev1.ConditionTrue {
 		return fmt.Errorf("its conditions are %+v", r.Status.Conditions)
@@ -87,8 +86,8 @@ func (w *world) awaitMachine(t *testing.T, namespace, name string) *vitistack.Ne
 	return nc
 }
 
-// awaitGone waits until an object is no longer there.
-func (w *world) awaitGone(t *testing.T, gvk schema.GroupVersionKind, key client.ObjectKey) {
+// awaitDeleted waits until an object does not exist.
+func (w *world) awaitDeleted(t *testing.T, gvk schema.GroupVersionKind, key client.ObjectKey) {
 	t.Helper()
 	o := &metav1.PartialObjectMetadata{}
 	o.SetGroupVersionKind(gvk)
@@ -101,9 +100,9 @@ func (w *world) awaitGone(t *testing.T, gvk schema.GroupVersionKind, key client.
 	})
 }
 
-// held is the address that Kea has reserved for a device; not valid if none.
-func (w *world) held(ctx context.Context, mac string) (netip.Addr, error) {
-	r, err := w.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
+// reservedAddress returns the address that Kea reserves for a device, or the zero Addr if there is none.
+func (w *world) reservedAddress(ctx context.Context, mac string) (netip.Addr, error) {
+	r, err := w.keaClient.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
 	if errors.Is(err, kea.ErrNotFound) {
 		return netip.Addr{}, nil
 	}
@@ -113,11 +112,11 @@ func (w *world) held(ctx context.Context, mac string) (netip.Addr, error) {
 	return r.IPAddress, nil
 }
 
-// awaitHeld waits until Kea has this address reserved for a device.
-func (w *world) awaitHeld(t *testing.T, mac string, want netip.Addr) {
+// awaitReservedInKea waits until Kea reserves this address for a device.
+func (w *world) awaitReservedInKea(t *testing.T, mac string, want netip.Addr) {
 	t.Helper()
 	testenv.Eventually(t, fmt.Sprintf("Kea to hold %s for %s", want, mac), func(ctx context.Context) error {
-		got, err := w.held(ctx, mac)
+		got, err := w.reservedAddress(ctx, mac)
 		if err == nil && got != want {
 			err = fmt.Errorf("it holds %s", got)
 		}
@@ -125,8 +124,8 @@ func (w *world) awaitHeld(t *testing.T, mac string, want netip.Addr) {
 	})
 }
 
-// awaitFree waits until Kea has nothing reserved for a device.
-func (w *world) awaitFree(t *testing.T, mac string) {
+// awaitNotReservedInKea waits until Kea reserves no address for a device.
+func (w *world) awaitNotReservedInKea(t *testing.T, mac string) {
 	t.Helper()
-	w.awaitHeld(t, mac, netip.Addr{})
+	w.awaitReservedInKea(t, mac, netip.Addr{})
 }

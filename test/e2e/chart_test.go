@@ -57,7 +57,7 @@ func reservationInChart(t *testing.T, w *world) {
 	upgrade := []string{"upgrade", "allocated", filepath.Join("testdata", "reservation"), "--install", "--wait", "--set=subnet=" + subnet + ",hwAddress=" + mac}
 	check := func(want string) {
 		t.Helper()
-		if got, err := w.held(t.Context(), mac); err != nil || got.String() != want {
+		if got, err := w.reservedAddress(t.Context(), mac); err != nil || got.String() != want {
 			t.Fatalf("after helm upgrade --wait, Kea reserves %s instead of %s: %v", got, want, err)
 		}
 	}
@@ -70,11 +70,11 @@ func reservationInChart(t *testing.T, w *world) {
 	helm4.run(t, append(upgrade, "--force-conflicts")...)
 	check("10.123.0.71")
 	helm4.run(t, "uninstall", "allocated", "--wait")
-	w.awaitFree(t, mac)
+	w.awaitNotReservedInKea(t, mac)
 }
 
-// chart runs the image without Crossplane, in a cluster that has no kind of the provider any more, and which
-// the provider does not know from one without Crossplane.
+// chart runs the image without Crossplane. The previous steps have removed the provider's CRDs, so the
+// provider cannot tell that the cluster has Crossplane.
 func (h helm) chart(t *testing.T, w *world) {
 	const namespace = "--namespace=" + providerName
 	// Helm 3's command also works with Helm 4 in an empty cluster. The release then uses server-side apply.
@@ -87,11 +87,12 @@ kind: KeaReservation
 metadata: {namespace: default, name: kept}
 spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 `, subnet, keptMAC))
-	finalizers := w.awaitReserved(t, "default", "kept").Finalizers
+	finalizers := w.awaitReservationReady(t, "default", "kept").Finalizers
 
 	versions := kubectl(t, "get", crd, "--output=jsonpath={.spec.versions}")
-	// upgradesCRD runs Helm over a CRD of another version, which belongs to another field manager.
-	upgradesCRD := func(args ...string) {
+	// expectCRDUpgrade modifies the CRD as another field manager, runs Helm, and checks that Helm restores
+	// the chart's CRD.
+	expectCRDUpgrade := func(args ...string) {
 		t.Helper()
 		kubectl(t, "patch", crd, "--type=json", `--patch=[{"op": "remove", "path": "/spec/versions/0/additionalPrinterColumns"}]`)
 		h.run(t, args...)
@@ -99,27 +100,28 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 			t.Errorf("helm %s does not upgrade the CRD of KeaReservations: -want, +got:\n%s", args[0], diff)
 		}
 	}
-	// The first revision rendered this Secret. From here on it is the user's.
+	// The first revision rendered this Secret. Later revisions treat it as the user's existing Secret.
 	const existing = "--set=kea.credentials.existingSecret=" + providerName
 	secret := func() string {
 		return kubectl(t, "-n", providerName, "get", "secret", providerName, "--output=jsonpath={.metadata.uid} {.data}")
 	}
 	provided := secret()
-	upgradesCRD(append([]string{"upgrade", providerName, namespace, "--values=" + w.writeValues(t), existing}, w.pushedChart()...)...)
-	if log := kubectl(t, "-n", providerName, "logs", "deployment/"+providerName); containsError(log) {
+	upgrade := []string{"upgrade", providerName, namespace, "--values=" + w.writeValues(t), existing}
+	expectCRDUpgrade(append(upgrade, w.pushedChart()...)...)
+	if log := kubectl(t, "-n", providerName, "logs", "deployment/"+providerName); containsErrorOrSecret(log) {
 		t.Errorf("the log has an error or a secret:\n%s", log)
 	}
 
 	h.run(t, "uninstall", providerName, namespace)
 	kubectl(t, "delete", "keareservations", "plain", "--timeout=10s")
-	w.awaitHeld(t, plainMAC, netip.MustParseAddr("10.123.0.50"))
-	w.awaitHeld(t, keptMAC, netip.MustParseAddr("10.123.0.51"))
+	w.awaitReservedInKea(t, plainMAC, netip.MustParseAddr("10.123.0.50"))
+	w.awaitReservedInKea(t, keptMAC, netip.MustParseAddr("10.123.0.51"))
 	left := kubectl(t, "get", "deployments,clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,secrets,jobs,leases", "--all-namespaces", "--output=name")
 	if strings.Contains(strings.Replace(left, "secret/provider-kea\n", "", 1), "provider-kea") {
 		t.Errorf("helm uninstall leaves something behind:\n%s", left)
 	}
 
-	upgradesCRD(w.installCommand(t, h, "--set=kea.servers[0].name=other", existing, "--set=kea.credentials.password=")...)
+	expectCRDUpgrade(w.installCommand(t, h, "--set=kea.servers[0].name=other", existing, "--set=kea.credentials.password=")...)
 	if name := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.servers[*].name}"); name != "other" {
 		t.Errorf("the ClusterProviderConfig that was kept has the server %s, and not that of the new installation", name)
 	}
@@ -131,9 +133,10 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 		}
 		return err
 	})
-	// Not one by one: those of machines would be made anew.
+	// Delete the CRD, because the provider would recreate the machines' KeaReservations if they were
+	// deleted individually.
 	kubectl(t, "delete", crd, "--timeout=60s")
-	w.awaitFree(t, keptMAC)
+	w.awaitNotReservedInKea(t, keptMAC)
 	kubectl(t, "delete", "clusterproviderconfigs", "default", "--timeout=60s")
 	h.run(t, "uninstall", providerName, namespace, "--no-hooks")
 	if diff := cmp.Diff(provided, secret()); diff != "" {

@@ -26,11 +26,11 @@ const (
 	givenIP    = "10.123.0.70"
 )
 
-// functions that the example for platform teams names.
+// functions lists the composition functions that examples/composition uses.
 var functions = []string{"function-patch-and-transform", "function-auto-ready"}
 
-// composition runs the example for platform teams as it stands, with functions
-// that are built here in place of those that it names.
+// composition runs the unmodified Host example, with locally built functions in place of the published
+// functions.
 func composition(t *testing.T, w *world) {
 	kubectl(t, "apply", "-f", filepath.Join(testenv.Root(), "examples", "composition", "xrd.yaml"))
 	w.awaitCondition(t, resourceDefinition, client.ObjectKey{Name: "hosts." + host.Group}, "Established", corev1.ConditionTrue)
@@ -50,18 +50,18 @@ func composition(t *testing.T, w *world) {
 	address := w.wire.device(t, leasedMAC).obtain()
 	leased := w.awaitCondition(t, host, client.ObjectKey{Namespace: hosts, Name: leasedHost}, "Ready", corev1.ConditionTrue)
 	expectAddress(t, leased, address.String())
-	w.awaitHeld(t, leasedMAC, address)
+	w.awaitReservedInKea(t, leasedMAC, address)
 	t.Log("\n" + kubectl(t, "get", "providers,pods,keareservations,hosts", "-A"))
 
 	kubectl(t, "-n", hosts, "delete", "host", leasedHost, "--timeout=60s")
-	w.awaitFree(t, leasedMAC)
+	w.awaitNotReservedInKea(t, leasedMAC)
 	kubectl(t, "-n", hosts, "delete", "host", givenHost, "--cascade=foreground", "--timeout=60s")
-	w.awaitFree(t, givenMAC)
-	w.awaitNoChildren(t, hosts)
+	w.awaitNotReservedInKea(t, givenMAC)
+	w.awaitNoKeaReservations(t, hosts)
 }
 
-// networkComposition runs the example of a subnet with its machines as it stands. Crossplane deletes all of it at once: the subnet
-// waits for the machines.
+// networkComposition runs the unmodified example of a subnet with its machines. Crossplane deletes all
+// composed resources at once, so the subnet's deletion must wait for the machines.
 func networkComposition(t *testing.T, w *world) {
 	file := func(name string) string { return filepath.Join(testenv.Root(), "examples", "composition", name) }
 	kubectl(t, "apply", "-f", file("network-xrd.yaml"))
@@ -105,8 +105,8 @@ func expectAddress(t *testing.T, xr *unstructured.Unstructured, want string) {
 	}
 }
 
-// installFunction builds a function of test/functions, pushes it as a package and
-// has Crossplane install it.
+// installFunction builds a function of test/functions, pushes it as a package and installs it in
+// Crossplane.
 func (w *world) installFunction(t *testing.T, name string) {
 	t.Helper()
 	ref := w.registry + "/" + name + ":" + thisBuild

@@ -52,7 +52,7 @@ func (h *debianHost) command(script string) *exec.Cmd {
 func (h *debianHost) run(script string, texts ...string) string {
 	h.t.Helper()
 	out, err := h.command(script).CombinedOutput()
-	for _, text := range append(texts, "") {
+	for _, text := range append(texts, "") { // The empty text ensures that err is checked even without texts.
 		if err != nil || !strings.Contains(string(out), text) {
 			h.t.Fatalf("%s: want %q, got %v:\n%s", script, text, err, out)
 		}
@@ -95,8 +95,17 @@ func TestDebianInstallation(t *testing.T) {
 			block := func(info string) string {
 				_, rest, _ := strings.Cut(file(t, "docs", "install.md"), "```"+info+"\n")
 				code, _, _ := strings.Cut(rest, "```")
-				return strings.NewReplacer("sudo -u _kea ", "", "; sleep 3", "", "sudo ", "", "/etc/kea", h.dir, "/usr/sbin", h.root+"/usr/sbin",
-					"kea-dhcp4", h.daemon, "kea4", "kea"+digit, "0.0.0.0", "127.0.0.1", "8000", port).Replace(code)
+				return strings.NewReplacer(
+					"sudo -u _kea ", "",
+					"; sleep 3", "",
+					"sudo ", "",
+					"/etc/kea", h.dir,
+					"/usr/sbin", h.root+"/usr/sbin",
+					"kea-dhcp4", h.daemon,
+					"kea4", "kea"+digit,
+					"0.0.0.0", "127.0.0.1",
+					"8000", port,
+				).Replace(code)
 			}
 			stop := h.start()
 			// The shell keeps the variable of the first block. systemctl only prints its arguments.

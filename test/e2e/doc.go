@@ -4,7 +4,6 @@
 // follows a real DHCP client through the life of its reservation. `make e2e` runs
 // it; .github/CONTRIBUTING.md lists its requirements.
 //
-// It knows of the cluster what KUBECONFIG tells, and of the registry what REGISTRY
-// tells. Kea and the DHCP client run on the machine that the test runs on, which
-// the cluster's pods must be able to reach.
+// KUBECONFIG selects the cluster, and REGISTRY selects the registry. Kea and the DHCP client run on the
+// same machine as the test, so the cluster's pods must be able to reach that machine.
 package e2e

@@ -21,22 +21,22 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv/relay6"
 )
 
-// dualStack creates a machine in a network whose subnets neither Kea daemon has. It uses its own provider
-// configuration, because the step Upgrade installs a version without spec.dhcp6.
+// dualStack creates a machine in a network whose subnets are missing from both Kea daemons. It uses its
+// own provider configuration, because the step Upgrade installs a version without spec.dhcp6.
 func dualStack(t *testing.T, w *world) {
 	const name, mac, prefix = "dual-stack", "00:02:12:34:72:01", "2001:db8:72::/64"
-	api, err := w.reachable(t)
+	api, err := w.addressForPods(t)
 	if err != nil {
 		t.Fatal(err)
 	}
 	options := testenv.KeaOptions{Address: api, Username: username, Password: password}
 	relay := relay6.New(t, &options)
 	kea6 := testenv.StartKea(t, options)
-	at, err := kea.NewClient(kea.Config{URL: kea6.URL, Username: username, Password: password, Family: kea.DHCPv6})
+	keaClient, err := kea.NewClient(kea.Config{URL: kea6.URL, Username: username, Password: password, Family: kea.DHCPv6})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(at.Close)
+	t.Cleanup(keaClient.Close)
 	apply(t, fmt.Sprintf(`
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
@@ -47,12 +47,13 @@ spec:
   credentials: {source: Secret, secretRef: {namespace: %s, name: kea-credentials}}
   snapshotInterval: 6s
 `, name, w.kea.URL, kea6.URL, crossplaneNamespace))
-	managedNetwork(t, name, "kea.crossplane.io/provider-config: ClusterProviderConfig/"+name, `"ipv4Prefix": "10.72.0.0/24", "ipv6Prefix": "`+prefix+`"`)
-	networkConfiguration(t, name, machine, mac)
+	createManagedNetwork(t, name, "kea.crossplane.io/provider-config: ClusterProviderConfig/"+name, `"ipv4Prefix": "10.72.0.0/24", "ipv6Prefix": "`+prefix+`"`)
+	applyNetworkConfiguration(t, name, machine, mac)
 
 	var address netip.Addr
 	testenv.Eventually(t, "a DHCPv6 lease in the new subnet", func(context.Context) (err error) {
-		address, err = relay.Lease(relay6.Device{DUID: relay6.LinkLayerDUID(mac), IAID: 1}, netip.MustParsePrefix(prefix).Addr().Next(), 2*time.Second)
+		device := relay6.Device{DUID: relay6.LinkLayerDUID(mac), IAID: 1}
+		address, err = relay.Lease(device, netip.MustParsePrefix(prefix).Addr().Next(), 2*time.Second)
 		return err
 	})
 	kubectl(t, "-n", name, "wait", "networkconfiguration", machine, "--for=condition=IPv6Reserved", "--timeout="+testenv.Patience.String())
@@ -60,7 +61,8 @@ spec:
 	if len(got.IPv4Addresses) != 1 || !slices.Equal(got.IPv6Addresses, []string{address.String()}) || got.IPv6Subnet != prefix {
 		t.Errorf("status.networkInterfaces[0] is %+v, want an IPv4 address and %s in %s", got, address, prefix)
 	}
-	if rs, err := at.ReservationsByID(t.Context(), kea.HWAddress(mac)); err != nil || len(rs) != 1 || !slices.Equal(rs[0].Addresses(), []netip.Addr{address}) {
+	rs, err := keaClient.ReservationsByID(t.Context(), kea.HWAddress(mac))
+	if err != nil || len(rs) != 1 || !slices.Equal(rs[0].Addresses(), []netip.Addr{address}) {
 		t.Errorf("kea-dhcp6 reserves %+v instead of %s: %v", rs, address, err)
 	}
 
@@ -108,7 +110,8 @@ spec:
 	if err != nil || !strings.HasPrefix(reported, leased.String()+" 10.72.0.") {
 		t.Errorf("the DualStackHost reports %q, and its machine leased %s: %v", reported, leased, err)
 	}
-	if found := kubectl(t, "get", "keareservation6s", "-A", "--field-selector=status.atProvider.subnet=2001:db8:66::/64", "-o", "name"); strings.Count(found, "/") != 1 {
+	found := kubectl(t, "get", "keareservation6s", "-A", "--field-selector=status.atProvider.subnet=2001:db8:66::/64", "-o", "name")
+	if strings.Count(found, "/") != 1 {
 		t.Errorf("the field selector finds %q, want one resource", found)
 	}
 	kubectl(t, "-n", name, "delete", "dualstackhost/vm04", "--cascade=foreground", "--timeout=60s")

@@ -20,13 +20,14 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestProvider is the life of an installation. Each step goes on where the one
-// before it has ended, so the first that fails is the last that runs.
+// TestProvider follows the life cycle of an installation. Each step starts where the previous step ended,
+// so the test stops at the first failed step.
 func TestProvider(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	t.Cleanup(func() { w.explain(t) })
-	// Crossplane takes half a minute for them, and the first steps do not need them.
+	t.Cleanup(func() { w.saveDiagnostics(t) })
+	// Install the functions early: Crossplane needs 30 seconds for them, and the first steps do not use
+	// them.
 	for _, name := range functions {
 		w.installFunction(t, name)
 	}
@@ -35,33 +36,33 @@ func TestProvider(t *testing.T) {
 		reason string
 		run    func(*testing.T, *world)
 	}{
-		{"Unsigned", "Crossplane refuses the package, which is not signed, where an ImageConfig asks for a signature.", unsigned},
-		{"InstallWithoutClusterRole", "A Provider without its ClusterRole is healthy, and says what it lacks.", installWithoutClusterRole},
-		{"RoleAfterKinds", "VitiStack's kinds, and the role after them, start the NetworkConfiguration controller in the same pod.", roleAfterKinds},
-		{"PlainKea", "Without VitiStack's kinds the provider serves KeaReservations, with the credentials of a Secret.", plainKea},
-		{"KindsAfterRole", "So do kinds that come after the role.", kindsAfterRole},
-		{"Permissions", "The ServiceAccount may do what is documented, and nothing more.", permissions},
-		{"ColdStart", "A pod that starts looks at what there is, and writes nothing.", coldStart},
-		{"LeaseIsPinned", "A device's lease becomes its reservation, and it gets that address again after others have taken theirs.", leaseIsPinned},
-		{"TwoClientIDs", "A machine with two client-ids gets another address than the reserved one, and its KeaReservation says why.", twoClientIDs},
-		{"KeaRestarted", "Hosts that Kea has lost are put back before their device's next request.", keaRestarted},
-		{"MACRemoved", "A hardware address that leaves a NetworkConfiguration leaves Kea.", macRemoved},
+		{"Unsigned", "Crossplane refuses the unsigned package if an ImageConfig requires a signature.", unsigned},
+		{"InstallWithoutClusterRole", "A Provider without its ClusterRole is healthy, and reports the missing role.", installWithoutClusterRole},
+		{"RoleAfterKinds", "Installing VitiStack's CRDs and then the role starts the NetworkConfiguration controller without a pod restart.", roleAfterKinds},
+		{"PlainKea", "Without VitiStack's CRDs, the provider reconciles KeaReservations, with credentials from a Secret.", plainKea},
+		{"KindsAfterRole", "Installing VitiStack's CRDs after the role also starts the controller without a pod restart.", kindsAfterRole},
+		{"Permissions", "The ServiceAccount has exactly the documented permissions.", permissions},
+		{"ColdStart", "A new pod reconciles the existing resources, and writes nothing.", coldStart},
+		{"LeaseIsPinned", "A device's lease becomes its reservation, and the device gets that address again after other devices have obtained leases.", leaseIsPinned},
+		{"TwoClientIDs", "A machine with two client-ids does not get its reserved address, and its KeaReservation reports why.", twoClientIDs},
+		{"KeaRestarted", "Reservations that Kea has lost are restored before the device's next request.", keaRestarted},
+		{"MACRemoved", "Removing a hardware address from a NetworkConfiguration deletes its reservation from Kea.", macRemoved},
 		{"NetworkConfigurationDeleted", "A deleted NetworkConfiguration leaves nothing in Kea.", networkConfigurationDeleted},
-		{"ForegroundDeletion", "Deleting in the foreground hangs nowhere: a KeaReservation uses its configuration until it has left Kea.", foregroundDeletion},
+		{"ForegroundDeletion", "Foreground deletion completes: a KeaReservation keeps its provider configuration until the reservation is deleted from Kea.", foregroundDeletion},
 		{"ReservationInChart", "Helm 4 waits until a reservation is in Kea, and changes an allocated address with --force-conflicts.", reservationInChart},
-		{"Composition", "A platform team's XR is ready with its reservation, and frees it when it is deleted.", composition},
-		{"Network", "An XR of a subnet and its machines is ready as a whole, and goes as a whole.", networkComposition},
-		{"HighAvailability", "A device gets its address from the standby when the primary is dead, and from a primary that returns empty.", highAvailability},
+		{"Composition", "A platform team's XR is ready once its reservation is, and deleting the XR deletes the reservation.", composition},
+		{"Network", "An XR of a subnet and its machines becomes ready, and is deleted with all its resources.", networkComposition},
+		{"HighAvailability", "A device gets its address from the standby while the primary is down, and from the primary after it restarts without reservations.", highAvailability},
 		{"DualStack", "A NetworkNamespace gets its IPv6 subnet, and a machine's DHCPv6 lease in it is pinned and reported.", dualStack},
-		{"NothingRefused", "All that the pod has done so far it may do, and its log has no error and no secret.", nothingRefused},
-		{"NamespaceDeleted", "A namespace with everything in it, the ProviderConfig and its Secret too, goes whole.", namespaceDeleted},
-		{"Upgrade", "The released version can be upgraded, and gone back to, without a write to Kea or to a KeaReservation, and its manifests still apply.", upgrade},
+		{"NothingRefused", "The API server has refused none of the pod's requests, and the pod's log contains no error and no secret.", nothingRefused},
+		{"NamespaceDeleted", "A namespace is deleted completely, even if it contains the ProviderConfig and its Secret.", namespaceDeleted},
+		{"Upgrade", "A downgrade to the released version and an upgrade from it write neither to Kea nor to a KeaReservation, and that version's manifests still apply.", upgrade},
 		{"Protected", "A ClusterUsage keeps the Provider from being deleted by mistake.", protected},
-		{"ChartRefuses", "The Helm chart is not installed beside the package.", chartRefuses},
-		{"Reinstall", "A Provider that was deleted alone and installed again has lost nothing, and written nothing.", reinstall},
+		{"ChartRefuses", "The Helm chart refuses to install while Crossplane runs the provider.", chartRefuses},
+		{"Reinstall", "A Provider that is deleted with --cascade=orphan and reinstalled loses nothing and writes nothing.", reinstall},
 		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", deletedByMistake},
-		{"Uninstall", "What is documented leaves nothing behind.", uninstall},
-		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which takes nothing from Kea.", helm3.chart},
+		{"Uninstall", "The documented uninstall procedure leaves nothing behind.", uninstall},
+		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which deletes nothing from Kea.", helm3.chart},
 		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},
 		{"FromKeaOperatorHelm3", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", helm3.fromKeaOperator},
 		{"FromKeaOperatorHelm4", "The upgrade and the rollback also work with Helm 4.", helm4.fromKeaOperator},
@@ -75,12 +76,13 @@ func TestProvider(t *testing.T) {
 	}
 }
 
-// explain writes to a file what a person would look at first when a step has failed: it would hide the reason.
-func (w *world) explain(t *testing.T) {
+// saveDiagnostics writes the cluster's state to a file if a step has failed. In the test log, the state
+// would bury the failure message.
+func (w *world) saveDiagnostics(t *testing.T) {
 	if !t.Failed() {
 		return
 	}
-	var said strings.Builder
+	var output strings.Builder
 	for _, args := range [][]string{
 		{"get", "providers,providerrevisions,functions,managed,clusterproviderconfigs,pods,networkconfigurations", "-A"},
 		{"describe", "providers,providerrevisions"},
@@ -91,10 +93,10 @@ func (w *world) explain(t *testing.T) {
 		if err != nil {
 			out = err.Error()
 		}
-		said.WriteString(out)
+		output.WriteString(out)
 	}
 	name := filepath.Join(testenv.Root(), "_output", "e2e-failure.log")
-	if err := os.WriteFile(name, []byte(said.String()), 0o644); err != nil {
+	if err := os.WriteFile(name, []byte(output.String()), 0o644); err != nil {
 		t.Error(err)
 	}
 	t.Log("the cluster's objects and events, and the provider's log, are in", name)

@@ -30,7 +30,9 @@ func (h helm) try(t *testing.T, args ...string) (string, error) {
 		t.Fatalf("cannot get Helm %s: run make helm to see the cause: %v", h, err)
 	}
 	start := time.Now()
-	out, err := exec.CommandContext(t.Context(), strings.TrimSpace(string(path)), slices.Concat(args, []string{"--timeout=90s"})...).CombinedOutput()
+	cmd := exec.CommandContext(t.Context(), strings.TrimSpace(string(path)), args...)
+	cmd.Args = append(cmd.Args, "--timeout=90s")
+	out, err := cmd.CombinedOutput()
 	t.Logf("Helm %s: %s, %.1f s:\n%s", h, args[0], time.Since(start).Seconds(), out)
 	return string(out), err
 }

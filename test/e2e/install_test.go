@@ -27,8 +27,7 @@ const (
 	thisBuild = "v0.0.1-e2e"
 )
 
-// push builds the package, pushes it, and returns the manifest that installs it:
-// what somebody does who makes a release.
+// push builds and pushes the package as for a release, and returns the manifest that installs it.
 func (w *world) push(t *testing.T, version string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "make", "push", "REGISTRY="+w.registry, "VERSION="+version)
@@ -39,18 +38,23 @@ func (w *world) push(t *testing.T, version string) string {
 	return file(t, "_output", "install.yaml")
 }
 
-// documents splits a manifest in two: those documents of which keep is true, and
-// the rest.
-func documents(manifest string, keep func(doc string) bool) (kept, rest string) {
+// splitManifest splits a manifest into the documents for which keep returns true, and the rest.
+func splitManifest(manifest string, keep func(doc string) bool) (kept, rest string) {
 	const separator = "\n---\n"
-	all := strings.Split(manifest, separator)
-	drop := func(doc string) bool { return !keep(doc) }
-	return strings.Join(slices.DeleteFunc(slices.Clone(all), drop), separator), strings.Join(slices.DeleteFunc(all, keep), separator)
+	var keptDocs, otherDocs []string
+	for doc := range strings.SplitSeq(manifest, separator) {
+		if keep(doc) {
+			keptDocs = append(keptDocs, doc)
+		} else {
+			otherDocs = append(otherDocs, doc)
+		}
+	}
+	return strings.Join(keptDocs, separator), strings.Join(otherDocs, separator)
 }
 
 func isRole(doc string) bool { return strings.Contains(doc, "kind: ClusterRole") }
 
-// awaitHealthy waits until a package is installed and runs.
+// awaitHealthy waits until the Provider is Installed and Healthy.
 func (w *world) awaitHealthy(t *testing.T) {
 	t.Helper()
 	for _, condition := range []string{"Installed", "Healthy"} {
@@ -59,35 +63,35 @@ func (w *world) awaitHealthy(t *testing.T) {
 }
 
 func installWithoutClusterRole(t *testing.T, w *world) {
-	_, rest := documents(file(t, "_output", "install.yaml"), isRole)
+	_, rest := splitManifest(file(t, "_output", "install.yaml"), isRole)
 	apply(t, rest)
 	w.awaitHealthy(t)
-	w.awaitEvent(t, 1, "apply the ClusterRole")
+	w.awaitWarnings(t, 1, "apply the ClusterRole")
 }
 
-// awaitEvent waits until the provider has complained so many times in all, about
-// its revision, and the last time with this in the message.
-func (w *world) awaitEvent(t *testing.T, times int, message string) {
+// awaitWarnings waits until the provider has recorded exactly this many warnings on its revision, and one
+// of them contains the message.
+func (w *world) awaitWarnings(t *testing.T, times int, message string) {
 	t.Helper()
 	testenv.Eventually(t, "an event about "+message, func(ctx context.Context) error {
-		found, err := w.complaints(ctx)
+		found, err := w.revisionWarnings(ctx)
 		if err != nil {
 			return err
 		}
-		said := 0
+		count := 0
 		for _, e := range found {
-			said += int(e.Count)
+			count += int(e.Count)
 		}
-		if said != times || !slices.ContainsFunc(found, func(e corev1.Event) bool { return strings.Contains(e.Message, message) }) {
-			return fmt.Errorf("there are %d: %v", said, found)
+		hasMessage := slices.ContainsFunc(found, func(e corev1.Event) bool { return strings.Contains(e.Message, message) })
+		if count != times || !hasMessage {
+			return fmt.Errorf("there are %d: %v", count, found)
 		}
 		return nil
 	})
 }
 
-// complaints are the warnings that the provider itself has sent about its
-// revision.
-func (w *world) complaints(ctx context.Context) ([]corev1.Event, error) {
+// revisionWarnings returns the warning events that the provider has recorded on its revision.
+func (w *world) revisionWarnings(ctx context.Context) ([]corev1.Event, error) {
 	events := &corev1.EventList{}
 	if err := w.client.List(ctx, events, client.InNamespace("default")); err != nil {
 		return nil, err
@@ -101,8 +105,8 @@ func (w *world) complaints(ctx context.Context) ([]corev1.Event, error) {
 	return out, nil
 }
 
-// thePod waits until the provider has one pod that is ready, and returns it.
-func (w *world) thePod(t *testing.T) *corev1.Pod {
+// awaitPod waits until the provider has one pod that is ready, and returns it.
+func (w *world) awaitPod(t *testing.T) *corev1.Pod {
 	t.Helper()
 	pods := &corev1.PodList{}
 	testenv.Eventually(t, "the provider to have one pod that is ready", func(ctx context.Context) error {
@@ -112,31 +116,35 @@ func (w *world) thePod(t *testing.T) *corev1.Pod {
 		if len(pods.Items) != 1 {
 			return fmt.Errorf("there are %d", len(pods.Items))
 		}
-		for _, c := range pods.Items[0].Status.Conditions {
-			if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
-				return nil
-			}
+		if !isPodReady(&pods.Items[0]) {
+			return errors.New("it is not ready")
 		}
-		return errors.New("it is not ready")
+		return nil
 	})
 	return &pods.Items[0]
 }
 
-// samePod fails unless the provider still runs in this pod and was never
+func isPodReady(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// expectSamePod fails unless the provider still runs in this pod and was never
 // restarted.
-func (w *world) samePod(t *testing.T, uid types.UID) {
+func (w *world) expectSamePod(t *testing.T, uid types.UID) {
 	t.Helper()
-	p := w.thePod(t)
+	p := w.awaitPod(t)
 	if p.UID != uid || p.Status.ContainerStatuses[0].RestartCount > 0 {
 		t.Fatalf("the provider was restarted %d times", p.Status.ContainerStatuses[0].RestartCount)
 	}
 }
 
-// plainMAC is the device of a KeaReservation that somebody has written.
+// plainMAC is the hardware address of a KeaReservation that belongs to no NetworkConfiguration.
 const plainMAC = "00:02:12:34:56:01"
 
-// configure tells the provider where Kea is, and what credentials it takes. It
-// tries until the API server knows the kind.
+// configure applies the default ClusterProviderConfig with Kea's URL and credentials. It retries until the
+// API server serves the kind.
 func (w *world) configure(t *testing.T) {
 	t.Helper()
 	manifest := fmt.Sprintf(`
@@ -159,9 +167,9 @@ spec:
 	})
 }
 
-// plainKea has the provider look at Kea, in a cluster without VitiStack.
+// plainKea creates a reservation in a cluster without VitiStack's CRDs.
 func plainKea(t *testing.T, w *world) {
-	if _, err := tryKubectl(kinds(t), "delete", "-f", "-", "--timeout=60s"); err != nil {
+	if _, err := tryKubectl(vitistackCRDs(t), "delete", "-f", "-", "--timeout=60s"); err != nil {
 		t.Fatal(err)
 	}
 	w.configure(t)
@@ -177,11 +185,11 @@ kind: KeaReservation
 metadata: {namespace: default, name: plain}
 spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.50}}
 `, subnet, plainMAC))
-	w.awaitReserved(t, "default", "plain")
+	w.awaitReservationReady(t, "default", "plain")
 }
 
-// kinds are the manifests of VitiStack's kinds.
-func kinds(t *testing.T) string {
+// vitistackCRDs returns the manifests of VitiStack's CRDs.
+func vitistackCRDs(t *testing.T) string {
 	t.Helper()
 	dir, err := testenv.VitiStackCRDs()
 	if err != nil {
@@ -199,31 +207,31 @@ func kinds(t *testing.T) string {
 }
 
 func roleAfterKinds(t *testing.T, w *world) {
-	before := w.thePod(t)
-	apply(t, kinds(t))
-	w.awaitEvent(t, 2, "networkconfigurations.vitistack.io")
+	before := w.awaitPod(t)
+	apply(t, vitistackCRDs(t))
+	w.awaitWarnings(t, 2, "networkconfigurations.vitistack.io")
 	kubectl(t, "apply", "-k", filepath.Join(testenv.Root(), "cluster", "rbac"))
-	w.expandsMachines(t, "role-after-kinds")
-	w.samePod(t, before.UID)
+	w.expectMachineExpanded(t, "role-after-kinds")
+	w.expectSamePod(t, before.UID)
 }
 
 func kindsAfterRole(t *testing.T, w *world) {
-	before := w.thePod(t)
-	apply(t, kinds(t))
-	w.expandsMachines(t, "kinds-after-role")
-	w.samePod(t, before.UID)
-	w.awaitEvent(t, 2, "") // no more than before the role came
+	before := w.awaitPod(t)
+	apply(t, vitistackCRDs(t))
+	w.expectMachineExpanded(t, "kinds-after-role")
+	w.expectSamePod(t, before.UID)
+	w.awaitWarnings(t, 2, "") // There is no new warning since the role was applied.
 }
 
-// expandsMachines fails unless a NetworkConfiguration gets its KeaReservation.
-func (w *world) expandsMachines(t *testing.T, namespace string) {
+// expectMachineExpanded fails unless a NetworkConfiguration gets its KeaReservation.
+func (w *world) expectMachineExpanded(t *testing.T, namespace string) {
 	t.Helper()
 	testenv.Eventually(t, "VitiStack's kinds to be served", func(context.Context) error {
 		_, err := tryKubectl("", "get", "networkconfigurations,networknamespaces", "-A")
 		return err
 	})
-	networkNamespace(t, namespace, "")
-	networkConfiguration(t, namespace, machine, eth0)
+	createNetworkNamespace(t, namespace, "")
+	applyNetworkConfiguration(t, namespace, machine, eth0)
 	testenv.Eventually(t, "the machine's KeaReservation", func(ctx context.Context) error {
 		items, err := w.list(ctx, keaReservation, client.InNamespace(namespace))
 		if err == nil && len(items) != 1 {

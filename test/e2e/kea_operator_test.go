@@ -34,7 +34,7 @@ const (
 // fromKeaOperator upgrades a release of a stand-in for kea-operator's chart, and rolls it back. The
 // cluster has none of the provider's CRDs. The test creates the reservations that kea-operator would.
 func (h helm) fromKeaOperator(t *testing.T, w *world) {
-	must := func(command string, args ...string) {
+	runOnRelease := func(command string, args ...string) {
 		t.Helper()
 		h.run(t, append([]string{command, operatorRelease, "--namespace=" + operatorNamespace}, args...)...)
 	}
@@ -45,7 +45,7 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	kubectl(t, "create", "namespace", operatorNamespace)
 	kubectl(t, "-n", operatorNamespace, "create", "secret", "generic", "kea-credentials", "--from-literal=user="+username, "--from-literal=password="+password)
 	programs := w.watchPrograms(t)
-	must("install", filepath.Join("testdata", operatorName),
+	runOnRelease("install", filepath.Join("testdata", operatorName),
 		"--set=standInImage="+w.registry+"/function-auto-ready:"+thisBuild,
 		"--set=kea.url=http://"+server.Hostname()+",kea.port="+server.Port(),
 		"--set=kea.auth.existingSecret=kea-credentials,kea.auth.usernameKey=user",
@@ -58,16 +58,17 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	leasedMAC := "00:02:12:34:5c:2" + string(h)
 	addresses := map[string]netip.Addr{reservedMAC: netip.MustParseAddr("10.123.0.6" + string(h)), leasedMAC: {}}
 	for mac, address := range addresses {
-		if err := w.at.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: address}); err != nil {
+		r := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: address}
+		if err := w.keaClient.AddReservation(t.Context(), kea.TargetMemory, r); err != nil {
 			t.Fatal(err)
 		}
 	}
 	addresses[leasedMAC] = w.wire.device(t, leasedMAC).obtain()
-	networkConfiguration(t, machines, name, reservedMAC, leasedMAC)
+	applyNetworkConfiguration(t, machines, name, reservedMAC, leasedMAC)
 	checkAddresses := func(when string) {
 		t.Helper()
 		for mac, want := range addresses {
-			if got, err := w.held(t.Context(), mac); err != nil || got != want {
+			if got, err := w.reservedAddress(t.Context(), mac); err != nil || got != want {
 				t.Errorf("%s, Kea reserves %s for %s instead of %s: %v", when, got, mac, want, err)
 			}
 		}
@@ -85,25 +86,26 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	if got := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.hosts.dhcp4Only}"); got != "true" {
 		t.Errorf("kea.hosts.dhcp4Only has no effect: spec.hosts.dhcp4Only is %q", got)
 	}
-	if log := kubectl(t, "-n", operatorNamespace, "logs", "deployment/"+providerName); containsError(log) {
+	if log := kubectl(t, "-n", operatorNamespace, "logs", "deployment/"+providerName); containsErrorOrSecret(log) {
 		t.Errorf("the log contains an error or a secret:\n%s", log)
 	}
 	args := append(w.pushedChart(), "--namespace="+operatorNamespace, "--dry-run=server", "--take-ownership", "--set=kea.servers[0].name=a,kea.servers[0].url="+w.kea.URL)
 	for command, release := range map[string]string{"upgrade": operatorRelease, "install": "another"} {
-		if out, err := h.try(t, append([]string{command, release}, args...)...); err == nil || !strings.Contains(out, "Helm cannot replace its settings") {
+		out, err := h.try(t, append([]string{command, release}, args...)...)
+		if err == nil || !strings.Contains(out, "Helm cannot replace its settings") {
 			t.Errorf("helm %s with kea.servers, which would keep the generated settings, was not refused: %v", command, err)
 		}
 	}
 
-	must("rollback", "1")
-	documented(t, "reschedule")
+	runOnRelease("rollback", "1")
+	runDocumented(t, "reschedule")
 	programs.awaitRunning(t, operatorName)
-	documented(t, "rollback")
+	runDocumented(t, "rollback")
 	checkAddresses("after the rollback")
 	if diff := cmp.Diff([]string{operatorName, providerName, operatorName}, slices.Compact(programs.history)); diff != "" {
 		t.Errorf("the programs that ran, in order: -want, +got:\n%s", diff)
 	}
-	must("uninstall")
+	runOnRelease("uninstall")
 	kubectl(t, "delete", "namespace", operatorNamespace, "--timeout=60s")
 }
 
@@ -141,9 +143,7 @@ func (p *programWatch) awaitRunning(t *testing.T, program string) {
 		if err != nil {
 			t.Fatalf("while waiting for %s to run: %v", program, err)
 		}
-		if p.pods[pod.Name] != nil && pod.Labels[nameLabel] == program && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		}) {
+		if p.pods[pod.Name] != nil && pod.Labels[nameLabel] == program && isPodReady(pod) {
 			return
 		}
 	}
@@ -161,7 +161,7 @@ func (p *programWatch) next(ctx context.Context) (*corev1.Pod, error) {
 	if !ok {
 		return nil, fmt.Errorf("the watch ended: %v", event.Object)
 	}
-	if event.Type == watch.Deleted || pod.Spec.NodeName == "" || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+	if event.Type == watch.Deleted || !canWriteToKea(pod) {
 		delete(p.pods, pod.Name)
 		return pod, nil
 	}
@@ -175,4 +175,12 @@ func (p *programWatch) next(ctx context.Context) (*corev1.Pod, error) {
 	}
 	p.pods[pod.Name] = pod
 	return pod, nil
+}
+
+// canWriteToKea reports whether a pod is assigned to a node and has not exited.
+func canWriteToKea(pod *corev1.Pod) bool {
+	if pod.Spec.NodeName == "" {
+		return false
+	}
+	return pod.Status.Phase != corev1.PodSucceeded && pod.Status.Phase != corev1.PodFailed
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
-// Kinds that steps look at.
+// Kinds that the steps read.
 var (
 	provider           = schema.GroupVersionKind{Group: "pkg.crossplane.io", Version: "v1", Kind: "Provider"}
 	providerRevision   = provider.GroupVersion().WithKind("ProviderRevision")
@@ -25,8 +25,8 @@ var (
 	keaReservation     = v1alpha1.SchemeGroupVersion.WithKind(v1alpha1.KeaReservationKind)
 )
 
-// served are the kinds that the provider reads and writes.
-var served = []schema.GroupVersionKind{
+// providerKinds lists the kinds that the provider reads and writes.
+var providerKinds = []schema.GroupVersionKind{
 	keaReservation,
 	v1alpha1.ProviderConfigGroupVersionKind,
 	v1alpha1.ClusterProviderConfigGroupVersionKind,
@@ -42,8 +42,8 @@ func (w *world) list(ctx context.Context, gvk schema.GroupVersionKind, o ...clie
 	return l.Items, err
 }
 
-// none is an error while there are objects of a kind.
-func (w *world) none(ctx context.Context, gvk schema.GroupVersionKind, o ...client.ListOption) error {
+// checkNoneExist returns an error if any object of the kind exists.
+func (w *world) checkNoneExist(ctx context.Context, gvk schema.GroupVersionKind, o ...client.ListOption) error {
 	items, err := w.list(ctx, gvk, o...)
 	if err != nil {
 		return err

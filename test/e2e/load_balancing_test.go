@@ -16,14 +16,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// Devices that the two servers divide among themselves, by the hash of RFC 3074.
+// The hash of RFC 3074 assigns one of these devices to each server.
 const (
 	deviceOfKea1 = "02:00:00:00:01:03"
 	deviceOfKea2 = "02:00:00:00:01:01"
 )
 
-// A balancedPair is two real Keas with load balancing, both on one wire, and reservations in memory.
-// Each gives out dynamic addresses from its half of the pool only (ARM, "Load Balancing
+// A balancedPair is two real Kea servers in load-balancing mode on one wire, with reservations in memory.
+// Each server leases dynamic addresses only from its half of the pool (ARM, "Load Balancing
 // Configuration").
 type balancedPair struct {
 	t      *testing.T
@@ -34,7 +34,7 @@ type balancedPair struct {
 
 func startBalanced(t *testing.T) *balancedPair {
 	t.Helper()
-	p := &balancedPair{t: t, wire: layWire(t, "kea-lb", "10.77.0.1/24", "10.77.0.2/24")}
+	p := &balancedPair{t: t, wire: createWire(t, "kea-lb", "10.77.0.1/24", "10.77.0.2/24")}
 	half := func(pool, server string) any {
 		return map[string]any{"pool": pool, "client-classes": []string{"HA_" + server}}
 	}
@@ -62,24 +62,28 @@ func startBalanced(t *testing.T) *balancedPair {
 		t.Cleanup(c.Close)
 		p.client[i] = c
 	}
-	p.await(0, testenv.LoadBalancing, testenv.LoadBalancing)
-	p.await(1, testenv.LoadBalancing, testenv.LoadBalancing)
+	p.awaitHAState(0, testenv.LoadBalancing, testenv.LoadBalancing)
+	p.awaitHAState(1, testenv.LoadBalancing, testenv.LoadBalancing)
 	return p
 }
 
-// await waits until a server is in a state, and its partner as far as it knows.
-func (p *balancedPair) await(server int, state, partner string) {
+// awaitHAState waits until a server reports these states for itself and for its partner.
+func (p *balancedPair) awaitHAState(server int, state, partner string) {
 	p.t.Helper()
 	testenv.Eventually(p.t, "high availability to be "+state, func(ctx context.Context) error {
 		s, err := p.client[server].Status(ctx)
-		if err == nil && (len(s.HA) != 1 || s.HA[0].State != state || s.HA[0].PeerState != partner) {
-			err = fmt.Errorf("it is %+v", s.HA)
+		if err != nil {
+			return err
 		}
-		return err
+		if len(s.HA) != 1 || s.HA[0].State != state || s.HA[0].PeerState != partner {
+			return fmt.Errorf("it is %+v", s.HA)
+		}
+		return nil
 	})
 }
 
-// reserve replaces what is reserved for a device, on the servers named; "" is nothing.
+// reserve replaces a device's reservation on the given servers. An empty address only deletes the
+// reservation.
 func (p *balancedPair) reserve(mac, address string, servers ...int) {
 	p.t.Helper()
 	for _, i := range servers {
@@ -100,7 +104,7 @@ func (p *balancedPair) reserve(mac, address string, servers ...int) {
 // answer is the address that a device gets, and from which server.
 type answer struct{ Address, Server string }
 
-// boot has a device obtain a lease.
+// boot obtains a lease for a device.
 func (p *balancedPair) boot(t *testing.T, mac string) answer {
 	t.Helper()
 	d := p.wire.device(t, mac)
@@ -109,8 +113,8 @@ func (p *balancedPair) boot(t *testing.T, mac string) answer {
 	return a
 }
 
-// TestLoadBalancing: a reserved address is a device's own, whichever of two servers answers the
-// device and whichever half of the pool the address is in, if both servers have the reservation.
+// TestLoadBalancing checks that a device gets its reserved address if both servers have the reservation.
+// It does not matter which server answers, or which half of the pool contains the address.
 func TestLoadBalancing(t *testing.T) {
 	p := startBalanced(t)
 	const kea1, kea2 = "10.77.0.1", "10.77.0.2"
@@ -120,14 +124,14 @@ func TestLoadBalancing(t *testing.T) {
 		servers []int
 		address string
 		want    answer
-	}{ // Each address occurs once: leases remain.
+	}{ // Each case uses a new address, because the leases of earlier cases remain.
 		"OutOfPool1": {"Addresses outside of pools belong to no half.", deviceOfKea1, []int{0, 1}, "10.77.0.10", answer{"10.77.0.10", kea1}},
 		"OutOfPool2": {"Addresses outside of pools belong to no half.", deviceOfKea2, []int{0, 1}, "10.77.0.11", answer{"10.77.0.11", kea2}},
 		"OwnHalf1":   {"The address is in the server's half.", deviceOfKea1, []int{0, 1}, "10.77.0.120", answer{"10.77.0.120", kea1}},
 		"OwnHalf2":   {"The address is in the server's half.", deviceOfKea2, []int{0, 1}, "10.77.0.170", answer{"10.77.0.170", kea2}},
 		"OtherHalf1": {"Halves are for dynamic addresses only.", deviceOfKea1, []int{0, 1}, "10.77.0.171", answer{"10.77.0.171", kea1}},
 		"OtherHalf2": {"Halves are for dynamic addresses only.", deviceOfKea2, []int{0, 1}, "10.77.0.121", answer{"10.77.0.121", kea2}},
-		"OneServer":  {"The device's server is enough until another device gets the address of the other.", deviceOfKea1, []int{0}, "10.77.0.172", answer{"10.77.0.172", kea1}},
+		"OneServer":  {"A reservation on the device's server suffices until the other server leases the address to another device.", deviceOfKea1, []int{0}, "10.77.0.172", answer{"10.77.0.172", kea1}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -140,18 +144,18 @@ func TestLoadBalancing(t *testing.T) {
 		})
 	}
 
-	// Where the device's own server lacks the reservation it is none.
+	// A reservation has no effect if the device's own server lacks it.
 	p.reserve(deviceOfKea1, "10.77.0.20", 1)
 	if got := p.boot(t, deviceOfKea1); got.Address == "10.77.0.20" || got.Server != kea1 {
 		t.Errorf("reserved on the other server only: got %+v", got)
 	}
 
-	// The survivor of an outage keeps both to their addresses.
+	// During an outage, the surviving server gives both devices their reserved addresses.
 	p.reserve(deviceOfKea1, "10.77.0.180", 0, 1)
 	p.reserve(deviceOfKea2, "10.77.0.30", 0, 1)
 	p.boot(t, deviceOfKea1)
 	p.keas[0].Stop()
-	p.await(1, "partner-down", "unavailable")
+	p.awaitHAState(1, "partner-down", "unavailable")
 	got := []answer{p.boot(t, deviceOfKea1), p.boot(t, deviceOfKea2)}
 	if diff := cmp.Diff([]answer{{"10.77.0.180", kea2}, {"10.77.0.30", kea2}}, got); diff != "" {
 		t.Errorf("after an outage: -want +got:\n%s", diff)

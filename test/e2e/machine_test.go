@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// The machine that most steps are about, and its devices.
+// The machine that most steps use, and its devices.
 const (
 	machines = "machines"
 	machine  = "machine01"
@@ -26,9 +26,9 @@ const (
 	eth1     = "00:02:12:34:57:02"
 )
 
-// networkNamespace makes a namespace with a NetworkNamespace of the given prefix,
-// which VitiStack's own controller reports in a real cluster.
-func networkNamespace(t *testing.T, namespace, annotations string) {
+// createNetworkNamespace creates a namespace with a NetworkNamespace. It sets the prefix in the status, as
+// VitiStack's controller does in a real cluster.
+func createNetworkNamespace(t *testing.T, namespace, annotations string) {
 	t.Helper()
 	apply(t, fmt.Sprintf(`
 apiVersion: v1
@@ -43,17 +43,17 @@ spec: {datacenterIdentifier: dc1, supervisorIdentifier: sv1, clusterIdentifier: 
 	kubectl(t, "-n", namespace, "patch", "networknamespace", "network", "--subresource=status", "--type=merge", "-p", `{"status": {"ipv4Prefix": "`+subnet+`"}}`)
 }
 
-// managedNetwork is like networkNamespace, for a network whose subnets the provider creates and whose
-// IPv4 addresses it allocates. prefixes contains members of the status, in JSON.
-func managedNetwork(t *testing.T, namespace, annotations, prefixes string) {
+// createManagedNetwork is like createNetworkNamespace, for a network whose subnets the provider creates
+// and whose IPv4 addresses it allocates. prefixes contains members of the status, in JSON.
+func createManagedNetwork(t *testing.T, namespace, annotations, prefixes string) {
 	t.Helper()
-	networkNamespace(t, namespace, annotations)
+	createNetworkNamespace(t, namespace, annotations)
 	kubectl(t, "-n", namespace, "patch", "networknamespace", "network", "--subresource=status", "--type=merge", "-p", `{"status": {`+prefixes+`}}`)
 	kubectl(t, "-n", namespace, "annotate", "networknamespace", "network", "kea.crossplane.io/allocate=true", "kea.crossplane.io/subnet=managed")
 }
 
-// networkConfiguration applies a machine with these devices.
-func networkConfiguration(t *testing.T, namespace, name string, macs ...string) {
+// applyNetworkConfiguration applies a machine with these devices.
+func applyNetworkConfiguration(t *testing.T, namespace, name string, macs ...string) {
 	t.Helper()
 	interfaces := make([]string, len(macs))
 	for i, mac := range macs {
@@ -67,19 +67,20 @@ spec: {name: %[2]s, provider: kea, networkInterfaces: [%s]}
 `, namespace, name, strings.Join(interfaces, ", ")))
 }
 
-// leaseIsPinned is the life of a machine's address.
+// leaseIsPinned checks that a device's lease becomes a reservation, which keeps the address after a
+// release.
 func leaseIsPinned(t *testing.T, w *world) {
-	networkNamespace(t, machines, "")
-	networkConfiguration(t, machines, machine, eth0, eth1)
+	createNetworkNamespace(t, machines, "")
+	applyNetworkConfiguration(t, machines, machine, eth0, eth1)
 
 	first := w.wire.device(t, eth0)
 	second := w.wire.device(t, eth1)
 	address := first.obtain()
 	start := time.Now()
-	w.awaitHeld(t, eth0, address)
+	w.awaitReservedInKea(t, eth0, address)
 	t.Logf("%s obtained %s and had it reserved %.1f s later", eth0, address, time.Since(start).Seconds())
-	w.awaitHeld(t, eth1, second.obtain())
-	w.awaitStatus(t, address)
+	w.awaitReservedInKea(t, eth1, second.obtain())
+	w.expectMachineStatus(t, address)
 
 	first.release()
 	for i := range 10 {
@@ -92,9 +93,9 @@ func leaseIsPinned(t *testing.T, w *world) {
 	}
 }
 
-// twoClientIDs is a machine whose firmware and operating system ask with different client-ids, which is
-// the most reported reason for a reservation that "does not work". With match-client-id, Kea's default,
-// the operating system gets another address than the one that the firmware's lease has pinned.
+// twoClientIDs boots a machine whose firmware and operating system send different client-ids. This is the
+// most commonly reported cause of a reservation that "does not work". With match-client-id, Kea's default,
+// the operating system does not get the address that was pinned from the firmware's lease.
 func twoClientIDs(t *testing.T, w *world) {
 	const mac, name = "00:02:12:34:57:21", "pxe"
 	apply(t, fmt.Sprintf(`
@@ -106,7 +107,7 @@ spec: {forProvider: {subnet: %s, hwAddress: %q}}
 	firmware := w.wire.device(t, mac)
 	system := w.wire.device(t, mac)
 	pinned := firmware.obtain(dhcpv4.WithOption(dhcpv4.OptClientIdentifier([]byte("\x00firmware"))))
-	w.awaitHeld(t, mac, pinned)
+	w.awaitReservedInKea(t, mac, pinned)
 	other := system.obtain(dhcpv4.WithOption(dhcpv4.OptClientIdentifier([]byte("\x00system"))))
 	if other == pinned {
 		t.Fatalf("both client-ids obtained %s: Kea does not match client-ids here, and there is nothing to see", pinned)
@@ -128,11 +129,12 @@ spec: {forProvider: {subnet: %s, hwAddress: %q}}
 	firmware.release()
 	system.release()
 	kubectl(t, "-n", "default", "delete", "keareservation", name)
-	w.awaitFree(t, mac)
+	w.awaitNotReservedInKea(t, mac)
 }
 
-// awaitStatus waits until the machine's status tells its first device's address.
-func (w *world) awaitStatus(t *testing.T, address netip.Addr) {
+// expectMachineStatus waits until the machine is Ready, and checks that its status reports this address
+// for eth0.
+func (w *world) expectMachineStatus(t *testing.T, address netip.Addr) {
 	t.Helper()
 	nc := w.awaitMachine(t, machines, machine)
 	got := nc.Status.NetworkInterfaces[0]
@@ -146,15 +148,15 @@ func (w *world) awaitStatus(t *testing.T, address netip.Addr) {
 	}
 }
 
-// keaRestarted takes Kea's memory away.
+// keaRestarted restarts Kea without its reservations and leases.
 func keaRestarted(t *testing.T, w *world) {
-	address, err := w.held(t.Context(), eth0)
+	address, err := w.reservedAddress(t.Context(), eth0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w.kea.RestartWithoutLeases(t)
 	start := time.Now()
-	w.awaitHeld(t, eth0, address)
+	w.awaitReservedInKea(t, eth0, address)
 	t.Logf("put back %.1f s after Kea answered again", time.Since(start).Seconds())
 	if got := w.wire.device(t, eth0).obtain(); got != address {
 		t.Fatalf("%s obtained %s from the Kea that was restarted, not %s, which is reserved for it", eth0, got, address)
@@ -162,34 +164,34 @@ func keaRestarted(t *testing.T, w *world) {
 }
 
 func macRemoved(t *testing.T, w *world) {
-	networkConfiguration(t, machines, machine, eth0)
-	w.awaitFree(t, eth1)
-	if address, err := w.held(t.Context(), eth0); err != nil || !address.IsValid() {
+	applyNetworkConfiguration(t, machines, machine, eth0)
+	w.awaitNotReservedInKea(t, eth1)
+	if address, err := w.reservedAddress(t.Context(), eth0); err != nil || !address.IsValid() {
 		t.Fatalf("the device that stays lost its reservation: %v", err)
 	}
 }
 
 func networkConfigurationDeleted(t *testing.T, w *world) {
 	kubectl(t, "-n", machines, "delete", "networkconfiguration", machine)
-	w.awaitFree(t, eth0)
-	w.awaitNoChildren(t, machines)
+	w.awaitNotReservedInKea(t, eth0)
+	w.awaitNoKeaReservations(t, machines)
 }
 
-// awaitNoChildren waits until a namespace has no KeaReservation.
-func (w *world) awaitNoChildren(t *testing.T, namespace string) {
+// awaitNoKeaReservations waits until a namespace has no KeaReservation.
+func (w *world) awaitNoKeaReservations(t *testing.T, namespace string) {
 	t.Helper()
 	testenv.Eventually(t, "the KeaReservations of "+namespace+" to be gone", func(ctx context.Context) error {
-		return w.none(ctx, keaReservation, client.InNamespace(namespace))
+		return w.checkNoneExist(ctx, keaReservation, client.InNamespace(namespace))
 	})
 }
 
-// foregroundDeletion deletes an owner such that its dependents go first: they, and
-// what they own, are then deleted while all of them are still there.
+// foregroundDeletion deletes a NetworkConfiguration with --cascade=foreground. Kubernetes then deletes its
+// dependents, and their dependents, while all owners still exist.
 func foregroundDeletion(t *testing.T, w *world) {
-	networkConfiguration(t, machines, "foreground", eth0)
+	applyNetworkConfiguration(t, machines, "foreground", eth0)
 	w.wire.device(t, eth0).obtain()
 	w.awaitMachine(t, machines, "foreground")
 	kubectl(t, "-n", machines, "delete", "networkconfiguration", "foreground", "--cascade=foreground", "--timeout=60s")
-	w.awaitFree(t, eth0)
-	w.awaitNoChildren(t, machines)
+	w.awaitNotReservedInKea(t, eth0)
+	w.awaitNoKeaReservations(t, machines)
 }

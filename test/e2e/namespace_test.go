@@ -7,15 +7,15 @@ import (
 	"testing"
 )
 
-// namespaceDeleted deletes a namespace that has everything in it: the machine, the
-// configuration that leads to Kea, and the Secret with its credentials. Whatever
-// goes first, the reservations have to leave Kea before the last of them.
+// namespaceDeleted deletes a namespace that contains a machine, its ProviderConfig and the Secret with
+// Kea's credentials. The reservations must be deleted from Kea regardless of the order in which Kubernetes
+// deletes these objects.
 func namespaceDeleted(t *testing.T, w *world) {
 	const (
 		tenant = "tenant"
 		static = "00:02:12:34:59:01"
 	)
-	networkNamespace(t, tenant, `kea.crossplane.io/provider-config: ProviderConfig/own`)
+	createNetworkNamespace(t, tenant, `kea.crossplane.io/provider-config: ProviderConfig/own`)
 	apply(t, fmt.Sprintf(`
 apiVersion: v1
 kind: Secret
@@ -37,13 +37,13 @@ spec:
   providerConfigRef: {kind: ProviderConfig, name: own}
   forProvider: {subnet: %[5]s, hwAddress: %[6]q, ipAddress: 10.123.0.60}
 `, tenant, username, password, w.kea.URL, subnet, static))
-	networkConfiguration(t, tenant, machine, eth0)
+	applyNetworkConfiguration(t, tenant, machine, eth0)
 	w.wire.device(t, eth0).obtain()
 	w.awaitMachine(t, tenant, machine)
-	w.awaitReserved(t, tenant, "static")
+	w.awaitReservationReady(t, tenant, "static")
 
 	kubectl(t, "delete", "namespace", tenant, "--timeout=60s")
-	w.awaitFree(t, eth0)
-	w.awaitFree(t, static)
-	w.cleanLog(t)
+	w.awaitNotReservedInKea(t, eth0)
+	w.awaitNotReservedInKea(t, static)
+	w.expectCleanLog(t)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// The segment of the pair: its clients are in a network namespace, on a bridge. The servers' ends
-// are not in one, because the cluster's pods have to reach their APIs.
+// The pair's network segment. Its clients are on a bridge in a network namespace. The servers stay in the
+// host's network namespace, because the cluster's pods must reach their APIs.
 const (
 	pairNamespace = "kea-e2e-pair"
 	pairBridge    = "kea-e2e-bridge"
@@ -23,19 +23,19 @@ const (
 	pairConfig    = "pair"
 )
 
-// pairPool is how many addresses the pair leases.
+// pairPool is the number of addresses in the pair's pool.
 const pairPool = 6
 
 // pairMember is one server of the pair.
 type pairMember struct {
 	*testenv.Kea
 
-	at      *kea.Client // talks to the server outside the provider
-	address netip.Addr  // which the server has on the segment
+	keaClient *kea.Client // connects to the server directly, bypassing the provider
+	address   netip.Addr  // the server's address on the segment
 }
 
-// layBridge makes a segment with an end for each server.
-func layBridge(t *testing.T, addresses ...string) (w *wire, ends []string) {
+// createBridge creates a segment with one interface for each server.
+func createBridge(t *testing.T, addresses ...string) (w *wire, ends []string) {
 	t.Helper()
 	for i := range addresses {
 		ends = append(ends, fmt.Sprintf("kea-e2e-s%d", i+1))
@@ -57,8 +57,8 @@ func layBridge(t *testing.T, addresses ...string) (w *wire, ends []string) {
 func startPair(t *testing.T, w *world) (*wire, [2]*pairMember) {
 	t.Helper()
 	addresses := []string{"10.124.0.1", "10.124.0.2"}
-	bridge, ends := layBridge(t, addresses...)
-	api, err := w.reachable(t)
+	bridge, ends := createBridge(t, addresses...)
+	api, err := w.addressForPods(t)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func startPair(t *testing.T, w *world) (*wire, [2]*pairMember) {
 			Username:   username,
 			Password:   password,
 			Interfaces: []string{ends[i]},
-			// Partners need equal subnet-ids: leases are replicated with theirs.
+			// Partners need equal subnet IDs, because replicated leases contain the subnet ID.
 			Subnets: []testenv.Subnet{{
 				ID:     1,
 				Prefix: pairSubnet,
@@ -83,12 +83,12 @@ func startPair(t *testing.T, w *world) (*wire, [2]*pairMember) {
 	keas := testenv.StartKeaPair(t, testenv.HotStandby, options[0], options[1])
 	var out [2]*pairMember
 	for i, k := range keas {
-		at, err := kea.NewClient(kea.Config{URL: k.URL, Username: username, Password: password})
+		keaClient, err := kea.NewClient(kea.Config{URL: k.URL, Username: username, Password: password})
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(at.Close)
-		out[i] = &pairMember{Kea: k, at: at, address: netip.MustParseAddr(addresses[i])}
+		t.Cleanup(keaClient.Close)
+		out[i] = &pairMember{Kea: k, keaClient: keaClient, address: netip.MustParseAddr(addresses[i])}
 	}
 	return bridge, out
 }
@@ -97,7 +97,7 @@ func startPair(t *testing.T, w *world) (*wire, [2]*pairMember) {
 func (m *pairMember) awaitReserved(t *testing.T, mac string, want netip.Addr) {
 	t.Helper()
 	testenv.Eventually(t, fmt.Sprintf("%s to be reserved for %s", want, mac), func(ctx context.Context) error {
-		rs, err := m.at.ReservationsByID(ctx, kea.HWAddress(mac))
+		rs, err := m.keaClient.ReservationsByID(ctx, kea.HWAddress(mac))
 		if err == nil && (len(rs) != 1 || rs[0].IPAddress != want) {
 			err = fmt.Errorf("the server has %+v", rs)
 		}
@@ -105,11 +105,11 @@ func (m *pairMember) awaitReserved(t *testing.T, mac string, want netip.Addr) {
 	})
 }
 
-// awaitReleased waits until a server knows of no lease of a device that is in use.
+// awaitReleased waits until a server has no active lease for a device.
 func (m *pairMember) awaitReleased(t *testing.T, mac string) {
 	t.Helper()
 	testenv.Eventually(t, "the release of "+mac, func(ctx context.Context) error {
-		leases, err := m.at.LeasesOf(ctx, kea.HWAddress(mac))
+		leases, err := m.keaClient.LeasesOf(ctx, kea.HWAddress(mac))
 		if err == nil && slices.ContainsFunc(leases, func(l kea.Lease) bool { return l.Active(time.Now()) }) {
 			err = fmt.Errorf("it has %+v", leases)
 		}
@@ -117,17 +117,17 @@ func (m *pairMember) awaitReleased(t *testing.T, mac string) {
 	})
 }
 
-// servedBy fails if a device's last answer came from another server.
-func (d *device) servedBy(m *pairMember) {
+// expectServedBy fails if a device's last answer came from a different server.
+func (d *device) expectServedBy(m *pairMember) {
 	d.t.Helper()
 	if got, _ := netip.AddrFromSlice(d.lease.ACK.ServerIdentifier().To4()); got != m.address {
 		d.t.Errorf("%s was served by %s, not by %s", d.mac, got, m.address)
 	}
 }
 
-// highAvailability is a pair of servers, seen by devices: what is pinned is theirs whichever of the
-// servers answers. Devices without a reservation fill the pool meanwhile, so that only a reservation
-// keeps an address.
+// highAvailability checks that devices get their pinned addresses from either server of a hot-standby
+// pair. Devices without a reservation fill the pool meanwhile, so that only a reservation can keep an
+// address free.
 func highAvailability(t *testing.T, w *world) {
 	const first, second = "00:02:12:34:60:01", "00:02:12:34:60:02"
 	bridge, pair := startPair(t, w)
@@ -138,10 +138,10 @@ func highAvailability(t *testing.T, w *world) {
 
 	d := bridge.device(t, first)
 	pinned := d.obtain()
-	d.servedBy(primary)
+	d.expectServedBy(primary)
 	primary.awaitReserved(t, first, pinned)
 	standby.awaitReserved(t, first, pinned)
-	w.awaitReserved(t, "default", "first")
+	w.awaitReservationReady(t, "default", "first")
 	d.release()
 	standby.awaitReleased(t, first)
 
@@ -152,17 +152,17 @@ func highAvailability(t *testing.T, w *world) {
 	reserve(t, "second", second)
 	d2 := bridge.device(t, second)
 	pinned2 := d2.obtain()
-	d2.servedBy(standby)
+	d2.expectServedBy(standby)
 	standby.awaitReserved(t, second, pinned2)
-	w.awaitReserved(t, "default", "second")
+	w.awaitReservationReady(t, "default", "second")
 	for i := range pairPool - 2 {
 		bridge.device(t, fmt.Sprintf("00:02:12:34:61:%02x", i)).obtain()
 	}
-	bridge.device(t, "00:02:12:34:61:ff").getsNothing()
+	bridge.device(t, "00:02:12:34:61:ff").expectNoLease()
 	if again := d.obtain(); again != pinned {
 		t.Fatalf("%s obtained %s from the standby, not %s, which is reserved for it", first, again, pinned)
 	}
-	d.servedBy(standby)
+	d.expectServedBy(standby)
 	t.Logf("%s had %s from the primary and has it from the standby; %s got %s from the standby", first, pinned, second, pinned2)
 
 	primary.Start(t)
@@ -176,13 +176,13 @@ func highAvailability(t *testing.T, w *world) {
 		if again := d.obtain(); again != want {
 			t.Fatalf("%s obtained %s from the primary that returned, not %s, which is reserved for it", d.mac, again, want)
 		}
-		d.servedBy(primary)
+		d.expectServedBy(primary)
 	}
 	kubectl(t, "-n", "default", "delete", "keareservation", "first", "second", "--timeout=60s")
 	kubectl(t, "delete", "clusterproviderconfig", pairConfig, "--timeout=60s")
 }
 
-// applyPair applies the configuration of a pair, with the Secret that configure has made.
+// applyPair applies the pair's provider configuration. It uses the Secret that configure has created.
 func applyPair(t *testing.T, pair [2]*pairMember) {
 	t.Helper()
 	apply(t, fmt.Sprintf(`
@@ -197,7 +197,7 @@ spec:
 `, pairConfig, pair[0].URL, pair[1].URL, crossplaneNamespace))
 }
 
-// reserve applies a KeaReservation that pins what a device leases from the pair.
+// reserve applies a KeaReservation that pins the address that a device leases from the pair.
 func reserve(t *testing.T, name, mac string) {
 	t.Helper()
 	apply(t, fmt.Sprintf(`

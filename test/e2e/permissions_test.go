@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// permissions compares what the ServiceAccount may do with what is documented.
+// permissions compares the ServiceAccount's permissions with the documented permissions.
 func permissions(t *testing.T, _ *world) {
 	got := kubectl(t, "auth", "can-i", "--list", "--as=system:serviceaccount:"+crossplaneNamespace+":"+providerName,
 		"--as-group=system:serviceaccounts", "--as-group=system:authenticated")
@@ -21,17 +21,22 @@ func permissions(t *testing.T, _ *world) {
 	}
 }
 
-// verbs are what a table of permissions allows, by resource and, where only some objects are allowed, their
-// names. URLs of the API that are no resources are left out: they are everybody's.
+// verbs parses the output of kubectl auth can-i --list. It returns the allowed verbs by resource and, if a
+// rule is limited to some objects, their names. It omits non-resource URLs, which every user may access.
 func verbs(table string) map[string]string {
 	out := map[string]string{}
 	for line := range strings.Lines(table) {
 		resource, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if at := strings.LastIndexByte(rest, '['); at >= 0 && resource != "#" && !strings.HasPrefix(resource, "[") {
-			all := strings.Fields(strings.Trim(strings.TrimSpace(rest[at:]), "[]"))
-			slices.Sort(all)
-			out[strings.TrimSpace(resource+" "+strings.Trim(rest[:at], " []"))] = strings.Join(all, " ")
+		isComment := resource == "#"
+		isNonResourceURL := strings.HasPrefix(resource, "[")
+		verbsStart := strings.LastIndexByte(rest, '[')
+		if isComment || isNonResourceURL || verbsStart < 0 {
+			continue
 		}
+		names := strings.Trim(rest[:verbsStart], " []")
+		allowed := strings.Fields(strings.Trim(strings.TrimSpace(rest[verbsStart:]), "[]"))
+		slices.Sort(allowed)
+		out[strings.TrimSpace(resource+" "+names)] = strings.Join(allowed, " ")
 	}
 	return out
 }
@@ -40,7 +45,7 @@ func verbs(table string) map[string]string {
 func (w *world) metrics(t *testing.T) map[string]float64 {
 	t.Helper()
 	text := kubectl(t, "get", "--raw", fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:8080/proxy/metrics",
-		crossplaneNamespace, w.thePod(t).Name))
+		crossplaneNamespace, w.awaitPod(t).Name))
 	out := map[string]float64{}
 	for s := bufio.NewScanner(strings.NewReader(text)); s.Scan(); {
 		var value float64
@@ -55,27 +60,27 @@ func (w *world) metrics(t *testing.T) map[string]float64 {
 	return out
 }
 
-// nothingRefused looks back on what the provider's pod has done so far.
+// nothingRefused checks that the API server has refused none of the pod's requests so far.
 func nothingRefused(t *testing.T, w *world) {
 	for name, n := range w.metrics(t) {
 		if strings.HasPrefix(name, "rest_client_requests_total") && strings.Contains(name, `code="403"`) && n > 0 {
 			t.Errorf("the API server has refused requests: %s %v", name, n)
 		}
 	}
-	w.cleanLog(t)
+	w.expectCleanLog(t)
 }
 
-// cleanLog fails if there is an error or a secret in the provider's log.
-func (w *world) cleanLog(t *testing.T) {
+// expectCleanLog fails if there is an error or a secret in the provider's log.
+func (w *world) expectCleanLog(t *testing.T) {
 	t.Helper()
-	for line := range strings.Lines(kubectl(t, "-n", crossplaneNamespace, "logs", w.thePod(t).Name)) {
-		if containsError(line) {
+	for line := range strings.Lines(kubectl(t, "-n", crossplaneNamespace, "logs", w.awaitPod(t).Name)) {
+		if containsErrorOrSecret(line) {
 			t.Errorf("the log has: %s", line)
 		}
 	}
 }
 
-// containsError tells whether a log has what it must not have.
-func containsError(log string) bool {
+// containsErrorOrSecret reports whether a log contains an error or Kea's password.
+func containsErrorOrSecret(log string) bool {
 	return strings.Contains(log, password) || strings.Contains(log, `"level":"error"`)
 }

@@ -25,13 +25,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// providers names the resource in full: others may have providers too.
+// providers is the fully qualified resource name, because other API groups may also define providers.
 const providers = "providers.pkg.crossplane.io"
 
 // protected tries to delete a Provider that a ClusterUsage of the examples
 // protects.
 func protected(t *testing.T, _ *world) {
-	usage, _ := documents(file(t, "examples", "usage.yaml"), func(doc string) bool { return strings.Contains(doc, "kind: Provider\n") })
+	usage, _ := splitManifest(file(t, "examples", "usage.yaml"), func(doc string) bool { return strings.Contains(doc, "kind: Provider\n") })
 	testenv.Eventually(t, "Crossplane's webhook to take the ClusterUsage", func(context.Context) error {
 		_, err := tryKubectl(usage, "apply", "-f", "-")
 		return err
@@ -55,18 +55,18 @@ func protected(t *testing.T, _ *world) {
 // reinstall deletes the Provider temporarily, as docs/backup.md describes, and
 // installs it again.
 func reinstall(t *testing.T, w *world) {
-	before := w.state(t)
+	before := w.awaitStableState(t)
 	from := len(w.kea.Log())
 	kubectl(t, "delete", providers, providerName, "--cascade=orphan")
 	apply(t, file(t, "_output", "install.yaml"))
 	w.awaitHealthy(t)
-	w.thePod(t)
-	w.deleteLeftRevisions(t)
-	w.unchanged(t, before, from)
+	w.awaitPod(t)
+	w.deleteOrphanedRevisions(t)
+	w.expectUnchanged(t, before, from)
 }
 
-// deleteLeftRevisions deletes the revisions that no Provider has taken up again.
-func (w *world) deleteLeftRevisions(t *testing.T) {
+// deleteOrphanedRevisions deletes the ProviderRevisions that have no owner.
+func (w *world) deleteOrphanedRevisions(t *testing.T) {
 	t.Helper()
 	items, err := w.list(t.Context(), providerRevision)
 	if err != nil {
@@ -83,13 +83,13 @@ func (w *world) deleteLeftRevisions(t *testing.T) {
 // must not change a subnet or reservation in Kea.
 func deletedByMistake(t *testing.T, w *world) {
 	const namespace = "recovered"
-	managedNetwork(t, namespace, "", `"ipv4Prefix": "10.70.0.0/24"`)
-	networkConfiguration(t, namespace, machine, "00:02:12:34:70:01")
+	createManagedNetwork(t, namespace, "", `"ipv4Prefix": "10.70.0.0/24"`)
+	applyNetworkConfiguration(t, namespace, machine, "00:02:12:34:70:01")
 	w.awaitMachine(t, namespace, machine)
 	subnets := w.subnets(t)
-	before := w.state(t)
+	before := w.awaitStableState(t)
 	old := w.uids(t)
-	last := w.thePod(t)
+	last := w.awaitPod(t)
 
 	// Kubernetes deletes the pod and the resources concurrently. A finalizer makes the pod outlive the resources.
 	setFinalizers := func(list string) {
@@ -100,7 +100,7 @@ func deletedByMistake(t *testing.T, w *world) {
 	kubectl(t, "delete", providers, providerName)
 	kubectl(t, "wait", "keareservations,keasubnets", "--all", "--all-namespaces", "--for=jsonpath={.metadata.deletionTimestamp}", "--timeout=2m")
 	setFinalizers("null")
-	w.awaitGone(t, pod, client.ObjectKeyFromObject(last))
+	w.awaitDeleted(t, pod, client.ObjectKeyFromObject(last))
 	apply(t, file(t, "_output", "install.yaml"))
 	testenv.Eventually(t, "the Provider to say why it is not healthy", func(context.Context) error {
 		status := kubectl(t, "get", providers, providerName, "-o", "jsonpath={.status.conditions}")
@@ -109,14 +109,14 @@ func deletedByMistake(t *testing.T, w *world) {
 		}
 		return nil
 	})
-	documented(t, "repair")
+	runDocumented(t, "repair")
 	testenv.Eventually(t, "Kubernetes to delete the CRDs of the old revision", func(context.Context) error {
 		if left := kubectl(t, "get", "crds", "-o", "jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}"); left != "" {
 			return errors.New(left)
 		}
 		return nil
 	})
-	kubectl(t, "annotate", "providerrevisions.pkg.crossplane.io", "--all", "e2e=now") // a user would wait a minute until Crossplane looks again
+	kubectl(t, "annotate", "providerrevisions.pkg.crossplane.io", "--all", "e2e=now") // This avoids a minute's wait for Crossplane's next reconcile.
 	w.awaitHealthy(t)
 	w.configure(t)
 	w.reservePlain(t)
@@ -132,7 +132,9 @@ func deletedByMistake(t *testing.T, w *world) {
 	})
 	w.awaitCondition(t, v1alpha1.KeaSubnetGroupVersionKind, client.ObjectKey{Namespace: namespace, Name: "network"}, string(v1alpha1.TypeReplicated), corev1.ConditionTrue)
 	kubectl(t, "wait", "keareservations", "--all", "--all-namespaces", "--for=condition=Ready", "--timeout=2m")
-	if diff := cmp.Diff(before.Reservations, w.state(t).Reservations) + cmp.Diff(subnets, w.subnets(t)); diff != "" {
+	diff := cmp.Diff(before.Reservations, w.awaitStableState(t).Reservations)
+	diff += cmp.Diff(subnets, w.subnets(t))
+	if diff != "" {
 		t.Errorf("Kea's reservations and subnets: -before, +after:\n%s", diff)
 	}
 	kubectl(t, "delete", "namespace", namespace, "--timeout=2m")
@@ -141,12 +143,12 @@ func deletedByMistake(t *testing.T, w *world) {
 // subnets returns Kea's subnets without their ownership markers.
 func (w *world) subnets(t *testing.T) (out []string) {
 	t.Helper()
-	all, err := w.at.Subnets(t.Context())
+	all, err := w.keaClient.Subnets(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, s := range all {
-		config, err := w.at.SubnetConfig(t.Context(), s.ID)
+		config, err := w.keaClient.SubnetConfig(t.Context(), s.ID)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -156,12 +158,13 @@ func (w *world) subnets(t *testing.T) (out []string) {
 	return out
 }
 
-// uids tells the KeaReservations that there are from those that had their names.
+// uids returns the UIDs of all KeaReservations, which distinguish a recreated object from its predecessor.
 func (w *world) uids(t *testing.T) map[types.UID]bool {
 	t.Helper()
 	out := map[types.UID]bool{}
 	items, err := w.list(t.Context(), keaReservation)
-	if err != nil && !meta.IsNoMatchError(err) && !kerrors.IsNotFound(err) { // the CRD may not be there
+	crdIsMissing := meta.IsNoMatchError(err) || kerrors.IsNotFound(err)
+	if err != nil && !crdIsMissing {
 		t.Fatal(err)
 	}
 	for _, i := range items {
@@ -170,19 +173,19 @@ func (w *world) uids(t *testing.T) map[types.UID]bool {
 	return out
 }
 
-// uninstall does what is documented, with machines and a Host that would have
-// their KeaReservations made anew.
+// uninstall runs the documented procedure while machines and a Host exist, whose controllers would
+// recreate deleted KeaReservations.
 func uninstall(t *testing.T, w *world) {
-	documented(t, "uninstall")
+	runDocumented(t, "uninstall")
 	for _, mac := range []string{eth0, eth1, plainMAC} {
-		w.awaitFree(t, mac)
+		w.awaitNotReservedInKea(t, mac)
 	}
 	left := ""
 	testenv.Eventually(t, "nothing to be left", func(context.Context) error {
 		left = kubectl(t, "get", "crds,mrds,providers.pkg.crossplane.io,providerrevisions,deploymentruntimeconfigs,clusterroles,clusterrolebindings,"+
 			"deployments,services,serviceaccounts,secrets,configmaps,leases", "--all-namespaces", "-o", "name")
 		for line := range strings.Lines(left) {
-			if strings.Contains(line, "kea") && !strings.Contains(line, "kea-credentials") { // the user's own
+			if strings.Contains(line, "kea") && !strings.Contains(line, "kea-credentials") { // The user created that Secret.
 				return errors.New("there is " + line)
 			}
 		}
@@ -203,8 +206,8 @@ func block(t *testing.T, words string) string {
 	return ""
 }
 
-// documented runs the commands of a block in the manual.
-func documented(t *testing.T, task string) {
+// runDocumented runs the commands of a block in the manual.
+func runDocumented(t *testing.T, task string) {
 	t.Helper()
 	commands := block(t, "sh "+task)
 	ctx, cancel := context.WithTimeout(t.Context(), testenv.Patience)
@@ -213,7 +216,8 @@ func documented(t *testing.T, task string) {
 	cmd.Dir = testenv.Root()
 	if strings.Contains(commands, " provider ") {
 		dir := t.TempDir()
-		if err := os.Symlink(filepath.Join(cmd.Dir, "_output", "xpkg", "provider-linux-"+runtime.GOARCH), filepath.Join(dir, "provider")); err != nil {
+		program := filepath.Join(cmd.Dir, "_output", "xpkg", "provider-linux-"+runtime.GOARCH)
+		if err := os.Symlink(program, filepath.Join(dir, "provider")); err != nil {
 			t.Fatal(err)
 		}
 		cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))

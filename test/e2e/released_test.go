@@ -19,7 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// everyField has the provider's kinds with every field that they had in the released version.
+// everyField contains manifests of the provider's kinds that set every field of the released version.
 const everyField = `
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
@@ -91,26 +91,33 @@ spec:
   forProvider: {subnet: 10.123.0.0/24, hwAddress: "00:02:12:34:62:0N", ipAddress: 10.123.0.3N}
 `
 
-// A tenancy is a namespace with everyField.
+// A tenancy is a namespace that contains the objects of everyField.
 type tenancy struct {
 	name   string
-	number string   // tells its devices from those of others
-	apply  []string // what its owner has kubectl do with manifests
+	number string   // makes its hardware addresses and IP addresses unique
+	apply  []string // the kubectl arguments that apply its manifests
 }
 
 var (
-	madeToday  = tenancy{"made-today", "1", []string{"apply", "-f", "-"}}
-	clientSide = tenancy{"client-side", "2", []string{"apply", "-f", "-"}}
-	serverSide = tenancy{"server-side", "3", []string{"apply", "--server-side", "-f", "-"}}
-	madeBefore = []tenancy{clientSide, serverSide}
+	createdByCurrent  = tenancy{"made-today", "1", []string{"apply", "-f", "-"}}
+	clientSide        = tenancy{"client-side", "2", []string{"apply", "-f", "-"}}
+	serverSide        = tenancy{"server-side", "3", []string{"apply", "--server-side", "-f", "-"}}
+	createdByReleased = []tenancy{clientSide, serverSide}
 )
 
 func (n tenancy) manifest(w *world) string {
-	return strings.NewReplacer("NAME", n.name, "URL", w.kea.URL, "AN", "A"+n.number, "bN", "b"+n.number, "0N", "0"+n.number, "3N", "3"+n.number).Replace(everyField)
+	return strings.NewReplacer(
+		"NAME", n.name,
+		"URL", w.kea.URL,
+		"AN", "A"+n.number,
+		"bN", "b"+n.number,
+		"0N", "0"+n.number,
+		"3N", "3"+n.number,
+	).Replace(everyField)
 }
 
-// make makes the tenancy and waits until its reservations are in Kea.
-func (n tenancy) make(t *testing.T, w *world) {
+// create creates the tenancy and waits until its reservations are in Kea.
+func (n tenancy) create(t *testing.T, w *world) {
 	t.Helper()
 	cert, key := certificate(t)
 	apply(t, fmt.Sprintf(`
@@ -133,12 +140,13 @@ stringData: {tls.crt: %[4]q, tls.key: %[5]q}
 		t.Fatal(err)
 	}
 	w.wire.device(t, "00:02:12:34:62:b"+n.number).obtain()
-	w.awaitReserved(t, n.name, "by-prefix")
-	w.awaitReserved(t, n.name, "by-id")
-	w.awaitReserved(t, n.name, "with-secret")
+	w.awaitReservationReady(t, n.name, "by-prefix")
+	w.awaitReservationReady(t, n.name, "by-id")
+	w.awaitReservationReady(t, n.name, "with-secret")
 }
 
-// applyAgain applies the same manifests as their owner did, and fails if that is refused or changes something.
+// applyAgain reapplies the manifests with the same kubectl arguments. It fails if they are refused or
+// change an object.
 func (n tenancy) applyAgain(t *testing.T, w *world) {
 	t.Helper()
 	out, err := tryKubectl(n.manifest(w), n.apply...)
@@ -170,60 +178,60 @@ func certificate(t *testing.T) (cert, key string) {
 func (w *world) pushReleased(t *testing.T) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), filepath.Join(testenv.Root(), "hack", "released"), "push", w.registry)
-	said := &strings.Builder{}
-	cmd.Stderr = said
+	stderr := &strings.Builder{}
+	cmd.Stderr = stderr
 	manifest, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("cannot push the released version: %v\n%s", err, said)
+		t.Fatalf("cannot push the released version: %v\n%s", err, stderr)
 	}
 	return string(manifest)
 }
 
-// takeOver installs another version, which must change nothing.
-func (w *world) takeOver(t *testing.T, manifest string) {
+// switchVersion installs a different version, and checks that this changes nothing.
+func (w *world) switchVersion(t *testing.T, manifest string) {
 	t.Helper()
-	before := w.state(t)
+	before := w.awaitStableState(t)
 	from := len(w.kea.Log())
-	old := w.thePod(t)
+	old := w.awaitPod(t)
 	apply(t, manifest)
 	w.awaitSuccessor(t, old.UID)
-	w.unchanged(t, before, from)
+	w.expectUnchanged(t, before, from)
 }
 
-// upgrade goes back from this version to the released one, and then upgrades to this one again. Each finds
-// objects that the other has made.
+// upgrade downgrades from this version to the released version, and then upgrades again. Each version
+// takes over objects that the other version created.
 func upgrade(t *testing.T, w *world) {
 	if len(w.writes(0)) == 0 {
 		t.Fatal("Kea's log does not show the writes that there were: the test would see none")
 	}
-	today := file(t, "_output", "install.yaml")
-	madeToday.make(t, w)
+	current := file(t, "_output", "install.yaml")
+	createdByCurrent.create(t, w)
 	metrics := w.metricNames(t)
-	w.takeOver(t, w.pushReleased(t))
+	w.switchVersion(t, w.pushReleased(t))
 
-	w.fleet(t)
-	for _, n := range madeBefore {
-		n.make(t, w)
+	w.createPinnedMachine(t)
+	for _, n := range createdByReleased {
+		n.create(t, w)
 	}
 	for name := range w.metricNames(t) {
 		if !metrics[name] {
 			t.Errorf("the released version has the metric %s, and this one has not", name)
 		}
 	}
-	released := w.watchLease(t)
-	w.takeOver(t, today)
-	released()
+	expectLeaseReleased := w.watchLease(t)
+	w.switchVersion(t, current)
+	expectLeaseReleased()
 
-	before := w.state(t)
+	before := w.awaitStableState(t)
 	from := len(w.kea.Log())
-	for _, n := range madeBefore {
+	for _, n := range createdByReleased {
 		n.applyAgain(t, w)
 	}
-	w.unchanged(t, before, from)
+	w.expectUnchanged(t, before, from)
 }
 
-// watchLease returns a function that fails unless the pod that led has released the lease of the leader election
-// before another took it. Otherwise nobody serves until the lease has run out.
+// watchLease returns a function that fails unless the old pod released the leader election Lease before
+// its successor acquired it. Otherwise, no pod reconciles until the Lease expires.
 func (w *world) watchLease(t *testing.T) func() {
 	t.Helper()
 	changes, err := w.client.Watch(t.Context(), &coordinationv1.LeaseList{}, client.InNamespace(crossplaneNamespace),
@@ -234,7 +242,7 @@ func (w *world) watchLease(t *testing.T) func() {
 	return func() {
 		t.Helper()
 		defer changes.Stop()
-		successor := w.thePod(t).Name
+		successor := w.awaitPod(t).Name
 		for change := range changes.ResultChan() {
 			lease, ok := change.Object.(*coordinationv1.Lease)
 			if !ok {
@@ -251,7 +259,7 @@ func (w *world) watchLease(t *testing.T) func() {
 	}
 }
 
-// metricNames are the documented metrics of the provider's pod, with the names of their labels. Like
+// metricNames returns the documented metrics of the provider's pod, with the names of their labels. Like
 // Prometheus, it drops labels whose value is empty.
 func (w *world) metricNames(t *testing.T) map[string]bool {
 	t.Helper()

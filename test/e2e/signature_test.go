@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// unsigned has Crossplane verify the package as it is documented. The package is
-// not in Crossplane's cache yet, since what is there is not verified again.
+// unsigned enables signature verification as documented. It must run before Crossplane has cached the
+// package, because Crossplane does not verify cached packages again.
 func unsigned(t *testing.T, w *world) {
 	install := w.push(t, thisBuild)
 	key := filepath.Join(t.TempDir(), "cosign.pub")
@@ -29,7 +29,7 @@ func unsigned(t *testing.T, w *world) {
 	kubectl(t, "-n", crossplaneNamespace, "create", "secret", "generic", "cosign", "--from-file="+key)
 	config := strings.ReplaceAll(block(t, "yaml verify"), "registry.example.com/vitistack", w.registry)
 	apply(t, config)
-	provider, _ := documents(install, func(doc string) bool { return strings.Contains(doc, "kind: Provider\n") })
+	provider, _ := splitManifest(install, func(doc string) bool { return strings.Contains(doc, "kind: Provider\n") })
 	apply(t, provider)
 	testenv.Eventually(t, "Crossplane to refuse the package", func(context.Context) error {
 		status := kubectl(t, "get", providers, providerName, "--output=jsonpath={.status.conditions}")
@@ -46,7 +46,7 @@ func unsigned(t *testing.T, w *world) {
 	}
 }
 
-// publicKey returns a key that nobody signs with.
+// publicKey returns a new public key, for which no signature exists.
 func publicKey(t *testing.T) []byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

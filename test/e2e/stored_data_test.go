@@ -21,7 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// storedSubnets has a subnet that the provider creates, a subnet that it adopts, and a reservation.
+// storedSubnets contains a subnet that the provider creates, a subnet that it adopts, and a reservation.
 const storedSubnets = `
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
@@ -53,7 +53,7 @@ metadata: {name: static}
 spec: {forProvider: {subnet: 10.70.0.0/24, hwAddress: "00:02:12:34:71:01", ipAddress: 10.70.0.10, bootFileName: removed.0}}
 `
 
-// storedIdentifiers has an allocated address under a client-id, and an IPv6 reservation under a DUID.
+// storedIdentifiers contains an allocated address under a client-id, and an IPv6 reservation under a DUID.
 const storedIdentifiers = `---
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
@@ -67,7 +67,7 @@ spec:
   forProvider: {subnet: "2001:db8:123::/64", identifier: {type: duid, value: "00:03:00:01:02:00:00:00:00:01"}, ipAddresses: ["2001:db8:123::50"], hostname: ipv6}
 `
 
-// storedSubnet6 has an IPv6 subnet.
+// storedSubnet6 contains an IPv6 subnet.
 const storedSubnet6 = `---
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet6
@@ -75,7 +75,7 @@ metadata: {name: created}
 spec: {forProvider: {subnet: "2001:db8:70::/64", pools: [{pool: "2001:db8:70::100/120"}], preferredLifetime: 30m}}
 `
 
-// storedHeld has a reservation of each family that is held after its deletion.
+// storedHeld contains a reservation of each family that is held after its deletion.
 const storedHeld = `---
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
@@ -113,7 +113,8 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	dir := t.TempDir()
 	current, err := testenv.BuildProvider(dir, false)
 	kubeconfig := filepath.Join(dir, "kubeconfig")
-	if err := errors.Join(err, os.WriteFile(kubeconfig, testenv.StartControlPlane(t, filepath.Join(tree, "package", "crds")).Kubeconfig, 0o600)); err != nil {
+	plane := testenv.StartControlPlane(t, filepath.Join(tree, "package", "crds"))
+	if err := errors.Join(err, os.WriteFile(kubeconfig, plane.Kubeconfig, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	run := func(stdin string, args ...string) {
@@ -132,8 +133,13 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	content := keaContent(t, kea4.kea, kea6.kea)
 
 	stop := runProvider(t, filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH), kubeconfig)
-	run(strings.NewReplacer("URL4", kea4.kea.URL, "URL6", kea6.kea.URL,
-		"ADDRESS4", ", ipAddress: 10.70.0.11", "ADDRESS6", `, ipAddresses: ["2001:db8:70::11"]`).Replace(manifest), "apply", "-f", "-")
+	placeholders := strings.NewReplacer(
+		"URL4", kea4.kea.URL,
+		"URL6", kea6.kea.URL,
+		"ADDRESS4", ", ipAddress: 10.70.0.11",
+		"ADDRESS6", `, ipAddresses: ["2001:db8:70::11"]`,
+	)
+	run(placeholders.Replace(manifest), "apply", "-f", "-")
 	await("condition=Replicated")
 	await("condition=Ready")
 	run("", "delete", "managed", "--selector=held")
@@ -213,27 +219,27 @@ func runProvider(t *testing.T, program, kubeconfig string) (stop func()) {
 // keaContent returns a function that describes all subnets and reservations, with their markers.
 func keaContent(t *testing.T, dhcp4, dhcp6 *testenv.Kea) func(context.Context) (string, error) {
 	t.Helper()
-	at4, err4 := kea.NewClient(kea.Config{URL: dhcp4.URL})
-	at6, err6 := kea.NewClient(kea.Config{URL: dhcp6.URL, Family: kea.DHCPv6})
+	client4, err4 := kea.NewClient(kea.Config{URL: dhcp4.URL})
+	client6, err6 := kea.NewClient(kea.Config{URL: dhcp6.URL, Family: kea.DHCPv6})
 	if err := errors.Join(err4, err6); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		at4.Close()
-		at6.Close()
+		client4.Close()
+		client6.Close()
 	})
 	return func(ctx context.Context) (string, error) {
 		all := map[string]json.Marshaler{}
 		var err error
-		for _, at := range []*kea.Client{at4, at6} {
-			subnets, listErr := at.Subnets(ctx)
+		for _, keaClient := range []*kea.Client{client4, client6} {
+			subnets, listErr := keaClient.Subnets(ctx)
 			err = errors.Join(err, listErr)
 			for _, s := range subnets {
-				config, readErr := at.SubnetConfig(ctx, s.ID)
+				config, readErr := keaClient.SubnetConfig(ctx, s.ID)
 				all[s.Prefix.String()] = config
 				err = errors.Join(err, readErr)
 			}
-			for page, err := range at.ReservationPages(ctx, 1000) {
+			for page, err := range keaClient.ReservationPages(ctx, 1000) {
 				if err != nil {
 					return "", err
 				}

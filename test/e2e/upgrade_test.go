@@ -22,28 +22,27 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// A state is what an installation must not change that takes over from another.
+// A state contains everything that must not change when one installation takes over from another.
 type state struct {
-	Reservations map[string]string // in Kea, whole, by hardware address
-	Objects      map[string]any    // in the cluster, with their resourceVersions, by kind, namespace and name
+	Reservations map[string]string // Kea's reservations as JSON, by identifier
+	Objects      map[string]any    // the cluster's objects with their resourceVersions, by kind, namespace and name
 }
 
-// fleet makes what the next steps must keep: a machine with a pinned lease, beside
-// what is there already.
-func (w *world) fleet(t *testing.T) {
+// createPinnedMachine adds a machine with pinned leases, which the next steps must preserve.
+func (w *world) createPinnedMachine(t *testing.T) {
 	t.Helper()
-	networkConfiguration(t, machines, "fleet", eth0, eth1)
+	applyNetworkConfiguration(t, machines, "fleet", eth0, eth1)
 	w.wire.device(t, eth0).obtain()
 	w.wire.device(t, eth1).obtain()
 	w.awaitMachine(t, machines, "fleet")
 }
 
-// state reads what there is once nothing more is being written.
-func (w *world) state(t *testing.T) state {
+// awaitStableState waits until two consecutive readings of the state are equal, and returns the state.
+func (w *world) awaitStableState(t *testing.T) state {
 	t.Helper()
 	var last state
 	testenv.Eventually(t, "Kea and the KeaReservations to be read", func(ctx context.Context) error {
-		now, err := w.look(ctx)
+		now, err := w.readState(ctx)
 		if diff := cmp.Diff(last, now); err == nil && diff != "" {
 			err = errors.New("it has just changed: " + diff)
 		}
@@ -53,9 +52,9 @@ func (w *world) state(t *testing.T) state {
 	return last
 }
 
-func (w *world) look(ctx context.Context) (state, error) {
+func (w *world) readState(ctx context.Context) (state, error) {
 	s := state{Reservations: map[string]string{}, Objects: map[string]any{}}
-	for page, err := range w.at.ReservationPages(ctx, 1000) {
+	for page, err := range w.keaClient.ReservationPages(ctx, 1000) {
 		if err != nil {
 			return s, err
 		}
@@ -67,7 +66,7 @@ func (w *world) look(ctx context.Context) (state, error) {
 			s.Reservations[r.Identifier.String()] = string(b)
 		}
 	}
-	for _, kind := range served {
+	for _, kind := range providerKinds {
 		l := &unstructured.UnstructuredList{}
 		l.SetGroupVersionKind(kind)
 		if err := w.client.List(ctx, l); err != nil {
@@ -81,7 +80,8 @@ func (w *world) look(ctx context.Context) (state, error) {
 				content = []any{o.GetGeneration(), observed}
 			}
 			if kind.Kind == v1alpha1.ProviderConfigKind || kind.Kind == v1alpha1.ClusterProviderConfigKind {
-				// A pod that starts corrects the counts in the status, which are written with other changes only.
+				// A new pod corrects the counts in the status, which are otherwise written only together
+				// with other changes.
 				conditions, _, _ := unstructured.NestedSlice(o.Object, "status", "conditions")
 				content = []any{o.GetGeneration(), conditions}
 			}
@@ -91,16 +91,17 @@ func (w *world) look(ctx context.Context) (state, error) {
 	return s, nil
 }
 
-// writes are the lines of Kea's log, from an offset on, that tell of commands that do more than read.
+// writes returns the lines of Kea's log, starting at an offset, that record commands other than reads.
 func (w *world) writes(from int) []string {
 	commands := regexp.MustCompile(`(?m)^.*COMMAND_RECEIVED.*'.*'.*$`).FindAllString(w.kea.Log()[from:], -1)
-	return slices.DeleteFunc(commands, regexp.MustCompile(`'(list-commands|[a-z0-9-]+-(get|list)(-[a-z-]+)?)'`).MatchString)
+	readCommand := regexp.MustCompile(`'(list-commands|[a-z0-9-]+-(get|list)(-[a-z-]+)?)'`)
+	return slices.DeleteFunc(commands, readCommand.MatchString)
 }
 
-// unchanged fails if Kea or a KeaReservation was written to.
-func (w *world) unchanged(t *testing.T, before state, from int) {
+// expectUnchanged fails if the state differs from before, or if Kea's log shows a write after the offset.
+func (w *world) expectUnchanged(t *testing.T, before state, from int) {
 	t.Helper()
-	if diff := cmp.Diff(before, w.state(t)); diff != "" {
+	if diff := cmp.Diff(before, w.awaitStableState(t)); diff != "" {
 		t.Errorf("-before, +after:\n%s\nfailures in the provider's log:\n%s", diff, strings.Join(w.failures(t), "\n"))
 	}
 	if writes := w.writes(from); len(writes) > 0 {
@@ -111,14 +112,15 @@ func (w *world) unchanged(t *testing.T, before state, from int) {
 // failures returns the log lines about failed resources. A resource that has recovered shows no cause.
 func (w *world) failures(t *testing.T) []string {
 	t.Helper()
-	return regexp.MustCompile(`"Resource failed".*`).FindAllString(kubectl(t, "-n", crossplaneNamespace, "logs", w.thePod(t).Name), 5)
+	log := kubectl(t, "-n", crossplaneNamespace, "logs", w.awaitPod(t).Name)
+	return regexp.MustCompile(`"Resource failed".*`).FindAllString(log, 5)
 }
 
-// coldStart has a new pod take over, and measures it.
+// coldStart deletes the provider's pod, and measures the startup of its successor.
 func coldStart(t *testing.T, w *world) {
-	before := w.state(t)
+	before := w.awaitStableState(t)
 	from := len(w.kea.Log())
-	old := w.thePod(t)
+	old := w.awaitPod(t)
 	kubectl(t, "-n", crossplaneNamespace, "delete", "pod", old.Name)
 	testenv.Eventually(t, "the new pod to look at a KeaReservation", func(context.Context) error {
 		if w.reconciles(t) == 0 {
@@ -131,15 +133,14 @@ func coldStart(t *testing.T, w *world) {
 	t.Logf("first reconcile at most %.1f s after the process has started; RSS idle %.1f MB",
 		time.Since(started).Seconds(), metrics["process_resident_memory_bytes"]/1e6)
 	w.awaitSuccessor(t, old.UID)
-	w.unchanged(t, before, from)
+	w.expectUnchanged(t, before, from)
 }
 
-// awaitSuccessor waits until another pod of the provider has looked at every
-// KeaReservation.
+// awaitSuccessor waits until a new pod of the provider has reconciled every KeaReservation.
 func (w *world) awaitSuccessor(t *testing.T, old types.UID) {
 	t.Helper()
 	testenv.Eventually(t, "another pod", func(context.Context) error {
-		if w.thePod(t).UID == old {
+		if w.awaitPod(t).UID == old {
 			return errors.New("it is still the old one")
 		}
 		return nil
@@ -158,7 +159,7 @@ func (w *world) awaitSuccessor(t *testing.T, old types.UID) {
 	})
 }
 
-// reconciles is how often the provider's pod has looked at KeaReservations.
+// reconciles returns the number of KeaReservation reconciles in the provider's pod.
 func (w *world) reconciles(t *testing.T) int {
 	t.Helper()
 	n := 0.0

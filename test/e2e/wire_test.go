@@ -20,12 +20,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A wire is a virtual Ethernet segment between Keas and DHCP clients. The clients' end is in a network
-// namespace.
+// A wire is a virtual Ethernet segment between Kea servers and DHCP clients. The clients' end is in a
+// network namespace.
 type wire struct{ namespace, end, serverEnd string }
 
-// layWire makes a segment of this name, whose server's end has the given addresses.
-func layWire(t *testing.T, name string, addresses ...string) *wire {
+// createWire creates a segment with this name, and assigns the addresses to the server's end.
+func createWire(t *testing.T, name string, addresses ...string) *wire {
 	t.Helper()
 	w := newWire(t, name, name+"-c", name+"-s")
 	w.serverEnd = name + "-s"
@@ -38,20 +38,20 @@ func layWire(t *testing.T, name string, addresses ...string) *wire {
 	return w
 }
 
-// newWire makes the network namespace of a segment, and removes it with the servers' ends when the test
-// is over.
+// newWire creates the network namespace of a segment. When the test ends, it deletes the namespace and the
+// servers' interfaces.
 func newWire(t *testing.T, namespace, end string, serverEnds ...string) *wire {
 	t.Helper()
 	if os.Getuid() != 0 {
 		t.Fatal("the DHCP client needs a network namespace and a raw socket: run the end-to-end tests as root, on Linux")
 	}
-	remove := func() { // one end takes the other with it
+	remove := func() { // Deleting one end of a veth pair also deletes the other end.
 		for _, e := range serverEnds {
 			_ = exec.Command("ip", "link", "delete", e).Run()
 		}
 		_ = exec.Command("ip", "netns", "delete", namespace).Run()
 	}
-	remove() // what a run that was killed has left
+	remove() // A killed run may have left these behind.
 	t.Cleanup(remove)
 	ip(t, "netns", "add", namespace)
 	return &wire{namespace: namespace, end: end}
@@ -64,8 +64,8 @@ func ip(t *testing.T, args ...string) {
 	}
 }
 
-// A device is a DHCP client with a hardware address of its own. Many share the
-// wire: they ask for broadcast answers.
+// A device is a DHCP client with its own hardware address. Devices share one interface, so they request
+// broadcast answers.
 type device struct {
 	t     *testing.T
 	wire  *wire
@@ -82,9 +82,8 @@ func (w *wire) device(t *testing.T, mac string) *device {
 	return &device{t: t, wire: w, mac: hw}
 }
 
-// obtain goes through DISCOVER, OFFER, REQUEST and ACK, as a device does that
-// boots, and returns the address it got. Modifiers are for what its requests have beside its hardware
-// address.
+// obtain performs DISCOVER, OFFER, REQUEST and ACK like a booting device, and returns the leased address.
+// The modifiers add options to the requests.
 func (d *device) obtain(modifiers ...dhcpv4.Modifier) netip.Addr {
 	d.t.Helper()
 	c := d.client()
@@ -100,8 +99,8 @@ func (d *device) obtain(modifiers ...dhcpv4.Modifier) netip.Addr {
 	return address
 }
 
-// getsNothing fails if the device obtains a lease.
-func (d *device) getsNothing() {
+// expectNoLease fails if the device obtains a lease.
+func (d *device) expectNoLease() {
 	d.t.Helper()
 	c := d.client()
 	defer c.Close()
@@ -112,7 +111,7 @@ func (d *device) getsNothing() {
 	}
 }
 
-// release gives the lease back, as a device does that shuts down.
+// release releases the lease, like a device that shuts down.
 func (d *device) release() {
 	d.t.Helper()
 	c := d.client()
@@ -127,7 +126,7 @@ func (d *device) release() {
 func (d *device) client() *nclient4.Client {
 	d.t.Helper()
 	var c *nclient4.Client
-	err := inside(filepath.Join("/run/netns", d.wire.namespace), func() (err error) {
+	err := inNetworkNamespace(filepath.Join("/run/netns", d.wire.namespace), func() (err error) {
 		c, err = nclient4.New(d.wire.end, nclient4.WithHWAddr(d.mac), nclient4.WithTimeout(2*time.Second), nclient4.WithRetry(10))
 		return err
 	})
@@ -137,27 +136,27 @@ func (d *device) client() *nclient4.Client {
 	return c
 }
 
-// inside calls f in a network namespace. The thread is brought back and not left
-// to end with its goroutine: servers that it has started would end with it.
-func inside(namespace string, f func() error) error {
+// inNetworkNamespace calls f in a network namespace. It switches the thread back afterwards instead of
+// letting it exit with its goroutine, because servers that the thread has started would be killed.
+func inNetworkNamespace(namespace string, f func() error) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	home, err := os.Open("/proc/thread-self/ns/net")
+	original, err := os.Open("/proc/thread-self/ns/net")
 	if err != nil {
 		return fmt.Errorf("cannot open the thread's network namespace: %w", err)
 	}
-	defer home.Close()
-	there, err := os.Open(filepath.Clean(namespace))
+	defer original.Close()
+	target, err := os.Open(filepath.Clean(namespace))
 	if err != nil {
 		return fmt.Errorf("cannot open the network namespace: %w", err)
 	}
-	defer there.Close()
-	if err := unix.Setns(int(there.Fd()), unix.CLONE_NEWNET); err != nil {
+	defer target.Close()
+	if err := unix.Setns(int(target.Fd()), unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("cannot enter the network namespace: %w", err)
 	}
 	err = f()
-	if back := unix.Setns(int(home.Fd()), unix.CLONE_NEWNET); back != nil {
-		panic(fmt.Sprintf("cannot leave the network namespace: %v", back))
+	if leaveErr := unix.Setns(int(original.Fd()), unix.CLONE_NEWNET); leaveErr != nil {
+		panic(fmt.Sprintf("cannot leave the network namespace: %v", leaveErr))
 	}
 	return err
 }

@@ -25,26 +25,24 @@ import (
 )
 
 const (
-	// username and password are what Kea wants. The password must turn up
-	// nowhere else.
+	// username and password are Kea's credentials. The password must not appear in any log.
 	username = "provider-kea"
 	password = "a-secret-that-nobody-logs"
 
-	// subnet is what Kea serves, and poolStart and poolEnd what it leases of it
-	// to anybody.
+	// subnet is Kea's subnet. poolStart and poolEnd are the bounds of its dynamic pool.
 	subnet    = "10.123.0.0/24"
 	poolStart = "10.123.0.100"
 	poolEnd   = "10.123.0.120"
 )
 
-// A world is what the steps share: a cluster with Crossplane, a registry that it
-// pulls from, a Kea that its pods reach, and a wire with DHCP clients on it.
+// A world contains what the steps share: a cluster with Crossplane, a registry, a Kea that the cluster's
+// pods can reach, and a network segment for DHCP clients.
 type world struct {
-	client   client.WithWatch
-	registry string
-	kea      *testenv.Kea
-	at       *kea.Client // talks to Kea behind the provider's back
-	wire     *wire
+	client    client.WithWatch
+	registry  string
+	kea       *testenv.Kea
+	keaClient *kea.Client // connects to Kea directly, bypassing the provider
+	wire      *wire
 }
 
 func newWorld(t *testing.T) *world {
@@ -58,8 +56,8 @@ func newWorld(t *testing.T) *world {
 		t.Fatal(err)
 	}
 	w.client = c
-	w.wire = layWire(t, "kea-e2e", "10.123.0.1/24")
-	address, err := w.reachable(t)
+	w.wire = createWire(t, "kea-e2e", "10.123.0.1/24")
+	address, err := w.addressForPods(t)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,10 +70,10 @@ func newWorld(t *testing.T) *world {
 		// When a reported lease ends, the provider writes the status. Several steps require that it writes nothing.
 		Extra: map[string]any{"valid-lifetime": 86400},
 	})
-	if w.at, err = kea.NewClient(kea.Config{URL: w.kea.URL, Username: username, Password: password}); err != nil {
+	if w.keaClient, err = kea.NewClient(kea.Config{URL: w.kea.URL, Username: username, Password: password}); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(w.at.Close)
+	t.Cleanup(w.keaClient.Close)
 	return w
 }
 
@@ -97,9 +95,9 @@ func connect() (client.WithWatch, error) {
 	return c, nil
 }
 
-// reachable is this machine's address on the way to the cluster's first node:
-// pods reach the machine by it.
-func (w *world) reachable(t *testing.T) (string, error) {
+// addressForPods returns the address at which pods reach this machine: the source address of the route to
+// the cluster's first node.
+func (w *world) addressForPods(t *testing.T) (string, error) {
 	nodes := &corev1.NodeList{}
 	if err := w.client.List(t.Context(), nodes); err != nil {
 		return "", fmt.Errorf("cannot list the cluster's nodes: %w", err)
@@ -131,7 +129,7 @@ func kubectl(t *testing.T, args ...string) string {
 	return out
 }
 
-// apply has kubectl apply a manifest.
+// apply runs kubectl apply on a manifest.
 func apply(t *testing.T, manifest string) {
 	t.Helper()
 	if _, err := tryKubectl(manifest, "apply", "-f", "-"); err != nil {

@@ -68,12 +68,12 @@ func templateCommand(t *testing.T, helm, values, dir string, flags ...string) *e
 	if err := os.WriteFile(file, []byte(values), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	// Without a cluster, Helm takes Kubernetes for a version that it does not run in.
+	// Without a cluster, Helm assumes a Kubernetes version that the chart does not support.
 	args := []string{"template", "provider-kea", dir, "--namespace=provider-kea", "--kube-version=1.31", "--values=" + file}
 	return exec.CommandContext(t.Context(), helm, append(args, flags...)...)
 }
 
-// objects gives the objects of manifests by their kind and name.
+// objects parses manifests, and returns the objects by kind and name.
 func objects(t *testing.T, manifests string) map[string]map[string]any {
 	t.Helper()
 	out := map[string]map[string]any{}
@@ -97,7 +97,7 @@ func TestChart(t *testing.T) {
 	kubectl := filepath.Join(strings.TrimSpace(run(t, "../../hack/kubernetes", "bin")), "kubectl")
 	want := objects(t, run(t, kubectl, "kustomize", "../../cluster/standalone"))
 	for name := range want {
-		// Helm makes the namespace, and installs crds/ by itself.
+		// Helm creates the namespace and installs crds/ without a template.
 		if strings.HasPrefix(name, "Namespace/") || strings.HasPrefix(name, "CustomResourceDefinition/") {
 			delete(want, name)
 		}

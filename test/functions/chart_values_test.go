@@ -69,7 +69,7 @@ func TestChartSettings(t *testing.T) {
 		values   string
 		// want contains YAML by path. null means that the field or object does not exist.
 		want map[string]string
-		// ignored are the values that the install notes list.
+		// ignored contains the values that the install notes list as having no effect.
 		ignored []string
 	}{
 		"Defaults": {
@@ -430,7 +430,9 @@ func readFile(t *testing.T, name string) string {
 // TestChartReusedDefaults checks that helm upgrade --reuse-values renders the same objects as a new installation.
 func TestChartReusedDefaults(t *testing.T) {
 	const values = `kea: {servers: [{name: kea1, url: "https://kea1:8000"}], credentials: {username: a, password: b}}`
-	if diff := cmp.Diff(template(t, values, withNotes(t, "")), template(t, values, withNotes(t, releasedDefaults))); diff != "" {
+	installed := template(t, values, withNotes(t, ""))
+	upgraded := template(t, values, withNotes(t, releasedDefaults))
+	if diff := cmp.Diff(installed, upgraded); diff != "" {
 		t.Errorf("-values.yaml, +%s:\n%s", releasedDefaults, diff)
 	}
 }
@@ -453,7 +455,8 @@ func TestChartNewPassword(t *testing.T) {
 // TestChartDigitSwitches checks that 1 and 0 are valid booleans, with and without quotes.
 func TestChartDigitSwitches(t *testing.T) {
 	for value, want := range map[string]bool{`1`: true, `"1"`: true, `0`: false, `"0"`: false} {
-		if got := template(t, `dashboard: {enabled: `+value+`}`, chart)["ConfigMap/provider-kea-dashboard"] != nil; got != want {
+		rendered := template(t, `dashboard: {enabled: `+value+`}`, chart)
+		if got := rendered["ConfigMap/provider-kea-dashboard"] != nil; got != want {
 			t.Errorf("dashboard.enabled is %s: want %t, got %t", value, want, got)
 		}
 	}
@@ -463,7 +466,8 @@ func TestChartDigitSwitches(t *testing.T) {
 func TestChartMonitoring(t *testing.T) {
 	got := template(t, `{prometheusRule: {enabled: true}, dashboard: {enabled: true}}`, chart)
 	const spec = "PrometheusRule/provider-kea spec"
-	if diff := cmp.Diff(lookUp(objects(t, readFile(t, "../../monitoring/rules.yaml")), spec), lookUp(got, spec)); diff != "" {
+	rules := objects(t, readFile(t, "../../monitoring/rules.yaml"))
+	if diff := cmp.Diff(lookUp(rules, spec), lookUp(got, spec)); diff != "" {
 		t.Errorf("The alert rules: -want, +got:\n%s", diff)
 	}
 	dashboard, _ := lookUp(got, "ConfigMap/provider-kea-dashboard data provider-kea.json").(string)
@@ -522,8 +526,13 @@ func TestChartREADME(t *testing.T) {
 		for name, property := range properties {
 			check(append(slices.Clone(path), name), property)
 		}
-		// hosts is an alias of kea.hosts.
-		if name := strings.Join(path, "."); len(properties) == 0 && path[0] != "hosts" && !strings.Contains(readme, "`"+name+"`") {
+		if len(properties) > 0 {
+			return // The README describes only the leaves.
+		}
+		if path[0] == "hosts" {
+			return // hosts is an alias of kea.hosts.
+		}
+		if name := strings.Join(path, "."); !strings.Contains(readme, "`"+name+"`") {
 			t.Errorf("The chart's README does not describe %s.", name)
 		}
 	}

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package functions renders the compositions in examples/composition with
-// Crossplane itself, and checks every example against its schema. The functions
-// beside it are what it renders with; the end-to-end tests install them too. It also runs
-// the health check that docs/gitops.md has for Argo CD.
+// Package functions renders the compositions in examples/composition with Crossplane, and validates every
+// example against its schema. It renders with the functions in the subdirectories, which the end-to-end
+// tests also install. It also tests the Helm chart, and the Argo CD health check in docs/gitops.md.
 //
-// `make examples` runs it. Where something is rendered differently and that is as
-// it should be, `go test -run TestRender -update .` writes the files in testdata.
+// `make examples` runs it. After an intended change to the rendered output, `go test -run TestRender
+// -update .` updates the files in testdata.
 package functions
 
 import (
@@ -33,7 +32,7 @@ func TestRender(t *testing.T) {
 
 	cases := map[string]struct {
 		reason   string
-		files    string // begin with this
+		files    string // prefix of the composition and XRD file names
 		xr       string
 		observed string
 	}{
@@ -107,8 +106,8 @@ func TestRender(t *testing.T) {
 	}
 }
 
-// TestValidate takes the rendered resources along: that of the composition's base
-// would go unchecked otherwise.
+// TestValidate validates the examples and the golden files. Without the golden files, the base resources
+// in the compositions would not be validated.
 func TestValidate(t *testing.T) {
 	schemas := []string{
 		"../../package/crds",
@@ -126,10 +125,10 @@ func TestValidate(t *testing.T) {
 	}
 	out := run(t, filepath.Join(crossplane(t), "crossplane"), "resource", "validate",
 		strings.Join(schemas, ","), strings.Join(append(files, composition, goldens), ","), "--error-on-missing-schemas", "--skip-success-results",
-		// Everything is here: nothing is to be fetched.
+		// All schemas are local, so nothing must be downloaded.
 		"--crossplane-image=", "--cache-dir", t.TempDir())
 	t.Log(out)
 }
 
-// lines makes a difference readable.
+// lines splits a text, so that cmp.Diff compares it line by line.
 func lines(s string) []string { return strings.Split(s, "\n") }

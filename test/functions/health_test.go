@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// healthCheck returns the Lua script that docs/gitops.md has for Argo CD.
+// healthCheck returns the Lua script for Argo CD from docs/gitops.md.
 func healthCheck(t *testing.T) string {
 	t.Helper()
 	page, err := os.ReadFile("../../docs/gitops.md")
@@ -34,7 +34,7 @@ func healthCheck(t *testing.T) string {
 	return kinds["kea.crossplane.io/*"]["health.lua"]
 }
 
-// health runs the script as Argo CD does, with Lua's base library alone. It returns the status and the message.
+// health runs the script as Argo CD does, with only Lua's base library. It returns the status and the message.
 func health(t *testing.T, object string) [2]string {
 	t.Helper()
 	l := lua.NewState(lua.Options{SkipOpenLibs: true})

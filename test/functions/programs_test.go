@@ -17,11 +17,11 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// startLimit is how long a function may take to listen: it is generous, as the machine may be busy.
+// startLimit is how long a function may take to start listening. It is generous, because the machine may
+// be busy.
 const startLimit = 5 * time.Minute
 
-// run gives what a program prints. The test fails, and tells what it said, where
-// the program does.
+// run returns a program's standard output. If the program fails, the test fails and shows the output.
 func run(t *testing.T, name string, args ...string) string {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
@@ -34,14 +34,14 @@ func run(t *testing.T, name string, args ...string) string {
 	return stdout.String()
 }
 
-// crossplane gives the folder of Crossplane's programs.
+// crossplane returns the directory of Crossplane's programs.
 func crossplane(t *testing.T) string {
 	t.Helper()
 	return strings.TrimSpace(run(t, "../../hack/crossplane", "bin"))
 }
 
-// startFunctions builds and starts the functions that the example names, until the
-// test ends. It gives a copy of the example's manifests that says where they listen.
+// startFunctions builds the example's functions and runs them until the test ends. It returns the path of
+// a copy of their manifests, annotated with their sockets.
 func startFunctions(t *testing.T) string {
 	t.Helper()
 	in, err := os.ReadFile(filepath.Join(composition, "functions.yaml"))
@@ -81,14 +81,14 @@ func startFunctions(t *testing.T) string {
 	return path
 }
 
-// startFunction returns when the function listens on the socket. A socket has no
-// number that another program may take in the meantime.
+// startFunction returns once the function listens on the socket. It uses a Unix socket, because another
+// program could take a TCP port first.
 func startFunction(t *testing.T, name, socket string) {
 	t.Helper()
 	program := strings.TrimSuffix(socket, ".sock")
 	run(t, "./build", name, program)
 
-	var log bytes.Buffer // Read only after the function has ended.
+	var log bytes.Buffer // Read only after the function has exited.
 	cmd := exec.Command(program, "--insecure", "--network", "unix", "--address", socket)
 	cmd.Stdout = &log
 	cmd.Stderr = &log

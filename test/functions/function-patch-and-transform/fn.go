@@ -23,8 +23,8 @@ type fn struct {
 	log logging.Logger
 }
 
-// RunFunction composes. What goes wrong is told in the response: an error would be
-// taken for a function that cannot be reached.
+// RunFunction renders the composed resources. It reports failures in the response, because Crossplane
+// treats a returned error as an unreachable function.
 func (f *fn) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	f.log.Debug("Running", "tag", req.GetMeta().GetTag())
 	rsp := response.To(req, response.DefaultTTL)
@@ -55,7 +55,8 @@ func compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error 
 	if err != nil {
 		return fmt.Errorf("cannot get the desired composed resources: %w", err)
 	}
-	// As the real function does: a status alone would be an object of no kind.
+	// Set the type as the real function does. Otherwise, the desired object would have a status but no
+	// kind.
 	dxr.Resource.SetAPIVersion(oxr.Resource.GetAPIVersion())
 	dxr.Resource.SetKind(oxr.Resource.GetKind())
 
@@ -68,8 +69,8 @@ func compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error 
 		if err != nil {
 			return fmt.Errorf("cannot render resource %q: %w", t.Name, err)
 		}
-		// The real function calls it ready by the condition Ready, if nothing else is
-		// asked for. Here that is left to function-auto-ready, so that it has a part.
+		// By default, the real function derives readiness from the Ready condition. This stand-in leaves
+		// readiness to function-auto-ready, so that the tests exercise that function too.
 		desired[resource.Name(t.Name)] = dcd
 	}
 	if err := response.SetDesiredCompositeResource(rsp, dxr); err != nil {
@@ -81,8 +82,8 @@ func compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error 
 	return nil
 }
 
-// render makes the desired resource out of the base and the patches, and patches
-// the desired composite resource. Values come from what is observed alone.
+// render builds the desired resource from the base and the patches, and patches the desired composite
+// resource. Patches read only observed resources.
 func (t *template) render(ocd *composed.Unstructured, oxr, dxr *resource.Composite) (*resource.DesiredComposed, error) {
 	dcd := resource.NewDesiredComposed()
 	if err := json.Unmarshal(t.Base, dcd.Resource); err != nil {

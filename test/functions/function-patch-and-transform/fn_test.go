@@ -18,7 +18,7 @@ const (
 	hostAddress = `{"apiVersion":"example.org/v1","kind":"Host","metadata":{"namespace":"default","name":"vm"},"spec":{"mac":"aa","address":"10.0.0.1"}}`
 	hostStatus  = `{"apiVersion":"example.org/v1","kind":"Host"}`
 
-	ofHost = `{"resources":[{"name":"thing",
+	hostInput = `{"resources":[{"name":"thing",
 		"base":{"apiVersion":"example.org/v1","kind":"Thing","spec":{"kept":true}},
 		"patches":[
 			{"fromFieldPath":"spec.mac","toFieldPath":"spec.mac"},
@@ -86,7 +86,7 @@ func TestRunFunction(t *testing.T) {
 			rsp, err := f.RunFunction(t.Context(), &fnv1.RunFunctionRequest{
 				Observed: tc.observed,
 				Desired:  tc.desired,
-				Input:    resource.MustStructJSON(ofHost),
+				Input:    resource.MustStructJSON(hostInput),
 			})
 			if err != nil || len(rsp.GetResults()) > 0 {
 				t.Fatalf("\n%s\nRunFunction(...): unexpected error %v, results %v", tc.reason, err, rsp.GetResults())

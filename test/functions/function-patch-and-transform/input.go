@@ -17,20 +17,19 @@ const (
 	inputKind       = "Resources"
 )
 
-// A patchType tells the direction of a patch.
+// A patchType is the direction of a patch.
 type patchType string
 
-// Directions that are understood.
+// The supported directions.
 const (
 	fromComposite patchType = "FromCompositeFieldPath" // The default.
 	toComposite   patchType = "ToCompositeFieldPath"
 )
 
-// policyOptional is the only policy that is understood, and the default: a patch
-// from a path that is not there does nothing.
+// policyOptional is the default and the only supported policy: a patch from a missing path does nothing.
 const policyOptional = "Optional"
 
-// resources is the input: the subset of the real function's that is understood.
+// resources is the supported subset of the real function's input.
 type resources struct {
 	APIVersion string     `json:"apiVersion"`
 	Kind       string     `json:"kind"`
@@ -52,13 +51,12 @@ type patch struct {
 	Policy        policy    `json:"policy"`
 }
 
-// A policy tells what to do about a path that is not there.
+// A policy defines how a patch handles a missing path.
 type policy struct {
 	FromFieldPath string `json:"fromFieldPath"`
 }
 
-// parse reads the input. A field that it does not know may change what the real
-// function would do, so it is an error.
+// parse reads the input. An unknown field is an error, because it might change the real function's result.
 func parse(in *structpb.Struct) (*resources, error) {
 	raw, err := in.MarshalJSON()
 	if err != nil {
@@ -99,7 +97,7 @@ func (r *resources) validate() error {
 	return nil
 }
 
-// validate also fills in the defaults, which no API server does for an input.
+// validate also sets the defaults, because no API server applies defaults to a function input.
 func (p *patch) validate() error {
 	if p.Type == "" {
 		p.Type = fromComposite

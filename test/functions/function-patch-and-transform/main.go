@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command function-patch-and-transform stands in for the composition function of
-// that name where the real one cannot be had: it is not published as a Go module,
-// and tests pull no images. It understands as much of the input
-// pt.fn.crossplane.io/v1beta1 Resources as examples/composition uses, does with it
-// what the real function does, and refuses everything else.
+// Command function-patch-and-transform is a stand-in for the composition function of that name. The real
+// function is not published as a Go module, and the tests pull no images. The stand-in supports the part
+// of the input pt.fn.crossplane.io/v1beta1 Resources that examples/composition uses, handles it like the
+// real function, and rejects everything else.
 //
-// It is for tests alone. Use the real function:
+// It is only for tests. Elsewhere, use the real function:
 // https://github.com/crossplane-contrib/function-patch-and-transform
 package main
 
@@ -17,7 +16,7 @@ import (
 	"github.com/crossplane/function-sdk-go"
 )
 
-// command has the flags that Crossplane and other functions know.
+// command contains the standard flags of a composition function.
 type command struct {
 	Debug       bool   `help:"Log more." short:"d"`
 	Network     string `default:"tcp" help:"Network to listen on."`
@@ -26,14 +25,14 @@ type command struct {
 	Insecure    bool   `help:"Serve without TLS."`
 }
 
-// Run the function until it is told to stop.
+// Run serves the function until the process is stopped.
 func (c *command) Run() error {
 	log, err := function.NewLogger(c.Debug)
 	if err != nil {
 		return fmt.Errorf("cannot make a logger: %w", err)
 	}
 	return function.Serve(&fn{log: log},
-		function.WithMetricsServer(""), // None: its port may be another program's.
+		function.WithMetricsServer(""), // Disabled, because another program may be using the port.
 		function.Listen(c.Network, c.Address),
 		function.MTLSCertificates(c.TLSCertsDir),
 		function.Insecure(c.Insecure))

@@ -36,8 +36,9 @@ func (s shell) with(variables ...string) shell { return slices.Concat(s, variabl
 func (s shell) command(line string) *exec.Cmd {
 	inherited := slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")
-		return strings.HasPrefix(name, "KEA_") && name != "KEA_IMAGE" ||
-			slices.Contains([]string{"MAKEFLAGS", "MAKELEVEL", "MFLAGS", "IMG", "ARGS", "KUBECTL"}, name)
+		isKeaSetting := strings.HasPrefix(name, "KEA_") && name != "KEA_IMAGE"
+		isMakeSetting := slices.Contains([]string{"MAKEFLAGS", "MAKELEVEL", "MFLAGS", "IMG", "ARGS", "KUBECTL"}, name)
+		return isKeaSetting || isMakeSetting
 	})
 	cmd := exec.Command("bash", "-euo", "pipefail", "-c", line)
 	cmd.Dir = testenv.Root()
@@ -53,7 +54,7 @@ func (s shell) succeeds(t *testing.T, line string, texts ...string) string {
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", line, err, out)
 	}
-	return containing(t, line, string(out), texts)
+	return expectTexts(t, line, string(out), texts)
 }
 
 // fails runs a command line that must fail and print each of the texts. It returns the output.
@@ -63,7 +64,7 @@ func (s shell) fails(t *testing.T, line string, texts ...string) string {
 	if err == nil {
 		t.Fatalf("%s: want a failure, got:\n%s", line, out)
 	}
-	return containing(t, line, string(out), texts)
+	return expectTexts(t, line, string(out), texts)
 }
 
 // eventually repeats a command line until it succeeds.
@@ -92,7 +93,7 @@ func (s shell) prints(t *testing.T, line string, want ...string) {
 	}
 }
 
-func containing(t *testing.T, line, out string, texts []string) string {
+func expectTexts(t *testing.T, line, out string, texts []string) string {
 	t.Helper()
 	for _, text := range texts {
 		if !strings.Contains(out, text) {

@@ -57,8 +57,13 @@ func TestTutorial(t *testing.T) {
 	last := len(steps) - 1
 
 	// The reader replaces the URL, the password and the subnet. The cluster has no Crossplane.
-	example := strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo", "crossplane-system", "kube-public", "10.64.3.", "10.123.0.").Replace(blocks(t, "README.md", "sh example")[0]) +
-		`hack/kea boot 00:02:12:34:56:7d | grep 'ACK 10.123.0.10$'` + "\n" + withKubectl
+	example := strings.NewReplacer(
+		"http://kea1.example.com:8000", "$URL",
+		"=PASSWORD", "=demo",
+		"crossplane-system", "kube-public",
+		"10.64.3.", "10.123.0.",
+	).Replace(blocks(t, "README.md", "sh example")[0])
+	example += `hack/kea boot 00:02:12:34:56:7d | grep 'ACK 10.123.0.10$'` + "\n" + withKubectl
 
 	address, err := testenv.FreeAddress()
 	if err != nil {
@@ -93,7 +98,8 @@ func TestDemo(t *testing.T) {
 	out := shell{"DEMO_ONCE=1", "KUBECACHEDIR=" + dir, "PORT=" + port, "PROGRAM=" + program}.succeeds(t, `hack/demo "$PROGRAM"`)
 	_, shown, _ := strings.Cut(blocks(t, "README.md", "console")[0], "...\n")
 	shown, _, _ = strings.Cut(shown, "\n$ ")
-	if shown == "" || !strings.Contains(normalize(strings.NewReplacer("\033[1m", "", "\033[0m", "").Replace(out)), normalize(shown)) {
+	withoutBold := strings.NewReplacer("\033[1m", "", "\033[0m", "").Replace(out)
+	if shown == "" || !strings.Contains(normalize(withoutBold), normalize(shown)) {
 		t.Errorf("the README shows this output:\n%s\nbut the demo printed:\n%s", shown, out)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // TestCommandLines runs the program from a shell, in a directory with manifests and a sparse file of 2 GiB.
 func TestCommandLines(t *testing.T) {
 	t.Parallel()
-	program, err := testenv.BuildProvider(t.TempDir(), false)
+	program, err := testenv.BuildProvider(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 
 // TestProgramOutput runs the program without a cluster. Each case must print exactly one line.
 func TestProgramOutput(t *testing.T) {
-	program, err := testenv.BuildProvider(t.TempDir(), false)
+	program, err := testenv.BuildProvider(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +103,7 @@ func TestProgramOutput(t *testing.T) {
 
 // TestHelp checks that the help of each command uses the program's name, and has an example that is valid.
 func TestHelp(t *testing.T) {
-	built, err := testenv.BuildProvider(t.TempDir(), false)
+	built, err := testenv.BuildProvider(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -98,7 +98,7 @@ const readOnlyManifests = `
 // kea-dhcp6.
 func testCommandsSendNoWrites(t *testing.T, plane *testenv.ControlPlane) {
 	dir := t.TempDir()
-	program, err := testenv.BuildProvider(dir, false)
+	program, err := testenv.BuildProvider(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

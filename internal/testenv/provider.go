@@ -13,20 +13,23 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// BuildProvider builds the provider into dir and returns the binary's path. It uses the release
-// flags, or the race detector, which needs a C compiler. The version is always dev, so that a new
-// commit does not force a relink.
+// BuildProvider builds the provider into dir with the release flags, and returns the binary's path.
+// The version is always dev, so that a new commit does not force a relink.
+func BuildProvider(dir string) (string, error) {
+	return buildProvider(dir, "-trimpath", "CGO_ENABLED=0")
+}
+
+// BuildProviderWithRaceDetector is like BuildProvider, but enables the race detector, which needs a C compiler.
+func BuildProviderWithRaceDetector(dir string) (string, error) {
+	return buildProvider(dir, "-race", "CGO_ENABLED=1")
+}
+
+// buildProvider builds the provider with a build flag and a setting of cgo.
 //
 // go build would link the program on every call. go run keeps the program in Go's build cache, and
 // -exec copies the program instead of running it.
-func BuildProvider(dir string, race bool) (string, error) {
+func buildProvider(dir, mode, cgo string) (string, error) {
 	program := filepath.Join(dir, "provider")
-	mode := "-trimpath"
-	cgo := "CGO_ENABLED=0"
-	if race {
-		mode = "-race"
-		cgo = "CGO_ENABLED=1"
-	}
 	cmd := exec.Command("go", "run", mode, "-buildvcs=false", "-exec", "cp", "./cmd/provider", program)
 	cmd.Dir = Root()
 	cmd.Env = append(os.Environ(), cgo)

@@ -17,7 +17,7 @@ import (
 // buildProvider builds the program as it is released: without the race detector.
 func buildProvider(b *testing.B) string {
 	b.Helper()
-	program, err := testenv.BuildProvider(b.TempDir(), false)
+	program, err := testenv.BuildProvider(b.TempDir())
 	if err != nil {
 		b.Fatal(err)
 	}

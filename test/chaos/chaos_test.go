@@ -19,6 +19,8 @@ import (
 
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 var (
@@ -41,7 +43,7 @@ func TestChaos(t *testing.T) {
 	if *timeFlag == 0 && *historyFlag == "" {
 		t.Skip("this test takes minutes: run make chaos")
 	}
-	program := build(t, withRaceDetector)
+	program := mustBuild(t, testenv.BuildProviderWithRaceDetector)
 	fx := newFixture(t, program)
 	playRecorded(t, fx, cmp.Or(*historyFlag, "testdata/*.txt"))
 	if *historyFlag != "" {

@@ -364,16 +364,10 @@ func newClient(cfg *rest.Config) (client.Client, error) {
 	return client.New(cfg, client.Options{Scheme: s})
 }
 
-// Values for the race argument of build.
-const (
-	withRaceDetector    = true
-	withoutRaceDetector = false
-)
-
-// build builds the provider.
-func build(t testing.TB, race bool) string {
+// mustBuild builds the provider into a temporary directory, and returns the binary's path.
+func mustBuild(t testing.TB, build func(dir string) (string, error)) string {
 	t.Helper()
-	program, err := testenv.BuildProvider(t.TempDir(), race)
+	program, err := build(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

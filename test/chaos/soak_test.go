@@ -17,6 +17,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 var fleetFlag = flag.Int("fleet", 5000, "number of machines and reservations in the soak test")
@@ -56,7 +58,7 @@ func BenchmarkSoak(b *testing.B) {
 	counts := map[string]int{}
 	h.count(counts)
 	fmt.Printf("soak: SEED=%d:%s\n", seed, summary(counts))
-	fx := newFixture(b, build(b, withoutRaceDetector))
+	fx := newFixture(b, mustBuild(b, testenv.BuildProvider))
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
 	sampled := make(chan []sample, 1)

@@ -30,7 +30,7 @@ func newDebianHost(t *testing.T, version, daemon string) *debianHost {
 	unpack.Stderr = os.Stderr
 	root, err := unpack.Output()
 	h := &debianHost{t: t, root: strings.TrimSpace(string(root)), dir: t.TempDir(), daemon: daemon}
-	_, buildErr := testenv.BuildProvider(h.dir, false)
+	_, buildErr := testenv.BuildProvider(h.dir)
 	if err := errors.Join(err, buildErr); err != nil {
 		t.Fatal(err)
 	}

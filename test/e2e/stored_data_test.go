@@ -111,7 +111,7 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	}
 	tree := strings.TrimSpace(string(out))
 	dir := t.TempDir()
-	current, err := testenv.BuildProvider(dir, false)
+	current, err := testenv.BuildProvider(dir)
 	kubeconfig := filepath.Join(dir, "kubeconfig")
 	plane := testenv.StartControlPlane(t, filepath.Join(tree, "package", "crds"))
 	if err := errors.Join(err, os.WriteFile(kubeconfig, plane.Kubeconfig, 0o600)); err != nil {

@@ -88,7 +88,11 @@ func runTests(m *testing.M) (int, error) {
 		return 1, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	if shared.program, err = testenv.BuildProvider(dir, *raceProvider); err != nil {
+	build := testenv.BuildProvider
+	if *raceProvider {
+		build = testenv.BuildProviderWithRaceDetector
+	}
+	if shared.program, err = build(dir); err != nil {
 		return 1, err
 	}
 	socket := filepath.Join(dir, "changelogs.sock")

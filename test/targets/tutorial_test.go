@@ -89,7 +89,7 @@ func TestDemo(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	dir := t.TempDir()
-	program, err := testenv.BuildProvider(dir, false)
+	program, err := testenv.BuildProvider(dir)
 	address, addressErr := testenv.FreeAddress()
 	if err := errors.Join(err, addressErr); err != nil {
 		t.Fatal(err)

@@ -76,7 +76,7 @@ func TestCreateWaitsForCache(t *testing.T) {
 			u.SetGroupVersionKind(v1alpha1.KeaReservation6GroupVersionKind)
 			u.SetName("vm")
 			if err := r.create(t.Context(), kea.DHCPv6, u); err != nil || time.Since(start) != want {
-				t.Errorf("with a lag of %s: send returned %v after %s, want nil after %s", lag, err, time.Since(start), want)
+				t.Errorf("with a lag of %s: create returned %v after %s, want nil after %s", lag, err, time.Since(start), want)
 			}
 		})
 	}

@@ -22,8 +22,8 @@ import (
 func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Resource) (lifecycle.ExternalClient, error) {
 	rivals := env.RivalsOf(k, mg)
 	desired, err := desiredOf(mg)
-	desired.IsGone = rivals.InheritsFrom
-	desired.IsDeleted = ownerDeleted(env.All, rivals)
+	desired.SiblingIsGone = rivals.InheritsFrom
+	desired.ForeignOwnerIsDeleted = ownerDeleted(env.All, rivals)
 	desired.Generated = isGenerated(mg)
 	if meta.WasDeleted(mg) && k.Past(mg).IsNew() {
 		set, running := env.Sets.Running(connection.RefOf(mg))

@@ -23,7 +23,7 @@ func isGenerated(r lifecycle.Resource) bool {
 	return labeled
 }
 
-// ownerDeleted returns decide.Desired.IsDeleted for a resource. A resource that is being deleted takes
+// ownerDeleted returns decide.Desired.ForeignOwnerIsDeleted for a resource. A resource that is being deleted takes
 // nothing from another namespace.
 func ownerDeleted(all lifecycle.Finder, rivals lifecycle.Rivals) func(owner string, subnetID uint32) bool {
 	if !isGenerated(rivals.Self) || meta.WasDeleted(rivals.Self) {

@@ -78,7 +78,7 @@ func TestInheritFromOtherNamespace(t *testing.T) {
 				t.Fatal(err)
 			}
 			desired.Grant = tc.grant
-			desired.IsDeleted = ownerDeleted(tc.others, lifecycle.Env{All: tc.others}.RivalsOf(V4, tc.self))
+			desired.ForeignOwnerIsDeleted = ownerDeleted(tc.others, lifecycle.Env{All: tc.others}.RivalsOf(V4, tc.self))
 			marker := ownership.Owner{Cluster: cmp.Or(tc.cluster, "c1"), Resource: "old/net"}
 			existing := kea.SubnetConfig{ID: 1, UserContext: ownership.WithMark(nil, marker, nil)}
 			if got := desired.Verdict(ownership.Owner{Cluster: "c1", Resource: "next/net"}, existing); got != tc.want {

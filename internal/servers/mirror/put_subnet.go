@@ -21,9 +21,18 @@ func (m *Mirror) Subnets(name string) []kea.Subnet {
 	return nil
 }
 
-// PutSubnet records that a subnet was written to a server, or deleted from it if gone is true.
-// cause names the resource that did so.
-func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string) Changes {
+// PutSubnet records that a subnet was written to a server. cause names the resource that wrote it.
+func (m *Mirror) PutSubnet(name string, sub kea.Subnet, cause string) Changes {
+	return m.replaceSubnet(name, sub, &sub, cause)
+}
+
+// RemoveSubnet records that a subnet was deleted from a server. cause names the resource that deleted it.
+func (m *Mirror) RemoveSubnet(name string, sub kea.Subnet, cause string) Changes {
+	return m.replaceSubnet(name, sub, nil, cause)
+}
+
+// replaceSubnet stores put under the ID of sub. A nil put removes the subnet.
+func (m *Mirror) replaceSubnet(name string, sub kea.Subnet, put *kea.Subnet, cause string) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var c Changes
@@ -32,16 +41,12 @@ func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string)
 		return c
 	}
 	s.outdateLayout(&c, sub, cause)
-	put := &sub
-	if gone {
-		put = nil
-	}
 	if s.putSubnets != nil {
 		s.putSubnets[sub.ID] = put
 	}
 	old, listed := s.index.byID[sub.ID]
-	alreadyDeleted := gone && !listed
-	alreadyListed := !gone && old == sub
+	alreadyDeleted := put == nil && !listed
+	alreadyListed := put != nil && old == sub
 	if alreadyDeleted || alreadyListed {
 		return c
 	}

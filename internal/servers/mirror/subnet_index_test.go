@@ -19,7 +19,12 @@ func TestOverlapping(t *testing.T) {
 	}
 	m := &Mirror{servers: map[string]*server{"kea1": {index: indexOf(nil)}}}
 	for range 2000 {
-		m.PutSubnet("kea1", kea.Subnet{ID: 1 + random.Uint32N(20), Prefix: prefix()}, random.IntN(3) == 0, "")
+		sub := kea.Subnet{ID: 1 + random.Uint32N(20), Prefix: prefix()}
+		if random.IntN(3) == 0 {
+			m.RemoveSubnet("kea1", sub, "")
+		} else {
+			m.PutSubnet("kea1", sub, "")
+		}
 		p := prefix()
 		want := slices.DeleteFunc(slices.Clone(m.Subnets("kea1")), func(s kea.Subnet) bool { return !s.Prefix.Overlaps(p) })
 		if got := m.Overlapping("kea1", p); !slices.Equal(got, want) {

@@ -263,7 +263,7 @@ func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network strin
 		ID:            has.ID,
 		Prefix:        has.Prefix.Masked(),
 		SharedNetwork: network,
-	}, false, e.desired.Cause()))
+	}, e.desired.Cause()))
 }
 
 // undo reverts a step, which may have failed halfway or before it changed anything.
@@ -312,6 +312,6 @@ func (e *executor) remove(ctx context.Context, s *servers.Server, sub kea.Subnet
 			return err
 		}
 	}
-	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, sub, true, e.desired.Cause()))
+	e.changes.Merge(e.set.Mirror.RemoveSubnet(s.Name, sub, e.desired.Cause()))
 	return nil
 }

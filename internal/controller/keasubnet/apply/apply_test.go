@@ -346,7 +346,7 @@ func TestAddedWhileListed(t *testing.T) {
 		p.mu.Lock()
 		p.listed = func() {
 			if _, err := apply.Apply(t.Context(), p.set, p.desired); err != nil {
-				t.Errorf("Ensure(...): %v", err)
+				t.Errorf("Apply(...): %v", err)
 			}
 		}
 		p.mu.Unlock()
@@ -574,11 +574,11 @@ func TestRelease(t *testing.T) {
 					left = "a a"
 				}
 				if got := p.subnetsInKea(); got != left || removed != (err == nil) || (err == nil) != (len(tc.want) == 0) {
-					t.Errorf("%s\nRelease(...): %t, %v; the servers have %q, want %q", tc.reason, removed, err, got, left)
+					t.Errorf("%s\nDelete(...): %t, %v; the servers have %q, want %q", tc.reason, removed, err, got, left)
 				}
 				for _, part := range tc.want {
 					if err != nil && !strings.Contains(err.Error(), part) {
-						t.Errorf("%s\nRelease(...): %v, want %q in it", tc.reason, err, part)
+						t.Errorf("%s\nDelete(...): %v, want %q in it", tc.reason, err, part)
 					}
 				}
 			})

@@ -102,7 +102,7 @@ func SimulateDeletion(set *servers.Set, subnets map[string]kea.Subnet, owner own
 		return errors.New(inUse.obstacle + ": keep the manifest until the subnet is empty")
 	}
 	for server, sub := range subnets {
-		set.Mirror.PutSubnet(server, sub, true, "")
+		set.Mirror.RemoveSubnet(server, sub, "")
 	}
 	return nil
 }

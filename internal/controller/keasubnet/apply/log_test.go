@@ -63,7 +63,7 @@ func TestLogAdoption(t *testing.T) {
 			p.reconcile()
 			log.Expect(t, lines...)
 			if p.adopted != adopted {
-				t.Errorf("Ensure(...): adopted is %t, want %t", p.adopted, adopted)
+				t.Errorf("Apply(...): adopted is %t, want %t", p.adopted, adopted)
 			}
 		}
 		p.keas[0].Fail(keatest.Fault{Kind: keatest.Reject, Command: update, Times: 1})

@@ -79,6 +79,6 @@ func Inherits(set *servers.Set, desired decide.Desired) bool {
 	me := newExecutor(set, desired).owner
 	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
 		owner, _ := set.Mirror.SubnetOwner(s.Name, desired.Prefix)
-		return desired.Grant.SameNamespace(owner, me) && desired.IsGone(owner.Resource)
+		return desired.Grant.SameNamespace(owner, me) && desired.SiblingIsGone(owner.Resource)
 	})
 }

@@ -47,7 +47,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 						apply.Forget(p.set, p.desired) // A restarted provider has no record of the subnet.
 					}
 					if err := apply.Delete(t.Context(), p.set, p.desired, false); err == nil {
-						t.Error("Release(...): no error for a subnet with a lease")
+						t.Error("Delete(...): no error for a subnet with a lease")
 					}
 					p.plan.State = ""
 					p.advance(2 * interval)
@@ -56,7 +56,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 					p.keas[i].Restart()
 				}
 				if err := apply.Delete(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
-					t.Errorf("%s\nRelease(...): %v", tc.reason, err)
+					t.Errorf("%s\nDelete(...): %v", tc.reason, err)
 				}
 				p.plan.State = "" // Stop reconciling.
 				p.advance(2 * interval)
@@ -83,7 +83,7 @@ func TestReleaseWhileRestored(t *testing.T) {
 				p.mu.Unlock()
 				defer p.mu.Lock()
 				if err := apply.Delete(t.Context(), p.set, p.desired, false); err != nil {
-					t.Errorf("Release(...): %v", err)
+					t.Errorf("Delete(...): %v", err)
 				}
 			}
 		}

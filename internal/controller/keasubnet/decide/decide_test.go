@@ -263,14 +263,14 @@ func TestDecide(t *testing.T) {
 		},
 		"Inherited": {
 			reason:  "A subnet left by a deleted resource in the same namespace is inherited.",
-			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(r string) bool { return r == "web/old" } }),
+			desired: newDesired(func(desired *decide.Desired) { desired.SiblingIsGone = func(r string) bool { return r == "web/old" } }),
 			want:    decide.Pending,
 			steps:   []string{"kea1"},
 			views:   []decide.View{on("kea1", has(id, &ownership.Owner{Cluster: "c1", Resource: "web/old"}))},
 		},
 		"LeftByOthers": {
 			reason:  "A subnet left by a deleted resource in another namespace is not taken over without the adopt annotation.",
-			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(string) bool { return true } }),
+			desired: newDesired(func(desired *decide.Desired) { desired.SiblingIsGone = func(string) bool { return true } }),
 			want:    decide.OwnedByAnother,
 			views:   []decide.View{on("kea1", has(id, &theirs))},
 		},

@@ -37,12 +37,12 @@ type Desired struct {
 	Grant     ownership.Grant
 	Adopt     bool
 	Protected []string
-	// IsGone reports whether another resource of the namespace, given as "namespace/name", has given up
+	// SiblingIsGone reports whether another resource of the namespace, given as "namespace/name", has given up
 	// the subnet, so that this resource inherits it. nil means that none has.
-	IsGone func(resource string) bool
-	// IsDeleted reports whether the owner of a subnet, in another namespace, is being deleted or no longer exists.
+	SiblingIsGone func(resource string) bool
+	// ForeignOwnerIsDeleted reports whether the owner of a subnet, in another namespace, is being deleted or no longer exists.
 	// It is nil if this resource does not ask for such a subnet.
-	IsDeleted func(resource string, subnetID uint32) bool
+	ForeignOwnerIsDeleted func(resource string, subnetID uint32) bool
 	// Generated means that the resource was generated for a NetworkNamespace.
 	Generated bool
 	// Abandon lists the servers that a deletion does not wait for.

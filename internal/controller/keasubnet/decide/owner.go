@@ -34,12 +34,12 @@ func (desired Desired) inherits(c ownership.Claimant, inMarker ownership.Owner, 
 		return false
 	}
 	if c.Grant.SameNamespace(inMarker, c.Owner) {
-		return desired.IsGone != nil && desired.IsGone(inMarker.Resource)
+		return desired.SiblingIsGone != nil && desired.SiblingIsGone(inMarker.Resource)
 	}
 	if c.Takeover != ownership.TakeAny {
 		return false
 	}
-	return desired.IsDeleted != nil && desired.IsDeleted(inMarker.Resource, subnetID)
+	return desired.ForeignOwnerIsDeleted != nil && desired.ForeignOwnerIsDeleted(inMarker.Resource, subnetID)
 }
 
 // foreign returns the first available server whose subnet the resource may not manage, or nil.

@@ -335,7 +335,7 @@ func TestSettingsKept(t *testing.T) {
 		Cluster:  me.Cluster,
 		Resource: "web/old",
 	}, []string{"boot-file-name"})
-	heir.desired.IsGone = func(string) bool { return true }
+	heir.desired.SiblingIsGone = func(string) bool { return true }
 	if got := written(heir).BootFileName; got != "a" {
 		t.Errorf("a renamed resource changes its predecessor's boot file to %q", got)
 	}

@@ -39,7 +39,7 @@ type cluster struct {
 }
 
 func newCluster(t *testing.T, family kea.Family, s spec) *cluster {
-	var kind lifecycle.Kind = keareservation.V4
+	kind := keareservation.V4
 	if family == kea.DHCPv6 {
 		kind = keareservation.V6
 	}

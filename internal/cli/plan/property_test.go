@@ -147,7 +147,8 @@ func reconcileAll(t *testing.T, kind lifecycle.Kind, set *servers.Set, all []lif
 	slices.SortStableFunc(own, func(a, b lifecycle.Resource) int { return rank[lifecycle.Adopts(a)] - rank[lifecycle.Adopts(b)] })
 	for range 5 {
 		for _, mg := range own {
-			_, _ = lifecycle.ReconcileOnce(t.Context(), kind, finder, mg, set, ownership.Grant{}, true) // The status shows the result.
+			const policiesEnabled = true
+			_, _ = lifecycle.ReconcileOnce(t.Context(), kind, finder, mg, set, ownership.Grant{}, policiesEnabled) // The status shows the result.
 		}
 	}
 }

@@ -211,7 +211,8 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 					Spec:     decide.Spec{Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &decide.Allocation{}},
 					Resource: "ns/vm01",
 				}
-				if err := apply.Refresh(fx.ctx, fx.set, desired, true); err != nil {
+				const adds = true
+				if err := apply.Refresh(fx.ctx, fx.set, desired, adds); err != nil {
 					t.Fatal(err)
 				}
 				_, err := apply.Apply(fx.ctx, fx.set, desired)

@@ -20,6 +20,9 @@
 //		fx.awaitHost(mac, "10.123.0.50")
 //	}
 //
+// By default, Kea has the subnet 10.123.0.0/24 with ID 1, and a new reservation has the hardware address in
+// the constant mac. fx.kea is a [testenv.Kea], which can be stopped, restarted and reconfigured.
+//
 // # Names
 //
 // A helper's name is a verb followed by a noun:
@@ -57,7 +60,7 @@
 //
 // # Other fixtures
 //
-// These types embed fixture:
+// These types embed fixture, as do a few types that serve a single file:
 //
 //	pair              two Kea servers in high availability (pair_fixture_test.go)
 //	dualStack         kea-dhcp4 and kea-dhcp6, each with a relay (dual_stack_fixture_test.go)

@@ -429,6 +429,30 @@ func TestReleaseOnReturningServer(t *testing.T) {
 	}
 }
 
+// With a shared hosts-database, expireLease does not make a deletion wait for a server that is down.
+func TestExpireLeaseSkipsServerThatIsDown(t *testing.T) {
+	t.Parallel()
+	first := subnetWithID(1)
+	first.Postgres = createDatabase(t)
+	p := newPairInMode(t, &shared.environment, testenv.HotStandby, first, first)
+	updateObject(p.fixture, p.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		withRelease(0, expireLeases)(c)
+		c.Spec.Hosts.Shared = true
+	})
+	(&fixture{t: t, kea: p.kea2.Kea}).createLease(macOf(1042), addressOf(100))
+	p.awaitSnapshots(4)
+	r := p.createReadyReservation(p.newReservation("vm1", reservationParams{HWAddress: macOf(1042)}))
+	p.kea1.Kill()
+	p.deleteObjectAndWait(r)
+	expectEqual(t, "the rows in the database", first.Postgres.Exec(t, "SELECT count(*) FROM hosts"), "0")
+	testenv.Eventually(t, "the lease to end", func(context.Context) error {
+		if isLeased(t, p.kea2.keaClient, addressOf(100)) {
+			return errors.New("the lease is active")
+		}
+		return nil
+	})
+}
+
 // A server that is down during a deletion returns without its reservations, but with its leases.
 func TestReleaseOfLostReservation(t *testing.T) {
 	t.Parallel()

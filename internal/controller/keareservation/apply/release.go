@@ -113,9 +113,11 @@ func (e *executor) release(ctx context.Context) error {
 			return cmp.Or(err, s.endLeases(ctx, left))
 		})
 		for _, r := range results {
-			if r.Err != nil && e.set.IsShared() && !e.deletion.abandons(r.Server.Name) {
+			// The lease on a server that is down expires by itself, or is replaced when the server synchronizes.
+			skipsServer := r.Server.CheckUsable() != nil || e.deletion.abandons(r.Server.Name)
+			if r.Err != nil && e.set.IsShared() && !skipsServer {
 				r.Server.EnqueueOnReturn(e.topic())
-				return r.Err
+				return e.withAbandonHint(r)
 			}
 			leaseErrs[r.Server] = r.Err
 		}
@@ -135,6 +137,14 @@ func (e *executor) release(ctx context.Context) error {
 	})
 	e.logRelease()
 	return e.releaseError(results)
+}
+
+// withAbandonHint returns the error of a server on which a lease could not be ended.
+func (e *executor) withAbandonHint(r servers.Result) error {
+	if e.held != nil {
+		return r.Err // A held reservation has no resource.
+	}
+	return fmt.Errorf("%w; to leave the lease on that server, set the annotation kea.crossplane.io/abandon: %s on this resource", r.Err, r.Server.Name)
 }
 
 // logRelease logs the accepted steps as a deletion or as a hold.

@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -35,4 +36,19 @@ func TestLease(t *testing.T) {
 	fx.awaitHost(mac, "10.123.0.150")
 	fx.deleteObjectAndWait(r)
 	fx.awaitNoHost(mac)
+}
+
+// TestClonedClientID checks that a clone is not advised to delete its original's lease.
+func TestClonedClientID(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, poolOfThree())
+	for n := range 2 {
+		fx.sendCommand("lease4-add", jsonObject{"ip-address": addressOf(100 + n), "hw-address": macOf(n), "client-id": "ff:00:00:00:01:00:02:ab:11"})
+	}
+	clone := fx.newReservation("clone", reservationParams{HWAddress: macOf(1)})
+	fx.createObject(clone)
+	fx.awaitConditions(clone, isReady, hasWarning(v1alpha1.ReasonMayBeIgnored, "shares its client-id with "+macOf(0)))
+	if text := formatReservation(t, clone); strings.Contains(text, "lease4-del") {
+		t.Errorf("the clone is advised to delete a lease:\n%s", text)
+	}
 }

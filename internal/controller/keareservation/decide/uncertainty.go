@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // uncertaintyWarnings reports that the device's address depends on a choice that Kea does not reveal.
@@ -55,10 +57,15 @@ func (s *situation) secondLease(server serverViews, f forecast) string {
 			continue
 		}
 		blocksAddress := !f.gets(s.addresses) && f.withoutLease(l.IPAddress).gets(s.addresses)
-		if blocksAddress {
-			return fmt.Sprintf("Kea also stores a lease of %s for the device, and may therefore withhold %s until its current lease ends: "+
-				"send lease4-del for %[1]s to every server", l.IPAddress, s.address)
+		if !blocksAddress {
+			continue
 		}
+		if mac := f.client.Identifier(kea.TypeHWAddress); !mac.IsZero() && !l.HWAddress.IsZero() && l.HWAddress != mac {
+			return fmt.Sprintf("the device shares its client-id with %s, so Kea treats both as one client and may withhold %s: "+
+				"if one machine is a clone, give it its own client-id, for example by regenerating /etc/machine-id", l.HWAddress.Value, s.address)
+		}
+		return fmt.Sprintf("Kea also stores a lease of %s for the device, and may therefore withhold %s until its current lease ends: "+
+			"send lease4-del for %[1]s to every server", l.IPAddress, s.address)
 	}
 	return ""
 }

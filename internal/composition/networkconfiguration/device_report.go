@@ -172,14 +172,15 @@ func reservationReport(s *expand.Situation, r expand.Child, mac kea.Identifier) 
 	out.gateway, out.nameservers = subnetOptionsOf(r)
 	awaitsServer := past.Obstacle == decide.NoServer
 	awaitsAllocation := awaitsServer || past.Obstacle == decide.NoAddress
+	leaseElsewhere := decide.QuoteLeaseElsewhere(ready.Message)
 	switch {
 	case expand.IsReady(r) && len(in.Reserved) > 0:
 		out.allReserved = in.Reserved
 		out.waiting = ""
-	case out.awaitsLease && s.IPv6 != nil:
+	case out.awaitsLease && s.IPv6 != nil && leaseElsewhere == "":
 		out.waiting = awaitingIPv6Lease(s.Machine, r, mac)
 	case out.awaitsLease:
-		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
+		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease%s", mac, leaseElsewhere)
 	case past.Obstacle == decide.OtherOwner && expand.IdentifierOf(r) != mac:
 		// Cloned machines can share a DUID, so the lease may belong to the other machine.
 		out.lease = ""

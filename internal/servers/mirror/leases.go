@@ -239,6 +239,13 @@ func (l *leases) in(subnet kea.Subnet, id kea.Identifier, now time.Time) []kea.L
 	return slices.CompactFunc(out, func(a, b kea.Lease) bool { return a.IPAddress == b.IPAddress })
 }
 
+// outside returns a device's active leases under other subnet IDs, sorted by address.
+func (l *leases) outside(subnetID uint32, id kea.Identifier, now time.Time) []kea.Lease {
+	out := slices.DeleteFunc(l.ofDevice(id), func(lease kea.Lease) bool { return lease.SubnetID == subnetID || !lease.Active(now) })
+	slices.SortFunc(out, func(a, b kea.Lease) int { return a.IPAddress.Compare(b.IPAddress) })
+	return out
+}
+
 // DUID returns the DUID that a topic names, and whether the topic names one.
 func (t Topic) DUID() (kea.Identifier, bool) {
 	value, ok := strings.CutPrefix(string(t), string(DeviceTopic(kea.Identifier{Type: kea.TypeDUID})))

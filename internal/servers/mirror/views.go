@@ -63,6 +63,8 @@ type View struct {
 	Unattributed []kea.Lease
 	// Stranded contains the device's active leases of the addresses under the ID of another network.
 	Stranded []kea.Lease
+	// Elsewhere contains the device's active leases in other subnets, by address. It is nil if Leases has an entry.
+	Elsewhere []kea.Lease
 	// Unreclaimed is a lease of the device in the subnet that has ended by the provider's clock, but perhaps not
 	// by Kea's. It is usually nil.
 	Unreclaimed *kea.Lease
@@ -113,6 +115,9 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 			base.Policy = &p
 		}
 		base.Leases = s.leases.in(base.Subnet, q.Device, now)
+		if len(base.Leases) == 0 {
+			base.Elsewhere = s.leases.outside(base.Subnet.ID, q.Device, now)
+		}
 		base.Unreclaimed = s.leases.unreclaimedOf(base.Subnet.ID, q.Device)
 		base.Pools = s.layouts[base.Subnet.ID].Pools
 		base.Anonymous = !s.settings.leasesShow(q.Device.Type, base.Subnet.ID)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -222,4 +224,22 @@ func TestDecideLeaseOutsideSubnet(t *testing.T) {
 			},
 		},
 	})
+}
+
+// TestLeaseElsewhere checks that a waiting device's lease in another subnet is named only to a namespace that may use that subnet.
+func TestLeaseElsewhere(t *testing.T) {
+	t.Parallel()
+	other := kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/24")}
+	v := view("memory@kea1")
+	v.Subnets = append(v.Subnets, other)
+	v.Elsewhere = []kea.Lease{{SubnetID: other.ID, IPAddress: netip.MustParseAddr("10.9.0.5")}}
+	for allowed, want := range map[string]string{
+		"10.0.0.0/8":    " (it has a lease of 10.9.0.5 in 10.9.0.0/24: check the machine's VLAN and relay, or reserve it in that subnet)",
+		"10.123.0.0/24": "",
+	} {
+		p := decide.Decide([]decide.View{v}, desiredAt(none, limit(inside(ownership.TakeAny, allowed))), me)
+		if got := decide.QuoteLeaseElsewhere(p.Message); got != want || p.State != decide.AwaitingLease {
+			t.Errorf("with access to %s: %s %q, want the ending %q", allowed, p.State, p.Message, want)
+		}
+	}
 }

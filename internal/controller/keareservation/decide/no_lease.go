@@ -5,6 +5,7 @@ package decide
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -28,6 +29,9 @@ func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
 				l.IPAddress, end.UTC().Format(time.RFC3339), server.name())
 		}
 	}
+	if elsewhere := leaseElsewhere(servers, desired); elsewhere != "" {
+		return elsewhere
+	}
 	if desired.Family == kea.DHCPv4 {
 		return ""
 	}
@@ -40,6 +44,35 @@ func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
 		hint += NoLeaseShowsMAC
 	}
 	return hint
+}
+
+const leaseElsewhereStart = " (it has a lease of "
+
+// leaseElsewhere names a lease of the device in another subnet that the namespace may use, or returns "".
+func leaseElsewhere(servers []serverViews, desired Desired) string {
+	for _, server := range servers {
+		v := server.primary
+		for _, l := range v.Elsewhere {
+			containsLease := func(sub kea.Subnet) bool { return sub.ID == l.SubnetID && sub.Prefix.Contains(l.IPAddress) }
+			i := slices.IndexFunc(v.Subnets, containsLease)
+			if i < 0 {
+				continue
+			}
+			prefix := v.Subnets[i].Prefix
+			if _, allowed := desired.Grant.Allows(prefix); allowed {
+				return fmt.Sprintf("%s%s in %s: check the machine's VLAN and relay, or reserve it in that subnet)", leaseElsewhereStart, l.IPAddress, prefix)
+			}
+		}
+	}
+	return ""
+}
+
+// QuoteLeaseElsewhere returns the end of a message that names the device's lease in another subnet, or "".
+func QuoteLeaseElsewhere(message string) string {
+	if i := strings.Index(message, leaseElsewhereStart); i >= 0 {
+		return message[i:]
+	}
+	return ""
 }
 
 // PoolsExhausted explains that no reachable server has a free address for a device, or returns "". full returns the

@@ -15,6 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // Defaults of kea-operator for new subnets.
@@ -50,10 +51,6 @@ func TemplatesOf(spec v1alpha1.ClusterProviderConfigSpec) SubnetTemplates {
 // Cover reports whether the subnets of a family are to be created.
 func (t SubnetTemplates) Cover(family kea.Family) bool { return family == kea.DHCPv4 || t.IPv6 != nil }
 
-// defaultClasses are kea-operator's classes with iPXE first. iPXE also matches the architecture
-// tests of the other two, and Kea takes the boot file from the first class that matches.
-var defaultClasses = []string{"ipxeclients", "biosclients", "ueficlients"}
-
 // valuesOf applies a template to a network. gateway replaces the template's routers, unless it is the zero
 // Addr. valuesOf returns an error if the pool or the router lies outside the network.
 func valuesOf(t v1alpha1.SubnetTemplate, prefix netip.Prefix, gateway netip.Addr) (v1alpha1.KeaSubnetParameters, error) {
@@ -67,7 +64,7 @@ func valuesOf(t v1alpha1.SubnetTemplate, prefix netip.Prefix, gateway netip.Addr
 	}
 	classes := t.EvaluateAdditionalClasses
 	if classes == nil || slices.Equal(classes, keaOperatorClasses) { // Settings copied from kea-operator may spell out its default.
-		classes = defaultClasses
+		classes = findings.DefaultBootClasses
 	}
 	return v1alpha1.KeaSubnetParameters{
 		Subnet:        prefix.String(),

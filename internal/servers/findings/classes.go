@@ -24,6 +24,30 @@ type UnusableClass struct {
 	guardsPool bool
 }
 
+// DefaultBootClasses are the evaluate-additional-classes of a generated subnet: kea-operator's classes with
+// iPXE first. iPXE also matches the architecture tests of the other two, and Kea takes the boot file from
+// the first class that matches.
+var DefaultBootClasses = []string{"ipxeclients", "biosclients", "ueficlients"}
+
+// WithoutDefaultBootClasses returns a subnet without the lists that consist of the DefaultBootClasses. The
+// provider and kea-operator set those lists even if Kea has no network boot.
+func WithoutDefaultBootClasses(subnet kea.Outline) kea.Outline {
+	isDefault := func(classes []string) bool {
+		lacks := func(class string) bool { return !slices.Contains(classes, class) }
+		return len(classes) == len(DefaultBootClasses) && !slices.ContainsFunc(DefaultBootClasses, lacks)
+	}
+	if isDefault(subnet.Additional) {
+		subnet.Additional = nil
+	}
+	subnet.Pools = slices.Clone(subnet.Pools)
+	for i, p := range subnet.Pools {
+		if isDefault(p.Additional) {
+			subnet.Pools[i].Additional = nil
+		}
+	}
+	return subnet
+}
+
 const noSettings = "clients get no settings from it"
 
 // UnusableClasses returns the unusable client classes that a subnet and its pools name. network is
@@ -127,7 +151,7 @@ func checkClasses(s *Server) []Finding {
 	var out []Finding
 	for _, sub := range s.sortedSubnets() {
 		if outline := c.Outlines[sub.ID]; !slices.Contains(outline.Admitted, kea.ClosedClass) {
-			add(sub.Prefix.String(), UnusableClasses(c.Globals, outline, c.NetworkClasses[outline.SharedNetwork].Admitted))
+			add(sub.Prefix.String(), UnusableClasses(c.Globals, WithoutDefaultBootClasses(outline), c.NetworkClasses[outline.SharedNetwork].Admitted))
 			continue
 		}
 		out = append(out, Finding{

@@ -118,6 +118,9 @@ func (s *situation) classWarnings(v *View) []Warning {
 	}
 	outline := v.Config.Outline()
 	outline.SharedNetwork = v.network(s.desired)
+	if s.desired.Generated {
+		outline = findings.WithoutDefaultBootClasses(outline)
+	}
 	var out []Warning
 	for _, c := range findings.UnusableClasses(v.Configuration.Globals, outline, v.Networks[outline.SharedNetwork].ClientClasses) {
 		message := fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea",

@@ -117,7 +117,7 @@ type ProviderConfigStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
 	// Serving is the number of servers that are Up and answer DHCP clients, out of the total, for
-	// example 1/2. A standby counts unless its partner is running but answers no client.
+	// example 1/2. A standby, a backup or a server in maintenance counts while its partner serves.
 	// +optional
 	Serving string `json:"serving,omitempty"`
 

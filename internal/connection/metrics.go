@@ -16,6 +16,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // Labels of metrics.
@@ -98,6 +99,14 @@ var (
 		"1 if the server is up, and answers DHCP clients or is ready to take over, otherwise 0.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	healthyDesc = prometheus.NewDesc("provider_kea_server_healthy",
 		"1 if the server is serving and has no problem, otherwise 0. The Healthy condition describes the problem.", []string{labelConfig, labelDaemon, labelServer}, nil)
+	gapsDesc = prometheus.NewDesc("provider_kea_server_ha_unserved",
+		"Number of the server's high-availability relationships in which no server answers some or all clients.", []string{labelConfig, labelDaemon, labelServer}, nil)
+	packetsDesc = prometheus.NewDesc("provider_kea_server_packets_total",
+		"DHCP messages that the server has counted, by type: offer, request, ack or nak. Updated with each snapshot.", []string{labelConfig, labelDaemon, labelServer, "type"}, nil)
+	notBeforeDesc = prometheus.NewDesc("provider_kea_certificate_not_before_timestamp_seconds",
+		"Start of the validity of the certificate that expires first in the chain of one side (server or client).", []string{labelConfig, labelDaemon, labelServer, "side"}, nil)
+	expirationDesc = prometheus.NewDesc("provider_kea_certificate_expiration_timestamp_seconds",
+		"End of the validity of the certificate that expires first in the chain of one side (server or client).", []string{labelConfig, labelDaemon, labelServer, "side"}, nil)
 	restartsDesc = prometheus.NewDesc("provider_kea_server_restarts_total",
 		"Restarts and configuration reloads of the server that the provider has noticed.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	haStateDesc = prometheus.NewDesc("provider_kea_server_ha_state",
@@ -136,7 +145,10 @@ func (f Families) Collect(out chan<- prometheus.Metric) {
 
 // Describe implements prometheus.Collector.
 func (sets *Sets) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{configUpDesc, serverUpDesc, servingDesc, healthyDesc, restartsDesc, haStateDesc, reservationsDesc, subnetsDesc, mirrorAgeDesc} {
+	for _, d := range []*prometheus.Desc{
+		configUpDesc, serverUpDesc, servingDesc, healthyDesc, gapsDesc, packetsDesc, notBeforeDesc, expirationDesc,
+		restartsDesc, haStateDesc, reservationsDesc, subnetsDesc, mirrorAgeDesc,
+	} {
 		out <- d
 	}
 	for _, k := range sets.kinds {
@@ -177,9 +189,19 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 			}
 			if up {
 				anyUp = true
+				if len(st.HA) > 0 {
+					gauge(gapsDesc, float64(st.Gaps), config, daemon, st.Name)
+				}
 				for state, n := range haStates(st.HA) {
 					gauge(haStateDesc, float64(n), config, daemon, st.Name, state)
 				}
+			}
+			for kind, n := range packetsByType(st.Packets) {
+				out <- prometheus.MustNewConstMetric(packetsDesc, prometheus.CounterValue, float64(n), config, daemon, st.Name, kind)
+			}
+			for _, c := range st.Certificates {
+				gauge(notBeforeDesc, float64(c.NotBefore.Unix()), config, daemon, st.Name, c.Side)
+				gauge(expirationDesc, float64(c.NotAfter.Unix()), config, daemon, st.Name, c.Side)
 			}
 			if !st.LastRead.IsZero() {
 				gauge(reservationsDesc, float64(st.Reservations), config, daemon, st.Name)
@@ -202,6 +224,13 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 	for c, n := range counts {
 		gauge(conditionsDesc(c.Kind), float64(n), MetricName(c.Config), string(c.Type), string(c.Status), string(c.Reason))
 	}
+}
+
+func packetsByType(p *findings.Packets) map[string]int64 {
+	if p == nil {
+		return nil
+	}
+	return map[string]int64{"offer": p.Offers, "request": p.Requests, "ack": p.ACKs, "nak": p.NAKs}
 }
 
 func oneIf(b bool) float64 {

@@ -111,6 +111,11 @@ type Client struct {
 	loginHint string
 	caHint    string
 	tlsNames  TLSNames
+	// serverCertificate and clientCertificate implement Certificates. Each may be nil.
+	serverCertificate *atomic.Pointer[Certificate]
+	clientCertificate *Certificate
+	// proxy is the host and the port of the environment's proxy for this server, or "".
+	proxy string
 	// impliedPort is the scheme's default port if the URL has no port, and "" otherwise.
 	impliedPort string
 	advice      string
@@ -160,6 +165,11 @@ func NewClient(cfg Config) (*Client, error) {
 		observe:   cfg.Observe,
 		transport: cfg.Transport,
 		hidesExit: hidesExit(cfg, u),
+
+		serverCertificate: new(atomic.Pointer[Certificate]),
+	}
+	if c.https {
+		c.clientCertificate = clientCertificateOf(cfg.TLS)
 	}
 	if u.Port() == "" {
 		c.impliedPort = defaultPort(u)
@@ -178,6 +188,7 @@ func NewClient(cfg Config) (*Client, error) {
 	}
 	t := newTransport(cfg, u, c.timeout)
 	c.recordAddress(t)
+	c.proxy = proxyHost(t.Proxy, u)
 	c.pool = &pool{
 		host:         c.host,
 		port:         strings.TrimLeft(cmp.Or(u.Port(), c.impliedPort), "0"),
@@ -272,7 +283,8 @@ func newTransport(cfg Config, u *url.URL, timeout time.Duration) *http.Transport
 		IdleConnTimeout:   idleTimeout,
 		MaxConnsPerHost:   1,
 		// Kea never compresses responses, and disabling compression keeps the size limits simple.
-		DisableCompression: true,
+		DisableCompression:     true,
+		OnProxyConnectResponse: checkTunnel,
 	}
 }
 

@@ -4,6 +4,7 @@ package kea_test
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -245,15 +246,22 @@ func TestCheckAddress(t *testing.T) {
 	}
 }
 
-// TestProxy checks that the environment's proxy is used only if Config.Proxy is set.
+// TestProxy checks that the environment's proxy is used only if Config.Proxy is set, and that an error
+// names the proxy if the proxy refuses a server.
 func TestProxy(t *testing.T) {
 	var requests atomic.Int64
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Host == "kea.example:8000" {
+			http.Error(w, "Access Denied", http.StatusForbidden)
+			return
+		}
 		requests.Add(1)
 		_, _ = w.Write([]byte(`[{"result": 0, "arguments": []}]`))
 	}))
 	defer proxy.Close()
-	t.Setenv("HTTP_PROXY", proxy.URL) // net/http reads the variable only once per process.
+	// net/http reads the variables only once per process.
+	t.Setenv("HTTP_PROXY", proxy.URL)
+	t.Setenv("HTTPS_PROXY", strings.Replace(proxy.URL, "//", "//user:hunter2@", 1))
 	t.Setenv("NO_PROXY", "")
 	for _, use := range []bool{false, true} {
 		c, err := kea.NewClient(kea.Config{
@@ -272,5 +280,13 @@ func TestProxy(t *testing.T) {
 	}
 	if n := requests.Load(); n != 1 {
 		t.Errorf("the proxy got %d requests, want 1", n)
+	}
+	want := fmt.Sprintf("cannot reach Kea: the proxy %s answers with HTTP 403: allow the server's host and port in the proxy, or add the server to NO_PROXY",
+		proxy.Listener.Addr())
+	for _, scheme := range []string{"http", "https"} {
+		_, err := newClient(t, kea.Config{URL: scheme + "://kea.example:8000", Proxy: true}).Status(t.Context())
+		if fmt.Sprint(err) != want {
+			t.Errorf("with %s: got %v, want %s", scheme, err, want)
+		}
 	}
 }

@@ -281,6 +281,34 @@ func contractLeasesChanged(t *testing.T, st stand) {
 	}
 }
 
+func TestPacketCounters(t *testing.T) {
+	const offers = `"pkt4-offer-sent": [[3, "7"], [2, "5"], [1, "1"], [0, "0"]], "pkt4-request-received": [[4, "8"]]`
+	counters := func(others string) kea.Config {
+		return answering(`[{"result": 0, "arguments": {` + offers + others + `}}]`)
+	}
+	for name, tc := range map[string]struct {
+		config kea.Config
+		want   *kea.PacketCounters
+		class  string
+	}{
+		"RefusedSinceLastACK": {
+			counters(`, "pkt4-nak-sent": [[3, "8"], [2, "6"], [1, "4"]], "pkt4-ack-sent": [[1, "2"], [0, "0"]]`),
+			&kea.PacketCounters{Offers: 3, Requests: 4, ACKs: 1, NAKs: 3, RefusedOffers: 2}, "ok",
+		},
+		"Recovered": {
+			counters(`, "pkt4-nak-sent": [[3, "8"], [2, "6"], [1, "4"]], "pkt4-ack-sent": [[1, "9"], [0, "0"]]`),
+			&kea.PacketCounters{Offers: 3, Requests: 4, ACKs: 1, NAKs: 3}, "ok",
+		},
+		"Removed":    {counters(""), nil, "ok"},
+		"NotANumber": {counters(`, "pkt4-nak-sent": [["many", "8"]]`), nil, "malformed"},
+	} {
+		got, err := newClient(t, tc.config).PacketCounters(t.Context())
+		if diff := cmp.Diff(tc.want, got); diff != "" || class(err) != tc.class {
+			t.Errorf("%s: PacketCounters: %v, -want, +got:\n%s", name, err, diff)
+		}
+	}
+}
+
 func TestInstance(t *testing.T) {
 	const command = "statistic-get"
 	fault := func(kind keatest.FaultKind) kea.Config {

@@ -108,11 +108,17 @@ type UnauthorizedError struct {
 	Hint string
 	// PlainHTTP is true if the credentials were sent without TLS, which libdhcp_rbac can require.
 	PlainHTTP bool
+	// FromProxy is true if the response is not in Kea's format.
+	FromProxy bool
 	Family    Family
 }
 
 // Error names the command and the remedies.
 func (e *UnauthorizedError) Error() string {
+	if e.Status == http.StatusForbidden && e.FromProxy {
+		return fmt.Sprintf("a proxy or web server in front of Kea forbids %s (HTTP 403): allow the request there, or use the URL of %s's control socket",
+			e.Command, e.Family.Daemon())
+	}
 	if e.Status == http.StatusForbidden {
 		return fmt.Sprintf("Kea forbids %s (HTTP 403): if the URL points to the high-availability hook's listener, "+
 			"use the URL of %s's control socket instead; otherwise allow the account to run this command", e.Command, e.Family.Daemon())

@@ -142,9 +142,20 @@ type LeasePage struct {
 	// Unreadable contains a *MalformedError for each lease that cannot be parsed. The rest of the
 	// page is still valid.
 	Unreadable []error
+	// LastStored is the latest CLTT on the page, including the leases of delegated prefixes.
+	LastStored time.Time
 	// Took is the time to the first byte of the response. Apart from network latency, this is how
 	// long Kea served no DHCP clients.
 	Took time.Duration
+}
+
+func lastStored(leases []Lease) (last time.Time) {
+	for i := range leases {
+		if leases[i].CLTT.After(last) {
+			last = leases[i].CLTT
+		}
+	}
+	return last
 }
 
 // CanLookUpLeases reports whether LeasesOf works for an identifier. The leases of other devices can
@@ -213,6 +224,7 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 				yield(LeasePage{}, err)
 				return
 			}
+			page.LastStored = lastStored(list.parsed)
 			page.Leases = slices.DeleteFunc(list.parsed, Lease.isPrefix)
 			page.Unreadable = list.unreadable
 			if list.count() == 0 {

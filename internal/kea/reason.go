@@ -36,14 +36,6 @@ func IsTLSFailure(err error) bool {
 	return c.certificateReason(unreachable.cause) != "" || c.tlsReason(unreachable.cause) != ""
 }
 
-func proxyReason(err error) string {
-	var op *net.OpError
-	if errors.As(err, &op) && op.Op == "proxyconnect" {
-		return "cannot connect to the proxy: correct HTTPS_PROXY or HTTP_PROXY, or add the server to NO_PROXY"
-	}
-	return ""
-}
-
 func dnsReason(err error) string {
 	var dns *net.DNSError
 	switch {

@@ -5,6 +5,8 @@ package kea
 import (
 	"context"
 	"math"
+	"reflect"
+	"slices"
 	"time"
 )
 
@@ -46,12 +48,39 @@ type HAStatus struct {
 	Role string
 	// State is this server's state, such as hot-standby, partner-down or syncing.
 	State string
+	// Scopes names the servers whose share of the clients this server answers.
+	Scopes []string
 	// PeerName and PeerState are the partner's name and last known state. They are empty in
 	// passive-backup mode.
 	PeerName, PeerState string
 	// PeerInterrupted is true if this server has lost contact with its partner.
 	PeerInterrupted bool
 }
+
+// Equal reports whether two statuses are the same.
+func (r HAStatus) Equal(other HAStatus) bool { return reflect.DeepEqual(r, other) }
+
+// AllScopes returns the scopes of the relationship. A standby has no scope of its own. The result is empty
+// for a backup server, whose status does not name the other servers.
+func (r HAStatus) AllScopes() []string {
+	switch {
+	case r.Role == "standby":
+		return []string{r.PeerName}
+	case r.Role != "primary" && r.Role != "secondary":
+		return nil
+	case r.Mode == "load-balancing":
+		return []string{r.ServerName, r.PeerName}
+	default:
+		return []string{r.ServerName}
+	}
+}
+
+// Serves reports whether this server answers the clients of a scope.
+func (r HAStatus) Serves(scope string) bool { return slices.Contains(r.Scopes, scope) }
+
+// ReachesPeer reports whether the partner answers this server's heartbeats. The partner's state is
+// unavailable after one failure, whereas PeerInterrupted waits for max-response-delay.
+func (r HAStatus) ReachesPeer() bool { return !r.PeerInterrupted && r.PeerState != "unavailable" }
 
 // HAClassPrefix starts the classes that the high-availability hook assigns.
 const HAClassPrefix = "HA_"
@@ -111,9 +140,10 @@ type wireStatus struct {
 		Mode    string `json:"ha-mode"`
 		Servers struct {
 			Local struct {
-				ServerName string `json:"server-name"`
-				Role       string `json:"role"`
-				State      string `json:"state"`
+				ServerName string   `json:"server-name"`
+				Role       string   `json:"role"`
+				State      string   `json:"state"`
+				Scopes     []string `json:"scopes"`
 			} `json:"local"`
 			Remote struct {
 				ServerName  string `json:"server-name"`
@@ -151,11 +181,17 @@ func (w wireStatus) status() Status {
 	}
 	name := func(s string) string { return Printable(s, maxName) }
 	for _, r := range w.HA[:min(len(w.HA), maxRelationships)] {
+		const maxScopes = 4 // A relationship has at most two.
+		var scopes []string
+		for _, scope := range r.Servers.Local.Scopes[:min(len(r.Servers.Local.Scopes), maxScopes)] {
+			scopes = append(scopes, name(scope))
+		}
 		s.HA = append(s.HA, HAStatus{
 			Mode:            name(r.Mode),
 			ServerName:      name(r.Servers.Local.ServerName),
 			Role:            name(r.Servers.Local.Role),
 			State:           name(r.Servers.Local.State),
+			Scopes:          scopes,
 			PeerName:        name(r.Servers.Remote.ServerName),
 			PeerState:       name(r.Servers.Remote.LastState),
 			PeerInterrupted: r.Servers.Remote.Interrupted,

@@ -186,6 +186,9 @@ func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, bod
 	}
 	received := time.Now()
 	c.clock.set(resp.Header.Get("Date"), sent, received)
+	if resp.TLS != nil {
+		c.serverCertificate.Store(serverCertificateOf(resp.TLS))
+	}
 	if req.took != nil {
 		*req.took = received.Sub(sent)
 	}
@@ -247,16 +250,34 @@ func (c *Client) transportError(ctx context.Context, command string, err error) 
 // statusError converts an HTTP status to an error. Kea responds with 200 to every request that
 // reaches its command manager, even if the command fails.
 func (c *Client) statusError(command string, status int, answer []byte) error {
-	switch status {
-	case http.StatusOK:
+	if status == http.StatusOK {
 		return nil
+	}
+	a, err := readAnswer(answer, nil, answerOptions)
+	fromKea := err == nil && *a.Result == status
+	// With https, the proxy only opens a tunnel. A login in front of Kea answers 401, and a proxy's own login 407.
+	mayBeFromProxy := c.proxy != "" && !c.https && status != http.StatusUnauthorized
+	if mayBeFromProxy && !fromKea {
+		return &UnreachableError{Reason: (&proxyError{proxy: c.proxy, status: status}).Error()}
+	}
+	switch status {
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return &UnauthorizedError{Command: command, Status: status, Hint: c.loginHint, PlainHTTP: !c.https, Family: c.family}
+		return &UnauthorizedError{
+			Command:   command,
+			Status:    status,
+			Hint:      c.loginHint,
+			PlainHTTP: !c.https,
+			FromProxy: !fromKea,
+			Family:    c.family,
+		}
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return &UnreachableError{Reason: fmt.Sprintf("the proxy in front of Kea got no response from Kea (HTTP %d): check that %s is running and that the proxy forwards to it",
 			status, c.family.Daemon())}
 	case http.StatusBadRequest:
-		return c.badRequest(command, answer)
+		if fromKea {
+			return &RejectedError{Command: command, Text: a.Text + " (HTTP 400)"}
+		}
+		return c.foreignBadRequest()
 	case http.StatusRequestTimeout:
 		return &UnreachableError{Reason: "it timed out waiting for the command (HTTP 408): check the network for delays and packet loss"}
 	default:
@@ -267,11 +288,8 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 	}
 }
 
-// badRequest distinguishes Kea's own 400 from that of a web server that expects https.
-func (c *Client) badRequest(command string, answer []byte) error {
-	if a, err := readAnswer(answer, nil, answerOptions); err == nil && *a.Result == http.StatusBadRequest {
-		return &RejectedError{Command: command, Text: a.Text + " (HTTP 400)"}
-	}
+// foreignBadRequest explains a 400 that does not come from Kea, such as that of a web server that expects https.
+func (c *Client) foreignBadRequest() error {
 	if !c.https {
 		return &UnreachableError{
 			Reason: "the URL answers with HTTP 400, but not from Kea: if the port expects TLS, start the URL with https://",

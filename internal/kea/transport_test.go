@@ -46,6 +46,7 @@ func TestAnswers(t *testing.T) {
 		"RedirectNowhere":   {"A redirect without a Location header.", 302, "", "unreachable", "HTTP 302"},
 		"Unauthorized":      {"Wrong credentials.", 401, `{"result": 401, "text": "Unauthorized"}`, "unauthorized", "check username and password"},
 		"Forbidden":         {"HTTP 403 suggests using the control socket instead of the high-availability listener.", 403, `{"result": 403, "text": "Forbidden"}`, "unauthorized", "control socket"},
+		"ForeignForbidden":  {"HTTP 403 from a web server is not attributed to Kea.", 403, "<html>", "unauthorized", "a proxy or web server in front of Kea forbids"},
 		"BadRequest":        {"HTTP 400 from Kea is a rejection.", 400, `{"result": 400, "text": "Bad Request"}`, "rejected", "Bad Request"},
 		"ForeignBadRequest": {"HTTP 400 from a web server that requires TLS suggests https.", 400, "Client sent an HTTP request to an HTTPS server.\n", "unreachable", "https://"},
 		"Timeout":           {"HTTP 408 from Kea is treated as unreachable.", 408, `{"result": 408, "text": "Request Timeout"}`, "unreachable", "408"},

@@ -35,6 +35,8 @@ type identity struct {
 	process process
 	// balanced is set while new connections reach several Kea processes.
 	balanced bool
+	// connectErr is why all new connections of the latest check failed although the open connection worked.
+	connectErr error
 }
 
 func (id *identity) currentInstance() string {
@@ -86,13 +88,15 @@ func (id *identity) checkSingleProcess(ctx context.Context, connections int) err
 	}
 	if !id.balanced {
 		clients := append(slices.Repeat([]*kea.Client{unpooled}, connections), id.settings().client)
-		if !id.reachesSeveral(ctx, clients) {
+		several, errs := id.reachesSeveral(ctx, clients)
+		id.connectErr = connectError(errs[:connections], errs[connections])
+		if !several {
 			return nil
 		}
 	}
 	// Confirm with new connections only. The first difference may have been a restart, or a
 	// kept-alive connection to a server that is being replaced.
-	id.balanced = id.reachesSeveral(ctx, slices.Repeat([]*kea.Client{unpooled}, confirmConnections))
+	id.balanced, _ = id.reachesSeveral(ctx, slices.Repeat([]*kea.Client{unpooled}, confirmConnections))
 	if id.balanced {
 		return severalProcessesError{id.settings().client.Family()}
 	}
@@ -100,10 +104,20 @@ func (id *identity) checkSingleProcess(ctx context.Context, connections int) err
 	return nil
 }
 
+// connectError returns the error of new connections if all of them failed while the open connection worked.
+// An open connection outlives an expired certificate, a firewall change and a deleted DNS record.
+func connectError(newConnections []error, openConnection error) error {
+	if openConnection != nil || slices.Contains(newConnections, nil) {
+		return nil
+	}
+	return withoutCommand(newConnections[0])
+}
+
 // reachesSeveral asks each client which process it reaches, and reports whether the answers differ.
 // It asks concurrently, so that a least-connections balancer also spreads the connections. Clients
-// that get no answer are ignored: detecting an outage is the heartbeat's job.
-func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) bool {
+// that get no answer are ignored: detecting an outage is the heartbeat's job. errs has an entry for each client.
+func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) (several bool, errs []error) {
+	errs = make([]error, len(clients))
 	hasInstance := id.currentInstance() != ""
 	instances := make([]string, len(clients))
 	processes := make([]process, len(clients))
@@ -111,11 +125,13 @@ func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) b
 	for i, client := range clients {
 		wg.Go(func() {
 			if hasInstance {
-				instances[i], _ = client.Instance(ctx)
+				instances[i], errs[i] = client.Instance(ctx)
 				return
 			}
 			asked := time.Now()
-			if st, err := client.Status(ctx); err == nil {
+			st, err := client.Status(ctx)
+			errs[i] = err
+			if err == nil {
 				processes[i] = processOf(st, asked, time.Now())
 			}
 		})
@@ -124,7 +140,7 @@ func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) b
 	instances = slices.DeleteFunc(instances, func(instance string) bool { return instance == "" })
 	processes = slices.DeleteFunc(processes, func(p process) bool { return p.asked.IsZero() })
 	if len(slices.Compact(instances)) > 1 {
-		return true
+		return true, errs
 	}
-	return slices.ContainsFunc(processes, func(p process) bool { return p.differs(processes[0]) })
+	return slices.ContainsFunc(processes, func(p process) bool { return p.differs(processes[0]) }), errs
 }

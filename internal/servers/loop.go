@@ -321,7 +321,7 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 func servingChanged(before, now kea.Status) bool {
 	return now.Disabled != before.Disabled ||
 		!slices.Equal(now.SocketErrors, before.SocketErrors) ||
-		!slices.Equal(now.HA, before.HA)
+		!slices.EqualFunc(now.HA, before.HA, kea.HAStatus.Equal)
 }
 
 // probe identifies the Kea process and its capabilities. It sends no write command.

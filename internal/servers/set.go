@@ -223,7 +223,7 @@ func (set *Set) Servers() []ServerStatus {
 	for _, s := range all {
 		out = append(out, s.currentStatus())
 	}
-	markIdleStandbys(out)
+	addGaps(out)
 	return out
 }
 

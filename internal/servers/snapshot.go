@@ -29,6 +29,7 @@ type snapshots struct {
 	// failed is set if the last snapshot has failed.
 	failed   bool
 	interval intervalReport
+	replies  replyTracker
 }
 
 func newSnapshots(s *Server) *snapshots {
@@ -58,6 +59,7 @@ func (sn *snapshots) take(ctx context.Context) error {
 		st.Storage = o.Settings.Primary
 		st.Warnings = warnings
 		st.SubnetsErr = subnetsErr
+		st.Certificates = s.certificates()
 	})
 	s.updateProblems()
 	if s.scheduleUnrecorded() {
@@ -70,6 +72,7 @@ func (sn *snapshots) take(ctx context.Context) error {
 	s.recovered(s.mirror.LastSnapshot(s.Name), reservations, interval)
 	o.Changes.Merge(s.takeOnReturn())
 	s.Notify(o.Changes)
+	s.readPackets(ctx) // A restore does not wait for these commands.
 	return nil
 }
 

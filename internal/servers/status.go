@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // ServerStatus is the status of a server, as its provider configuration reports it.
@@ -43,6 +44,14 @@ type ServerStatus struct {
 	// Problems describe why a usable server fails some or all clients. Silent means that it answers no client.
 	Problems []string
 	Silent   bool
+	// Pausing means that DHCP is paused for a moment, as during the start of a high-availability partner.
+	Pausing bool
+	// Gaps is the number of high-availability relationships in which some or all clients have no server.
+	Gaps int
+	// Packets is nil until the packet counters have been read. Callers must not modify it.
+	Packets *findings.Packets
+	// Certificates are those of the latest new connection.
+	Certificates []kea.Certificate
 	// Restarts counts the restarts and reloads that the provider has noticed.
 	Restarts int
 	// Err is why the server is unusable. It is nil if State is Up.
@@ -64,47 +73,44 @@ func (st ServerStatus) IsHealthy() bool {
 	return st.Serves() && !hasProblem
 }
 
-// isPassive reports whether the server leaves all clients to its partners.
-func (st ServerStatus) isPassive() bool {
-	for _, r := range st.HA {
-		standsBy := r.Role == "standby" && r.State == "hot-standby"
-		if !standsBy && r.State != "backup" {
-			return false
-		}
+// member returns the server as an input of findings.Gaps.
+func (st ServerStatus) member() findings.Member {
+	isUp := st.State == Up
+	reloadFailed := errors.Is(st.Err, kea.ErrNoLeaseManager)
+	firstReadRuns := st.State == ""
+	return findings.Member{
+		Name:     st.Name,
+		HA:       st.HA,
+		Unread:   !isUp,
+		Silent:   reloadFailed || (isUp && !st.Serves()),
+		Starting: firstReadRuns || (isUp && st.Pausing),
 	}
-	return len(st.HA) > 0
 }
 
-// answersOnlyCommands reports whether Kea is running, but answers no client.
-func (st ServerStatus) answersOnlyCommands() bool {
-	if errors.Is(st.Err, kea.ErrNoLeaseManager) {
-		return true
-	}
-	return st.State == Up && st.Silent
-}
-
-// markIdleStandbys marks the passive servers as silent if their partners are. A standby takes over only when
-// heartbeats fail, and a server without DHCP sockets still answers heartbeats.
-func markIdleStandbys(all []ServerStatus) {
-	activeButSilent := func(st ServerStatus) bool { return !st.isPassive() && st.answersOnlyCommands() }
-	activeAndServing := func(st ServerStatus) bool { return !st.isPassive() && st.Serves() }
-	if !slices.ContainsFunc(all, activeButSilent) || slices.ContainsFunc(all, activeAndServing) {
-		return
-	}
+// addGaps adds the problems that only the statuses of all high-availability partners together reveal.
+func addGaps(all []ServerStatus) {
+	members := make([]findings.Member, len(all))
 	for i, st := range all {
-		if st.Serves() {
-			all[i].Silent = true
-			all[i].Problems = append(slices.Clip(st.Problems), "Kea does not take over while its partner answers heartbeats: repair or stop the partner")
+		members[i] = st.member()
+	}
+	for i := range all {
+		st := &all[i]
+		for _, gap := range findings.Gaps(members[i], members) {
+			st.Gaps++
+			st.Problems = append(slices.Clip(st.Problems), gap.String())
+			if gap.Silent {
+				st.Silent = true
+			}
 		}
 	}
 }
 
-// sameStatus reports whether two statuses are equal. It ignores LastRead, which changes with every
-// snapshot.
+// sameStatus reports whether two statuses are equal. It ignores the fields that only the metrics
+// report, and LastRead, which changes with every snapshot.
 func sameStatus(a, b ServerStatus) bool {
 	return a.Version == b.Version &&
 		a.Storage == b.Storage &&
-		slices.Equal(a.HA, b.HA) &&
+		slices.EqualFunc(a.HA, b.HA, kea.HAStatus.Equal) &&
 		slices.Equal(a.MissingHooks, b.MissingHooks) &&
 		a.State == b.State &&
 		a.Since.Equal(b.Since) &&
@@ -112,6 +118,7 @@ func sameStatus(a, b ServerStatus) bool {
 		a.SnapshotInterval == b.SnapshotInterval &&
 		slices.Equal(a.Problems, b.Problems) &&
 		a.Silent == b.Silent &&
+		a.Pausing == b.Pausing &&
 		slices.Equal(a.Warnings, b.Warnings) &&
 		text(a.Err) == text(b.Err) &&
 		text(a.SubnetsErr) == text(b.SubnetsErr) &&

@@ -37,10 +37,14 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 func (s *Server) updateProblems() {
 	own, all := s.forComparison()
 	problems := findings.Problems(own, all)
+	if err := s.identity.connectErr; err != nil {
+		problems = append(problems, fmt.Sprintf("only the provider's open connection works, so nothing can be restored after Kea's next restart: %v", err))
+	}
 	silent := findings.AnswersNobody(own)
 	s.updateStatus(func(st *ServerStatus) {
 		st.Problems = problems
 		st.Silent = silent
+		st.Pausing = findings.IsPausing(own)
 	})
 }
 
@@ -97,7 +101,21 @@ func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 		Unparsable:       r.Unparsable,
 		Disabled:         s.loop.lastStatus.Disabled,
 		SocketErrors:     s.loop.lastStatus.SocketErrors,
+		Idle:             r.LeaseActivity.IsIdle(),
+		MissedRenewal:    r.LeaseActivity.MissedRenewal,
+		Packets:          s.currentStatus().Packets,
+		Certificates:     s.certificates(),
+		ReadAt:           time.Now(),
 	}
+}
+
+// certificates returns the certificates of the latest new connection. An open connection would still show a
+// certificate that has been replaced.
+func (s *Server) certificates() []kea.Certificate {
+	if unpooled := s.current.Load().unpooled; unpooled != nil {
+		return unpooled.Certificates()
+	}
+	return nil
 }
 
 // ForChecks returns what was read from the server as the input of findings.Check. Call it only on a

@@ -49,12 +49,12 @@ func (d *distant) RoundTrip(r *http.Request) (*http.Response, error) {
 	return d.RoundTripper.RoundTrip(r)
 }
 
-// startDistant starts a set with one distant server, and returns after its first snapshot.
+// startDistant starts a set with one distant server, and returns between two snapshots.
 func startDistant(fx *fixture, delay, takes time.Duration) *distant {
 	d := &distant{RoundTripper: fx.config.Servers[0].Kea.Transport, delay: delay, takes: takes}
 	fx.config.Servers[0].Kea.Transport = d
 	fx.start()
-	fx.advance(time.Minute + time.Second)
+	fx.advance(time.Minute + 2*time.Second)
 	return d
 }
 

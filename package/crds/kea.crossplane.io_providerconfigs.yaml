@@ -1107,7 +1107,7 @@ spec:
               serving:
                 description: |-
                   Serving is the number of servers that are Up and answer DHCP clients, out of the total, for
-                  example 1/2. A standby counts unless its partner is running but answers no client.
+                  example 1/2. A standby, a backup or a server in maintenance counts while its partner serves.
                 type: string
               users:
                 description: Users of this provider configuration.

@@ -26,7 +26,7 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 	r := &Report{Complete: true, Devices: []Device{}, Notes: []string{}}
 	var all []*findings.Server
 	for _, set := range sets {
-		e := explainer{Report: r, Question: q, set: set, now: time.Now()}
+		e := explainer{Report: r, Question: q, set: set, now: time.Now(), silent: map[string]bool{}}
 		for _, k := range kinds.In(set.Family()) {
 			if k.Info().Object == lifecycle.Reservation {
 				e.kind = cmp.Or(e.kind, k.Info().Name)
@@ -90,12 +90,15 @@ type explainer struct {
 	// kind is the kind of the resource in a marker that names no kind.
 	kind string
 	now  time.Time
+	// silent contains the names of the servers that answer no client.
+	silent map[string]bool
 }
 
 // readable returns the servers whose reservations could be read, and notes what could not be read.
 func (e explainer) readable() (out []*findings.Server) {
+	all := convert.Each(e.set.All(), (*servers.Server).ForChecks)
 	for i, status := range e.set.Servers() {
-		s := e.set.All()[i].ForChecks()
+		s := all[i]
 		name := status.Name + " of " + e.set.Family().Daemon()
 		if status.Err != nil {
 			e.Complete = false
@@ -113,8 +116,13 @@ func (e explainer) readable() (out []*findings.Server) {
 		if s.LeasesErr != nil {
 			e.note("The leases of server %s cannot be read without %s. The answers assume that there are none.", name, kea.HookLeaseCmds)
 		}
-		for _, f := range findings.CheckServing(s) {
-			e.note("Server %s: %s.", name, f.WithItems())
+		for _, f := range slices.Concat(findings.CheckServing(s), findings.CheckScopes(s, all), findings.CheckPackets(s)) {
+			if f.Severity == findings.Warning || f.Severity == findings.Error {
+				e.note("Server %s: %s.", name, f.WithItems())
+			}
+			if f.Silent {
+				e.silent[s.Name] = true
+			}
 		}
 	}
 	return out
@@ -172,7 +180,7 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 				prediction = nil
 				verdicts = nil
 			}
-			if findings.AnswersNobody(s) {
+			if e.silent[s.Name] {
 				prediction = nil
 			}
 			a := Answer{

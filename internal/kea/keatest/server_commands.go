@@ -51,7 +51,7 @@ func (s *Server) statusGet(json.RawMessage) answer {
 }
 
 func haStatus(h kea.HAStatus) object {
-	servers := object{"local": object{"server-name": h.ServerName, "role": h.Role, "state": h.State}}
+	servers := object{"local": object{"server-name": h.ServerName, "role": h.Role, "state": h.State, "scopes": h.Scopes}}
 	if h.PeerName != "" || h.PeerState != "" {
 		servers["remote"] = object{
 			"server-name":               h.PeerName,

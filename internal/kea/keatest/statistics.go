@@ -24,7 +24,7 @@ func newTime(now time.Time) string {
 // messages are the statistics that Kea resets at startup but not on a reload. keatest leaves them
 // at 0.
 var messages = []string{
-	"pkt6-advertise-received", "pkt6-received", "pkt6-sent",
+	"pkt6-advertise-received", "pkt6-advertise-sent", "pkt6-received", "pkt6-reply-sent", "pkt6-request-received", "pkt6-sent", "v6-ia-na-lease-reuses",
 	"pkt4-ack-received", "pkt4-ack-sent", "pkt4-decline-received", "pkt4-discover-received", "pkt4-inform-received", "pkt4-nak-received",
 	"pkt4-nak-sent", "pkt4-offer-received", "pkt4-offer-sent", "pkt4-received", "pkt4-release-received", "pkt4-request-received", "pkt4-sent",
 }

@@ -56,6 +56,13 @@ type SetCheck struct {
 var checks = []check{
 	{code: "connection", run: checkConnection},
 	{code: "tls", run: checkTLS},
+	{
+		code:        "certificates",
+		skipReasons: []reasonFunc{whyNoAnswer},
+		run:         checkCertificates,
+		inStatus:    true,
+		success:     "no certificate expires soon",
+	},
 	{code: "login", run: checkLogin},
 	{code: "version", skipReasons: []reasonFunc{whyNoAnswer}, run: checkVersion, inHealthy: true},
 	{
@@ -78,6 +85,7 @@ var checks = []check{
 		inHealthy:      true,
 		success:        "Kea listens for DHCP requests",
 	},
+	{code: "packets", skipReasons: []reasonFunc{whyNoAnswer}, run: CheckPackets, inHealthy: true},
 	{
 		code:        "configuration",
 		skipReasons: []reasonFunc{whyNoAnswer},
@@ -198,7 +206,10 @@ var checks = []check{
 	},
 }
 
-const codePartner = "ha-partner"
+const (
+	codePartner = "ha-partner"
+	codeScopes  = "ha-scopes"
+)
 
 var comparisons = []comparison{
 	{
@@ -235,7 +246,7 @@ func Codes(f kea.Family) []string {
 			out = append(out, c.code)
 		}
 	}
-	out = append(out, codePartner)
+	out = append(out, codePartner, codeScopes)
 	for _, c := range comparisons {
 		out = append(out, c.code)
 	}
@@ -253,11 +264,12 @@ func Check(servers []*Server, more ...SetCheck) []Finding {
 	for _, s := range servers {
 		for _, c := range checks {
 			if c.appliesTo(s.Family) {
-				out = append(out, labeled(c.code, s.Name, c.runOn(s))...)
+				out = append(out, labeled(c.code, s.Name, c.runOn(s.among(servers)))...)
 			}
 		}
 	}
 	out = append(out, labeled(codePartner, "", checkPartners(servers))...)
+	out = append(out, labeled(codeScopes, "", checkAllScopes(servers))...)
 	for _, c := range comparisons {
 		out = append(out, labeled(c.code, "", c.runOn(servers))...)
 	}

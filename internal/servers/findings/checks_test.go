@@ -30,6 +30,7 @@ func healthy(name string) *Server {
 		Persist:      true,
 		Storage:      kea.TargetMemory,
 		ReadAt:       now,
+		Packets:      &Packets{},
 		Capabilities: kea.Capabilities{Version: "3.0.3"},
 		Hosts:        map[kea.OperationTarget][]kea.Host{},
 		Configuration: &kea.Configuration{
@@ -404,6 +405,7 @@ func TestCheckOneServer(t *testing.T) {
 		"Interrupted": {func(s *Server) {
 			s.addHAPartner("", "hot-standby")
 			s.HA[0].PeerInterrupted = true
+			s.HA[0].Scopes = []string{s.HA[0].ServerName}
 		}, "warning ha-state", "lost contact", 0},
 		"Waiting": {func(s *Server) { s.addHAPartner("", "waiting") }, "warning ha-state", "not normal operation", 0},
 		"NamedWithoutHA": {edit: func(s *Server) {

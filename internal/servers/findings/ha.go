@@ -11,7 +11,15 @@ import (
 
 const notHA = "high availability is not configured"
 
-// checkHAState checks each relationship by the server's own state (Kea ARM, "Server States").
+// States of Kea's high-availability hook (Kea ARM, "Server States").
+const (
+	stateBackup        = "backup"
+	stateInMaintenance = "in-maintenance"
+	statePartnerDown   = "partner-down"
+	stateTerminated    = "terminated"
+)
+
+// checkHAState checks each relationship by the server's own state.
 func checkHAState(s *Server) []Finding {
 	var out []Finding
 	for _, r := range s.HA {
@@ -21,18 +29,21 @@ func checkHAState(s *Server) []Finding {
 			Paste:    s.shellCommand("status-get", ""),
 		}
 		switch {
-		case r.State == "terminated":
-			f.Severity = Error
+		case r.State == stateTerminated:
+			if !leadsToOtherBranch(s.HA, r, s.members) {
+				f.Severity = Error
+			}
 			f.Message += ", so the servers no longer exchange leases"
-			f.Remedy = "correct the clocks and any subnets that differ, then send ha-reset to both servers"
+			f.Remedy = "correct the clocks and any subnets that differ, then send ha-reset to both servers; " +
+				"if Kea terminates again because it remembers the old clock skew, repeat ha-reset after 15 seconds"
 			f.Paste = s.shellCommand("ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
-		case r.State == "partner-down":
+		case r.State == statePartnerDown:
 			f.Message += ", so it serves all clients alone"
 			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"
 		case r.PeerInterrupted:
 			f.Message += " and has lost contact with " + r.PeerName
 			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"
-		case slices.Contains([]string{"hot-standby", "load-balancing", "passive-backup", "backup"}, r.State):
+		case slices.Contains([]string{"hot-standby", "load-balancing", "passive-backup", stateBackup}, r.State):
 			f.Severity = OK
 			f.Paste = ""
 		default:
@@ -100,12 +111,15 @@ func checkPartners(servers []*Server) []Finding {
 	}), "no high-availability partner is missing")
 }
 
-// missingPartners returns the sorted names of the partners that are not among the servers.
+// missingPartners returns the sorted names of the partners that are not among the servers, except for the
+// other branches of a hub.
 func missingPartners(servers []*Server) []string {
 	var out []string
+	members := membersOf(servers)
 	for _, s := range servers {
 		for _, r := range s.HA {
-			if r.PeerName != "" && !slices.ContainsFunc(servers, func(o *Server) bool { return o.isNamed(r.PeerName) }) {
+			_, _, listed := partnerIn(members, r)
+			if r.PeerName != "" && !listed && !leadsToOtherBranch(s.HA, r, members) {
 				out = append(out, r.PeerName)
 			}
 		}

@@ -34,6 +34,12 @@ type Server struct {
 	// DisabledFor is how long DHCP is known to have been disabled.
 	DisabledFor  time.Duration
 	SocketErrors []string
+	// Idle means that Kea has stored no lease since it loaded its configuration. MissedRenewal means that
+	// the renewal of a lease has become overdue in that time.
+	Idle, MissedRenewal bool
+	// Packets is nil if the counters are unknown.
+	Packets      *Packets
+	Certificates []kea.Certificate
 	// Err is set if the server could not be read at all.
 	Err error
 
@@ -70,6 +76,16 @@ type Server struct {
 
 	// Mirror indexes Subnets, Hosts and Leases.
 	Mirror *mirror.Mirror
+
+	// members contains all servers of the provider configuration. See among.
+	members []Member
+}
+
+// among returns a copy of the server that knows the other servers.
+func (s *Server) among(all []*Server) *Server {
+	out := *s
+	out.members = membersOf(all)
+	return &out
 }
 
 // AllHosts iterates over the reservations in the order in which Kea looks them up.

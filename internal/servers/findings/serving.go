@@ -4,7 +4,6 @@ package findings
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -34,8 +33,8 @@ func CheckServing(s *Server) []Finding {
 		ignoresAll("dhcp-disable is in effect", "unless the server is in maintenance, send dhcp-enable", s.shellCommand("dhcp-enable", ""))
 	case s.Disabled == kea.DisabledByDatabase:
 		ignoresAll("it has lost a database", "restore the database, which Kea's log names", "")
-	case s.Disabled == "", slices.ContainsFunc(s.HA, func(r kea.HAStatus) bool { return r.State == "backup" }):
-	case s.DisabledFor > maxPause:
+	case s.Disabled == "", s.leavesClientsToOthers():
+	case !IsPausing(s):
 		ignoresAll("high availability or another program keeps DHCP paused", "check dhcp-state and the high-availability state in status-get", "")
 	default:
 		out = append(out, Finding{
@@ -44,28 +43,18 @@ func CheckServing(s *Server) []Finding {
 			Remedy:   "check again in a minute",
 		})
 	}
-	return append(out, Listing(s.SocketErrors, "socket", Finding{
-		Severity: Error,
-		Silent:   !s.mayHaveSocket(),
-		Message:  "Kea could not open its DHCP sockets when it last loaded its configuration",
-		Remedy:   "bring the interface up with an address, free the port, or list only the interfaces in use in interfaces-config, and then reload Kea",
-	})...)
+	return append(out, checkSockets(s)...)
 }
 
-// mayHaveSocket reports whether any interface may be free of socket errors. Kea lists no open sockets. With "*", it
-// also reports the unused interfaces that are down.
-func (s *Server) mayHaveSocket() bool {
-	interfaces := []string{"*"}
-	if s.Configuration != nil {
-		interfaces = s.Configuration.Globals.Interfaces
-	}
-	words := strings.FieldsFunc(strings.Join(s.SocketErrors, " "), func(r rune) bool { return r == ' ' || r == ',' })
-	return slices.ContainsFunc(interfaces, func(name string) bool {
-		if name == "*" && slices.Contains(words, "bind") {
-			return false // A port that cannot be bound is probably taken on every interface.
-		}
-		return !slices.Contains(words, name)
-	})
+// leavesClientsToOthers reports whether high availability has disabled DHCP on purpose. Gaps checks that
+// another server answers the clients.
+func (s *Server) leavesClientsToOthers() bool {
+	return slices.ContainsFunc(s.HA, func(r kea.HAStatus) bool { return r.State == stateBackup || r.State == stateInMaintenance })
+}
+
+// IsPausing reports whether high availability or the provider has paused DHCP for a moment.
+func IsPausing(s *Server) bool {
+	return s.Disabled == kea.DisabledByProgram && !s.leavesClientsToOthers() && s.DisabledFor <= maxPause
 }
 
 // AnswersNobody reports whether a server is known to answer no client at all.

@@ -20,6 +20,13 @@ func TestServingProblems(t *testing.T) {
 			s.Configuration.Globals.Interfaces = interfaces
 		}
 	}
+	const takenElsewhere = "Failed to open socket on interface virbr0, reason: failed to bind fallback socket to address 192.168.122.1, port 67"
+	idle := func(change func(*Server)) func(*Server) {
+		return func(s *Server) {
+			change(s)
+			s.Idle = true
+		}
+	}
 	paused := func(d time.Duration, state string) func(*Server) {
 		return func(s *Server) {
 			s.Disabled = kea.DisabledByProgram
@@ -34,12 +41,30 @@ func TestServingProblems(t *testing.T) {
 	}{
 		"OnlyInterfaceDown":     {sockets(down, "eth1"), down, true},
 		"OneInterfaceDown":      {sockets(down, "eth1", "eth10"), down, false},
-		"WildcardInterfaceDown": {sockets(down, "*"), down, false},
-		"WildcardPortTaken":     {sockets(taken, "*"), taken, true},
-		"Synchronizing":         {paused(time.Minute, "syncing"), "", false},
-		"StuckWaiting":          {paused(3*time.Minute, "waiting"), "keeps DHCP paused", true},
-		"BackupServer":          {paused(time.Hour, "backup"), "", false},
-		"Terminated":            {func(s *Server) { s.HA = []kea.HAStatus{{State: "terminated"}} }, "no longer exchange leases", false},
+		"UnusedPort":            {sockets(down, "*"), "", false},
+		"PortTakenElsewhere":    {idle(sockets(takenElsewhere, "*")), "", false},
+		"PortTakenInSubnet":     {sockets(taken, "*"), taken, false},
+		"PortTakenInAllSubnets": {idle(sockets(taken, "*")), taken, true},
+		"NamedBesideWildcard":   {sockets(down, "*", "eth1"), down, false},
+		"NamedBySubnet": {func(s *Server) {
+			sockets(down, "*")(s)
+			s.Configuration.Selectors[10] = kea.Selector{Interface: "eth1"}
+		}, down, false},
+		"RenewalsMissed": {func(s *Server) {
+			idle(sockets(down, "*"))(s)
+			s.MissedRenewal = true
+		}, down, true},
+		"OneMachineSwitchedOff": {func(s *Server) {
+			sockets(down, "*")(s)
+			s.MissedRenewal = true
+		}, "", false},
+		"Maintenance":   {paused(time.Hour, "in-maintenance"), "", false},
+		"NineRefusals":  {func(s *Server) { s.Packets.RefusedOffers = 9 }, "", false},
+		"TenRefusals":   {func(s *Server) { s.Packets.RefusedOffers = 10 }, "keeps refusing", false},
+		"Synchronizing": {paused(time.Minute, "syncing"), "", false},
+		"StuckWaiting":  {paused(3*time.Minute, "waiting"), "keeps DHCP paused", true},
+		"BackupServer":  {paused(time.Hour, "backup"), "", false},
+		"Terminated":    {func(s *Server) { s.HA = []kea.HAStatus{{State: "terminated"}} }, "repeat ha-reset", false},
 		"PartnerNotListed": {func(s *Server) {
 			s.HA = []kea.HAStatus{{State: "hot-standby", PeerName: "kea2"}}
 		}, "partner kea2", false},

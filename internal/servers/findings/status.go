@@ -29,9 +29,10 @@ func Warnings(s *Server) []string {
 // provider configuration. A difference between two servers is reported for the second.
 func Problems(s *Server, all []*Server) (out []string) {
 	var found []Finding
+	checked := s.among(all)
 	for _, c := range checks {
 		if c.inHealthy && c.appliesTo(s.Family) && firstReason(c.skipReasons, s) == "" {
-			found = append(found, c.run(s)...)
+			found = append(found, c.run(checked)...)
 		}
 	}
 	if s == all[0] && s.Storage == kea.TargetMemory { // A partner may read the same hosts-database.

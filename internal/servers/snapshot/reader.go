@@ -77,6 +77,7 @@ type Reader struct {
 	databaseUnknown bool
 	unparsable      int
 	unreadableRows  []*kea.UnreadableError
+	leaseActivity   LeaseActivity
 }
 
 // NewReader returns a reader. It sends no command.
@@ -162,6 +163,7 @@ func (r *Reader) causeOf(ctx context.Context, err error) error {
 
 // fill performs the steps of a snapshot, except for the commit.
 func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) (Outcome, error) {
+	activity := newLeaseActivity(time.Now(), uptime)
 	if err := r.readSubnets(ctx, draft, uptime); err != nil {
 		return Outcome{}, err
 	}
@@ -189,10 +191,15 @@ func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.D
 		r.readLayouts(ctx, draft)
 	}
 	out := Outcome{Settings: settings}
-	if settings.LeasesKnown {
-		out.LeasePages, err = r.readLeases(ctx, draft)
+	if !settings.LeasesKnown {
+		r.leaseActivity = LeaseActivity{}
+		return out, nil
 	}
-	return out, err
+	if out.LeasePages, err = r.readLeases(ctx, draft, &activity); err != nil {
+		return Outcome{}, err
+	}
+	r.leaseActivity = activity
+	return out, nil
 }
 
 func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) error {
@@ -288,12 +295,13 @@ func (r *Reader) noteUnreadable(errs []error) {
 	}
 }
 
-func (r *Reader) readLeases(ctx context.Context, draft *mirror.Snapshot) (pages int, err error) {
+func (r *Reader) readLeases(ctx context.Context, draft *mirror.Snapshot, activity *LeaseActivity) (pages int, err error) {
 	leases := draft.BeginLeases(time.Now())
 	count := 0
 	return r.pageLeases(ctx, func(page kea.LeasePage) error {
 		r.unparsable += len(page.Unreadable)
 		leases.Add(page.Leases)
+		activity.add(page, time.Now())
 		count += len(page.Leases)
 		if err := r.hooks.PageRead(ctx, Page{Took: page.Took, Reservations: draft.Total(), Leases: count}); err != nil {
 			return err
@@ -332,7 +340,8 @@ type Result struct {
 	Unparsable     int
 	UnreadableRows []*kea.UnreadableError
 	// ClockAhead is how far Kea's clock is ahead of the local clock.
-	ClockAhead time.Duration
+	ClockAhead    time.Duration
+	LeaseActivity LeaseActivity
 }
 
 // Result returns what the reader has learned so far.
@@ -350,5 +359,6 @@ func (r *Reader) Result() Result {
 		UnreadableRows:   r.unreadableRows,
 		ClockAhead:       r.client().ClockAhead(),
 		DatabaseErr:      databaseErr,
+		LeaseActivity:    r.leaseActivity,
 	}
 }

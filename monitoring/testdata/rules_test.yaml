@@ -225,3 +225,83 @@ tests:
   - expr: 'count(ALERTS{alertname="KeaResourcesNotSynced",alertstate="firing"})'
     eval_time: 95m
     exp_samples: [{labels: "{}", value: 1}]
+
+- name: KeaRefusesClients fires for a full disk and for dropped answers, but not for sites that work.
+  input_series:
+  # Cached renewals still get an ACK.
+  - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="offer"}', values: 0+30x60}
+  - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="request"}', values: 0+60x60}
+  - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="ack"}', values: 0+1x60}
+  - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="nak"}', values: 0+59x60}
+  # The partner cannot store leases, so the primary drops its answers.
+  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="offer"}', values: 0+5x60}
+  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="request"}', values: 0+5x60}
+  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="ack"}', values: 7x60}
+  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="nak"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="offer"}', values: 3x60}
+  - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="request"}', values: 9x60}
+  - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="ack"}', values: 9x60}
+  - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="nak"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="offer"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="request"}', values: 0+60x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="ack"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="nak"}', values: 0+60x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="offer"}', values: 0+60x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="request"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="ack"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="nak"}', values: 0x60}
+  # Unknown clients request the addresses of another DHCP server.
+  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="offer"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="request"}', values: 0+60x60}
+  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="ack"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="nak"}', values: 0x60}
+  # The clients always choose the offer of kea1.
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="offer"}', values: 0+20x60}
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="request"}', values: 0+20x60}
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="ack"}', values: 0+20x60}
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="nak"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="offer"}', values: 0+20x60}
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="request"}', values: 0+20x60}
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="ack"}', values: 0x60}
+  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="nak"}', values: 0x60}
+  # Kea restarts, and refuses a burst of requests until its reservations are restored.
+  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="offer"}', values: 90x20 300x40}
+  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="request"}', values: 90x20 300x40}
+  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="ack"}', values: 90x20 1x40}
+  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="nak"}', values: 0x20 299x40}
+  promql_expr_test:
+  - expr: count by (config) (max_over_time(ALERTS{alertname="KeaRefusesClients",alertstate="firing"}[1h]))
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{config="full-disk"}', value: 1}
+    - {labels: '{config="dropped"}', value: 1}
+
+- name: KeaNotServing fires if one load-balancing server does not take over the other half of the clients.
+  input_series:
+  - {series: 'provider_kea_config_up{config="a"}', values: 1x10}
+  - {series: 'provider_kea_server_serving{config="a",server="kea2"}', values: 1x10}
+  - {series: 'provider_kea_server_ha_unserved{config="a",server="kea2"}', values: 1x10}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 10m
+    exp_samples: [{labels: '{alertname="KeaNotServing"}', value: 1}]
+
+- name: KeaCertificateExpiring fires 30 days before a certificate of ten years ends, but not for a daily certificate that is due for renewal.
+  input_series:
+  - {series: 'provider_kea_certificate_not_before_timestamp_seconds{config="29-days-left",server="kea1",side="server"}', values: -315360000x10}
+  - {series: 'provider_kea_certificate_expiration_timestamp_seconds{config="29-days-left",server="kea1",side="server"}', values: 2505600x10}
+  - {series: 'provider_kea_certificate_not_before_timestamp_seconds{config="31-days-left",server="kea1",side="server"}', values: -315360000x10}
+  - {series: 'provider_kea_certificate_expiration_timestamp_seconds{config="31-days-left",server="kea1",side="server"}', values: 2678400x10}
+  - {series: 'provider_kea_certificate_not_before_timestamp_seconds{config="8-hours-left",server="kea1",side="server"}', values: -57600x10}
+  - {series: 'provider_kea_certificate_expiration_timestamp_seconds{config="8-hours-left",server="kea1",side="server"}', values: 28800x10}
+  - {series: 'provider_kea_certificate_not_before_timestamp_seconds{config="2-hours-left",server="kea1",side="server"}', values: -79200x10}
+  - {series: 'provider_kea_certificate_expiration_timestamp_seconds{config="2-hours-left",server="kea1",side="server"}', values: 7200x10}
+  - {series: 'provider_kea_certificate_not_before_timestamp_seconds{config="expired",server="kea1",side="server"}', values: -86400x10}
+  - {series: 'provider_kea_certificate_expiration_timestamp_seconds{config="expired",server="kea1",side="server"}', values: -60x10}
+  promql_expr_test:
+  - expr: count by (config) (ALERTS{alertname="KeaCertificateExpiring",alertstate="firing"})
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{config="29-days-left"}', value: 1}
+    - {labels: '{config="2-hours-left"}', value: 1}
+    - {labels: '{config="expired"}', value: 1}

@@ -35,13 +35,43 @@ spec:
       expr: |-
         max by (config, daemon) (provider_kea_server_serving) == 0
         and max by (config, daemon) (provider_kea_config_up) == 1
+        or max by (config, daemon) (provider_kea_server_ha_unserved) > 0
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: No server of {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} answers DHCP clients
+        summary: No server of {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} answers some or all DHCP clients
         description: Kea accepts commands, but machines cannot get or renew a lease.
         runbook: "The provider configuration's Healthy or DHCP6Healthy condition shows the cause. See docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none
+
+    # Kea offers addresses and clients request them, but fewer than 10% get an ACK. A client that Kea does not
+    # know gets no offer, so it does not count. If your snapshotInterval exceeds two minutes, lengthen the ranges.
+    - alert: KeaRefusesClients
+      expr: |-
+        10 * sum by (config, daemon) (increase(provider_kea_server_packets_total{type="ack"}[5m]))
+        < (min by (config, daemon) (sum by (config, daemon, type) (increase(provider_kea_server_packets_total{type=~"offer|request"}[5m]))) >= 5)
+      for: 10m
+      labels: {severity: critical}
+      annotations:
+        summary: The servers of {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} offer addresses, but grant almost no lease
+        description: Machines cannot get or renew a lease.
+        runbook: "Search Kea's log for errors, and check that every server can write its lease file or lease database. See docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none
+
+    # Fires in the last tenth of a certificate's lifetime, but at most 30 days early. Automatic renewals happen earlier.
+    - alert: KeaCertificateExpiring
+      expr: |-
+        min by (config, daemon, server, side) (
+          provider_kea_certificate_expiration_timestamp_seconds - time()
+          < clamp_max((provider_kea_certificate_expiration_timestamp_seconds - provider_kea_certificate_not_before_timestamp_seconds) / 10, 30 * 86400)
+        )
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: The {{ $labels.side }} certificate for server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} expires soon or has expired
+        description: Without the certificate, the provider cannot open a connection, and cannot restore reservations after a restart of Kea.
+        runbook: "Renew the certificate that status.servers[].warnings of the provider configuration names. See docs/reference/servers.md#certificates."
+        runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/reference/servers.md#certificates
 
     - alert: KeaServerUnhealthy
       expr: |-

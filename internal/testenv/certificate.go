@@ -105,16 +105,16 @@ func (c *Certificate) Pool() *x509.CertPool {
 }
 
 // IssueSecret issues a certificate, and returns it with the CA as the data of a Secret of type kubernetes.io/tls.
-func (c *Certificate) IssueSecret(tb testing.TB) map[string]string {
+func (c *Certificate) IssueSecret(tb testing.TB, options ...CertificateOption) map[string]string {
 	tb.Helper()
-	issued := c.Issue(tb, "test")
+	issued := c.Issue(tb, "test", options...)
 	return map[string]string{"ca.crt": c.PEM, "tls.crt": issued.PEM, "tls.key": issued.KeyPEM}
 }
 
 // IssueFiles writes the data of IssueSecret to a directory, for a Kea that requires client certificates of this CA.
-func (c *Certificate) IssueFiles(tb testing.TB, dir string) *KeaTLS {
+func (c *Certificate) IssueFiles(tb testing.TB, dir string, options ...CertificateOption) *KeaTLS {
 	tb.Helper()
-	for name, data := range c.IssueSecret(tb) {
+	for name, data := range c.IssueSecret(tb, options...) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(data), 0o600); err != nil {
 			tb.Fatal(err)
 		}

@@ -171,6 +171,14 @@ func (k *Kea) DeleteLeaseFile(tb testing.TB) {
 	}
 }
 
+// FillDisk makes every further write of Kea to a file fail, as on a full disk, until Kea restarts.
+func (k *Kea) FillDisk(tb testing.TB) {
+	tb.Helper()
+	if err := forbidFileGrowth(k.PID()); err != nil {
+		tb.Fatal(err)
+	}
+}
+
 // PID returns Kea's process ID, which is also the one that status-get reports.
 func (k *Kea) PID() int { return k.process.cmd.Process.Pid }
 

@@ -49,7 +49,7 @@ func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, route fun
 		addresses[1-i] = route(peerName(i), peerName(1-i), listens[1-i])
 		var peers []any
 		for j, a := range addresses {
-			peers = append(peers, map[string]any{"name": peerName(j), "role": peerRole(mode, j), "url": "http://" + a + "/"})
+			peers = append(peers, peerOf(peerName(j), peerRole(mode, j), a))
 		}
 		out[i] = StartKea(tb, withHA(o, mode, peerName(i), peers))
 	}
@@ -57,6 +57,36 @@ func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, route fun
 		k.AwaitHAState(tb, mode)
 	}
 	return out
+}
+
+// StartKeaHub starts a hub that is the standby of each branch, and returns the hub and the branches. Branch i
+// is named branch<i+1>, and each subnet needs that name as its ha-server-name.
+func StartKeaHub(tb testing.TB, hub KeaOptions, branches ...KeaOptions) (*Kea, []*Kea) {
+	tb.Helper()
+	peer := func(name, role string) any {
+		port, err := freePort()
+		if err != nil {
+			tb.Fatal(err)
+		}
+		return peerOf(name, role, loopback(port))
+	}
+	var out []*Kea
+	for i, o := range branches {
+		branchName := fmt.Sprintf("branch%d", i+1)
+		hubName := fmt.Sprintf("hub%d", i+1)
+		peers := []any{peer(branchName, "primary"), peer(hubName, "standby")}
+		out = append(out, StartKea(tb, withHA(o, HotStandby, branchName, peers)))
+		hub = withHA(hub, HotStandby, hubName, peers)
+	}
+	k := StartKea(tb, hub)
+	for _, branch := range out {
+		branch.AwaitHAState(tb, HotStandby)
+	}
+	return k, out
+}
+
+func peerOf(name, role, address string) any {
+	return map[string]any{"name": name, "role": role, "url": "http://" + address + "/"}
 }
 
 // AwaitHAState waits until the server is in a high-availability state.
@@ -94,12 +124,14 @@ func peerRole(mode string, i int) string {
 	}
 }
 
-// withHA adds the high-availability hook to o.
+// withHA adds a high-availability relationship to o.
 func withHA(o KeaOptions, mode, name string, peers []any) KeaOptions {
 	if o.Hooks == nil {
 		o.Hooks = defaultHooks()
 	}
-	o.Hooks = append(slices.Clone(o.Hooks), HookHA)
+	if !slices.Contains(o.Hooks, HookHA) {
+		o.Hooks = append(slices.Clone(o.Hooks), HookHA)
+	}
 	o.HookParameters = maps.Clone(o.HookParameters)
 	if o.HookParameters == nil {
 		o.HookParameters = map[string]any{}
@@ -119,6 +151,8 @@ func withHA(o KeaOptions, mode, name string, peers []any) KeaOptions {
 	if o.NoDedicatedListener {
 		relationship["multi-threading"] = map[string]any{"enable-multi-threading": true, "http-dedicated-listener": false}
 	}
-	o.HookParameters[HookHA] = map[string]any{"high-availability": []any{relationship}}
+	parameters, _ := o.HookParameters[HookHA].(map[string]any)
+	others, _ := parameters["high-availability"].([]any)
+	o.HookParameters[HookHA] = map[string]any{"high-availability": append(slices.Clone(others), relationship)}
 	return o
 }

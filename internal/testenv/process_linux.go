@@ -6,13 +6,27 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // DieWithParent makes the kernel kill cmd's process when this process exits for any reason.
 func DieWithParent(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+}
+
+// A child inherits the ignored signal, so forbidFileGrowth fails its writes instead of killing it.
+func init() { signal.Ignore(syscall.SIGXFSZ) }
+
+// forbidFileGrowth limits the size of a process's files to 0 bytes.
+func forbidFileGrowth(pid int) error {
+	if err := unix.Prlimit(pid, unix.RLIMIT_FSIZE, &unix.Rlimit{}, nil); err != nil {
+		return fmt.Errorf("cannot limit the file size of process %d: %w", pid, err)
+	}
+	return nil
 }
 
 // wrapWithDeathSignal fills dir with wrapper scripts that give envtest's programs a parent-death

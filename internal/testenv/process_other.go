@@ -4,9 +4,14 @@
 
 package testenv
 
-import "os/exec"
+import (
+	"errors"
+	"os/exec"
+)
 
 // DieWithParent does nothing outside Linux, so a killed test leaves its servers running.
 func DieWithParent(*exec.Cmd) {}
 
 func wrapWithDeathSignal(bin, _ string) (string, error) { return bin, nil }
+
+func forbidFileGrowth(int) error { return errors.New("a full disk can be simulated only on Linux") }

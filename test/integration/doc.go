@@ -67,7 +67,7 @@
 //	relayedSite       one Kea with a relay (fixture_dhcp_test.go)
 //	lifecycleFixture  a case that runs for every kind of resource (lifecycle_fixture_test.go)
 //	site              a running network for the procedures in docs (procedures_site_test.go)
-//	failingSite       a running network that a test breaks (failures_site_test.go)
+//	failingSite       a running network that a test breaks, or that must raise no alarm (failures_site_test.go)
 //
 // A test that stops the provider or needs other flags gets its own cluster from borrowCluster. A test
 // that changes CRDs or permissions uses newCluster. kea_proxy_test.go and api_proxy_test.go contain

@@ -29,7 +29,10 @@ const (
 	oneServer siteSetup = iota
 	withLogin
 	withDatabase
+	withLeaseDatabase
 	withStandby
+	withLoadBalancing
+	withHub
 	withDHCPv6
 )
 
@@ -37,15 +40,19 @@ const (
 type failingSite struct {
 	relayedSite
 
-	standby *testenv.Kea
-	dhcp6   *fixture
-	relay6  *relay6.Relay
-	machine *v1alpha1.KeaReservation
+	// standby is the second listed server. otherBranch is a partner of the hub that is not listed.
+	standby, otherBranch *testenv.Kea
+	database             *testenv.Postgres
+	dhcp6                *fixture
+	relay6               *relay6.Relay
+	machine              *v1alpha1.KeaReservation
 	// boot returns an error unless a DHCP exchange gives the machine its address.
 	boot func() error
 	// subject is the object that must report the failure, and configLabel is the label of the alert.
 	subject     client.Object
 	configLabel string
+	// toleratedAlert may be pending although the site works.
+	toleratedAlert string
 }
 
 func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSite {
@@ -64,12 +71,23 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 		o.Password = "current"
 	case withDatabase:
 		o.Postgres = createDatabase(t)
+	case withLeaseDatabase:
+		s.database = createDatabase(t)
+		o.Postgres = s.database
+		o.Extra["lease-database"] = s.database.HostsDatabase(nil)
 	}
-	if setup == withStandby {
-		keas := testenv.StartKeaPair(t, testenv.HotStandby, o, options(1))
+	switch setup {
+	case withStandby, withLoadBalancing:
+		mode := testenv.HotStandby
+		if setup == withLoadBalancing {
+			mode = testenv.LoadBalancing
+		}
+		keas := testenv.StartKeaPair(t, mode, o, options(1))
 		s.fixture = env.newFixture(t, keas[0])
 		s.standby = keas[1]
-	} else {
+	case withHub:
+		s.fixture = env.newFixture(t, s.startBranches(t, o, options(1)))
+	default:
 		s.fixture = env.newFixture(t, testenv.StartKea(t, o))
 	}
 	s.connectToKea(s.kea, o.Username, o.Password)
@@ -79,7 +97,7 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 		s.createSecret("login", map[string]string{"username": o.Username, "password": o.Password})
 		s.createSecret("outdated", map[string]string{"username": o.Username, "password": "former"})
 		s.setCredentials(pc)
-	case withStandby:
+	case withStandby, withLoadBalancing, withHub:
 		pc.Spec.Servers = append(pc.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: s.standby.URL})
 	case withDHCPv6:
 		var o6 testenv.KeaOptions
@@ -94,6 +112,39 @@ func newFailingSite(t *testing.T, env *environment, setup siteSetup) *failingSit
 	s.subject = pc
 	s.configLabel = s.namespace
 	return s
+}
+
+// startBranches starts a hub with two branches, and returns the branch of the site's machine.
+func (s *failingSite) startBranches(t *testing.T, branch, hub testenv.KeaOptions) *testenv.Kea {
+	own := branch.Subnets[0]
+	own.Extra = jsonObject{"user-context": jsonObject{"ha-server-name": "branch1"}}
+	other := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", Extra: jsonObject{"user-context": jsonObject{"ha-server-name": "branch2"}}}
+	branch.Subnets = []testenv.Subnet{own}
+	hub.Subnets = []testenv.Subnet{own, other}
+	standby, branches := testenv.StartKeaHub(t, hub, branch, testenv.KeaOptions{Subnets: []testenv.Subnet{other}})
+	s.standby = standby
+	s.otherBranch = branches[1]
+	return branches[0]
+}
+
+// sendCommandToStandby sends a command without arguments to the second server.
+func (s *failingSite) sendCommandToStandby(name string) {
+	s.t.Helper()
+	(&fixture{t: s.t, kea: s.standby}).sendCommand(name, jsonObject{})
+}
+
+// runCommand runs a subcommand of the provider on the site's servers, and returns its output.
+func (s *failingSite) runCommand(status int, args ...string) string {
+	s.t.Helper()
+	args = append(args, "--kea-url="+s.kea.URL)
+	if s.standby != nil {
+		args = append(args, "--kea-url="+s.standby.URL)
+	}
+	if s.dhcp6 != nil {
+		args = append(args, "--kea-dhcp6-url="+s.dhcp6.kea.URL)
+	}
+	out := runProgram(s.t.(*testing.T), status, "", args...)
+	return out.stdout + out.stderr
 }
 
 // newBootCheck returns the DHCP exchange of the n-th machine. An empty address matches any.
@@ -148,8 +199,8 @@ func (s *failingSite) awaitWorkingSite(p *prometheusServer) {
 	s.t.Helper()
 	s.awaitBoot()
 	s.awaitConditions(s.newConfigRef(), isReady, isHealthy)
-	p.awaitData(s.t, `provider_kea_server_serving{config=%q} unless on () ALERTS{config=~"%[1]s|%s",alertname!="KeaCommandsFail"}`,
-		s.namespace, s.configLabel)
+	p.awaitData(s.t, `provider_kea_server_serving{config=%q} unless on () ALERTS{config=~"%[1]s|%s",alertname!~"KeaCommandsFail|%s"}`,
+		s.namespace, s.configLabel, s.toleratedAlert)
 }
 
 // Values for the parameter present of awaitSubjectCondition.

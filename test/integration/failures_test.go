@@ -15,6 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -27,7 +28,8 @@ type failureCase struct {
 	// want is the condition of the subject, and serving the column of the provider configuration.
 	want    condition
 	serving string
-	alert   string
+	// alert is empty for a machine that waits for its first lease, which is normal.
+	alert string
 }
 
 var failureCases = []failureCase{
@@ -96,6 +98,61 @@ var failureCases = []failureCase{
 		alert:   "KeaNotServing",
 	},
 	{
+		name:    "DiskFull",
+		setup:   oneServer,
+		cause:   fillDisk,
+		want:    isUnhealthy("Kea keeps refusing the addresses that it offers"),
+		serving: "1/1",
+		alert:   "KeaRefusesClients",
+	},
+	{
+		name:    "DiskFullDHCPv6",
+		setup:   withDHCPv6,
+		cause:   fillDiskOfDHCPv6,
+		want:    condition{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "Kea keeps refusing"},
+		serving: "1/1",
+		alert:   "KeaRefusesClients",
+	},
+	{
+		name:    "LeaseDatabaseReadOnly",
+		setup:   withLeaseDatabase,
+		cause:   rejectLeaseWrites,
+		want:    isUnhealthy("Kea keeps refusing the addresses that it offers"),
+		serving: "1/1",
+		alert:   "KeaRefusesClients",
+	},
+	{
+		name:    "PrimaryDead",
+		setup:   withStandby,
+		cause:   killPrimary,
+		want:    isUnhealthy("so the clients get no answer: if kea1 is down, send ha-maintenance-start to server kea2"),
+		serving: "0/2",
+		alert:   "KeaNotServing",
+	},
+	{
+		name:    "LoadBalancingPartnerDead",
+		setup:   withLoadBalancing,
+		cause:   killLoadBalancingPartner,
+		want:    isUnhealthy("so half of the clients get no answer: if kea1 is down, send ha-maintenance-start to server kea2"),
+		serving: "1/2",
+		alert:   "KeaNotServing",
+	},
+	{
+		name:  "BranchDead",
+		setup: withHub,
+		cause: killBranch,
+		want:  isUnhealthy("Kea has not taken over from branch1"),
+		alert: "KeaNotServing",
+	},
+	{
+		name:    "SurvivorInMaintenance",
+		setup:   withStandby,
+		cause:   killPartnerOfMaintainedServer,
+		want:    isUnhealthy("send ha-reset to server kea2"),
+		serving: "0/2",
+		alert:   "KeaNotServing",
+	},
+	{
 		name:    "PartnerRenumbered",
 		setup:   withStandby,
 		cause:   renumberStandby,
@@ -141,6 +198,13 @@ var failureCases = []failureCase{
 		want:    isNotReady(v1alpha1.ReasonNoLeaseToPin, "pool 10.123.0.100-10.123.0.102 of 10.123.0.0/24 is full"),
 		serving: "1/1",
 		alert:   "KeaReservationsNotReady",
+	},
+	{
+		name:    "LeaseInOtherSubnet",
+		setup:   oneServer,
+		cause:   bootInOtherSubnet,
+		want:    isNotReady(vitistack.ReasonReconciling, "it has a lease of 10.124.0.100 in 10.124.0.0/24"),
+		serving: "1/1",
 	},
 	{
 		name:    "Renumbered",
@@ -200,7 +264,8 @@ var failureCases = []failureCase{
 	},
 }
 
-// TestFailures checks that a condition and an alert report each failure that costs a machine its address.
+// TestFailures checks that a condition and an alert report each failure that costs a machine its address,
+// and that they report nothing for a site that works.
 func TestFailures(t *testing.T) {
 	t.Parallel()
 	c := borrowCluster(t)
@@ -208,7 +273,7 @@ func TestFailures(t *testing.T) {
 	prometheus := startPrometheus(t, c.provider.getMetrics)
 	for _, tc := range failureCases {
 		t.Run(tc.name, func(t *testing.T) {
-			if !slices.Contains([]string{"Disabled", "PoolFull", "WrongKind"}, tc.name) {
+			if !slices.Contains([]string{"Disabled", "DiskFull", "PoolFull", "WrongKind"}, tc.name) {
 				testenv.SkipUnlessAllTests(t)
 			}
 			t.Parallel()
@@ -222,29 +287,38 @@ func TestFailures(t *testing.T) {
 			if tc.serving != "" {
 				s.awaitServingCount(tc.serving)
 			}
-			prometheus.awaitData(t, `ALERTS{alertname=%q,config=%q}`, tc.alert, s.configLabel)
+			if tc.alert != "" {
+				prometheus.awaitData(t, `ALERTS{alertname=%q,config=%q}`, tc.alert, s.configLabel)
+			}
+			if tc.alert == "KeaNotServing" || tc.alert == "KeaRefusesClients" {
+				prometheus.awaitData(t, "(%s) == 0", getMonitoringExpressions(t, s.namespace)[0])
+			}
 			repair()
 			s.awaitSubjectCondition(tc.want, conditionAbsent)
 			s.awaitWorkingSite(prometheus)
 			s.expectNothingStale()
 		})
 	}
-	// Kea pauses DHCP while the standby synchronizes its leases, and while the provider restores subnets.
-	t.Run("HealthyRestart", func(t *testing.T) {
-		t.Parallel()
-		s := newFailingSite(t, c.environment, withStandby)
-		n := s.newSubnet("web", v1alpha1.KeaSubnetParameters{})
-		s.createObject(n)
-		s.awaitConditions(n, readyOnAllServers...)
-		s.awaitWorkingSite(prometheus)
-		s.standby.Restart(t)
-		prometheus.awaitData(t, `provider_kea_server_restarts_total{config=%q,server="kea2"} == 1`, s.namespace)
-		s.awaitWorkingSite(prometheus)
-		expr := fmt.Sprintf(`absent_over_time(ALERTS{alertname=~"KeaNotServing|KeaServerUnhealthy",config=%q}[1h])`, s.namespace)
-		if _, err := queryPrometheus(t.Context(), prometheus.url, expr); err != nil {
-			t.Errorf("an alert was pending: %s: %v", expr, err)
-		}
-	})
+	for _, tc := range workingCases {
+		t.Run(tc.name, func(t *testing.T) {
+			if tc.name != "HealthyRestart" {
+				testenv.SkipUnlessAllTests(t)
+			}
+			t.Parallel()
+			s := newFailingSite(t, c.environment, tc.setup)
+			s.awaitWorkingSite(prometheus)
+			tc.arrange(s, prometheus)
+			s.awaitWorkingSite(prometheus)
+			s.expectNoAlarm(prometheus)
+		})
+	}
+	for _, side := range []string{kea.ServerSide, kea.ClientSide} {
+		t.Run("CertificateExpires/"+side, func(t *testing.T) {
+			testenv.SkipUnlessAllTests(t)
+			t.Parallel()
+			testCertificateExpires(t, c.environment, prometheus, side)
+		})
+	}
 }
 
 func disableDHCP(s *failingSite) func() {
@@ -338,6 +412,29 @@ func fillPool(s *failingSite) func() {
 		for n := range 3 {
 			s.sendCommand("lease4-del", jsonObject{"ip-address": addressOf(100 + n)})
 		}
+	}
+}
+
+// bootInOtherSubnet connects a new machine to the wrong VLAN.
+func bootInOtherSubnet(s *failingSite) func() {
+	s.reloadKea(s.kea, func(o *testenv.KeaOptions) {
+		o.Subnets = append(o.Subnets, testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", Pools: []string{"10.124.0.100-10.124.0.109"}})
+	})
+	s.createNetworkNamespace(subnet)
+	nc := s.newNetworkConfiguration("web", macOf(2))
+	s.createObject(nc)
+	s.subject = nc
+	s.boot = func() error {
+		got := awaitLeaseIn(s.t.(*testing.T), s.relay, macOf(2), "10.124.0.1")
+		if !netip.MustParsePrefix(subnet).Contains(got) {
+			return fmt.Errorf("the machine gets %s", got)
+		}
+		return nil
+	}
+	_ = s.boot() // The test checks the result later.
+	return func() {
+		s.boot = s.newBootCheck(2, "")
+		s.awaitBoot()
 	}
 }
 

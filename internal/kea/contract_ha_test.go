@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,12 +31,17 @@ func TestHighAvailabilityStatus(t *testing.T) {
 			o := testenv.KeaOptions{MaxResponseDelay: 2 * time.Second, MaxUnackedClients: new(0)}
 			pair := testenv.StartKeaPair(t, mode, o, o)
 			names := []string{"kea1", "kea2"}
+			scopes := [][]string{{"kea1"}, nil}
+			if mode == testenv.LoadBalancing {
+				scopes[1] = []string{"kea2"}
+			}
 			for i, k := range pair {
 				awaitHA(t, k, kea.HAStatus{
 					Mode:       mode,
 					ServerName: names[i],
 					Role:       roles[i],
 					State:      mode,
+					Scopes:     scopes[i],
 					PeerName:   names[1-i],
 					PeerState:  mode,
 				})
@@ -46,6 +52,7 @@ func TestHighAvailabilityStatus(t *testing.T) {
 				ServerName:      "kea1",
 				Role:            "primary",
 				State:           "partner-down",
+				Scopes:          slices.Concat(scopes...),
 				PeerName:        "kea2",
 				PeerState:       "unavailable",
 				PeerInterrupted: true,

@@ -34,6 +34,7 @@ func TestPauseKeepsDHCPDisabled(t *testing.T) {
 	pair := testenv.StartKeaPair(t, testenv.HotStandby, testenv.KeaOptions{}, testenv.KeaOptions{})
 	names := []string{"kea1", "kea2"}
 	roles := []string{"primary", "standby"}
+	scopes := [][]string{{"kea1"}, nil}
 	awaitPair := func() {
 		for i, k := range pair {
 			awaitHA(t, k, kea.HAStatus{
@@ -41,6 +42,7 @@ func TestPauseKeepsDHCPDisabled(t *testing.T) {
 				ServerName: names[i],
 				Role:       roles[i],
 				State:      testenv.HotStandby,
+				Scopes:     scopes[i],
 				PeerName:   names[1-i],
 				PeerState:  testenv.HotStandby,
 			})

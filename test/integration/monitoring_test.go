@@ -79,7 +79,7 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// createMonitoredDHCPv6 adds a kea-dhcp6 to the fixture's configuration, with an overlapping KeaSubnet6
+// createMonitoredDHCPv6 adds a kea-dhcp6 with TLS to the fixture's configuration, with an overlapping KeaSubnet6
 // and a KeaReservation6 in each state that the expressions query.
 func createMonitoredDHCPv6(fx *fixture) {
 	fx.t.Helper()
@@ -94,8 +94,19 @@ func createMonitoredDHCPv6(fx *fixture) {
 		"hw-address": mac,
 		"subnet-id":  subnet.ID,
 	})
+	ca := testenv.NewCA(fx.t, "ca")
+	server.EditConfig(fx.t, func(o *testenv.KeaOptions) { o.TLS = ca.IssueFiles(fx.t, fx.t.TempDir()) })
+	server.Restart(fx.t)
+	secret := v1alpha1.SecretReference{Namespace: fx.namespace, Name: fx.createSecret("client", ca.IssueSecret(fx.t)).Name}
 	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
-		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: server.URL}}}
+		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{
+			Name: "kea1",
+			URL:  strings.Replace(server.URL, "http:", "https:", 1),
+			TLS: &v1alpha1.TLS{
+				CASecretRef:                &v1alpha1.SecretKeyReference{SecretReference: secret, Key: "ca.crt"},
+				ClientCertificateSecretRef: &secret,
+			},
+		}}}
 	})
 	fx.createObject(fx.newSubnet6("overlap", "2001:db8:123::/65"))
 	for name, p := range map[string]v1alpha1.KeaReservation6Parameters{

@@ -44,16 +44,18 @@ spec:
         runbook: "The provider configuration's Healthy or DHCP6Healthy condition shows the cause. See docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none
 
-    # Kea offers addresses and clients request them, but fewer than 10% get an ACK. A client that Kea does not
-    # know gets no offer, so it does not count. If your snapshotInterval exceeds two minutes, lengthen the ranges.
+    # Clients keep requesting the addresses that Kea offers, but Kea grants and stores no lease. If your
+    # snapshotInterval exceeds two minutes, lengthen the range.
     - alert: KeaRefusesClients
       expr: |-
-        10 * sum by (config, daemon) (increase(provider_kea_server_packets_total{type="ack"}[5m]))
-        < (min by (config, daemon) (sum by (config, daemon, type) (increase(provider_kea_server_packets_total{type=~"offer|request"}[5m]))) >= 5)
+        max by (config, daemon) (
+          provider_kea_server_refused_offers >= 10
+          and ignoring (type) increase(provider_kea_server_packets_total{type="request"}[5m]) > 0
+        )
       for: 10m
       labels: {severity: critical}
       annotations:
-        summary: The servers of {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} offer addresses, but grant almost no lease
+        summary: A server of {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} keeps refusing the addresses that it offers
         description: Machines cannot get or renew a lease.
         runbook: "Search Kea's log for errors, and check that every server can write its lease file or lease database. See docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#a-machine-gets-the-wrong-address-or-none

@@ -16,7 +16,6 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // Labels of metrics.
@@ -103,6 +102,8 @@ var (
 		"Number of the server's high-availability relationships in which no server answers some or all clients.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	packetsDesc = prometheus.NewDesc("provider_kea_server_packets_total",
 		"DHCP messages that the server has counted, by type: offer, request, ack or nak. Updated with each snapshot.", []string{labelConfig, labelDaemon, labelServer, "type"}, nil)
+	refusedDesc = prometheus.NewDesc("provider_kea_server_refused_offers",
+		"Requests for an offered address that have failed since the server last granted and stored a lease.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	notBeforeDesc = prometheus.NewDesc("provider_kea_certificate_not_before_timestamp_seconds",
 		"Start of the validity of the certificate that expires first in the chain of one side (server or client).", []string{labelConfig, labelDaemon, labelServer, "side"}, nil)
 	expirationDesc = prometheus.NewDesc("provider_kea_certificate_expiration_timestamp_seconds",
@@ -146,7 +147,7 @@ func (f Families) Collect(out chan<- prometheus.Metric) {
 // Describe implements prometheus.Collector.
 func (sets *Sets) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		configUpDesc, serverUpDesc, servingDesc, healthyDesc, gapsDesc, packetsDesc, notBeforeDesc, expirationDesc,
+		configUpDesc, serverUpDesc, servingDesc, healthyDesc, gapsDesc, packetsDesc, refusedDesc, notBeforeDesc, expirationDesc,
 		restartsDesc, haStateDesc, reservationsDesc, subnetsDesc, mirrorAgeDesc,
 	} {
 		out <- d
@@ -196,8 +197,11 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 					gauge(haStateDesc, float64(n), config, daemon, st.Name, state)
 				}
 			}
-			for kind, n := range packetsByType(st.Packets) {
-				out <- prometheus.MustNewConstMetric(packetsDesc, prometheus.CounterValue, float64(n), config, daemon, st.Name, kind)
+			if p := st.Packets; p != nil {
+				gauge(refusedDesc, float64(p.RefusedOffers), config, daemon, st.Name)
+				for kind, n := range map[string]int64{"offer": p.Offers, "request": p.Requests, "ack": p.ACKs, "nak": p.NAKs} {
+					out <- prometheus.MustNewConstMetric(packetsDesc, prometheus.CounterValue, float64(n), config, daemon, st.Name, kind)
+				}
 			}
 			for _, c := range st.Certificates {
 				gauge(notBeforeDesc, float64(c.NotBefore.Unix()), config, daemon, st.Name, c.Side)
@@ -224,13 +228,6 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 	for c, n := range counts {
 		gauge(conditionsDesc(c.Kind), float64(n), MetricName(c.Config), string(c.Type), string(c.Status), string(c.Reason))
 	}
-}
-
-func packetsByType(p *findings.Packets) map[string]int64 {
-	if p == nil {
-		return nil
-	}
-	return map[string]int64{"offer": p.Offers, "request": p.Requests, "ack": p.ACKs, "nak": p.NAKs}
 }
 
 func oneIf(b bool) float64 {

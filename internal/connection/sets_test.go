@@ -367,6 +367,7 @@ func TestGauges(t *testing.T) {
 	want := map[string]float64{
 		"provider_kea_config_up config=a daemon=":                                                           1,
 		"provider_kea_config_up config=broken daemon=":                                                      0,
+		"provider_kea_server_refused_offers config=a daemon= server=kea1":                                   0,
 		"provider_kea_server_ha_unserved config=a daemon= server=kea1":                                      0,
 		"provider_kea_server_packets_total config=a daemon= server=kea1 type=ack":                           0,
 		"provider_kea_server_packets_total config=a daemon= server=kea1 type=nak":                           0,

@@ -24,6 +24,18 @@ type PacketCounters struct {
 	Replies, CachedReplies int64
 }
 
+// Since returns the packets that were counted after an earlier reading. statistic-reset can lower a counter.
+func (now PacketCounters) Since(before PacketCounters) PacketCounters {
+	return PacketCounters{
+		Offers:        max(0, now.Offers-before.Offers),
+		Requests:      max(0, now.Requests-before.Requests),
+		ACKs:          max(0, now.ACKs-before.ACKs),
+		NAKs:          max(0, now.NAKs-before.NAKs),
+		Replies:       max(0, now.Replies-before.Replies),
+		CachedReplies: max(0, now.CachedReplies-before.CachedReplies),
+	}
+}
+
 // PacketCounters reads four statistics, each with one statistic-get. It returns nil and no error if a
 // statistic is unavailable. statistic-get-all would also return 20 samples of every subnet's statistics.
 func (c *Client) PacketCounters(ctx context.Context) (*PacketCounters, error) {

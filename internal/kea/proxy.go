@@ -42,6 +42,12 @@ func (e *proxyError) Error() string {
 	return fmt.Sprintf("the proxy %s answers with HTTP %d: %s, or add the server to NO_PROXY", e.proxy, e.status, remedy)
 }
 
+// IsProxyRefusal reports whether the environment's proxy did not forward a command.
+func IsProxyRefusal(err error) bool {
+	_, refused := errors.AsType[*proxyError](err)
+	return refused
+}
+
 // checkTunnel is an http.Transport.OnProxyConnectResponse. net/http would return only the status text.
 func checkTunnel(_ context.Context, proxy *url.URL, _ *http.Request, response *http.Response) error {
 	if response.StatusCode == http.StatusOK {

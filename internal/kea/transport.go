@@ -258,7 +258,8 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 	// With https, the proxy only opens a tunnel. A login in front of Kea answers 401, and a proxy's own login 407.
 	mayBeFromProxy := c.proxy != "" && !c.https && status != http.StatusUnauthorized
 	if mayBeFromProxy && !fromKea {
-		return &UnreachableError{Reason: (&proxyError{proxy: c.proxy, status: status}).Error()}
+		refusal := &proxyError{proxy: c.proxy, status: status}
+		return &UnreachableError{Reason: refusal.Error(), cause: refusal}
 	}
 	switch status {
 	case http.StatusUnauthorized, http.StatusForbidden:

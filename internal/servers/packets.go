@@ -4,6 +4,7 @@ package servers
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -21,20 +22,11 @@ func (s *Server) readPackets(ctx context.Context) {
 	if err != nil || counters == nil {
 		return
 	}
-	packets := findings.Packets{
-		Offers:        counters.Offers,
-		Requests:      counters.Requests,
-		ACKs:          counters.ACKs,
-		NAKs:          counters.NAKs,
-		RefusedOffers: counters.RefusedOffers,
+	tracker := &s.loop.snapshots.packets
+	if tracker.instance != instance {
+		*tracker = newPacketTracker(s.set.family, instance, s.loop.lastStatus.Uptime, time.Now())
 	}
-	if s.set.family == kea.DHCPv6 {
-		replies := &s.loop.snapshots.replies
-		if replies.instance != instance {
-			*replies = newReplyTracker(instance, s.loop.lastStatus.Uptime, time.Now())
-		}
-		packets = replies.update(*counters, s.Result().LeaseActivity)
-	}
+	packets := tracker.update(*counters, s.Result().LeaseActivity, s.HA())
 	before := s.currentStatus().Packets
 	s.setStatus(func(st *ServerStatus) { st.Packets = &packets })
 	if packets.KeepsRefusing() != before.KeepsRefusing() {
@@ -42,54 +34,78 @@ func (s *Server) readPackets(ctx context.Context) {
 	}
 }
 
-// A replyTracker divides the replies of one kea-dhcp6 process into ACKs and NAKs, because Kea does not count
-// whether a Reply grants a lease. The replies between two snapshots are ACKs if Kea has stored any lease
-// in that time. Otherwise, each reply to a Request is a NAK, unless it came from the lease cache.
-type replyTracker struct {
+// A packetTracker compares the packet counters of one Kea process with its leases, from snapshot to snapshot.
+// The counters alone do not show whether Kea can store leases, because its lease cache still produces ACKs.
+type packetTracker struct {
+	family   kea.Family
 	instance string
-	// counters is the previous reading, and packets is the previous result.
-	counters kea.PacketCounters
+	// counters is the previous reading, or nil. packets is the previous result.
+	counters *kea.PacketCounters
 	packets  findings.Packets
 	// lastStored is the time of the newest lease so far, or of Kea's start.
 	lastStored time.Time
-	// leasesMayBeGone means that Kea may have deleted the leases that it granted before the first reading.
-	leasesMayBeGone bool
+	// startedLongAgo means that Kea may have deleted the leases that it granted before the first reading.
+	startedLongAgo bool
 }
 
-func newReplyTracker(instance string, uptime time.Duration, now time.Time) replyTracker {
+func newPacketTracker(family kea.Family, instance string, uptime time.Duration, now time.Time) packetTracker {
 	const holdReclaimedTime = time.Hour // Kea's default
 	const rounding = 2 * time.Second    // Kea truncates both the uptime and a lease's time to seconds.
-	return replyTracker{instance: instance, lastStored: now.Add(-uptime - rounding), leasesMayBeGone: uptime > holdReclaimedTime}
+	return packetTracker{
+		family:         family,
+		instance:       instance,
+		lastStored:     now.Add(-uptime - rounding),
+		startedLongAgo: uptime > holdReclaimedTime,
+	}
 }
 
-// update adds the replies since the previous reading.
-func (t *replyTracker) update(now kea.PacketCounters, leases snapshot.LeaseActivity) findings.Packets {
+// update adds the packets since the previous reading.
+func (t *packetTracker) update(now kea.PacketCounters, leases snapshot.LeaseActivity, ha []kea.HAStatus) findings.Packets {
+	isFirst := t.counters == nil
+	added := now
+	if !isFirst {
+		added = now.Since(*t.counters)
+	}
+	t.counters = &now
+
 	stored := leases.LastStored.After(t.lastStored)
 	if stored {
 		t.lastStored = leases.LastStored
 	}
-	leasesUnknown := leases.Loaded.IsZero() || t.leasesMayBeGone
-
-	// statistic-reset lowers a counter.
-	offers := max(0, now.Offers-t.counters.Offers)
-	requests := max(0, now.Requests-t.counters.Requests)
-	replies := max(0, now.Replies-t.counters.Replies)
-	cached := max(0, now.CachedReplies-t.counters.CachedReplies)
-	acks := min(replies, cached)
-	if stored || leasesUnknown {
-		acks = replies
+	leasesMayBeGone := isFirst && t.startedLongAgo
+	leasesUnknown := leases.Loaded.IsZero() || leasesMayBeGone
+	if t.family == kea.DHCPv6 {
+		// kea-dhcp6 does not count whether a Reply grants a lease.
+		added.ACKs = min(added.Replies, added.CachedReplies)
+		if stored || leasesUnknown {
+			added.ACKs = added.Replies
+		}
+		added.NAKs = min(added.Requests, added.Replies) - min(added.Requests, added.ACKs)
 	}
-	naks := min(requests, replies) - min(requests, acks)
+	t.packets.Offers += added.Offers
+	t.packets.Requests += added.Requests
+	t.packets.ACKs += added.ACKs
+	t.packets.NAKs += added.NAKs
 
-	t.counters = now
-	t.leasesMayBeGone = false
-	t.packets.Offers += offers
-	t.packets.Requests += requests
-	t.packets.ACKs += acks
-	t.packets.NAKs += naks
-	t.packets.RefusedOffers += min(offers, naks)
-	if stored || acks > 0 {
+	switch {
+	case isFirst && t.family == kea.DHCPv4:
+		// The totals may span years, so only the latest samples count.
+	case stored && added.ACKs == 0 && servesHotStandby(ha):
+		// Kea drops its answer if its partner cannot store the lease too.
+		t.packets.RefusedOffers += min(added.Offers, added.Requests)
+	case stored, leasesUnknown && added.ACKs > 0:
 		t.packets.RefusedOffers = 0
+	default:
+		t.packets.RefusedOffers += min(max(0, added.Offers-added.ACKs), added.NAKs)
 	}
+	// The samples also show the refusals that followed a stored lease in the same interval.
+	t.packets.RefusedOffers = max(t.packets.RefusedOffers, now.RefusedOffers)
 	return t.packets
+}
+
+// servesHotStandby reports whether a server is the one server that answers clients in all its relationships.
+// Only then is each lease that it stores its own.
+func servesHotStandby(ha []kea.HAStatus) bool {
+	sharesClients := func(r kea.HAStatus) bool { return r.Mode != "hot-standby" || len(r.Scopes) == 0 }
+	return len(ha) > 0 && !slices.ContainsFunc(ha, sharesClients)
 }

@@ -11,12 +11,51 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
-// TestReplyTracker checks how the replies of kea-dhcp6 are divided into ACKs and NAKs.
-func TestReplyTracker(t *testing.T) {
-	now := time.Now()
+// leaseActivities returns the leases of a Kea that started a minute ago: without and with a new lease.
+func leaseActivities(now time.Time) (nothingStored, stored snapshot.LeaseActivity) {
 	loaded := now.Add(-time.Minute)
-	nothingStored := snapshot.LeaseActivity{Loaded: loaded, LastStored: loaded.Add(-time.Hour)}
-	stored := snapshot.LeaseActivity{Loaded: loaded, LastStored: now}
+	return snapshot.LeaseActivity{Loaded: loaded, LastStored: loaded.Add(-time.Hour)}, snapshot.LeaseActivity{Loaded: loaded, LastStored: now}
+}
+
+// TestRefusedOffers checks how the packets between two snapshots change a count of 5 refused offers.
+func TestRefusedOffers(t *testing.T) {
+	type counters = kea.PacketCounters
+	now := time.Now()
+	nothingStored, stored := leaseActivities(now)
+	primary := []kea.HAStatus{{Mode: "hot-standby", Scopes: []string{"a"}}}
+	standby := []kea.HAStatus{{Mode: "hot-standby"}}
+	balancing := []kea.HAStatus{{Mode: "load-balancing", Scopes: []string{"a"}}}
+	for name, tc := range map[string]struct {
+		counters counters
+		leases   snapshot.LeaseActivity
+		ha       []kea.HAStatus
+		want     int64
+	}{
+		"Idle":                  {counters{}, nothingStored, nil, 5},
+		"DiskFull":              {counters{Offers: 20, Requests: 20, NAKs: 20}, nothingStored, nil, 25},
+		"DiskFullWithCachedACK": {counters{Offers: 20, Requests: 20, ACKs: 9, NAKs: 11}, nothingStored, nil, 16},
+		"LeaseStored":           {counters{Offers: 20, Requests: 20, ACKs: 1, NAKs: 19}, stored, nil, 0},
+		"RefusedAfterLease":     {counters{Offers: 20, Requests: 20, ACKs: 1, NAKs: 19, RefusedOffers: 19}, stored, nil, 19},
+		"ACKWithUnknownLeases":  {counters{Offers: 20, Requests: 20, ACKs: 1, NAKs: 19}, snapshot.LeaseActivity{}, nil, 0},
+		"StrayRenewal":          {counters{Requests: 20, NAKs: 20}, nothingStored, nil, 5},
+		"StrayBesideReboots":    {counters{Offers: 20, Requests: 40, ACKs: 20, NAKs: 20}, nothingStored, nil, 5},
+		"OtherServerPreferred":  {counters{Offers: 20, Requests: 20}, nothingStored, primary, 5},
+		"DiskOfStandbyFull":     {counters{Offers: 20, Requests: 20}, stored, primary, 25},
+		"LeaseOfPrimary":        {counters{}, stored, standby, 0},
+		"LeaseOfPartner":        {counters{Offers: 20, Requests: 20}, stored, balancing, 0},
+	} {
+		tracker := newPacketTracker(kea.DHCPv4, "instance", time.Minute, now)
+		tracker.update(counters{RefusedOffers: 5}, nothingStored, tc.ha)
+		if got := tracker.update(tc.counters, tc.leases, tc.ha).RefusedOffers; got != tc.want {
+			t.Errorf("%s: got %d, want %d", name, got, tc.want)
+		}
+	}
+}
+
+// TestDHCPv6Replies checks how the replies of kea-dhcp6 are divided into ACKs and NAKs.
+func TestDHCPv6Replies(t *testing.T) {
+	now := time.Now()
+	nothingStored, stored := leaseActivities(now)
 	exchanges := kea.PacketCounters{Offers: 20, Requests: 20, Replies: 20}
 	granted := findings.Packets{Offers: 20, Requests: 20, ACKs: 20}
 	for name, tc := range map[string]struct {
@@ -31,17 +70,11 @@ func TestReplyTracker(t *testing.T) {
 		"OtherServer":   {time.Minute, kea.PacketCounters{Offers: 20, Requests: 20}, nothingStored, findings.Packets{Offers: 20, Requests: 20}},
 		"Stateless":     {time.Minute, kea.PacketCounters{Replies: 20}, nothingStored, findings.Packets{}},
 		"LeasesUnknown": {time.Minute, exchanges, snapshot.LeaseActivity{}, granted},
-		"LeasesFlushed": {24 * time.Hour, exchanges, snapshot.LeaseActivity{Loaded: loaded}, granted},
+		"LeasesFlushed": {24 * time.Hour, exchanges, nothingStored, granted},
 	} {
-		tracker := newReplyTracker("instance", tc.uptime, now)
-		if got := tracker.update(tc.counters, tc.leases); got != tc.want {
+		tracker := newPacketTracker(kea.DHCPv6, "instance", tc.uptime, now)
+		if got := tracker.update(tc.counters, tc.leases, nil); got != tc.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
 		}
-	}
-
-	tracker := newReplyTracker("instance", time.Minute, now)
-	tracker.update(exchanges, nothingStored)
-	if got := tracker.update(exchanges, stored); got.KeepsRefusing() {
-		t.Errorf("after Kea has stored a lease, the result is %+v, want no refused offers", got)
 	}
 }

@@ -29,7 +29,7 @@ type snapshots struct {
 	// failed is set if the last snapshot has failed.
 	failed   bool
 	interval intervalReport
-	replies  replyTracker
+	packets  packetTracker
 }
 
 func newSnapshots(s *Server) *snapshots {

@@ -101,6 +101,7 @@ func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 		Unparsable:       r.Unparsable,
 		Disabled:         s.loop.lastStatus.Disabled,
 		SocketErrors:     s.loop.lastStatus.SocketErrors,
+		Address:          s.Client().Address(),
 		Idle:             r.LeaseActivity.IsIdle(),
 		MissedRenewal:    r.LeaseActivity.MissedRenewal,
 		Packets:          s.currentStatus().Packets,

@@ -226,55 +226,26 @@ tests:
     eval_time: 95m
     exp_samples: [{labels: "{}", value: 1}]
 
-- name: KeaRefusesClients fires for a full disk and for dropped answers, but not for sites that work.
+- name: KeaRefusesClients fires while clients keep failing, but not for a short episode or on a site that stores leases.
+  interval: 1m
   input_series:
-  # Cached renewals still get an ACK.
-  - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="offer"}', values: 0+30x60}
+  - {series: 'provider_kea_server_refused_offers{config="full-disk",server="kea1"}', values: 0+30x60}
   - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="request"}', values: 0+60x60}
-  - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="ack"}', values: 0+1x60}
-  - {series: 'provider_kea_server_packets_total{config="full-disk",server="kea1",type="nak"}', values: 0+59x60}
-  # The partner cannot store leases, so the primary drops its answers.
-  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="offer"}', values: 0+5x60}
-  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="request"}', values: 0+5x60}
-  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="ack"}', values: 7x60}
-  - {series: 'provider_kea_server_packets_total{config="dropped",server="kea1",type="nak"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="offer"}', values: 3x60}
+  - {series: 'provider_kea_server_refused_offers{config="idle",server="kea1"}', values: 0x60}
   - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="request"}', values: 9x60}
-  - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="ack"}', values: 9x60}
-  - {series: 'provider_kea_server_packets_total{config="idle",server="kea1",type="nak"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="offer"}', values: 0x60}
+  - {series: 'provider_kea_server_refused_offers{config="stray-renewal",server="kea1"}', values: 0x60}
   - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="request"}', values: 0+60x60}
-  - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="ack"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="stray-renewal",server="kea1",type="nak"}', values: 0+60x60}
-  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="offer"}', values: 0+60x60}
-  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="request"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="ack"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="stray-discover",server="kea1",type="nak"}', values: 0x60}
-  # Unknown clients request the addresses of another DHCP server.
-  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="offer"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="request"}', values: 0+60x60}
-  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="ack"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="known-only",server="kea1",type="nak"}', values: 0x60}
-  # The clients always choose the offer of kea1.
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="offer"}', values: 0+20x60}
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="request"}', values: 0+20x60}
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="ack"}', values: 0+20x60}
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea1",type="nak"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="offer"}', values: 0+20x60}
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="request"}', values: 0+20x60}
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="ack"}', values: 0x60}
-  - {series: 'provider_kea_server_packets_total{config="two-servers",server="kea2",type="nak"}', values: 0x60}
-  # Kea restarts, and refuses a burst of requests until its reservations are restored.
-  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="offer"}', values: 90x20 300x40}
-  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="request"}', values: 90x20 300x40}
-  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="ack"}', values: 90x20 1x40}
-  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="nak"}', values: 0x20 299x40}
+  - {series: 'provider_kea_server_refused_offers{config="client-has-left",server="kea1"}', values: 0x20 30x40}
+  - {series: 'provider_kea_server_packets_total{config="client-has-left",server="kea1",type="request"}', values: 0x20 30x40}
+  - {series: 'provider_kea_server_refused_offers{config="restart",server="kea1"}', values: 0x20 200 0x39}
+  - {series: 'provider_kea_server_packets_total{config="restart",server="kea1",type="request"}', values: 0+60x60}
+  # One client fails all the time, and another client gets a lease every ten minutes.
+  - {series: 'provider_kea_server_refused_offers{config="one-client",server="kea1"}', values: 0+6x9 0+6x9 0+6x9 0+6x9 0+6x9 0+6x9}
+  - {series: 'provider_kea_server_packets_total{config="one-client",server="kea1",type="request"}', values: 0+6x60}
   promql_expr_test:
   - expr: count by (config) (max_over_time(ALERTS{alertname="KeaRefusesClients",alertstate="firing"}[1h]))
     eval_time: 1h
-    exp_samples:
-    - {labels: '{config="full-disk"}', value: 1}
-    - {labels: '{config="dropped"}', value: 1}
+    exp_samples: [{labels: '{config="full-disk"}', value: 1}]
 
 - name: KeaNotServing fires if one load-balancing server does not take over the other half of the clients.
   input_series:

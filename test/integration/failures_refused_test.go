@@ -3,9 +3,12 @@
 package integration
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -38,9 +41,34 @@ func fillDiskOfDHCPv6(s *failingSite) func() {
 		return err
 	}
 	bootRepeatedly(s, refusedBoots)
+	return func() { s.dhcp6.kea.Restart(s.t) }
+}
+
+// fillDiskOfStandby makes the primary drop its answers. It stores the leases itself, and sends no NAK.
+func fillDiskOfStandby(s *failingSite) func() {
+	for _, k := range []*testenv.Kea{s.kea, s.standby} {
+		s.reloadKea(k, func(o *testenv.KeaOptions) { o.Subnets[0].Pools = []string{addressOf(100) + "-" + addressOf(250)} })
+	}
+	s.standby.AwaitHAState(s.t, testenv.HotStandby)
+	s.kea.AwaitHAState(s.t, testenv.HotStandby)
+	s.standby.FillDisk(s.t)
+	machines := 0
+	s.boot = func() error { // A second request of a machine would be answered from the lease cache.
+		machines++
+		_, err := s.relay.Lease(macOf(100+machines), addr(addressOf(0)), 300*time.Millisecond)
+		return err
+	}
+	testenv.Eventually(s.t, "enough dropped answers", func(ctx context.Context) error {
+		_ = s.boot()
+		pc := s.newConfigRef()
+		if err := s.client.Get(ctx, client.ObjectKeyFromObject(pc), pc); err != nil {
+			return err
+		}
+		return compareConditions(pc, []condition{isUnhealthy("keeps refusing")})
+	})
 	return func() {
-		s.dhcp6.kea.Restart(s.t)
-		bootRepeatedly(s, refusedBoots)
+		s.standby.Restart(s.t)
+		s.awaitBoot()
 	}
 }
 
@@ -50,18 +78,18 @@ func expectRefusedRenewal(s *failingSite) {
 	}
 }
 
-// refusedBoots outweighs the few ACKs of a site's setup.
-const refusedBoots = 60
+// refusedBoots is well above the number of refusals that counts as an outage.
+const refusedBoots = 30
 
-// refuseBoots lets the machine retry like a real client, and checks doctor. After the repair, enough exchanges
-// follow to clear the alert, which looks back five minutes.
+// refuseBoots lets the machine retry like a real client, and checks the commands.
 func refuseBoots(s *failingSite, repair func()) func() {
 	bootRepeatedly(s, refusedBoots)
-	expectContains(s.t.(*testing.T), "doctor's output", s.runCommand(1, "doctor"), "Kea keeps refusing", "61 NAKs")
+	t := s.t.(*testing.T)
+	expectContains(t, "doctor's output", s.runCommand(1, "doctor"), "Kea keeps refusing", "31 NAKs")
+	expectContains(t, "explain's output", s.runCommand(0, "explain", macOf(1)), "no address", "Kea keeps refusing")
 	return func() {
 		repair()
 		s.awaitBoot()
-		bootRepeatedly(s, refusedBoots)
 	}
 }
 

@@ -114,6 +114,13 @@ var failureCases = []failureCase{
 		alert:   "KeaRefusesClients",
 	},
 	{
+		name:  "DiskOfStandbyFull",
+		setup: withStandby,
+		cause: fillDiskOfStandby,
+		want:  isUnhealthy("Kea keeps refusing the addresses that it offers"),
+		alert: "KeaRefusesClients",
+	},
+	{
 		name:    "LeaseDatabaseReadOnly",
 		setup:   withLeaseDatabase,
 		cause:   rejectLeaseWrites,

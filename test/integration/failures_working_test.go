@@ -34,6 +34,7 @@ var workingCases = []workingCase{
 	{"BusyPair", withStandby, func(s *failingSite, _ *prometheusServer) { bootRepeatedly(s, refusedBoots) }},
 	{"BusyDHCPv6", withDHCPv6, bootDHCPv6Repeatedly},
 	{"StrayClient", oneServer, requestForeignAddress},
+	{"OtherDHCPServerPreferred", oneServer, preferOtherServer},
 	{"KnownClientsOnly", oneServer, ignoreUnknownClients},
 	{"UnusedPort", oneServer, addUnusedPort},
 	{"PortTakenOnOtherInterface", oneServer, takePortOnOtherInterface},
@@ -81,6 +82,18 @@ func requestForeignAddress(s *failingSite, p *prometheusServer) {
 		}
 	}
 	awaitPacketsWithoutBoot(s, p, "nak")
+}
+
+// preferOtherServer lets a client ignore Kea's offers, and request the address of another DHCP server.
+func preferOtherServer(s *failingSite, p *prometheusServer) {
+	for range refusedBoots {
+		if _, err := s.relay.Offer(macOf(9), addr(addressOf(0)), testenv.Patience); err != nil {
+			s.t.Fatal(err)
+		}
+		// Kea ignores a request for an address outside its pools, as it ignores a request to another server.
+		_ = s.relay.Renew(macOf(9), addr(addressOf(9)), time.Millisecond)
+	}
+	awaitPacketsWithoutBoot(s, p, "request")
 }
 
 func ignoreUnknownClients(s *failingSite, p *prometheusServer) {

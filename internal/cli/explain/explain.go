@@ -90,7 +90,7 @@ type explainer struct {
 	// kind is the kind of the resource in a marker that names no kind.
 	kind string
 	now  time.Time
-	// silent contains the names of the servers that answer no client.
+	// silent contains the names of the servers that give no client an address.
 	silent map[string]bool
 }
 
@@ -120,7 +120,7 @@ func (e explainer) readable() (out []*findings.Server) {
 			if f.Severity == findings.Warning || f.Severity == findings.Error {
 				e.note("Server %s: %s.", name, f.WithItems())
 			}
-			if f.Silent {
+			if f.Silent || s.Packets.KeepsRefusing() {
 				e.silent[s.Name] = true
 			}
 		}

@@ -35,6 +35,9 @@ func checkConnection(s *Server) []Finding {
 	if s.Err == nil || kea.IsTLSFailure(s.Err) || isUnauthorized(s.Err) {
 		return report(OK, "%s accepts connections", s.URL)
 	}
+	if kea.IsProxyRefusal(s.Err) {
+		return report(Error, "%v", s.Err) // The error names the remedy, and curl might bypass the proxy.
+	}
 	_, unreachable := errors.AsType[*kea.UnreachableError](s.Err)
 	if _, malformed := errors.AsType[*kea.MalformedError](s.Err); !unreachable && !malformed {
 		return report(Error, "%v (URL %s)", s.Err, s.URL)

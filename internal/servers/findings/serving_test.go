@@ -3,6 +3,7 @@
 package findings
 
 import (
+	"net/netip"
 	"os"
 	"regexp"
 	"strings"
@@ -50,6 +51,15 @@ func TestServingProblems(t *testing.T) {
 			sockets(down, "*")(s)
 			s.Configuration.Selectors[10] = kea.Selector{Interface: "eth1"}
 		}, down, false},
+		"PortTakenBehindRelay": {func(s *Server) {
+			idle(sockets(takenElsewhere, "*"))(s)
+			s.Address = netip.MustParseAddr("192.168.122.1")
+		}, takenElsewhere, true},
+		"PortTakenOnlyOnMainAddress": {func(s *Server) {
+			idle(sockets(takenElsewhere, "*"))(s)
+			s.Address = netip.MustParseAddr("192.168.122.1")
+			s.Packets.Offers = 1
+		}, "", false},
 		"RenewalsMissed": {func(s *Server) {
 			idle(sockets(down, "*"))(s)
 			s.MissedRenewal = true

@@ -27,7 +27,8 @@ func checkSockets(s *Server) []Finding {
 		failed.Silent = !slices.ContainsFunc(interfaces, func(name string) bool { return !all.names(name) })
 		return Listing(s.SocketErrors, "socket", failed)
 	}
-	if s.Idle && (s.MissedRenewal || s.failsInEverySubnet(all)) {
+	mayHaveNoSocket := s.MissedRenewal || s.failsInEverySubnet(all) || s.failsOnMainAddress(all)
+	if s.Idle && mayHaveNoSocket {
 		failed.Silent = true
 		return Listing(s.SocketErrors, "socket", failed)
 	}
@@ -73,6 +74,13 @@ func (s *Server) failsInEverySubnet(e socketError) bool {
 	}
 	subnets := s.Configuration.SubnetList()
 	return len(subnets) > 0 && !slices.ContainsFunc(subnets, func(sub kea.Subnet) bool { return !e.isIn(sub) })
+}
+
+// failsOnMainAddress reports whether Kea has heard no client, and lacks a DHCP socket on the address of its
+// control socket. The port is then probably taken on every address.
+func (s *Server) failsOnMainAddress(e socketError) bool {
+	hasHeardClients := s.Packets == nil || s.Packets.Offers+s.Packets.Requests > 0
+	return !hasHeardClients && slices.Contains(e.addresses, s.Address)
 }
 
 // A socketError is Kea's text about a socket, such as "the interface eth1 is down" or "Failed to open socket

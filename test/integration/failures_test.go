@@ -210,7 +210,7 @@ var failureCases = []failureCase{
 		name:    "LeaseInOtherSubnet",
 		setup:   oneServer,
 		cause:   bootInOtherSubnet,
-		want:    isNotReady(vitistack.ReasonReconciling, "it has a lease of 10.124.0.100 in 10.124.0.0/24"),
+		want:    isNotReady(vitistack.ReasonReconciling, "it has a lease of 10.124.0.100 in another subnet"),
 		serving: "1/1",
 	},
 	{

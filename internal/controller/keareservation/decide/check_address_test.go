@@ -229,12 +229,10 @@ func TestDecideLeaseOutsideSubnet(t *testing.T) {
 // TestLeaseElsewhere checks that a waiting device's lease in another subnet is named only to a namespace that may use that subnet.
 func TestLeaseElsewhere(t *testing.T) {
 	t.Parallel()
-	other := kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/24")}
-	v := view("memory@kea1")
-	v.Subnets = append(v.Subnets, other)
-	v.Elsewhere = []kea.Lease{{SubnetID: other.ID, IPAddress: netip.MustParseAddr("10.9.0.5")}}
+	v := view("memory@kea1") // The mirror does not have subnet 7 yet.
+	v.Elsewhere = []kea.Lease{{SubnetID: 7, IPAddress: netip.MustParseAddr("10.9.0.5")}}
 	for allowed, want := range map[string]string{
-		"10.0.0.0/8":    " (it has a lease of 10.9.0.5 in 10.9.0.0/24: check the machine's VLAN and relay, or reserve it in that subnet)",
+		"10.0.0.0/8":    " (it has a lease of 10.9.0.5 in another subnet: check the machine's VLAN and relay, or reserve it in that subnet)",
 		"10.123.0.0/24": "",
 	} {
 		p := decide.Decide([]decide.View{v}, desiredAt(none, limit(inside(ownership.TakeAny, allowed))), me)

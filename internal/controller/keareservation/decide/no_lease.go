@@ -4,6 +4,7 @@ package decide
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -48,19 +49,15 @@ func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
 
 const leaseElsewhereStart = " (it has a lease of "
 
-// leaseElsewhere names a lease of the device in another subnet that the namespace may use, or returns "".
+// leaseElsewhere names a lease of the device in another subnet, if spec.access grants its address to the
+// namespace. It returns "" otherwise. It does not look up that subnet, because a lease can reach the mirror
+// before its subnet, and the subnet's arrival does not enqueue the resource.
 func leaseElsewhere(servers []serverViews, desired Desired) string {
 	for _, server := range servers {
-		v := server.primary
-		for _, l := range v.Elsewhere {
-			containsLease := func(sub kea.Subnet) bool { return sub.ID == l.SubnetID && sub.Prefix.Contains(l.IPAddress) }
-			i := slices.IndexFunc(v.Subnets, containsLease)
-			if i < 0 {
-				continue
-			}
-			prefix := v.Subnets[i].Prefix
-			if _, allowed := desired.Grant.Allows(prefix); allowed {
-				return fmt.Sprintf("%s%s in %s: check the machine's VLAN and relay, or reserve it in that subnet)", leaseElsewhereStart, l.IPAddress, prefix)
+		for _, l := range server.primary.Elsewhere {
+			_, allowed := desired.Grant.Allows(netip.PrefixFrom(l.IPAddress, l.IPAddress.BitLen()))
+			if allowed && !server.primary.Subnet.Prefix.Contains(l.IPAddress) {
+				return leaseElsewhereStart + l.IPAddress.String() + " in another subnet: check the machine's VLAN and relay, or reserve it in that subnet)"
 			}
 		}
 	}

@@ -142,17 +142,20 @@ type LeasePage struct {
 	// Unreadable contains a *MalformedError for each lease that cannot be parsed. The rest of the
 	// page is still valid.
 	Unreadable []error
-	// LastStored is the latest CLTT on the page, including the leases of delegated prefixes.
+	// LastStored is the latest CLTT on the page that is not in the future, including the leases of delegated prefixes.
 	LastStored time.Time
 	// Took is the time to the first byte of the response. Apart from network latency, this is how
 	// long Kea served no DHCP clients.
 	Took time.Duration
 }
 
+// lastStored skips the leases with a time in the future, which would hide every lease that Kea stores until
+// then. They come from lease4-add, or from a clock that was set back.
 func lastStored(leases []Lease) (last time.Time) {
+	future := time.Now().Add(2 * leastAhead) // The clock offset can be wrong by leastAhead.
 	for i := range leases {
-		if leases[i].CLTT.After(last) {
-			last = leases[i].CLTT
+		if stored := leases[i].CLTT; stored.After(last) && stored.Before(future) {
+			last = stored
 		}
 	}
 	return last

@@ -50,11 +50,10 @@ type packetTracker struct {
 
 func newPacketTracker(family kea.Family, instance string, uptime time.Duration, now time.Time) packetTracker {
 	const holdReclaimedTime = time.Hour // Kea's default
-	const rounding = 2 * time.Second    // Kea truncates both the uptime and a lease's time to seconds.
 	return packetTracker{
 		family:         family,
 		instance:       instance,
-		lastStored:     now.Add(-uptime - rounding),
+		lastStored:     snapshot.StartOf(uptime, now),
 		startedLongAgo: uptime > holdReclaimedTime,
 	}
 }

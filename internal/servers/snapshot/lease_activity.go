@@ -21,8 +21,13 @@ type LeaseActivity struct {
 // newLeaseActivity returns the activity of a server without leases. uptime is the time since Kea loaded
 // its configuration.
 func newLeaseActivity(now time.Time, uptime time.Duration) LeaseActivity {
+	return LeaseActivity{Loaded: StartOf(uptime, now)}
+}
+
+// StartOf returns the start of an uptime, early enough to precede every lease that Kea has stored since then.
+func StartOf(uptime time.Duration, now time.Time) time.Time {
 	const rounding = 2 * time.Second // Kea truncates both the uptime and a lease's time to seconds.
-	return LeaseActivity{Loaded: now.Add(-uptime - rounding)}
+	return now.Add(-uptime - rounding)
 }
 
 // IsIdle reports whether Kea is known to have stored no lease since it loaded its configuration.

@@ -72,6 +72,21 @@ func (s Selector) Overlap(other Selector) string {
 	}
 }
 
+// Clients describes each group of clients that the selector matches. Two selectors have an Overlap if they
+// have a group in common.
+func (s Selector) Clients() (out []string) {
+	for _, relay := range s.Relays {
+		out = append(out, "relay "+relay.String())
+	}
+	if len(s.Relays) == 0 && s.Interface != "" {
+		out = append(out, fmt.Sprintf("interface %q", s.Interface))
+	}
+	if s.InterfaceID != "" {
+		out = append(out, fmt.Sprintf("interface-id %q", s.InterfaceID))
+	}
+	return out
+}
+
 // Or returns the selector, with the settings that it lacks taken from the selector of its network.
 func (s Selector) Or(network Selector) Selector {
 	if len(s.Relays) == 0 {

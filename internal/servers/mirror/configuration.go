@@ -67,26 +67,3 @@ func affectsAllSubnets(before, now *kea.Configuration) bool {
 	}
 	return !reflect.DeepEqual(before.Globals, now.Globals) || before.MixesHAServerNames() != now.MixesHAServerNames()
 }
-
-// addRivals adds the subnets of a configuration that compete for clients with a subnet that is different in the
-// other configuration.
-func addRivals(c *Changes, in, other *kea.Configuration) {
-	subnets := in.SubnetList()
-	selectors := make([]kea.Selector, len(subnets))
-	for i, sub := range subnets {
-		selectors[i] = in.Selectors[sub.ID]
-	}
-	for i, changed := range subnets {
-		if id := changed.ID; in.SubnetDigests[id] == other.SubnetDigests[id] && changed.SharedNetwork == other.Outlines[id].SharedNetwork {
-			continue
-		}
-		for j, sub := range subnets {
-			if i == j {
-				continue
-			}
-			if changed.Prefix.Overlaps(sub.Prefix) || selectors[i].Overlap(selectors[j]) != "" {
-				c.add(ConfigTopic(sub.Prefix), "")
-			}
-		}
-	}
-}

@@ -4,6 +4,7 @@ package lifecycle
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -121,9 +122,23 @@ func (c *kindController) postpones(mg Resource) bool {
 	return true
 }
 
-// YieldToRestore blocks while the kind restores more than 250 objects per second, so that the caller's start-up
-// does not compete for the CPU. A slow server leaves the CPU free, so the caller waits only for one measurement.
-func (c *Controller) YieldToRestore(ctx context.Context) {
+// YieldLimit bounds YieldToRestore, because a Kea that keeps reloading keeps the restore busy.
+const YieldLimit = 30 * time.Second
+
+// YieldToRestore blocks while one of the kinds restores more than 250 objects per second, so that the caller's
+// start-up does not compete for the CPU. It reports whether YieldLimit has ended the wait.
+func YieldToRestore(ctx context.Context, kinds ...*Controller) (timedOut bool) {
+	ctx, cancel := context.WithTimeout(ctx, YieldLimit)
+	defer cancel()
+	for _, c := range kinds {
+		c.awaitSlowRestore(ctx)
+	}
+	return errors.Is(ctx.Err(), context.DeadlineExceeded)
+}
+
+// awaitSlowRestore blocks until the kind's restore is finished or slow. A slow server leaves the CPU free, so
+// the caller waits only for one measurement.
+func (c *Controller) awaitSlowRestore(ctx context.Context) {
 	const (
 		busyRate    = 250
 		perResource = 300 * time.Microsecond // A restore of more resources takes longer to reach its rate.
@@ -137,7 +152,7 @@ func (c *Controller) YieldToRestore(ctx context.Context) {
 		return r != nil && r.isIdle(), nil
 	}
 	for wait.PollUntilContextTimeout(ctx, triedPoll, period, true, finished) != nil {
-		if r == nil {
+		if r == nil || ctx.Err() != nil {
 			return
 		}
 		writesInPeriod := r.written.Swap(0)

@@ -3,6 +3,7 @@
 package lifecycle
 
 import (
+	"context"
 	"strconv"
 	"sync/atomic"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -181,11 +183,14 @@ func TestYieldToRestore(t *testing.T) {
 	for name, tc := range map[string]struct {
 		perSecond time.Duration
 		lost      bool
-		want      time.Duration
+		// reloads makes Kea lose the objects again every second.
+		reloads bool
+		want    time.Duration
 	}{
-		"FastServer":  {perSecond: 1000, lost: true, want: 2 * time.Second},
-		"SlowServer":  {perSecond: 100, lost: true, want: 600 * time.Millisecond},
-		"NothingLost": {perSecond: 100_000, want: 20 * time.Millisecond},
+		"KeepsReloading": {perSecond: 1000, lost: true, reloads: true, want: YieldLimit},
+		"FastServer":     {perSecond: 1000, lost: true, want: 2 * time.Second},
+		"SlowServer":     {perSecond: 100, lost: true, want: 600 * time.Millisecond},
+		"NothingLost":    {perSecond: 100_000, want: 20 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -211,8 +216,16 @@ func TestYieldToRestore(t *testing.T) {
 				c.running.Store(fx.r.kindController)
 				fx.notifyKeaRestart(t)
 
+				if tc.reloads {
+					go wait.UntilWithContext(t.Context(), func(ctx context.Context) {
+						c.running.Load().restorer.Load().notify(ctx, connection.DefaultRef, mirror.Changes{Restarted: true})
+					}, time.Second)
+				}
+
 				start := time.Now()
-				c.YieldToRestore(t.Context())
+				if timedOut := YieldToRestore(t.Context(), c); timedOut != tc.reloads {
+					t.Errorf("timed out: %t, want %t", timedOut, tc.reloads)
+				}
 				if got := time.Since(start); (got - tc.want).Abs() > triedPoll {
 					t.Errorf("waited for %s, want %s", got, tc.want)
 				}

@@ -23,6 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // run runs the controller until ctx is cancelled. The gate cancels ctx when the CRDs change. run
@@ -57,9 +58,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err != nil {
 		return err
 	}
-	for _, child := range children {
-		child.YieldToRestore(ctx)
-	}
+	s.yieldToRestore(ctx, children)
 	g.Go(func() error { return machineCache.Start(ctx) })
 	r := s.newReconciler(vitistackReader{machineCache, networks}, machines{byIndex}, children)
 	r.hasAllocationFields = vitistack.HasAllocationFields(crds[vitistack.NetworkConfigurationResource])
@@ -77,6 +76,17 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
 	return nil
+}
+
+// yieldToRestore lets a restore of the children's reservations run before the NetworkConfigurations are loaded.
+func (s *starter) yieldToRestore(ctx context.Context, children map[kea.Family]*childKind) {
+	var kinds []*lifecycle.Controller
+	for _, child := range children {
+		kinds = append(kinds, child.Controller)
+	}
+	if lifecycle.YieldToRestore(ctx, kinds...) {
+		s.log.Info("Loading NetworkConfigurations although a restore is still running", "waited", lifecycle.YieldLimit.String())
+	}
 }
 
 // startOfStorage is how long an API server may take to serve a CRD that has changed.

@@ -36,7 +36,7 @@ joined = awk 'NR == 1 {print; print "\#"; print "\# Made by `make generate` of f
 
 # The parts of install.yaml. The permissions and the runtime configuration come before the Provider that
 # needs them. $(call install,REGISTRY,VERSION) prints the file.
-INSTALL := cluster/rbac/clusterrole.yaml cluster/rbac/clusterrolebinding.yaml \
+INSTALL := cluster/rbac/clusterrole.yaml cluster/rbac/clusterrolebinding.yaml cluster/crossplane/statuspolicy.yaml \
            cluster/crossplane/deploymentruntimeconfig.yaml cluster/crossplane/provider.yaml
 install = $(call joined,cluster/rbac and cluster/crossplane) $(INSTALL) | sed 's|REGISTRY/provider-kea:VERSION|$(1)/provider-kea:$(2)|'
 

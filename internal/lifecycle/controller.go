@@ -29,6 +29,7 @@ type kindController struct {
 	started  time.Time
 	composer Composer
 	locks    resourceLocks
+	statuses *ownStatuses
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
 	// restorer is nil until the controller starts.
@@ -47,13 +48,20 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k Contro
 		enqueuer:       newEnqueuer(k.Info().Name, lister),
 		limit:          newReconcileLimit(o.PerSecond),
 		started:        time.Now(),
+		statuses:       newOwnStatuses(),
 		packageDeleted: func() bool { return false },
 	}
 }
 
 // env returns the environment of the kind's external clients.
 func (c *kindController) env(recorder event.Recorder) Env {
-	return Env{Sets: c.sets, All: c.lister, OpenScope: c.openScope, Recorder: recorder, Composer: c.composer}
+	return Env{
+		Sets:      c.sets,
+		All:       c.lister,
+		OpenScope: c.openScope,
+		Recorder:  recorder,
+		Composer:  c.composer,
+	}
 }
 
 // serves reports whether a resource's provider configuration is in this process's shard. Other

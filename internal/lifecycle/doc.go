@@ -29,5 +29,6 @@
 // After a restart of Kea, the restorer first restores the lost objects from the caches.
 // [Rivals] decides between resources that name the same object, in an adoption or a rename.
 // A [Scope] gives an external client the servers of its ProviderConfig and the rights of its
-// namespace. [Usage] keeps a ProviderConfig from being deleted while resources use it.
+// namespace. Under spec.access, a status that somebody else has written is ignored; see own_status.go.
+// [Usage] keeps a ProviderConfig from being deleted while resources use it.
 package lifecycle

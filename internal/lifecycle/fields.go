@@ -30,6 +30,8 @@ func ConditionsOf(r Resource) *xpv2.ConditionedStatus {
 	return fieldOf(r, "Status").FieldByName("ConditionedStatus").Addr().Interface().(*xpv2.ConditionedStatus)
 }
 
+func atProviderOf(r Resource) reflect.Value { return fieldOf(r, "Status").FieldByName("AtProvider") }
+
 // ShareStatus gives a resource a shallow copy of the status of another resource of its kind.
 func ShareStatus(to, from Resource) { fieldOf(to, "Status").Set(fieldOf(from, "Status")) }
 

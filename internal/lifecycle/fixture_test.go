@@ -203,8 +203,10 @@ type fixture struct {
 	// patchErr and statusErr are the API server's responses to patches and status writes.
 	patchErr  error
 	statusErr error
-	writes    []string
-	events    []event.Reason
+	// sentStatus is the status of the last status write.
+	sentStatus v1alpha1.KeaReservationStatus
+	writes     []string
+	events     []event.Reason
 }
 
 // Event implements event.Recorder.
@@ -230,6 +232,7 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 		},
 		SubResourceUpdate: func(ctx context.Context, c client.Client, sub string, o client.Object, opts ...client.SubResourceUpdateOption) error {
 			count(sub)
+			p.sentStatus = *o.(*testResource).Status.DeepCopy()
 			if _, sent := o.GetAnnotations()[meta.AnnotationKeyExternalCreateSucceeded]; sent {
 				t.Errorf("the status update contains an annotation that was never saved: %v", o.GetAnnotations())
 			}

@@ -94,6 +94,7 @@ func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqu
 func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	if r, ok := e.Object.(Resource); ok {
 		h.forget(r)
+		h.statuses.forget(r)
 		h.enqueueRivals(r)
 		h.enqueueSharing(r, published(h.kind, r)...)
 	}

@@ -29,14 +29,20 @@ type patchingClient struct {
 
 	kind    ControllerKind
 	written *cached.Writes
+	// recordStatus is kindController.recordStatus.
+	recordStatus func(Resource, writeOutcome)
 }
 
-// Get copies the version of the resource that the scheduler has read.
+// Get copies the version of the resource that the scheduler has read, without the observation in a foreign status.
 func (c *patchingClient) Get(ctx context.Context, _ client.ObjectKey, into client.Object, _ ...client.GetOption) error {
 	if _, isSecret := into.(*corev1.Secret); isSecret {
 		return kerrors.NewNotFound(corev1.Resource("secrets"), into.GetName()) // See Create.
 	}
-	deepCopyInto(stateFrom(ctx).stored, into)
+	state := stateFrom(ctx)
+	deepCopyInto(state.stored, into)
+	if state.foreignStatus {
+		atProviderOf(into.(Resource)).SetZero()
+	}
 	into.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name)) // Metrics and the change log need the kind.
 	return nil
 }
@@ -61,7 +67,7 @@ func (c *patchingClient) Update(ctx context.Context, o client.Object, _ ...clien
 
 // Status returns a writer that skips unchanged statuses.
 func (c *patchingClient) Status() client.SubResourceWriter {
-	return statusWriter{SubResourceWriter: c.Client.Status(), kind: c.kind, written: c.written}
+	return statusWriter{SubResourceWriter: c.Client.Status(), kind: c.kind, written: c.written, record: c.recordStatus}
 }
 
 // save patches the finalizers, annotations and spec if they changed. The resource keeps its unsaved

@@ -32,7 +32,7 @@ func NewReconciler(kube client.Client, o Options, lister *Lister, k ControllerKi
 // runtime's events, and oneTime receives the events of the external client.
 func newReconciler(kube client.Client, o Options, c *kindController, recorder, oneTime event.Recorder) *scheduler {
 	log := o.Logger.WithValues("controller", managed.ControllerName(c.kind.Info().Name))
-	patching := &patchingClient{Client: kube, kind: c.kind, written: cached.NewWrites()}
+	patching := &patchingClient{Client: kube, kind: c.kind, written: cached.NewWrites(), recordStatus: c.recordStatus}
 	connector := &trackedConnector{
 		env:             c.env(newQuietRecorder(oneTime)),
 		kind:            c.kind,
@@ -74,6 +74,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		written:        patching.written,
 		poll:           o.Poll,
 		failures:       newFailureLog(o.Logger, c.kind.Info().Name),
+		log:            o.Logger,
 		reconciler:     managed.NewReconciler(clientManager{client: patching}, kind, options...),
 	}
 }

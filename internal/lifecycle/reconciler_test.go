@@ -420,7 +420,7 @@ func TestObservedGeneration(t *testing.T) {
 				mg := p.get(t)
 				mg.SetConditions(tc.ready, tc.synced)
 				mg.SetObservedGeneration(tc.has)
-				kube := &patchingClient{Client: p.kube, kind: p.r.kind, written: p.r.written}
+				kube := &patchingClient{Client: p.kube, kind: p.r.kind, written: p.r.written, recordStatus: p.r.recordStatus}
 				if err := kube.Status().Update(ctx, mg); err != nil {
 					t.Fatal(err)
 				}

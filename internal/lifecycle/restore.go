@@ -221,6 +221,9 @@ func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
 	if err := r.reader.Get(ctx, name, mg, client.UnsafeDisableDeepCopy); err != nil || !r.mayRestore(mg) {
 		return
 	}
+	if r.hasForeignStatus(ctx, mg) {
+		return
+	}
 	sent, err := k.Restore(ctx, r.env, mg)
 	if !sent {
 		return

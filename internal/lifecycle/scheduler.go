@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -34,6 +35,7 @@ type scheduler struct {
 	written    *cached.Writes
 	poll       time.Duration
 	failures   failureLog
+	log        logging.Logger
 	// finalized maps the name of a resource whose finalizer was removed to its UID, until the cache
 	// drops the resource. The write that deletes an object yields no new version to wait for.
 	finalized sync.Map
@@ -130,6 +132,10 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 // runOnce runs the managed reconciler and records its outcome.
 func (s *scheduler) runOnce(ctx context.Context, req reconcile.Request, state *reconcileState) (reconcile.Result, error) {
 	before := state.stored
+	state.foreignStatus = s.hasForeignStatus(ctx, before)
+	if state.foreignStatus && !atProviderOf(before).IsZero() {
+		s.log.Info("Ignoring a status that the provider has not written", "kind", s.kind.Info().Name, "resource", Name(before))
+	}
 	result, err := s.reconciler.Reconcile(withState(ctx, state), req)
 	switch {
 	case state.finalized:
@@ -146,6 +152,8 @@ type reconcileState struct {
 	// stored is the latest known version of the resource in the API server. It can belong to the
 	// cache and must not be modified.
 	stored Resource
+	// foreignStatus is the result of kindController.hasForeignStatus for the first version of stored.
+	foreignStatus bool
 	// err is the error of the initializer, the connector or the external client. The runtime reports
 	// these errors in the status and does not return them.
 	err error

@@ -20,6 +20,7 @@ type statusWriter struct {
 
 	kind    ControllerKind
 	written *cached.Writes
+	record  func(Resource, writeOutcome)
 }
 
 // Update writes the status unless the API server already has it.
@@ -50,10 +51,16 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 		err := w.SubResourceWriter.Update(ctx, mg, opts...)
 		w.written.Add(mg, err)
 		if err != nil {
+			if w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
+				w.record(mg, unconfirmed)
+			}
 			state.rerun = false
 			return WriteError(client.IgnoreNotFound(err))
 		}
 		state.stored = mg
+		w.record(mg, confirmed)
+	} else if state.foreignStatus {
+		w.record(state.stored, confirmed) // The provider would have written the same status.
 	}
 	state.statusStored = true
 	return nil

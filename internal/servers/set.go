@@ -274,6 +274,9 @@ func (set *Set) untilTried() time.Duration {
 	return left
 }
 
+// Begun returns when the set was created.
+func (set *Set) Begun() time.Time { return set.begun }
+
 // AwaitTried blocks until the first attempt to read every server has ended, for at most
 // firstSnapshot. It is for a caller that obtained the set too late to call UntilTried, and it
 // occupies that caller's worker.

@@ -42,6 +42,7 @@ func TestProvider(t *testing.T) {
 		{"PlainKea", "Without VitiStack's CRDs, the provider reconciles KeaReservations, with credentials from a Secret.", plainKea},
 		{"KindsAfterRole", "Installing VitiStack's CRDs after the role also starts the controller without a pod restart.", kindsAfterRole},
 		{"Permissions", "The ServiceAccount has exactly the documented permissions.", permissions},
+		{"StatusProtected", "A tenant with the role crossplane-edit can change a resource, but not its status.", statusProtected},
 		{"ColdStart", "A new pod reconciles the existing resources, and writes nothing.", coldStart},
 		{"LeaseIsPinned", "A device's lease becomes its reservation, and the device gets that address again after other devices have obtained leases.", leaseIsPinned},
 		{"TwoClientIDs", "A machine with two client-ids does not get its reserved address, and its KeaReservation reports why.", twoClientIDs},

@@ -4,12 +4,15 @@ package e2e
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // permissions compares the ServiceAccount's permissions with the documented permissions.
@@ -18,6 +21,23 @@ func permissions(t *testing.T, _ *world) {
 		"--as-group=system:serviceaccounts", "--as-group=system:authenticated")
 	if diff := cmp.Diff(verbs(file(t, "cluster", "permissions.txt")), verbs(got)); diff != "" {
 		t.Fatalf("kubectl auth can-i --list: -documented, +granted:\n%s", diff)
+	}
+}
+
+// statusProtected checks the admission policy in install.yaml. The other steps show that the provider passes it.
+func statusProtected(t *testing.T, _ *world) {
+	const as = "--as=tenant"
+	kubectl(t, "-n", "default", "create", "rolebinding", "tenant", "--clusterrole=crossplane-edit", "--user=tenant")
+	defer kubectl(t, "-n", "default", "delete", "rolebinding", "tenant")
+	testenv.Eventually(t, "RBAC to let the tenant write the status", func(context.Context) error {
+		_, err := tryKubectl("", as, "-n", "default", "auth", "can-i", "patch", "keareservations", "--subresource=status")
+		return err
+	})
+	patch := []string{as, "-n", "default", "patch", "keareservation", "plain", "--type=merge", "--dry-run=server"}
+	kubectl(t, append(patch, `--patch={"spec": {"forProvider": {"hostname": "www"}}}`)...)
+	out, err := tryKubectl("", append(patch, "--subresource=status", `--patch={"status": {"atProvider": {"hostname": "www"}}}`)...)
+	if err == nil || !strings.Contains(out, "only provider-kea and the cluster's administrators may write this status") {
+		t.Errorf("the policy has not refused the tenant's status: %s", out)
 	}
 }
 

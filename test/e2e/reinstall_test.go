@@ -183,7 +183,7 @@ func uninstall(t *testing.T, w *world) {
 	left := ""
 	testenv.Eventually(t, "nothing to be left", func(context.Context) error {
 		left = kubectl(t, "get", "crds,mrds,providers.pkg.crossplane.io,providerrevisions,deploymentruntimeconfigs,clusterroles,clusterrolebindings,"+
-			"deployments,services,serviceaccounts,secrets,configmaps,leases", "--all-namespaces", "-o", "name")
+			"validatingadmissionpolicies,validatingadmissionpolicybindings,deployments,services,serviceaccounts,secrets,configmaps,leases", "--all-namespaces", "-o", "name")
 		for line := range strings.Lines(left) {
 			if strings.Contains(line, "kea") && !strings.Contains(line, "kea-credentials") { // The user created that Secret.
 				return errors.New("there is " + line)

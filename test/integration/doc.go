@@ -50,6 +50,7 @@
 //	fixture_reservations_test.go  KeaReservations and KeaReservation6s
 //	fixture_subnets_test.go       KeaSubnets and KeaSubnet6s
 //	fixture_vitistack_test.go     NetworkNamespaces and NetworkConfigurations
+//	fixture_tenant_test.go        spec.access, and the accounts of tenants
 //	fixture_hosts_test.go         host reservations in Kea
 //	fixture_kea_test.go           raw commands, Kea's configuration and leases
 //	fixture_dhcp_test.go          real DHCP exchanges

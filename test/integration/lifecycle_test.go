@@ -27,6 +27,7 @@ func TestLifecycle(t *testing.T) {
 		"OtherNamespace":    testOtherNamespace,
 		"Adoption":          testAdoption,
 		"AdoptionDenied":    testAdoptionDenied,
+		"ForgedStatus":      testForgedStatus,
 		"OldestAdopter":     testOldestAdopter,
 		"OpaqueOption":      testOpaqueOption,
 		"OpaqueOptionLost":  testOpaqueOptionLost,

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"encoding/json"
+	"hash/maphash"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// The status records what a resource already has in Kea, and a resource may keep what spec.access would refuse as
+// new. Crossplane's role crossplane-edit lets a tenant write the status. Under spec.access, the provider therefore
+// uses only a status that it has written, or that a resource had when the provider began to use its servers.
+// cluster/crossplane/statuspolicy.yaml protects the latter.
+
+// ownStatuses recognizes the statuses that the provider has written. It is safe for concurrent use.
+type ownStatuses struct {
+	seed maphash.Seed
+
+	mu    sync.Mutex // guards byUID
+	byUID map[types.UID]statusRecord
+}
+
+// A statusRecord describes the status of one resource.
+type statusRecord struct {
+	// servers is when the resource's set of servers was created. Another shard may write the status between two sets.
+	servers time.Time
+	// digests has more than one entry after a write whose outcome is unknown.
+	digests []uint64
+}
+
+func newOwnStatuses() *ownStatuses {
+	return &ownStatuses{seed: maphash.MakeSeed(), byUID: map[types.UID]statusRecord{}}
+}
+
+func (o *ownStatuses) digestOf(r Resource) uint64 {
+	raw, _ := json.Marshal(fieldOf(r, "Status").Addr().Interface()) // A status consists of JSON's types.
+	return maphash.Bytes(o.seed, raw)
+}
+
+// contains reports whether a resource's status is a recorded one. Without a record, it accepts and records the
+// status of a resource that is older than its set of servers.
+func (o *ownStatuses) contains(r Resource, servers time.Time) bool {
+	digest := o.digestOf(r)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if record := o.byUID[r.GetUID()]; record.servers.Equal(servers) {
+		return slices.Contains(record.digests, digest)
+	}
+	// The API server truncates the creation timestamp to seconds.
+	if !r.GetCreationTimestamp().Time.Before(servers.Truncate(time.Second)) {
+		return false
+	}
+	o.byUID[r.GetUID()] = statusRecord{servers: servers, digests: []uint64{digest}}
+	return true
+}
+
+// A writeOutcome tells whether the API server has a status that the provider has sent.
+type writeOutcome bool
+
+// Values of writeOutcome.
+const (
+	confirmed   writeOutcome = true
+	unconfirmed writeOutcome = false
+)
+
+// add records a status. A confirmed status replaces the earlier ones.
+func (o *ownStatuses) add(r Resource, servers time.Time, outcome writeOutcome) {
+	digest := o.digestOf(r)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	var earlier []uint64
+	if record := o.byUID[r.GetUID()]; outcome == unconfirmed && record.servers.Equal(servers) {
+		earlier = record.digests
+	}
+	o.byUID[r.GetUID()] = statusRecord{servers: servers, digests: append(earlier, digest)}
+}
+
+func (o *ownStatuses) forget(r Resource) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	delete(o.byUID, r.GetUID())
+}
+
+// hasForeignStatus reports whether the provider must not use the status of a cached resource.
+func (c *kindController) hasForeignStatus(ctx context.Context, r Resource) bool {
+	ref := connection.RefOf(r)
+	set, running := c.sets.Running(ref)
+	if !running {
+		return false
+	}
+	if pc, err := configOf(ctx, c.reader, ref); err == nil && len(accessOf(pc)) == 0 {
+		return false // The status cannot grant more than the resource may do anyway.
+	}
+	return !c.statuses.contains(r, set.Begun())
+}
+
+// recordStatus records a status that the provider has sent to the API server.
+func (c *kindController) recordStatus(r Resource, outcome writeOutcome) {
+	if set, running := c.sets.Running(connection.RefOf(r)); running {
+		c.statuses.add(r, set.Begun(), outcome)
+	}
+}

@@ -225,6 +225,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 		Policy:                  policy,
 		Families:                families,
 		Controllers:             controllers,
+		Access:                  o.Namespaces.AccessCheck(),
 		Shard:                   shard,
 		MaxRemovalPercent:       c.MaxRemovalPercent,
 		MaxConcurrentReconciles: c.MaxConcurrentReconciles,

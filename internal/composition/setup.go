@@ -30,6 +30,7 @@ type Options struct {
 	Families connection.Families
 	// Controllers contains the controller of each kind.
 	Controllers map[lifecycle.Kind]*lifecycle.Controller
+	Access      lifecycle.AccessCheck
 	Shard       connection.Shard
 
 	MaxRemovalPercent       int
@@ -52,6 +53,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 			DefaultProviderConfig: o.DefaultConfig,
 			StrictProvider:        o.StrictProvider,
 			Networks:              networks,
+			Access:                o.Access,
 			ManageSubnets:         o.ManageSubnets,
 			Sets:                  o.Families.Of(family),
 			Subnets:               o.Controllers[expand.SubnetKind(family)].Lister,
@@ -66,6 +68,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		DefaultProviderConfig:   o.DefaultConfig,
 		StrictProvider:          o.StrictProvider,
 		Networks:                networks,
+		Access:                  o.Access,
 		Families:                o.Families,
 		Reservations:            o.Controllers[keareservation.V4],
 		Reservations6:           o.Controllers[keareservation.V6],

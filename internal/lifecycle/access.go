@@ -150,18 +150,23 @@ func (n *Namespaces) labelsOf(ctx context.Context, name string) (map[string]stri
 // labeler returns the labels of a namespace.
 type labeler func(ctx context.Context, namespace string) (map[string]string, error)
 
-// grantOf returns a namespace's rights in a provider configuration. A ProviderConfig does not
-// restrict its own namespace.
+// grantOf returns a namespace's rights for the controller's kind.
 func (c *kindController) grantOf(ctx context.Context, pc resource.ProviderConfig, namespace string) (ownership.Grant, error) {
+	return c.labels.grantOf(ctx, c.kind, pc, namespace)
+}
+
+// grantOf returns a namespace's rights for a kind in a provider configuration. A ProviderConfig does not
+// restrict its own namespace.
+func (labelsOf labeler) grantOf(ctx context.Context, k ControllerKind, pc resource.ProviderConfig, namespace string) (ownership.Grant, error) {
 	access := accessOf(pc)
 	if len(access) == 0 {
 		return ownership.Grant{FormerClusters: formerClusters(pc)}, nil
 	}
-	labels, err := c.labels(ctx, namespace)
+	labels, err := labelsOf(ctx, namespace)
 	if err != nil {
 		return ownership.Grant{}, err
 	}
-	g := connection.GrantOf(access, labels, c.kind.Info().Allows)
+	g := connection.GrantOf(access, labels, k.Info().Allows)
 	g.FormerClusters = formerClusters(pc)
 	return g, nil
 }

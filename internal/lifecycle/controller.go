@@ -59,6 +59,7 @@ func (c *kindController) env(recorder event.Recorder) Env {
 		Sets:      c.sets,
 		All:       c.lister,
 		OpenScope: c.openScope,
+		Access:    accessCheck(c.reader, c.labels),
 		Recorder:  recorder,
 		Composer:  c.composer,
 	}

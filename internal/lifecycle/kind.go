@@ -119,6 +119,7 @@ type Env struct {
 	// All finds the other resources of the kind.
 	All       Finder
 	OpenScope ScopeOpener
+	Access    AccessCheck
 	Recorder  event.Recorder
 	// Composer is nil if no controller of this provider creates resources of the kind.
 	Composer Composer

@@ -22,8 +22,9 @@ type Rivals struct {
 	// Self is the resource that is being reconciled.
 	Self Resource
 	// All contains the resources with the same external key. It may include Self.
-	All  []Resource
-	Sets *connection.Sets
+	All    []Resource
+	Sets   *connection.Sets
+	Access AccessCheck
 	// SameObject reports whether a rival names Self's object.
 	SameObject func(Resource) bool
 	// HasTakenOver reports whether a rival in another namespace is a successor. If it is nil, none is.
@@ -38,6 +39,7 @@ func (e Env) RivalsOf(k ControllerKind, r Resource) Rivals {
 		Self:       r,
 		All:        e.All.With(key),
 		Sets:       e.Sets,
+		Access:     e.Access,
 		SameObject: func(other Resource) bool { return k.ExternalKey(other) == key },
 	}
 }
@@ -61,7 +63,7 @@ func (r Rivals) Adoption() (adopt bool, protected []string) {
 			continue
 		}
 		switch p := precedenceOf(r.Kind, rival); {
-		case p == noPrecedence:
+		case p == noPrecedence, r.isRefused(rival):
 		case p == blockedAdopter, ref != own && !r.Sets.Usable(ref):
 			// A rival that cannot use its servers takes nothing over, whatever its status reports.
 			protected = append(protected, Name(rival))
@@ -70,6 +72,16 @@ func (r Rivals) Adoption() (adopt bool, protected []string) {
 		}
 	}
 	return adopt, protected
+}
+
+// isRefused reports whether spec.access refuses a rival's prefix, whatever the rival's status reports.
+func (r Rivals) isRefused(rival Resource) bool {
+	subnet, _ := r.Kind.Subnet(rival)
+	if !subnet.Prefix.IsValid() {
+		return false
+	}
+	refused, _ := r.Access.Refuses(r.Kind, rival.GetNamespace(), connection.RefOf(rival), subnet.Prefix)
+	return refused
 }
 
 // HasSuccessor reports whether another resource inherits the object when Self is deleted. The
@@ -120,7 +132,7 @@ func (r Rivals) ManagedByAnother() bool {
 		if !manages || Name(other) == Name(r.Self) {
 			return false
 		}
-		return slices.Contains(sharing, connection.RefOf(other)) && r.SameObject(other)
+		return slices.Contains(sharing, connection.RefOf(other)) && r.SameObject(other) && !r.isRefused(other)
 	})
 }
 

@@ -191,21 +191,15 @@ func TestAllocationSkipsNamedAddresses(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	tenant := shared.newFixture(t, fx.kea)
-	only := func(namespace string) *v1alpha1.NamespaceSelector {
-		return &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}}
-	}
-	pc := fx.newConfigRef()
-	updateObject(fx, pc, func(pc *v1alpha1.ClusterProviderConfig) {
-		pc.Spec.Access = []v1alpha1.Access{
-			{Namespaces: only(fx.namespace)},
-			{Namespaces: only(tenant.namespace), Subnets: []string{"10.99.0.0/24"}},
-		}
-	})
-	fx.awaitConditions(pc, isReady)
+	fx.updateAccess(fx.newAccessEntry(), tenant.newAccessEntry("10.99.0.0/24"))
+	fx.awaitConfigReady()
 	outside := tenant.newNumberedReservation(10)
 	outside.Spec.ProviderConfigReference.Name = fx.namespace
 	tenant.createObject(outside)
 	tenant.awaitConditions(outside, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
+	forged := &v1alpha1.KeaReservation{}
+	forged.Status.AtProvider.IPAddress = addressOf(10)
+	tenant.updateStatusAs(tenant.createTenant(), outside, forged)
 	named := fx.newNumberedReservation(11)
 	pauseReservation(named)
 	fx.createObject(named)

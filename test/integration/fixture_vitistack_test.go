@@ -36,6 +36,16 @@ func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace 
 	return nn
 }
 
+// createNetworkCopy creates a copy of another namespace's NetworkNamespace, with its status.
+func (fx *fixture) createNetworkCopy(original *crds.NetworkNamespace) {
+	fx.t.Helper()
+	nn := original.DeepCopy()
+	nn.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: nn.Name, Annotations: nn.Annotations}
+	fx.createObject(nn)
+	nn.Status = original.Status
+	fx.updateNetworkStatus(nn, original.Status.IPv4Prefix)
+}
+
 // updateNetworkStatus sets the IPv4 prefix and writes the whole status, as VitiStack's operator does.
 func (fx *fixture) updateNetworkStatus(nn *crds.NetworkNamespace, prefix string) {
 	fx.t.Helper()

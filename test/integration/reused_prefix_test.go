@@ -56,11 +56,7 @@ func newReuseFixture(t *testing.T) *reuseFixture {
 // reassignPrefixes gives the second namespace a NetworkNamespace with the prefixes of the first.
 func (fx *reuseFixture) reassignPrefixes() {
 	fx.t.Helper()
-	nn := fx.network.DeepCopy()
-	nn.ObjectMeta = metav1.ObjectMeta{Namespace: fx.next.namespace, Name: nn.Name, Annotations: nn.Annotations}
-	fx.createObject(nn)
-	nn.Status = fx.network.Status
-	fx.updateNetworkStatus(nn, reusedPrefix)
+	fx.next.createNetworkCopy(fx.network)
 }
 
 func (fx *reuseFixture) newFirstNamespaceRef() *corev1.Namespace {

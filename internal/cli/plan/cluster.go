@@ -18,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // A Cluster contains what a plan needs to know about the cluster.
@@ -90,6 +91,13 @@ func (c *Cluster) readAccess(ctx context.Context, t *connection.CommandTarget) e
 		return nil
 	}
 	return list(ctx, t.Kube, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) { c.labels[ns.Name] = ns.Labels })
+}
+
+// grantOf returns the rights of a namespace for a kind.
+func (c *Cluster) grantOf(k lifecycle.ControllerKind, namespace string) ownership.Grant {
+	grant := connection.GrantOf(c.config.Access, c.labelsOf(namespace), k.Info().Allows)
+	grant.FormerClusters = c.config.FormerClusterUIDs
+	return grant
 }
 
 // labelsOf returns the labels of a namespace, or those that it gets when it is created.

@@ -97,14 +97,27 @@ func (e *expansion) remark(kind string, o client.Object, action Action, message 
 	e.remarks = append(e.remarks, entry)
 }
 
+// refuses is a lifecycle.AccessCheck. The access rules of other provider configurations are unknown.
+func (e *expansion) refuses(k lifecycle.ControllerKind, namespace string, config connection.Ref, subnet netip.Prefix) (bool, error) {
+	if config != e.Config {
+		return false, nil
+	}
+	_, allowed := e.Cluster.grantOf(k, namespace).Allows(subnet)
+	return !allowed, nil
+}
+
 func (e *expansion) expand(c composition.Policy) error {
 	strictNetworks := c.StrictProvider && e.stack.hasIPAllocation
-	subnets := expand.SubnetPolicy{Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig}, All: c.ManageSubnets}
+	subnets := expand.SubnetPolicy{
+		Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig},
+		All:    c.ManageSubnets,
+		Access: e.refuses,
+	}
 	e.expandNetworks(subnets)
 	subnets.Family = kea.DHCPv6
 	subnets6 := e.expandNetworks(subnets)
 
-	policy := expand.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig}
+	policy := expand.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig, Access: e.refuses}
 	from := newSource(e.Options, e.stack, kea.DHCPv4)
 	from6 := newSource(e.Options, e.stack, kea.DHCPv6)
 	for _, s := range subnets6 {
@@ -185,13 +198,14 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 		if at == nil {
 			continue
 		}
-		p := policy.Decide(nn, *at, e.stack.networks, subnets)
+		around, _ := policy.SurroundingsOf(nn, *at, e.stack.networks, subnets) // refuses returns no error.
+		p := policy.Decide(nn, *at, around.Networks, around.Subnets)
 		if p.Existing != nil {
 			e.remark(vitistack.NetworkNamespaceKind, nn, Unchanged, expand.GatewayWarning(nn, p.Existing, at.Prefix))
 		}
-		isMissing := at.Config == e.Config && !hasSubnet(set, at.Prefix)
+		isMissing := at.Config == e.Config && !around.Refused && !hasSubnet(set, at.Prefix)
 		switch {
-		case p.Existing != nil && isMissing && expand.FailedToAdopt(nn, p.Existing, *at, subnets):
+		case p.Existing != nil && isMissing && expand.FailedToAdopt(nn, p.Existing, *at, around.Subnets):
 			s, err := expand.FromTemplate(nn, p.Existing, *at, template)
 			if err != nil {
 				e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, err.Error())

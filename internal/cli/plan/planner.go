@@ -10,7 +10,6 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -221,8 +220,7 @@ func (p *planner) grantOf(namespace string) ownership.Grant {
 	}
 	grant, known := p.grants[namespace]
 	if !known {
-		grant = connection.GrantOf(p.Cluster.config.Access, p.Cluster.labelsOf(namespace), p.kind.Info().Allows)
-		grant.FormerClusters = p.Cluster.config.FormerClusterUIDs
+		grant = p.Cluster.grantOf(p.kind, namespace)
 		p.grants[namespace] = grant
 	}
 	return grant

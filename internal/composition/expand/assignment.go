@@ -11,6 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // A Policy contains the provider settings that apply to all NetworkConfigurations.
@@ -24,6 +25,8 @@ type Policy struct {
 	// Config is the default for NetworkNamespaces that name no provider configuration. Its
 	// namespace is empty.
 	Config connection.Ref
+
+	Access lifecycle.AccessCheck
 }
 
 // A Target is the subnet and provider configuration in which a NetworkConfiguration's reservations

@@ -34,6 +34,11 @@ func KindOf(family kea.Family) string {
 	return v1alpha1.KeaReservationKind
 }
 
+// ChildKind returns the kind that KindOf names.
+func ChildKind(family kea.Family) lifecycle.Kind {
+	return [...]lifecycle.Kind{kea.DHCPv4: keareservation.V4, kea.DHCPv6: keareservation.V6}[family]
+}
+
 // Children converts resources of one kind to children.
 func Children[T Child](resources []T) []Child {
 	out := make([]Child, len(resources))

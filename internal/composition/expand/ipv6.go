@@ -88,7 +88,13 @@ func (p Policy) IPv6SituationOf(from IPv6Source, ipv4 *Situation) (*Situation, e
 		return nil, nil
 	}
 	s.IPv6.ipv4Target = p.AssignmentOf(kea.DHCPv4, s.Machine, attachment).Target
-	if a.Target != nil && s.IPv6.Subnet == SubnetFound {
+	refused, err := p.refuses(s.Machine.Namespace, a.Target)
+	if err != nil {
+		return nil, err
+	}
+	if refused && s.IPv6.Subnet != NoDHCPv6 {
+		s.IPv6.Subnet = SubnetFound // The KeaReservation6 reports the refusal, whatever kea-dhcp6 has.
+	} else if a.Target != nil && s.IPv6.Subnet == SubnetFound {
 		s.IPv6.addLeases(from, a.Target, attachment.MACs())
 		s.IPv6.lastActive = map[string]time.Time{}
 		for _, r := range s.Owned {

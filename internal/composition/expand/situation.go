@@ -132,7 +132,7 @@ func (s *Situation) collect(from Source, p Policy, a Attachment, at *Target) err
 			s.MarkedBy[mac] = from.MarkedBy(at, s.identifierFor(mac, at))
 		}
 	}
-	return nil
+	return p.dropRefused(s, at)
 }
 
 // addNamed adds the KeaReservation with the given name, if it exists.

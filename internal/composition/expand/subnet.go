@@ -39,6 +39,8 @@ type SubnetPolicy struct {
 
 	// Family selects the prefix and the kind. In this package's comments, KeaSubnet stands for both kinds.
 	Family kea.Family
+
+	Access lifecycle.AccessCheck
 }
 
 // TargetOf returns the target of a NetworkNamespace that needs a KeaSubnet. It returns nil if none
@@ -177,7 +179,7 @@ type SubnetPlan struct {
 }
 
 // Decide returns the plan for a NetworkNamespace that needs a KeaSubnet in a target. networks and
-// all are the NetworkNamespaces and KeaSubnets of all namespaces.
+// all are its Surroundings.
 func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) SubnetPlan {
 	observed, others := findSubnet(nn, at, all)
 	switch {

@@ -21,6 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 )
 
@@ -95,7 +96,7 @@ func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 }
 
 // onKeaReservation enqueues the NetworkConfigurations found by addUsers. If the KeaReservation is
-// deleted, gains or loses its address, or changes owner, it also enqueues every
+// deleted, gains or loses its address or its access, or changes owner, it also enqueues every
 // NetworkConfiguration with the same hardware address.
 func (w *enqueuer) onKeaReservation() handler.Funcs {
 	addRivals := func(c requestSet, o client.Object) {
@@ -139,7 +140,10 @@ func samePrecedence(a, b client.Object) bool {
 	if !okX || !okY {
 		return false
 	}
-	return expand.PastOf(x).HasAddress == expand.PastOf(y).HasAddress &&
+	before := expand.PastOf(x)
+	now := expand.PastOf(y)
+	return before.HasAddress == now.HasAddress &&
+		(before.Obstacle == decide.NoAccess) == (now.Obstacle == decide.NoAccess) &&
 		equality.Semantic.DeepEqual(x.GetOwnerReferences(), y.GetOwnerReferences())
 }
 

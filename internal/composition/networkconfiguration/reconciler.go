@@ -108,6 +108,9 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 	}
 	// Do not act on an incomplete situation, in which a reservation could appear to have no owner.
 	situations, err := r.situationsOf(ctx, nc, networks)
+	if errors.Is(err, lifecycle.ErrRightsUnknown) {
+		return reconcile.Result{Requeue: true}, nil //nolint:staticcheck // The cache has the namespace in a moment.
+	}
 	if err != nil {
 		return reconcile.Result{}, err
 	}

@@ -132,6 +132,7 @@ func (s *starter) newReconciler(reader vitistackReader, ncs machines, children m
 			Strict:         s.options.StrictProvider,
 			StrictNetworks: s.options.StrictProvider && reader.networks.HasIPAllocation,
 			Config:         s.options.DefaultProviderConfig,
+			Access:         s.options.Access,
 		},
 		shard:    s.options.Shard,
 		markedBy: s.options.markedBy,

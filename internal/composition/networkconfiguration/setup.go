@@ -43,6 +43,7 @@ type Options struct {
 	StrictProvider bool
 
 	Networks *network.Watch
+	Access   lifecycle.AccessCheck
 
 	// Families provides the Kea servers of each provider configuration and their known reservations.
 	Families connection.Families

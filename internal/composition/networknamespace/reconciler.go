@@ -82,7 +82,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled), kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return reconcile.Result{}, nil
-	case kerrors.IsConflict(err), kerrors.IsAlreadyExists(err):
+	case kerrors.IsConflict(err), kerrors.IsAlreadyExists(err), errors.Is(err, lifecycle.ErrRightsUnknown):
 		return reconcile.Result{Requeue: true}, nil //nolint:staticcheck // The cache has it in a moment.
 	case err != nil:
 		warnings = append(warnings, event.Warning(reasonCannotAct, err))
@@ -120,10 +120,14 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	}
 	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
 	// although its name is taken.
-	all := r.subnets.All()
-	p := r.policy.Decide(nn, *at, r.allNetworks(), all)
+	around, err := r.policy.SurroundingsOf(nn, *at, r.allNetworks(), r.subnets.All())
+	if err != nil {
+		return nil, err
+	}
+	isMissing := func() bool { return !around.Refused && !subnetExists(ctx, set, at.Prefix) }
+	p := r.policy.Decide(nn, *at, around.Networks, around.Subnets)
 	switch {
-	case p.Existing != nil && expand.FailedToAdopt(nn, p.Existing, *at, all) && !subnetExists(ctx, set, at.Prefix):
+	case p.Existing != nil && expand.FailedToAdopt(nn, p.Existing, *at, around.Subnets) && isMissing():
 		with, err := expand.FromTemplate(nn, p.Existing, *at, *templates)
 		if err != nil {
 			return warning(reasonMisconfigured, err.Error()), nil
@@ -136,8 +140,14 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 		return warning(reasonOverlap, p.Overlap), nil
 	case p.Replacement != nil:
 		return nil, r.create(ctx, nn, p.Replacement)
+	case p.Create != "" && isMissing():
+		s, err := expand.NewSubnet(nn, p.Create, *at, *templates)
+		if err != nil {
+			return warning(reasonMisconfigured, err.Error()), nil
+		}
+		return nil, r.create(ctx, nn, s)
 	case p.Create != "":
-		return r.generate(ctx, nn, p.Create, *at, *templates, set)
+		return nil, r.create(ctx, nn, expand.AdoptingSubnet(nn, p.Create, *at))
 	}
 	return nil, nil
 }
@@ -158,18 +168,6 @@ func warning(reason event.Reason, message string) []event.Event {
 		return nil
 	}
 	return []event.Event{event.Warning(reason, errors.New(message))}
-}
-
-// generate creates the first KeaSubnet of a network.
-func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, t expand.SubnetTemplates, set *servers.Set) ([]event.Event, error) {
-	s := expand.AdoptingSubnet(nn, name, at)
-	if !subnetExists(ctx, set, at.Prefix) {
-		var err error
-		if s, err = expand.NewSubnet(nn, name, at, t); err != nil {
-			return warning(reasonMisconfigured, err.Error()), nil
-		}
-	}
-	return nil, r.create(ctx, nn, s)
 }
 
 func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace, s lifecycle.Resource) error {

@@ -52,6 +52,7 @@ type Options struct {
 	Sets *connection.Sets
 
 	Networks *network.Watch
+	Access   lifecycle.AccessCheck
 
 	// Subnets are all resources of that kind.
 	Subnets *lifecycle.Lister
@@ -120,6 +121,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 			Policy: network.Policy{Strict: s.StrictProvider && networks.HasIPAllocation, Config: s.DefaultProviderConfig},
 			All:    s.ManageSubnets,
 			Family: family,
+			Access: s.Access,
 		},
 		readsGateways: family == kea.DHCPv4 && networks.HidesProvisioning,
 		unread:        s.unread,

@@ -5,6 +5,7 @@ package keareservation
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 	"testing"
 	"time"
@@ -98,6 +99,14 @@ func TestAdoptsFirst(t *testing.T) {
 			rival:  adopting("0", someTime, conditioned(lifecycle.Unavailable("NotAllowed", ""))),
 			want:   true,
 		},
+		"RefusedDespiteStatus": {
+			reason: "A resource that spec.access refuses does not block adoption, whatever its status reports.",
+			rival: adopting("0", someTime.Add(-time.Second), func(mg *v1alpha1.KeaReservation) {
+				mg.Namespace = "stranger"
+				mg.SetConditions(xpv2.Available())
+			}),
+			want: true,
+		},
 		"InConflict": {
 			reason:    "An older resource with an address conflict does not block adoption, but keeps its own reservations.",
 			rival:     adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))),
@@ -126,7 +135,11 @@ func TestAdoptsFirst(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := adopting("a", someTime, func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.SubnetID = new(int64(1)) })
-			desired, err := environmentOf(connection.NewSets(), cacheOf(t, mg, tc.rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
+			env := environmentOf(connection.NewSets(), cacheOf(t, mg, tc.rival))
+			env.Access = func(_ lifecycle.ControllerKind, namespace string, _ connection.Ref, _ netip.Prefix) (bool, error) {
+				return namespace == "stranger", nil
+			}
+			desired, err := env.desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
 			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Others.Protected, tc.protected) {
 				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Protected is %q, %v",
 					tc.reason, desired.Adopt, desired.Others.Protected, err)

@@ -16,7 +16,7 @@ import (
 )
 
 // namedByAnother returns [decide.Others.NamesAddress] for a KeaReservation. It considers the resources
-// that use the same Kea servers. The spec of a resource counts only if the resource may use the
+// that use the same Kea servers. A resource counts only if it may use the
 // subnet; otherwise a tenant could exhaust the pools of another tenant.
 func (s environment) namedByAnother(mg *Reservation, scope lifecycle.Scope) func(netip.Prefix, netip.Addr) bool {
 	return func(subnet netip.Prefix, address netip.Addr) bool {
@@ -29,12 +29,10 @@ func (s environment) namedByAnother(mg *Reservation, scope lifecycle.Scope) func
 	}
 }
 
-// namesAddress reports whether a resource has an address in its status, or may request it in its spec.
+// namesAddress reports whether a resource may use a subnet, and has one of its addresses in the status or the spec.
 func namesAddress(mg *Reservation, scope lifecycle.Scope, subnet netip.Prefix, address netip.Addr) bool {
-	if slices.Contains(mg.Status.Addresses, address) {
-		return true
-	}
-	return slices.Contains(mg.Addresses, address) && scope.MayUse(mg.Resource, subnet)
+	hasAddress := slices.Contains(mg.Status.Addresses, address) || slices.Contains(mg.Addresses, address)
+	return hasAddress && scope.MayUse(mg.Resource, subnet)
 }
 
 // sharesServers reports whether a resource uses any Kea server of a provider configuration.

@@ -174,7 +174,7 @@ var (
 var externalNames = []string{
 	"--enable-signature-verification", "--force-conflicts", "--server-side", "--take-ownership",
 	"CannotConnectToProvider", "CannotObserveExternalResource", "CannotCreateExternalResource", "CannotUpdateExternalResource", "CannotDeleteExternalResource",
-	"UnpackPackage", "ErrImagePull", "ImagePullBackOff", "CrashLoopBackOff",
+	"UnpackPackage", "ErrImagePull", "ImagePullBackOff", "CrashLoopBackOff", "RequestResponse",
 }
 
 // TestNames checks that the fields, flags, files, metrics and reasons in code font exist.

@@ -15,6 +15,8 @@ type Difference struct {
 	// Text describes a difference that does not concern the value of a field. It overrides the
 	// other members.
 	Text string
+	// MayBeSecret keeps the values out of the log, which has more readers than the resource.
+	MayBeSecret bool
 }
 
 // String returns for example "hostname a, wanted b".

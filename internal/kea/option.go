@@ -45,6 +45,13 @@ func (o OptionData) Opaque() bool {
 // inBytes reports whether csv-format is false, which means that the data consists of raw bytes.
 func (o OptionData) inBytes() bool { return o.CSVFormat != nil && !*o.CSVFormat }
 
+// MayBeSecret reports whether the data has no standard meaning or consists of raw bytes. Vendor and
+// site-specific options carry passwords and enrollment tokens, for example for TR-069.
+func (o OptionData) MayBeSecret() bool {
+	definition, _ := o.Definition(nil)
+	return definition.form == otherForm || o.inBytes()
+}
+
 // Clone returns a deep copy.
 func (o OptionData) Clone() OptionData {
 	o.AlwaysSend = clonePointer(o.AlwaysSend)

@@ -29,8 +29,8 @@ type seriesID struct{ key, msg string }
 
 type series struct {
 	logged, counted int
-	// last contains the fields of the last counted line.
-	last []any
+	// last returns the fields of the last counted line.
+	last func() []any
 }
 
 // Defaults for a series whose first lines are worth reading.
@@ -47,6 +47,12 @@ func NewSummarizer(log Logger, burst int, period time.Duration) *Summarizer {
 
 // Log logs a line or counts it for the next summary.
 func (s *Summarizer) Log(key, msg string, keysAndValues ...any) {
+	s.LogLazily(key, msg, func() []any { return keysAndValues })
+}
+
+// LogLazily is Log for fields that are expensive. It calls keysAndValues only for a line that is written,
+// possibly later and on another goroutine.
+func (s *Summarizer) LogLazily(key, msg string, keysAndValues func() []any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	id := seriesID{key, msg}
@@ -58,7 +64,7 @@ func (s *Summarizer) Log(key, msg string, keysAndValues ...any) {
 	}
 	if current.logged < s.burst {
 		current.logged++
-		s.log.Info(msg, keysAndValues...)
+		s.log.Info(msg, keysAndValues()...)
 		return
 	}
 	current.counted++
@@ -98,7 +104,7 @@ func (s *Summarizer) summarize(id seriesID) bool {
 	if current == nil || current.counted == 0 {
 		return false
 	}
-	s.log.Info(id.msg+" (summary)", append([]any{"count", current.counted}, current.last...)...)
+	s.log.Info(id.msg+" (summary)", append([]any{"count", current.counted}, current.last()...)...)
 	current.counted = 0
 	return true
 }

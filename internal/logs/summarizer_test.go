@@ -41,3 +41,19 @@ func TestSummarizer(t *testing.T) {
 		log.Expect(t, "Restored n=1001")
 	})
 }
+
+func TestLogLazily(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log := &logstest.Recorder{}
+		s := NewSummarizer(log, 1, time.Minute)
+		calls := 0
+		for range 1000 {
+			s.LogLazily("kea1", "Restored", func() []any {
+				calls++
+				return []any{"call", calls}
+			})
+		}
+		s.Flush()
+		log.Expect(t, "Restored call=1", "Restored (summary) count=999 call=2")
+	})
+}

@@ -182,6 +182,9 @@ func TestDHCPv6ChangeIsLoggedWithItsKind(t *testing.T) {
 		Servers:   []string{"kea1"},
 		Address:   "2001:db8:123::1,2001:db8:123::2",
 		Device:    r.Identifier,
+		Differences: func(string) []kea.Difference {
+			return []kea.Difference{{Field: "hostname", Want: "vm"}}
+		},
 	})
 	for _, want := range []string{"kind=KeaReservation6", "address=2001:db8:123::1,2001:db8:123::2"} {
 		if !strings.Contains(out.String(), want) {

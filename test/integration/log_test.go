@@ -3,6 +3,8 @@
 package integration
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -42,4 +44,62 @@ func TestLog(t *testing.T) {
 	machine.Spec.Provider = fx.namespace // Each value is logged only once.
 	fx.createObject(machine)
 	fx.awaitLogLine("spec.provider must be kea or empty")
+}
+
+// TestAuditTrail follows an object of each kind through the log.
+func TestAuditTrail(t *testing.T) {
+	t.Parallel()
+	for _, kind := range lifecycleKinds {
+		t.Run(kind.name+kind.variant, func(t *testing.T) {
+			t.Parallel()
+			testAuditTrail(newLifecycleFixture(t, &shared.environment, kind))
+		})
+	}
+}
+
+func testAuditTrail(s *lifecycleFixture) {
+	const secret = "audit-trail-secret"
+	value := func(bootFile string) string {
+		return strings.Trim(strings.TrimPrefix(s.inFile(bootFile), `"`+s.bootFileField+`": `), `"`)
+	}
+	awaitChange := func(operation, cause string, generation int64, values string) {
+		s.t.Helper()
+		parts := []string{
+			`"msg":"Changed Kea"`,
+			fmt.Sprintf(`"kind":%q`, s.kind.name),
+			fmt.Sprintf(`"operation":%q`, operation),
+			fmt.Sprintf(`"cause":%q`, cause),
+			fmt.Sprintf(`{"field":%q,%s}`, s.bootFileField, values),
+		}
+		if generation != 0 {
+			parts = append(parts, fmt.Sprintf(`"generation":%d,`, generation))
+		}
+		s.awaitLogLine(parts...)
+	}
+	replaced := func(from, to string) string { return fmt.Sprintf(`"old":%q,"new":%q`, value(from), value(to)) }
+
+	r := s.createReadyResource("web")
+	awaitChange("create", "spec", 1, fmt.Sprintf(`"new":%q`, value(firstFile)))
+
+	s.updateResource(r, withBootFile(secondFile))
+	edited := r.GetGeneration()
+	awaitChange("update", "spec", edited, replaced(firstFile, secondFile))
+	s.awaitNoActivity(r)
+
+	s.updateKeaObject(func(o *keaObject) {
+		o.bootFile = handMadeFile
+		o.userContext["token"] = secret
+	})
+	awaitChange("update", "drift", edited, replaced(handMadeFile, secondFile))
+	s.awaitNoActivity(r)
+
+	s.kea.Restart(s.t)
+	awaitChange("restore", "restore", 0, fmt.Sprintf(`"new":%q`, value(secondFile)))
+	s.awaitNoActivity(r)
+
+	s.deleteObjectAndWait(r)
+	awaitChange("delete", "deletion", 0, fmt.Sprintf(`"old":%q`, value(secondFile)))
+	if strings.Contains(s.provider.getLog(), secret) {
+		s.t.Error("the log contains the user-context")
+	}
 }

@@ -364,6 +364,7 @@ func TestLeaseEndsAfterStart(t *testing.T) {
 	}
 	deliver()
 	s.awaitDeletion(r)
+	s.awaitLogLine("Changed Kea", `"operation":"end-lease"`, `"address":"`+addressOf(100)+`"`, `"cause":"deletion"`)
 	expectEqual(t, "the next machine's address", awaitLease(t, s.relay, macOf(3)), leased)
 }
 

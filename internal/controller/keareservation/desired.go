@@ -12,6 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 )
 
 // desiredOf returns the desired state of a resource, with its annotations and past. It
@@ -22,7 +23,12 @@ func desiredOf(mg *Reservation) (decide.Desired, error) {
 		return decide.Desired{}, err
 	}
 	desired.Adopt = lifecycle.Adopts(mg)
-	desired.Past = mg.Past().Past
+	past := mg.Past()
+	desired.Past = past.Past
+	desired.Generation = lifecycle.GenerationOf(mg.Resource, past.common())
+	if desired.Generation.Progress == audit.Blocked && past.Obstacle == decide.NoLease {
+		desired.Generation.Progress = audit.AwaitingLease
+	}
 	if desired.Subnet.Prefix.IsValid() {
 		// The last subnet-id and the address identify the network when it has become wider or narrower.
 		desired.Subnet.ID = convert.SubnetID(mg.Status.SubnetID)

@@ -20,11 +20,13 @@ import (
 // error for a spec that the API server rejects.
 func desiredOf(mg lifecycle.Resource) (desired decide.Desired, err error) {
 	p := specOf(mg)
+	past := pastOf(mg)
 	desired = decide.Desired{
 		Resource:      lifecycle.Name(mg),
 		ID:            convert.SubnetID(p.SubnetID),
 		SharedNetwork: p.SharedNetworkName,
-		Past:          pastOf(mg).Past,
+		Past:          past.Past,
+		Generation:    lifecycle.GenerationOf(mg, past.common),
 	}
 	if desired.Prefix, err = prefixOf(mg); err != nil {
 		return desired, err

@@ -9,21 +9,25 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
+// OpaqueContent stands for the value of an opaque option in a difference.
+const OpaqueContent = "content that Kea does not return"
+
 // Differences lists the options in which want differs from observed, sorted by name.
 func Differences(observed, want []kea.OptionData) []kea.Difference {
 	gone := except(observed, want)
 	left := except(want, observed)
 	out := make([]kea.Difference, 0, len(gone)+len(left))
 	for _, h := range gone {
-		d := kea.Difference{Field: kea.OptionName(h), Observed: content(h)}
+		d := kea.Difference{Field: kea.OptionName(h), Observed: content(h), MayBeSecret: h.MayBeSecret()}
 		if i := slices.IndexFunc(left, func(w kea.OptionData) bool { return sameEntry(h, w) }); i >= 0 {
 			d.Want = content(left[i])
+			d.MayBeSecret = d.MayBeSecret || left[i].MayBeSecret()
 			left = slices.Delete(left, i, i+1)
 		}
 		out = append(out, d)
 	}
 	for _, w := range left {
-		out = append(out, kea.Difference{Field: kea.OptionName(w), Want: content(w)})
+		out = append(out, kea.Difference{Field: kea.OptionName(w), Want: content(w), MayBeSecret: w.MayBeSecret()})
 	}
 	slices.SortStableFunc(out, func(a, b kea.Difference) int { return strings.Compare(a.Field, b.Field) })
 	return out
@@ -48,7 +52,7 @@ func except(a, b []kea.OptionData) []kea.OptionData {
 // content returns the data and flags of an option, in a form that can be compared and read.
 func content(o kea.OptionData) string {
 	if o.Opaque() {
-		return "content that Kea does not return"
+		return OpaqueContent
 	}
 	var text strings.Builder
 	text.WriteString(normalData(o))

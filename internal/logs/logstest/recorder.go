@@ -44,6 +44,13 @@ func (r *Recorder) Lines(text string) []string {
 	return slices.DeleteFunc(slices.Clone(r.lines), func(line string) bool { return !strings.Contains(line, text) })
 }
 
+// Reset forgets the lines that were logged so far.
+func (r *Recorder) Reset() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lines = nil
+}
+
 // Expect fails the test unless exactly these lines were logged since the previous call.
 func (r *Recorder) Expect(t testing.TB, want ...string) {
 	t.Helper()

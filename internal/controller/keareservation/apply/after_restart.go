@@ -79,10 +79,10 @@ func (r deletionRepeater) repeatRemovals(ctx context.Context, snapshot *mirror.S
 		} else {
 			err = s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID)
 		}
+		s.Set().LogCommand(DeletionOf(s, at, owner.Resource, *got, left), err)
 		if err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return fmt.Errorf("cannot delete a reservation that returned from Kea's configuration file: %w", err)
 		}
-		s.Set().LogChange(changeOf(s.Set(), servers.OperationDelete, owner.Resource, *got, s.Name))
 		s.MarkUnsaved(at.Place, k, &owner)
 		s.Notify(s.Set().Mirror.PutHost(at, k, left, ""))
 	}

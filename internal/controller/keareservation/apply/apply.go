@@ -42,7 +42,7 @@ type Result struct {
 func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (Result, error) {
 	e := newExecutor(set, desired)
 	warnings, err := e.reserve(ctx)
-	e.logChange(e.operation(e.accepted.steps))
+	e.logApplied()
 	steps := slices.Concat(e.accepted.steps, e.accepted.unanswered)
 	result := Result{Adopted: e.operation(steps) == servers.OperationAdopt, Warnings: warnings, Unconfirmed: e.unconfirmed}
 	if result.Adopted {
@@ -77,7 +77,8 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 			if err != nil {
 				return nil, err // Another round would fail in the same way.
 			}
-			e.accepted.steps = nil // The resource's net change is what follows.
+			e.logApplied()
+			e.accepted.startOver() // The resource's net change is what follows.
 			continue
 		}
 		if plan.State == decide.AddressConflict && plan.Address() == e.desired.Offer.Address {
@@ -163,12 +164,8 @@ func (s server) executeAll(ctx context.Context, steps []decide.Step, afterOthers
 			continue
 		}
 		if err := s.take(ctx, step); err != nil {
-			if servers.IsUnavailable(err) {
-				s.noteUnanswered(step)
-			}
 			return err
 		}
-		s.accept(step)
 	}
 	return nil
 }

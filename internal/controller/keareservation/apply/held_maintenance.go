@@ -85,7 +85,7 @@ func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
 		s.mirror.ForgetHeld(h)
 		return nil
 	}
-	err := s.add(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Add, Want: want, Restore: true})
+	err := s.take(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Add, Want: want, Restore: true})
 	s.logChange(servers.OperationRestore)
 	if s.mirror.HasHost(h.Store, keyOf(want)) {
 		return nil // An heir may have been faster.
@@ -108,7 +108,7 @@ func (s server) holdAgain(ctx context.Context, h mirror.Held) error {
 	if !slices.Equal(got.Addresses(), want.Addresses()) && s.addressTaken(ctx, want) {
 		return nil
 	}
-	err = s.update(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Update, Want: want, Old: got, Restore: true})
+	err = s.take(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Update, Want: want, Old: got, Restore: true})
 	s.logChange(servers.OperationRestore)
 	return err
 }

@@ -64,7 +64,9 @@ func (s server) endLease(ctx context.Context, subnetID uint32, a netip.Addr) err
 	if !decide.EndsLease(lease, subnetID, s.desired.Device, s.deletion.Time, time.Now()) {
 		return nil
 	}
-	if err := s.Client().EndLease(ctx, lease); err != nil {
+	err = s.Client().EndLease(ctx, lease)
+	s.set.LogCommand(s.endedLease(lease), err)
+	if err != nil {
 		return err
 	}
 	_, err = s.ReadLeaseOfAddress(ctx, a)

@@ -3,89 +3,140 @@
 package apply
 
 import (
+	"fmt"
+	"slices"
 	"strings"
-	"sync"
+	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 )
 
-// acceptedSteps collects the steps that changed Kea during one call of Apply or Delete.
-type acceptedSteps struct {
-	mu    sync.Mutex // guards the fields below while the servers are written in parallel
-	steps []decide.Step
-	// unanswered contains the steps that may have changed Kea, although Kea did not confirm them.
-	unanswered []decide.Step
+// logApplied logs the steps of Apply.
+func (e *executor) logApplied() {
+	steps := slices.Concat(e.accepted.steps, e.accepted.failed, e.accepted.unanswered)
+	e.logChange(e.operation(slices.DeleteFunc(steps, isWithdrawal)))
 }
 
-// accept records that the server carried out a step. Recording a step twice is harmless.
-func (s server) accept(step decide.Step) {
-	if overridesFile(step) {
-		s.MarkFileOverridden()
-	}
-	s.accepted.mu.Lock()
-	defer s.accepted.mu.Unlock()
-	step.Server = s.Name
-	s.accepted.steps = append(s.accepted.steps, step)
-}
+func isWithdrawal(step decide.Step) bool { return step.Withdraw }
 
-// replacedBy returns the reservation that a step updates or removes, or nil.
-func replacedBy(step decide.Step) *kea.Reservation {
-	if step.Action == decide.Remove {
-		return &step.Want
-	}
-	return step.Old
-}
-
-// overridesFile reports whether a step replaces a reservation that probably comes from Kea's configuration file.
-func overridesFile(step decide.Step) bool {
-	replaced := replacedBy(step)
-	_, marked := ownership.OwnerOf(replaced)
-	return step.Store.Place == kea.TargetMemory && replaced != nil && !marked
-}
-
-// noteUnanswered records a step during which the server became unavailable.
-func (s server) noteUnanswered(step decide.Step) {
-	s.accepted.mu.Lock()
-	defer s.accepted.mu.Unlock()
-	s.accepted.unanswered = append(s.accepted.unanswered, step)
-}
-
-// logChange logs the accepted steps in one line.
+// logChange logs the recorded steps: one line for the change, one for the servers that did not confirm
+// it, and one for its rollback.
 func (e *executor) logChange(op servers.Operation) {
+	written := e.accepted.steps
+	rollbacks := e.accepted.rollbacks
+	if len(e.accepted.failed) > 0 {
+		written = slices.Concat(e.accepted.failed, written)
+	}
+	if i := slices.IndexFunc(written, isWithdrawal); i >= 0 {
+		rollbacks = slices.Concat(rollbacks, written[i:])
+		written = written[:i]
+	}
+	if len(written) > 0 {
+		e.set.LogChange(e.changeOf(op, e.cause(op, written), written))
+	}
+	if unconfirmed := e.accepted.unconfirmed(); len(unconfirmed) > 0 {
+		e.set.LogUnconfirmedChange(e.changeOf(op, e.cause(op, unconfirmed), unconfirmed))
+	}
+	if len(rollbacks) > 0 {
+		e.set.LogChange(e.changeOf(servers.OperationRollBack, e.cause(op, written), rollbacks))
+	}
+}
+
+// cause returns why the steps of an operation were taken.
+func (e *executor) cause(op servers.Operation, steps []decide.Step) audit.Cause {
+	generation := e.desired.Generation
+	if op == servers.OperationDelete || op == servers.OperationHold {
+		return op.Cause(generation)
+	}
+	if slices.ContainsFunc(steps, func(step decide.Step) bool { return step.Restore }) {
+		return audit.CauseRestore // The steps write the last good reservation instead of the spec.
+	}
+	if generation.Progress == audit.AwaitingLease && slices.ContainsFunc(steps, addsFirstAddress) {
+		return audit.CauseLease
+	}
+	return op.Cause(generation)
+}
+
+func addsFirstAddress(step decide.Step) bool {
+	replaced := replacedBy(step)
+	hadAddress := replaced != nil && replaced.IPAddress.IsValid()
+	return step.Want.IPAddress.IsValid() && !hadAddress
+}
+
+// changeOf describes steps for the log.
+func (e *executor) changeOf(op servers.Operation, cause audit.Cause, steps []decide.Step) servers.Change {
 	var names []string
 	var host kea.Reservation
-	for i, step := range e.accepted.steps {
+	for i, step := range steps {
 		names = append(names, step.Server)
-		if i == 0 || step.Action != decide.Remove {
+		switch {
+		case op == servers.OperationDelete && step.Old != nil:
+			host = *step.Old // The log names the addresses that were freed.
+		case i == 0 || step.Action != decide.Remove:
 			host = step.Want
 		}
 	}
-	e.set.LogChange(changeOf(e.set, op, e.desired.Resource, host, names...))
+	c := changeOf(e.set, op, e.desired.Resource, host, names...)
+	c.Cause = cause
+	c.Generation = e.desired.Generation.Number
+	c.Differences = func(server string) []kea.Difference { return e.differences(steps, server) }
+	return c
 }
 
-// operation classifies steps of Apply.
-func (e *executor) operation(steps []decide.Step) servers.Operation {
-	op := servers.OperationCreate
-	if e.desired.Past.Managed || e.desired.Past.Accepted != nil || e.desired.Past.LastObserved != nil {
-		op = servers.OperationRestore
-	}
+// differences returns the fields that steps changed on a server.
+func (e *executor) differences(steps []decide.Step, server string) (out []kea.Difference) {
+	store := kea.Difference{Field: "store"}
 	for _, step := range steps {
-		replaced := replacedBy(step) // A removal moves the reservation to another store or subnet ID.
-		owner, marked := ownership.OwnerOf(replaced)
-		switch {
-		case replaced == nil:
-		case owner == e.owner:
-			op = servers.OperationUpdate
-		case !marked && e.desired.Past.Accepted != nil && step.Store.Place == kea.TargetMemory:
-			// Kea reloaded an adopted reservation from its configuration file, which has no marker.
-		default:
-			return servers.OperationAdopt
+		if step.Server != server {
+			continue
+		}
+		place := fmt.Sprintf("%s, subnet-id %d", step.Store.Place, step.Want.SubnetID)
+		switch step.Action {
+		case decide.Add:
+			store.Want = place
+		case decide.Remove:
+			store.Observed = place
+		case decide.Update:
 		}
 	}
-	return op
+	if store.Observed != store.Want {
+		out = append(out, store)
+	}
+	before, after := decide.NetChange(steps, server)
+	if after == nil {
+		after = &kea.Reservation{}
+	}
+	return append(out, decide.FieldDifferences(before, *after, e.desired)...)
+}
+
+// DeletionOf describes, for the log, the deletion of a reservation whose resource no longer exists.
+// rest is the part of the reservation that stays in Kea, or nil.
+func DeletionOf(s *servers.Server, at kea.Store, resource string, deleted kea.Reservation, rest *kea.Reservation) servers.Change {
+	step := removalOf(at, deleted)
+	if rest != nil {
+		step = decide.Step{Store: at, Action: decide.Update, Want: *rest, Old: &deleted}
+	}
+	step.Server = s.Name
+	e := newExecutor(s.Set(), decide.Desired{Resource: resource})
+	return e.changeOf(servers.OperationDelete, audit.CauseDeletion, []decide.Step{step})
+}
+
+// endedLease describes the end of a lease for the log.
+func (s server) endedLease(l kea.Lease) servers.Change {
+	expiry := kea.Difference{Field: "expire", Observed: "never"}
+	if at, expires := l.Expires(); expires {
+		expiry.Observed = at.UTC().Format(time.RFC3339)
+	}
+	leased := kea.Reservation{Identifier: s.desired.Device, IPAddress: l.IPAddress}
+	c := changeOf(s.set, servers.OperationEndLease, s.desired.Resource, leased, s.Name)
+	c.Cause = audit.CauseDeletion
+	c.Generation = s.desired.Generation.Number
+	c.Differences = func(string) []kea.Difference { return []kea.Difference{expiry} }
+	return c
 }
 
 // LogUnmarkedAdoption reports whether deleting a Ready resource would delete a reservation that has
@@ -104,7 +155,9 @@ func LogUnmarkedAdoption(set *servers.Set, desired decide.Desired) bool {
 		}
 	}
 	if len(names) > 0 {
-		set.LogUnmarkedAdoption(changeOf(set, servers.OperationAdopt, desired.Resource, host, names...))
+		c := changeOf(set, servers.OperationAdopt, desired.Resource, host, names...)
+		c.Generation = desired.Generation.Number
+		set.LogUnmarkedAdoption(c)
 	}
 	return len(names) > 0
 }

@@ -32,7 +32,12 @@ func (s server) dropRefused(ctx context.Context, step decide.Step, werr error) e
 	if errors.Is(err, kea.ErrNotFound) {
 		return nil
 	}
-	return wrap("cannot remove the reservation that Kea refused but kept", err)
+	if err != nil {
+		s.noteFailed(step)
+		return wrap("cannot remove the reservation that Kea refused but kept", err)
+	}
+	s.noteRollback(removalOf(step.Store, step.Want))
+	return nil
 }
 
 // withRefused adds the device's host to the holders of an address if Kea's lookup may have missed

@@ -150,11 +150,9 @@ func (e *executor) withAbandonHint(r servers.Result) error {
 // logRelease logs the accepted steps as a deletion or as a hold.
 func (e *executor) logRelease() {
 	op := servers.OperationDelete
-	for i, step := range e.accepted.steps {
+	for _, step := range slices.Concat(e.accepted.steps, e.accepted.unanswered) {
 		if step.Action != decide.Remove && decide.IsHeld(&step.Want) {
 			op = servers.OperationHold
-		} else if step.Old != nil {
-			e.accepted.steps[i].Want = *step.Old // The log names the addresses that were freed.
 		}
 	}
 	e.logChange(op)
@@ -211,9 +209,6 @@ func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.H
 	}
 	err := s.take(ctx, step)
 	s.MarkUnsaved(step.Store.Place, keyOf(c.Host), &s.owner) // AfterRestart must repeat an update too.
-	if err == nil {
-		s.accept(step)
-	}
 	return err
 }
 

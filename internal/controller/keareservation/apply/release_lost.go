@@ -55,7 +55,7 @@ func (s server) holdLost(ctx context.Context, c decide.Copy, hold ownership.Hold
 	if hold.Until.IsZero() || s.addressTaken(ctx, c.Host) {
 		return nil
 	}
-	err := s.add(ctx, decide.Step{
+	err := s.take(ctx, decide.Step{
 		Server:  s.Name,
 		Store:   c.Store,
 		Action:  decide.Add,

@@ -67,6 +67,7 @@ func (s server) replaceUnreadable(ctx context.Context, step decide.Step) error {
 	if err := s.Client().UpdateReservation(ctx, step.Store.Place, step.Want); err != nil {
 		return wrap("cannot replace the reservation that Kea cannot read", err)
 	}
+	s.accept(step) // Kea has changed, even if the read-back fails.
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if unreadable, ok := errors.AsType[*kea.UnreadableError](err); ok {
 		return s.refuse(step, untilRestart, fmt.Sprintf("Kea still cannot read the reservation after it was rewritten: %v", unreadable.Refusal))
@@ -86,9 +87,11 @@ func (s server) replaceUnreadable(ctx context.Context, step decide.Step) error {
 // type.
 func (s server) takeBack(ctx context.Context, step decide.Step, cause error) error {
 	k := keyOf(step.Want)
+	s.noteFailed(step)
 	if err := s.Client().DeleteReservation(ctx, step.Store.Place, k.SubnetID, k.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
 		return errors.Join(cause, wrap("cannot remove the unreadable reservation", err))
 	}
+	s.noteRollback(removalOf(step.Store, step.Want))
 	message := "Kea accepted the reservation but cannot read it back, so the reservation was removed"
 	if step.Old == nil {
 		s.record(step, nil)

@@ -17,8 +17,19 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// take executes one step.
+// take executes one step, and records its outcome for the log.
 func (s server) take(ctx context.Context, step decide.Step) error {
+	err := s.send(ctx, step)
+	if err == nil {
+		s.accept(step)
+	}
+	if servers.IsUnavailable(err) {
+		s.noteUnanswered(step)
+	}
+	return err
+}
+
+func (s server) send(ctx context.Context, step decide.Step) error {
 	switch step.Action {
 	case decide.Add:
 		return s.add(ctx, step)
@@ -125,6 +136,7 @@ func (s server) cachesHostsOf(store kea.Store) bool {
 // putBack restores the old reservation after a failed update deleted it. A refused change is not
 // retried, because each attempt would briefly leave the device without its reservation.
 func (s server) putBack(ctx context.Context, step decide.Step, werr error) error {
+	s.noteFailed(removalOf(step.Store, *step.Old))
 	if err := s.putOldBack(ctx, step); err != nil {
 		return errors.Join(werr, err)
 	}
@@ -138,9 +150,11 @@ func (s server) putBack(ctx context.Context, step decide.Step, werr error) error
 // putOldBack adds the reservation that an update replaced, and reads it back.
 func (s server) putOldBack(ctx context.Context, step decide.Step) error {
 	k := keyOf(step.Want)
-	if err := s.Client().AddReservation(ctx, step.Store.Place, decide.PutBack(*step.Old, step.Want)); err != nil {
+	previous := decide.PutBack(*step.Old, step.Want)
+	if err := s.Client().AddReservation(ctx, step.Store.Place, previous); err != nil {
 		return wrap("cannot restore the previous reservation", err)
 	}
+	s.noteRollback(decide.Step{Store: step.Store, Action: decide.Add, Want: previous})
 	s.MarkUnsaved(step.Store.Place, k, nil)
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if err == nil && got == nil {

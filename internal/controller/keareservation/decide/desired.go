@@ -8,12 +8,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/allocation"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 )
 
 // Desired is the input of a plan for one host reservation. Its lists must not be modified.
 type Desired struct {
 	// Resource is the KeaReservation or KeaReservation6, as "namespace/name".
 	Resource string
+	// Generation is only logged.
+	Generation audit.Generation
 	Spec
 	Rights
 	Past   Past

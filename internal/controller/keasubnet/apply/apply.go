@@ -23,6 +23,7 @@ type executor struct {
 	owner ownership.Owner
 	// changes are announced at the end, when all servers have the subnet.
 	changes mirror.Changes
+	journal journal
 }
 
 func newExecutor(set *servers.Set, desired decide.Desired) *executor {
@@ -98,8 +99,7 @@ func (e *executor) ensure(ctx context.Context) (result Result, _ error) {
 	}
 	op := e.operation(p.Steps)
 	changed, reverted, err := e.execute(ctx, p.Steps)
-	e.logChange(op, changed)
-	e.logChange(servers.OperationRollBack, reverted)
+	e.logJournal(op, e.cause(op, p))
 	// A write without a response may have set the marker, and a later reconcile cannot tell that it is new.
 	mayHaveSetMarker := len(changed) > len(reverted) || servers.IsUnavailable(err)
 	result.Adopted = op == servers.OperationAdopt && mayHaveSetMarker
@@ -137,6 +137,7 @@ func (e *executor) notify() {
 // execute runs the steps in order. It returns the server of each step that succeeded, and of each
 // of those steps that was reverted.
 func (e *executor) execute(ctx context.Context, steps []decide.Step) (changed, reverted []string, _ error) {
+	planned := slices.Clone(steps) // The log compares with the subnets as Kea returned them.
 	for i, step := range steps {
 		s := e.server(step.Server)
 		if s == nil {
@@ -146,6 +147,7 @@ func (e *executor) execute(ctx context.Context, steps []decide.Step) (changed, r
 			steps[i].Old = &kept.Config // A revert needs the content of opaque options.
 		}
 		cause := e.executeStep(ctx, s, step)
+		e.journal.note(writeOf(step), cause)
 		if cause == nil {
 			changed = append(changed, s.Name)
 			continue
@@ -163,6 +165,9 @@ func (e *executor) execute(ctx context.Context, steps []decide.Step) (changed, r
 		for j, done := range slices.Backward(attempted) {
 			if s := e.server(done.Server); s != nil {
 				undoErr := e.undo(context.WithoutCancel(ctx), s, done)
+				if undoErr == nil {
+					e.journal.noteRollback(planned[j])
+				}
 				if undoErr == nil && j < i {
 					reverted = append(reverted, s.Name)
 				}
@@ -202,17 +207,21 @@ func (e *executor) executeStep(ctx context.Context, s *servers.Server, step deci
 
 // writeStep writes a form of the step's subnet, and moves the subnet to the step's shared network.
 func (e *executor) writeStep(ctx context.Context, s *servers.Server, step decide.Step, config kea.SubnetConfig) error {
-	write := e.update
+	send := e.update
 	if step.Old == nil {
-		write = e.add
+		send = e.add
 	}
-	if err := write(ctx, s, config); err != nil {
+	if err := send(ctx, s, config); err != nil {
 		return err
 	}
+	done := writeOf(step)
+	done.after = &managedSubnet{Config: config, SharedNetwork: step.From}
+	e.journal.written = append(e.journal.written, done)
 	if step.From != step.To && step.From != "" {
 		if err := s.Client().RemoveFromSharedNetwork(ctx, step.From, step.Want.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return fmt.Errorf("cannot remove the subnet from shared network %s: %w", step.From, err)
 		}
+		done.after.SharedNetwork = ""
 	}
 	if step.From != step.To && step.To != "" {
 		if err := s.Client().AddToSharedNetwork(ctx, step.To, step.Want.ID); err != nil {

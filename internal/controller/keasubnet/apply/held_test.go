@@ -11,6 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -20,6 +21,9 @@ func TestReleaseWithHeldReservation(t *testing.T) {
 	for cluster, deleted := range map[string]bool{"c1": true, "c2": false} {
 		synctest.Test(t, func(t *testing.T) {
 			fx := newStandalone(t, keatest.Options{}, false)
+			log := &logstest.Recorder{}
+			fx.config.Log = log
+			fx.restartProvider()
 			desired, id := numbered(5)
 			fx.create(5)
 			marker := ownership.WithMark(nil, ownership.Owner{Cluster: cluster, Resource: "web/vm"}, nil)
@@ -36,6 +40,9 @@ func TestReleaseWithHeldReservation(t *testing.T) {
 			}
 			if held := fx.set.Mirror.Held(); deleted && (len(held) != 1 || !held[0].Lost) {
 				t.Errorf("the mirror has %+v, want one tombstone", held)
+			}
+			if lines := log.Lines("kind=KeaReservation resource=web/vm operation=delete"); (len(lines) == 1) != deleted {
+				t.Errorf("cluster %s: the log has %q about the reservation, want deleted = %t", cluster, lines, deleted)
 			}
 		})
 	}

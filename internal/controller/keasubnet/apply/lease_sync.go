@@ -66,7 +66,9 @@ func syncAndOpen(ctx context.Context, s *servers.Server, partners []string, lost
 			}
 			s.Log("Cannot fetch the leases of restored subnets, so Kea may lease an address twice: send ha-sync to the server",
 				"partner", partner, "reason", kea.Printable(syncErr.Error(), kea.MaxMessage))
+			continue
 		}
+		s.Log("Fetched the leases of restored subnets", "partner", partner)
 	}
 	for _, m := range lost {
 		if closed[m.Config.ID] == "" || servers.IsUnavailable(err) {

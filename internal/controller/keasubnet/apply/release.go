@@ -11,10 +11,12 @@ import (
 	"strings"
 	"time"
 
+	reservations "github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -89,24 +91,40 @@ func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confi
 		}
 		if shareLoad && len(own) > 0 {
 			// Both peers serve clients, and a peer without the subnet would reject its partner's leases.
-			for _, o := range own[:len(own)-1] {
-				closed := decide.Restorable(decide.Closed(o.config, e.owner), desired)
-				if err := e.update(ctx, o.server, closed); err != nil {
-					return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
-				}
+			if err := e.closeAll(ctx, own[:len(own)-1]); err != nil {
+				return err
 			}
 		}
-		var deleted []string
-		defer func() { e.logChange(servers.OperationDelete, deleted) }()
-		// The active server comes first, so that it offers no address that its partner would reject.
-		for _, o := range slices.Backward(own) {
-			if err := e.remove(ctx, o.server, o.subnet); err != nil {
-				return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
-			}
-			deleted = append(deleted, o.server.Name)
-		}
-		return nil
+		return e.removeAll(ctx, own)
 	})
+}
+
+// closeAll stops servers from serving a subnet that is about to be deleted.
+func (e *executor) closeAll(ctx context.Context, own []ownedSubnet) error {
+	defer e.logJournal(servers.OperationUpdate, audit.CauseDeletion)
+	for _, o := range own {
+		closed := decide.Restorable(decide.Closed(o.config, e.owner), e.desired)
+		err := e.update(ctx, o.server, closed)
+		e.journal.note(o.writeTo(&managedSubnet{Config: closed, SharedNetwork: o.subnet.SharedNetwork}), err)
+		if err != nil {
+			return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
+		}
+	}
+	return nil
+}
+
+// removeAll deletes a subnet from servers. The active server comes first, so that it offers no address that
+// its partner would reject.
+func (e *executor) removeAll(ctx context.Context, own []ownedSubnet) error {
+	defer e.logJournal(servers.OperationDelete, audit.CauseDeletion)
+	for _, o := range slices.Backward(own) {
+		err := e.remove(ctx, o.server, o.subnet)
+		e.journal.note(o.writeTo(nil), err)
+		if err != nil {
+			return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
+		}
+	}
+	return nil
 }
 
 // heldIn returns the held reservations that the servers have in the subnet.
@@ -127,6 +145,7 @@ func (e *executor) deleteHeld(ctx context.Context, held []mirror.Held) ([]mirror
 			continue // The server has just been removed from the provider configuration.
 		}
 		err := s.Client().DeleteReservation(ctx, h.Store.Place, h.SubnetID, h.Identifier)
+		e.set.LogCommand(reservations.DeletionOf(s, h.Store, h.Resource, h.Reservation(), nil), err)
 		if err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return held[:i], fmt.Errorf("cannot delete the held reservation of %s from server %s: %w", h.Identifier, h.Server, err)
 		}
@@ -139,6 +158,12 @@ type ownedSubnet struct {
 	server *servers.Server
 	subnet kea.Subnet
 	config kea.SubnetConfig
+}
+
+// writeTo returns the write that replaces the subnet, or that deletes it if after is nil.
+func (o ownedSubnet) writeTo(after *managedSubnet) write {
+	before := &managedSubnet{Config: o.config, SharedNetwork: o.subnet.SharedNetwork}
+	return write{server: o.server.Name, before: before, after: after}
 }
 
 // owned returns the resource's subnet on each server, in the order in which servers get a subnet, and

@@ -211,7 +211,7 @@ func (r *restorer) deleteReturned(ctx context.Context, listed []kea.Subnet) ([]k
 			remaining = append(remaining, sub)
 			continue
 		}
-		if err := r.delete(ctx, sub, owner); err != nil {
+		if err := r.delete(ctx, ownedSubnet{r.server, sub, c}, owner); err != nil {
 			return nil, err
 		}
 	}
@@ -219,13 +219,15 @@ func (r *restorer) deleteReturned(ctx context.Context, listed []kea.Subnet) ([]k
 }
 
 // delete deletes a subnet whose resource is gone.
-func (r *restorer) delete(ctx context.Context, sub kea.Subnet, owner ownership.Owner) error {
+func (r *restorer) delete(ctx context.Context, o ownedSubnet, owner ownership.Owner) error {
 	s := r.server
-	if err := s.Client().DeleteSubnet(ctx, sub.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
+	sub := o.subnet
+	err := s.Client().DeleteSubnet(ctx, sub.ID)
+	s.Set().LogCommand(changeOf(servers.OperationDelete, owner.Resource, sub.Prefix, o.writeTo(nil)), err)
+	if err != nil && !errors.Is(err, kea.ErrNotFound) {
 		return fmt.Errorf("cannot delete subnet %s, which returned after its resource was deleted: %w", sub.Prefix, err)
 	}
 	s.MarkUnsaved(kea.TargetMemory, unsavedKey(sub.ID), &owner)
-	s.Set().LogChange(changeOf(servers.OperationDelete, owner.Resource, sub.Prefix, s.Name))
 	s.EnqueueWhenUsable(mirror.ConfigTopic(sub.Prefix)) // A new resource may have found the old subnet.
 	return nil
 }
@@ -260,9 +262,11 @@ func (r *restorer) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.
 	err = restoreWithLeases(ctx, r.server, lost, outsideExclusively, func(subnets []managedSubnet) error { return r.add(ctx, subnets) })
 	r.markRestored(lost) // Kea may have executed a command whose answer was lost.
 	if servers.IsUnavailable(err) {
+		r.logUnconfirmed(lost)
 		return nil, fmt.Errorf("cannot restore subnets: %w", err)
 	}
 	if listed, err = r.list(ctx); err != nil {
+		r.logUnconfirmed(lost)
 		return nil, err
 	}
 	return r.finishRestore(ctx, lost, listed)
@@ -387,16 +391,24 @@ func (r *restorer) finishRestore(ctx context.Context, restored []managedSubnet, 
 		if i < 0 {
 			continue
 		}
-		owner, _ := ownership.MarkOf(m.Config.UserContext)
-		r.server.Set().LogChange(changeOf(servers.OperationRestore, owner.Resource, listed[i].Prefix, r.server.Name))
+		m.SharedNetwork = listed[i].SharedNetwork // The subnet may have stayed outside its shared network.
+		r.server.Set().LogChange(restoreOf(r.server, m))
 		if deleted[m.Config.ID] {
-			if err := r.delete(ctx, listed[i], owner); err != nil {
+			owner, _ := ownership.MarkOf(m.Config.UserContext)
+			if err := r.delete(ctx, ownedSubnet{r.server, listed[i], m.Config}, owner); err != nil {
 				return nil, err
 			}
 			listed = slices.Delete(listed, i, i+1)
 		}
 	}
 	return listed, nil
+}
+
+// logUnconfirmed logs a restore whose result is unknown.
+func (r *restorer) logUnconfirmed(lost []managedSubnet) {
+	for _, m := range lost {
+		r.server.Set().LogUnconfirmedChange(restoreOf(r.server, m))
+	}
 }
 
 func (r *restorer) list(ctx context.Context) ([]kea.Subnet, error) {

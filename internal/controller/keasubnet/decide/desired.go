@@ -12,6 +12,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 )
 
 // Desired is the state of a subnet that a resource asks for.
@@ -33,6 +34,8 @@ type Desired struct {
 
 	// Resource is the resource's "namespace/name".
 	Resource string
+	// Generation is only logged.
+	Generation audit.Generation
 	// Grant, Adopt and Protected are described in [ownership.Claimant].
 	Grant     ownership.Grant
 	Adopt     bool

@@ -333,8 +333,9 @@ const (
 	// Grant its service account the permission named in the message.
 	ReasonNoPermission xpv2.ConditionReason = "PermissionMissing"
 	// ReasonHostNotAllowed means that a namespaced ProviderConfig may not connect to the
-	// server's host. Use another host, or ask the administrator to add the host to
-	// --allowed-kea-hosts.
+	// server's host, or that --secret-namespaces does not list the ProviderConfig's namespace.
+	// Use another host or a ClusterProviderConfig, or ask the administrator to extend the flag that
+	// the message names.
 	ReasonHostNotAllowed xpv2.ConditionReason = "HostNotAllowed"
 	// ReasonInvalid means that the spec of the provider configuration cannot be used. Correct
 	// the field named in the message.

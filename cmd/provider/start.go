@@ -139,6 +139,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 		"poll", c.Poll.String(),
 		"default-provider-config", c.Composition.DefaultProviderConfig,
 		"provider-config-selector", c.ProviderConfigSelector,
+		"secret-namespaces", network.SecretNamespaces,
 		"manage-subnets", policy.ManageSubnets,
 		"strict-provider", policy.StrictProvider,
 	)
@@ -180,7 +181,8 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership.Leader, s
 		HealthProbeBindAddress:        c.HealthProbeBindAddress,
 		PprofBindAddress:              c.PprofBindAddress,
 		Cache: cache.Options{
-			DefaultTransform:         cached.Share,
+			DefaultTransform: cached.Share,
+			// Secrets have their own informers. The transform keeps their data out of this cache too.
 			ByObject:                 map[client.Object]cache.ByObject{&corev1.Secret{}: {Transform: providerconfig.StripSecret}},
 			DefaultWatchErrorHandler: logWatchErrors,
 		},
@@ -210,7 +212,9 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	o.Families = families
 	o.Shard = shard
 	o.Usage = usage
-	providerconfig.Setup(ctx, mgr, g, log, families, shard, network, usage)
+	if err := providerconfig.Setup(ctx, mgr, g, log, families, shard, network, usage); err != nil {
+		return err
+	}
 	providerconfig.SetupOldUsages(mgr, g)
 	if err := providerconfig.SetupDefault(mgr, g, log, shard, c.settings); err != nil {
 		return err

@@ -15,9 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/doctor"
 	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -63,7 +63,7 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	}
 	var cluster []findings.Finding
 	if t.Kube != nil {
-		if cluster, err = checkCluster(ctx, kinds, account, &t.Spec.ProviderConfigSpec); err != nil {
+		if cluster, err = checkCluster(ctx, kinds, account, t); err != nil {
 			return err
 		}
 	}
@@ -98,13 +98,16 @@ func (c *DoctorCommand) account() (types.NamespacedName, error) {
 	return types.NamespacedName{Namespace: namespace, Name: name}, nil
 }
 
-func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.NamespacedName, spec *v1alpha1.ProviderConfigSpec) ([]findings.Finding, error) {
+func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.NamespacedName, t *connection.CommandTarget) ([]findings.Finding, error) {
 	cfg, err := LoadRESTConfig()
 	if err != nil {
 		return nil, err
 	}
 	cfg.Timeout = 30 * time.Second
 	needs := []gate.Need{gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)}
+	for _, namespace := range t.Network.SecretNamespaces.ToWatch() {
+		needs = append(needs, gate.ToWatchSecrets(namespace))
+	}
 	for _, k := range kinds {
 		needs = append(needs, gate.ToManage(k.Info().CRD))
 	}
@@ -114,7 +117,7 @@ func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.Name
 		Needs:   slices.Concat(needs, []gate.Need{gate.ToGetNamespaces, gate.ToWatchNamespaces}, networkconfiguration.Needs()),
 	}
 	for _, k := range kinds {
-		if k.Info().IsRequired(spec) {
+		if k.Info().IsRequired(&t.Spec.ProviderConfigSpec) {
 			continue
 		}
 		isOwn := func(crd gate.CRD) bool { return crd.GroupResource() == k.Info().CRD.GroupResource() }

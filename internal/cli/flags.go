@@ -36,8 +36,9 @@ func (f CompositionFlags) Policy(settings environment.Settings) (composition.Pol
 
 // DialFlags are the flags for connections to Kea servers.
 type DialFlags struct {
-	AllowedKeaHosts []string `default:"*" env:"ALLOWED_KEA_HOSTS" help:"Comma-separated list of the hosts that namespaced ProviderConfigs may connect to. An entry is *, a host name, *.example.com, an IP address or a CIDR prefix. Loopback, link-local and cloud metadata addresses are blocked, even with *, unless you list them by address or prefix. ClusterProviderConfigs are not restricted."`
-	UseProxy        bool     `name:"use-proxy-from-environment" env:"USE_PROXY_FROM_ENVIRONMENT" help:"Connect to Kea through the proxy set in HTTP_PROXY, HTTPS_PROXY and NO_PROXY. The proxy resolves host names, so it must block the addresses that tenants are not allowed to reach."`
+	AllowedKeaHosts  []string `default:"*" env:"ALLOWED_KEA_HOSTS" help:"Comma-separated list of the hosts that namespaced ProviderConfigs may connect to. An entry is *, a host name, *.example.com, an IP address or a CIDR prefix. Loopback, link-local and cloud metadata addresses are blocked, even with *, unless you list them by address or prefix. ClusterProviderConfigs are not restricted."`
+	SecretNamespaces []string `env:"SECRET_NAMESPACES" placeholder:"NAMESPACE" help:"Comma-separated list of the namespaces whose Secrets the provider reads. ProviderConfigs in other namespaces are refused, even if they name no Secret. The default is all namespaces."`
+	UseProxy         bool     `name:"use-proxy-from-environment" env:"USE_PROXY_FROM_ENVIRONMENT" help:"Connect to Kea through the proxy set in HTTP_PROXY, HTTPS_PROXY and NO_PROXY. The proxy resolves host names, so it must block the addresses that tenants are not allowed to reach."`
 }
 
 // Parse returns the settings for all connections.
@@ -46,7 +47,11 @@ func (f *DialFlags) Parse(env connection.Environment) (connection.DialSettings, 
 	if err != nil {
 		return connection.DialSettings{}, fmt.Errorf("cannot use --allowed-kea-hosts: %w", err)
 	}
-	return connection.DialSettings{TenantHosts: hosts, Proxy: f.UseProxy, Environment: env}, nil
+	namespaces, err := connection.ParseSecretNamespaces(f.SecretNamespaces)
+	if err != nil {
+		return connection.DialSettings{}, fmt.Errorf("cannot use SECRET_NAMESPACES or --secret-namespaces: %w", err)
+	}
+	return connection.DialSettings{TenantHosts: hosts, SecretNamespaces: namespaces, Proxy: f.UseProxy, Environment: env}, nil
 }
 
 // LoadSettings parses the KEA_* variables and checks the certificate files that they name.

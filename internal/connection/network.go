@@ -24,6 +24,8 @@ type DialSettings struct {
 	// TenantHosts restricts the hosts that a ProviderConfig may connect to. It does not apply to
 	// ClusterProviderConfigs.
 	TenantHosts AllowedHosts
+	// SecretNamespaces restricts the Secrets that are read, and the ProviderConfigs that may connect.
+	SecretNamespaces SecretNamespaces
 	// Proxy enables the proxy set in HTTP_PROXY, HTTPS_PROXY and NO_PROXY.
 	Proxy bool
 	// MayWrite, if set, is called before each command that modifies Kea. See kea.Config.

@@ -30,7 +30,7 @@ const (
 // Secret is the result of reading a Secret.
 type Secret struct {
 	Data map[string][]byte
-	// Err is the API server's error, or nil if the Secret was read.
+	// Err is the reason why the Secret was not read, or nil.
 	Err error
 }
 

@@ -41,15 +41,15 @@ func TestStarting(t *testing.T) {
 
 	v035.install(t, plane)
 	fx.awaitLogLines(log, "Missing permissions: list, watch, patch networkconfigurations.vitistack.io; patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io", 1)
-	// New KeaReservations have a finalizer, and the controller that removes it needs Secrets.
-	fx.awaitLogLines(log, "list, watch secrets", 1)
+	// New KeaReservations have a finalizer, and the controller that removes it needs ProviderConfigs.
+	fx.awaitLogLines(log, "list, watch providerconfigs.kea.crossplane.io", 1)
 	nn := fx.network("net", "10.50.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:50:01"}, finalizedByKeaOperator)
 	allow(t, kube, "vitistack", rbacv1.PolicyRule{
 		APIGroups: []string{"vitistack.io"},
 		Resources: []string{"networkconfigurations", "networkconfigurations/status", "networknamespaces"},
 		Verbs:     []string{"get", "list", "watch", "patch"},
-	}, rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"list", "watch"}})
+	}, rbacv1.PolicyRule{APIGroups: []string{"kea.crossplane.io"}, Resources: []string{"providerconfigs"}, Verbs: []string{"list", "watch"}})
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:50:01": "10.50.0.5"})
 	fx.awaitLogLines(log, "Missing permissions", 1)
 
@@ -275,7 +275,7 @@ func restrictedUser(t *testing.T, plane *testenv.ControlPlane, kube client.Clien
 		rbacv1.PolicyRule{APIGroups: []string{"kea.crossplane.io"}, Resources: []string{"keareservations"}, Verbs: []string{"*"}},
 		rbacv1.PolicyRule{
 			APIGroups: []string{"kea.crossplane.io"},
-			Resources: []string{"providerconfigs", "clusterproviderconfigs"},
+			Resources: []string{"clusterproviderconfigs"},
 			Verbs:     []string{"list", "watch"},
 		},
 		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"events"}, Verbs: []string{"create", "patch"}},

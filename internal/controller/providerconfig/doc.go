@@ -13,6 +13,7 @@
 //
 // setup.go registers the controllers, which read and write through configs.go. reconciler and
 // orphansReconciler each run once per DHCP version, so that kea-dhcp6 cannot delay kea-dhcp4.
+// secret_watch.go detects changes of Secrets.
 // status.go and dhcp6.go compute the status without I/O. orphans.go also implements the orphans
 // command. old_usages.go removes a finalizer that older versions added.
 //

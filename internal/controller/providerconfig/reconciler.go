@@ -193,6 +193,10 @@ type attempt struct {
 // open opens the set for the servers in spec (see connection.SpecOf). If it returns an error, the
 // caller must retry, and a running set continues unchanged in the meantime.
 func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config, spec *v1alpha1.ProviderConfigSpec) (attempt, error) {
+	if err := r.network.SecretNamespaces.CheckConfig(ref); err != nil {
+		r.sets.Fail(ref, err)
+		return attempt{reason: connection.ReasonOf(err), err: err}, nil
+	}
 	// Add the finalizer before any resource can start to use the configuration.
 	err := r.configs.protect(ctx, pc)
 	var id string
@@ -208,7 +212,7 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config, sp
 		return attempt{}, err
 	}
 	names := r.network.Environment.SecretNames(spec, ref.Namespace)
-	found, forbidden, err := readSecrets(ctx, r.reader, names)
+	found, forbidden, err := readSecrets(ctx, r.reader, r.network.SecretNamespaces, names)
 	if err != nil {
 		return attempt{}, err
 	}
@@ -284,10 +288,15 @@ func namespaceTerminating(ctx context.Context, reader client.Reader, pc config) 
 	return err == nil && meta.WasDeleted(ns)
 }
 
-// readSecrets returns the Secrets that exist, and whether reading any of them was forbidden.
-func readSecrets(ctx context.Context, reader client.Reader, names []types.NamespacedName) (found connection.Secrets, forbidden bool, err error) {
+// readSecrets returns the Secrets that exist, and whether reading any of them was forbidden. It
+// sends no request for a Secret outside the allowed namespaces.
+func readSecrets(ctx context.Context, reader client.Reader, allowed connection.SecretNamespaces, names []types.NamespacedName) (found connection.Secrets, forbidden bool, err error) {
 	found = connection.Secrets{}
 	for _, n := range names {
+		if err := allowed.CheckSecret(n.Namespace); err != nil {
+			found[n] = connection.Secret{Err: err}
+			continue
+		}
 		s := &corev1.Secret{}
 		err := reader.Get(ctx, n, s)
 		switch {

@@ -11,11 +11,10 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	xpconfig "github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/providerconfig"
-	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -23,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
@@ -39,7 +39,11 @@ const bySecret = "secret"
 // Setup adds the controllers for each kind of provider configuration once its CRD is served. The
 // controllers keep running if the CRD is deleted. They ignore provider configurations outside the
 // shard. The server sets run until ctx is canceled.
-func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.DialSettings, usage *users.Tracker) {
+func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.DialSettings, usage *users.Tracker) error {
+	secrets, err := watchSecrets(mgr, g, network.SecretNamespaces)
+	if err != nil {
+		return err
+	}
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
 		c := newConfigs(mgr.GetClient(), k)
@@ -66,7 +70,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 			Name: k.name + "s",
 			Need: gate.ToConnect(k.crd),
 			Run: func(ctx context.Context, _ gate.CRDs) error {
-				if err := fillCaches(ctx, mgr, k.newConfig(), network.Environment); err != nil {
+				if err := fillCache(ctx, mgr, k.newConfig(), network.Environment); err != nil {
 					return err
 				}
 				for _, r := range reconcilers {
@@ -74,7 +78,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 					if r.recorder, err = lifecycle.NewOneTimeRecorder(mgr, controllerName("connection", r.sets, k)); err != nil {
 						return err
 					}
-					if err := setupConnection(mgr, r); err != nil {
+					if err := setupConnection(mgr, r, secrets); err != nil {
 						return fmt.Errorf("cannot set up the controller of %s: %w", k.name, err)
 					}
 					if err := setupOrphans(mgr, c, r.sets, usage); err != nil {
@@ -90,6 +94,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 	}
 	// This permission blocks no part, because the reconcilers retry until it is granted.
 	g.AlsoReport(gate.ToGetNamespaces)
+	return nil
 }
 
 // controllerName returns the name of a controller that exists once for each DHCP version, such as
@@ -107,7 +112,7 @@ func controllerName(job string, sets *connection.Sets, k kind) string {
 const openers = 4
 
 // setupConnection adds the controller that opens sets and reports their status.
-func setupConnection(mgr ctrl.Manager, r *reconciler) error {
+func setupConnection(mgr ctrl.Manager, r *reconciler, secrets []toolscache.SharedIndexInformer) error {
 	k := r.configs.kind
 	changed := &queueSource{kind: k.name}
 	r.sets.Listen(changed.addServers)
@@ -116,19 +121,20 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 			changed.add(ref)
 		}
 	})
-	return ctrl.NewControllerManagedBy(filledCacheManager{mgr}).
+	b := ctrl.NewControllerManagedBy(filledCacheManager{mgr})
+	for _, informer := range secrets {
+		b = b.WatchesRawSource(&source.Informer{Informer: informer, Handler: handler.EnqueueRequestsFromMapFunc(r.configs.withSecret)})
+	}
+	return b.
 		Named(controllerName("connection", r.sets, k)).
 		Watches(k.newConfig(), &shardEvents{shard: r.shard}, specOrLabels).
-		// Watching metadata is enough to detect a change. Secret data is read on demand, never
-		// cached.
-		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.configs.withSecret)).
 		WatchesRawSource(changed).
 		WatchesRawSource(certificateFiles{env: r.network.Environment, configs: r.configs}).
 		WithOptions(controller.Options{RateLimiter: rateLimiter(), MaxConcurrentReconciles: openers}).
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
 
-// filledCacheManager starts a controller whose kinds fillCaches has already synced. By default, a
+// filledCacheManager starts a controller whose kind fillCache has already synced. By default, a
 // controller waits for every kind in the manager's cache. Kea would then be read only after all
 // KeaReservations are listed, and each one would be reconciled before and after the first snapshot.
 type filledCacheManager struct{ ctrl.Manager }
@@ -222,40 +228,19 @@ func (s *queueSource) addServers(ref connection.Ref, c mirror.Changes) {
 	}
 }
 
-// StripSecret is the transform for the cache of Secret metadata. It keeps only a Secret's identity
-// and resource version, because annotations such as
-// kubectl.kubernetes.io/last-applied-configuration can contain the Secret's data.
-func StripSecret(o any) (any, error) {
-	secret, ok := o.(*metav1.PartialObjectMetadata)
-	if !ok {
-		return nil, fmt.Errorf("cannot cache a Secret as %T: read Secrets with the API reader", o)
-	}
-	return &metav1.PartialObjectMetadata{
-		TypeMeta: secret.TypeMeta,
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:       secret.Namespace,
-			Name:            secret.Name,
-			UID:             secret.UID,
-			ResourceVersion: secret.ResourceVersion,
-		},
-	}, nil
-}
-
 // syncLimit is the timeout for syncing a cache. The gate retries after a timeout.
 const syncLimit = 2 * time.Minute
 
-// fillCaches syncs the caches that a kind's controllers need. Call it before adding the
+// fillCache syncs the cache of a kind of provider configuration. Call it before adding the
 // controllers, because a controller's sync timeout would make the process exit. It is safe to call
 // again after an error.
-func fillCaches(ctx context.Context, mgr ctrl.Manager, config client.Object, env connection.Environment) error {
-	secret := &metav1.PartialObjectMetadata{}
-	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
+func fillCache(ctx context.Context, mgr ctrl.Manager, config client.Object, env connection.Environment) error {
 	ctx, cancel := context.WithTimeout(ctx, syncLimit)
 	defer cancel()
-	if _, err := mgr.GetCache().GetInformer(ctx, secret); err != nil {
-		return fmt.Errorf("cannot fill the cache of Secrets: %w", err)
+	if _, err := mgr.GetCache().GetInformer(ctx, config); err != nil {
+		return fmt.Errorf("cannot fill the cache of provider configurations: %w", err)
 	}
-	// Add the index last, because it cannot be added twice. IndexField also waits for the sync.
+	// Add the index last, because it cannot be added twice.
 	if err := mgr.GetFieldIndexer().IndexField(ctx, config, bySecret, secretsOf(env)); err != nil {
 		return fmt.Errorf("cannot index provider configurations by Secret: %w", err)
 	}

@@ -49,7 +49,11 @@ func storedTarget(ref connection.Ref, pc config, network connection.DialSettings
 }
 
 func resolveSecrets(ctx context.Context, reader client.Reader, t *connection.CommandTarget, clusterUID string) error {
-	secrets, _, err := readSecrets(ctx, reader, t.Network.Environment.SecretNames(&t.Spec.ProviderConfigSpec, t.Ref.Namespace))
+	if err := t.Network.SecretNamespaces.CheckConfig(t.Ref); err != nil {
+		return fmt.Errorf("cannot use %s: %w", t.Ref, err)
+	}
+	names := t.Network.Environment.SecretNames(&t.Spec.ProviderConfigSpec, t.Ref.Namespace)
+	secrets, _, err := readSecrets(ctx, reader, t.Network.SecretNamespaces, names)
 	if err != nil {
 		return fmt.Errorf("cannot use %s: %w", t.Ref, err)
 	}

@@ -216,14 +216,23 @@ func Managed(r schema.GroupResource) CRD {
 }
 
 // ToConnect returns the requirements for using the given kinds of provider configuration: their
-// CRDs, and permission to watch them and Secrets.
+// CRDs, and permission to watch them.
 func ToConnect(kinds ...CRD) Need {
 	n := Need{CRDs: kinds}
 	for _, crd := range n.CRDs {
 		n.Permissions = append(n.Permissions, MayWatch(crd.GroupResource())...)
 	}
-	n.Permissions = append(n.Permissions, MayWatch(Secrets)...)
 	return n
+}
+
+// ToWatchSecrets returns the requirements for watching the Secrets of a namespace, which may be
+// metav1.NamespaceAll.
+func ToWatchSecrets(namespace string) Need {
+	permissions := MayWatch(Secrets)
+	for i := range permissions {
+		permissions[i].namespace = namespace
+	}
+	return Need{Permissions: permissions}
 }
 
 // ToManage returns the requirements of the controller of a managed resource.

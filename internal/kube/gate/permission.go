@@ -19,11 +19,13 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// A Permission is a verb on a resource, in all namespaces.
+// A Permission is a verb on a resource.
 type Permission struct {
 	verb        string
 	resource    schema.GroupResource
 	subresource string
+	// namespace is empty for all namespaces.
+	namespace string
 }
 
 // Secrets identifies the core Secret resource.
@@ -45,24 +47,31 @@ func (p Permission) Sub(resource string) Permission {
 	return p
 }
 
-// on returns the name of the resource and subresource, for messages.
+// on returns the name of the resource, its subresource and its namespace, for messages.
 func (p Permission) on() string {
-	if p.subresource == "" {
-		return p.resource.String()
+	name := p.resource.String()
+	if p.subresource != "" {
+		name += "/" + p.subresource
 	}
-	return p.resource.String() + "/" + p.subresource
+	if p.namespace != "" {
+		name += " in the namespace " + p.namespace
+	}
+	return name
 }
 
 // String returns the verb and the resource.
 func (p Permission) String() string { return p.verb + " " + p.on() }
 
 func (p Permission) attributes() *authv1.ResourceAttributes {
-	return &authv1.ResourceAttributes{Verb: p.verb, Group: p.resource.Group, Resource: p.resource.Resource, Subresource: p.subresource}
+	return &authv1.ResourceAttributes{Namespace: p.namespace, Verb: p.verb, Group: p.resource.Group, Resource: p.resource.Resource, Subresource: p.subresource}
 }
 
 // remedy tells a user how to obtain the permission. Crossplane's RBAC manager lets a provider watch
 // CRDs, use all verbs on Secrets, and use all verbs except delete on the kinds in its package.
 func (p Permission) remedy() string {
+	if p.namespace != "" {
+		return remedyForNamespace
+	}
 	own := p.resource.Group == v1alpha1.Group && p.resource != ProviderConfigUsages.GroupResource() && p.verb != "delete"
 	if own || p.resource == Secrets || p.resource.Group == extv1.GroupName {
 		return RemedyForOwnKinds
@@ -92,6 +101,10 @@ func (a *access) allowed(ctx context.Context, p Permission) (bool, error) {
 // ApplyClusterRole is the remedy for missing permissions that Crossplane does not grant, and
 // RemedyForOwnKinds is the remedy for permissions that it does grant.
 var ApplyClusterRole, RemedyForOwnKinds = remedies(os.Getenv("REVISION_NAME")) //nolint:revive // One call returns both.
+
+// remedyForNamespace is the remedy for a missing permission in one namespace, which may have been deleted.
+const remedyForNamespace = "create the Role and RoleBinding provider-kea-secrets in that namespace, as cluster/confined and the Helm chart do, " +
+	"or remove the namespace from --secret-namespaces"
 
 // remedies returns the values of ApplyClusterRole and RemedyForOwnKinds. revision is empty when the
 // provider runs without Crossplane, where all permissions come from the same manifests.
@@ -133,7 +146,7 @@ func (t *permissionReport) found(lacking []Permission, onTime bool) {
 // missingText returns the message about missing permissions, or "" if none are missing.
 func missingText(lacking []Permission) string {
 	var says []string
-	for _, remedy := range slices.Compact([]string{ApplyClusterRole, RemedyForOwnKinds}) {
+	for _, remedy := range slices.Compact([]string{ApplyClusterRole, RemedyForOwnKinds, remedyForNamespace}) {
 		others := func(p Permission) bool { return p.remedy() != remedy }
 		if these := slices.DeleteFunc(slices.Clone(lacking), others); len(these) > 0 {
 			says = append(says, list(these)+": "+remedy)

@@ -88,6 +88,11 @@ func TestPermissionReport(t *testing.T) {
 			reviews: []review{{MayWatch(Secrets), false}, {MayWatch(Secrets), true}},
 			want:    []string{lacks + "list, watch secrets: " + RemedyForOwnKinds},
 		},
+		"SecretsOfNamespace": {
+			reason:  "A missing permission in one namespace is reported with that namespace.",
+			reviews: []review{{ToWatchSecrets("lab").Permissions, false}, {ToWatchSecrets("lab").Permissions, true}},
+			want:    []string{lacks + "list, watch secrets in the namespace lab: " + remedyForNamespace},
+		},
 		"Both": {
 			reason:  "Each missing permission is reported with its own remedy.",
 			reviews: []review{{[]Permission{list, get}, false}, {[]Permission{list, get}, true}},

@@ -495,4 +495,16 @@ func testDoctorCluster(t *testing.T, plane *testenv.ControlPlane) {
 	found = expectDoctorErrors(t, 2, "storage connection", append([]string{"--provider-config", "ClusterProviderConfig/lab"}, asAdmin[2:]...)...)
 	expectFinding(t, found["storage"], findings.Error, "no hosts-database")
 	expectFinding(t, found["crds"], findings.OK)
+
+	// Unrestricted access is reported, and does not change the exit status.
+	lab := append([]string{"--provider-config", "ClusterProviderConfig/lab"}, asAdmin[2:]...)
+	patchLab := func(patch string) {
+		if _, stderr, err := commandLine.Run("patch", "clusterproviderconfigs", "lab", "--type=json", "--patch="+patch); err != nil {
+			t.Fatalf("%v: %s", err, stderr)
+		}
+	}
+	patchLab(`[{"op": "remove", "path": "/spec/servers/1"}, {"op": "remove", "path": "/spec/hosts"}]`)
+	expectFinding(t, expectDoctorErrors(t, 0, "", lab...)["access"], findings.Info, "the editor of any namespace")
+	patchLab(`[{"op": "add", "path": "/spec/access", "value": [{"subnets": ["10.64.0.0/16"]}]}]`)
+	expectFinding(t, expectDoctorErrors(t, 0, "", lab...)["access"], findings.OK)
 }

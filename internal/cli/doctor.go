@@ -129,5 +129,5 @@ func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.Name
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a Kubernetes API client: %w", err)
 	}
-	return c.Check(ctx), nil
+	return append(c.Check(ctx), doctor.CheckAccess(t)...), nil
 }

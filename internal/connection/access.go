@@ -10,7 +10,17 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
+
+// UnrestrictedAccess describes a ClusterProviderConfig without spec.access. This default suits a cluster
+// with one team, so the finding is not a warning.
+var UnrestrictedAccess = findings.Finding{
+	Severity: findings.Info,
+	Message: "spec.access is not set, so the editor of any namespace can adopt and change any subnet or reservation, " +
+		"such as the DNS servers of a hand-made subnet",
+	Remedy: "in a shared cluster, set spec.access as described in docs/tenants.md",
+}
 
 // GrantOf returns the rights that spec.access gives a namespace with the given labels. If counts is
 // not nil, only the entries that it accepts apply. An empty list allows everything.

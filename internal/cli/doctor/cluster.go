@@ -29,7 +29,7 @@ const (
 )
 
 // ClusterCodes are the codes of the checks of the cluster.
-var ClusterCodes = []string{codeCRDs, codePermissions}
+var ClusterCodes = []string{codeCRDs, codePermissions, codeAccess}
 
 // A Cluster checks whether a cluster meets the needs of the provider's controllers.
 type Cluster struct {
@@ -41,7 +41,7 @@ type Cluster struct {
 	Account types.NamespacedName
 }
 
-// Check returns at least one finding for each of ClusterCodes.
+// Check returns at least one finding about the CRDs, and one about the permissions.
 func (c Cluster) Check(ctx context.Context) []findings.Finding {
 	missing, err := gate.MissingCRDs(ctx, c.CRDs.ApiextensionsV1().CustomResourceDefinitions(), c.Needs)
 	if err != nil {

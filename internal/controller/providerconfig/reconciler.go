@@ -320,6 +320,7 @@ func (r *reconciler) writeStatus(ctx context.Context, pc config, st status) erro
 		setDHCP6Status(pc, st)
 		return r.configs.patchStatus(ctx, pc, before)
 	}
+	st.ready = withAccessNotice(st.ready, pc)
 	pc.SetConditions(st.ready.WithObservedGeneration(pc.GetGeneration()), st.healthy.WithObservedGeneration(pc.GetGeneration()))
 	pc.SetServers(st.servers, st.serving)
 	// Do not advance observedGeneration while Kea is unreachable. If an earlier version wrote the

@@ -139,6 +139,7 @@ func TestSecretLost(t *testing.T) {
 					want.Status = corev1.ConditionFalse
 					want.Reason = v1alpha1.ReasonSecretUnusable
 				}
+				want = withAccessNotice(want, pc)
 				if got := pc.GetCondition(xpv2.TypeReady); !got.Equal(want.WithObservedGeneration(pc.GetGeneration())) {
 					t.Errorf("%s\nReady is %s %s %q", tc.reason, got.Status, got.Reason, got.Message)
 				}

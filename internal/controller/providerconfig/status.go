@@ -110,6 +110,18 @@ func readyOf(problems []problem, usable int, anyWithoutProblem bool) xpv2.Condit
 	return c.WithMessage(strings.Join(texts, "; "))
 }
 
+// withAccessNotice returns the Ready condition of a provider configuration. If a ClusterProviderConfig
+// is ready and has no spec.access, the message describes what every namespace may do.
+func withAccessNotice(ready xpv2.Condition, pc config) xpv2.Condition {
+	if ready.Status != corev1.ConditionTrue {
+		return ready
+	}
+	if c, ok := pc.(*v1alpha1.ClusterProviderConfig); ok && len(c.Spec.Access) == 0 {
+		return ready.WithMessage(connection.UnrestrictedAccess.String())
+	}
+	return ready
+}
+
 // healthyOf returns the Healthy condition: True if there are no problems.
 func healthyOf(problems []problem) xpv2.Condition {
 	if len(problems) == 0 {

@@ -650,3 +650,25 @@ func TestLastKnown(t *testing.T) {
 		t.Errorf("What is known of the servers there still are stays, what was wrong does not: -want +got:\n%s", diff)
 	}
 }
+
+func TestAccessNotice(t *testing.T) {
+	restricted := &v1alpha1.ClusterProviderConfig{Spec: v1alpha1.ClusterProviderConfigSpec{Access: []v1alpha1.Access{{}}}}
+	unreachable, _ := notReady(v1alpha1.ReasonUnreachable, "no answer")
+	cases := map[string]struct {
+		pc    config
+		ready xpv2.Condition
+		want  string
+	}{
+		"Unrestricted": {&v1alpha1.ClusterProviderConfig{}, xpv2.Available(), connection.UnrestrictedAccess.String()},
+		"NotReady":     {&v1alpha1.ClusterProviderConfig{}, unreachable, "no answer"},
+		"Restricted":   {restricted, xpv2.Available(), ""},
+		"Namespaced":   {&v1alpha1.ProviderConfig{}, xpv2.Available(), ""},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(tc.ready.WithMessage(tc.want), withAccessNotice(tc.ready, tc.pc)); diff != "" {
+				t.Errorf("Ready: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
@@ -54,11 +55,23 @@ func (f *DialFlags) Parse(env connection.Environment) (connection.DialSettings, 
 	return connection.DialSettings{TenantHosts: hosts, SecretNamespaces: namespaces, Proxy: f.UseProxy, Environment: env}, nil
 }
 
-// LoadSettings parses the KEA_* variables and checks the certificate files that they name.
+// LoadSettings parses the KEA_* variables, and checks the certificate files and the access rules.
 func LoadSettings() (environment.Settings, error) {
 	settings, err := environment.Parse(os.Getenv)
-	if err == nil {
-		_, err = settings.Connection.ReadFiles()
+	if err != nil {
+		return settings, err
 	}
-	return settings, err
+	return settings, checkSettings(settings)
+}
+
+// checkSettings runs the checks that need a file or a CRD.
+func checkSettings(settings environment.Settings) error {
+	if _, err := settings.Connection.ReadFiles(); err != nil {
+		return err
+	}
+	// If the API server rejected the rules, an existing ClusterProviderConfig would keep its old access.
+	if err := manifest.ValidateAccess(settings.Access); err != nil {
+		return fmt.Errorf("cannot use KEA_ACCESS: %w", err)
+	}
+	return nil
 }

@@ -58,7 +58,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 	if err != nil {
 		return nil, err
 	}
-	if _, err := settings.Connection.ReadFiles(); err != nil {
+	if err := checkSettings(settings); err != nil {
 		return nil, flags.Rename(os.Getenv, err)
 	}
 	network, err := f.Network.Parse(settings.Connection)

@@ -20,7 +20,7 @@ type CommandTarget struct {
 	Ref Ref
 	// Stored reports whether Spec was read from the cluster.
 	Stored bool
-	// Spec has its defaults filled in. Access and FormerClusterUIDs can be set only for a stored
+	// Spec has its defaults filled in. FormerClusterUIDs can be set only for a stored
 	// ClusterProviderConfig.
 	Spec v1alpha1.ClusterProviderConfigSpec
 	// Kube is nil if the command uses no cluster.

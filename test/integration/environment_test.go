@@ -60,6 +60,7 @@ func TestEnvironment(t *testing.T) {
 			Timeout:          metav1.Duration{Duration: 90 * time.Second},
 			SnapshotInterval: metav1.Duration{Duration: 30 * time.Second},
 		},
+		Access:         []v1alpha1.Access{{Subnets: []string{"10.124.0.0/16"}, Adopt: v1alpha1.TakeoverUnmarked, ManageSubnets: true}},
 		SubnetTemplate: v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: []string{"pxe"}},
 	}
 	awaitSpec := func(what string) {
@@ -77,8 +78,10 @@ func TestEnvironment(t *testing.T) {
 		})
 	}
 
-	restart(append(connection, "KEA_TIMEOUT_SECONDS=90", "KEA_HOSTS_STORAGE=Memory", "KEA_REQUIRE_CLIENT_CLASSES=pxe", "KEA_PIN_RESERVATIONS=log")...)
+	restart(append(connection, `KEA_ACCESS=[{"subnets": ["10.124.0.0/16"], "manageSubnets": true}]`,
+		"KEA_TIMEOUT_SECONDS=90", "KEA_HOSTS_STORAGE=Memory", "KEA_REQUIRE_CLIENT_CLASSES=pxe", "KEA_PIN_RESERVATIONS=log")...)
 	awaitSpec("the creation of the provider configuration")
+	expectEqual(t, "the generation that has the access rules", config.Generation, 1)
 	fx.awaitConditions(config, isReady)
 	c.awaitLogText(`"setting":"KEA_PIN_RESERVATIONS"`)
 	c.awaitLogText(`"setting":"--zap-devel"`)
@@ -86,6 +89,7 @@ func TestEnvironment(t *testing.T) {
 	// The provider reverts edits to the fields that the variables set, and keeps other edits.
 	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
 		pc.Spec.Servers[0].URL += "/elsewhere"
+		pc.Spec.Access = nil
 		pc.Spec.SnapshotInterval.Duration = time.Second
 	})
 	want.SnapshotInterval.Duration = time.Second
@@ -142,8 +146,9 @@ func TestEnvironment(t *testing.T) {
 	want.Timeout.Duration = 10 * time.Second
 	want.Hosts.Storage = v1alpha1.HostStorageAuto
 	want.SubnetTemplate = v1alpha1.SubnetTemplate{}
+	want.Access = nil
 	awaitSpec("the removal of the fields")
-	fx.awaitConditions(config, isReady)
+	fx.awaitConditions(config, condition{Type: xpv2.TypeReady, Status: corev1.ConditionTrue, Message: "spec.access is not set"}, isHealthy)
 
 	// An object without the provider's label belongs to the user.
 	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {

@@ -180,16 +180,19 @@ func ParameterValidator(k lifecycle.Kind) (func(forProvider any) error, error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(forProvider any) error {
-		object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(forProvider)
-		if err != nil {
-			return fmt.Errorf("cannot encode spec.forProvider: %w", err)
-		}
-		problems := s.validate(object, nil)
-		if len(problems) == 0 {
-			return nil
-		}
-		slices.Sort(problems)
-		return errors.New(strings.Join(slices.Compact(problems), "; "))
-	}, nil
+	return s.validateNew, nil
+}
+
+// validateNew returns the problems of a new object, given a pointer to its Go type.
+func (s *schema) validateNew(value any) error {
+	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(value)
+	if err != nil {
+		return fmt.Errorf("cannot encode %T: %w", value, err)
+	}
+	problems := s.validate(object, nil)
+	if len(problems) == 0 {
+		return nil
+	}
+	slices.Sort(problems)
+	return errors.New(strings.Join(slices.Compact(problems), "; "))
 }

@@ -82,6 +82,9 @@ func (c *Cluster) readAccess(ctx context.Context, t *connection.CommandTarget) e
 			}
 			classes := c.config.SubnetTemplate.EvaluateAdditionalClasses
 			c.config = pc.Spec
+			if t.Spec.Access != nil {
+				c.config.Access = t.Spec.Access
+			}
 			if classes != nil {
 				c.config.SubnetTemplate.EvaluateAdditionalClasses = classes
 			}

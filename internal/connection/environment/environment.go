@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -27,6 +28,8 @@ type Settings struct {
 	// Hosts applies to kea-dhcp4, and DHCP6Hosts to kea-dhcp6.
 	Hosts, DHCP6Hosts Hosts
 	Release           Release
+	// Access is decoded strictly, but not validated against the CRD.
+	Access []v1alpha1.Access
 	// ClientClasses are the additional client classes to evaluate for the pool of a new subnet.
 	ClientClasses  []string
 	StrictDefaults bool
@@ -113,6 +116,7 @@ func (v *variables) settings() (Settings, error) {
 	s.Hosts = v.hosts("KEA_HOSTS_")
 	s.Hosts.DHCP4Only = v.boolean("KEA_HOSTS_DHCP4_ONLY")
 	s.Release = Release{Delay: v.releaseDelay(), ExpireLease: v.boolean("KEA_RELEASE_EXPIRE_LEASE")}
+	s.Access = v.access()
 	s.ClientClasses = v.clientClasses()
 	s.Ignored = v.ignored
 	return s, v.err()
@@ -206,6 +210,24 @@ func (v *variables) releaseDelay() *metav1.Duration {
 	return &metav1.Duration{Duration: d.Truncate(time.Millisecond)} // The schema allows no smaller unit.
 }
 
+// access returns nil if the variable is unset. An unknown field is an error, because an entry without
+// its misspelled field would grant more than intended.
+func (v *variables) access() []v1alpha1.Access {
+	const name = "KEA_ACCESS"
+	if v.text(name) == "" {
+		return nil
+	}
+	var access []v1alpha1.Access
+	if err := yaml.UnmarshalStrict([]byte(v.getenv(name)), &access); err != nil {
+		v.fail("%s must contain the list spec.access in JSON or YAML: %w", name, err)
+		return nil
+	}
+	if len(access) == 0 {
+		v.fail("%s has no entry, which would allow every namespace everything: add an entry, or unset the variable", name)
+	}
+	return access
+}
+
 // clientClasses returns nil if the variable is unset. For a value such as ",", which explicitly
 // requests no classes, it returns an empty list.
 func (v *variables) clientClasses() []string {
@@ -242,5 +264,6 @@ func (v *variables) ignoreWithoutServer() {
 	v.ignore(reason, dhcp6Variables...)
 	v.ignore(reason, "KEA_TLS_ENABLED", "KEA_TLS_INSECURE", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS", "KEA_TIMEOUT_SECONDS",
 		"KEA_DISABLE_KEEPALIVES", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD", "KEA_REQUIRE_CLIENT_CLASSES",
-		"KEA_HOSTS_STORAGE", "KEA_HOSTS_SHARED", "KEA_HOSTS_DHCP4_ONLY", "KEA_HOSTS_PERSIST", "KEA_RELEASE_DELAY", "KEA_RELEASE_EXPIRE_LEASE")
+		"KEA_HOSTS_STORAGE", "KEA_HOSTS_SHARED", "KEA_HOSTS_DHCP4_ONLY", "KEA_HOSTS_PERSIST", "KEA_RELEASE_DELAY", "KEA_RELEASE_EXPIRE_LEASE",
+		"KEA_ACCESS")
 }

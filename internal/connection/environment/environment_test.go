@@ -104,6 +104,10 @@ func TestSettings(t *testing.T) {
 			Connection: connection.Environment{URLs: urls},
 			Release:    Release{Delay: &metav1.Duration{Duration: 90 * time.Minute}, ExpireLease: new(true)},
 		},
+		server + `KEA_ACCESS=[{"subnets": ["10.64.0.0/16"]}, {adopt: Never}]`: {
+			Connection: connection.Environment{URLs: urls},
+			Access:     []v1alpha1.Access{{Subnets: []string{"10.64.0.0/16"}}, {Adopt: v1alpha1.TakeoverNever}},
+		},
 		server + "KEA_RELEASE_DELAY=0": {
 			Connection: connection.Environment{URLs: urls},
 			Release:    Release{Delay: &metav1.Duration{}},
@@ -170,6 +174,7 @@ func TestInvalid(t *testing.T) {
 		"POD_NAMESPACE=ns;KEA_TLS_SECRET_NAME=ns/tls", "KEA_TLS_SECRET_NAME=tls;KEA_TLS_SECRET_NAMESPACE=",
 		"KEA_REQUIRE_CLIENT_CLASSES=" + strings.Repeat("a", maxClassLength+1),
 		"KEA_RELEASE_DELAY=60", "KEA_RELEASE_DELAY=1d", "KEA_RELEASE_DELAY=-1h", "KEA_RELEASE_DELAY=8761h", "KEA_RELEASE_EXPIRE_LEASE=maybe",
+		"KEA_ACCESS=[]", "KEA_ACCESS={adopt: Never}", "KEA_ACCESS=[{namespace: {matchLabels: {team: web}}}]",
 		"KEA_HOSTS_STORAGE=Redis", "KEA_HOSTS_PERSIST=Always", "KEA_HOSTS_STORAGE=Memory;KEA_HOSTS_SHARED=true",
 	} {
 		name, _, _ := strings.Cut(env[strings.LastIndex(env, ";")+1:], "=")

@@ -54,6 +54,7 @@ func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 		h := s.DHCP6Hosts.withDefaults()
 		spec.DHCP6 = &v1alpha1.DHCP6{Servers: servers, Hosts: v1alpha1.DHCP6Hosts{Storage: h.Storage, Shared: h.Shared, Persist: h.Persist}}
 	}
+	spec.Access = s.Access
 	spec.SubnetTemplate.EvaluateAdditionalClasses = s.ClientClasses
 	return spec
 }

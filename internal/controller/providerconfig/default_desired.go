@@ -25,6 +25,7 @@ type appliedSpec struct {
 	Hosts          *environment.Hosts       `json:"hosts,omitempty"`
 	DHCP6          *appliedDHCP6            `json:"dhcp6,omitempty"`
 	Release        *environment.Release     `json:"release,omitempty"`
+	Access         []v1alpha1.Access        `json:"access,omitempty"`
 	SubnetTemplate *v1alpha1.SubnetTemplate `json:"subnetTemplate,omitempty"`
 }
 
@@ -36,7 +37,7 @@ type appliedDHCP6 struct {
 
 // desiredDefault returns the object to apply. It contains no password, key or file name.
 func desiredDefault(s environment.Settings) (*unstructured.Unstructured, error) {
-	spec := &appliedSpec{Servers: s.Servers(), TLS: s.Connection.TLS}
+	spec := &appliedSpec{Servers: s.Servers(), TLS: s.Connection.TLS, Access: s.Access}
 	if s.Connection.HasCredentials() {
 		spec.Credentials = &v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}
 	}

@@ -60,6 +60,10 @@ kea:
     # delay: 0s # with 1h, a deletion can be undone for an hour
     # expireLease: false
 
+  # Which namespaces may use which subnets. Applies to both kea.url and kea.servers.
+  # Without an entry, the editor of any namespace can adopt and change any subnet.
+  access: [] # for example [{namespaces: {matchLabels: {team: web}}, subnets: [10.64.0.0/16]}]
+
   # The kea-dhcp6 servers. They use the same credentials and TLS settings as the servers above.
   dhcp6:
     # With kea.url. kea.port does not apply.
@@ -73,6 +77,12 @@ kea:
       # persist: Never
 
   # strictDefaults: false
+
+# The namespaces whose Secrets the provider may read, and whose ProviderConfigs it serves. Defaults to all.
+secretNamespaces: [] # for example [provider-kea]
+# global:
+#   rbac:
+#     aggregateClusterRoles: true # extends the built-in roles view, edit and admin
 
 # manageSubnets: true # the default with kea.url; otherwise the default is false
 # maxConcurrentReconciles: 16
@@ -111,9 +121,19 @@ readinessProbe: {}
 nodeSelector: {}
 tolerations: []
 affinity: {}
+topologySpreadConstraints: []
 priorityClassName: ""
 volumes: []
 volumeMounts: []
+
+podDisruptionBudget:
+  enabled: false
+  # minAvailable: 1 # or set maxUnavailable
+  # unhealthyPodEvictionPolicy: IfHealthyBudget
+# ingress and egress are lists of NetworkPolicy rules. By default, they allow the pod's ports, and
+# connections to the ports 53, 443, 6443, 8000 and 8006.
+networkPolicy:
+  enabled: false
 
 # Monitoring objects. Each is created in the release's namespace unless you set namespace.
 # podMonitor and prometheusRule require the Prometheus Operator.

@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io/fs"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/xpkg"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/xpkg/parser"
@@ -32,7 +33,12 @@ func pack(ctx context.Context, tree afero.Fs, runtime v1.Image) (v1.Image, error
 
 // yamlIn reads the YAML files below a directory, in path order.
 func yamlIn(tree afero.Fs, dir string) parser.Backend {
-	return parser.NewFsBackend(tree, parser.FsDir(dir), parser.FsFilters(parser.SkipDirs(), parser.SkipNotYAML(), parser.SkipEmpty()))
+	return parser.NewFsBackend(tree, parser.FsDir(dir), parser.FsFilters(parser.SkipDirs(), parser.SkipNotYAML(), parser.SkipEmpty(), skipHelmValues))
+}
+
+// skipHelmValues omits Helm values, which are not Kubernetes objects.
+func skipHelmValues(_ string, info fs.FileInfo) (bool, error) {
+	return info.Name() == "values.yaml", nil
 }
 
 // indexOf combines per-platform packages into one index with the same digest as `crossplane xpkg

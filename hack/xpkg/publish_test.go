@@ -58,7 +58,7 @@ func TestPublish(t *testing.T) {
 		{"cat _output/release/install.yaml", github + "/fork/provider-kea:v1.2.3"},
 		{"cat _output/release/kea.yaml", "https://git.example.com/Fork/kea/releases/download/v1.2.3/"},
 		{`git init -q "$KREW_ROOT/index/default"; krew install --manifest _output/release/kea.yaml --archive _output/release/*.tar.gz; "$KREW_ROOT/bin/kubectl-kea" version`, "provider-kea v1.2.3"},
-		{kubeconform + "examples", "Invalid: 0, Errors: 0"},
+		{kubeconform + "-ignore-filename-pattern values.yaml examples", "Invalid: 0, Errors: 0"},
 		{"! sed s/hwAddress/hwAdress/ examples/keareservation-static.yaml | " + kubeconform, "'hwAdress' not allowed"},
 		// Signing needs Sigstore's public log, so echo stands in for cosign.
 		{

@@ -94,21 +94,29 @@ func TestChart(t *testing.T) {
 		t.Log(run(t, helm, "version", "--short"), run(t, helm, "lint", "--strict", chart))
 	}
 
+	// The default values must keep rendering exactly the objects of cluster/standalone.
+	expectKustomization(t, "", "standalone")
+	expectKustomization(t, "secretNamespaces: [provider-kea]", "confined")
+}
+
+// expectKustomization checks that the chart renders the same objects as a directory below cluster.
+func expectKustomization(t *testing.T, values, dir string) {
+	t.Helper()
 	kubectl := filepath.Join(strings.TrimSpace(run(t, "../../hack/kubernetes", "bin")), "kubectl")
-	want := objects(t, run(t, kubectl, "kustomize", "../../cluster/standalone"))
+	want := objects(t, run(t, kubectl, "kustomize", "../../cluster/"+dir))
 	for name := range want {
 		// Helm creates the namespace and installs crds/ without a template.
 		if strings.HasPrefix(name, "Namespace/") || strings.HasPrefix(name, "CustomResourceDefinition/") {
 			delete(want, name)
 		}
 	}
-	got := template(t, "", chart, "--no-hooks")
+	got := template(t, values, chart, "--no-hooks")
 	// Only the chart can replace a release of kea-operator. TestChartSettings checks these fields.
 	pod, _ := lookUp(got, podSpec).(map[string]any)
 	delete(pod, "affinity")
 	delete(pod, "enableServiceLinks")
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("The chart should install what cluster/standalone does: -want, +got:\n%s", diff)
+		t.Errorf("The chart should install what cluster/%s does: -want, +got:\n%s", dir, diff)
 	}
 }
 

@@ -4,6 +4,7 @@ package functions
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -62,6 +63,7 @@ var ignoredValue = regexp.MustCompile(`(?m)^  (\S+): `)
 
 func TestChartSettings(t *testing.T) {
 	const servers = `servers: [{name: kea1, url: "http://kea1:8000"}]`
+	const selector = `{matchLabels: {app.kubernetes.io/name: provider-kea}}`
 	const antiAffinity = `{topologyKey: kubernetes.io/os, labelSelector: {matchLabels: {app.kubernetes.io/name: kea-operator}}}`
 	cases := map[string]struct {
 		reason   string
@@ -79,6 +81,68 @@ func TestChartSettings(t *testing.T) {
 				podSpec + "enableServiceLinks": `false`,
 				cleanupPod + "restartPolicy":   `Never`,
 			},
+		},
+		"AccessWithURL": {
+			reason: "With kea.url, kea.access should set a variable.",
+			values: `kea: {url: kea1, access: [{subnets: [10.64.0.0/16], manageSubnets: true}]}`,
+			want:   map[string]string{env + "KEA_ACCESS value": `'[{"manageSubnets":true,"subnets":["10.64.0.0/16"]}]'`},
+		},
+		"AccessWithServers": {
+			reason: "With kea.servers, kea.access should set spec.access.",
+			values: `kea: {` + servers + `, access: [{adopt: Never}]}`,
+			want:   map[string]string{"ClusterProviderConfig/default spec access": `[{adopt: Never}]`, env + "KEA_ACCESS": `null`},
+		},
+		"SecretNamespaces": {
+			reason: "A login from variables should need no Role in the release's namespace.",
+			values: `{secretNamespaces: [lab, lab], serviceAccount: {name: kea}, kea: {url: kea1, auth: {existingSecret: a}}}`,
+			want: map[string]string{
+				env + "SECRET_NAMESPACES value":                       `lab`,
+				"Role/provider-kea-secrets metadata namespace":        `lab`,
+				"RoleBinding/provider-kea-secrets metadata namespace": `lab`,
+				"RoleBinding/provider-kea-secrets subjects":           `[{kind: ServiceAccount, namespace: provider-kea, name: kea}]`,
+			},
+		},
+		"NoAggregation": {
+			reason: "The tenants' roles should remain without their labels, so that an administrator can bind them.",
+			values: `global: {rbac: {aggregateClusterRoles: "false"}}`,
+			want: map[string]string{
+				"ClusterRole/provider-kea-view metadata": `{name: provider-kea-view}`,
+				"ClusterRole/provider-kea-edit metadata": `{name: provider-kea-edit}`,
+			},
+		},
+		"DefaultBudgetAndPolicy": {
+			reason:   "The budget, the policy and the constraints should have defaults, even with --reuse-values.",
+			defaults: releasedDefaults,
+			values:   `{podDisruptionBudget: {enabled: true}, networkPolicy: {enabled: "true"}, topologySpreadConstraints: [{topologyKey: zone}]}`,
+			want: map[string]string{
+				"PodDisruptionBudget/provider-kea spec":            `{selector: ` + selector + `, minAvailable: 1}`,
+				"NetworkPolicy/provider-kea spec podSelector":      selector,
+				"NetworkPolicy/provider-kea spec ingress":          `[{ports: [{port: metrics, protocol: TCP}, {port: probes, protocol: TCP}]}]`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 4": `{port: 8000, protocol: TCP}`,
+				podSpec + "topologySpreadConstraints":              `[{topologyKey: zone, labelSelector: ` + selector + `}]`,
+			},
+		},
+		"OwnBudgetAndPolicy": {
+			reason: "Zero and an empty list should replace the defaults.",
+			values: `
+podDisruptionBudget: {enabled: true, maxUnavailable: 0, unhealthyPodEvictionPolicy: AlwaysAllow}
+networkPolicy: {enabled: true, ingress: [], egress: [{ports: [{port: 1}]}]}
+topologySpreadConstraints: [{topologyKey: zone, labelSelector: {matchLabels: {a: b}}}]`,
+			want: map[string]string{
+				"PodDisruptionBudget/provider-kea spec": `{selector: ` + selector + `, maxUnavailable: 0, unhealthyPodEvictionPolicy: AlwaysAllow}`,
+				"NetworkPolicy/provider-kea spec":       `{podSelector: ` + selector + `, policyTypes: [Ingress, Egress], ingress: [], egress: [{ports: [{port: 1}]}]}`,
+				podSpec + "topologySpreadConstraints":   `[{topologyKey: zone, labelSelector: {matchLabels: {a: b}}}]`,
+			},
+		},
+		"HardeningWithoutEffect": {
+			reason:  "The install notes should list the values that protect nothing.",
+			values:  `{kea: {access: [{}]}, podDisruptionBudget: {minAvailable: 50%}, networkPolicy: {egress: [{}]}, global: {rbac: {create: false}}}`,
+			ignored: []string{"global.rbac.create", "kea.access", "networkPolicy.egress", "podDisruptionBudget.minAvailable"},
+		},
+		"HardenedExample": {
+			reason: "Every value of the example should have an effect.",
+			values: readFile(t, "../../examples/hardened/values.yaml"),
+			want:   map[string]string{deployment + "spec replicas": `2`, "Secret/provider-kea": `null`},
 		},
 		"KeaOperatorREADME": {
 			reason: "kea.url should imply port 8000 and --manage-subnets, and the release should need no CRD.",
@@ -437,6 +501,39 @@ func TestChartReusedDefaults(t *testing.T) {
 	}
 }
 
+// TestChartAccessNote checks that the install notes describe the default access unless the release sets rules.
+func TestChartAccessNote(t *testing.T) {
+	dir := withNotes(t, "")
+	for values, want := range map[string]bool{
+		`kea: {url: kea1}`:               true,
+		`kea: {access: [{}]}`:            true,
+		`kea: {url: kea1, access: [{}]}`: false,
+	} {
+		notes, _ := lookUp(template(t, values, dir), "Notes/notes text").(string)
+		if got := strings.Contains(notes, "the editor of any namespace"); got != want {
+			t.Errorf("%s: want the note %t, got:\n%s", values, want, notes)
+		}
+	}
+}
+
+// TestChartAccessSchema checks that kea.access accepts the same fields as spec.access.
+func TestChartAccessSchema(t *testing.T) {
+	var schema any
+	if err := json.Unmarshal([]byte(readFile(t, chart+"/values.schema.json")), &schema); err != nil {
+		t.Fatal(err)
+	}
+	crd := objects(t, readFile(t, "../../package/crds/kea.crossplane.io_clusterproviderconfigs.yaml"))
+	const entry = "CustomResourceDefinition/clusterproviderconfigs.kea.crossplane.io spec versions 0 schema openAPIV3Schema properties spec properties access items"
+	fieldsOf := func(node any) []string {
+		properties, _ := lookUp(node, "properties").(map[string]any)
+		return slices.Sorted(maps.Keys(properties))
+	}
+	want := fieldsOf(lookUp(crd, entry))
+	if diff := cmp.Diff(want, fieldsOf(lookUp(schema, "definitions accessEntry"))); diff != "" || len(want) == 0 {
+		t.Errorf("The fields of an entry: -CRD, +values.schema.json:\n%s", diff)
+	}
+}
+
 // TestChartNewPassword checks that a new password restarts the pods, which read it only when they start.
 func TestChartNewPassword(t *testing.T) {
 	pod := func(password string) string {
@@ -496,6 +593,15 @@ func TestChartInvalidValues(t *testing.T) {
 		"SharedMemory":          {`{hosts: {shared: true}, kea: {url: kea1, hosts: {storage: Memory}}}`, "kea.hosts.shared requires"},
 		"DHCP6SharedMemory":     {`kea: {url: kea1, dhcp6: {url: kea1, hosts: {storage: Memory, shared: true}}}`, "kea.dhcp6.hosts.shared requires"},
 		"DHCP6DHCP4Only":        {`kea: {dhcp6: {hosts: {dhcp4Only: true}}}`, "dhcp4Only"},
+		"AccessMisspelled":      {`kea: {url: kea1, access: [{subnet: [10.64.0.0/16]}]}`, "subnet"},
+		"SelectorMisspelled":    {`kea: {url: kea1, access: [{namespaces: {team: web}}]}`, "team"},
+		"SecretNamespacesText":  {`secretNamespaces: "a,b"`, "secretNamespaces"},
+		"SecretNamespacesFlag":  {`{secretNamespaces: [a], extraArgs: [--secret-namespaces=b]}`, "Keep only secretNamespaces"},
+		"SecretNamespacesEnv":   {`{secretNamespaces: [a], env: {SECRET_NAMESPACES: b}}`, "Keep only secretNamespaces"},
+		"UnlistedCredentials":   {`{secretNamespaces: [a], kea: {servers: [{name: a, url: b}], credentials: {username: me}}}`, "does not list provider-kea,"},
+		"UnlistedTLSSecret":     {`{secretNamespaces: [a], kea: {url: kea1, tls: {secretName: tls, secretNamespace: b}}}`, "does not list b,"},
+		"TwoBudgets":            {`podDisruptionBudget: {enabled: true, minAvailable: 0, maxUnavailable: 1}`, "are both set"},
+		"PolicyMisspelled":      {`networkPolicy: {enable: true}`, "enable"},
 		"LogLevel":              {`logging: {level: loud}`, "level"},
 	}
 	for name, tc := range cases {

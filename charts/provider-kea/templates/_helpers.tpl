@@ -37,6 +37,12 @@ Any value can therefore be missing. The templates contain the defaults, and read
 {{ if has (toString . | lower) (list "false" "f" "0") }}true{{ end }}
 {{- end }}
 
+{{- /* "true" unless global.rbac.aggregateClusterRoles is false. */ -}}
+{{- define "provider-kea.aggregatesRoles" -}}
+{{- $settings := include "provider-kea.settings" . | fromJson }}
+{{- if not (include "provider-kea.off" (get $settings "global.rbac.aggregateClusterRoles")) }}true{{ end }}
+{{- end }}
+
 {{- /* Overrides the map .defaults with the fields of .value, as JSON. A null field removes the default. */ -}}
 {{- define "provider-kea.override" -}}
 {{- $result := deepCopy .defaults }}

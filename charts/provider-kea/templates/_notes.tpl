@@ -16,7 +16,7 @@
   (list true `podLabels\.app\.kubernetes\.io/name` "the Deployment selects its pods by this label")
   (list (and (hasKey $settings "replicaCount") (ne (get $settings "replicas") "1")) `replicas` "replicaCount takes precedence")
   (list (include "provider-kea.off" (.Values.serviceAccount).create) `serviceAccount\.(automount|annotations\..*)` "serviceAccount.create is false")
-  (list (not (or $kea.url $kea.servers)) `(kea\.)?hosts\..*|kea\.release\..*` "requires kea.url or kea.servers")
+  (list (not (or $kea.url $kea.servers)) `(kea\.)?hosts\..*|kea\.release\..*|kea\.access` "requires kea.url or kea.servers")
   (list (not $kea.url) `kea\.(port|secondaryUrls?|timeoutSeconds|disableKeepalives|requireClientClasses|auth\..*)` "requires kea.url")
   (list (not $kea.url) `kea\.tls\.(enabled|insecure|serverName|caFile|certFile|keyFile|secretName|secretNamespace)` "requires kea.url")
   (list (not $kea.servers) `kea\.credentials\..*` "requires kea.servers; with kea.url, use kea.auth")
@@ -43,6 +43,17 @@
 {{- $enabled := include "provider-kea.on" (get $settings (print . ".enabled")) }}
 {{- $rules = append $rules (list (not $enabled) (print . `\.(namespace|interval|labels\..*|annotations\..*)`) (printf "requires %s.enabled" .)) }}
 {{- end }}
+{{- range $path := list "podDisruptionBudget" "networkPolicy" }}
+{{- if not (include "provider-kea.on" (get $settings (print $path ".enabled"))) }}
+{{- $rules = append $rules (list true (print $path `\.(minAvailable|maxUnavailable|unhealthyPodEvictionPolicy|ingress|egress)`) (printf "requires %s.enabled" $path)) }}
+{{- end }}
+{{- end }}
+{{- /* The other global values belong to a parent chart. */}}
+{{- range $path, $_ := omit $settings "global.rbac.aggregateClusterRoles" }}
+{{- if hasPrefix "global.rbac." $path }}
+{{- $rules = append $rules (list true (regexQuoteMeta $path) "not a value of this chart") }}
+{{- end }}
+{{- end }}
 {{- $variables := include "provider-kea.variables" . | fromYaml | merge (dict "manageSubnets" "MANAGE_SUBNETS"
   "kea.auth.username" "KEA_BASIC_AUTH_USERNAME" "kea.auth.password" "KEA_BASIC_AUTH_PASSWORD") }}
 {{- range $variable := include "provider-kea.userEnv" . | fromJsonArray }}
@@ -51,12 +62,13 @@
 {{- end }}
 {{- end }}
 
-{{- /* values.schema.json rejects unknown values below image and kea. */}}
+{{- /* values.schema.json rejects unknown values below image, kea, podDisruptionBudget and networkPolicy. */}}
 {{- $known := list
   `(global|image|kea|env|resources|nodeSelector|affinity|podLabels|podAnnotations)\..*`
   `(podSecurityContext|securityContext|livenessProbe|readinessProbe)\..*`
   `imagePullSecrets|replicaCount|replicas|args|extraArgs|env|tolerations|priorityClassName|volumes|volumeMounts`
   `manageSubnets|maxConcurrentReconciles|logging\.level|uninstallHook\.enabled|podMonitor\.interval`
+  `secretNamespaces|topologySpreadConstraints|(podDisruptionBudget|networkPolicy)\..*`
   `hosts\.(storage|shared|dhcp4Only|persist)`
   `serviceAccount\.(create|name|automount|annotations\..*)`
   `(podMonitor|prometheusRule|dashboard)\.(enabled|namespace|labels\..*|annotations\..*)`

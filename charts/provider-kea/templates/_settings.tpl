@@ -65,6 +65,7 @@ kea.secondaryUrls: KEA_SECONDARY_URLS
 kea.timeoutSeconds: KEA_TIMEOUT_SECONDS
 kea.disableKeepalives: KEA_DISABLE_KEEPALIVES
 kea.requireClientClasses: KEA_REQUIRE_CLIENT_CLASSES
+kea.access: KEA_ACCESS
 kea.release.delay: KEA_RELEASE_DELAY
 kea.release.expireLease: KEA_RELEASE_EXPIRE_LEASE
 kea.tls.enabled: KEA_TLS_ENABLED
@@ -120,6 +121,9 @@ kea.dhcp6.hosts.persist: KEA_DHCP6_HOSTS_PERSIST
 {{- define "provider-kea.env" -}}
 {{- $settings := include "provider-kea.settings" . | fromJson }}
 {{- $chart := dict "POD_NAMESPACE" (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" "metadata.namespace"))) }}
+{{- with .Values.secretNamespaces }}
+{{- $_ := set $chart "SECRET_NAMESPACES" (dict "value" (uniq . | join ",")) }}
+{{- end }}
 {{- if .Values.kea.url }}
 {{- /* As in kea-operator's chart, an empty port leaves the URLs as they are. */}}
 {{- $_ := set $chart "KEA_PORT" (dict "value" (ternary "" "8000" (hasKey .Values.kea "port"))) }}

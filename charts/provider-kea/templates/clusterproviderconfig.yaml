@@ -29,6 +29,9 @@ spec:
   {{- with include "provider-kea.release" . | fromJson }}
   release: {{ toJson . }}
   {{- end }}
+  {{- with $kea.access }}
+  access: {{ toJson . }}
+  {{- end }}
   {{- with $credentials }}
   credentials:
     source: Secret

@@ -27,6 +27,13 @@ spec:
       serviceAccountName: {{ include "provider-kea.serviceAccountName" . | toJson }}
       enableServiceLinks: false # A Service named kea would set KEA_PORT.
       affinity: {{ include "provider-kea.affinity" . }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+      {{- /* A constraint without a selector would count no pods. */}}
+      {{- range . }}
+      - {{ include "provider-kea.override" (dict "defaults" (dict "labelSelector" (dict "matchLabels" $selector)) "value" .) }}
+      {{- end }}
+      {{- end }}
       {{- include "provider-kea.pod" . | nindent 6 }}
       {{- with .Values.volumes }}
       volumes: {{ toJson . }}

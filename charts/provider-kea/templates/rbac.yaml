@@ -90,11 +90,13 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [clusterproviderconfigs/status, providerconfigs/status]
   verbs: [patch]
+{{- if not .Values.secretNamespaces }}
 # Read Kea credentials and certificates from any namespace that a provider configuration refers to.
 # The watch that detects changes receives only metadata.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, list, watch]
+{{- end }}
 # Record events. patch increments the count of a repeated event.
 - apiGroups: [""]
   resources: [events]
@@ -152,7 +154,9 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea-view
+  {{- if include "provider-kea.aggregatesRoles" . }}
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"} # edit includes view, and admin includes edit
+  {{- end }}
 rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, providerconfigs]
@@ -162,7 +166,9 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea-edit
+  {{- if include "provider-kea.aggregatesRoles" . }}
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
+  {{- end }}
 rules:
 # The status subresource is excluded because the provider trusts it as a record of Kea's state. Like
 # Crossplane's role, this role covers reservations as well as KeaSubnets. To control who may create

@@ -59,3 +59,25 @@
 {{- if has (include "provider-kea.serviceAccountName" .) (list "provider-kea-crds" "provider-kea-uninstall") }}
 {{- fail (printf "serviceAccount.name is %s, which a hook of this chart creates and deletes. Choose another name." .Values.serviceAccount.name) }}
 {{- end }}
+
+{{- with $listed := .Values.secretNamespaces }}
+{{- /* The provider would watch other namespaces than those in which it has a Role. */}}
+{{- $isOverridden := contains "--secret-namespaces" (print $.Values.args $.Values.extraArgs) }}
+{{- range include "provider-kea.userEnv" $ | fromJsonArray }}
+{{- $isOverridden = or $isOverridden (eq .name "SECRET_NAMESPACES") }}
+{{- end }}
+{{- if $isOverridden }}
+{{- fail "secretNamespaces is set together with SECRET_NAMESPACES in env or --secret-namespaces in extraArgs or args. Keep only secretNamespaces." }}
+{{- end }}
+{{- /* With kea.url, the kubelet reads the login, and the provider reads only the TLS Secret. */}}
+{{- $kea := $.Values.kea }}
+{{- $namespace := "" }}
+{{- if and $kea.url ($kea.tls).secretName }}
+{{- $namespace = $kea.tls.secretNamespace | default $.Release.Namespace }}
+{{- else if and $kea.servers (or (include "provider-kea.secretData" $) ($kea.credentials).existingSecret ($kea.tls).existingSecret ($kea.tls).clientCertificateSecret) }}
+{{- $namespace = $.Release.Namespace }}
+{{- end }}
+{{- if and $namespace (not (has $namespace $listed)) }}
+{{- fail (printf "secretNamespaces does not list %s, which contains a Secret for the Kea servers. Add that namespace." $namespace) }}
+{{- end }}
+{{- end }}

@@ -67,6 +67,7 @@ func TestProvider(t *testing.T) {
 		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},
 		{"FromKeaOperatorHelm3", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", helm3.fromKeaOperator},
 		{"FromKeaOperatorHelm4", "The upgrade and the rollback also work with Helm 4.", helm4.fromKeaOperator},
+		{"Hardened", "The hardened example pins a machine, reads no Secret of a tenant, and refuses a tenant's ProviderConfig.", hardened},
 	}
 	for _, s := range steps {
 		start := time.Now()

@@ -104,6 +104,9 @@ func TestSecretNamespaces(t *testing.T) {
 		t.Errorf("the provider sent commands to the tenant's server: %v, %v", commands, err)
 	}
 	tenant.awaitConditions(existing, isNotSynced(refusal))
+	kubeconfig := newKubeconfigFlag(t, c.plane)
+	refused := runProgram(t, 2, "", "doctor", kubeconfig, "--secret-namespaces="+listed, "--provider-config=ProviderConfig/"+tenant.namespace+"/own")
+	expectContains(t, "the error of doctor", refused.stderr, refusal)
 
 	// The tenant can still delete its objects, as docs/tenants.md describes.
 	updateObject(tenant, existing, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = observeOnly })
@@ -112,7 +115,7 @@ func TestSecretNamespaces(t *testing.T) {
 	tenant.awaitHost(mac, "10.123.0.50")
 
 	// doctor checks the permissions that the flag requires.
-	doctor := []string{"doctor", newKubeconfigFlag(t, c.plane), "--kea-url=" + tenant.kea.URL}
+	doctor := []string{"doctor", kubeconfig, "--kea-url=" + tenant.kea.URL}
 	expectContains(t, "the report without the flag", runProgram(t, 1, "", doctor...).stdout, "watch secrets", "pass the same flag to doctor")
 	confined := runProgram(t, 0, "", append(doctor, "--secret-namespaces="+listed)...)
 	expectContains(t, "the report with the flag", confined.stdout, "provider-kea/provider-kea has the permissions")

@@ -48,6 +48,9 @@ func (a *arguments) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 // decodeAnswer decodes a response's arguments into out, unless out is nil. It returns an error if
 // the response is malformed or reports a failure.
 func decodeAnswer(req request, raw []byte, out any) error {
+	if req.values > 0 && hasMoreValues(raw, req.values) {
+		return tooMany(req.Command, "values", req.values)
+	}
 	options := answerOptions
 	if req.entries != nil {
 		options = json.JoinOptions(options, json.WithUnmarshalers(json.JoinUnmarshalers(req.entries, readers)))

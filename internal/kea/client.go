@@ -131,6 +131,8 @@ type Client struct {
 	hidesExit func(*Configuration) bool
 	// dissolved means that Kea has denied having the TemporaryNetwork since the last AddSubnets.
 	dissolved *atomic.Bool
+	// hostPages and leasePages contain the page sizes that earlier listings had to reduce.
+	hostPages, leasePages *reducedPages
 }
 
 // NewClient returns a client without contacting the server. It returns an error if the URL is not
@@ -167,6 +169,8 @@ func NewClient(cfg Config) (*Client, error) {
 		hidesExit: hidesExit(cfg, u),
 
 		serverCertificate: new(atomic.Pointer[Certificate]),
+		hostPages:         new(reducedPages),
+		leasePages:        new(reducedPages),
 	}
 	if c.https {
 		c.clientCertificate = clientCertificateOf(cfg.TLS)

@@ -311,7 +311,7 @@ func (d *Document) addHosts(subnetID uint32, list jsontext.Value) {
 		raw, err := in.ReadValue()
 		r := new(Reservation)
 		parseErr := r.UnmarshalJSON(raw)
-		if parseErr != nil || len(raw) > maxHost {
+		if parseErr != nil || isOversizedHost(raw) {
 			d.Unparsable++
 			return err
 		}

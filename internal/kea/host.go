@@ -34,7 +34,7 @@ func HostOf(r *Reservation) Host {
 	}
 	return Host{
 		SubnetID:   r.SubnetID,
-		more:       uint32(len(r.MoreAddresses)), //nolint:gosec // Bounded by maxHost.
+		more:       uint32(len(r.MoreAddresses)), //nolint:gosec // Bounded by maxHostValues.
 		Identifier: r.Identifier,
 		IPAddress:  r.IPAddress,
 		json:       string(raw),

@@ -4,6 +4,7 @@ package kea
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -76,7 +77,7 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 				return Host{}, false
 			}
 			h.IPAddress = addresses[0]
-			h.more = uint32(len(addresses) - 1) //nolint:gosec // Bounded by maxHost.
+			h.more = uint32(len(addresses) - 1) //nolint:gosec // Bounded by maxHostValues.
 		}
 		p.text = append(p.text, ',')
 	}
@@ -149,8 +150,8 @@ func newHostList(command string, limit int, kind string) hostList {
 		kind:    kind,
 		name:    nameHost,
 		parse: func(raw []byte) (Host, error) {
-			if len(raw) > maxHost {
-				return Host{}, fmt.Errorf("it is larger than %s", size(maxHost))
+			if isOversizedHost(raw) {
+				return Host{}, errors.New("it exceeds the provider's limits")
 			}
 			if h, ok := p.parse(raw); ok {
 				return h, nil
@@ -164,11 +165,16 @@ func newHostList(command string, limit int, kind string) hostList {
 	}
 }
 
+// isOversizedHost reports whether a host is too large to be parsed.
+func isOversizedHost(raw []byte) bool {
+	return len(raw) > objectAnswer || hasMoreValues(raw, maxHostValues)
+}
+
 // nameHost describes an unparsable host for an error message, by its hardware address and subnet-id
 // if possible.
 func nameHost(raw []byte) string {
-	if len(raw) > maxHost {
-		return "a host reservation larger than " + size(maxHost)
+	if isOversizedHost(raw) {
+		return fmt.Sprintf("a host reservation with more than %s or %d values", size(objectAnswer), maxHostValues)
 	}
 	var host struct {
 		HWAddress jsontext.Value `json:"hw-address"`

@@ -61,10 +61,11 @@ func TestHostile(t *testing.T) {
 		"EmptyLeases":   {"The number of leases in a page is limited.", repeat(arguments+`"leases": [{}`, ",{}"), "LeasePages", "more than 1 leases"},
 		"EmptyHolders":  {"The number of hosts for one address is limited.", repeat(arguments+`"hosts": [{}`, ",{}"), "ReservationsByAddress", "more than 64 hosts"},
 		"LeasesOfOne":   {"The number of leases for one device is limited.", repeat(arguments+`"leases": [{}`, ",{}"), "LeasesByHWAddress", "more than 1000 leases"},
-		"Options":       {"An endless option list in one host exceeds the size limit.", repeat(arguments+`"hosts": [{"option-data": [{}`, ",{}"), "ReservationPages", "larger than 1 MiB"},
-		"Text":          {"An endless error text exceeds the size limit.", repeat(`[{"result": 1, "text": "`, "x"), "Reservation", "larger than 256 KiB"},
+		"Options":       {"An endless option list in one host exceeds the size limit.", repeat(arguments+`"hosts": [{"option-data": [{}`, ",{}"), "ReservationPages", "larger than 10 MiB"},
+		"Text":          {"An endless error text exceeds the size limit.", repeat(`[{"result": 1, "text": "`, "x"), "Reservation", "larger than 10 MiB"},
+		"SubnetValues":  {"The number of values in one subnet is limited.", repeat(arguments+`"subnet4": [{"option-data": [{}`, ",{}"), "SubnetConfig", "more than 524288 values"},
 		"Member":        {"An endless unused member exceeds the size limit.", repeat(arguments+`"x": "`, "x"), "Subnets", "larger than 32 MiB"},
-		"Members":       {"An endless series of unused members exceeds the size limit.", repeat(arguments+`"x": 1`, `,"x": 1`), "ReservationPages", "larger than 1 MiB"},
+		"Members":       {"An endless series of unused members exceeds the size limit.", repeat(arguments+`"x": 1`, `,"x": 1`), "ReservationPages", "larger than 10 MiB"},
 		"Subnets":       {"The number of listed subnets is limited.", repeat(arguments+`"subnets": [{"id": 1, "subnet": "10.0.0.0/8"}`, `,{"id":1,"subnet":"10.0.0.0/8"}`), "Subnets", "more than 100000 subnets"},
 		"ConfigSubnets": {"The number of subnets in a configuration is limited, even if the subnets are invalid.", repeat(arguments+`"Dhcp4": {"subnet4": [{}`, ",{}"), "Configuration", "more than 100000 subnets"},
 		"ConfigPools":   {"The number of pools in a configuration is limited.", repeat(arguments+`"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/8", "pools": [{"pool":"10.0.0.0/9"}`, `,{"pool":"10.0.0.0/9"}`), "Configuration", "more than 200000 pools"},
@@ -86,6 +87,10 @@ func TestHostile(t *testing.T) {
 			runs := readCalls(t.Context(), c)
 			runs["AllPages"] = func() error { return lastError(c.ReservationPages(t.Context(), 1)) }
 			runs["AllLeases"] = func() error { return lastError(c.LeasePages(t.Context(), 1)) }
+			runs["SubnetConfig"] = func() error {
+				_, err := c.SubnetConfig(t.Context(), 1)
+				return err
+			}
 			err := runs[tc.run]()
 			runtime.ReadMemStats(&after)
 			want := "limit"
@@ -118,7 +123,8 @@ func lastError[T any](pages iter.Seq2[T, error]) error {
 func TestLargeHost(t *testing.T) {
 	const page = `[{"result": 0, "arguments": {"hosts": [%s, {"hw-address": "00:00:00:00:00:02", "subnet-id": 1}], "next": {"from": 2, "source-index": 0}}}]`
 	for name, host := range map[string]string{
-		"Large": `{"hw-address": "00:00:00:00:00:01", "subnet-id": 1, "hostname": "` + strings.Repeat("x", 64<<10) + `"}`,
+		"Large":      `{"hw-address": "00:00:00:00:00:01", "subnet-id": 1, "hostname": "` + strings.Repeat("x", 10<<20) + `"}`,
+		"ManyValues": `{"hw-address": "00:00:00:00:00:01", "subnet-id": 1, "option-data": [{}` + strings.Repeat(",{}", 32<<10) + `]}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newClient(t, answering(fmt.Sprintf(page, host)))

@@ -217,10 +217,18 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 			return
 		}
 		from := "start"
+		sizes := pageSizes{reduced: c.leasePages, normal: uint64(limit)}
+		size := sizes.first()
 		var page LeasePage
 		for range maxPages {
-			list, err := c.leases(ctx, command, map[string]any{"limit": limit, "from": from}, limit, &page.Took, page.Leases)
-			if err == nil && list.count() == limit {
+			var cost responseCost
+			rows := int(size) //nolint:gosec // Bounded by limit.
+			list, err := c.leases(ctx, command, map[string]any{"limit": rows, "from": from}, rows, &cost, page.Leases)
+			if smaller, retry := sizes.afterError(size, err); retry {
+				size = smaller
+				continue
+			}
+			if err == nil && list.count() == rows {
 				from, err = nextLeaseCursor(list, from)
 			}
 			if err != nil {
@@ -230,10 +238,15 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 			page.LastStored = lastStored(list.parsed)
 			page.Leases = slices.DeleteFunc(list.parsed, Lease.isPrefix)
 			page.Unreadable = list.unreadable
+			page.Took = cost.took
+			size = sizes.afterPage(size, cost.bytes)
+			isLastPage := list.count() < rows
+			if isLastPage {
+				sizes.finish()
+			}
 			if list.count() == 0 {
 				return
 			}
-			isLastPage := list.count() < limit
 			if !yield(page, nil) || isLastPage {
 				return
 			}
@@ -258,9 +271,9 @@ func nextLeaseCursor(page *leaseList, from string) (string, error) {
 type leaseList = entries[Lease]
 
 // leases runs a command that returns up to limit leases, treating "not found" as an empty list. If
-// took is not nil, it receives the time to the first byte of the response. The list reuses the
-// memory of previous, which may be nil.
-func (c *Client) leases(ctx context.Context, command string, args map[string]any, limit int, took *time.Duration, previous []Lease) (*leaseList, error) {
+// cost is not nil, it receives the cost of the response. The list reuses the memory of previous, which
+// may be nil.
+func (c *Client) leases(ctx context.Context, command string, args map[string]any, limit int, cost *responseCost, previous []Lease) (*leaseList, error) {
 	var answer struct {
 		Leases leaseList `json:"leases"`
 	}
@@ -272,7 +285,7 @@ func (c *Client) leases(ctx context.Context, command string, args map[string]any
 		name:    nameLease,
 		parsed:  previous[:0],
 	}
-	err := c.run(ctx, request{Command: command, Arguments: args, limit: pageAnswer + int64(limit)*leaseAnswer, took: took}, &answer)
+	err := c.run(ctx, request{Command: command, Arguments: args, limit: leasesLimit(limit), cost: cost}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return &leaseList{}, nil

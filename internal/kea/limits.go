@@ -11,24 +11,28 @@ import (
 //
 //	                     bytes                 entries          answers of Kea 3.0.3
 //	most commands        256 KiB               –                below 8 KiB
-//	subnet4-get          1 MiB                 –                1,000 pools: 0.3 MB
+//	one host or subnet   10 MiB                –                1,000 pools: 0.3 MB
 //	subnet4-list         32 MiB                100,000          100,000 subnets: 7.3 MB
-//	a page of n hosts    1 MiB + n × 16 KiB    n                1,000 hosts: 0.3 MB
+//	a list of n hosts    10 MiB + n × 7 KiB    n                1,000 hosts: 0.3 MB
 //	  at most            64 MiB                200,000
-//	a page of n leases   1 MiB + n × 4 KiB     n                1,000 leases: 0.25 MB
+//	a list of n leases   1 MiB + n × 4 KiB     n                1,000 leases: 0.25 MB
+//	  at most            64 MiB
 //	config-get           64 MiB                100,000 subnets  50,000 hosts in memory: 16 MB
 //
 // A response is read up to its byte limit, within the command's timeout. Decoding also stops at the
-// entry limit, because a 3-byte entry ("{},") can take 300 bytes once decoded.
+// entry limit, because a 3-byte entry ("{},") can take 300 bytes once decoded. A page that exceeds
+// its byte limit is read in smaller pages (page_sizes.go).
 const (
-	smallAnswer   = 256 << 10
-	subnetAnswer  = 1 << 20
+	smallAnswer = 256 << 10
+	// objectAnswer covers every host and subnet that a resource can describe: Kubernetes stores up to 1.5
+	// MiB, and Kea returns a byte as up to six characters.
+	objectAnswer  = 10 << 20
 	subnetsAnswer = 32 << 20
 	configAnswer  = 64 << 20
-	hostsAnswer   = 64 << 20
-	pageAnswer    = 1 << 20  // per page
-	hostAnswer    = 16 << 10 // per host in a page
-	leaseAnswer   = 4 << 10  // per lease in a page
+	listAnswer    = 64 << 20
+	leasesAnswer  = 1 << 20 // per list of leases
+	hostAnswer    = 7 << 10 // per host in a list
+	leaseAnswer   = 4 << 10 // per lease in a list
 
 	// maxSubnets limits the subnets of a server, and maxPools the total number of their pools.
 	maxSubnets = 100_000
@@ -40,9 +44,11 @@ const (
 	maxHolders = 64
 	maxOwned   = 1000
 
-	// maxHost limits the JSON of one host. A host's DHCP options must fit in one datagram, so they
-	// are below 64 KiB in total. A larger host is reported as unparsable without affecting others.
-	maxHost = 64 << 10
+	// maxHostValues and maxSubnetValues limit the JSON values in one host and in one subnet, because a
+	// value takes up to 100 times its size once decoded. A host with more values is reported as unparsable
+	// without affecting others.
+	maxHostValues   = 32 << 10
+	maxSubnetValues = 512 << 10
 
 	// maxPages stops a listing that would never end. It allows 30 million entries at 1,000 per
 	// page. Skipping a row that Kea cannot read uses several pages.
@@ -57,11 +63,42 @@ const (
 	maxSocketErrors  = 64
 )
 
+// hostsLimit returns the byte limit of a response with up to n hosts.
+func hostsLimit(n int) int64 { return min(objectAnswer+int64(n)*hostAnswer, listAnswer) }
+
+// leasesLimit returns the byte limit of a response with up to n leases.
+func leasesLimit(n int) int64 { return min(leasesAnswer+int64(n)*leaseAnswer, listAnswer) }
+
+// hasMoreValues reports whether JSON contains more than limit values, at any depth. It counts the
+// separators outside strings.
+func hasMoreValues(raw []byte, limit int) bool {
+	if len(raw) <= 2*limit {
+		return false // A value and its separator take at least two bytes.
+	}
+	values := 0
+	inString := false
+	for i := 0; i < len(raw); i++ {
+		switch b := raw[i]; {
+		case b == '\\':
+			i++
+		case b == '"':
+			inString = !inString
+		case inString:
+		case b == ',', b == '[', b == '{':
+			values++
+		}
+	}
+	return values > limit
+}
+
 // LimitError means that a response or a listing exceeds the client's limits.
 type LimitError struct {
 	Command string
 	// Reason describes the limit and the remedy.
 	Reason string
+
+	// oversized means that the response has too many bytes.
+	oversized bool
 }
 
 // Error names the command, the limit and the remedy.
@@ -74,6 +111,8 @@ func tooLarge(command string, limit int64) error {
 	return &LimitError{
 		Command: command,
 		Reason:  fmt.Sprintf("it is larger than %s, which exceeds the provider's limit: check that the URL points to a Kea server, and split a very large configuration across servers", size(limit)),
+
+		oversized: true,
 	}
 }
 

@@ -47,8 +47,9 @@ type listing struct {
 	// memoryOnly ends the listing after the hosts in memory.
 	memoryOnly bool
 
-	at   cursor
-	size uint64 // of the next page, in rows
+	at    cursor
+	size  uint64 // of the next page, in rows
+	sizes pageSizes
 	// hosts is the last page, whose memory the next page reuses.
 	hosts []Host
 
@@ -78,6 +79,11 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 		}
 		return ReservationPage{}, !l.memoryOnly, nil
 	}
+	if smaller, retry := l.sizes.afterError(l.size, err); retry {
+		l.endSearch() // A smaller page finds the refused row again.
+		l.size = smaller
+		return ReservationPage{}, true, nil
+	}
 	switch {
 	case err != nil:
 		return ReservationPage{}, false, err
@@ -88,7 +94,7 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 			l.readable = 0
 			l.refused -= uint64(len(page.Hosts) + len(page.Unreadable))
 		}
-		l.size = min(4*l.size, l.limit)
+		l.size = l.sizes.afterPage(l.size, page.bytes)
 	case l.refusal != nil:
 		l.readable = l.size
 	case l.memoryOnly || l.size == allRows:
@@ -195,12 +201,17 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	}
 	unreadable := &UnreadableError{First: first, Last: id, Remedy: "correct or delete its row in the hosts table", Refusal: l.refusal}
 	unreadable.Host = "a host with host_id " + unreadable.Rows()
-	l.refusal = nil
-	l.readable = 0
-	l.refused = 0
+	l.endSearch()
 	l.at.id = id
 	l.size = 1 // Refused rows are often adjacent.
 	return ReservationPage{Unreadable: []error{unreadable}, Source: TargetDatabase}, true, nil
+}
+
+// endSearch ends the search for a refused row.
+func (l *listing) endSearch() {
+	l.refusal = nil
+	l.readable = 0
+	l.refused = 0
 }
 
 // nearby is how many IDs skip tries one by one before it doubles its step, so that it does not miss
@@ -211,6 +222,9 @@ const nearby = 16
 // probePage reports whether a page contains a host of this family or a row that Kea refuses to read.
 func (l *listing) probePage(ctx context.Context, size, from uint64) (hasHost, refused bool, err error) {
 	_, _, hasHost, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from}, nil)
+	if isOversized(err) {
+		return true, false, nil
+	}
 	_, refused = errors.AsType[*RejectedError](err)
 	if refused {
 		err = nil

@@ -26,7 +26,7 @@ func (c *Client) Reservation(ctx context.Context, target OperationTarget, subnet
 	}
 	var raw jsontext.Value
 	args := byIdentifier(target, subnetID, id)
-	if err := c.run(ctx, request{Command: command, Arguments: args}, &raw); err != nil {
+	if err := c.run(ctx, request{Command: command, Arguments: args, limit: objectAnswer}, &raw); err != nil {
 		return Reservation{}, c.explainRefusal(ctx, err, command, args, "a reservation of "+id.String())
 	}
 	list := newHostList(command, 1, "")
@@ -76,7 +76,7 @@ func (c *Client) hosts(ctx context.Context, command string, args map[string]any,
 		Hosts hostList `json:"hosts"`
 	}
 	answer.Hosts = newHostList(command, limit, memberHosts)
-	err := c.run(ctx, request{Command: command, Arguments: args, limit: pageAnswer + int64(limit)*hostAnswer}, &answer)
+	err := c.run(ctx, request{Command: command, Arguments: args, limit: hostsLimit(limit)}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return nil, nil

@@ -22,6 +22,9 @@ type ReservationPage struct {
 	// Took is the time to the first byte of the response. Apart from network latency, this is how
 	// long Kea served no DHCP clients.
 	Took time.Duration
+
+	// bytes is the size of the response.
+	bytes int
 }
 
 // Reservations parses the hosts.
@@ -36,7 +39,7 @@ func (p ReservationPage) Reservations() []Reservation {
 // ReservationPages returns an iterator over all host reservations (reservation-get-page), first
 // from memory and then from the database. A page never mixes the two, has up to limit hosts and may
 // be empty. Pages are fetched on demand, so the consumer can pause between them to limit the load
-// on Kea.
+// on Kea. A page that is too large is read in smaller pages.
 //
 // The listing is complete unless it ends with an error. Too many pages, or a page with more hosts
 // than requested, cause a *LimitError. A host that is updated during the listing can appear twice.
@@ -61,14 +64,20 @@ func (c *Client) reservationPages(ctx context.Context, limit int, lastStore Oper
 			yield(ReservationPage{}, fmt.Errorf("cannot list host reservations: the limit is %d, but must be positive", limit))
 			return
 		}
-		l := &listing{client: c, limit: uint64(limit), size: uint64(limit), memoryOnly: lastStore == TargetMemory}
+		l := &listing{client: c, limit: uint64(limit), memoryOnly: lastStore == TargetMemory}
+		l.sizes = pageSizes{reduced: c.hostPages, normal: l.limit}
+		l.size = l.sizes.first()
 		for range maxPages {
 			page, more, err := l.next(ctx)
 			if err != nil {
 				yield(ReservationPage{}, err)
 				return
 			}
-			if !more || !yield(page, nil) {
+			if !more {
+				l.sizes.finish()
+				return
+			}
+			if !yield(page, nil) {
 				return
 			}
 		}
@@ -120,14 +129,10 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor,
 	list := &answer.Hosts
 	*list = newHostList(command, int(min(limit, maxPage)), memberHosts) //nolint:gosec // Bounded by maxPage.
 	list.parsed = previous[:0]
-	err = c.run(ctx, request{
-		Command:   command,
-		Arguments: args,
-		limit:     min(pageAnswer+int64(list.limit)*hostAnswer, hostsAnswer),
-		took:      &page.Took,
-	}, &answer)
+	var cost responseCost
+	err = c.run(ctx, request{Command: command, Arguments: args, limit: hostsLimit(list.limit), cost: &cost}, &answer)
 	if errors.Is(err, ErrNotFound) {
-		return ReservationPage{Took: page.Took}, from, false, nil
+		return ReservationPage{Took: cost.took}, from, false, nil
 	}
 	if err != nil {
 		return ReservationPage{}, cursor{}, false, err
@@ -142,5 +147,7 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor,
 	page.Hosts = list.parsed
 	page.Unreadable = list.unreadable
 	page.Source = next.target()
+	page.Took = cost.took
+	page.bytes = cost.bytes
 	return page, next, true, nil
 }

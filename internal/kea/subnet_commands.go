@@ -20,7 +20,8 @@ func (c *Client) SubnetConfig(ctx context.Context, subnetID uint32) (SubnetConfi
 		Subnets  []SubnetConfig `json:"subnet4"`
 		Subnets6 []SubnetConfig `json:"subnet6"`
 	}
-	err := c.run(ctx, request{Command: command, Arguments: bySubnetID(subnetID), limit: subnetAnswer}, &answer)
+	r := request{Command: command, Arguments: bySubnetID(subnetID), limit: objectAnswer, values: maxSubnetValues}
+	err := c.run(ctx, r, &answer)
 	if err != nil {
 		return SubnetConfig{}, err
 	}

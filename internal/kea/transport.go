@@ -63,12 +63,21 @@ type request struct {
 	effect effect
 	// text, if not nil, receives the text of the response.
 	text *string
-	// took, if not nil, receives the time to the first byte of the response.
-	took *time.Duration
+	// cost, if not nil, receives the cost of the response.
+	cost *responseCost
 	// limit is the maximum size of the response in bytes. Zero means smallAnswer.
 	limit int64
 	// entries, if not nil, limits the number of entries in the answer, see upTo.
 	entries *json.Unmarshalers
+	// values, if not 0, limits the number of JSON values in the answer.
+	values int
+}
+
+// responseCost describes a response.
+type responseCost struct {
+	// took is the time to the first byte.
+	took  time.Duration
+	bytes int
 }
 
 // run sends one command and decodes the arguments of its answer into out, if out is not nil. Any
@@ -189,9 +198,6 @@ func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, bod
 	if resp.TLS != nil {
 		c.serverCertificate.Store(serverCertificateOf(resp.TLS))
 	}
-	if req.took != nil {
-		*req.took = received.Sub(sent)
-	}
 	defer func() { _ = resp.Body.Close() }()
 	if err := redirectOf(resp); err != nil {
 		return 0, err
@@ -203,6 +209,9 @@ func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, bod
 	response.Grow(int(expectedSize) + bytes.MinRead)
 	if _, err := response.ReadFrom(io.LimitReader(resp.Body, req.maxAnswer()+1)); err != nil {
 		return 0, &bodyError{err}
+	}
+	if req.cost != nil {
+		*req.cost = responseCost{took: received.Sub(sent), bytes: response.Len()}
 	}
 	return resp.StatusCode, nil
 }

@@ -66,7 +66,7 @@ func (c *Client) explainRefusal(ctx context.Context, err error, command string, 
 		return err
 	}
 	isRefused := func(args map[string]any) bool {
-		err := c.run(ctx, request{Command: command, Arguments: args}, nil)
+		err := c.run(ctx, request{Command: command, Arguments: args, limit: objectAnswer}, nil)
 		_, refused := errors.AsType[*RejectedError](err)
 		return refused
 	}

@@ -69,6 +69,7 @@ var checks = []func(*situation) *finding{
 	checkHarm,
 	checkOpaque,
 	checkSharedRow,
+	checkSize,
 	checkOptions,
 	checkDatabase,
 	checkRefusal,
@@ -178,7 +179,7 @@ func checkAwaitingLease(s *situation) *finding {
 		return nil
 	}
 	if s.desired.setsMore() {
-		for _, check := range []func(*situation) *finding{checkOptions, checkDatabase, checkRefusal} {
+		for _, check := range []func(*situation) *finding{checkSize, checkOptions, checkDatabase, checkRefusal} {
 			if f := check(s); f != nil {
 				return f
 			}

@@ -31,7 +31,7 @@ func (s *situation) restoreLastGood() []Step {
 			want := *last
 			want.OptionData = option.WithoutLost(options, s.desired.OptionData)
 			want = withLost(want, lostIn(want, omitted(*last, s.desired)...))
-			if !wasRefused(v.Refusal, want) {
+			if !wasRefused(v.Refusal, want) && s.fitsRestore(want) {
 				steps = append(steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: want, Restore: true})
 				break
 			}
@@ -62,7 +62,7 @@ func (s *situation) undoReload(server serverViews) []Step {
 	}
 	restorable := withoutOpaque(*last, Desired{})
 	want := merged(*reloaded, v.Subnet.ID, last.Addresses(), s.managedIn(&restorable), s.owner)
-	if onlyMark(differences(*reloaded, want)) || wasRefused(v.Refusal, want) {
+	if onlyMark(differences(*reloaded, want)) || wasRefused(v.Refusal, want) || !s.fitsRestore(want) {
 		return nil
 	}
 	return []Step{{Server: v.Server, Store: v.Store, Action: Update, Want: want, Old: new(reloaded.Clone()), Restore: true}}

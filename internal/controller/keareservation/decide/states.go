@@ -44,7 +44,8 @@ const (
 	OpaqueOption State = "OpaqueOption"
 	// Refused means that Kea did not accept the change when it was last sent.
 	Refused State = "Refused"
-	// InvalidOption means that Kea would accept an option, but send it to the device empty or cut.
+	// InvalidOption means that Kea would accept an option, but send it to the device empty or cut, or that
+	// the options make the reservation too large.
 	InvalidOption State = "InvalidOption"
 	// OwnedByAnother means that the reservation is marked as owned by another resource.
 	OwnedByAnother State = "OwnedByAnother"

@@ -175,7 +175,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	case partner != "":
 		f = s.awaiting(partner)
 	default:
-		f = s.refused(p.Steps)
+		f = s.unwritable(p.Steps)
 		if f == nil {
 			p.State = Pending
 			return p

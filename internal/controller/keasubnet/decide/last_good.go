@@ -30,11 +30,11 @@ func (s *situation) lastGoodSteps() []Step {
 		return nil
 	}
 	managesNetwork := s.desired.SharedNetwork != nil
-	if steps := last.reapplySteps(managesNetwork); len(steps) > 0 && s.refused(steps) == nil {
+	if steps := last.reapplySteps(managesNetwork); len(steps) > 0 && s.canRestore(steps) {
 		return steps
 	}
 	for _, config := range s.lastGoodConfigs() {
-		if steps := last.addSteps(config); s.refused(steps) == nil {
+		if steps := last.addSteps(config); s.canRestore(steps) {
 			return steps
 		}
 	}

@@ -14,7 +14,7 @@ import (
 const modulePath = "github.com/vitistack/provider-kea/"
 
 // layers are the folders of internal. A package imports only packages of its own folder and of later folders.
-var layers = []string{"cli", "composition", "controller", "lifecycle", "kube", "connection", "servers", "ownership", "kea", "logs"}
+var layers = []string{"cli", "composition", "controller", "lifecycle", "kube", "connection", "servers", "ownership", "kea", "memory", "logs"}
 
 // TestImports checks the rules for imports in docs/design/architecture.md. They do not apply to tests and their
 // helper packages.

@@ -15,8 +15,8 @@ import (
 // servers.
 var ErrNoDHCP6 = errors.New("spec.dhcp6 is not set: list the kea-dhcp6 servers in spec.dhcp6.servers of the provider configuration")
 
-// Families contains the Sets of each DHCP version. The two Sets share no state, so an outage of one
-// daemon cannot affect the other daemon's resources.
+// Families contains the Sets of each DHCP version. The two Sets share only the memory budget, so an
+// outage of one daemon cannot affect the other daemon's resources.
 type Families struct {
 	DHCP4, DHCP6 *Sets
 }
@@ -33,6 +33,7 @@ type Kind struct {
 func NewFamilies(kinds ...Kind) Families {
 	f := Families{DHCP4: NewSets(), DHCP6: NewSets()}
 	f.DHCP6.family = kea.DHCPv6
+	f.DHCP6.budget = f.DHCP4.budget
 	for _, k := range kinds {
 		f.Of(k.Family).kinds = append(f.Of(k.Family).kinds, k)
 	}

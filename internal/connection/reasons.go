@@ -12,6 +12,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
@@ -53,6 +54,7 @@ var causes = []cause{
 	{v1alpha1.ReasonHookMissing, hasType[*kea.UnsupportedError]},
 	{v1alpha1.ReasonLimitExceeded, hasType[*kea.LimitError]},
 	{v1alpha1.ReasonLimitExceeded, hasType[*snapshot.LimitError]},
+	{v1alpha1.ReasonLimitExceeded, memory.IsExceeded},
 	{v1alpha1.ReasonUnreachable, wraps(servers.ErrNoAnswer)},
 	{v1alpha1.ReasonUnexpectedAnswer, servers.IsUnavailable},
 }

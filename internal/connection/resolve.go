@@ -13,8 +13,8 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // credentialsOf returns the server's own credentials, or else those of the whole spec.
@@ -64,7 +64,8 @@ func SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace string) []types.Na
 // caller fills in Cluster and Notify. The namespace is empty for a ClusterProviderConfig. If a
 // server's credentials or TLS settings are unusable, its Err is a SecretError.
 func Resolve(spec *v1alpha1.ProviderConfigSpec, namespace string, s Secrets) (servers.Config, string) {
-	return (&resolver{namespace: namespace, secrets: s}).resolve(spec)
+	r := resolver{namespace: namespace, secrets: s, budget: memory.NewBudget(memory.ForTenants)}
+	return r.resolve(spec)
 }
 
 // resolver resolves one provider configuration. Each server has two parts that may need Secrets:
@@ -74,6 +75,8 @@ type resolver struct {
 	family    kea.Family
 	namespace string
 	secrets   Secrets
+	// budget limits the servers of a ProviderConfig.
+	budget *memory.Budget
 	// former maps each partKey to the part's last usable Secrets, which are the fallback when the
 	// current Secrets are unusable.
 	former map[string]Secrets
@@ -89,10 +92,9 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		Persist:   spec.Hosts.Persist == v1alpha1.HostPersistenceConfigWrite,
 		Release:   servers.Release{Delay: spec.Release.Delay.Duration, ExpireLease: spec.Release.ExpireLease},
 		Interval:  spec.SnapshotInterval.Duration,
-		Memory:    snapshot.OwnMemory,
 	}
 	if r.namespace != "" {
-		cfg.Memory = snapshot.TenantMemory
+		cfg.Memory = r.budget.Share(r.namespace)
 	}
 	r.used = map[string]Secrets{}
 	var all []Secrets

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/servers/snapshot"
+	"github.com/vitistack/provider-kea/internal/memory"
 )
 
 // TestResolveServers checks per-server overrides, and that an error in the second server's settings
@@ -148,14 +148,23 @@ func TestResolveServers(t *testing.T) {
 	}
 }
 
-// TestMemory checks that a ProviderConfig's servers get a lower memory limit than a
-// ClusterProviderConfig's.
+// TestMemory checks that the ProviderConfigs of all namespaces and both daemons share one budget, and that a
+// ClusterProviderConfig does not use the budget.
 func TestMemory(t *testing.T) {
 	t.Parallel()
-	for namespace, want := range map[string]int{"": snapshot.OwnMemory, "ns": snapshot.TenantMemory} {
-		cfg, _ := Resolve(&v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.example"}}}, namespace, Secrets{})
-		if cfg.Memory != want {
-			t.Errorf("in namespace %q it is %d bytes, want %d", namespace, cfg.Memory, want)
-		}
+	families := NewFamilies()
+	spec := &v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.example"}}}
+	claimHalf := func(sets *Sets, namespace string) error {
+		cfg, _ := sets.Resolve(Ref{Namespace: namespace, Name: "kea"}, "uid", spec, Secrets{})
+		return cfg.Memory.NewClaim().Resize(memory.ForTenants / 2)
+	}
+	if err := claimHalf(families.DHCP4, "a"); err != nil {
+		t.Errorf("the first ProviderConfig: %v", err)
+	}
+	if err := claimHalf(families.DHCP6, "b"); ReasonOf(err) != v1alpha1.ReasonLimitExceeded {
+		t.Errorf("the second ProviderConfig: got %v, want LimitExceeded", err)
+	}
+	if err := claimHalf(families.DHCP4, ""); err != nil {
+		t.Errorf("a ClusterProviderConfig: %v", err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -24,6 +25,8 @@ type Sets struct {
 	// family is the DHCP version of all servers.
 	family kea.Family
 	kinds  []Kind
+	// budget is shared by the sets of all ProviderConfigs.
+	budget *memory.Budget
 
 	mu      sync.Mutex // guards the fields below, except running and lock
 	entries map[Ref]entry
@@ -62,7 +65,13 @@ type usedSecrets struct {
 
 // NewSets returns an empty Sets for kea-dhcp4 servers, which restore nothing. See also NewFamilies.
 func NewSets() *Sets {
-	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{}), lock: servers.NewLock()}
+	return &Sets{
+		budget:  memory.NewBudget(memory.ForTenants),
+		entries: map[Ref]entry{},
+		secrets: map[Ref]usedSecrets{},
+		changed: make(chan struct{}),
+		lock:    servers.NewLock(),
+	}
 }
 
 // Family returns the DHCP version of the servers.
@@ -179,7 +188,7 @@ func (sets *Sets) entry(ref Ref) (entry, bool) {
 // the set runs and the provider configuration has the same settings for it. The server's Err is
 // then a SecretError with Kept, and Open uses the server nevertheless.
 func (sets *Sets) Resolve(ref Ref, uid types.UID, spec *v1alpha1.ProviderConfigSpec, s Secrets) (servers.Config, string) {
-	r := resolver{family: sets.family, namespace: ref.Namespace, secrets: s}
+	r := resolver{family: sets.family, namespace: ref.Namespace, secrets: s, budget: sets.budget}
 	sets.mu.Lock()
 	if before := sets.secrets[ref]; sets.entries[ref].set != nil && before.uid == uid {
 		r.former = before.parts

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -52,7 +53,8 @@ func (t *CommandTarget) Resolve(cluster string, secrets Secrets) {
 
 func (t *CommandTarget) resolveServers(spec *v1alpha1.ProviderConfigSpec, cluster string, secrets Secrets) {
 	t.Network.Environment.AddCredentials(secrets, spec, t.Ref.Namespace)
-	t.Servers, _ = (&resolver{family: t.Family, namespace: t.Ref.Namespace, secrets: secrets}).resolve(spec)
+	r := resolver{family: t.Family, namespace: t.Ref.Namespace, secrets: secrets, budget: memory.NewBudget(memory.ForTenants)}
+	t.Servers, _ = r.resolve(spec)
 	t.Servers.Cluster = cluster
 	t.Network.Apply(t.Ref, &t.Servers)
 }

@@ -16,6 +16,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/vitistack/provider-kea/internal/memory"
 )
 
 const (
@@ -74,6 +76,9 @@ type Config struct {
 	Transport http.RoundTripper
 	// Timeout limits each command, and separately its wait for a connection. Zero means DefaultTimeout.
 	Timeout time.Duration
+	// Memory limits the responses that are being read and decoded. A command whose response does not fit
+	// fails with a *memory.ExceededError.
+	Memory memory.Share
 	// Admit, if set, is called before each command and may block. The wait does not count towards
 	// Timeout. If Admit returns an error, the command fails with that error and is not sent.
 	// Otherwise done is called with the command's outcome. Admit must be safe for concurrent use.
@@ -120,6 +125,7 @@ type Client struct {
 	impliedPort string
 	advice      string
 	timeout     time.Duration
+	memory      memory.Share
 	admit       func(ctx context.Context) (done func(error), err error)
 	readOnly    bool
 	mayWrite    func() error
@@ -161,6 +167,7 @@ func NewClient(cfg Config) (*Client, error) {
 		tlsNames:  cfg.TLSNames,
 		advice:    cfg.Advice,
 		timeout:   cfg.Timeout,
+		memory:    cfg.Memory,
 		admit:     cfg.Admit,
 		readOnly:  cfg.ReadOnly,
 		mayWrite:  cfg.MayWrite,

@@ -223,7 +223,7 @@ const nearby = 16
 func (l *listing) probePage(ctx context.Context, size, from uint64) (hasHost, refused bool, err error) {
 	_, _, hasHost, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from}, nil)
 	if isOversized(err) {
-		return true, false, nil
+		return true, false, nil // Only hosts make a page large.
 	}
 	_, refused = errors.AsType[*RejectedError](err)
 	if refused {

@@ -7,6 +7,8 @@ import (
 	"context"
 	"errors"
 	"sync"
+
+	"github.com/vitistack/provider-kea/internal/memory"
 )
 
 // Kea limits a page by its number of entries, so a few large entries can make a page exceed the byte
@@ -100,8 +102,10 @@ func (p *pageSizes) finish() {
 	}
 }
 
-// isOversized reports whether an error means that a response has too many bytes.
+// isOversized reports whether an error means that a response has too many bytes, or takes too much memory.
 func isOversized(err error) bool {
-	limit, ok := errors.AsType[*LimitError](err)
-	return ok && limit.oversized
+	if limit, ok := errors.AsType[*LimitError](err); ok {
+		return limit.oversized
+	}
+	return memory.IsExceeded(err)
 }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/go-json-experiment/json"
+
+	"github.com/vitistack/provider-kea/internal/memory"
 )
 
 // Names of commands, arguments and members that occur in several places.
@@ -123,8 +125,8 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 	if err != nil {
 		return 0, fmt.Errorf("cannot encode %s: %w", req.Command, err)
 	}
-	response := newBuffer()
-	defer recycle(response)
+	response := newResponse(c.memory)
+	defer response.release()
 	var status int
 	send := func(t http.RoundTripper) (err error) {
 		start := time.Now()
@@ -141,10 +143,10 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 		return took, c.withPortHint(c.transportError(ctx, req.Command, err))
 	}
 	// Decoding counts towards neither the timeout nor the response time.
-	if err := c.statusError(req.Command, status, response.Bytes()); err != nil {
+	if err := c.statusError(req.Command, status, response.buffer.Bytes()); err != nil {
 		return took, c.withPortHint(err)
 	}
-	return took, c.withPortHint(decodeAnswer(req, response.Bytes(), out))
+	return took, c.withPortHint(decodeAnswer(req, response.buffer.Bytes(), out))
 }
 
 // maxAnswer returns the maximum size of the response in bytes.
@@ -152,7 +154,7 @@ func (r request) maxAnswer() int64 { return cmp.Or(r.limit, smallAnswer) }
 
 // postWithLogins sends a request with the last accepted login, and tries the others in turn after
 // an HTTP 401. This is safe for writes because Kea has not run the command.
-func (c *Client) postWithLogins(ctx context.Context, t http.RoundTripper, req request, body []byte, response *bytes.Buffer) (status int, err error) {
+func (c *Client) postWithLogins(ctx context.Context, t http.RoundTripper, req request, body []byte, response response) (status int, err error) {
 	first := c.accepted.Load()
 	for i := range len(c.logins) {
 		n := (int(first) + i) % len(c.logins)
@@ -167,7 +169,7 @@ func (c *Client) postWithLogins(ctx context.Context, t http.RoundTripper, req re
 
 // post returns the HTTP status, and replaces the content of response with the response's body. It
 // reads at most one byte beyond the size limit, so that the caller can detect an oversized body.
-func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, body []byte, login Login, response *bytes.Buffer) (int, error) {
+func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, body []byte, login Login, response response) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	// A bytes.Reader makes net/http set Content-Length (Kea answers 400 to a chunked body) and
@@ -202,16 +204,11 @@ func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, bod
 	if err := redirectOf(resp); err != nil {
 		return 0, err
 	}
-	response.Reset()
-	// Preallocate from Content-Length, but do not trust it beyond firstBuffer.
-	const firstBuffer = 1 << 20
-	expectedSize := min(max(0, resp.ContentLength), firstBuffer)
-	response.Grow(int(expectedSize) + bytes.MinRead)
-	if _, err := response.ReadFrom(io.LimitReader(resp.Body, req.maxAnswer()+1)); err != nil {
+	if err := response.read(io.LimitReader(resp.Body, req.maxAnswer()+1), resp.ContentLength); err != nil {
 		return 0, &bodyError{err}
 	}
 	if req.cost != nil {
-		*req.cost = responseCost{took: received.Sub(sent), bytes: response.Len()}
+		*req.cost = responseCost{took: received.Sub(sent), bytes: response.buffer.Len()}
 	}
 	return resp.StatusCode, nil
 }
@@ -244,6 +241,9 @@ func (c *Client) transportError(ctx context.Context, command string, err error) 
 	}
 	if forbidden, ok := errors.AsType[*ForbiddenError](err); ok {
 		return forbidden
+	}
+	if exceeded, ok := errors.AsType[*memory.ExceededError](err); ok {
+		return exceeded
 	}
 	var body *bodyError
 	switch {

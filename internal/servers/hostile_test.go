@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -24,7 +25,8 @@ func TestHostileServer(t *testing.T) {
 		reason string
 		reply  func(command string, n int) string
 		want   string
-		pages  int
+		// pages includes the attempts to read a page that does not fit into memory in a smaller size.
+		pages int
 	}{
 		"Circle": {"A server that repeats the same hosts in every page is marked Down.", func(command string, n int) string {
 			if command != "reservation-get-page" {
@@ -42,7 +44,7 @@ func TestHostileServer(t *testing.T) {
 			}
 			return fmt.Sprintf(page, fmt.Sprintf(`{"hw-address": "02:00:00:00:00:%02x", "subnet-id": 1, "hostname": "%s"}`,
 				n, strings.Repeat("x", 60000)), n)
-		}, "take more than 1 MiB of memory, which is the limit for each server: use a ClusterProviderConfig", 18},
+		}, "in namespace ns need more memory than is available: all ProviderConfigs share 1 MiB", 22},
 		"Leases": {"A server whose leases exceed the memory limit is marked Down.", func(command string, n int) string {
 			if command != "lease4-get-page" {
 				return ""
@@ -52,11 +54,11 @@ func TestHostileServer(t *testing.T) {
 				leases = append(leases, fmt.Sprintf(`{"ip-address": "10.%d.%d.%d", "hw-address": "02:00:00:00:00:01", "subnet-id": 1, "cltt": 4000000000, "valid-lft": 1}`, n, i>>8, i&0xff))
 			}
 			return fmt.Sprintf(`[{"result": 0, "arguments": {"leases": [%s]}}]`, strings.Join(leases, ","))
-		}, "take more than 1 MiB of memory", 3},
+		}, "need more memory than is available", 7},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fx, h := startScripted(t, func(c *Config) { c.Memory = 1 << 20 }, tc.reply)
+				fx, h := startScripted(t, func(c *Config) { c.Memory = memory.NewBudget(3 << 19).Share("ns") }, tc.reply)
 				st := fx.set.Servers()[0]
 				if st.State != Down || st.Err == nil || !strings.Contains(st.Err.Error(), tc.want) {
 					t.Fatalf("%s The server is %s: %v", tc.reason, st.State, st.Err)

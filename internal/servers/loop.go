@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // refusalsInterval is how often changes that Kea refused are sent again.
@@ -173,9 +175,21 @@ func (l *loop) advance(ctx context.Context, what action) {
 		if l.suggestsExit(err) && l.server.CheckUsable() == nil {
 			l.watch.begin(l.tick.ended) // This may be the first sign of a restart.
 		}
+		l.discardIfStillExceeded(err)
 		l.server.failed(withoutCommand(err))
 	}
 	l.setProbed()
+}
+
+// discardIfStillExceeded frees the memory of a server that is Down for lack of memory, if another attempt to read
+// the server has failed for the same reason.
+func (l *loop) discardIfStillExceeded(err error) {
+	if !memory.IsExceeded(err) || !memory.IsExceeded(l.server.currentStatus().Err) {
+		return
+	}
+	if l.snapshots.reader.Discard() {
+		l.server.notifyOnReturn(mirror.Changes{Everything: true}) // The next snapshot cannot tell what has changed.
+	}
 }
 
 // suggestsExit reports whether the error of an action may mean that Kea has exited.

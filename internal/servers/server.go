@@ -62,7 +62,7 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 	s := &Server{Name: cfg.Name, set: set, mirror: set.Mirror}
 	current := s.current.Load
 	s.notifier = &notifier{listener: set.notify}
-	s.Source = snapshot.NewSource(s.Name, s.mirror, func() snapshot.Options { return current().reading }, s.Notify)
+	s.Source = snapshot.NewSource(s.Name, s.mirror, c.Memory, func() snapshot.Options { return current().reading }, s.Notify)
 	s.monitor = newMonitor(cfg, current, s.notifier)
 	s.leasePoller = newLeasePoller(s.Name, current, s.mirror, s.Source, s.monitor)
 	s.saver = newSaver(s.Name, current, s.monitor, set.log)
@@ -78,7 +78,11 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 
 // configure replaces the server's settings and clients.
 func (s *Server) configure(cfg ServerConfig, c Config) error {
-	cfg.Kea.Admit = s.admission.admit
+	cfg.Kea.Memory = c.Memory
+	cfg.Kea.Admit = func(ctx context.Context) (func(error), error) {
+		s.RecordMemory() // Earlier commands may have added to the mirror.
+		return s.admission.admit(ctx)
+	}
 	cfg.Kea.Disconnected = s.loop.reportDisconnect
 	client, err := kea.NewClient(cfg.Kea)
 	if err != nil {
@@ -98,7 +102,6 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 			ProbeInterval:      c.Interval,
 			Once:               cfg.Kea.ReadOnly,
 			WithoutHooks:       cfg.Kea.ReadOnly && c.WithoutHooks,
-			Memory:             cmp.Or(c.Memory, snapshot.OwnMemory),
 			ConfigurationLimit: cmp.Or(c.ConfigurationLimit, snapshot.RoutineConfigurationLimit),
 		},
 	}

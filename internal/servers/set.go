@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/logs"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -64,8 +65,8 @@ type Config struct {
 	Release Release
 	// Interval is the time between snapshots.
 	Interval time.Duration
-	// Memory is the size limit of one server's mirror, in bytes. 0 means snapshot.OwnMemory.
-	Memory int
+	// Memory limits the mirror and the reads of a tenant's servers. It must not change.
+	Memory memory.Share
 	// ConfigurationLimit is the maximum number of reservations in memory for which config-get is
 	// sent. 0 means snapshot.RoutineConfigurationLimit, or in ReadOnce snapshot.MaxConfigurationLimit.
 	ConfigurationLimit int
@@ -185,7 +186,10 @@ func (set *Set) checkOpen() error {
 func (set *Set) start(s *Server) {
 	ctx, stop := context.WithCancel(set.running)
 	s.loop.stop = stop
-	set.loops.Go(func() { s.loop.run(ctx) })
+	set.loops.Go(func() {
+		defer s.ReleaseMemory()
+		s.loop.run(ctx)
+	})
 }
 
 // Family returns the version of DHCP that the servers serve. It never changes.

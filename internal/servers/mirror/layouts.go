@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 )
 
 // layout is the layout of a subnet that was read individually. Kea's whole configuration is not
@@ -58,6 +59,7 @@ func (m *Mirror) PutLayout(name string, subnetID uint32, l kea.Layout) {
 	defer m.mu.Unlock()
 	if s, ok := m.servers[name]; ok {
 		s.layouts[subnetID] = layout{Layout: l}
+		m.noteAdded(name, memory.SizeOf(l))
 	}
 }
 

@@ -51,6 +51,8 @@ type server struct {
 	lastSnapshot time.Time
 	// maxSize is the size of the largest snapshot in bytes.
 	maxSize int
+	// added implements Mirror.Added.
+	added int
 	// reservedOutside contains the subnets that have a reservation outside their ClassPools.
 	reservedOutside map[uint32]bool
 }

@@ -31,7 +31,9 @@ func (m *Mirror) PutHost(at kea.Store, k Key, r *kea.Reservation, cause string) 
 		return m.changesOfHost(old, nil, cause)
 	}
 	now := m.newEntry(kea.HostOf(r))
+	before := st.memory
 	st.put(now)
+	m.noteAdded(at.Server, st.memory-before)
 	delete(st.tombstones, k)
 	return m.changesOfHost(old, now, cause)
 }
@@ -142,7 +144,10 @@ func (m *Mirror) PutHolders(at kea.Store, subnetID uint32, a netip.Addr, holders
 		}
 		delete(st.tombstones, k)
 	}
-	return m.putHolders(st.hosts, addressKey{subnetID, a}, entries)
+	before := st.memory
+	c := m.putHolders(st.hosts, addressKey{subnetID, a}, entries)
+	m.noteAdded(at.Server, st.memory-before)
+	return c
 }
 
 // SetUnconfirmed records that the outcome of a write is unknown until the host is read again. If
@@ -222,6 +227,7 @@ func (m *Mirror) PutLeases(name string, all *LeaseListing) Changes {
 	}
 	next.takeNewer(s.leases)
 	compareLeases(&c, s.leases, next)
+	m.noteAdded(name, next.memory-s.leases.memory)
 	s.leases = next
 	return c
 }
@@ -238,7 +244,9 @@ func (m *Mirror) PutLeasesOf(name string, id kea.Identifier, all []kea.Lease, as
 	if asked.Before(s.leases.asked) || asked.Before(s.leases.askedOf[id]) {
 		return c // The mirror is more recent.
 	}
+	before := s.leases.memory
 	s.leases.putDevice(&c, id, all, asked)
+	m.noteAdded(name, s.leases.memory-before)
 	return c
 }
 
@@ -255,7 +263,9 @@ func (m *Mirror) PutLeaseOfAddress(name string, a netip.Addr, lease *kea.Lease, 
 	old := s.leases.byAddress.get(a)
 	s.leases.remove(a)
 	if lease != nil {
+		before := s.leases.memory
 		s.leases.add(lease, asked, s.leases)
+		m.noteAdded(name, s.leases.memory-before)
 	}
 	s.leases.compareLease(&c, a, old)
 	return c

@@ -25,6 +25,8 @@ type Snapshot struct {
 	leases *leases
 	// listed counts the hosts that were added, repeated ones included.
 	listed int
+	// sharedMemory is the size of the JSON that the hosts share with the mirror.
+	sharedMemory int
 	// memoryLost is set if Kea has been started or reloaded since the last snapshot.
 	memoryLost bool
 	// stores are the stores that remember single reads for the snapshot, each with its commit count
@@ -102,8 +104,11 @@ func (s *Snapshot) Subnets() []kea.Subnet { return s.subnets }
 // mirror.
 func (s *Snapshot) AddHosts(place kea.OperationTarget, page []kea.Host) {
 	for i, e := range s.mirror.unchanged(kea.Store{Server: s.server, Place: place}, page) {
-		if e == nil {
+		switch {
+		case e == nil:
 			e = s.mirror.newEntry(page[i])
+		case !s.Lists(place, e.key()):
+			s.sharedMemory += e.Size()
 		}
 		s.hosts[place].put(e)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -87,10 +88,11 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 		return err // Probe misses this if the account sees only some commands in list-commands.
 	}
 	_, malformed := errors.AsType[*kea.MalformedError](err)
-	if malformed && !r.inspection.due {
-		return nil // The answer was cut off. Keep the previous configuration until the next snapshot.
+	temporary := malformed || memory.IsExceeded(err) // A malformed answer was cut off.
+	if temporary && !r.inspection.due {
+		return nil // Keep the previous configuration until the next snapshot.
 	}
-	r.inspection.due = malformed
+	r.inspection.due = temporary
 	r.inspection.subnets = now
 	r.inspection.configuration = nil
 	r.inspection.err = KeepIfSameText(r.inspection.err, err)

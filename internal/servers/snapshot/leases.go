@@ -17,16 +17,15 @@ import (
 func (s *Source) ReadLeases(ctx context.Context) (pages int, err error) {
 	n, err, _ := s.shared.Do("leases", func() (any, error) {
 		all := s.mirror.NewLeaseListing(s.name, time.Now())
-		limit := s.options().Memory
+		claim := s.memory.NewClaim()
+		defer claim.Release()
 		pages, err := s.pageLeases(ctx, func(page kea.LeasePage) error {
 			all.Add(page.Leases)
-			if all.Memory() > limit {
-				return errTooMuch(limit)
-			}
-			return nil
+			return claimListing(claim, all.Memory(), all.Memory())
 		})
 		if err == nil {
 			s.notify(s.mirror.PutLeases(s.name, all))
+			s.RecordMemory()
 		}
 		return pages, err
 	})

@@ -5,20 +5,17 @@ package snapshot
 import (
 	"fmt"
 
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// Size limits of one server's mirror, in bytes. A reservation takes about 450 bytes with an
-// ownership marker and 300 without, and a lease takes 400. OwnMemory therefore holds 1.2 million
-// reservations with their leases, and TenantMemory 300,000. During a snapshot, the previous leases
-// and the changed reservations take as much again.
+// maxListing ends a listing that would never fit into memory, in bytes. A reservation takes about 450 bytes
+// with an ownership marker and 300 without, and a lease takes 400, so the limit holds 1.2 million
+// reservations with their leases.
 //
 // Administrators set the pod's memory limit, and are trusted not to configure a server that exceeds
-// it. Tenants are not.
-const (
-	OwnMemory    = 1 << 30
-	TenantMemory = 256 << 20
-)
+// it. Tenants are not, so their servers reach the limit of their share first (memory.go).
+const maxListing = 1 << 30
 
 // Values of Options.ConfigurationLimit. The answer to config-get contains all reservations in memory,
 // and DHCP waits while Kea builds it (about 0.3 s for 10,000 on Kea 3.0.3).
@@ -36,13 +33,8 @@ type LimitError struct{ reason string }
 // Error names the limit and the remedy.
 func (e *LimitError) Error() string { return e.reason }
 
-func errTooMuch(memory int) error {
-	remedy := "check that the URL points directly to a Kea server"
-	if memory < OwnMemory {
-		remedy = "use a ClusterProviderConfig, which has a higher limit, or delete unused reservations"
-	}
-	return &LimitError{fmt.Sprintf("the server's reservations and leases take more than %d MiB of memory, which is the limit for each server: %s", memory>>20, remedy)}
-}
+var errTooMuch = &LimitError{fmt.Sprintf("the server's reservations and leases take more than %d MiB of memory, which is the limit for each server: "+
+	"check that the URL points directly to a Kea server", maxListing>>20)}
 
 var errCircular = &LimitError{"the server lists the same host reservations repeatedly: check that the URL points to one Kea process, without a caching proxy"}
 
@@ -52,11 +44,17 @@ const repeatsAllowed = 10 * PageSize
 
 // checkSize returns an error if a snapshot has become too large, or repeats itself.
 func (r *Reader) checkSize(draft *mirror.Snapshot) error {
-	if limit := r.options().Memory; draft.Memory() > limit {
-		return errTooMuch(limit)
-	}
 	if draft.Repeated() > draft.Total()+repeatsAllowed {
 		return errCircular
 	}
-	return nil
+	return claimListing(r.draftMemory, draft.Memory(), draft.Growth())
+}
+
+// claimListing returns an error if a listing is too large. growth is the part of its size that it does not share
+// with the mirror.
+func claimListing(claim *memory.Claim, size, growth int) error {
+	if size > maxListing {
+		return errTooMuch
+	}
+	return claim.Resize(growth)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -73,6 +74,9 @@ type Reader struct {
 	// probedDatabase caches the result of ProbeDatabase. It is nil if the command has not been sent
 	// since Kea started.
 	probedDatabase *bool
+	// draftMemory is the claim of the running snapshot.
+	draftMemory       *memory.Claim
+	configurationSize configurationSize
 	// The remaining fields describe the latest snapshot. See Result.
 	databaseUnknown bool
 	unparsable      int
@@ -127,6 +131,11 @@ func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error
 			Family:  r.client().Family(),
 		}
 	}
+	r.draftMemory = r.memory.NewClaim()
+	defer func() {
+		r.draftMemory.Release()
+		r.measureMemory()
+	}()
 	draft := r.mirror.BeginSnapshot(r.name, time.Now())
 	if r.memoryLost {
 		draft.SetMemoryLost()
@@ -149,6 +158,9 @@ func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error
 // causeOf returns the cause of a failed snapshot. A failed reload also closes the hosts-database, which is read
 // before the leases.
 func (r *Reader) causeOf(ctx context.Context, err error) error {
+	if exceeded, ok := errors.AsType[*memory.ExceededError](err); ok {
+		return exceeded // The step that failed is arbitrary, and would make the condition flap.
+	}
 	leaseErr := err
 	if r.DatabaseLost() && !r.Lacks(kea.HookLeaseCmds) {
 		for _, leaseErr = range r.client().LeasePages(ctx, 1) {
@@ -174,6 +186,7 @@ func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.D
 	if err := r.inspect(ctx, draft); err != nil {
 		return Outcome{}, err
 	}
+	r.measureMemory() // The reader keeps the configuration even if the snapshot fails.
 	settings, err := r.settings(ctx, draft)
 	if err != nil {
 		return Outcome{}, err
@@ -220,6 +233,9 @@ func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime
 		return err
 	}
 	draft.SetSubnets(subnets)
+	if err := r.checkSize(draft); err != nil {
+		return err
+	}
 	// Read the options of only a few subnets, so that the cost is constant. If Kea's configuration
 	// is readable, the mirror returns none.
 	for _, id := range r.mirror.SubnetsToReread(r.name, rereadsPerSnapshot) {

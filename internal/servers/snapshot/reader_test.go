@@ -11,6 +11,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -33,9 +34,8 @@ func newTestReader(t *testing.T, k *keatest.Server, o Options) *Reader {
 		t.Fatal(err)
 	}
 	o.Client = client
-	o.Memory = OwnMemory
 	o.Storage = cmp.Or(o.Storage, StorageAuto)
-	r := NewReader(NewSource("kea1", mirror.New("c1"), func() Options { return o }, func(mirror.Changes) {}), noHooks{})
+	r := NewReader(NewSource("kea1", mirror.New("c1"), memory.Share{}, func() Options { return o }, func(mirror.Changes) {}), noHooks{})
 	if _, err := r.Probe(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -24,8 +25,6 @@ type Options struct {
 	Storage Storage
 	// DHCP4Only means that no row of a hosts-database serves DHCPv6.
 	DHCP4Only bool
-	// Memory is the size limit of the server's mirror, in bytes.
-	Memory int
 	// ConfigurationLimit is the maximum number of reservations in memory for which config-get is
 	// sent.
 	ConfigurationLimit int
@@ -49,6 +48,8 @@ type Source struct {
 	mirror  *mirror.Mirror
 	options func() Options
 	notify  func(mirror.Changes)
+	memory  memory.Share
+	kept    keptMemory
 
 	// shared deduplicates concurrent reads.
 	shared singleflight.Group
@@ -64,9 +65,11 @@ type Source struct {
 
 // NewSource returns the source of the server with the given name in a mirror. options returns the
 // current settings, and notify receives the changes that single reads find. Both are called
-// concurrently.
-func NewSource(name string, m *mirror.Mirror, options func() Options, notify func(mirror.Changes)) *Source {
-	return &Source{name: name, mirror: m, options: options, notify: notify}
+// concurrently. The source claims memory from share until ReleaseMemory.
+func NewSource(name string, m *mirror.Mirror, share memory.Share, options func() Options, notify func(mirror.Changes)) *Source {
+	s := &Source{name: name, mirror: m, options: options, notify: notify, memory: share}
+	s.kept.claim = share.NewClaim()
+	return s
 }
 
 // client is the only way in which the package reaches Kea.

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror
+
+import "github.com/vitistack/provider-kea/internal/memory"
+
+// Memory estimates the bytes that the mirror keeps for a server, without the server's configuration. It
+// takes time in proportion to the number of subnets and tombstones. A shared database counts for one of
+// its servers.
+func (m *Mirror) Memory(name string) int {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	if !ok {
+		return 0
+	}
+	n := s.leases.memory + (len(s.subnets)+len(s.missing))*subnetMemory
+	n += memory.SizeOf(s.layouts) + memory.SizeOf(s.options)
+	for _, st := range s.stores {
+		if st == m.shared && name != m.firstSharing() {
+			continue
+		}
+		n += st.memory
+		for _, e := range st.tombstones {
+			n += e.Memory()
+		}
+	}
+	return n
+}
+
+// firstSharing returns the lowest name of the servers that use the shared database. The caller must hold the
+// lock.
+func (m *Mirror) firstSharing() (first string) {
+	for name, s := range m.servers {
+		if s.settings.Shared && (first == "" || name < first) {
+			first = name
+		}
+	}
+	return first
+}
+
+// Added returns the bytes that single reads have added to a server since its last snapshot. It takes constant
+// time, and ignores the memory that those reads have freed.
+func (m *Mirror) Added(name string) int {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	if !ok {
+		return 0
+	}
+	return s.added
+}
+
+// noteAdded records that a single read of a store has added bytes. The caller must hold the write lock.
+func (m *Mirror) noteAdded(server string, bytes int) {
+	if server == "" {
+		server = m.firstSharing()
+	}
+	if s, ok := m.servers[server]; ok {
+		s.added += max(bytes, 0)
+	}
+}
+
+// Growth estimates the bytes that the snapshot takes in addition to the mirror, with which it shares the
+// unchanged hosts.
+func (s *Snapshot) Growth() int { return s.Memory() - s.sharedMemory }

@@ -5,7 +5,7 @@ package mirror
 import "github.com/vitistack/provider-kea/internal/memory"
 
 // Memory estimates the bytes that the mirror keeps for a server, without the server's configuration. It
-// takes time in proportion to the number of subnets and tombstones. A shared database counts for one of
+// takes time in proportion to the number of subnets and tombstones. A shared database counts for each of
 // its servers.
 func (m *Mirror) Memory(name string) int {
 	m.mu.RLock()
@@ -17,26 +17,12 @@ func (m *Mirror) Memory(name string) int {
 	n := s.leases.memory + (len(s.subnets)+len(s.missing))*subnetMemory
 	n += memory.SizeOf(s.layouts) + memory.SizeOf(s.options)
 	for _, st := range s.stores {
-		if st == m.shared && name != m.firstSharing() {
-			continue
-		}
 		n += st.memory
 		for _, e := range st.tombstones {
 			n += e.Memory()
 		}
 	}
 	return n
-}
-
-// firstSharing returns the lowest name of the servers that use the shared database. The caller must hold the
-// lock.
-func (m *Mirror) firstSharing() (first string) {
-	for name, s := range m.servers {
-		if s.settings.Shared && (first == "" || name < first) {
-			first = name
-		}
-	}
-	return first
 }
 
 // Added returns the bytes that single reads have added to a server since its last snapshot. It takes constant
@@ -51,13 +37,14 @@ func (m *Mirror) Added(name string) int {
 	return s.added
 }
 
-// noteAdded records that a single read of a store has added bytes. The caller must hold the write lock.
+// noteAdded records that a single read has added bytes. The server is "" for the shared
+// database. The caller must hold the write lock.
 func (m *Mirror) noteAdded(server string, bytes int) {
-	if server == "" {
-		server = m.firstSharing()
-	}
-	if s, ok := m.servers[server]; ok {
-		s.added += max(bytes, 0)
+	for name, s := range m.servers {
+		sharesStore := server == "" && s.settings.Shared
+		if name == server || sharesStore {
+			s.added += max(bytes, 0)
+		}
 	}
 }
 

@@ -70,7 +70,8 @@ func TestOversizedSpec(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		report := runPlan(t, 1, string(manifest), "-f", "-", newKubeconfigFlag(t, shared.plane))
+		config := "--provider-config=ClusterProviderConfig/" + s.namespace
+		report := runPlan(t, 1, string(manifest), "-f", "-", config, newKubeconfigFlag(t, shared.plane))
 		expectEqual(t, "the reason in the plan", report.Entries[0].Reason, string(v1alpha1.ReasonRefused))
 		expectContains(t, "the plan", report.Entries[0].Message, sizeRefusal)
 

@@ -63,6 +63,9 @@ const (
 	maxSocketErrors  = 64
 )
 
+// MaxConfiguration is the byte limit of the response to config-get.
+const MaxConfiguration = configAnswer
+
 // hostsLimit returns the byte limit of a response with up to n hosts.
 func hostsLimit(n int) int64 { return min(objectAnswer+int64(n)*hostAnswer, listAnswer) }
 

@@ -157,6 +157,15 @@ func (s *Snapshot) Count(place kea.OperationTarget) int {
 	return s.elsewhere
 }
 
+// BytesInKeaMemory returns the size of the JSON of the added hosts that Kea stores in memory.
+func (s *Snapshot) BytesInKeaMemory() int {
+	n := 0
+	for _, e := range s.hosts[kea.TargetMemory].byKey {
+		n += e.Size()
+	}
+	return n
+}
+
 // Lists reports whether a host of a place has been added.
 func (s *Snapshot) Lists(place kea.OperationTarget, k Key) bool {
 	return s.hosts[place].byKey[k] != nil

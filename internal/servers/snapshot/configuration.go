@@ -17,6 +17,20 @@ func errTooManyToInspect(limit int) error {
 	return fmt.Errorf("config-get is skipped because Kea has more than %d reservations in memory, and would pause DHCP to list them", limit)
 }
 
+var errTooLargeToInspect = fmt.Errorf("config-get is skipped because Kea has more than %d MiB of reservations in memory, and would pause DHCP to list them",
+	kea.MaxConfiguration>>20)
+
+// checkInspectable returns the reason why config-get must not be sent, or nil.
+func (r *Reader) checkInspectable(draft *mirror.Snapshot) error {
+	if limit := r.options().ConfigurationLimit; draft.Count(kea.TargetMemory) > limit {
+		return errTooManyToInspect(limit)
+	}
+	if draft.BytesInKeaMemory() > kea.MaxConfiguration {
+		return errTooLargeToInspect
+	}
+	return nil
+}
+
 // inspection is the result of reading Kea's configuration.
 type inspection struct {
 	// due is set from a start or reload of Kea until the configuration has been read.
@@ -69,9 +83,8 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	r.notify(r.mirror.OutdateLayouts(r.name))
 	reloaded := r.inspection.due
 	var c kea.Configuration
-	limit := r.options().ConfigurationLimit
-	err = errTooManyToInspect(limit)
-	tooManyHosts := draft.Count(kea.TargetMemory) > limit
+	err = r.checkInspectable(draft)
+	tooManyHosts := err != nil
 	if tooManyHosts && !reloaded && r.inspection.configuration != nil {
 		r.inspection.subnets = now
 		r.inspection.configuration = withSubnets(*r.inspection.configuration, now.list)

@@ -3,10 +3,12 @@
 package snapshot
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -86,5 +88,24 @@ func TestDatabaseReadOnly(t *testing.T) {
 		if got := s.databaseReadOnly(); got != tc.want {
 			t.Errorf("%s: databaseReadOnly() is %t, want %t", name, got, tc.want)
 		}
+	}
+}
+
+// TestInspectSize checks that config-get is not sent if a few large reservations would exceed the limit of
+// its response.
+func TestInspectSize(t *testing.T) {
+	k := keatest.NewOffline(t, keatest.Options{})
+	r := newTestReader(t, k, Options{ConfigurationLimit: RoutineConfigurationLimit})
+	large := kea.HostOf(&kea.Reservation{Hostname: strings.Repeat("x", 1<<20)})
+	draft := r.mirror.BeginSnapshot(r.name, time.Now())
+	for id := range uint32(kea.MaxConfiguration >> 20) {
+		large.SubnetID = id
+		draft.AddHosts(kea.TargetMemory, []kea.Host{large})
+	}
+	if err := r.inspect(t.Context(), draft); err != nil {
+		t.Fatal(err)
+	}
+	if sent := k.Commands()["config-get"]; sent > 0 || !errors.Is(r.inspection.err, errTooLargeToInspect) {
+		t.Errorf("config-get was sent %d times, and the result is %v", sent, r.inspection.err)
 	}
 }

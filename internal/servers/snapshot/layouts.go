@@ -5,7 +5,6 @@ package snapshot
 import (
 	"context"
 
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -16,7 +15,7 @@ const layoutsPerSnapshot = 100
 // are outdated. If config-get is skipped because Kea has too many reservations in memory, it also
 // reads the missing layouts. It sends no command while the subnets stay the same.
 func (r *Reader) readLayouts(ctx context.Context, draft *mirror.Snapshot) {
-	ids := r.mirror.LayoutsToRead(r.name, draft.Count(kea.TargetMemory) > r.options().ConfigurationLimit)
+	ids := r.mirror.LayoutsToRead(r.name, r.checkInspectable(draft) != nil)
 	for _, id := range ids[:min(len(ids), layoutsPerSnapshot)] {
 		if r.AskLayout(ctx, id) != nil {
 			return // The usage is only informational, and the next snapshot tries again.

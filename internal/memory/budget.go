@@ -20,7 +20,7 @@ import (
 
 // ForTenants is the size of the provider's budget in bytes. It leaves room for the caches, the
 // ClusterProviderConfigs and the garbage collector within the shipped memory limit of 1 GiB.
-const ForTenants = 384 << 20
+const ForTenants = 256 << 20
 
 // A Budget is an amount of memory that namespaces share. It is safe for concurrent use.
 type Budget struct {

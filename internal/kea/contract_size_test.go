@@ -28,7 +28,7 @@ func TestSizeEstimate(t *testing.T) {
 	n := 0
 	for name, options := range map[string][]kea.OptionData{
 		"Short":   raw("01"),
-		"Digits":  raw(strings.Repeat("AB", 1000)),
+		"Digits":  raw(strings.Repeat("AB", 20000)), // Both objects exceed 1 MiB.
 		"Quoted":  raw("'" + strings.Repeat("ü", 1000) + "'"),
 		"Text":    {{Name: "root-path", Data: strings.Repeat("ü\x01\x7f\"/", 1000)}},
 		"Classes": repeat(kea.OptionData{Data: "01", CSVFormat: new(false), ClientClasses: []string{strings.Repeat("ü", 100)}}),
@@ -61,6 +61,9 @@ func TestSizeEstimate(t *testing.T) {
 			}
 			_, _, response = s.answer(t, "subnet4-get", fmt.Sprintf(`{"id": %d}`, subnet.ID))
 			expectSize(t, "subnet", subnet.Size(), response)
+			if _, err := s.SubnetConfig(t.Context(), subnet.ID); err != nil {
+				t.Error(err)
+			}
 		})
 	}
 }

@@ -4,18 +4,34 @@ package kea
 
 import (
 	"cmp"
+	stdjson "encoding/json"
 	"strings"
 )
 
-// optionFrame is the number of bytes that Kea adds to an option: its name, its code and its flags.
-const optionFrame = 150
+// Estimates of the parts of Kea's JSON that have a limited size, in bytes.
+const (
+	// hostFrame covers the member names, the subnet-id and the first address of a host.
+	hostFrame = 300
+	// optionFrame covers the member names, the name, the code and the flags of an option.
+	optionFrame = 170
+	addressSize = len(`"ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff", `)
+	// textFrame covers the quotes and the separator of a string.
+	textFrame = len(`"", `)
+	// escapeSize is the size of a byte that is not printable ASCII; see json.go.
+	escapeSize = len(`\u00ff`)
+)
 
-// Size estimates the bytes of the reservation in Kea's responses (TestSizeEstimate). It omits the members
-// that Kea adds to every host.
+// Size estimates the bytes of the reservation in Kea's responses (TestSizeEstimate). It does not encode the
+// reservation, because every planned write is measured.
 func (r Reservation) Size() int {
-	options := r.OptionData
-	r.OptionData = nil
-	return escapedSize(r.MarshalJSON()) + optionsSize(options)
+	n := hostFrame + len(r.Identifier.Value) + len(r.MoreAddresses)*addressSize
+	for _, f := range r.TextFields() {
+		n += textSize(*f.Text)
+	}
+	n += textsSize(r.ClientClasses)
+	n += optionsSize(r.OptionData)
+	n += valueSize(r.UserContext)
+	return n + extraSize(r.Extra)
 }
 
 // Size estimates the bytes of the subnet in Kea's responses (TestSizeEstimate). It omits the members that
@@ -28,41 +44,87 @@ func (s SubnetConfig) Size() int {
 		n += optionsSize(s.Pools[i].OptionData)
 		s.Pools[i].OptionData = nil
 	}
-	return n + escapedSize(s.MarshalJSON())
+	raw, _ := s.MarshalJSON() // A subnet that cannot be encoded cannot be sent either.
+	return n + encodedSize(raw)
 }
 
 // optionsSize returns the same size for an option as it is written and as Kea returns it.
-func optionsSize(options []OptionData) int {
-	n := 0
+func optionsSize(options []OptionData) (n int) {
 	for _, o := range options {
-		content := OptionData{
-			Space:         cmp.Or(o.Space, DefaultSpace),
-			Data:          o.returnedData(),
-			ClientClasses: o.ClientClasses,
-			Extra:         o.Extra,
-		}
-		n += optionFrame + escapedSize(content.MarshalJSON())
+		n += optionFrame + o.dataSize()
+		n += textSize(cmp.Or(o.Space, DefaultSpace))
+		n += textsSize(o.ClientClasses)
+		n += extraSize(o.Extra)
 	}
 	return n
 }
 
-// returnedData returns a text as long as the data that Kea returns. Kea returns quoted text as
-// hexadecimal digits.
-func (o OptionData) returnedData() string {
+// dataSize returns the size of the data that Kea returns. Kea returns quoted text as hexadecimal digits.
+func (o OptionData) dataSize() int {
 	text, quoted := strings.CutPrefix(strings.TrimSpace(o.Data), "'")
 	if !quoted || !o.inBytes() {
-		return o.Data
+		return textSize(o.Data)
 	}
-	return strings.Repeat("00", len(strings.TrimSuffix(text, "'")))
+	return textFrame + 2*len(strings.TrimSuffix(text, "'"))
 }
 
-// escapedSize returns the size of JSON with Kea's escapes; see json.go. A value that cannot be encoded has the
-// size 0, because it cannot be sent either.
-func escapedSize(raw []byte, _ error) int {
+// valueSize returns the size of a decoded JSON value.
+func valueSize(v any) (n int) {
+	switch v := v.(type) {
+	case map[string]any:
+		for name, member := range v {
+			n += textSize(name) + valueSize(member)
+		}
+	case []any:
+		for _, element := range v {
+			n += valueSize(element)
+		}
+	case string:
+		return textSize(v)
+	case stdjson.Number:
+		n = len(v)
+	default:
+		n = len("false")
+	}
+	return n + textFrame
+}
+
+func extraSize(extra map[string]stdjson.RawMessage) (n int) {
+	for name, raw := range extra {
+		n += textSize(name) + encodedSize(raw)
+	}
+	return n
+}
+
+func textsSize(texts []string) (n int) {
+	for _, text := range texts {
+		n += textSize(text)
+	}
+	return n
+}
+
+// textSize returns the size of a string with its quotes and escapes.
+func textSize(s string) int {
+	n := textFrame
+	for i := range len(s) {
+		switch b := s[i]; {
+		case b < ' ', b >= 0x7f:
+			n += escapeSize
+		case b == '"', b == '\\':
+			n += 2
+		default:
+			n++
+		}
+	}
+	return n
+}
+
+// encodedSize returns the size of JSON once Kea has escaped the bytes above ASCII.
+func encodedSize(raw []byte) int {
 	n := len(raw)
 	for _, b := range raw {
 		if b >= 0x7f {
-			n += len(`\u00ff`) - 1
+			n += escapeSize - 1
 		}
 	}
 	return n

@@ -36,7 +36,6 @@ const (
 // or had.
 func CheckReservation(want kea.Reservation, limit int, copies []kea.Reservation) error {
 	return check("reservation", want, limit, copies, func(r kea.Reservation) int {
-		r.SubnetID = 0
 		r.SetAddresses()
 		r.UserContext = withoutMarker(r.UserContext)
 		r.OptionData = option.PutBack(r.OptionData, want.OptionData)
@@ -60,7 +59,8 @@ func CheckSubnet(want kea.SubnetConfig, limit int, copies []kea.SubnetConfig) er
 }
 
 // check applies the limit to an object of any kind. contentSize returns a size that can be compared with
-// Kea's copies: it omits what an adoption or a move changes, and includes the data that Kea does not return.
+// Kea's copies: it omits the marker and the addresses, which an adoption changes, and includes the data that
+// Kea does not return.
 func check[T interface{ Size() int }](noun string, want T, limit int, copies []T, contentSize func(T) int) error {
 	size := want.Size()
 	if size <= limit {

@@ -45,6 +45,9 @@ func (s *listStand) put(t *testing.T, rows ...string) {
 			switch kind {
 			case "hosts":
 				s.PutReservation(kea.TargetDatabase, r)
+			case "large":
+				r.UserContext = map[string]any{"comment": strings.Repeat("x", 4<<20)}
+				s.PutReservation(kea.TargetDatabase, r)
 			case "in-memory":
 				s.PutReservation(kea.TargetMemory, r)
 			case "removed":
@@ -120,6 +123,19 @@ func TestListing(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestListingOversized checks that reduced pages also cross DHCPv6 rows and skip unreadable rows.
+func TestListingOversized(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newListStand(t)
+		s.put(t, "4 large", "1 refused", "50 DHCPv6", "3 large", "15 hosts")
+		for range 2 {
+			if hosts, refused := s.list(t); hosts != 22 || refused != "5" {
+				t.Errorf("got %d hosts and the refused rows %q, want 22 and 5:\n%s", hosts, refused, strings.Join(s.Log(), "\n"))
+			}
+		}
+	})
 }
 
 // A refusal that no row causes ends the listing with that error.

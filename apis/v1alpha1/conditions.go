@@ -179,8 +179,8 @@ const (
 	// Kea prefers.
 	ReasonIgnoredByKea xpv2.ConditionReason = "IgnoredByKea"
 	// ReasonRefused means that Kea rejected the change, or the provider did not send it because
-	// the result would be harmful. Correct the field named in the message. The last accepted
-	// configuration stays in effect.
+	// the result would be harmful or too large. Correct the field named in the message. The last
+	// accepted configuration stays in effect.
 	ReasonRefused xpv2.ConditionReason = "Refused"
 )
 

@@ -21,10 +21,12 @@ func GenerationOf(r Resource, past Past) audit.Generation {
 	switch {
 	case meta.WasDeleted(r):
 		// The deletion has incremented the generation, but has not changed the spec.
-	case observed != g.Number:
+	case observed != g.Number, past.Denied:
 		g.Progress = audit.New
 	case past.Blocked, replicated.Status == corev1.ConditionUnknown: // See NotReplicated.
 		g.Progress = audit.Blocked
+	case !past.Existed:
+		g.Progress = audit.New
 	}
 	return g
 }

@@ -84,6 +84,7 @@ func testOtherCluster(s *lifecycleFixture) {
 	s.updateResource(r, withAdopt("True"))
 	s.awaitKeaState(adoptedBy(r, firstFile))
 	s.awaitConditions(r, isReady, isSynced)
+	s.awaitLogLine(`"operation":"adopt"`, `{"field":"owner","old":"prod/web of cluster another","new":"`+lifecycle.Name(r)+`"}`)
 }
 
 // A resource in another namespace names the owner, inherits nothing, and creates the object anew when

@@ -34,7 +34,7 @@ type Progress int
 const (
 	// Applied means that a reconcile has applied the generation to the available servers.
 	Applied Progress = iota
-	// New means that no reconcile of the generation has finished.
+	// New means that no reconcile has applied the generation, or that spec.access has refused it.
 	New
 	// Blocked means that the last reconcile found an obstacle.
 	Blocked

@@ -110,6 +110,9 @@ func (e *executor) differences(steps []decide.Step, server string) (out []kea.Di
 	if after == nil {
 		after = &kea.Reservation{}
 	}
+	if before != nil {
+		out = append(out, audit.Takeover(before.UserContext, after.UserContext)...)
+	}
 	return append(out, decide.FieldDifferences(before, *after, e.desired)...)
 }
 

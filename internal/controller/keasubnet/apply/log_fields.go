@@ -9,6 +9,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 )
 
 // differences returns the fields that the log shows for a write.
@@ -17,11 +18,13 @@ func (w write) differences() []kea.Difference {
 		return w.deletedFields()
 	}
 	step := decide.Step{Want: loggable(w.after.Config), To: w.after.SharedNetwork}
+	var out []kea.Difference
 	if w.before != nil {
+		out = audit.Takeover(w.before.Config.UserContext, w.after.Config.UserContext)
 		step.Old = new(loggable(w.before.Config))
 		step.From = w.before.SharedNetwork
 	}
-	out := decide.FieldDifferences(step)
+	out = append(out, decide.FieldDifferences(step)...)
 	for i := range out {
 		if out[i].Field == kea.MemberComment {
 			out[i].MayBeSecret = true // Kea stores the comment in the user-context.

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
 )
 
 // kindController contains the state that the parts of a kind's controller share.
@@ -30,6 +31,7 @@ type kindController struct {
 	composer Composer
 	locks    resourceLocks
 	statuses *ownStatuses
+	written  *cached.Writes
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
 	// restorer is nil until the controller starts.
@@ -49,6 +51,7 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k Contro
 		limit:          newReconcileLimit(o.PerSecond),
 		started:        time.Now(),
 		statuses:       newOwnStatuses(),
+		written:        cached.NewWrites(),
 		packageDeleted: func() bool { return false },
 	}
 }

@@ -62,7 +62,8 @@ func (h *eventHandler) concerns() predicate.Predicate {
 		if !ok {
 			return false
 		}
-		return yields(h.kind, before, now) || len(released(h.kind, before, now)) > 0
+		affectsRivals := yields(h.kind, before, now) || len(released(h.kind, before, now)) > 0
+		return affectsRivals || h.gotForeignStatus(context.Background(), before, now) // It reads from caches.
 	}})
 }
 
@@ -103,16 +104,19 @@ func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqu
 
 // Update implements handler.EventHandler.
 func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-	if before, now, ok := versionsOf(e); ok {
-		if connection.RefOf(before) != connection.RefOf(now) {
-			h.forget(before)
-		}
-		if yields(h.kind, before, now) {
-			h.enqueueRivals(before)
-		}
-		h.enqueueSharing(before, released(h.kind, before, now)...)
+	before, now, ok := versionsOf(e)
+	if !ok {
+		return
 	}
-	if enqueues.Update(e) {
+	if connection.RefOf(before) != connection.RefOf(now) {
+		h.forget(before)
+		h.statuses.noteMove(now)
+	}
+	if yields(h.kind, before, now) {
+		h.enqueueRivals(before)
+	}
+	h.enqueueSharing(before, released(h.kind, before, now)...)
+	if enqueues.Update(e) || h.gotForeignStatus(ctx, before, now) {
 		h.EnqueueRequestForObject.Update(ctx, e, q)
 	}
 }

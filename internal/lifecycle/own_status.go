@@ -32,8 +32,10 @@ type ownStatuses struct {
 type statusRecord struct {
 	// servers is when the resource's set of servers was created. Another shard may write the status between two sets.
 	servers time.Time
-	// digests has more than one entry after a write whose outcome is unknown.
+	// digests has more than one entry from the start of a write until a write is confirmed.
 	digests []uint64
+	// moved means that the status describes the servers of the resource's previous provider configuration.
+	moved bool
 }
 
 func newOwnStatuses() *ownStatuses {
@@ -51,7 +53,7 @@ func (o *ownStatuses) contains(r Resource, servers time.Time) bool {
 	digest := o.digestOf(r)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if record := o.byUID[r.GetUID()]; record.servers.Equal(servers) {
+	if record := o.byUID[r.GetUID()]; record.moved || record.servers.Equal(servers) {
 		return slices.Contains(record.digests, digest)
 	}
 	// The API server truncates the creation timestamp to seconds.
@@ -76,11 +78,30 @@ func (o *ownStatuses) add(r Resource, servers time.Time, outcome writeOutcome) {
 	digest := o.digestOf(r)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	var earlier []uint64
-	if record := o.byUID[r.GetUID()]; outcome == unconfirmed && record.servers.Equal(servers) {
-		earlier = record.digests
+	record := o.byUID[r.GetUID()]
+	switch {
+	case outcome == confirmed:
+		record = statusRecord{}
+	case !record.servers.Equal(servers):
+		record.digests = nil
 	}
-	o.byUID[r.GetUID()] = statusRecord{servers: servers, digests: append(earlier, digest)}
+	record.servers = servers
+	record.digests = append(record.digests, digest)
+	o.byUID[r.GetUID()] = record
+}
+
+// noteMove records that a resource has switched to another provider configuration. A tenant's own server can
+// put anything into the status.
+func (o *ownStatuses) noteMove(r Resource) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.byUID[r.GetUID()] = statusRecord{moved: true}
+}
+
+func (o *ownStatuses) hasMoved(r Resource) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.byUID[r.GetUID()].moved
 }
 
 func (o *ownStatuses) forget(r Resource) {
@@ -102,7 +123,16 @@ func (c *kindController) hasForeignStatus(ctx context.Context, r Resource) bool 
 	return !c.statuses.contains(r, set.Begun())
 }
 
-// recordStatus records a status that the provider has sent to the API server.
+// gotForeignStatus reports whether an update of a resource has brought a foreign status, which must be discarded
+// before a restart makes the provider trust it.
+func (c *kindController) gotForeignStatus(ctx context.Context, before, now Resource) bool {
+	if c.written.NewerThan(now) {
+		return false // The provider has replaced this version already.
+	}
+	return c.hasForeignStatus(ctx, now) && !sameStatus(before, now)
+}
+
+// recordStatus records a status that the provider sends to the API server.
 func (c *kindController) recordStatus(r Resource, outcome writeOutcome) {
 	if set, running := c.sets.Running(connection.RefOf(r)); running {
 		c.statuses.add(r, set.Begun(), outcome)

@@ -99,3 +99,13 @@ func TestStatusOfOtherShard(t *testing.T) {
 		t.Error("a changed status is not accepted for new servers")
 	}
 }
+
+// TestStatusAfterMove checks that the status of an old resource is not accepted for its new provider configuration.
+func TestStatusAfterMove(t *testing.T) {
+	statuses := newOwnStatuses()
+	r := newResource(seenInKea)
+	statuses.noteMove(r)
+	if statuses.contains(r, time.Now()) {
+		t.Error("the status from the previous provider configuration is accepted")
+	}
+}

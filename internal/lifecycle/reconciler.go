@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/kube/cached"
 )
 
 // keaTimeout bounds the Kea commands of one reconcile. All workers share a few connections, so the
@@ -32,7 +31,7 @@ func NewReconciler(kube client.Client, o Options, lister *Lister, k ControllerKi
 // runtime's events, and oneTime receives the events of the external client.
 func newReconciler(kube client.Client, o Options, c *kindController, recorder, oneTime event.Recorder) *scheduler {
 	log := o.Logger.WithValues("controller", managed.ControllerName(c.kind.Info().Name))
-	patching := &patchingClient{Client: kube, kind: c.kind, written: cached.NewWrites(), recordStatus: c.recordStatus}
+	patching := &patchingClient{Client: kube, kind: c.kind, written: c.written, recordStatus: c.recordStatus}
 	connector := &trackedConnector{
 		env:             c.env(newQuietRecorder(oneTime)),
 		kind:            c.kind,
@@ -71,7 +70,6 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 	kind := resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name))
 	return &scheduler{
 		kindController: c,
-		written:        patching.written,
 		poll:           o.Poll,
 		failures:       newFailureLog(o.Logger, c.kind.Info().Name),
 		log:            o.Logger,

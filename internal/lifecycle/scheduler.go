@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -32,7 +31,6 @@ type scheduler struct {
 	*kindController
 
 	reconciler *managed.Reconciler
-	written    *cached.Writes
 	poll       time.Duration
 	failures   failureLog
 	log        logging.Logger
@@ -133,7 +131,8 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 func (s *scheduler) runOnce(ctx context.Context, req reconcile.Request, state *reconcileState) (reconcile.Result, error) {
 	before := state.stored
 	state.foreignStatus = s.hasForeignStatus(ctx, before)
-	if state.foreignStatus && !atProviderOf(before).IsZero() {
+	losesObservation := state.foreignStatus && !atProviderOf(before).IsZero()
+	if losesObservation && !s.statuses.hasMoved(before) {
 		s.log.Info("Ignoring a status that the provider has not written", "kind", s.kind.Info().Name, "resource", Name(before))
 	}
 	result, err := s.reconciler.Reconcile(withState(ctx, state), req)

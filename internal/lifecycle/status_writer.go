@@ -48,12 +48,10 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 		putSyncedFirst(ConditionsOf(mg).Conditions)
 		// The API server ignores the runtime's unsaved annotations, but would list them in managedFields.
 		mg.SetAnnotations(maps.Clone(state.stored.GetAnnotations()))
+		w.record(mg, unconfirmed) // The watch event can arrive before the response.
 		err := w.SubResourceWriter.Update(ctx, mg, opts...)
 		w.written.Add(mg, err)
 		if err != nil {
-			if w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
-				w.record(mg, unconfirmed)
-			}
 			state.rerun = false
 			return WriteError(client.IgnoreNotFound(err))
 		}

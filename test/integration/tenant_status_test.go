@@ -3,10 +3,13 @@
 package integration
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -30,8 +33,7 @@ func testForgedStatus(s *lifecycleFixture) {
 	r := s.createResource("forged", withPaused("true"))
 	s.awaitConditions(r, isPaused)
 	s.updateStatusAs(tenant, r, managing)
-	s.updateResource(r, withAnnotation("example.com/touched", "true"))
-	s.awaitConditions(r, isPaused)
+	s.awaitConditions(r, isPaused) // The provider has replaced the status, so a restart cannot find it.
 	s.updateResource(r, withPaused("false"))
 	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
 	s.expectKeaState(handMade)
@@ -107,11 +109,47 @@ func TestRestoreKeepsRights(t *testing.T) {
 	fx.kea.Restart(t)
 	expectRestored()
 	fx.awaitRequestedReconciles(r)
-	fx.awaitRequestedReconcile(s)
+	updateObject(fx, s, func(s *v1alpha1.KeaSubnet) { s.Spec.ForProvider.Relay.IPAddresses = []string{"192.0.2.2"} })
+	fx.awaitConditions(s, isNotReady(v1alpha1.ReasonNotAllowed, "relay 192.0.2.2"))
+	expectEqual(t, "the number of ignored statuses", len(c.provider.getLogLinesWith("Ignoring a status")), 0)
+
+	// The provider replaces a foreign status with what Kea has, although the spec is refused.
+	forged := s.DeepCopy()
+	forged.Status.AtProvider.Relay.IPAddresses = []string{"192.0.2.2"}
+	forged.SetConditions(xpv2.Available())
+	fx.updateStatusAs(fx.client, s, forged)
+	fx.awaitConditions(s, isNotReady(v1alpha1.ReasonNotAllowed, "relay 192.0.2.2"))
 
 	c.provider.stop()
 	fx.kea.Restart(t)
 	c.startProvider()
 	expectRestored()
 	expectEqual(t, "the number of ignored statuses", len(c.provider.getLogLinesWith("Ignoring a status")), 0)
+}
+
+// TestStatusOfOtherConfig checks that a status from a tenant's own server is not reported as somebody else's write.
+func TestStatusOfOtherConfig(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.updateAccess(fx.newAccessEntry(subnet))
+	own := &v1alpha1.ProviderConfig{
+		ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"},
+		Spec:       fx.newConfig().Spec.ProviderConfigSpec,
+	}
+	own.Spec.Servers[0].URL = testenv.StartKea(t, testenv.KeaOptions{}).URL
+	fx.createObject(own)
+	r := fx.newReservation("vm01", reservationParams{HWAddress: mac, Hostname: new("vm01")})
+	clusterWide := r.Spec.ProviderConfigReference
+	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: own.Name}
+	fx.createObject(r)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonAwaitingLease, "")...)
+
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ProviderConfigReference = clusterWide })
+	fx.createLease(mac, addressOf(100))
+	fx.awaitAddress(r, addressOf(100))
+	for _, line := range fx.provider.getLogLinesWith("Ignoring a status") {
+		if strings.Contains(line, fx.namespace) {
+			t.Errorf("the log contains %s", line)
+		}
+	}
 }

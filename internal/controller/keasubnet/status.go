@@ -18,7 +18,8 @@ const maxOverlaps = 256
 
 // setStatus reports a plan in the status of a resource.
 func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
-	if p.State != decide.NotAllowed {
+	// A refused resource may see only its own subnet, which stays in Kea while a new relay is refused.
+	if p.State != decide.NotAllowed || p.Marked {
 		storeStatus(mg, atProvider(statusOf(mg), p))
 	}
 	lifecycle.SetConditions(mg, ready(p), replicated(p))

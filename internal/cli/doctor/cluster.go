@@ -134,9 +134,9 @@ func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission)
 			for _, p := range missing {
 				f.Items = append(f.Items, p.String())
 			}
-			f.Remedy = "with Crossplane, apply cluster/rbac and check that its RBAC manager is running; " +
-				"without Crossplane, reapply the manifests or the chart; " +
-				"if the provider runs with --secret-namespaces, pass the same flag to doctor; this command lists the current permissions"
+			f.Remedy = "if the provider runs with --secret-namespaces, pass the same flag to doctor; " +
+				"otherwise, with Crossplane, apply cluster/rbac and check that its RBAC manager is running; " +
+				"without Crossplane, reapply the manifests or the chart; this command lists the current permissions"
 			f.Paste = "kubectl auth can-i --list --as " + findings.ShellQuote(gate.UserName(account))
 		}
 		out = append(out, f)

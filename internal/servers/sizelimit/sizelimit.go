@@ -71,8 +71,8 @@ func check[T interface{ Size() int }](noun string, want T, limit int, copies []T
 	if doesNotGrow && size-content <= maxMarker {
 		return nil
 	}
-	return fmt.Errorf("the %s would take %d KiB in Kea, but the limit is %d KiB, and a larger %s cannot grow: "+
-		"remove or shorten its options or client classes", noun, (size+1023)>>10, limit>>10, noun)
+	return fmt.Errorf("the %s would take %d KiB in Kea, but the limit is %d KiB for a new or growing %[1]s: "+
+		"remove or shorten its options or client classes", noun, (size+1023)>>10, limit>>10)
 }
 
 func withoutMarker(userContext map[string]any) map[string]any {

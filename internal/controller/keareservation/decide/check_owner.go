@@ -53,7 +53,7 @@ func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict owne
 		f.state = OwnedByOtherKind
 	case ownership.AdoptionDenied:
 		f.state = AdoptionNotAllowed
-		f.message += ", and this namespace may take over no reservation that exists already" + s.annotationIgnored("")
+		f.message += ", and this namespace may not adopt existing reservations" + s.annotationIgnored("")
 	case ownership.TakeoverDenied:
 		f.state = KeptByAnother
 		f.message += s.annotationIgnored(", and this namespace may not take over what belongs to another")
@@ -91,7 +91,7 @@ func checkUnmarked(s *situation) *finding {
 			return &finding{
 				state:   AdoptionNotAllowed,
 				server:  server.name(),
-				message: what + " already, and this namespace may take over no reservation that exists already" + s.annotationIgnored(""),
+				message: what + " already, and this namespace may not adopt existing reservations" + s.annotationIgnored(""),
 			}
 		}
 		// A reservation that another store hides gives the device no address.

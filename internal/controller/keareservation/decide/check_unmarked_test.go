@@ -39,7 +39,7 @@ func TestDecideTakeover(t *testing.T) {
 		differs  = there + " that belongs to no resource, with the address 10.123.0.51, not 10.123.0.50"
 		promised = there + " with the address 10.123.0.51, which came before 10.123.0.50 was reserved"
 		ignored  = ": the annotation kea.crossplane.io/adopt is ignored"
-		noTaker  = ", and this namespace may take over no reservation that exists already"
+		noTaker  = ", and this namespace may not adopt existing reservations"
 	)
 	runDecide(t, map[string]decideCase{
 		"AddressDiffers": {

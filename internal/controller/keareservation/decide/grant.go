@@ -43,7 +43,7 @@ func checkAllowed(s *situation) *finding {
 	namespace, _, _ := strings.Cut(s.desired.Resource, "/")
 	message := fmt.Sprintf("namespace %s may not use %s of this provider configuration", namespace, s.desired.Subnet)
 	if s.desired.Grant.NeedsPrefix(s.desired.Subnet) {
-		message += ", or the prefix of that subnet-id is unknown: set spec.forProvider.subnet instead of subnetId"
+		message += ", or the prefix of that subnet-id is unknown (if so, set spec.forProvider.subnet instead of subnetId)"
 	}
 	return &finding{state: NotAllowed, message: message}
 }

@@ -37,7 +37,7 @@ func TestDecideNotAllowed(t *testing.T) {
 	ours := inside(ownership.TakeAny, "10.123.0.0/16")
 	theirs := inside(ownership.TakeAny, "10.99.0.0/16")
 	const byPrefix = "namespace ns may not use 10.123.0.0/24 of this provider configuration"
-	const bySubnetID = "namespace ns may not use subnet-id 1 of this provider configuration, or the prefix of that subnet-id is unknown: set spec.forProvider.subnet instead of subnetId"
+	const bySubnetID = "namespace ns may not use subnet-id 1 of this provider configuration, or the prefix of that subnet-id is unknown (if so, set spec.forProvider.subnet instead of subnetId)"
 	denied := func(message string) plan {
 		return plan{State: decide.NotAllowed, Message: message, Address: "none"}
 	}

@@ -196,7 +196,7 @@ func statesOf(f kea.Family) map[State]Info {
 			Foreign: true,
 			Reason:  reasonOwned,
 			Server:  serverBlocked,
-			Remedy:  accessRemedy + "; deleting the other resource releases the address",
+			Remedy:  "ask the administrator of the provider configuration for adopt: Any in spec.access; deleting the other resource releases the address",
 		},
 		Orphaned:   {Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked},
 		NotAllowed: {Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked, Remedy: accessRemedy},

@@ -39,12 +39,36 @@ func newLogger(w io.Writer, level zapcore.Level) klog.Logger {
 }
 
 // newLibraryLogger returns the logger for controller-runtime and client-go. Above the debug level, it
-// writes the first 100 lines per second with the same message, and a sample of the rest.
+// writes the first 100 lines per second with the same message, and a sample of the rest, and
+// omits the announcements.
 func newLibraryLogger(w io.Writer, level zapcore.Level) klog.Logger {
 	if level == zapcore.DebugLevel {
 		return newLogger(w, level)
 	}
-	return zap.New(zap.WriteTo(w), zap.Level(level), zap.RawZapOpts(uberzap.WrapCore(newLazyCore)))
+	quiet := func(c zapcore.Core) zapcore.Core { return quietCore{newLazyCore(c)} }
+	return zap.New(zap.WriteTo(w), zap.Level(level), zap.RawZapOpts(uberzap.WrapCore(quiet)))
+}
+
+// announcements are the prefixes of the lines that controller-runtime logs for each controller,
+// event source and server that starts or stops.
+var announcements = []string{
+	"Starting ", "starting ", "Stopping and waiting ", "Shutdown signal received", "All workers finished",
+	"Shutting down ", "shutting down ", "Wait completed",
+}
+
+// quietCore drops the announcements.
+type quietCore struct{ zapcore.Core }
+
+// With implements zapcore.Core.
+func (c quietCore) With(fields []zapcore.Field) zapcore.Core { return quietCore{c.Core.With(fields)} }
+
+// Check implements zapcore.Core.
+func (c quietCore) Check(e zapcore.Entry, checked *zapcore.CheckedEntry) *zapcore.CheckedEntry {
+	startsMessage := func(prefix string) bool { return strings.HasPrefix(e.Message, prefix) }
+	if e.Level == zapcore.InfoLevel && slices.ContainsFunc(announcements, startsMessage) {
+		return checked
+	}
+	return c.Core.Check(e, checked)
 }
 
 // levelCore drops lines below a level. crossplane-runtime's logger has no warn level, so levelCore

@@ -117,3 +117,18 @@ func TestLogLevels(t *testing.T) {
 		t.Errorf("--debug with LOG_LEVEL=error: got %s, %v, want debug", level, err)
 	}
 }
+
+// TestLibraryAnnouncements checks that only the debug level announces each controller.
+func TestLibraryAnnouncements(t *testing.T) {
+	for level, wantLines := range map[zapcore.Level]int{zapcore.InfoLevel: 2, zapcore.DebugLevel: 4} {
+		out := &bytes.Buffer{}
+		log := newLibraryLogger(out, level).WithValues("controller", "managed/keasubnet")
+		log.Info("Starting EventSource")
+		log.Info("All workers finished")
+		log.Info("Successfully acquired lease")
+		log.Error(errors.New("boom"), "Starting failed")
+		if got := strings.Count(out.String(), "\n"); got != wantLines {
+			t.Errorf("level %s: got %d lines, want %d:\n%s", level, got, wantLines, out)
+		}
+	}
+}

@@ -34,6 +34,7 @@ func CRD(r schema.GroupResource, versions ...string) gate.CRD {
 		GroupVersionResource: r.WithVersion(versions[0]),
 		Otherwise:            versions[1:],
 		Schema:               true,
+		Foreign:              true,
 		Remedy:               "install VitiStack's CRDs if this cluster uses VitiStack",
 	}
 }

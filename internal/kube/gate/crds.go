@@ -40,6 +40,9 @@ type CRD struct {
 	// Remedy is logged when the CRD is missing. Leave it empty for a CRD that is normally absent.
 	Remedy string
 
+	// Foreign is true for the CRD of another project. Its absence is logged, but is not a warning.
+	Foreign bool
+
 	// Optional is true for the CRD of a feature that many installations do not use. The gate
 	// reports neither the missing CRD nor the missing permissions of the parts that need the CRD
 	// until Gate.Require is called.

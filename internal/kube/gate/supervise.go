@@ -53,7 +53,7 @@ func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
 			return crds, true
 		case len(missing) > 0 && missing[0].Remedy != "" && !g.isUnused(p.Need):
 			if text := waitingText(p, missing); text != waiting {
-				g.log.Info(text, "warning", "the controller waits for its CustomResourceDefinitions")
+				g.logWaiting(text, missing)
 				waiting = text
 			}
 		}
@@ -63,6 +63,15 @@ func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
 		}
 	}
 	return nil, false
+}
+
+// logWaiting logs that a part waits for CRDs. The line is a warning if the first of them is the provider's own.
+func (g *Gate) logWaiting(text string, missing []CRD) {
+	if missing[0].Foreign {
+		g.log.Info(text)
+		return
+	}
+	g.log.Info(text, "warning", "the controller waits for its CustomResourceDefinitions")
 }
 
 // run runs a part until it returns or its CRDs change.

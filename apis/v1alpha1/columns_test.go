@@ -24,12 +24,12 @@ func TestWideColumns(t *testing.T) {
 	}{
 		"keasubnets": {subnet(t, "{subnet: 10.64.3.0/24}"), map[string]any{}, map[string]any{"REASON": "Refused"}},
 		"keareservations": {
-			inSubnet1(t, ""), map[string]any{"lease": map[string]any{"ipAddress": "10.123.0.9"}},
-			map[string]any{"REASON": "Refused", "LEASE": "10.123.0.9"},
+			inSubnet1(t, ""), map[string]any{"hostname": "vm1", "lease": map[string]any{"ipAddress": "10.123.0.9"}},
+			map[string]any{"REASON": "Refused", "HOSTNAME": "vm1", "LEASE": "10.123.0.9"},
 		},
 		"keareservation6s": {
-			reservation6(t, subnet6+mac6), map[string]any{"lease": map[string]any{"ipAddress": "2001:db8:66::9"}},
-			map[string]any{"REASON": "Refused", "LEASE": "2001:db8:66::9"},
+			reservation6(t, subnet6+mac6), map[string]any{"hostname": "vm1", "lease": map[string]any{"ipAddress": "2001:db8:66::9"}},
+			map[string]any{"REASON": "Refused", "HOSTNAME": "vm1", "LEASE": "2001:db8:66::9"},
 		},
 	} {
 		create(t, tc.object)

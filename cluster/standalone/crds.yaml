@@ -1551,6 +1551,10 @@ spec:
       name: LEASE
       priority: 1
       type: string
+    - jsonPath: .status.atProvider.hostname
+      name: HOSTNAME
+      priority: 1
+      type: string
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
       type: string
@@ -2254,6 +2258,10 @@ spec:
       type: string
     - jsonPath: .status.atProvider.lease.ipAddress
       name: LEASE
+      priority: 1
+      type: string
+    - jsonPath: .status.atProvider.hostname
+      name: HOSTNAME
       priority: 1
       type: string
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason

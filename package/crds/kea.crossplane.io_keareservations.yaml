@@ -41,6 +41,10 @@ spec:
       name: LEASE
       priority: 1
       type: string
+    - jsonPath: .status.atProvider.hostname
+      name: HOSTNAME
+      priority: 1
+      type: string
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
       type: string

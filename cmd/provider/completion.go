@@ -10,7 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 	kongcompletion "github.com/jotaen/kong-completion"
 
-	"github.com/vitistack/provider-kea/internal/servers/findings"
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 type completionCommand struct{ kongcompletion.Completion }
@@ -23,7 +23,7 @@ func (c *completionCommand) Run(ctx *kong.Context) error {
 		if err != nil {
 			return err
 		}
-		ctx.Model.Name = findings.ShellQuote(path)
+		ctx.Model.Name = kea.ShellQuote(path)
 	}
 	return c.Completion.Run(ctx)
 }

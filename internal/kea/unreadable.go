@@ -80,5 +80,6 @@ func (c *Client) explainRefusal(ctx context.Context, err error, command string, 
 		return err
 	}
 	selector, _ := json.Marshal(args)
-	return &UnreadableError{Host: host, Remedy: fmt.Sprintf("remove it with %s %s", commandDelete, selector), Refusal: refusal}
+	removal := ManualCommand{Family: c.family, Name: commandDelete, Arguments: string(selector)}
+	return &UnreadableError{Host: host, Remedy: "remove it with: " + removal.Shell(), Refusal: refusal}
 }

@@ -183,7 +183,8 @@ func (out *deviceReport) followIPv6Lease(s *expand.Situation, r expand.Child, ma
 		if s.CanMove(r) {
 			// Kea does not record an early renewal of an existing lease (Kea ARM, "Lease Caching").
 			remedy = "the reserved address moves to the new DUID at the first regular renewal after the old lease has ended: " +
-				"to move it sooner, delete any lease of these two addresses with lease6-del, and restart the machine's DHCPv6 client"
+				"to move it sooner, delete any lease of these two addresses, and restart the machine's DHCPv6 client; " +
+				"to delete a lease, replace ADDRESS, and run this for every server: " + kea.DeleteLeaseCommand(kea.DHCPv6, "ADDRESS").Shell()
 		}
 		*out = deviceReport{
 			lease: lease,

@@ -117,17 +117,19 @@ func twoLeases(first, second kea.Lease, ignoresClientID bool) string {
 
 // twoLeasesRemedy returns the cause of a second lease and its remedy.
 func twoLeasesRemedy(l kea.Lease, ignoresClientID bool) string {
+	// Only the user knows which lease the device still uses.
+	command := "; to delete a lease, replace ADDRESS, and run this for every server: " + kea.DeleteLeaseCommand(kea.DHCPv4, "ADDRESS").Shell()
 	switch {
 	case l.IPAddress.Is6():
 		return "it was reinstalled, or its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
 			"configure both with the same DUID and IAID, or wait until the unused lease expires"
 	case ignoresClientID:
-		return "match-client-id is already false, so Kea can refuse the device's renewal: delete the unused lease with lease4-del"
+		return "match-client-id is already false, so Kea can refuse the device's renewal: delete the unused lease" + command
 	default:
 		// Without match-client-id, Kea finds either lease by its MAC address (TestRemedyForTwoLeases).
 		return "it was reinstalled, or its firmware and its operating system send different client-ids; " +
-			"first delete the unused lease of each such device with lease4-del, and then set match-client-id: false for the subnet in Kea, " +
-			"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"
+			"first delete the unused lease of each such device, and then set match-client-id: false for the subnet in Kea, " +
+			"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs" + command
 	}
 }
 

@@ -268,8 +268,9 @@ func (r *reconciler) reportDepartures(pc config, cluster string, departed []serv
 		if d.Reservations == 0 {
 			continue
 		}
+		list := kea.ManualCommand{Family: r.sets.Family(), Name: "reservation-get-page", Arguments: `{"limit": 1000}`}
 		r.recorder.Event(pc, event.Normal(reasonStaysBehind, fmt.Sprintf("server %s is no longer used at %s; %d reservations of this cluster remain on it: "+
-			"to find them, send reservation-get-page to that server and look for %q in user-context", d.Server, d.URL, d.Reservations, cluster)))
+			"to find them, look for %q in the output of: %s", d.Server, d.URL, d.Reservations, cluster, list.ShellFor(d.URL, "USERNAME"))))
 	}
 }
 

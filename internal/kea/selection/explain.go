@@ -4,6 +4,7 @@ package selection
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -131,5 +132,10 @@ func identifiersOf(l kea.Lease) (out []string) {
 // so it treats the address as taken.
 func Stranded(l kea.Lease) string {
 	return fmt.Sprintf("the device's own lease of %s has the former subnet-id %d, so Kea withholds the address until that lease ends: "+
-		"send %s for the address to every server, and keep the subnet IDs stable", l.IPAddress, l.SubnetID, kea.FamilyOf(l.IPAddress).Name("lease4-del"))
+		"keep the subnet IDs stable, and %s", l.IPAddress, l.SubnetID, LeaseRemedy(l.IPAddress))
+}
+
+// LeaseRemedy ends a message with the command that deletes the lease of an address.
+func LeaseRemedy(address netip.Addr) string {
+	return "delete the lease on every server: " + kea.DeleteLeaseCommand(kea.FamilyOf(address), address.String()).Shell()
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -573,13 +572,6 @@ func TestWarningsDoNotVary(t *testing.T) {
 	s.ClockAhead = 5*time.Minute + 6*time.Second
 	if diff := cmp.Diff(before, Warnings(s)); diff != "" || len(before) != 2 {
 		t.Errorf("want two unchanging warnings, got %q and the change:\n%s", before, diff)
-	}
-}
-
-func TestShellQuote(t *testing.T) {
-	const text = `it's "a" $HOME \ path`
-	if out, err := exec.Command("sh", "-c", "printf %s "+ShellQuote(text)).Output(); err != nil || string(out) != text {
-		t.Errorf("the shell read %q, %v", out, err)
 	}
 }
 

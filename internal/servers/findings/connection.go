@@ -59,7 +59,7 @@ func checkTLS(s *Server) []Finding {
 			Severity: Error,
 			Message:  s.Err.Error(),
 			Remedy:   "show the handshake and the certificate",
-			Paste:    "openssl s_client -connect " + ShellQuote(address) + " </dev/null",
+			Paste:    "openssl s_client -connect " + kea.ShellQuote(address) + " </dev/null",
 		}}
 	case err != nil, s.Err != nil && !isUnauthorized(s.Err):
 		return report(Skipped, NotRead)

@@ -95,9 +95,6 @@ func Count(n int, noun string) string {
 	}
 }
 
-// ShellQuote returns text as one word for a POSIX shell.
-func ShellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
-
 func report(severity Severity, format string, args ...any) []Finding {
 	return []Finding{{Severity: severity, Message: fmt.Sprintf(format, args...)}}
 }

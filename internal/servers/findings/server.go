@@ -160,18 +160,11 @@ func (s *Server) pasteHosts(setting string) string {
 // shellCommand returns a shell command that sends a command to the server. command is the DHCPv4 name, and
 // arguments is JSON or empty. curl prompts for the password.
 func (s *Server) shellCommand(command, arguments string) string {
-	if arguments != "" {
-		arguments = `, "arguments": ` + arguments
-	}
-	body := fmt.Sprintf(`{"command": %q, "service": [%q]%s}`, s.Family.Name(command), Daemon(s.Family), arguments)
-	if path, isSocket := kea.SocketPath(s.URL); isSocket {
-		return fmt.Sprintf("printf %%s %s | socat -t 60 - %s", ShellQuote(body), ShellQuote("UNIX-CONNECT:"+path))
-	}
-	login := ""
+	username := ""
 	if s.HasLogin || isUnauthorized(s.Err) {
-		login = "--user " + ShellQuote(cmp.Or(s.Username, "USERNAME")) + " "
+		username = cmp.Or(s.Username, "USERNAME")
 	}
-	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", login, ShellQuote(body), ShellQuote(s.URL))
+	return kea.ManualCommand{Family: s.Family, Name: command, Arguments: arguments}.ShellFor(s.URL, username)
 }
 
 // describeHost names a reservation in the items of a finding.

@@ -171,6 +171,12 @@ func checkCommands(t *testing.T, reason string, fx *fixture, batch, reads int, l
 // provider then reads the reservation and plans again. If Kea would not refuse the add, the provider reads
 // first.
 func TestAddWithoutReading(t *testing.T) {
+	fromFile := func(subnetID uint32) string {
+		holder := &kea.Reservation{SubnetID: subnetID, Identifier: kea.HWAddress("02:00:00:01:00:09")}
+		return ": that reservation has no owner, and probably comes from Kea's configuration file: choose another spec.forProvider.ipAddress; " +
+			"if the reservation is obsolete, remove it from the file, and delete the reservation on server kea1: " +
+			kea.DeleteReservationCommand(kea.DHCPv4, kea.TargetMemory, holder).Shell()
+	}
 	const mac = "02:00:00:01:00:01"
 	cases := map[string]struct {
 		reason string
@@ -236,7 +242,7 @@ func TestAddWithoutReading(t *testing.T) {
 			reason:   "An address that another host has is not reserved twice.",
 			put:      "02:00:00:01:00:09 10.64.0.50",
 			want:     mac,
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09" + fromFile(1),
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"TakenNotUnique": {
@@ -276,7 +282,7 @@ func TestAddWithoutReading(t *testing.T) {
 			config:   "global=true",
 			put:      "02:00:00:01:00:09 10.64.0.50 subnet=0",
 			want:     mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation" + fromFile(0),
 			observed: []string{"02:00:00:01:00:09 10.64.0.50 in subnet 0"},
 		},
 		"OtherStore": {
@@ -284,7 +290,7 @@ func TestAddWithoutReading(t *testing.T) {
 			config:   "database",
 			put:      "02:00:00:01:00:09 10.64.0.50",
 			want:     mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09" + fromFile(1),
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Pair": {
@@ -292,7 +298,7 @@ func TestAddWithoutReading(t *testing.T) {
 			config:   "servers=2",
 			put:      "02:00:00:01:00:09 10.64.0.50",
 			want:     mac + " 10.64.0.50",
-			state:    "AddressConflict: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09" + fromFile(1),
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
@@ -64,7 +65,9 @@ const conflict51 = ": 10.64.0.51 is reserved for " + mac3 + ": REMEDY"
 var conflictRemedies = map[kea.OperationTarget]string{
 	kea.TargetDatabase: "choose another address in spec.forProvider.ipAddresses, or remove that reservation",
 	kea.TargetMemory: "that reservation has no owner, and probably comes from Kea's configuration file: " +
-		"if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another address in spec.forProvider.ipAddresses",
+		"choose another address in spec.forProvider.ipAddresses; if the reservation is obsolete, remove it from the file, " +
+		"and delete the reservation on server " + decide.ServerLabel(kea.DHCPv6, "kea1") + ": " +
+		kea.DeleteReservationCommand(kea.DHCPv6, kea.TargetMemory, &kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac3)}).Shell(),
 }
 
 // dhcpv6Scripts cover the behavior that only kea-dhcp6 has.

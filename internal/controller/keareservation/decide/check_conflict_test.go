@@ -13,12 +13,15 @@ import (
 func TestDecideConflict(t *testing.T) {
 	t.Parallel()
 	const (
-		choose   = ": choose another spec.forProvider.ipAddress, or remove that reservation"
-		fromFile = ": that reservation has no owner, and probably comes from Kea's configuration file: " +
-			"if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress"
-		swap = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
+		choose = ": choose another spec.forProvider.ipAddress, or remove that reservation"
+		swap   = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
 			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
 	)
+	fromFileOn := func(server, selector string) string {
+		return ": that reservation has no owner, and probably comes from Kea's configuration file: choose another spec.forProvider.ipAddress; " +
+			"if the reservation is obsolete, remove it from the file, and " + deletionOn(server, selector, "memory")
+	}
+	fromFile := fromFileOn("kea1", `"subnet-id": 1, `+byOtherMAC)
 	holder := func(change ...func(*kea.Reservation)) func(*decide.View) {
 		r := host(ip(50), func(r *kea.Reservation) { r.Identifier = otherMAC })
 		for _, c := range change {
@@ -56,19 +59,22 @@ func TestDecideConflict(t *testing.T) {
 				IPAddress:  ip(50),
 			}))},
 			desired: desiredAt(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for client-id 01AABB"+fromFile, nil, "kea1 AddressConflict"),
+			want: conflict("10.123.0.50 is reserved for client-id 01AABB"+fromFileOn("kea1", `"subnet-id": 1, "identifier-type": "client-id", "identifier": "01AABB"`),
+				nil, "kea1 AddressConflict"),
 		},
 		"NoIdentifier": {
 			reason:  "A host with an unknown identifier type still causes a conflict.",
 			views:   []decide.View{view("memory@kea1", withHolders(kea.Reservation{SubnetID: 1, IPAddress: ip(50)}))},
 			desired: desiredAt(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for another host"+fromFile, nil, "kea1 AddressConflict"),
+			want: conflict("10.123.0.50 is reserved for another host"+fromFileOn("kea1", `"subnet-id": 1, "ip-address": "10.123.0.50"`),
+				nil, "kea1 AddressConflict"),
 		},
 		"Global": {
 			reason:  "The message states that the conflicting reservation is global.",
 			views:   []decide.View{view("memory@kea1", holder(func(r *kea.Reservation) { r.SubnetID = 0 }))},
 			desired: desiredAt(ip(50)),
-			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 as a global reservation"+fromFile, nil, "kea1 AddressConflict"),
+			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 as a global reservation"+fromFileOn("kea1", `"subnet-id": 0, `+byOtherMAC),
+				nil, "kea1 AddressConflict"),
 		},
 		"InCopy": {
 			reason:  "A host in memory causes a conflict even if the server stores reservations in the database.",
@@ -92,7 +98,8 @@ func TestDecideConflict(t *testing.T) {
 			reason:  "A conflict on one server blocks the change on all, and the message names the server.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", holder())},
 			desired: desiredAt(ip(50)),
-			want:    conflict("on server kea2: 10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFile, nil, "kea1 Pending", "kea2 AddressConflict"),
+			want: conflict("on server kea2: 10.123.0.50 is reserved for 00:02:12:34:56:79"+fromFileOn("kea2", `"subnet-id": 1, `+byOtherMAC),
+				nil, "kea1 Pending", "kea2 AddressConflict"),
 		},
 		"Swap": {
 			reason:  "A conflict with a resource of this cluster explains how to swap addresses.",

@@ -141,7 +141,8 @@ func TestDecideHonored(t *testing.T) {
 }
 
 func TestDecideOccupant(t *testing.T) {
-	const untilLeaseEnds = " until that lease ends at 2026-11-01T13:00:00Z: to free the address sooner, stop the other host and send lease4-del to every server"
+	untilLeaseEnds := " until that lease ends at 2026-11-01T13:00:00Z: to free the address sooner, stop the other host, and delete the lease on every server: " +
+		kea.DeleteLeaseCommand(kea.DHCPv4, "10.123.0.50").Shell()
 	t.Parallel()
 	occupied := func(l kea.Lease) func(*decide.View) {
 		return func(v *decide.View) { v.Occupants = []kea.Lease{l} }

@@ -62,10 +62,11 @@ func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict owne
 		return f
 	}
 	f.state = Orphaned
-	f.message += ": " + s.orphanRemedy(server, r)
+	f.message += ": "
 	if verdict == ownership.OwnedByAnother {
-		f.message += `; to keep its address instead, set the annotation kea.crossplane.io/adopt: "true" on this resource`
+		f.message += `to keep its address, set the annotation kea.crossplane.io/adopt: "true" on this resource; `
 	}
+	f.message += s.orphanRemedy(server, r)
 	return f
 }
 

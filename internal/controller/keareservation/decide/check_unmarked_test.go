@@ -252,7 +252,8 @@ func TestDecideTakeover(t *testing.T) {
 				IPAddress:  ip(50),
 			}))},
 			desired: desiredAt(ip(50)),
-			want:    blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79: that reservation has no owner, and probably comes from Kea's configuration file: if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose another spec.forProvider.ipAddress"),
+			want: blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79: that reservation has no owner, and probably comes from Kea's configuration file: choose another spec.forProvider.ipAddress; if the reservation is obsolete, remove it from the file, and "+
+				deletionOn("kea1", `"subnet-id": 1, `+byOtherMAC, "memory")),
 		},
 	})
 }

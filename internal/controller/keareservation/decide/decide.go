@@ -294,7 +294,7 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 		return "wait until then, or choose " + n.AnotherAddress
 	}
 	if s.isOrphan(holder) {
-		return s.orphanRemedy(server, holder) + "; otherwise, choose " + n.AnotherAddress
+		return "choose " + n.AnotherAddress + "; " + s.orphanRemedy(server, holder)
 	}
 	configuration := server.primary.Settings.Configuration
 	keaAllowsDuplicates := configuration != nil && !configuration.AddressesUnique
@@ -305,7 +305,7 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 		return moveRemedy(n) + "; to swap two addresses, move one " + n.Kind + " to a free address, wait until both are Ready, and then set its final address"
 	}
 	if unmarked(holder) && server.placeOf(holder) == kea.TargetMemory {
-		return s.fileRemedy()
+		return s.fileRemedy(server, holder)
 	}
 	return "choose " + n.AnotherAddress + ", or remove that reservation"
 }

@@ -156,7 +156,7 @@ func UntilLeaseEnds(l kea.Lease) string {
 	if end, ends := l.Expires(); ends {
 		until = "until that lease ends at " + end.UTC().Format(time.RFC3339)
 	}
-	return until + ": to free the address sooner, stop the other host and send " + kea.FamilyOf(l.IPAddress).Name("lease4-del") + " to every server"
+	return until + ": to free the address sooner, stop the other host, and " + selection.LeaseRemedy(l.IPAddress)
 }
 
 func leaseHolder(l kea.Lease) string {

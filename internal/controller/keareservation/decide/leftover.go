@@ -51,19 +51,22 @@ func (s serverViews) placeOf(r *kea.Reservation) kea.OperationTarget {
 
 // orphanRemedy returns the command that removes an orphan.
 func (s *situation) orphanRemedy(server serverViews, r *kea.Reservation) string {
-	place := server.placeOf(r)
-	command := fmt.Sprintf(`{"command": "reservation-del", "service": [%q], "arguments": `+
-		`{"subnet-id": %d, "identifier-type": %q, "identifier": %q, "operation-target": %q}}`,
-		s.desired.Family.Name("dhcp4"), r.SubnetID, r.Identifier.Type, r.Identifier.Value, place)
-	remedy := fmt.Sprintf("if the orphan is obsolete, send %s to server %s", command, ServerLabel(s.desired.Family, server.name()))
-	if place == kea.TargetMemory {
-		remedy += ", and delete any copy that config-write has saved in Kea's configuration file"
+	remedy := "if the orphan is obsolete, "
+	if server.placeOf(r) == kea.TargetMemory {
+		remedy += "delete any copy that config-write has saved in Kea's configuration file, and "
 	}
-	return remedy
+	return remedy + s.deletionRemedy(server, r)
+}
+
+// deletionRemedy ends a message with the command that deletes a reservation.
+func (s *situation) deletionRemedy(server serverViews, r *kea.Reservation) string {
+	command := kea.DeleteReservationCommand(s.desired.Family, server.placeOf(r), r)
+	return fmt.Sprintf("delete the reservation on server %s: %s", ServerLabel(s.desired.Family, server.name()), command.Shell())
 }
 
 // fileRemedy returns the remedy for an address that an unmarked reservation in Kea's memory has.
-func (s *situation) fileRemedy() string {
+func (s *situation) fileRemedy(server serverViews, r *kea.Reservation) string {
 	return "that reservation has no owner, and probably comes from Kea's configuration file: " +
-		"if it is obsolete, remove it from the file and delete it with reservation-del; otherwise, choose " + s.desired.names().AnotherAddress
+		"choose " + s.desired.names().AnotherAddress + "; " +
+		"if the reservation is obsolete, remove it from the file, and " + s.deletionRemedy(server, r)
 }

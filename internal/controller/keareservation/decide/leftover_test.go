@@ -3,6 +3,7 @@
 package decide_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
@@ -10,15 +11,24 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
+const byOtherMAC = `"identifier-type": "hw-address", "identifier": "00:02:12:34:56:79"`
+
+// deletionOn returns the end of a message that asks for the deletion of a reservation.
+func deletionOn(server, selector, place string) string {
+	arguments := fmt.Sprintf(`{%s, "operation-target": %q}`, selector, place)
+	return "delete the reservation on server " + server + ": " + kea.ManualCommand{Name: "reservation-del", Arguments: arguments}.Shell()
+}
+
 func TestDecideOrphan(t *testing.T) {
 	t.Parallel()
 	const (
-		orphan = "is an orphan of the deleted KeaReservation other/vm02: if the orphan is obsolete, send " +
-			`{"command": "reservation-del", "service": ["dhcp4"], "arguments": {"subnet-id": 1, "identifier-type": "hw-address", "identifier": `
-		inMemory  = `, "operation-target": "memory"}} to server kea1, and delete any copy that config-write has saved in Kea's configuration file`
-		otherwise = "; otherwise, choose another spec.forProvider.ipAddress"
-		ownOrphan = "the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 " + orphan + `"00:02:12:34:56:78"` + inMemory
+		orphan     = "is an orphan of the deleted KeaReservation other/vm02: "
+		hasAddress = "10.123.0.50 is reserved for 00:02:12:34:56:79, which " + orphan + "choose another spec.forProvider.ipAddress; "
+		hasDevice  = "the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 " + orphan
+		ifObsolete = "if the orphan is obsolete, "
+		inMemory   = ifObsolete + "delete any copy that config-write has saved in Kea's configuration file, and "
 	)
+	deleteOwn := inMemory + deletionOn("kea1", `"subnet-id": 1, "identifier-type": "hw-address", "identifier": "00:02:12:34:56:78"`, "memory")
 	noResources := func(d *decide.Desired) {
 		d.Others.Exists = func(string, kea.Identifier) bool { return false }
 	}
@@ -33,14 +43,13 @@ func TestDecideOrphan(t *testing.T) {
 			reason:  "The message gives the command for the store that contains the orphan.",
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, holder(vm02))},
 			desired: desiredAt(ip(50), noResources),
-			want:    blocked(decide.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79, which "+orphan+`"00:02:12:34:56:79"`+inMemory+otherwise),
+			want:    blocked(decide.AddressConflict, hasAddress+inMemory+deletionOn("kea1", `"subnet-id": 1, `+byOtherMAC, "memory")),
 		},
 		"InDatabase": {
 			reason:  "Kea's configuration file has no copy of a database row.",
 			views:   []decide.View{view("database@kea1", holder(vm02))},
 			desired: desiredAt(ip(50), noResources),
-			want: blocked(decide.AddressConflict,
-				"10.123.0.50 is reserved for 00:02:12:34:56:79, which "+orphan+`"00:02:12:34:56:79", "operation-target": "database"}} to server kea1`+otherwise),
+			want:    blocked(decide.AddressConflict, hasAddress+ifObsolete+deletionOn("kea1", `"subnet-id": 1, `+byOtherMAC, "database")),
 		},
 		"OtherCluster": {
 			reason:  "The resources of another cluster are unknown, so its reservations are not reported as orphans.",
@@ -53,7 +62,7 @@ func TestDecideOrphan(t *testing.T) {
 			reason:  "The device's own orphan can also be adopted.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
 			desired: desiredAt(ip(50), noResources),
-			want:    blocked(decide.Orphaned, ownOrphan+`; to keep its address instead, set the annotation kea.crossplane.io/adopt: "true" on this resource`),
+			want:    blocked(decide.Orphaned, hasDevice+`to keep its address, set the annotation kea.crossplane.io/adopt: "true" on this resource; `+deleteOwn),
 		},
 		"TakeoverDenied": {
 			reason: "The message offers no annotation that spec.access would ignore.",
@@ -61,7 +70,7 @@ func TestDecideOrphan(t *testing.T) {
 			desired: desiredAt(ip(50), noResources, func(d *decide.Desired) {
 				d.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{Takeover: ownership.TakeUnmarked}}}
 			}),
-			want: blocked(decide.Orphaned, ownOrphan),
+			want: blocked(decide.Orphaned, hasDevice+deleteOwn),
 		},
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
 )
 
 // uncertaintyWarnings reports that the device's address depends on a choice that Kea does not reveal.
@@ -64,8 +65,8 @@ func (s *situation) secondLease(server serverViews, f forecast) string {
 			return fmt.Sprintf("the device shares its client-id with %s, so Kea treats both as one client and may withhold %s: "+
 				"if one machine is a clone, give it its own client-id, for example by regenerating /etc/machine-id", l.HWAddress.Value, s.address)
 		}
-		return fmt.Sprintf("Kea also stores a lease of %s for the device, and may therefore withhold %s until its current lease ends: "+
-			"send lease4-del for %[1]s to every server", l.IPAddress, s.address)
+		return fmt.Sprintf("Kea also stores a lease of %s for the device, and may therefore withhold %s until its current lease ends: %s",
+			l.IPAddress, s.address, selection.LeaseRemedy(l.IPAddress))
 	}
 	return ""
 }

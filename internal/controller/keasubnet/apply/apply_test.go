@@ -556,7 +556,7 @@ func TestRelease(t *testing.T) {
 				host(p, 10, &ownership.Owner{Cluster: "c2", Resource: "db/vm"})
 				host(p, 11, &ownership.Owner{Cluster: "c1", Resource: "web/vm"})
 			},
-			want: []string{"2 reservations (02:00:00:00:00:0a, web/vm). To undo the deletion", "delete the KeaReservations"},
+			want: []string{"2 reservations (02:00:00:00:00:0a, web/vm): delete the KeaReservations. To keep the subnet, create a KeaSubnet"},
 		},
 	}
 	for name, tc := range cases {

@@ -23,9 +23,6 @@ import (
 // confirm is the remedy for a user who accepts that devices lose their addresses.
 const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\" here, which also deletes hand-made reservations in the subnet"
 
-// removeFinalizer is the command that ends the deletion of a KeaSubnet and leaves the subnet in Kea.
-const removeFinalizer = `kubectl --namespace=%s patch %ss %s --type=merge --patch='{"metadata":{"finalizers":null}}'`
-
 // InUseError reports that a subnet is not deleted because it contains reservations or leases.
 type InUseError struct {
 	obstacle string
@@ -34,7 +31,7 @@ type InUseError struct {
 }
 
 // Error names the reservations and leases, and the remedies.
-func (e *InUseError) Error() string { return e.obstacle + ". " + e.toKeep + ". " + e.toDelete }
+func (e *InUseError) Error() string { return e.obstacle + ": " + e.toDelete + ". " + e.toKeep }
 
 // Remains reports whether Delete has work to do. It is true until every server has confirmed that
 // the subnet is gone, so it is also true after an error, which Delete then reports.
@@ -351,16 +348,22 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 			parts = append(parts, fmt.Sprintf("%s (%s)", plural(len(p.names), p.what), few(p.names)))
 		}
 	}
-	text := "Otherwise, the subnet is deleted when it is empty"
-	if len(l.leased) > 0 {
-		text += ", but running devices renew their leases"
+	return &InUseError{
+		obstacle: fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(parts, ", ")),
+		toDelete: l.howToFinish(prefix),
 	}
-	if len(l.marked) == 0 {
-		text += "; to delete the subnet anyway and let its devices lose their addresses, " + confirm
-	} else {
-		text += "; to release the addresses, delete the " + strings.Replace(decide.KindOf(prefix), "Subnet", "Reservation", 1) + "s"
+}
+
+// howToFinish tells the user the next step towards an empty subnet.
+func (l *leftovers) howToFinish(prefix netip.Prefix) string {
+	switch {
+	case len(l.marked) > 0:
+		return "delete the " + strings.Replace(decide.KindOf(prefix), "Subnet", "Reservation", 1) + "s"
+	case len(l.leased) > 0:
+		return "turn the devices off and wait until their leases end; to let them lose their addresses now, " + confirm
+	default:
+		return "delete the reservations in Kea, or " + confirm
 	}
-	return &InUseError{obstacle: fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(parts, ", ")), toDelete: text}
 }
 
 // howToKeep tells the user how to keep the subnet of a deleted resource. A generated resource gets a successor
@@ -368,13 +371,9 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 func howToKeep(desired decide.Desired) string {
 	kind := decide.KindOf(desired.Prefix)
 	if desired.Generated {
-		return fmt.Sprintf("To keep the subnet, create a %s for it in this namespace, or a NetworkNamespace with this prefix; "+
-			"a NetworkNamespace in another namespace needs adopt: Any if spec.access is set", kind)
+		return fmt.Sprintf("To keep the subnet, create a %s or a NetworkNamespace for it in this namespace", kind)
 	}
-	namespace, name, _ := strings.Cut(desired.Resource, "/")
-	command := fmt.Sprintf(removeFinalizer, namespace, strings.ToLower(kind), name)
-	return fmt.Sprintf("To undo the deletion, unless the namespace is being deleted too, run: %s and apply the %s again at once, "+
-		"because nothing restores the subnet in between. To rename the %[2]s, create its replacement in this namespace", command, kind)
+	return fmt.Sprintf("To keep the subnet, create a %s with another name for it in this namespace", kind)
 }
 
 // few lists up to three names.

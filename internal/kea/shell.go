@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+import (
+	"fmt"
+	"strings"
+)
+
+// ShellQuote returns text as one word for a POSIX shell.
+func ShellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+// A ManualCommand is a Kea command that a message asks an administrator to send.
+type ManualCommand struct {
+	Family Family
+	// Name is the command's name in DHCPv4.
+	Name string
+	// Arguments is a JSON object, or empty.
+	Arguments string
+}
+
+// DeleteLeaseCommand returns the command that deletes the lease of an address, and its DNS records.
+func DeleteLeaseCommand(f Family, address string) ManualCommand {
+	return ManualCommand{Family: f, Name: "lease4-del", Arguments: fmt.Sprintf(`{"ip-address": %q, "update-ddns": true}`, address)}
+}
+
+// DeleteReservationCommand returns the command that deletes a reservation from one store.
+func DeleteReservationCommand(f Family, place OperationTarget, r *Reservation) ManualCommand {
+	selector := fmt.Sprintf(`"identifier-type": %q, "identifier": %q`, r.Identifier.Type, r.Identifier.Value)
+	if r.Identifier.IsZero() {
+		selector = fmt.Sprintf(`"ip-address": %q`, r.IPAddress)
+	}
+	arguments := fmt.Sprintf(`{"subnet-id": %d, %s, "operation-target": %q}`, r.SubnetID, selector, place)
+	return ManualCommand{Family: f, Name: commandDelete, Arguments: arguments}
+}
+
+// Shell returns a shell command that takes the server's URL and login from the variables that the provider
+// reads. A resource's messages use this form, because tenants may not see the URL.
+func (c ManualCommand) Shell() string {
+	variable := "KEA_URL"
+	if c.Family == DHCPv6 {
+		variable = "KEA_DHCP6_URL"
+	}
+	return c.curl(`--user "$KEA_BASIC_AUTH_USERNAME" `, `"${`+variable+`:?}"`)
+}
+
+// ShellFor returns a shell command that sends the command to a URL. username is empty for a server
+// without a login.
+func (c ManualCommand) ShellFor(url, username string) string {
+	if path, isSocket := SocketPath(url); isSocket {
+		return fmt.Sprintf("printf %%s %s | socat -t 60 - %s", ShellQuote(c.body()), ShellQuote("UNIX-CONNECT:"+path))
+	}
+	login := ""
+	if username != "" {
+		login = "--user " + ShellQuote(username) + " "
+	}
+	return c.curl(login, ShellQuote(url))
+}
+
+// curl returns a curl command, which prompts for the password. login and url are shell text.
+func (c ManualCommand) curl(login, url string) string {
+	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", login, ShellQuote(c.body()), url)
+}
+
+func (c ManualCommand) body() string {
+	arguments := ""
+	if c.Arguments != "" {
+		arguments = `, "arguments": ` + c.Arguments
+	}
+	return fmt.Sprintf(`{"command": %q, "service": [%q]%s}`, c.Family.Name(c.Name), c.Family.Name("dhcp4"), arguments)
+}

@@ -85,12 +85,14 @@ func restoreBackupInNewCluster(s *site) {
 	backup := s.createBackup()
 	s.provider.stop()
 	s.enterNewCluster()
-	s.restoreBackup(backup)
 	uid, err := os.ReadFile(filepath.Join(backup, "cluster-uid"))
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = []string{string(uid)} })
+	config := s.newConfig()
+	config.Spec.FormerClusterUIDs = []string{string(uid)}
+	s.createObject(config)
+	s.restoreBackup(backup)
 	s.awaitManagedSite()
 	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = nil })
 	s.applyAfterRestore(backup, "--server-side")

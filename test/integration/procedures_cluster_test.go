@@ -344,7 +344,7 @@ func (s *site) restartEverything() {
 func undoSubnetDeletionAfterRestart(s *site) {
 	written := renameSubnet(s)
 	s.deleteObject(written)
-	s.awaitBlockedDeletion(written, "To undo the deletion")
+	s.awaitBlockedDeletion(written, "To keep the subnet")
 	s.restartEverything()
 	testenv.Eventually(s.t, "the subnet to be restored", func(ctx context.Context) error {
 		_, err := s.keaClient.SubnetConfig(ctx, uint32(*written.Status.AtProvider.SubnetID))

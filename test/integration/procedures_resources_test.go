@@ -109,9 +109,8 @@ func renameSubnet(s *site) *v1alpha1.KeaSubnet {
 func undoSubnetDeletion(s *site) {
 	written := renameSubnet(s)
 	s.deleteObject(written)
-	_, undo, _ := strings.Cut(s.awaitBlockedDeletion(written, "To undo the deletion"), "run: ")
-	undo, _, _ = strings.Cut(undo, " and apply")
-	s.runShell(undo)
+	s.awaitBlockedDeletion(written, "To keep the subnet")
+	s.runShell(s.getManualCode("subnets.md", `"finalizers"`))
 	renameSubnet(s) // The NetworkNamespace gets a generated KeaSubnet before the manifest is applied again.
 }
 
@@ -134,12 +133,6 @@ func (s *site) expireLeases() {
 
 func deleteSubnetWithLeases(s *site) {
 	s.runShell(s.getManualCode("subnets.md", "confirm-removals=true", "web", s.deleteNetwork().Name))
-}
-
-func deleteSubnetAfterLeases(s *site) {
-	updateObject(s.fixture, s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = []v1alpha1.SubnetPool{} })
-	s.deleteNetwork()
-	s.expireLeases()
 }
 
 func deleteGeneratedSubnet(s *site) {

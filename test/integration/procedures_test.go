@@ -29,7 +29,36 @@ type procedure struct {
 
 var noNetwork = siteState{siteSubnet: removed, vm1: removed, vm2: removed, printer: removed, guest: removed}
 
+var newCard = siteState{printer: removed, mac: "is offered 10.70.0.2 "}
+
 var procedures = []procedure{
+	{
+		name:    "TakeOverAndSaveFile",
+		page:    "takeover.md",
+		heading: "Taking over an existing Kea",
+		steps:   takeOverAndSaveFile,
+		changes: siteState{camera: removed},
+	},
+	{name: "TakeOverAndEmptyFile", page: "takeover.md", heading: "Taking over an existing Kea", steps: takeOverAndEmptyFile},
+	{name: "ReplaceCard", page: "tasks.md", heading: "Replacing a network card", steps: replaceCardAndDeleteLease, changes: newCard},
+	{
+		name:    "ReplaceCardWithExpireLease",
+		page:    "tasks.md",
+		heading: "Replacing a network card",
+		steps:   replaceCardWithExpireLease,
+		changes: newCard,
+		// The printers of other sites have the same MAC address, and a device that a resource names keeps its lease.
+		disruptive: true,
+	},
+	{
+		name:    "MoveToAnotherSubnet",
+		page:    "tasks.md",
+		heading: "Moving a machine to another subnet",
+		steps:   moveToAnotherSubnet,
+		changes: siteState{printer: "is offered 10.123.0.10 "},
+	},
+	{name: "RetireSubnet", page: "tasks.md", heading: "Retiring a subnet", steps: retireSubnet, changes: noNetwork},
+	{name: "ChangePassword", page: "tasks.md", heading: "Changing Kea's password", steps: changePassword},
 	{name: "AdoptReservation", page: "reservations.md", heading: "Adopting existing reservations", steps: adoptCamera},
 	{name: "PreventAdoption", page: compositionPage, heading: "Networks", steps: preventAdoption},
 	{name: "Import", page: "cli.md", heading: "provider import", steps: importHandMade},
@@ -45,7 +74,6 @@ var procedures = []procedure{
 	{name: "RenameSubnet", page: "subnets.md", heading: "Adopting an existing subnet", steps: func(s *site) { renameSubnet(s) }},
 	{name: "UndoSubnetDeletion", page: "subnets.md", heading: "Deletion", steps: undoSubnetDeletion},
 	{name: "DeleteSubnetWithLeases", page: "subnets.md", heading: "Deletion", steps: deleteSubnetWithLeases, changes: noNetwork},
-	{name: "DeleteSubnetAfterLeases", page: "subnets.md", heading: "Deletion", steps: deleteSubnetAfterLeases, changes: noNetwork},
 	{
 		name:    "DeleteGeneratedSubnet",
 		page:    "vitistack.md",
@@ -194,8 +222,8 @@ var crdProcedures = []procedure{
 // mainProcedures run without ALL_TESTS. The other procedures are variants of these, or use features that
 // other tests cover.
 var mainProcedures = []string{
-	"FirstExample", "SwapAddresses", "DeleteSubnetAfterLeases", "DeleteGeneratedSubnet", "DeleteGeneratedReservations", "MoveMachines",
-	"RestoreBackup", "Rebuild", "MigrateFromKeaOperator",
+	"FirstExample", "SwapAddresses", "RetireSubnet", "DeleteGeneratedSubnet", "DeleteGeneratedReservations", "MoveMachines",
+	"TakeOverAndEmptyFile", "ReplaceCard", "RestoreBackup", "Rebuild", "MigrateFromKeaOperator",
 }
 
 // TestProcedures follows each procedure of the manual on a new site, and compares Kea's subnets,

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// The procedures in this file are those of takeover.md and tasks.md.
+
+// takeOver adopts the hand-made subnet and the camera's reservation.
+func (s *site) takeOver() {
+	s.t.Helper()
+	const page = "takeover.md"
+	selected := " --provider-config=ClusterProviderConfig/" + s.namespace
+	names := []string{
+		"http://kea1.example.com:8000", s.kea.URL,
+		"kubectl create namespace dhcp", "",
+		"--namespace dhcp", "--namespace " + s.namespace + selected,
+		"provider plan", "provider plan" + selected,
+	}
+	s.runShell("echo secret >password.txt\n" + s.getManualCode(page, "provider doctor", names...))
+	s.runShell(s.getManualCode(page, "kubectl wait", names...))
+	observed := s.awaitReservationOf(camera)
+	s.awaitConditions(observed, isReady)
+	onServer := observed.Status.AtProvider.Servers[0]
+	expectEqual(s.t, "the state of the observed reservation", onServer.State, v1alpha1.ServerStateReserved)
+	expectEqual(s.t, "the message about the observed reservation", onServer.Message, "")
+	s.runShell(s.getManualCode(page, "--manage", names...))
+	s.awaitAdoptionEvent(observed.Name)
+	s.awaitManagedSite()
+}
+
+// takeOverAndSaveFile ends with a deletion, which must last over a restart.
+func takeOverAndSaveFile(s *site) {
+	s.takeOver()
+	s.deleteObjectAndWait(s.awaitReservationOf(camera))
+	s.runShell(s.getManualCode("takeover.md", "ConfigWrite", "default", s.namespace))
+	s.awaitConditions(s.awaitKeaSubnet(), condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	s.kea.Restart(s.t)
+	s.awaitSnapshots(2)
+}
+
+// takeOverAndEmptyFile ends with a restart, after which only the provider can bring the camera's reservation back.
+func takeOverAndEmptyFile(s *site) {
+	s.takeOver()
+	s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) { o.Subnets[0].Reservations = nil })
+	s.kea.Restart(s.t)
+	s.awaitSnapshots(2)
+}
+
+// replaceCard gives the printer, which has a lease, the MAC address mac.
+func (s *site) replaceCard() *v1alpha1.KeaReservation {
+	s.t.Helper()
+	s.rebootMachine(printer)
+	old := s.awaitReservationOf(printer)
+	s.awaitConditions(old, condition{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionTrue})
+	s.deleteObjectAndWait(old)
+	replacement := s.newPrinterReservation("printer")
+	replacement.Spec.ForProvider.HWAddress = mac
+	s.createObject(replacement)
+	return replacement
+}
+
+func replaceCardAndDeleteLease(s *site) {
+	r := s.replaceCard()
+	s.awaitConditions(r, condition{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionUnknown, Reason: v1alpha1.ReasonAddressInUse})
+	getMessage := strings.TrimSpace(s.getManualCode("tasks.md", "jsonpath", "vm01", r.Name))
+	// With a password after the name, curl does not prompt.
+	s.runShell(fmt.Sprintf(`KEA_URL=%s KEA_BASIC_AUTH_USERNAME=crossplane:secret; message=$(%s); eval "curl ${message#*: curl }"`,
+		s.kea.URL, getMessage))
+}
+
+func replaceCardWithExpireLease(s *site) {
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.Release.ExpireLease = true })
+	s.awaitConfigReady()
+	s.replaceCard()
+}
+
+func moveToAnotherSubnet(s *site) {
+	s.rebootMachine(printer)
+	moved := s.newPrinterReservation("moved")
+	moved.Spec.ForProvider.Subnet = subnet
+	moved.Spec.ForProvider.IPAddress = "10.123.0.10"
+	s.createReadyReservation(moved)
+	if _, err := s.relay.Lease(printer, addr("10.123.0.1"), testenv.Patience); err != nil {
+		s.t.Fatal(err)
+	}
+	s.deleteObjectAndWait(s.newPrinterReservation("printer"))
+}
+
+func retireSubnet(s *site) {
+	s.runShell(s.getManualCode("tasks.md", `"pools"`, "web", s.awaitKeaSubnet().Name))
+	s.deleteNetwork()
+	s.expireLeases()
+}
+
+func changePassword(s *site) {
+	const user = "crossplane"
+	updateSecret := func(password string) {
+		s.runShell("echo " + password + " >password.txt\n" +
+			s.getManualCode("tasks.md", "create secret", "crossplane-system", s.namespace, "generic kea", "generic login"))
+	}
+	restartKea := func(password string) {
+		s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) {
+			o.Username = user
+			o.Password = password
+		})
+		s.kea.Restart(s.t)
+		s.connectToKea(s.kea, user, password)
+		s.httpClient = &http.Client{Transport: basicAuth{user: user, password: password}}
+		s.awaitConfigReady()
+		s.awaitSiteHosts(inMemory)
+	}
+	updateSecret("first")
+	updateObject(s.fixture, s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { s.setCredentials(c) })
+	restartKea("first")
+
+	updateSecret("second")
+	s.awaitConditions(s.newConfigRef(), isNotReady(v1alpha1.ReasonUnauthorized, ""))
+	s.awaitSiteHosts(inMemory)
+	restartKea("second")
+}
+
+// basicAuth adds a login to each request.
+type basicAuth struct{ user, password string }
+
+func (a basicAuth) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.SetBasicAuth(a.user, a.password)
+	return http.DefaultTransport.RoundTrip(r)
+}

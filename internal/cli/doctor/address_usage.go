@@ -36,12 +36,22 @@ type SubnetUsage struct {
 	Reserved uint64           `json:"reserved"`
 	Leased   uint64           `json:"leased"`
 	Free     uint64           `json:"free"`
+	// ReservedOutsideScope counts the reserved addresses that the other fields do not count.
+	ReservedOutsideScope uint64 `json:"reservedOutsideScope,omitempty"`
+}
+
+// reservedCell returns the text of the column RESERVED.
+func (s SubnetUsage) reservedCell() string {
+	if s.ReservedOutsideScope == 0 {
+		return fmt.Sprint(s.Reserved)
+	}
+	return fmt.Sprintf("%d (+%d outside the scope)", s.Reserved, s.ReservedOutsideScope)
 }
 
 func (u Usage) subnets() []SubnetUsage {
 	out := make([]SubnetUsage, 0, len(u.counted))
 	for _, s := range u.counted {
-		out = append(out, SubnetUsage{s.Subnet, s.Scope, s.Total, s.Reserved, s.Leased, s.Free()})
+		out = append(out, SubnetUsage{s.Subnet, s.Scope, s.Total, s.Reserved, s.Leased, s.Free(), s.ReservedOutsideScope})
 	}
 	return out
 }
@@ -101,7 +111,7 @@ func usageTable(subnets []SubnetUsage) []string {
 	}
 	rows := "  SUBNET\tSCOPE\tTOTAL\tRESERVED\tLEASED\tFREE"
 	for _, s := range subnets[:min(len(subnets), maxUsageRows)] {
-		rows += fmt.Sprintf("\n  %s\t%s\t%d\t%d\t%d\t%d", s.Subnet, s.Scope, s.Total, s.Reserved, s.Leased, s.Free)
+		rows += fmt.Sprintf("\n  %s\t%s\t%d\t%s\t%d\t%d", s.Subnet, s.Scope, s.Total, s.reservedCell(), s.Leased, s.Free)
 	}
 	var table strings.Builder
 	w := tabwriter.NewWriter(&table, 0, 0, 3, ' ', 0)

@@ -26,22 +26,26 @@ type SubnetUsage struct {
 	Subnet netip.Prefix
 	Scope  Scope
 	Usage
+
+	// ReservedOutsideScope counts the reserved addresses of the subnet that Usage does not count.
+	ReservedOutsideScope uint64
 }
 
 // Count returns the usage of a subnet, given its layout on each server. The lists may contain
 // duplicates and unrelated addresses. The cost depends on their length, not on the size of the pools.
 func Count(subnet netip.Prefix, layouts []kea.Layout, reserved, leased []netip.Addr) SubnetUsage {
+	whole := kea.Pool{First: subnet.Masked().Addr(), Last: kea.LastAddress(subnet)}
 	scope := InPools
 	space := SpaceOf(subnet, kea.Pool{}, layouts...)
 	if space.Size() == 0 {
-		whole := kea.Pool{First: subnet.Masked().Addr(), Last: kea.LastAddress(subnet)}
 		scope = OutsidePools
 		space = SpaceOf(subnet, whole, layouts...)
 	}
 	inUse := space.addDistinct(nil, reserved)
 	usage := Usage{Total: space.Size(), Reserved: uint64(len(inUse))}
 	usage.Leased = uint64(len(space.addDistinct(inUse, leased))) - usage.Reserved
-	return SubnetUsage{subnet, scope, usage}
+	allReserved := subtract([]span{spanOf(whole)}, nil).addDistinct(nil, reserved)
+	return SubnetUsage{subnet, scope, usage, uint64(len(allReserved)) - usage.Reserved}
 }
 
 // addDistinct adds the addresses that are in the space to a list of numbers, without duplicates.

@@ -40,7 +40,8 @@ func TestUsageScope(t *testing.T) {
 	} {
 		m := withSnapshot(c, inMemory)
 		m.PutLayout("kea1", subnet1.ID, tc.layout)
-		want := []allocation.SubnetUsage{{Subnet: subnet1.Prefix, Scope: tc.scope, Usage: tc.want}}
+		outside := uint64(len(c.memory)) - tc.want.Reserved
+		want := []allocation.SubnetUsage{{Subnet: subnet1.Prefix, Scope: tc.scope, Usage: tc.want, ReservedOutsideScope: outside}}
 		if got, unknown := m.Usage([]string{"kea1", "never-read"}, []netip.Addr{ip(2)}, noon); !slices.Equal(got, want) || unknown != nil {
 			t.Errorf("%s: want %v, got %v and the unknown subnets %v", name, want, got, unknown)
 		}

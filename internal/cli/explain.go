@@ -5,18 +5,16 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 
 	"github.com/vitistack/provider-kea/internal/cli/explain"
-	"github.com/vitistack/provider-kea/internal/cli/importer"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // ExplainCommand shows why a machine gets its address.
 type ExplainCommand struct {
-	Machine string   `arg:"" help:"MAC address, reserved or leased IP address, or identifier as TYPE=VALUE with the type client-id, duid, circuit-id or flex-id."`
+	Machine string   `arg:"" help:"MAC address, reserved or leased IP address, hostname, or identifier as TYPE=VALUE with the type client-id, duid, circuit-id or flex-id."`
 	Subnet  []string `placeholder:"PREFIX|ID" help:"Show what the machine gets in this subnet. Repeat the flag for several subnets. The default is the subnets of its reservations and leases."`
 
 	Target targetFlags `embed:""`
@@ -29,12 +27,8 @@ func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	if err != nil {
 		return err
 	}
-	for _, text := range c.Subnet {
-		ref, err := importer.ParseSubnet(text)
-		if err != nil {
-			return fmt.Errorf("cannot use --subnet: %w", err)
-		}
-		q.Subnets = append(q.Subnets, ref)
+	if q.Subnets, err = parseSubnetFlags(c.Subnet); err != nil {
+		return err
 	}
 	t, err := c.Target.resolve(ctx, clusterIfNamed)
 	if err != nil {

@@ -8,10 +8,12 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/vitistack/provider-kea/internal/cli/importer"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // CompositionFlags configure how VitiStack's objects are expanded into managed resources.
@@ -53,6 +55,18 @@ func (f *DialFlags) Parse(env connection.Environment) (connection.DialSettings, 
 		return connection.DialSettings{}, fmt.Errorf("cannot use SECRET_NAMESPACES or --secret-namespaces: %w", err)
 	}
 	return connection.DialSettings{TenantHosts: hosts, SecretNamespaces: namespaces, Proxy: f.UseProxy, Environment: env}, nil
+}
+
+// parseSubnetFlags parses the values of --subnet.
+func parseSubnetFlags(values []string) (out []kea.SubnetRef, _ error) {
+	for _, text := range values {
+		ref, err := importer.ParseSubnet(text)
+		if err != nil {
+			return nil, fmt.Errorf("cannot use --subnet: %w", err)
+		}
+		out = append(out, ref)
+	}
+	return out, nil
 }
 
 // LoadSettings parses the KEA_* variables, and checks the certificate files and the access rules.

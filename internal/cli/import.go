@@ -155,12 +155,7 @@ func (c *ImportCommand) options(read connection.Ref) (importer.Options, error) {
 		return o, fmt.Errorf("resources in namespace %s cannot use %s: omit --namespace, or name another provider configuration with --config-ref",
 			c.Namespace, read.Path())
 	}
-	for _, text := range c.Subnet {
-		ref, err := importer.ParseSubnet(text)
-		if err != nil {
-			return o, fmt.Errorf("cannot use --subnet: %w", err)
-		}
-		o.Subnets = append(o.Subnets, ref)
-	}
-	return o, nil
+	var err error
+	o.Subnets, err = parseSubnetFlags(c.Subnet)
+	return o, err
 }

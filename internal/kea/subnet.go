@@ -39,6 +39,11 @@ type SubnetRef struct {
 	Address netip.Addr
 }
 
+// Names reports whether r consists of only the subnet's prefix, or only its ID.
+func (r SubnetRef) Names(sub Subnet) bool {
+	return r == SubnetRef{Prefix: sub.Prefix} || r == SubnetRef{ID: sub.ID}
+}
+
 // String returns the prefix, or the subnet-id.
 func (r SubnetRef) String() string {
 	if r.Prefix.IsValid() {

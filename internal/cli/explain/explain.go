@@ -33,7 +33,12 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 			}
 		}
 		read := e.readable()
-		for _, device := range append(q.devices(read), q.revealedDUIDs(all, read)...) {
+		devices := append(q.devices(read), q.revealedDUIDs(all, read)...)
+		if q.Hostname != "" && len(devices) > maxNamesakes {
+			r.note("Only %d of the %d machines named %s are shown. The list command shows all.", maxNamesakes, len(devices), q.Hostname)
+			devices = devices[:maxNamesakes]
+		}
+		for _, device := range devices {
 			d := e.device(read, device)
 			if !d.isEmpty() {
 				r.Devices = append(r.Devices, d)
@@ -50,7 +55,7 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 	}
 	for _, ref := range q.Subnets {
 		hasSubnet := func(s *findings.Server) bool {
-			return slices.ContainsFunc(s.Subnets, func(sub kea.Subnet) bool { return refersTo(ref, sub) })
+			return slices.ContainsFunc(s.Subnets, func(sub kea.Subnet) bool { return ref.Names(sub) })
 		}
 		if r.Complete && !slices.ContainsFunc(all, hasSubnet) {
 			return nil, fmt.Errorf("no server has %s: correct --subnet", ref)
@@ -59,9 +64,12 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 	if len(r.Devices) > 0 || len(all) == 0 {
 		return r, nil
 	}
-	if q.Address.IsValid() {
+	switch {
+	case q.Address.IsValid():
 		r.note("No reservation or lease of a client was found for %s.", q.Address)
-	} else {
+	case q.Hostname != "":
+		r.note("No reservation or active lease has the hostname %s.", q.Hostname)
+	default:
 		r.note("No reservation or lease was found for %s. To see what it would get in a subnet, add --subnet.", q.Device)
 	}
 	return r, nil
@@ -337,30 +345,37 @@ func sameResult(a, b Answer) bool {
 
 func (e explainer) reservation(v selection.Verdict) Reservation {
 	h := v.Host
-	out := Reservation{
+	return Reservation{
 		Identifier: printable(h.Identifier.String()),
 		SubnetID:   h.SubnetID,
 		Addresses:  h.Addresses(),
 		Hostname:   printable(h.Hostname),
 		Used:       v.Used,
 		Reason:     v.Reason,
+		Owner:      OwnerOf(h.UserContext, e.kind),
 	}
-	if owner, marked := ownership.OwnerOf(h); marked {
-		hold, _ := ownership.HoldOf(h.UserContext)
-		out.Owner = &Owner{
-			Kind:      printable(cmp.Or(owner.Kind, e.kind)),
-			Resource:  printable(owner.Resource),
-			Cluster:   printable(owner.Cluster),
-			HeldUntil: hold.Until,
-		}
+}
+
+// OwnerOf returns the owner in a user-context, or nil if there is no marker. kind applies if the marker names no kind.
+func OwnerOf(userContext map[string]any, kind string) *Owner {
+	owner, marked := ownership.MarkOf(userContext)
+	if !marked {
+		return nil
 	}
-	return out
+	hold, _ := ownership.HoldOf(userContext)
+	return &Owner{
+		Kind:      printable(cmp.Or(owner.Kind, kind)),
+		Resource:  printable(owner.Resource),
+		Cluster:   printable(owner.Cluster),
+		HeldUntil: hold.Until,
+	}
 }
 
 func (e explainer) lease(l kea.Lease) Lease {
 	out := Lease{
 		Address:  l.IPAddress,
 		Client:   identifiers(slices.Collect(l.Identifiers())),
+		Hostname: printable(l.Hostname),
 		Active:   l.Active(e.now),
 		Declined: l.State == kea.LeaseStateDeclined,
 	}

@@ -121,5 +121,9 @@ func (l Lease) String() string {
 	case l.Active:
 		state = "active until " + l.Expires.Format(time.RFC3339)
 	}
-	return fmt.Sprintf("%s, %s, for %s", l.Address, state, strings.Join(l.Client, ", "))
+	text := fmt.Sprintf("%s, %s, for %s", l.Address, state, strings.Join(l.Client, ", "))
+	if l.Hostname != "" {
+		text += ", hostname " + l.Hostname
+	}
+	return text
 }

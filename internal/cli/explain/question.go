@@ -12,22 +12,26 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
-// A Question names a device by an identifier, or by an address that is reserved for it or leased to it.
+// A Question names a device by an identifier, or by the address or the hostname of a reservation or a lease.
 type Question struct {
-	Device  kea.Identifier
-	Address netip.Addr
+	Device   kea.Identifier
+	Address  netip.Addr
+	Hostname string
 	// Subnets replaces the subnets in which the device has a reservation or a lease, unless it is empty.
 	Subnets []kea.SubnetRef
 }
 
-// ParseQuestion parses a hardware address, TYPE=VALUE or an IP address.
+// ParseQuestion parses a hardware address, TYPE=VALUE, an IP address or a hostname.
 func ParseQuestion(text string) (Question, error) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return Question{Address: a.Unmap()}, nil
 	}
 	id, err := kea.ParseExternalName(text)
+	if err != nil && isHostname(text) {
+		return Question{Hostname: text}, nil
+	}
 	if err != nil && !strings.Contains(text, "=") {
-		return Question{}, fmt.Errorf("cannot explain %q: write a MAC address, an IP address, or an identifier such as client-id=01:52:54:00:12:34:56 or duid=00:03:00:01:52:54:00:12:34:56", text)
+		return Question{}, fmt.Errorf("cannot explain %q: write a MAC address, an IP address, a hostname, or an identifier such as client-id=01:52:54:00:12:34:56 or duid=00:03:00:01:52:54:00:12:34:56", text)
 	}
 	if err != nil {
 		return Question{}, fmt.Errorf("cannot explain %q: %w", text, err)
@@ -37,7 +41,7 @@ func ParseQuestion(text string) (Question, error) {
 
 // devices returns the identifiers to explain on the servers of one family. It returns one identifier for each machine.
 func (q Question) devices(servers []*findings.Server) (out []kea.Identifier) {
-	if !q.Address.IsValid() {
+	if !q.Device.IsZero() {
 		return []kea.Identifier{q.Device}
 	}
 	add := func(ids ...kea.Identifier) {
@@ -50,19 +54,33 @@ func (q Question) devices(servers []*findings.Server) (out []kea.Identifier) {
 	}
 	for _, s := range servers {
 		for _, h := range s.AllHosts() {
-			if reserves(h, q.Address) {
+			if q.namesHost(h) {
 				add(h.Identifier)
 			}
 		}
 	}
 	for _, s := range servers {
 		for _, l := range s.Leases {
-			if l.IPAddress == q.Address {
+			if q.namesLease(l) {
 				add(slices.Collect(l.Identifiers())...)
 			}
 		}
 	}
 	return out
+}
+
+func (q Question) namesHost(h *kea.Host) bool {
+	if q.Hostname != "" {
+		return matchesHostname(q.Hostname, h.Reservation().Hostname)
+	}
+	return reserves(h, q.Address)
+}
+
+func (q Question) namesLease(l kea.Lease) bool {
+	if q.Hostname != "" {
+		return matchesHostname(q.Hostname, l.Hostname)
+	}
+	return l.IPAddress == q.Address
 }
 
 // revealedDUIDs returns the DUIDs that only the client IDs of DHCPv4 leases link to the device (RFC 4361).
@@ -166,11 +184,7 @@ func (q Question) subnets(s *findings.Server, t traces) []uint32 {
 }
 
 func (q Question) namesSubnet(sub kea.Subnet) bool {
-	return slices.ContainsFunc(q.Subnets, func(ref kea.SubnetRef) bool { return refersTo(ref, sub) })
-}
-
-func refersTo(ref kea.SubnetRef, sub kea.Subnet) bool {
-	return ref == kea.SubnetRef{Prefix: sub.Prefix} || ref == kea.SubnetRef{ID: sub.ID}
+	return slices.ContainsFunc(q.Subnets, func(ref kea.SubnetRef) bool { return ref.Names(sub) })
 }
 
 // subnetIDs returns the IDs of a server's matching subnets.

@@ -75,9 +75,10 @@ type ServerLeases struct {
 
 // A Lease is a lease in any state.
 type Lease struct {
-	Address netip.Addr `json:"address"`
-	Client  []string   `json:"client"`
-	Active  bool       `json:"active"`
+	Address  netip.Addr `json:"address"`
+	Client   []string   `json:"client"`
+	Hostname string     `json:"hostname,omitempty"`
+	Active   bool       `json:"active"`
 	// Declined means that a client found the address in use. Kea withholds it until the lease ends.
 	Declined bool `json:"declined,omitempty"`
 	// Expires is zero for an infinite lease.

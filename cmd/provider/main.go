@@ -29,6 +29,7 @@ type commandLine struct {
 	Start   startCommand       `cmd:"" default:"withargs" example:"start --leader-election" help:"Run the controllers (the default)."`
 	Doctor  cli.DoctorCommand  `cmd:"" example:"doctor --kea-url unix:///run/kea/kea4-ctrl-socket" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
 	Explain cli.ExplainCommand `cmd:"" example:"explain 52:54:00:12:34:56 --kea-url http://kea1.example.com:8000" help:"Show why a machine gets its address. Changes nothing."`
+	List    cli.ListCommand    `cmd:"" example:"list --kea-url http://kea1.example.com:8000 --subnet 10.1.20.0/24" help:"List the reserved and leased addresses, or the subnets. Changes nothing."`
 	Import  cli.ImportCommand  `cmd:"" example:"import --kea-url http://kea1.example.com:8000 --namespace dhcp" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
 	Plan    cli.PlanCommand    `cmd:"" example:"plan --kea-url http://kea1.example.com:8000 -f kea.yaml --prune" help:"Show what the provider would create, adopt, change or delete in Kea. Changes nothing."`
 	Orphans cli.OrphansCommand `cmd:"" example:"orphans --provider-config ClusterProviderConfig/default" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
@@ -101,7 +102,7 @@ func withArgumentHint(ctx *kong.Context, err error) error {
 	switch ctx.Selected().Name {
 	case "plan":
 		return fmt.Errorf("%w: name a file with -f, and a server with --kea-url", err)
-	case "doctor", "explain", "import":
+	case "doctor", "explain", "import", "list":
 		return fmt.Errorf("%w: name a server with --kea-url", err)
 	default:
 		return fmt.Errorf("%w: %s --help lists the commands", err, cli.ProgramName())
@@ -113,7 +114,7 @@ func reportsByStatus(ctx *kong.Context) bool {
 	if ctx == nil || ctx.Selected() == nil {
 		return false
 	}
-	return slices.Contains([]string{"doctor", "explain", "import", "plan"}, ctx.Selected().Name)
+	return slices.Contains([]string{"doctor", "explain", "import", "list", "plan"}, ctx.Selected().Name)
 }
 
 // version is set by the linker in release builds. Use programVersion, which works in every build.

@@ -52,7 +52,7 @@ func TestProgramOutput(t *testing.T) {
 		},
 		"SocketInProvider": {
 			env:  "KEA_URL=unix:///run/kea/socket",
-			want: "only the commands doctor, explain, import and plan can use a Unix socket",
+			want: "only the commands doctor, explain, import, list and plan can use a Unix socket",
 		},
 		"SocketWithLogin": {
 			args:   "doctor --kea-url unix:///missing --username u",
@@ -60,7 +60,10 @@ func TestProgramOutput(t *testing.T) {
 			status: 2,
 		},
 		"SocketPath":        {args: "doctor --kea-url /missing", want: "as in unix:///run/kea/kea4-ctrl-socket", status: 2},
-		"ExplainName":       {args: "explain printer", want: "write a MAC address, an IP address, or an identifier", status: 2},
+		"ExplainTypo":       {args: "explain 10.0.0", want: "write a MAC address, an IP address, a hostname, or an identifier", status: 2},
+		"ListArgument":      {args: "list leases", want: "must be one of", status: 2},
+		"ListBothFilters":   {args: "list --without-lease --without-reservation", want: "can't be used together", status: 2},
+		"ListSubnetsFilter": {args: "list subnets --without-lease", want: "omit the flag", status: 2},
 		"PruneWithoutFiles": {args: "plan --prune", want: "cannot use --prune without -f", status: 2},
 		"Completion":        {args: "completion -c bash", want: "complete -o default", succeeds: true},
 		"DotEnvOverridden":  {dotEnv: "KEA_URL=http://kea\nKEA_PORT=none\n", env: "KEA_PORT=8000", want: noCluster},

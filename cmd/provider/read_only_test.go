@@ -145,6 +145,7 @@ func testCommandsSendNoWrites(t *testing.T, plane *testenv.ControlPlane) {
 			for _, args := range []string{
 				"orphans" + stored, "orphans --subnets" + stored,
 				"doctor" + direct, "doctor" + stored,
+				"list" + direct, "list subnets" + stored,
 				"explain 02:00:00:00:00:01 --subnet 1 -o json" + direct, "plan --prune -f kea.yaml" + direct,
 				"plan -f kea.yaml" + direct, "plan -f kea.yaml" + stored, "plan" + stored,
 				"import" + direct, "import --manage --include-managed -o json" + stored,

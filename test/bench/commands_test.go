@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// BenchmarkCommands measures doctor, import and plan against a Kea, without a cluster.
+// BenchmarkCommands measures doctor, list, import and plan against a Kea, without a cluster.
 func BenchmarkCommands(b *testing.B) { measure(b, commands) }
 
 // commands runs each command once. plan reads the output of import.
@@ -46,6 +46,10 @@ func commands(b *testing.B, n int) *report {
 		return u.stdout
 	}
 	run("doctor: time", "doctor: peak resident memory, MB", "doctor")
+	table := run("list: time", "list: peak resident memory, MB", "list")
+	if got := bytes.Count(table, []byte("\n")) - 1; got != n {
+		b.Fatalf("list printed %d addresses, want %d", got, n)
+	}
 	manifests := run("import: time", "import: peak resident memory, MB", "import")
 	want := n + len(subnets)
 	if got := bytes.Count(manifests, []byte("\nkind: ")); got != want {

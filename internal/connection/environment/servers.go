@@ -80,7 +80,7 @@ func (v *variables) urls(scheme string, port int, list string, singles ...string
 func (v *variables) checkSocket(path string) error {
 	switch {
 	case !v.allowsSockets:
-		return errors.New("only the commands doctor, explain, import and plan can use a Unix socket: add an HTTP control socket to Kea, and use its URL")
+		return errors.New("only the commands doctor, explain, import, list and plan can use a Unix socket: add an HTTP control socket to Kea, and use its URL")
 	case !strings.HasPrefix(path, "/"):
 		return errors.New("write three slashes and an absolute path, as in unix:///run/kea/kea4-ctrl-socket")
 	default:

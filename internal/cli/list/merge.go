@@ -83,7 +83,8 @@ func (from *Source) reservedOf(s *server, h *kea.Host, address netip.Addr) reser
 
 // looksLike compares two reservations of the same address and client.
 func (r reserved) looksLike(o reserved) bool {
-	return r.subnet == o.subnet && r.Global == o.Global && r.Hostname == o.Hostname && reflect.DeepEqual(r.Owner, o.Owner)
+	sameScope := r.subnet == o.subnet && r.Global == o.Global
+	return sameScope && r.Hostname == o.Hostname && reflect.DeepEqual(r.Owner, o.Owner)
 }
 
 // A leased is a merged lease. latest is the copy that ends last.

@@ -159,7 +159,7 @@ func TestImport(t *testing.T) {
 	// The subnet and the reservation with option 43 get no marker.
 	expectImportAddsOnlyMarkers(fx, t, len(parseObjects(t, first.stdout))-2, fx.kea)
 	expectContains(t, "an import of managed objects", runProgram(t, 0, "", command...).stderr,
-		"it already belongs to KeaSubnet "+fx.namespace+"/subnet-10-1-0-0-24", "KeaSubnets: 1, KeaReservations: 1,")
+		fmt.Sprintf("skipped: %d managed objects:", len(parseObjects(t, first.stdout))), "KeaSubnets: 1, KeaReservations: 1,")
 }
 
 // TestImportObserves checks that the default manifests become Ready without any change in Kea.

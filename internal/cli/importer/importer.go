@@ -64,6 +64,8 @@ func ParseSubnet(text string) (kea.SubnetRef, error) {
 type Result struct {
 	Manifests []*Manifest
 	Notes     []imports.Note
+	// Managed counts the objects that are skipped because resources manage them.
+	Managed int
 	// Kinds contains the names of the kinds for which at least one server was read.
 	Kinds []string
 	// Unread contains an error for each server that could not be read. The manifests then describe
@@ -146,6 +148,7 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 			result.Dependencies += noteDependencies(&all)
 		}
 		result.addNotes(from.Set.Family(), all.Notes)
+		result.Managed += all.Managed
 	}
 	result.addCautions(o)
 	return result, nil

@@ -70,12 +70,14 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 		r.Spec.ManagementPolicies = policies
 		return r
 	}
-	const all, skipped = xpv2.ManagementActionAll, "belongs to KeaReservation dhcp/vm: to export it, add --include-managed\nKeaSubnets: 1, KeaReservations: 0"
+	const all = xpv2.ManagementActionAll
+	const count = "skipped: 1 managed object: to export the objects that already belong to resources, add --include-managed\n"
+	const skipped = count + "KeaSubnets: 1, KeaReservations: 0, skipped: 1"
 	for name, tc := range map[string]struct {
 		existing lifecycle.Resource
 		want     string
 	}{
-		"Subnet":      {network, "belongs to KeaSubnet dhcp/net: to export it, add --include-managed\nKeaSubnets: 0, KeaReservations: 1"},
+		"Subnet":      {network, count + "KeaSubnets: 0, KeaReservations: 1, skipped: 1"},
 		"ByPrefix":    {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, all), skipped},
 		"ByID":        {vm(v1alpha1.KeaReservationParameters{SubnetID: new(int64(1))}, all), skipped},
 		"OtherSubnet": {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.1.0/24"}, all), "skipped: 0"},
@@ -148,7 +150,7 @@ func TestIdentifiers(t *testing.T) {
 		{Type: kea.TypeClientID, Value: "616263"}: "KeaReservations: 1, skipped: 0",
 		{Type: kea.TypeDUID, Value: "01:02:03"}:   "KeaReservations: 1, skipped: 0",
 		{Type: kea.TypeCircuitID, Value: "6163"}:  "KeaReservations: 1, skipped: 0",
-		{Type: kea.TypeCircuitID, Value: "6162"}:  "belongs to KeaReservation dhcp/vm",
+		{Type: kea.TypeCircuitID, Value: "6162"}:  "skipped: 1 managed object:",
 		{Type: kea.TypeFlexID, Value: "616263"}:   "host-reservation-identifiers",
 	} {
 		if got := notesOf(t, Options{Existing: []lifecycle.Resource{vm}}, kea.Reservation{Identifier: device}); !strings.Contains(got, want) {

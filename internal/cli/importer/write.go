@@ -17,6 +17,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // WriteYAML writes one YAML document for each manifest.
@@ -63,6 +64,15 @@ func (r Result) WriteNotes(to io.Writer) error {
 	for _, n := range r.Notes {
 		counts[n.Kind]++
 		put(out, n.String(), "\n")
+	}
+	if r.Managed > 0 {
+		counts[imports.Skipped] += r.Managed
+		managed := imports.Note{
+			Kind:    imports.Skipped,
+			Subject: findings.Count(r.Managed, "managed object"),
+			Reason:  "to export the objects that already belong to resources, add --include-managed",
+		}
+		put(out, managed.String(), "\n")
 	}
 	// A count of zero would be misleading for servers that were not read.
 	manifests := map[string]int{}

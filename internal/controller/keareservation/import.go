@@ -72,7 +72,7 @@ type importer struct {
 func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
 	parts := eachHost(ctx, from, func(im *importer, h *host) {
 		if err := im.importReservation(h); err != nil {
-			im.Note(imports.Skipped, h.String(), err.Error())
+			im.Skip(h.String(), err)
 		}
 	})
 	for _, part := range parts {

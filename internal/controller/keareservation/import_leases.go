@@ -48,7 +48,7 @@ func importLeases(ctx context.Context, from *imports.Source, out *imports.Result
 	out.Merge(im.Result)
 	parts := inParallel(ctx, from, leases, func(im *importer, l *activeLease) {
 		if err := im.importLease(l, now); err != nil {
-			im.Note(imports.Skipped, l.String(), err.Error())
+			im.Skip(l.String(), err)
 		}
 	})
 	for _, part := range parts {

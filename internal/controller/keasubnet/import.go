@@ -41,7 +41,7 @@ func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Resu
 	}
 	err := eachSubnet(ctx, from, func(prefix netip.Prefix, views []decide.View) {
 		if err := importSubnet(&out, from, prefix, views); err != nil {
-			out.Note(imports.Skipped, "subnet "+prefix.String(), err.Error())
+			out.Skip("subnet "+prefix.String(), err)
 		}
 	})
 	return out, err

@@ -3,6 +3,7 @@
 package imports
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -19,6 +20,8 @@ const ServersDisagree = "the servers disagree"
 type Result struct {
 	Specs []Spec
 	Notes []Note
+	// Managed counts the objects that are skipped because resources manage them. They have no notes.
+	Managed int
 	// Dependencies contains the names of the things in Kea that the specs depend on and do not contain.
 	Dependencies Dependencies
 }
@@ -65,6 +68,7 @@ func (r *Result) DependOnContext(subject string, userContext map[string]any, inS
 func (r *Result) Merge(other Result) {
 	r.Specs = append(r.Specs, other.Specs...)
 	r.Notes = append(r.Notes, other.Notes...)
+	r.Managed += other.Managed
 	for t, names := range other.Dependencies {
 		for name := range names {
 			r.Depend(t, name)
@@ -120,6 +124,15 @@ func (n Note) String() string {
 // Note adds a note.
 func (r *Result) Note(kind NoteKind, subject, reason string) {
 	r.Notes = append(r.Notes, Note{Kind: kind, Subject: subject, Reason: reason})
+}
+
+// Skip records why an object has no spec.
+func (r *Result) Skip(subject string, reason error) {
+	if errors.Is(reason, errManaged) {
+		r.Managed++
+		return
+	}
+	r.Note(Skipped, subject, reason.Error())
 }
 
 // NoteOmissions adds a note for each setting that the spec of an object omits.

@@ -6,6 +6,7 @@ package imports
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -71,6 +72,9 @@ func (s *Source) Selects(id uint32, prefix netip.Prefix) bool {
 	})
 }
 
+// errManaged means that an object is skipped only because a resource manages it.
+var errManaged = errors.New("a resource already manages the object")
+
 // OwnerOf returns the resource that manages an object, given the user-contexts of its copies and its keys. It
 // returns the zero Owner for an unmanaged object, and an error if the object is to be skipped. defaultKind
 // applies to a marker that names no kind.
@@ -94,7 +98,7 @@ func (s *Source) OwnerOf(defaultKind string, userContexts []map[string]any, keys
 		break
 	}
 	if owner.Resource != "" && !s.IncludeManaged {
-		return owner, fmt.Errorf("it already belongs to %s %s: to export it, add --include-managed", s.Kind, owner.Resource)
+		return owner, errManaged
 	}
 	return owner, nil
 }

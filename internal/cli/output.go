@@ -15,8 +15,7 @@ import (
 	"strings"
 	"sync"
 
-	"golang.org/x/term"
-
+	"github.com/vitistack/provider-kea/internal/cli/terminal"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -43,7 +42,9 @@ func ExitStatusOf(stderr io.Writer, err error) int {
 	if status, ok := errors.AsType[exitStatus](err); ok {
 		return int(status)
 	}
-	_, _ = fmt.Fprintln(stderr, ProgramName()+": error:", err) // There is nowhere to report a failure.
+	w := terminal.NewWriter(stderr)
+	w.Wrap(terminal.Plain, "", ProgramName()+": error: "+err.Error())
+	_ = w.Flush() // There is nowhere to report a failure.
 	return int(statusIncomplete)
 }
 
@@ -74,7 +75,11 @@ func printJSON[T any](to io.Writer, document T) error {
 }
 
 // notef prints a line to standard error.
-func notef(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
+func notef(format string, args ...any) {
+	w := terminal.NewWriter(os.Stderr)
+	w.Wrap(terminal.Plain, "", fmt.Sprintf(format, args...))
+	_ = w.Flush() // There is nowhere to report a failure.
+}
 
 // readTarget reads the servers of a target once, and shows the progress on a terminal. Close the set
 // after use.
@@ -103,8 +108,8 @@ type progressLine struct {
 }
 
 func newProgressLine() *progressLine {
-	width, _, err := term.GetSize(int(os.Stderr.Fd())) //nolint:gosec // A file descriptor fits in an int.
-	if err != nil || width == 0 || os.Getenv("TERM") == "dumb" {
+	width := terminal.Width(os.Stderr)
+	if width == 0 {
 		return &progressLine{}
 	}
 	return &progressLine{to: os.Stderr, width: width}

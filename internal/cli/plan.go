@@ -25,6 +25,8 @@ type PlanCommand struct {
 	Prune  bool   `help:"Also plan the deletion of the managed resources that the files do not mention, in --namespace or else in all namespaces."`
 	FailOn string `enum:"changes,blocked" default:"changes" help:"What causes exit status 1: changes for any pending change, or blocked for blocked resources only."`
 
+	ShowAdoptions bool `help:"List every adoption. By default, one line counts the adoptions that only add an ownership marker."`
+
 	EnableManagementPolicies bool `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
 
 	Composition CompositionFlags `embed:""`
@@ -149,7 +151,7 @@ func (c *PlanCommand) print(report *plan.Report) (err error) {
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
 	} else {
-		err = report.Print(os.Stdout)
+		err = report.Print(os.Stdout, plan.PrintOptions{ShowAdoptions: c.ShowAdoptions})
 	}
 	switch {
 	case err != nil:

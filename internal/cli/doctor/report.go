@@ -5,15 +5,11 @@
 package doctor
 
 import (
-	"bufio"
-	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
@@ -121,107 +117,4 @@ func NewReport(daemons []Daemon, usage Usage, cluster []findings.Finding) Report
 		r.Result = Passed
 	}
 	return r
-}
-
-// Print writes the report for people: a line for each finding, followed by its first items and its
-// remedy.
-func (r Report) Print(to io.Writer) error {
-	w := bufio.NewWriter(to)
-	line := func(format string, args ...any) {
-		// Flush returns the first error of any write.
-		_, _ = w.WriteString(kea.Printable(fmt.Sprintf(format, args...), kea.MaxMessage) + "\n")
-	}
-	const indent = "           "
-	section := ""
-	for _, f := range withUnreadMerged(r.Findings) {
-		if title := sectionOf(f); title != section {
-			if section != "" {
-				line("")
-			}
-			section = title
-			line("%s", title)
-		}
-		line("  %-8s %-21s %s", label(f.Severity), f.Code, f.Message)
-		if !f.NamesItems {
-			for _, item := range f.Items[:min(len(f.Items), findings.MaxNamed)] {
-				line(indent+"- %s", item)
-			}
-			if more := len(f.Items) - findings.MaxNamed; more > 0 {
-				line(indent+"- and %d more; -o json lists all", more)
-			}
-		}
-		if f.Remedy != "" {
-			line(indent+"Remedy: %s", f.Remedy)
-		}
-		if f.InSetup {
-			line(indent+"  See the setup of %s below.", f.Server)
-		} else if f.Paste != "" {
-			line(indent+"  %s", f.Paste)
-		}
-	}
-	for _, text := range usageTable(r.Addresses) {
-		line("%s", text)
-	}
-	for _, setup := range r.Setup {
-		line("")
-		line("Setup of %s: %s", setup.Server, setup.Remedy)
-		line("")
-		for text := range strings.SplitSeq(setup.Paste, "\n") {
-			line("  %s", text)
-		}
-	}
-	line("")
-	s := r.Summary
-	line("Result: %s (%s, %s, %d info, %d ok, %d skipped)", r.Result,
-		findings.Count(s.Error, "error"), findings.Count(s.Warning, "warning"), s.Info, s.OK, s.Skipped)
-	if err := w.Flush(); err != nil {
-		return fmt.Errorf("cannot print the results: %w", err)
-	}
-	return nil
-}
-
-// withUnreadMerged replaces the checks that were skipped because of an unreadable server with their
-// number, so that the server's error stays on the screen.
-func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
-	type cause struct{ daemon, server, message string }
-	positions := map[cause]int{}
-	counts := map[cause]int{}
-	for _, f := range all {
-		if f.Severity == findings.Skipped && strings.HasSuffix(f.Message, findings.NotRead) {
-			c := cause{f.Daemon, f.Server, f.Message}
-			counts[c]++
-			if counts[c] > 1 {
-				out[positions[c]].Code = findings.Count(counts[c], "check")
-				continue
-			}
-			positions[c] = len(out)
-		}
-		out = append(out, f)
-	}
-	return out
-}
-
-func sectionOf(f findings.Finding) string {
-	family := ""
-	if f.Daemon == findings.Daemon(kea.DHCPv6) {
-		family = "DHCPv6 "
-	}
-	switch {
-	case f.Server != "" && family != "":
-		return family + "server " + f.Server
-	case f.Server != "":
-		return "Server " + f.Server
-	case slices.Contains(ClusterCodes, f.Code):
-		return "Cluster"
-	default:
-		return "All " + family + "servers"
-	}
-}
-
-// label makes problems stand out without color.
-func label(s findings.Severity) string {
-	if s == findings.Error || s == findings.Warning {
-		return strings.ToUpper(string(s))
-	}
-	return string(s)
 }

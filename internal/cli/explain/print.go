@@ -3,61 +3,69 @@
 package explain
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/cli/terminal"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 )
 
 // Print writes the report for people, without its notes.
 func (r *Report) Print(to io.Writer) error {
-	w := bufio.NewWriter(to)
-	line := func(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) } // Flush returns the first error.
+	w := terminal.NewWriter(to)
+	heading := func(text string) {
+		w.Blank()
+		w.Wrap(terminal.Heading, "", text)
+	}
+	field := func(style terminal.Style, label, text string) { w.Wrap(style, fmt.Sprintf("  %-13s ", label), text) }
 	reservations := func(unusedLabel string, all []Reservation) {
 		for _, h := range all {
 			label := unusedLabel
 			conjunction := "because "
+			style := terminal.Warning
 			if h.Used {
 				label = "Uses:"
 				conjunction = "but "
+				style = terminal.Plain
 			}
-			line("  %-13s %s", label, h)
+			field(style, label, h.String())
 			if h.Reason != "" {
-				line("  %-13s %s", "", conjunction+h.Reason)
+				field(terminal.Warning, "", conjunction+h.Reason)
 			}
 		}
 	}
 	for i, d := range r.Devices {
 		if i > 0 {
-			line("")
+			w.Blank()
 		}
-		line("%s in kea-%s", d.Identifier, d.Daemon)
+		w.Wrap(terminal.Heading, "", fmt.Sprintf("%s in kea-%s", d.Identifier, d.Daemon))
 		for _, a := range d.Answers {
-			line("\nSubnet %s on %s", strings.Join(convert.Each(a.Subnets, netip.Prefix.String), " or "), strings.Join(a.Servers, ", "))
-			line("  Client:       %s", strings.Join(a.Client, ", "))
-			line("  Next request: %s", offersText(a.Offers))
+			subnets := strings.Join(convert.Each(a.Subnets, netip.Prefix.String), " or ")
+			heading("Subnet " + subnets + " on " + strings.Join(a.Servers, ", "))
+			field(terminal.Plain, "Client:", strings.Join(a.Client, ", "))
+			field(offersStyle(a.Offers), "Next request:", offersText(a.Offers))
 			if len(a.Reservations) == 0 || !a.Reservations[0].Used {
-				line("  Uses:         no reservation")
+				field(terminal.Plain, "Uses:", "no reservation")
 			}
 			reservations("Hides:", a.Reservations)
 		}
 		if len(d.Others) > 0 {
-			line("\nOther reservations")
+			heading("Other reservations")
 			reservations("Not checked:", d.Others)
 		}
 		if len(d.Leases) > 0 {
-			line("\nLeases")
+			heading("Leases")
 		}
 		for _, s := range d.Leases {
 			if len(s.Leases) == 0 {
-				line("  %s: none", s.Server)
+				w.Wrap(terminal.Plain, "  "+s.Server+": ", "none")
 			}
 			for _, l := range s.Leases {
-				line("  %s: %s", s.Server, l)
+				w.Wrap(terminal.Plain, "  "+s.Server+": ", l.String())
 			}
 		}
 	}
@@ -65,6 +73,15 @@ func (r *Report) Print(to io.Writer) error {
 		return fmt.Errorf("cannot print the results: %w", err)
 	}
 	return nil
+}
+
+// offersStyle marks a machine that may get no address as a problem.
+func offersStyle(offers []Offer) terminal.Style {
+	isEmpty := func(o Offer) bool { return !o.Address.IsValid() && len(o.Pools) == 0 }
+	if len(offers) == 0 || slices.ContainsFunc(offers, isEmpty) {
+		return terminal.Problem
+	}
+	return terminal.Good
 }
 
 func offersText(offers []Offer) string {

@@ -127,7 +127,7 @@ func newKea(t testing.TB, prefix string, hosts ...kea.Reservation) *keatest.Serv
 func textOf(t *testing.T, report *plan.Report) string {
 	t.Helper()
 	var text bytes.Buffer
-	if err := report.Print(&text); err != nil {
+	if err := report.Print(&text, plan.PrintOptions{ShowAdoptions: true}); err != nil {
 		t.Fatal(err)
 	}
 	for _, note := range report.Notes {

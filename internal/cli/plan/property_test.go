@@ -115,7 +115,7 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 	}
 	if err := errors.Join(errs...); err != nil {
 		var text bytes.Buffer
-		_ = report.Print(&text)
+		_ = report.Print(&text, plan.PrintOptions{ShowAdoptions: true})
 		t.Errorf("%v\n\nThe plan was:\n%s", err, &text)
 	}
 	return report

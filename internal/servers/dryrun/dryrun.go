@@ -109,6 +109,9 @@ func (w *Write) Add(server string, fields []Field) {
 	}
 }
 
+// OwnerField is the name of the Field that describes a new owner in the ownership marker.
+const OwnerField = "owner"
+
 // WithMarker appends the change of the ownership marker between two user-contexts to the other
 // changes of an object. The list of managed fields is shown only if nothing else changes.
 func WithMarker(fields []Field, before, after map[string]any) []Field {
@@ -116,9 +119,9 @@ func WithMarker(fields []Field, before, after map[string]any) []Field {
 	to, _ := ownership.MarkOf(after)
 	switch {
 	case marked && from.Cluster != to.Cluster:
-		return append(fields, Field{Name: "owner", Old: from.Resource + " in cluster " + from.Cluster, New: to.Resource})
+		return append(fields, Field{Name: OwnerField, Old: from.Resource + " in cluster " + from.Cluster, New: to.Resource})
 	case from != to:
-		return append(fields, Field{Name: "owner", Old: from.Resource, New: to.Resource})
+		return append(fields, Field{Name: OwnerField, Old: from.Resource, New: to.Resource})
 	case len(fields) > 0:
 		return fields
 	}

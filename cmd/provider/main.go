@@ -5,6 +5,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -26,7 +27,7 @@ type commandLine struct {
 	Context     cli.ContextFlag    `placeholder:"NAME" help:"Context of the kubeconfig file. The default is its current context."`
 	ShowVersion kong.VersionFlag   `name:"version" help:"Print the version and exit."`
 
-	Start   startCommand       `cmd:"" default:"withargs" example:"start --leader-election" help:"Run the controllers (the default)."`
+	Start   startCommand       `cmd:"" default:"withargs" example:"start --leader-election" help:"Run the controllers. This is the default in pods and scripts, and if KEA_URL is set."`
 	Doctor  cli.DoctorCommand  `cmd:"" example:"doctor --kea-url unix:///run/kea/kea4-ctrl-socket" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
 	Explain cli.ExplainCommand `cmd:"" example:"explain 52:54:00:12:34:56 --kea-url http://kea1.example.com:8000" help:"Show why a machine gets its address. Changes nothing."`
 	List    cli.ListCommand    `cmd:"" example:"list --kea-url http://kea1.example.com:8000 --subnet 10.1.20.0/24" help:"List the reserved and leased addresses, or the subnets. Changes nothing."`
@@ -35,9 +36,10 @@ type commandLine struct {
 	Orphans cli.OrphansCommand `cmd:"" example:"orphans --provider-config ClusterProviderConfig/default" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
 	Version versionCommand     `cmd:"" example:"version" help:"Print the version and exit."`
 
+	Help       helpCommand       `cmd:"" example:"help plan" help:"Show the commands, or the flags of one command."`
 	Completion completionCommand `cmd:"" example:"completion bash" help:"Show how to enable tab completion in bash, zsh or fish."`
 
-	Helm cli.HelmCommands `embed:""`
+	Helm cli.HelmCommands `embed:"" group:"helm"`
 }
 
 type versionCommand struct{}
@@ -57,23 +59,34 @@ func newParser() *kong.Kong {
 		kong.Description("A Crossplane provider that manages DHCPv4 and DHCPv6 host reservations and subnets in ISC Kea.\n\n"+
 			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/reference/environment.md."),
 		kong.ShortUsageOnError(),
-		kong.BindToProvider(ctrl.SetupSignalHandler),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true}),
+		helpGroups,
+		kong.BindToProvider(commandContext),
 		kong.Bind(controller.Kinds),
 	)
 	for _, command := range parser.Model.Children {
 		command.Detail = "Example:\n\n\t" + parser.Model.Name + " " + command.Tag.Get("example")
 	}
 	if cli.ProgramName() == cli.PluginName {
-		parser.Model.DefaultCmd = nil // A bare kubectl kea must not start a second provider.
+		parser.Model.DefaultCmd = nil // kubectl kea with only flags must not start a second provider.
 	}
 	return parser
+}
+
+// commandContext returns the context of the selected command. Only the controllers shut down gracefully.
+func commandContext(parsed *kong.Context) context.Context {
+	if parsed.Selected().Name == "start" {
+		return ctrl.SetupSignalHandler()
+	}
+	cli.ExitOnSignal()
+	return context.Background()
 }
 
 func main() {
 	parser := newParser()
 	kongcompletion.Register(parser) // It exits if a shell has asked for completions.
 	fromFile, environmentErr := prepareEnvironment()
-	ctx, err := parser.Parse(os.Args[1:])
+	ctx, err := parser.Parse(arguments())
 	if parseErr, ok := errors.AsType[*kong.ParseError](err); ok {
 		ctx = parseErr.Context
 		err = withArgumentHint(ctx, err)

@@ -42,29 +42,29 @@ import (
 // startCommand runs the controllers. Flags shared with other Crossplane providers use the same
 // names.
 type startCommand struct {
-	Debug    bool   `env:"DEBUG" help:"Log every reconcile, not only changes and failures."`
-	LogLevel string `default:"info" env:"LOG_LEVEL" help:"Lowest level to log: debug, info, warn or error. --debug takes precedence."`
+	Debug    bool   `group:"monitoring" env:"DEBUG" help:"Log every reconcile, not only changes and failures."`
+	LogLevel string `group:"monitoring" default:"info" env:"LOG_LEVEL" help:"Lowest level to log: debug, info, warn or error. --debug takes precedence."`
 
-	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile. 0 disables polling."`
-	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile. 0 disables the periodic reconcile."`
+	Poll time.Duration `group:"reconciles" default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile. 0 disables polling."`
+	Sync time.Duration `group:"reconciles" default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile. 0 disables the periodic reconcile."`
 
-	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`
-	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. The resources of one provider configuration can use at most half of the workers."`
+	MaxReconcileRate        int `group:"reconciles" default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`
+	MaxConcurrentReconciles int `group:"reconciles" default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. The resources of one provider configuration can use at most half of the workers."`
 
-	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Use leader election, so that only one replica runs the controllers at a time. --leader-elect is an alias."`
-	LeaderElectionNamespace string `env:"POD_NAMESPACE" help:"Namespace of the leader election Lease. The default is the namespace of the pod, or of the kubeconfig context."`
+	LeaderElection          bool   `group:"replicas" aliases:"leader-elect" env:"LEADER_ELECTION" help:"Use leader election, so that only one replica runs the controllers at a time. --leader-elect is an alias."`
+	LeaderElectionNamespace string `group:"replicas" env:"POD_NAMESPACE" help:"Namespace of the leader election Lease. The default is the namespace of the pod, or of the kubeconfig context."`
 
-	ProviderConfigSelector string `env:"PROVIDER_CONFIG_SELECTOR" help:"Reconcile only the provider configurations that match this label selector, and the resources that use them. The default is all. To shard the work, run several providers with different selectors; see docs/operations.md."`
+	ProviderConfigSelector string `group:"replicas" env:"PROVIDER_CONFIG_SELECTOR" help:"Reconcile only the provider configurations that match this label selector, and the resources that use them. The default is all. To shard the work, run several providers with different selectors; see docs/operations.md."`
 
-	EnableManagementPolicies bool          `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
-	EnableChangeLogs         bool          `name:"enable-changelogs" env:"ENABLE_CHANGE_LOGS" help:"Send the changes that managed resources make in Kea to a Crossplane change log service, usually a sidecar."`
-	ChangeLogsSocketPath     string        `name:"changelogs-socket-path" default:"/var/run/changelogs/changelogs.sock" env:"CHANGELOGS_SOCKET_PATH" help:"Unix socket that the change log service listens on."`
-	PollStateMetric          time.Duration `default:"30s" env:"POLL_STATE_METRIC" help:"How often the metrics that count ready and synced managed resources are updated."`
+	EnableManagementPolicies bool          `group:"reconciles" default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
+	EnableChangeLogs         bool          `group:"monitoring" name:"enable-changelogs" env:"ENABLE_CHANGE_LOGS" help:"Send the changes that managed resources make in Kea to a Crossplane change log service, usually a sidecar."`
+	ChangeLogsSocketPath     string        `group:"monitoring" name:"changelogs-socket-path" default:"/var/run/changelogs/changelogs.sock" env:"CHANGELOGS_SOCKET_PATH" help:"Unix socket that the change log service listens on."`
+	PollStateMetric          time.Duration `group:"monitoring" default:"30s" env:"POLL_STATE_METRIC" help:"How often the metrics that count ready and synced managed resources are updated."`
 
 	Revision revision `embed:""`
 
-	MetricsBindAddress     string `default:":8080" env:"METRICS_BIND_ADDRESS" help:"Address on which to serve Prometheus metrics. 0 disables the endpoint."`
-	HealthProbeBindAddress string `default:":8081" env:"HEALTH_PROBE_BIND_ADDRESS" help:"Address on which to serve /healthz and /readyz. 0 disables the endpoints."`
+	MetricsBindAddress     string `group:"monitoring" default:":8080" env:"METRICS_BIND_ADDRESS" help:"Address on which to serve Prometheus metrics. 0 disables the endpoint."`
+	HealthProbeBindAddress string `group:"monitoring" default:":8081" env:"HEALTH_PROBE_BIND_ADDRESS" help:"Address on which to serve /healthz and /readyz. 0 disables the endpoints."`
 
 	PprofBindAddress string `hidden:"" default:"0" env:"PPROF_BIND_ADDRESS" help:"Address on which to serve Go's pprof profiles, for development. 0 disables the endpoint."`
 
@@ -72,7 +72,7 @@ type startCommand struct {
 
 	Composition cli.CompositionFlags `embed:""`
 
-	MaxRemovalPercent int `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed. 100 disables the limit."`
+	MaxRemovalPercent int `group:"vitistack" default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed. 100 disables the limit."`
 
 	KeaOperator keaOperatorFlags `embed:""`
 

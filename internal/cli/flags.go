@@ -18,9 +18,9 @@ import (
 
 // CompositionFlags configure how VitiStack's objects are expanded into managed resources.
 type CompositionFlags struct {
-	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Report an error for NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. Existing reservations are kept. By default, both kinds are assumed to use Kea."`
-	ManageSubnets         *bool  `env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
-	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
+	StrictProvider        bool   `group:"vitistack" env:"STRICT_PROVIDER" help:"Report an error for NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. Existing reservations are kept. By default, both kinds are assumed to use Kea."`
+	ManageSubnets         *bool  `group:"vitistack" env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
+	DefaultProviderConfig string `group:"vitistack" default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
 }
 
 // Policy returns the settings in effect. ManageSubnets defaults to true for users of kea-operator's
@@ -39,9 +39,9 @@ func (f CompositionFlags) Policy(settings environment.Settings) (composition.Pol
 
 // DialFlags are the flags for connections to Kea servers.
 type DialFlags struct {
-	AllowedKeaHosts  []string `default:"*" env:"ALLOWED_KEA_HOSTS" help:"Comma-separated list of the hosts that namespaced ProviderConfigs may connect to. An entry is *, a host name, *.example.com, an IP address or a CIDR prefix. Loopback, link-local and cloud metadata addresses are blocked, even with *, unless you list them by address or prefix. ClusterProviderConfigs are not restricted."`
-	SecretNamespaces []string `env:"SECRET_NAMESPACES" placeholder:"NAMESPACE" help:"Comma-separated list of the namespaces whose Secrets the provider reads. ProviderConfigs in other namespaces are refused, even if they name no Secret. The default is all namespaces."`
-	UseProxy         bool     `name:"use-proxy-from-environment" env:"USE_PROXY_FROM_ENVIRONMENT" help:"Connect to Kea through the proxy set in HTTP_PROXY, HTTPS_PROXY and NO_PROXY. The proxy resolves host names, so it must block the addresses that tenants are not allowed to reach."`
+	AllowedKeaHosts  []string `group:"network" default:"*" env:"ALLOWED_KEA_HOSTS" help:"Comma-separated list of the hosts that namespaced ProviderConfigs may connect to. An entry is *, a host name, *.example.com, an IP address or a CIDR prefix. Loopback, link-local and cloud metadata addresses are blocked, even with *, unless you list them by address or prefix. ClusterProviderConfigs are not restricted."`
+	SecretNamespaces []string `group:"network" env:"SECRET_NAMESPACES" placeholder:"NAMESPACE" help:"Comma-separated list of the namespaces whose Secrets the provider reads. ProviderConfigs in other namespaces are refused, even if they name no Secret. The default is all namespaces."`
+	UseProxy         bool     `group:"network" name:"use-proxy-from-environment" env:"USE_PROXY_FROM_ENVIRONMENT" help:"Connect to Kea through the proxy set in HTTP_PROXY, HTTPS_PROXY and NO_PROXY. The proxy resolves host names, so it must block the addresses that tenants are not allowed to reach."`
 }
 
 // Parse returns the settings for all connections.

@@ -17,18 +17,18 @@ import (
 
 // targetFlags select the Kea servers that doctor, explain, import, list and plan read.
 type targetFlags struct {
-	KeaURL         []string `name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp4 server's control socket: http://, https:// or unix:///path. Repeat the flag for each server. The default is the servers in the KEA_* variables, or else in ClusterProviderConfig/default."`
-	KeaDHCP6URL    []string `name:"kea-dhcp6-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp6 server's control socket. Repeat the flag for each server. Replaces KEA_DHCP6_URL."`
-	ProviderConfig string   `placeholder:"KIND/[NAMESPACE/]NAME" help:"Read the servers and their credentials from a provider configuration in the cluster: ClusterProviderConfig/name or ProviderConfig/namespace/name."`
+	KeaURL         []string `group:"servers" name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp4 server's control socket: http://, https:// or unix:///path. Repeat the flag for each server. The default is the servers in the KEA_* variables, or else in ClusterProviderConfig/default."`
+	KeaDHCP6URL    []string `group:"servers" name:"kea-dhcp6-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp6 server's control socket. Repeat the flag for each server. Replaces KEA_DHCP6_URL."`
+	ProviderConfig string   `group:"servers" placeholder:"KIND/[NAMESPACE/]NAME" help:"Read the servers and their credentials from a provider configuration in the cluster: ClusterProviderConfig/name or ProviderConfig/namespace/name."`
 
-	Username     string `placeholder:"NAME" help:"User name for Kea's basic authentication. Replaces KEA_BASIC_AUTH_USERNAME."`
-	PasswordFile string `placeholder:"FILE" help:"File that contains the password. Replaces KEA_BASIC_AUTH_PASSWORD."`
+	Username     string `group:"login" placeholder:"NAME" help:"User name for Kea's basic authentication. Replaces KEA_BASIC_AUTH_USERNAME."`
+	PasswordFile string `group:"login" placeholder:"FILE" help:"File that contains the password. Replaces KEA_BASIC_AUTH_PASSWORD."`
 
-	CAFile                string `name:"ca-file" placeholder:"FILE" help:"PEM file with the CA certificates that verify the servers. The default is the system's CAs."`
-	CertFile              string `placeholder:"FILE" help:"PEM file with the client certificate."`
-	KeyFile               string `placeholder:"FILE" help:"PEM file with the private key of the client certificate."`
-	TLSServerName         string `name:"tls-server-name" placeholder:"NAME" help:"Name to expect in the servers' certificates. The default is the host of each URL."`
-	InsecureSkipTLSVerify bool   `name:"insecure-skip-tls-verify" help:"Do not verify the servers' certificates. Anyone on the network path can then read the password."`
+	CAFile                string `group:"login" name:"ca-file" placeholder:"FILE" help:"PEM file with the CA certificates that verify the servers. The default is the system's CAs."`
+	CertFile              string `group:"login" placeholder:"FILE" help:"PEM file with the client certificate."`
+	KeyFile               string `group:"login" placeholder:"FILE" help:"PEM file with the private key of the client certificate."`
+	TLSServerName         string `group:"login" name:"tls-server-name" placeholder:"NAME" help:"Name to expect in the servers' certificates. The default is the host of each URL."`
+	InsecureSkipTLSVerify bool   `group:"login" name:"insecure-skip-tls-verify" help:"Do not verify the servers' certificates. Anyone on the network path can then read the password."`
 
 	Network DialFlags `embed:""`
 }

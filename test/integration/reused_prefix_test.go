@@ -233,6 +233,7 @@ func TestPlanReusedPrefix(t *testing.T) {
 	t.Parallel()
 	fx := newReuseFixture(t)
 	fx.deleteFirstNamespace()
+	fx.awaitDeletion(fx.network.DeepCopy()) // Kubernetes deletes the kinds of a namespace in any order.
 	delete(fx.network.Annotations, "kea.crossplane.io/subnet")
 	fx.reassignPrefixes()
 	args := []string{"-n", fx.next.namespace, "--manage-subnets", newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace}

@@ -5,6 +5,7 @@ package v1alpha1_test
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -43,7 +44,8 @@ func TestWideColumns(t *testing.T) {
 		if err != nil || json.Unmarshal(raw, &table) != nil || len(table.Rows) != 1 {
 			t.Fatalf("cannot get %s as a table: %v, %s", resource, err, raw)
 		}
-		if column := table.ColumnDefinitions[len(table.ColumnDefinitions)-2]; column.Name != "REASON" || column.Priority > 0 {
+		age := slices.IndexFunc(table.ColumnDefinitions, func(c metav1.TableColumnDefinition) bool { return c.Name == "AGE" })
+		if column := table.ColumnDefinitions[age-1]; column.Name != "REASON" || column.Priority > 0 {
 			t.Errorf("%s: want REASON before AGE by default, got %+v", resource, column)
 		}
 		got := map[string]any{}

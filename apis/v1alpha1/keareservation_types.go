@@ -234,9 +234,9 @@ type KeaReservationSpec struct {
 // +kubebuilder:printcolumn:name="IP",type="string",JSONPath=".status.atProvider.ipAddress"
 // +kubebuilder:printcolumn:name="SUBNET",type="string",JSONPath=".status.atProvider.subnet"
 // +kubebuilder:printcolumn:name="LEASE",type="string",JSONPath=".status.atProvider.lease.ipAddress",priority=1
-// +kubebuilder:printcolumn:name="HOSTNAME",type="string",JSONPath=".status.atProvider.hostname",priority=1
 // +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason"
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
+// +kubebuilder:printcolumn:name="HOSTNAME",type="string",JSONPath=".status.atProvider.hostname",priority=1
 type KeaReservation struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

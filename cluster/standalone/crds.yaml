@@ -1551,16 +1551,16 @@ spec:
       name: LEASE
       priority: 1
       type: string
-    - jsonPath: .status.atProvider.hostname
-      name: HOSTNAME
-      priority: 1
-      type: string
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
+    - jsonPath: .status.atProvider.hostname
+      name: HOSTNAME
+      priority: 1
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -2260,16 +2260,16 @@ spec:
       name: LEASE
       priority: 1
       type: string
-    - jsonPath: .status.atProvider.hostname
-      name: HOSTNAME
-      priority: 1
-      type: string
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
+    - jsonPath: .status.atProvider.hostname
+      name: HOSTNAME
+      priority: 1
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:

@@ -190,6 +190,9 @@ func expectWrapped(t *testing.T, inTerminal, piped string) {
 		}
 	}
 	for line := range strings.Lines(piped) {
+		if start := strings.Index(line, "curl "); start >= 0 {
+			line = line[start:] // The message before a command is wrapped.
+		}
 		if isToPaste(line) && !strings.Contains(inTerminal, line) {
 			t.Errorf("the terminal does not show this line unchanged: %s", line)
 		}

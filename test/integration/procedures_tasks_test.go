@@ -30,9 +30,6 @@ func (s *site) takeOver() {
 	s.runShell(s.getManualCode(page, "kubectl wait", names...))
 	observed := s.awaitReservationOf(camera)
 	s.awaitConditions(observed, isReady)
-	onServer := observed.Status.AtProvider.Servers[0]
-	expectEqual(s.t, "the state of the observed reservation", onServer.State, v1alpha1.ServerStateReserved)
-	expectEqual(s.t, "the message about the observed reservation", onServer.Message, "")
 	s.runShell(s.getManualCode(page, "--manage", names...))
 	s.awaitAdoptionEvent(observed.Name)
 	s.awaitManagedSite()

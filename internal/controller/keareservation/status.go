@@ -90,10 +90,6 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	out.AddressShortage = shortageStatus(o.Shortage)
 	out.Gateway, out.DNSServers = subnetOptions(last, o)
 	for _, s := range o.Servers {
-		if s.OnlyMarkerDiffers && lifecycle.ObserveOnly(mg) { // Such a resource wants no ownership marker.
-			s.State = decide.Reserved
-			s.Message = ""
-		}
 		out.Servers = append(out.Servers, v1alpha1.ServerObservation{
 			Name:     s.Name,
 			SubnetID: subnetID(s.SubnetID),

@@ -189,7 +189,7 @@ func TestSavedReservationReturnsAsOrphan(t *testing.T) {
 			s.daemon.kea.Restart(t)
 			s.awaitConditions(successor, syncedButNotReady(v1alpha1.ReasonAddressConflict, "is an orphan of the deleted KeaReservation")...)
 
-			advice := regexp.MustCompile(`\{"command".*\}`).FindString(successor.GetCondition(xpv2.TypeReady).Message)
+			advice := regexp.MustCompile(`\{"command".*\}\}`).FindString(successor.GetCondition(xpv2.TypeReady).Message)
 			var command struct {
 				Command   string
 				Service   []string

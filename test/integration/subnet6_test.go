@@ -121,7 +121,7 @@ func TestSubnet6WithMachine(t *testing.T) {
 	waits := func(message string) condition {
 		return condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
 	}
-	fx.awaitConditions(s, waits("2001:db8:66::10"), waits("patch keasubnet6s lab"))
+	fx.awaitConditions(s, waits("2001:db8:66::10"), waits("create a KeaSubnet6 with another name"))
 	fx.sendCommand("lease6-del", jsonObject{"ip-address": "2001:db8:66::10"})
 	fx.awaitConditions(s, waits("1 active lease (2001:db8:9000::/56)"))
 	fx.sendCommand("lease6-del", jsonObject{"ip-address": "2001:db8:9000::", "type": "IA_PD"})

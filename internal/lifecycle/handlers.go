@@ -152,7 +152,7 @@ func (h *eventHandler) enqueueSharing(r Resource, topics ...mirror.Topic) {
 // resource that was never allowed to use its subnet, but may remember something for another resource
 // with the same external key.
 func (h *eventHandler) forget(r Resource) {
-	if h.kind.Past(r).neverAllowed() {
+	if h.kind.Past(r).NeverAllowed() {
 		return
 	}
 	if set, ok := h.sets.Running(connection.RefOf(r)); ok {

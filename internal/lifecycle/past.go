@@ -30,8 +30,8 @@ type Past struct {
 // IsNew reports whether the resource is not known to have observed or written an object.
 func (p Past) IsNew() bool { return !p.Existed && !p.WriteStarted }
 
-// neverAllowed reports whether spec.access has kept the resource from having an object in Kea.
-func (p Past) neverAllowed() bool { return p.Denied && !p.Existed }
+// NeverAllowed reports whether spec.access has kept the resource from having an object in Kea.
+func (p Past) NeverAllowed() bool { return p.Denied && !p.Existed }
 
 // wasPaused reports whether crossplane-runtime skipped the last reconcile because the resource was paused.
 func wasPaused(r Resource) bool {

@@ -24,7 +24,7 @@ type Usage interface {
 // IsUser reports whether a resource needs its provider configuration to delete its object from Kea.
 // A resource that is not allowed counts only if its object was created.
 func IsUser(k ControllerKind, r Resource) bool {
-	return meta.FinalizerExists(r, managed.FinalizerName) && !k.Past(r).neverAllowed()
+	return meta.FinalizerExists(r, managed.FinalizerName) && !k.Past(r).NeverAllowed()
 }
 
 // IsNewUser reports whether a resource has yet to start using its provider configuration. A terminating

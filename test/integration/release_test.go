@@ -402,6 +402,27 @@ func TestLeasesThatStay(t *testing.T) {
 	}
 }
 
+// A resource that spec.access refuses does not protect the lease of the device that it names.
+func TestRefusedResourceKeepsNoLease(t *testing.T) {
+	t.Parallel()
+	const machine = 1034
+	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(0, expireLeases))
+	s.updateAccess(s.newAccessEntry())
+	leased := awaitLease(t, s.relay, macOf(machine))
+	r := s.createReservation(machine, reservationParams{})
+	s.awaitConditions(r, isReady)
+
+	stranger := s.newSubtestFixture(t)
+	stranger.createNamespace()
+	refused := s.newReservation("stranger", reservationParams{HWAddress: macOf(machine)})
+	refused.Namespace = stranger.namespace
+	s.createObject(refused)
+	s.awaitConditions(refused, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
+
+	s.deleteObjectAndWait(r)
+	expectEqual(t, "the lease is active", isLeased(t, s.keaClient, leased), false)
+}
+
 // A server that is down when the delay ends releases the reservation and the lease when it returns.
 func TestReleaseOnReturningServer(t *testing.T) {
 	t.Parallel()

@@ -89,9 +89,12 @@ func mayInherit(mg *Reservation) bool {
 	return mg.Past().Obstacle != decide.NoAccess
 }
 
-// isNamed reports whether a resource that is not being deleted names a device.
+// isNamed reports whether a resource names a device. It ignores deleted resources, and those that spec.access
+// has always refused.
 func (s environment) isNamed(device kea.Identifier) bool {
-	return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool { return !meta.WasDeleted(mg) })
+	return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool {
+		return !meta.WasDeleted(mg) && !mg.Past().common().NeverAllowed()
+	})
 }
 
 // resourceExists implements decide.Others.Exists.

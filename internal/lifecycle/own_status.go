@@ -86,7 +86,9 @@ func (o *ownStatuses) add(r Resource, servers time.Time, outcome writeOutcome) {
 		record.digests = nil
 	}
 	record.servers = servers
-	record.digests = append(record.digests, digest)
+	if !slices.Contains(record.digests, digest) { // A write that keeps failing repeats its status.
+		record.digests = append(record.digests, digest)
+	}
 	o.byUID[r.GetUID()] = record
 }
 

@@ -100,6 +100,18 @@ func TestStatusOfOtherShard(t *testing.T) {
 	}
 }
 
+func TestRepeatedStatusIsRecordedOnce(t *testing.T) {
+	statuses := newOwnStatuses()
+	servers := time.Now()
+	r := newResource()
+	for range 3 {
+		statuses.add(r, servers, unconfirmed)
+	}
+	if got := len(statuses.byUID[r.GetUID()].digests); got != 1 {
+		t.Errorf("the record has %d digests, want 1", got)
+	}
+}
+
 // TestStatusAfterMove checks that the status of an old resource is not accepted for its new provider configuration.
 func TestStatusAfterMove(t *testing.T) {
 	statuses := newOwnStatuses()

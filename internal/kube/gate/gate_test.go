@@ -98,7 +98,7 @@ func TestPartFails(t *testing.T) {
 			},
 		})
 		const serving = "Serving machines"
-		want := []string{serving}
+		var want []string
 		expect := func(reason string, more ...string) {
 			t.Helper()
 			synctest.Wait()
@@ -107,7 +107,7 @@ func TestPartFails(t *testing.T) {
 				t.Errorf("%s\nlog: -want, +got:\n%s", reason, diff)
 			}
 		}
-		expect("A part runs if it has its permissions.")
+		expect("The first start of a part is not logged.")
 
 		fail <- errors.New("boom")
 		expect("The error of a failed part is logged.", serving+" failed, trying again: boom")
@@ -153,7 +153,7 @@ func TestAddOnce(t *testing.T) {
 			},
 		})
 		after(time.Hour)
-		want := []string{"Serving machines", "Serving machines failed, trying again: boom", "Serving machines"}
+		want := []string{"Serving machines failed, trying again: boom", "Serving machines"}
 		if diff := cmp.Diff(want, log.all()); diff != "" {
 			t.Errorf("log: -want, +got:\n%s", diff)
 		}
@@ -172,7 +172,7 @@ func TestRevoked(t *testing.T) {
 			},
 		})
 		lacks := "Missing permissions: get namespaces: " + ApplyClusterRole
-		want := []string{"Serving machines"}
+		var want []string
 		for range 2 {
 			after(time.Hour)
 			answers.set(true, nil)

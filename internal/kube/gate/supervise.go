@@ -15,20 +15,23 @@ import (
 func (g *Gate) supervise(ctx context.Context, p Part) {
 	// The same error can recur for hours, so it is logged only once.
 	failures := repeatLogger{logger: g.log}
-	repeated := false
+	// A start is news only after a failure, or after the part has waited for its CRDs.
+	followsNewFailure := false
 	for {
-		crds, ok := g.await(ctx, p)
+		crds, waited, ok := g.await(ctx, p)
 		if !ok {
 			return
 		}
-		if !repeated {
+		if waited || followsNewFailure {
 			g.log.Info("Serving " + p.Name)
+		} else {
+			g.log.Debug("Serving " + p.Name)
 		}
 		err := g.run(ctx, p, crds)
 		if err == nil && p.once {
 			return
 		}
-		repeated = err != nil && err.Error() == failures.last
+		followsNewFailure = err != nil && err.Error() != failures.last
 		failures.log("Serving "+p.Name+" failed, trying again", err)
 		if err != nil {
 			// The cause may be a revoked permission. Request a review, which completes during the
@@ -41,8 +44,9 @@ func (g *Gate) supervise(ctx context.Context, p Part) {
 	}
 }
 
-// await waits until the needs of a part are met. It returns false if ctx is canceled first.
-func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
+// await waits until the needs of a part are met. waited means that it has logged missing CRDs. ok is false if
+// ctx is canceled first.
+func (g *Gate) await(ctx context.Context, p Part) (_ CRDs, waited, ok bool) {
 	waiting := ""
 	for ctx.Err() == nil {
 		changed := g.changes()
@@ -50,7 +54,7 @@ func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
 		switch {
 		case !g.crds.known():
 		case len(missing) == 0 && g.isGranted(p.Permissions...):
-			return crds, true
+			return crds, waiting != "", true
 		case len(missing) > 0 && missing[0].Remedy != "" && !g.isUnused(p.Need):
 			if text := waitingText(p, missing); text != waiting {
 				g.logWaiting(text, missing)
@@ -62,7 +66,7 @@ func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
 		case <-changed:
 		}
 	}
-	return nil, false
+	return nil, false, false
 }
 
 // logWaiting logs that a part waits for CRDs. The line is a warning if the first of them is the provider's own.

@@ -227,7 +227,7 @@ func (set *Set) Servers() []ServerStatus {
 	for _, s := range all {
 		out = append(out, s.currentStatus())
 	}
-	addGaps(out)
+	addGaps(set.Family(), out)
 	return out
 }
 

@@ -74,12 +74,13 @@ func (st ServerStatus) IsHealthy() bool {
 }
 
 // member returns the server as an input of findings.Gaps.
-func (st ServerStatus) member() findings.Member {
+func (st ServerStatus) member(family kea.Family) findings.Member {
 	isUp := st.State == Up
 	reloadFailed := errors.Is(st.Err, kea.ErrNoLeaseManager)
 	firstReadRuns := st.State == ""
 	return findings.Member{
 		Name:     st.Name,
+		Family:   family,
 		HA:       st.HA,
 		Unread:   !isUp,
 		Silent:   reloadFailed || (isUp && !st.Serves()),
@@ -88,16 +89,16 @@ func (st ServerStatus) member() findings.Member {
 }
 
 // addGaps adds the problems that only the statuses of all high-availability partners together reveal.
-func addGaps(all []ServerStatus) {
+func addGaps(family kea.Family, all []ServerStatus) {
 	members := make([]findings.Member, len(all))
 	for i, st := range all {
-		members[i] = st.member()
+		members[i] = st.member(family)
 	}
 	for i := range all {
 		st := &all[i]
 		for _, gap := range findings.Gaps(members[i], members) {
 			st.Gaps++
-			st.Problems = append(slices.Clip(st.Problems), gap.String())
+			st.Problems = append(slices.Clip(st.Problems), gap.ForCondition())
 			if gap.Silent {
 				st.Silent = true
 			}

@@ -14,7 +14,8 @@ func killPrimary(s *failingSite) func() {
 	s.kea.Kill()
 	s.awaitServingCount("0/2")
 	explained := s.runCommand(2, "explain", macOf(1))
-	expectContains(s.t.(*testing.T), "explain's output", explained, "no address", "send ha-maintenance-start")
+	expectContains(s.t.(*testing.T), "explain's output", explained, "no address", "send ha-maintenance-start", `"command": "ha-maintenance-start"`)
+	s.awaitSubjectCondition(isUnhealthy(`-d '{"command": "ha-maintenance-start", "service": ["dhcp4"]}' "${KEA_URL:?}"`), conditionPresent)
 	expectContains(s.t.(*testing.T), "doctor's output", s.runCommand(2, "doctor"), `"command": "ha-maintenance-start"`)
 	return func() { takeOverAndRestart(s) }
 }

@@ -125,7 +125,10 @@ func (e explainer) readable() (out []*findings.Server) {
 			e.note("The leases of server %s cannot be read without %s. The answers assume that there are none.", name, kea.HookLeaseCmds)
 		}
 		for _, f := range slices.Concat(findings.CheckServing(s), findings.CheckScopes(s, all), findings.CheckPackets(s)) {
-			if f.Severity == findings.Warning || f.Severity == findings.Error {
+			switch {
+			case f.Command.Name != "":
+				e.note("Server %s: %s: %s", name, f.WithItems(), f.Paste)
+			case f.Severity == findings.Warning, f.Severity == findings.Error:
 				e.note("Server %s: %s.", name, f.WithItems())
 			}
 			if f.Silent || s.Packets.KeepsRefusing() {

@@ -49,6 +49,8 @@ type Finding struct {
 	Remedy string `json:"remedy,omitempty"`
 	// Paste is a shell command, an SQL statement or a part of a configuration for the remedy.
 	Paste string `json:"paste,omitempty"`
+	// Command is the Kea command that the remedy asks for, if any. Paste then sends it to the server's URL.
+	Command kea.ManualCommand `json:"-"`
 	// InSetup is whether the server's Setup contains Paste.
 	InSetup bool `json:"-"`
 	// Silent means that the server answers no client at all.
@@ -69,6 +71,14 @@ func (f Finding) WithItems() string {
 		f.Message += " [" + FirstFew(f.Items) + "]"
 	}
 	return f.String()
+}
+
+// ForCondition is like WithItems, but ends with the remedy's Kea command, in the form that reveals no URL.
+func (f Finding) ForCondition() string {
+	if f.Command.Name == "" {
+		return f.WithItems()
+	}
+	return f.WithItems() + ": " + f.Command.Shell()
 }
 
 // MaxNamed is the number of items that a text for people names.

@@ -34,9 +34,9 @@ func checkHAState(s *Server) []Finding {
 				f.Severity = Error
 			}
 			f.Message += ", so the servers no longer exchange leases"
-			f.Remedy = "correct the clocks and any subnets that differ, then send ha-reset to both servers; " +
-				"if Kea terminates again because it remembers the old clock skew, repeat ha-reset after 15 seconds"
-			f.Paste = s.shellCommand("ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
+			f.Remedy = "correct the clocks and any subnets that differ, then send ha-reset to both servers " +
+				"(if Kea terminates again because it remembers the old clock skew, repeat ha-reset after 15 seconds)"
+			f = s.withCommand(f, "ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
 		case r.State == statePartnerDown:
 			f.Message += ", so it serves all clients alone"
 			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"

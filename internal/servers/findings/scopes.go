@@ -13,7 +13,8 @@ import (
 
 // A Member is a server as the checks of high availability see it.
 type Member struct {
-	Name string
+	Name   string
+	Family kea.Family
 	// HA contains the last known relationships.
 	HA []kea.HAStatus
 	// Unread means that the server's current state is unknown.
@@ -27,6 +28,7 @@ type Member struct {
 func (s *Server) member() Member {
 	return Member{
 		Name:     s.Name,
+		Family:   s.Family,
 		HA:       s.HA,
 		Unread:   s.Err != nil,
 		Silent:   AnswersNobody(s) || errors.Is(s.SnapshotErr, kea.ErrNoLeaseManager),
@@ -65,16 +67,8 @@ func leadsToOtherBranch(hub []kea.HAStatus, r kea.HAStatus, all []Member) bool {
 	return !hasPartner(r) && slices.ContainsFunc(hub, hasPartner) && !slices.ContainsFunc(all, isUnidentified)
 }
 
-// A Gap is a group of clients that no server of a high-availability relationship answers.
-type Gap struct {
-	Finding
-
-	// command and arguments make the server that reports the gap serve the clients.
-	command, arguments string
-}
-
-// Gaps returns the clients that a working server leaves to a partner that does not serve them.
-func Gaps(m Member, all []Member) (out []Gap) {
+// Gaps finds the clients that a working server leaves to a partner that does not serve them.
+func Gaps(m Member, all []Member) (out []Finding) {
 	if m.Unread || m.Silent || m.Starting {
 		return nil
 	}
@@ -93,17 +87,17 @@ func Gaps(m Member, all []Member) (out []Gap) {
 	return out
 }
 
-func gapIn(m Member, r kea.HAStatus, all []Member) (Gap, bool) {
+func gapIn(m Member, r kea.HAStatus, all []Member) (Finding, bool) {
 	if r.Role == "backup" {
 		return backupGap(r, all)
 	}
 	unserved := unservedScopes(r, all)
 	if len(unserved) == 0 {
-		return Gap{}, false
+		return Finding{}, false
 	}
 	partner, _, listed := partnerIn(all, r)
 	partnerWorks := listed && !partner.Unread && !partner.Silent
-	gap := Gap{Finding: Finding{Severity: Error}}
+	gap := Finding{Severity: Error}
 	switch {
 	case partnerWorks:
 		gap.Message = "neither partner serves the scope " + strings.Join(unserved, " or ")
@@ -115,15 +109,15 @@ func gapIn(m Member, r kea.HAStatus, all []Member) (Gap, bool) {
 		gap.Remedy = "if " + r.PeerName + " is down, "
 	}
 	gap.Message += ", so " + affectedClients(m, r, unserved)
-	gap.command, gap.arguments = takeoverCommand(r, partnerWorks)
-	gap.Remedy += "send " + gap.command + " to server " + m.Name
+	command, arguments := takeoverCommand(r, partnerWorks)
+	gap.Command = kea.ManualCommand{Family: m.Family, Name: command, Arguments: arguments}
+	gap.Remedy += "send " + command + " to server " + m.Name
 	switch {
-	case gap.arguments != "":
-		gap.Remedy += " with the arguments " + gap.arguments
+	case arguments != "": // The command concerns only this relationship, and Kea never takes that step by itself.
 	case len(m.HA) > 1:
 		gap.Remedy += ", which then takes over from all its partners"
 	case !r.ReachesPeer():
-		gap.Remedy += "; by itself, Kea takes over only after max-response-delay, and after more than max-unacked-clients clients got no answer"
+		gap.Remedy += " (by itself, Kea takes over only after max-response-delay, and after more than max-unacked-clients clients got no answer)"
 	}
 	return gap, true
 }
@@ -179,7 +173,7 @@ func takeoverCommand(r kea.HAStatus, partnerWorks bool) (command, arguments stri
 }
 
 // backupGap reports a backup server whose active servers have all failed.
-func backupGap(r kea.HAStatus, all []Member) (Gap, bool) {
+func backupGap(r kea.HAStatus, all []Member) (Finding, bool) {
 	isBackup := func(m Member) bool {
 		return slices.ContainsFunc(m.HA, func(r kea.HAStatus) bool { return r.Role == "backup" })
 	}
@@ -188,26 +182,26 @@ func backupGap(r kea.HAStatus, all []Member) (Gap, bool) {
 		if m.Starting {
 			return true
 		}
-		isSilentGap := func(g Gap) bool { return g.Silent }
+		isSilentGap := func(g Finding) bool { return g.Silent }
 		return !m.Unread && !m.Silent && !slices.ContainsFunc(Gaps(m, all), isSilentGap)
 	}
 	if len(r.Scopes) > 0 || len(active) == 0 || slices.ContainsFunc(active, mayServe) {
-		return Gap{}, false
+		return Finding{}, false
 	}
-	return Gap{Finding: Finding{
+	return Finding{
 		Severity: Error,
 		Message:  "Kea does not take over, because it is a backup server, and no other server is known to answer clients",
 		Remedy:   "repair the other servers",
-	}}, true
+	}, true
 }
 
 // CheckScopes returns the Gaps of a server, with their commands.
 func CheckScopes(s *Server, all []*Server) (out []Finding) {
 	for _, gap := range Gaps(s.member(), membersOf(all)) {
-		if gap.command != "" {
-			gap.Paste = s.shellCommand(gap.command, gap.arguments)
+		if gap.Command.Name != "" {
+			gap.Paste = s.shellCommand(gap.Command.Name, gap.Command.Arguments)
 		}
-		out = append(out, gap.Finding)
+		out = append(out, gap)
 	}
 	return out
 }

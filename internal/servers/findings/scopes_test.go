@@ -42,7 +42,7 @@ func TestGaps(t *testing.T) {
 		"LinkCut":         {standby, func(_, b *Member) { b.HA[0].PeerInterrupted = true }, "", false},
 		"PrimarySilent":   {standby, func(a, _ *Member) { a.Silent = true }, "which still answers heartbeats", true},
 		"PartnerSilent":   {balancing, func(a, _ *Member) { a.Silent = true }, "half of the clients", false},
-		"ScopeRemoved":    {standby, func(a, _ *Member) { a.HA[0].Scopes = nil }, `send ha-scopes to server kea2 with the arguments {"server-name": "b", "scopes": ["a"]}`, true},
+		"ScopeRemoved":    {standby, func(a, _ *Member) { a.HA[0].Scopes = nil }, `"command": "ha-scopes", "service": ["dhcp4"], "arguments": {"server-name": "b", "scopes": ["a"]}`, true},
 		"DeadBeforeFirstRead": {standby, func(a, b *Member) {
 			killFirst(a, b)
 			a.HA = nil
@@ -86,7 +86,7 @@ func TestGaps(t *testing.T) {
 		got := ""
 		silent := false
 		for _, gap := range Gaps(*b, []Member{*a, *b}) {
-			got += gap.String()
+			got += gap.ForCondition()
 			silent = gap.Silent
 		}
 		if !strings.Contains(got, tc.want) || (got == "") != (tc.want == "") || silent != tc.silent {

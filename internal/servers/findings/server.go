@@ -167,6 +167,13 @@ func (s *Server) shellCommand(command, arguments string) string {
 	return kea.ManualCommand{Family: s.Family, Name: command, Arguments: arguments}.ShellFor(s.URL, username)
 }
 
+// withCommand adds the Kea command that a finding's remedy asks for.
+func (s *Server) withCommand(f Finding, command, arguments string) Finding {
+	f.Command = kea.ManualCommand{Family: s.Family, Name: command, Arguments: arguments}
+	f.Paste = s.shellCommand(command, arguments)
+	return f
+}
+
 // describeHost names a reservation in the items of a finding.
 func describeHost(h *kea.Host) string {
 	text := printable(h.Identifier.String())

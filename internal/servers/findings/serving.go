@@ -30,7 +30,9 @@ func CheckServing(s *Server) []Finding {
 	}
 	switch {
 	case s.Disabled == kea.DisabledByUser:
-		ignoresAll("dhcp-disable is in effect", "unless the server is in maintenance, send dhcp-enable", s.shellCommand("dhcp-enable", ""))
+		ignoresAll("dhcp-disable is in effect", "unless the server is in maintenance, send dhcp-enable", "")
+		last := len(out) - 1
+		out[last] = s.withCommand(out[last], "dhcp-enable", "")
 	case s.Disabled == kea.DisabledByDatabase:
 		ignoresAll("it has lost a database", "restore the database, which Kea's log names", "")
 	case s.Disabled == "", s.leavesClientsToOthers():

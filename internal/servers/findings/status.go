@@ -46,7 +46,7 @@ func Problems(s *Server, all []*Server) (out []string) {
 	}
 	for _, f := range found {
 		if f.Severity == Error {
-			out = append(out, f.WithItems())
+			out = append(out, f.ForCondition())
 		}
 	}
 	return out

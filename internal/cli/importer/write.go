@@ -16,6 +16,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/vitistack/provider-kea/internal/cli/terminal"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
@@ -57,13 +58,13 @@ func (r Result) WriteJSON(to io.Writer) error {
 	return flush(out)
 }
 
-// WriteNotes writes one line for each note, and a summary.
+// WriteNotes writes one line for each note, and a summary. In a terminal, the lines are wrapped.
 func (r Result) WriteNotes(to io.Writer) error {
-	out := bufio.NewWriter(to)
+	out := terminal.NewWriter(to)
 	counts := map[imports.NoteKind]int{}
 	for _, n := range r.Notes {
 		counts[n.Kind]++
-		put(out, n.String(), "\n")
+		writeNote(out, n)
 	}
 	if r.Managed > 0 {
 		counts[imports.Skipped] += r.Managed
@@ -72,19 +73,27 @@ func (r Result) WriteNotes(to io.Writer) error {
 			Subject: findings.Count(r.Managed, "managed object"),
 			Reason:  "to export the objects that already belong to resources, add --include-managed",
 		}
-		put(out, managed.String(), "\n")
+		writeNote(out, managed)
 	}
 	// A count of zero would be misleading for servers that were not read.
 	manifests := map[string]int{}
 	for _, m := range r.Manifests {
 		manifests[m.Kind]++
 	}
+	var summary strings.Builder
 	for _, kind := range r.Kinds {
-		put(out, fmt.Sprintf("%ss: %d, ", kind, manifests[kind]))
+		fmt.Fprintf(&summary, "%ss: %d, ", kind, manifests[kind])
 	}
-	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d, dependencies that are not in the manifests: %d\n",
-		counts[imports.Skipped], counts[imports.Omitted], r.Dependencies))
+	fmt.Fprintf(&summary, "skipped: %d, omitted settings: %d, dependencies that are not in the manifests: %d",
+		counts[imports.Skipped], counts[imports.Omitted], r.Dependencies)
+	out.Wrap(terminal.Heading, "", summary.String())
 	return flush(out)
+}
+
+// writeNote indents a note's further lines by the width of its kind.
+func writeNote(out *terminal.Writer, n imports.Note) {
+	label := string(n.Kind) + ": "
+	out.Wrap(terminal.Plain, label, strings.TrimPrefix(n.String(), label))
 }
 
 // put writes texts. A bufio.Writer keeps its first error for Flush.
@@ -94,7 +103,7 @@ func put(out *bufio.Writer, texts ...string) {
 	}
 }
 
-func flush(out *bufio.Writer) error {
+func flush(out interface{ Flush() error }) error {
 	if err := out.Flush(); err != nil {
 		return fmt.Errorf("cannot print the results: %w", err)
 	}

@@ -52,7 +52,7 @@ type ServerObservation struct {
 	// +kubebuilder:validation:Enum=Reserved;OutOfDate;Absent;Blocked;Unknown
 	State ServerState `json:"state"`
 
-	// Message explains why the state is not Reserved and how to fix it.
+	// Message explains the state, and how to fix a problem.
 	// +optional
 	Message string `json:"message,omitempty"`
 }

@@ -30,6 +30,7 @@ func (s *site) takeOver() {
 	s.runShell(s.getManualCode(page, "kubectl wait", names...))
 	observed := s.awaitReservationOf(camera)
 	s.awaitConditions(observed, isReady)
+	expectEqual(s.t, "the state of the observed reservation", observed.Status.AtProvider.Servers[0].State, v1alpha1.ServerStateReserved)
 	s.runShell(s.getManualCode(page, "--manage", names...))
 	s.awaitAdoptionEvent(observed.Name)
 	s.awaitManagedSite()

@@ -186,15 +186,22 @@ func (s storedReservation) keaAcceptedSpec() bool {
 }
 
 func (s storedReservation) anyServerUpToDate() bool {
-	return slices.ContainsFunc(s.Status.Servers, func(server v1alpha1.ServerObservation) bool {
-		return server.State == v1alpha1.ServerStateReserved
-	})
+	return slices.ContainsFunc(s.Status.Servers, isUpToDate)
 }
 
 func (s storedReservation) anyServerDiffers() bool {
 	return slices.ContainsFunc(s.Status.Servers, func(server v1alpha1.ServerObservation) bool {
-		return server.State != v1alpha1.ServerStateReserved && server.State != v1alpha1.ServerStateUnknown
+		return !isUpToDate(server) && server.State != v1alpha1.ServerStateUnknown
 	})
+}
+
+// notAdopted is a server's message for an observed reservation that matches the spec, but lacks the resource's
+// ownership marker. Stored statuses contain this text, so it must not be reworded.
+const notAdopted = "observed, not adopted"
+
+// isUpToDate reports whether a server had the reservation as a managing resource wants it.
+func isUpToDate(server v1alpha1.ServerObservation) bool {
+	return server.State == v1alpha1.ServerStateReserved && server.Message != notAdopted
 }
 
 // isBlockedByReservation reports whether a server is blocked although it has the subnet.

@@ -70,6 +70,10 @@ func TestPast(t *testing.T) {
 	}
 	upToDate := server(v1alpha1.ServerStateReserved, 1)
 	unmarked := server(v1alpha1.ServerStateOutOfDate, 1)
+	observed := func(r *resource) {
+		upToDate(r)
+		r.Status.AtProvider.Servers[0].Message = "observed, not adopted"
+	}
 	const existed = "Existed MayExist MayWithdraw"
 	const restores = existed + " HasAddress LastObserved"
 	const owns = restores + " Managed DeletesUnmarked"
@@ -103,6 +107,8 @@ func TestPast(t *testing.T) {
 		"ReadyObserver":          {edits{ready, unmarked, observeOnly}, "Existed MayExist HasAddress Current"},
 		"FormerObserver":         {edits{ready, unmarked, edited}, restores},
 		"DeletedFormerObserver":  {edits{ready, unmarked, edited, deleted}, restores},
+		"MatchingObserver":       {edits{ready, observed, observeOnly}, "Existed MayExist HasAddress Current"},
+		"FormerMatchingObserver": {edits{ready, observed, edited, deleted}, restores},
 		"AdoptedWithoutUpdate":   {edits{ready, unmarked}, owns + " Current"},
 		"DeletedWithoutUpdate":   {edits{ready, unmarked, deleted}, owns},
 		"Lost":                   {edits{published, lost}, restores + " Accepted"},

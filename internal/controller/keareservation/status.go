@@ -90,6 +90,10 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	out.AddressShortage = shortageStatus(o.Shortage)
 	out.Gateway, out.DNSServers = subnetOptions(last, o)
 	for _, s := range o.Servers {
+		if s.OnlyMarkerDiffers && lifecycle.ObserveOnly(mg) {
+			s.State = decide.Reserved
+			s.Message = notAdopted
+		}
 		out.Servers = append(out.Servers, v1alpha1.ServerObservation{
 			Name:     s.Name,
 			SubnetID: subnetID(s.SubnetID),
@@ -155,7 +159,7 @@ func lastSeen(mg *Reservation, servers []decide.ServerPlan) []decide.ServerPlan 
 			continue
 		}
 		for _, last := range mg.Status.Servers {
-			hadReservation := last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil
+			hadReservation := isUpToDate(last) && last.SubnetID != nil
 			if last.Name == s.Name && hadReservation {
 				out[i] = decide.ServerPlan{
 					Name:        s.Name,

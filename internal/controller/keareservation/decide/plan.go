@@ -88,6 +88,8 @@ type ServerPlan struct {
 	Message  string
 	// Exists reports whether the server has a reservation of the device.
 	Exists bool
+	// OnlyMarkerDiffers means that the server's reservation has all the desired values.
+	OnlyMarkerDiffers bool
 	// Unavailable means that the server is unreachable. The other fields show its last known state.
 	Unavailable bool
 }
@@ -173,6 +175,7 @@ func (s *situation) serverPlan(c change, f *finding) ServerPlan {
 	case len(c.steps) > 0 && len(s.opaqueIn(c)) == 0:
 		out.State = Pending
 		out.Message = c.what()
+		out.OnlyMarkerDiffers = out.Exists && onlyMark(c.differences)
 	}
 	return out
 }

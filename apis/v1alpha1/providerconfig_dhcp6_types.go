@@ -119,7 +119,7 @@ type DHCP6Hosts struct {
 
 // DHCP6Status is the observed state of the kea-dhcp6 servers.
 type DHCP6Status struct {
-	// Serving is the number of kea-dhcp6 servers that are Up out of the total, for example 1/2.
+	// Serving is the number of kea-dhcp6 servers that are Up and answer DHCP clients, out of the total.
 	// +optional
 	Serving string `json:"serving,omitempty"`
 

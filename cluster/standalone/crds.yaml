@@ -1322,7 +1322,7 @@ spec:
                     x-kubernetes-list-type: map
                   serving:
                     description: Serving is the number of kea-dhcp6 servers that are
-                      Up out of the total, for example 1/2.
+                      Up and answer DHCP clients, out of the total.
                     type: string
                 type: object
               observedGeneration:
@@ -2095,8 +2095,8 @@ spec:
                         on one Kea server.
                       properties:
                         message:
-                          description: Message explains why the state is not Reserved
-                            and how to fix it.
+                          description: Message explains the state, and how to fix
+                            a problem.
                           type: string
                         name:
                           description: Name is the name of the server in the provider
@@ -2896,8 +2896,8 @@ spec:
                         on one Kea server.
                       properties:
                         message:
-                          description: Message explains why the state is not Reserved
-                            and how to fix it.
+                          description: Message explains the state, and how to fix
+                            a problem.
                           type: string
                         name:
                           description: Name is the name of the server in the provider
@@ -6112,7 +6112,7 @@ spec:
                     x-kubernetes-list-type: map
                   serving:
                     description: Serving is the number of kea-dhcp6 servers that are
-                      Up out of the total, for example 1/2.
+                      Up and answer DHCP clients, out of the total.
                     type: string
                 type: object
               observedGeneration:

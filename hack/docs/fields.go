@@ -57,31 +57,49 @@ func readSchemas(dir string) (map[string]schema, error) {
 }
 
 // fields returns the table of an object's fields, including nested fields. The subject is a kind and
-// a path, such as "KeaSubnet spec.forProvider". The table of an IPv6 kind only names the fields that
-// its IPv4 kind has too.
+// a path, such as "KeaSubnet spec.forProvider". The table only names the fields that another table describes.
 func (s *source) fields(subject string) table {
 	kind, path, _ := strings.Cut(subject, " ")
 	rows := s.allFields(kind, path)
-	ipv4Kind, isIPv6 := strings.CutSuffix(kind, "6")
-	if !isIPv6 {
-		return rows
+	if path == "status.atProvider" {
+		spec := s.allFields(kind, "spec.forProvider")
+		rows = summarize(rows, "The spec's fields", "Kea's values of", func(row []string) bool { return mirrorsSpec(row, spec) })
 	}
-	ipv4 := s.allFields(ipv4Kind, path)
+	if ipv4Kind, isIPv6 := strings.CutSuffix(kind, "6"); isIPv6 {
+		ipv4 := s.allFields(ipv4Kind, path)
+		rows = summarize(rows, "Other fields", "As in a "+ipv4Kind+":", func(row []string) bool {
+			return slices.ContainsFunc(ipv4, func(other []string) bool { return slices.Equal(row, other) })
+		})
+	}
+	return rows
+}
+
+// mirrorsSpec reports whether a status field only reports the value of the spec's field with the same name.
+// A description with a second sentence adds something.
+func mirrorsSpec(row []string, spec table) bool {
+	if strings.Contains(row[len(row)-1], ". ") {
+		return false
+	}
+	return slices.ContainsFunc(spec, func(field []string) bool { return field[0] == row[0] })
+}
+
+// summarize replaces the selected rows with one last row that names their fields.
+func summarize(rows table, title, introduction string, selects func(row []string) bool) table {
 	out := rows[:1:1]
-	var same []string
+	var names []string
 	for _, row := range rows[1:] {
-		if slices.ContainsFunc(ipv4, func(other []string) bool { return slices.Equal(row, other) }) {
-			same = append(same, row[0])
+		if selects(row) {
+			names = append(names, row[0])
 		} else {
 			out = append(out, row)
 		}
 	}
-	if same == nil {
+	if names == nil {
 		return out
 	}
 	last := make([]string, len(rows[0]))
-	last[0] = "Other fields"
-	last[len(last)-1] = "As in a " + ipv4Kind + ": " + strings.Join(same, ", ") + "."
+	last[0] = title
+	last[len(last)-1] = introduction + " " + strings.Join(names, ", ") + "."
 	return append(out, last)
 }
 
@@ -90,12 +108,17 @@ func (s *source) allFields(kind, path string) table {
 	for name := range strings.SplitSeq(path, ".") {
 		object = object.Properties[name]
 	}
-	w := fieldWalker{rows: table{{"Field", "Type", "Required", "Default", "Description"}}, listed: map[string]schema{}}
-	// Most tables contain the same DHCP options, which only the first table describes.
-	options := s.schemas["KeaReservation"].Properties["spec"].Properties["forProvider"].Properties["optionData"].Items
-	isFirstTable := kind == "KeaReservation" && path == "spec.forProvider"
-	if options != nil && !isFirstTable {
-		w.listed["KeaReservation.spec.forProvider.optionData[]"] = *options
+	w := fieldWalker{rows: table{{"Field", "Type", "Required", "Default", "Description"}}}
+	// Most tables contain the same DHCP options, which only the table of a reservation describes.
+	for _, owner := range []string{"KeaReservation", "KeaReservation6"} {
+		for _, part := range [][2]string{{"spec", "forProvider"}, {"status", "atProvider"}} {
+			ownerPath := part[0] + "." + part[1]
+			options := s.schemas[owner].Properties[part[0]].Properties[part[1]].Properties["optionData"].Items
+			describesOptions := strings.HasPrefix(kind, "KeaReservation") && path == ownerPath
+			if options != nil && !describesOptions {
+				w.listed = append(w.listed, listedObject{owner + "." + ownerPath + ".optionData[]", *options})
+			}
+		}
 	}
 	w.walk("", object)
 	if strings.HasPrefix(path, "status") {
@@ -110,8 +133,13 @@ func (s *source) allFields(kind, path string) table {
 // A fieldWalker collects the rows of one table.
 type fieldWalker struct {
 	rows table
-	// listed contains the objects whose fields already have rows, by path.
-	listed map[string]schema
+	// listed contains the objects whose fields already have rows.
+	listed []listedObject
+}
+
+type listedObject struct {
+	path   string
+	object schema
 }
 
 // walk adds a row for each field of an object: first the required fields, then the optional fields.
@@ -147,13 +175,13 @@ func (w *fieldWalker) add(path string, field schema, required string) {
 	if len(field.Properties) == 0 {
 		return
 	}
-	for other, listed := range w.listed {
-		if reflect.DeepEqual(listed.Properties, field.Properties) {
-			row[len(row)-1] += " Has the same fields as " + code(other) + "."
+	for _, other := range w.listed {
+		if reflect.DeepEqual(other.object.Properties, field.Properties) {
+			row[len(row)-1] += " Has the same fields as " + code(other.path) + "."
 			return
 		}
 	}
-	w.listed[path] = field
+	w.listed = append(w.listed, listedObject{path, field})
 	w.walk(path+".", field)
 }
 

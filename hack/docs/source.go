@@ -109,6 +109,9 @@ func constantsOf(group *ast.GenDecl) []*ast.ValueSpec {
 
 var wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
+// sharedFlags is the group of flags that most commands embed, and that has a table of its own.
+const sharedFlags = "DialFlags"
+
 // flags returns a row for each visible flag of a command: its name, variable, default and help.
 func (s *source) flags(command string) table {
 	if s.commands[command] == nil {
@@ -121,7 +124,9 @@ func (s *source) flags(command string) table {
 		}
 		tag := reflect.StructTag(s.stringOf(f.Tag))
 		if _, embedded := tag.Lookup("embed"); embedded {
-			out = append(out, s.flags(strings.TrimPrefix(types.ExprString(f.Type), "cli."))...)
+			if group := strings.TrimPrefix(types.ExprString(f.Type), "cli."); group != sharedFlags {
+				out = append(out, s.flags(group)...)
+			}
 			continue
 		}
 		if _, hidden := tag.Lookup("hidden"); hidden || len(f.Names) == 0 {

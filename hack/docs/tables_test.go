@@ -53,16 +53,31 @@ properties:
       primary: {type: object, description: The primary., properties: {mode: {type: string, enum: [A, B], default: A}}}
 `
 
+const sampleResource = `
+properties:
+  spec: {properties: {forProvider: {properties: {name: {type: string}, size: {type: integer}}}}}
+  status:
+    properties:
+      atProvider:
+        properties:
+          name: {type: string, description: The name.}
+          size: {type: integer, description: The size. It may be rounded.}
+`
+
 func TestTables(t *testing.T) {
-	var thing schema
-	if err := yaml.Unmarshal([]byte(sampleSchema), &thing); err != nil {
-		t.Fatal(err)
+	schemas := map[string]schema{}
+	for kind, text := range map[string]string{"Thing": sampleSchema, "Resource": sampleResource} {
+		var parsed schema
+		if err := yaml.Unmarshal([]byte(text), &parsed); err != nil {
+			t.Fatal(err)
+		}
+		schemas[kind] = parsed
 	}
 	f, err := parser.ParseFile(token.NewFileSet(), "", sampleCode, parser.ParseComments)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &source{schemas: map[string]schema{"Thing": thing}, commands: map[string]*ast.StructType{}}
+	s := &source{schemas: schemas, commands: map[string]*ast.StructType{}}
 	s.add(f)
 
 	for subject, want := range map[string]table{
@@ -71,6 +86,10 @@ func TestTables(t *testing.T) {
 			{"`backups`", "list of object", "no", "", ""},
 			{"`backups[].mode`", "`A`, `B`", "no", "`A`", ""},
 			{"`primary`", "object", "no", "", "The primary. Has the same fields as `backups[]`."},
+		},
+		"fields of Resource status.atProvider": {
+			{"`size`", "integer", "The size. It may be rounded."},
+			{"The spec's fields", "", "Kea's values of `name`."},
 		},
 		"flags of run": {{"`--log-level`", "`LOG_LEVEL`", "`info`", `Use \* or a|b.`}},
 		"reasons of a Thing's Ready condition": {

@@ -585,8 +585,8 @@ spec:
                         on one Kea server.
                       properties:
                         message:
-                          description: Message explains why the state is not Reserved
-                            and how to fix it.
+                          description: Message explains the state, and how to fix
+                            a problem.
                           type: string
                         name:
                           description: Name is the name of the server in the provider

@@ -979,7 +979,7 @@ spec:
                     x-kubernetes-list-type: map
                   serving:
                     description: Serving is the number of kea-dhcp6 servers that are
-                      Up out of the total, for example 1/2.
+                      Up and answer DHCP clients, out of the total.
                     type: string
                 type: object
               observedGeneration:

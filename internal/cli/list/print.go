@@ -18,7 +18,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/vitistack/provider-kea/internal/cli/explain"
+	"github.com/vitistack/provider-kea/internal/cli/terminal"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/allocation"
 )
 
 // Cells without a value.
@@ -151,6 +153,9 @@ func (s Subnet) cells() []string {
 	free := none
 	if s.Allocatable != nil {
 		free = fmt.Sprintf("%d of %d", s.Allocatable.Free, s.Allocatable.Total)
+		if s.Allocatable.Scope == allocation.OutsidePools {
+			free += " outside pools"
+		}
 	}
 	return []string{
 		s.Subnet.String(),
@@ -170,21 +175,38 @@ func countCell(n *int) string {
 	return strconv.Itoa(*n)
 }
 
-// printTable writes nothing if there are no rows. It adds the column NOTE if a row has a note.
+// padding is the number of spaces between two columns.
+const padding = 3
+
+// printTable writes nothing if there are no rows. It adds the column NOTE if a row has a note. In a terminal,
+// it shortens the cells so that only a note can exceed the width.
 func printTable[Row any](to io.Writer, header []string, rows []Row, cells func(Row) []string, note func(Row) string) error {
 	if len(rows) == 0 {
 		return nil
 	}
+	const noteHeader = "NOTE"
 	hasNotes := slices.ContainsFunc(rows, func(r Row) bool { return note(r) != "" })
+	var columns terminal.Columns
+	if width := terminal.Width(to); width > 0 {
+		columns.Measure(header)
+		for _, r := range rows {
+			columns.Measure(cells(r))
+		}
+		if hasNotes {
+			width -= padding + len(noteHeader)
+		}
+		columns.Fit(width - padding*(len(header)-1))
+	}
 	buffered := bufio.NewWriter(to)
-	table := tabwriter.NewWriter(buffered, 0, 0, 3, ' ', 0)
+	table := tabwriter.NewWriter(buffered, 0, 0, padding, ' ', 0)
 	printLine := func(cells []string, note string) {
+		columns.Shorten(cells)
 		if hasNotes {
 			cells = append(cells, cmp.Or(note, none))
 		}
 		_, _ = fmt.Fprintln(table, strings.Join(cells, "\t")) // Flush returns the first error.
 	}
-	printLine(header, "NOTE")
+	printLine(header, noteHeader)
 	for _, r := range rows {
 		printLine(cells(r), note(r))
 	}

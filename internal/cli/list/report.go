@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/cli/explain"
+	"github.com/vitistack/provider-kea/internal/servers/allocation"
 )
 
 // Status is the part that both reports share. The JSON form of a report is the output for scripts, and its texts
@@ -116,6 +117,7 @@ type Subnet struct {
 
 // Allocatable counts the addresses that an allocation chooses from, as provider doctor does.
 type Allocatable struct {
-	Total uint64 `json:"total"`
-	Free  uint64 `json:"free"`
+	Scope allocation.Scope `json:"scope"`
+	Total uint64           `json:"total"`
+	Free  uint64           `json:"free"`
 }

@@ -106,7 +106,7 @@ type subnetUsage struct {
 func (from *Source) usageBySubnet(now time.Time) map[netip.Prefix]subnetUsage {
 	out := map[netip.Prefix]subnetUsage{}
 	for _, u := range from.usage {
-		out[u.Subnet] = subnetUsage{allocatable: &Allocatable{Total: u.Total, Free: u.Free()}}
+		out[u.Subnet] = subnetUsage{allocatable: &Allocatable{Scope: u.Scope, Total: u.Total, Free: u.Free()}}
 	}
 	for _, r := range from.reservations() {
 		if !r.WithoutAddress {

@@ -29,11 +29,8 @@ type helpCommand struct {
 
 // Run prints the same text as --help, and exits.
 func (c *helpCommand) Run(ctx *kong.Context) error {
-	_, err := ctx.Parse(append(c.Command, "--help"))
-	if err != nil {
-		return withArgumentHint(ctx, err)
-	}
-	return nil
+	_, err := parse(ctx.Kong, append(c.Command, "--help"))
+	return err
 }
 
 // arguments returns the command line to parse. A user who types only the program's name gets the

@@ -101,7 +101,7 @@ SUBNET          ID   OWNER      RESERVED   OUTSIDE POOLS   LEASES   FREE
 	target := " --kea-url " + server.URL
 	expectOutput(t, 0, "list subnets -o json"+target, `"kind": "KeaSubnet"`, `"reservedOutsidePools": 2`, `"notes": []`)
 	expectOutput(t, 2, "list --subnet 10.9.0.0/24"+target, "no server has 10.9.0.0/24")
-	expectOutput(t, 0, "doctor"+target, "0 (+2 outside the scope)")
+	expectOutput(t, 0, "doctor"+target, "0 (+2 outside the pools)")
 	expectOutput(t, 0, "doctor -o json"+target, `"reserved": 0,`, `"reservedOutsideScope": 2`)
 }
 

@@ -86,7 +86,7 @@ func main() {
 	parser := newParser()
 	kongcompletion.Register(parser) // It exits if a shell has asked for completions.
 	fromFile, environmentErr := prepareEnvironment()
-	ctx, err := parser.Parse(arguments())
+	ctx, err := parse(parser, arguments())
 	if parseErr, ok := errors.AsType[*kong.ParseError](err); ok {
 		ctx = parseErr.Context
 		err = withArgumentHint(ctx, err)
@@ -106,10 +106,24 @@ func main() {
 	parser.FatalIfErrorf(err)
 }
 
+// parse parses a command line. Kong takes a misspelled command for an argument of the default command, and
+// suggests the correct name only without a default command.
+func parse(parser *kong.Kong, args []string) (*kong.Context, error) {
+	ctx, err := parser.Parse(args)
+	if isUnexpectedArgument(err) && !strings.HasPrefix(args[0], "-") {
+		parser.Model.DefaultCmd = nil
+		return parser.Parse(args)
+	}
+	return ctx, err
+}
+
+func isUnexpectedArgument(err error) bool {
+	return err != nil && strings.HasPrefix(err.Error(), "unexpected argument")
+}
+
 // withArgumentHint adds the probable remedy to the error for an unexpected positional argument.
-// A misspelled command is parsed as an argument of start.
 func withArgumentHint(ctx *kong.Context, err error) error {
-	if ctx == nil || ctx.Selected() == nil || !strings.HasPrefix(err.Error(), "unexpected argument") {
+	if ctx == nil || ctx.Selected() == nil || !isUnexpectedArgument(err) {
 		return err
 	}
 	switch ctx.Selected().Name {

@@ -82,7 +82,9 @@ func TestHelpInTerminal(t *testing.T) {
 		"Plugin":         {"KEA_URL=http://kea.invalid kubectl-kea </dev/null", "Usage: kubectl kea <command>", 0},
 		"Help":           {"provider help", "Usage: provider <command>", 0},
 		"HelpOfCommand":  {"provider help plan", "\nLogin and TLS:\n  --username", 0},
-		"HelpOfUnknown":  {"provider help pods", "provider --help lists the commands", 80},
+		"HelpOfUnknown":  {"provider help lsit", `did you mean "list"?`, 80},
+		"Misspelled":     {"provider doctr", `did you mean "doctor"?`, 80},
+		"Unknown":        {"provider pods", `Run "provider --help"`, 80},
 		"UnknownFlag":    {"provider orphans --all", "unknown flag --all", 80},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -175,6 +177,30 @@ func TestReportsInTerminal(t *testing.T) {
 			}
 			expectWrapped(t, plain, piped)
 		})
+	}
+}
+
+func TestListFitsTerminal(t *testing.T) {
+	t.Parallel()
+	s := newShell(t)
+	hostname := strings.Repeat("long-", 10) + "name"
+	subnet := testenv.DefaultSubnet()
+	subnet.Reservations = []object{
+		{"hw-address": "02:00:00:00:00:01", "ip-address": "10.123.0.5", "hostname": hostname},
+		{"client-id": "ff" + strings.Repeat(":01", 20), "ip-address": "10.123.0.6"},
+	}
+	list := "provider list --kea-url " + startServing(t, testenv.KeaOptions{Subnets: []testenv.Subnet{subnet}}).URL + " 2>/dev/null"
+	shown, _ := s.run(t, list)
+	for line := range strings.Lines(shown) {
+		if ansi.StringWidth(line) > terminalColumns {
+			t.Errorf("the line exceeds the terminal's width: %s", line)
+		}
+	}
+	if !strings.Contains(shown, "02:00:00:00:00:01") || !strings.Contains(shown, "…") {
+		t.Error("want a whole MAC address, and a shortened cell")
+	}
+	if piped, _ := s.run(t, list+" | cat"); !strings.Contains(piped, hostname) {
+		t.Error("a pipe must get the whole hostname")
 	}
 }
 

@@ -23,11 +23,12 @@ func (s *site) takeOver() {
 	names := []string{
 		"http://kea1.example.com:8000", s.kea.URL,
 		"kubectl create namespace dhcp", "",
+		"kea --namespace dhcp", "kea",
 		"--namespace dhcp", "--namespace " + s.namespace + selected,
 		"provider plan", "provider plan" + selected,
 	}
 	s.runShell("echo secret >password.txt\n" + s.getManualCode(page, "provider doctor", names...))
-	s.runShell(s.getManualCode(page, "kubectl wait", names...))
+	s.runShell(s.getManualCode(page, "observed.yaml", names...))
 	observed := s.awaitReservationOf(camera)
 	s.awaitConditions(observed, isReady)
 	expectEqual(s.t, "the state of the observed reservation", observed.Status.AtProvider.Servers[0].State, v1alpha1.ServerStateReserved)
@@ -117,6 +118,7 @@ func changePassword(s *site) {
 		s.awaitConfigReady()
 		s.awaitSiteHosts(inMemory)
 	}
+	s.runShell("kubectl create secret generic login")
 	updateSecret("first")
 	updateObject(s.fixture, s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { s.setCredentials(c) })
 	restartKea("first")

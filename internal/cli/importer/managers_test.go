@@ -71,7 +71,7 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 		return r
 	}
 	const all = xpv2.ManagementActionAll
-	const count = "skipped: 1 managed object: to export the objects that already belong to resources, add --include-managed\n"
+	const count = "skipped: 1 managed object: keep your existing manifests of the objects that already belong to resources, or add --include-managed to export them\n"
 	const skipped = count + "KeaSubnets: 1, KeaReservations: 0, skipped: 1"
 	for name, tc := range map[string]struct {
 		existing lifecycle.Resource

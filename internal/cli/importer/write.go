@@ -71,7 +71,7 @@ func (r Result) WriteNotes(to io.Writer) error {
 		managed := imports.Note{
 			Kind:    imports.Skipped,
 			Subject: findings.Count(r.Managed, "managed object"),
-			Reason:  "to export the objects that already belong to resources, add --include-managed",
+			Reason:  "keep your existing manifests of the objects that already belong to resources, or add --include-managed to export them",
 		}
 		writeNote(out, managed)
 	}

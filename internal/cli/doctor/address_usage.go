@@ -42,10 +42,14 @@ type SubnetUsage struct {
 
 // reservedCell returns the text of the column RESERVED.
 func (s SubnetUsage) reservedCell() string {
-	if s.ReservedOutsideScope == 0 {
+	switch {
+	case s.ReservedOutsideScope == 0:
 		return fmt.Sprint(s.Reserved)
+	case s.Scope == allocation.InPools:
+		return fmt.Sprintf("%d (+%d outside the pools)", s.Reserved, s.ReservedOutsideScope)
+	default:
+		return fmt.Sprintf("%d (+%d elsewhere)", s.Reserved, s.ReservedOutsideScope)
 	}
-	return fmt.Sprintf("%d (+%d outside the scope)", s.Reserved, s.ReservedOutsideScope)
 }
 
 func (u Usage) subnets() []SubnetUsage {

@@ -110,7 +110,7 @@ func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission)
 			Code:     codePermissions,
 			Severity: findings.Skipped,
 			Message:  err.Error(),
-			Remedy:   "install the provider, or name its ServiceAccount with --service-account NAMESPACE/NAME",
+			Remedy:   "install the provider, or name its ServiceAccount with --service-account NAMESPACE/NAME; to check only Kea, use --kea-url",
 		}}
 	}
 	var out []findings.Finding

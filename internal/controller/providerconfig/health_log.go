@@ -65,11 +65,14 @@ func (l *healthLog) logServer(ref connection.Ref, name string, h serverHealth) {
 			fields = append(fields, f[0], f[1])
 		}
 	}
-	if h.problem != "" {
+	switch {
+	case h.problem != "":
 		l.log.Info("Kea server is unhealthy", fields...)
-		return
+	case h.warnings != "":
+		l.log.Info("Kea server is healthy, but has warnings", fields...)
+	default:
+		l.log.Info("Kea server is healthy", fields...)
 	}
-	l.log.Info("Kea server is healthy", fields...)
 }
 
 // forget drops a provider configuration that this process no longer serves.

@@ -117,7 +117,7 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 		return nil, fmt.Errorf("cannot find %s for the servers in the KEA_* variables: start the provider once, which creates it", connection.DefaultRef)
 	}
 	if len(out) == 0 && !wantsAll {
-		return nil, errConfigNotFound(only)
+		return nil, fmt.Errorf("cannot find %s: %s", only, listConfigs)
 	}
 	return out, nil
 }

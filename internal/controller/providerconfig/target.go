@@ -21,7 +21,7 @@ func LoadTarget(ctx context.Context, kube client.Client, network connection.Dial
 	case apimeta.IsNoMatchError(err):
 		return nil, fmt.Errorf("cannot get %s because its CRD is not installed: install the provider, or name the servers with --kea-url: %w", ref, err)
 	case kerrors.IsNotFound(err):
-		return nil, fmt.Errorf("%w; without a provider configuration, name the servers with --kea-url or KEA_URL", errConfigNotFound(ref))
+		return nil, fmt.Errorf("cannot find %s: name the servers with --kea-url or KEA_URL, or %s", ref, listConfigs)
 	case err != nil:
 		return nil, fmt.Errorf("cannot get %s: %w", ref, err)
 	}
@@ -61,6 +61,6 @@ func resolveSecrets(ctx context.Context, reader client.Reader, t *connection.Com
 	return nil
 }
 
-func errConfigNotFound(ref connection.Ref) error {
-	return fmt.Errorf("cannot find %s: kubectl get clusterproviderconfigs.kea.crossplane.io,providerconfigs.kea.crossplane.io --all-namespaces lists the existing ones", ref)
-}
+// listConfigs is the remedy for a provider configuration that does not exist.
+const listConfigs = "choose an existing provider configuration: " +
+	"kubectl get clusterproviderconfigs.kea.crossplane.io,providerconfigs.kea.crossplane.io --all-namespaces"

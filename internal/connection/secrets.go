@@ -199,12 +199,14 @@ func lineOf(v []byte) string {
 // first:
 //   - the values as they are;
 //   - the values as read from Kea's configuration file, where each byte is a Latin-1 character;
-//   - the values as read from a user-file or password-file, where Kea uses only the first word.
+//   - the values as read from a user-file or password-file, where Kea 3.0 uses only the first word, and
+//     Kea 3.2 the first line.
 func loginsOf(username, password []byte) []kea.Login {
 	out := []kea.Login{{Username: lineOf(username), Password: lineOf(password)}}
 	for _, read := range []func([]byte) string{
 		func(v []byte) string { return kea.DecodeLatin1(lineOf(v)) },
 		func(v []byte) string { return kea.DecodeLatin1(firstWord(string(v))) },
+		func(v []byte) string { return kea.DecodeLatin1(firstLine(string(v))) },
 	} {
 		login := kea.Login{Username: read(username), Password: read(password)}
 		if !slices.Contains(out, login) {
@@ -219,6 +221,11 @@ func firstWord(s string) string {
 		return words[0]
 	}
 	return ""
+}
+
+func firstLine(s string) string {
+	line, _, _ := strings.Cut(s, "\n")
+	return line
 }
 
 // oddities describes likely mistakes in a user name or password, as a hint for when Kea rejects the

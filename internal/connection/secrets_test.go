@@ -25,12 +25,16 @@ func TestLogins(t *testing.T) {
 	}{
 		"Usual":           {"Plain ASCII credentials are used unchanged.", "kea", "s3cret", []kea.Login{{Username: "kea", Password: "s3cret"}}},
 		"Newline":         {"A trailing newline is removed.", "kea\n", "s3cret\n", []kea.Login{{Username: "kea", Password: "s3cret"}}},
-		"CRLF":            {"A trailing CRLF is removed.", "kea\r\n", "s3cret\r\n", []kea.Login{{Username: "kea", Password: "s3cret"}}},
 		"EmptyPassword":   {"An empty password is allowed.", "kea", "", []kea.Login{{Username: "kea"}}},
 		"NewlinePassword": {"A password that is only a newline is empty.", "kea", "\n", []kea.Login{{Username: "kea"}}},
+		"CRLF": {"A trailing CRLF is removed, and then tried as Kea 3.2 reads it from a file.", "kea\r\n", "s3cret\r\n", []kea.Login{
+			{Username: "kea", Password: "s3cret"},
+			{Username: "kea\r", Password: "s3cret\r"},
+		}},
 		"UTF-16": {"UTF-16 with a byte-order mark is decoded, and the raw bytes are tried next.", "\xfe\xff\x00k", utf16, []kea.Login{
 			{Username: "k", Password: "s3cret"},
 			{Username: "\u00fe\u00ff\x00k", Password: kea.DecodeLatin1("\xff\xfes\x003\x00c\x00r\x00e\x00t\x00")},
+			{Username: "\u00fe\u00ff\x00k", Password: kea.DecodeLatin1(strings.TrimSuffix(utf16, "\n\x00"))},
 		}},
 		"NoMark": {"UTF-16 without a byte-order mark is decoded, and the raw bytes are tried next.", "k\x00e\x00a\x00", "s\x003\x00", []kea.Login{
 			{Username: "kea", Password: "s3"},

@@ -93,6 +93,17 @@ type Globals struct {
 	Interfaces []string
 	// LeaseDatabase is the zero value if Kea stores its leases in a file or only in memory.
 	LeaseDatabase LeaseDatabase
+	// HasRejectClass means that the class REJECT is special, as it is since Kea 3.2. config-get does not show
+	// that, so the caller sets the field.
+	HasRejectClass bool
+}
+
+// DenyingClasses returns the classes whose members get no address: Kea drops their requests, or rejects them.
+func (g Globals) DenyingClasses() []string {
+	if g.HasRejectClass {
+		return []string{"DROP", "REJECT"}
+	}
+	return []string{"DROP"}
 }
 
 // A Class is a client class.

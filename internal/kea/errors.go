@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"regexp"
-	"strconv"
 	"strings"
 )
 
@@ -47,12 +46,6 @@ func (f Family) LoadHook(hook, version string) string {
 		return fmt.Sprintf("this is Kea %s: upgrade to 3.0 or newer", version)
 	}
 	return fmt.Sprintf("load %s in hooks-libraries of %s, or allow the account its commands", hook, f.Daemon())
-}
-
-// IsTooOld reports whether a version is older than Kea 3.0. It returns false for an unknown version.
-func IsTooOld(version string) bool {
-	major, err := strconv.Atoi(strings.SplitN(version, ".", 2)[0])
-	return err == nil && major < 3
 }
 
 // RejectedError means that Kea refused a command (result code 1, or 4 or 5 in newer versions).

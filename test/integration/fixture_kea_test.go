@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // This file sends raw commands to Kea, and uses them to change Kea's configuration and leases.
@@ -48,9 +50,19 @@ func (fx *fixture) sendCommand(name string, arguments any) json.RawMessage {
 	return a.Arguments
 }
 
+// keaIsAtLeast reports whether the fixture's Kea belongs to a release series, or to a later series.
+func (fx *fixture) keaIsAtLeast(major, minor int) bool {
+	fx.t.Helper()
+	a, err := fx.trySendCommand(fx.t.Context(), "version-get", jsonObject{})
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	return kea.IsAtLeast(a.Text, major, minor)
+}
+
 // trySendCommand sends a raw command to Kea and returns the response, regardless of its result code.
 func (fx *fixture) trySendCommand(ctx context.Context, name string, arguments any) (keaResponse, error) {
-	body, err := json.Marshal(jsonObject{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
+	body, err := json.Marshal(jsonObject{"command": name, "arguments": arguments})
 	if err != nil {
 		return keaResponse{}, err
 	}

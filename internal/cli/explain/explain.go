@@ -292,8 +292,10 @@ func (e explainer) noteSelection(s *findings.Server, sub selection.Subnet) bool 
 // noteAssumptions notes the limits of package selection that concern a site.
 func (e explainer) noteAssumptions(s *findings.Server, machine *selection.Machine) {
 	globals := machine.Site.Globals
-	if globals.DependsOnRequest(selection.DropClass) {
-		e.note("The answer assumes that the client does not belong to class DROP.")
+	for _, class := range globals.DenyingClasses() {
+		if globals.DependsOnRequest(class) {
+			e.note("The answer assumes that the client does not belong to class %s.", class)
+		}
 	}
 	for _, sub := range machine.Site.Subnets {
 		for _, p := range sub.Pools {

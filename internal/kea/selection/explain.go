@@ -11,9 +11,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// DropClass is the client class whose requests Kea drops.
-const DropClass = "DROP"
-
 // A Verdict says whether a client gets anything from one of its reservations.
 type Verdict struct {
 	Host *kea.Reservation
@@ -23,12 +20,12 @@ type Verdict struct {
 }
 
 // Explain returns the result of Predict, and a verdict on each host that has one of the client's identifiers.
-// Unlike Predict, it takes into account that a reservation can make Kea drop the request.
+// Unlike Predict, it takes into account that a reservation can make Kea deny the client an address.
 func Explain(site Site, client Client) (Prediction, []Verdict) {
 	r := newRequest(&site, client)
 	p := Predict(site, client)
-	dropped := slices.Contains(r.classes, DropClass)
-	if dropped {
+	denied := r.denial() != ""
+	if denied {
 		p = Prediction{{}}
 	}
 	var verdicts []Verdict
@@ -38,7 +35,7 @@ func Explain(site Site, client Client) (Prediction, []Verdict) {
 			continue
 		}
 		first := site.host(h.SubnetID, []kea.Identifier{h.Identifier})
-		contributes := !dropped && p.TakesFrom(site, h)
+		contributes := !denied && p.TakesFrom(site, h)
 		verdict := Verdict{Host: h}
 		switch {
 		case first != h:
@@ -52,6 +49,18 @@ func Explain(site Site, client Client) (Prediction, []Verdict) {
 		verdicts = append(verdicts, verdict)
 	}
 	return p, verdicts
+}
+
+// Denial explains that a reservation puts a client into a class whose members get no address, or returns "".
+func Denial(site Site, client Client) string { return newRequest(&site, client).denial() }
+
+func (r *request) denial() string {
+	for _, class := range r.Globals.DenyingClasses() {
+		if slices.Contains(r.classes, class) {
+			return fmt.Sprintf("a reservation assigns the class %s, whose members get no address", class)
+		}
+	}
+	return ""
 }
 
 // TakesFrom reports whether the client gets anything from a host, although another host may supply the
@@ -85,8 +94,8 @@ func (r *request) whyNotUsed(h *kea.Reservation, p Prediction) string {
 	case found != h:
 		return fmt.Sprintf("in a shared network with more subnets than the client has identifiers, the later type wins, "+
 			"and host-reservation-identifiers lists %s after %s", found.Identifier.Type, h.Identifier.Type)
-	case slices.Contains(r.classes, DropClass):
-		return "a reservation assigns the class DROP, so Kea drops the request"
+	case r.denial() != "":
+		return r.denial()
 	case !p[0].Served():
 		return "Kea finds the reservation, but has no address to offer"
 	case h.SubnetID == globalID && p[0].Host != nil:

@@ -143,10 +143,13 @@ func (r *Reader) ReadConfiguration(ctx context.Context) {
 	}
 }
 
-func (r *Reader) configuration(ctx context.Context) (kea.Configuration, error) {
+func (r *Reader) configuration(ctx context.Context) (c kea.Configuration, err error) {
 	if o := r.options(); o.Once {
 		withHosts := o.WithoutHooks && r.Lacks(kea.HookHostCmds)
-		return r.client().DetailedConfiguration(ctx, withHosts)
+		c, err = r.client().DetailedConfiguration(ctx, withHosts)
+	} else {
+		c, err = r.client().Configuration(ctx)
 	}
-	return r.client().Configuration(ctx)
+	c.Globals.HasRejectClass = kea.IsAtLeast(r.Capabilities().Version, 3, 2)
+	return c, err
 }

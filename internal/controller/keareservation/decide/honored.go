@@ -47,6 +47,9 @@ func checkHonored(s *situation) *finding {
 		if message := s.ignored(server); message != "" {
 			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + "Kea ignores the reservation: " + message}
 		}
+		if message := s.denial(server); message != "" {
+			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + message}
+		}
 		if h := s.preferred(server); h != nil && server.inForce() != nil {
 			return &finding{
 				state:  IgnoredByKea,
@@ -80,6 +83,20 @@ func (s *situation) ignored(server serverViews) string {
 		if policy.ReservationsOutOfPool && slices.ContainsFunc(policy.Pools, containsAddress) {
 			return fmt.Sprintf("reservations-out-of-pool is true for %s, and %s is inside a pool: "+
 				"set it to false in Kea's configuration, or choose an address outside the pools", v.Subnet.Prefix, a)
+		}
+	}
+	return ""
+}
+
+// denial explains that a class of the server's reservation keeps the device from getting an address, or returns "".
+func (s *situation) denial(server serverViews) string {
+	host := server.inForce()
+	if host == nil || len(host.ClientClasses) == 0 {
+		return ""
+	}
+	for _, f := range server.forecasts(s.desired.Device) {
+		if cause := selection.Denial(f.site, f.client); cause != "" {
+			return cause + ": unless the device is blocked on purpose, set spec.forProvider.clientClasses without that class"
 		}
 	}
 	return ""

@@ -39,8 +39,9 @@ type Level struct {
 	Name        string             `json:"name"`
 	Options     []OptionData       `json:"option-data"`
 	Definitions []OptionDefinition `json:"option-def"`
-	// Test is the expression of a client class.
-	Test string `json:"test"`
+	// Test is the expression of a client class, and TemplateTest is the expression of a template class.
+	Test         string `json:"test"`
+	TemplateTest string `json:"template-test"`
 	// Settings contains only the members that affect the clients of a subnet.
 	Settings Members `json:",embed"`
 }

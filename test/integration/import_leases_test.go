@@ -144,3 +144,20 @@ func TestImportLeasesCautions(t *testing.T) {
 	expectContains(t, "the notes", got.stderr, "caution: client class install", "caution: option 15", "would hide it", "already reserved by circuit-id",
 		"delegated prefixes get no reservation", "pd-pools does not admit")
 }
+
+// Since Kea 3.2, the expression of a template class may depend on KNOWN.
+func TestImportLeasesTemplateClass(t *testing.T) {
+	t.Parallel()
+	fx := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{})}
+	expression := "ifelse(option[77].hex == 'known', 'a', 'b')"
+	if fx.keaIsAtLeast(3, 2) {
+		expression = "ifelse(member('KNOWN'), 'a', 'b')"
+	}
+	fx.kea.EditConfig(t, func(o *testenv.KeaOptions) {
+		o.Extra = jsonObject{"client-classes": []jsonObject{{"name": "role", "template-test": expression}}}
+	})
+	fx.kea.Restart(t)
+	fx.sendCommand("lease4-add", jsonObject{"ip-address": "10.123.0.100", "hw-address": mac})
+	got := runProgram(t, 0, "", "import", "--leases", "--manage", "--kea-url", fx.kea.URL)
+	expectContains(t, "the notes", got.stderr, "caution: client class role")
+}

@@ -160,7 +160,8 @@ func (im *importer) noteSideEffects(leases []*activeLease) {
 		}
 		for _, class := range d.Classes {
 			options = append(options, class.Options...)
-			dependsOnKnown := namesKnown(class.Test) || class.Name == "KNOWN" || class.Name == "UNKNOWN"
+			testsKnown := namesKnown(class.Test) || namesKnown(class.TemplateTest)
+			dependsOnKnown := testsKnown || class.Name == "KNOWN" || class.Name == "UNKNOWN"
 			caution(dependsOnKnown, "client class "+class.Name, changes)
 		}
 		for _, o := range options {

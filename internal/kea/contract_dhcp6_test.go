@@ -228,8 +228,13 @@ func (s dualStack) refusedUpdate(t *testing.T) {
 func (s dualStack) otherDaemon(t *testing.T) {
 	for family, url := range map[kea.Family]string{kea.DHCPv4: s.url, kea.DHCPv6: s.dhcp4.url} {
 		c := newClient(t, kea.Config{URL: url, Family: family})
-		if subnets, err := c.Subnets(t.Context()); err != nil || len(subnets) > 0 {
-			t.Errorf("%s: got the subnets %v, %v; want the answer of an empty server", family, subnets, err)
+		// Kea 3.0 answers like an empty server. Kea 3.2 checks the service of each command.
+		var wantErr error
+		if s.isAtLeast(t, 3, 2) {
+			wantErr = kea.ErrOtherDaemon
+		}
+		if subnets, err := c.Subnets(t.Context()); !errors.Is(err, wantErr) || len(subnets) > 0 {
+			t.Errorf("%s: got the subnets %v and the error %v, want no subnets and the error %v", family, subnets, err, wantErr)
 		}
 		_, probeErr := c.Probe(t.Context())
 		_, configErr := c.Configuration(t.Context())

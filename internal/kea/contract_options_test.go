@@ -34,8 +34,9 @@ func contractOptions(t *testing.T, st stand) {
 	never.NeverSend = new(true)
 	always := option("routers", 3, true, "10.123.0.1")
 	always.AlwaysSend = new(true)
+	s := st.start(t, setup{})
 	gold := option("", 230, false, "0102")
-	if st.target == kea.TargetMemory {
+	if st.target == kea.TargetMemory || s.isAtLeast(t, 3, 1) {
 		gold.ClientClasses = []string{"gold"}
 	}
 	cases := map[string]struct {
@@ -109,11 +110,10 @@ func contractOptions(t *testing.T, st stand) {
 			[]kea.OptionData{noData, never},
 		},
 		"ClientClasses": {
-			"Kea keeps an option's client classes in memory but not in a database.",
+			"Kea keeps an option's client classes in memory. A database loses them in Kea 3.0, and keeps them in later versions.",
 			[]kea.OptionData{{Code: 230, Data: "0102", ClientClasses: []string{"gold"}}}, []kea.OptionData{gold},
 		},
 	}
-	s := st.start(t, setup{})
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			r := host(hw1, "10.123.0.51")

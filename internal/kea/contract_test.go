@@ -187,6 +187,16 @@ func TestContract(t *testing.T) {
 	}
 }
 
+// isAtLeast reports whether the server belongs to a release series of Kea, or to a later series.
+func (s *server) isAtLeast(t *testing.T, major, minor int) bool {
+	t.Helper()
+	capabilities, err := s.Probe(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return kea.IsAtLeast(capabilities.Version, major, minor)
+}
+
 // raw sends a command with literal JSON arguments and returns the result code.
 func (s *server) raw(t *testing.T, command, arguments string) int {
 	t.Helper()
@@ -198,7 +208,7 @@ func (s *server) raw(t *testing.T, command, arguments string) int {
 // answer sends a command with literal JSON arguments and returns the whole response.
 func (s *server) answer(t *testing.T, command, arguments string) (result int, text string, args json.RawMessage) {
 	t.Helper()
-	body := `{"command": "` + command + `", "service": ["dhcp4"], "arguments": ` + arguments + `}`
+	body := `{"command": "` + command + `", "arguments": ` + arguments + `}`
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.url, bytes.NewReader([]byte(body)))
 	if err != nil {
 		t.Fatal(err)

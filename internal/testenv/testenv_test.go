@@ -32,7 +32,7 @@ type answer struct {
 // sendCommand sends Kea one command.
 func sendCommand(t *testing.T, k *Kea, c *http.Client, command string, arguments map[string]any) answer {
 	t.Helper()
-	body, err := json.Marshal(map[string]any{"command": command, "service": []string{"dhcp4"}, "arguments": arguments})
+	body, err := json.Marshal(map[string]any{"command": command, "arguments": arguments})
 	if err != nil {
 		t.Fatal(err)
 	}

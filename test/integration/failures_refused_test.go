@@ -22,6 +22,14 @@ func fillDisk(s *failingSite) func() {
 	return refuseBoots(s, func() { s.kea.Restart(s.t) })
 }
 
+// exitOnFullDisk makes Kea 3.2 exit, at the first lease that it cannot store.
+func exitOnFullDisk(s *failingSite) func() {
+	s.backdateLease(macOf(1), addressOf(50))
+	s.kea.FillDisk(s.t)
+	bootRepeatedly(s, 1)
+	return func() { s.kea.Restart(s.t) }
+}
+
 func rejectLeaseWrites(s *failingSite) func() {
 	s.backdateLease(macOf(1), addressOf(50))
 	// Unlike default_transaction_read_only, a trigger also applies to Kea's open connections.

@@ -30,6 +30,8 @@ type failureCase struct {
 	serving string
 	// alert is empty for a machine that waits for its first lease, which is normal.
 	alert string
+	// sinceKea32 replaces the cause and the expectations if Kea 3.2 behaves differently.
+	sinceKea32 *failureCase
 }
 
 var failureCases = []failureCase{
@@ -104,6 +106,12 @@ var failureCases = []failureCase{
 		want:    isUnhealthy("Kea keeps refusing the addresses that it offers"),
 		serving: "1/1",
 		alert:   "KeaRefusesClients",
+		sinceKea32: &failureCase{
+			cause:   exitOnFullDisk,
+			want:    isNotReady(v1alpha1.ReasonUnreachable, "kea-dhcp4 is not running"),
+			serving: "0/1",
+			alert:   "KeaConfigDown",
+		},
 	},
 	{
 		name:    "DiskFullDHCPv6",
@@ -112,6 +120,12 @@ var failureCases = []failureCase{
 		want:    condition{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "Kea keeps refusing"},
 		serving: "1/1",
 		alert:   "KeaRefusesClients",
+		sinceKea32: &failureCase{
+			cause:   fillDiskOfDHCPv6,
+			want:    condition{v1alpha1.TypeDHCP6Ready, corev1.ConditionFalse, v1alpha1.ReasonUnreachable, "kea-dhcp6 is not running"},
+			serving: "1/1",
+			alert:   "KeaConfigDown",
+		},
 	},
 	{
 		name:  "DiskOfStandbyFull",
@@ -286,6 +300,9 @@ func TestFailures(t *testing.T) {
 			t.Parallel()
 			s := newFailingSite(t, c.environment, tc.setup)
 			s.awaitWorkingSite(prometheus)
+			if tc.sinceKea32 != nil && s.keaIsAtLeast(3, 2) {
+				tc = *tc.sinceKea32
+			}
 			repair := tc.cause(s)
 			s.awaitSubjectCondition(tc.want, conditionPresent)
 			if s.boot() == nil {
@@ -365,8 +382,15 @@ func withGlobal(name string, value any) func(*failingSite) func() {
 	}
 }
 
+// failReload uses a pool outside its subnet. Kea 3.2 keeps serving after that mistake, but not after a missing interface.
 func failReload(s *failingSite) func() {
-	return s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Pools = []string{"10.9.0.0/24"} })
+	revert := s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Pools = []string{"10.9.0.0/24"} })
+	if !s.keaIsAtLeast(3, 2) {
+		return revert
+	}
+	s.awaitBoot()
+	revert()
+	return withGlobal("interfaces-config", jsonObject{"interfaces": []string{"missing0"}})(s)
 }
 
 func restrictSubnet(s *failingSite) func() {

@@ -420,7 +420,9 @@ func TestRefusedResourceKeepsNoLease(t *testing.T) {
 	s.awaitConditions(refused, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
 
 	s.deleteObjectAndWait(r)
-	expectEqual(t, "the lease is active", isLeased(t, s.keaClient, leased), false)
+	testenv.Eventually(t, "the lease to end", func(context.Context) error { // An ended lease lasts for one second.
+		return errorIf(isLeased(t, s.keaClient, leased), "the lease is active")
+	})
 }
 
 // A server that is down when the delay ends releases the reservation and the lease when it returns.

@@ -129,6 +129,16 @@ func changePassword(s *site) {
 	restartKea("second")
 }
 
+// upgradeKea starts the same version again, because the tests have only one.
+func upgradeKea(s *site) {
+	s.runShell(s.getManualCode("tasks.md", "provider doctor", "provider doctor", "provider doctor --kea-url="+s.kea.URL))
+	s.kea.Stop()
+	s.awaitConditions(s.newConfigRef(), isNotReady(v1alpha1.ReasonUnreachable, ""))
+	s.kea.Start(s.t)
+	s.runShell(s.getManualCode("tasks.md", "condition=Healthy", "/default", "/"+s.namespace))
+	s.awaitSiteHosts(inMemory)
+}
+
 // basicAuth adds a login to each request.
 type basicAuth struct{ user, password string }
 

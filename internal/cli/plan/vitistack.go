@@ -45,10 +45,12 @@ func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) 
 	case err != nil:
 		return nil, fmt.Errorf("cannot get the CRD %s: %w", name, err)
 	}
+	if err := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...).CheckVersions(&crd); err != nil {
+		return nil, err
+	}
 	version := vitistack.NetworkNamespaceVersion(&crd)
 	if version == "" {
-		return nil, fmt.Errorf("the CRD %s serves none of the supported versions %v: upgrade the provider",
-			name, vitistack.NetworkNamespaceVersions)
+		return &VitiStack{}, nil // The CRD serves no version at all.
 	}
 	vitistack.AddNetworkNamespaces(kube.Scheme(), version)
 

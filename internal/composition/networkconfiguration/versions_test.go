@@ -88,6 +88,33 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	fx.awaitPhase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
 	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
 	fx.awaitPhase(nc, vitistack.PhaseReady)
+
+	// A later release serves only a version that the provider does not know.
+	hook.down.Store(false)
+	hook.install(fx.T, plane, servesOnly("v9"))
+	fx.awaitLogLines(log, "serves v9, but this provider supports v1alpha1, v1alpha2, v1alpha3", 1)
+
+	hook.install(fx.T, plane, servesOnly("v1alpha3"))
+	fx.kube = newClient(fx.T, plane.Config, "v1alpha3")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Pending" })
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.expectEqual("KeaReservation", child.UID, fx.awaitChild(nc, "02:00:00:00:50:01").UID)
+	fx.kube = newClient(fx.T, plane.Config, "v1alpha2") // The caller continues with the CRDs of v1.0.0.
+}
+
+// servesOnly returns a change that replaces the served versions with a renamed copy of v1alpha2.
+func servesOnly(version string) func(*extv1.CustomResourceDefinition) {
+	return func(crd *extv1.CustomResourceDefinition) {
+		added := crd.Spec.Versions[1]
+		added.Name = version
+		added.Storage = false
+		for i := range crd.Spec.Versions {
+			crd.Spec.Versions[i].Served = false
+		}
+		crd.Spec.Versions = append(crd.Spec.Versions, added)
+	}
 }
 
 // A conversionWebhook converts NetworkNamespaces between versions. It can simulate an outage.

@@ -38,7 +38,7 @@ type NetworkNamespaceSpec struct {
 	// in vitistack/crds.
 	IPAllocation *IPAllocation `json:"ipAllocation,omitempty"`
 
-	// NetworkProvisioning specifies how the prefix is assigned. The field exists only in v1alpha2.
+	// NetworkProvisioning specifies how the prefix is assigned. v1alpha1 lacks the field.
 	NetworkProvisioning *NetworkProvisioning `json:"networkProvisioning,omitempty"`
 }
 

@@ -13,10 +13,10 @@ import (
 var GroupVersion = crds.GroupVersion
 
 // NetworkNamespaceVersions lists the supported versions of NetworkNamespace in order of preference.
-// v1alpha1 comes first because VitiStack's operators read it, and because the conversion to it
-// fills in two fields that the provider depends on: ipAllocation for manually provisioned networks,
-// and the phase of networks created before v1alpha2.
-var NetworkNamespaceVersions = []string{"v1alpha1", "v1alpha2"}
+// v1alpha3 is the storage version where it exists, and has the fields of v1alpha2.
+// v1alpha1 precedes v1alpha2 because the operators of those releases read it, and because the conversion
+// to it fills in ipAllocation for manually provisioned networks, and the phase of older networks.
+var NetworkNamespaceVersions = []string{"v1alpha3", "v1alpha1", "v1alpha2"}
 
 // ProvisioningGroupVersion is the first version in which NetworkNamespaces have spec.networkProvisioning.
 var ProvisioningGroupVersion = schema.GroupVersion{Group: GroupVersion.Group, Version: "v1alpha2"}

@@ -38,8 +38,7 @@ func NetworkNamespaceVersion(crd *extv1.CustomResourceDefinition) string {
 // HidesProvisioning reports whether NetworkNamespaces have spec.networkProvisioning, but not in the version that
 // the provider reads.
 func HidesProvisioning(crd *extv1.CustomResourceDefinition) bool {
-	version := ProvisioningGroupVersion.Version
-	return serves(crd, version) && NetworkNamespaceVersion(crd) != version
+	return serves(crd, ProvisioningGroupVersion.Version) && NetworkNamespaceVersion(crd) == GroupVersion.Version
 }
 
 func serves(crd *extv1.CustomResourceDefinition, version string) bool {

@@ -95,8 +95,18 @@ func TestSchemas(t *testing.T) {
 			change:  func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[1:] },
 			want:    want{"v1alpha2", true, true},
 		},
-		"Neither": {
-			reason:  "No version is selected if the CRD has neither v1alpha1 nor v1alpha2",
+		"V1alpha3": {
+			reason:  "v1alpha3 is preferred to both older versions",
+			release: "v1.0.0",
+			change: func(crd *extv1.CustomResourceDefinition) {
+				newest := crd.Spec.Versions[1]
+				newest.Name = "v1alpha3"
+				crd.Spec.Versions = append(crd.Spec.Versions, newest)
+			},
+			want: want{"v1alpha3", true, true},
+		},
+		"Unknown": {
+			reason:  "No version is selected if the CRD has no supported version",
 			release: "v0.8.70",
 			change:  func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Name = "v1" },
 			want:    want{allocation: true},
@@ -113,6 +123,9 @@ func TestSchemas(t *testing.T) {
 			got.ipAllocation = HasIPAllocation(nn, got.version)
 			if got != tc.want {
 				t.Errorf("\n%s\nwant %+v, got %+v", tc.reason, tc.want, got)
+			}
+			if hides := HidesProvisioning(nn); hides != (name == "v1.0.0") {
+				t.Errorf("HidesProvisioning(...) = %t", hides)
 			}
 		})
 	}

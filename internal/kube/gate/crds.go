@@ -51,6 +51,10 @@ type CRD struct {
 
 func (c CRD) name() string { return c.GroupResource().String() }
 
+func (c CRD) versions() []string { return append([]string{c.Version}, c.Otherwise...) }
+
+func (c CRD) accepts(version string) bool { return slices.Contains(c.versions(), version) }
+
 // CRDs contains the installed CRDs of a part, by resource.
 type CRDs map[schema.GroupResource]*extv1.CustomResourceDefinition
 
@@ -142,16 +146,20 @@ func (w *crdWatch) known() bool {
 	return true
 }
 
+// installed returns the CRD with the required name, or nil.
+func (w *crdWatch) installed(need CRD) (crd *extv1.CustomResourceDefinition) {
+	for _, o := range w.informers[need.name()].GetStore().List() { // at most one
+		crd, _ = o.(*extv1.CustomResourceDefinition)
+	}
+	return crd
+}
+
 // split separates the required CRDs into those that are served and those that are missing.
 func (w *crdWatch) split(needs []CRD) (CRDs, []CRD) {
 	found := CRDs{}
 	missing := []CRD(nil)
 	for _, need := range needs {
-		var crd *extv1.CustomResourceDefinition
-		for _, o := range w.informers[need.name()].GetStore().List() { // at most one
-			crd, _ = o.(*extv1.CustomResourceDefinition)
-		}
-		if serves(crd, need) {
+		if crd := w.installed(need); serves(crd, need) {
 			found[need.GroupResource()] = crd
 			continue
 		}
@@ -169,14 +177,44 @@ func serves(crd *extv1.CustomResourceDefinition, need CRD) bool {
 	if need.Created && !crd.DeletionTimestamp.IsZero() {
 		return false
 	}
-	served := slices.ContainsFunc(crd.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool {
-		acceptable := v.Name == need.Version || slices.Contains(need.Otherwise, v.Name)
-		return v.Served && acceptable
-	})
+	served := slices.ContainsFunc(servedVersions(crd), need.accepts)
 	established := slices.ContainsFunc(crd.Status.Conditions, func(c extv1.CustomResourceDefinitionCondition) bool {
 		return c.Type == extv1.Established && c.Status == extv1.ConditionTrue
 	})
 	return served && established
+}
+
+func servedVersions(crd *extv1.CustomResourceDefinition) (out []string) {
+	for _, v := range crd.Spec.Versions {
+		if v.Served {
+			out = append(out, v.Name)
+		}
+	}
+	return out
+}
+
+// CheckVersions returns an error if an installed CRD serves only versions that are not acceptable.
+func (c CRD) CheckVersions(installed *extv1.CustomResourceDefinition) error {
+	served := servedVersions(installed)
+	if len(served) == 0 || slices.ContainsFunc(served, c.accepts) {
+		return nil
+	}
+	return fmt.Errorf("CustomResourceDefinition %s serves %s, but this provider supports %s: upgrade the provider",
+		c.name(), strings.Join(served, ", "), strings.Join(slices.Sorted(slices.Values(c.versions())), ", "))
+}
+
+// checkVersions calls CheckVersions for the required CRDs that are installed, and returns the first error.
+func (w *crdWatch) checkVersions(needs []CRD) error {
+	for _, need := range needs {
+		crd := w.installed(need)
+		if crd == nil {
+			continue
+		}
+		if err := need.CheckVersions(crd); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // waitingText returns the log message of a part that waits for CRDs.

@@ -4,6 +4,7 @@ package gate
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -56,10 +57,7 @@ func (g *Gate) await(ctx context.Context, p Part) (_ CRDs, waited, ok bool) {
 		case len(missing) == 0 && g.isGranted(p.Permissions...):
 			return crds, waiting != "", true
 		case len(missing) > 0 && missing[0].Remedy != "" && !g.isUnused(p.Need):
-			if text := waitingText(p, missing); text != waiting {
-				g.logWaiting(text, missing)
-				waiting = text
-			}
+			waiting = g.logWaiting(p, missing, waiting)
 		}
 		select {
 		case <-ctx.Done():
@@ -69,13 +67,22 @@ func (g *Gate) await(ctx context.Context, p Part) (_ CRDs, waited, ok bool) {
 	return nil, false, false
 }
 
-// logWaiting logs that a part waits for CRDs. The line is a warning if the first of them is the provider's own.
-func (g *Gate) logWaiting(text string, missing []CRD) {
-	if missing[0].Foreign {
-		g.log.Info(text)
-		return
+// logWaiting logs why a part waits for CRDs, unless that is the text of the last line. It returns the text.
+// The line is a warning, except if another project is merely not installed.
+func (g *Gate) logWaiting(p Part, missing []CRD, last string) string {
+	text := waitingText(p, missing)
+	unsupported := g.crds.checkVersions(missing)
+	if unsupported != nil {
+		text = fmt.Sprintf("Not serving %s: %v", p.Name, unsupported)
 	}
-	g.log.Info(text, "warning", "the controller waits for its CustomResourceDefinitions")
+	switch {
+	case text == last:
+	case missing[0].Foreign && unsupported == nil:
+		g.log.Info(text)
+	default:
+		g.log.Info(text, "warning", "the controller waits for its CustomResourceDefinitions")
+	}
+	return text
 }
 
 // run runs a part until it returns or its CRDs change.

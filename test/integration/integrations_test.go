@@ -12,10 +12,12 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -67,7 +69,7 @@ func startExternalDNS(fx *fixture, t *testing.T, program string) string {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), program, append(args, "--kubeconfig="+kubeconfig, "--namespace="+fx.namespace,
-		"--provider=inmemory", "--inmemory-zone=example.com", "--interval=1s", "--metrics-address=127.0.0.1:0")...)
+		"--provider=inmemory", "--inmemory-zone=hosts.example.com", "--interval=1s", "--metrics-address=127.0.0.1:0")...)
 	cmd.Stderr = log
 	testenv.DieWithParent(cmd)
 	if err := cmd.Start(); err != nil {
@@ -95,7 +97,16 @@ func TestExternalDNS(t *testing.T) {
 		Hostname:    new("web"),
 		IPAddresses: []string{"2001:db8:123::4"},
 	}
+	// Neither annotations nor a hostname in Kea may produce a name of another namespace.
+	const foreignName = "web.other-team.hosts.example.com"
+	ipv4.Annotations = map[string]string{
+		"external-dns.alpha.kubernetes.io/hostname": foreignName,
+		"external-dns.alpha.kubernetes.io/target":   "192.0.2.66",
+	}
+	fx.createHostFromJSON("memory", macOf(5), "10.123.0.5", jsonObject{"hostname": foreignName + ":192.0.2.66,x"})
+	injecting := fx.newReservation("injecting", reservationParams{HWAddress: macOf(5)})
 	for _, r := range []client.Object{
+		injecting,
 		fx.newNumberedReservation(1),
 		paused,
 		fx.newReservation("waiting", reservationParams{HWAddress: macOf(3), Hostname: new("waiting")}),
@@ -105,6 +116,7 @@ func TestExternalDNS(t *testing.T) {
 		fx.createObject(r)
 	}
 	fx.awaitConditions(ipv4, isReady)
+	fx.awaitConditions(injecting, isReady)
 	log := startExternalDNS(fx.fixture, t, program)
 	awaitChanges := func(verb string) {
 		name := "web." + fx.namespace + ".hosts.example.com"
@@ -128,22 +140,47 @@ func TestExternalDNS(t *testing.T) {
 	awaitChanges("DELETE")
 }
 
+// virtualMachineCRD stands in for KubeVirt's CRD.
+const virtualMachineCRD = `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: virtualmachines.kubevirt.io}
+spec:
+  group: kubevirt.io
+  scope: Namespaced
+  names: {kind: VirtualMachine, plural: virtualmachines}
+  versions:
+  - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+`
+
+const virtualMachine = `
+apiVersion: kubevirt.io/v1
+kind: VirtualMachine
+metadata: {namespace: %s, name: vm%d}
+spec: {template: {spec: {domain: {devices: %s}}}}
+`
+
 func TestKyverno(t *testing.T) {
 	program := toolPath(t, "kyverno")
 	t.Parallel()
 	fx := newDualStack(t)
 	dir := t.TempDir()
 	fx.createObject(&parseObjects(t, integrationExample(t, "kyverno-rbac.yaml"))[0])
-	var machines strings.Builder
-	for n, interfaces := range []string{`[{name: pod}, {name: lan, macAddress: "` + macOf(0) + `"}]`, `[{name: lan}]`, `null`} {
-		fmt.Fprintf(&machines, "---\napiVersion: kubevirt.io/v1\nkind: VirtualMachine\nmetadata: {namespace: %s, name: vm%d, uid: uid%[2]d}\n"+
-			"spec: {template: {spec: {domain: {devices: {interfaces: %s}}}}}\n", fx.namespace, n, interfaces)
+	fx.createObject(&parseObjects(t, virtualMachineCRD)[0])
+	var machines []*unstructured.Unstructured
+	for n, devices := range []string{`{interfaces: [{name: pod}, {name: lan, macAddress: "` + macOf(0) + `"}]}`, `{interfaces: [{name: lan}]}`, `{}`} {
+		machine := &parseObjects(t, fmt.Sprintf(virtualMachine, fx.namespace, n, devices))[0]
+		testenv.Eventually(t, "VirtualMachines to be served", func(ctx context.Context) error { return fx.client.Create(ctx, machine) })
+		machines = append(machines, machine)
 	}
-	policy := strings.Replace(integrationExample(t, "kyverno.yaml"), "name: default", "name: "+fx.namespace, 1)
-	if err := errors.Join(os.WriteFile(dir+"/policy.yaml", []byte(policy), 0o600), os.WriteFile(dir+"/vms.yaml", []byte(machines.String()), 0o600)); err != nil {
+	policy := strings.Replace(integrationExample(t, "kyverno.yaml"), `"default"`, strconv.Quote(fx.namespace), 1)
+	// Kyverno's CLI treats every object as created, so it cannot show what happens at an update.
+	expectContains(t, "the policy", policy, "operations: [CREATE]")
+	if err := os.WriteFile(dir+"/policy.yaml", []byte(policy), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	out, err := exec.Command(program, "apply", dir+"/policy.yaml", "--resource", dir+"/vms.yaml", "--output", dir).CombinedOutput()
+	out, err := exec.Command(program, "apply", dir+"/policy.yaml", "--output", dir,
+		"--cluster", newKubeconfigFlag(t, shared.plane), "--namespace", fx.namespace).CombinedOutput()
 	text, readErr := os.ReadFile(dir + "/reserve-vm-address-generated.yaml")
 	if err := errors.Join(err, readErr); err != nil || strings.Count(string(text), "kind: KeaReservation") != 1 {
 		t.Fatalf("want one KeaReservation: %v\n%s%s", err, out, text)
@@ -152,7 +189,7 @@ func TestKyverno(t *testing.T) {
 	if err := yaml.UnmarshalStrict(text, r); err != nil {
 		t.Fatal(err)
 	}
-	expectEqual(t, "the owner", r.OwnerReferences[0].UID, "uid0")
+	expectEqual(t, "the owner", r.OwnerReferences[0].UID, machines[0].GetUID())
 	fx.createObject(r)
 	fx.awaitConditions(r, isReady)
 	if leased, err := fx.relay.Lease(macOf(0), addr("10.123.0.1"), testenv.Patience); leased.String() != r.Status.AtProvider.IPAddress {

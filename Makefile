@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
-# The targets need Go. test-race and chaos also need a C compiler, and examples and e2e need micromamba or
-# Helm. The targets download or build everything else once, and cache it outside the repository.
+# The targets need Go. test-race and chaos also need a C compiler. Without micromamba, examples and e2e need Helm,
+# and lint needs ShellCheck. The targets download or build everything else once, and cache it outside the repository.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -30,6 +30,8 @@ REPOSITORY_URL ?= https://github.com/vitistack/provider-kea
 # placeholder.
 RELEASE := v0.6.0
 PLACEHOLDER := registry.example.com/vitistack
+# The repository of the package, which is also the image that the packed chart runs.
+IMAGE = $(or $(REGISTRY),$(PLACEHOLDER))/provider-kea
 
 # $(call joined,FOLDERS) FILE...: concatenates manifests under a header that names FOLDERS.
 joined = awk 'NR == 1 {print; print "\#"; print "\# Made by `make generate` of files in $(1)."; next} FNR == 1 {print "---"; next} {print}'
@@ -216,21 +218,26 @@ xpkg: ## Build the Crossplane package in _output/xpkg (ARCHS="amd64 arm64", VERS
 	for arch in $(ARCHS); do GOOS=linux GOARCH=$$arch $(RELEASE_BUILD) -o $(OUTPUT)/xpkg/provider-linux-$$arch ./cmd/provider; done
 	$(XPKG) build ../.. '$(VERSION)' '$(shell git rev-parse HEAD 2>/dev/null)' $(ARCHS)
 
+.PHONY: programs
+programs: ## Build the command line for Linux, macOS and Windows in _output/programs (PLATFORMS="linux-amd64 ...").
+	for platform in $(PLATFORMS); do \
+	  GOOS=$${platform%-*} GOARCH=$${platform#*-} $(RELEASE_BUILD) -o $(OUTPUT)/programs/$$platform ./cmd/provider; \
+	done
+
 .PHONY: push
 push: registry xpkg ## Push the package and Helm chart to REGISTRY=... with the tag VERSION=...; COSIGN_KEY=file signs them.
-	$(XPKG) push ../.. '$(REGISTRY)/provider-kea:$(VERSION)' | tee $(OUTPUT)/pushed
-	$(XPKG) push-chart ../.. '$(VERSION)' '$(REGISTRY)/charts/provider-kea' | tee -a $(OUTPUT)/pushed
+	$(XPKG) push ../.. '$(IMAGE):$(VERSION)' | tee $(OUTPUT)/pushed
+	$(XPKG) push-chart ../.. '$(VERSION)' '$(IMAGE)' '$(REGISTRY)/charts/provider-kea' | tee -a $(OUTPUT)/pushed
 	$(if $(COSIGN_KEY),$(SIGN) $$(cat $(OUTPUT)/pushed))
 	@$(call install,$(REGISTRY),$(VERSION)) >$(OUTPUT)/install.yaml
 	@echo 'To install the provider, run: kubectl apply -f $(OUTPUT)/install.yaml'
 
 .PHONY: release
-release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/release; install.yaml refers to REGISTRY=...
+release: version xpkg programs ## Build the release files for VERSION=... in _output/release; install.yaml and the chart refer to REGISTRY=...
 	rm -rf $(OUTPUT)/release && mkdir $(OUTPUT)/release
 	cp $(ARCHS:%=$(OUTPUT)/xpkg/provider-kea-linux-%.xpkg) $(OUTPUT)/release
-	$(XPKG) chart ../.. '$(VERSION)' ../../$(OUTPUT)/release
+	$(XPKG) chart ../.. '$(VERSION)' '$(IMAGE)' ../../$(OUTPUT)/release
 	for platform in $(PLATFORMS); do \
-	  GOOS=$${platform%-*} GOARCH=$${platform#*-} $(RELEASE_BUILD) -o $(OUTPUT)/programs/$$platform ./cmd/provider; \
 	  format=tar.gz; [[ $$platform != windows-* ]] || format=zip; \
 	  $(XPKG) archive ../.. $${platform%-*} ../../$(OUTPUT)/programs/$$platform ../../$(OUTPUT)/release/provider-kea-$$platform.$$format; \
 	done
@@ -248,9 +255,14 @@ release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/r
 publish: ## Log in, and run make release and make push, as the release workflow does; hack/publish lists the variables.
 	@hack/publish
 
+# The release notes and the manifests in cluster/ describe RELEASE, so no other version may be released.
 .PHONY: version
 version:
-	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { echo 'make release: set a version, such as VERSION=v1.2.3' >&2; exit 1; }
+	@[[ '$(VERSION)' =~ ^'$(RELEASE)'(-[0-9A-Za-z.-]+)?$$ ]] || { \
+	  echo 'make release: this commit is version $(RELEASE), not $(VERSION): set VERSION to $(RELEASE) or to a prerelease such as $(RELEASE)-rc.1,' \
+	    'or start the new version as .github/CONTRIBUTING.md describes' >&2; \
+	  exit 1; \
+	}
 
 .PHONY: registry
 registry:
@@ -258,9 +270,13 @@ registry:
 
 ##@ Static analysis
 
+SCRIPTS = $(shell grep -rlE '^\#(!/usr/bin/env bash| shellcheck shell=)' .ci hack test)
+
 .PHONY: lint
-lint: ## Run golangci-lint and actionlint.
-	$(TOOLS) github.com/rhysd/actionlint/cmd/actionlint -shellcheck= -pyflakes=
+lint: ## Run ShellCheck, actionlint and golangci-lint.
+	shellcheck=$$(hack/shellcheck bin)/shellcheck; \
+	"$$shellcheck" --external-sources --source-path=SCRIPTDIR $(SCRIPTS); \
+	$(TOOLS) github.com/rhysd/actionlint/cmd/actionlint -shellcheck="$$shellcheck" -pyflakes=
 	for module in $(MODULES); do echo $$module; (cd $$module && $(LINTER) run); done
 
 .PHONY: go-security-scan gosec

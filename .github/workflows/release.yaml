@@ -7,7 +7,17 @@ on:
   push: {tags: ["v*"]}
 permissions: {}
 jobs:
+  version: # refuses a wrong tag before the long check
+    runs-on: ubuntu-latest
+    permissions: {contents: read}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - run: make version
+        env:
+          VERSION: ${{ github.ref_name }}
   check:
+    needs: version
     uses: ./.github/workflows/check.yaml
     permissions: {contents: read}
   release:

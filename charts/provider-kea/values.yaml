@@ -2,7 +2,7 @@
 # README.md describes every value. Values that are commented out show their default.
 
 image:
-  repository: registry.example.com/vitistack/provider-kea # where `make push` pushed the image
+  repository: registry.example.com/vitistack/provider-kea # a placeholder; `make push` and `make release` replace it
   tag: "" # defaults to the chart's appVersion
   pullPolicy: ""
 imagePullSecrets: [] # for example [{name: registry}]

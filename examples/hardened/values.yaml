@@ -1,6 +1,4 @@
 # Helm values for a cluster that several teams share. See docs/tenants.md#hardened-installation.
-image:
-  repository: registry.example.com/vitistack/provider-kea
 
 # The provider reads Secrets, and serves ProviderConfigs, only in the release's namespace.
 secretNamespaces: [provider-kea]

@@ -35,11 +35,14 @@ type chart struct {
 
 func (c chart) file() string { return chartName + "-" + c.version + ".tgz" }
 
-var versions = regexp.MustCompile(`(?m)^(version|appVersion): .*$`)
+var (
+	versions        = regexp.MustCompile(`(?m)^(version|appVersion): .*$`)
+	imageRepository = regexp.MustCompile(`(?m)^image:\n  repository: .*$`)
+)
 
-// packChart packs the chart in dir for a version of the provider. Unlike `helm package`, it writes
-// no timestamps, so the archive is reproducible.
-func packChart(dir fs.FS, appVersion string) (chart, error) {
+// packChart packs the chart in dir for a version of the provider, and for the repository of its image.
+// Unlike `helm package`, it writes no timestamps, so the archive is reproducible.
+func packChart(dir fs.FS, appVersion, image string) (chart, error) {
 	c := chart{version: chartVersion(appVersion)}
 	var archive bytes.Buffer
 	zipped := gzip.NewWriter(&archive)
@@ -62,6 +65,9 @@ func packChart(dir fs.FS, appVersion string) (chart, error) {
 			if c.metadata, err = yaml.YAMLToJSON(content); err != nil {
 				return fmt.Errorf("cannot read %s: %w", path, err)
 			}
+		}
+		if path == "values.yaml" {
+			content = imageRepository.ReplaceAllLiteral(content, fmt.Appendf(nil, "image:\n  repository: %q", image))
 		}
 		if err := files.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: chartName + "/" + path, Mode: 0o644, Size: int64(len(content))}); err != nil {
 			return err

@@ -3,7 +3,9 @@
 package main
 
 import (
+	"archive/tar"
 	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"io"
 	"log"
@@ -14,7 +16,10 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/registry"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
+	"sigs.k8s.io/yaml"
 )
+
+const image = "registry.example.org:5000/team/provider-kea"
 
 func TestPackChart(t *testing.T) {
 	cases := map[string]struct {
@@ -28,7 +33,7 @@ func TestPackChart(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			c, err := packChart(chartIn("../.."), tc.appVersion)
+			c, err := packChart(chartIn("../.."), tc.appVersion, image)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -43,6 +48,35 @@ func TestPackChart(t *testing.T) {
 	}
 }
 
+func TestPackedChartNamesImage(t *testing.T) {
+	c, err := packChart(chartIn("../.."), "v1.2.3", image)
+	if err != nil {
+		t.Fatal(err)
+	}
+	unzipped, err := gzip.NewReader(bytes.NewReader(c.archive))
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := tar.NewReader(unzipped)
+	for {
+		header, err := files.Next()
+		if err != nil {
+			t.Fatalf("cannot find values.yaml: %v", err)
+		}
+		if header.Name == chartName+"/values.yaml" {
+			break
+		}
+	}
+	text, err := io.ReadAll(files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var values struct{ Image struct{ Repository string } }
+	if err := yaml.Unmarshal(text, &values); err != nil || values.Image.Repository != image {
+		t.Errorf("image.repository is %q, want %q: %v", values.Image.Repository, image, err)
+	}
+}
+
 // The end-to-end test installs the pushed chart with Helm.
 func TestPushChart(t *testing.T) {
 	srv := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
@@ -50,7 +84,7 @@ func TestPushChart(t *testing.T) {
 	repository := strings.TrimPrefix(srv.URL, "http://") + "/vitistack/charts/" + chartName
 	var pushed []string
 	for range 2 {
-		c, err := packChart(chartIn("../.."), "v1.2.3")
+		c, err := packChart(chartIn("../.."), "v1.2.3", image)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -83,7 +117,7 @@ func TestPushChart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c, err := packChart(chartIn("../.."), "v1.2.3"); err != nil || !bytes.Equal(archive, c.archive) {
+	if c, err := packChart(chartIn("../.."), "v1.2.3", image); err != nil || !bytes.Equal(archive, c.archive) {
 		t.Errorf("the registry has another archive than was packed: %v", err)
 	}
 }

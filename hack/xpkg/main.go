@@ -3,12 +3,12 @@
 // Command xpkg builds and pushes provider-kea's Crossplane package and Helm chart without Docker.
 // It takes the provider binaries from _output/xpkg. The Makefile runs it.
 //
-//	xpkg build TREE VERSION REVISION ARCH...   build one package per architecture, and their index
-//	xpkg push TREE REF                         push the built packages and print REF with its digest
-//	xpkg chart TREE VERSION FOLDER             pack TREE's chart into FOLDER
-//	xpkg push-chart TREE VERSION REPOSITORY    push the chart and print its reference and digest
-//	xpkg archive TREE GOOS PROGRAM ARCHIVE     pack a program for download as a .tar.gz or .zip file
-//	xpkg schemas TREE FOLDER                   write the JSON schemas of the kinds into FOLDER
+//	xpkg build TREE VERSION REVISION ARCH...        build one package per architecture, and their index
+//	xpkg push TREE REF                              push the built packages and print REF with its digest
+//	xpkg chart TREE VERSION IMAGE FOLDER            pack TREE's chart, which runs IMAGE:VERSION, into FOLDER
+//	xpkg push-chart TREE VERSION IMAGE REPOSITORY   push that chart and print its reference and digest
+//	xpkg archive TREE GOOS PROGRAM ARCHIVE          pack a program for download as a .tar.gz or .zip file
+//	xpkg schemas TREE FOLDER                        write the JSON schemas of the kinds into FOLDER
 package main
 
 import (
@@ -47,26 +47,26 @@ func run(ctx context.Context, out io.Writer, args []string) error {
 		return writeArchive(ctx, args[1], args[2], args[3], args[4])
 	case len(args) == 3 && args[0] == "schemas":
 		return writeSchemas(args[1], args[2])
-	case len(args) == 4 && args[0] == "chart":
-		c, err := packChart(chartIn(args[1]), args[2])
+	case len(args) == 5 && args[0] == "chart":
+		c, err := packChart(chartIn(args[1]), args[2], args[3])
 		if err != nil {
 			return err
 		}
-		return os.WriteFile(filepath.Join(args[3], c.file()), c.archive, 0o644) //nolint:gosec // The chart is public.
-	case len(args) == 4 && args[0] == "push-chart":
-		c, err := packChart(chartIn(args[1]), args[2])
+		return os.WriteFile(filepath.Join(args[4], c.file()), c.archive, 0o644) //nolint:gosec // The chart is public.
+	case len(args) == 5 && args[0] == "push-chart":
+		c, err := packChart(chartIn(args[1]), args[2], args[3])
 		if err != nil {
 			return err
 		}
-		ref, err := pushChart(ctx, c, args[3])
+		ref, err := pushChart(ctx, c, args[4])
 		if err != nil {
 			return err
 		}
 		_, err = fmt.Fprintln(out, ref)
 		return err
 	}
-	return errors.New("usage: xpkg build TREE VERSION REVISION ARCH..., xpkg push TREE REF, xpkg chart TREE VERSION FOLDER, " +
-		"xpkg push-chart TREE VERSION REPOSITORY, xpkg archive TREE GOOS PROGRAM ARCHIVE, or xpkg schemas TREE FOLDER")
+	return errors.New("usage: xpkg build TREE VERSION REVISION ARCH..., xpkg push TREE REF, xpkg chart TREE VERSION IMAGE FOLDER, " +
+		"xpkg push-chart TREE VERSION IMAGE REPOSITORY, xpkg archive TREE GOOS PROGRAM ARCHIVE, or xpkg schemas TREE FOLDER")
 }
 
 func outputIn(tree string) string   { return filepath.Join(tree, "_output", "xpkg") }

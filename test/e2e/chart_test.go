@@ -24,9 +24,8 @@ func (w *world) writeValues(t *testing.T) string {
 	t.Helper()
 	values := filepath.Join(t.TempDir(), "values.yaml")
 	text := fmt.Sprintf(`
-image: {repository: %s/provider-kea}
 kea: {servers: [{name: kea1, url: %q}], credentials: {username: %s, password: %s}}
-`, w.registry, w.kea.URL, username, password)
+`, w.kea.URL, username, password)
 	if err := os.WriteFile(values, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -44,9 +43,12 @@ func (w *world) installCommand(t *testing.T, h helm, more ...string) []string {
 // chartRefuses tries to install the chart beside the package.
 func chartRefuses(t *testing.T, w *world) {
 	for _, h := range []helm{helm3, helm4} {
-		out, err := h.try(t, w.installCommand(t, h)...)
-		if err == nil || !strings.Contains(out, "Crossplane runs the provider in this cluster") {
-			t.Errorf("Helm %s: install with Crossplane's package in the cluster: %v", h, err)
+		inREADME := w.documentedHelm(t, "helm")
+		for _, command := range [][]string{inREADME, w.installCommand(t, h)} {
+			out, err := h.try(t, command...)
+			if err == nil || !strings.Contains(out, "Crossplane runs the provider in this cluster") {
+				t.Errorf("Helm %s: %s with Crossplane's package in the cluster: %v", h, command, err)
+			}
 		}
 	}
 }

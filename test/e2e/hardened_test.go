@@ -58,7 +58,7 @@ func hardened(t *testing.T, w *world) {
 	kubectl(t, "delete", "namespace", providerName, team, "--timeout=60s")
 }
 
-// writeHardenedValues adapts the example to the test's registry and Kea, and returns the path of the copy.
+// writeHardenedValues adapts the example to the test's Kea, and returns the path of the copy.
 func (w *world) writeHardenedValues(t *testing.T) string {
 	t.Helper()
 	server, err := url.Parse(w.kea.URL)
@@ -66,7 +66,6 @@ func (w *world) writeHardenedValues(t *testing.T) string {
 		t.Fatal(err)
 	}
 	text := strings.NewReplacer(
-		"registry.example.com/vitistack", w.registry,
 		"https://192.0.2.10:8000", w.kea.URL,
 		"192.0.2.10", server.Hostname(),
 		"port: 8000", "port: "+server.Port(),

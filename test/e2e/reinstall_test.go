@@ -196,7 +196,7 @@ func uninstall(t *testing.T, w *world) {
 // block returns the content of the block in the manual that is labeled with these words.
 func block(t *testing.T, words string) string {
 	t.Helper()
-	for _, page := range []string{"install.md", "signing.md", "upgrade.md", "backup.md", "kea-operator.md", "tenants.md"} {
+	for _, page := range []string{"install.md", "signing.md", "upgrade.md", "backup.md", "kea-operator.md", "tenants.md", "../README.md"} {
 		if _, rest, found := strings.Cut(file(t, "docs", page), "```"+words+"\n"); found {
 			content, _, _ := strings.Cut(rest, "```")
 			return content

@@ -3,8 +3,7 @@ name: check
 on:
   push: {branches: [main]}
   pull_request:
-  schedule: [{cron: "0 3 * * 6"}]
-  workflow_call: # by the release workflow
+  workflow_call: # by the release and weekly workflows
 permissions: {contents: read}
 jobs:
   check:
@@ -21,5 +20,3 @@ jobs:
         with: {init-shell: none} # hack/ gets Helm and Kubernetes from conda-forge
       - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
       - run: .ci/run
-      - if: github.event_name == 'schedule'
-        run: make chaos TIME=30m

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# Runs the checks that are too slow for a pull request, and those whose result changes without a commit.
+name: weekly
+on:
+  schedule: [{cron: "0 3 * * 6"}]
+  workflow_dispatch:
+permissions: {contents: read}
+jobs:
+  check:
+    uses: ./.github/workflows/check.yaml
+  make:
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [programs, vulncheck, faults, test-publish, test-integrations, chaos TIME=30m]
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container: {image: "golang:1.26-trixie", options: --init} # Debian provides Kea.
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with: {init-shell: none}
+      - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
+      - run: make ${{ matrix.target }}

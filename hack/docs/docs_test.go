@@ -113,6 +113,26 @@ docs/scale.md
 docs/several-servers.md#while-a-server-is-down
 `
 
+// TestReleasedMonitoring checks that the metrics and alerts of earlier versions still exist.
+func TestReleasedMonitoring(t *testing.T) {
+	released, err := os.ReadFile(filepath.Join("testdata", "released-monitoring.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rules, err := os.ReadFile(filepath.Join(root, "monitoring", "rules.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	metrics := pages(t)["docs/reference/metrics.md"] // make generate takes the table from the code.
+	for name := range strings.FieldsSeq(string(released)) {
+		isMetric := strings.Contains(metrics, "\n| "+code(name)+" |")
+		isAlert := strings.Contains(string(rules), "alert: "+name+"\n")
+		if !isMetric && !isAlert {
+			t.Errorf("the released metric or alert %s no longer exists", name)
+		}
+	}
+}
+
 // TestVersion checks that the manifests and the manual's commands name the changelog's newest version.
 func TestVersion(t *testing.T) {
 	all := pages(t)

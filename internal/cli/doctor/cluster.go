@@ -58,11 +58,15 @@ func (c Cluster) Check(ctx context.Context) []findings.Finding {
 	return append(c.crdFindings(missing), c.checkPermissions(ctx, gate.Permissions(c.Needs, missing))...)
 }
 
-func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
+func (c Cluster) crdFindings(missing []gate.MissingCRD) []findings.Finding {
 	var out []findings.Finding
 	var optional []string
 	for _, crd := range missing {
 		name := crd.GroupResource().String()
+		if crd.Unsupported != nil {
+			out = append(out, findings.Finding{Code: codeCRDs, Severity: findings.Error, Message: crd.Unsupported.Error()})
+			continue
+		}
 		if crd.Group != v1alpha1.Group {
 			optional = append(optional, name)
 			continue
@@ -76,7 +80,7 @@ func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
 			Remedy:     crd.Remedy,
 			Paste:      "kubectl get customresourcedefinition " + name,
 		}
-		if c.isSubnetCRD(crd) {
+		if c.isSubnetCRD(crd.CRD) {
 			f.Severity = findings.Warning
 			f.Message += ", so the provider manages only reservations"
 		}

@@ -15,9 +15,17 @@ import (
 	authclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 )
 
+// A MissingCRD is a required CRD that the cluster does not serve.
+type MissingCRD struct {
+	CRD
+
+	// Unsupported is the result of CheckVersions if the CRD is installed.
+	Unsupported error
+}
+
 // MissingCRDs returns the CRDs of the needs that the cluster does not serve.
-func MissingCRDs(ctx context.Context, crds extclient.CustomResourceDefinitionInterface, needs []Need) ([]CRD, error) {
-	var missing []CRD
+func MissingCRDs(ctx context.Context, crds extclient.CustomResourceDefinitionInterface, needs []Need) ([]MissingCRD, error) {
+	var missing []MissingCRD
 	seen := map[string]bool{}
 	for _, n := range needs {
 		for _, need := range n.CRDs {
@@ -30,8 +38,11 @@ func MissingCRDs(ctx context.Context, crds extclient.CustomResourceDefinitionInt
 			if err != nil {
 				return nil, fmt.Errorf("cannot read CustomResourceDefinition %s: %w", need.name(), err)
 			}
-			if len(found.Items) == 0 || !serves(&found.Items[0], need) {
-				missing = append(missing, need)
+			switch {
+			case len(found.Items) == 0:
+				missing = append(missing, MissingCRD{CRD: need})
+			case !serves(&found.Items[0], need):
+				missing = append(missing, MissingCRD{CRD: need, Unsupported: need.CheckVersions(&found.Items[0])})
 			}
 		}
 	}
@@ -40,9 +51,9 @@ func MissingCRDs(ctx context.Context, crds extclient.CustomResourceDefinitionInt
 
 // Permissions returns the permissions that a gate would review: its own, and those of the needs
 // that have no missing CRD.
-func Permissions(needs []Need, missing []CRD) []Permission {
+func Permissions(needs []Need, missing []MissingCRD) []Permission {
 	isMissing := func(crd CRD) bool {
-		return slices.ContainsFunc(missing, func(m CRD) bool { return m.name() == crd.name() })
+		return slices.ContainsFunc(missing, func(m MissingCRD) bool { return m.name() == crd.name() })
 	}
 	out := slices.Clone(toSeeCRDs)
 	for _, n := range needs {

@@ -45,7 +45,7 @@ func acceptedOption(o kea.OptionData, observed, accepted []kea.OptionData) *kea.
 func isSentWhole(o kea.OptionData) bool { return o.Whole().Data == o.Data }
 
 // NotKept names a desired option that Kea did not store although it accepted the write. It returns
-// "" if Kea stored all options, in any spelling. For example, PostgreSQL and MySQL do not store the
+// "" if Kea stored all options, in any spelling. For example, the databases of Kea 3.0 do not store the
 // client classes of an option.
 func NotKept(want, got []kea.OptionData) string {
 	left := slices.Clone(got)
@@ -56,7 +56,10 @@ func NotKept(want, got []kea.OptionData) string {
 			if i < 0 {
 				return kea.OptionName(w)
 			}
-			return "the flags and client classes of " + kea.OptionName(left[i])
+			if len(left[i].ClientClasses) < len(w.ClientClasses) {
+				return "the client classes of " + kea.OptionName(left[i]) + ", which a hosts-database stores only with Kea 3.1 or newer"
+			}
+			return "the flags of " + kea.OptionName(left[i])
 		}
 		left = slices.Delete(left, i, i+1)
 	}

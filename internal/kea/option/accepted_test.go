@@ -113,13 +113,13 @@ func TestNotKept(t *testing.T) {
 			reason: "PostgreSQL does not keep the client classes of an option.",
 			want:   []kea.OptionData{guarded},
 			got:    []kea.OptionData{keaDNS},
-			names:  "the flags and client classes of option 6 (domain-name-servers)",
+			names:  "the client classes of option 6 (domain-name-servers), which a hosts-database stores only with Kea 3.1 or newer",
 		},
 		"Flag": {
 			reason: "An always-send flag that Kea did not store is reported.",
 			want:   []kea.OptionData{{Code: 6, Data: "10.0.0.2", AlwaysSend: new(true)}},
 			got:    []kea.OptionData{keaDNS},
-			names:  "the flags and client classes of option 6 (domain-name-servers)",
+			names:  "the flags of option 6 (domain-name-servers)",
 		},
 		"OneOfTwo": {
 			reason: "An option is reported if Kea stored only one of its two entries.",

@@ -106,6 +106,16 @@ func (g Globals) DenyingClasses() []string {
 	return []string{"DROP"}
 }
 
+// DenyingClassAmong returns the first of the DenyingClasses that a list contains, or "".
+func (g Globals) DenyingClassAmong(classes []string) string {
+	for _, class := range g.DenyingClasses() {
+		if slices.Contains(classes, class) {
+			return class
+		}
+	}
+	return ""
+}
+
 // A Class is a client class.
 type Class struct {
 	// OnlyAdditional is only-in-additional-list: Kea evaluates the class after it has selected the

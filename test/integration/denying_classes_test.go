@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestDenyingClasses checks that Ready and explain agree with Kea about a reservation in the class DROP or
+// TestDenyingClasses checks that Ready, explain and doctor agree with Kea about a reservation in the class DROP or
 // REJECT. Before Kea 3.2, REJECT is an ordinary class.
 func TestDenyingClasses(t *testing.T) {
 	t.Parallel()
@@ -24,8 +27,11 @@ func TestDenyingClasses(t *testing.T) {
 		r := s.createReservation(n, reservationParams{IPAddress: address, ClientClasses: []string{class}})
 		s.awaitHost(macOf(n), address)
 		explained := runProgram(t, 0, "", "explain", macOf(n), "--kea-url", s.kea.URL).stdout
+		checked := runProgram(t, 0, "", "doctor", "--kea-url", s.kea.URL).stdout
+		expectContains(t, "doctor's output", checked, address+" in subnet-id 1: class "+class)
 
 		if class == "REJECT" && !s.keaIsAtLeast(3, 2) {
+			expectContains(t, "doctor's output", checked, "rename the class before you upgrade Kea")
 			s.awaitConditions(r, isReady)
 			expectContains(t, "explain's output", explained, "Next request: "+address)
 			expectEqual(t, "the leased address", awaitLease(t, s.relay, macOf(n)), address)
@@ -34,6 +40,7 @@ func TestDenyingClasses(t *testing.T) {
 		cause := fmt.Sprintf("assigns the class %s, whose members get no address", class)
 		s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, cause)...)
 		expectContains(t, "explain's output", explained, "Next request: no address", cause)
+		expectContains(t, "doctor's output", checked, "clients do not get their reserved address")
 		if _, err := s.relay.Offer(macOf(n), link, testenv.Patience); !errors.Is(err, testenv.ErrIgnored) {
 			t.Errorf("want no offer in the class %s, got %v", class, err)
 		}
@@ -42,4 +49,19 @@ func TestDenyingClasses(t *testing.T) {
 		s.awaitConditions(r, isReady)
 		expectEqual(t, "the leased address", awaitLease(t, s.relay, macOf(n)), address)
 	}
+}
+
+// The provider reads the settings of a new subnet only with the next snapshot.
+func TestDenyingClassInNewSubnet(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.SnapshotInterval = metav1.Duration{Duration: time.Hour}
+	})
+	fx.awaitConfigReady()
+	const prefix = "10.20.0.0/24"
+	fx.createObject(fx.newSubnet("new", v1alpha1.KeaSubnetParameters{Subnet: prefix}))
+	r := fx.newReservation("blocked", reservationParams{HWAddress: mac, IPAddress: "10.20.0.5", ClientClasses: []string{"DROP"}})
+	r.Spec.ForProvider.Subnet = prefix
+	fx.createObject(r)
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "the class DROP")...)
 }

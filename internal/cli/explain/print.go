@@ -48,10 +48,12 @@ func (r *Report) Print(to io.Writer) error {
 			heading("Subnet " + subnets + " on " + strings.Join(a.Servers, ", "))
 			field(terminal.Plain, "Client:", strings.Join(a.Client, ", "))
 			field(offersStyle(a.Offers), "Next request:", offersText(a.Offers))
+			unusedLabel := "Hides:"
 			if len(a.Reservations) == 0 || !a.Reservations[0].Used {
 				field(terminal.Plain, "Uses:", "no reservation")
+				unusedLabel = "Ignores:"
 			}
-			reservations("Hides:", a.Reservations)
+			reservations(unusedLabel, a.Reservations)
 		}
 		if len(d.Others) > 0 {
 			heading("Other reservations")

@@ -24,7 +24,7 @@ type Verdict struct {
 func Explain(site Site, client Client) (Prediction, []Verdict) {
 	r := newRequest(&site, client)
 	p := Predict(site, client)
-	denied := r.denial() != ""
+	denied := r.denyingClass() != ""
 	if denied {
 		p = Prediction{{}}
 	}
@@ -51,16 +51,14 @@ func Explain(site Site, client Client) (Prediction, []Verdict) {
 	return p, verdicts
 }
 
-// Denial explains that a reservation puts a client into a class whose members get no address, or returns "".
-func Denial(site Site, client Client) string { return newRequest(&site, client).denial() }
+// DenyingClass returns the class without addresses that a client's reservations assign, or "".
+func DenyingClass(site Site, client Client) string { return newRequest(&site, client).denyingClass() }
 
-func (r *request) denial() string {
-	for _, class := range r.Globals.DenyingClasses() {
-		if slices.Contains(r.classes, class) {
-			return fmt.Sprintf("a reservation assigns the class %s, whose members get no address", class)
-		}
-	}
-	return ""
+func (r *request) denyingClass() string { return r.Globals.DenyingClassAmong(r.classes) }
+
+// Denial explains the effect of a class that DenyingClass has returned.
+func Denial(class string) string {
+	return fmt.Sprintf("the machine's reservation assigns the class %s, whose members get no address", class)
 }
 
 // TakesFrom reports whether the client gets anything from a host, although another host may supply the
@@ -94,8 +92,8 @@ func (r *request) whyNotUsed(h *kea.Reservation, p Prediction) string {
 	case found != h:
 		return fmt.Sprintf("in a shared network with more subnets than the client has identifiers, the later type wins, "+
 			"and host-reservation-identifiers lists %s after %s", found.Identifier.Type, h.Identifier.Type)
-	case r.denial() != "":
-		return r.denial()
+	case r.denyingClass() != "":
+		return Denial(r.denyingClass())
 	case !p[0].Served():
 		return "Kea finds the reservation, but has no address to offer"
 	case h.SubnetID == globalID && p[0].Host != nil:

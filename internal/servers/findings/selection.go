@@ -17,6 +17,7 @@ func checkSelection(s *Server) []Finding {
 	subnetsOf := s.expectedSubnets()
 	inMemory := kea.Store{Server: s.Name, Place: kea.TargetMemory}
 	var hidden, silencing []string
+	denied := newDeniedHosts(s.Configuration.Globals)
 	for store, h := range s.AllHosts() {
 		if store == kea.TargetDatabase && s.Mirror.HasHost(inMemory, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
 			continue // A database row behind a copy in memory is checked as that copy.
@@ -25,6 +26,7 @@ func checkSelection(s *Server) []Finding {
 		for _, id := range subnetsOf(h) {
 			machines = append(machines, s.Mirror.ActiveMachine(s.Name, id, h.Identifier, s.ReadAt))
 		}
+		denied.add(h, machines)
 		if winner, silences := PreferredTo(h, machines...); silences {
 			silencing = append(silencing, describeHost(h))
 		} else if winner != nil {
@@ -39,7 +41,7 @@ func checkSelection(s *Server) []Finding {
 		Severity: Warning,
 		Message:  "reservations have no effect, because Kea prefers another reservation of the same machine",
 		Remedy:   "move the settings that you need to the reservation that Kea uses, and delete the unused reservation",
-	}))
+	}), denied.findings())
 }
 
 // PreferredTo returns a host that Kea uses instead of h if no known client uses h, and whether h leaves a

@@ -47,8 +47,9 @@ func checkHonored(s *situation) *finding {
 		if message := s.ignored(server); message != "" {
 			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + "Kea ignores the reservation: " + message}
 		}
-		if message := s.denial(server); message != "" {
-			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + message}
+		if class := s.denyingClass(server); class != "" {
+			const remedy = "unless the device is blocked on purpose, set spec.forProvider.clientClasses without that class"
+			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + selection.Denial(class) + ": " + remedy}
 		}
 		if h := s.preferred(server); h != nil && server.inForce() != nil {
 			return &finding{
@@ -88,15 +89,20 @@ func (s *situation) ignored(server serverViews) string {
 	return ""
 }
 
-// denial explains that a class of the server's reservation keeps the device from getting an address, or returns "".
-func (s *situation) denial(server serverViews) string {
+// denyingClass returns the class that keeps the device of the server's reservation from getting an address, or "".
+func (s *situation) denyingClass(server serverViews) string {
 	host := server.inForce()
-	if host == nil || len(host.ClientClasses) == 0 {
+	c := server.primary.Settings.Configuration
+	if host == nil || len(host.ClientClasses) == 0 || c == nil {
 		return ""
 	}
-	for _, f := range server.forecasts(s.desired.Device) {
-		if cause := selection.Denial(f.site, f.client); cause != "" {
-			return cause + ": unless the device is blocked on purpose, set spec.forProvider.clientClasses without that class"
+	forecasts := server.forecasts(s.desired.Device)
+	if len(forecasts) == 0 { // A new subnet has no forecast until the next snapshot.
+		return c.Globals.DenyingClassAmong(host.ClientClasses)
+	}
+	for _, f := range forecasts {
+		if class := selection.DenyingClass(f.site, f.client); class != "" {
+			return class
 		}
 	}
 	return ""

@@ -43,6 +43,7 @@ func TestServingProblems(t *testing.T) {
 		"OnlyInterfaceDown":     {sockets(down, "eth1"), down, true},
 		"OneInterfaceDown":      {sockets(down, "eth1", "eth10"), down, false},
 		"UnusedPort":            {sockets(down, "*"), "", false},
+		"OutdatedConfiguration": {sockets(down, "eth0"), "", false},
 		"PortTakenElsewhere":    {idle(sockets(takenElsewhere, "*")), "", false},
 		"PortTakenInSubnet":     {sockets(taken, "*"), taken, false},
 		"PortTakenInAllSubnets": {idle(sockets(taken, "*")), taken, true},

@@ -23,7 +23,10 @@ func checkSockets(s *Server) []Finding {
 		Remedy:   "bring the interface up with an address, free the port, or list only the interfaces in use in interfaces-config, and then reload Kea",
 	}
 	all := socketErrorOf(strings.Join(s.SocketErrors, " "))
-	if interfaces := s.interfaces(); !slices.Contains(interfaces, "*") {
+	interfaces := s.interfaces()
+	// Errors about other interfaces come from a reload that is newer than the known configuration.
+	concernsListedInterface := slices.ContainsFunc(interfaces, all.names)
+	if concernsListedInterface && !slices.Contains(interfaces, "*") {
 		failed.Silent = !slices.ContainsFunc(interfaces, func(name string) bool { return !all.names(name) })
 		return Listing(s.SocketErrors, "socket", failed)
 	}

@@ -66,18 +66,24 @@ func fillDiskOfStandby(s *failingSite) func() {
 		_, err := s.relay.Lease(macOf(100+machines), addr(addressOf(0)), 300*time.Millisecond)
 		return err
 	}
-	testenv.Eventually(s.t, "enough dropped answers", func(ctx context.Context) error {
+	bootUntil(s, isUnhealthy("keeps refusing"))
+	return func() {
+		s.standby.Restart(s.t)
+		// One machine may not be enough: a snapshot can read its lease and its ACK in different intervals.
+		bootUntil(s, isHealthy)
+	}
+}
+
+// bootUntil boots machines until the provider configuration has a condition.
+func bootUntil(s *failingSite, want condition) {
+	testenv.Eventually(s.t, "the booting machines to change Healthy", func(ctx context.Context) error {
 		_ = s.boot()
 		pc := s.newConfigRef()
 		if err := s.client.Get(ctx, client.ObjectKeyFromObject(pc), pc); err != nil {
 			return err
 		}
-		return compareConditions(pc, []condition{isUnhealthy("keeps refusing")})
+		return compareConditions(pc, []condition{want})
 	})
-	return func() {
-		s.standby.Restart(s.t)
-		s.awaitBoot()
-	}
 }
 
 func expectRefusedRenewal(s *failingSite) {

@@ -258,7 +258,12 @@ func (s *site) addServer() *testenv.Kea {
 // awaitSiteHosts waits until a store of the site's Kea has the three reservations of the network.
 func (s *site) awaitSiteHosts(target string) {
 	s.t.Helper()
-	id := *s.awaitKeaSubnet().Status.AtProvider.SubnetID
+	s.awaitHostsOfSubnet(*s.awaitKeaSubnet().Status.AtProvider.SubnetID, target)
+}
+
+// awaitHostsOfSubnet is like awaitSiteHosts, but does not need a working provider.
+func (s *site) awaitHostsOfSubnet(id int64, target string) {
+	s.t.Helper()
 	testenv.Eventually(s.t, "the reservations in "+target, func(ctx context.Context) error {
 		a, err := s.trySendCommand(ctx, "reservation-get-all", jsonObject{"subnet-id": id, "operation-target": target})
 		if err == nil && strings.Count(string(a.Arguments), "hw-address") != 3 {

@@ -123,9 +123,10 @@ func changePassword(s *site) {
 	updateObject(s.fixture, s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { s.setCredentials(c) })
 	restartKea("first")
 
+	subnetID := *s.awaitKeaSubnet().Status.AtProvider.SubnetID
 	updateSecret("second")
 	s.awaitConditions(s.newConfigRef(), isNotReady(v1alpha1.ReasonUnauthorized, ""))
-	s.awaitSiteHosts(inMemory)
+	s.awaitHostsOfSubnet(subnetID, inMemory)
 	restartKea("second")
 }
 

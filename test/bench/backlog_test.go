@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// maxBacklog limits the fleet. BenchmarkFleet measures the mass creation and the power cut of larger fleets.
+// maxBacklog limits the fleet. BenchmarkFleet measures the mass creation of larger fleets.
 const maxBacklog = 10_000
 
 // BenchmarkBacklog measures how long another namespace's machine waits, and the restore after a power cut.
@@ -29,29 +29,25 @@ func backlog(b *testing.B, n int) *report {
 	b.Helper()
 	began := time.Now()
 	r := &report{section: "Backlog", machines: min(n, maxBacklog)}
-	run := func(name, suffix string, steps func(*world) []row) {
+	run := func(name string, steps func(*world) []row) {
 		ok := b.Run(name, func(b *testing.B) {
 			w := newWorld(b, r.machines)
 			r.about = cmp.Or(r.about, w.about())
-			rows := steps(w)
-			for i := range rows {
-				rows[i].what += suffix
-			}
-			r.step("backlog", rows)
+			r.step("backlog", steps(w))
 		})
 		if !ok {
 			b.FailNow()
 		}
 	}
-	run("current", "", func(w *world) []row { return w.backlogs(r.machines) })
+	run("current", func(w *world) []row { return w.backlogs(r.machines) })
 	if *previousFlag != "" {
-		run("previous", ", previous build", func(w *world) []row {
+		run("previous", func(w *world) []row {
 			w.program = *previousFlag
-			return w.backlogs(r.machines)
+			return ofPreviousBuild(w.backlogs(r.machines))
 		})
 	}
 	if *operatorFlag != "" {
-		run("operator", "", func(w *world) []row {
+		run("operator", func(w *world) []row {
 			cmd := w.startOperator(*operatorFlag, w.b.TempDir(), w.delayed(w.kea.URL))
 			defer func() {
 				_ = cmd.Process.Kill()

@@ -20,7 +20,7 @@ var (
 	runsFlag     = flag.Int("runs", 1, "how often it is measured; the table has the medians then")
 	profilesFlag = flag.String("profiles", "", "directory for the profiles of the provider and the API server in each step")
 	operatorFlag = flag.String("operator", "", "kea-operator binary for BenchmarkOperator and BenchmarkBacklog")
-	previousFlag = flag.String("previous", "", "another provider binary that BenchmarkRestore and BenchmarkBacklog measure too")
+	previousFlag = flag.String("previous", "", "another provider binary that the parts Fleet, Database, Restore and Backlog measure too")
 	delayFlag    = flag.Duration("delay", 0, "network delay per Kea command; the page is not updated")
 	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md, and redraw the chart")
 )
@@ -45,9 +45,6 @@ func TestMain(m *testing.M) {
 	ctrl.SetLogger(klog.NewKlogr())
 	os.Exit(m.Run())
 }
-
-// BenchmarkFleet measures the controllers with a real API server.
-func BenchmarkFleet(b *testing.B) { measure(b, fleet) }
 
 // measure repeats a run -runs times, each time with new servers.
 func measure(b *testing.B, run func(b *testing.B, machines int) *report) {
@@ -82,31 +79,4 @@ func measure(b *testing.B, run func(b *testing.B, machines int) *report) {
 		}
 	}
 	fmt.Fprintln(os.Stdout, median(reports))
-}
-
-// fleet runs every step once.
-func fleet(b *testing.B, n int) *report {
-	b.Helper()
-	began := time.Now()
-	w := newWorld(b, n)
-	r := &report{section: "Results", machines: n, about: w.about()}
-	fmt.Fprintln(os.Stdout, r.about)
-
-	w.startProvider()
-	nc, kr := w.createTemplates()
-	w.stopProvider()
-	r.limits = w.limits(nc, kr, min(n, 1000))
-	fmt.Fprintln(os.Stdout, r.limits)
-	w.startProvider()
-	r.step("pinned", w.pinned(n, r.limits))
-	r.step("rest", w.rest())
-	r.step("waiting", w.waiting(min(n/10, 1000)))
-	r.step("repair", w.repair(r.limits))
-	r.step("power cut", w.powerCut())
-	r.step("start-up", w.startUp())
-	if n <= 1000 { // A larger fleet would only repeat the step with the same 1,000 subnets.
-		r.step("subnets", w.subnets(n))
-	}
-	r.took = time.Since(began)
-	return r
 }

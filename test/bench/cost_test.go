@@ -22,9 +22,9 @@ type cost struct {
 	writes    map[string]float64
 	conflicts float64 // writes that failed with status 409
 	// commands counts the commands that the provider sent to Kea. waited is their total duration in
-	// seconds.
+	// seconds. Both are by command.
 	commands map[string]float64
-	waited   float64
+	waited   map[string]float64
 	// reconciles counts the reconciles of KeaReservations. queued is the total depth of all work queues.
 	reconciles, queued float64
 	// cpu contains the CPU seconds of each program.
@@ -55,7 +55,13 @@ func (w *world) cost() cost {
 }
 
 func newCost() cost {
-	return cost{at: time.Now(), writes: map[string]float64{}, commands: map[string]float64{}, cpu: map[string]float64{}}
+	return cost{
+		at:       time.Now(),
+		writes:   map[string]float64{},
+		commands: map[string]float64{},
+		waited:   map[string]float64{},
+		cpu:      map[string]float64{},
+	}
 }
 
 func (w *world) readCost(ctx context.Context) (cost, error) {
@@ -72,7 +78,9 @@ func (w *world) readCost(ctx context.Context) (cost, error) {
 			c.cpu[etcdProgram] = s.value
 		}
 	}
-	c.cpu[keaProgram] = cpuSeconds(w.kea.PID())
+	for _, k := range w.servers() {
+		c.cpu[keaProgram] += cpuSeconds(k.PID())
+	}
 	return c, w.readProvider(ctx, &c)
 }
 
@@ -124,6 +132,9 @@ func isProviderWrite(verb, group, resource string) bool {
 	if verb == "POST" && (resource == "networkconfigurations" || resource == "keasubnets") {
 		return false // The benchmark creates these objects.
 	}
+	if strings.HasPrefix(resource, "networknamespaces") {
+		return false // The provider only reads these objects.
+	}
 	isCoreEvent := group == "" && resource == "events"
 	return isCoreEvent || slices.Contains(providerGroups, group)
 }
@@ -133,7 +144,7 @@ func (c *cost) addProvider(s sample) {
 	case "provider_kea_command_duration_seconds_count":
 		c.commands[s.labels["command"]] += s.value
 	case "provider_kea_command_duration_seconds_sum":
-		c.waited += s.value
+		c.waited[s.labels["command"]] += s.value
 	case "controller_runtime_reconcile_total":
 		if strings.Contains(s.labels["controller"], "keareservation") {
 			c.reconciles += s.value
@@ -152,7 +163,7 @@ func (c *cost) since(before cost) cost {
 		writes:     minus(c.writes, before.writes),
 		conflicts:  c.conflicts - before.conflicts,
 		commands:   minus(c.commands, before.commands),
-		waited:     c.waited - before.waited,
+		waited:     minus(c.waited, before.waited),
 		reconciles: c.reconciles - before.reconciles,
 		queued:     c.queued,
 		cpu:        minus(c.cpu, before.cpu),

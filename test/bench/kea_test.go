@@ -74,17 +74,6 @@ func (c *keaClient) lease(ctx context.Context, i int) error {
 	return c.do(ctx, "lease4-add", object{"ip-address": addressOf(i), "hw-address": macOf(i), "subnet-id": 1, "valid-lft": 86400})
 }
 
-// host returns the command arguments that identify machine i's reservation.
-func host(i int) object {
-	return object{"subnet-id": 1, "identifier-type": "hw-address", "identifier": macOf(i), "operation-target": "memory"}
-}
-
-// has reports whether Kea has machine i's reservation.
-func (c *keaClient) has(ctx context.Context, i int) (bool, error) {
-	a, err := c.ask(ctx, "reservation-get", host(i))
-	return err == nil && a.Result == 0, err
-}
-
 // hostCounter counts Kea's reservations. Each read fetches only the reservations added since the last
 // read.
 type hostCounter struct {

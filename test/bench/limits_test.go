@@ -29,50 +29,48 @@ import (
 // rawNamespace contains the objects that are created to measure the API server's limits.
 const rawNamespace = "raw"
 
-// limits contains the requests per second that the API server and Kea allow for otherwise idle clients.
+// limits contains the requests per second that the API server allows for otherwise idle clients.
 // There is one client per worker of the provider.
 type limits struct {
 	machine  float64 // NetworkConfigurations created
 	create   float64 // KeaReservations created
+	pin      float64 // KeaReservations patched with their address
 	status   float64 // status of KeaReservations updated
 	ncStatus float64 // status of NetworkConfigurations patched
-	add      float64 // reservation-add
 }
 
-// baseline returns how many machines per second the API server allows. Each machine takes its own
-// creation and the provider's three writes.
-func (l limits) baseline() float64 {
-	return 1 / (1/l.machine + 1/l.create + 1/l.status + 1/l.ncStatus)
+// baseline returns how many machines per second the API server allows, if n machines take their own
+// creation and the given writes of the provider.
+func (l limits) baseline(writes map[string]float64, n int) float64 {
+	took := float64(n) / l.machine
+	took += writes["POST keareservations"] / l.create
+	took += writes["PATCH keareservations"] / l.pin
+	took += writes["PUT keareservations/status"] / l.status
+	took += writes["PATCH networkconfigurations/status"] / l.ncStatus
+	return float64(n) / took
 }
 
-func (l limits) String() string {
-	return fmt.Sprintf("Requests per second from %d otherwise idle clients: create a NetworkConfiguration %.0f, create a KeaReservation %.0f, "+
-		"update its status %.0f, patch the NetworkConfiguration's status %.0f. That allows %.0f machines per second. reservation-add: %.0f.",
-		workers, l.machine, l.create, l.status, l.ncStatus, l.baseline(), l.add)
-}
-
-// createTemplates creates the first machine, and returns its NetworkConfiguration and KeaReservation once
-// it is Ready.
-func (w *world) createTemplates() (*vitistack.NetworkConfiguration, *v1alpha1.KeaReservation) {
+// getMachine returns the NetworkConfiguration and the KeaReservation of a machine.
+func (w *world) getMachine(i int) (*vitistack.NetworkConfiguration, *v1alpha1.KeaReservation) {
 	w.b.Helper()
-	w.awaitReady(w.createMachines(1), 1)
-	w.awaitQuiet()
 	ctx := w.b.Context()
-	nc := networkConfiguration(0)
-	list := &v1alpha1.KeaReservationList{}
-	if err := w.client.Get(ctx, client.ObjectKeyFromObject(nc), nc); err != nil {
+	nc := &vitistack.NetworkConfiguration{}
+	if err := w.client.Get(ctx, client.ObjectKey{Namespace: w.namespaceOf(i), Name: nameOf(i)}, nc); err != nil {
 		w.b.Fatal(err)
 	}
-	if err := w.client.List(ctx, list, client.InNamespace(namespace)); err != nil || len(list.Items) != 1 {
+	list := &v1alpha1.KeaReservationList{}
+	err := w.client.List(ctx, list, client.InNamespace(nc.Namespace), client.MatchingLabels{expand.LabelNetworkConfiguration: nc.Name})
+	if err != nil || len(list.Items) != 1 {
 		w.b.Fatalf("there are %d KeaReservations of one machine: %v", len(list.Items), err)
 	}
 	return nc, &list.Items[0]
 }
 
-// limits sends each kind of API write n times, and 3n reservations to Kea, as fast as possible. The
+// limits sends each kind of API write n times as fast as possible, with the statuses of the first machine. The
 // provider must be stopped.
-func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReservation, n int) limits {
+func (w *world) limits(n int) limits {
 	w.b.Helper()
+	nc, kr := w.getMachine(0)
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: rawNamespace}})
 	ncs := make([]*vitistack.NetworkConfiguration, n)
 	krs := make([]*v1alpha1.KeaReservation, n)
@@ -98,6 +96,11 @@ func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReser
 		created[i] = u
 		return nil
 	})
+	l.pin = w.rate(n, func(ctx context.Context, i int) error {
+		patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: %q}}, "spec": {"forProvider": {"ipAddress": %q}}}`,
+			meta.AnnotationKeyExternalCreatePending, time.Now().Format(time.RFC3339), addressOf(i))
+		return w.client.Patch(ctx, created[i], client.RawPatch(types.MergePatchType, patch))
+	})
 	for i, u := range created {
 		u.SetManagedFields(nil) // The provider's cache drops them too.
 		krs[i] = &v1alpha1.KeaReservation{}
@@ -111,11 +114,10 @@ func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReser
 		return w.client.Status().Patch(ctx, ncs[i], client.RawPatch(types.MergePatchType, status))
 	})
 	w.removeRaw(ncs, krs)
-	l.add = w.rawAdds(3 * n)
 	return l
 }
 
-// manifestOf returns the KeaReservation that the provider creates for machine i if it knows the lease.
+// manifestOf returns the KeaReservation that the provider creates for machine i before its first lease.
 func manifestOf(nc *vitistack.NetworkConfiguration, i int) (*unstructured.Unstructured, error) {
 	mac, err := kea.ParseHWAddress(macOf(i))
 	if err != nil {
@@ -124,9 +126,7 @@ func manifestOf(nc *vitistack.NetworkConfiguration, i int) (*unstructured.Unstru
 	application := expand.Application{Name: nc.Name, MAC: mac, Identifier: mac, IsNew: true}
 	u := application.Manifest(nc, &expand.Target{Config: connection.DefaultRef, Network: "net", Subnet: prefix})
 	u.SetFinalizers([]string{managed.FinalizerName})
-	meta.SetExternalCreatePending(u, time.Now())
-	meta.AddAnnotations(u, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: addressOf(i)})
-	return u, unstructured.SetNestedField(u.Object, addressOf(i), "spec", "forProvider", "ipAddress")
+	return u, nil
 }
 
 // rate calls do for 0 to n-1, with one client per worker of the provider, and returns the calls per

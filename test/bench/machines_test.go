@@ -84,7 +84,9 @@ func (w *world) createMachines(n int) int {
 func (w *world) createMachinesFrom(first, n int) {
 	w.b.Helper()
 	w.parallel(n, 2*workers, func(ctx context.Context, i int) error {
-		return w.client.Create(ctx, networkConfiguration(first+i))
+		nc := networkConfiguration(first + i)
+		nc.Namespace = w.namespaceOf(first + i)
+		return w.client.Create(ctx, nc)
 	})
 }
 
@@ -121,13 +123,13 @@ func (w *world) parallel(n, clients int, do func(ctx context.Context, i int) err
 type tracker struct {
 	mu       sync.Mutex
 	ready    map[string]time.Time
-	reported map[string]bool // machines that have a phase
+	reported map[string]time.Time // when each machine got its first phase
 }
 
 // track watches NetworkConfigurations, KeaReservations or KeaSubnets.
 func track(b *testing.B, cfg *rest.Config, kind client.Object) *tracker {
 	b.Helper()
-	t := &tracker{ready: map[string]time.Time{}, reported: map[string]bool{}}
+	t := &tracker{ready: map[string]time.Time{}, reported: map[string]time.Time{}}
 	c, err := cache.New(cfg, cache.Options{Scheme: newScheme(b), DefaultTransform: onlyPhase})
 	if err != nil {
 		b.Fatal(err)
@@ -164,7 +166,7 @@ func (t *tracker) record(o any) {
 	var reported, ready bool
 	switch o := o.(type) {
 	case *vitistack.NetworkConfiguration:
-		if o.Namespace != namespace && o.Namespace != neighbors {
+		if o.Namespace == rawNamespace {
 			return
 		}
 		name = o.Name
@@ -179,8 +181,8 @@ func (t *tracker) record(o any) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if reported {
-		t.reported[name] = true
+	if _, known := t.reported[name]; reported && !known {
+		t.reported[name] = time.Now()
 	}
 	if _, known := t.ready[name]; ready && !known {
 		t.ready[name] = time.Now()
@@ -218,17 +220,22 @@ func (t *tracker) readyTimes(first, n int) []time.Time {
 	return out
 }
 
-// awaitAnyPhase waits until n machines, starting at first, report a phase.
-func (w *world) awaitAnyPhase(first, n int) {
+// awaitAnyPhase waits until n machines, starting at first, report a phase, and returns when the last one did.
+func (w *world) awaitAnyPhase(first, n int) (last time.Time) {
 	w.b.Helper()
 	w.await(fmt.Sprintf("%d machines to have a phase", n), seldom, func(context.Context) error {
 		w.machines.mu.Lock()
 		defer w.machines.mu.Unlock()
 		for i := range n {
-			if !w.machines.reported[nameOf(first+i)] {
+			at, reported := w.machines.reported[nameOf(first+i)]
+			if !reported {
 				return fmt.Errorf("%s has none", nameOf(first+i))
+			}
+			if at.After(last) {
+				last = at
 			}
 		}
 		return nil
 	})
+	return last
 }

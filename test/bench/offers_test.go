@@ -3,96 +3,81 @@
 package bench
 
 import (
+	"context"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
-	"slices"
-	"strconv"
+	"net/netip"
+	"sync"
 	"time"
-
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// offersPerSecond is the rate of DHCPDISCOVERs. offersDuration is the default duration of a measurement,
-// which covers three heartbeats.
 const (
-	offersPerSecond = 100
-	offersDuration  = 15 * time.Second
+	// offersPerSecond is the bystander's rate of DHCPDISCOVERs. The bystander can miss a pause of Kea that is
+	// shorter than the time between two of them.
+	offersPerSecond = 20
+	// offerTimeout is longer than any pause of Kea.
+	offerTimeout = 30 * time.Second
 )
 
-// offers is how long clients had to wait for an OFFER, in milliseconds.
+// offers describes how long a bystander waited for its DHCPOFFERs.
 type offers struct {
-	average, worst float64
-	lost           int
-	missing        string // why nothing was measured
+	answered, lost int
+	total, longest time.Duration
 }
 
-func (o offers) text() string {
-	if o.missing != "" {
-		return o.missing
+func (o *offers) record(delay time.Duration, err error) {
+	if err != nil {
+		o.lost++
+		return
 	}
-	out := fmt.Sprintf("%.0f ms (average %.1f)", o.worst, o.average)
+	o.answered++
+	o.total += delay
+	o.longest = max(o.longest, delay)
+}
+
+func (o *offers) meanMilliseconds() float64 { return 1000 * o.total.Seconds() / float64(o.answered) }
+
+// text formats the longest delay.
+func (o *offers) text() string {
+	out := fmt.Sprintf("%d ms (mean %.1f)", o.longest.Milliseconds(), o.meanMilliseconds())
 	if o.lost > 0 {
-		out += fmt.Sprintf(", %d without an answer in a second", o.lost)
+		out += fmt.Sprintf(", %d lost", o.lost)
 	}
 	return out
 }
 
-var (
-	averageDelay = regexp.MustCompile(`(?m)^avg delay: ([\d.]+) ms`)
-	worstDelay   = regexp.MustCompile(`(?m)^max delay: ([\d.]+) ms`)
-	drops        = regexp.MustCompile(`(?m)^drops: (\d+)`)
-)
-
-// offers measures for the default duration.
-func (w *world) offers() offers {
-	w.b.Helper()
-	return w.offersFor(offersDuration)
-}
-
-// offersFor runs perfdhcp as a relay on the loopback interface, which requires neither root nor a network
-// namespace. No address is leased.
-func (w *world) offersFor(d time.Duration) offers {
-	w.b.Helper()
-	command := perfdhcp()
-	if command == nil {
-		return offers{missing: "not measured: perfdhcp is not there"}
+// startBystander sends DHCPDISCOVERs in a subnet that the provider does not manage, until the returned function
+// is called. No address is leased.
+func (w *world) startBystander() (stop func() *offers) {
+	ctx, cancel := context.WithCancel(w.b.Context())
+	var mu sync.Mutex // guards result
+	var result offers
+	discover := func(device int) {
+		sent := time.Now()
+		_, err := w.relay.Offer(macOf(device), netip.MustParsePrefix(probePrefix).Addr().Next(), offerTimeout)
+		mu.Lock()
+		defer mu.Unlock()
+		result.record(time.Since(sent), err)
 	}
-	args := slices.Concat(command[1:], []string{
-		"-4", "-i", "-r", strconv.Itoa(offersPerSecond), "-R", "100000", "-p", strconv.Itoa(int(d.Seconds())),
-		"-l", "127.0.0.1", "-L", strconv.Itoa(w.relayPort), "-N", strconv.Itoa(w.keaPort), "127.0.0.1",
+	var clients sync.WaitGroup
+	clients.Go(func() {
+		tick := time.NewTicker(time.Second / offersPerSecond)
+		defer tick.Stop()
+		for i := 0; ctx.Err() == nil; i++ {
+			// Kea drops concurrent messages of one device.
+			clients.Go(func() { discover(operatorFirst + i%1000) })
+			<-tick.C
+		}
 	})
-	out, err := exec.CommandContext(w.b.Context(), command[0], args...).CombinedOutput()
-	average := averageDelay.FindSubmatch(out)
-	worst := worstDelay.FindSubmatch(out)
-	lost := drops.FindSubmatch(out)
-	if average == nil || worst == nil || lost == nil { // err is ignored: perfdhcp exits with 3 if an answer was lost.
-		w.b.Fatalf("cannot read what perfdhcp says: %v\n%s", err, out)
+	return func() *offers {
+		cancel()
+		clients.Wait()
+		return &result
 	}
-	var o offers
-	o.average, _ = strconv.ParseFloat(string(average[1]), 64)
-	o.worst, _ = strconv.ParseFloat(string(worst[1]), 64)
-	o.lost, _ = strconv.Atoi(string(lost[1]))
-	return o
 }
 
-// perfdhcp returns the command that runs perfdhcp, or nil if it is not installed. It searches PATH, and
-// then the Debian packages that hack/kea has unpacked, which need their own loader.
-func perfdhcp() []string {
-	if path, err := exec.LookPath("perfdhcp"); err == nil {
-		return []string{path}
-	}
-	out, err := exec.Command(filepath.Join(testenv.Root(), "hack", "kea"), "bin").Output()
-	if err != nil {
-		return nil
-	}
-	root := filepath.Dir(filepath.Clean(string(out[:len(out)-1])))
-	program := filepath.Join(root, "usr", "sbin", "perfdhcp")
-	loaders, _ := filepath.Glob(filepath.Join(root, "usr", "lib", "*-linux-*", "ld-linux-*.so.*"))
-	if _, err := os.Stat(program); err != nil || len(loaders) == 0 {
-		return nil
-	}
-	return []string{loaders[0], "--library-path", filepath.Dir(loaders[0]), program}
+// offersFor runs a bystander for a fixed time.
+func (w *world) offersFor(d time.Duration) *offers {
+	stop := w.startBystander()
+	w.sleep(d)
+	return stop()
 }

@@ -37,7 +37,7 @@ func restart(b *testing.B, n int) *report {
 	began := time.Now()
 	n = min(n, maxRestart)
 	w := newWorld(b, n)
-	relay := w.addRelay()
+	w.addKnownPool()
 	r := &report{section: "Restart", machines: n, about: w.about()}
 	fmt.Fprintln(os.Stdout, r.about)
 	w.startProvider()
@@ -48,7 +48,7 @@ func restart(b *testing.B, n int) *report {
 	w.kea.Kill()
 	var seen renewals
 	var clients errgroup.Group
-	clients.Go(func() error { return seen.renewAll(b.Context(), relay, n) })
+	clients.Go(func() error { return seen.renewAll(b.Context(), w.relay, n) })
 	w.kea.Start(b)
 	if err := clients.Wait(); err != nil {
 		b.Fatal(err)
@@ -71,13 +71,10 @@ func restart(b *testing.B, n int) *report {
 	return r
 }
 
-// addRelay replaces Kea with a Kea that has the same URL and leases, serves a relay, and has a
-// pool for clients with a reservation.
-func (w *world) addRelay() *testenv.Relay {
+// addKnownPool replaces Kea with a Kea that has the same URL and leases, and a pool for clients with a reservation.
+func (w *world) addKnownPool() {
 	w.b.Helper()
-	relay := testenv.NewRelay(w.b, 1)
 	options := w.keaOptions()
-	relay.Configure(0, &options)
 	options.Port = w.kea.Port
 	options.Subnets[0].Extra = object{"pools": []object{{"pool": prefix, "client-classes": []string{"KNOWN"}}}}
 	w.kea.Stop()
@@ -87,7 +84,6 @@ func (w *world) addRelay() *testenv.Relay {
 	}
 	w.b.Cleanup(stop)
 	w.kea = kea
-	return relay
 }
 
 // renewals records Kea's answers.

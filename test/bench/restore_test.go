@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
 	"os"
 	"strings"
 	"sync"
@@ -80,7 +79,7 @@ func restore(b *testing.B, n int) *report {
 	began := time.Now()
 	n = min(n, maxRestore)
 	w := newDelayedWorld(b, n, 0)
-	relay := w.addRelay()
+	w.addKnownPool()
 	r := &report{section: "Restore", machines: n, about: fmt.Sprintf("%s; distant Kea at %s", w.about(), distance())}
 	fmt.Fprintln(os.Stdout, r.about)
 	w.startProvider()
@@ -95,14 +94,10 @@ func restore(b *testing.B, n int) *report {
 	current := w.program
 	for _, s := range situations {
 		w.program = current
-		r.step("restore", w.restoreIn(s, toKea, relay))
+		r.step("restore", w.restoreIn(s, toKea))
 		w.program = *previousFlag
 		if w.program != "" {
-			rows := w.restoreIn(s, toKea, relay)
-			for i := range rows {
-				rows[i].what += ", previous build"
-			}
-			r.step("restore", rows)
+			r.step("restore", ofPreviousBuild(w.restoreIn(s, toKea)))
 		}
 	}
 	r.took = time.Since(began)
@@ -111,7 +106,7 @@ func restore(b *testing.B, n int) *report {
 
 // restoreIn starts a provider, restarts Kea, and measures the time from the first reservation-add to
 // the last. It leaves Kea with all leases.
-func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []row {
+func (w *world) restoreIn(s situation, toKea *keaLink) []row {
 	w.b.Helper()
 	toKea.SetDelay(0)
 	if s.distant {
@@ -128,7 +123,9 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 	}
 	w.kea.Start(w.b)
 	restarted := time.Now()
-	adds, delays := w.watchRestore(toKea, before, relay)
+	stopBystander := w.startBystander()
+	adds := w.awaitAdds(toKea, before)
+	delays := stopBystander()
 	stop()
 	w.awaitRestored()
 	w.awaitQuiet()
@@ -145,46 +142,23 @@ func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []r
 			{what: s.offers, got: notMeasured},
 		}
 	}
-	var sum, worst time.Duration
-	for _, d := range delays {
-		sum += d
-		worst = max(worst, d)
-	}
 	return []row{
 		{what: s.time, got: fmt.Sprintf("%.2f s", adds[w.created-1].Sub(adds[0]).Seconds())},
 		{what: s.start, got: fmt.Sprintf("%.2f s", max(0, adds[0].Sub(restarted).Seconds()))},
-		{
-			what: s.offers,
-			got:  fmt.Sprintf("%.1f ms (longest of %d: %d ms)", 1000*sum.Seconds()/float64(len(delays)), len(delays), worst.Milliseconds()),
-		},
+		{what: s.offers, got: fmt.Sprintf("%.1f ms (longest %d ms)", delays.meanMilliseconds(), delays.longest.Milliseconds())},
 	}
 }
 
-// watchRestore waits until the link has delivered an add for each machine. Meanwhile, it sends
-// DHCPDISCOVERs at a fixed rate. It returns the times of the adds and the delays of the offers.
-func (w *world) watchRestore(toKea *keaLink, before int, relay *testenv.Relay) (adds []time.Time, delays []time.Duration) {
-	var mu sync.Mutex // guards delays
-	var clients sync.WaitGroup
-	tick := time.NewTicker(time.Second / offersPerSecond)
-	defer tick.Stop()
-	for progress := time.Now(); len(adds) < w.created && time.Since(progress) < stuckAfter; <-tick.C {
+// awaitAdds waits until the link has delivered an add for each machine, or the restore is stuck. It returns the
+// times of the adds.
+func (w *world) awaitAdds(toKea *keaLink, before int) (adds []time.Time) {
+	for progress := time.Now(); len(adds) < w.created && time.Since(progress) < stuckAfter; w.sleep(often) {
 		adds = toKea.added()[before:]
-		if len(adds) == 0 {
-			continue
+		if len(adds) > 0 {
+			progress = adds[len(adds)-1]
 		}
-		progress = adds[len(adds)-1]
-		device := macOf(operatorFirst + len(adds)%1000)
-		clients.Go(func() {
-			sent := time.Now()
-			// The delay of a lost offer is the timeout.
-			_, _ = relay.Offer(device, netip.MustParsePrefix(probePrefix).Addr().Next(), renewalTimeout)
-			mu.Lock()
-			defer mu.Unlock()
-			delays = append(delays, time.Since(sent))
-		})
 	}
-	clients.Wait()
-	return adds, delays
+	return adds
 }
 
 // awaitRestored waits until Kea has a reservation for each machine.

@@ -35,7 +35,7 @@ func keaSubnet(i int) *v1alpha1.KeaSubnet {
 	return out
 }
 
-// BenchmarkSubnets runs only the KeaSubnet step of BenchmarkFleet. It updates no table.
+// BenchmarkSubnets measures the creation and the restore of KeaSubnets on a single server.
 func BenchmarkSubnets(b *testing.B) { measure(b, onlySubnets) }
 
 func onlySubnets(b *testing.B, n int) *report {
@@ -54,7 +54,7 @@ func onlySubnets(b *testing.B, n int) *report {
 // It must be the last step, because it replaces the Kea under measurement and stops the provider.
 func (w *world) subnets(n int) []row {
 	w.b.Helper()
-	w.keaPort = freeUDP(w.b) // This directs w.offers to the subnets' Kea.
+	w.relay = testenv.NewRelay(w.b, 1) // This directs the bystander to the subnets' Kea.
 	k := testenv.StartKea(w.b, w.keaOptions())
 	w.kea = k
 	w.machines = track(w.b, w.plane.Config, &v1alpha1.KeaSubnet{})
@@ -71,9 +71,9 @@ func (w *world) subnets(n int) []row {
 	spent := w.spentSince(before)
 
 	before = w.cost()
-	w.awaitHeartbeat(k) // This gives perfdhcp time to start before the next heartbeat detects the restart.
+	w.awaitHeartbeat(k) // This gives the bystander time to start before the next heartbeat detects the restart.
 	k.Restart(w.b)
-	meanwhile := w.offers()
+	meanwhile := w.offersFor(15 * time.Second) // This covers three heartbeats.
 	restart := w.spentSince(before)
 	noticed := w.receivedAt(k, "status-get")
 	disabled := w.receivedAt(k, "dhcp-disable")

@@ -20,9 +20,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// A row is one figure: its name, its value, and the computer's baseline in the same run.
+// A row is the name and the value of one figure.
 type row struct {
-	what, got, limit string
+	what, got string
 }
 
 // A report contains the figures of one run.
@@ -31,7 +31,6 @@ type report struct {
 	section  string
 	machines int
 	about    string
-	limits   limits
 	rows     []row
 	took     time.Duration
 }
@@ -40,12 +39,16 @@ type report struct {
 func (r *report) step(name string, rows []row) {
 	r.rows = append(r.rows, rows...)
 	for _, x := range rows {
-		fmt.Fprintf(os.Stdout, "%-9s %s: %s", name, x.what, x.got)
-		if x.limit != "" {
-			fmt.Fprintf(os.Stdout, "; limit %s", x.limit)
-		}
-		fmt.Fprintln(os.Stdout)
+		fmt.Fprintf(os.Stdout, "%-9s %s: %s\n", name, x.what, x.got)
 	}
+}
+
+// ofPreviousBuild marks rows as figures of the program in -previous.
+func ofPreviousBuild(rows []row) []row {
+	for i := range rows {
+		rows[i].what += ", previous build"
+	}
+	return rows
 }
 
 // thousands formats 1000 as 1,000.
@@ -56,16 +59,9 @@ func thousands(n int) string {
 	return fmt.Sprintf("%d,%03d", n/1000, n%1000)
 }
 
-// figures returns the measured rows, followed by the baselines and the environment.
+// figures returns the measured rows, followed by the environment.
 func (r *report) figures() []row {
-	if r.limits == (limits{}) {
-		return slices.Concat(r.rows, []row{{what: environment, got: r.about}})
-	}
-	return slices.Concat(r.rows, []row{
-		{what: "Baseline: machines per second that the API server allows", got: fmt.Sprintf("%.0f", r.limits.baseline())},
-		{what: "Baseline: reservation-add commands per second", got: fmt.Sprintf("%.0f", r.limits.add)},
-		{what: environment, got: r.about},
-	})
+	return slices.Concat(r.rows, []row{{what: environment, got: r.about}})
 }
 
 // String lists all figures, including those that the page omits.
@@ -82,18 +78,15 @@ var number = regexp.MustCompile(`[\d.]+`)
 
 // median combines several reports. Each row contains the median value, followed by the range.
 func median(reports []*report) *report {
-	sorted := slices.SortedStableFunc(slices.Values(reports), func(a, b *report) int {
-		return cmp.Compare(a.limits.baseline(), b.limits.baseline())
-	})
-	if len(sorted) == 1 {
-		return sorted[0]
+	if len(reports) == 1 {
+		return reports[0]
 	}
-	out := *sorted[len(sorted)/2]
-	out.about += fmt.Sprintf("; median of %d runs", len(sorted))
+	out := *reports[0]
+	out.about += fmt.Sprintf("; median of %d runs", len(reports))
 	out.rows = nil
-	for i := range sorted[0].rows {
+	for i := range reports[0].rows {
 		var rows []row
-		for _, r := range sorted {
+		for _, r := range reports {
 			rows = append(rows, r.rows[i])
 		}
 		out.rows = append(out.rows, medianRow(rows))
@@ -118,20 +111,17 @@ func medianRow(rows []row) row {
 }
 
 func TestMedian(t *testing.T) {
-	run := func(limit float64, got ...string) *report {
-		r := &report{limits: limits{create: limit, machine: limit, status: limit, ncStatus: limit}}
+	run := func(got ...string) *report {
+		r := &report{}
 		for _, g := range got {
 			r.rows = append(r.rows, row{got: g})
 		}
 		return r
 	}
-	got := median([]*report{run(300, "30.5 (all in 3 s)", "0"), run(100, "9.25 (all in 9 s)", "0"), run(200, "28 (all in 4 s)", "0")})
+	got := median([]*report{run("30.5 (all in 3 s)", "0"), run("9.25 (all in 9 s)", "0"), run("28 (all in 4 s)", "0")})
 	want := []row{{got: "28 (all in 4 s) [9.25 to 30.5]"}, {got: "0"}}
 	if diff := gocmp.Diff(want, got.rows, gocmp.AllowUnexported(row{})); diff != "" {
 		t.Errorf("median(): -want, +got:\n%s", diff)
-	}
-	if got.limits.create != 200 {
-		t.Errorf("median() has the limits %+v, want those of the run in the middle", got.limits)
 	}
 }
 
@@ -249,10 +239,7 @@ func TestUpdate(t *testing.T) {
 // Otherwise, a long run would replace the figure with a dash.
 func TestPageRows(t *testing.T) {
 	var code string
-	files := []string{
-		"allocation_test.go", "backlog_test.go", "commands_test.go", "dual_stack_test.go", "operator_test.go",
-		"restart_test.go", "restore_test.go", "steps_test.go", "subnets_test.go", "table_test.go",
-	}
+	files, _ := filepath.Glob("*.go") // The pattern is valid.
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {

@@ -30,24 +30,25 @@ const (
 	namespace  = "machines"
 	neighbors  = "neighbors" // the namespace of another team
 	configName = "default"
-	// prefix is the subnet of the machines, with room for 130,000. It has no pool, because the benchmark
-	// adds leases directly instead of using DHCP.
+	// prefix is the subnet of the machines on a single server, with room for 130,000. It has no pool, because the
+	// benchmark adds leases directly instead of using DHCP.
 	prefix = "10.128.0.0/15"
-	// probePrefix is the subnet that perfdhcp gets its offers from.
+	// probePrefix is the subnet in which a bystander asks for offers.
 	probePrefix = "10.250.0.0/16"
 )
 
 // workers is the provider's default number of concurrent reconciles per kind.
 const workers = 16
 
-// world contains the programs under measurement: a control plane, a Kea, and the provider.
+// world contains the programs under measurement: a control plane, Kea, and the provider.
 type world struct {
 	b                  *testing.B
 	plane              *testenv.ControlPlane
 	client             client.Client
 	apiHTTP, plainHTTP *http.Client
 	kea                *testenv.Kea
-	keaPort, relayPort int           // UDP ports for DHCP
+	standby            *testenv.Kea // nil for a single server
+	relay              *testenv.Relay
 	delay              time.Duration // per command to Kea
 	program            string
 	kubeconfig         []byte // for the provider
@@ -55,9 +56,10 @@ type world struct {
 	starts             int
 	machines           *tracker
 	created            int // number of machines created so far
+	namespaceOf        func(machine int) string
 }
 
-// newWorld starts everything except the provider. Kea starts with leases for the first n machines.
+// newWorld starts a control plane and a single Kea, which has leases for the first n machines.
 func newWorld(b *testing.B, n int) *world {
 	b.Helper()
 	return newDelayedWorld(b, n, *delayFlag)
@@ -65,6 +67,29 @@ func newWorld(b *testing.B, n int) *world {
 
 // newDelayedWorld is newWorld with a network delay for the provider's commands to Kea.
 func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
+	b.Helper()
+	w := newWorldWithoutKea(b, delay)
+	w.namespaceOf = func(int) string { return namespace }
+	w.relay = testenv.NewRelay(b, 1)
+	dir := b.TempDir()
+	writeLeases(b, dir, 0, n)
+	kea, stop, err := testenv.NewKea(dir, w.keaOptions())
+	if err != nil {
+		b.Fatal(err)
+	}
+	b.Cleanup(stop)
+	w.kea = kea
+	w.create(providerConfig(configName, w.delayed(w.kea.URL)))
+	for _, name := range []string{namespace, neighbors} {
+		if err := w.createNetwork(b.Context(), metav1.ObjectMeta{Namespace: name, Name: "net"}, prefix); err != nil {
+			b.Fatal(err)
+		}
+	}
+	return w
+}
+
+// newWorldWithoutKea builds the provider, and starts the control plane.
+func newWorldWithoutKea(b *testing.B, delay time.Duration) *world {
 	b.Helper()
 	vitistackCRDs, err := testenv.VitiStackCRDs()
 	if err != nil {
@@ -80,63 +105,45 @@ func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
 	if w.apiHTTP, err = rest.HTTPClientFor(uncompressed); err != nil {
 		b.Fatal(err)
 	}
-	dir := b.TempDir()
-	writeLeases(b, dir, 0, n)
-	w.keaPort = freeUDP(b)
-	w.relayPort = freeUDP(b)
-	kea, stop, err := testenv.NewKea(dir, w.keaOptions())
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(stop)
-	w.kea = kea
-	w.createNetworks()
 	w.machines = track(b, w.plane.Config, &vitistack.NetworkConfiguration{})
 	return w
 }
 
 func (w *world) keaOptions() testenv.KeaOptions {
-	return testenv.KeaOptions{
-		Subnets: []testenv.Subnet{
-			{ID: 1, Prefix: prefix},
-			{
-				ID:     2,
-				Prefix: probePrefix,
-				Pools:  []string{"10.250.1.0 - 10.250.250.0"},
-				Extra: map[string]any{
-					"relay": map[string]any{"ip-addresses": []string{"127.0.0.1"}},
-				},
-			},
-		},
-		DHCPPort:  w.keaPort,
-		RelayPort: w.relayPort,
+	options := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}, probeSubnet()}}
+	w.relay.Configure(0, &options)
+	return options
+}
+
+func probeSubnet() testenv.Subnet {
+	return testenv.Subnet{ID: 2, Prefix: probePrefix, Pools: []string{"10.250.1.0 - 10.250.250.0"}}
+}
+
+// createNetwork creates a namespace with its NetworkNamespace.
+func (w *world) createNetwork(ctx context.Context, metadata metav1.ObjectMeta, ipv4Prefix string) error {
+	if err := w.client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: metadata.Namespace}}); err != nil {
+		return err
 	}
-}
-
-// createNetworks creates the provider configuration, and both namespaces with their NetworkNamespaces. All
-// settings have their default values.
-func (w *world) createNetworks() {
-	w.b.Helper()
-	w.create(providerConfig(configName, w.delayed(w.kea.URL)))
-	w.createNetworkIn(namespace)
-	w.createNetworkIn(neighbors)
-}
-
-func (w *world) createNetworkIn(namespace string) {
-	w.b.Helper()
-	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
-	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "net"}}
+	nn := &crds.NetworkNamespace{ObjectMeta: metadata}
 	nn.Spec.DatacenterIdentifier = "dc1"
 	nn.Spec.SupervisorIdentifier = "sv1"
 	nn.Spec.ClusterIdentifier = "cluster1"
 	nn.Spec.Environment = "test"
 	nn.Spec.Provider = "example"
-	w.create(nn)
-	nn.Status.IPv4Prefix = prefix
-	nn.Status.Created = metav1.Now()
-	if err := w.client.Status().Update(w.b.Context(), nn); err != nil {
-		w.b.Fatal(err)
+	if err := w.client.Create(ctx, nn); err != nil {
+		return err
 	}
+	nn.Status.IPv4Prefix = ipv4Prefix
+	nn.Status.Created = metav1.Now()
+	return w.client.Status().Update(ctx, nn)
+}
+
+// servers returns the kea-dhcp4 servers.
+func (w *world) servers() []*testenv.Kea {
+	if w.standby == nil {
+		return []*testenv.Kea{w.kea}
+	}
+	return []*testenv.Kea{w.kea, w.standby}
 }
 
 func (w *world) delayed(url string) string { return delayed(w.b, url, w.delay) }
@@ -269,17 +276,6 @@ func freeTCP(b *testing.B) string {
 	}
 	defer func() { _ = l.Close() }()
 	return l.Addr().String()
-}
-
-func freeUDP(b *testing.B) int {
-	b.Helper()
-	c, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer func() { _ = c.Close() }()
-	addr, _ := c.LocalAddr().(*net.UDPAddr)
-	return addr.Port
 }
 
 // about describes the environment: the computer, the versions and the load.

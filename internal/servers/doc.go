@@ -56,8 +56,9 @@
 // # Saving
 //
 // With Config.Persist, the kinds report their writes with MarkUnsaved (unsaved.go), and the
-// loop sends config-write once there has been no change for five seconds (save.go). The provider
-// cannot read Kea's file, so nothing counts as saved before the first config-write of a set.
+// loop sends config-write five seconds after the oldest unsaved change, or later if saves would take
+// more than 2% of Kea's time (save.go). The provider cannot read Kea's file, so
+// nothing counts as saved before the first config-write of a set.
 //
 // # Health
 //

@@ -15,10 +15,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/logs"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 const (
-	// saveDelay is the time from the latest change to the save, so that one save covers many changes.
+	// saveDelay is the time from the oldest unsaved change to the save, so that one save covers many changes.
 	saveDelay = 5 * time.Second
 	// unsaveableDelay is the time until a configuration that cannot be saved safely is checked
 	// again, unless Kea reloads first. The check costs Kea as much as a save.
@@ -36,6 +37,9 @@ type saver struct {
 
 	// fileOverridden is set by MarkFileOverridden, and cleared by a restart of Kea and by a save.
 	fileOverridden atomic.Bool
+
+	// pacer belongs to the loop.
+	pacer snapshot.Pacer
 
 	mu      sync.RWMutex // guards unsaved, and changes of SaveErr that depend on it
 	unsaved unsaved
@@ -63,30 +67,32 @@ func (s *saver) retrySave() {
 	s.unsaved.retryAt = time.Time{}
 }
 
-// nextSave returns when the next save is due, given the delay after the latest change. It returns
-// the zero time if there is nothing to save.
-func (s *saver) nextSave(delay time.Duration) time.Time {
+// nextSave returns when the next save is due, or the zero time if there is nothing to save.
+func (s *saver) nextSave() time.Time {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	at := s.unsaved.since
-	if at.IsZero() {
-		return at
+	if s.unsaved.since.IsZero() {
+		return time.Time{}
 	}
-	at = at.Add(delay)
-	if at.Before(s.unsaved.retryAt) {
-		at = s.unsaved.retryAt
-	}
-	return at
+	notBefore := []time.Time{s.unsaved.since.Add(saveDelay), s.unsaved.retryAt, s.pacer.Next()}
+	return slices.MaxFunc(notBefore, time.Time.Compare)
 }
 
 // hasUnsaved reports whether there is anything to save.
-func (s *saver) hasUnsaved() bool { return !s.nextSave(0).IsZero() }
+func (s *saver) hasUnsaved() bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return !s.unsaved.since.IsZero()
+}
 
-// saveLast saves the remaining changes when the loop ends.
+// saveLast saves the remaining changes when the loop ends, unless a save has just failed.
 func (s *saver) saveLast(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveDelay)
 	defer cancel()
-	if at := s.nextSave(0); !at.IsZero() && !time.Now().Before(at) {
+	s.mu.RLock()
+	retryAt := s.unsaved.retryAt
+	s.mu.RUnlock()
+	if s.hasUnsaved() && !time.Now().Before(retryAt) {
 		s.save(ctx)
 	}
 }
@@ -117,6 +123,7 @@ func (s *saver) save(ctx context.Context) {
 	upTo := s.unsaved.sequence
 	s.mu.RUnlock()
 	delay := s.settings().interval
+	began := time.Now()
 	c, err := s.settings().client.Configuration(ctx)
 	if err != nil {
 		err = fmt.Errorf("cannot check whether saving would lose options: %w", err)
@@ -125,6 +132,7 @@ func (s *saver) save(ctx context.Context) {
 	} else {
 		err = s.settings().client.WriteConfig(ctx)
 	}
+	s.pacer.Record(time.Since(began))
 	s.mu.Lock()
 	if s.Persists() { // Saving may have been turned off meanwhile.
 		if err != nil {

@@ -143,7 +143,7 @@ func (l *loop) state() state {
 		snapshotEvery: l.snapshots.every(),
 		lastSnapshot:  s.mirror.LastSnapshot(s.Name),
 		enqueued:      l.lastEnqueue,
-		unsaved:       s.nextSave(saveDelay),
+		unsaved:       s.nextSave(),
 		poll:          l.watch.due,
 	}
 	if out.usable {

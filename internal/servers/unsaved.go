@@ -11,13 +11,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// maxUnsavedRemovals limits the removals that are remembered while saving keeps failing.
-const maxUnsavedRemovals = 10000
+// maxUnsavedRemovals limits the removals that are remembered while saving keeps failing. It exceeds the
+// removals between two successful saves, even at 100 per second and the longest pause.
+const maxUnsavedRemovals = 100_000
 
 // unsaved records the changes that Kea's configuration file lacks, for all resource kinds. A key
 // without a device identifies the subnet itself. The record is empty unless Config.Persist is set.
 type unsaved struct {
-	// since is the time of the latest change, or zero if there is nothing to save.
+	// since is the time of the oldest unsaved change, or zero if there is nothing to save.
 	since time.Time
 	// retryAt is the earliest time at which a failed save is repeated.
 	retryAt time.Time
@@ -52,7 +53,9 @@ func (u *unsaved) reset() {
 
 // touch records that there is something to save.
 func (u *unsaved) touch() {
-	u.since = time.Now()
+	if u.since.IsZero() {
+		u.since = time.Now()
+	}
 	u.sequence++
 }
 
@@ -61,6 +64,8 @@ func (u *unsaved) saved(upTo uint64) {
 	u.savedOnce = true
 	if u.sequence == upTo {
 		u.since = time.Time{}
+	} else {
+		u.since = time.Now() // The remaining changes were made during the save.
 	}
 	maps.DeleteFunc(u.writes, func(_ mirror.Key, sequence uint64) bool { return sequence <= upTo })
 	for k, r := range u.removals {

@@ -27,7 +27,7 @@ func pooledSubnet(last string) keatest.SubnetConfig {
 }
 
 // startUsage runs a set for a server until the test ends. Use it in a synctest bubble.
-func startUsage(t *testing.T, server *keatest.Server, configurationLimit int) (*AddressUsage, *servers.Set) {
+func startUsage(t *testing.T, server *keatest.Server) (*AddressUsage, *servers.Set) {
 	t.Helper()
 	sets := NewSets()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -36,9 +36,8 @@ func startUsage(t *testing.T, server *keatest.Server, configurationLimit int) (*
 		sets.Wait()
 	})
 	set, _, err := sets.Open(ctx, ref, servers.Config{
-		Interval:           usageInterval,
-		ConfigurationLimit: configurationLimit,
-		Servers:            []servers.ServerConfig{{Name: "kea1", Kea: server.ClientConfig()}},
+		Interval: usageInterval,
+		Servers:  []servers.ServerConfig{{Name: "kea1", Kea: server.ClientConfig()}},
 	}, "a")
 	if err != nil {
 		t.Fatal(err)
@@ -76,12 +75,10 @@ func scrapeUsage(t *testing.T, u *AddressUsage) map[string][]int {
 func TestAddressUsage(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		configurationLimit int
-		allocated          bool
+		allocated bool
 	}{
-		"ConfigurationIsRead":       {},
-		"AfterAnAllocation":         {allocated: true},
-		"TooManyHostsForConfigRead": {configurationLimit: 1},
+		"ConfigurationIsRead": {},
+		"AfterAnAllocation":   {allocated: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -95,7 +92,7 @@ func TestAddressUsage(t *testing.T) {
 				}
 				id, a := device(2)
 				server.AddLease(kea.Lease{SubnetID: 1, HWAddress: id, IPAddress: a, CLTT: time.Now(), ValidLifetime: time.Hour})
-				u, set := startUsage(t, server, tc.configurationLimit)
+				u, set := startUsage(t, server)
 				if tc.allocated {
 					if err := set.All()[0].AskLayout(t.Context(), 1); err != nil {
 						t.Fatal(err)
@@ -154,7 +151,7 @@ func TestAddressUsageLimit(t *testing.T) {
 			Identifier: kea.HWAddress("02:00:00:00:00:01"),
 			IPAddress:  last.Prefix.Addr().Next(),
 		})
-		u, _ := startUsage(t, server, 0)
+		u, _ := startUsage(t, server)
 		got := scrapeUsage(t, u)
 		if fullest := fmt.Sprint(got["a outside-pools "+last.Prefix.String()]); len(got) != maxUsageSubnets || fullest != "[254 253 0 1]" {
 			t.Errorf("got %d subnets, and %s for the fullest", len(got), fullest)

@@ -66,6 +66,12 @@ const (
 // MaxConfiguration is the byte limit of the response to config-get.
 const MaxConfiguration = configAnswer
 
+// ErrConfigurationTooLarge reports that the response to config-get exceeds MaxConfiguration.
+var ErrConfigurationTooLarge = &LimitError{
+	Command: commandConfigGet,
+	Reason:  "it is larger than " + size(MaxConfiguration) + ", which exceeds the provider's limit: move the reservations from Kea's memory to a hosts-database",
+}
+
 // hostsLimit returns the byte limit of a response with up to n hosts.
 func hostsLimit(n int) int64 { return min(objectAnswer+int64(n)*hostAnswer, listAnswer) }
 
@@ -111,6 +117,9 @@ func (e *LimitError) Error() string {
 
 // tooLarge returns the error for an answer with too many bytes.
 func tooLarge(command string, limit int64) error {
+	if command == commandConfigGet {
+		return ErrConfigurationTooLarge
+	}
 	return &LimitError{
 		Command: command,
 		Reason:  fmt.Sprintf("it is larger than %s, which exceeds the provider's limit: check that the URL points to a Kea server, and split a very large configuration across servers", size(limit)),

@@ -118,7 +118,7 @@ func (c *Client) Status(ctx context.Context) (Status, error) {
 // secrets in clear text, and loses the content of opaque options (see Configuration.OpaqueOptions).
 // It returns a *RejectedError if Kea cannot write the file.
 func (c *Client) WriteConfig(ctx context.Context) error {
-	return c.run(ctx, request{Command: "config-write", effect: once}, nil)
+	return c.run(ctx, request{Command: commandConfigWrite, effect: once}, nil)
 }
 
 // version returns the short version and the extended text, which lists the server's build details

@@ -20,6 +20,7 @@ import (
 
 // Names of commands, arguments and members that occur in several places.
 const (
+	commandConfigWrite   = "config-write"
 	commandDelete        = "reservation-del"
 	commandGet           = "reservation-get"
 	commandHostPage      = "reservation-get-page"
@@ -149,6 +150,15 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 	return took, c.withPortHint(decodeAnswer(req, response.buffer.Bytes(), out))
 }
 
+// timeoutOf returns the timeout of a command. Two commands process all reservations in Kea's memory, which takes
+// about 3 s for 100,000.
+func (c *Client) timeoutOf(command string) time.Duration {
+	if command == commandConfigGet || command == commandConfigWrite {
+		return 3 * c.timeout
+	}
+	return c.timeout
+}
+
 // maxAnswer returns the maximum size of the response in bytes.
 func (r request) maxAnswer() int64 { return cmp.Or(r.limit, smallAnswer) }
 
@@ -170,7 +180,7 @@ func (c *Client) postWithLogins(ctx context.Context, t http.RoundTripper, req re
 // post returns the HTTP status, and replaces the content of response with the response's body. It
 // reads at most one byte beyond the size limit, so that the caller can detect an oversized body.
 func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, body []byte, login Login, response response) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := context.WithTimeout(ctx, c.timeoutOf(req.Command))
 	defer cancel()
 	// A bytes.Reader makes net/http set Content-Length (Kea answers 400 to a chunked body) and
 	// GetBody.

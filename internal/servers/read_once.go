@@ -3,7 +3,6 @@
 package servers
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -25,7 +24,6 @@ func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
 	c.Restorers = nil
 	c.Notify = nil
 	c.Servers = slices.Clone(c.Servers)
-	c.ConfigurationLimit = cmp.Or(c.ConfigurationLimit, snapshot.MaxConfigurationLimit)
 	for i := range c.Servers {
 		c.Servers[i].Kea.ReadOnly = true
 	}

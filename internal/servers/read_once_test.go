@@ -26,12 +26,12 @@ func (fx *fixture) readOnce(progress Progress) {
 	fx.set = set
 }
 
-// TestReadOnce checks that a single read includes the configuration of a large server, reports each
+// TestReadOnce checks that a single read includes the configuration, reports each
 // server's error, and sends nothing afterwards.
 func TestReadOnce(t *testing.T) {
 	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
-		const hosts = snapshot.RoutineConfigurationLimit + 1
+		const hosts = snapshot.PageSize + 1
 		fx := newFixture(t, 2)
 		fx.putReservations(hosts)
 		fx.addLease(0)

@@ -3,7 +3,6 @@
 package servers
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"sync/atomic"
@@ -96,13 +95,12 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 		interval: c.Interval,
 		err:      cfg.Err,
 		reading: snapshot.Options{
-			Client:             client,
-			Storage:            c.Storage,
-			DHCP4Only:          c.DHCP4Only,
-			ProbeInterval:      c.Interval,
-			Once:               cfg.Kea.ReadOnly,
-			WithoutHooks:       cfg.Kea.ReadOnly && c.WithoutHooks,
-			ConfigurationLimit: cmp.Or(c.ConfigurationLimit, snapshot.RoutineConfigurationLimit),
+			Client:        client,
+			Storage:       c.Storage,
+			DHCP4Only:     c.DHCP4Only,
+			ProbeInterval: c.Interval,
+			Once:          cfg.Kea.ReadOnly,
+			WithoutHooks:  cfg.Kea.ReadOnly && c.WithoutHooks,
 		},
 	}
 	if !cfg.Kea.ReadOnly {

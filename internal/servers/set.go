@@ -67,9 +67,6 @@ type Config struct {
 	Interval time.Duration
 	// Memory limits the mirror and the reads of a tenant's servers. It must not change.
 	Memory memory.Share
-	// ConfigurationLimit is the maximum number of reservations in memory for which config-get is
-	// sent. 0 means snapshot.RoutineConfigurationLimit, or in ReadOnce snapshot.MaxConfigurationLimit.
-	ConfigurationLimit int
 	// WithoutHooks lets ReadOnce read a server that the provider could not use; see snapshot.Options.
 	WithoutHooks bool
 	// Cluster is the cluster UID in ownership markers.

@@ -19,7 +19,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // OrphanLister lists orphans without a running provider, by reading the API server and the Kea servers
@@ -130,7 +129,6 @@ func (out *Orphans) read(ctx context.Context, t *connection.CommandTarget, kinds
 			return err
 		}
 	}
-	t.Servers.ConfigurationLimit = snapshot.RoutineConfigurationLimit // Orphans are not worth a longer pause of DHCP.
 	set, err := t.Read(ctx, nil)
 	if err != nil {
 		return err

@@ -107,23 +107,3 @@ func (m *Mirror) usedAddresses(name string, now time.Time) *usedAddresses {
 	}
 	return out
 }
-
-// LayoutsToRead returns the IDs of a server's subnets whose layout is outdated. If unread is set, it
-// first returns the subnets whose layout has never been read individually. Each group is in random
-// order, so that a subnet that cannot be read does not block the others.
-func (m *Mirror) LayoutsToRead(name string, unread bool) []uint32 {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	var missing, outdated []uint32
-	if s, ok := m.servers[name]; ok {
-		for id, sub := range s.index.byID {
-			switch l, read := s.layouts[id]; {
-			case l.outdated:
-				outdated = append(outdated, id)
-			case !read && unread && sub.Prefix.Addr().Is4():
-				missing = append(missing, id)
-			}
-		}
-	}
-	return append(missing, outdated...)
-}

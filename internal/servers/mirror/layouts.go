@@ -82,3 +82,18 @@ func (s *server) outdateLayout(c *Changes, sub kea.Subnet, cause string) {
 		c.add(ConfigTopic(sub.Prefix), cause)
 	}
 }
+
+// OutdatedLayouts returns the IDs of a server's subnets whose layout is outdated. The order is random, so that
+// a subnet that cannot be read does not block the others.
+func (m *Mirror) OutdatedLayouts(name string) (ids []uint32) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if s, ok := m.servers[name]; ok {
+		for id := range s.index.byID {
+			if s.layouts[id].outdated {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids
+}

@@ -5,31 +5,13 @@ package snapshot
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
+	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/memory"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
-
-func errTooManyToInspect(limit int) error {
-	return fmt.Errorf("config-get is skipped because Kea has more than %d reservations in memory, and would pause DHCP to list them", limit)
-}
-
-var errTooLargeToInspect = fmt.Errorf("config-get is skipped because Kea has more than %d MiB of reservations in memory, and would pause DHCP to list them",
-	kea.MaxConfiguration>>20)
-
-// checkInspectable returns the reason why config-get must not be sent, or nil.
-func (r *Reader) checkInspectable(draft *mirror.Snapshot) error {
-	if limit := r.options().ConfigurationLimit; draft.Count(kea.TargetMemory) > limit {
-		return errTooManyToInspect(limit)
-	}
-	if draft.BytesInKeaMemory() > kea.MaxConfiguration {
-		return errTooLargeToInspect
-	}
-	return nil
-}
 
 // inspection is the result of reading Kea's configuration.
 type inspection struct {
@@ -40,6 +22,10 @@ type inspection struct {
 	// configuration is nil if it could not be read, and err is the reason.
 	configuration *kea.Configuration
 	err           error
+	// skipped means that the reservations in Kea's memory exceeded the limit of config-get.
+	skipped bool
+	// timeouts delays config-get after a timeout. Kea keeps building the answer, and serves no client meanwhile.
+	timeouts Pacer
 }
 
 // subnetsState is compared between snapshots to detect that Kea's subnets have changed.
@@ -67,8 +53,7 @@ func (r *Reader) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnets
 }
 
 // inspect reads Kea's configuration after each start or reload, and when the subnets have changed.
-// If the configuration cannot be read, the server gets a warning. If a subnet changes while Kea has
-// too many reservations in memory, the previous configuration is kept.
+// If the configuration cannot be read, package findings reports why.
 func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	if r.substitute != nil {
 		return nil
@@ -77,25 +62,21 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	if !r.inspection.due && now.equal(r.inspection.subnets) {
+	tooLarge := draft.BytesInKeaMemory() > kea.MaxConfiguration
+	fitsAgain := r.inspection.skipped && !tooLarge
+	if !r.inspection.due && !fitsAgain && now.equal(r.inspection.subnets) {
 		return nil
 	}
 	r.notify(r.mirror.OutdateLayouts(r.name))
 	reloaded := r.inspection.due
 	var c kea.Configuration
-	err = r.checkInspectable(draft)
-	tooManyHosts := err != nil
-	if tooManyHosts && !reloaded && r.inspection.configuration != nil {
-		r.inspection.subnets = now
-		r.inspection.configuration = withSubnets(*r.inspection.configuration, now.list)
-		r.hooks.ConfigurationChanged(nil, reloaded)
-		return nil
-	}
-	if !tooManyHosts {
+	if tooLarge {
+		err = kea.ErrConfigurationTooLarge
+	} else {
 		c, err = r.configuration(ctx)
 	}
 	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable || ctx.Err() != nil {
-		return err // The server is down. The next snapshot tries again.
+		return err // The server is down. A later snapshot tries again.
 	}
 	if errors.Is(err, kea.ErrOtherDaemon) {
 		return err // Probe misses this if the account sees only some commands in list-commands.
@@ -106,6 +87,7 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 		return nil // Keep the previous configuration until the next snapshot.
 	}
 	r.inspection.due = temporary
+	r.inspection.skipped = tooLarge
 	r.inspection.subnets = now
 	r.inspection.configuration = nil
 	r.inspection.err = KeepIfSameText(r.inspection.err, err)
@@ -115,19 +97,6 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	r.addressesUnique.Store(c.AddressesUnique)
 	r.hooks.ConfigurationChanged(r.inspection.configuration, reloaded)
 	return nil
-}
-
-// withSubnets returns a copy of c without the subnets that are no longer listed with the same
-// prefix.
-func withSubnets(c kea.Configuration, list []kea.Subnet) *kea.Configuration {
-	known := c.Subnets
-	c.Subnets = make(map[uint32]kea.SubnetPolicy, len(list))
-	for _, sub := range list {
-		if p, ok := known[sub.ID]; ok && p.Prefix.Masked() == sub.Prefix {
-			c.Subnets[sub.ID] = p
-		}
-	}
-	return &c
 }
 
 // ReadConfiguration reads the configuration unless a Read has got that far. The
@@ -143,13 +112,35 @@ func (r *Reader) ReadConfiguration(ctx context.Context) {
 	}
 }
 
+// errConfigurationTimedOut keeps a server Down, because a write without the configuration could harm a machine.
+var errConfigurationTimedOut = &kea.UnreachableError{
+	Reason: "config-get timed out: check whether Kea is hung or overloaded, raise spec.timeout, or move the reservations to a hosts-database",
+}
+
+// checkTimeouts returns an error while config-get must not be repeated.
+func (i *inspection) checkTimeouts() error {
+	if time.Now().Before(i.timeouts.Next()) {
+		return errConfigurationTimedOut
+	}
+	return nil
+}
+
 func (r *Reader) configuration(ctx context.Context) (c kea.Configuration, err error) {
+	if err := r.inspection.checkTimeouts(); err != nil {
+		return c, err
+	}
+	began := time.Now()
 	if o := r.options(); o.Once {
 		withHosts := o.WithoutHooks && r.Lacks(kea.HookHostCmds)
 		c, err = r.client().DetailedConfiguration(ctx, withHosts)
 	} else {
 		c, err = r.client().Configuration(ctx)
 	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		r.inspection.timeouts.Record(time.Since(began))
+		return c, errConfigurationTimedOut
+	}
+	r.inspection.timeouts = Pacer{}
 	c.Globals.HasRejectClass = kea.IsAtLeast(r.Capabilities().Version, 3, 2)
 	return c, err
 }

@@ -4,18 +4,15 @@ package snapshot
 
 import (
 	"context"
-
-	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // layoutsPerSnapshot limits the number of subnets whose pools a snapshot reads individually.
 const layoutsPerSnapshot = 100
 
 // readLayouts keeps the pools in the mirror current for the address usage. It reads the layouts that
-// are outdated. If config-get is skipped because Kea has too many reservations in memory, it also
-// reads the missing layouts. It sends no command while the subnets stay the same.
-func (r *Reader) readLayouts(ctx context.Context, draft *mirror.Snapshot) {
-	ids := r.mirror.LayoutsToRead(r.name, r.checkInspectable(draft) != nil)
+// are outdated. It sends no command while the subnets stay the same.
+func (r *Reader) readLayouts(ctx context.Context) {
+	ids := r.mirror.OutdatedLayouts(r.name)
 	for _, id := range ids[:min(len(ids), layoutsPerSnapshot)] {
 		if r.AskLayout(ctx, id) != nil {
 			return // The usage is only informational, and the next snapshot tries again.

@@ -17,16 +17,6 @@ import (
 // it. Tenants are not, so their servers reach the limit of their share first (memory.go).
 const maxListing = 1 << 30
 
-// Values of Options.ConfigurationLimit. The answer to config-get contains all reservations in memory,
-// and DHCP waits while Kea builds it (about 0.3 s for 10,000 on Kea 3.0.3).
-const (
-	// RoutineConfigurationLimit is for snapshots that are repeated, or that can do without the
-	// configuration.
-	RoutineConfigurationLimit = 10000
-	// MaxConfigurationLimit is the number at which the answer reaches the client's limit of 64 MiB.
-	MaxConfigurationLimit = 200000
-)
-
 // LimitError reports that the content of a server is too large, or that its listing repeats.
 type LimitError struct{ reason string }
 

@@ -100,6 +100,7 @@ func (r *Reader) Restarted() {
 // the configuration again.
 func (r *Reader) Reconfigured() {
 	r.inspection.due = true
+	r.inspection.timeouts = Pacer{}
 	r.probedDatabase = nil
 }
 
@@ -119,6 +120,9 @@ func (r *Reader) Probe(ctx context.Context) (kea.Capabilities, error) {
 // Read reads the server's subnets, reservations and leases into the mirror. uptime is the time since
 // Kea loaded its configuration.
 func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error) {
+	if err := r.inspection.checkTimeouts(); err != nil {
+		return Outcome{}, err // The snapshot would fail after it has read all reservations.
+	}
 	if r.options().WithoutHooks && (r.Lacks(kea.HookHostCmds) || r.Lacks(kea.HookSubnetCmds)) {
 		r.ReadConfiguration(ctx)
 		r.substitute = r.inspection.configuration
@@ -201,7 +205,7 @@ func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.D
 		}
 	}
 	if r.client().Family() == kea.DHCPv4 { // Address usage is not reported for DHCPv6.
-		r.readLayouts(ctx, draft)
+		r.readLayouts(ctx)
 	}
 	out := Outcome{Settings: settings}
 	if !settings.LeasesKnown {

@@ -74,7 +74,6 @@ func TestStorageWithoutConfiguration(t *testing.T) {
 			if tc.rows {
 				k.PutReservation(kea.TargetDatabase, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("02:00:00:00:00:01")})
 			}
-			tc.options.ConfigurationLimit = RoutineConfigurationLimit
 			r := newTestReader(t, k, tc.options)
 			o, err := r.Read(t.Context(), time.Hour)
 			if err != nil {

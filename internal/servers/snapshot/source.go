@@ -25,9 +25,6 @@ type Options struct {
 	Storage Storage
 	// DHCP4Only means that no row of a hosts-database serves DHCPv6.
 	DHCP4Only bool
-	// ConfigurationLimit is the maximum number of reservations in memory for which config-get is
-	// sent.
-	ConfigurationLimit int
 	// ProbeDatabase is kea.Client.ProbeDatabase, which sends a write command. It is called only if
 	// reading cannot tell whether Kea is connected to a hosts-database. If it is nil, the answer
 	// stays unknown.

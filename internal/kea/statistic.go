@@ -23,6 +23,12 @@ func (c *Client) LeasesChanged(ctx context.Context, subnetID uint32) (string, er
 	return c.lastSample(ctx, c.addressStatistic(subnetID, "assigned"))
 }
 
+// LeasesGranted is like LeasesChanged for the server-wide statistic cumulative-assigned-addresses. It changes
+// when Kea grants a new lease to a client in any subnet, but not after lease4-add (TestLeasesGranted).
+func (c *Client) LeasesGranted(ctx context.Context) (string, error) {
+	return c.lastSample(ctx, "cumulative-assigned-"+addressUnit[c.family])
+}
+
 // SubnetsChanged is like LeasesChanged for the statistic subnet[id].total-addresses. It detects a
 // change to any subnet, not just the given one, because Kea recounts all subnets when it loads its
 // configuration and whenever a subnet is added, updated or deleted. It does not detect a subnet
@@ -31,10 +37,12 @@ func (c *Client) SubnetsChanged(ctx context.Context, subnetID uint32) (string, e
 	return c.lastSample(ctx, c.addressStatistic(subnetID, "total"))
 }
 
+// addressUnit ends the names of the statistics that count addresses.
+var addressUnit = [...]string{DHCPv4: "addresses", DHCPv6: "nas"}
+
 // addressStatistic returns the name of a statistic that counts a subnet's addresses.
 func (c *Client) addressStatistic(subnetID uint32, which string) string {
-	unit := [...]string{DHCPv4: "addresses", DHCPv6: "nas"}[c.family]
-	return fmt.Sprintf("subnet[%d].%s-%s", subnetID, which, unit)
+	return fmt.Sprintf("subnet[%d].%s-%s", subnetID, which, addressUnit[c.family])
 }
 
 // lastSample returns the timestamp of a statistic's latest sample, or "" if it is unavailable.

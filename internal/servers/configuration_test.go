@@ -55,11 +55,11 @@ func TestConfigurationTooLarge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx, transport := startScripted(t, func(*Config) {}, func(command string, _ int) string {
 			if command == "config-get" {
-				return strings.Repeat(" ", kea.MaxConfiguration+1)
+				return `[{"arguments": {"Dhcp4": {` + strings.Repeat(" ", kea.MaxConfiguration) + `}}, "result": 0}]`
 			}
 			return ""
 		})
-		fx.advance(time.Hour)
+		fx.advance(5 * time.Minute)
 		status := fx.set.Servers()[0]
 		if !status.Serves() || !strings.Contains(fmt.Sprint(status.Problems), "to a hosts-database") {
 			t.Errorf("want a usable server whose problem has a remedy, got %+v", status)

@@ -27,7 +27,7 @@
 //	identity         detects restarts and load balancers (identity.go)
 //	monitor          tracks health and status (monitor.go, health.go)
 //	admission        limits and refuses callers' commands (admission.go, window.go)
-//	leasePoller      polls the leases of waiting devices (leases.go, full_pools.go)
+//	leasePoller      polls the leases of waiting devices (leases.go, lease_waiters.go, full_pools.go)
 //	saver            records unsaved changes, and sends config-write (save.go, unsaved.go)
 //	notifier         notifies changes, at once or when the server returns (notifier.go)
 //	snapshot.Source  reads single objects

@@ -44,9 +44,12 @@ func (p *leasePoller) updateFullPools() (c mirror.Changes) {
 		before[id.(uint32)] = full.([]kea.Pool)
 		p.fullPools.Delete(id)
 	}
-	for _, k := range p.awaiting.keys() {
-		if full, known := before[k.SubnetID]; known && !slices.Equal(full, p.FullPools(k.SubnetID)) {
-			c.Merge(mirror.TopicsChanged(mirror.DeviceTopic(k.ID)))
+	for _, id := range p.awaiting.subnets() {
+		if full, known := before[id]; !known || slices.Equal(full, p.FullPools(id)) {
+			continue
+		}
+		for _, device := range p.awaiting.in(id) {
+			c.Merge(mirror.TopicsChanged(mirror.DeviceTopic(device)))
 		}
 	}
 	return c

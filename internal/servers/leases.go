@@ -4,7 +4,6 @@ package servers
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -23,8 +22,8 @@ const (
 	// freshLease is the maximum age of a device's known leases when its leased address is reserved.
 	freshLease = 2 * time.Second
 	// lookupsPerPage is the number of individual lookups allowed within freshLease, for each page
-	// that reading all leases would take.
-	lookupsPerPage = 5
+	// that reading all leases would take. A page takes Kea longer than that many lookups.
+	lookupsPerPage = 20
 )
 
 // leasePoller keeps the leases in the mirror current for the devices that need them.
@@ -39,7 +38,7 @@ type leasePoller struct {
 
 	// lookups limits individual lease lookups. Beyond the limit, all leases are read in pages.
 	lookups  *rate.Limiter
-	awaiting awaitingLease
+	awaiting *leaseWaiters
 	// fullPools caches FullPools by subnet ID.
 	fullPools sync.Map
 	// checks belongs to the loop.
@@ -54,7 +53,7 @@ func newLeasePoller(name string, current func() *settings, m *mirror.Mirror, sou
 		source:   source,
 		monitor:  health,
 		lookups:  newLookups(1),
-		awaiting: awaitingLease{added: make(chan struct{}, 1), devices: map[mirror.Key]bool{}},
+		awaiting: newLeaseWaiters(),
 	}
 }
 
@@ -118,70 +117,10 @@ func (p *leasePoller) RemoveLeaseWaiter(k mirror.Key) { p.awaiting.remove(k) }
 
 // AwaitingLease returns the topics of the devices that wait for a lease in a subnet.
 func (p *leasePoller) AwaitingLease(subnetID uint32) (out []mirror.Topic) {
-	for _, k := range p.awaiting.keys() {
-		if k.SubnetID == subnetID {
-			out = append(out, mirror.DeviceTopic(k.ID))
-		}
+	for _, id := range p.awaiting.in(subnetID) {
+		out = append(out, mirror.DeviceTopic(id))
 	}
 	return out
-}
-
-// awaitingLease contains the devices that wait for a lease. It is safe for concurrent use.
-type awaitingLease struct {
-	// added receives a value when a device starts to wait.
-	added chan struct{}
-
-	mu sync.Mutex // guards devices
-	// devices records for each device whether its leases were checked since it started to wait.
-	devices map[mirror.Key]bool
-}
-
-func (a *awaitingLease) remove(k mirror.Key) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	delete(a.devices, k)
-}
-
-func (a *awaitingLease) add(k mirror.Key) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if _, known := a.devices[k]; known {
-		return
-	}
-	a.devices[k] = false
-	select {
-	case a.added <- struct{}{}:
-	default:
-	}
-}
-
-func (a *awaitingLease) keys() []mirror.Key {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return slices.Collect(maps.Keys(a.devices))
-}
-
-// take returns a copy of the devices, and marks all of them as checked.
-func (a *awaitingLease) take() map[mirror.Key]bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	out := maps.Clone(a.devices)
-	for k := range a.devices {
-		a.devices[k] = true
-	}
-	return out
-}
-
-// state reports whether any device waits, and whether any has not been checked yet.
-func (a *awaitingLease) state() (some, isNew bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, checked := range a.devices {
-		if !checked {
-			return true, true
-		}
-	}
-	return len(a.devices) > 0, false
 }
 
 // leaseChecks contains the results of the latest check for new leases.
@@ -189,32 +128,36 @@ type leaseChecks struct {
 	// ended is when the latest check or snapshot ended, and took is the duration of that check.
 	ended time.Time
 	took  time.Duration
-	// active is when a check last found a new device or changed leases.
-	active time.Time
-	// changed contains the result of LeasesChanged for each subnet with waiting devices.
+	// busy means that one statistic did not rule out new leases, so the check sent more commands.
+	busy bool
+	// granted is the result of LeasesGranted. changed contains the result of LeasesChanged for each subnet
+	// with waiting devices.
+	granted string
 	changed map[uint32]string
 }
 
 // gap returns the time between two checks. The minimum is the snapshot interval divided by 30 (1s
-// by default). It grows up to the heartbeat interval with the idle time, the duration of a check
-// and the number of subnets. For a new device, the gap is twice the duration of a check, which
+// by default). It grows up to the heartbeat interval with the duration of a check. On a busy server, it also grows
+// while the same devices keep waiting. For a new device, the gap is twice the duration of a check, which
 // leaves Kea most of its time.
-func (c *leaseChecks) gap(interval time.Duration, isNew bool) time.Duration {
-	if isNew {
+func (c *leaseChecks) gap(interval time.Duration, waiters waitersState) time.Duration {
+	if waiters.someUnchecked {
 		return max(minGap, 2*c.took)
 	}
-	const eachSubnet = 50 * time.Millisecond
-	gap := max(interval/30, 4*c.took, time.Duration(len(c.changed))*eachSubnet, c.ended.Sub(c.active)/60)
+	gap := max(interval/30, 4*c.took)
+	if c.busy {
+		gap = max(gap, c.ended.Sub(waiters.changedAt)/60)
+	}
 	return max(minGap, min(gap, interval/ticksPerSnapshot))
 }
 
 // nextLeaseCheck returns when the next check is due, and false if no check is needed.
 func (p *leasePoller) nextLeaseCheck() (time.Time, bool) {
-	some, isNew := p.awaiting.state()
-	if !some || p.monitor.CheckUsable() != nil || p.source.Lacks(kea.HookLeaseCmds) {
+	waiters := p.awaiting.state()
+	if waiters.empty || p.monitor.CheckUsable() != nil || p.source.Lacks(kea.HookLeaseCmds) {
 		return time.Time{}, false
 	}
-	return p.checks.ended.Add(p.checks.gap(p.settings().interval, isNew)), true
+	return p.checks.ended.Add(p.checks.gap(p.settings().interval, waiters)), true
 }
 
 // checkLeases reads the leases of waiting devices if a check is due. It returns an error only if
@@ -226,7 +169,7 @@ func (p *leasePoller) checkLeases(ctx context.Context) error {
 	began := time.Now()
 	err := p.readAwaited(ctx)
 	if err != nil {
-		p.checks.changed = nil // The next check reads the leases of all waiting devices.
+		p.checks = leaseChecks{busy: true} // The next check reads the leases of all waiting devices.
 	}
 	p.checks.ended = time.Now()
 	p.checks.took = time.Since(began)
@@ -239,35 +182,20 @@ func (p *leasePoller) checkLeases(ctx context.Context) error {
 // readAwaited reads the leases of the waiting devices that are new, or whose subnet's leases have
 // changed.
 func (p *leasePoller) readAwaited(ctx context.Context) error {
-	devices := p.awaiting.take()
-	last := p.checks.changed
-	changed, err := p.leasesChanged(ctx, devices)
+	due := p.awaiting.takeUnchecked()
+	subnets, err := p.subnetsWithNewLeases(ctx)
 	if err != nil {
 		return err
 	}
-	var due []kea.Identifier
-	added := 0
-	for k, checked := range devices {
-		if !checked {
-			added++
-		}
-		now := changed[k.SubnetID]
-		if !checked || now != last[k.SubnetID] {
-			p.checks.active = time.Now()
-		} else if now != "" {
-			continue
-		}
-		due = append(due, k.ID)
+	for _, id := range subnets {
+		due = append(due, p.awaiting.in(id)...)
 	}
-	p.checks.changed = changed
-	// A device that was checked before counts a quarter. Such devices may be looked up repeatedly,
-	// and a lookup takes Kea much less time than a page.
-	cost := added + (len(due)-added)/4
+	slices.SortFunc(due, kea.Identifier.Compare)
+	due = slices.Compact(due)
 	needsAll := func(id kea.Identifier) bool { return !p.source.CanLookUpLeases(id) }
-	if slices.ContainsFunc(due, needsAll) || !p.lookups.AllowN(time.Now(), cost) {
+	if slices.ContainsFunc(due, needsAll) || !p.lookups.AllowN(time.Now(), len(due)) {
 		return p.readAllLeases(ctx)
 	}
-	slices.SortFunc(due, kea.Identifier.Compare) // A fixed order makes Kea's log easier to follow.
 	for _, id := range due {
 		if err := p.source.ReadLeasesOf(ctx, id); err != nil {
 			return err
@@ -276,28 +204,62 @@ func (p *leasePoller) readAwaited(ctx context.Context) error {
 	return nil
 }
 
-// leasesChanged returns the result of LeasesChanged for each subnet with waiting devices. A value
-// is "" if Kea does not report it, or if there are so many subnets that reading all leases is
-// cheaper.
-func (p *leasePoller) leasesChanged(ctx context.Context, devices map[mirror.Key]bool) (map[uint32]string, error) {
-	changed := map[uint32]string{}
-	for k := range devices {
-		if _, ok := p.mirror.Resolve(p.name, kea.SubnetRef{ID: k.SubnetID}); !ok {
-			p.awaiting.remove(k) // Kea no longer has the subnet.
-			delete(devices, k)
+// subnetsWithNewLeases returns the subnets in which a waiting device may have got a lease since the last check.
+// For several subnets, it first asks whether Kea has granted any lease. A lease from lease4-add then waits for
+// the next snapshot, unless an HA partner has granted it, whose own check finds the lease.
+func (p *leasePoller) subnetsWithNewLeases(ctx context.Context) ([]uint32, error) {
+	subnets := p.awaitedSubnets()
+	if len(subnets) <= 1 {
+		changed, err := p.changedSubnets(ctx, subnets)
+		p.checks.busy = len(changed) > 0
+		return changed, err
+	}
+	granted, err := p.settings().client.LeasesGranted(ctx)
+	if IsUnavailable(err) {
+		return nil, err
+	}
+	p.checks.busy = mayHaveChanged(p.checks.granted, granted)
+	p.checks.granted = granted
+	if !p.checks.busy {
+		return nil, nil
+	}
+	return p.changedSubnets(ctx, subnets)
+}
+
+// awaitedSubnets returns the subnets with waiting devices, and forgets those that Kea no longer has.
+func (p *leasePoller) awaitedSubnets() (ids []uint32) {
+	for _, id := range p.awaiting.subnets() {
+		if _, exists := p.mirror.Resolve(p.name, kea.SubnetRef{ID: id}); exists {
+			ids = append(ids, id)
 			continue
 		}
-		changed[k.SubnetID] = ""
+		for _, device := range p.awaiting.in(id) {
+			p.awaiting.remove(mirror.Key{SubnetID: id, ID: device})
+		}
 	}
-	if len(changed) > p.lookups.Burst() {
-		return changed, nil
+	return ids
+}
+
+// changedSubnets returns the subnets whose leases may have changed. It returns all of them if there are so many
+// that reading all leases is cheaper than asking.
+func (p *leasePoller) changedSubnets(ctx context.Context, subnets []uint32) (changed []uint32, _ error) {
+	before := p.checks.changed
+	p.checks.changed = map[uint32]string{}
+	if len(subnets) > p.lookups.Burst() {
+		return subnets, nil
 	}
-	for id := range changed {
-		c, err := p.settings().client.LeasesChanged(ctx, id)
+	for _, id := range subnets {
+		now, err := p.settings().client.LeasesChanged(ctx, id)
 		if IsUnavailable(err) {
 			return nil, err
 		}
-		changed[id] = c // It is "" after an error.
+		p.checks.changed[id] = now
+		if mayHaveChanged(before[id], now) {
+			changed = append(changed, id)
+		}
 	}
 	return changed, nil
 }
+
+// mayHaveChanged compares two timestamps of a statistic. A timestamp is "" if Kea did not report it.
+func mayHaveChanged(before, now string) bool { return now == "" || now != before }

@@ -3,8 +3,9 @@
 package servers
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -12,74 +13,68 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// TestLeaseChecks checks that leases are polled once a second, and less often if polling is
-// expensive or nothing changes.
+// TestLeaseChecks checks that leases are polled once a second, and less often if polling is expensive.
 func TestLeaseChecks(t *testing.T) {
-	subnets := func(n int) map[uint32]string {
-		out := map[uint32]string{}
-		for i := range n {
-			out[uint32(i+1)] = strconv.Itoa(i)
-		}
-		return out
-	}
-	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	cases := map[string]struct {
-		reason   string
-		checks   leaseChecks
-		isNew    bool
-		interval time.Duration
-		want     time.Duration
+	for name, tc := range map[string]struct {
+		checks                 leaseChecks
+		isNew                  bool
+		waited, interval, want time.Duration
 	}{
-		"Waits": {"Leases are checked once a second for a device that has just begun to wait.", leaseChecks{
-			ended:   now,
-			changed: subnets(1),
-			active:  now,
-		}, false, 30 * time.Second, time.Second},
-		"New": {"A new device is checked after the minimum gap, because it may already have a lease.", leaseChecks{
-			ended:   now,
-			changed: subnets(1),
-			active:  now,
-		}, true, 30 * time.Second, minGap},
-		"NewAndMany": {"For a new device, the gap is at least twice the duration of the last check.", leaseChecks{ended: now, active: now, took: time.Second}, true, 30 * time.Second, 2 * time.Second},
-		"Interval": {"A longer snapshot interval lengthens the gap.", leaseChecks{
-			ended:   now,
-			changed: subnets(1),
-			active:  now,
-		}, false, 5 * time.Minute, 10 * time.Second},
-		"ShortInterval": {"The gap is never shorter than 200 ms.", leaseChecks{
-			ended:   now,
-			changed: subnets(1),
-			active:  now,
-		}, false, 3 * time.Second, minGap},
-		"ManySubnets": {"The gap grows with the number of subnets, to at most 20 commands a second.", leaseChecks{
-			ended:   now,
-			changed: subnets(40),
-			active:  now,
-		}, false, 30 * time.Second, 2 * time.Second},
-		"Idle": {"The gap grows with the idle time.", leaseChecks{
-			ended:   now,
-			changed: subnets(1),
-			active:  now.Add(-2 * time.Minute),
-		}, false, 30 * time.Second, 2 * time.Second},
-		"IdleForLong": {"The gap never exceeds the heartbeat interval.", leaseChecks{
-			ended:   now,
-			changed: subnets(1),
-			active:  now.Add(-time.Hour),
-		}, false, 30 * time.Second, 5 * time.Second},
-		"Expensive": {"Reading the leases of a large fleet takes at most 25% of Kea's time.", leaseChecks{
-			ended:   now,
-			changed: subnets(1),
-			active:  now,
-			took:    600 * time.Millisecond,
-		}, false, 30 * time.Second, 2400 * time.Millisecond},
-	}
-	for name, tc := range cases {
+		"Default":                 {want: time.Second},
+		"NewDevice":               {isNew: true, want: minGap},
+		"NewDeviceAfterSlowCheck": {checks: leaseChecks{took: time.Second}, isNew: true, want: 2 * time.Second},
+		"SlowCheck":               {checks: leaseChecks{took: 600 * time.Millisecond}, want: 2400 * time.Millisecond},
+		"LongInterval":            {interval: 5 * time.Minute, want: 10 * time.Second},
+		"ShortInterval":           {interval: 3 * time.Second, want: minGap},
+		"HourOnIdleServer":        {waited: time.Hour, want: time.Second},
+		"MinutesOnBusyServer":     {checks: leaseChecks{busy: true}, waited: 2 * time.Minute, want: 2 * time.Second},
+		"HourOnBusyServer":        {checks: leaseChecks{busy: true}, waited: time.Hour, want: 5 * time.Second},
+	} {
 		t.Run(name, func(t *testing.T) {
-			if got := tc.checks.gap(tc.interval, tc.isNew); got != tc.want {
-				t.Errorf("%s\ngap(...): got %s, want %s", tc.reason, got, tc.want)
+			waiters := waitersState{someUnchecked: tc.isNew, changedAt: tc.checks.ended.Add(-tc.waited)}
+			if got := tc.checks.gap(cmp.Or(tc.interval, 30*time.Second), waiters); got != tc.want {
+				t.Errorf("gap(...): got %s, want %s", got, tc.want)
+			}
+		})
+	}
+}
+
+// TestWaitInManySubnets checks that machines that are off cost one command per second, whatever their number.
+func TestWaitInManySubnets(t *testing.T) {
+	for _, n := range []int{1, 10, 250} {
+		synctest.Test(t, func(t *testing.T) {
+			subnets := []keatest.SubnetConfig{keatest.Subnet(1, "10.64.0.0/16")}
+			for id := 2; id <= n; id++ {
+				subnets = append(subnets, keatest.Subnet(uint32(id), fmt.Sprintf("10.0.%d.0/24", id)))
+			}
+			fx := newFixture(t, 1)
+			fx.keas[0] = keatest.NewOffline(t, keatest.Options{Subnets: subnets})
+			fx.config.Servers[0].Kea = fx.keas[0].ClientConfig()
+			fx.start()
+			commandsPerMinute := func() (total int) {
+				fx.advance(10 * time.Second)
+				fx.keas[0].ResetCommands()
+				fx.advance(10 * time.Minute)
+				for _, count := range fx.keas[0].Commands() {
+					total += count
+				}
+				return total / 10
+			}
+			idle := commandsPerMinute()
+			for i := range n {
+				fx.set.All()[0].AddLeaseWaiter(mirror.Key{SubnetID: uint32(i + 1), ID: machine(i).Identifier})
+			}
+			if added := commandsPerMinute() - idle; added > 60 {
+				t.Errorf("machines in %d subnets add %d commands per minute, want at most 60", n, added)
+			}
+			fx.addLease(0)
+			fx.advance(time.Second)
+			if !fx.knowsLease(0) {
+				t.Errorf("with %d subnets, a new lease is unknown after a second", n)
 			}
 		})
 	}

@@ -88,7 +88,7 @@ func (l *loop) wait(ctx context.Context, until time.Time) {
 	l.tick.phase = tickEnded
 	select {
 	case <-time.After(time.Until(until)):
-	case <-l.server.awaiting.added:
+	case <-l.server.awaiting.changed:
 	case <-l.tickNow:
 		l.tick.requested = true
 	case <-l.disconnects:

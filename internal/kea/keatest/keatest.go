@@ -47,6 +47,8 @@ type Server struct {
 	networks  map[string]bool // the names of the shared networks
 	written   *written        // replaces options.Subnets after config-write; may be nil
 	subnetsAt string          // when the subnets were last set; "" for the start
+	// grantedAt is the timestamp of the statistic cumulative-assigned-addresses.
+	grantedAt string
 	// disabledUntil is when dhcp-disable expires, or zero if DHCP is enabled.
 	disabledUntil time.Time
 	memory        *store
@@ -251,7 +253,7 @@ func (s *Server) SetHA(ha ...kea.HAStatus) {
 	s.ha = slices.Clone(ha)
 }
 
-// AddLease adds a lease, replacing any lease for the same address.
+// AddLease grants a lease as to a DHCP client, replacing any lease for the same address.
 func (s *Server) AddLease(l kea.Lease) { s.setLease(lease{Lease: l}) }
 
 // AddUnreadableLease is like AddLease, but the lease is returned in a form that cannot be parsed.
@@ -262,6 +264,7 @@ func (s *Server) setLease(l lease) {
 	defer s.mu.Unlock()
 	s.leases[l.IPAddress] = l
 	s.leasesChanged(l.SubnetID)
+	s.grantedAt = newTime(s.options.Now())
 }
 
 // RemoveLease removes the lease of an address, if there is one.

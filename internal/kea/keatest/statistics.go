@@ -41,16 +41,19 @@ func (s *Server) statisticGet(raw json.RawMessage) answer {
 	if slices.Contains(messages, args.Name) && !s.options.ofOtherFamily(args.Name) {
 		out[args.Name] = []any{[]any{0, s.instance}}
 	}
+	unit := "addresses"
+	if s.options.DHCPv6 {
+		unit = "nas"
+	}
+	if args.Name == "cumulative-assigned-"+unit {
+		out[args.Name] = []any{[]any{0, cmp.Or(s.grantedAt, s.instance)}} // Only the timestamp is simulated.
+	}
 	var (
 		id   uint32
 		what string
 	)
 	if _, err := fmt.Sscanf(args.Name, "subnet[%d].%s", &id, &what); err != nil || s.subnetByID(id) == nil {
 		return success("", out)
-	}
-	unit := "addresses"
-	if s.options.DHCPv6 {
-		unit = "nas"
 	}
 	switch what {
 	case "assigned-" + unit:

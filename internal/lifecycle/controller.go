@@ -20,18 +20,19 @@ type kindController struct {
 	kind   ControllerKind
 	lister *Lister
 	// reader reads from caches.
-	reader   client.Reader
-	sets     *connection.Sets
-	usage    Usage
-	labels   labeler
-	shard    connection.Shard
-	enqueuer *enqueuer
-	limit    reconcileLimit
-	started  time.Time
-	composer Composer
-	locks    resourceLocks
-	statuses *ownStatuses
-	written  *cached.Writes
+	reader     client.Reader
+	sets       *connection.Sets
+	usage      Usage
+	labels     labeler
+	shard      connection.Shard
+	enqueuer   *enqueuer
+	limit      reconcileLimit
+	started    time.Time
+	composer   Composer
+	locks      resourceLocks
+	statuses   *ownStatuses
+	written    *cached.Writes
+	unreported unreportedWaits
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
 	// restorer is nil until the controller starts.

@@ -146,6 +146,46 @@ func TestHeadStart(t *testing.T) {
 	})
 }
 
+// TestMassCreation checks that the reports of many waiting resources are spread out, and delay no single resource.
+func TestMassCreation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newFixture(t, &fakeExternal{}, config())
+		p.r.kind.(*fakeKind).expects = true
+		h := &eventHandler{kindController: p.r.kindController}
+		q := queueOf(t)
+		create := func(namespace, name string) {
+			r := newResource()
+			r.SetNamespace(namespace)
+			r.SetName(name)
+			h.Create(t.Context(), event.CreateEvent{Object: r}, q)
+		}
+		expectDue := func(what string, after time.Duration, want int) {
+			t.Helper()
+			time.Sleep(after)
+			synctest.Wait()
+			if q.Len() != want {
+				t.Errorf("%s: %d resources are due, want %d", what, q.Len(), want)
+			}
+			for q.Len() > 0 {
+				req, _ := q.Get()
+				if _, err := p.r.Reconcile(t.Context(), req); err != nil {
+					t.Fatal(err)
+				}
+				q.Done(req)
+			}
+		}
+		for i := range 1000 {
+			create("fleet", strconv.Itoa(i))
+		}
+		create("neighbor", "single")
+		expectDue("the first of each namespace", headStart, 2)
+		expectDue("10 per second", 10*time.Second, 100)
+		expectDue("the rest", 90*time.Second, 899)
+		create("fleet", "single")
+		expectDue("after the mass creation", headStart, 1)
+	})
+}
+
 // TestRivals checks that rivals are enqueued when a resource is deleted or gives up its precedence.
 func TestRivals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

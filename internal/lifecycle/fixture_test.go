@@ -147,13 +147,13 @@ func newFakeKind(l *fakeExternal) *fakeKind {
 	}
 }
 
-func (k *fakeKind) Info() *Info                          { return &k.info }
-func (*fakeKind) SetExternalName(Resource) error         { return nil }
-func (*fakeKind) Subnet(Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
-func (*fakeKind) ExternalKey(r Resource) mirror.Topic    { return externalKeyOf(r.(*testResource)) }
-func (k *fakeKind) Topics(r Resource) []mirror.Topic     { return []mirror.Topic{k.ExternalKey(r)} }
-func (k *fakeKind) Expect(Resource, Scope) bool          { return k.expects }
-func (*fakeKind) Forget(Resource, *servers.Set)          {}
+func (k *fakeKind) Info() *Info                                      { return &k.info }
+func (*fakeKind) SetExternalName(Resource) error                     { return nil }
+func (*fakeKind) Subnet(Resource) (kea.SubnetRef, error)             { return kea.SubnetRef{ID: 1}, nil }
+func (*fakeKind) ExternalKey(r Resource) mirror.Topic                { return externalKeyOf(r.(*testResource)) }
+func (k *fakeKind) Topics(r Resource) []mirror.Topic                 { return []mirror.Topic{k.ExternalKey(r)} }
+func (k *fakeKind) Expect(Resource, Scope) (started, onlyWaits bool) { return k.expects, k.expects }
+func (*fakeKind) Forget(Resource, *servers.Set)                      {}
 
 func (k *fakeKind) Restore(_ context.Context, _ Env, r Resource) (bool, error) { return k.restore(r) }
 

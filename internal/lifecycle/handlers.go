@@ -5,7 +5,6 @@ package lifecycle
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"k8s.io/client-go/util/workqueue"
@@ -32,17 +31,6 @@ func published(k ControllerKind, r Resource) []mirror.Topic {
 	}
 	return nil
 }
-
-// An Expecter is a kind that prepares the first reconcile of a new resource.
-type Expecter interface {
-	// Expect reports whether it started a lookup in Kea whose result enqueues the resource.
-	Expect(Resource, Scope) bool
-}
-
-// headStart is how long a new resource waits for a lookup in Kea, such as its device's lease. Most
-// resources then become Ready in their first reconcile, without an intermediate status write.
-// Resources that are created together share one lookup.
-const headStart = 500 * time.Millisecond
 
 // eventHandler enqueues the resources of a kind when they change, and the rivals that wait for
 // them.
@@ -80,10 +68,9 @@ func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqu
 	if ok && !h.mayServe(ctx, connection.RefOf(r)) {
 		return // At startup, other shards' resources would use up the queue's rate limit.
 	}
-	if k, expects := h.kind.(Expecter); ok && expects && !e.IsInInitialList {
-		if s, ok := h.scopeNow(ctx, r); ok && k.Expect(r, s) {
-			// The result of the lookup enqueues the resource. This is the fallback if no result arrives.
-			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, headStart)
+	if ok && !e.IsInInitialList {
+		if delay := h.untilFirstReconcile(ctx, r); delay > 0 {
+			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, delay)
 			return
 		}
 	}

@@ -166,10 +166,13 @@ func (*kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewR
 func (*kind) Published(r lifecycle.Resource) []mirror.Topic { return publishedBy(Parse(r)) }
 
 // Expect implements lifecycle.Expecter. It looks up the lease of a device whose spec has no address.
-func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) bool {
+func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) (started, onlyWaits bool) {
 	mg := Parse(r)
 	desired, err := desiredInScope(mg, scope)
-	return err == nil && len(mg.Addresses) == 0 && apply.Expect(scope.Servers, desired)
+	if err != nil || len(mg.Addresses) > 0 {
+		return false, false
+	}
+	return apply.Expect(scope.Servers, desired)
 }
 
 // Forget implements lifecycle.Kind.

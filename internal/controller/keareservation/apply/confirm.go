@@ -25,11 +25,11 @@ func (e *executor) confirm(ctx context.Context) (read bool, _ error) {
 	if !allocated && !e.acceptsDuplicates(v) {
 		return false, nil
 	}
-	err := e.onEach(v, func(s server, v decide.View) error {
+	err := e.onEachStore(v, func(s server, v decide.View, stores []kea.Store) error {
 		if !s.acceptsDuplicate(v) {
 			return nil
 		}
-		return s.readHoldersIn(ctx, v, addresses)
+		return s.readHoldersIn(ctx, stores, v, addresses)
 	})
 	if err == nil && allocated {
 		// A client's DHCPREQUEST for the address may have overtaken the add.
@@ -53,7 +53,7 @@ func (e *executor) acceptsDuplicates(v views) bool {
 // acceptsDuplicate reports whether the server may have accepted an address that another host has. Only
 // kea-dhcp4 refuses a duplicate reliably, and only within one subnet in its own memory.
 func (s server) acceptsDuplicate(v decide.View) bool {
-	onlyMemory := v.Store.Place == kea.TargetMemory && len(s.mirror.Stores(s.Name)) == 1
+	onlyMemory := v.Store.Place == kea.TargetMemory && len(s.stores()) == 1
 	if !onlyMemory || s.desired.Family == kea.DHCPv6 {
 		return true
 	}

@@ -147,7 +147,7 @@ func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 		}
 		if adds && v.Host == nil && s.PassedOverHosts() {
 			// An unreadable host would count as the resource's own once a create has started.
-			if err := s.readOwn(ctx, e.key(v)); err != nil {
+			if err := s.readOwn(ctx, s.stores(), e.key(v)); err != nil {
 				return err
 			}
 		}
@@ -189,12 +189,13 @@ func (e *executor) adoptsAddress(v views) bool {
 }
 
 // Expect announces that a desired reservation will be observed soon. It reports whether the
-// reservation needs the device's lease, and if so requests the lease from the servers now.
-func Expect(set *servers.Set, desired decide.Desired) bool {
+// reservation needs the device's lease, and if so requests the lease from the servers now. onlyWaits means
+// that there is no conflict to report and nothing to write before that lease.
+func Expect(set *servers.Set, desired decide.Desired) (needsLease, onlyWaits bool) {
 	e := newExecutor(set, desired)
 	v := e.views((*servers.Server).CheckUsable)
 	if !decide.Allowed(v.stores, desired) || !decide.NeedsLease(v.stores, desired) {
-		return false
+		return false, false
 	}
 	_ = e.onEach(v, func(s server, v decide.View) error {
 		if v.Settings.LeasesKnown {
@@ -202,7 +203,9 @@ func Expect(set *servers.Set, desired decide.Desired) bool {
 		}
 		return nil
 	})
-	return true
+	plan := e.decide(v)
+	hasWrites := len(plan.Steps) > 0 || len(e.earlyReleases(v)) > 0
+	return true, plan.State == decide.AwaitingLease && !hasWrites
 }
 
 // ExpectedAddress returns the address that would be reserved now according to the mirror, without

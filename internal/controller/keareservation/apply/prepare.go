@@ -78,7 +78,7 @@ func (e *executor) hostsToRead(v views) (hosts, holders bool) {
 
 // readHosts reads the device's host in every store.
 func (e *executor) readHosts(ctx context.Context, v views) error {
-	return e.onEach(v, func(s server, v decide.View) error {
+	return e.onEachStore(v, func(s server, v decide.View, stores []kea.Store) error {
 		if err := s.CheckUnknownDatabase(ctx, v.Store); err != nil {
 			return err
 		}
@@ -88,18 +88,23 @@ func (e *executor) readHosts(ctx context.Context, v views) error {
 				return err
 			}
 		}
-		return s.readOwn(ctx, e.key(v))
+		return s.readOwn(ctx, stores, e.key(v))
 	})
 }
 
-// readHostEverywhere reads a host from every store of the server into the mirror. An unreadable
-// host does not stop the other reads, and is an error only in the primary store.
+// readHostEverywhere is readHostIn for every store of the server.
 func (s server) readHostEverywhere(ctx context.Context, k mirror.Key) error {
+	return s.readHostIn(ctx, s.stores(), k)
+}
+
+// readHostIn reads a host from stores of the server into the mirror. An unreadable
+// host does not stop the other reads, and is an error only in the primary store.
+func (s server) readHostIn(ctx context.Context, stores []kea.Store, k mirror.Key) error {
 	var unreadable error
-	for i, at := range s.mirror.Stores(s.Name) {
+	for _, at := range stores {
 		err := s.readHost(ctx, at, k)
 		switch {
-		case kea.IsUnreadable(err) && i == 0: // The primary one.
+		case kea.IsUnreadable(err) && at.Place == s.mirror.Settings(s.Name).Primary:
 			unreadable = err
 		case err != nil && !kea.IsUnreadable(err):
 			return err
@@ -124,16 +129,16 @@ func (s server) readHost(ctx context.Context, at kea.Store, k mirror.Key) error 
 func (e *executor) readHolders(ctx context.Context) error {
 	v := e.views((*servers.Server).CheckAnswers)
 	addresses := decide.Addresses(v.stores, e.desired)
-	return e.onEach(v, func(s server, v decide.View) error {
-		return s.readHoldersIn(ctx, v, addressesToCheck(v, addresses, e.desired.Past.LastObserved))
+	return e.onEachStore(v, func(s server, v decide.View, stores []kea.Store) error {
+		return s.readHoldersIn(ctx, stores, v, addressesToCheck(v, addresses, e.desired.Past.LastObserved))
 	})
 }
 
 // readHoldersIn reads the hosts that have one of the addresses in the subnet of a view.
-func (s server) readHoldersIn(ctx context.Context, v decide.View, addresses []netip.Addr) error {
+func (s server) readHoldersIn(ctx context.Context, stores []kea.Store, v decide.View, addresses []netip.Addr) error {
 	for _, a := range addresses {
 		for _, id := range subnetsOfHolders(v) {
-			if _, err := s.readHoldersOf(ctx, id, a, s.desired.Device); err != nil {
+			if _, err := s.readHoldersOf(ctx, stores, id, a, s.desired.Device); err != nil {
 				return err
 			}
 		}
@@ -141,10 +146,10 @@ func (s server) readHoldersIn(ctx context.Context, v decide.View, addresses []ne
 	return nil
 }
 
-// readHoldersOf reads the holders of an address in every store of the server into the mirror, and reports whether a
+// readHoldersOf reads the holders of an address in stores of the server into the mirror, and reports whether a
 // device other than id is among them.
-func (s server) readHoldersOf(ctx context.Context, subnetID uint32, a netip.Addr, id kea.Identifier) (taken bool, err error) {
-	for _, at := range s.mirror.Stores(s.Name) {
+func (s server) readHoldersOf(ctx context.Context, stores []kea.Store, subnetID uint32, a netip.Addr, id kea.Identifier) (taken bool, err error) {
+	for _, at := range stores {
 		holders, err := s.Client().ReservationsByAddress(ctx, at.Place, subnetID, a)
 		if kea.IsUnreadable(err) {
 			if _, own := s.FetchHost(ctx, at, mirror.Key{SubnetID: subnetID, ID: id}); kea.IsUnreadable(own) {

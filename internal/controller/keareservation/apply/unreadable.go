@@ -47,10 +47,10 @@ func (s server) ownerOfUnreadable(k mirror.Key, ownsUnmarked bool) ownerKind {
 	}
 }
 
-// readOwn is readHostEverywhere before a write. It ignores that the resource's own host is
+// readOwn is readHostIn before a write. It ignores that the resource's own host is
 // unreadable, because Kea can replace a host without reading it.
-func (s server) readOwn(ctx context.Context, k mirror.Key) error {
-	err := s.readHostEverywhere(ctx, k)
+func (s server) readOwn(ctx context.Context, stores []kea.Store, k mirror.Key) error {
+	err := s.readHostIn(ctx, stores, k)
 	if kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.desired.Past.Managed) == ownHost {
 		return nil
 	}

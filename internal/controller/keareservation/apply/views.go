@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -44,6 +45,9 @@ type server struct {
 	*servers.Server
 	*executor
 }
+
+// stores returns the stores of the server, primary store first.
+func (s server) stores() []kea.Store { return s.mirror.Stores(s.Name) }
 
 // topic enqueues the device's resources when it is notified.
 func (e *executor) topic() mirror.Topic { return mirror.DeviceTopic(e.desired.Device) }
@@ -192,6 +196,33 @@ func (e *executor) onEach(v views, do func(server, decide.View) error) error {
 	}
 	results := servers.Each(serving, func(s *servers.Server) error { return do(server{s, e}, viewOf[s]) })
 	return servers.Outcome(results, e.topic())
+}
+
+// onEachStore is onEach for reading hosts, and passes the stores to read. A shared database is read only through
+// the first server, which also writes to it. If that server does not answer, the other servers read the database.
+func (e *executor) onEachStore(v views, read func(server, decide.View, []kea.Store) error) error {
+	first := slices.IndexFunc(v.stores, servesSubnet)
+	if first < 0 {
+		return nil
+	}
+	reader := v.stores[first]
+	var readerErr error
+	readerDone := make(chan struct{})
+	return e.onEach(v, func(s server, v decide.View) error {
+		stores := s.stores()
+		if v.Server == reader.Server {
+			defer close(readerDone)
+			readerErr = read(s, v, stores)
+			return readerErr
+		}
+		if v.Store == reader.Store && slices.Equal(subnetsOfHolders(v), subnetsOfHolders(reader)) {
+			<-readerDone
+			if readerErr == nil {
+				stores = slices.DeleteFunc(stores, func(at kea.Store) bool { return at == reader.Store })
+			}
+		}
+		return read(s, v, stores)
+	})
 }
 
 // enqueueOnReturn arranges for the device to be enqueued when one of the unavailable servers returns.

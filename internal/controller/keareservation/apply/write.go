@@ -239,7 +239,7 @@ func (s server) refuse(step decide.Step, period refusalPeriod, message string) e
 // not taken.
 func (s server) addressTaken(ctx context.Context, want kea.Reservation) bool {
 	return slices.ContainsFunc(want.Addresses(), func(a netip.Addr) bool {
-		taken, _ := s.readHoldersOf(ctx, want.SubnetID, a, want.Identifier)
+		taken, _ := s.readHoldersOf(ctx, s.stores(), want.SubnetID, a, want.Identifier)
 		return taken
 	})
 }

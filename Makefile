@@ -318,10 +318,10 @@ fuzz: ## Run each fuzz target for TIME=1m, or for a number of inputs (TIME=10000
 
 SIZE ?= 1k
 RUNS ?= 1
-PART ?= Commands|Fleet|Backlog|Allocation|DualStack|Restart|Restore
+PART ?= Fleet|Database
 
 .PHONY: bench
-bench: servers ## Benchmark SIZE=1k, 10k or 50k machines RUNS=1 times and update that column of docs/design/benchmarks.md; PART=Fleet, Backlog, Commands, Allocation, DualStack, Restart or Restore runs one part; DELAY=20ms delays each Kea command and updates no table; PREVIOUS=file also measures another build in Backlog and Restore; OPERATOR=file adds the comparison with kea-operator, and PART=Operator runs only that.
+bench: servers ## Benchmark SIZE=1k, 10k or 50k machines; docs/design/benchmarks.md lists the other variables.
 	go test -run '^$$' -bench '$(PART)$(if $(OPERATOR),|Operator)' -benchtime 1x -timeout 24h ./test/bench -size='$(SIZE)' -runs='$(RUNS)' -write $(if $(DELAY),-delay='$(DELAY)') $(if $(PREVIOUS),-previous='$(abspath $(PREVIOUS))') $(if $(PROFILES),-profiles='$(abspath $(PROFILES))') $(if $(OPERATOR),-operator='$(abspath $(OPERATOR))')
 
 SEED ?= 0

@@ -79,7 +79,7 @@ type Hosts struct {
 
 	// Persist selects how reservations in memory and the subnets of KeaSubnets survive a restart of
 	// Kea. With Never, the provider restores them after the restart. With ConfigWrite, the provider
-	// also sends config-write a few seconds after a change, and Kea rewrites its whole
+	// also sends config-write after changes, and Kea rewrites its whole
 	// configuration file. The provider skips config-write while the configuration contains an
 	// option whose content Kea would lose, or uses a configuration backend (config-control).
 	// +optional
@@ -192,7 +192,8 @@ type ProviderConfigSpec struct {
 	// +optional
 	TLS *TLS `json:"tls,omitempty"`
 
-	// Timeout for a single Kea command, for example 10s.
+	// Timeout for a single Kea command, for example 10s. config-get and config-write may take three
+	// times as long.
 	// +optional
 	// +kubebuilder:default="10s"
 	// +kubebuilder:validation:Schemaless

@@ -29,11 +29,11 @@ type series struct {
 }
 
 var panels = []panel{
-	{"Machines pinned per second, compared in one run", []series{
+	{"Existing leases pinned per second, on one server", []series{
 		{figure: "provider-kea: machines pinned per second", label: "provider-kea"},
 		{figure: "kea-operator: machines pinned per second", label: "kea-operator", other: true},
 	}},
-	{"Machines pinned per second, by fleet size", []series{{figure: "New machines pinned per second"}}},
+	{"Machines per second on a pair, including their boot", []series{{figure: "Machines per second, from registration to Ready"}}},
 	{"Resident memory at rest, MB (lower is better)", []series{{figure: "Idle: resident memory, MB"}}},
 	{"Startup time, seconds (lower is better)", []series{{figure: "Startup: time to observe all resources"}}},
 }
@@ -65,7 +65,7 @@ type bar struct {
 	value        float64
 }
 
-// bars returns a bar for each measured cell of the panel's rows.
+// bars returns a bar for each measured cell of the panel's rows, in the first table that has them.
 func (p panel) bars(page string) []bar {
 	var out []bar
 	var header []string
@@ -75,6 +75,9 @@ func (p panel) bars(page string) []bar {
 			continue
 		}
 		if cells[0] == "Figure" {
+			if len(out) > 0 {
+				break
+			}
 			header = cells
 		}
 		if i := slices.IndexFunc(p.rows, func(s series) bool { return s.figure == cells[0] }); i >= 0 {
@@ -150,10 +153,11 @@ func TestBars(t *testing.T) {
 | --- | --- | --- | --- |
 | Time | 1.5 s [1 to 2] | – | 30 s |
 | Unlisted | 7 | 8 | 9 |
+| Theirs | 4 | – | – |
 
 | Figure | 250 machines |
 | --- | --- |
-| Theirs | 4 |
+| Time | 5 s |
 `
 	p := panel{rows: []series{{figure: "Time"}, {figure: "Theirs", label: "kea-operator", other: true}}}
 	want := []bar{{"1,000 machines", "provider", 1.5}, {"50,000 machines", "provider", 30}, {"kea-operator", "other", 4}}

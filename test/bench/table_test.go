@@ -251,7 +251,11 @@ func TestPageRows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for line := range strings.SplitSeq(string(page), "\n") {
+	_, tables, found := strings.Cut(string(page), "| Figure ")
+	if !found {
+		t.Fatal("the page has no table of figures")
+	}
+	for line := range strings.SplitSeq("| Figure "+tables, "\n") {
 		if cells := cellsOf(line); cells != nil && !strings.Contains(code, strconv.Quote(cells[0])) {
 			t.Errorf("the benchmark has no figure %q", cells[0])
 		}

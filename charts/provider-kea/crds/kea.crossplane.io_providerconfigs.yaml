@@ -509,7 +509,7 @@ spec:
                     description: |-
                       Persist selects how reservations in memory and the subnets of KeaSubnets survive a restart of
                       Kea. With Never, the provider restores them after the restart. With ConfigWrite, the provider
-                      also sends config-write a few seconds after a change, and Kea rewrites its whole
+                      also sends config-write after changes, and Kea rewrites its whole
                       configuration file. The provider skips config-write while the configuration contains an
                       option whose content Kea would lose, or uses a configuration backend (config-control).
                     enum:
@@ -737,7 +737,9 @@ spec:
                     && duration(self) >= duration('1s') && duration(self) <= duration('1h')
               timeout:
                 default: 10s
-                description: Timeout for a single Kea command, for example 10s.
+                description: |-
+                  Timeout for a single Kea command, for example 10s. config-get and config-write may take three
+                  times as long.
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: timeout must be a duration between 100ms and 5m, for example

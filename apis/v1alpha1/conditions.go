@@ -323,7 +323,7 @@ const (
 	// Never.
 	ReasonNotSaved xpv2.ConditionReason = "MemoryHostsNotSaved"
 	// ReasonLimitExceeded means that a response from Kea, or the number of reservations, exceeds
-	// a limit of the provider. Check that the URL points to kea-dhcp4. For a larger memory
+	// a limit of the provider. Follow the remedy in the message. For a larger memory
 	// limit, use a ClusterProviderConfig instead of a ProviderConfig.
 	ReasonLimitExceeded xpv2.ConditionReason = "LimitExceeded"
 	// ReasonUnexpectedAnswer means that the response is not from Kea, or Kea rejects a command

@@ -3,7 +3,6 @@
 package servers
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -61,7 +60,7 @@ func TestConfigurationTooLarge(t *testing.T) {
 		})
 		fx.advance(5 * time.Minute)
 		status := fx.set.Servers()[0]
-		if !status.Serves() || !strings.Contains(fmt.Sprint(status.Problems), "to a hosts-database") {
+		if !status.Serves() || !strings.Contains(text(status.LimitErr), "to a hosts-database") {
 			t.Errorf("want a usable server whose problem has a remedy, got %+v", status)
 		}
 		if sent := transport.commands("config-get"); sent != 1 {

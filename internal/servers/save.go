@@ -60,8 +60,9 @@ func (s *saver) reset() {
 	s.monitor.setStatus(func(st *ServerStatus) { st.SaveErr = nil })
 }
 
-// retrySave allows a failed save to be repeated immediately.
+// retrySave allows the next save immediately, because Kea has another configuration. Only the loop calls it.
 func (s *saver) retrySave() {
+	s.pacer = snapshot.Pacer{}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.unsaved.retryAt = time.Time{}

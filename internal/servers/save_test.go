@@ -65,3 +65,26 @@ func TestSaveDuringChanges(t *testing.T) {
 		})
 	}
 }
+
+// TestSaveAfterRestart checks that the pause after slow saves ends when Kea loads another configuration.
+func TestSaveAfterRestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx, _ := startScripted(t, persist, func(command string, n int) string {
+			if command != "config-write" || n > 2 {
+				return ""
+			}
+			time.Sleep(10 * time.Second)
+			return `[{"result": 1, "text": "the disk is full"}]`
+		})
+		fx.set.All()[0].MarkUnsaved(kea.TargetMemory, mirror.Key{SubnetID: 1, ID: machine(0).Identifier}, nil)
+		fx.advance(3 * time.Minute)
+		if fx.set.Servers()[0].SaveErr == nil {
+			t.Fatal("a third save has followed the slow saves without a pause")
+		}
+		fx.keas[0].Restart()
+		fx.advance(30 * time.Second)
+		if err := fx.set.Servers()[0].SaveErr; err != nil {
+			t.Errorf("after the restart, the status still reports: %v", err)
+		}
+	})
+}

@@ -59,6 +59,7 @@ func (sn *snapshots) take(ctx context.Context) error {
 		st.Storage = o.Settings.Primary
 		st.Warnings = warnings
 		st.SubnetsErr = subnetsErr
+		st.LimitErr = o.Settings.LimitErr
 		st.Certificates = s.certificates()
 	})
 	s.updateProblems()

@@ -59,6 +59,8 @@ type ServerStatus struct {
 	// SubnetsErr is ErrSubnetsLost while the server lists none of its former subnets, and nil
 	// otherwise. The server remains usable.
 	SubnetsErr error
+	// LimitErr is set while Kea's configuration exceeds a limit of the provider. The server remains usable.
+	LimitErr error
 	// SaveErr is why Kea's configuration file cannot be saved. It is nil after a successful save,
 	// and without Config.Persist.
 	SaveErr error
@@ -69,7 +71,7 @@ func (st ServerStatus) Serves() bool { return st.State == Up && !st.Silent && st
 
 // IsHealthy reports whether the server serves and has no problem.
 func (st ServerStatus) IsHealthy() bool {
-	hasProblem := len(st.Problems) > 0 || len(st.MissingHooks) > 0 || st.SaveErr != nil
+	hasProblem := len(st.Problems) > 0 || len(st.MissingHooks) > 0 || st.LimitErr != nil || st.SaveErr != nil
 	return st.Serves() && !hasProblem
 }
 
@@ -123,6 +125,7 @@ func sameStatus(a, b ServerStatus) bool {
 		slices.Equal(a.Warnings, b.Warnings) &&
 		text(a.Err) == text(b.Err) &&
 		text(a.SubnetsErr) == text(b.SubnetsErr) &&
+		text(a.LimitErr) == text(b.LimitErr) &&
 		text(a.SaveErr) == text(b.SaveErr)
 }
 

@@ -8,9 +8,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -43,6 +46,28 @@ func TestManyHostsInMemory(t *testing.T) {
 	second := s.createAllocatingReservation(2, allocateBetween(10, 12))
 	s.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "")...)
 	s.awaitOffer(otherMAC, addressOf(11), "")
+}
+
+// TestConfigurationAboveLimit checks that an allocation waits while Kea's global options cannot be read.
+func TestConfigurationAboveLimit(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	const lineLength = 4096
+	padding := slices.Repeat([]string{strings.Repeat("x", lineLength)}, kea.MaxConfiguration/lineLength)
+	s := newRelayedSite(t, testenv.KeaOptions{Extra: jsonObject{
+		"option-data":  []jsonObject{{"name": "domain-name-servers", "data": addressOf(10)}},
+		"user-context": jsonObject{"padding": padding},
+	}})
+	s.awaitConditions(s.newConfigRef(), condition{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonLimitExceeded, "to a hosts-database"})
+	allocated := s.createAllocatingReservation(1, allocateBetween(10, 11))
+	s.awaitConditions(allocated, syncedButNotReady(v1alpha1.ReasonRefused, "too large to read")...)
+	explicit := s.createReservation(2, reservationParams{IPAddress: addressOf(20)})
+	s.awaitAddress(explicit, addressOf(20))
+
+	s.kea.EditConfig(t, func(o *testenv.KeaOptions) { delete(o.Extra, "user-context") })
+	s.kea.Restart(t)
+	s.awaitAddress(allocated, addressOf(11))
+	s.awaitConditions(s.newConfigRef(), isHealthy)
 }
 
 // TestLeasesGranted checks the statistic that tells the provider when to look for the leases of waiting machines.

@@ -294,6 +294,10 @@ func reasonAndMessage(family kea.Family, st servers.ServerStatus, usable bool) (
 	if st.SubnetsErr != nil {
 		return v1alpha1.ReasonNoSubnets, st.SubnetsErr.Error()
 	}
+	if st.LimitErr != nil {
+		const effect = "the provider allocates no address, does not save Kea's file, and cannot check reservations against Kea's global settings"
+		return v1alpha1.ReasonLimitExceeded, fmt.Sprintf("%v; until then %s", st.LimitErr, effect)
+	}
 	if st.SaveErr != nil {
 		return v1alpha1.ReasonNotSaved, notSaved(family, st.SaveErr)
 	}

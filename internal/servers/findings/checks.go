@@ -90,7 +90,6 @@ var checks = []check{
 		code:        "configuration",
 		skipReasons: []reasonFunc{whyNoAnswer},
 		run:         checkConfiguration,
-		inHealthy:   true,
 		inStatus:    true,
 		success:     "the configuration is readable",
 	},

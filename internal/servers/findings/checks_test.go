@@ -132,7 +132,7 @@ func (s *Server) fillMirror() {
 	}
 	snapshot.BeginLeases(now).Add(s.Leases)
 	s.Mirror.Commit(snapshot, mirror.Settings{
-		Primary:       inMemory,
+		Primary:       memory,
 		Database:      true,
 		SubnetsKnown:  true,
 		LeasesKnown:   true,
@@ -161,7 +161,7 @@ func expect(t *testing.T, found []Finding, want, text string) {
 }
 
 const (
-	inMemory = kea.TargetMemory
+	memory   = kea.TargetMemory
 	database = kea.TargetDatabase
 )
 
@@ -173,7 +173,7 @@ func TestCheckOneServer(t *testing.T) {
 		status int
 	}{
 		"Healthy": {edit: func(s *Server) {
-			s.reserve(inMemory, 10, 1, "10.0.0.5")
+			s.reserve(memory, 10, 1, "10.0.0.5")
 			s.lease(8)
 		}},
 		"PlainPassword": {func(s *Server) {
@@ -230,12 +230,12 @@ func TestCheckOneServer(t *testing.T) {
 		"SharedDatabase": {func(s *Server) { s.SharesDatabase = true }, "warning storage", "shared: true", 1},
 		"NotSaved": {func(s *Server) {
 			s.Persist = false
-			s.reserve(inMemory, 10, 1, "")
+			s.reserve(memory, 10, 1, "")
 		}, "info restart", "persist: ConfigWrite", 0},
 		"SavingFlattens": {func(s *Server) { s.Persist = false }, "info restart", "removes its comments and replaces each <?include?>", 0},
 		"NotSavedOwned": {func(s *Server) {
 			s.Persist = false
-			s.reserve(inMemory, 10, 1, "", owned)
+			s.reserve(memory, 10, 1, "", owned)
 		}, "warning restart", "(1 object now)", 0},
 		"NotSavedDatabase": {func(s *Server) {
 			s.Persist = false
@@ -255,24 +255,24 @@ func TestCheckOneServer(t *testing.T) {
 
 		"NoHWAddress": {func(s *Server) { s.Configuration.Identifiers = []string{"duid"} }, "error reservation-settings", `["duid","hw-address"]`, 1},
 		"OtherType": {func(s *Server) {
-			s.reserve(inMemory, 10, 1, "", func(r *kea.Reservation) { r.Identifier = kea.Identifier{Type: kea.TypeFlexID, Value: "AA"} })
+			s.reserve(memory, 10, 1, "", func(r *kea.Reservation) { r.Identifier = kea.Identifier{Type: kea.TypeFlexID, Value: "AA"} })
 		}, "error ignored-reservations", `["hw-address","client-id","flex-id"]`, 0},
 		"NotInSubnet": {func(s *Server) {
 			s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })
-			s.reserve(inMemory, 10, 1, "")
+			s.reserve(memory, 10, 1, "")
 		}, "warning reservation-settings, error ignored-reservations", "false for 10.0.0.0/24", 1},
 		"OutsidePool": {func(s *Server) {
 			s.enableOutOfPool()
-			s.reserve(inMemory, 10, 1, "10.0.0.5")
+			s.reserve(memory, 10, 1, "10.0.0.5")
 		}, "warning reservation-settings", pasteOutOfPool, 1},
 		"InsidePool": {func(s *Server) {
 			s.enableOutOfPool()
-			s.reserve(inMemory, 10, 1, "10.0.0.105")
+			s.reserve(memory, 10, 1, "10.0.0.105")
 		},
 			"warning reservation-settings, error ignored-reservations", "02:00:00:00:00:01 with 10.0.0.105", 1},
-		"GlobalIgnored": {func(s *Server) { s.reserve(inMemory, 0, 1, "") }, "error ignored-reservations", `"reservations-global": true`, 0},
+		"GlobalIgnored": {func(s *Server) { s.reserve(memory, 0, 1, "") }, "error ignored-reservations", `"reservations-global": true`, 0},
 		"GlobalUsed": {edit: func(s *Server) {
-			s.reserve(inMemory, 0, 1, "")
+			s.reserve(memory, 0, 1, "")
 			s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsGlobal = true })
 		}},
 		"UnknownSubnet": {func(s *Server) { s.reserve(database, 77, 1, "") }, "warning ignored-reservations", "subnet-id 77", 0},
@@ -281,7 +281,7 @@ func TestCheckOneServer(t *testing.T) {
 		}, "info match-client-id", "10.0.0.0/24", 0},
 		"MatchClientIDWithReservation": {func(s *Server) {
 			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
-			s.reserve(inMemory, 10, 1, "10.0.0.5")
+			s.reserve(memory, 10, 1, "10.0.0.5")
 		}, "warning match-client-id", "10.0.0.0/24", 0},
 
 		"SameRelay": {func(s *Server) {
@@ -330,7 +330,7 @@ func TestCheckOneServer(t *testing.T) {
 		}, "warning undefined-classes", "admits to pool", 0},
 		"PoolGuardAssigned": {edit: func(s *Server) {
 			s.Configuration.Outlines[10].Pools[0].Admitted = []string{"vip"}
-			s.reserve(inMemory, 10, 1, "", func(r *kea.Reservation) { r.ClientClasses = []string{"vip"} })
+			s.reserve(memory, 10, 1, "", func(r *kea.Reservation) { r.ClientClasses = []string{"vip"} })
 		}},
 		"NetworkClass": {func(s *Server) {
 			s.Configuration.NetworkClasses = map[string]kea.ClassLists{"floor": {Additional: []string{"x"}}}
@@ -350,7 +350,7 @@ func TestCheckOneServer(t *testing.T) {
 		"NearlyFull": {func(s *Server) { s.lease(9) }, "warning full-pools", "9 of 10", 0},
 		"Full": {func(s *Server) {
 			s.lease(9)
-			s.reserve(inMemory, 10, 1, "10.0.0.109")
+			s.reserve(memory, 10, 1, "10.0.0.109")
 		}, "error full-pools", "10 of 10 addresses are used, 9 of them leased", 0},
 		"Declined": {func(s *Server) {
 			s.lease(10)
@@ -362,7 +362,7 @@ func TestCheckOneServer(t *testing.T) {
 		}},
 		"LeasedOnce": {edit: func(s *Server) {
 			s.lease(8)
-			s.reserve(inMemory, 10, 1, "10.0.0.100")
+			s.reserve(memory, 10, 1, "10.0.0.100")
 		}},
 		"FreeInNetwork": {func(s *Server) {
 			s.lease(10)
@@ -377,22 +377,22 @@ func TestCheckOneServer(t *testing.T) {
 		},
 			"error duplicate-addresses", `"identifier": "02:00:00:00:00:02", "operation-target": "database"`, 0},
 		"DuplicateOfOwned": {func(s *Server) {
-			s.reserve(inMemory, 10, 1, "10.0.0.5")
+			s.reserve(memory, 10, 1, "10.0.0.5")
 			s.reserve(database, 10, 2, "10.0.0.5", owned)
 		},
 			"error duplicate-addresses", `"identifier": "02:00:00:00:00:01", "operation-target": "memory"`, 0},
 		"DuplicateAllowed": {func(s *Server) {
 			s.Configuration.AddressesUnique = false
-			s.reserve(inMemory, 10, 1, "10.0.0.5")
-			s.reserve(inMemory, 10, 2, "10.0.0.5")
+			s.reserve(memory, 10, 1, "10.0.0.5")
+			s.reserve(memory, 10, 2, "10.0.0.5")
 		}, "info duplicate-addresses", "10.0.0.5", 0},
 		"OneClientInBothStores": {edit: func(s *Server) {
-			s.reserve(inMemory, 10, 1, "10.0.0.5")
+			s.reserve(memory, 10, 1, "10.0.0.5")
 			s.reserve(database, 10, 1, "10.0.0.5")
 		}},
 		"NoAddresses": {edit: func(s *Server) {
-			s.reserve(inMemory, 10, 1, "")
-			s.reserve(inMemory, 10, 2, "")
+			s.reserve(memory, 10, 1, "")
+			s.reserve(memory, 10, 2, "")
 		}},
 		"UnreadableRows": {func(s *Server) { s.UnreadableRows = []*kea.UnreadableError{{First: 41, Last: 45}} },
 			"error unreadable-rows", "WHERE host_id BETWEEN 41 AND 45;", 1},
@@ -449,18 +449,18 @@ func TestCheckSeveralServers(t *testing.T) {
 		want, text string
 	}{
 		"Equal": {edit: func(a, b *Server) {
-			a.reserve(inMemory, 10, 1, "10.0.0.5", owned)
+			a.reserve(memory, 10, 1, "10.0.0.5", owned)
 			b.reserve(database, 10, 1, "10.0.0.5")
 		}},
 		"Subnet": {func(_, b *Server) {
 			b.addSubnet(11, "10.0.1.0/24")
-			b.reserve(inMemory, 11, 1, "")
+			b.reserve(memory, 11, 1, "")
 		},
 			"error subnets-differ", "kea1 lacks 10.0.1.0/24, which kea2 has"},
 		"IDs": {func(a, b *Server) {
 			renumber(b)
-			a.reserve(inMemory, 10, 1, "")
-			b.reserve(inMemory, 11, 1, "")
+			a.reserve(memory, 10, 1, "")
+			b.reserve(memory, 11, 1, "")
 		},
 			"error subnet-ids-differ", "ID 10 on kea1 and ID 11 on kea2"},
 		"IndependentIDs": {func(a, b *Server) {
@@ -477,10 +477,10 @@ func TestCheckSeveralServers(t *testing.T) {
 		"Pools": {func(_, b *Server) {
 			b.editOutline(10, func(o *kea.Outline) { o.Pools = nil })
 		}, "warning pools-differ", "no pool on kea2"},
-		"Missing": {func(_, b *Server) { b.reserve(inMemory, 10, 1, "") }, "error reservations-differ", "is missing on kea1"},
+		"Missing": {func(_, b *Server) { b.reserve(memory, 10, 1, "") }, "error reservations-differ", "is missing on kea1"},
 		"Fields": {func(a, b *Server) {
-			a.reserve(inMemory, 10, 1, "10.0.0.5")
-			b.reserve(inMemory, 10, 1, "10.0.0.6", func(r *kea.Reservation) {
+			a.reserve(memory, 10, 1, "10.0.0.5")
+			b.reserve(memory, 10, 1, "10.0.0.6", func(r *kea.Reservation) {
 				r.Hostname = "b"
 				r.ClientClasses = []string{"gold"}
 				r.OptionData = []kea.OptionData{{Code: 3, Data: "10.0.0.1"}}
@@ -489,7 +489,7 @@ func TestCheckSeveralServers(t *testing.T) {
 		"MemoryHidesDatabase": {func(a, b *Server) {
 			a.reserve(database, 10, 1, "10.0.0.5")
 			b.reserve(database, 10, 1, "10.0.0.5")
-			b.reserve(inMemory, 10, 1, "10.0.0.6")
+			b.reserve(memory, 10, 1, "10.0.0.6")
 		}, "error reservations-differ", "differs in ip-address"},
 		"PartnerNotGiven": {func(_, b *Server) { b.HA = nil }, "error ha-partner, " + comparisonsSkipped, "partner kea2 was not given"},
 	} {
@@ -513,7 +513,7 @@ func TestCheckHub(t *testing.T) {
 	west.Configuration.Subnets = map[uint32]kea.SubnetPolicy{}
 	for _, s := range []*Server{hub, west} {
 		s.addSubnet(11, "10.0.1.0/24")
-		s.reserve(inMemory, 11, 1, "")
+		s.reserve(memory, 11, 1, "")
 	}
 	for id, branch := range map[uint32]*Server{10: east, 11: west} {
 		hub.addHAPartner(branch.Name, "hot-standby")

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/memory"
 )
 
 // PlainPassword is the finding for a server that receives the password unencrypted.
@@ -190,10 +189,7 @@ func checkHooks(s *Server) []Finding {
 }
 
 func checkConfiguration(s *Server) []Finding {
-	_, exceedsLimit := errors.AsType[*kea.LimitError](s.ConfigurationErr)
 	switch {
-	case exceedsLimit || memory.IsExceeded(s.ConfigurationErr):
-		return report(Error, "cannot check new reservations against Kea's configuration: %v", s.ConfigurationErr)
 	case s.ConfigurationErr != nil:
 		return report(Warning, "cannot check whether Kea is configured to ignore reservations: %v", s.ConfigurationErr)
 	case s.Configuration == nil:

@@ -62,17 +62,17 @@ func TestCheckDHCPv6(t *testing.T) {
 		"SharedDatabase": {func(a, _ *Server) { a.SharesDatabase = true }, "warning storage", "set dhcp6.hosts.shared", 1},
 		"DuplicateSecondAddress": {func(a, b *Server) {
 			for _, s := range []*Server{a, b} {
-				s.reserve(inMemory, 10, 1, "2001:db8::5")
-				s.reserve(inMemory, 10, 2, "2001:db8::4", withSecondAddress("2001:db8::5"))
+				s.reserve(memory, 10, 1, "2001:db8::5")
+				s.reserve(memory, 10, 2, "2001:db8::4", withSecondAddress("2001:db8::5"))
 			}
 		}, "error duplicate-addresses, error duplicate-addresses", `"service": ["dhcp6"]`, 0},
 		"SecondAddressDiffers": {func(a, b *Server) {
-			a.reserve(inMemory, 10, 1, "2001:db8::4")
-			b.reserve(inMemory, 10, 1, "2001:db8::4", withSecondAddress("2001:db8::5"))
+			a.reserve(memory, 10, 1, "2001:db8::4")
+			b.reserve(memory, 10, 1, "2001:db8::4", withSecondAddress("2001:db8::5"))
 		}, "warning reservations-differ", "differs in ip-addresses", 0},
 		"AddressesInAnotherOrder": {edit: func(a, b *Server) {
-			a.reserve(inMemory, 10, 1, "2001:db8::5", withSecondAddress("2001:db8::4"))
-			b.reserve(inMemory, 10, 1, "2001:db8::4", withSecondAddress("2001:db8::5"))
+			a.reserve(memory, 10, 1, "2001:db8::5", withSecondAddress("2001:db8::4"))
+			b.reserve(memory, 10, 1, "2001:db8::4", withSecondAddress("2001:db8::5"))
 		}},
 		"SubnetMissing": {func(a, _ *Server) { a.addSubnet(11, "2001:db8:1::/64") }, "warning subnets-differ", "subnet6-get", 0},
 		"PartnerNotGiven": {func(a, _ *Server) { a.addHAPartner("kea3", "hot-standby") },

@@ -27,12 +27,12 @@ func TestCheckSelection(t *testing.T) {
 		})
 	}
 	twoHosts := func(s *Server, id string) {
-		s.reserve(inMemory, 10, 1, "10.0.0.5")
-		s.reserve(inMemory, 10, 0, "10.0.0.6", clientID(id))
+		s.reserve(memory, 10, 1, "10.0.0.5")
+		s.reserve(memory, 10, 0, "10.0.0.6", clientID(id))
 	}
 	global := func(s *Server, address string) {
 		s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsGlobal = true })
-		s.reserve(inMemory, 0, 1, address)
+		s.reserve(memory, 0, 1, address)
 	}
 	onlyUnknown := func(s *Server) { s.Configuration.Outlines[10].Pools[0].Admitted = []string{"UNKNOWN"} }
 	for name, tc := range map[string]struct {
@@ -83,37 +83,37 @@ func TestCheckSelection(t *testing.T) {
 			"error ignored-reservations", ""},
 		"TwoNetworks": {edit: func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
-			s.reserve(inMemory, 10, 1, "10.0.0.5")
-			s.reserve(inMemory, 11, 1, "10.0.1.5")
+			s.reserve(memory, 10, 1, "10.0.0.5")
+			s.reserve(memory, 11, 1, "10.0.1.5")
 		}},
 		"SharedNetwork": {func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
 			s.Configuration.NetworkMembers = map[string][]uint32{"floor": {10, 11}}
 			s.editOutline(10, func(o *kea.Outline) { o.SharedNetwork = "floor" })
 			s.editOutline(11, func(o *kea.Outline) { o.SharedNetwork = "floor" })
-			s.reserve(inMemory, 10, 1, "")
-			s.reserve(inMemory, 11, 1, "10.0.1.5")
+			s.reserve(memory, 10, 1, "")
+			s.reserve(memory, 11, 1, "10.0.1.5")
 		}, hidden, mac + " in subnet-id 10: Kea uses"},
 		"GlobalUsed": {edit: func(s *Server) { global(s, "10.0.0.5") }},
 		"GlobalHidden": {func(s *Server) {
 			global(s, "10.0.0.5")
-			s.reserve(inMemory, 10, 1, "10.0.0.6")
+			s.reserve(memory, 10, 1, "10.0.0.6")
 		}, hidden, "global reservations: Kea uses"},
 		"GlobalAddressOfDHCPv6": {edit: func(s *Server) {
 			s.Family = kea.DHCPv6
 			s.Configuration.Identifiers = []string{"hw-address", "duid"}
 			s.addSubnet(10, "2001:db8::/64")
 			global(s, "2001:db8::5")
-			s.reserve(inMemory, 10, 1, "")
+			s.reserve(memory, 10, 1, "")
 		}},
 
 		"HidesGlobalAddress": {func(s *Server) {
 			global(s, "10.0.0.5")
-			s.reserve(inMemory, 10, 1, "")
+			s.reserve(memory, 10, 1, "")
 		}, silences, "(1 reservation)"},
 		"PoolForUnknown": {func(s *Server) {
 			onlyUnknown(s)
-			s.reserve(inMemory, 10, 1, "")
+			s.reserve(memory, 10, 1, "")
 		}, silences, mac + " in subnet-id 10"},
 		"GlobalMakesKnown": {func(s *Server) {
 			onlyUnknown(s)
@@ -122,7 +122,7 @@ func TestCheckSelection(t *testing.T) {
 		}, silences, "global reservations"},
 		"NoPoolAnyway": {edit: func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
-			s.reserve(inMemory, 11, 1, "")
+			s.reserve(memory, 11, 1, "")
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -139,7 +139,7 @@ func BenchmarkCheckSelection(b *testing.B) {
 		s.addSubnet(11, "10.1.0.0/16")
 		for i, a := 0, netip.MustParseAddr("10.1.0.1"); i < n; i, a = i+1, a.Next() {
 			hw := kea.HWAddress(fmt.Sprintf("02:00:00:00:%02x:%02x", i/256, i%256))
-			s.reserve(inMemory, 11, 0, a.String(), func(r *kea.Reservation) { r.Identifier = hw })
+			s.reserve(memory, 11, 0, a.String(), func(r *kea.Reservation) { r.Identifier = hw })
 			s.Leases = append(s.Leases, kea.Lease{
 				IPAddress:     a,
 				SubnetID:      11,

@@ -78,6 +78,8 @@ type Settings struct {
 	Identifiers []string
 	// Configuration is nil if it could not be read. It must not be modified.
 	Configuration *kea.Configuration
+	// LimitErr is set if the configuration could not be read because it exceeds a limit of the provider.
+	LimitErr error
 }
 
 // storeAt returns the store that a server has at a place.

@@ -398,6 +398,7 @@ func sameSettings(a, b Settings) bool {
 		a.MayServeOtherDaemon == b.MayServeOtherDaemon &&
 		a.SubnetsKnown == b.SubnetsKnown &&
 		a.LeasesKnown == b.LeasesKnown &&
+		(a.LimitErr == nil) == (b.LimitErr == nil) &&
 		slices.Equal(a.Identifiers, b.Identifiers)
 }
 

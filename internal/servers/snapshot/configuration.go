@@ -28,6 +28,15 @@ type inspection struct {
 	timeouts Pacer
 }
 
+// limitErr returns err if the configuration exceeds a limit of the provider, and nil otherwise.
+func (i *inspection) limitErr() error {
+	_, tooLarge := errors.AsType[*kea.LimitError](i.err)
+	if tooLarge || memory.IsExceeded(i.err) {
+		return i.err
+	}
+	return nil
+}
+
 // subnetsState is compared between snapshots to detect that Kea's subnets have changed.
 type subnetsState struct {
 	list []kea.Subnet

@@ -52,6 +52,7 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 		MayServeOtherDaemon: database && !otherDaemonExcluded,
 		SubnetsKnown:        !r.Lacks(kea.HookSubnetCmds) || r.substitute != nil,
 		LeasesKnown:         !r.Lacks(kea.HookLeaseCmds),
+		LimitErr:            r.inspection.limitErr(),
 	}
 	if r.inspection.configuration != nil {
 		out.Configuration = r.inspection.configuration

@@ -126,6 +126,9 @@ func (e *executor) offer(v views, prefix netip.Prefix) decide.Offer {
 		case store.Unavailable: // Its last known content still counts.
 		case !store.Settings.LeasesKnown:
 			return hookMissing(store.Server, kea.HookLeaseCmds, "leases")
+		case store.Settings.LimitErr != nil:
+			return refusal(decide.ConfigurationTooLarge,
+				"the configuration of server %s is too large to read, so a free address could belong to a router or DNS server", store.Server)
 		case !known && store.Settings.SubnetsKnown:
 			return refusal(decide.AwaitingServer, "the pools of %s on server %s have not been read yet", e.desired.Subnet, store.Server)
 		case !known:

@@ -47,6 +47,8 @@ const (
 	// InvalidOption means that Kea would accept an option, but send it to the device empty or cut, or that
 	// the options make the reservation too large.
 	InvalidOption State = "InvalidOption"
+	// ConfigurationTooLarge means that no address is allocated, because Kea's global options cannot be read.
+	ConfigurationTooLarge State = "ConfigurationTooLarge"
 	// OwnedByAnother means that the reservation is marked as owned by another resource.
 	OwnedByAnother State = "OwnedByAnother"
 	// OwnedBySibling is OwnedByAnother for an owner in the same namespace. This resource inherits
@@ -164,6 +166,12 @@ func statesOf(f kea.Family) map[State]Info {
 		AddressConflict: {Blocked: true, Reason: "AddressConflict", Server: serverBlocked},
 		OpaqueOption:    {Blocked: true, Reason: "OpaqueOption", Server: serverBlocked},
 		InvalidOption:   {Blocked: true, Reason: string(Refused), Server: serverBlocked},
+		ConfigurationTooLarge: {
+			Blocked: true,
+			Reason:  string(Refused),
+			Server:  serverBlocked,
+			Remedy:  "follow the Healthy condition of the provider configuration, or set " + n.AddressField,
+		},
 		Refused: {
 			Blocked: true,
 			Reason:  string(Refused),

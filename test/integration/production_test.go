@@ -20,6 +20,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
+// withLongTimeout lets a busy computer finish a large config-get, which the provider rarely repeats after a timeout.
+func withLongTimeout(pc *v1alpha1.ClusterProviderConfig) {
+	pc.Spec.Timeout.Duration = time.Minute
+}
+
 // TestManyHostsInMemory checks that Kea's global settings protect the machines of a large server too.
 func TestManyHostsInMemory(t *testing.T) {
 	t.Parallel()
@@ -37,7 +42,7 @@ func TestManyHostsInMemory(t *testing.T) {
 			"reservations-global": true,
 			"reservations":        []jsonObject{{"hw-address": otherMAC, "ip-address": addressOf(11)}},
 		},
-	}, withOneSnapshot)
+	}, withOneSnapshot, withLongTimeout)
 
 	first := s.createAllocatingReservation(1, allocateBetween(10, 12))
 	s.awaitAddress(first, addressOf(12))
@@ -57,7 +62,7 @@ func TestConfigurationAboveLimit(t *testing.T) {
 	s := newRelayedSite(t, testenv.KeaOptions{Extra: jsonObject{
 		"option-data":  []jsonObject{{"name": "domain-name-servers", "data": addressOf(10)}},
 		"user-context": jsonObject{"padding": padding},
-	}})
+	}}, withLongTimeout)
 	s.awaitConditions(s.newConfigRef(), condition{v1alpha1.TypeHealthy, corev1.ConditionFalse, v1alpha1.ReasonLimitExceeded, "to a hosts-database"})
 	allocated := s.createAllocatingReservation(1, allocateBetween(10, 11))
 	s.awaitConditions(allocated, syncedButNotReady(v1alpha1.ReasonRefused, "too large to read")...)

@@ -139,7 +139,8 @@ func WithoutWithdrawn(v View, desired Desired) View {
 	}
 	address := v.Tombstone.IPAddress
 	occupiesAddress := func(l kea.Lease) bool { return l.IPAddress == address }
-	if v.holder(address) != nil || slices.ContainsFunc(v.Occupants, occupiesAddress) {
+	publishedByAnother := desired.Others.PublishedBy != nil && desired.Others.PublishedBy(v.Subnet, address) != ""
+	if publishedByAnother || v.holder(address) != nil || slices.ContainsFunc(v.Occupants, occupiesAddress) {
 		v.Tombstone = new(v.Tombstone.Clone())
 		v.Tombstone.IPAddress = netip.Addr{}
 	}

@@ -86,6 +86,9 @@ func TestDecideAllocation(t *testing.T) {
 			d.Past.Published = []netip.Addr{a}
 		}
 	}
+	publishedByAnother := func(d *decide.Desired) {
+		d.Others.PublishedBy = func(kea.Subnet, netip.Addr) string { return "dhcp/other" }
+	}
 	own := has(host(ip(50), ownedBy(me)))
 	duplicate := withHolders(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})
 	occupied := func(v *decide.View) { v.Occupants = []kea.Lease{{IPAddress: ip(50), HWAddress: otherMAC}} }
@@ -115,6 +118,18 @@ func TestDecideAllocation(t *testing.T) {
 			step:    "remove 10.123.0.50",
 		},
 		"ExplicitDuplicate": {view: changes{own, duplicate}, desired: desiredAt(ip(50), mayWithdraw), state: pending, step: "remove 10.123.0.50"},
+		"AllocatedIsPublishedByAnother": {
+			view:    changes{own},
+			desired: desiredAt(none, allocates, mayWithdraw, publishedByAnother),
+			state:   pending,
+			step:    "remove 10.123.0.50",
+		},
+		"PublishedByBoth": {
+			view:    changes{own},
+			desired: desiredAt(none, allocates, published(ip(50)), publishedByAnother),
+			state:   reserved,
+			shown:   ip(50),
+		},
 		"AllocatedIsLeased": {
 			view:    changes{own, occupied},
 			desired: desiredAt(none, allocates, mayWithdraw),
@@ -182,5 +197,20 @@ func TestDecideAllocation(t *testing.T) {
 				t.Errorf("the step %q loses an option", step)
 			}
 		})
+	}
+}
+
+// TestWithdrawnAddressOfAnother checks that a withdrawal whose response was lost is not undone by a restore.
+func TestWithdrawnAddressOfAnother(t *testing.T) {
+	t.Parallel()
+	for publisher, want := range map[string]netip.Addr{"": ip(50), "dhcp/other": none} {
+		v := view("memory@kea1")
+		v.Tombstone = &kea.Reservation{SubnetID: 1, IPAddress: ip(50)}
+		desired := desiredAt(none, allocates)
+		desired.Past.MayWithdraw = true
+		desired.Others.PublishedBy = func(kea.Subnet, netip.Addr) string { return publisher }
+		if got := decide.WithoutWithdrawn(v, desired).Tombstone.IPAddress; got != want {
+			t.Errorf("with the publisher %q, the address to restore is %v, want %v", publisher, got, want)
+		}
 	}
 }

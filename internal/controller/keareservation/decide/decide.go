@@ -255,23 +255,34 @@ func checkConflict(s *situation) *finding {
 // published. Otherwise two resources could wait for each other.
 func checkPublished(s *situation) *finding {
 	for _, a := range s.addresses {
-		if s.desired.Others.PublishedBy == nil || s.hasAddress(a) {
+		if s.hasAddress(a) {
 			continue
 		}
-		for _, server := range s.servers {
-			other := s.owner
-			other.Resource = s.desired.Others.PublishedBy(server.primary.Subnet, a)
-			if other.Resource != "" {
-				return &finding{
-					state: AddressConflict,
-					steps: s.restoreLastGood(),
-					message: fmt.Sprintf("%s is in the status of %s: %s",
-						a, other.NameFor(s.owner, "KeaReservation"), moveRemedy(s.desired.names())),
-				}
+		other := s.owner
+		other.Resource = s.publisherOf(a)
+		if other.Resource != "" {
+			return &finding{
+				state: AddressConflict,
+				steps: s.restoreLastGood(),
+				message: fmt.Sprintf("%s is in the status of %s: %s",
+					a, other.NameFor(s.owner, "KeaReservation"), moveRemedy(s.desired.names())),
 			}
 		}
 	}
 	return nil
+}
+
+// publisherOf returns the resource of another device that has published an address, or "".
+func (s *situation) publisherOf(a netip.Addr) string {
+	if s.desired.Others.PublishedBy == nil {
+		return ""
+	}
+	for _, server := range s.servers {
+		if name := s.desired.Others.PublishedBy(server.primary.Subnet, a); name != "" {
+			return name
+		}
+	}
+	return ""
 }
 
 // hasAddress reports whether the device has an address on a reachable server or in the resource's status.

@@ -66,7 +66,11 @@ func (s *situation) contestedAddress() netip.Addr {
 		if slices.ContainsFunc(s.servers, func(server serverViews) bool { return server.isTaken(a) }) {
 			return a
 		}
-		if s.occupant() != nil && IsAllocated(s.allViews, s.desired, a) {
+		if !IsAllocated(s.allViews, s.desired, a) {
+			continue
+		}
+		// Another resource can publish the address, and lose its host, while this resource's add is delayed.
+		if s.occupant() != nil || s.publisherOf(a) != "" {
 			return a
 		}
 	}

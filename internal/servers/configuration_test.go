@@ -10,6 +10,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // TestSlowConfiguration checks that config-get may take longer than other commands.
@@ -52,12 +53,13 @@ func TestConfigurationTimesOut(t *testing.T) {
 func TestConfigurationTooLarge(t *testing.T) {
 	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
-		fx, transport := startScripted(t, func(*Config) {}, func(command string, _ int) string {
+		fx, transport := startScripted(t, persist, func(command string, _ int) string {
 			if command == "config-get" {
 				return `[{"arguments": {"Dhcp4": {` + strings.Repeat(" ", kea.MaxConfiguration) + `}}, "result": 0}]`
 			}
 			return ""
 		})
+		fx.set.All()[0].MarkUnsaved(kea.TargetMemory, mirror.Key{SubnetID: 1, ID: machine(0).Identifier}, nil)
 		fx.advance(5 * time.Minute)
 		status := fx.set.Servers()[0]
 		if !status.Serves() || !strings.Contains(text(status.LimitErr), "to a hosts-database") {

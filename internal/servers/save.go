@@ -125,7 +125,7 @@ func (s *saver) save(ctx context.Context) {
 	s.mu.RUnlock()
 	delay := s.settings().interval
 	began := time.Now()
-	c, err := s.settings().client.Configuration(ctx)
+	c, err := s.configuration(ctx)
 	if err != nil {
 		err = fmt.Errorf("cannot check whether saving would lose options: %w", err)
 	} else if err = checkSaveable(&c); err != nil {
@@ -150,6 +150,15 @@ func (s *saver) save(ctx context.Context) {
 		s.log.Info("Saved Kea's configuration file", "server", s.name)
 		s.restorers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationSaved(&c) })
 	}
+}
+
+// configuration reads Kea's configuration, unless the provider could not accept the answer. Kea serves no client
+// while it builds the answer.
+func (s *saver) configuration(ctx context.Context) (kea.Configuration, error) {
+	if err := s.monitor.currentStatus().LimitErr; err != nil {
+		return kea.Configuration{}, err
+	}
+	return s.settings().client.Configuration(ctx)
 }
 
 // unsaveableError reports that config-write would damage Kea's configuration file.

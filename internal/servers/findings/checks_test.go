@@ -209,6 +209,12 @@ func TestCheckOneServer(t *testing.T) {
 		},
 			"skipped control-sockets, skipped serving, warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped reservation-selection, skipped match-client-id, " +
 				"skipped undefined-classes, skipped options, skipped full-pools, skipped ha-server-name", "forbidden", 1},
+		"ConfigurationTooLarge": {func(s *Server) {
+			s.Configuration = nil
+			s.ConfigurationErr = kea.ErrConfigurationTooLarge
+		},
+			"skipped control-sockets, skipped serving, error configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped reservation-selection, skipped match-client-id, " +
+				"skipped undefined-classes, skipped options, skipped full-pools, skipped ha-server-name", "to a hosts-database", 1},
 		"DatabaseUnread": {func(s *Server) { s.DatabaseErr = errors.New("no hook") },
 			"skipped snapshot, skipped ignored-reservations, skipped reservation-selection, skipped options, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows", "checked in part", 0},
 		"DatabaseLost":   {func(s *Server) { s.Disabled = kea.DisabledByDatabase }, "error serving", "lost a database", 0},

@@ -189,7 +189,10 @@ func checkHooks(s *Server) []Finding {
 }
 
 func checkConfiguration(s *Server) []Finding {
+	_, tooLarge := errors.AsType[*kea.LimitError](s.ConfigurationErr)
 	switch {
+	case tooLarge:
+		return report(Error, "the provider allocates no address and does not save Kea's file: %v", s.ConfigurationErr)
 	case s.ConfigurationErr != nil:
 		return report(Warning, "cannot check whether Kea is configured to ignore reservations: %v", s.ConfigurationErr)
 	case s.Configuration == nil:

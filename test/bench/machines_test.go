@@ -194,7 +194,7 @@ func (w *world) awaitReady(first, n int) []time.Time {
 	w.b.Helper()
 	var out []time.Time
 	w.await(fmt.Sprintf("%d machines to be Ready", n), often, func(context.Context) error {
-		out = w.machines.readyTimes(first, n)
+		out = append(out, w.machines.readyTimes(first+len(out), n-len(out))...)
 		if len(out) < n {
 			return errBusy
 		}
@@ -203,19 +203,17 @@ func (w *world) awaitReady(first, n int) []time.Time {
 	return out
 }
 
-// readyTimes returns when each of n machines became Ready. It returns nil until the last machine is Ready,
+// readyTimes returns when each of n machines became Ready. It stops at the first machine that is not Ready,
 // so that a poll does not scan tens of thousands of machines.
-func (t *tracker) readyTimes(first, n int) []time.Time {
+func (t *tracker) readyTimes(first, n int) (out []time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if _, ok := t.ready[nameOf(first+n-1)]; !ok {
-		return nil
-	}
-	out := make([]time.Time, 0, n)
 	for i := range n {
-		if at, ok := t.ready[nameOf(first+i)]; ok {
-			out = append(out, at)
+		at, ready := t.ready[nameOf(first+i)]
+		if !ready {
+			break
 		}
+		out = append(out, at)
 	}
 	return out
 }

@@ -78,6 +78,18 @@ type KeaReservation6Observation struct {
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
 
+	// UserContext is the user-context of a Managed reservation, as a JSON object of at most 4 KiB. An
+	// entry that does not fit is omitted and cannot be restored from the status. The ownership marker
+	// shows only the managed fields.
+	// +optional
+	UserContext string `json:"userContext,omitempty"`
+
+	// Management is Managed once the resource has created or adopted the reservation, and Observed if the
+	// resource has only read it. The provider restores, corrects and deletes a Managed reservation even
+	// without an ownership marker, as far as spec.managementPolicies allows.
+	// +optional
+	Management Management `json:"management,omitempty"`
+
 	// Problems is set only while the reservation has one of the listed problems.
 	// +optional
 	Problems *ReservationProblems `json:"problems,omitempty"`

@@ -622,6 +622,12 @@ type KeaSubnetObservation struct {
 	// +listType=atomic
 	LostOptions []string `json:"lostOptions,omitempty"`
 
+	// Management is Managed once the resource has created or adopted the subnet, and Observed if the
+	// resource has only read it. The provider restores, corrects and deletes a Managed subnet even
+	// without an ownership marker, as far as spec.managementPolicies allows.
+	// +optional
+	Management Management `json:"management,omitempty"`
+
 	// Marked is true if the subnet carries this resource's ownership marker.
 	// +optional
 	Marked bool `json:"marked,omitempty"`

@@ -2008,6 +2008,12 @@ spec:
                         description: IPAddress is the leased IPv6 address.
                         type: string
                     type: object
+                  management:
+                    description: |-
+                      Management is Managed once the resource has created or adopted the reservation, and Observed if the
+                      resource has only read it. The provider restores, corrects and deletes a Managed reservation even
+                      without an ownership marker, as far as spec.managementPolicies allows.
+                    type: string
                   optionData:
                     description: OptionData lists the DHCPv6 options of the reservation.
                     items:
@@ -2137,6 +2143,12 @@ spec:
                       where the subnet exists.
                     format: int64
                     type: integer
+                  userContext:
+                    description: |-
+                      UserContext is the user-context of a Managed reservation, as a JSON object of at most 4 KiB. An
+                      entry that does not fit is omitted and cannot be restored from the status. The ownership marker
+                      shows only the managed fields.
+                    type: string
                 type: object
               conditions:
                 description: Conditions of the resource.
@@ -2803,6 +2815,12 @@ spec:
                         description: IPAddress is the leased IPv4 address.
                         type: string
                     type: object
+                  management:
+                    description: |-
+                      Management is Managed once the resource has created or adopted the reservation, and Observed if the
+                      resource has only read it. The provider restores, corrects and deletes a Managed reservation even
+                      without an ownership marker, as far as spec.managementPolicies allows.
+                    type: string
                   nextServer:
                     description: NextServer is the address of the device's boot server.
                     type: string
@@ -2938,6 +2956,12 @@ spec:
                       where the subnet exists.
                     format: int64
                     type: integer
+                  userContext:
+                    description: |-
+                      UserContext is the user-context of a Managed reservation, as a JSON object of at most 4 KiB. An
+                      entry that does not fit is omitted and cannot be restored from the status. The ownership marker
+                      shows only the managed fields.
+                    type: string
                 type: object
               conditions:
                 description: Conditions of the resource.
@@ -3587,6 +3611,12 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                  management:
+                    description: |-
+                      Management is Managed once the resource has created or adopted the subnet, and Observed if the
+                      resource has only read it. The provider restores, corrects and deletes a Managed subnet even
+                      without an ownership marker, as far as spec.managementPolicies allows.
+                    type: string
                   marked:
                     description: Marked is true if the subnet carries this resource's
                       ownership marker.
@@ -4811,6 +4841,12 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                  management:
+                    description: |-
+                      Management is Managed once the resource has created or adopted the subnet, and Observed if the
+                      resource has only read it. The provider restores, corrects and deletes a Managed subnet even
+                      without an ownership marker, as far as spec.managementPolicies allows.
+                    type: string
                   marked:
                     description: Marked is true if the subnet carries this resource's
                       ownership marker.

@@ -68,6 +68,15 @@ func ParseMembers(raw []byte) (Members, error) {
 	return out, nil
 }
 
+// ParseUserContext decodes a user-context from a JSON object. It returns nil for any other text.
+func ParseUserContext(text string) map[string]any {
+	var out map[string]any
+	if text == "" || decode([]byte(text), &out) != nil {
+		return nil
+	}
+	return out
+}
+
 // Get decodes a member into the pointer value. It returns false if the member is missing or has
 // another type.
 func (m Members) Get(name string, value any) bool {

@@ -10,8 +10,10 @@ import (
 	"sync"
 	"time"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
@@ -42,8 +44,14 @@ func newOwnStatuses() *ownStatuses {
 	return &ownStatuses{seed: maphash.MakeSeed(), byUID: map[types.UID]statusRecord{}}
 }
 
+// digestOf covers the parts of a status that grant rights. Conditions grant none, except in a status of version
+// 0.6 or earlier.
 func (o *ownStatuses) digestOf(r Resource) uint64 {
-	raw, _ := json.Marshal(fieldOf(r, "Status").Addr().Interface()) // A status consists of JSON's types.
+	raw, _ := json.Marshal(atProviderOf(r).Addr().Interface()) // A status consists of JSON's types.
+	if !hasManagement(r) {
+		conditions, _ := json.Marshal([]xpv2.Condition{r.GetCondition(xpv2.TypeReady), r.GetCondition(v1alpha1.TypeReplicated)})
+		raw = append(raw, conditions...)
+	}
 	return maphash.Bytes(o.seed, raw)
 }
 

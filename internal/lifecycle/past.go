@@ -18,6 +18,9 @@ import (
 
 // Past is the part of a resource's past that all kinds have. Each kind derives it from the stored object.
 type Past struct {
+	// Management is status.atProvider.management. For a status of version 0.6 or earlier, it is Managed if
+	// the conditions prove that, and otherwise empty.
+	Management v1alpha1.Management
 	// Existed means that Kea had the object at the last observation.
 	Existed bool
 	// WriteStarted means that a write to Kea is known to have started for the resource.

@@ -128,7 +128,7 @@ func (r Rivals) mayInherit(other Resource) bool {
 func (r Rivals) ManagedByAnother() bool {
 	sharing := r.Sets.Sharing(connection.RefOf(r.Self))
 	return slices.ContainsFunc(r.All, func(other Resource) bool {
-		manages := !meta.WasDeleted(other) && !ObserveOnly(other) && isReady(other)
+		manages := !meta.WasDeleted(other) && Manages(other, r.Kind.Past(other).Management)
 		if !manages || Name(other) == Name(r.Self) {
 			return false
 		}

@@ -43,7 +43,7 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 	if mg.GetObservedGeneration() != 0 {
 		w.setObservedGeneration(mg)
 	}
-	if !sameStatus(state.stored, mg) || w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
+	if needsStatusWrite(state, mg) || w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
 		w.setObservedGeneration(mg)
 		putSyncedFirst(ConditionsOf(mg).Conditions)
 		// The API server ignores the runtime's unsaved annotations, but would list them in managedFields.
@@ -62,6 +62,15 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 	}
 	state.statusStored = true
 	return nil
+}
+
+// needsStatusWrite reports whether a status has changed. A status gains status.atProvider.management with its
+// next change, so that an upgrade does not write to every resource.
+func needsStatusWrite(state *reconcileState, mg Resource) bool {
+	if sameStatus(state.stored, mg) {
+		return false
+	}
+	return state.foreignStatus || !onlyGainsManagement(state.stored, mg)
 }
 
 // setObservedGeneration records the generation once Kea matches the spec or Ready explains why it

@@ -132,6 +132,19 @@ func WithMarkOf(userContext, other map[string]any) map[string]any {
 	return out
 }
 
+// WithoutOwner returns a copy of a user-context whose marker lists only the fields that a resource manages.
+// Without such fields, the copy has no marker.
+func WithoutOwner(userContext map[string]any, me Owner) map[string]any {
+	out := maps.Clone(userContext)
+	delete(out, markKey)
+	if manages := managedUnderName(userContext, me); len(manages) > 0 {
+		marker := map[string]any{}
+		setList(marker, managesKey, manages)
+		out[markKey] = marker
+	}
+	return out
+}
+
 // cloneWithMarker returns a copy of a user-context, and the copy's marker for modification.
 func cloneWithMarker(userContext map[string]any) (out, marker map[string]any) {
 	out = map[string]any{}

@@ -88,15 +88,27 @@ metadata: {name: held, labels: {held: "true"}}
 spec: {forProvider: {subnet: "2001:db8:70::/64", identifier: {type: duid, value: "00:03:00:01:02:00:00:00:00:02"} ADDRESS6}}
 `
 
+// storedObserver observes the reservation in Kea's file.
+const storedObserver = `---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation
+metadata: {name: observer}
+spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAddress: "00:02:12:34:71:03"}}
+`
+
+// previousRelease is the version to which users can roll back.
+const previousRelease = "0be7c0b2"
+
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
 func TestStoredData(t *testing.T) {
 	t.Parallel()
 	const dhcp6 = "dhcp6: {servers: [{name: kea1, url: URL6}]}"
 	for commit, manifest := range map[string]string{
-		"7501b3e":  storedSubnets,
-		"e15a08e":  strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers,
-		"b59e4d8b": strings.Replace(storedSubnets, "# DHCP6", dhcp6+"\n  release: {delay: 24h}", 1) + storedIdentifiers + storedSubnet6 + storedHeld,
+		"7501b3e":       storedSubnets,
+		"e15a08e":       strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers,
+		"b59e4d8b":      strings.Replace(storedSubnets, "# DHCP6", dhcp6+"\n  release: {delay: 24h}", 1) + storedIdentifiers + storedSubnet6 + storedHeld,
+		previousRelease: strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers + storedSubnet6 + storedObserver,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })
 	}
@@ -117,22 +129,33 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	if err := errors.Join(err, os.WriteFile(kubeconfig, plane.Kubeconfig, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	run := func(stdin string, args ...string) {
+	run := func(stdin string, args ...string) string {
 		t.Helper()
 		// kubectl caches the kinds by host and port, and an earlier API server may have had the same port.
-		if _, err := tryKubectl(stdin, append(args, "--kubeconfig="+kubeconfig, "--cache-dir="+dir)...); err != nil {
+		out, err := tryKubectl(stdin, append(args, "--kubeconfig="+kubeconfig, "--cache-dir="+dir)...)
+		if err != nil {
 			t.Fatal(err)
 		}
+		return out
 	}
 	await := func(state string) {
 		t.Helper()
 		run("", "wait", "managed", "--all", "--for="+state, "--timeout="+testenv.Patience.String())
 	}
-	kea4 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{})}
+	reconcileAll := func(token string) {
+		t.Helper()
+		run("", "annotate", "managed", "--all", "--overwrite", "crossplane.io/reconcile-requested-at="+token)
+		await("jsonpath={.status.lastHandledReconcileAt}=" + token)
+		await("condition=Ready")
+	}
+	inFile := testenv.DefaultSubnet()
+	inFile.Reservations = []map[string]any{{"hw-address": "00:02:12:34:71:03", "ip-address": "10.123.0.12"}}
+	kea4 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{inFile}})}
 	kea6 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
 	content := keaContent(t, kea4.kea, kea6.kea)
 
-	stop := runProvider(t, filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH), kubeconfig)
+	released := filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH)
+	stop := runProvider(t, released, kubeconfig)
 	placeholders := strings.NewReplacer(
 		"URL4", kea4.kea.URL,
 		"URL6", kea6.kea.URL,
@@ -162,10 +185,18 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	from4 := len(kea4.kea.Log())
 	from6 := len(kea6.kea.Log())
 	run("", "apply", "--server-side", "--force-conflicts", "-f", filepath.Join(testenv.Root(), "package", "crds"))
-	runProvider(t, current, kubeconfig)
-	run("", "annotate", "managed", "--all", "crossplane.io/reconcile-requested-at=upgraded")
-	await("jsonpath={.status.lastHandledReconcileAt}=upgraded")
-	await("condition=Ready")
+	stop = runProvider(t, current, kubeconfig)
+	reconcileAll("upgraded")
+	for line := range strings.Lines(run("", "get", "managed", `--output=jsonpath={range .items[*]}{.metadata.name} {.status.atProvider.management}{"\n"}{end}`)) {
+		name, management, _ := strings.Cut(strings.TrimSpace(line), " ")
+		want := "Managed"
+		if name == "observer" {
+			want = "Observed"
+		}
+		if management != want {
+			t.Errorf("the management of %s is %q, want %s", name, management, want)
+		}
+	}
 	if writes := append(kea4.writes(from4), kea6.writes(from6)...); len(writes) > 0 {
 		t.Errorf("the upgrade changes Kea:\n%s", strings.Join(writes, "\n"))
 	}
@@ -173,6 +204,18 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	kea4.kea.Restart(t)
 	kea6.kea.Restart(t)
 	awaitContent("the restore of everything that the released version wrote", before)
+
+	if commit == previousRelease {
+		reconcileAll("restored")
+		stop()
+		kea4.kea.Restart(t)
+		kea6.kea.Restart(t)
+		stop = runProvider(t, released, kubeconfig)
+		awaitContent("the restore after a rollback", before)
+		reconcileAll("rolled-back")
+		stop()
+		runProvider(t, current, kubeconfig)
+	}
 
 	if strings.Contains(manifest, storedHeld) {
 		// Without an address in the spec or a lease, only the held reservation can supply the address.

@@ -63,6 +63,8 @@ func TestLifecycleProviderRestart(t *testing.T) {
 		for name, prepare := range map[string]restartCase{
 			"LastGoodState":    prepareLastGoodState,
 			"OpaqueOptionLost": prepareOpaqueOptionLost,
+			"EditedMeanwhile":  prepareEditedMeanwhile,
+			"ForeignCondition": prepareForeignCondition,
 			"PersistLater":     preparePersistLater,
 			"DeletedMeanwhile": prepareDeletedMeanwhile,
 			"RenamedMeanwhile": prepareRenamedMeanwhile,

@@ -582,6 +582,12 @@ spec:
                         description: IPAddress is the leased IPv4 address.
                         type: string
                     type: object
+                  management:
+                    description: |-
+                      Management is Managed once the resource has created or adopted the reservation, and Observed if the
+                      resource has only read it. The provider restores, corrects and deletes a Managed reservation even
+                      without an ownership marker, as far as spec.managementPolicies allows.
+                    type: string
                   nextServer:
                     description: NextServer is the address of the device's boot server.
                     type: string
@@ -717,6 +723,12 @@ spec:
                       where the subnet exists.
                     format: int64
                     type: integer
+                  userContext:
+                    description: |-
+                      UserContext is the user-context of a Managed reservation, as a JSON object of at most 4 KiB. An
+                      entry that does not fit is omitted and cannot be restored from the status. The ownership marker
+                      shows only the managed fields.
+                    type: string
                 type: object
               conditions:
                 description: Conditions of the resource.

@@ -927,6 +927,12 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                  management:
+                    description: |-
+                      Management is Managed once the resource has created or adopted the subnet, and Observed if the
+                      resource has only read it. The provider restores, corrects and deletes a Managed subnet even
+                      without an ownership marker, as far as spec.managementPolicies allows.
+                    type: string
                   marked:
                     description: Marked is true if the subnet carries this resource's
                       ownership marker.

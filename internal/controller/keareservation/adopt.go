@@ -5,6 +5,7 @@ package keareservation
 import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -52,11 +53,12 @@ func sameSubnet(a, b *Reservation) bool {
 // still deletes the reservation. The adoption is reported once per generation.
 func (e *external) reportUnmarkedAdoption(mg *Reservation, o apply.Observation) {
 	updates := len(o.Steps) > 0 && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
-	if updates || !mg.Past().DeletesUnmarked {
+	if updates || !lifecycle.Manages(mg.Resource, mg.Status.Management) {
 		return
 	}
 	previous := xpv2.ConditionedStatus{Conditions: e.conditions}
-	if !lifecycle.AnnouncesAdoption(mg.Resource, e.past.DeletesUnmarked, previous.GetCondition(xpv2.TypeReady)) {
+	wasManaged := e.past.Management == v1alpha1.ManagementManaged
+	if !lifecycle.AnnouncesAdoption(mg.Resource, wasManaged, previous.GetCondition(xpv2.TypeReady)) {
 		return
 	}
 	if apply.LogUnmarkedAdoption(e.scope.Servers, e.desired) {

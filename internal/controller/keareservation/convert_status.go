@@ -25,6 +25,8 @@ type Status struct {
 	Hostname      string
 	ClientClasses []string
 	OptionData    []v1alpha1.OptionObservation
+	UserContext   string
+	Management    v1alpha1.Management
 	Lease         *v1alpha1.Lease6
 	Servers       []v1alpha1.ServerObservation
 	v1alpha1.ReservationProblems
@@ -46,6 +48,8 @@ func statusOf4(p *v1alpha1.KeaReservationObservation) Status {
 		Hostname:            p.Hostname,
 		ClientClasses:       p.ClientClasses,
 		OptionData:          p.OptionData,
+		UserContext:         p.UserContext,
+		Management:          p.Management,
 		Servers:             p.Servers,
 		ReservationProblems: ptr.Deref(p.Problems, v1alpha1.ReservationProblems{}),
 		NextServer:          p.NextServer,
@@ -70,6 +74,8 @@ func (s *Status) observation4() v1alpha1.KeaReservationObservation {
 		Hostname:       s.Hostname,
 		ClientClasses:  s.ClientClasses,
 		OptionData:     s.OptionData,
+		UserContext:    s.UserContext,
+		Management:     s.Management,
 		Servers:        s.Servers,
 		Problems:       s.problems(),
 		NextServer:     s.NextServer,
@@ -94,6 +100,8 @@ func statusOf6(p *v1alpha1.KeaReservation6Observation) Status {
 		Hostname:            p.Hostname,
 		ClientClasses:       p.ClientClasses,
 		OptionData:          p.OptionData,
+		UserContext:         p.UserContext,
+		Management:          p.Management,
 		Servers:             p.Servers,
 		ReservationProblems: ptr.Deref(p.Problems, v1alpha1.ReservationProblems{}),
 		Lease:               p.Lease,
@@ -111,6 +119,8 @@ func (s *Status) observation6() v1alpha1.KeaReservation6Observation {
 		Hostname:          s.Hostname,
 		ClientClasses:     s.ClientClasses,
 		OptionData:        s.OptionData,
+		UserContext:       s.UserContext,
+		Management:        s.Management,
 		Servers:           s.Servers,
 		Problems:          s.problems(),
 		Lease:             s.Lease,
@@ -173,6 +183,18 @@ func (s *Status) setReservation(r *kea.Reservation) {
 	for _, o := range r.OptionData {
 		s.OptionData = append(s.OptionData, convert.ObservedOption(o))
 	}
+}
+
+// maxUserContext is the limit in bytes for status.atProvider.userContext. The cache keeps every status in memory.
+const maxUserContext = 4 << 10
+
+// setUserContext copies a user-context into the status.
+func (s *Status) setUserContext(userContext map[string]any) {
+	members := kea.Members{}
+	for name, value := range userContext {
+		members.Set(name, value)
+	}
+	s.UserContext = convert.BoundedJSON(members, new(maxUserContext))
 }
 
 // reservation converts the status back to a reservation, without the values that were not

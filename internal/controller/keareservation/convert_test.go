@@ -95,6 +95,8 @@ func statuses() map[string]lifecycle.Resource {
 			DNSServers:     []string{"10.0.0.2"},
 			Lease:          &v1alpha1.Lease{IPAddress: "10.123.0.51", Expires: expires},
 			Problems:       &v1alpha1.ReservationProblems{LostAtGeneration: 3},
+			UserContext:    `{"comment":"rack 4"}`,
+			Management:     v1alpha1.ManagementManaged,
 			Servers:        servers,
 		}),
 		"KeaReservationByID": v4(v1alpha1.KeaReservationObservation{
@@ -112,6 +114,8 @@ func statuses() map[string]lifecycle.Resource {
 			OptionData:        options,
 			Lease:             &v1alpha1.Lease6{IPAddress: "2001:db8::52", DUID: "00:04:01:02", Expires: expires},
 			Problems:          &v1alpha1.ReservationProblems{LostOptions: []string{"option 43"}},
+			UserContext:       `{"comment":"rack 4"}`,
+			Management:        v1alpha1.ManagementManaged,
 			Servers:           servers,
 		}),
 		"KeaReservation6ByID": v6(v1alpha1.KeaReservation6Observation{

@@ -171,7 +171,7 @@ func (e *external) deletion(mg *Reservation) apply.Deletion {
 		Time:       mg.GetDeletionTimestamp().Time,
 		Abandon:    lifecycle.Abandoned(mg),
 		KeepsLease: e.machineRemains(mg),
-		Unmarked:   e.past.DeletesUnmarked && !e.rivalsInSubnet(mg).ManagedByAnother(),
+		Unmarked:   lifecycle.Manages(mg.Resource, e.past.Management) && !e.rivalsInSubnet(mg).ManagedByAnother(),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
@@ -96,7 +97,7 @@ func mayNameSubnetOf(subnet kea.SubnetRef, m lifecycle.Marked) bool {
 
 // Assume implements lifecycle.Kind. The status lets the resource follow a subnet that is widened.
 func (*kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
-	Parse(r).SetStatus(Status{SubnetID: new(int64(m.SubnetID)), Addresses: m.Addresses})
+	Parse(r).SetStatus(Status{SubnetID: new(int64(m.SubnetID)), Addresses: m.Addresses, Management: v1alpha1.ManagementManaged})
 }
 
 // PlanDeletion implements lifecycle.Kind.

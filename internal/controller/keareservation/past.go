@@ -22,6 +22,8 @@ const AnnotationInitialAddresses = v1alpha1.Group + "/initial-addresses"
 type Past struct {
 	decide.Past
 
+	// Management is described in [lifecycle.Past].
+	Management v1alpha1.Management
 	// Obstacle and Service describe the last observation.
 	Obstacle decide.Obstacle
 	Service  decide.Service
@@ -36,8 +38,6 @@ type Past struct {
 	MayExist bool
 	// HasAddress means that Kea has reserved an address for the resource, even if the spec is blocked.
 	HasAddress bool
-	// DeletesUnmarked means that the reservation is deleted with the resource even if it has no marker.
-	DeletesUnmarked bool
 	// CreateFailed means that the last reconcile failed, and that a write may have been its cause.
 	CreateFailed bool
 
@@ -56,15 +56,17 @@ func (r *Reservation) Past() Past {
 	reason, _ := decide.EvidenceOf(string(ready.Reason))
 	stored := storedReservation{Reservation: r, ready: ready, reason: reason}
 
+	allowed := stored.rights()
 	past := Past{
 		Past: decide.Past{
-			Managed:      stored.managesReservation(),
+			Managed:      allowed.overwrites,
 			WriteStarted: stored.writeStarted(),
 			Published:    r.Status.Addresses,
 			MayWithdraw:  stored.mayWithdraw(),
 			SubnetIDs:    stored.differingSubnetIDs(),
 			LostOptions:  r.Status.LostOptions,
 		},
+		Management:         r.Status.Management,
 		Obstacle:           reason.Obstacle,
 		Service:            reason.Service,
 		Current:            stored.isCurrent(),
@@ -72,16 +74,19 @@ func (r *Reservation) Past() Past {
 		Existed:            stored.existed(),
 		MayExist:           stored.mayExist(),
 		HasAddress:         stored.hasAddress(),
-		DeletesUnmarked:    stored.deletesUnmarked(),
 		CreateFailed:       stored.createFailed(),
 		ExpectsAddress:     stored.expectsAddress(),
 		CreatedWithAddress: stored.createdWithAddress(),
 	}
-	past.History = lifecycle.HistoryOf(r, past.common())
-	if stored.restoresReservation() {
-		past.LastObserved = r.Status.reservation()
+	if allowed.deletes {
+		past.Management = v1alpha1.ManagementManaged
 	}
-	if stored.keaAcceptedSpec() {
+	past.History = lifecycle.HistoryOf(r, past.common())
+	if allowed.restores {
+		past.LastObserved = r.Status.reservation()
+		past.UserContext = r.Status.UserContext
+	}
+	if allowed.restores && stored.keaAcceptedSpec() {
 		past.Accepted = r.Status.reservation()
 	}
 	if past.Current {
@@ -93,6 +98,7 @@ func (r *Reservation) Past() Past {
 // common returns the part of the past that all kinds have.
 func (p Past) common() lifecycle.Past {
 	return lifecycle.Past{
+		Management:   p.Management,
 		Existed:      p.Existed,
 		WriteStarted: p.WriteStarted,
 		Denied:       p.Obstacle == decide.NoAccess,
@@ -139,41 +145,16 @@ func (s storedReservation) hasAddress() bool {
 	}
 }
 
-// managesReservation reports whether the resource corrects its reservation even without an ownership marker.
-func (s storedReservation) managesReservation() bool {
-	if !s.publishesAddress() || lifecycle.ObserveOnly(s.Resource) {
-		return false
-	}
-	return s.reason.Claim == decide.Overwrites || s.deletesUnmarked()
-}
+// rights lists what a resource may do with the reservation in its status, even without an ownership marker.
+// The fields differ from each other only for a status of version 0.6 or earlier.
+type rights struct{ restores, overwrites, deletes bool }
 
-func (s storedReservation) deletesUnmarked() bool {
-	if !s.publishesAddress() || lifecycle.ObserveOnly(s.Resource) {
-		return false
+func (s storedReservation) rights() rights {
+	if s.Status.Management == "" {
+		return s.legacyRights()
 	}
-	if s.reason.Claim != decide.Deletes {
-		return false
-	}
-	return !s.mayHaveOnlyObserved()
-}
-
-// mayHaveOnlyObserved reports whether the status may describe a reservation that the resource never adopted.
-func (s storedReservation) mayHaveOnlyObserved() bool {
-	if slices.ContainsFunc(s.Status.Servers, isBlockedByReservation) {
-		return true
-	}
-	// An observer is Ready although no server is up to date, because the reservation lacks its marker.
-	// The management policies are part of the spec, so the resource may have been an observer.
-	allServersDiffer := s.anyServerDiffers() && !s.anyServerUpToDate()
-	return allServersDiffer && lifecycle.SpecChanged(s.Resource)
-}
-
-// restoresReservation reports whether the resource restores the reservation in its status if Kea loses it.
-func (s storedReservation) restoresReservation() bool {
-	if lifecycle.ObserveOnly(s.Resource) || s.reason.Claim == decide.NoClaim {
-		return false
-	}
-	return s.publishesAddress() || len(s.Status.DelegatedPrefixes) > 0
+	manages := s.existed() && lifecycle.Manages(s.Resource, s.Status.Management)
+	return rights{restores: manages, overwrites: manages, deletes: manages}
 }
 
 // keaAcceptedSpec reports whether the reservation in the status is Kea's form of the current spec.
@@ -202,11 +183,6 @@ const notAdopted = "observed, not adopted"
 // isUpToDate reports whether a server had the reservation as a managing resource wants it.
 func isUpToDate(server v1alpha1.ServerObservation) bool {
 	return server.State == v1alpha1.ServerStateReserved && server.Message != notAdopted
-}
-
-// isBlockedByReservation reports whether a server is blocked although it has the subnet.
-func isBlockedByReservation(server v1alpha1.ServerObservation) bool {
-	return server.State == v1alpha1.ServerStateBlocked && server.SubnetID != nil
 }
 
 // differingSubnetIDs returns, by server, the subnet-ids that differ from status.atProvider.subnetId.

@@ -32,6 +32,9 @@ func flagsOf(p Past) string {
 			out = append(out, f.Name)
 		}
 	}
+	if p.Management == v1alpha1.ManagementManaged {
+		out = append(out, "DeletesUnmarked")
+	}
 	slices.Sort(out)
 	return strings.Join(out, " ")
 }
@@ -73,6 +76,9 @@ func TestPast(t *testing.T) {
 	observed := func(r *resource) {
 		upToDate(r)
 		r.Status.AtProvider.Servers[0].Message = "observed, not adopted"
+	}
+	stored := func(m v1alpha1.Management) func(*resource) {
+		return func(r *resource) { r.Status.AtProvider.Management = m }
 	}
 	const existed = "Existed MayExist MayWithdraw"
 	const restores = existed + " HasAddress LastObserved"
@@ -122,6 +128,8 @@ func TestPast(t *testing.T) {
 		"NotAllowed":             {edits{published, isNotReady(v1alpha1.ReasonNotAllowed)}, existed + " HasAddress"},
 		"OwnedByAnother":         {edits{published, isNotReady(v1alpha1.ReasonOwnedByAnother)}, existed + " LastObserved"},
 		"SubnetNotFound":         {edits{published, isNotReady(v1alpha1.ReasonSubnetNotFound)}, existed + " LastObserved"},
+		"StoredManaged":          {edits{published, stored(v1alpha1.ManagementManaged), isNotReady(v1alpha1.ReasonHookMissing), edited}, owns},
+		"StoredObserved":         {edits{ready, stored(v1alpha1.ManagementObserved)}, existed + " HasAddress Current"},
 		"ReasonOfNewerVersion":   {edits{published, isNotReady("Newer")}, restores},
 	} {
 		r := &resource{ObjectMeta: metav1.ObjectMeta{Generation: 1, CreationTimestamp: metav1.NewTime(created)}}

@@ -3,6 +3,7 @@
 package keareservation
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -47,8 +48,10 @@ func setStatus(mg *Reservation, o apply.Observation, now time.Time, m moment) {
 func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	var out Status
 	last := &mg.Status
+	past := mg.Past()
 	if o.State == decide.NotAllowed {
-		if mg.Past().Existed {
+		if past.Existed {
+			out.Management = lifecycle.NextManagement(mg.Resource, past.common(), lifecycle.ObjectUnseen)
 			out.SubnetID = last.SubnetID
 			out.Subnet = last.Subnet
 			out.HWAddress = last.HWAddress
@@ -69,19 +72,24 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 			out.Subnet = mg.Subnet.Prefix.String()
 		}
 	}
+	management := lifecycle.NextManagement(mg.Resource, past.common(), objectState(mg, o))
 	switch {
-	case o.Observed == nil && awaitsRestore(mg, o), wasReloaded(mg, o):
+	case o.Observed == nil && awaitsRestore(past, o), wasReloaded(mg, o):
 		found := out
 		out = *last
-		out.SubnetID = found.SubnetID
-		out.Subnet = found.Subnet
+		out.SubnetID = cmp.Or(found.SubnetID, last.SubnetID)
+		out.Subnet = cmp.Or(found.Subnet, last.Subnet)
 		out.Servers = nil
-		if mg.Past().Accepted != nil {
+		if past.Accepted != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}
 	case o.Observed != nil && showsObserved(mg, o):
 		out.setReservation(o.Observed)
+		if management == v1alpha1.ManagementManaged {
+			out.setUserContext(o.UserContext)
+		}
 	}
+	out.Management = management
 	out.Lease = leaseOf(last.Lease, o.Lease, now)
 	out.LostOptions = nil
 	for _, name := range o.LostOptions {
@@ -110,20 +118,34 @@ func showsObserved(mg *Reservation, o apply.Observation) bool {
 	return !decide.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)
 }
 
-// awaitsRestore reports whether the status must keep a reservation that Kea has lost, because the
-// reservation may have to be restored from the status.
-func awaitsRestore(mg *Reservation, o apply.Observation) bool {
-	if mg.settings.Allocate != nil && mg.Past().LastObserved != nil {
-		// Other resources use an allocated address. Without late initialization, the status is also
-		// its only record.
-		return true
+// objectState returns what an observation shows about the ownership of the reservation.
+func objectState(mg *Reservation, o apply.Observation) lifecycle.ObjectState {
+	info := decide.InfoOf(o.State)
+	switch {
+	case info.Foreign:
+		return lifecycle.ObjectForeign
+	case o.Observed == nil:
+		return lifecycle.ObjectUnseen
+	case o.Marked, info.UpToDate, isAdoptedWithoutUpdate(mg, o):
+		return lifecycle.ObjectOwned
+	default:
+		return lifecycle.ObjectDiffers
 	}
-	if o.State == decide.SubnetNotFound {
-		// After a restart of Kea, the subnet may be restored a moment later. Only the status keeps other
-		// resources from taking the address then.
-		return mg.Past().LastObserved != nil
+}
+
+// isAdoptedWithoutUpdate reports whether Kea has reserved the address, and only the management policies prevent
+// the remaining changes.
+func isAdoptedWithoutUpdate(mg *Reservation, o apply.Observation) bool {
+	if o.State != decide.Pending || lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
+		return false
 	}
-	return o.State == decide.Pending || len(o.Steps) > 0
+	return hasReservedAddress(o) && acceptsAddresses(mg, o.Observed.Addresses())
+}
+
+// awaitsRestore reports whether the status keeps a reservation that Kea lacks. The status may be its only record,
+// and keeps other resources from taking the address.
+func awaitsRestore(past Past, o apply.Observation) bool {
+	return past.LastObserved != nil || o.State == decide.Pending || len(o.Steps) > 0
 }
 
 // wasReloaded reports whether the status must keep the last good reservation, because Kea has an

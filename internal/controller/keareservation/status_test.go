@@ -349,6 +349,7 @@ func TestAtProvider(t *testing.T) {
 			CSVFormat:     new(true),
 			ClientClasses: []string{"a"},
 		}},
+		Management: v1alpha1.ManagementManaged,
 	}
 	if diff := cmp.Diff(want, new(atProvider(Parse(wanted(policies("*"))), o, someTime)).observation4()); diff != "" {
 		t.Errorf("atProvider(...): -want, +got:\n%s", diff)
@@ -645,6 +646,7 @@ func TestStatusKeepsLastGood(t *testing.T) {
 		mg := wanted(policies("*"))
 		setStatus(Parse(mg), observationIn(state, func(o *apply.Observation) {
 			o.Observed = observed(ip50)
+			o.Marked = true
 			o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
 		}), someTime, beforeWrite)
 		for range 2 {
@@ -675,5 +677,32 @@ func TestStatusKeepsUnmanagedFields(t *testing.T) {
 	setStatus(Parse(mg), observationIn(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 	if r := Parse(mg).Past().Accepted; r != nil {
 		t.Errorf("after a change of the spec, the accepted reservation is %+v, want none", r)
+	}
+}
+
+// Only another owner or observing policies end the management.
+func TestStatusKeepsManagement(t *testing.T) {
+	for _, state := range decide.States() {
+		for _, inKea := range []*kea.Reservation{nil, observed(ip50)} {
+			mg := wanted(policies("*"))
+			setStatus(Parse(mg), observationIn(decide.Reserved, func(o *apply.Observation) { o.Observed = observed(ip50) }), someTime, afterWrite)
+			mg.Generation++
+			setStatus(Parse(mg), observationIn(state, func(o *apply.Observation) { o.Observed = inKea }), someTime, beforeWrite)
+			hasOtherOwner := decide.InfoOf(state).Foreign && state != decide.NotAllowed
+			if got := Parse(mg).Past().Managed; got == hasOtherOwner {
+				t.Errorf("in state %s with the reservation %v, Managed is %t", state, inKea, got)
+			}
+		}
+	}
+}
+
+func TestStatusBoundsUserContext(t *testing.T) {
+	const small = `{"comment":"Tromsø","serial":12345678901234567890}`
+	userContext := kea.ParseUserContext(small)
+	userContext["inventory"] = strings.Repeat("x", maxUserContext)
+	var status Status
+	status.setUserContext(userContext)
+	if status.UserContext != small {
+		t.Errorf("got %s, want %s", status.UserContext, small)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -65,6 +66,7 @@ func (k *kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 		status := statusOf(r)
 		status.SubnetID = new(int64(m.SubnetID))
 		status.Subnet = m.Subnet.Prefix.String()
+		status.Management = v1alpha1.ManagementManaged
 		storeStatus(r, status)
 	}
 }

@@ -5,7 +5,6 @@ package keasubnet
 import (
 	"bytes"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -16,26 +15,17 @@ import (
 // A user-context can have any size, and the API server rejects a status that is too large.
 const maxOtherSettings = 64 << 10
 
-// otherSettings returns the members of all that differ from typed, as a JSON object; "" if there
-// are none. It skips members that do not fit into room, and subtracts the bytes that it uses.
+// otherSettings returns [convert.BoundedJSON] of the members of all that differ from typed.
 func otherSettings(all, typed kea.Members, room *int) string {
 	out := kea.Members{}
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		value := all[name]
+	for name, value := range all {
 		// Kea returns the DHCPv4-over-DHCPv6 settings as empty strings if they are not set.
 		isUnset := strings.HasPrefix(name, "4o6-") && string(value) == `""`
-		if isUnset || bytes.Equal(value, typed[name]) {
-			continue
-		}
-		if size := len(kea.Members{name: value}.String()); size <= *room {
+		if !isUnset && !bytes.Equal(value, typed[name]) {
 			out[name] = value
-			*room -= size
 		}
 	}
-	if len(out) == 0 {
-		return ""
-	}
-	return convert.Printable(out.String())
+	return convert.BoundedJSON(out, room)
 }
 
 // withOtherSettings decodes the typed members together with otherSettings, which take precedence.

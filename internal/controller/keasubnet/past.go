@@ -4,10 +4,8 @@ package keasubnet
 
 import (
 	"net/netip"
-	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
@@ -29,13 +27,18 @@ func pastOf(mg lifecycle.Resource) (out past) {
 	last := statusOf(mg)
 	out.obstacle, _ = decide.ObstacleOf(string(lifecycle.ObservedReady(mg).Reason))
 	out.common = lifecycle.Past{
+		Management:   last.Management,
 		Existed:      last.SubnetID != nil,
 		WriteStarted: !meta.GetExternalCreatePending(mg).IsZero(),
 		Blocked:      out.obstacle != decide.NoObstacle,
 		Denied:       out.obstacle == decide.NoAccess,
 	}
+	if last.Management == "" && out.common.Existed && legacyManaged(mg, last) {
+		out.common.Management = v1alpha1.ManagementManaged
+	}
 	out.Past = decide.Past{
-		Managed:       out.common.Existed && wasManaged(mg, last),
+		Managed:       out.common.Existed && lifecycle.Manages(mg, out.common.Management),
+		OnlyObserved:  last.Management == v1alpha1.ManagementObserved,
 		History:       lifecycle.HistoryOf(mg, out.common),
 		Subnet:        kea.Subnet{ID: convert.SubnetID(last.SubnetID), SharedNetwork: last.SharedNetworkName},
 		Config:        SubnetFromStatus(last),
@@ -52,20 +55,6 @@ func pastOf(mg lifecycle.Resource) (out past) {
 		}
 	}
 	return out
-}
-
-// wasManaged reports whether the resource managed the subnet in its status, rather than only observing it.
-func wasManaged(mg lifecycle.Resource, last Status) bool {
-	// Replicated is Unknown while the subnet is blocked or belongs to another resource.
-	if mg.GetCondition(v1alpha1.TypeReplicated).Status == corev1.ConditionUnknown {
-		return false
-	}
-	if last.Marked {
-		return true
-	}
-	// Before a change of the spec, the management policies may have allowed only Observe.
-	onlyObserved := lifecycle.ObserveOnly(mg) || lifecycle.SpecChanged(mg)
-	return !onlyObserved
 }
 
 // lastOpaque returns the options in a status whose content Kea does not return.
@@ -94,13 +83,9 @@ func opaqueOptions(all []v1alpha1.OptionObservation) (out []kea.OptionData) {
 // lostOptionsOf returns the lost options in the status. If Kea and the provider restart together, the
 // status is the only remaining record of them.
 func lostOptionsOf(mg lifecycle.Resource) []string {
-	if names := statusOf(mg).LostOptions; len(names) > 0 {
-		return names
+	last := statusOf(mg)
+	if len(last.LostOptions) == 0 && last.Management == "" {
+		return legacyLostOptions(mg)
 	}
-	// Releases without status.atProvider.lostOptions stored the names only in a message with this wording.
-	_, rest, _ := strings.Cut(mg.GetCondition(v1alpha1.TypeWarning).Message, "the subnet was restored without ")
-	if names, _, found := strings.Cut(rest, ", whose content Kea does not return"); found {
-		return strings.Split(names, " and ")
-	}
-	return nil
+	return last.LostOptions
 }

@@ -36,7 +36,7 @@ func TestPast(t *testing.T) {
 		"Replicated": {
 			observed:  true,
 			condition: lifecycle.Replicated(nil),
-			want:      result{common: lifecycle.Past{Existed: true}, managed: true},
+			want:      result{common: lifecycle.Past{Existed: true, Management: v1alpha1.ManagementManaged}, managed: true},
 		},
 		"OnlyObserved": {observed: true, condition: lifecycle.NotReplicated(), want: result{common: lifecycle.Past{Existed: true}}},
 		"NotAllowed": {

@@ -18,16 +18,34 @@ const maxOverlaps = 256
 
 // setStatus reports a plan in the status of a resource.
 func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
+	status := statusOf(mg)
 	// A refused resource may see only its own subnet, which stays in Kea while a new relay is refused.
 	if p.State != decide.NotAllowed || p.Marked {
-		storeStatus(mg, atProvider(statusOf(mg), p))
+		status = atProvider(status, p)
 	}
+	status.Management = lifecycle.NextManagement(mg, pastOf(mg).common, objectState(mg, p))
+	storeStatus(mg, status)
 	lifecycle.SetConditions(mg, ready(p), replicated(p))
 	if p.Observed != nil {
 		lifecycle.SetConditions(mg, persisted(saved))
 	}
 	p.Warnings = withLossWarning(p)
 	setWarnings(mg, p)
+}
+
+// objectState returns what a plan shows about the ownership of the subnet.
+func objectState(mg lifecycle.Resource, p decide.Plan) lifecycle.ObjectState {
+	isAdoptedWithoutUpdate := p.State == decide.Pending && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
+	switch {
+	case p.Foreign:
+		return lifecycle.ObjectForeign
+	case p.Observed == nil:
+		return lifecycle.ObjectUnseen
+	case p.Marked, p.State == decide.Served, isAdoptedWithoutUpdate:
+		return lifecycle.ObjectOwned
+	default:
+		return lifecycle.ObjectDiffers
+	}
 }
 
 // atProvider returns the subnet as Kea has it. The last observation is kept if Kea has lost the subnet
@@ -56,6 +74,16 @@ func atProvider(last Status, p decide.Plan) Status {
 		})
 	}
 	return out
+}
+
+// withoutUserContext returns a subnet without its user-context and the user-contexts of its pools.
+func withoutUserContext(s kea.SubnetConfig) *kea.SubnetConfig {
+	out := decide.Reopened(s).Clone()
+	out.UserContext = nil
+	for i := range out.Pools {
+		out.Pools[i].UserContext = nil
+	}
+	return &out
 }
 
 func ready(p decide.Plan) xpv2.Condition {

@@ -6,6 +6,8 @@ package convert
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -90,4 +92,20 @@ func SubnetID(id *int64) uint32 {
 		return 0
 	}
 	return uint32(*id) //nolint:gosec // The API server limits it, or the provider wrote it.
+}
+
+// BoundedJSON returns members as a JSON object for the status, or "" if there are none. It skips the members
+// that do not fit into room, and subtracts the bytes that it uses.
+func BoundedJSON(all kea.Members, room *int) string {
+	out := kea.Members{}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if size := len(kea.Members{name: all[name]}.String()); size <= *room {
+			out[name] = all[name]
+			*room -= size
+		}
+	}
+	if len(out) == 0 {
+		return ""
+	}
+	return Printable(out.String())
 }

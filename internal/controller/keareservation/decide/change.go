@@ -9,6 +9,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // change contains the differences on one server and the steps that resolve them.
@@ -44,10 +45,6 @@ func (s *situation) changeOf(server serverViews) change {
 		if lost != nil {
 			c.base = withoutOpaque(*lost, s.desired)
 			omits = omitted(*lost, s.desired)
-		} else if last := s.desired.Past.LastObserved; last != nil {
-			// The spec has changed since, but no spec can restore the delegated prefixes.
-			c.base.SetDelegatedPrefixes(last.DelegatedPrefixes())
-			omits = omitted(*last, s.desired)
 		}
 	}
 	base := c.base
@@ -144,7 +141,7 @@ func (s *situation) addMove(c *change) {
 // lost returns the former reservation of a device on a server that has none now; nil if there was
 // none. It uses the first of these that exists: the reservation under the network's former
 // subnet-id, the mirror's tombstone, the reservation on another server (all servers should have the
-// same), and the reservation that was last accepted for the desired state.
+// same), and the reservation in the resource's status.
 func (s *situation) lost(server serverViews) *kea.Reservation {
 	if v := server.primary; v.Former != nil || v.Tombstone != nil {
 		return cmp.Or(v.Former, v.Tombstone)
@@ -158,7 +155,19 @@ func (s *situation) lost(server serverViews) *kea.Reservation {
 			return r
 		}
 	}
-	return s.desired.Past.Accepted
+	return s.fromStatus()
+}
+
+// fromStatus returns the reservation in the resource's status with its ownership marker, or nil.
+func (s *situation) fromStatus() *kea.Reservation {
+	last := cmp.Or(s.desired.Past.Accepted, s.desired.Past.LastObserved)
+	if last == nil {
+		return nil
+	}
+	r := *last
+	userContext := kea.ParseUserContext(s.desired.Past.UserContext)
+	r.UserContext = ownership.WithMark(userContext, s.owner, ownership.ManagedIn(userContext))
+	return &r
 }
 
 // what describes the purpose of the steps.

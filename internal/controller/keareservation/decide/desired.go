@@ -59,7 +59,7 @@ type Rights struct {
 
 // Past contains the part of a resource's past that a plan depends on.
 type Past struct {
-	// Managed means that the resource managed its reservation at the last observation. A missing marker or
+	// Managed means that the resource has created or adopted its reservation. A missing marker or
 	// another address in Kea is then drift, and needs no permission to adopt.
 	Managed bool
 	// WriteStarted means that a write to Kea is known to have started for the resource.
@@ -77,8 +77,10 @@ type Past struct {
 	// accepted value has not drifted.
 	Accepted *kea.Reservation
 	// LastObserved is the resource's reservation as Kea last returned it, for any spec and without its
-	// user-context, or nil. It is restored if Kea loses the reservation while the spec is blocked.
+	// user-context, or nil. It is restored if Kea loses the reservation.
 	LastObserved *kea.Reservation
+	// UserContext is the Observation.UserContext of LastObserved. It stays in JSON until a restore needs it.
+	UserContext string
 
 	// SubnetIDs contains, by server, the last known subnet-id if it differs from the id in Spec.Subnet.
 	SubnetIDs map[string]uint32

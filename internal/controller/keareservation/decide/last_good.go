@@ -74,16 +74,21 @@ func (s *situation) lastGood(v *View) *kea.Reservation {
 	if v.Tombstone != nil {
 		return v.Tombstone
 	}
-	last := s.desired.Past.LastObserved
-	if v.ForeignTombstone || last == nil {
+	if v.ForeignTombstone || s.desired.Past.LastObserved == nil {
 		return nil
 	}
+	last := s.fromStatus()
 	isUnusable := func(a netip.Addr) bool { return unusable(v.Subnet.Prefix, a) != "" }
 	if slices.ContainsFunc(last.Addresses(), isUnusable) {
 		return nil
 	}
-	// LastObserved has no ownership marker. The new marker lists the fields that the desired state
-	// manages, so that removing one of them from the spec still removes it from Kea.
+	if len(ownership.ManagedFields(last)) > 0 {
+		last.SubnetID = v.Subnet.ID
+		last.Identifier = s.desired.Device
+		return last
+	}
+	// A status of version 0.6 or earlier lists no managed fields. The new marker lists the fields that the desired
+	// state manages, so that removing one of them from the spec still removes it from Kea.
 	return new(merged(*last, v.Subnet.ID, last.Addresses(), s.managedIn(last), s.owner))
 }
 

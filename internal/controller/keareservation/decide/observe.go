@@ -21,6 +21,10 @@ type Observation struct {
 	// Observed is the reservation on the first server that has one, or nil. It may belong to
 	// another owner.
 	Observed *kea.Reservation
+	// Marked means that Observed carries the ownership marker of the resource or of a predecessor.
+	Marked bool
+	// UserContext is the part of Observed's user-context that the status may show.
+	UserContext map[string]any
 	// Subnet is the subnet on the first server that has it, or the zero value. That server need not
 	// be reachable; otherwise every outage would change the status.
 	Subnet kea.Subnet
@@ -111,6 +115,10 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	if o.Provisional && isTentative(o.Observed, desired, owner) {
 		o.Observed = withoutContested(o.Observed, desired)
 		o.Exists = o.Observed != nil
+	}
+	if o.Observed != nil && !ownedByOther(o.Observed, owner, desired.Grant) {
+		o.Marked = !unmarked(o.Observed)
+		o.UserContext = ownership.WithoutOwner(o.Observed.UserContext, owner)
 	}
 	s := situation{
 		desired: Desired{Spec: Spec{Family: desired.Family, Device: desired.Device}, Rights: Rights{Grant: desired.Grant}},

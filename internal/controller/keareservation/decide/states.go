@@ -261,7 +261,6 @@ func States() []State {
 // Evidence is what a reason of the Ready condition implies.
 type Evidence struct {
 	Obstacle Obstacle
-	Claim    Claim
 	Service  Service
 	// PrecedesWrite means that the resource has written nothing to Kea, unless its status has a reservation.
 	PrecedesWrite bool
@@ -292,21 +291,6 @@ const (
 	OtherObstacle
 )
 
-// A Claim is a resource's right to the reservation in its status.
-type Claim int
-
-// Each claim includes the earlier ones.
-const (
-	// NoClaim means that the resource has not adopted the reservation.
-	NoClaim Claim = iota
-	// Restores means that the resource restores the reservation if Kea loses it.
-	Restores
-	// Overwrites means that the resource corrects the reservation even if it has no ownership marker.
-	Overwrites
-	// Deletes means that the resource's deletion deletes the reservation even if it has no ownership marker.
-	Deletes
-)
-
 // Service states whether Kea gives the device the addresses in the status.
 type Service int
 
@@ -320,36 +304,34 @@ const (
 // reasons has a row for each reason of the Ready condition. The rows have no keys, so that the compiler
 // requires a decision for each column. Stored resources keep their reasons, so a row is never removed.
 var reasons = map[string]Evidence{
-	"":                   {NoObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
-	"Creating":           {NoObstacle, Restores, MayBeServed, beforeWrite, notInDoctor},
-	"Unavailable":        {NoObstacle, Overwrites, MayBeServed, anyTime, notInDoctor},
-	"Deleting":           {NoObstacle, Deletes, MayBeServed, anyTime, notInDoctor},
-	"Reserved":           {NoObstacle, Deletes, Served, anyTime, notInDoctor},
-	"IgnoredByKea":       {NoObstacle, Overwrites, MayBeServed, anyTime, notInDoctor},
-	"NotAllowed":         {NoAccess, NoClaim, MayBeServed, anyTime, notInDoctor},
-	"AwaitingLease":      {NoLease, Restores, MayBeServed, beforeWrite, notInDoctor},
-	"NoLeaseToPin":       {NoLease, Restores, NotServed, beforeWrite, notInDoctor},
-	"SubnetNotFound":     {NoSubnet, Restores, MayBeServed, anyTime, notInDoctor},
-	"OwnedByAnother":     {OtherOwner, Restores, MayBeServed, anyTime, notInDoctor},
-	"AddressConflict":    {AddressTaken, Overwrites, NotServed, anyTime, notInDoctor},
-	"AddressDiffers":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
-	"AddressNotInSubnet": {OtherObstacle, Restores, NotServed, anyTime, inDoctor},
-	"AwaitingServer":     {NoServer, Restores, MayBeServed, beforeWrite, notInDoctor},
-	"HookMissing":        {OtherObstacle, Restores, MayBeServed, anyTime, notInDoctor},
-	"MayServeDHCPv4":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
-	"MayServeDHCPv6":     {OtherObstacle, NoClaim, MayBeServed, anyTime, notInDoctor},
-	"NoFreeAddress":      {NoAddress, Restores, MayBeServed, beforeWrite, notInDoctor},
-	"OpaqueOption":       {OtherObstacle, Restores, Served, anyTime, notInDoctor},
-	"OtherReservation":   {OtherObstacle, Restores, NotServed, beforeWrite, notInDoctor},
-	"Refused":            {OtherObstacle, Overwrites, Served, anyTime, inDoctor},
-	"WouldLoseAddress":   {OtherObstacle, Overwrites, MayBeServed, beforeWrite, inDoctor},
+	"":                   {NoObstacle, MayBeServed, beforeWrite, notInDoctor},
+	"Creating":           {NoObstacle, MayBeServed, beforeWrite, notInDoctor},
+	"Unavailable":        {NoObstacle, MayBeServed, anyTime, notInDoctor},
+	"Deleting":           {NoObstacle, MayBeServed, anyTime, notInDoctor},
+	"Reserved":           {NoObstacle, Served, anyTime, notInDoctor},
+	"IgnoredByKea":       {NoObstacle, MayBeServed, anyTime, notInDoctor},
+	"NotAllowed":         {NoAccess, MayBeServed, anyTime, notInDoctor},
+	"AwaitingLease":      {NoLease, MayBeServed, beforeWrite, notInDoctor},
+	"NoLeaseToPin":       {NoLease, NotServed, beforeWrite, notInDoctor},
+	"SubnetNotFound":     {NoSubnet, MayBeServed, anyTime, notInDoctor},
+	"OwnedByAnother":     {OtherOwner, MayBeServed, anyTime, notInDoctor},
+	"AddressConflict":    {AddressTaken, NotServed, anyTime, notInDoctor},
+	"AddressDiffers":     {OtherObstacle, MayBeServed, anyTime, notInDoctor},
+	"AddressNotInSubnet": {OtherObstacle, NotServed, anyTime, inDoctor},
+	"AwaitingServer":     {NoServer, MayBeServed, beforeWrite, notInDoctor},
+	"HookMissing":        {OtherObstacle, MayBeServed, anyTime, notInDoctor},
+	"MayServeDHCPv4":     {OtherObstacle, MayBeServed, anyTime, notInDoctor},
+	"MayServeDHCPv6":     {OtherObstacle, MayBeServed, anyTime, notInDoctor},
+	"NoFreeAddress":      {NoAddress, MayBeServed, beforeWrite, notInDoctor},
+	"OpaqueOption":       {OtherObstacle, Served, anyTime, notInDoctor},
+	"OtherReservation":   {OtherObstacle, NotServed, beforeWrite, notInDoctor},
+	"Refused":            {OtherObstacle, Served, anyTime, inDoctor},
+	"WouldLoseAddress":   {OtherObstacle, MayBeServed, beforeWrite, inDoctor},
 }
 
 // EvidenceOf returns the row of a reason, and whether there is one. After a rollback, a resource can have a
-// reason of a newer version. That resource keeps its address, but takes no unmarked reservation.
+// reason of a newer version.
 func EvidenceOf(reason string) (_ Evidence, known bool) {
-	if e, known := reasons[reason]; known {
-		return e, true
-	}
-	return Evidence{Claim: Restores}, false
+	e, known := reasons[reason]
+	return e, known
 }

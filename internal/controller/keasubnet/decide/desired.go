@@ -58,9 +58,12 @@ type Desired struct {
 
 // Past contains the part of a resource's past that a plan depends on.
 type Past struct {
-	// Managed means that the resource managed its subnet at the last observation. A missing marker is then
+	// Managed means that the resource has created or adopted its subnet. A missing marker is then
 	// drift, and needs no permission to adopt.
 	Managed bool
+	// OnlyObserved means that the resource has not adopted the subnet in Config, and does not restore it. A status
+	// of version 0.6 or earlier can be neither Managed nor OnlyObserved.
+	OnlyObserved bool
 	// History selects the fields in the marker that are reset if Desired.Manages does not name them.
 	History ownership.History
 

@@ -18,6 +18,9 @@ var lastGoodChecks = []func(*situation) *finding{checkAllowed, checkHook, checkO
 // They apply while the spec is blocked, so that a mistake in the spec does not become an outage at
 // the next restart.
 func (s *situation) lastGoodSteps() []Step {
+	if s.desired.Past.OnlyObserved {
+		return nil
+	}
 	last := *s
 	last.id = s.desired.Past.Subnet.ID
 	last.desired.ID = s.desired.Past.Subnet.ID

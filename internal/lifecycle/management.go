@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"reflect"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+)
+
+// An ObjectState is what one observation shows about the ownership of an object in Kea.
+type ObjectState int
+
+// Values of ObjectState.
+const (
+	// ObjectUnseen means that Kea lacks the object, or that the object could not be read.
+	ObjectUnseen ObjectState = iota
+	// ObjectDiffers means that the object lacks the resource's ownership marker and needs a write.
+	ObjectDiffers
+	// ObjectOwned means that the object has the resource's ownership marker, or needs no write that the
+	// management policies allow.
+	ObjectOwned
+	// ObjectForeign means that the object belongs to someone else.
+	ObjectForeign
+)
+
+// NextManagement returns status.atProvider.management after an observation. Neither an error nor a change of
+// spec.forProvider ends the management of an object.
+func NextManagement(r Resource, past Past, object ObjectState) v1alpha1.Management {
+	switch {
+	case ObserveOnly(r), object == ObjectForeign:
+		return v1alpha1.ManagementObserved
+	case object == ObjectOwned:
+		return v1alpha1.ManagementManaged
+	case object == ObjectDiffers && !past.Existed:
+		return v1alpha1.ManagementObserved
+	default:
+		return past.Management
+	}
+}
+
+// Manages reports whether a resource with the given management may change its object. The management policies
+// can be newer than the status.
+func Manages(r Resource, m v1alpha1.Management) bool {
+	return m == v1alpha1.ManagementManaged && !ObserveOnly(r)
+}
+
+// hasManagement reports whether status.atProvider.management is set.
+func hasManagement(r Resource) bool {
+	field := atProviderOf(r).FieldByName("Management")
+	return field.IsValid() && !field.IsZero()
+}
+
+// onlyGainsManagement reports whether a status differs from the stored status only in the fields that version
+// 0.6 lacks.
+func onlyGainsManagement(stored, now Resource) bool {
+	if hasManagement(stored) || !hasManagement(now) {
+		return false
+	}
+	without := reflect.New(reflect.TypeOf(now).Elem()).Interface().(Resource)
+	ShareStatus(without, now)
+	for _, name := range []string{"Management", "UserContext"} {
+		if field := atProviderOf(without).FieldByName(name); field.IsValid() {
+			field.SetZero()
+		}
+	}
+	return sameStatus(stored, without)
+}

@@ -67,8 +67,6 @@ func (toyKind) NewRestorer(*servers.Server) servers.Restorer     { return toyRes
 func (toyKind) Forget(lifecycle.Resource, *servers.Set)          {}
 func (toyKind) Assume(lifecycle.Resource, lifecycle.Marked)      {}
 
-func (toyKind) PlanDeletion(*servers.Set, lifecycle.Resource, []lifecycle.Marked) error { return nil }
-
 func (toyKind) Check(context.Context, *imports.Source) ([]imports.Problem, error) { return nil, nil }
 
 func (k toyKind) ExternalKey(r lifecycle.Resource) mirror.Topic {

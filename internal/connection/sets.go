@@ -74,6 +74,11 @@ func NewSets() *Sets {
 	}
 }
 
+// SetsOf returns a Sets that contains only the servers that a command has read.
+func SetsOf(ref Ref, set *servers.Set) *Sets {
+	return &Sets{family: set.Family(), entries: map[Ref]entry{ref: {set: set}}}
+}
+
 // Family returns the DHCP version of the servers.
 func (sets *Sets) Family() kea.Family { return sets.family }
 

@@ -56,11 +56,18 @@ func (h HandOver) Run(ctx context.Context) (abandoned bool, _ error) {
 // inherited object, which then stays in Kea. The abandon annotation ends the wait.
 func (h HandOver) awaitFinalizer() error {
 	successors := h.Rivals.successors(h.Scope)
-	hasFinalizer := func(other Resource) bool { return meta.FinalizerExists(other, managed.FinalizerName) }
-	if len(successors) == 0 || slices.ContainsFunc(successors, hasFinalizer) || len(Abandoned(h.Rivals.Self)) > 0 {
+	if len(successors) == 0 {
 		return nil
 	}
 	first := slices.MinFunc(successors, func(a, b Resource) int { return strings.Compare(a.GetName(), b.GetName()) })
+	if run := h.Scope.Servers.DryRun; run != nil {
+		run.Write.Successor = Name(first)
+		return nil // A dry run adds no finalizers.
+	}
+	hasFinalizer := func(other Resource) bool { return meta.FinalizerExists(other, managed.FinalizerName) }
+	if slices.ContainsFunc(successors, hasFinalizer) || len(Abandoned(h.Rivals.Self)) > 0 {
+		return nil
+	}
 	return fmt.Errorf("cannot finish the deletion until %s, which replaces this resource, has been reconciled: check the Synced condition of that resource", Name(first))
 }
 

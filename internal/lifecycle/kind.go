@@ -71,9 +71,6 @@ type CommandKind interface {
 	Stored(Resource, Marked) Resource
 	// Assume modifies a manifest where the cluster cannot be read: it adds the status that a marked object implies.
 	Assume(Resource, Marked)
-	// PlanDeletion removes a resource's objects from the mirror of a dry run, or returns why they would stay.
-	PlanDeletion(*servers.Set, Resource, []Marked) error
-
 	// Import returns the specs that describe the objects on some servers.
 	Import(context.Context, *imports.Source) (imports.Result, error)
 	// Check returns what resources would report about the objects on some servers, except for the problems that

@@ -39,7 +39,7 @@ type Outcome struct {
 }
 
 // ReconcileOnce calls a kind's external client in the same order as the managed reconciler, but
-// without an API server: the results stay in mg, which must not be deleted. It writes to Kea unless
+// without an API server: the results stay in mg. It writes to Kea unless
 // the set has a DryRun. policiesEnabled is Options.ManagementPolicies.
 func ReconcileOnce(ctx context.Context, k ControllerKind, all Finder, mg Resource, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
 	policy := policyOf(mg, policiesEnabled)
@@ -49,24 +49,30 @@ func ReconcileOnce(ctx context.Context, k ControllerKind, all Finder, mg Resourc
 	if policy.Validate() != nil { // Its message lists the policies in random order.
 		return out, &SpecError{unsupportedPolicies(mg.GetManagementPolicies(), policiesEnabled)}
 	}
-	if err := k.SetExternalName(mg); err != nil {
+	if err := k.SetExternalName(mg); err != nil && !meta.WasDeleted(mg) {
 		return out, &SpecError{err}
 	}
 	scope := Scope{
-		Servers:  set,
-		Grant:    grant,
-		CheckNew: func() error { return nil },
-		Admits:   func(Resource) bool { return true },
-		MayUse:   func(Resource, netip.Prefix) bool { return true },
+		Servers:     set,
+		Grant:       grant,
+		CheckNew:    func() error { return nil },
+		Admits:      func(Resource) bool { return true },
+		MayUse:      func(Resource, netip.Prefix) bool { return true },
+		MayTakeOver: func(Resource, netip.Prefix) bool { return true },
 	}
 	open := func(context.Context, Resource) (Scope, error) { return scope, nil }
-	external, err := k.Connect(ctx, Env{Sets: noSets, All: all, OpenScope: open, Recorder: outcomeRecorder{&out}}, mg)
+	sets := connection.SetsOf(connection.RefOf(mg), set)
+	external, err := k.Connect(ctx, Env{Sets: sets, All: all, OpenScope: open, Recorder: outcomeRecorder{&out}}, mg)
 	if err != nil {
 		return out, &SpecError{err}
 	}
 	o, err := external.Observe(ctx, mg)
 	if err == nil {
 		switch creates, updates := nextWrite(o, policy); {
+		case meta.WasDeleted(mg):
+			if o.ResourceExists && policy.ShouldDelete() {
+				_, err = external.Delete(ctx, mg)
+			}
 		case creates:
 			_, err = external.Create(ctx, mg)
 		case updates:
@@ -75,9 +81,6 @@ func ReconcileOnce(ctx context.Context, k ControllerKind, all Finder, mg Resourc
 	}
 	return out, errors.Join(err, external.Disconnect(ctx))
 }
-
-// noSets stands for the running servers, of which a command has none.
-var noSets = connection.NewSets()
 
 // resolvers caches the few combinations of management policies, because each new resolver allocates
 // a table of all supported combinations.

@@ -28,9 +28,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestPlanThenApply checks that the real provider does to the real Kea what a plan said, for a
-// random scenario. Package plan runs more scenarios against keatest.
+// TestPlanThenApply checks that the real provider does to the real Kea what a plan said.
 func TestPlanThenApply(t *testing.T) {
+	t.Parallel()
+	t.Run("Scenario", testScenarioThenApply)
+	t.Run("Prune", testPruneThenApply)
+}
+
+// testScenarioThenApply uses one random scenario. Package plan runs more scenarios against keatest.
+func testScenarioThenApply(t *testing.T) {
 	t.Parallel()
 	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.connectToKea(fx.kea, "", "")

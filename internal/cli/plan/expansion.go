@@ -11,7 +11,6 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
@@ -183,7 +182,9 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 		}
 	}
 	update := func(existing, with lifecycle.Resource) {
-		with.SetGeneration(with.GetGeneration() + 1)
+		if !sameSpec(existing, with) {
+			with.SetGeneration(with.GetGeneration() + 1)
+		}
 		subnets[slices.Index(subnets, existing)] = with
 		e.put(with)
 	}
@@ -199,38 +200,16 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 			continue
 		}
 		around, _ := policy.SurroundingsOf(nn, *at, e.stack.networks, subnets) // refuses returns no error.
-		p := policy.Decide(nn, *at, around.Networks, around.Subnets)
-		if p.Existing != nil {
-			e.remark(vitistack.NetworkNamespaceKind, nn, Unchanged, expand.GatewayWarning(nn, p.Existing, at.Prefix))
-		}
-		isMissing := at.Config == e.Config && !around.Refused && !hasSubnet(set, at.Prefix)
+		change := policy.ChangeOf(nn, *at, around, template, func() bool { return at.Config == e.Config && !hasSubnet(set, at.Prefix) })
+		e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, cmp.Or(change.Overlap, change.Wrong))
+		e.remark(vitistack.NetworkNamespaceKind, nn, Unchanged, change.Warning)
 		switch {
-		case p.Existing != nil && isMissing && expand.FailedToAdopt(nn, p.Existing, *at, around.Subnets):
-			s, err := expand.FromTemplate(nn, p.Existing, *at, template)
-			if err != nil {
-				e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, err.Error())
-				continue
-			}
-			update(p.Existing, s)
-		case p.Existing != nil && expand.Widens(nn, p.Existing, *at):
-			update(p.Existing, expand.UpdatedSubnet(nn, p.Existing, *at, template))
-		case p.Replacement != nil:
-			subnets = append(subnets, p.Replacement)
-			e.create(p.Replacement)
-		case p.Create != "":
-			s := expand.AdoptingSubnet(nn, p.Create, *at)
-			var err error
-			if isMissing {
-				s, err = expand.NewSubnet(nn, p.Create, *at, template)
-			}
-			if err != nil {
-				e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, err.Error())
-				continue
-			}
-			subnets = append(subnets, s)
-			e.create(s)
+		case change.Want == nil:
+		case change.Existing == nil:
+			subnets = append(subnets, change.Want)
+			e.create(change.Want)
 		default:
-			e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, p.Overlap)
+			update(change.Existing, change.Want)
 		}
 	}
 	return subnets
@@ -273,8 +252,7 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.A
 		e.put(updated)
 	}
 	for _, removal := range p.Remove {
-		r := removal.DeepCopyObject().(expand.Child)
-		r.SetDeletionTimestamp(&metav1.Time{Time: e.now})
+		r := asDeleted(removal.Child, e.now)
 		it := e.put(r)
 		entry := it.entry
 		entry.Action = Delete

@@ -46,6 +46,14 @@ func asCreated(r lifecycle.Resource, now time.Time) {
 	r.SetGeneration(1)
 }
 
+// asDeleted returns a copy of a resource with the metadata that the API server sets on deletion.
+func asDeleted(r lifecycle.Resource, now time.Time) lifecycle.Resource {
+	out := r.DeepCopyObject().(lifecycle.Resource)
+	out.SetDeletionTimestamp(new(metav1.NewTime(now)))
+	out.SetGeneration(r.GetGeneration() + 1)
+	return out
+}
+
 // A lateInitializer is a kind whose controller sets fields of the spec.
 type lateInitializer interface {
 	// KeepLateInitialized copies those fields from the stored resource to a manifest that omits them.

@@ -8,6 +8,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -33,10 +37,10 @@ func (m marker) key() manifest.Key {
 // markers contains the markers by the resource that they name.
 type markers map[manifest.Key][]marker
 
-// owned returns the markers of a resource in one of some clusters, without those of held objects, whose resource
+// owned returns the markers of a resource in a cluster, without those of held objects, whose resource
 // is known to be deleted.
-func (all markers) owned(key manifest.Key, clusters ...string) []marker {
-	return slices.DeleteFunc(slices.Clone(all[key]), func(m marker) bool { return m.Held || !slices.Contains(clusters, m.Owner.Cluster) })
+func (all markers) owned(key manifest.Key, cluster string) []marker {
+	return slices.DeleteFunc(slices.Clone(all[key]), func(m marker) bool { return m.Held || m.Owner.Cluster != cluster })
 }
 
 // readMarkers returns the markers of all kinds whose servers were read.
@@ -103,7 +107,7 @@ func (o Options) inferCluster(all markers, objects []manifest.Object, report *Re
 	}
 	for key := range all {
 		if !planned[key] {
-			others = append(others, convert.Each(distinct(all.owned(key, cluster)), marker.placeholder)...)
+			others = append(others, convert.Each(distinct(all.owned(key, cluster)), o.placeholder)...)
 		}
 	}
 	return others, nil
@@ -166,9 +170,12 @@ func likeliestCluster(byKey markers, planned map[manifest.Key]bool) string {
 }
 
 // placeholder returns a resource that stands for the owner in a marker.
-func (m marker) placeholder() lifecycle.Resource {
+func (o Options) placeholder(m marker) lifecycle.Resource {
 	r := m.kind.Stored(m.kind.Info().New(), m.Marked)
 	r.SetNamespace(m.key().Namespace)
 	r.SetName(m.key().Name)
+	r.SetProviderConfigReference(&xpv2.ProviderConfigReference{Kind: o.Config.Kind, Name: o.Config.Name})
+	r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
+	meta.SetExternalCreatePending(r, time.Now()) // The marker shows that the resource has written to Kea.
 	return r
 }

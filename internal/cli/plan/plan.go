@@ -97,22 +97,18 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 	if len(in.OtherKinds) > 0 {
 		report.note("Skipped objects of other kinds: %s.", countsText(in.OtherKinds))
 	}
-	var markers markers
 	others := slices.Collect(maps.Values(stored))
-	if o.Cluster == nil || o.Prune {
-		var err error
-		if markers, err = o.readMarkers(ctx); err != nil {
+	if o.Cluster == nil {
+		markers, err := o.readMarkers(ctx)
+		if err != nil {
 			return nil, err
 		}
-	}
-	if o.Cluster == nil {
 		o.inferConfig(items, report)
-		var err error
 		if others, err = o.inferCluster(markers, in.Objects, report); err != nil {
 			return nil, err
 		}
 	}
-	others = o.prune(others, items, markers, report)
+	others = o.prune(ctx, others, items, report)
 	usesConfig := func(it *item) bool { return connection.RefOf(it.resource) == o.Config }
 	if len(items) > 0 && !slices.ContainsFunc(items, usesConfig) {
 		report.Complete = false

@@ -41,6 +41,8 @@ func clusterWith(t *testing.T, text string, ready xpv2.Condition) *plan.Cluster 
 	r.SetCreationTimestamp(metav1.NewTime(time.Now().Add(-time.Hour)))
 	var status keareservation.Status
 	status.SubnetID = new(int64(1))
+	status.HWAddress = keareservation.Parse(r).Device.Value
+	status.Management = v1alpha1.ManagementManaged
 	keareservation.Parse(r).SetStatus(status)
 	r.SetConditions(ready.WithObservedGeneration(1))
 	return &plan.Cluster{Stored: map[manifest.Key]lifecycle.Resource{manifest.KeyOf(r): r}}
@@ -151,6 +153,37 @@ func TestPruneInCluster(t *testing.T) {
 			}
 		}
 		if got != tc.want {
+			t.Errorf("%s: want %q, got:\n%s", name, tc.want, textOf(t, report))
+		}
+	}
+}
+
+func TestPruneFollowsDeletion(t *testing.T) {
+	const paused = `, annotations: {crossplane.io/paused: "true"}`
+	const deleted = "the object is deleted from Kea"
+	marked := existing(1, "", "c1:dhcp/a")
+	unmarked := existing(1, "", "")
+	unmarked.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false)}}
+	stored := host("a", 1, "")
+	unrelated := host("b", 2, "ipAddress: 10.0.0.2")
+	for name, tc := range map[string]struct {
+		inKea           kea.Reservation
+		stored, planned string
+		want            string
+	}{
+		"AdoptedWithoutMarker": {unmarked, stored, unrelated, deleted},
+		"RenamedWithoutMarker": {unmarked, stored, host("b", 1, ""), "renamed to dhcp/b"},
+		"RenamedWithoutDelete": {marked, host("a", 1, "", "managementPolicies: [Observe, Update]"), host("b", 1, ""), "renamed to dhcp/b"},
+		"PausedSuccessor":      {marked, stored, host("b"+paused, 1, ""), deleted},
+		"Paused":               {marked, host("a"+paused, 1, ""), unrelated, "the deletion waits"},
+		"TakenOver":            {existing(1, "", "c1:other/a"), stored, unrelated, "nothing is deleted"},
+	} {
+		o := plan.Options{Cluster: clusterWith(t, tc.stored, xpv2.Available()), Prune: true}
+		report, err := tryPlan(t, tc.planned, o, newKea(t, "10.0.0.0/24", tc.inKea))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasPrefix(report.Entries[0].Message, tc.want) {
 			t.Errorf("%s: want %q, got:\n%s", name, tc.want, textOf(t, report))
 		}
 	}

@@ -50,7 +50,7 @@ func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) 
 	}
 	version := vitistack.NetworkNamespaceVersion(&crd)
 	if version == "" {
-		return &VitiStack{}, nil // The CRD serves no version at all.
+		return nil, fmt.Errorf("cannot list NetworkNamespaces, because the CRD %s serves no version: set served to true in its spec.versions", name)
 	}
 	vitistack.AddNetworkNamespaces(kube.Scheme(), version)
 

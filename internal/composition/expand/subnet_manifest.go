@@ -68,20 +68,15 @@ func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.Namespa
 	return s
 }
 
-// Widens reports whether a NetworkNamespace widens its KeaSubnet.
-func Widens(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget) bool {
-	return controlsSubnet(nn, observed) && SubnetPrefix(observed) != at.Prefix
-}
-
 // UpdatedSubnet returns a copy of a network's KeaSubnet with the changes that the NetworkNamespace
-// makes, or nil if it makes none. The template is used only if Widens is true.
+// makes, or nil if it makes none. The template is used only to widen the KeaSubnet.
 func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget, t SubnetTemplates) lifecycle.Resource {
 	if !controlsSubnet(nn, observed) || meta.WasDeleted(observed) {
 		return nil
 	}
 	with := observed.DeepCopyObject().(lifecycle.Resource)
 	setController(with, nn)
-	if Widens(nn, observed, at) {
+	if SubnetPrefix(observed) != at.Prefix {
 		switch s := with.(type) {
 		case *v1alpha1.KeaSubnet:
 			gateway, _ := gatewayOf(nn, at.Prefix) // GatewayWarning reports an invalid gateway.

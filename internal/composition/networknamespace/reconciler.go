@@ -124,32 +124,20 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	if err != nil {
 		return nil, err
 	}
-	isMissing := func() bool { return !around.Refused && !subnetExists(ctx, set, at.Prefix) }
-	p := r.policy.Decide(nn, *at, around.Networks, around.Subnets)
+	change := r.policy.ChangeOf(nn, *at, around, *templates, func() bool { return !subnetExists(ctx, set, at.Prefix) })
+	warnings := slices.Concat(
+		warning(reasonOverlap, change.Overlap),
+		warning(reasonMisconfigured, change.Wrong),
+		warning(reasonMisconfigured, change.Warning),
+	)
 	switch {
-	case p.Existing != nil && expand.FailedToAdopt(nn, p.Existing, *at, around.Subnets) && isMissing():
-		with, err := expand.FromTemplate(nn, p.Existing, *at, *templates)
-		if err != nil {
-			return warning(reasonMisconfigured, err.Error()), nil
-		}
-		return nil, r.update(ctx, nn, p.Existing, with)
-	case p.Existing != nil:
-		warnings := warning(reasonMisconfigured, expand.GatewayWarning(nn, p.Existing, at.Prefix))
-		return warnings, r.update(ctx, nn, p.Existing, expand.UpdatedSubnet(nn, p.Existing, *at, *templates))
-	case p.Overlap != "":
-		return warning(reasonOverlap, p.Overlap), nil
-	case p.Replacement != nil:
-		return nil, r.create(ctx, nn, p.Replacement)
-	case p.Create != "" && isMissing():
-		s, err := expand.NewSubnet(nn, p.Create, *at, *templates)
-		if err != nil {
-			return warning(reasonMisconfigured, err.Error()), nil
-		}
-		return nil, r.create(ctx, nn, s)
-	case p.Create != "":
-		return nil, r.create(ctx, nn, expand.AdoptingSubnet(nn, p.Create, *at))
+	case change.Want == nil:
+		return warnings, nil
+	case change.Existing == nil:
+		return warnings, r.create(ctx, nn, change.Want)
+	default:
+		return warnings, r.update(ctx, nn, change.Existing, change.Want)
 	}
-	return nil, nil
 }
 
 // allNetworks returns the NetworkNamespaces in the cache.
@@ -235,11 +223,8 @@ func (r *reconciler) templatesOf(ctx context.Context, nn *vitistack.NetworkNames
 	return new(expand.TemplatesOf(pc.Spec)), nil
 }
 
-// update changes a KeaSubnet that the NetworkNamespace controls. with is nil if nothing changes.
+// update changes a KeaSubnet that the NetworkNamespace controls.
 func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed, with lifecycle.Resource) error {
-	if with == nil {
-		return nil
-	}
 	if exists, err := network.OwnerExists(ctx, r.apiServer, nn.GroupVersionKind(), nn); !exists {
 		return err
 	}

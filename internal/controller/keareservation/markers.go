@@ -99,23 +99,3 @@ func mayNameSubnetOf(subnet kea.SubnetRef, m lifecycle.Marked) bool {
 func (*kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 	Parse(r).SetStatus(Status{SubnetID: new(int64(m.SubnetID)), Addresses: m.Addresses, Management: v1alpha1.ManagementManaged})
 }
-
-// PlanDeletion implements lifecycle.Kind.
-func (*kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
-	now := time.Now()
-	delay := set.Release().Delay
-	for _, m := range objects {
-		for _, c := range set.Mirror.Copies(m.Store.Server, m.Device) {
-			if c.Store.Place != m.Store.Place || c.Host.SubnetID != m.SubnetID {
-				continue
-			}
-			var held *kea.Reservation
-			if delay > 0 && len(m.Addresses) > 0 {
-				held = &c.Host
-				held.UserContext = ownership.WithHold(held.UserContext, ownership.Hold{Since: now, Until: now.Add(delay)})
-			}
-			set.Mirror.PutHost(c.Store, mirror.Key{SubnetID: m.SubnetID, ID: m.Device}, held, lifecycle.Name(r))
-		}
-	}
-	return nil
-}

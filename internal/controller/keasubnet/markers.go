@@ -70,12 +70,3 @@ func (k *kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 		storeStatus(r, status)
 	}
 }
-
-// PlanDeletion implements lifecycle.Kind.
-func (*kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
-	subnets := map[string]kea.Subnet{}
-	for _, m := range objects {
-		subnets[m.Store.Server] = kea.Subnet{ID: m.SubnetID, Prefix: m.Subnet.Prefix}
-	}
-	return apply.SimulateDeletion(set, subnets, objects[0].Owner, lifecycle.ConfirmsRemovals(r))
-}

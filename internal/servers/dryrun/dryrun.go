@@ -44,6 +44,10 @@ type Write struct {
 	// OverridesFile means that the write replaces an unmarked object in Kea's memory, and that the provider
 	// does not save Kea's configuration file.
 	OverridesFile bool
+	// Holds means that a deletion keeps the reservation until spec.release.delay has passed.
+	Holds bool
+	// Successor is the resource, as "namespace/name", to which a deletion leaves the object.
+	Successor string
 	// Warnings describe effects on clients that no condition reports after the write.
 	Warnings []string
 	// Changes identifies the other resources that the write affects.

@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"context"
 	"slices"
 	"strconv"
 
@@ -32,17 +33,44 @@ func (e *executor) simulate(w *dryrun.Write) (warnings []string, _ error) {
 		}
 	}
 	for _, step := range p.Steps {
-		result := &step.Want
-		if step.Action == decide.Remove {
-			result = nil
-		}
 		if step.Action != decide.Add {
 			w.Replaces = true
 		}
-		w.Changes.Merge(e.mirror.PutHost(step.Store, keyOf(step.Want), result, e.desired.Cause()))
+		e.simulateStep(w, step)
 	}
 	w.Adopts = e.operation(p.Steps) == servers.OperationAdopt
 	return p.Warnings, nil
+}
+
+// simulateRelease is release for a dry run. It ends no leases.
+func (e *executor) simulateRelease(ctx context.Context, w *dryrun.Write) error {
+	hold, _ := e.newHold()
+	var results []servers.Result
+	for _, one := range e.set.All() {
+		s := server{one, e}
+		left, err := s.leftovers(ctx)
+		results = append(results, servers.Result{Server: one, Err: err})
+		if len(left) > 0 {
+			w.Add(s.Name, nil)
+		}
+		for _, c := range left {
+			step := s.releaseStep(c, hold)
+			e.simulateStep(w, step)
+			if step.Action == decide.Update && decide.IsHeld(&step.Want) {
+				w.Holds = true
+			}
+		}
+	}
+	return e.releaseError(results)
+}
+
+// simulateStep applies a step to the mirror.
+func (e *executor) simulateStep(w *dryrun.Write, step decide.Step) {
+	result := &step.Want
+	if step.Action == decide.Remove {
+		result = nil
+	}
+	w.Changes.Merge(e.mirror.PutHost(step.Store, keyOf(step.Want), result, e.desired.Cause()))
 }
 
 // changedFields describes the combined effect of one server's steps.

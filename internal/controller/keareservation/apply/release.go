@@ -99,7 +99,11 @@ func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, d De
 // *WaitingError if only unavailable servers may still store the reservation; the resource is
 // enqueued when they return.
 func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, d Deletion) error {
-	return d.executor(set, desired).release(ctx)
+	e := d.executor(set, desired)
+	if run := set.DryRun; run != nil {
+		return e.simulateRelease(ctx, &run.Write)
+	}
+	return e.release(ctx)
 }
 
 func (e *executor) release(ctx context.Context) error {
@@ -189,12 +193,19 @@ func (e *executor) newHold() (ownership.Hold, bool) {
 	return ownership.Hold{Since: now, Until: now.Add(delay + time.Second), ExpireLease: e.expiresLease()}, true
 }
 
-// releaseCopy deletes a copy, or updates it to the host that stays in Kea. hold may be the zero value. Kea
-// refuses to update a host of a subnet that it no longer has.
+// releaseCopy deletes or holds a copy. hold may be the zero value.
 func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.Hold) error {
 	if c.Lost {
 		return s.holdLost(ctx, c, hold)
 	}
+	err := s.take(ctx, s.releaseStep(c, hold))
+	s.MarkUnsaved(c.Store.Place, keyOf(c.Host), &s.owner) // AfterRestart must repeat an update too.
+	return err
+}
+
+// releaseStep returns the step that deletes a copy, or updates it to the host that stays in Kea. Kea refuses to
+// update a host of a subnet that it no longer has.
+func (s server) releaseStep(c decide.Copy, hold ownership.Hold) decide.Step {
 	step := decide.Step{Store: c.Store, Action: decide.Remove, Want: c.Host}
 	rest, stays := decide.Unreserved(c.Host, s.desired.OptionData)
 	if _, marked := ownership.OwnerOf(&c.Host); marked && !hold.Until.IsZero() {
@@ -207,9 +218,7 @@ func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.H
 		step.Want = rest
 		step.Old = &c.Host
 	}
-	err := s.take(ctx, step)
-	s.MarkUnsaved(step.Store.Place, keyOf(c.Host), &s.owner) // AfterRestart must repeat an update too.
-	return err
+	return step
 }
 
 // lastKnownLeftovers returns the reservations that may have to be removed from an unreachable
@@ -292,6 +301,9 @@ func (s server) leftovers(ctx context.Context) ([]decide.Copy, error) {
 	// The result is unknown while the subnet is temporarily missing.
 	if _, errs := s.mirror.Views([]string{s.Name}, s.query(), time.Now()); errs[s.Name] != nil {
 		return nil, errs[s.Name]
+	}
+	if s.set.DryRun != nil { // A dry run has just taken its snapshot.
+		return decide.Remains(s.copies(), s.owner, s.desired.Grant, s.deletion.Unmarked), nil
 	}
 	keys := map[mirror.Key]struct{}{}
 	if sub, ok := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name)); ok {

@@ -90,19 +90,19 @@ func inPools(pools []kea.PoolConfig, a netip.Addr) bool {
 	return slices.ContainsFunc(pools, func(p kea.PoolConfig) bool { return p.Range.Contains(a) })
 }
 
-// SimulateDeletion is Delete for a dry run. subnets contains the owner's subnet on each server.
-func SimulateDeletion(set *servers.Set, subnets map[string]kea.Subnet, owner ownership.Owner, confirmed bool) error {
-	var left leftovers
-	var prefix netip.Prefix
-	for server, sub := range subnets {
-		left.add(set.Mirror.Content(server, sub.ID, time.Now()))
-		prefix = sub.Prefix
+// simulateDeletion is Delete for a dry run. It returns a *servers.BlockedError for a subnet that is in use.
+func (e *executor) simulateDeletion(ctx context.Context, w *dryrun.Write, confirmed bool) error {
+	own, _, _, err := e.owned(ctx)
+	if err != nil {
+		return err
 	}
-	if inUse, ok := errors.AsType[*InUseError](left.check(prefix, owner, confirmed)); ok {
-		return errors.New(inUse.obstacle + ": keep the manifest until the subnet is empty")
+	left := e.knownLeftovers(own)
+	if inUse, ok := errors.AsType[*InUseError](left.check(e.desired.Prefix, e.owner, confirmed)); ok {
+		return &servers.BlockedError{Message: inUse.obstacle + ": keep the manifest until the subnet is empty"}
 	}
-	for server, sub := range subnets {
-		set.Mirror.RemoveSubnet(server, sub, "")
+	for _, o := range own {
+		w.Add(o.server.Name, nil)
+		e.set.Mirror.RemoveSubnet(o.server.Name, o.subnet, "")
 	}
 	return nil
 }

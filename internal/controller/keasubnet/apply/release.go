@@ -55,6 +55,9 @@ func InUse(set *servers.Set, id uint32) bool {
 // held reservations never block the deletion, and are deleted with the subnet.
 func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confirmed bool) error {
 	e := newExecutor(set, desired)
+	if run := set.DryRun; run != nil {
+		return e.simulateDeletion(ctx, &run.Write, confirmed)
+	}
 	defer func() { e.notify() }()
 	return changeSubnets(set, func() error {
 		own, lost, shareLoad, err := e.owned(ctx)
@@ -168,7 +171,11 @@ func (o ownedSubnet) writeTo(after *managedSubnet) write {
 // about to restore the subnet. A subnet is deleted from all servers together, so an unavailable
 // server causes an error unless it is abandoned.
 func (e *executor) owned(ctx context.Context) (own, lost []ownedSubnet, shareLoad bool, err error) {
-	views, err := e.views(ctx, fromKea)
+	source := fromKea
+	if e.set.DryRun != nil {
+		source = fromMirror
+	}
+	views, err := e.views(ctx, source)
 	if servers.IsUnavailable(err) {
 		var awaited []string
 		for _, s := range e.set.All() {
@@ -242,10 +249,7 @@ func waitingFor(names []string, cause error) error {
 // checkEmpty returns an error if the subnet contains reservations or leases that must not be lost.
 // For a server that has lost the subnet, its last known content counts.
 func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held []mirror.Held, confirmed bool) error {
-	var left leftovers
-	for _, o := range slices.Concat(own, lost) {
-		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
-	}
+	left := e.knownLeftovers(slices.Concat(own, lost))
 	if err := left.check(e.desired.Prefix, e.owner, confirmed); err != nil {
 		return err
 	}
@@ -275,6 +279,14 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 		}
 	}
 	return left.check(e.desired.Prefix, e.owner, confirmed)
+}
+
+// knownLeftovers returns the content of the subnet according to the mirror.
+func (e *executor) knownLeftovers(subnets []ownedSubnet) (left leftovers) {
+	for _, o := range subnets {
+		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
+	}
+	return left
 }
 
 // leftovers are the reservations and active leases in a subnet, over all servers.

@@ -22,14 +22,21 @@ func (s *Server) readPackets(ctx context.Context) {
 	if err != nil || counters == nil {
 		return
 	}
+	noneReceived := false
+	if len(s.loop.lastStatus.SocketErrors) > 0 {
+		if noneReceived, err = s.Client().ReceivedNoPacket(ctx); err != nil {
+			return
+		}
+	}
 	tracker := &s.loop.snapshots.packets
 	if tracker.instance != instance {
 		*tracker = newPacketTracker(s.set.family, instance, s.loop.lastStatus.Uptime, time.Now())
 	}
 	packets := tracker.update(*counters, s.Result().LeaseActivity, s.HA())
+	packets.NoneReceived = noneReceived
 	before := s.currentStatus().Packets
 	s.setStatus(func(st *ServerStatus) { st.Packets = &packets })
-	if packets.KeepsRefusing() != before.KeepsRefusing() {
+	if packets.KeepsRefusing() != before.KeepsRefusing() || packets.HeardNoClient() != before.HeardNoClient() {
 		s.updateProblems()
 	}
 }
@@ -50,10 +57,11 @@ type packetTracker struct {
 
 func newPacketTracker(family kea.Family, instance string, uptime time.Duration, now time.Time) packetTracker {
 	const holdReclaimedTime = time.Hour // Kea's default
+	const rounding = 2 * time.Second    // Kea truncates both the uptime and a lease's time to seconds.
 	return packetTracker{
 		family:         family,
 		instance:       instance,
-		lastStored:     snapshot.StartOf(uptime, now),
+		lastStored:     now.Add(-uptime - rounding),
 		startedLongAgo: uptime > holdReclaimedTime,
 	}
 }
@@ -72,7 +80,7 @@ func (t *packetTracker) update(now kea.PacketCounters, leases snapshot.LeaseActi
 		t.lastStored = leases.LastStored
 	}
 	leasesMayBeGone := isFirst && t.startedLongAgo
-	leasesUnknown := leases.Loaded.IsZero() || leasesMayBeGone
+	leasesUnknown := !leases.Known || leasesMayBeGone
 	if t.family == kea.DHCPv6 {
 		// kea-dhcp6 does not count whether a Reply grants a lease.
 		added.ACKs = min(added.Replies, added.CachedReplies)

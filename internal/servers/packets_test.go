@@ -14,7 +14,7 @@ import (
 // leaseActivities returns the leases of a Kea that started a minute ago: without and with a new lease.
 func leaseActivities(now time.Time) (nothingStored, stored snapshot.LeaseActivity) {
 	loaded := now.Add(-time.Minute)
-	return snapshot.LeaseActivity{Loaded: loaded, LastStored: loaded.Add(-time.Hour)}, snapshot.LeaseActivity{Loaded: loaded, LastStored: now}
+	return snapshot.LeaseActivity{Known: true, LastStored: loaded.Add(-time.Hour)}, snapshot.LeaseActivity{Known: true, LastStored: now}
 }
 
 // TestRefusedOffers checks how the packets between two snapshots change a count of 5 refused offers.

@@ -60,6 +60,14 @@ var failureCases = []failureCase{
 		alert:   "KeaNotServing",
 	},
 	{
+		name:    "LinkDownAtStart",
+		setup:   oneServer,
+		cause:   startWithLinkDown,
+		want:    isUnhealthy("is down"),
+		serving: "0/1",
+		alert:   "KeaNotServing",
+	},
+	{
 		name:    "NoInterface",
 		setup:   oneServer,
 		cause:   withGlobal("interfaces-config", jsonObject{"interfaces": []string{}}),
@@ -369,6 +377,14 @@ func takePort(s *failingSite) func() {
 		other.Close()
 		s.sendCommand("config-reload", jsonObject{})
 	}
+}
+
+// startWithLinkDown leaves Kea without leases and without clients, because "*" excludes the loopback interface.
+func startWithLinkDown(s *failingSite) func() {
+	requireDownInterface(s)
+	repair := withGlobal("interfaces-config", jsonObject{"interfaces": []string{"*"}, "dhcp-socket-type": "udp"})(s)
+	s.kea.RestartWithoutLeases(s.t)
+	return repair
 }
 
 func stopKea(s *failingSite) func() {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os/exec"
 	"slices"
@@ -37,6 +38,7 @@ var workingCases = []workingCase{
 	{"OtherDHCPServerPreferred", oneServer, preferOtherServer},
 	{"KnownClientsOnly", oneServer, ignoreUnknownClients},
 	{"UnusedPort", oneServer, addUnusedPort},
+	{"UnusedPortOfStandby", withStandby, addUnusedPortToStandby},
 	{"PortTakenOnOtherInterface", oneServer, takePortOnOtherInterface},
 	{"GeneratedSubnet", oneServer, generateSubnet},
 	{"Maintenance", withStandby, startMaintenance},
@@ -121,16 +123,37 @@ func listenEverywhere(s *failingSite, socketError string) {
 	expectContains(s.t.(*testing.T), "Kea's status", string(s.sendCommand("status-get", jsonObject{})), socketError)
 }
 
-func addUnusedPort(s *failingSite, _ *prometheusServer) {
+// addUnusedPort expects no alarm before the next boot, while the only machine is off.
+func addUnusedPort(s *failingSite, p *prometheusServer) {
+	requireDownInterface(s)
+	listenEverywhere(s, "is down")
+	s.expectNoAlarm(p)
+	expectContains(s.t.(*testing.T), "doctor's output", s.runCommand(0, "doctor"), "list the interfaces in use")
+}
+
+// addUnusedPortToStandby covers a server that hears clients, but answers none.
+func addUnusedPortToStandby(s *failingSite, _ *prometheusServer) {
+	requireDownInterface(s)
+	s.reloadKea(s.standby, func(o *testenv.KeaOptions) {
+		config := maps.Clone(o.Extra["interfaces-config"].(jsonObject))
+		config["interfaces"] = append([]string{"*"}, config["interfaces"].([]string)...)
+		o.Extra["interfaces-config"] = config
+	})
+	s.standby.AwaitHAState(s.t, testenv.HotStandby)
+}
+
+// requireDownInterface creates a network interface that is down. Without that permission, it needs an existing one.
+func requireDownInterface(s *failingSite) {
+	name := fmt.Sprint("kea", s.kea.PID())
+	out, err := exec.Command("ip", "link", "add", name, "type", "bridge").CombinedOutput()
+	if err == nil {
+		s.t.Cleanup(func() { _ = exec.Command("ip", "link", "delete", name).Run() })
+		return
+	}
 	isDown := func(in net.Interface) bool { return in.Flags&net.FlagUp == 0 }
 	if all, _ := net.Interfaces(); !slices.ContainsFunc(all, isDown) {
-		const name = "kea-unused"
-		if out, err := exec.Command("ip", "link", "add", name, "type", "bridge").CombinedOutput(); err != nil {
-			s.t.Fatalf("the test needs a network interface that is down (%s): add one with sudo ip link add %s type bridge", out, name)
-		}
-		s.t.Cleanup(func() { _ = exec.Command("ip", "link", "delete", name).Run() })
+		s.t.Fatalf("the test needs a network interface that is down (%s): add one with sudo ip link add kea-unused type bridge", out)
 	}
-	listenEverywhere(s, "is down")
 }
 
 func takePortOnOtherInterface(s *failingSite, _ *prometheusServer) {

@@ -34,11 +34,6 @@ type Server struct {
 	// DisabledFor is how long DHCP is known to have been disabled.
 	DisabledFor  time.Duration
 	SocketErrors []string
-	// Address is the IP address of the control socket, if known.
-	Address netip.Addr
-	// Idle means that Kea has stored no lease since it loaded its configuration. MissedRenewal means that
-	// the renewal of a lease has become overdue in that time.
-	Idle, MissedRenewal bool
 	// Packets is nil if the counters are unknown.
 	Packets      *Packets
 	Certificates []kea.Certificate

@@ -3,7 +3,6 @@
 package findings
 
 import (
-	"net/netip"
 	"os"
 	"regexp"
 	"strings"
@@ -22,10 +21,10 @@ func TestServingProblems(t *testing.T) {
 		}
 	}
 	const takenElsewhere = "Failed to open socket on interface virbr0, reason: failed to bind fallback socket to address 192.168.122.1, port 67"
-	idle := func(change func(*Server)) func(*Server) {
+	unheard := func(change func(*Server)) func(*Server) {
 		return func(s *Server) {
 			change(s)
-			s.Idle = true
+			s.Packets.NoneReceived = true
 		}
 	}
 	paused := func(d time.Duration, state string) func(*Server) {
@@ -44,31 +43,16 @@ func TestServingProblems(t *testing.T) {
 		"OneInterfaceDown":      {sockets(down, "eth1", "eth10"), down, false},
 		"UnusedPort":            {sockets(down, "*"), "", false},
 		"OutdatedConfiguration": {sockets(down, "eth0"), "", false},
-		"PortTakenElsewhere":    {idle(sockets(takenElsewhere, "*")), "", false},
+		"PortTakenElsewhere":    {sockets(takenElsewhere, "*"), "", false},
+		"OnlyUsedLinkDown":      {unheard(sockets(down, "*")), down, true},
+		"PortTakenBehindRelay":  {unheard(sockets(takenElsewhere, "*")), takenElsewhere, true},
 		"PortTakenInSubnet":     {sockets(taken, "*"), taken, false},
-		"PortTakenInAllSubnets": {idle(sockets(taken, "*")), taken, true},
+		"PortTakenInAllSubnets": {unheard(sockets(taken, "*")), taken, true},
 		"NamedBesideWildcard":   {sockets(down, "*", "eth1"), down, false},
 		"NamedBySubnet": {func(s *Server) {
 			sockets(down, "*")(s)
 			s.Configuration.Selectors[10] = kea.Selector{Interface: "eth1"}
 		}, down, false},
-		"PortTakenBehindRelay": {func(s *Server) {
-			idle(sockets(takenElsewhere, "*"))(s)
-			s.Address = netip.MustParseAddr("192.168.122.1")
-		}, takenElsewhere, true},
-		"PortTakenOnlyOnMainAddress": {func(s *Server) {
-			idle(sockets(takenElsewhere, "*"))(s)
-			s.Address = netip.MustParseAddr("192.168.122.1")
-			s.Packets.Offers = 1
-		}, "", false},
-		"RenewalsMissed": {func(s *Server) {
-			idle(sockets(down, "*"))(s)
-			s.MissedRenewal = true
-		}, down, true},
-		"OneMachineSwitchedOff": {func(s *Server) {
-			sockets(down, "*")(s)
-			s.MissedRenewal = true
-		}, "", false},
 		"Maintenance":   {paused(time.Hour, "in-maintenance"), "", false},
 		"NineRefusals":  {func(s *Server) { s.Packets.RefusedOffers = 9 }, "", false},
 		"TenRefusals":   {func(s *Server) { s.Packets.RefusedOffers = 10 }, "keeps refusing", false},

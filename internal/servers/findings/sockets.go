@@ -12,7 +12,7 @@ import (
 
 // checkSockets reports the DHCP sockets that Kea could not open. With "*" in interfaces-config, Kea also
 // lists the interfaces that no client uses, and it never lists its open sockets. An error therefore counts
-// only if the interface is known to be in use, or if the leases show that no client reaches Kea.
+// only if the interface is known to be in use, or while Kea has heard no client.
 func checkSockets(s *Server) []Finding {
 	if len(s.SocketErrors) == 0 {
 		return nil
@@ -30,8 +30,7 @@ func checkSockets(s *Server) []Finding {
 		failed.Silent = !slices.ContainsFunc(interfaces, func(name string) bool { return !all.names(name) })
 		return Listing(s.SocketErrors, "socket", failed)
 	}
-	mayHaveNoSocket := s.MissedRenewal || s.failsInEverySubnet(all) || s.failsOnMainAddress(all)
-	if s.Idle && mayHaveNoSocket {
+	if s.Packets.HeardNoClient() {
 		failed.Silent = true
 		return Listing(s.SocketErrors, "socket", failed)
 	}
@@ -39,13 +38,11 @@ func checkSockets(s *Server) []Finding {
 	if len(inUse) > 0 {
 		return Listing(inUse, "socket", failed)
 	}
-	unused := Finding{Severity: Info, Message: "Kea does not listen on some interfaces that no subnet names"}
-	if s.Idle {
-		unused.Severity = Warning
-		unused.Message += ", and has stored no lease since it loaded its configuration"
-		unused.Remedy = "if clients or relays use such an interface, bring it up with an address or free the port, and then reload Kea"
-	}
-	return Listing(s.SocketErrors, "socket", unused)
+	return Listing(s.SocketErrors, "socket", Finding{
+		Severity: Info,
+		Message:  "Kea does not listen on some interfaces that no subnet names",
+		Remedy:   `list the interfaces in use instead of "*" in interfaces-config, so that the provider can tell a failed network from a spare port`,
+	})
 }
 
 // interfaces returns the names in interfaces-config. It assumes "*" if the configuration is unknown.
@@ -68,22 +65,6 @@ func (s *Server) usesInterfaceOf(e socketError) bool {
 		}
 	}
 	return slices.ContainsFunc(s.interfaces(), e.names) || slices.ContainsFunc(s.Configuration.SubnetList(), e.isIn)
-}
-
-// failsInEverySubnet reports whether each subnet contains the address of a socket that Kea could not open.
-func (s *Server) failsInEverySubnet(e socketError) bool {
-	if s.Configuration == nil {
-		return false
-	}
-	subnets := s.Configuration.SubnetList()
-	return len(subnets) > 0 && !slices.ContainsFunc(subnets, func(sub kea.Subnet) bool { return !e.isIn(sub) })
-}
-
-// failsOnMainAddress reports whether Kea has heard no client, and lacks a DHCP socket on the address of its
-// control socket. The port is then probably taken on every address.
-func (s *Server) failsOnMainAddress(e socketError) bool {
-	hasHeardClients := s.Packets == nil || s.Packets.Offers+s.Packets.Requests > 0
-	return !hasHeardClients && slices.Contains(e.addresses, s.Address)
 }
 
 // A socketError is Kea's text about a socket, such as "the interface eth1 is down" or "Failed to open socket

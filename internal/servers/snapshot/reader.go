@@ -179,7 +179,7 @@ func (r *Reader) causeOf(ctx context.Context, err error) error {
 
 // fill performs the steps of a snapshot, except for the commit.
 func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) (Outcome, error) {
-	activity := newLeaseActivity(time.Now(), uptime)
+	activity := LeaseActivity{Known: true}
 	if err := r.readSubnets(ctx, draft, uptime); err != nil {
 		return Outcome{}, err
 	}
@@ -321,7 +321,7 @@ func (r *Reader) readLeases(ctx context.Context, draft *mirror.Snapshot, activit
 	return r.pageLeases(ctx, func(page kea.LeasePage) error {
 		r.unparsable += len(page.Unreadable)
 		leases.Add(page.Leases)
-		activity.add(page, time.Now())
+		activity.add(page)
 		count += len(page.Leases)
 		if err := r.hooks.PageRead(ctx, Page{Took: page.Took, Reservations: draft.Total(), Leases: count}); err != nil {
 			return err

@@ -100,7 +100,7 @@ func refuseBoots(s *failingSite, repair func()) func() {
 	bootRepeatedly(s, refusedBoots)
 	t := s.t.(*testing.T)
 	expectContains(t, "doctor's output", s.runCommand(1, "doctor"), "Kea keeps refusing", "31 NAKs")
-	expectContains(t, "explain's output", s.runCommand(0, "explain", macOf(1)), "no address", "Kea keeps refusing")
+	expectContains(t, "explain's output", s.runCommand(0, "explain", macOf(1)), "Next request: "+addressOf(50), "Kea keeps refusing")
 	return func() {
 		repair()
 		s.awaitBoot()

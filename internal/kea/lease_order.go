@@ -56,7 +56,8 @@ func (c *Configuration) ignoresClientID(subnetID uint32) bool {
 //
 // A machine that boots from the network has one lease for its firmware and one for its operating system.
 // Because of lease caching, the firmware's lease can look newer although the operating system made the last
-// request (TestLeaseCache). Where the times cannot order the leases, the operating system's lease wins.
+// request (TestLeaseCache). Where the times cannot order the leases, the operating system's lease wins. Firmware
+// sends no host name, so the newest lease wins if it has one.
 //
 // c may be nil. For DHCPv6 leases, ipv4 contains the interface's DHCPv4 leases, if they are known.
 func SortByUse(leases []Lease, c *Configuration, ipv4 ...Lease) (certain bool) {
@@ -69,6 +70,9 @@ func SortByUse(leases []Lease, c *Configuration, ipv4 ...Lease) (certain bool) {
 	})
 
 	newest := leases[0]
+	if newest.Hostname != "" {
+		return true
+	}
 	candidates := prefer(leases, func(l Lease) bool {
 		return !c.leaseCache(l.SubnetID).latestUse(l).Before(newest.CLTT)
 	})

@@ -38,6 +38,10 @@ func TestSortByUse(t *testing.T) {
 		}
 		return l
 	}
+	named := func(l kea.Lease) kea.Lease {
+		l.Hostname = "vm01"
+		return l
+	}
 	for name, tc := range map[string]struct {
 		leases, ipv4 []kea.Lease
 		cache        kea.LeaseCache
@@ -45,10 +49,12 @@ func TestSortByUse(t *testing.T) {
 		want         string
 		guess        bool
 	}{
-		"RebootWithinCache": {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 15)}, want: "10.0.0.100"},
-		"FirmwareCameFirst": {leases: []kea.Lease{lease("10.0.0.100", firmware, 0), lease("10.0.0.101", system, 1)}, want: "10.0.0.101"},
-		"SameSecond":        {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 0)}, want: "10.0.0.100"},
-		"TimesShowTheOrder": {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 16)}, want: "10.0.0.101"},
+		"RebootWithinCache":      {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 15)}, want: "10.0.0.100"},
+		"FirmwareCameFirst":      {leases: []kea.Lease{lease("10.0.0.100", firmware, 0), lease("10.0.0.101", system, 1)}, want: "10.0.0.101"},
+		"SameSecond":             {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 0)}, want: "10.0.0.100"},
+		"TimesShowTheOrder":      {leases: []kea.Lease{lease("10.0.0.100", system, 0), lease("10.0.0.101", firmware, 16)}, want: "10.0.0.101"},
+		"AfterInstaller":         {leases: []kea.Lease{lease("10.0.0.100", system, 0), named(lease("10.0.0.101", firmware, 5))}, want: "10.0.0.101"},
+		"AfterInstallerInDHCPv6": {leases: []kea.Lease{lease("fd00::1", networkdDUID, 0), named(lease("fd00::2", firmwareDUID, 5))}, want: "fd00::2"},
 		"NoEvidence": {
 			leases: []kea.Lease{lease("10.0.0.100", text, 0), lease("10.0.0.101", firmware, 1)},
 			want:   "10.0.0.100",

@@ -37,13 +37,14 @@ const defaultLifetime = 2 * time.Hour
 var hasTwoLeases = condition{Type: v1alpha1.TypeLeaseConfirmed, Status: "False", Reason: v1alpha1.ReasonTwoLeases}
 
 // requestLeaseWithClientID obtains a DHCPv4 lease with a client ID.
-func (fx *dualStack) requestLeaseWithClientID(clientID string) string {
+func (fx *dualStack) requestLeaseWithClientID(clientID string, sends ...testenv.DHCPOption) string {
 	fx.t.Helper()
 	data, err := hex.DecodeString(strings.ReplaceAll(clientID, ":", ""))
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	address, err := fx.relay.Lease(mac, addr("10.123.0.1"), testenv.Patience, testenv.DHCPOption{Code: 61, Data: data})
+	sends = append(sends, testenv.DHCPOption{Code: 61, Data: data})
+	address, err := fx.relay.Lease(mac, addr("10.123.0.1"), testenv.Patience, sends...)
 	if err != nil {
 		fx.t.Fatal(err)
 	}
@@ -133,6 +134,34 @@ func TestNetworkBootBeforePinning(t *testing.T) {
 	fx.awaitConditions(r6, condition{Type: xpv2.TypeReady, Status: "True"})
 	expectEqual(t, "the pinned IPv6 address", fmt.Sprint(r6.Spec.ForProvider.IPAddresses), fmt.Sprint([]netip.Addr{running6}))
 	expectEqual(t, "the next IPv6 lease", fx.requestLease6WithDUID(networkdDUID), running6)
+}
+
+// TestInstallerBeforePinning covers an installed system that identifies itself like firmware, but sends a host name.
+func TestInstallerBeforePinning(t *testing.T) {
+	t.Parallel()
+	fx := newDualStack(t)
+	hostname := testenv.DHCPOption{Code: 12, Data: []byte("vm01")}
+	installer := fx.requestBackdatedLease(networkdClientID, time.Minute)
+	installed := fx.requestLeaseWithClientID(firmwareClientID, hostname)
+	if installed == installer {
+		t.Fatalf("both clients have leased %s", installed)
+	}
+	fx.awaitMoreCommands("lease4-get-page", 2)
+	r := fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: mac}))
+	expectEqual(t, "the pinned address", r.Spec.ForProvider.IPAddress, installed)
+	expectEqual(t, "the next lease", fx.requestLeaseWithClientID(firmwareClientID, hostname), installed)
+}
+
+// TestReservedHostnameInLease checks that a host name from the reservation does not identify the operating system.
+func TestReservedHostnameInLease(t *testing.T) {
+	t.Parallel()
+	fx := newDualStack(t)
+	running := fx.requestBackdatedLease(networkdClientID, time.Minute)
+	r := fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: mac, Hostname: new("vm01")}))
+	firmware := fx.requestLeaseWithClientID(firmwareClientID)
+	expectContains(t, "the firmware's lease", string(fx.sendCommand("lease4-get", jsonObject{"ip-address": firmware})), "vm01")
+	fx.awaitConditions(r, hasTwoLeases)
+	expectEqual(t, "the lease in use", r.Status.AtProvider.Lease.IPAddress, running)
 }
 
 func TestNetworkBootAfterPinning(t *testing.T) {

@@ -235,6 +235,12 @@ func leaseInUse(views []View) *kea.Lease {
 		leases = append(leases, views[i].Leases...)
 		configuration = cmp.Or(configuration, views[i].Settings.Configuration)
 	}
+	reservesHostname := func(v View) bool { return v.Host != nil && v.Host.Hostname != "" }
+	if slices.ContainsFunc(views, reservesHostname) {
+		for i := range leases {
+			leases[i].Hostname = "" // Kea stores the reserved name, even if the client has sent none.
+		}
+	}
 	kea.SortByUse(leases, configuration)
 	return &leases[0]
 }

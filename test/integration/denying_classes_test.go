@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -38,7 +39,7 @@ func TestDenyingClasses(t *testing.T) {
 			continue
 		}
 		cause := fmt.Sprintf("assigns the class %s, whose members get no address", class)
-		s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, cause)...)
+		s.awaitConditions(r, isReadyButBlocked(class))
 		expectContains(t, "explain's output", explained, "Next request: no address", cause)
 		expectContains(t, "doctor's output", checked, "clients do not get their reserved address")
 		if _, err := s.relay.Offer(macOf(n), link, testenv.Patience); !errors.Is(err, testenv.ErrIgnored) {
@@ -63,5 +64,33 @@ func TestDenyingClassInNewSubnet(t *testing.T) {
 	r := fx.newReservation("blocked", reservationParams{HWAddress: mac, IPAddress: "10.20.0.5", ClientClasses: []string{"DROP"}})
 	r.Spec.ForProvider.Subnet = prefix
 	fx.createObject(r)
+	fx.awaitConditions(r, isReadyButBlocked("DROP"))
+}
+
+func TestDenyingClassWithoutAddress(t *testing.T) {
+	t.Parallel()
+	s := newRelayedSite(t, testenv.KeaOptions{})
+	r := s.createReservation(1, reservationParams{ClientClasses: []string{"DROP"}})
+	s.awaitConditions(r, isReadyButBlocked("DROP"), isSynced)
+	s.awaitReservationsIdle(r)
+
+	updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.ClientClasses = []string{} })
+	s.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, ""))
+	s.awaitAddress(r, awaitLease(t, s.relay, macOf(1)))
+}
+
+// A class that the spec does not list may be a leftover.
+func TestHandMadeDenyingClass(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr(addressOf(50)), ClientClasses: []string{"DROP"}})
+	r := fx.newStaticReservation("adopted", addressOf(50))
+	fx.createObject(r)
 	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "the class DROP")...)
+}
+
+func isReadyButBlocked(class string) condition {
+	want := isReady
+	want.Message = "the client is blocked: the machine's reservation assigns the class " + class
+	return want
 }

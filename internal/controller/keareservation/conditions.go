@@ -10,11 +10,13 @@ import (
 	"strings"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -66,7 +68,7 @@ func keepTransitions(mg *Reservation, before []xpv2.Condition) {
 func ready(mg *Reservation, o apply.Observation, m moment) (xpv2.Condition, bool) {
 	info := decide.InfoOf(o.State)
 	switch {
-	case lifecycle.ObserveOnly(mg) && hasReservedAddress(o):
+	case lifecycle.ObserveOnly(mg) && (hasReservedAddress(o) || o.BlockingClass != ""):
 		return observeOnlyReady(o), true
 	case o.State == decide.Reserved:
 		return reserved(o.Message), true
@@ -82,6 +84,14 @@ func ready(mg *Reservation, o apply.Observation, m moment) (xpv2.Condition, bool
 	default:
 		return xpv2.Unavailable().WithMessage(bounded(differs(o))), true
 	}
+}
+
+// withBlockingClass adds to the message of a Ready resource that its spec blocks the client.
+func withBlockingClass(ready xpv2.Condition, class string) xpv2.Condition {
+	if class == "" || ready.Status != corev1.ConditionTrue {
+		return ready
+	}
+	return ready.WithMessage(bounded(joinNonEmpty("; ", "the client is blocked: "+selection.Denial(class), ready.Message)))
 }
 
 // hasReservedAddress reports whether Kea has a reservation with an address for the device.

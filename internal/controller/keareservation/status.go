@@ -34,7 +34,7 @@ func setStatus(mg *Reservation, o apply.Observation, now time.Time, m moment) {
 	mg.SetStatus(atProvider(mg, o, now))
 	conditions := []xpv2.Condition{leaseConfirmed(o), replicated(mg, o)}
 	if c, ok := ready(mg, o, m); ok {
-		conditions = append(conditions, c)
+		conditions = append(conditions, withBlockingClass(c, o.BlockingClass))
 	} else if mg.Past().Obstacle == decide.NoAccess {
 		// The reconciler adds the finalizer next, and then calls Create.
 		conditions = append(conditions, xpv2.Creating())

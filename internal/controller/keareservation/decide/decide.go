@@ -178,6 +178,10 @@ func checkAwaitingLease(s *situation) *finding {
 	if s.address.IsValid() {
 		return nil
 	}
+	needsWrite := slices.ContainsFunc(s.changes, func(c change) bool { return len(c.steps) > 0 })
+	if !needsWrite && s.blockingClass() != "" {
+		return nil // A blocked device never gets a lease.
+	}
 	if s.desired.setsMore() {
 		for _, check := range []func(*situation) *finding{checkSize, checkOptions, checkDatabase, checkRefusal} {
 			if f := check(s); f != nil {

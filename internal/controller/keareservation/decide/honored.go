@@ -47,8 +47,8 @@ func checkHonored(s *situation) *finding {
 		if message := s.ignored(server); message != "" {
 			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + "Kea ignores the reservation: " + message}
 		}
-		if class := s.denyingClass(server); class != "" {
-			const remedy = "unless the device is blocked on purpose, set spec.forProvider.clientClasses without that class"
+		if class := s.denyingClass(server); class != "" && !slices.Contains(s.desired.ClientClasses, class) {
+			const remedy = "set spec.forProvider.clientClasses without that class, or with it to block the device on purpose"
 			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + selection.Denial(class) + ": " + remedy}
 		}
 		if h := s.preferred(server); h != nil && server.inForce() != nil {
@@ -102,6 +102,19 @@ func (s *situation) denyingClass(server serverViews) string {
 	}
 	for _, f := range forecasts {
 		if class := selection.DenyingClass(f.site, f.client); class != "" {
+			return class
+		}
+	}
+	return ""
+}
+
+// blockingClass returns the class with which the spec keeps the device from getting an address, or "".
+func (s *situation) blockingClass() string {
+	if len(s.desired.ClientClasses) == 0 {
+		return ""
+	}
+	for _, server := range s.servers {
+		if class := s.denyingClass(server); slices.Contains(s.desired.ClientClasses, class) {
 			return class
 		}
 	}

@@ -39,6 +39,8 @@ type Observation struct {
 	Anonymous bool
 	// Ignored explains why Kea ignores the observed reservation; "" if no reason is known.
 	Ignored string
+	// BlockingClass is the class with which the spec keeps the device from getting an address, or "".
+	BlockingClass string
 	// Outranked means that Kea may prefer another reservation of the device to the observed one.
 	Outranked bool
 	// Occupant is another device's active or declined lease of the address, or nil.
@@ -121,7 +123,10 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		o.UserContext = ownership.WithoutOwner(o.Observed.UserContext, owner)
 	}
 	s := situation{
-		desired: Desired{Spec: Spec{Family: desired.Family, Device: desired.Device}, Rights: Rights{Grant: desired.Grant}},
+		desired: Desired{
+			Spec:   Spec{Family: desired.Family, Device: desired.Device, ClientClasses: desired.ClientClasses},
+			Rights: Rights{Grant: desired.Grant},
+		},
 		owner:   owner,
 		views:   available,
 		servers: byServer(available),
@@ -130,6 +135,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o.Occupant = s.occupant()
 	o.Unattributed = s.unattributedLease()
 	o.Stranded = s.stranded()
+	o.BlockingClass = s.blockingClass()
 	if o.Observed != nil {
 		s.setAddresses(o.Observed.Addresses())
 		if f := cmp.Or(checkDevice(&s), checkHonored(&s)); f != nil {

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -136,4 +137,21 @@ func TestSubnetTextOptionsAreSentWhole(t *testing.T) {
 	before := fx.countNonPollingCommands()
 	fx.awaitSubnetIdle(n)
 	expectEqual(t, "the commands that change Kea", fx.countNonPollingCommands(), before)
+}
+
+// Kea 3.0 would store the option without its classes, and send the option to every client.
+func TestOptionClassesInDatabase(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Postgres: createDatabase(t)})
+	r := fx.createReadyReservation(fx.newStaticReservation("vm", addressOf(50)))
+	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "boot-file-name", Data: "ipxe.efi", ClientClasses: []string{"uefi"}}}
+	})
+	if fx.keaIsAtLeast(3, 1) {
+		fx.awaitConditions(r, isReady, isSynced)
+		expectEqual(t, "the number of classes", len(fx.getHostIn(kea.TargetDatabase, mac).OptionData[0].ClientClasses), 1)
+		return
+	}
+	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonRefused, "only with Kea 3.1 or newer")...)
+	expectEqual(t, "the number of options", len(fx.getHostIn(kea.TargetDatabase, mac).OptionData), 0)
 }

@@ -70,6 +70,8 @@ type Settings struct {
 	// MayServeOtherDaemon reports whether the daemon of the other family may use the rows of the database
 	// too.
 	MayServeOtherDaemon bool
+	// DropsOptionClasses reports whether the database stores an option without its client classes.
+	DropsOptionClasses bool
 	// SubnetsKnown and LeasesKnown are false if the server lacks the hook library that lists them.
 	SubnetsKnown, LeasesKnown bool
 	// Policies contains the subnets' policies, and Identifiers the identifier types that Kea looks up

@@ -396,6 +396,7 @@ func sameSettings(a, b Settings) bool {
 	return a.Primary == b.Primary &&
 		a.Database == b.Database &&
 		a.MayServeOtherDaemon == b.MayServeOtherDaemon &&
+		a.DropsOptionClasses == b.DropsOptionClasses &&
 		a.SubnetsKnown == b.SubnetsKnown &&
 		a.LeasesKnown == b.LeasesKnown &&
 		(a.LimitErr == nil) == (b.LimitErr == nil) &&

@@ -50,6 +50,7 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 		Primary:             kea.TargetMemory,
 		Database:            database,
 		MayServeOtherDaemon: database && !otherDaemonExcluded,
+		DropsOptionClasses:  database && !kea.IsAtLeast(r.Capabilities().Version, 3, 1),
 		SubnetsKnown:        !r.Lacks(kea.HookSubnetCmds) || r.substitute != nil,
 		LeasesKnown:         !r.Lacks(kea.HookLeaseCmds),
 		LimitErr:            r.inspection.limitErr(),

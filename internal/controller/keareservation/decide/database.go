@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // Size limits of a hosts-database: for the comma-separated client classes, and for a DHCPv4
@@ -25,7 +26,7 @@ func checkDatabase(s *situation) *finding {
 			if step.Action == Remove || step.Store.Place != kea.TargetDatabase {
 				continue
 			}
-			if why := unfitForDatabase(step.Want, s.desired.Family); why != "" {
+			if why := unfitForDatabase(step.Want, s.desired.Family, c.server.primary.Settings); why != "" {
 				return &finding{state: Refused, server: c.server.name(), steps: s.restoreLastGood(), message: s.on(c.server) + why}
 			}
 		}
@@ -40,12 +41,16 @@ func inMemory(f kea.Family) string {
 
 // unfitForDatabase explains why a hosts-database cannot store a reservation. It returns "" if no
 // problem is known in advance.
-func unfitForDatabase(r kea.Reservation, f kea.Family) string {
+func unfitForDatabase(r kea.Reservation, f kea.Family, settings mirror.Settings) string {
 	if n := len(strings.Join(r.ClientClasses, ",")); n > maxClassBytes {
 		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s",
 			n, maxClassBytes, inMemory(f))
 	}
 	for _, o := range r.OptionData {
+		if len(o.ClientClasses) > 0 && settings.DropsOptionClasses {
+			return fmt.Sprintf("Kea would send %s regardless of its client classes, which a hosts-database stores only with Kea 3.1 or newer: "+
+				"set the option on the subnet, upgrade Kea, or use %s", kea.OptionName(o), inMemory(f))
+		}
 		if n := rawBytes(o); n > maxRawBytes && f == kea.DHCPv4 {
 			return fmt.Sprintf("%s has %d bytes, but Kea's hosts-database stores at most %d bytes of raw data; the limit does not apply to options written as values (see option-def) or to %s",
 				kea.OptionName(o), n, maxRawBytes, inMemory(f))

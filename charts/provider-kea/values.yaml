@@ -96,8 +96,8 @@ env:
 
 # replicaCount: 1 # one replica is active, and the others are on standby
 resources:
-  requests: {cpu: 100m, memory: 96Mi} # 80 MB at 1,000 machines
-  limits: {memory: 1Gi} # 600 MB at 50,000 machines. A CPU limit would slow down recovery.
+  requests: {cpu: 100m, memory: 96Mi} # For 1,000 machines.
+  limits: {memory: 1Gi} # For 50,000 machines. A CPU limit would slow down recovery.
 serviceAccount:
   create: true
   name: "" # defaults to provider-kea; required if create is false

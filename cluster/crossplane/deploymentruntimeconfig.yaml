@@ -28,8 +28,8 @@ spec:
             readinessProbe:
               httpGet: {path: /readyz, port: probes}
             resources:
-              requests: {cpu: 100m, memory: 96Mi} # 80 MB at 1,000 machines
-              limits: {memory: 1Gi} # 600 MB at 50,000 machines. A CPU limit would slow down recovery.
+              requests: {cpu: 100m, memory: 96Mi} # For 1,000 machines.
+              limits: {memory: 1Gi} # For 50,000 machines. A CPU limit would slow down recovery.
             env:
             # Go collects garbage more often near this limit. Raise it together with the memory
             # limit.

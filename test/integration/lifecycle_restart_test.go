@@ -65,6 +65,7 @@ func TestLifecycleProviderRestart(t *testing.T) {
 			"OpaqueOptionLost": prepareOpaqueOptionLost,
 			"EditedMeanwhile":  prepareEditedMeanwhile,
 			"ForeignCondition": prepareForeignCondition,
+			"HookMissingOnce":  prepareHookMissingOnce,
 			"PersistLater":     preparePersistLater,
 			"DeletedMeanwhile": prepareDeletedMeanwhile,
 			"RenamedMeanwhile": prepareRenamedMeanwhile,

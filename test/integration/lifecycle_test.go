@@ -28,7 +28,6 @@ func TestLifecycle(t *testing.T) {
 		"Adoption":            testAdoption,
 		"AdoptionDenied":      testAdoptionDenied,
 		"ForgedStatus":        testForgedStatus,
-		"HookMissingOnce":     testHookMissingOnce,
 		"DeletedWhileBlocked": testDeletedWhileBlocked,
 		"ForeignUserContext":  testForeignUserContext,
 		"OldestAdopter":       testOldestAdopter,

@@ -31,8 +31,9 @@ func (s *lifecycleFixture) expectManagement(r lifecycle.Resource, want v1alpha1.
 	expectEqual(s.t, "the management", strings.Trim(got, `"`), string(want))
 }
 
-// An object from Kea's file stays adopted although Kea starts once without subnet_cmds.
-func testHookMissingOnce(s *lifecycleFixture) {
+// An object from Kea's file stays adopted although Kea starts once without subnet_cmds. A running provider
+// would wait for mirror.SubnetGrace before it reports HookMissing.
+func prepareHookMissingOnce(s *lifecycleFixture) (whileStopped, afterStart func()) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
 	s.sendCommand("config-write", jsonObject{})
 	file, err := os.ReadFile(s.kea.Config)
@@ -41,17 +42,20 @@ func testHookMissingOnce(s *lifecycleFixture) {
 	}
 	r := s.createReadyResource("web")
 	s.updateConfig(forbidAdoption)
-
-	s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) { o.Hooks = []string{testenv.HookHostCmds, testenv.HookLeaseCmds} })
-	s.kea.Restart(s.t)
-	s.awaitConditions(r, isNotReady(v1alpha1.ReasonHookMissing, ""))
-	s.expectManagement(r, v1alpha1.ManagementManaged)
-
-	if err := os.WriteFile(s.kea.Config, file, 0o600); err != nil {
-		s.t.Fatal(err)
+	whileStopped = func() {
+		s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) { o.Hooks = []string{testenv.HookHostCmds, testenv.HookLeaseCmds} })
+		s.kea.Restart(s.t)
 	}
-	s.kea.Restart(s.t)
-	s.awaitKeaState(adoptedBy(r, firstFile))
+	return whileStopped, func() {
+		s.awaitConditions(r, isNotReady(v1alpha1.ReasonHookMissing, ""))
+		s.expectManagement(r, v1alpha1.ManagementManaged)
+
+		if err := os.WriteFile(s.kea.Config, file, 0o600); err != nil {
+			s.t.Fatal(err)
+		}
+		s.kea.Restart(s.t)
+		s.awaitKeaState(adoptedBy(r, firstFile))
+	}
 }
 
 // An adopted object without a marker is deleted with its resource, whatever Ready reports.

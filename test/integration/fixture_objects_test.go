@@ -71,14 +71,14 @@ func (fx *fixture) createSecret(name string, data map[string]string) *corev1.Sec
 	return o
 }
 
-// getFieldJSON returns a field of a KeaReservation or ClusterProviderConfig as JSON, or "" if the field is
+// getFieldJSON returns a field of a managed resource or ClusterProviderConfig as JSON, or "" if the field is
 // not set.
 func (fx *fixture) getFieldJSON(kind, name string, path ...string) string {
 	fx.t.Helper()
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(kind))
 	k := client.ObjectKey{Name: name}
-	if kind == v1alpha1.KeaReservationKind {
+	if kind != v1alpha1.ClusterProviderConfigKind {
 		k.Namespace = fx.namespace
 	}
 	if err := fx.client.Get(fx.t.Context(), k, u); err != nil {

@@ -206,12 +206,13 @@ func TestStatusRoundTrip(t *testing.T) {
 
 // TestRestoreFromStatus checks that a reservation that is restored from the status has all of its fields.
 func TestRestoreFromStatus(t *testing.T) {
-	notInReservation := []string{"subnetId", "subnet", "gateway", "dnsServers", "lease", "problems", "servers"}
+	notInReservation := []string{"subnetId", "subnet", "gateway", "dnsServers", "lease", "problems", "servers", "management"}
 	for name, r := range statuses() {
 		t.Run(name, func(t *testing.T) {
 			mg := Parse(r)
 			var observed Status
 			observed.setReservation(mg.Status.reservation())
+			observed.setUserContext(kea.ParseUserContext(mg.Status.UserContext))
 
 			want := jsonFields(t, atProviderOf(r), notInReservation...)
 			got := jsonFields(t, atProviderOf(withStatus(mg.Family, observed).Resource))

@@ -384,6 +384,8 @@ func startWithLinkDown(s *failingSite) func() {
 	requireDownInterface(s)
 	repair := withGlobal("interfaces-config", jsonObject{"interfaces": []string{"*"}, "dhcp-socket-type": "udp"})(s)
 	s.kea.RestartWithoutLeases(s.t)
+	explained := s.runCommand(0, "explain", macOf(99), "--subnet=1") // A spare port would look the same.
+	expectContains(s.t.(*testing.T), "explain's output", explained, "Next request: a free address", "has heard no client")
 	return repair
 }
 

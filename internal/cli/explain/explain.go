@@ -131,7 +131,7 @@ func (e explainer) readable() (out []*findings.Server) {
 			case f.Severity == findings.Warning, f.Severity == findings.Error:
 				e.note("Server %s: %s.", name, f.WithItems())
 			}
-			if f.Silent {
+			if f.Silent && !f.Unproven {
 				e.silent[s.Name] = true
 			}
 		}

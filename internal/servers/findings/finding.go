@@ -55,6 +55,8 @@ type Finding struct {
 	InSetup bool `json:"-"`
 	// Silent means that the server answers no client at all.
 	Silent bool `json:"-"`
+	// Unproven means that Silent is wrong if no client has tried the server yet.
+	Unproven bool `json:"-"`
 }
 
 // String returns the message and the remedy.

@@ -43,6 +43,7 @@ func TestServingProblems(t *testing.T) {
 		"OneInterfaceDown":      {sockets(down, "eth1", "eth10"), down, false},
 		"UnusedPort":            {sockets(down, "*"), "", false},
 		"OutdatedConfiguration": {sockets(down, "eth0"), "", false},
+		"NewUnlistedInterface":  {unheard(sockets(down, "eth0")), "", false},
 		"PortTakenElsewhere":    {sockets(takenElsewhere, "*"), "", false},
 		"OnlyUsedLinkDown":      {unheard(sockets(down, "*")), down, true},
 		"PortTakenBehindRelay":  {unheard(sockets(takenElsewhere, "*")), takenElsewhere, true},

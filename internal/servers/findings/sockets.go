@@ -24,14 +24,18 @@ func checkSockets(s *Server) []Finding {
 	}
 	all := socketErrorOf(strings.Join(s.SocketErrors, " "))
 	interfaces := s.interfaces()
-	// Errors about other interfaces come from a reload that is newer than the known configuration.
+	// Errors about other interfaces come from a reload that is newer than the known configuration, or
+	// from an interface that appeared while Kea was starting.
+	listensEverywhere := slices.Contains(interfaces, "*")
 	concernsListedInterface := slices.ContainsFunc(interfaces, all.names)
-	if concernsListedInterface && !slices.Contains(interfaces, "*") {
+	if concernsListedInterface && !listensEverywhere {
 		failed.Silent = !slices.ContainsFunc(interfaces, func(name string) bool { return !all.names(name) })
 		return Listing(s.SocketErrors, "socket", failed)
 	}
-	if s.Packets.HeardNoClient() {
+	if listensEverywhere && s.Packets.HeardNoClient() {
+		failed.Message += ", and has heard no client since its start"
 		failed.Silent = true
+		failed.Unproven = true
 		return Listing(s.SocketErrors, "socket", failed)
 	}
 	inUse := slices.DeleteFunc(slices.Clone(s.SocketErrors), func(text string) bool { return !s.usesInterfaceOf(socketErrorOf(text)) })

@@ -51,7 +51,7 @@ func (o Options) prune(ctx context.Context, others []lifecycle.Resource, items [
 			findings.Count(len(pruned), "managed resource"))
 		return others
 	case o.Cluster == nil:
-		report.note("Without a cluster, the deletions include resources that other files or controllers define. Add --namespace or --kubeconfig to exclude them.")
+		report.note("Without a cluster, the deletions include resources that other files or controllers define. Add --namespace or --kubeconfig to exclude them. Only --kubeconfig also shows the deletion of adopted objects without a marker.")
 	}
 	slices.SortStableFunc(pruned, func(a, b lifecycle.Resource) int {
 		return cmp.Or(cmp.Compare(a.GetNamespace(), b.GetNamespace()), cmp.Compare(a.GetName(), b.GetName()))

@@ -46,9 +46,13 @@ func refersTo(ref kea.SubnetRef, sub kea.Subnet) bool {
 // listing.
 func (s *server) checkMissing(ref kea.SubnetRef) error {
 	for sub := range s.missing {
-		if refersTo(ref, sub) {
-			return fmt.Errorf("Kea does not list %s any more: %w", ref, ErrSubnetMissing)
+		if !refersTo(ref, sub) {
+			continue
 		}
+		if !s.settings.SubnetsKnown {
+			return fmt.Errorf("Kea cannot list %s, because it no longer loads %s: %w", ref, kea.HookSubnetCmds, ErrSubnetMissing)
+		}
+		return fmt.Errorf("Kea does not list %s any more: %w", ref, ErrSubnetMissing)
 	}
 	return nil
 }

@@ -4,8 +4,10 @@ package mirror_test
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -256,6 +258,12 @@ func TestViewsOfServers(t *testing.T) {
 	}
 	if len(errs) != 2 || errs["kea4"] == nil || !errors.Is(errs["kea3"], mirror.ErrSubnetMissing) {
 		t.Errorf("Views(...): errors %v, want an error for kea4, and ErrSubnetMissing for kea3", errs)
+	}
+	withoutHook := inMemory
+	withoutHook.SubnetsKnown = false
+	m.Commit(m.BeginSnapshot("kea3", noon.Add(2*time.Second)), withoutHook, noon.Add(2*time.Second))
+	if _, errs := m.Views([]string{"kea3"}, queryFor(mac1), noon); !strings.Contains(fmt.Sprint(errs), kea.HookSubnetCmds) {
+		t.Errorf("Views(...): errors %v, want the missing hook library as the cause", errs)
 	}
 	if sub, ok := m.Resolve("kea2", kea.SubnetRef{Prefix: subnet1.Prefix}); !ok || sub.ID != 20 {
 		t.Errorf("Resolve(...): %v, %t, want subnet-id 20", sub, ok)

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -195,7 +196,23 @@ func (w *world) switchVersion(t *testing.T, manifest string) {
 	old := w.awaitPod(t)
 	apply(t, manifest)
 	w.awaitSuccessor(t, old.UID)
-	w.expectUnchanged(t, before, from, removeAccessNotice)
+	w.expectUnchanged(t, before, from, removeAccessNotice, removeNewStatusFields)
+}
+
+// removeNewStatusFields removes the fields that the API server hides while the released CRDs are installed. The
+// resourceVersion still reveals a write.
+func removeNewStatusFields(s state) {
+	for _, content := range s.Objects {
+		for _, field := range []string{"management", "userContext"} {
+			switch content := content.(type) {
+			case map[string]any:
+				unstructured.RemoveNestedField(content, "status", "atProvider", field)
+			case []any:
+				observed, _ := content[1].(map[string]any) // A provider configuration has conditions instead.
+				delete(observed, field)
+			}
+		}
+	}
 }
 
 // removeAccessNotice removes the message and the time from the Ready condition of the configuration that has no

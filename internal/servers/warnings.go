@@ -26,7 +26,7 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 	for _, sub := range s.mirror.Missing(s.Name) {
 		missing = append(missing, sub.Prefix)
 	}
-	if len(missing) > 0 {
+	if len(missing) > 0 && s.mirror.Settings(s.Name).SubnetsKnown { // Otherwise, HookMissing names the cause.
 		out = append(out, fmt.Sprintf("Kea no longer lists %s: its configuration may not have arrived yet",
 			findings.FirstFew(findings.SortedPrefixes(missing))))
 	}

@@ -35,6 +35,9 @@ func (o Options) isPrunable(r lifecycle.Resource) bool {
 // prune plans the deletion of the resources that the files do not mention, and returns the resources that remain.
 // Without Options.Prune, it only counts them.
 func (o Options) prune(ctx context.Context, others []lifecycle.Resource, items []*item, report *Report) []lifecycle.Resource {
+	if o.Prune && o.Cluster == nil {
+		report.note("Without a cluster, the plan omits the deletion of adopted objects that have no ownership marker.")
+	}
 	var pruned, remaining []lifecycle.Resource
 	for _, r := range others {
 		if o.isPrunable(r) {
@@ -51,7 +54,7 @@ func (o Options) prune(ctx context.Context, others []lifecycle.Resource, items [
 			findings.Count(len(pruned), "managed resource"))
 		return others
 	case o.Cluster == nil:
-		report.note("Without a cluster, the deletions include resources that other files or controllers define. Add --namespace or --kubeconfig to exclude them. Only --kubeconfig also shows the deletion of adopted objects without a marker.")
+		report.note("Without a cluster, the deletions include resources that other files or controllers define. Add --namespace or --kubeconfig to exclude them.")
 	}
 	slices.SortStableFunc(pruned, func(a, b lifecycle.Resource) int {
 		return cmp.Or(cmp.Compare(a.GetNamespace(), b.GetNamespace()), cmp.Compare(a.GetName(), b.GetName()))

@@ -55,7 +55,7 @@ type Finding struct {
 	InSetup bool `json:"-"`
 	// Silent means that the server answers no client at all.
 	Silent bool `json:"-"`
-	// Unproven means that Silent is wrong if no client has tried the server yet.
+	// Unproven means that Silent is inferred from a lack of traffic, which a quiet network also causes.
 	Unproven bool `json:"-"`
 }
 

@@ -24,9 +24,9 @@ func checkSockets(s *Server) []Finding {
 	}
 	all := socketErrorOf(strings.Join(s.SocketErrors, " "))
 	interfaces := s.interfaces()
+	listensEverywhere := slices.Contains(interfaces, "*")
 	// Errors about other interfaces come from a reload that is newer than the known configuration, or
 	// from an interface that appeared while Kea was starting.
-	listensEverywhere := slices.Contains(interfaces, "*")
 	concernsListedInterface := slices.ContainsFunc(interfaces, all.names)
 	if concernsListedInterface && !listensEverywhere {
 		failed.Silent = !slices.ContainsFunc(interfaces, func(name string) bool { return !all.names(name) })
@@ -42,11 +42,11 @@ func checkSockets(s *Server) []Finding {
 	if len(inUse) > 0 {
 		return Listing(inUse, "socket", failed)
 	}
-	return Listing(s.SocketErrors, "socket", Finding{
-		Severity: Info,
-		Message:  "Kea does not listen on some interfaces that no subnet names",
-		Remedy:   `list the interfaces in use instead of "*" in interfaces-config, so that the provider can tell a failed network from a spare port`,
-	})
+	unused := Finding{Severity: Info, Message: "Kea does not listen on some interfaces that no subnet names"}
+	if listensEverywhere {
+		unused.Remedy = `list the interfaces in use instead of "*" in interfaces-config, so that the provider can tell a failed network from a spare port`
+	}
+	return Listing(s.SocketErrors, "socket", unused)
 }
 
 // interfaces returns the names in interfaces-config. It assumes "*" if the configuration is unknown.

@@ -34,7 +34,7 @@ linters:
       - path: _test\.go|internal/testenv/
         linters: [gosec, noctx, errcheck, unparam, forbidigo]
       # These files derive the past, or set, display or count reasons.
-      - path: /(past|conditions|status|metrics|failure_log|tracked_client)\.go$|internal/cli/plan/|/providerconfig/|(^|/)test/
+      - path: /(past|past_legacy|conditions|status|metrics|failure_log|tracked_client)\.go$|internal/cli/plan/|/providerconfig/|(^|/)test/
         linters: [forbidigo]
 
 formatters:

@@ -58,12 +58,11 @@ clean: ## Stop the local servers and remove _output.
 
 ##@ Run locally
 
-# Builds run in parallel, because linking and downloading leave a core idle.
-together = @$(MAKE) --no-print-directory -j4
-
+# Kea comes first, so that a system without Kea fails at once. The builds run in parallel, because linking and
+# downloading leave a core idle.
 .PHONY: demo
-demo: ## Boot a machine, pin its addresses and restart Kea, on local servers; runs until Ctrl-C.
-	$(together) build kubernetes kea
+demo: kea ## Boot a machine, pin its addresses and restart Kea, on local servers; runs until Ctrl-C.
+	@$(MAKE) --no-print-directory -j2 build kubernetes
 	hack/demo $(OUTPUT)/provider
 
 .PHONY: kea-up
@@ -126,7 +125,7 @@ test test-race: export TEST_RUN := $(shell date +%s)
 .PHONY: test
 test: servers ## Test every feature against real servers; ALL_TESTS=1 adds all variants, large fleets and the tools' tests.
 	@echo '==> Packages (the first results can take minutes to compile)'
-	@$(call gotestsum,pkgname) $(WAITING) $$(go list $(SLOW) ./... | grep -v /test/integration)
+	@$(call gotestsum,pkgname) $(WAITING) $$(go list -buildvcs=false $(SLOW) ./... | grep -v /test/integration)
 	@$(if $(ALL_TESTS),CGO_ENABLED=0 go -C hack/xpkg $(TEST) -trimpath ./...)
 	@echo '==> Integration tests'
 	@$(call gotestsum,testname) ./test/integration
@@ -174,8 +173,7 @@ examples: helm ## Validate and render the examples and the Helm chart.
 	CGO_ENABLED=0 go -C test/functions $(TEST) -trimpath ./...
 
 .PHONY: servers
-servers: ## Download or build the control plane, Kea and Prometheus that the tests use.
-	$(together) kubernetes kea prometheus
+servers: kea prometheus kubernetes ## Download or build the control plane, Kea and Prometheus that the tests use.
 
 .PHONY: kubernetes
 kubernetes:
@@ -205,9 +203,10 @@ generate: ## Regenerate deep-copy code, CRDs, manifests, chart files and the tab
 	hack/chart $(RELEASE)
 	CGO_ENABLED=0 go run -trimpath ./hack/docs
 
+# Without -buildvcs=false, Go fails in a checkout that belongs to another user, as in a container.
 .PHONY: build
 build: ## Build the provider as _output/provider.
-	CGO_ENABLED=0 go build -trimpath -ldflags '-X main.version=$(VERSION)' -o $(OUTPUT)/provider ./cmd/provider
+	CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags '-X main.version=$(VERSION)' -o $(OUTPUT)/provider ./cmd/provider
 
 # The same commit, VERSION and Go version produce the same program in any directory and on any machine.
 # The tags omit unused features of gin and gRPC.

@@ -72,7 +72,7 @@ go_build() {
   local out=$1 module=$2 ldflags=$3
   shift 3
   mkdir -p "$out.tmp"
-  if ! (cd "$module" && CGO_ENABLED=0 go build -trimpath -ldflags "-s -w $ldflags" -o "$out.tmp/" "$@") 2>"$out.log"; then
+  if ! (cd "$module" && CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags "-s -w $ldflags" -o "$out.tmp/" "$@") 2>"$out.log"; then
     grep -v 'go: downloading' "$out.log" >&2 || true
     die "cannot build $*: see above"
   fi

@@ -29,7 +29,7 @@ var licenseFile = regexp.MustCompile(`(?i)^((UN)?LICEN[CS]E|COPYING|NOTICE|PATEN
 // notices returns the license files of the packages that the provider links on an operating system, and of their
 // parent directories up to each module's root.
 func notices(ctx context.Context, tree, goos string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, "go", "list", "-deps", "-f",
+	cmd := exec.CommandContext(ctx, "go", "list", "-buildvcs=false", "-deps", "-f",
 		`{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{$.ImportPath}} {{.Dir}}{{end}}{{end}}`, "./cmd/provider")
 	cmd.Dir = tree
 	cmd.Env = append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "GOFLAGS=", "CGO_ENABLED=0")

@@ -60,6 +60,42 @@ func TestKubernetesSources(t *testing.T) {
 	}
 }
 
+func TestKeaSources(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	installed := t.TempDir()
+	cache := t.TempDir()
+	sh := shell{"PROVIDER_KEA_CACHE=" + cache, "KEA_IMAGE=", "USE_INSTALLED_KEA=", "PATH=" + installed + ":" + os.Getenv("PATH")}
+	writeScript(t, filepath.Join(cache, "kea", "trixie-3", "done"), "")
+	writeScript(t, filepath.Join(installed, "kea-dhcp4"), "echo 3.0.0")
+	sh.succeeds(t, "hack/kea bin", cache)
+	sh = sh.with("USE_INSTALLED_KEA=1")
+	sh.prints(t, "hack/kea bin", installed)
+
+	// Without a usable Kea, make builds nothing, and prints the README's command.
+	writeScript(t, filepath.Join(installed, "kea-dhcp4"), "echo 2.6.0")
+	writeScript(t, filepath.Join(installed, "go"), "echo go was called >&2; exit 1")
+	inREADME := sh.succeeds(t, "grep -A 1 '^docker run' README.md")
+	for _, target := range []string{"demo", "test"} {
+		if out := sh.fails(t, "make "+target, inREADME); strings.Contains(out, "go was called") {
+			t.Errorf("make %s has started a build:\n%s", target, out)
+		}
+	}
+}
+
+func TestContainerImage(t *testing.T) {
+	image := shell{}.succeeds(t, `awk -F '[ .]' '$1 == "go" {printf "golang:%s.%s-trixie", $2, $3}' go.mod`)
+	shell{}.succeeds(t, "cat README.md", image)
+	shell{}.succeeds(t, "cat .devcontainer/devcontainer.json", image)
+}
+
+// TestBuildInForeignCheckout makes git refuse the repository, and resets any GOFLAGS that would hide the refusal.
+func TestBuildInForeignCheckout(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	dir := t.TempDir()
+	writeScript(t, filepath.Join(dir, "git"), "echo 'fatal: detected dubious ownership' >&2; exit 128")
+	shell{"GOFLAGS=-buildvcs=auto", "PATH=" + dir + ":" + os.Getenv("PATH")}.succeeds(t, "make build OUTPUT="+dir)
+}
+
 func writeScript(t *testing.T, file, body string) {
 	t.Helper()
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {

@@ -85,10 +85,7 @@ func (c *PlanCommand) planFiles(ctx context.Context, t *connection.CommandTarget
 }
 
 func (c *PlanCommand) planCluster(ctx context.Context, t *connection.CommandTarget, o plan.Options) (*plan.Report, error) {
-	settings, err := environment.ParseWithFlags(os.Getenv, connection.ReadFile, c.Target.connectionFlags())
-	if err != nil {
-		return nil, err
-	}
+	settings := environment.Settings{Connection: t.Network.Environment, StrictDefaults: environment.StrictDefaults(os.Getenv)}
 	policy, err := c.Composition.Policy(settings)
 	if err != nil {
 		return nil, err

@@ -5,11 +5,8 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
-	"strings"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
@@ -45,54 +42,36 @@ const (
 
 // resolve returns the servers that the flags and variables select. It sends no command to Kea.
 func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.CommandTarget, error) {
-	flags := f.connectionFlags()
-	if names := flags.Names(); f.ProviderConfig != "" && len(names) > 0 {
-		return nil, fmt.Errorf("cannot combine --provider-config with %s: the provider configuration contains the servers and their credentials",
-			strings.Join(names, ", "))
+	namesServers := len(f.KeaURL) > 0 || environment.NamesServers(os.Getenv)
+	if f.ProviderConfig != "" || !namesServers {
+		return f.resolveStored(ctx, use)
 	}
-	ref, err := parseConfigFlag(f.ProviderConfig)
+	settings, network, err := f.parseSettings(f.connectionFlags())
 	if err != nil {
 		return nil, err
-	}
-	settings, err := environment.ParseWithFlags(os.Getenv, connection.ReadFile, flags)
-	if err != nil {
-		return nil, err
-	}
-	if err := checkSettings(settings); err != nil {
-		return nil, flags.Rename(os.Getenv, err)
-	}
-	network, err := f.Network.Parse(settings.Connection)
-	if err != nil {
-		return nil, err
-	}
-	byDefault := f.ProviderConfig == "" && !settings.HasServers()
-	if byDefault {
-		ref = connection.DefaultRef
-	}
-	for _, ignored := range settings.IgnoredConnectionSettings() {
-		notef("Ignoring %s because %s.", ignored.Name, ignored.Reason)
-	}
-	if ref != (connection.Ref{}) {
-		kube, err := newClient()
-		switch {
-		case byDefault && use != clusterAlways && errors.Is(err, errNoCluster):
-			return nil, errors.New("no Kea server is selected: add --kea-url URL, set KEA_URL, or add --kubeconfig FILE to use " + ref.Path())
-		case err != nil:
-			return nil, err
-		case byDefault:
-			notef("Using %s. To select other servers, add --provider-config or --kea-url.", ref.Path())
-		}
-		return providerconfig.LoadTarget(ctx, kube, network, ref)
 	}
 	t := &connection.CommandTarget{Ref: connection.DefaultRef, Spec: settings.Spec(), Network: network}
 	if err := resolveUnstored(ctx, t, use); err != nil {
 		return nil, err
 	}
 	nameFlagsInHints(t)
-	if t.DHCP6 != nil {
-		nameFlagsInHints(t.DHCP6)
-	}
 	return t, nil
+}
+
+// parseSettings combines the variables with the flags.
+func (f *targetFlags) parseSettings(flags environment.Flags) (environment.Settings, connection.DialSettings, error) {
+	settings, err := environment.ParseWithFlags(os.Getenv, connection.ReadFile, flags)
+	if err != nil {
+		return settings, connection.DialSettings{}, err
+	}
+	if err := checkSettings(settings); err != nil {
+		return settings, connection.DialSettings{}, flags.Rename(os.Getenv, err)
+	}
+	for _, ignored := range settings.IgnoredConnectionSettings() {
+		notef("Ignoring %s because %s.", ignored.Name, ignored.Reason)
+	}
+	network, err := f.Network.Parse(settings.Connection)
+	return settings, network, err
 }
 
 func (f *targetFlags) connectionFlags() environment.Flags {
@@ -128,6 +107,9 @@ func resolveUnstored(ctx context.Context, t *connection.CommandTarget, use clust
 
 // nameFlagsInHints makes connection errors name flags instead of a provider configuration's fields.
 func nameFlagsInHints(t *connection.CommandTarget) {
+	if t.DHCP6 != nil {
+		nameFlagsInHints(t.DHCP6)
+	}
 	for i := range t.Servers.Servers {
 		c := &t.Servers.Servers[i].Kea
 		c.TLSNames.CA = "--ca-file"
@@ -140,22 +122,4 @@ func nameFlagsInHints(t *connection.CommandTarget) {
 			c.LoginHint = "no password was given: add --password-file or set KEA_BASIC_AUTH_PASSWORD"
 		}
 	}
-}
-
-// parseConfigFlag parses the value of --provider-config. It returns the zero Ref for "".
-func parseConfigFlag(value string) (connection.Ref, error) {
-	if value == "" {
-		return connection.Ref{}, nil
-	}
-	kind, name, _ := strings.Cut(value, "/")
-	namespace := ""
-	if kind == v1alpha1.ProviderConfigKind {
-		namespace, name, _ = strings.Cut(name, "/")
-	}
-	ref, err := connection.ParseRef(kind + "/" + name)
-	lacksNamespace := kind == v1alpha1.ProviderConfigKind && namespace == ""
-	if err != nil || lacksNamespace {
-		return connection.Ref{}, fmt.Errorf("cannot use --provider-config %q: write ClusterProviderConfig/<name> or ProviderConfig/<namespace>/<name>", value)
-	}
-	return ref.In(namespace), nil
 }

@@ -84,7 +84,8 @@ func TestTargetErrors(t *testing.T) {
 		env, want string
 	}{
 		"Nothing":    {targetFlags{}, "", "no Kea server is selected: add --kea-url"},
-		"OnlyLogin":  {targetFlags{Username: "u"}, "", "no Kea server is selected for --username"},
+		"OnlyLogin":  {targetFlags{Username: "u"}, "", "no Kea server is selected: add --kea-url"},
+		"OnlyDHCPv6": {targetFlags{KeaDHCP6URL: plain}, "", "for --kea-dhcp6-url: add --kea-url"},
 		"TwoSources": {targetFlags{KeaURL: plain}, "KEA_URL=http://b", "--kea-url and KEA_URL are both set"},
 		"Secondary":  {targetFlags{KeaURL: plain}, "KEA_SECONDARY_URLS=http://b", "--kea-url and KEA_SECONDARY_URLS are both set"},
 		"TwoPasswords": {targetFlags{
@@ -96,7 +97,7 @@ func TestTargetErrors(t *testing.T) {
 			KeaURL:         plain,
 			Username:       "u",
 			ProviderConfig: "ClusterProviderConfig/a",
-		}, "", "cannot combine --provider-config with --kea-url, --username"},
+		}, "", "cannot combine --provider-config with --kea-url:"},
 		"ConfigFormat":   {targetFlags{ProviderConfig: "default"}, "", "write ClusterProviderConfig/<name>"},
 		"PasswordInURL":  {targetFlags{KeaURL: []string{"http://a", "http://u:s3cret@b"}}, "", "--kea-url is invalid: the URL contains credentials: move them to --username and KEA_BASIC_AUTH_PASSWORD"},
 		"Comma":          {targetFlags{KeaURL: []string{"http://a,http://b"}}, "", "repeat the flag"},

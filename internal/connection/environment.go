@@ -109,7 +109,7 @@ func (e Environment) authorize(url string, settings *v1alpha1.TLS, namespace str
 	case namespace != "":
 		return errors.New("a ProviderConfig cannot use the provider's environment: " + useSecret)
 	case len(e.URLs) == 0:
-		return errors.New("credentials.source is Environment, but the provider runs without KEA_URL: set the KEA_* variables, or " + useSecret)
+		return errors.New("credentials.source is Environment, but this process runs without KEA_URL: set the KEA_* variables, or " + useSecret)
 	case !e.lists(url):
 		return fmt.Errorf("the credentials from the environment are sent only to the servers in KEA_URL and KEA_SECONDARY_URLS, not to %q: add the server there (a kea-dhcp6 server to KEA_DHCP6_URL or KEA_DHCP6_SECONDARY_URLS), or %s", url, useSecret)
 	case ptr.Deref(settings, v1alpha1.TLS{}) != ptr.Deref(e.TLS, v1alpha1.TLS{}):

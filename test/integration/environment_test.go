@@ -7,6 +7,8 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -119,6 +121,20 @@ func TestEnvironment(t *testing.T) {
 		})
 	}
 	awaitReservation()
+
+	// In another shell, the commands take the URLs from the cluster, and the login from their flags.
+	passwordFile := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(passwordFile, []byte(password), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	kubeconfig := newKubeconfigFlag(t, c.plane)
+	caFlag := "--ca-file=" + keaTLS.CA
+	expectContains(t, "the notes without flags", runProgram(t, 2, "", "list", kubeconfig).stderr, "--ca-file")
+	expectContains(t, "the notes without a login", runProgram(t, 2, "", "list", kubeconfig, caFlag).stderr, "add --username")
+	for command, want := range map[string]string{"list": "10.124.0.10", "doctor": "Result: passed", "plan": "No changes"} {
+		out := runProgram(t, 0, "", command, kubeconfig, caFlag, "--username="+user, "--password-file="+passwordFile)
+		expectContains(t, "the output of "+command, out.stdout, want)
+	}
 
 	// A renewed CA file takes effect without a restart.
 	server.Stop()

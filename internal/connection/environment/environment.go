@@ -81,8 +81,15 @@ func Parse(getenv func(string) string) (Settings, error) {
 	return (&variables{getenv: getenv}).settings()
 }
 
+const strictVariable = "KEA_STRICT_DEFAULTS"
+
+// StrictDefaults returns Settings.StrictDefaults. Parse reports an invalid value.
+func StrictDefaults(getenv func(string) string) bool {
+	return (&variables{getenv: getenv}).isTrue(strictVariable)
+}
+
 func (v *variables) settings() (Settings, error) {
-	s := Settings{StrictDefaults: v.isTrue("KEA_STRICT_DEFAULTS")}
+	s := Settings{StrictDefaults: v.isTrue(strictVariable)}
 	v.ignoreUnsupported()
 	primary := v.primaryVariable()
 	if primary == "" {

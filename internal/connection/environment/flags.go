@@ -107,9 +107,6 @@ func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, e
 	if f.Insecure && s.Connection.CAFile != "" {
 		errs = append(errs, errors.New("KEA_TLS_CA_FILE has no effect with --insecure-skip-tls-verify: remove one of them"))
 	}
-	if len(f.Names()) > 0 && !s.HasServers() && err == nil {
-		return Settings{}, fmt.Errorf("no Kea server is selected for %s: add --kea-url URL", strings.Join(f.Names(), ", "))
-	}
 	if err := errors.Join(errs...); err != nil {
 		return Settings{}, f.Rename(getenv, err)
 	}

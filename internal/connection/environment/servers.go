@@ -25,6 +25,11 @@ const (
 	maxURLLength = 512
 )
 
+// NamesServers reports whether a variable names a kea-dhcp4 server.
+func NamesServers(getenv func(string) string) bool {
+	return (&variables{getenv: getenv}).primaryVariable() != ""
+}
+
 // primaryVariable returns the name of the variable that contains the first server, or "" if none is set.
 func (v *variables) primaryVariable() string {
 	names := []string{"KEA_URL", "KEA_BASE_URL", "KEA_HOST"}

@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// LoadTarget reads a provider configuration, its Secrets and the cluster UID from the API server.
-func LoadTarget(ctx context.Context, kube client.Client, network connection.DialSettings, ref connection.Ref) (*connection.CommandTarget, error) {
+// ReadTarget reads a provider configuration from the API server. The caller sets Network, and calls ResolveTarget.
+func ReadTarget(ctx context.Context, kube client.Client, ref connection.Ref) (*connection.CommandTarget, error) {
 	pc := ref.Empty().(config)
 	switch err := kube.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, pc); {
 	case apimeta.IsNoMatchError(err):
@@ -25,8 +25,9 @@ func LoadTarget(ctx context.Context, kube client.Client, network connection.Dial
 	case err != nil:
 		return nil, fmt.Errorf("cannot get %s: %w", ref, err)
 	}
-	t := storedTarget(ref, pc, network)
-	return t, ResolveTarget(ctx, kube, t)
+	t := storedTarget(ref, pc, connection.DialSettings{})
+	t.Kube = kube
+	return t, nil
 }
 
 // ResolveTarget connects a target to a cluster, and reads its Secrets and the cluster UID.

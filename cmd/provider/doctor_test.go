@@ -133,7 +133,7 @@ func TestDoctorMistakes(t *testing.T) {
 		},
 	})
 	text, notes := runDoctor(t, 1, "--kea-url", server.URL)
-	for _, part := range append(findings.Codes(kea.DHCPv4), "10.1.0.0/16   pools           101 ", "10.1.5.0/24 (subnet-id 2) is inside 10.1.0.0/16", `"phone" is not defined`, "Result: failed (3 errors") {
+	for _, part := range []string{"10.1.0.0/16   pools           101 ", "10.1.5.0/24 (subnet-id 2) is inside 10.1.0.0/16", `"phone" is not defined`, "Result: failed (3 errors"} {
 		if !strings.Contains(text, part) {
 			t.Errorf("the report lacks %q", part)
 		}
@@ -142,6 +142,11 @@ func TestDoctorMistakes(t *testing.T) {
 		t.Errorf("the notes do not mention the cluster: %q", notes)
 	}
 	found := expectDoctorErrors(t, 1, "overlapping-subnets undefined-classes duplicate-addresses", "--kea-url", server.URL)
+	for _, code := range findings.Codes(kea.DHCPv4) {
+		if found[code].Severity == "" {
+			t.Errorf("the JSON lacks the check %s", code)
+		}
+	}
 	expectFinding(t, found["storage"], findings.OK, "hosts-database")
 	expectFinding(t, found["duplicate-addresses"], findings.Error, "10.1.0.50", "02:00:00:00:00:01", "02:00:00:00:00:02")
 	if out, err := exec.Command("sh", "-c", found["duplicate-addresses"].Paste).CombinedOutput(); err != nil {
@@ -408,6 +413,19 @@ func TestDoctorPair(t *testing.T) {
 	found = expectDoctorErrors(t, 2, "connection", both...)
 	expectFinding(t, found["version"], findings.OK)
 	expectFinding(t, found["reservations-differ"], findings.Skipped, "kea2")
+}
+
+func TestDoctorHealthyPair(t *testing.T) {
+	t.Parallel()
+	reserved := testenv.DefaultSubnet()
+	reserved.Reservations = []object{{"hw-address": "02:00:00:00:00:01", "ip-address": "10.123.0.50"}}
+	o := testenv.KeaOptions{Subnets: []testenv.Subnet{reserved}}
+	pair := testenv.StartKeaPair(t, testenv.HotStandby, withDHCPListener(t, o), withDHCPListener(t, o))
+	text, _ := runDoctor(t, 0, "--kea-url", pair[0].URL, "--kea-url", pair[1].URL)
+	const screenLines = 24
+	if !strings.HasPrefix(text, "Servers kea1, kea2\n") || strings.Count(text, "\n") > screenLines {
+		t.Errorf("want one section for both servers, and at most %d lines", screenLines)
+	}
 }
 
 // TestDoctorDHCPv6 checks both daemons, and then swaps their URLs.

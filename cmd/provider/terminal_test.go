@@ -152,7 +152,7 @@ func TestReportsInTerminal(t *testing.T) {
 	}
 	const red, green = "\x1b[31;1m", "\x1b[32m"
 	for name, tc := range map[string]struct{ line, want string }{
-		"DoctorPassed":  {"doctor" + kea, " checks    "},
+		"DoctorPassed":  {"doctor" + kea, green + "  ok       "},
 		"DoctorError":   {"doctor --kea-url " + withoutHooks.URL, red + "  ERROR    hooks"},
 		"Explain":       {"explain 10.123.0.5" + kea, green + "  Next request: 10.123.0.5"},
 		"ExplainEscape": {"explain 10.123.0.7" + kea, "hostname evil [2J"},

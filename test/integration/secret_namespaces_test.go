@@ -117,7 +117,7 @@ func TestSecretNamespaces(t *testing.T) {
 	// doctor checks the permissions that the flag requires.
 	doctor := []string{"doctor", kubeconfig, "--kea-url=" + tenant.kea.URL}
 	expectContains(t, "the report without the flag", runProgram(t, 1, "", doctor...).stdout, "watch secrets", "pass the same flag to doctor")
-	confined := runProgram(t, 0, "", append(doctor, "--secret-namespaces="+listed)...)
+	confined := runProgram(t, 0, "", append(doctor, "-o", "json", "--secret-namespaces="+listed)...)
 	expectContains(t, "the report with the flag", confined.stdout, "provider-kea/provider-kea has the permissions")
 }
 

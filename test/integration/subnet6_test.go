@@ -355,7 +355,7 @@ func TestImportSubnet6(t *testing.T) {
 	from := []string{"--kea-url", testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}}).URL, "--kea-dhcp6-url", old.kea.URL}
 	expectImportOutput(t, "subnet6.txt", runProgram(t, 0, "", append([]string{"import"}, from...)...))
 	expectContains(t, "the notes", runProgram(t, 0, "", append([]string{"import", "--manage"}, from...)...).stderr, "copies rapid-commit")
-	report := runProgram(t, 0, "", append([]string{"doctor"}, from...)...).stdout
+	report := runProgram(t, 0, "", append([]string{"doctor", "-o", "json"}, from...)...).stdout
 	if !strings.Contains(report, "a KeaSubnet6 would report no further problem") {
 		t.Errorf("doctor must accept the inherited rapid-commit:\n%s", report)
 	}

@@ -106,7 +106,7 @@ func (u Usage) check(read []*findings.Server) []findings.Finding {
 }
 
 // maxUsageRows is the number of subnets that the text shows.
-const maxUsageRows = 20
+const maxUsageRows = findings.MaxNamed
 
 // usageTable returns the lines of the report's section about addresses.
 func usageTable(subnets []SubnetUsage) []string {

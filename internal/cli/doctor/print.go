@@ -5,7 +5,6 @@ package doctor
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/cli/terminal"
@@ -19,7 +18,6 @@ const detailIndent = "           "
 var severityStyles = map[findings.Severity]terminal.Style{
 	findings.Error:   terminal.Problem,
 	findings.Warning: terminal.Warning,
-	findings.OK:      terminal.Good,
 }
 
 var resultStyles = map[Result]terminal.Style{
@@ -41,7 +39,7 @@ func (p printer) line(style terminal.Style, text string) {
 }
 
 // Print writes the report for people: a line for each finding, followed by its first items and its
-// remedy. In a terminal, the checks that passed share one line in each section.
+// remedy. The checks that passed are only counted.
 func (r Report) Print(to io.Writer) error {
 	p := printer{terminal.NewWriter(to)}
 	for i, s := range sectionsOf(withUnreadMerged(r.Findings)) {
@@ -68,8 +66,8 @@ func (r Report) Print(to io.Writer) error {
 
 func (p printer) section(s section) {
 	p.line(terminal.Heading, s.title)
-	if p.out.IsTerminal() {
-		s.findings = withPassedMerged(s.findings)
+	if s.passed > 0 {
+		p.line(terminal.Good, fmt.Sprintf("  %-8s %s", findings.OK, findings.Count(s.passed, "check")))
 	}
 	for _, f := range s.findings {
 		p.finding(f)
@@ -90,7 +88,7 @@ func (p printer) finding(f findings.Finding) {
 		p.wrap(terminal.Plain, detailIndent+"Remedy: ", f.Remedy)
 	}
 	if f.InSetup {
-		p.wrap(terminal.Plain, detailIndent+"  ", "See the setup of "+f.Server+" below.")
+		p.wrap(terminal.Plain, detailIndent+"  ", "See the setup below.")
 	} else if f.Paste != "" {
 		p.line(terminal.Plain, detailIndent+"  "+f.Paste)
 	}
@@ -102,84 +100,6 @@ func (p printer) setup(setup findings.Setup) {
 	p.out.Blank()
 	for text := range strings.SplitSeq(setup.Paste, "\n") {
 		p.line(terminal.Plain, "  "+text)
-	}
-}
-
-// A section contains consecutive findings with the same title.
-type section struct {
-	title    string
-	findings []findings.Finding
-}
-
-func sectionsOf(all []findings.Finding) (out []section) {
-	for _, f := range all {
-		title := sectionOf(f)
-		if len(out) == 0 || out[len(out)-1].title != title {
-			out = append(out, section{title: title})
-		}
-		last := &out[len(out)-1]
-		last.findings = append(last.findings, f)
-	}
-	return out
-}
-
-// withPassedMerged replaces the checks that passed with one finding that lists their codes.
-func withPassedMerged(all []findings.Finding) []findings.Finding {
-	var passed []string
-	var others []findings.Finding
-	for _, f := range all {
-		if f.Severity == findings.OK {
-			passed = append(passed, f.Code)
-		} else {
-			others = append(others, f)
-		}
-	}
-	if len(passed) < 2 {
-		return all
-	}
-	merged := findings.Finding{
-		Severity: findings.OK,
-		Code:     findings.Count(len(passed), "check"),
-		Message:  strings.Join(passed, ", "),
-	}
-	return slices.Insert(others, 0, merged)
-}
-
-// withUnreadMerged replaces the checks that were skipped because of an unreadable server with their
-// number, so that the server's error stays on the screen.
-func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
-	type cause struct{ daemon, server, message string }
-	positions := map[cause]int{}
-	counts := map[cause]int{}
-	for _, f := range all {
-		if f.Severity == findings.Skipped && strings.HasSuffix(f.Message, findings.NotRead) {
-			c := cause{f.Daemon, f.Server, f.Message}
-			counts[c]++
-			if counts[c] > 1 {
-				out[positions[c]].Code = findings.Count(counts[c], "check")
-				continue
-			}
-			positions[c] = len(out)
-		}
-		out = append(out, f)
-	}
-	return out
-}
-
-func sectionOf(f findings.Finding) string {
-	family := ""
-	if f.Daemon == findings.Daemon(kea.DHCPv6) {
-		family = "DHCPv6 "
-	}
-	switch {
-	case f.Server != "" && family != "":
-		return family + "server " + f.Server
-	case f.Server != "":
-		return "Server " + f.Server
-	case slices.Contains(ClusterCodes, f.Code):
-		return "Cluster"
-	default:
-		return "All " + family + "servers"
 	}
 }
 

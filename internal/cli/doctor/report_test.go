@@ -90,7 +90,7 @@ All servers
   WARNING  ha-partner            x [2J y
 
 Cluster
-  ok       crds                  served
+  ok       1 check
 
 Result: failed (1 error, 1 warning, 0 info, 1 ok, 0 skipped)
 `

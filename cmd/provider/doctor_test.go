@@ -175,7 +175,7 @@ func TestDoctorWithoutHooks(t *testing.T) {
 	expectFinding(t, found["snapshot"], findings.OK, "1 subnet, 1 reservation")
 	expectFinding(t, found["ignored-reservations"], findings.Error, "10.1.0.5")
 	expectFinding(t, found["full-pools"], findings.Skipped, testenv.HookLeaseCmds)
-	expectFinding(t, found["match-client-id"], findings.Warning)
+	expectFinding(t, found["match-client-id"], findings.Info)
 
 	text, _ := runDoctor(t, 1, "--kea-url", server.URL)
 	_, block, _ := strings.Cut(text, "restart Kea\n")
@@ -257,6 +257,11 @@ func TestDoctorFindsWhatResourcesReport(t *testing.T) {
 		},
 		"NoSubnets":      {[]testenv.Subnet{}, nil, "snapshot", findings.Info, "0 subnets"},
 		"NoReservations": {nil, nil, "match-client-id", findings.Info, "10.123.0.0/24"},
+		"BootOption":     {subnet(options("boot-file-name", "a.efi"), host(1, "10.123.0.5")), nil, "match-client-id", findings.Warning, "network boot"},
+		"BootClass": {
+			subnet(nil, host(1, "10.123.0.5")), object{"client-classes": []object{{"name": "pxe", "boot-file-name": "a.efi"}}},
+			"match-client-id", findings.Warning, "network boot",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := startServing(t, testenv.KeaOptions{Subnets: tc.subnets, Extra: tc.global})

@@ -288,6 +288,19 @@ func TestCheckOneServer(t *testing.T) {
 		"MatchClientIDWithReservation": {func(s *Server) {
 			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
 			s.reserve(memory, 10, 1, "10.0.0.5")
+		}, "info match-client-id", "10.0.0.0/24", 0},
+		"MatchClientIDWithTwoLeases": {func(s *Server) {
+			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
+			s.reserve(memory, 10, 1, "10.0.0.5")
+			for _, address := range []string{"10.0.0.100", "10.0.0.101"} {
+				s.Leases = append(s.Leases, kea.Lease{
+					IPAddress:     netip.MustParseAddr(address),
+					HWAddress:     kea.HWAddress("02:00:00:00:00:09"),
+					SubnetID:      10,
+					CLTT:          now,
+					ValidLifetime: time.Hour,
+				})
+			}
 		}, "warning match-client-id", "10.0.0.0/24", 0},
 
 		"SameRelay": {func(s *Server) {

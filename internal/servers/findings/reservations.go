@@ -126,37 +126,6 @@ func checkIgnoredReservations(s *Server) []Finding {
 	)
 }
 
-// checkMatchClientID warns only about subnets in which a reservation can be affected.
-func checkMatchClientID(s *Server) []Finding {
-	reserved := map[uint32]bool{}
-	for _, h := range s.AllHosts() {
-		reserved[h.SubnetID] = true
-	}
-	hostsUnknown := s.HostsErr != nil || s.DatabaseErr != nil
-	matchesClientID := func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.Outlines[id].MatchClientID }
-	affected := s.subnetsWith(func(id uint32, p kea.SubnetPolicy) bool {
-		usesGlobalHosts := p.ReservationsGlobal && reserved[mirror.GlobalSubnetID]
-		mayHaveHosts := reserved[id] || usesGlobalHosts || hostsUnknown
-		return mayHaveHosts && matchesClientID(id, p)
-	})
-	f := Finding{
-		Severity: Warning,
-		Message: "match-client-id is true for %s, so a machine whose firmware and operating system send different client IDs " +
-			"may not get its reserved address after a network boot",
-		Remedy: "unless you pin leases by client-id or duid, delete the unused lease of each machine that has two leases with lease4-del, " +
-			"and then set match-client-id to false in kea-dhcp4.conf, or set matchClientId: false in the KeaSubnets " +
-			"and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs",
-		Paste: `"match-client-id": false`,
-	}
-	if len(affected) > 0 {
-		return naming(affected, f)
-	}
-	return naming(s.subnetsWith(matchesClientID), Finding{
-		Severity: Info,
-		Message:  "match-client-id is true for %s, which matters only once machines with a reservation boot from the network",
-	})
-}
-
 // checkMACSources reports the usual sources of a hardware address that kea-dhcp6 does not use (Kea ARM,
 // "MAC/Hardware Addresses in DHCPv6"). The link-local address is no substitute, because Kea ignores
 // it for the locally administered MAC addresses of virtual machines.

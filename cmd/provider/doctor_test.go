@@ -477,7 +477,7 @@ func testDoctorCluster(t *testing.T, plane *testenv.ControlPlane) {
 	}
 	admin, asAdmin := addUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}})
 	found := expectDoctorErrors(t, 1, "crds crds crds", asAdmin...)
-	expectFinding(t, found["permissions"], findings.Skipped, "no ServiceAccount")
+	expectFinding(t, found["permissions"], findings.Info, "no ServiceAccount")
 	// Only a target with kea-dhcp6 servers needs the KeaReservation6 CRD.
 	expectDoctorErrors(t, 2, "connection crds crds crds crds", append([]string{"--kea-dhcp6-url", server.URL + "/dhcp6"}, asAdmin...)...)
 

@@ -4,7 +4,6 @@ package doctor
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -114,7 +113,15 @@ func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission)
 			Code:     codePermissions,
 			Severity: findings.Skipped,
 			Message:  err.Error(),
-			Remedy:   "install the provider, or name its ServiceAccount with --service-account NAMESPACE/NAME; to check only Kea, use --kea-url",
+			Remedy:   "name the provider's ServiceAccount with --service-account NAMESPACE/NAME; to check only Kea, use --kea-url",
+		}}
+	}
+	if len(accounts) == 0 {
+		return []findings.Finding{{
+			Code:     codePermissions,
+			Severity: findings.Info,
+			Message:  "not checked, because the cluster has no ServiceAccount named " + accountName,
+			Remedy:   "if the provider runs in this cluster, add --service-account NAMESPACE/NAME",
 		}}
 	}
 	var out []findings.Finding
@@ -171,9 +178,6 @@ func (c Cluster) accounts(ctx context.Context) (accounts []types.NamespacedName,
 	accounts = accountsNamed(list, func(name string) bool { return name == accountName })
 	if len(accounts) == 0 {
 		accounts = accountsNamed(list, revisionAccount.MatchString)
-	}
-	if len(accounts) == 0 {
-		return nil, false, errors.New("the cluster has no ServiceAccount named " + accountName)
 	}
 	return accounts, false, nil
 }

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -298,6 +299,29 @@ func TestDoctorNotServing(t *testing.T) {
 		t.Fatalf("the remedy failed: %v\n%s", err, out)
 	}
 	expectDoctorErrors(t, 0, "", "--kea-url", server.URL)
+}
+
+// TestDoctorCommandWithTLS runs the command that tests a rejected login.
+func TestDoctorCommandWithTLS(t *testing.T) {
+	t.Parallel()
+	files := testenv.NewCA(t, "private").IssueFiles(t, t.TempDir())
+	server := startServing(t, testenv.KeaOptions{TLS: files, Username: "admin", Password: "right"})
+	password := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(password, []byte("wrong"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	login := []string{"--kea-url", server.URL, "--username=admin", "--password-file", password, "--cert-file", files.Cert, "--key-file", files.Key}
+	for _, verification := range [][]string{
+		{"--ca-file", files.CA},
+		{"--ca-file", files.CA, "--tls-server-name=kea.example"},
+		{"--insecure-skip-tls-verify"},
+	} {
+		command := expectDoctorErrors(t, 2, "login", slices.Concat(login, verification)...)["login"].Paste
+		command = strings.Replace(command, "'admin'", "admin:right", 1) // curl would prompt for the password.
+		if out, err := exec.Command("sh", "-c", command).CombinedOutput(); err != nil || !strings.Contains(string(out), `"result": 0`) {
+			t.Errorf("%s: %v\n%s", command, err, out)
+		}
+	}
 }
 
 // TestDatabaseWithoutHook checks that the commands report that they cannot read the hosts-database.

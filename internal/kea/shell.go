@@ -3,7 +3,10 @@
 package kea
 
 import (
+	"cmp"
 	"fmt"
+	"net"
+	"net/url"
 	"strings"
 )
 
@@ -44,22 +47,46 @@ func (c ManualCommand) Shell() string {
 	return c.curl(`--user "$KEA_BASIC_AUTH_USERNAME" `, `"${`+variable+`:?}"`)
 }
 
-// ShellFor returns a shell command that sends the command to a URL. username is empty for a server
-// without a login.
-func (c ManualCommand) ShellFor(url, username string) string {
-	if path, isSocket := SocketPath(url); isSocket {
-		return fmt.Sprintf("printf %%s %s | socat -t 60 - %s", ShellQuote(c.body()), ShellQuote("UNIX-CONNECT:"+path))
-	}
-	login := ""
-	if username != "" {
-		login = "--user " + ShellQuote(username) + " "
-	}
-	return c.curl(login, ShellQuote(url))
+// CurlOptions contains the login and the TLS settings of a shell command. Every field is optional.
+type CurlOptions struct {
+	Username                  string
+	CAFile, CertFile, KeyFile string
+	// ServerName is the name in the server's certificate, if that is not the URL's host.
+	ServerName string
+	Insecure   bool
 }
 
-// curl returns a curl command, which prompts for the password. login and url are shell text.
-func (c ManualCommand) curl(login, url string) string {
-	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", login, ShellQuote(c.body()), url)
+// ShellFor returns a shell command that sends the command to a URL.
+func (c ManualCommand) ShellFor(serverURL string, o CurlOptions) string {
+	if path, isSocket := SocketPath(serverURL); isSocket {
+		return fmt.Sprintf("printf %%s %s | socat -t 60 - %s", ShellQuote(c.body()), ShellQuote("UNIX-CONNECT:"+path))
+	}
+	options := ""
+	add := func(name, value string) {
+		if value != "" {
+			options += name + " " + ShellQuote(value) + " "
+		}
+	}
+	add("--user", o.Username)
+	add("--cacert", o.CAFile)
+	add("--cert", o.CertFile)
+	add("--key", o.KeyFile)
+	if o.Insecure {
+		options += "--insecure "
+	}
+	if u, err := url.Parse(serverURL); err == nil && o.ServerName != "" {
+		// curl verifies the name in the URL.
+		port := cmp.Or(u.Port(), "443")
+		add("--connect-to", "::"+net.JoinHostPort(u.Hostname(), port))
+		u.Host = net.JoinHostPort(o.ServerName, port)
+		serverURL = u.String()
+	}
+	return c.curl(options, ShellQuote(serverURL))
+}
+
+// curl returns a curl command, which prompts for the password. options and target are shell text.
+func (c ManualCommand) curl(options, target string) string {
+	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", options, ShellQuote(c.body()), target)
 }
 
 func (c ManualCommand) body() string {

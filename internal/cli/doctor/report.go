@@ -5,11 +5,13 @@
 package doctor
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
@@ -59,13 +61,33 @@ func Servers(t *connection.CommandTarget, set *servers.Set) []*findings.Server {
 		c := t.Servers.Servers[i]
 		s.URL = c.Kea.URL
 		s.HasLogin = c.Kea.Username != "" && c.Kea.Password != ""
-		if !t.Stored && !strings.Contains(c.Kea.Username, ":") { // A password may follow a colon.
-			s.Username = c.Kea.Username
-		}
+		s.Curl = curlOptions(c.Kea, t.Network.Environment)
 		s.PlainPassword = slices.ContainsFunc(spec.Servers, func(o v1alpha1.Server) bool {
 			return o.Name == s.Name && t.Network.SendsPasswordInClear(spec, &o)
 		})
 		out = append(out, s)
+	}
+	return out
+}
+
+// curlOptions returns the settings of a server that flags or variables have given. A certificate from a Secret
+// gets a placeholder.
+func curlOptions(server kea.Config, given connection.Environment) (out kea.CurlOptions) {
+	isGiven := server.Username == strings.TrimSpace(given.Username)
+	if isGiven && !strings.Contains(server.Username, ":") { // A password may follow a colon.
+		out.Username = server.Username
+	}
+	if server.TLS == nil || !strings.HasPrefix(server.URL, "https:") {
+		return out
+	}
+	out.ServerName = server.TLS.ServerName
+	out.Insecure = server.TLS.InsecureSkipVerify
+	if server.TLS.RootCAs != nil {
+		out.CAFile = cmp.Or(given.CAFile, "CA_FILE")
+	}
+	if len(server.TLS.Certificates) > 0 {
+		out.CertFile = cmp.Or(given.CertFile, "CERT_FILE")
+		out.KeyFile = cmp.Or(given.KeyFile, "KEY_FILE")
 	}
 	return out
 }

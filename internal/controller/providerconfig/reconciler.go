@@ -270,7 +270,7 @@ func (r *reconciler) reportDepartures(pc config, cluster string, departed []serv
 		}
 		list := kea.ManualCommand{Family: r.sets.Family(), Name: "reservation-get-page", Arguments: `{"limit": 1000}`}
 		r.recorder.Event(pc, event.Normal(reasonStaysBehind, fmt.Sprintf("server %s is no longer used at %s; %d reservations of this cluster remain on it: "+
-			"to find them, look for %q in the output of: %s", d.Server, d.URL, d.Reservations, cluster, list.ShellFor(d.URL, "USERNAME"))))
+			"to find them, look for %q in the output of: %s", d.Server, d.URL, d.Reservations, cluster, list.ShellFor(d.URL, kea.CurlOptions{Username: "USERNAME"}))))
 	}
 }
 

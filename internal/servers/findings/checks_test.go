@@ -599,9 +599,9 @@ func TestRemedies(t *testing.T) {
 	opaque := healthy("kea1")
 	opaque.Configuration.OpaqueOptions = []kea.ConfiguredOption{{Option: kea.OptionData{Code: 43}, Where: "class gold"}}
 	for want, found := range map[string][]Finding{
-		"curl --user 'admin' ":                         checkLogin(&Server{HasLogin: true, Username: "admin", Err: rejected}),
+		"curl --user 'admin' ":                         checkLogin(&Server{HasLogin: true, Curl: kea.CurlOptions{Username: "admin"}, Err: rejected}),
 		"curl --user 'USERNAME' ":                      checkLogin(&Server{HasLogin: true, Err: rejected}),
-		"a password (HTTP 401); no password was given": checkLogin(&Server{Username: "admin", Err: rejected}),
+		"a password (HTTP 401); no password was given": checkLogin(&Server{Curl: kea.CurlOptions{Username: "admin"}, Err: rejected}),
 		`"code": 43, "type": "binary"`:                 checkRestart(opaque),
 	} {
 		if !slices.ContainsFunc(found, func(f Finding) bool { return strings.Contains(f.Message+f.Paste, want) }) {

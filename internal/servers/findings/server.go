@@ -22,8 +22,8 @@ type Server struct {
 	// HasLogin is whether a username and a password are sent, and PlainPassword whether they cross
 	// a network unencrypted.
 	HasLogin, PlainPassword bool
-	// Username is the user name for remedies. It is empty if it is unknown or comes from a Secret.
-	Username string
+	// Curl applies to the commands in remedies. Its Username is empty if it is unknown or comes from a Secret.
+	Curl kea.CurlOptions
 	// Persist is whether the provider saves Kea's configuration file. Shared is hosts.shared.
 	Persist, Shared bool
 
@@ -155,11 +155,11 @@ func (s *Server) pasteHosts(setting string) string {
 // shellCommand returns a shell command that sends a command to the server. command is the DHCPv4 name, and
 // arguments is JSON or empty. curl prompts for the password.
 func (s *Server) shellCommand(command, arguments string) string {
-	username := ""
+	options := s.Curl
 	if s.HasLogin || isUnauthorized(s.Err) {
-		username = cmp.Or(s.Username, "USERNAME")
+		options.Username = cmp.Or(options.Username, "USERNAME")
 	}
-	return kea.ManualCommand{Family: s.Family, Name: command, Arguments: arguments}.ShellFor(s.URL, username)
+	return kea.ManualCommand{Family: s.Family, Name: command, Arguments: arguments}.ShellFor(s.URL, options)
 }
 
 // withCommand adds the Kea command that a finding's remedy asks for.

@@ -44,7 +44,16 @@ func (c ManualCommand) Shell() string {
 	if c.Family == DHCPv6 {
 		variable = "KEA_DHCP6_URL"
 	}
-	return c.curl(`--user "$KEA_BASIC_AUTH_USERNAME" `, `"${`+variable+`:?}"`)
+	return c.curl(`--user "$KEA_BASIC_AUTH_USERNAME" `, `"${`+variable+shellEnd)
+}
+
+// shellEnd is the last text of every command from Shell.
+const shellEnd = `:?}"`
+
+// BreakAfterCommands starts a new line after each command from Shell in a list of messages that "; " separates.
+// The shell would otherwise run the next message as a command too.
+func BreakAfterCommands(messages string) string {
+	return strings.ReplaceAll(messages, shellEnd+"; ", shellEnd+"\n")
 }
 
 // CurlOptions contains the login and the TLS settings of a shell command. Every field is optional.

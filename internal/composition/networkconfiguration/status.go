@@ -165,7 +165,7 @@ func messageOf(problems []string, reserved, all int) string {
 	if more := len(problems) - maxProblems; more > 0 {
 		problems = append(slices.Clone(problems[:maxProblems]), fmt.Sprintf("and %d more", more))
 	}
-	message := strings.Join(problems, "; ")
+	message := kea.BreakAfterCommands(strings.Join(problems, "; "))
 	if reserved > 0 {
 		message = fmt.Sprintf("reserved in Kea: %d of %d; %s", reserved, all, message)
 	}

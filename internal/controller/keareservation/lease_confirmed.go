@@ -118,11 +118,11 @@ func twoLeases(first, second kea.Lease, ignoresClientID bool) string {
 // twoLeasesRemedy returns the cause of a second lease and its remedy.
 func twoLeasesRemedy(l kea.Lease, ignoresClientID bool) string {
 	// Only the user knows which lease the device still uses.
-	command := "; to delete a lease, replace ADDRESS, and run this for every server: " + kea.DeleteLeaseCommand(kea.DHCPv4, "ADDRESS").Shell()
+	command := "; to delete a lease, replace ADDRESS, and run this for every server: " + kea.DeleteLeaseCommand(kea.FamilyOf(l.IPAddress), "ADDRESS").Shell()
 	switch {
 	case l.IPAddress.Is6():
 		return "it was reinstalled, or its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
-			"configure both with the same DUID and IAID, or wait until the unused lease expires"
+			"configure both with the same DUID and IAID, and delete the unused lease or wait until it expires" + command
 	case ignoresClientID:
 		return "match-client-id is already false, so Kea can refuse the device's renewal: delete the unused lease" + command
 	default:

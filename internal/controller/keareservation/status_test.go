@@ -706,3 +706,11 @@ func TestStatusBoundsUserContext(t *testing.T) {
 		t.Errorf("got %s, want %s", status.UserContext, small)
 	}
 }
+
+func TestTwoLeasesCommandForDHCPv6(t *testing.T) {
+	const ignoresClientID = false
+	got := twoLeasesRemedy(kea.Lease{IPAddress: netip.MustParseAddr("2001:db8::5")}, ignoresClientID)
+	if want := kea.DeleteLeaseCommand(kea.DHCPv6, "ADDRESS").Shell(); !strings.HasSuffix(got, want) {
+		t.Errorf("want a remedy that ends with %s, got %s", want, got)
+	}
+}

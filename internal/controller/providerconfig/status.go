@@ -66,7 +66,7 @@ func statusOf(family kea.Family, statuses []servers.ServerStatus) status {
 		if p.usable && len(st.Problems) > 0 {
 			texts := strings.TrimSuffix(strings.Join(st.Problems, "; ")+"; "+p.message, "; ")
 			p.reason = v1alpha1.ReasonServersNotServing
-			p.message = kea.Printable(texts, kea.MaxMessage)
+			p.message = kea.BreakAfterCommands(kea.Printable(texts, kea.MaxMessage))
 		}
 		if p.message != "" {
 			forHealthy = append(forHealthy, p)
@@ -135,7 +135,7 @@ func healthyOf(problems []problem) xpv2.Condition {
 		}
 		texts = append(texts, fmt.Sprintf("server %s%s: %s", p.server, p.sinceText(), p.message))
 	}
-	return healthy(corev1.ConditionFalse, reason, strings.Join(texts, "; "))
+	return healthy(corev1.ConditionFalse, reason, kea.BreakAfterCommands(strings.Join(texts, "; ")))
 }
 
 func healthy(s corev1.ConditionStatus, reason xpv2.ConditionReason, message string) xpv2.Condition {

@@ -672,3 +672,17 @@ func TestAccessNotice(t *testing.T) {
 		})
 	}
 }
+
+func TestCommandsEndTheirLines(t *testing.T) {
+	t.Parallel()
+	takeover := kea.ManualCommand{Name: "ha-maintenance-start"}.Shell()
+	enable := kea.ManualCommand{Name: "dhcp-enable"}.Shell()
+	got := statusOf(kea.DHCPv4, []servers.ServerStatus{
+		{Name: "kea1", State: servers.Up, Problems: []string{"enable: " + enable, "take over: " + takeover}},
+		{Name: "kea2", State: servers.Down, Err: errors.New("down")},
+	})
+	want := []string{"server kea1: enable: " + enable, "take over: " + takeover, "server kea2: down"}
+	if diff := cmp.Diff(want, strings.Split(got.healthy.Message, "\n")); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}

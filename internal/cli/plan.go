@@ -25,7 +25,7 @@ type PlanCommand struct {
 	Prune  bool   `help:"Also plan the deletion of the managed resources that the files do not mention, in --namespace or else in all namespaces."`
 	FailOn string `enum:"changes,blocked" default:"changes" help:"What causes exit status 1: changes for any pending change, or blocked for blocked resources only."`
 
-	ShowAdoptions bool `help:"List every adoption. By default, one line counts the adoptions that only add an ownership marker."`
+	ShowAdoptions bool `help:"List every adoption. By default, one line counts the adoptions that only add an ownership marker, or also copy the object to another server."`
 
 	EnableManagementPolicies bool `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
 

@@ -40,7 +40,7 @@ const detailIndent = "    "
 
 // PrintOptions select the entries that Print lists.
 type PrintOptions struct {
-	// ShowAdoptions also lists the adoptions that only add an ownership marker, instead of counting them.
+	// ShowAdoptions also lists the plain adoptions, instead of counting them.
 	ShowAdoptions bool
 }
 
@@ -48,18 +48,22 @@ type PrintOptions struct {
 // no warning.
 func (r *Report) Print(to io.Writer, o PrintOptions) error {
 	w := terminal.NewWriter(to)
-	adoptionsByKind := map[string]int{}
+	adoptions := map[string]countsByKind{} // by their effect
 	for _, e := range r.Entries {
+		effect, isPlain := e.plainAdoption()
 		switch {
 		case e.Action == Unchanged && len(e.Warnings) == 0:
-		case e.onlyAddsMarker() && !o.ShowAdoptions:
-			adoptionsByKind[e.Kind]++
+		case isPlain && !o.ShowAdoptions:
+			if adoptions[effect] == nil {
+				adoptions[effect] = countsByKind{}
+			}
+			adoptions[effect][e.Kind]++
 		default:
 			r.printEntry(w, e)
 		}
 	}
-	if len(adoptionsByKind) > 0 {
-		printHeading(w, Adopt, adoptionsText(adoptionsByKind))
+	for _, effect := range slices.Sorted(maps.Keys(adoptions)) {
+		printHeading(w, Adopt, fmt.Sprintf("%s: %s (--show-adoptions lists them)", adoptions[effect], effect))
 		w.Blank()
 	}
 	for _, s := range r.Servers {
@@ -74,25 +78,39 @@ func (r *Report) Print(to io.Writer, o PrintOptions) error {
 	return nil
 }
 
-// onlyAddsMarker reports whether the entry adopts an object without an owner, and has nothing else to
-// review. Taking an object from another owner does not qualify.
-func (e *Entry) onlyAddsMarker() bool {
-	if e.Action != Adopt || len(e.Changes) != 1 {
-		return false
+// plainAdoption describes an entry that adds a marker to an object without an owner, and at most copies the
+// object to other servers. It returns false if the entry has anything else to review.
+func (e *Entry) plainAdoption() (effect string, isPlain bool) {
+	if e.Action != Adopt || e.Reason != "" || e.Message != "" || len(e.Warnings) > 0 {
+		return "", false
 	}
-	if e.Reason != "" || e.Message != "" || len(e.Warnings) > 0 {
-		return false
+	marker := slices.IndexFunc(e.Changes, func(f dryrun.Field) bool { return f.Name == dryrun.OwnerField })
+	if marker < 0 {
+		return "", false
 	}
-	change := e.Changes[0]
-	return change.Name == dryrun.OwnerField && change.Old == ""
+	hasOriginal := func(server string) bool { return slices.Contains(e.Changes[marker].Servers, server) }
+	for i, f := range e.Changes {
+		changesOriginal := i != marker && slices.ContainsFunc(f.Servers, hasOriginal)
+		if f.Old != "" || changesOriginal {
+			return "", false
+		}
+	}
+	effect = "only the owner changes"
+	if others := slices.DeleteFunc(slices.Clone(e.Servers), hasOriginal); len(others) > 0 {
+		effect += ", and a copy is added to " + strings.Join(others, ", ")
+	}
+	return effect, true
 }
 
-func adoptionsText(byKind map[string]int) string {
+type countsByKind map[string]int
+
+// String returns for example "3 KeaReservations, 1 KeaSubnet".
+func (c countsByKind) String() string {
 	var counts []string
-	for _, kind := range slices.Sorted(maps.Keys(byKind)) {
-		counts = append(counts, findings.Count(byKind[kind], kind))
+	for _, kind := range slices.Sorted(maps.Keys(c)) {
+		counts = append(counts, findings.Count(c[kind], kind))
 	}
-	return strings.Join(counts, ", ") + ": only the owner changes (--show-adoptions lists them)"
+	return strings.Join(counts, ", ")
 }
 
 func printHeading(w *terminal.Writer, action Action, subject string) {

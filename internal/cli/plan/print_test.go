@@ -10,14 +10,20 @@ import (
 )
 
 func TestPrintCountsAdoptions(t *testing.T) {
-	marker := dryrun.Field{Name: dryrun.OwnerField, New: "dhcp/vm"}
-	takeover := dryrun.Field{Name: dryrun.OwnerField, Old: "dhcp/other", New: "dhcp/vm"}
-	hostname := dryrun.Field{Name: "hostname", New: "vm"}
+	first := []string{"kea1"}
+	second := []string{"kea2"}
+	marker := dryrun.Field{Name: dryrun.OwnerField, New: "dhcp/vm", Servers: first}
+	takeover := dryrun.Field{Name: dryrun.OwnerField, Old: "dhcp/other", New: "dhcp/vm", Servers: first}
+	hostname := dryrun.Field{Name: "hostname", New: "vm", Servers: first}
+	copied := dryrun.Field{Name: "hostname", New: "vm", Servers: second}
+	replaced := dryrun.Field{Name: "hostname", Old: "old", New: "vm", Servers: second}
 	for name, tc := range map[string]struct {
 		entry     Entry
 		isCounted bool
 	}{
 		"OnlyMarker": {Entry{Changes: []dryrun.Field{marker}}, true},
+		"Copy":       {Entry{Changes: []dryrun.Field{marker, copied}}, true},
+		"Replaced":   {Entry{Changes: []dryrun.Field{marker, replaced}}, false},
 		"Takeover":   {Entry{Changes: []dryrun.Field{takeover}}, false},
 		"OtherField": {Entry{Changes: []dryrun.Field{marker, hostname}}, false},
 		"Warning":    {Entry{Changes: []dryrun.Field{marker}, Warnings: []string{"an option is lost"}}, false},

@@ -78,7 +78,7 @@ Subnet 10.123.0.0/24 on kea1
 			if hasLeases := hooks == nil; strings.Contains(leases, "kea1: 10.123.0.5, active") != hasLeases || strings.Contains(notes, testenv.HookLeaseCmds) == hasLeases {
 				t.Errorf("want the lease, or else a note about the missing library")
 			}
-			for _, question := range []string{"52-54-00-12-34-56", "client-id=01:" + explained, "10.123.0.5", "10.123.0.6"} {
+			for _, question := range []string{"52-54-00-12-34-56", "client-id=01:" + explained, "10.123.0.5", "10.123.0.6", "dhcp/vm1"} {
 				if got := explainJSON(t, question, "--kea-url", server.URL).Devices[0].Answers[0].Offers[0].Address; got != leased {
 					t.Errorf("%s: the answer is %s, but Kea leased %s", question, got, leased)
 				}

@@ -5,6 +5,7 @@ package main
 import (
 	"encoding/json"
 	"net/netip"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -63,13 +64,13 @@ func TestList(t *testing.T) {
 	for command, want := range map[string]string{
 		"list --subnet 10.123.0.0/24": `
 ADDRESS        CLIENT              HOSTNAME   LEASE ENDS   RESERVED BY
-10.123.0.5     52:54:00:12:34:56   vm1        in 1h        dhcp/vm1
+10.123.0.5     52:54:00:12:34:56   vm1        in 119m      dhcp/vm1
 10.123.0.6     02:00:00:00:00:02   printer    -            (no owner)
-10.123.0.100   02:00:00:00:00:03   laptop-7   in 1h        -
+10.123.0.100   02:00:00:00:00:03   laptop-7   in 119m      -
 `,
 		"list --without-reservation": `
 ADDRESS        CLIENT              HOSTNAME   LEASE ENDS   RESERVED BY
-10.123.0.100   02:00:00:00:00:03   laptop-7   in 1h        -
+10.123.0.100   02:00:00:00:00:03   laptop-7   in 119m      -
 `,
 		"list --without-lease": `
 ADDRESS      CLIENT              HOSTNAME   LEASE ENDS   RESERVED BY
@@ -81,6 +82,7 @@ SUBNET          ID   OWNER      RESERVED   OUTSIDE POOLS   LEASES   FREE
 `,
 	} {
 		stdout, stderr := runCommand(t, 0, append(strings.Fields(command), "--kea-url", server.URL)...)
+		stdout = regexp.MustCompile(`in (120|11\d)m`).ReplaceAllString(stdout, "in 119m") // The leases age during the test.
 		if diff := cmp.Diff(want, "\n"+stdout+stderr); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", command, diff)
 		}

@@ -60,7 +60,7 @@ func TestProgramOutput(t *testing.T) {
 			status: 2,
 		},
 		"SocketPath":        {args: "doctor --kea-url /missing", want: "as in unix:///run/kea/kea4-ctrl-socket", status: 2},
-		"ExplainTypo":       {args: "explain 10.0.0", want: "write a MAC address, an IP address, a hostname, or an identifier", status: 2},
+		"ExplainTypo":       {args: "explain 10.0.0", want: "write a MAC address, an IP address, a hostname, an owner", status: 2},
 		"ListArgument":      {args: "list leases", want: "must be one of", status: 2},
 		"ListBothFilters":   {args: "list --without-lease --without-reservation", want: "can't be used together", status: 2},
 		"ListSubnetsFilter": {args: "list subnets --without-lease", want: "omit the flag", status: 2},

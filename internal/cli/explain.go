@@ -14,7 +14,7 @@ import (
 
 // ExplainCommand shows why a machine gets its address.
 type ExplainCommand struct {
-	Machine string   `arg:"" help:"MAC address, reserved or leased IP address, hostname, or identifier as TYPE=VALUE with the type client-id, duid, circuit-id or flex-id."`
+	Machine string   `arg:"" help:"MAC address, reserved or leased IP address, hostname, owner as NAMESPACE/NAME, or identifier as TYPE=VALUE with the type client-id, duid, circuit-id or flex-id."`
 	Subnet  []string `placeholder:"PREFIX|ID" help:"Show what the machine gets in this subnet. Repeat the flag for several subnets. The default is the subnets of its reservations and leases."`
 
 	Target targetFlags `embed:""`

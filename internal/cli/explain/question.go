@@ -5,33 +5,43 @@ package explain
 import (
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
-// A Question names a device by an identifier, or by the address or the hostname of a reservation or a lease.
+// A Question names a device by an identifier, by the address or the hostname of a reservation or a lease, or by
+// the owner of a reservation.
 type Question struct {
 	Device   kea.Identifier
 	Address  netip.Addr
 	Hostname string
+	// Owner is a resource's "namespace/name".
+	Owner string
 	// Subnets replaces the subnets in which the device has a reservation or a lease, unless it is empty.
 	Subnets []kea.SubnetRef
 }
 
-// ParseQuestion parses a hardware address, TYPE=VALUE, an IP address or a hostname.
+var ownerPattern = regexp.MustCompile(`^[a-z0-9-]+/[a-z0-9.-]+$`)
+
+// ParseQuestion parses a hardware address, TYPE=VALUE, an IP address, a hostname or an owner.
 func ParseQuestion(text string) (Question, error) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return Question{Address: a.Unmap()}, nil
+	}
+	if ownerPattern.MatchString(text) {
+		return Question{Owner: text}, nil
 	}
 	id, err := kea.ParseExternalName(text)
 	if err != nil && isHostname(text) {
 		return Question{Hostname: text}, nil
 	}
 	if err != nil && !strings.Contains(text, "=") {
-		return Question{}, fmt.Errorf("cannot explain %q: write a MAC address, an IP address, a hostname, or an identifier such as client-id=01:52:54:00:12:34:56 or duid=00:03:00:01:52:54:00:12:34:56", text)
+		return Question{}, fmt.Errorf("cannot explain %q: write a MAC address, an IP address, a hostname, an owner as NAMESPACE/NAME, or an identifier such as client-id=01:52:54:00:12:34:56 or duid=00:03:00:01:52:54:00:12:34:56", text)
 	}
 	if err != nil {
 		return Question{}, fmt.Errorf("cannot explain %q: %w", text, err)
@@ -70,6 +80,10 @@ func (q Question) devices(servers []*findings.Server) (out []kea.Identifier) {
 }
 
 func (q Question) namesHost(h *kea.Host) bool {
+	if q.Owner != "" {
+		owner, _ := ownership.MarkOf(h.UserContext())
+		return owner.Resource == q.Owner
+	}
 	if q.Hostname != "" {
 		return matchesHostname(q.Hostname, h.Reservation().Hostname)
 	}

@@ -118,10 +118,10 @@ func TestAddresses(t *testing.T) {
 		},
 	}
 	siteRows := []string{
-		"10.0.1.9|01|vm1|in 1h|dhcp/vm1",
+		"10.0.1.9|01|vm1|in 60m|dhcp/vm1",
 		"10.0.1.10|02|-|-|(no owner)",
-		"10.0.1.100|03|laptop|in 1h|-",
-		"10.0.1.101|(declined)|-|in 1h|-",
+		"10.0.1.100|03|laptop|in 60m|-",
+		"10.0.1.101|(declined)|-|in 60m|-",
 	}
 	oneHost := hosts{newHost("01", "10.0.1.9")}
 	oneLease := leases{newLease("01", "10.0.1.9")}
@@ -152,23 +152,23 @@ func TestAddresses(t *testing.T) {
 				hosts:  hosts{newHost("", "10.0.1.8", reservedBy(kea.TypeClientID)), newHost("", "10.0.1.9", reservedBy(kea.TypeCircuitID))},
 				leases: leases{newLease("02", "10.0.1.8", func(l *kea.Lease) { l.ClientID = "01:02" }), oneLease[0]},
 			}},
-			want: []string{"10.0.1.8|client-id=01:02|-|in 1h|(no owner)", "10.0.1.9|circuit-id=01:02|-|in 1h|(no owner)"},
+			want: []string{"10.0.1.8|client-id=01:02|-|in 60m|(no owner)", "10.0.1.9|circuit-id=01:02|-|in 60m|(no owner)"},
 		},
 		"NoReservedAddress": {
 			servers: []content{{hosts: hosts{newHost("01", ""), newHost("02", "")}, leases: oneLease}},
-			want:    []string{"-|02|-|-|(no owner)|no reserved address", "10.0.1.9|01|-|in 1h|(no owner)|no reserved address"},
+			want:    []string{"-|02|-|-|(no owner)|no reserved address", "10.0.1.9|01|-|in 60m|(no owner)|no reserved address"},
 		},
 		"ControlCharacters": {
 			servers: []content{{leases: leases{newLease("01", "10.0.1.9", sends("a\x1b[2J\tb\nc\u009bd\xff"))}}},
-			want:    []string{"10.0.1.9|01|a [2J b c d\uFFFD|in 1h|-"},
+			want:    []string{"10.0.1.9|01|a [2J b c d\uFFFD|in 60m|-"},
 		},
 		"LatestEnd": {
 			servers: []content{{leases: oneLease}, {leases: leases{newLease("01", "10.0.1.9", lasts(2*time.Hour))}}},
-			want:    []string{"10.0.1.9|01|-|in 2h|-"},
+			want:    []string{"10.0.1.9|01|-|in 120m|-"},
 		},
 		"MissingOnOneServer": {
 			servers: []content{{hosts: oneHost}, {leases: oneLease}},
-			want:    []string{"10.0.1.9|01|-|in 1h|(no owner)|reservation only on kea1; lease only on kea2"},
+			want:    []string{"10.0.1.9|01|-|in 60m|(no owner)|reservation only on kea1; lease only on kea2"},
 		},
 		"HostnamesDiffer": {
 			servers: []content{{hosts: oneHost}, {hosts: hosts{newHost("01", "10.0.1.9", named("vm1"))}}},
@@ -198,7 +198,7 @@ func TestAddresses(t *testing.T) {
 		},
 		"UnreadLeaseIsNoDisagreement": {
 			servers:    []content{{leases: oneLease}, {leasesErr: noHook}},
-			want:       []string{"10.0.1.9|01|-|in 1h|-"},
+			want:       []string{"10.0.1.9|01|-|in 60m|-"},
 			incomplete: true,
 		},
 	} {

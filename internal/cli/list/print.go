@@ -76,7 +76,7 @@ func (a Address) leaseCell(now time.Time) string {
 	case a.Lease.Expires.IsZero():
 		return "never"
 	default:
-		return "in " + duration.ShortHumanDuration(max(a.Lease.Expires.Sub(now), 0))
+		return "in " + duration.HumanDuration(max(a.Lease.Expires.Sub(now), 0))
 	}
 }
 

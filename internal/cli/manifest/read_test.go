@@ -164,6 +164,14 @@ func TestRead(t *testing.T) {
 			input: host("a", "ipAdress: 10.0.0.5", "id: 1"),
 			want:  []string{fieldIn(9) + "id: unknown field: use subnetId", field + "ipAdress: unknown field: use ipAddress"},
 		},
+		"Synonym": {
+			input: host("a", "macAddress: x"),
+			want:  []string{field + "macAddress: unknown field: use hwAddress"},
+		},
+		"DeletionPolicy": {
+			input: host("a") + "  deletionPolicy: Orphan\n",
+			want:  []string{strings.TrimSuffix(field, "forProvider.") + "deletionPolicy: unknown field: use managementPolicies"},
+		},
 		"NestedUnknownFields": {
 			input: host("a", "optionData: [{code: 6, csv-format: true, a.b: 1}]"),
 			want:  []string{field + "optionData[0].a.b: unknown field: check its spelling and indentation", field + "optionData[0].csv-format: unknown field: use csvFormat"},

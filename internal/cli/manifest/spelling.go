@@ -29,24 +29,38 @@ func parentOf(s *structuralschema.Structural, path string) (*structuralschema.St
 	return s, strings.Join(steps, ".")
 }
 
+// synonyms maps the lower-case names that Kea, dhcpd, VitiStack and Crossplane v1 use to the fields that they can mean.
+var synonyms = map[string][]string{
+	"id":             {"subnetId"},
+	"mac":            {"hwAddress"},
+	"macaddress":     {"hwAddress"},
+	"clientid":       {"identifier"},
+	"duid":           {"identifier"},
+	"ip":             {"ipAddress", "ipAddresses"},
+	"address":        {"ipAddress", "ipAddresses"},
+	"fixedaddress":   {"ipAddress", "ipAddresses"},
+	"ipaddress":      {"ipAddresses"},
+	"ipaddresses":    {"ipAddress"},
+	"cidr":           {"subnet"},
+	"prefix":         {"subnet"},
+	"options":        {"optionData"},
+	"filename":       {"bootFileName"},
+	"deletionpolicy": {"managementPolicies"},
+}
+
 // suggest returns the remedy for an unknown field. It recognizes the spelling of Kea's
-// configuration, such as hw-address, and a single wrong, missing or extra letter.
+// configuration, such as hw-address, a synonym, and a single wrong, missing or extra letter.
 func suggest(properties map[string]structuralschema.Structural, unknown string) string {
-	has := func(name string) bool {
-		_, found := properties[name]
-		return found
-	}
 	unknown = strings.NewReplacer("-", "", "_", "").Replace(unknown)
 	for name := range properties {
 		if strings.EqualFold(name, unknown) {
 			return "use " + name
 		}
 	}
-	if unknown == "id" && has("subnetId") {
-		return "use subnetId"
-	}
-	if strings.EqualFold(unknown, "ipAddress") && has("ipAddresses") {
-		return "use ipAddresses"
+	for _, name := range synonyms[strings.ToLower(unknown)] {
+		if _, found := properties[name]; found {
+			return "use " + name
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(properties)) {
 		if differsByOneLetter(strings.ToLower(name), strings.ToLower(unknown)) {

@@ -147,6 +147,16 @@ func (n *Namespaces) labelsOf(ctx context.Context, name string) (map[string]stri
 	return o.GetLabels(), nil
 }
 
+// isDeleted reports whether a namespace is known to be terminating. n may be nil.
+func (n *Namespaces) isDeleted(ctx context.Context, name string) bool {
+	if n == nil || !n.filled.Load() {
+		return false
+	}
+	o := namespaceMetadata()
+	err := n.cache.Get(ctx, types.NamespacedName{Name: name}, o)
+	return err == nil && o.GetDeletionTimestamp() != nil
+}
+
 // labeler returns the labels of a namespace.
 type labeler func(ctx context.Context, namespace string) (map[string]string, error)
 

@@ -24,6 +24,7 @@ type kindController struct {
 	sets       *connection.Sets
 	usage      Usage
 	labels     labeler
+	namespaces *Namespaces
 	shard      connection.Shard
 	enqueuer   *enqueuer
 	limit      reconcileLimit
@@ -47,6 +48,7 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k Contro
 		sets:           o.Families.Of(k.Info().Family),
 		usage:          o.Usage,
 		labels:         o.Namespaces.labelsOf,
+		namespaces:     o.Namespaces,
 		shard:          o.Shard,
 		enqueuer:       newEnqueuer(k.Info().Name, lister),
 		limit:          newReconcileLimit(o.PerSecond),

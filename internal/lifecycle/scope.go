@@ -28,6 +28,8 @@ type Scope struct {
 	Servers *servers.Set
 	// Grant contains the rights of the resource's namespace.
 	Grant ownership.Grant
+	// NamespaceDeleted means that the resource is deleted together with its namespace.
+	NamespaceDeleted bool
 	// CheckNew returns an error if the resource is new and the ProviderConfig accepts no new objects.
 	// The resource is enqueued when the error changes.
 	CheckNew func() error
@@ -88,6 +90,7 @@ func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, erro
 		grant = ownership.Grant{Limited: true} // A resource needs no rights to delete its own object.
 	}
 	s := c.scope(ctx, r, nil, grant)
+	s.NamespaceDeleted = deleted && c.namespaces.isDeleted(ctx, r.GetNamespace())
 	subnet, _ := c.kind.Subnet(r) // The connector reports an invalid subnet.
 	if grant.Denies(subnet) && !deleted {
 		s.Servers, _ = c.sets.Running(ref)

@@ -114,6 +114,16 @@ func undoSubnetDeletion(s *site) {
 	renameSubnet(s) // The NetworkNamespace gets a generated KeaSubnet before the manifest is applied again.
 }
 
+// deleteNamespace follows the advice of the KeaSubnet that waits for the leases.
+func deleteNamespace(s *site) {
+	n := s.awaitKeaSubnet()
+	s.runShell("kubectl delete namespace --wait=false " + s.namespace)
+	s.awaitBlockedDeletion(n, "which has 2 active leases")
+	s.awaitBlockedDeletion(n, `To leave the subnet in Kea, set spec.managementPolicies to ["Observe"]`)
+	s.runShell(`kubectl patch keasubnets net --type=merge --patch='{"spec": {"managementPolicies": ["Observe"]}}'
+		kubectl wait --for=delete keasubnets/net --timeout=1m`)
+}
+
 // deleteNetwork deletes everything in the network, and returns its KeaSubnet, which waits for the leases.
 func (s *site) deleteNetwork() *v1alpha1.KeaSubnet {
 	s.t.Helper()

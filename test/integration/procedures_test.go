@@ -82,6 +82,13 @@ var procedures = []procedure{
 		steps:   deleteGeneratedSubnet,
 		changes: siteState{siteSubnet: `"comment":"edited"`},
 	},
+	{
+		name:    "DeleteNamespace",
+		page:    "vitistack.md",
+		heading: "Subnets",
+		steps:   deleteNamespace,
+		changes: siteState{vm1: removed, vm2: removed, printer: removed},
+	},
 	{name: "RecreateNetwork", page: "vitistack.md", heading: "Subnets", steps: recreateNetwork},
 	{
 		name:    "DeleteGeneratedReservations",

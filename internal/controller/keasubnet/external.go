@@ -40,6 +40,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 		return nil, err
 	}
 	desired.Grant = scope.Grant
+	desired.NamespaceDeleted = scope.NamespaceDeleted
 	desired.Abandon = lifecycle.Abandoned(mg)
 	desired.Adopt, desired.Protected = rivals.Adoption()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)

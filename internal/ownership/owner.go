@@ -33,6 +33,15 @@ func KindOf(f kea.Family) string {
 	return ""
 }
 
+// RebuildHint returns the addition to NameFor for a resource that may not take the object over. It is empty
+// for an owner in the same cluster.
+func (o Owner) RebuildHint(me Owner) string {
+	if o.Resource == "" || o.Cluster == me.Cluster {
+		return ""
+	}
+	return " (in a rebuilt or restored cluster, set formerClusterUIDs in the ClusterProviderConfig)"
+}
+
 // NameFor describes the owner in a message for the resource me. It does not name other clusters or
 // their resources, which only people with access to Kea may know.
 func (o Owner) NameFor(me Owner, kind string) string {

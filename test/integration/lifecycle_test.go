@@ -24,6 +24,7 @@ func TestLifecycle(t *testing.T) {
 	t.Parallel()
 	cases := map[string]func(*lifecycleFixture){
 		"OtherCluster":        testOtherCluster,
+		"RebuiltCluster":      testRebuiltCluster,
 		"OtherNamespace":      testOtherNamespace,
 		"Adoption":            testAdoption,
 		"AdoptionDenied":      testAdoptionDenied,

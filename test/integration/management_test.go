@@ -67,6 +67,16 @@ func testDeletedWhileBlocked(s *lifecycleFixture) {
 	s.expectKeaState(keaState{})
 }
 
+// A resource that may adopt nothing names the field that a restored provider configuration lacks.
+func testRebuiltCluster(s *lifecycleFixture) {
+	object := newHandMadeObject(firstFile)
+	object.userContext = s.newForeignMarker(s.namespace + "/web")
+	s.setKeaObject(object)
+	s.updateConfig(forbidAdoption)
+	s.awaitSnapshots(2)
+	s.awaitConditions(s.createResource("web"), condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: "set formerClusterUIDs"})
+}
+
 // Neither an observer nor a rival shows a tenant the user-context of another owner.
 func testForeignUserContext(s *lifecycleFixture) {
 	object := newHandMadeObject(firstFile)

@@ -42,6 +42,7 @@ func (s *situation) takes(r *kea.Reservation) bool { return s.verdict(r) == owne
 func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict ownership.Verdict) *finding {
 	f := &finding{state: OwnedByAnother, server: server.name()}
 	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s %s", s.desired.Device, s.desired.Subnet, s.belongsTo(r))
+	owner, _ := ownership.OwnerOf(r)
 	switch verdict {
 	case ownership.OwnedByAnother:
 		if isHeldBy(r, s.owner) {
@@ -53,10 +54,10 @@ func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict owne
 		f.state = OwnedByOtherKind
 	case ownership.AdoptionDenied:
 		f.state = AdoptionNotAllowed
-		f.message += ", and this namespace may not adopt existing reservations" + s.annotationIgnored("")
+		f.message += owner.RebuildHint(s.owner) + ", and this namespace may not adopt existing reservations" + s.annotationIgnored("")
 	case ownership.TakeoverDenied:
 		f.state = KeptByAnother
-		f.message += s.annotationIgnored(", and this namespace may not take over what belongs to another")
+		f.message += owner.RebuildHint(s.owner) + s.annotationIgnored(", and this namespace may not take over what belongs to another")
 	}
 	if !s.isOrphan(r) || verdict == ownership.AdoptionDenied {
 		return f

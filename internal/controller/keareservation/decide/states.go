@@ -213,7 +213,7 @@ func statesOf(f kea.Family) map[State]Info {
 			Foreign: true,
 			Reason:  reasonNotAllowed,
 			Server:  serverBlocked,
-			Remedy:  "remove that reservation from Kea, or " + accessRemedy,
+			Remedy:  accessRemedy + ", or remove that reservation from Kea if it is obsolete",
 		},
 		MayServeDHCPv6: {
 			Blocked: true,

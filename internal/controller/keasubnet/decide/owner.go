@@ -71,7 +71,8 @@ func checkOwner(s *situation) *finding {
 	case ownership.OwnedByAnother:
 		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead`
 	default:
-		remedy = "this namespace may not take it over; choose another prefix, or ask the administrator of the provider configuration to allow it in spec.access with adopt: Any"
+		remedy = "this namespace may not take it over" + owner.RebuildHint(s.owner) +
+			"; choose another prefix, or ask the administrator of the provider configuration to allow it in spec.access with adopt: Any"
 	}
 	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s",
 		v.Server, owner.NameFor(s.owner, KindOf(s.desired.Prefix)), remedy)}

@@ -2,7 +2,7 @@
 
 // Package functions renders the compositions in examples/composition with Crossplane, and validates every
 // example against its schema. It renders with the functions in the subdirectories, which the end-to-end
-// tests also install. It also tests the Helm chart, and the Argo CD health check in docs/gitops.md.
+// tests also install. It also tests the Helm chart, and the health checks for Argo CD.
 //
 // `make examples` runs it. After an intended change to the rendered output, `go test -run TestRender
 // -update .` updates the files in testdata.

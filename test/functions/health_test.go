@@ -4,7 +4,7 @@ package functions
 
 import (
 	"fmt"
-	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,34 +14,67 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// healthCheck returns the Lua script for Argo CD from docs/gitops.md.
-func healthCheck(t *testing.T) string {
+const healthChecks = examples + "/integrations/argocd-health.yaml"
+
+// healthCheck returns the Lua script for a kind, which has the form GROUP_KIND.
+func healthCheck(t *testing.T, kind string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/gitops.md")
-	if err != nil {
+	var patch struct{ Data map[string]string }
+	if err := yaml.Unmarshal([]byte(readFile(t, healthChecks)), &patch); err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(page), "```yaml\n")
-	data, _, _ := strings.Cut(rest, "```")
-	var settings map[string]string
-	if err := yaml.Unmarshal([]byte(data), &settings); err != nil {
-		t.Fatal(err)
+	script := patch.Data["resource.customizations.health."+kind]
+	if script == "" {
+		t.Fatalf("%s has no check for %s", healthChecks, kind)
 	}
-	var kinds map[string]map[string]string
-	if err := yaml.Unmarshal([]byte(settings["resource.customizations"]), &kinds); err != nil {
-		t.Fatal(err)
+	return script
+}
+
+const reservationKind = "kea.crossplane.io_KeaReservation"
+
+func TestEveryKindHasHealthCheck(t *testing.T) {
+	files, _ := filepath.Glob("../../package/crds/*.yaml") // The pattern is valid.
+	if len(files) == 0 {
+		t.Fatal("found no CRDs")
 	}
-	return kinds["kea.crossplane.io/*"]["health.lua"]
+	for _, file := range files {
+		var crd struct {
+			Spec struct{ Names struct{ Kind string } }
+		}
+		if err := yaml.Unmarshal([]byte(readFile(t, file)), &crd); err != nil {
+			t.Fatal(err)
+		}
+		if kind := crd.Spec.Names.Kind; healthCheck(t, "kea.crossplane.io_"+kind) != healthCheck(t, reservationKind) {
+			t.Errorf("%s has a check that the tests do not cover", kind)
+		}
+	}
+}
+
+const ignoredMetadata = `metadata = {generation = 1, annotations = {["argocd.argoproj.io/ignore-healthcheck"] = "true"}}`
+
+func TestHealthOfNetworkConfiguration(t *testing.T) {
+	for fields, want := range map[string][2]string{
+		`metadata = {}, spec = {}`: {"Progressing", "nil"},
+		`metadata = {}, spec = {}, status = {phase = "Reconciling", message = "why"}`: {"Progressing", "why"},
+		`metadata = {}, spec = {}, status = {phase = "Ready"}`:                        {"Healthy", "nil"},
+		`metadata = {}, spec = {provider = "kea"}, status = {phase = "Error"}`:        {"Degraded", "nil"},
+		`metadata = {}, spec = {provider = "static"}`:                                 {"Healthy", "nil"},
+		ignoredMetadata: {"Healthy", "nil"},
+	} {
+		if got := health(t, "vitistack.io_NetworkConfiguration", "{"+fields+"}"); got != want {
+			t.Errorf("%s: want %q, got %q", fields, want, got)
+		}
+	}
 }
 
 // health runs the script as Argo CD does, with only Lua's base library. It returns the status and the message.
-func health(t *testing.T, object string) [2]string {
+func health(t *testing.T, kind, object string) [2]string {
 	t.Helper()
 	l := lua.NewState(lua.Options{SkipOpenLibs: true})
 	defer l.Close()
 	lua.OpenBase(l)
 	l.SetTop(0)
-	if err := l.DoString("obj = " + object + "\n" + healthCheck(t)); err != nil {
+	if err := l.DoString("obj = " + object + "\n" + healthCheck(t, kind)); err != nil {
 		t.Fatal(err)
 	}
 	return [2]string{l.GetField(l.Get(1), "status").String(), l.GetField(l.Get(1), "message").String()}
@@ -57,6 +90,11 @@ func TestHealthCheck(t *testing.T) {
 			reason: "A resource that the provider has not reconciled yet is Progressing.",
 			object: `{metadata = {generation = 1}, status = {observedGeneration = -1}}`,
 			want:   [2]string{"Progressing", "The provider has not applied this generation yet"},
+		},
+		"Ignored": {
+			reason: "A resource with Argo CD's annotation blocks no wave.",
+			object: "{" + ignoredMetadata + "}",
+			want:   [2]string{"Healthy", "nil"},
 		},
 		"Ready": {
 			reason: "A resource that is Synced and Ready is Healthy.",
@@ -96,7 +134,7 @@ func TestHealthCheck(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, health(t, tc.object)); diff != "" {
+			if diff := cmp.Diff(tc.want, health(t, reservationKind, tc.object)); diff != "" {
 				t.Errorf("%s\n%s: -want, +got:\n%s", tc.reason, tc.object, diff)
 			}
 		})
@@ -132,7 +170,7 @@ func TestHealthOfReasons(t *testing.T) {
 	}
 	for _, row := range reasonRow.FindAllStringSubmatch(strings.Join(tables, "\n"), -1) {
 		if want[row[1]] == "" {
-			t.Errorf("Add the reason %s to this test. If it clears without a person, also add it to the script in docs/gitops.md.", row[1])
+			t.Errorf("Add the reason %s to this test. If it clears without a person, also add it to the script in %s.", row[1], healthChecks)
 		}
 	}
 	for reason, status := range want {
@@ -140,7 +178,7 @@ func TestHealthOfReasons(t *testing.T) {
 		if status == "Healthy" {
 			ready = "True"
 		}
-		got := health(t, fmt.Sprintf(`{metadata = {generation = 1}, status = {observedGeneration = 1, conditions = {
+		got := health(t, reservationKind, fmt.Sprintf(`{metadata = {generation = 1}, status = {observedGeneration = 1, conditions = {
 			{type = "Synced", status = "True"}, {type = "Ready", status = %q, reason = %q, message = "why"}}}}`, ready, reason))
 		if got != [2]string{status, "why"} {
 			t.Errorf("%s: want %s with the condition's message, got %q", reason, status, got)

@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// The procedures in this file are those of takeover.md and tasks.md.
+// The procedures in this file are those of takeover.md, tasks.md and gitops.md.
 
 // takeOver adopts the hand-made subnet and the camera's reservation.
 func (s *site) takeOver() {
@@ -61,10 +61,10 @@ func (s *site) replaceCard() *v1alpha1.KeaReservation {
 	s.rebootMachine(printer)
 	old := s.awaitReservationOf(printer)
 	s.awaitConditions(old, condition{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionTrue})
-	s.deleteObjectAndWait(old)
-	replacement := s.newPrinterReservation("printer")
+	replacement := s.newPrinterReservation("new-card")
 	replacement.Spec.ForProvider.HWAddress = mac
 	s.createObject(replacement)
+	s.deleteObjectAndWait(old)
 	return replacement
 }
 
@@ -147,4 +147,16 @@ func (a basicAuth) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.SetBasicAuth(a.user, a.password)
 	return http.DefaultTransport.RoundTrip(r)
+}
+
+// addHealthChecks patches a ConfigMap that already has the entry from Crossplane's guide.
+func addHealthChecks(s *site) {
+	patch := s.getManualCode("gitops.md", "--patch-file", "-n argocd ", "", "examples/", testenv.Root()+"/examples/")
+	s.runShell("kubectl create configmap argocd-cm --from-literal=resource.customizations=own\n" + patch)
+	var settings corev1.ConfigMap
+	if err := s.client.Get(s.t.Context(), s.newObjectKey("argocd-cm"), &settings); err != nil {
+		s.t.Fatal(err)
+	}
+	expectEqual(s.t, "the existing entry", settings.Data["resource.customizations"], "own")
+	expectContains(s.t, "the check of subnets", settings.Data["resource.customizations.health.kea.crossplane.io_KeaSubnet"], "Healthy")
 }

@@ -60,6 +60,7 @@ var procedures = []procedure{
 	{name: "RetireSubnet", page: "tasks.md", heading: "Retiring a subnet", steps: retireSubnet, changes: noNetwork},
 	{name: "ChangePassword", page: "tasks.md", heading: "Changing Kea's password", steps: changePassword},
 	{name: "UpgradeKea", page: "tasks.md", heading: "Upgrading Kea", steps: upgradeKea},
+	{name: "AddHealthChecks", page: "gitops.md", heading: "Health check", steps: addHealthChecks},
 	{name: "AdoptReservation", page: "reservations.md", heading: "Adopting existing reservations", steps: adoptCamera},
 	{name: "PreventAdoption", page: compositionPage, heading: "Networks", steps: preventAdoption},
 	{name: "Import", page: "cli.md", heading: "provider import", steps: importHandMade},

@@ -122,6 +122,33 @@ func TestChartSettings(t *testing.T) {
 				podSpec + "topologySpreadConstraints":              `[{topologyKey: zone, labelSelector: ` + selector + `}]`,
 			},
 		},
+		"PolicyOfHooks": {
+			reason: "Each hook Job should reach the Kubernetes API in a namespace that denies all other traffic.",
+			values: `networkPolicy: {enabled: true}`,
+			want: map[string]string{
+				"Job/provider-kea-crds spec template metadata labels":                    `{app.kubernetes.io/name: provider-kea-crds}`,
+				"NetworkPolicy/provider-kea-crds spec podSelector matchLabels":           `{app.kubernetes.io/name: provider-kea-crds}`,
+				"NetworkPolicy/provider-kea-crds metadata annotations helm.sh/hook":      `pre-install,pre-upgrade`,
+				"NetworkPolicy/provider-kea-crds spec egress 0 ports 3 port":             `6443`,
+				"NetworkPolicy/provider-kea-uninstall metadata annotations helm.sh/hook": `post-delete`,
+			},
+		},
+		"PolicyWithURLs": {
+			reason: "The policy should allow the port of every URL.",
+			values: `
+networkPolicy: {enabled: true}
+kea: {url: "https://[2001:db8::1]", port: 8001, secondaryUrls: "b:8002/kea, c:8002", dhcp6: {url: "http://a"}}`,
+			want: map[string]string{
+				"NetworkPolicy/provider-kea spec egress 0 ports 6 port": `8001`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 7 port": `8002`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 8 port": `80`,
+			},
+		},
+		"PolicyWithServers": {
+			reason: "The policy should allow the port of every server.",
+			values: `{networkPolicy: {enabled: true}, kea: {servers: [{name: a, url: "https://a:8443"}]}}`,
+			want:   map[string]string{"NetworkPolicy/provider-kea spec egress 0 ports 6 port": `8443`},
+		},
 		"OwnBudgetAndPolicy": {
 			reason: "Zero and an empty list should replace the defaults.",
 			values: `

@@ -128,8 +128,24 @@ helm.sh/hook: {{ . }}
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
 
-{{- /* A hook Job that runs a command of the provider. The Job and its ServiceAccount are both called .name. */ -}}
+{{- /* A hook Job that runs a command of the provider. The Job, its ServiceAccount and its NetworkPolicy are called .name. */ -}}
 {{- define "provider-kea.job" -}}
+{{- if include "provider-kea.on" (.root.Values.networkPolicy).enabled -}}
+# The release's own policy exists neither before the installation nor after the deletion.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  namespace: {{ .root.Release.Namespace | toJson }}
+  name: {{ .name }}
+  annotations:
+    {{- include "provider-kea.hook" .hook | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: {{ .name }}}
+  policyTypes: [Ingress, Egress]
+  egress: {{ include "provider-kea.egress" (dict "root" .root "ports" list) }}
+---
+{{ end -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -144,6 +160,8 @@ spec:
   backoffLimit: {{ . }}
   {{- end }}
   template:
+    metadata:
+      labels: {app.kubernetes.io/name: {{ .name }}}
     spec:
       serviceAccountName: {{ .name }}
       restartPolicy: Never

@@ -18,16 +18,5 @@ spec:
     - {port: metrics, protocol: TCP}
     - {port: probes, protocol: TCP}
   {{- end }}
-  {{- if kindIs "slice" .Values.networkPolicy.egress }}
-  egress: {{ toJson .Values.networkPolicy.egress }}
-  {{- else }}
-  egress:
-  - ports:
-    - {port: 53, protocol: UDP} # DNS
-    - {port: 53, protocol: TCP}
-    - {port: 443, protocol: TCP} # the Kubernetes API
-    - {port: 6443, protocol: TCP}
-    - {port: 8000, protocol: TCP} # kea-dhcp4
-    - {port: 8006, protocol: TCP} # kea-dhcp6
-  {{- end }}
+  egress: {{ include "provider-kea.egress" (dict "root" . "ports" (include "provider-kea.keaPorts" . | fromJsonArray)) }}
 {{- end }}

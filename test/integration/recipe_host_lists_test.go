@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestRecipeHostLists converts each format, applies the result, and exports it again.
+func TestRecipeHostLists(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	if _, err := exec.LookPath("jq"); err != nil {
+		t.Fatal("the recipe needs jq: install jq")
+	}
+	files := map[string]string{
+		"a.csv": "\ufeffRoom;IP;Name;MAC\r\n" +
+			"\"2; left\";10.123.0.11;NAS01;02-00-00-00-00-AA\r\n" +
+			"3;10.123.0.12;Büro: Drucker;0200.0000.0002\r\n" +
+			"4;10.123.0.13;typo;02:00:00:00:03\r\n" +
+			"5;10.9.0.1;far;02:00:00:00:00:04\r\n",
+		"b.csv": "\ufeff020000000005,10.123.0.15,123\n",
+		"dhcpd.conf": `authoritative;
+host nas01 { hardware ethernet 2:0:0:0:0:6; fixed-address 10.123.0.16; }
+host node
+{
+  hardware ethernet 02:00:00:00:00:07; # rack 4
+  fixed-address 10.123.0.17;
+  option host-name "node7";
+  filename "pxelinux.0";
+}
+host open {
+`,
+		"dnsmasq.conf": `# hosts
+dhcp-host=02:00:00:00:00:08,cam,10.123.0.18,12h
+dhcp-host=02:00:00:00:00:09,ignore
+dhcp-host=02:00:00:00:00:0a,02:00:00:00:00:0b,10.123.0.19
+`,
+	}
+	const wantNotes = `a.csv:1: skipped: not a host: Room;IP;Name;MAC
+a.csv:3: omitted: invalid hostname Büro: Drucker
+a.csv:4: skipped: no valid MAC address
+a.csv:5: skipped: 10.9.0.1 is in none of the subnets
+dhcpd.conf:1: skipped: not a host: authoritative;
+dhcpd.conf:8: omitted: filename pxelinux.0
+dhcpd.conf:10: skipped: the host block has no closing brace
+dnsmasq.conf:2: omitted: 12h
+dnsmasq.conf:3: skipped: the host is blocked
+dnsmasq.conf:4: skipped: several MAC addresses
+`
+	const wantExport = `"nas01","02:00:00:00:00:aa","10.123.0.11"
+,"02:00:00:00:00:02","10.123.0.12"
+"123","02:00:00:00:00:05","10.123.0.15"
+"nas01","02:00:00:00:00:06","10.123.0.16"
+"node7","02:00:00:00:00:07","10.123.0.17"
+"cam","02:00:00:00:00:08","10.123.0.18"
+`
+	r := newRecipe(t, nil)
+	dir := t.TempDir()
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	names := strings.NewReplacer("examples/", testenv.Root()+"/examples/", "hosts.csv", "*.csv *.conf", "provider ", shared.program+" ")
+	run := func(command string) string {
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", names.Replace(command))
+		cmd.Dir = dir
+		cmd.Env = append(testenv.ProviderEnviron(), "KEA_URL="+r.kea.URL)
+		out, _ := cmd.CombinedOutput() // plan exits with 1 if changes are pending.
+		return string(out)
+	}
+	expectContains(t, "the plan", run(manualCode(t, "integrations.md", "awk -v")), wantNotes, "Plan: 6 to create.")
+	for _, manifest := range strings.Split(run("cat hosts.yaml"), "---\n")[1:] {
+		r.awaitConditions(r.createReservationFromManifest(manifest), isReady)
+	}
+	expectEqual(t, "the export", run(manualCode(t, "integrations.md", "@csv")), wantExport)
+}

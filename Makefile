@@ -161,7 +161,7 @@ endif
 .PHONY: e2e-programs
 e2e-programs: kea helm
 	@$(MAKE) -s xpkg
-	@for name in function-patch-and-transform function-auto-ready; do test/functions/build "$$name" /dev/null; done
+	@for dir in test/functions/function-*; do test/functions/build "$${dir##*/}" /dev/null; done
 	@hack/crossplane bin >/dev/null
 	@for version in 3.0 2.6; do hack/kea debian $$version >/dev/null || true; done # Only TestDebian* need them.
 	@hack/released build >/dev/null

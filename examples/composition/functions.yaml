@@ -1,5 +1,9 @@
-# The pipeline's two functions. Replace registry.example.com with your registry for Crossplane's
-# packages, and choose the versions that you want.
+# The functions of the examples. Replace registry.example.com with the registry that their pages name, or with
+# your mirror:
+#
+#   https://github.com/crossplane-contrib/function-patch-and-transform
+#   https://github.com/crossplane-contrib/function-auto-ready
+#   https://github.com/crossplane-contrib/function-go-templating
 apiVersion: pkg.crossplane.io/v1
 kind: Function
 metadata:
@@ -13,3 +17,10 @@ metadata:
   name: function-auto-ready
 spec:
   package: registry.example.com/crossplane-contrib/function-auto-ready:v0.6.0
+---
+apiVersion: pkg.crossplane.io/v1
+kind: Function
+metadata:
+  name: function-go-templating
+spec:
+  package: registry.example.com/crossplane-contrib/function-go-templating:v0.13.3

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,7 +28,7 @@ const (
 )
 
 // functions lists the composition functions that examples/composition uses.
-var functions = []string{"function-patch-and-transform", "function-auto-ready"}
+var functions = []string{"function-patch-and-transform", "function-auto-ready", "function-go-templating"}
 
 // composition runs the unmodified Host example, with locally built functions in place of the published
 // functions.
@@ -63,17 +64,7 @@ func composition(t *testing.T, w *world) {
 // networkComposition runs the unmodified example of a subnet with its machines. Crossplane deletes all
 // composed resources at once, so the subnet's deletion must wait for the machines.
 func networkComposition(t *testing.T, w *world) {
-	file := func(name string) string { return filepath.Join(testenv.Root(), "examples", "composition", name) }
-	kubectl(t, "apply", "-f", file("network-xrd.yaml"))
-	w.awaitCondition(t, resourceDefinition, client.ObjectKey{Name: "networks." + host.Group}, "Established", corev1.ConditionTrue)
-	kubectl(t, "apply", "-f", file("network-composition.yaml"))
-	testenv.Eventually(t, "the API server to take a Network", func(context.Context) error {
-		_, err := tryKubectl("", "apply", "-f", file("network.yaml"))
-		return err
-	})
-	network := host
-	network.Kind = "Network"
-	w.awaitCondition(t, network, client.ObjectKey{Namespace: "default", Name: "shop"}, "Ready", corev1.ConditionTrue)
+	w.applyExample(t, "Network", "shop")
 	testenv.Eventually(t, "the ConfigMap to contain the database's allocated address", func(context.Context) error {
 		allocated := kubectl(t, "get", "networks."+host.Group, "shop", "-n", "default", "-o", "jsonpath={.status.databaseAddress}")
 		copied := kubectl(t, "get", "configmaps", "-n", "default", "-l", "crossplane.io/composite=shop", "-o", "jsonpath={.items[*].data.DATABASE_HOST}")
@@ -83,8 +74,53 @@ func networkComposition(t *testing.T, w *world) {
 		return nil
 	})
 	t.Log("\n" + kubectl(t, "get", "networks,keasubnets,keareservations", "-n", "default"))
-	kubectl(t, "delete", "-f", file("network.yaml"), "--cascade=foreground", "--timeout=120s")
-	kubectl(t, "delete", "-f", file("network-composition.yaml"), "-f", file("network-xrd.yaml"), "--timeout=60s")
+	deleteExample(t, "Network")
+}
+
+// rackComposition runs the unmodified example of a subnet with a list of hosts, and replaces a network card.
+func rackComposition(t *testing.T, w *world) {
+	awaitHosts := func(want ...string) {
+		t.Helper()
+		testenv.Eventually(t, "the reservations of the Rack", func(context.Context) error {
+			got := strings.Fields(kubectl(t, "get", "keareservations", "-n", "default", "-l", "crossplane.io/composite=r6", "-o",
+				"jsonpath={range .items[*]}{.status.atProvider.ipAddress}={.status.atProvider.hwAddress} {end}"))
+			slices.Sort(got)
+			if !slices.Equal(got, want) {
+				return fmt.Errorf("Kea has %q, want %q", got, want)
+			}
+			return nil
+		})
+	}
+	w.applyExample(t, "Rack", "r6")
+	awaitHosts("10.64.6.11=00:02:12:34:5b:01", "10.64.6.12=00:02:12:34:5b:02")
+	kubectl(t, "patch", "-f", exampleFile("Rack", ""), "--type=json",
+		`--patch=[{"op": "replace", "path": "/spec/hosts/0/macAddress", "value": "00:02:12:34:5b:03"}]`)
+	awaitHosts("10.64.6.11=00:02:12:34:5b:03", "10.64.6.12=00:02:12:34:5b:02")
+	deleteExample(t, "Rack")
+}
+
+func exampleFile(kind, suffix string) string {
+	return filepath.Join(testenv.Root(), "examples", "composition", strings.ToLower(kind)+suffix+".yaml")
+}
+
+// applyExample applies the XRD, the Composition and the XR of a kind, and waits until the XR is Ready.
+func (w *world) applyExample(t *testing.T, kind, name string) {
+	t.Helper()
+	kubectl(t, "apply", "-f", exampleFile(kind, "-xrd"))
+	definition := client.ObjectKey{Name: strings.ToLower(kind) + "s." + host.Group}
+	w.awaitCondition(t, resourceDefinition, definition, "Established", corev1.ConditionTrue)
+	kubectl(t, "apply", "-f", exampleFile(kind, "-composition"))
+	testenv.Eventually(t, "the API server to accept a "+kind, func(context.Context) error {
+		_, err := tryKubectl("", "apply", "-f", exampleFile(kind, ""))
+		return err
+	})
+	w.awaitCondition(t, host.GroupVersion().WithKind(kind), client.ObjectKey{Namespace: "default", Name: name}, "Ready", corev1.ConditionTrue)
+}
+
+func deleteExample(t *testing.T, kind string) {
+	t.Helper()
+	kubectl(t, "delete", "-f", exampleFile(kind, ""), "--cascade=foreground", "--timeout=120s")
+	kubectl(t, "delete", "-f", exampleFile(kind, "-composition"), "-f", exampleFile(kind, "-xrd"), "--timeout=60s")
 }
 
 // applyHost applies an XR as a user of the platform does.

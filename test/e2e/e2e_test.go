@@ -53,6 +53,7 @@ func TestProvider(t *testing.T) {
 		{"ReservationInChart", "Helm 4 waits until a reservation is in Kea, and changes an allocated address with --force-conflicts.", reservationInChart},
 		{"Composition", "A platform team's XR is ready once its reservation is, and deleting the XR deletes the reservation.", composition},
 		{"Network", "An XR of a subnet and its machines becomes ready, and is deleted with all its resources.", networkComposition},
+		{"Rack", "An XR with a list of hosts reserves each address, and follows a new network card.", rackComposition},
 		{"HighAvailability", "A device gets its address from the standby while the primary is down, and from the primary after it restarts without reservations.", highAvailability},
 		{"DualStack", "A NetworkNamespace gets its IPv6 subnet, and a machine's DHCPv6 lease in it is pinned and reported.", dualStack},
 		{"NothingRefused", "The API server has refused none of the pod's requests, and the pod's log contains no error and no secret.", nothingRefused},

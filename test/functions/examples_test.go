@@ -59,6 +59,11 @@ func TestRender(t *testing.T) {
 			files:  "dual-stack-",
 			xr:     composition + "/dual-stack-host.yaml",
 		},
+		"rack": {
+			reason: "A Rack should compose its subnet, and a reservation for each host.",
+			files:  "rack-",
+			xr:     composition + "/rack.yaml",
+		},
 		"network-first": {
 			reason: "A new Network should compose its subnet and both reservations at once, and not be ready.",
 			files:  "network-",
@@ -114,7 +119,9 @@ func TestValidate(t *testing.T) {
 		composition + "/xrd.yaml",
 		composition + "/network-xrd.yaml",
 		composition + "/dual-stack-xrd.yaml",
+		composition + "/rack-xrd.yaml",
 		"function-patch-and-transform/package/input",
+		strings.TrimSpace(run(t, "function-go-templating/source")) + "/package/input",
 		strings.TrimSpace(run(t, "../../hack/crossplane", "crds")),
 		"../../internal/composition/vitistack/testdata/networkconfigurations.yaml",
 		"../../internal/composition/vitistack/testdata/networknamespaces-v0.8.70.yaml",

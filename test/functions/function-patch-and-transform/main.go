@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command function-patch-and-transform is a stand-in for the composition function of that name. The real
-// function is not published as a Go module, and the tests pull no images. The stand-in supports the part
+// Command function-patch-and-transform is a stand-in for the composition function of that name, because
+// the tests pull no images. The stand-in supports the part
 // of the input pt.fn.crossplane.io/v1beta1 Resources that examples/composition uses, handles it like the
 // real function, and rejects everything else.
 //

@@ -294,6 +294,9 @@ func TestDoctorNotServing(t *testing.T) {
 	t.Parallel()
 	expectFinding(t, expectDoctorErrors(t, 1, "serving", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{Interfaces: []string{}}).URL)["serving"], findings.Error, "no interface")
 	server := startServing(t, testenv.KeaOptions{})
+	dhcp6 := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Interfaces: []string{}})
+	found := expectDoctorErrors(t, 1, "serving", "--kea-url", server.URL, "--kea-dhcp6-url", dhcp6.URL)
+	expectFinding(t, found["dhcp6 serving"], findings.Error, "INTERFACE/ADDRESS")
 	send(t, server, "dhcp-disable", object{})
 	if out, err := exec.Command("sh", "-c", expectDoctorErrors(t, 1, "serving", "--kea-url", server.URL)["serving"].Paste).CombinedOutput(); err != nil {
 		t.Fatalf("the remedy failed: %v\n%s", err, out)

@@ -26,7 +26,10 @@ func CheckServing(s *Server) []Finding {
 		})
 	}
 	if s.Configuration != nil && len(s.Configuration.Globals.Interfaces) == 0 {
-		ignoresAll("interfaces-config lists no interface", "list the interfaces that receive DHCP requests in "+s.file(), `"interfaces-config": {"interfaces": ["INTERFACE"]}`)
+		// kea-dhcp6 receives unicast only on the listed addresses (Kea ARM, "Unicast Traffic Support").
+		ignoresAll("interfaces-config lists no interface",
+			"list the interfaces that receive DHCP requests in "+s.file()+s.either("", ", each with the address to which relays send"),
+			`"interfaces-config": {"interfaces": ["`+s.either("INTERFACE", "INTERFACE/ADDRESS")+`"]}`)
 	}
 	switch {
 	case s.Disabled == kea.DisabledByUser:

@@ -35,7 +35,10 @@ kea: {servers: [{name: kea1, url: %q}], credentials: {username: %s, password: %s
 // installCommand returns the arguments of the documented helm install for a version of Helm.
 func (w *world) installCommand(t *testing.T, h helm, more ...string) []string {
 	t.Helper()
-	args := w.documentedHelm(t, "helm"+string(h), more...)
+	args := w.documentedHelm(t, "helm", more...)
+	if h == helm3 {
+		args = slices.DeleteFunc(args, func(arg string) bool { return arg == "--server-side=false" })
+	}
 	args[slices.Index(args, "values.yaml")] = w.writeValues(t)
 	return args
 }
@@ -43,8 +46,8 @@ func (w *world) installCommand(t *testing.T, h helm, more ...string) []string {
 // chartRefuses tries to install the chart beside the package.
 func chartRefuses(t *testing.T, w *world) {
 	for _, h := range []helm{helm3, helm4} {
-		inREADME := w.documentedHelm(t, "helm")
-		for _, command := range [][]string{inREADME, w.installCommand(t, h)} {
+		withoutTakeover := slices.DeleteFunc(w.installCommand(t, h), func(arg string) bool { return arg == "--take-ownership" })
+		for _, command := range [][]string{withoutTakeover, w.installCommand(t, h)} {
 			out, err := h.try(t, command...)
 			if err == nil || !strings.Contains(out, "Crossplane runs the provider in this cluster") {
 				t.Errorf("Helm %s: %s with Crossplane's package in the cluster: %v", h, command, err)

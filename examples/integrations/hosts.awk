@@ -5,22 +5,22 @@
 #
 #   awk -v subnets=10.1.20.0/24,10.1.30.0/24 -f hosts.awk FILE...
 #
-# The columns of a CSV file can have any order. The host's name is in the column "name", "host" or "hostname",
-# or else in the first column that is not an address.
+# A CSV file's name ends in .csv or .tsv. Its header names the columns, as in "Hostname", "MAC" and "IP address".
+# A file with only these three columns needs no header.
 
 BEGIN {
   subnet_count = split(subnets, prefixes, / *, */)
   if (subnets !~ /^([0-9.]+\/[0-9]+[, ]*)+$/) {
     print "list the hosts' subnets, as in -v subnets=10.1.20.0/24,10.1.30.0/24" >"/dev/stderr"
+    failed = 1
     exit 2
   }
 }
 
 FNR == 1 {
-  skip_open_block()
+  end_file()
   byte_order_mark = "\357\273\277"
   if (index($0, byte_order_mark) == 1) $0 = substr($0, length(byte_order_mark) + 1)
-  name_column = 0
 }
 
 {
@@ -28,46 +28,65 @@ FNR == 1 {
   place = FILENAME ":" FNR
 }
 
-/^[ \t]*(#|$)/ { next }
-in_block || /^[ \t]*host +[^ \t,;]+[ \t]*([{#]|$)/ { read_dhcpd($0); next }
+tolower(FILENAME) ~ /[.][ct]sv$/ { read_csv($0); next }
+/^[ \t}]*(#|$)/ && depth == 0 { next }
 /^[ \t]*dhcp-host *=/ { read_dnsmasq($0); next }
-/^[a-z-]+=/ { report(place, "skipped", "not a host: " $0); next }
-{ read_csv($0) }
+depth > 0 || /^([^#]*[{};])?[ \t]*host[ \t]/ { read_dhcpd($0); next }
+{ report(place, "not a host", trim($0)) }
 
-END { skip_open_block() }
-
-function skip_open_block() {
-  if (in_block) report(host_place, "skipped", "the host block has no closing brace")
-  in_block = 0
+END {
+  if (failed) exit 2
+  end_file()
+  printf "Hosts: %d converted, %d skipped.\n", converted, skipped >"/dev/stderr"
+  if (converted + skipped == 0) print "The name of a CSV file must end in .csv or .tsv." >"/dev/stderr"
 }
 
-function read_dhcpd(line,    statements, count, i, statement, words) {
+function end_file() {
+  if (depth > 0) skip_host("the host block has no closing brace")
+  if (row != "") skip_host("a quote is not closed, so the rest of the file was not read")
+  depth = has_columns = 0
+  row = ""
+}
+
+# depth is 1 after the word "host", 2 inside the host's braces, and higher inside a condition.
+function read_dhcpd(line,    statements, count, i, statement) {
   sub(/#.*/, "", line)
-  gsub(/[}]/, ";};", line)
-  count = split(line, statements, /[;{]/)
+  gsub(/[{}]/, ";&;", line)
+  count = split(line, statements, ";")
   for (i = 1; i <= count; i++) {
     statement = trim(statements[i])
-    split(statement, words, " ")
-    if (words[1] == "host") {
-      skip_open_block()
+    if (statement ~ /^host[ \t]/) {
+      if (depth > 0) skip_host("the host block has no closing brace")
       start_host()
-      in_block = 1
-      name = words[2]
-    } else if (statement == "}" && in_block) {
-      in_block = 0
-      print_host()
-    } else if (words[1] == "hardware") {
-      add_address(words[3])
-    } else if (words[1] == "fixed-address") {
-      add_address(words[2])
-    } else if (words[2] == "host-name") {
-      name = words[3]
-    } else if (words[1] ~ /^(deny|ignore)$/ && words[2] == "booting") {
-      problem = "the host is blocked"
+      depth = 1
+      name = trim(substr(statement, 5))
+    } else if (statement == "{") {
+      if (depth > 0) depth++
+    } else if (statement == "}") {
+      if (depth == 2) print_host()
+      depth = depth > 2 ? depth - 1 : 0
     } else if (statement != "") {
-      report(place, "omitted", statement)
+      if (depth != 2 || !add_statement(statement)) report(place, "omitted", statement)
     }
   }
+}
+
+# add_statement returns 0 if a manifest has no field for the statement of a host block.
+function add_statement(statement,    words) {
+  split(statement, words, " ")
+  if (words[1] == "hardware") {
+    add_address(words[3])
+  } else if (words[1] == "fixed-address") {
+    add_address(words[2])
+    if (statement ~ /,/) problem = "several IP addresses"
+  } else if (words[2] == "host-name") {
+    name = trim(substr(statement, index(statement, "host-name") + length("host-name")))
+  } else if (words[1] ~ /^(deny|ignore)$/ && words[2] == "booting") {
+    problem = "the host is blocked"
+  } else {
+    return 0
+  }
+  return 1
 }
 
 function read_dnsmasq(line,    fields, count, i, field) {
@@ -77,10 +96,10 @@ function read_dnsmasq(line,    fields, count, i, field) {
   count = split(line, fields, ",")
   for (i = 1; i <= count; i++) {
     field = trim(fields[i])
-    if (add_address(field)) continue
+    if (field == "" || add_address(field)) continue
     if (field == "ignore") {
       problem = "the host is blocked"
-    } else if (field ~ /:|^infinite$|^[0-9]+[smhdw]?$/) {
+    } else if (field ~ /:|^infinite$|^[0-9]+[smhdwSMHDW]?$/) {
       report(place, "omitted", field) # a tag, a client ID, an IPv6 address or a lease time
     } else {
       name = field
@@ -89,17 +108,60 @@ function read_dnsmasq(line,    fields, count, i, field) {
   print_host()
 }
 
-function read_csv(line,    fields, count, i, field) {
-  start_host()
-  count = split(without_quoted_separators(line), fields, /[,;\t]/)
-  for (i = 1; i <= count; i++) {
-    field = trim(fields[i])
-    if (FNR == 1 && tolower(field) ~ /^(name|host|host ?name)$/) name_column = i
-    if (add_address(field)) continue
-    if (i == name_column || (name_column == 0 && name == "")) name = field
+# A quoted cell can span lines, so row collects the lines until the quotes are balanced.
+function read_csv(line,    cells) {
+  if (row == "") start_host()
+  row = row line " "
+  if (gsub(/"/, "&", row) % 2 == 1) return
+  if (place != host_place) report(host_place, "one row", "a quoted cell continues to line " FNR)
+  line = without_quoted_separators(row)
+  row = ""
+  if (line ~ /^[ \t,;]*$|^sep=/) return
+  if (!has_columns && !find_columns(line)) {
+    skip_host("expected a header with one MAC column and one IP column")
+    return
   }
-  if (mac == "" && ip == "") problem = "not a host: " trim(line)
+  split(line, cells, separator)
+  if (column_of_title(cells[column["mac"]]) == "mac") return # the header
+  name = trim(cells[column["hostname"]])
+  mac = mac_of(trim(cells[column["mac"]]))
+  ip = trim(cells[column["ip"]])
   print_host()
+}
+
+# find_columns reads the header, or the first row of a file with at most three columns.
+function find_columns(line,    cells, count, i, kind, found) {
+  separator = ","
+  if (line ~ /;/) separator = ";"
+  if (line ~ /\t/) separator = "\t"
+  split("", column)
+  count = split(line, cells, separator)
+  for (i = 1; i <= count; i++) {
+    kind = column_of_title(cells[i])
+    if (count <= 3 && line ~ /[0-9][.][0-9]/) kind = column_of_value(trim(cells[i]))
+    column[kind] = i
+    found[kind]++
+  }
+  has_columns = found["mac"] == 1 && found["ip"] == 1
+  if (!found["hostname"] && found["name"] == 1) column["hostname"] = column["name"]
+  if (has_columns && !column["hostname"]) report(host_place, "omitted", "names, because no column is called Hostname")
+  return has_columns
+}
+
+function column_of_title(title) {
+  title = tolower(trim(title))
+  gsub(/[ _-]/, "", title)
+  if (title ~ /^(mac|hw|hardware)(add?r(esse?)?)?$/) return "mac"
+  if (title ~ /^ip(v4)?(add?r(esse?)?)?$/) return "ip"
+  if (title ~ /^host(name)?$/) return "hostname"
+  if (title ~ /^(device|computer|machine|server)?name$/) return "name"
+  return ""
+}
+
+function column_of_value(value) {
+  if (mac_of(value) != "") return "mac"
+  if (number_of(value) >= 0) return "ip"
+  return "name"
 }
 
 function without_quoted_separators(line,    parts, count, i, out) {
@@ -167,7 +229,7 @@ function subnet_of(address,    i, parts, size) {
 function why_skipped() {
   if (problem != "") return problem
   if (mac == "") return "no valid MAC address"
-  if (ip == "") return "no single valid IPv4 address"
+  if (number_of(ip) < 0) return "no valid IPv4 address"
   if (subnet_of(ip) == "") return ip " is in none of the subnets"
   return ""
 }
@@ -186,11 +248,17 @@ function resource_name(    out) {
   return out
 }
 
+function skip_host(reason) {
+  skipped++
+  report(host_place, "skipped", (name == "" ? "" : name ": ") reason)
+}
+
 function print_host() {
   if (why_skipped() != "") {
-    report(host_place, "skipped", why_skipped())
+    skip_host(why_skipped())
     return
   }
+  converted++
   print "---"
   print "apiVersion: kea.crossplane.io/v1alpha1"
   print "kind: KeaReservation"

@@ -20,39 +20,47 @@ func TestRecipeHostLists(t *testing.T) {
 		t.Fatal("the recipe needs jq: install jq")
 	}
 	files := map[string]string{
-		"a.csv": "\ufeffRoom;IP;Name;MAC\r\n" +
-			"\"2; left\";10.123.0.11;NAS01;02-00-00-00-00-AA\r\n" +
-			"3;10.123.0.12;Büro: Drucker;0200.0000.0002\r\n" +
-			"4;10.123.0.13;typo;02:00:00:00:03\r\n" +
-			"5;10.9.0.1;far;02:00:00:00:00:04\r\n",
+		"a.csv": "\ufeff#;Gateway;IP address;Name;Hostname;MAC;Serial\r\n" +
+			"\"2;\nleft\";10.123.0.1;10.123.0.11;storage;NAS01;02-00-00-00-00-AA;202400001234\r\n" +
+			"#3, right;;10.123.0.12;;Büro: Drucker;0200.0000.0002\r\n" +
+			"4;;10.123.0.13;;typo;02:00:00:00:03;202400001235\r\n" +
+			"5;;10.9.0.1;;far;02:00:00:00:00:04\r\n" +
+			"6;10.123.0.1;DHCP;;dynamic;02:00:00:00:00:0c\r\n",
 		"b.csv": "\ufeff020000000005,10.123.0.15,123\n",
+		"c.csv": "pc,02:00:00:00:00:0d,DHCP,10.123.0.1\n",
 		"dhcpd.conf": `authoritative;
 host nas01 { hardware ethernet 2:0:0:0:0:6; fixed-address 10.123.0.16; }
 host node
 {
   hardware ethernet 02:00:00:00:00:07; # rack 4
+  if exists user-class { filename "boot.ipxe"; }
   fixed-address 10.123.0.17;
   option host-name "node7";
-  filename "pxelinux.0";
 }
+host	two { hardware ethernet 2:0:0:0:0:e; fixed-address 10.123.0.20 , 10.9.0.20; }
 host open {
 `,
 		"dnsmasq.conf": `# hosts
-dhcp-host=02:00:00:00:00:08,cam,10.123.0.18,12h
+dhcp-host=02:00:00:00:00:08,cam,10.123.0.18,12H,
 dhcp-host=02:00:00:00:00:09,ignore
 dhcp-host=02:00:00:00:00:0a,02:00:00:00:00:0b,10.123.0.19
 `,
 	}
-	const wantNotes = `a.csv:1: skipped: not a host: Room;IP;Name;MAC
-a.csv:3: omitted: invalid hostname Büro: Drucker
-a.csv:4: skipped: no valid MAC address
-a.csv:5: skipped: 10.9.0.1 is in none of the subnets
-dhcpd.conf:1: skipped: not a host: authoritative;
-dhcpd.conf:8: omitted: filename pxelinux.0
-dhcpd.conf:10: skipped: the host block has no closing brace
-dnsmasq.conf:2: omitted: 12h
+	const wantNotes = `a.csv:2: one row: a quoted cell continues to line 3
+a.csv:4: omitted: invalid hostname Büro: Drucker
+a.csv:5: skipped: typo: no valid MAC address
+a.csv:6: skipped: far: 10.9.0.1 is in none of the subnets
+a.csv:7: skipped: dynamic: no valid IPv4 address
+c.csv:1: skipped: expected a header with one MAC column and one IP column
+dhcpd.conf:1: not a host: authoritative;
+dhcpd.conf:6: omitted: if exists user-class
+dhcpd.conf:6: omitted: filename boot.ipxe
+dhcpd.conf:10: skipped: two: several IP addresses
+dhcpd.conf:11: skipped: open: the host block has no closing brace
+dnsmasq.conf:2: omitted: 12H
 dnsmasq.conf:3: skipped: the host is blocked
 dnsmasq.conf:4: skipped: several MAC addresses
+Hosts: 6 converted, 8 skipped.
 `
 	const wantExport = `"nas01","02:00:00:00:00:aa","10.123.0.11"
 ,"02:00:00:00:00:02","10.123.0.12"

@@ -285,5 +285,6 @@ func comparableMembers(c kea.SubnetConfig) kea.Members {
 	c.ID = 0
 	c.Prefix = netip.Prefix{}
 	c.OptionData = nil
+	c.UserContext = ownership.WithMarkOf(c.UserContext, nil) // The marker of a copy differs from the original's.
 	return c.Members()
 }

@@ -99,6 +99,8 @@ type UnauthorizedError struct {
 	Status int
 	// Hint describes anything suspicious about the credentials. It may be empty.
 	Hint string
+	// NoLogin is true if the client has no credentials. Hint then says where to set them.
+	NoLogin bool
 	// PlainHTTP is true if the credentials were sent without TLS, which libdhcp_rbac can require.
 	PlainHTTP bool
 	// FromProxy is true if the response is not in Kea's format.
@@ -115,6 +117,9 @@ func (e *UnauthorizedError) Error() string {
 	if e.Status == http.StatusForbidden {
 		return fmt.Sprintf("Kea forbids %s (HTTP 403): if the URL points to the high-availability hook's listener, "+
 			"use the URL of %s's control socket instead; otherwise allow the account to run this command", e.Command, e.Family.Daemon())
+	}
+	if e.NoLogin && e.Hint != "" {
+		return fmt.Sprintf("Kea requires a login for %s (HTTP 401), but %s", e.Command, e.Hint)
 	}
 	text := fmt.Sprintf("Kea did not accept the credentials for %s (HTTP 401): check username and password", e.Command)
 	if e.PlainHTTP {

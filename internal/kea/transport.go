@@ -286,6 +286,7 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 			Command:   command,
 			Status:    status,
 			Hint:      c.loginHint,
+			NoLogin:   c.logins[0] == Login{},
 			PlainHTTP: !c.https,
 			FromProxy: !fromKea,
 			Family:    c.family,

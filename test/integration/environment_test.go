@@ -130,7 +130,7 @@ func TestEnvironment(t *testing.T) {
 	kubeconfig := newKubeconfigFlag(t, c.plane)
 	caFlag := "--ca-file=" + keaTLS.CA
 	expectContains(t, "the notes without flags", runProgram(t, 2, "", "list", kubeconfig).stderr, "--ca-file")
-	expectContains(t, "the notes without a login", runProgram(t, 2, "", "list", kubeconfig, caFlag).stderr, "add --username")
+	expectContains(t, "the notes without a login", runProgram(t, 2, "", "list", kubeconfig, caFlag).stderr, "(HTTP 401), but no login was sent: add --username")
 	for command, want := range map[string]string{"list": "10.124.0.10", "doctor": "Result: passed", "plan": "No changes"} {
 		out := runProgram(t, 0, "", command, kubeconfig, caFlag, "--username="+user, "--password-file="+passwordFile)
 		expectContains(t, "the output of "+command, out.stdout, want)

@@ -55,9 +55,13 @@ func (r Report) Print(to io.Writer) error {
 		p.setup(setup)
 	}
 	p.out.Blank()
-	s := r.Summary
+	counts := map[findings.Severity]int{} // Summary counts a merged finding once for each server.
+	for _, f := range mergeEqual(r.Findings) {
+		counts[f.Severity]++
+	}
 	p.wrap(resultStyles[r.Result], "Result: ", fmt.Sprintf("%s (%s, %s, %d info, %d ok, %d skipped)", r.Result,
-		findings.Count(s.Error, "error"), findings.Count(s.Warning, "warning"), s.Info, s.OK, s.Skipped))
+		findings.Count(counts[findings.Error], "error"), findings.Count(counts[findings.Warning], "warning"),
+		counts[findings.Info], counts[findings.OK], counts[findings.Skipped]))
 	if err := p.out.Flush(); err != nil {
 		return fmt.Errorf("cannot print the results: %w", err)
 	}

@@ -59,8 +59,7 @@ func TestResult(t *testing.T) {
 
 func TestPrint(t *testing.T) {
 	report := Report{
-		Result:  Failed,
-		Summary: Summary{Error: 1, Warning: 1, OK: 1},
+		Result: Failed,
 		Findings: []findings.Finding{
 			{
 				Code:     "full-pools",
@@ -71,6 +70,8 @@ func TestPrint(t *testing.T) {
 				Remedy:   "enlarge",
 				Paste:    "{}",
 			},
+			{Code: "tls", Server: "kea1", Severity: findings.Info, Message: "plain"},
+			{Code: "tls", Server: "kea2", Severity: findings.Info, Message: "plain"},
 			{Code: "ha-partner", Severity: findings.Warning, Message: "x\x1b[2J\ny", Items: []string{"x"}, NamesItems: true},
 			{Code: codeCRDs, Severity: findings.OK, Message: "served"},
 		},
@@ -86,13 +87,16 @@ func TestPrint(t *testing.T) {
            Remedy: enlarge
              {}
 
+Servers kea1, kea2
+  info     tls                   plain
+
 All servers
   WARNING  ha-partner            x [2J y
 
 Cluster
   ok       1 check
 
-Result: failed (1 error, 1 warning, 0 info, 1 ok, 0 skipped)
+Result: failed (1 error, 1 warning, 1 info, 1 ok, 0 skipped)
 `
 	var got strings.Builder
 	if err := report.Print(&got); err != nil {

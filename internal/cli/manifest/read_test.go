@@ -170,7 +170,8 @@ func TestRead(t *testing.T) {
 		},
 		"DeletionPolicy": {
 			input: host("a") + "  deletionPolicy: Orphan\n",
-			want:  []string{strings.TrimSuffix(field, "forProvider.") + "deletionPolicy: unknown field: use managementPolicies"},
+			want: []string{strings.TrimSuffix(field, "forProvider.") + "deletionPolicy: unknown field: use managementPolicies; " +
+				"the equivalent of Orphan is [Observe, Create, Update, LateInitialize]"},
 		},
 		"NestedUnknownFields": {
 			input: host("a", "optionData: [{code: 6, csv-format: true, a.b: 1}]"),

@@ -29,23 +29,22 @@ func parentOf(s *structuralschema.Structural, path string) (*structuralschema.St
 	return s, strings.Join(steps, ".")
 }
 
-// synonyms maps the lower-case names that Kea, dhcpd, VitiStack and Crossplane v1 use to the fields that they can mean.
+// synonyms maps the lower-case names that Kea, dhcpd and VitiStack use to the fields that they can mean.
 var synonyms = map[string][]string{
-	"id":             {"subnetId"},
-	"mac":            {"hwAddress"},
-	"macaddress":     {"hwAddress"},
-	"clientid":       {"identifier"},
-	"duid":           {"identifier"},
-	"ip":             {"ipAddress", "ipAddresses"},
-	"address":        {"ipAddress", "ipAddresses"},
-	"fixedaddress":   {"ipAddress", "ipAddresses"},
-	"ipaddress":      {"ipAddresses"},
-	"ipaddresses":    {"ipAddress"},
-	"cidr":           {"subnet"},
-	"prefix":         {"subnet"},
-	"options":        {"optionData"},
-	"filename":       {"bootFileName"},
-	"deletionpolicy": {"managementPolicies"},
+	"id":           {"subnetId"},
+	"mac":          {"hwAddress"},
+	"macaddress":   {"hwAddress"},
+	"clientid":     {"identifier"},
+	"duid":         {"identifier"},
+	"ip":           {"ipAddress", "ipAddresses"},
+	"address":      {"ipAddress", "ipAddresses"},
+	"fixedaddress": {"ipAddress", "ipAddresses"},
+	"ipaddress":    {"ipAddresses"},
+	"ipaddresses":  {"ipAddress"},
+	"cidr":         {"subnet"},
+	"prefix":       {"subnet"},
+	"options":      {"optionData"},
+	"filename":     {"bootFileName"},
 }
 
 // suggest returns the remedy for an unknown field. It recognizes the spelling of Kea's
@@ -56,6 +55,9 @@ func suggest(properties map[string]structuralschema.Structural, unknown string) 
 		if strings.EqualFold(name, unknown) {
 			return "use " + name
 		}
+	}
+	if unknown == "deletionPolicy" { // a field of Crossplane v1
+		return "use managementPolicies; the equivalent of Orphan is [Observe, Create, Update, LateInitialize]"
 	}
 	for _, name := range synonyms[strings.ToLower(unknown)] {
 		if _, found := properties[name]; found {

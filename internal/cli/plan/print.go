@@ -49,10 +49,12 @@ type PrintOptions struct {
 func (r *Report) Print(to io.Writer, o PrintOptions) error {
 	w := terminal.NewWriter(to)
 	adoptions := map[string]countsByKind{} // by their effect
+	isAnyRead := slices.ContainsFunc(r.Servers, func(s Server) bool { return s.Error == "" })
 	for _, e := range r.Entries {
 		effect, isPlain := e.plainAdoption()
 		switch {
 		case e.Action == Unchanged && len(e.Warnings) == 0:
+		case e.Action == Unknown && !isAnyRead: // The entry would repeat the servers' errors.
 		case isPlain && !o.ShowAdoptions:
 			if adoptions[effect] == nil {
 				adoptions[effect] = countsByKind{}

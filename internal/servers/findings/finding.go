@@ -43,7 +43,7 @@ type Finding struct {
 	Message  string   `json:"message"`
 	// Items is the complete list of the objects concerned.
 	Items []string `json:"items,omitempty"`
-	// NamesItems is whether Message already names the first items.
+	// NamesItems is whether Message already names the first items, or counts items that need no review.
 	NamesItems bool `json:"-"`
 	// Remedy is the next step. It is empty if Message quotes an error that contains the next step.
 	Remedy string `json:"remedy,omitempty"`

@@ -102,6 +102,7 @@ func checkRestart(s *Server) []Finding {
 	lost.Items = ownedInMemory(s)
 	if len(lost.Items) > 0 {
 		lost.Severity = Warning
+		lost.NamesItems = true
 		lost.Message += fmt.Sprintf(" (%s now)", Count(len(lost.Items), "object"))
 	}
 	if saveable {

@@ -80,7 +80,7 @@ func (s *site) reclaimInNewCluster() (old *site) {
 	if err := old.client.Get(s.t.Context(), client.ObjectKey{Name: metav1.NamespaceSystem}, system); err != nil {
 		s.t.Fatal(err)
 	}
-	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = []string{string(system.UID)} })
+	s.runShell(s.getManualCode("backup.md", "FORMER_UID", "FORMER_UID", string(system.UID), "default", s.namespace))
 	s.awaitManagedSite()
 	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = nil })
 	s.awaitSnapshots(2)

@@ -94,6 +94,7 @@ func startAPIServer(bin, dir string, crdPaths, featureGates []string) (*envtest.
 	}
 	// Without this address, the API server needs a default route.
 	flags := env.ControlPlane.GetAPIServer().Configure().Set("advertise-address", "127.0.0.1")
+	flags.Set("endpoint-reconciler-type", "none") // With a reconciler, Kubernetes 1.37 refuses a loopback address.
 	for _, gate := range featureGates {
 		flags.Append("feature-gates", gate)
 	}

@@ -30,24 +30,30 @@ func Share(o any) (any, error) {
 	return o, nil
 }
 
-// Share remembers up to slots strings and slots other values. Each value has at most maxSize bytes,
+// Share remembers two strings and two other values per slot. Each value has at most maxSize bytes,
 // which limits the memory that deleted objects leave behind.
 const (
-	slots   = 4096
+	slots   = 2048
 	maxSize = 1024
 )
 
-// recentValues stores values by their hash. A value replaces the previous value in its slot, so
+// recentValues stores values by their hash. A value replaces the older value in its slot, so
 // common values are found again, and unique values such as names cost no additional memory. Package
 // unique would allocate an entry for each value, and does not support slices and maps.
 type recentValues struct {
 	mu      sync.Mutex // guards the fields below
-	strings [slots]string
+	strings [slots]slot[string]
 	// others contains slices, maps and pointers.
-	others [slots]any
+	others [slots]slot[any]
 }
 
 var recent recentValues
+
+// A slot has room for two values, because two common values with the same slot would keep replacing each other.
+type slot[T any] struct{ newer, older T }
+
+// push makes a value the newer one.
+func (s *slot[T]) push(value T) { *s = slot[T]{newer: value, older: s.newer} }
 
 // share replaces the contents of v with equal values that share memory. v must be settable.
 func (r *recentValues) share(v reflect.Value) {
@@ -76,19 +82,27 @@ func (r *recentValues) shareReference(v reflect.Value) {
 		r.shareElements(v)
 		return
 	}
-	if !reflect.DeepEqual(*slot, v.Interface()) {
+	switch {
+	case reflect.DeepEqual(slot.newer, v.Interface()):
+	case reflect.DeepEqual(slot.older, v.Interface()):
+		slot.push(slot.older)
+	default:
 		r.shareElements(v)
-		*slot = v.Interface()
+		slot.push(v.Interface())
 	}
-	v.Set(reflect.ValueOf(*slot))
+	v.Set(reflect.ValueOf(slot.newer))
 }
 
 func (r *recentValues) shareString(v reflect.Value) {
 	slot := &r.strings[maphash.String(seed, v.String())%slots]
-	if *slot != v.String() {
-		*slot = v.String()
+	switch v.String() {
+	case slot.newer:
+	case slot.older:
+		slot.push(slot.older)
+	default:
+		slot.push(v.String())
 	}
-	v.SetString(*slot)
+	v.SetString(slot.newer)
 }
 
 // shareElements shares the elements of a pointer, slice or map in place.

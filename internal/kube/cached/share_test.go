@@ -84,11 +84,12 @@ func share[T any](t *testing.T, o T) T {
 	return out.(T)
 }
 
-// TestShareSize checks the memory use of a cached KeaReservation, which is 3,150 bytes without
+// TestShareSize checks the memory use of a cached KeaReservation, which is over 3,000 bytes without
 // Share. Conditions can be shared only between objects that changed in the same second.
 func TestShareSize(t *testing.T) {
 	const many = 5000
-	for perSecond, limit := range map[int]int{1: 2200, 50: 1700} {
+	for perSecond, limit := range map[int]int{1: 2350, 50: 1950} {
+		cached.ForgetShared() // Replacing earlier values would free memory, and lower the result.
 		before := heap()
 		all := make([]any, many)
 		for i := range all {

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -120,8 +121,13 @@ type programWatch struct {
 
 func (w *world) watchPrograms(t *testing.T) *programWatch {
 	t.Helper()
+	// The pods of the chart's hooks have other names, and do not contact Kea.
+	programs, err := labels.Parse(nameLabel + " in (" + operatorName + "," + providerName + ")")
+	if err != nil {
+		t.Fatal(err)
+	}
 	// The namespace is new, so the watch can start at any resource version.
-	pods, err := w.client.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(operatorNamespace), client.HasLabels{nameLabel},
+	pods, err := w.client.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(operatorNamespace), client.MatchingLabelsSelector{Selector: programs},
 		&client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}})
 	if err != nil {
 		t.Fatal(err)

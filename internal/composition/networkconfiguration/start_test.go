@@ -65,15 +65,15 @@ func TestStarting(t *testing.T) {
 
 	followVersions(fx, plane, log, nn, nc)
 
-	before := len(log.Lines("Not serving NetworkConfigurations")) // Also logged if the provider's own CRDs were late.
+	before := len(log.Lines(notInstalled))
 	// The CRDs can be deleted. The provider keeps running, and resumes when they are reinstalled.
-	if err := envtest.UninstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: v1.crds(t)}); err != nil {
-		t.Fatal(err)
-	}
-	fx.awaitLogLines(log, "Not serving NetworkConfigurations", before+1)
+	// NetworkConfigurations come first, because only a running controller removes kea-operator's finalizer.
 	for _, r := range []schema.GroupResource{vitistack.NetworkConfigurationResource, vitistack.NetworkNamespaceResource} {
-		fx.untilGone(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: r.String()}})
+		crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: r.String()}}
+		fx.delete(crd)
+		fx.untilGone(crd)
 	}
+	fx.awaitLogLines(log, notInstalled, before+1)
 	v1.install(t, plane)
 	fx.network("net", "10.50.0.0/24")
 	// Use a new machine. The garbage collector is slow to notice that the kind was deleted, so the

@@ -83,7 +83,8 @@ func (r *Report) Print(to io.Writer, o PrintOptions) error {
 // plainAdoption describes an entry that adds a marker to an object without an owner, and at most copies the
 // object to other servers. It returns false if the entry has anything else to review.
 func (e *Entry) plainAdoption() (effect string, isPlain bool) {
-	if e.Action != Adopt || e.Reason != "" || e.Message != "" || len(e.Warnings) > 0 {
+	hasRemark := e.Reason != "" || e.Message != "" || len(e.Warnings) > 0
+	if e.Action != Adopt || hasRemark {
 		return "", false
 	}
 	marker := slices.IndexFunc(e.Changes, func(f dryrun.Field) bool { return f.Name == dryrun.OwnerField })

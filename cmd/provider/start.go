@@ -37,6 +37,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/kube/leadership"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 )
 
 // startCommand runs the controllers. Flags shared with other Crossplane providers use the same
@@ -219,10 +220,10 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	if err := providerconfig.SetupDefault(mgr, g, log, shard, c.settings); err != nil {
 		return err
 	}
-	o.Namespaces = lifecycle.NewNamespaces(mgr, g)
-	controllers := map[lifecycle.Kind]*lifecycle.Controller{}
+	o.Namespaces = runner.NewNamespaces(mgr, g)
+	controllers := map[lifecycle.Kind]*runner.Controller{}
 	for _, k := range kinds {
-		controllers[k] = lifecycle.Setup(mgr, g, o, k)
+		controllers[k] = runner.Setup(mgr, g, o, k)
 	}
 	return composition.Setup(mgr, g, composition.Options{
 		Logger:                  log,
@@ -237,14 +238,14 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	})
 }
 
-func (c *startCommand) options(log logging.Logger) (lifecycle.Options, error) {
-	o := lifecycle.Options{
+func (c *startCommand) options(log logging.Logger) (runner.Options, error) {
+	o := runner.Options{
 		Logger:             log,
 		Poll:               c.Poll,
 		Workers:            c.MaxConcurrentReconciles,
 		PerSecond:          c.MaxReconcileRate,
 		ManagementPolicies: c.EnableManagementPolicies,
-		Metrics:            lifecycle.NewMetrics(),
+		Metrics:            runner.NewMetrics(),
 		CountInterval:      c.PollStateMetric,
 	}
 	metrics.Registry.MustRegister(o.Metrics)

@@ -20,6 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 )
 
 // Options configure both controllers. See networkconfiguration.Options and networknamespace.Options.
@@ -29,7 +30,7 @@ type Options struct {
 
 	Families connection.Families
 	// Controllers contains the controller of each kind.
-	Controllers map[lifecycle.Kind]*lifecycle.Controller
+	Controllers map[lifecycle.Kind]*runner.Controller
 	Access      lifecycle.AccessCheck
 	Shard       connection.Shard
 

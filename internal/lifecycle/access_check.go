@@ -3,12 +3,8 @@
 package lifecycle
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"net/netip"
-
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 )
@@ -26,27 +22,4 @@ func (check AccessCheck) Refuses(k ControllerKind, namespace string, config conn
 		return false, nil
 	}
 	return check(k, namespace, config, subnet)
-}
-
-// AccessCheck returns a check that reads the manager's cache.
-func (n *Namespaces) AccessCheck() AccessCheck { return accessCheck(n.cache, n.labelsOf) }
-
-// accessCheck returns a check that reads caches. A missing provider configuration refuses nothing.
-func accessCheck(cache client.Reader, labels labeler) AccessCheck {
-	return func(k ControllerKind, namespace string, config connection.Ref, subnet netip.Prefix) (bool, error) {
-		ctx := context.Background()
-		pc, err := configOf(ctx, cache, config)
-		if isConfigMissing(err) {
-			return false, nil
-		}
-		if err != nil {
-			return false, err
-		}
-		grant, err := labels.grantOf(ctx, k, pc, namespace)
-		if err != nil {
-			return false, fmt.Errorf("%w: %w", ErrRightsUnknown, err)
-		}
-		_, allowed := grant.Allows(subnet)
-		return !allowed, nil
-	}
 }

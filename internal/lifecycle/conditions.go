@@ -3,7 +3,6 @@
 package lifecycle
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -27,7 +25,7 @@ func SetWarnings(r Resource, reason xpv2.ConditionReason, messages []string) {
 		messages = append(slices.Clip(messages), "this kind has no connection details, so no Secret is written: remove spec.writeConnectionSecretToRef")
 	}
 	if len(messages) == 0 {
-		removeCondition(r, v1alpha1.TypeWarning)
+		RemoveCondition(r, v1alpha1.TypeWarning)
 		return
 	}
 	r.SetConditions(xpv2.Condition{
@@ -82,14 +80,8 @@ func SetConditions(r Resource, conditions ...xpv2.Condition) {
 	}
 }
 
-func removeCondition(r Resource, t xpv2.ConditionType) {
+// RemoveCondition removes a condition if the resource has it.
+func RemoveCondition(r Resource, t xpv2.ConditionType) {
 	status := ConditionsOf(r)
 	status.Conditions = slices.DeleteFunc(status.Conditions, func(c xpv2.Condition) bool { return c.Type == t })
-}
-
-// setUnobserved reports in Ready why a resource could not be observed for the first time.
-func setUnobserved(r, stored Resource, err error) {
-	r.SetConditions(stored.GetCondition(xpv2.TypeReady)) // An unchanged condition keeps its transition time.
-	reason := cmp.Or(connection.ReasonOf(err), xpv2.ReasonReconcileError)
-	SetConditions(r, Unavailable(string(reason), err.Error()))
 }

@@ -1,34 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package lifecycle runs every kind of managed resource on crossplane-runtime's managed reconciler.
-// A kind implements [Kind], which includes its external client, and [Setup] adds its controller.
+// Package lifecycle contains the rules that all kinds of managed resource share. The kinds and the commands use
+// these rules, and package runner runs the kinds' controllers.
 //
-//	API server ──────────────▶ eventHandler ─┐
-//	                                         ├─▶ queue ─▶ scheduler ─▶ managed.Reconciler ─▶ trackedClient ─▶ external client
-//	servers.Set ─▶ restorer ─▶ enqueuer ─────┘                                 │
-//	                                                                           └─▶ patchingClient, finalizer, quietRecorder
-//
-// By default, the managed reconciler writes a new resource several times, writes the status after
-// every reconcile, and retries every resource throughout an outage. reconciler.go configures five
-// adapters that avoid these costs. They share a reconcileState through the context.
-//
-//   - patchingClient writes only what changed, because idle resources must cause no writes. A full
-//     update would also conflict with the user's server-side apply.
-//   - finalizer saves the finalizer, the annotations and the late-initialized address in one patch,
-//     because the API server must have all three before Kea changes.
-//   - trackedClient records the external client's errors, which the scheduler needs and the runtime
-//     does not return. It saves the changes that Create and Update make to the spec, which the
-//     runtime discards. It sets crossplane.io/external-create-pending before an Update too, because
-//     adoption starts with Update.
-//   - scheduler suspends retries while Kea is down, because the resources are enqueued when a server
-//     returns. It runs the reconciler a second time after a resource is created, becomes Ready or is
-//     deleted, to record the time to readiness or to remove the finalizer without a backoff.
-//   - quietRecorder drops or rate-limits routine events, because every event is an API write.
-//
-// The enqueuer enqueues the resources that a change in Kea affects, so polling is only a fallback.
-// After a restart of Kea, the restorer first restores the lost objects from the caches.
-// [Rivals] decides between resources that name the same object, in an adoption or a rename.
-// A [Scope] gives an external client the servers of its ProviderConfig and the rights of its
-// namespace. Under spec.access, a status that somebody else has written is ignored; see own_status.go.
-// [Usage] keeps a ProviderConfig from being deleted while resources use it.
+//   - A kind implements [Kind], which includes its external client.
+//   - A [Scope] gives an external client the servers of its ProviderConfig and the rights of its namespace.
+//   - [Past] and [NextManagement] determine whether a resource may overwrite, restore or delete its object.
+//   - [Rivals] decides between resources that name the same object, and [HandOver] completes a rename.
 package lifecycle

@@ -18,11 +18,11 @@ import (
 
 // Reasons of events about any managed resource, in addition to crossplane-runtime's reasons.
 const (
-	// reasonAdopted means that the resource took over a reservation or subnet that already existed in
+	// ReasonAdopted means that the resource took over a reservation or subnet that already existed in
 	// Kea, so deleting the resource deletes that object. To keep the object, set
 	// spec.managementPolicies to ["Observe"] before you delete the resource. The object keeps
 	// its ownership marker, so it then counts as an orphan.
-	reasonAdopted event.Reason = "AdoptedExternalResource"
+	ReasonAdopted event.Reason = "AdoptedExternalResource"
 	// reasonContentLost means that Kea lost the reservation or subnet, and the provider restored it
 	// without an option whose content Kea does not return, or that the provider removed a differing
 	// copy of a reservation from Kea's memory. Set the missing values in spec.forProvider.
@@ -32,7 +32,7 @@ const (
 // Adopted returns the event for a resource that took over an existing object, and made changes to it. If a
 // change replaced a value, the event is a warning, because nothing else records that value.
 func Adopted(r Resource, object ObjectType, changes ...kea.Difference) event.Event {
-	e := event.Normal(reasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r)))
+	e := event.Normal(ReasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r)))
 	var replaced []string
 	for _, d := range changes {
 		if strings.HasSuffix(d.Field, "user-context") {

@@ -6,8 +6,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -104,32 +102,6 @@ type Info struct {
 // that predate an optional kind have neither.
 func (i *Info) IsRequired(spec *v1alpha1.ProviderConfigSpec) bool {
 	return i.RequiredBy == nil || i.RequiredBy(spec)
-}
-
-// An ExternalClient manages one object in Kea during one reconcile.
-type ExternalClient = managed.TypedExternalClient[Resource]
-
-// An Env gives a kind's external clients access to the rest of the provider.
-type Env struct {
-	// Sets contains the servers of the kind's family.
-	Sets *connection.Sets
-	// All finds the other resources of the kind.
-	All       Finder
-	OpenScope ScopeOpener
-	Access    AccessCheck
-	Recorder  event.Recorder
-	// Composer is nil if no controller of this provider creates resources of the kind.
-	Composer Composer
-}
-
-// A Composer is a controller that creates resources. Its methods read only caches.
-type Composer interface {
-	// Starting reports whether the caches are still being filled, so that the other methods can only guess.
-	Starting() bool
-	// Recreates reports whether a successor of a deleted resource is about to be created.
-	Recreates(deleted Resource) bool
-	// Lists reports whether the machine of a deleted resource still exists.
-	Lists(deleted Resource) bool
 }
 
 // Kinds is a list of kinds, in the order in which their objects are restored, planned and imported.

@@ -3,8 +3,6 @@
 package lifecycle
 
 import (
-	"reflect"
-
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
@@ -43,26 +41,4 @@ func NextManagement(r Resource, past Past, object ObjectState) v1alpha1.Manageme
 // can be newer than the status.
 func Manages(r Resource, m v1alpha1.Management) bool {
 	return m == v1alpha1.ManagementManaged && !ObserveOnly(r)
-}
-
-// hasManagement reports whether status.atProvider.management is set.
-func hasManagement(r Resource) bool {
-	field := atProviderOf(r).FieldByName("Management")
-	return field.IsValid() && !field.IsZero()
-}
-
-// onlyGainsManagement reports whether a status differs from the stored status only in the fields that version
-// 0.6 lacks.
-func onlyGainsManagement(stored, now Resource) bool {
-	if hasManagement(stored) || !hasManagement(now) {
-		return false
-	}
-	without := reflect.New(reflect.TypeOf(now).Elem()).Interface().(Resource)
-	ShareStatus(without, now)
-	for _, name := range []string{"Management", "UserContext"} {
-		if field := atProviderOf(without).FieldByName(name); field.IsValid() {
-			field.SetZero()
-		}
-	}
-	return sameStatus(stored, without)
 }

@@ -36,14 +36,14 @@ func (p Past) IsNew() bool { return !p.Existed && !p.WriteStarted }
 // NeverAllowed reports whether spec.access has kept the resource from having an object in Kea.
 func (p Past) NeverAllowed() bool { return p.Denied && !p.Existed }
 
-// wasPaused reports whether crossplane-runtime skipped the last reconcile because the resource was paused.
-func wasPaused(r Resource) bool {
+// WasPaused reports whether crossplane-runtime skipped the last reconcile because the resource was paused.
+func WasPaused(r Resource) bool {
 	return r.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused
 }
 
-// isUnobserved reports whether Ready is missing, or only explains why Kea could not be read. Every observation
+// IsUnobserved reports whether Ready is missing, or only explains why Kea could not be read. Every observation
 // sets Replicated.
-func isUnobserved(r resource.Conditioned) bool {
+func IsUnobserved(r resource.Conditioned) bool {
 	if r.GetCondition(v1alpha1.TypeReplicated).Reason != "" {
 		return false
 	}
@@ -53,7 +53,7 @@ func isUnobserved(r resource.Conditioned) bool {
 
 // ObservedReady returns the Ready condition, or the zero value if the resource was never observed.
 func ObservedReady(r resource.Conditioned) xpv2.Condition {
-	if isUnobserved(r) {
+	if IsUnobserved(r) {
 		return xpv2.Condition{}
 	}
 	return r.GetCondition(xpv2.TypeReady)

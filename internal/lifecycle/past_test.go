@@ -9,10 +9,24 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
+type testResource = v1alpha1.KeaReservation
+
+// newResource returns a resource that was created an hour ago.
+func newResource(changes ...func(*testResource)) *testResource {
+	r := &testResource{}
+	r.CreationTimestamp.Time = time.Now().Add(-time.Hour).Truncate(time.Second)
+	for _, change := range changes {
+		change(r)
+	}
+	return r
+}
+
 func TestHistoryOf(t *testing.T) {
+	createPending := func(r *testResource) { meta.SetExternalCreatePending(r, time.Now()) }
 	restored := func(r *testResource) { meta.SetExternalCreatePending(r, r.CreationTimestamp.Add(-time.Second)) }
 	retains := func(r *testResource) { SetRetained(r, []string{"hostname", "pools"}) }
 	fields := []string{"hostname", "pools"}

@@ -12,6 +12,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
@@ -45,7 +46,7 @@ func isPaused(r Resource) bool {
 	if meta.IsPaused(r) {
 		return true
 	}
-	return len(r.GetManagementPolicies()) == 0 && wasPaused(r)
+	return len(r.GetManagementPolicies()) == 0 && WasPaused(r)
 }
 
 // ObserveOnly reports whether the management policies of a resource allow no change in Kea.
@@ -77,4 +78,14 @@ func Abandoned(r metav1.Object) []string {
 func isTrue(r metav1.Object, annotation string) bool {
 	yes, _ := strconv.ParseBool(strings.TrimSpace(r.GetAnnotations()[annotation]))
 	return yes
+}
+
+// Older reports whether a was created before b. The namespace and the name break a tie.
+func Older(a, b client.Object) bool {
+	createdA := a.GetCreationTimestamp()
+	createdB := b.GetCreationTimestamp()
+	if !createdA.Equal(&createdB) {
+		return createdA.Before(&createdB)
+	}
+	return client.ObjectKeyFromObject(a).String() < client.ObjectKeyFromObject(b).String()
 }

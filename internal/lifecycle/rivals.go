@@ -173,8 +173,8 @@ func precedenceOf(k ControllerKind, r Resource) precedence {
 	}
 }
 
-// yields reports whether an update of a resource lets a younger rival take its object over.
-func yields(k ControllerKind, before, now Resource) bool {
+// Yields reports whether an update of a resource lets a younger rival take its object over.
+func Yields(k ControllerKind, before, now Resource) bool {
 	if !Adopts(before) {
 		return false
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -23,7 +24,7 @@ type kind struct {
 	family  kea.Family
 	newList func() resource.ManagedList
 	// newController returns the parts of the kind's controller for one provider process.
-	newController func(client.Client, event.Recorder, lifecycle.Options) (controller, error)
+	newController func(client.Client, event.Recorder, runner.Options) (controller, error)
 	// commandPrefix is the prefix of the kind's Kea commands.
 	commandPrefix string
 	// owned describes each object on fx.keas[server] that has this cluster's ownership marker. A
@@ -43,16 +44,16 @@ type controller struct {
 }
 
 // controllerOf returns the kind.newController of a kind.
-func controllerOf(of lifecycle.Kind) func(client.Client, event.Recorder, lifecycle.Options) (controller, error) {
-	return func(kube client.Client, recorder event.Recorder, o lifecycle.Options) (controller, error) {
+func controllerOf(of lifecycle.Kind) func(client.Client, event.Recorder, runner.Options) (controller, error) {
+	return func(kube client.Client, recorder event.Recorder, o runner.Options) (controller, error) {
 		informers := testenv.Informers()
 		informer, err := informers.GetInformer(context.Background(), of.Info().New())
 		if err != nil {
 			return controller{}, err
 		}
-		lister := lifecycle.NewLister(informers, of)
+		lister := runner.NewLister(informers, of)
 		return controller{
-			Reconciler: lifecycle.NewReconciler(kube, o, lister, of, recorder),
+			Reconciler: runner.NewReconciler(kube, o, lister, of, recorder),
 			cache:      informer.(toolscache.SharedInformer).GetStore(),
 			forget: func(mg resource.Managed) {
 				if set, ok := o.Families.Of(of.Info().Family).Running(connection.DefaultRef); ok {

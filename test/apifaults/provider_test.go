@@ -20,7 +20,7 @@ import (
 	managed "github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -69,11 +69,11 @@ func (fx *fixture) startProvider() {
 		},
 	})
 	var err error
-	p.controller, err = fx.kind.newController(intercepted, fx, lifecycle.Options{
+	p.controller, err = fx.kind.newController(intercepted, fx, runner.Options{
 		Logger:             logging.NewNopLogger(),
 		Poll:               10 * time.Minute,
 		ManagementPolicies: true,
-		Metrics:            lifecycle.NewMetrics(),
+		Metrics:            runner.NewMetrics(),
 		Families:           families,
 		Usage:              users.NewTracker(nil),
 	})

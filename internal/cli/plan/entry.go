@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 )
@@ -28,17 +29,17 @@ type reconciled struct {
 	// observed means that the status shows an object in Kea.
 	observed bool
 	write    dryrun.Write
-	outcome  lifecycle.Outcome
+	outcome  runner.Outcome
 	err      error
 }
 
 // entry translates the result of a reconcile for the report.
 func (r reconciled) entry(ref Reference) Entry {
 	e := Entry{Reference: ref, Object: printable(r.object.String())}
-	_, invalid := errors.AsType[*lifecycle.SpecError](r.err)
+	_, invalid := errors.AsType[*runner.SpecError](r.err)
 	_, blocked := errors.AsType[*servers.BlockedError](r.err) // The Ready condition shows the reason.
 	switch {
-	case errors.Is(r.err, lifecycle.ErrPaused):
+	case errors.Is(r.err, runner.ErrPaused):
 		e.Action = Skipped
 		e.Reason = string(xpv2.ReasonReconcilePaused)
 		e.Message = "the annotation crossplane.io/paused or an empty spec.managementPolicies pauses the resource"

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
@@ -163,8 +164,8 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 		// blocked, and keeping it would double the memory of a large plan.
 		mg = mg.DeepCopyObject().(lifecycle.Resource)
 	}
-	outcome, err := lifecycle.ReconcileOnce(ctx, p.kind, p, mg, p.set, p.grantOf(mg.GetNamespace()), p.ManagementPolicies)
-	if _, invalid := errors.AsType[*lifecycle.SpecError](err); invalid {
+	outcome, err := runner.ReconcileOnce(ctx, p.kind, p, mg, p.set, p.grantOf(mg.GetNamespace()), p.ManagementPolicies)
+	if _, invalid := errors.AsType[*runner.SpecError](err); invalid {
 		mg.SetConditions(xpv2.ReconcileError(err))
 	}
 	result := reconciled{

@@ -22,6 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
@@ -148,7 +149,7 @@ func reconcileAll(t *testing.T, kind lifecycle.Kind, set *servers.Set, all []lif
 	for range 5 {
 		for _, mg := range own {
 			const policiesEnabled = true
-			_, _ = lifecycle.ReconcileOnce(t.Context(), kind, finder, mg, set, ownership.Grant{}, policiesEnabled) // The status shows the result.
+			_, _ = runner.ReconcileOnce(t.Context(), kind, finder, mg, set, ownership.Grant{}, policiesEnabled) // The status shows the result.
 		}
 	}
 }

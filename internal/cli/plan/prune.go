@@ -15,6 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
@@ -97,11 +98,11 @@ func (p *planner) delete(ctx context.Context, r lifecycle.Resource, references m
 	}
 	write := &p.set.DryRun.Write
 	*write = dryrun.Write{}
-	_, err := lifecycle.ReconcileOnce(ctx, p.kind, p, asDeleted(r, time.Now()), p.set, p.grantOf(r.GetNamespace()), p.ManagementPolicies)
+	_, err := runner.ReconcileOnce(ctx, p.kind, p, asDeleted(r, time.Now()), p.set, p.grantOf(r.GetNamespace()), p.ManagementPolicies)
 	blocked, isBlocked := errors.AsType[*servers.BlockedError](err)
-	_, invalid := errors.AsType[*lifecycle.SpecError](err)
+	_, invalid := errors.AsType[*runner.SpecError](err)
 	switch {
-	case errors.Is(err, lifecycle.ErrPaused):
+	case errors.Is(err, runner.ErrPaused):
 		e.block(xpv2.ReasonReconcilePaused, "the deletion waits while the resource is paused: first end the pause")
 	case invalid:
 		e.block(xpv2.ReasonReconcileError, err.Error())

@@ -20,9 +20,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // fieldOwner is this controller's field manager name.
@@ -53,7 +53,7 @@ func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfigu
 func (r *reconciler) changeAllocation(ctx context.Context, c expand.AllocationChange) error {
 	patch := client.MergeFromWithOptions(c.KeaReservation, client.MergeFromWithOptimisticLock{})
 	if err := r.kube.Patch(ctx, c.Changed(), patch, client.FieldOwner(fieldOwner)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot change spec.forProvider.allocate of KeaReservation %s: %w", c.Name, lifecycle.WriteError(err))
+		return fmt.Errorf("cannot change spec.forProvider.allocate of KeaReservation %s: %w", c.Name, kube.WriteError(err))
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfigurati
 		// existing KeaReservation may belong to another client, so it must not be modified.
 		return nil
 	case err != nil:
-		return fmt.Errorf("cannot apply %s %s: %w", expand.KindOf(at.Family), a.Name, lifecycle.WriteError(err))
+		return fmt.Errorf("cannot apply %s %s: %w", expand.KindOf(at.Family), a.Name, kube.WriteError(err))
 	}
 	r.log.Debug("Applied "+expand.KindOf(at.Family), "namespace", nc.Namespace, "name", a.Name, "networkConfiguration", nc.Name)
 	return nil
@@ -110,7 +110,11 @@ func (r *reconciler) addExpectedAddress(ctx context.Context, family kea.Family, 
 	if len(expand.AddressesOf(mg).Pinned) > 0 {
 		return nil
 	}
-	address := keareservation.ExpectedAddress(ctx, r.children[family].Controller, mg)
+	scope, ok := r.children[family].ScopeNow(ctx, mg)
+	if !ok {
+		return nil
+	}
+	address := keareservation.ExpectedAddress(mg, scope)
 	if !address.IsValid() {
 		return nil
 	}
@@ -137,7 +141,7 @@ func (r *reconciler) remove(ctx context.Context, observed expand.Child) error {
 		// The roles that Crossplane generates do not let a provider delete its own resources.
 		return fmt.Errorf("cannot delete %s %s: %s: %w", kind, observed.GetName(), gate.ApplyClusterRole, err)
 	case err != nil:
-		return fmt.Errorf("cannot delete %s %s: %w", kind, observed.GetName(), lifecycle.WriteError(err))
+		return fmt.Errorf("cannot delete %s %s: %w", kind, observed.GetName(), kube.WriteError(err))
 	}
 	r.log.Debug("Deleted "+kind, "namespace", observed.GetNamespace(), "name", observed.GetName())
 	return nil

@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 )
 
 // TestRemoveAsRead checks that a duplicate KeaReservation is not deleted if it acquired the address
@@ -69,7 +69,7 @@ func TestCreateWaitsForCache(t *testing.T) {
 			r := &reconciler{
 				kube: kube,
 				children: map[kea.Family]*childKind{
-					kea.DHCPv6: {Controller: &lifecycle.Controller{}},
+					kea.DHCPv6: {Controller: &runner.Controller{}},
 				},
 			}
 			u := &unstructured.Unstructured{}

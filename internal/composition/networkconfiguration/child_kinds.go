@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -20,7 +20,7 @@ import (
 // A childKind gives the reconciler access to either KeaReservations or KeaReservation6s. Its
 // functions read only caches.
 type childKind struct {
-	*lifecycle.Controller
+	*runner.Controller
 
 	withMAC func(kea.Identifier) []expand.Child
 	// count returns the number of resources that use a provider configuration.
@@ -29,7 +29,7 @@ type childKind struct {
 	guard *guard
 }
 
-func (s *starter) newChildKind(c *lifecycle.Controller, withMAC func(kea.Identifier) []expand.Child) *childKind {
+func (s *starter) newChildKind(c *runner.Controller, withMAC func(kea.Identifier) []expand.Child) *childKind {
 	family := c.Kind.Info().Family
 	count := func(ref connection.Ref) int { return len(c.Lister.Of(ref)) }
 	return &childKind{Controller: c, withMAC: withMAC, count: count, sets: s.options.Families.Of(family), guard: s.guards[family]}

@@ -34,7 +34,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -109,8 +109,8 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	}
 	o.Families = connection.NewFamilies()
 	o.Networks = network.NewWatch(mgr)
-	o.Reservations = &lifecycle.Controller{Kind: keareservation.V4, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V4)}
-	o.Reservations6 = &lifecycle.Controller{Kind: keareservation.V6, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V6)}
+	o.Reservations = &runner.Controller{Kind: keareservation.V4, Lister: runner.NewLister(mgr.GetCache(), keareservation.V4)}
+	o.Reservations6 = &runner.Controller{Kind: keareservation.V6, Lister: runner.NewLister(mgr.GetCache(), keareservation.V6)}
 	if err := Setup(mgr, g, o); err != nil {
 		tb.Fatal(err)
 	}

@@ -27,6 +27,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -277,7 +278,7 @@ func (r *reconciler) removeFinalizers(ctx context.Context, nc *vitistack.Network
 	err := r.kube.Patch(ctx, without, patch)
 	r.written.Add(without, err)
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot remove kea-operator's finalizers: %w", lifecycle.WriteError(err))
+		return fmt.Errorf("cannot remove kea-operator's finalizers: %w", kube.WriteError(err))
 	}
 	r.log.Debug("Removed kea-operator's finalizers", "namespace", nc.Namespace, "name", nc.Name)
 	return nil
@@ -296,7 +297,7 @@ func (r *reconciler) writeStatus(ctx context.Context, nc *vitistack.NetworkConfi
 	err := r.kube.Status().Patch(ctx, with, patch)
 	r.written.Add(with, err)
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot write status: %w", lifecycle.WriteError(err))
+		return fmt.Errorf("cannot write status: %w", kube.WriteError(err))
 	}
 	return nil
 }

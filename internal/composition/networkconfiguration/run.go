@@ -23,7 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 )
 
 // run runs the controller until ctx is cancelled. The gate cancels ctx when the CRDs change. run
@@ -80,12 +80,12 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 
 // yieldToRestore lets a restore of the children's reservations run before the NetworkConfigurations are loaded.
 func (s *starter) yieldToRestore(ctx context.Context, children map[kea.Family]*childKind) {
-	var kinds []*lifecycle.Controller
+	var kinds []*runner.Controller
 	for _, child := range children {
 		kinds = append(kinds, child.Controller)
 	}
-	if lifecycle.YieldToRestore(ctx, kinds...) {
-		s.log.Info("Loading NetworkConfigurations although a restore is still running", "waited", lifecycle.YieldLimit.String())
+	if runner.YieldToRestore(ctx, kinds...) {
+		s.log.Info("Loading NetworkConfigurations although a restore is still running", "waited", runner.YieldLimit.String())
 	}
 }
 

@@ -24,6 +24,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 )
 
 // controllerName identifies the controller in logs, metrics and events.
@@ -50,7 +51,7 @@ type Options struct {
 
 	// Reservations and Reservations6 are the controllers of KeaReservations and KeaReservation6s. Setup
 	// becomes their Composer.
-	Reservations, Reservations6 *lifecycle.Controller
+	Reservations, Reservations6 *runner.Controller
 
 	// Shard limits the controller to NetworkConfigurations whose provider configuration is in the
 	// shard.
@@ -94,7 +95,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 			return expand.MarkedBy(set, at, device)
 		}
 	}
-	recorder, err := lifecycle.NewOneTimeRecorder(mgr, controllerName)
+	recorder, err := kube.NewOneTimeRecorder(mgr, controllerName)
 	if err != nil {
 		return err
 	}

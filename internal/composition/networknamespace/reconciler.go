@@ -26,7 +26,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -55,7 +57,7 @@ type reconciler struct {
 	networks  toolscache.Store
 	// kube reads from the manager's cache, and writes.
 	kube    client.Client
-	subnets *lifecycle.Lister
+	subnets *runner.Lister
 	// apiServer reads without a cache.
 	apiServer client.Reader
 	// readsGateways means that only the API server has the gateway of a network.
@@ -78,7 +80,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, fmt.Errorf("cannot get NetworkNamespace: %w", err)
 	}
 	warnings, err := r.reconcile(ctx, nn)
-	err = lifecycle.WriteError(err)
+	err = kube.WriteError(err)
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled), kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return reconcile.Result{}, nil

@@ -25,7 +25,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -140,7 +140,7 @@ func newLagging(t *testing.T) (*reconciler, *lagging) {
 		sets.Close(connection.DefaultRef)
 		sets.Wait()
 	})
-	subnets := lifecycle.NewLister(informers, keasubnet.V4)
+	subnets := runner.NewLister(informers, keasubnet.V4)
 	cache, errCache := cached.AddIndexers(t.Context(), informers, &v1alpha1.KeaSubnet{})
 	if err := errors.Join(errOpen, errCache, subnets.Fill(t.Context())); err != nil {
 		t.Fatal(err)

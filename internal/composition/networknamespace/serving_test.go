@@ -32,7 +32,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -103,7 +103,7 @@ func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 		DefaultProviderConfig: connection.DefaultRef,
 		Sets:                  sets,
 		Networks:              network.NewWatch(mgr),
-		Subnets:               lifecycle.NewLister(mgr.GetCache(), keasubnet.V4),
+		Subnets:               runner.NewLister(mgr.GetCache(), keasubnet.V4),
 	})
 	if err != nil {
 		t.Fatal(err)

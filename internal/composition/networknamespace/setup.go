@@ -24,9 +24,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 )
 
 // controllerNames identify the controllers in logs, metrics and events.
@@ -55,7 +57,7 @@ type Options struct {
 	Access   lifecycle.AccessCheck
 
 	// Subnets are all resources of that kind.
-	Subnets *lifecycle.Lister
+	Subnets *runner.Lister
 
 	// RateLimiter of the controller's queue; nil is controller-runtime's default.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
@@ -65,7 +67,7 @@ type Options struct {
 // permissions exist. Call Setup before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	family := o.Sets.Family()
-	recorder, err := lifecycle.NewOneTimeRecorder(mgr, controllerNames[family])
+	recorder, err := kube.NewOneTimeRecorder(mgr, controllerNames[family])
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -24,19 +25,19 @@ func address(a string) func(*v1alpha1.KeaReservation) {
 }
 
 // cacheOf returns a lister of the given resources.
-func cacheOf(t *testing.T, mgs ...*v1alpha1.KeaReservation) *lifecycle.Lister {
+func cacheOf(t *testing.T, mgs ...*v1alpha1.KeaReservation) *runner.Lister {
 	t.Helper()
 	objects := make([]client.Object, len(mgs))
 	for i, mg := range mgs {
 		objects[i] = mg
 	}
-	out := lifecycle.NewLister(testenv.Informers(objects...), V4)
+	out := runner.NewLister(testenv.Informers(objects...), V4)
 	if err := out.Fill(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return out
 }
 
-func environmentOf(sets *connection.Sets, all *lifecycle.Lister) environment {
+func environmentOf(sets *connection.Sets, all *runner.Lister) environment {
 	return environment{lifecycle.Env{Sets: sets, All: all}, V4.(*kind)}
 }

@@ -3,7 +3,6 @@
 package keareservation
 
 import (
-	"context"
 	"errors"
 	"net/netip"
 	"slices"
@@ -81,10 +80,9 @@ func (*kind) KeepLateInitialized(manifest, stored lifecycle.Resource) {
 
 // ExpectedAddress returns the address of the device's lease, which a new resource will most likely
 // reserve, or the zero Addr if no lease is known. It reads only caches.
-func ExpectedAddress(ctx context.Context, c *lifecycle.Controller, r lifecycle.Resource) netip.Addr {
-	scope, ok := c.ScopeNow(ctx, r)
+func ExpectedAddress(r lifecycle.Resource, scope lifecycle.Scope) netip.Addr {
 	desired, err := desiredInScope(Parse(r), scope)
-	if !ok || err != nil || scope.CheckNew() != nil {
+	if err != nil || scope.CheckNew() != nil {
 		return netip.Addr{}
 	}
 	return apply.ExpectedAddress(scope.Servers, desired)

@@ -29,7 +29,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -75,7 +74,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 				}
 				for _, r := range reconcilers {
 					var err error
-					if r.recorder, err = lifecycle.NewOneTimeRecorder(mgr, controllerName("connection", r.sets, k)); err != nil {
+					if r.recorder, err = kube.NewOneTimeRecorder(mgr, controllerName("connection", r.sets, k)); err != nil {
 						return err
 					}
 					if err := setupConnection(mgr, r, secrets); err != nil {

@@ -31,6 +31,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -48,7 +49,7 @@ type APIServer struct {
 	client.Client
 
 	// Lister finds the stored resources.
-	Lister *lifecycle.Lister
+	Lister *runner.Lister
 	// Watch is called after each write, unless it is nil. before is nil for a new resource, and now is nil
 	// for a deleted resource.
 	Watch func(before, now lifecycle.Resource)
@@ -68,7 +69,7 @@ func NewAPIServer(t testing.TB, kind lifecycle.Kind) *APIServer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lister := lifecycle.NewLister(informers, kind)
+	lister := runner.NewLister(informers, kind)
 	if err := lister.Fill(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -77,15 +78,15 @@ func NewAPIServer(t testing.TB, kind lifecycle.Kind) *APIServer {
 
 // NewReconciler returns the provider's reconciler for the stored resources.
 func (a *APIServer) NewReconciler(kind lifecycle.ControllerKind, families connection.Families, recorder event.Recorder) reconcile.Reconciler {
-	options := lifecycle.Options{
+	options := runner.Options{
 		Logger:             logging.NewNopLogger(),
 		Poll:               time.Hour,
 		ManagementPolicies: true,
-		Metrics:            lifecycle.NewMetrics(),
+		Metrics:            runner.NewMetrics(),
 		Families:           families,
 		Usage:              users.NewTracker(nil),
 	}
-	return lifecycle.NewReconciler(a, options, a.Lister, kind, recorder)
+	return runner.NewReconciler(a, options, a.Lister, kind, recorder)
 }
 
 // NewResource returns a resource with the API server's defaults. It does not store the resource.

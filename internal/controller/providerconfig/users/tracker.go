@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -70,7 +71,7 @@ func NewTracker(lacks func(gate.CRD) bool) *Tracker {
 }
 
 // Register adds a kind whose resources use provider configurations. Call it before the manager
-// starts. The returned function starts counting the resources. It blocks for up to lifecycle.SyncLimit until
+// starts. The returned function starts counting the resources. It blocks for up to cached.SyncLimit until
 // the cache is filled, and may be called again after an error.
 func (u *Tracker) Register(k lifecycle.Kind) (count func(context.Context, cache.Informers) error) {
 	u.kinds = append(u.kinds, k)
@@ -81,7 +82,7 @@ func (u *Tracker) watch(ctx context.Context, c cache.Informers, k lifecycle.Kind
 	if u.IsCounted(k.Info().Name) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, lifecycle.SyncLimit)
+	ctx, cancel := context.WithTimeout(ctx, cached.SyncLimit)
 	defer cancel()
 	informer, err := c.GetInformer(ctx, k.Info().New())
 	if err != nil {

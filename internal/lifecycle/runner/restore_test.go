@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"context"
+	"strconv"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// newRestoreFixture returns a fixture whose kind calls restore to restore a resource.
+func newRestoreFixture(t *testing.T, r *testResource, e *fakeExternal, restore func()) *fixture {
+	t.Helper()
+	fx := newFixture(t, e, r, config())
+	fx.r.lister = listerOf(t, r)
+	fx.r.kind.(*fakeKind).restore = func(lifecycle.Resource) (bool, error) {
+		restore()
+		return true, nil
+	}
+	return fx
+}
+
+func (p *fixture) notifyKeaRestart(t *testing.T) {
+	t.Helper()
+	c := mirror.TopicsChanged(externalKeyOf(newResource()))
+	c.Restarted = true
+	restores := newRestorer(p.r.kindController, Options{ManagementPolicies: true}, lifecycle.Env{})
+	p.r.restorer.Store(restores)
+	restores.notify(t.Context(), connection.DefaultRef, c)
+	synctest.Wait()
+}
+
+func (p *fixture) isEnqueued() bool {
+	p.r.enqueuer.mu.Lock()
+	defer p.r.enqueuer.mu.Unlock()
+	return len(p.r.enqueuer.pending) > 0
+}
+
+// TestRestorer checks which resources are restored ahead of the queue. All of them are enqueued.
+func TestRestorer(t *testing.T) {
+	const (
+		observe = xpv2.ManagementActionObserve
+		create  = xpv2.ManagementActionCreate
+		update  = xpv2.ManagementActionUpdate
+	)
+	for name, tc := range map[string]struct {
+		change func(*testResource)
+		want   bool
+	}{
+		"Managed":             {want: true},
+		"WithoutDelete":       {change: withPolicies(observe, create, update), want: true},
+		"ObserveOnly":         {change: withPolicies(observe)},
+		"WithoutCreate":       {change: withPolicies(observe, update)},
+		"WithoutUpdate":       {change: withPolicies(observe, create)},
+		"UnsupportedPolicies": {change: withPolicies(create, update)},
+		"PausedByPolicies":    {change: withPolicies()},
+		"Paused": {change: func(r *testResource) {
+			meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
+		}},
+		"Deleted":          {change: deleted},
+		"WithoutFinalizer": {change: func(r *testResource) { r.Finalizers = nil }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newResource(withFinalizer, seenInKea)
+				if tc.change != nil {
+					tc.change(r)
+				}
+				var restored atomic.Bool
+				fx := newRestoreFixture(t, r, &fakeExternal{}, func() { restored.Store(true) })
+				fx.notifyKeaRestart(t)
+				if restored.Load() != tc.want || !fx.isEnqueued() {
+					t.Errorf("restored: %t, enqueued: %t; want %t and true", restored.Load(), fx.isEnqueued(), tc.want)
+				}
+			})
+		})
+	}
+}
+
+// TestDeletionWaitsForRestore checks that a deletion cannot finish while the object is being restored.
+func TestDeletionWaitsForRestore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newResource(withFinalizer, seenInKea)
+		answer := make(chan struct{})
+		fx := newRestoreFixture(t, r, &fakeExternal{missing: true}, func() { <-answer })
+		fx.notifyKeaRestart(t)
+		if err := fx.kube.Delete(t.Context(), r.DeepCopy()); err != nil {
+			t.Fatal(err)
+		}
+		go func() {
+			if _, err := fx.reconcile(t); err != nil {
+				t.Error(err)
+			}
+		}()
+		synctest.Wait()
+		if fx.get(t) == nil || fx.isEnqueued() {
+			t.Errorf("during the restore: deleted: %t, enqueued: %t; want neither", fx.get(t) == nil, fx.isEnqueued())
+		}
+		close(answer)
+		synctest.Wait()
+		if fx.get(t) != nil || !fx.isEnqueued() {
+			t.Errorf("after the restore: deleted: %t, enqueued: %t; want both", fx.get(t) == nil, fx.isEnqueued())
+		}
+	})
+}
+
+// TestRestoreWaitsForFirstSnapshots checks that nothing is restored while a server may still object.
+func TestRestoreWaitsForFirstSnapshots(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var restored atomic.Bool
+		fx := newRestoreFixture(t, newResource(withFinalizer, seenInKea), &fakeExternal{}, func() { restored.Store(true) })
+		slow := keatest.NewOffline(t, keatest.Options{})
+		slow.Fail(keatest.Fault{Kind: keatest.Hang})
+		cfg := servers.Config{
+			Interval: time.Minute,
+			Servers:  []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}, {Name: "kea2", Kea: slow.ClientConfig()}},
+		}
+		if _, _, err := fx.sets.Open(t.Context(), connection.DefaultRef, cfg, "2"); err != nil {
+			t.Fatal(err)
+		}
+		fx.notifyKeaRestart(t)
+		if restored.Load() {
+			t.Error("the object was restored before the second server was read")
+		}
+		time.Sleep(time.Minute)
+		if !restored.Load() {
+			t.Error("the object was not restored after the second server had failed")
+		}
+	})
+}
+
+// TestRestoreComesFirst checks which reconciles wait for the restore of another resource.
+func TestRestoreComesFirst(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change func(*testResource)
+		waits  bool
+	}{
+		"Unchanged": {func(*testResource) {}, true},
+		"Edited":    {func(r *testResource) { r.Generation++ }, false},
+		"NotReady":  {func(r *testResource) { r.SetConditions(xpv2.Unavailable()) }, false},
+		"Deleted":   {deleted, false},
+		"OtherConfiguration": {func(r *testResource) {
+			r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: connection.DefaultRef.Kind, Name: "other"}
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				answer := make(chan struct{})
+				fx := newRestoreFixture(t, newResource(withFinalizer, seenInKea), &fakeExternal{}, func() { <-answer })
+				fx.notifyKeaRestart(t)
+				r := newResource(withFinalizer, seenInKea)
+				r.Spec.ForProvider.HWAddress = "00:02:12:34:56:79"
+				r.SetConditions(xpv2.Available().WithObservedGeneration(r.Generation))
+				tc.change(r)
+				waits := fx.r.postpones(r)
+				close(answer)
+				synctest.Wait()
+				_, enqueued := fx.r.enqueuer.take()[batchKey{ref: connection.DefaultRef}].Topics[externalKeyOf(r)]
+				if waits != tc.waits || enqueued != tc.waits || fx.r.postpones(r) {
+					t.Errorf("waits: %t, enqueued afterwards: %t, want %t; still waits: %t", waits, enqueued, tc.waits, fx.r.postpones(r))
+				}
+			})
+		})
+	}
+}
+
+// TestYieldToRestore checks how long another controller's start-up waits for a restore of 2,000 objects.
+func TestYieldToRestore(t *testing.T) {
+	const objects = 2000
+	for name, tc := range map[string]struct {
+		perSecond time.Duration
+		lost      bool
+		// reloads makes Kea lose the objects again every second.
+		reloads bool
+		want    time.Duration
+	}{
+		"KeepsReloading": {perSecond: 1000, lost: true, reloads: true, want: YieldLimit},
+		"FastServer":     {perSecond: 1000, lost: true, want: 2 * time.Second},
+		"SlowServer":     {perSecond: 100, lost: true, want: 600 * time.Millisecond},
+		"NothingLost":    {perSecond: 100_000, want: 20 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var all []*testResource
+				stored := []client.Object{config()}
+				for i := range objects {
+					r := newResource(withFinalizer, seenInKea)
+					r.Name = strconv.Itoa(i)
+					all = append(all, r)
+					stored = append(stored, r)
+				}
+				fx := newFixture(t, &fakeExternal{}, stored...)
+				fx.r.lister = listerOf(t, all...)
+				responses := time.Tick(time.Second / tc.perSecond)
+				fx.r.kind.(*fakeKind).restore = func(lifecycle.Resource) (bool, error) {
+					select {
+					case <-responses:
+					case <-t.Context().Done():
+					}
+					return tc.lost, nil
+				}
+				c := &Controller{Lister: fx.r.lister}
+				c.running.Store(fx.r.kindController)
+				fx.notifyKeaRestart(t)
+
+				if tc.reloads {
+					go wait.UntilWithContext(t.Context(), func(ctx context.Context) {
+						c.running.Load().restorer.Load().notify(ctx, connection.DefaultRef, mirror.Changes{Restarted: true})
+					}, time.Second)
+				}
+
+				start := time.Now()
+				if timedOut := YieldToRestore(t.Context(), c); timedOut != tc.reloads {
+					t.Errorf("timed out: %t, want %t", timedOut, tc.reloads)
+				}
+				if got := time.Since(start); (got - tc.want).Abs() > triedPoll {
+					t.Errorf("waited for %s, want %s", got, tc.want)
+				}
+			})
+		})
+	}
+}

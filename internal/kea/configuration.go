@@ -39,25 +39,17 @@ type Configuration struct {
 	ServerAddresses []netip.Addr
 	Globals         Globals
 	// Subnets contains every subnet by ID, with the settings that it inherits.
-	Subnets map[uint32]SubnetPolicy
+	Subnets map[uint32]ConfiguredSubnet
 	// SameHAServerNames is true if there are several subnets, and all have the same HAServerName.
 	SameHAServerNames bool
-	// Outlines contains the outline of every subnet by ID.
-	Outlines map[uint32]Outline
+	// HasPrefixPools is true if any subnet has pd-pools.
+	HasPrefixPools bool
 	// NetworkClasses contains the client classes of every shared network by name.
 	NetworkClasses map[string]ClassLists
 	// NetworkMembers contains the sorted subnet IDs of every shared network by name.
 	NetworkMembers map[string][]uint32
-	// SubnetDigests contains the digest of every subnet by ID.
-	SubnetDigests map[uint32]SubnetDigest
-	// Selectors contains the subnets that have relay addresses or an interface, their own or their
-	// shared network's, by ID.
-	Selectors map[uint32]Selector
-	// ClassPools contains the pools that have evaluate-additional-classes, by subnet ID.
-	ClassPools map[uint32][]Pool
-
-	// PrefixPools contains the prefixes of the pd-pools, by subnet ID.
-	PrefixPools map[uint32][]netip.Prefix
+	// Selectors lists the selectors that are not zero, because a search of Subnets is much slower.
+	Selectors []SubnetSelector
 	// OpaqueOptions lists the first thousand options, including those of reservations in memory,
 	// whose content Kea does not return (see OptionData.Opaque). config-write would empty them.
 	OpaqueOptions []ConfiguredOption
@@ -163,10 +155,14 @@ type HostDatabase struct {
 	ReadOnly bool `json:"readonly"`
 }
 
-// SubnetPolicy contains the settings of a subnet that affect its reservations, including those
-// that it inherits from its shared network and from the global level.
-type SubnetPolicy struct {
-	Prefix netip.Prefix
+// A ConfiguredSubnet is a subnet in a Configuration. It includes the settings that the subnet inherits from
+// its shared network and from the global level.
+type ConfiguredSubnet struct {
+	Outline
+
+	Prefix   netip.Prefix
+	Selector Selector
+	Digest   SubnetDigest
 	// HAServerName is ha-server-name in the user-context of the subnet or of its shared network.
 	HAServerName string
 	// Options has no unknown (nil) lists.
@@ -181,13 +177,20 @@ type SubnetPolicy struct {
 	// set the option for their own addresses.
 	BootFileOption bool
 	BootFilePools  []Pool
-	// Pools is set only if ReservationsOutOfPool is true.
-	Pools []Pool
+	// PrefixPools contains the prefixes of the pd-pools.
+	PrefixPools []netip.Prefix
 }
 
 // IgnoresAddress reports whether reservations-out-of-pool makes Kea ignore a reserved address.
-func (p *SubnetPolicy) IgnoresAddress(a netip.Addr) bool {
-	return p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool Pool) bool { return pool.Contains(a) })
+func (p *ConfiguredSubnet) IgnoresAddress(a netip.Addr) bool {
+	return p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool PoolOutline) bool { return pool.Range.Contains(a) })
+}
+
+// A SubnetSelector is the selector of the subnet with an ID.
+type SubnetSelector struct {
+	Selector
+
+	ID uint32
 }
 
 // ConfiguredOption is an option and its location in the configuration.

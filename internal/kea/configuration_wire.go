@@ -4,7 +4,6 @@ package kea
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -201,7 +200,7 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 		HostDatabases:   w.HostsDatabases,
 		Identifiers:     w.Identifiers,
 		AddressesUnique: w.Unique,
-		Subnets:         map[uint32]SubnetPolicy{},
+		Subnets:         map[uint32]ConfiguredSubnet{},
 	}
 	out.Backend = len(w.Control.Databases) > 0
 	out.ServerAddresses = w.serverAddresses()
@@ -216,8 +215,8 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 			out.SocketPorts = append(out.SocketPorts, s.Port)
 		}
 	}
-	out.Selectors = map[uint32]Selector{}
-	out.ClassPools = map[uint32][]Pool{}
+	out.NetworkClasses = map[string]ClassLists{}
+	out.NetworkMembers = map[string][]uint32{}
 	out.Globals = Globals{
 		Defaults:          w.defaults(),
 		Authoritative:     w.Authoritative != nil && *w.Authoritative,
@@ -243,20 +242,19 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 		out.Identifiers = slices.Clone(defaultIdentifiers[f])
 	}
 	lists := addressLists{}
-	keaDefaults := SubnetPolicy{
+	keaDefaults := ConfiguredSubnet{
+		Outline:              Outline{MatchClientID: true},
 		ReservationsInSubnet: true,
 		Options:              SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}},
 	}
 	global := w.override(keaDefaults, lists)
 	global.HAServerName = "" // The hook does not read the global user-context.
 	for i := range w.Networks {
-		n := &w.Networks[i]
-		if err := out.addSubnets(n.Subnets, n.override(global, lists), n.selector(), lists); err != nil {
+		if err := out.addNetwork(&w.Networks[i], global, lists); err != nil {
 			return Configuration{}, err
 		}
-		out.addOpaque("shared network "+n.Name, n.Options)
 	}
-	if err := out.addSubnets(w.Subnets, global, Selector{}, lists); err != nil {
+	if err := out.addSubnets(w.Subnets, global, lists); err != nil {
 		return Configuration{}, err
 	}
 	for i := range w.Classes {
@@ -269,14 +267,30 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 		haServerNames[p.HAServerName] = true
 	}
 	out.SameHAServerNames = len(out.Subnets) > 1 && len(haServerNames) == 1
-	out.SubnetDigests = w.digests()
-	out.addOutlines(w)
 	out.addLevel("the global level", &w.wireLevel)
 	return out, nil
 }
 
-// addSubnets adds subnets that inherit a policy and the selector of their shared network.
-func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy, network Selector, lists addressLists) error {
+// addNetwork adds a shared network and its subnets.
+func (c *Configuration) addNetwork(n *wireNetwork, global ConfiguredSubnet, lists addressLists) error {
+	name := Printable(n.Name, maxName)
+	inherited := n.override(global, lists)
+	inherited.SharedNetwork = name
+	inherited.Selector = n.selector()
+	if err := c.addSubnets(n.Subnets, inherited, lists); err != nil {
+		return err
+	}
+	c.addOpaque("shared network "+n.Name, n.Options)
+	c.NetworkClasses[name] = n.lists()
+	for i := range n.Subnets {
+		c.NetworkMembers[name] = append(c.NetworkMembers[name], n.Subnets[i].ID)
+	}
+	slices.Sort(c.NetworkMembers[name])
+	return nil
+}
+
+// addSubnets adds subnets that inherit the same settings.
+func (c *Configuration) addSubnets(subnets []wireSubnet, inherited ConfiguredSubnet, lists addressLists) error {
 	for i := range subnets {
 		w := &subnets[i]
 		if err := w.normalize(); err != nil {
@@ -285,50 +299,48 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 		if _, twice := c.Subnets[w.ID]; twice {
 			return fmt.Errorf("the subnet-id %d occurs twice", w.ID)
 		}
-		policy := w.override(inherited, lists)
 		name := "subnet " + w.Prefix.String()
-		policy.Prefix = w.Prefix
+		sub := w.override(inherited, lists)
+		sub.Prefix = w.Prefix
+		sub.Selector = w.selector().Or(inherited.Selector)
+		sub.Digest = w.digest
+		sub.ClassLists = w.lists()
+		sub.LeaseCache = w.LeaseCache
 		for _, p := range w.Pools {
 			if p.Pool == (Pool{}) {
 				return errNoRange
 			}
-			if policy.ReservationsOutOfPool {
-				policy.Pools = append(policy.Pools, p.Pool)
-			}
+			sub.Pools = append(sub.Pools, PoolOutline{p.lists(), p.Pool})
 			if p.Options.bootFile {
-				policy.BootFilePools = append(policy.BootFilePools, p.Pool)
-			}
-			if len(p.Additional) > 0 {
-				c.ClassPools[w.ID] = append(c.ClassPools[w.ID], p.Pool)
+				sub.BootFilePools = append(sub.BootFilePools, p.Pool)
 			}
 			c.addOpaque(name+", pool "+p.Pool.String(), p.Options)
 		}
 		for _, p := range w.PrefixPools {
-			if c.PrefixPools == nil {
-				c.PrefixPools = map[uint32][]netip.Prefix{}
-			}
-			c.PrefixPools[w.ID] = append(c.PrefixPools[w.ID], p.Prefix())
+			c.HasPrefixPools = true
+			sub.PrefixPools = append(sub.PrefixPools, p.Prefix())
 			for _, o := range p.OptionData {
 				var options levelOptions
 				options.add(o)
 				c.addOpaque(name+", pd-pool "+p.Prefix().String(), options)
 			}
 		}
-		c.Subnets[w.ID] = policy
-		if selector := w.selector().Or(network); !selector.IsZero() {
-			c.Selectors[w.ID] = selector
+		c.Subnets[w.ID] = sub
+		if !sub.Selector.IsZero() {
+			c.Selectors = append(c.Selectors, SubnetSelector{sub.Selector, w.ID})
 		}
 		c.addLevel(name, &w.wireLevel)
 	}
 	return nil
 }
 
-// override returns the inherited policy, overridden by the values that this level sets.
-func (w *wireLevel) override(p SubnetPolicy, lists addressLists) SubnetPolicy {
+// override returns the inherited settings, overridden by the values that this level sets.
+func (w *wireLevel) override(p ConfiguredSubnet, lists addressLists) ConfiguredSubnet {
 	for to, from := range map[*bool]*bool{
 		&p.ReservationsGlobal:    w.Global,
 		&p.ReservationsInSubnet:  w.InSubnet,
 		&p.ReservationsOutOfPool: w.OutOfPool,
+		&p.MatchClientID:         w.MatchClientID,
 	} {
 		if from != nil {
 			*to = *from

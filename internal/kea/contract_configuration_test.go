@@ -70,12 +70,17 @@ func contractConfiguration(t *testing.T, st stand) {
 	}
 	ip := netip.MustParseAddr
 	prefix := netip.MustParsePrefix
-	pools := []kea.Pool{{First: ip("10.123.0.64"), Last: ip("10.123.0.79")}, {First: ip("10.123.0.100"), Last: ip("10.123.0.200")}}
+	pools := []kea.PoolOutline{
+		{Range: kea.Pool{First: ip("10.123.0.64"), Last: ip("10.123.0.79")}},
+		{Range: kea.Pool{First: ip("10.123.0.100"), Last: ip("10.123.0.200")}},
+	}
 	members := map[string][]uint32{"shared": {subnetB}}
 
 	// TestInheritedValues, TestOutlines and TestDoctorControlSockets cover these members.
-	compare := append(cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "ClassPools", "SubnetDigests",
-		"Outlines", "NetworkClasses", "VolatileLeases", "UnprotectedSocket", "SocketPorts")}, compare...)
+	compare := append(cmp.Options{
+		cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "NetworkClasses", "VolatileLeases", "UnprotectedSocket", "SocketPorts"),
+		cmpopts.IgnoreFields(kea.ConfiguredSubnet{}, "Outline", "Selector", "Digest"),
+	}, compare...)
 
 	got, err := st.start(t, setup{}).Configuration(t.Context())
 	want := kea.Configuration{
@@ -84,7 +89,7 @@ func contractConfiguration(t *testing.T, st stand) {
 		AddressesUnique:   true,
 		NetworkMembers:    members,
 		SameHAServerNames: true,
-		Subnets: map[uint32]kea.SubnetPolicy{
+		Subnets: map[uint32]kea.ConfiguredSubnet{
 			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsInSubnet: true},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsInSubnet: true},
 		},
@@ -105,14 +110,13 @@ func contractConfiguration(t *testing.T, st stand) {
 		Identifiers:       []string{"hw-address", "flex-id"},
 		NetworkMembers:    members,
 		SameHAServerNames: true,
-		Subnets: map[uint32]kea.SubnetPolicy{
+		Subnets: map[uint32]kea.ConfiguredSubnet{
 			subnetA: {
 				Prefix:                prefix("10.123.0.0/24"),
 				Options:               optionsOfA,
 				ReservationsGlobal:    true,
 				ReservationsInSubnet:  true,
 				ReservationsOutOfPool: true,
-				Pools:                 pools,
 			},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsOutOfPool: true},
 		},
@@ -130,6 +134,9 @@ func contractConfiguration(t *testing.T, st stand) {
 	got, err = s.Configuration(t.Context())
 	if diff := cmp.Diff(want, got, append(cmp.Options{byPlace}, compare...)); err != nil || diff != "" {
 		t.Errorf("everything set: %v, -want +got:\n%s", err, diff)
+	}
+	if diff := cmp.Diff(pools, got.Subnets[subnetA].Pools, compare); diff != "" {
+		t.Errorf("the pools: -want +got:\n%s", diff)
 	}
 
 	got, err = st.start(t, setup{noSubnets: true}).Configuration(t.Context())

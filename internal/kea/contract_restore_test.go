@@ -123,7 +123,11 @@ func TestSubnetDigests(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return c.SubnetDigests
+			out := map[uint32]kea.SubnetDigest{}
+			for id, sub := range c.Subnets {
+				out[id] = sub.Digest
+			}
+			return out
 		}
 		for _, step := range []struct {
 			name            string

@@ -56,16 +56,16 @@ func (l *Layout) add(addresses [][4]byte) {
 // Layout returns the layout of a subnet with the values that it inherits, and whether the
 // configuration contains the subnet.
 func (c *Configuration) Layout(subnetID uint32) (Layout, bool) {
-	policy, ok := c.Subnets[subnetID]
+	sub, ok := c.Subnets[subnetID]
 	if !ok {
 		return Layout{Infrastructure: slices.Clone(c.ServerAddresses)}, false
 	}
-	out := Layout{Infrastructure: slices.Clone(Within(policy.Prefix, c.ServerAddresses))}
-	out.Pools = c.Outlines[subnetID].Pools
-	out.OutOfPool = &policy.ReservationsOutOfPool
-	out.Infrastructure = append(out.Infrastructure, c.Selectors[subnetID].Relays...)
-	out.add(policy.Options.Routers)
-	out.add(policy.Options.DNSServers)
+	out := Layout{Infrastructure: slices.Clone(Within(sub.Prefix, c.ServerAddresses))}
+	out.Pools = sub.Pools
+	out.OutOfPool = new(sub.ReservationsOutOfPool)
+	out.Infrastructure = append(out.Infrastructure, sub.Selector.Relays...)
+	out.add(sub.Options.Routers)
+	out.add(sub.Options.DNSServers)
 	return out, true
 }
 

@@ -39,7 +39,7 @@ func (c *Configuration) leaseCache(subnetID uint32) LeaseCache {
 	if c == nil {
 		return LeaseCache{}
 	}
-	return c.Outlines[subnetID].LeaseCache
+	return c.Subnets[subnetID].LeaseCache
 }
 
 // ignoresClientID reports whether match-client-id is known to be false for a subnet. c may be nil.
@@ -47,8 +47,8 @@ func (c *Configuration) ignoresClientID(subnetID uint32) bool {
 	if c == nil {
 		return false
 	}
-	outline, isKnown := c.Outlines[subnetID]
-	return isKnown && !outline.MatchClientID
+	sub, isKnown := c.Subnets[subnetID]
+	return isKnown && !sub.MatchClientID
 }
 
 // SortByUse sorts the active leases of one interface: the lease that the interface uses comes first, and

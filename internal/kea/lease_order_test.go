@@ -116,7 +116,9 @@ func TestSortByUse(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := &kea.Configuration{Outlines: map[uint32]kea.Outline{1: {LeaseCache: tc.cache, MatchClientID: !tc.ignoresID}}}
+			c := &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{
+				1: {Outline: kea.Outline{LeaseCache: tc.cache, MatchClientID: !tc.ignoresID}},
+			}}
 			reversed := slices.Clone(tc.leases)
 			slices.Reverse(reversed)
 			for _, sorted := range [][]kea.Lease{slices.Clone(tc.leases), reversed} {

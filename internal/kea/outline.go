@@ -64,51 +64,10 @@ func (w *wireClassLists) lists() ClassLists {
 	return ClassLists{convert(w.Admitted), convert(w.Additional)}
 }
 
-// outline returns the outline of a subnet. network is its shared network, or the zero value.
-func (w *wireSubnet) outline(network *wireNetwork, globalMatchClientID *bool) Outline {
-	out := Outline{
-		ClassLists:    w.lists(),
-		SharedNetwork: Printable(network.Name, maxName),
-		MatchClientID: true,
-		LeaseCache:    w.LeaseCache,
-	}
-	for _, match := range []*bool{globalMatchClientID, network.MatchClientID, w.MatchClientID} {
-		if match != nil {
-			out.MatchClientID = *match
-		}
-	}
-	for i := range w.Pools {
-		out.Pools = append(out.Pools, PoolOutline{w.Pools[i].lists(), w.Pools[i].Pool})
-	}
-	return out
-}
-
-// addOutlines adds the outlines of all subnets, and the client classes of the shared networks.
-func (c *Configuration) addOutlines(w *wireConfiguration) {
-	c.Outlines = map[uint32]Outline{}
-	c.NetworkClasses = map[string]ClassLists{}
-	c.NetworkMembers = map[string][]uint32{}
-	add := func(network *wireNetwork) {
-		for i := range network.Subnets {
-			c.Outlines[network.Subnets[i].ID] = network.Subnets[i].outline(network, w.MatchClientID)
-		}
-	}
-	add(&wireNetwork{Subnets: w.Subnets})
-	for i := range w.Networks {
-		add(&w.Networks[i])
-		name := Printable(w.Networks[i].Name, maxName)
-		c.NetworkClasses[name] = w.Networks[i].lists()
-		for j := range w.Networks[i].Subnets {
-			c.NetworkMembers[name] = append(c.NetworkMembers[name], w.Networks[i].Subnets[j].ID)
-		}
-		slices.Sort(c.NetworkMembers[name])
-	}
-}
-
 // NetworkOf returns the sorted IDs of a subnet and of the other subnets in its shared network. The caller
 // must not modify them.
 func (c *Configuration) NetworkOf(subnetID uint32) []uint32 {
-	if members := c.NetworkMembers[c.Outlines[subnetID].SharedNetwork]; slices.Contains(members, subnetID) {
+	if members := c.NetworkMembers[c.Subnets[subnetID].SharedNetwork]; slices.Contains(members, subnetID) {
 		return members
 	}
 	return []uint32{subnetID}
@@ -118,7 +77,7 @@ func (c *Configuration) NetworkOf(subnetID uint32) []uint32 {
 func (c *Configuration) SubnetList() []Subnet {
 	out := make([]Subnet, 0, len(c.Subnets))
 	for id, p := range c.Subnets {
-		out = append(out, Subnet{ID: id, Prefix: p.Prefix, SharedNetwork: c.Outlines[id].SharedNetwork})
+		out = append(out, Subnet{ID: id, Prefix: p.Prefix, SharedNetwork: p.SharedNetwork})
 	}
 	slices.SortFunc(out, func(a, b Subnet) int { return cmp.Compare(a.ID, b.ID) })
 	return out

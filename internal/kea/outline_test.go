@@ -48,10 +48,15 @@ func TestOutlines(t *testing.T) {
 	lists := func(admitted, additional string) kea.ClassLists {
 		return kea.ClassLists{Admitted: []string{admitted}, Additional: []string{additional}}
 	}
-	want := kea.Configuration{
+	type outlines struct {
+		VolatileLeases bool
+		NetworkClasses map[string]kea.ClassLists
+		Subnets        map[uint32]kea.Outline
+	}
+	want := outlines{
 		VolatileLeases: true,
 		NetworkClasses: map[string]kea.ClassLists{"floor": lists("n", "na")},
-		Outlines: map[uint32]kea.Outline{
+		Subnets: map[uint32]kea.Outline{
 			1: {
 				ClassLists: lists("s", "sa"),
 				Pools: []kea.PoolOutline{
@@ -65,8 +70,11 @@ func TestOutlines(t *testing.T) {
 			3: {SharedNetwork: "floor"},
 		},
 	}
-	got = kea.Configuration{VolatileLeases: got.VolatileLeases, NetworkClasses: got.NetworkClasses, Outlines: got.Outlines}
-	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{}), cmpopts.IgnoreTypes(kea.LeaseCache{})); diff != "" {
+	read := outlines{got.VolatileLeases, got.NetworkClasses, map[uint32]kea.Outline{}}
+	for id, sub := range got.Subnets {
+		read.Subnets[id] = sub.Outline
+	}
+	if diff := cmp.Diff(want, read, cmpopts.EquateComparable(netip.Addr{}), cmpopts.IgnoreTypes(kea.LeaseCache{})); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }

@@ -60,7 +60,7 @@ type SubnetConfig struct {
 	// member of a shared network that enables it.
 	RapidCommit *bool `json:"rapid-commit,omitzero"`
 
-	// The host reservation modes; see SubnetPolicy.
+	// The host reservation modes; see ConfiguredSubnet.
 	ReservationsGlobal    *bool `json:"reservations-global,omitzero"`
 	ReservationsInSubnet  *bool `json:"reservations-in-subnet,omitzero"`
 	ReservationsOutOfPool *bool `json:"reservations-out-of-pool,omitzero"`

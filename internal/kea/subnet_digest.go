@@ -67,18 +67,3 @@ func eachMember(raw jsontext.Value, visit func(name string, value jsontext.Value
 		visit(name, value)
 	}
 }
-
-// digests returns the digest of each subnet by its ID.
-func (w *wireConfiguration) digests() map[uint32]SubnetDigest {
-	out := map[uint32]SubnetDigest{}
-	add := func(subnets []wireSubnet) {
-		for i := range subnets {
-			out[subnets[i].ID] = subnets[i].digest
-		}
-	}
-	add(w.Subnets)
-	for i := range w.Networks {
-		add(w.Networks[i].Subnets)
-	}
-	return out
-}

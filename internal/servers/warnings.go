@@ -71,7 +71,7 @@ func (s *Server) forComparison() (own *findings.Server, all []*findings.Server) 
 			one.Subnets = one.Configuration.SubnetList()
 		}
 		for _, sub := range one.Subnets {
-			if one.Configuration.SubnetDigests[sub.ID].Marked {
+			if one.Configuration.Subnets[sub.ID].Digest.Marked {
 				marked[sub.Prefix] = true
 			}
 		}

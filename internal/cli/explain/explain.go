@@ -264,16 +264,16 @@ func (e explainer) clientsOf(machine *selection.Machine) []selection.Client {
 // noteSelection notes what doctor reports about the selection of a subnet. It returns false if Kea never selects it.
 func (e explainer) noteSelection(s *findings.Server, sub selection.Subnet) bool {
 	c := s.Configuration
-	if text := findings.UnlistedInterface(c.Globals, c.Selectors[sub.ID].Interface); text != "" {
+	if text := findings.UnlistedInterface(c.Globals, c.Subnets[sub.ID].Selector.Interface); text != "" {
 		e.note("Subnet %s: %s.", sub.Prefix, text)
 	}
 	if text := findings.LostContest(c, kea.Subnet{ID: sub.ID, Prefix: sub.Prefix}); text != "" {
 		e.note("%s. The answer for %s does not apply to them.", text, sub.Prefix)
 	}
-	outline := c.Outlines[sub.ID]
+	outline := c.Subnets[sub.ID].Outline
 	own := kea.Subnet{ID: sub.ID, Prefix: sub.Prefix, SharedNetwork: outline.SharedNetwork}
 	for _, other := range s.Subnets {
-		if findings.Hides(other, own, c.Selectors[sub.ID]) {
+		if findings.Hides(other, own, c.Subnets[sub.ID].Selector) {
 			e.note("Kea selects the enclosing subnet %s for the clients that it admits. The answer for %s does not apply to them.",
 				other.Prefix, sub.Prefix)
 		}

@@ -84,7 +84,7 @@ func (from *Source) subnetOf(s *server, sub kea.Subnet, usage subnetUsage) Subne
 		return row
 	}
 	row.Owner = explain.OwnerOf(c.Document.Subnets[sub.ID].UserContext, from.kinds[lifecycle.Subnet])
-	row.ReservedOutsidePools = new(countOutside(c.Outlines[sub.ID].Pools, usage.reserved))
+	row.ReservedOutsidePools = new(countOutside(c.Subnets[sub.ID].Pools, usage.reserved))
 	return row
 }
 

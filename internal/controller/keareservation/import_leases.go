@@ -114,7 +114,7 @@ type deviceOnLink struct {
 
 // onLink returns the key of a device on the link of the lease.
 func (l *activeLease) onLink(device kea.Identifier) deviceOnLink {
-	if network := l.server.Configuration.Outlines[l.SubnetID].SharedNetwork; network != "" {
+	if network := l.server.Configuration.Subnets[l.SubnetID].SharedNetwork; network != "" {
 		return deviceOnLink{hostKey{device: device}, network}
 	}
 	key := l.hostKey
@@ -153,7 +153,7 @@ func (im *importer) noteSideEffects(leases []*activeLease) {
 	for _, l := range slices.CompactFunc(slices.Clone(leases), sameSubnet) {
 		d := l.server.Document()
 		subnet := d.Subnets[l.SubnetID]
-		network := l.server.Configuration.Outlines[l.SubnetID].SharedNetwork
+		network := l.server.Configuration.Subnets[l.SubnetID].SharedNetwork
 		options := slices.Concat(d.Global.Options, d.Networks[network].Options, subnet.OptionData)
 		for _, p := range subnet.Pools {
 			options = append(options, p.OptionData...)

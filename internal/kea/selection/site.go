@@ -48,7 +48,7 @@ func SiteOf(f kea.Family, c *kea.Configuration, subnetID uint32) (Site, bool) {
 		return Site{}, false
 	}
 	members := c.NetworkOf(subnetID)
-	site := Site{Family: f, Shared: c.Outlines[subnetID].SharedNetwork != "", Identifiers: c.Identifiers, Globals: &c.Globals}
+	site := Site{Family: f, Shared: c.Subnets[subnetID].SharedNetwork != "", Identifiers: c.Identifiers, Globals: &c.Globals}
 	for _, id := range rotated(members, slices.Index(members, subnetID)) {
 		if p, listed := c.Subnets[id]; listed {
 			site.Subnets = append(site.Subnets, Subnet{
@@ -57,8 +57,8 @@ func SiteOf(f kea.Family, c *kea.Configuration, subnetID uint32) (Site, bool) {
 				Global:        p.ReservationsGlobal,
 				InSubnet:      p.ReservationsInSubnet,
 				OutOfPool:     p.ReservationsOutOfPool,
-				MatchClientID: c.Outlines[id].MatchClientID,
-				Pools:         c.Outlines[id].Pools,
+				MatchClientID: p.MatchClientID,
+				Pools:         p.Pools,
 			})
 		}
 	}

@@ -39,8 +39,8 @@ func newServer(set *servers.Set, s *servers.Server) *Server {
 	}
 	out.Prefixes = map[uint32]netip.Prefix{}
 	out.Uses = map[netip.Prefix]int{}
-	for id, policy := range settings.Policies {
-		out.Prefixes[id] = policy.Prefix.Masked()
+	for id, configured := range settings.Subnets {
+		out.Prefixes[id] = configured.Prefix.Masked()
 	}
 	for _, sub := range out.Subnets {
 		out.Prefixes[sub.ID] = sub.Prefix

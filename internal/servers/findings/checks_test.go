@@ -40,9 +40,7 @@ func healthy(name string) *Server {
 				Interfaces: []string{"eth0"},
 				Classes:    map[string]kea.Class{"gold": {}, "late": {OnlyAdditional: true}},
 			},
-			Subnets:   map[uint32]kea.SubnetPolicy{},
-			Outlines:  map[uint32]kea.Outline{},
-			Selectors: map[uint32]kea.Selector{},
+			Subnets: map[uint32]kea.ConfiguredSubnet{},
 		},
 	}
 	s.addSubnet(10, "10.0.0.0/24", "10.0.0.100-10.0.0.109")
@@ -52,12 +50,11 @@ func healthy(name string) *Server {
 func (s *Server) addSubnet(id uint32, prefix string, pools ...string) {
 	p := netip.MustParsePrefix(prefix)
 	s.Subnets = append(s.Subnets, kea.Subnet{ID: id, Prefix: p})
-	s.Configuration.Subnets[id] = kea.SubnetPolicy{Prefix: p, ReservationsInSubnet: true}
-	var outline kea.Outline
+	sub := kea.ConfiguredSubnet{Prefix: p, ReservationsInSubnet: true}
 	for _, text := range pools {
-		outline.Pools = append(outline.Pools, kea.PoolOutline{Range: pool(text)})
+		sub.Pools = append(sub.Pools, kea.PoolOutline{Range: pool(text)})
 	}
-	s.Configuration.Outlines[id] = outline
+	s.Configuration.Subnets[id] = sub
 }
 
 func pool(text string) (p kea.Pool) {
@@ -67,16 +64,15 @@ func pool(text string) (p kea.Pool) {
 	return p
 }
 
-func (s *Server) editPolicy(id uint32, edit func(*kea.SubnetPolicy)) {
+func (s *Server) editSubnet(id uint32, edit func(*kea.ConfiguredSubnet)) {
 	p := s.Configuration.Subnets[id]
 	edit(&p)
 	s.Configuration.Subnets[id] = p
 }
 
-func (s *Server) editOutline(id uint32, edit func(*kea.Outline)) {
-	o := s.Configuration.Outlines[id]
-	edit(&o)
-	s.Configuration.Outlines[id] = o
+func (s *Server) setSelector(id uint32, selector kea.Selector) {
+	s.editSubnet(id, func(sub *kea.ConfiguredSubnet) { sub.Selector = selector })
+	s.Configuration.Selectors = append(s.Configuration.Selectors, kea.SubnetSelector{Selector: selector, ID: id})
 }
 
 // reserve adds a reservation for the hardware address 02:00:00:00:00:<device>.
@@ -105,13 +101,12 @@ func (s *Server) addHAPartner(partner, state string) {
 }
 
 func (s *Server) setHAServerName(id uint32, name string) {
-	s.editPolicy(id, func(p *kea.SubnetPolicy) { p.HAServerName = name })
+	s.editSubnet(id, func(p *kea.ConfiguredSubnet) { p.HAServerName = name })
 }
 
 func (s *Server) enableOutOfPool() {
-	s.editPolicy(10, func(p *kea.SubnetPolicy) {
+	s.editSubnet(10, func(p *kea.ConfiguredSubnet) {
 		p.ReservationsOutOfPool = true
-		p.Pools = []kea.Pool{pool("10.0.0.100-10.0.0.109")}
 	})
 }
 
@@ -253,7 +248,7 @@ func TestCheckOneServer(t *testing.T) {
 		"DropsLeases": {func(s *Server) {
 			s.Persist = false
 			s.Configuration.DropsLeases = true
-			s.Configuration.SubnetDigests = map[uint32]kea.SubnetDigest{10: {Marked: true}}
+			s.editSubnet(10, func(p *kea.ConfiguredSubnet) { p.Digest.Marked = true })
 		}, "error restart, warning restart", `"lease-checks": "warn"`, 0},
 		"OpaqueOption": {func(s *Server) {
 			s.Configuration.OpaqueOptions = []kea.ConfiguredOption{{Option: kea.OptionData{Code: 43}, Where: "class gold"}}
@@ -264,7 +259,7 @@ func TestCheckOneServer(t *testing.T) {
 			s.reserve(memory, 10, 1, "", func(r *kea.Reservation) { r.Identifier = kea.Identifier{Type: kea.TypeFlexID, Value: "AA"} })
 		}, "error ignored-reservations", `["hw-address","client-id","flex-id"]`, 0},
 		"NotInSubnet": {func(s *Server) {
-			s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })
+			s.editSubnet(10, func(p *kea.ConfiguredSubnet) { p.ReservationsInSubnet = false })
 			s.reserve(memory, 10, 1, "")
 		}, "warning reservation-settings, error ignored-reservations", "false for 10.0.0.0/24", 1},
 		"OutsidePool": {func(s *Server) {
@@ -279,18 +274,18 @@ func TestCheckOneServer(t *testing.T) {
 		"GlobalIgnored": {func(s *Server) { s.reserve(memory, 0, 1, "") }, "error ignored-reservations", `"reservations-global": true`, 0},
 		"GlobalUsed": {edit: func(s *Server) {
 			s.reserve(memory, 0, 1, "")
-			s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsGlobal = true })
+			s.editSubnet(10, func(p *kea.ConfiguredSubnet) { p.ReservationsGlobal = true })
 		}},
 		"UnknownSubnet": {func(s *Server) { s.reserve(database, 77, 1, "") }, "warning ignored-reservations", "subnet-id 77", 0},
 		"MatchClientID": {func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.MatchClientID = true })
 		}, "info match-client-id", "10.0.0.0/24", 0},
 		"MatchClientIDWithReservation": {func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.MatchClientID = true })
 			s.reserve(memory, 10, 1, "10.0.0.5")
 		}, "info match-client-id", "10.0.0.0/24", 0},
 		"MatchClientIDWithTwoLeases": {func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.MatchClientID = true })
 			s.reserve(memory, 10, 1, "10.0.0.5")
 			for _, address := range []string{"10.0.0.100", "10.0.0.101"} {
 				s.Leases = append(s.Leases, kea.Lease{
@@ -306,8 +301,8 @@ func TestCheckOneServer(t *testing.T) {
 		"SameRelay": {func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
 			relay := kea.Selector{Relays: []netip.Addr{netip.MustParseAddr("10.9.9.9")}}
-			s.Configuration.Selectors[10] = relay
-			s.Configuration.Selectors[11] = relay
+			s.setSelector(10, relay)
+			s.setSelector(11, relay)
 		}, "warning overlapping-subnets", "Kea selects 10.0.0.0/24, not 10.0.1.0/24", 0},
 		"Adjacent": {edit: func(s *Server) { s.addSubnet(1, "10.0.1.0/24") }},
 		"Hidden":   {func(s *Server) { s.addSubnet(1, "10.0.0.0/8") }, "error overlapping-subnets", "10.0.0.0/24 (subnet-id 10) is inside 10.0.0.0/8", 0},
@@ -325,30 +320,30 @@ func TestCheckOneServer(t *testing.T) {
 		"Nested":     {func(s *Server) { s.addSubnet(20, "10.0.0.0/8") }, "warning overlapping-subnets", "", 0},
 		"NestedByInterface": {func(s *Server) {
 			s.addSubnet(1, "10.0.0.0/8")
-			s.Configuration.Selectors[10] = kea.Selector{Interface: "eth1"}
+			s.setSelector(10, kea.Selector{Interface: "eth1"})
 		}, "warning overlapping-subnets", "", 0},
 		"NestedByClass": {func(s *Server) {
 			s.addSubnet(1, "10.0.0.0/8")
-			s.editOutline(1, func(o *kea.Outline) { o.Admitted = []string{"gold"} })
+			s.editSubnet(1, func(o *kea.ConfiguredSubnet) { o.Admitted = []string{"gold"} })
 		}, "warning overlapping-subnets", "", 0},
 
 		"DefinedClasses": {edit: func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) {
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) {
 				o.Admitted = []string{"gold", "HA_kea1"}
 				o.Additional = []string{"late"}
 			})
 		}},
 		"UndefinedGuard": {func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"glod"} })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Admitted = []string{"glod"} })
 		}, "error undefined-classes", `{"name": "glod"`, 0},
 		"OneGuardWorks": {func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"late", "gold"} })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Admitted = []string{"late", "gold"} })
 		}, "warning undefined-classes", "only-in-additional-list", 0},
 		"PoolGuard": {func(s *Server) {
-			s.Configuration.Outlines[10].Pools[0].Admitted = []string{"vip"}
+			s.Configuration.Subnets[10].Pools[0].Admitted = []string{"vip"}
 		}, "warning undefined-classes", "admits to pool", 0},
 		"PoolGuardAssigned": {edit: func(s *Server) {
-			s.Configuration.Outlines[10].Pools[0].Admitted = []string{"vip"}
+			s.Configuration.Subnets[10].Pools[0].Admitted = []string{"vip"}
 			s.reserve(memory, 10, 1, "", func(r *kea.Reservation) { r.ClientClasses = []string{"vip"} })
 		}},
 		"NetworkClass": {func(s *Server) {
@@ -357,13 +352,13 @@ func TestCheckOneServer(t *testing.T) {
 			"warning undefined-classes", "shared network floor", 0},
 		"NetworkGuard": {func(s *Server) {
 			s.Configuration.NetworkClasses = map[string]kea.ClassLists{"floor": {Admitted: []string{"x"}}}
-			s.editOutline(10, func(o *kea.Outline) { o.SharedNetwork = "floor" })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.SharedNetwork = "floor" })
 		}, "error undefined-classes", `no client to shared network "floor"`, 0},
 		"KnownOnSubnet": {func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{"KNOWN"} })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Admitted = []string{"KNOWN"} })
 		}, "error undefined-classes", "only after Kea has selected", 0},
 		"Closed": {func(s *Server) {
-			s.editOutline(10, func(o *kea.Outline) { o.Admitted = []string{kea.ClosedClass} })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Admitted = []string{kea.ClosedClass} })
 		}, "warning undefined-classes", "keeps it closed", 0},
 
 		"NearlyFull": {func(s *Server) { s.lease(9) }, "warning full-pools", "9 of 10", 0},
@@ -386,8 +381,8 @@ func TestCheckOneServer(t *testing.T) {
 		"FreeInNetwork": {func(s *Server) {
 			s.lease(10)
 			s.addSubnet(11, "10.0.1.0/24", "10.0.1.0/25")
-			s.editOutline(10, func(o *kea.Outline) { o.SharedNetwork = "floor" })
-			s.editOutline(11, func(o *kea.Outline) { o.SharedNetwork = "floor" })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.SharedNetwork = "floor" })
+			s.editSubnet(11, func(o *kea.ConfiguredSubnet) { o.SharedNetwork = "floor" })
 		}, "warning full-pools", "10 of 10", 0},
 
 		"Duplicate": {func(s *Server) {
@@ -460,7 +455,7 @@ func TestCheckSeveralServers(t *testing.T) {
 	const comparisonsSkipped = "skipped subnets-differ, skipped subnet-ids-differ, skipped pools-differ, skipped reservations-differ"
 	renumber := func(s *Server) {
 		s.Subnets = nil
-		s.Configuration.Subnets = map[uint32]kea.SubnetPolicy{}
+		s.Configuration.Subnets = map[uint32]kea.ConfiguredSubnet{}
 		s.addSubnet(11, "10.0.0.0/24", "10.0.0.100-10.0.0.109")
 	}
 	for name, tc := range map[string]struct {
@@ -494,7 +489,7 @@ func TestCheckSeveralServers(t *testing.T) {
 			a.Shared = true
 		}, "error subnet-ids-differ", "shared hosts-database"},
 		"Pools": {func(_, b *Server) {
-			b.editOutline(10, func(o *kea.Outline) { o.Pools = nil })
+			b.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Pools = nil })
 		}, "warning pools-differ", "no pool on kea2"},
 		"Missing": {func(_, b *Server) { b.reserve(memory, 10, 1, "") }, "error reservations-differ", "is missing on kea1"},
 		"Fields": {func(a, b *Server) {
@@ -529,7 +524,7 @@ func TestCheckHub(t *testing.T) {
 	east := healthy("east")
 	west := healthy("west")
 	west.Subnets = nil
-	west.Configuration.Subnets = map[uint32]kea.SubnetPolicy{}
+	west.Configuration.Subnets = map[uint32]kea.ConfiguredSubnet{}
 	for _, s := range []*Server{hub, west} {
 		s.addSubnet(11, "10.0.1.0/24")
 		s.reserve(memory, 11, 1, "")
@@ -579,7 +574,7 @@ func TestWarningsDoNotVary(t *testing.T) {
 	s.Persist = false
 	s.URL = "http://kea1"
 	s.HasLogin = false
-	s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
+	s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.MatchClientID = true })
 	s.lease(10)
 	if got := Warnings(s); got != nil {
 		t.Errorf("Kea's defaults cause warnings: %q", got)

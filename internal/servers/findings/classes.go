@@ -150,7 +150,7 @@ func checkClasses(s *Server) []Finding {
 	}
 	var out []Finding
 	for _, sub := range s.sortedSubnets() {
-		if outline := c.Outlines[sub.ID]; !slices.Contains(outline.Admitted, kea.ClosedClass) {
+		if outline := c.Subnets[sub.ID].Outline; !slices.Contains(outline.Admitted, kea.ClosedClass) {
 			add(sub.Prefix.String(), UnusableClasses(c.Globals, WithoutDefaultBootClasses(outline), c.NetworkClasses[outline.SharedNetwork].Admitted))
 			continue
 		}

@@ -157,7 +157,7 @@ func comparePools(p pair) []Finding {
 	}
 	pools := func(s *Server, id uint32) string {
 		var ranges []string
-		for _, pool := range s.Configuration.Outlines[id].Pools {
+		for _, pool := range s.Configuration.Subnets[id].Pools {
 			ranges = append(ranges, pool.Range.String())
 		}
 		slices.Sort(ranges)

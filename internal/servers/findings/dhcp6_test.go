@@ -19,7 +19,7 @@ func healthy6(name string) *Server {
 	s.Configuration.Identifiers = []string{"hw-address", "duid"}
 	s.Configuration.MACSources = []string{"any"}
 	s.addSubnet(10, "2001:db8::/64")
-	s.editOutline(10, func(o *kea.Outline) {
+	s.editSubnet(10, func(o *kea.ConfiguredSubnet) {
 		o.MatchClientID = true // This is the default of a setting that kea-dhcp6 does not have.
 		o.Pools = []kea.PoolOutline{{Range: kea.Pool{
 			First: netip.MustParseAddr("2001:db8::"),

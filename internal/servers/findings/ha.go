@@ -64,7 +64,7 @@ func checkHAServerName(s *Server) []Finding {
 	if len(s.HA) == 1 && !s.Configuration.MixesHAServerNames() {
 		return nil
 	}
-	without := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName == "" })
+	without := s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return p.HAServerName == "" })
 	setName := "set ha-server-name (haServerName in a " + s.either("KeaSubnet", "KeaSubnet6") + ") on every subnet"
 	if len(s.HA) > 1 {
 		return naming(without, Finding{
@@ -74,7 +74,7 @@ func checkHAServerName(s *Server) []Finding {
 			Paste:    `"user-context": {"ha-server-name": "PARTNER_NAME"}`,
 		})
 	}
-	with := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName != "" })
+	with := s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return p.HAServerName != "" })
 	return naming(without, Finding{
 		Severity: Error,
 		Message: "ha-server-name is set for " + FirstFew(with) + " but not for %s, so after an outage the server does not fetch the leases of " +

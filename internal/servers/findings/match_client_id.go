@@ -18,12 +18,12 @@ func checkMatchClientID(s *Server) []Finding {
 	hostsUnknown := s.HostsErr != nil || s.DatabaseErr != nil
 	twoLeases := subnetsWithTwoLeases(s)
 	networkBoot := subnetsWithNetworkBoot(s)
-	matchesClientID := func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.Outlines[id].MatchClientID }
-	affected := s.subnetsWith(func(id uint32, p kea.SubnetPolicy) bool {
+	matchesClientID := func(_ uint32, p kea.ConfiguredSubnet) bool { return p.MatchClientID }
+	affected := s.subnetsWith(func(id uint32, p kea.ConfiguredSubnet) bool {
 		usesGlobalHosts := p.ReservationsGlobal && reserved[mirror.GlobalSubnetID]
 		mayHaveHosts := reserved[id] || usesGlobalHosts || hostsUnknown
 		maySendSeveralIDs := twoLeases[id] || networkBoot[id] || networkBoot[mirror.GlobalSubnetID]
-		return mayHaveHosts && maySendSeveralIDs && matchesClientID(id, p)
+		return mayHaveHosts && maySendSeveralIDs && p.MatchClientID
 	})
 	f := Finding{
 		Severity: Warning,
@@ -81,7 +81,7 @@ func subnetsWithNetworkBoot(s *Server) map[uint32]bool {
 		add(mirror.GlobalSubnetID, bootFileIn(level.Settings), level.Options)
 	}
 	for id, sub := range d.Subnets {
-		network := d.Networks[s.Configuration.Outlines[id].SharedNetwork]
+		network := d.Networks[s.Configuration.Subnets[id].SharedNetwork]
 		add(id, bootFileIn(network.Settings), network.Options)
 		add(id, bootFileIn(sub.Members()), sub.OptionData)
 		for _, p := range sub.Pools {

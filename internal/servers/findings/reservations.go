@@ -43,8 +43,8 @@ func checkReservationSettings(s *Server) []Finding {
 			Paste:  s.identifiersWith(kea.TypeDUID),
 		})
 	}
-	notInSubnet := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return !p.ReservationsInSubnet })
-	outOfPool := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool {
+	notInSubnet := s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return !p.ReservationsInSubnet })
+	outOfPool := s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool {
 		return p.ReservationsInSubnet && p.ReservationsOutOfPool && len(p.Pools) > 0
 	})
 	return slices.Concat(out, naming(notInSubnet, Finding{
@@ -83,7 +83,7 @@ func quote[T string | []string](value T) string {
 func checkIgnoredReservations(s *Server) []Finding {
 	var byType, notInSubnet, inPool, global, stray []string
 	types := map[kea.IdentifierType]bool{}
-	usesGlobal := len(s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.ReservationsGlobal })) > 0
+	usesGlobal := len(s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return p.ReservationsGlobal })) > 0
 	for _, h := range s.AllHosts() {
 		p, exists := s.Configuration.Subnets[h.SubnetID]
 		switch {

@@ -31,10 +31,10 @@ func TestCheckSelection(t *testing.T) {
 		s.reserve(memory, 10, 0, "10.0.0.6", clientID(id))
 	}
 	global := func(s *Server, address string) {
-		s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsGlobal = true })
+		s.editSubnet(10, func(p *kea.ConfiguredSubnet) { p.ReservationsGlobal = true })
 		s.reserve(memory, 0, 1, address)
 	}
-	onlyUnknown := func(s *Server) { s.Configuration.Outlines[10].Pools[0].Admitted = []string{"UNKNOWN"} }
+	onlyUnknown := func(s *Server) { s.Configuration.Subnets[10].Pools[0].Admitted = []string{"UNKNOWN"} }
 	for name, tc := range map[string]struct {
 		edit       func(*Server)
 		want, text string
@@ -89,8 +89,8 @@ func TestCheckSelection(t *testing.T) {
 		"SharedNetwork": {func(s *Server) {
 			s.addSubnet(11, "10.0.1.0/24")
 			s.Configuration.NetworkMembers = map[string][]uint32{"floor": {10, 11}}
-			s.editOutline(10, func(o *kea.Outline) { o.SharedNetwork = "floor" })
-			s.editOutline(11, func(o *kea.Outline) { o.SharedNetwork = "floor" })
+			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.SharedNetwork = "floor" })
+			s.editSubnet(11, func(o *kea.ConfiguredSubnet) { o.SharedNetwork = "floor" })
 			s.reserve(memory, 10, 1, "")
 			s.reserve(memory, 11, 1, "10.0.1.5")
 		}, hidden, mac + " in subnet-id 10: Kea uses"},

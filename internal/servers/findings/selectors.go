@@ -32,28 +32,30 @@ func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outl
 		return out, false
 	}
 	var lowest uint32
-	for id, other := range c.Selectors {
+	for _, candidate := range c.Selectors {
+		id := candidate.ID
 		foundLowerRival := found && id > lowest
 		if id == sub.ID || foundLowerRival {
 			continue
 		}
-		clients := selector.Overlap(other)
+		clients := selector.Overlap(candidate.Selector)
 		if clients == "" {
 			continue
 		}
-		if outline.SharedNetwork != "" && outline.SharedNetwork == c.Outlines[id].SharedNetwork {
+		other := c.Subnets[id]
+		if outline.SharedNetwork != "" && outline.SharedNetwork == other.SharedNetwork {
 			continue // The subnets of a shared network serve their clients together.
 		}
-		rival := kea.Subnet{ID: id, Prefix: c.Subnets[id].Prefix}
+		rival := kea.Subnet{ID: id, Prefix: other.Prefix}
 		contest := Contest{rival, sub, clients}
-		first := c.Outlines[id]
+		first := other.Outline
 		if sub.ID < id {
 			contest = Contest{sub, rival, clients}
 			first = outline
 		}
 		// A subnet with client classes passes the other clients on.
 		admitsAll := len(first.Admitted) == 0 && len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0
-		if rival.Prefix.IsValid() && admitsAll {
+		if admitsAll {
 			out = contest
 			found = true
 			lowest = id
@@ -64,7 +66,8 @@ func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outl
 
 // LostContest describes the clients of a subnet for which Kea selects another subnet, or returns "".
 func LostContest(c *kea.Configuration, sub kea.Subnet) string {
-	if contest, found := ContestOf(c, sub, c.Selectors[sub.ID], c.Outlines[sub.ID]); found && contest.Loser == sub {
+	configured := c.Subnets[sub.ID]
+	if contest, found := ContestOf(c, sub, configured.Selector, configured.Outline); found && contest.Loser == sub {
 		return contest.Describe(func(sub kea.Subnet) string { return sub.Prefix.String() })
 	}
 	return ""

@@ -102,7 +102,7 @@ func (s *Server) AllHosts() iter.Seq2[kea.OperationTarget, *kea.Host] {
 func (s *Server) hasDocument() bool { return s.Configuration != nil && s.Configuration.Document != nil }
 
 // subnetsWith returns the sorted prefixes of the configured subnets that match.
-func (s *Server) subnetsWith(matches func(id uint32, p kea.SubnetPolicy) bool) []string {
+func (s *Server) subnetsWith(matches func(id uint32, p kea.ConfiguredSubnet) bool) []string {
 	var prefixes []netip.Prefix
 	for id, p := range s.Configuration.Subnets {
 		if matches(id, p) {

@@ -52,7 +52,7 @@ func TestServingProblems(t *testing.T) {
 		"NamedBesideWildcard":   {sockets(down, "*", "eth1"), down, false},
 		"NamedBySubnet": {func(s *Server) {
 			sockets(down, "*")(s)
-			s.Configuration.Selectors[10] = kea.Selector{Interface: "eth1"}
+			s.setSelector(10, kea.Selector{Interface: "eth1"})
 		}, down, false},
 		"Maintenance":   {paused(time.Hour, "in-maintenance"), "", false},
 		"NineRefusals":  {func(s *Server) { s.Packets.RefusedOffers = 9 }, "", false},

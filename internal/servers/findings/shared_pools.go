@@ -92,8 +92,8 @@ func poolsOf(s *Server) ServerPools {
 // WithSubnet returns the server with the pools that a subnet has in the server's configuration.
 func (s ServerPools) WithSubnet(id uint32) ServerPools {
 	if s.Configuration != nil {
-		s.Pools = s.Configuration.Outlines[id].Pools
-		s.PrefixPools = s.Configuration.PrefixPools[id]
+		s.Pools = s.Configuration.Subnets[id].Pools
+		s.PrefixPools = s.Configuration.Subnets[id].PrefixPools
 	}
 	return s
 }

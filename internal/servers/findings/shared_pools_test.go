@@ -14,7 +14,7 @@ import (
 // TestSharedPools starts from three servers without high availability. Only a and b have a pool.
 func TestSharedPools(t *testing.T) {
 	setPool := func(s *Server, text string, classes ...string) {
-		s.editOutline(10, func(o *kea.Outline) {
+		s.editSubnet(10, func(o *kea.ConfiguredSubnet) {
 			o.Pools = []kea.PoolOutline{{Range: pool(text), ClassLists: kea.ClassLists{Admitted: classes}}}
 		})
 	}
@@ -86,13 +86,13 @@ func TestSharedPools(t *testing.T) {
 		}, ""},
 		"DelegatedPrefixes": {func(a, b, _ *Server) {
 			setPool(b, "10.0.0.110-10.0.0.120")
-			a.Configuration.PrefixPools = map[uint32][]netip.Prefix{10: {netip.MustParsePrefix("2001:db8::/48")}}
-			b.Configuration.PrefixPools = map[uint32][]netip.Prefix{10: {netip.MustParsePrefix("2001:db8::/52")}}
+			a.editSubnet(10, func(p *kea.ConfiguredSubnet) { p.PrefixPools = []netip.Prefix{netip.MustParsePrefix("2001:db8::/48")} })
+			b.editSubnet(10, func(p *kea.ConfiguredSubnet) { p.PrefixPools = []netip.Prefix{netip.MustParsePrefix("2001:db8::/52")} })
 		}, "2001:db8::/52"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			servers := []*Server{healthy("a"), healthy("b"), healthy("c")}
-			servers[2].editOutline(10, func(o *kea.Outline) { o.Pools = nil })
+			servers[2].editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Pools = nil })
 			tc.edit(servers[0], servers[1], servers[2])
 			var all []ServerPools
 			var warnings []string

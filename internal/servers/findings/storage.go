@@ -126,7 +126,7 @@ func OpaqueOptions(c *kea.Configuration) []string {
 
 // ownedSubnets returns the prefixes of the subnets that have an ownership marker.
 func ownedSubnets(s *Server) []string {
-	return s.subnetsWith(func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.SubnetDigests[id].Marked })
+	return s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return p.Digest.Marked })
 }
 
 // ownedInMemory describes the subnets and the reservations in memory that have an ownership marker.

@@ -33,7 +33,7 @@ func checkOverlaps(s *Server) []Finding {
 			outer := enclosing[len(enclosing)-1]
 			item := fmt.Sprintf("%s (subnet-id %d) is inside %s (subnet-id %d)", inner.Prefix, inner.ID, outer.Prefix, outer.ID)
 			// A subnet with client classes passes the other clients on to the next match.
-			if c := s.Configuration; c != nil && Hides(outer, inner, c.Selectors[inner.ID]) && len(c.Outlines[outer.ID].Admitted) == 0 {
+			if c := s.Configuration; c != nil && Hides(outer, inner, c.Subnets[inner.ID].Selector) && len(c.Subnets[outer.ID].Admitted) == 0 {
 				hidden = append(hidden, item)
 			} else {
 				nested = append(nested, item)
@@ -74,7 +74,7 @@ func checkPools(s *Server) []Finding {
 	var pools []crowded
 	hasFree := map[network]bool{}
 	for _, sub := range s.sortedSubnets() {
-		outline := s.Configuration.Outlines[sub.ID]
+		outline := s.Configuration.Subnets[sub.ID].Outline
 		n := network{name: outline.SharedNetwork}
 		if n.name == "" {
 			n.subnetID = sub.ID

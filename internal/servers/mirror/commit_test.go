@@ -133,12 +133,12 @@ func TestCommit(t *testing.T) {
 			before: content{subnets: []kea.Subnet{subnet1, subnet2}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}},
 			after:  content{subnets: []kea.Subnet{subnet2}},
 		},
-		"Policies": {
+		"Subnets": {
 			reason: "A change of a subnet's reservation policy changes the subnet's topics.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			settings: func(s *mirror.Settings) {
-				s.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, ReservationsInSubnet: true}}
+				s.Subnets = map[uint32]kea.ConfiguredSubnet{1: {Prefix: subnet1.Prefix, ReservationsInSubnet: true}}
 			},
 			want: changes{Subnets: []string{"1:10.1.0.0/24"}},
 		},

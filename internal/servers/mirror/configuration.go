@@ -20,20 +20,36 @@ func (m *Mirror) ReservedOutsideClassPools(name string, subnetID uint32) bool {
 }
 
 func (s *server) findReservedOutside() {
-	c := s.settings.Configuration
-	if c == nil || len(c.ClassPools) == 0 {
+	classPools := poolsWithAdditionalClasses(s.settings.Configuration)
+	if len(classPools) == 0 {
 		return
 	}
 	s.reservedOutside = map[uint32]bool{}
 	for _, st := range s.stores {
 		for k, e := range st.byKey {
-			pools := c.ClassPools[k.SubnetID]
+			pools := classPools[k.SubnetID]
 			contains := func(p kea.Pool) bool { return p.Contains(e.IPAddress) }
 			if len(pools) > 0 && e.IPAddress.IsValid() && !slices.ContainsFunc(pools, contains) {
 				s.reservedOutside[k.SubnetID] = true
 			}
 		}
 	}
+}
+
+// poolsWithAdditionalClasses returns the pools that have evaluate-additional-classes, by subnet ID. c may be nil.
+func poolsWithAdditionalClasses(c *kea.Configuration) map[uint32][]kea.Pool {
+	if c == nil {
+		return nil
+	}
+	out := map[uint32][]kea.Pool{}
+	for id, sub := range c.Subnets {
+		for _, p := range sub.Pools {
+			if len(p.Additional) > 0 {
+				out[id] = append(out[id], p.Range)
+			}
+		}
+	}
+	return out
 }
 
 // compareConfigurations adds the subnets whose inherited values or warnings may have changed

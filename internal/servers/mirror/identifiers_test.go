@@ -16,7 +16,9 @@ func TestLeasesByIdentifier(t *testing.T) {
 	withClientID := func(l *kea.Lease) { l.ClientID = "ff:00:00:00:07:00:03:aa" }
 	clientID := kea.Identifier{Type: kea.TypeClientID, Value: "FF000000070003AA"}
 	withoutMatching := inMemory
-	withoutMatching.Configuration = &kea.Configuration{Outlines: map[uint32]kea.Outline{subnet1.ID: {MatchClientID: false}}}
+	withoutMatching.Configuration = &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{
+		subnet1.ID: {Outline: kea.Outline{MatchClientID: false}},
+	}}
 	for name, c := range map[string]struct {
 		device         kea.Identifier
 		settings       mirror.Settings

@@ -53,7 +53,7 @@ type server struct {
 	maxSize int
 	// added implements Mirror.Added.
 	added int
-	// reservedOutside contains the subnets that have a reservation outside their ClassPools.
+	// reservedOutside contains the subnets that have a reservation outside their pools with additional classes.
 	reservedOutside map[uint32]bool
 }
 
@@ -74,9 +74,9 @@ type Settings struct {
 	DropsOptionClasses bool
 	// SubnetsKnown and LeasesKnown are false if the server lacks the hook library that lists them.
 	SubnetsKnown, LeasesKnown bool
-	// Policies contains the subnets' policies, and Identifiers the identifier types that Kea looks up
+	// Subnets contains the configured subnets, and Identifiers the identifier types that Kea looks up
 	// reservations by. Both are nil if they are unknown.
-	Policies    map[uint32]kea.SubnetPolicy
+	Subnets     map[uint32]kea.ConfiguredSubnet
 	Identifiers []string
 	// Configuration is nil if it could not be read. It must not be modified.
 	Configuration *kea.Configuration
@@ -98,7 +98,7 @@ func (s Settings) leasesShow(t kea.IdentifierType, subnetID uint32) bool {
 	if t == kea.TypeHWAddress || s.Configuration == nil {
 		return t.InLeases()
 	}
-	if outline, known := s.Configuration.Outlines[subnetID]; known && !outline.MatchClientID {
+	if sub, known := s.Configuration.Subnets[subnetID]; known && !sub.MatchClientID {
 		return false
 	}
 	return t.InLeases()

@@ -277,7 +277,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 		maxSize:      max(last.maxSize, snapshot.Memory()),
 	}
 	maps.DeleteFunc(next.options, func(id uint32, _ kea.SubnetOptions) bool {
-		_, known := settings.Policies[id]
+		_, known := settings.Subnets[id]
 		return known || !snapshot.hasSubnet(id)
 	})
 	next.updateMissing(&c, snapshot.subnets, now)
@@ -303,7 +303,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	for _, place := range settings.places() {
 		next.stores[place] = m.commitStore(snapshot, place, last.stores[place], next)
 	}
-	comparePolicies(&c, last, next)
+	compareSubnets(&c, last, next)
 	next.findReservedOutside()
 	compareConfigurations(&c, last, next)
 	m.servers[snapshot.server] = next
@@ -403,27 +403,21 @@ func sameSettings(a, b Settings) bool {
 		slices.Equal(a.Identifiers, b.Identifiers)
 }
 
-// comparePolicies adds the subnets whose policy, pools or global settings have changed, with the other
-// subnets of their shared networks. It skips subnets that are missing for a short time, whose policy is
-// unknown.
-func comparePolicies(c *Changes, before, now *server) {
+// compareSubnets adds the subnets whose own or global settings have changed, with the other subnets of
+// their shared networks. It skips subnets that are missing for a short time, whose settings are unknown.
+func compareSubnets(c *Changes, before, now *server) {
 	a := before.settings.Configuration
 	b := now.settings.Configuration
 	compared := a != b && a != nil && b != nil
 	all := compared && globalsDiffer(a, b)
-	changed := func(id uint32, p kea.SubnetPolicy) bool {
-		if last, ok := before.settings.Policies[id]; !ok || !reflect.DeepEqual(last, p) {
-			return true
-		}
-		return compared && outlinesDiffer(a, b, id)
-	}
 	networks := map[string]bool{}
-	for id, p := range now.settings.Policies {
-		if all || changed(id, p) {
+	for id, p := range now.settings.Subnets {
+		last, existed := before.settings.Subnets[id]
+		if all || !existed || affectsReservations(last, p) {
 			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
 			if compared {
-				networks[a.Outlines[id].SharedNetwork] = true
-				networks[b.Outlines[id].SharedNetwork] = true
+				networks[last.SharedNetwork] = true
+				networks[p.SharedNetwork] = true
 			}
 		}
 	}
@@ -433,8 +427,8 @@ func comparePolicies(c *Changes, before, now *server) {
 		}
 	}
 	missing := now.missingIDs()
-	for id, p := range before.settings.Policies {
-		if _, ok := now.settings.Policies[id]; !ok && !missing[id] {
+	for id, p := range before.settings.Subnets {
+		if _, ok := now.settings.Subnets[id]; !ok && !missing[id] {
 			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
 		}
 	}
@@ -445,10 +439,15 @@ func globalsDiffer(a, b *kea.Configuration) bool {
 	return !reflect.DeepEqual(a.Globals, b.Globals) || a.AddressesUnique != b.AddressesUnique
 }
 
-// outlinesDiffer reports whether two configurations differ in a subnet's outline, or in whether the
-// subnet has a selector.
-func outlinesDiffer(a, b *kea.Configuration, id uint32) bool {
-	return !reflect.DeepEqual(a.Outlines[id], b.Outlines[id]) || a.Selectors[id].IsZero() != b.Selectors[id].IsZero()
+// affectsReservations reports whether two versions of a subnet differ in a setting that its reservations depend on.
+func affectsReservations(before, now kea.ConfiguredSubnet) bool {
+	if before.Selector.IsZero() != now.Selector.IsZero() {
+		return true
+	}
+	before.Selector = now.Selector
+	before.Digest = now.Digest
+	before.PrefixPools = now.PrefixPools
+	return !reflect.DeepEqual(before, now)
 }
 
 // replaceHosts replaces the hosts with the hosts of a snapshot. Hosts that were read individually

@@ -14,8 +14,8 @@ func addRivals(c *Changes, in, other *kea.Configuration) {
 	subnets := in.SubnetList()
 	changed := map[uint32]bool{}
 	for _, sub := range subnets {
-		sameSettings := in.SubnetDigests[sub.ID] == other.SubnetDigests[sub.ID]
-		sameNetwork := sub.SharedNetwork == other.Outlines[sub.ID].SharedNetwork
+		sameSettings := in.Subnets[sub.ID].Digest == other.Subnets[sub.ID].Digest
+		sameNetwork := sub.SharedNetwork == other.Subnets[sub.ID].SharedNetwork
 		if !sameSettings || !sameNetwork {
 			changed[sub.ID] = true
 		}
@@ -23,23 +23,23 @@ func addRivals(c *Changes, in, other *kea.Configuration) {
 	if len(changed) == 0 {
 		return
 	}
-	for _, sub := range slices.Concat(rivalsBySelector(subnets, in.Selectors, changed), rivalsByPrefix(subnets, changed)) {
+	for _, sub := range slices.Concat(rivalsBySelector(subnets, in.Subnets, changed), rivalsByPrefix(subnets, changed)) {
 		c.add(ConfigTopic(sub.Prefix), "")
 	}
 }
 
 // rivalsBySelector returns the subnets whose selector matches the clients of another, changed subnet.
-func rivalsBySelector(subnets []kea.Subnet, selectors map[uint32]kea.Selector, changed map[uint32]bool) (out []kea.Subnet) {
+func rivalsBySelector(subnets []kea.Subnet, configured map[uint32]kea.ConfiguredSubnet, changed map[uint32]bool) (out []kea.Subnet) {
 	changedFor := map[string][]uint32{}
 	for id := range changed {
-		for _, clients := range selectors[id].Clients() {
+		for _, clients := range configured[id].Selector.Clients() {
 			changedFor[clients] = append(changedFor[clients], id)
 		}
 	}
 	for _, sub := range subnets {
 		isOther := func(id uint32) bool { return id != sub.ID }
 		hasChangedRival := func(clients string) bool { return slices.ContainsFunc(changedFor[clients], isOther) }
-		if slices.ContainsFunc(selectors[sub.ID].Clients(), hasChangedRival) {
+		if slices.ContainsFunc(configured[sub.ID].Selector.Clients(), hasChangedRival) {
 			out = append(out, sub)
 		}
 	}

@@ -15,19 +15,15 @@ import (
 // newConfigurations returns a configuration before and after a change of some subnets.
 func newConfigurations(prefixes []netip.Prefix, selector func() kea.Selector, changes func() bool) (before, now *kea.Configuration) {
 	before = &kea.Configuration{}
-	now = &kea.Configuration{
-		Subnets:       map[uint32]kea.SubnetPolicy{},
-		Selectors:     map[uint32]kea.Selector{},
-		SubnetDigests: map[uint32]kea.SubnetDigest{},
-	}
+	now = &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{}}
 	id := uint32(0)
 	for _, prefix := range prefixes {
 		id++
-		now.Subnets[id] = kea.SubnetPolicy{Prefix: prefix}
-		now.Selectors[id] = selector()
+		sub := kea.ConfiguredSubnet{Prefix: prefix, Selector: selector()}
 		if changes() {
-			now.SubnetDigests[id] = kea.SubnetDigest{Hash: 1}
+			sub.Digest.Hash = 1
 		}
+		now.Subnets[id] = sub
 	}
 	return before, now
 }
@@ -51,17 +47,17 @@ func TestAddRivals(t *testing.T) {
 		before, now := newConfigurations(prefixes, selector, func() bool { return random.IntN(3) == 0 })
 
 		var want, got Changes
-		for changed := range now.SubnetDigests {
+		for otherID, other := range now.Subnets {
 			for id, sub := range now.Subnets {
-				competes := sub.Prefix.Overlaps(now.Subnets[changed].Prefix) || now.Selectors[id].Overlap(now.Selectors[changed]) != ""
-				if id != changed && competes {
+				competes := sub.Prefix.Overlaps(other.Prefix) || sub.Selector.Overlap(other.Selector) != ""
+				if id != otherID && other.Digest.Hash != 0 && competes {
 					want.add(ConfigTopic(sub.Prefix), "")
 				}
 			}
 		}
 		addRivals(&got, now, before)
 		if diff := cmp.Diff(want.Topics, got.Topics); diff != "" {
-			t.Fatalf("subnets %v, selectors %v, changed %v: -want, +got:\n%s", prefixes, now.Selectors, now.SubnetDigests, diff)
+			t.Fatalf("subnets %v: -want, +got:\n%s", now.Subnets, diff)
 		}
 	}
 }

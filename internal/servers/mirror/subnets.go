@@ -120,7 +120,7 @@ func (m *Mirror) SubnetOptions(name string, id uint32) (kea.SubnetOptions, bool)
 	if !ok {
 		return kea.SubnetOptions{}, false
 	}
-	if p, known := s.settings.Policies[id]; known {
+	if p, known := s.settings.Subnets[id]; known {
 		return p.Options, true
 	}
 	o, asked := s.options[id]

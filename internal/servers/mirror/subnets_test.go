@@ -56,7 +56,7 @@ func TestSubnetOptions(t *testing.T) {
 		t.Errorf("SubnetsToReread(...) without a subnet: %v, want the other one", left)
 	}
 	known := inMemory
-	known.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, Options: kea.SubnetOptions{Routers: router}}}
+	known.Subnets = map[uint32]kea.ConfiguredSubnet{1: {Prefix: subnet1.Prefix, Options: kea.SubnetOptions{Routers: router}}}
 	m.PutSubnetOptions("kea1", 2, kea.SubnetOptions{})
 	takeSnapshot(m, full, known, noon.Add(2*time.Minute))
 	check("Options from Kea's configuration override options that were read separately.", kea.SubnetOptions{Routers: router}, true)

@@ -38,8 +38,8 @@ type View struct {
 	// Subnet is the query's subnet if SubnetFound is true. Otherwise the remaining fields are empty.
 	Subnet      kea.Subnet
 	SubnetFound bool
-	// Policy contains the subnet's settings, including inherited values. It is nil if they are unknown.
-	Policy *kea.SubnetPolicy
+	// Configured contains the subnet's settings, including inherited values. It is nil if they are unknown.
+	Configured *kea.ConfiguredSubnet
 
 	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no longer
 	// read the reservation, and Host is its last known form.
@@ -111,8 +111,8 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 	ref := q.Subnet(name)
 	base.Subnet, base.SubnetFound = s.resolve(ref)
 	if base.SubnetFound {
-		if p, known := s.settings.Policies[base.Subnet.ID]; known {
-			base.Policy = &p
+		if p, known := s.settings.Subnets[base.Subnet.ID]; known {
+			base.Configured = &p
 		}
 		base.Leases = s.leases.in(base.Subnet, q.Device, now)
 		if len(base.Leases) == 0 {
@@ -204,7 +204,7 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 		for _, a := range addresses {
 			v.Holders = append(v.Holders, st.otherHolders(addressKey{v.Subnet.ID, a}, isDevice)...)
 			v.Holders = append(v.Holders, st.lostHolder(addressKey{v.Subnet.ID, a}, q.Device)...)
-			if v.Settings.Policies[v.Subnet.ID].ReservationsGlobal {
+			if v.Settings.Subnets[v.Subnet.ID].ReservationsGlobal {
 				v.Holders = append(v.Holders, st.otherHolders(addressKey{GlobalSubnetID, a}, isMachine)...)
 			}
 			switch l, ok := s.leases.byAddress.find(a); {

@@ -49,7 +49,7 @@ func TestViews(t *testing.T) {
 	subnets := []kea.Subnet{subnet1, subnet2}
 	global := func(on bool) func(*mirror.Settings) {
 		return func(s *mirror.Settings) {
-			s.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, ReservationsGlobal: on}}
+			s.Subnets = map[uint32]kea.ConfiguredSubnet{1: {Prefix: subnet1.Prefix, ReservationsGlobal: on}}
 		}
 	}
 	holders := []kea.Reservation{

@@ -57,7 +57,7 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 	}
 	if r.inspection.configuration != nil {
 		out.Configuration = r.inspection.configuration
-		out.Policies = r.inspection.configuration.Subnets
+		out.Subnets = r.inspection.configuration.Subnets
 		out.Identifiers = r.inspection.configuration.Identifiers
 	}
 	switch {

@@ -96,8 +96,8 @@ func (e *executor) setOffer(v views) {
 		return
 	}
 	prefix := v.stores[first].Subnet.Prefix
-	if policy := v.stores[first].Policy; !prefix.IsValid() && policy != nil {
-		prefix = policy.Prefix
+	if configured := v.stores[first].Configured; !prefix.IsValid() && configured != nil {
+		prefix = configured.Prefix
 	}
 	// Register first, so that a change during the search is not missed.
 	e.set.AddAddressWaiter(e.topic(), prefix)

@@ -178,7 +178,7 @@ func subnetsOfHolders(v decide.View) []uint32 {
 
 // usesGlobalReservations reports whether Kea looks up global reservations for the subnet of a view.
 func usesGlobalReservations(v decide.View) bool {
-	return v.Policy != nil && v.Policy.ReservationsGlobal
+	return v.Configured != nil && v.Configured.ReservationsGlobal
 }
 
 // addressesToCheck returns the addresses that may be written to a server and that the device does

@@ -72,16 +72,15 @@ func (s *situation) ignored(server serverViews) string {
 	if t := s.desired.Device.Type.String(); v.Settings.Identifiers != nil && !slices.Contains(v.Settings.Identifiers, t) {
 		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)
 	}
-	policy := v.Policy
+	configured := v.Configured
 	switch {
-	case policy == nil:
+	case configured == nil:
 		return ""
-	case !policy.ReservationsInSubnet:
+	case !configured.ReservationsInSubnet:
 		return fmt.Sprintf("reservations-in-subnet is false for %s: set it to true in Kea's configuration", v.Subnet.Prefix)
 	}
 	for _, a := range s.addresses {
-		containsAddress := func(pool kea.Pool) bool { return pool.Contains(a) }
-		if policy.ReservationsOutOfPool && slices.ContainsFunc(policy.Pools, containsAddress) {
+		if configured.IgnoresAddress(a) {
 			return fmt.Sprintf("reservations-out-of-pool is true for %s, and %s is inside a pool: "+
 				"set it to false in Kea's configuration, or choose an address outside the pools", v.Subnet.Prefix, a)
 		}

@@ -37,7 +37,7 @@ func noLeaseHint(servers []serverViews, desired Desired) (hint string) {
 		return ""
 	}
 	v := servers[0].primary
-	hasSelector := v.Settings.Configuration != nil && !v.Settings.Configuration.Selectors[v.Subnet.ID].IsZero()
+	hasSelector := v.Settings.Configuration != nil && !v.Settings.Configuration.Subnets[v.Subnet.ID].Selector.IsZero()
 	if !hasSelector {
 		hint = " (" + needsInterface + ")"
 	}

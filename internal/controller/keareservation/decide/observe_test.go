@@ -26,7 +26,7 @@ func TestObserve(t *testing.T) {
 		Occupant    kea.Identifier
 	}
 	inPool := func(v *decide.View) {
-		v.Policy = &kea.SubnetPolicy{
+		v.Configured = &kea.ConfiguredSubnet{
 			ReservationsInSubnet:  true,
 			ReservationsOutOfPool: true,
 			Pools:                 []kea.Pool{{First: ip(50), Last: ip(59)}},

@@ -17,15 +17,14 @@ func TestSettingWarnings(t *testing.T) {
 	type input struct {
 		decide.Desired
 
-		host    *kea.Reservation
-		policy  kea.SubnetPolicy
-		outline kea.Outline
-		class   kea.Class // named "ipxe"
+		host   *kea.Reservation
+		subnet kea.ConfiguredSubnet
+		class  kea.Class // named "ipxe"
 	}
 	const fromSubnet, fromClass = "OptionProblem Kea also sends option 67 (boot-file-name) from the subnet", "from a client class"
 	pool := kea.Pool{First: ip(100), Last: ip(110)}
 	own67 := func(i *input, o kea.OptionData) {
-		i.policy.BootFileOption = true
+		i.subnet.BootFileOption = true
 		i.OptionData = []kea.OptionData{o}
 	}
 	forClass := func(i *input, class string) {
@@ -40,16 +39,16 @@ func TestSettingWarnings(t *testing.T) {
 		want string
 	}{
 		"NoOption": {func(*input) {}, ""},
-		"Subnet":   {func(i *input) { i.policy.BootFileOption = true }, fromSubnet},
+		"Subnet":   {func(i *input) { i.subnet.BootFileOption = true }, fromSubnet},
 		"NoBootFileName": {func(i *input) {
-			i.policy.BootFileOption = true
+			i.subnet.BootFileOption = true
 			i.Texts = nil
 		}, ""},
 		"InsidePool": {func(i *input) {
-			i.policy.BootFilePools = []kea.Pool{pool}
+			i.subnet.BootFilePools = []kea.Pool{pool}
 			i.Addresses = []netip.Addr{ip(100)}
 		}, "from the pool"},
-		"OutsidePool":       {func(i *input) { i.policy.BootFilePools = []kea.Pool{pool} }, ""},
+		"OutsidePool":       {func(i *input) { i.subnet.BootFilePools = []kea.Pool{pool} }, ""},
 		"TestedClass":       {func(i *input) { i.class = kea.Class{BootFileOption: true, Tested: true} }, fromClass},
 		"ClassOfOtherHosts": {func(i *input) { i.class.BootFileOption = true }, ""},
 		"OwnClass": {func(i *input) {
@@ -58,7 +57,7 @@ func TestSettingWarnings(t *testing.T) {
 		}, fromClass},
 		"AdditionalClass": {func(i *input) {
 			i.class.BootFileOption = true
-			i.outline.Additional = []string{"ipxe"}
+			i.subnet.Additional = []string{"ipxe"}
 		}, fromClass},
 		"Overridden": {func(i *input) { own67(i, kea.OptionData{Name: "boot-file-name", Data: "a.efi"}) }, ""},
 		"Suppressed": {func(i *input) { own67(i, kea.OptionData{Code: 67, NeverSend: new(true)}) }, ""},
@@ -66,7 +65,7 @@ func TestSettingWarnings(t *testing.T) {
 			own67(i, kea.OptionData{Code: 67, Data: "a.efi", ClientClasses: []string{"ipxe"}})
 		}, fromSubnet},
 		"OverriddenInKea": {func(i *input) {
-			i.policy.BootFileOption = true
+			i.subnet.BootFileOption = true
 			i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "a.efi"}))
 		}, ""},
 		"OtherFileInKea": {func(i *input) {
@@ -92,9 +91,8 @@ func TestSettingWarnings(t *testing.T) {
 			configured := func(v *decide.View) {
 				v.Host = i.host
 				v.Settings.Configuration = &kea.Configuration{
-					Subnets:  map[uint32]kea.SubnetPolicy{1: i.policy},
-					Outlines: map[uint32]kea.Outline{1: i.outline},
-					Globals:  kea.Globals{Classes: map[string]kea.Class{"ipxe": i.class}},
+					Subnets: map[uint32]kea.ConfiguredSubnet{1: i.subnet},
+					Globals: kea.Globals{Classes: map[string]kea.Class{"ipxe": i.class}},
 				}
 			}
 			views := []decide.View{view("memory@kea1"), view("memory@kea2", configured), view("memory@kea3", configured)}

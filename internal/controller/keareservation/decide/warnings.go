@@ -120,17 +120,16 @@ const bootFileName = "boot-file-name"
 // bootFileOptionSource describes the part of the configuration that can send option 67 to a host's
 // client, or returns "". It names no class, because a class may belong to another tenant.
 func bootFileOptionSource(c *kea.Configuration, host kea.Reservation) string {
-	policy := c.Subnets[host.SubnetID]
-	outline := c.Outlines[host.SubnetID]
+	sub := c.Subnets[host.SubnetID]
 	inPool := func(p kea.Pool) bool { return !host.IPAddress.IsValid() || p.Contains(host.IPAddress) }
-	if slices.ContainsFunc(policy.BootFilePools, inPool) {
+	if slices.ContainsFunc(sub.BootFilePools, inPool) {
 		return "the pool"
 	}
-	if policy.BootFileOption {
+	if sub.BootFileOption {
 		return "the subnet, its shared network or the global options"
 	}
-	assigned := slices.Concat([]string{"ALL", "KNOWN"}, host.ClientClasses, outline.Additional, c.NetworkClasses[outline.SharedNetwork].Additional)
-	for _, p := range outline.Pools {
+	assigned := slices.Concat([]string{"ALL", "KNOWN"}, host.ClientClasses, sub.Additional, c.NetworkClasses[sub.SharedNetwork].Additional)
+	for _, p := range sub.Pools {
 		if inPool(p.Range) {
 			assigned = append(assigned, p.Additional...)
 		}

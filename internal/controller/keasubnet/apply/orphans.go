@@ -36,8 +36,8 @@ func Orphans(ctx context.Context, set *servers.Set, exists func(resource string,
 		lastKnown := func(sub kea.Subnet) (o Orphan, orphaned, known bool, err error) {
 			owner, known := set.Mirror.SubnetOwner(s.Name, sub.Prefix)
 			if !known && configuration != nil {
-				digest, listed := configuration.SubnetDigests[sub.ID]
-				known = listed && !digest.Marked
+				configured, listed := configuration.Subnets[sub.ID]
+				known = listed && !configured.Digest.Marked
 			}
 			if owner.Cluster != set.Cluster || owner.Resource == "" {
 				return Orphan{}, false, known, nil

@@ -77,10 +77,10 @@ func (r *restorer) ConfigurationChanged(c *kea.Configuration, reloaded bool) {
 func (r *restorer) ConfigurationSaved(c *kea.Configuration) {
 	r.mu.Lock()
 	topics := r.update(c)
-	r.saved = c.SubnetDigests
+	r.saved = r.current
 	for id := range r.awaitingSave {
-		if policy, ok := c.Subnets[id]; ok {
-			topics = append(topics, mirror.ConfigTopic(policy.Prefix))
+		if sub, ok := c.Subnets[id]; ok {
+			topics = append(topics, mirror.ConfigTopic(sub.Prefix))
 			delete(r.awaitingSave, id)
 		}
 	}
@@ -90,12 +90,14 @@ func (r *restorer) ConfigurationSaved(c *kea.Configuration) {
 
 // update records the subnets of a configuration, and returns the topics of those that changed.
 func (w *watch) update(c *kea.Configuration) (changed []mirror.Topic) {
-	for id, digest := range c.SubnetDigests {
-		if w.current != nil && w.current[id] != digest {
-			changed = append(changed, mirror.ConfigTopic(c.Subnets[id].Prefix))
+	digests := make(map[uint32]kea.SubnetDigest, len(c.Subnets))
+	for id, sub := range c.Subnets {
+		digests[id] = sub.Digest
+		if w.current != nil && w.current[id] != sub.Digest {
+			changed = append(changed, mirror.ConfigTopic(sub.Prefix))
 		}
 	}
-	w.current = c.SubnetDigests
+	w.current = digests
 	return changed
 }
 

@@ -97,7 +97,7 @@ func (s *situation) isForeignRelay(v *View, relay netip.Addr) bool {
 		if other.ID == s.id {
 			return false
 		}
-		listsRelay := v.Configuration != nil && slices.Contains(v.Configuration.Selectors[other.ID].Relays, relay)
+		listsRelay := v.Configuration != nil && slices.Contains(v.Configuration.Subnets[other.ID].Selector.Relays, relay)
 		selectedByAddress := contains(other.Prefix) && !contains(s.desired.Prefix)
 		if !listsRelay && !selectedByAddress {
 			return false

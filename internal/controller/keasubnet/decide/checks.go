@@ -4,7 +4,6 @@ package decide
 
 import (
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 
@@ -120,20 +119,15 @@ func checkOverlaps(s *situation) *finding {
 // subnet's addresses to a router as well.
 func checkPrefixPools(s *situation) *finding {
 	for _, v := range s.available {
-		if v.Configuration == nil {
+		if v.Configuration == nil || !v.Configuration.HasPrefixPools {
 			continue
 		}
 		before, _, _ := s.before(v)
-		for _, id := range slices.Sorted(maps.Keys(v.Configuration.PrefixPools)) {
-			for _, pool := range v.Configuration.PrefixPools[id] {
-				isNewOverlap := pool.Overlaps(s.desired.Prefix) && !pool.Overlaps(before.Prefix)
-				if id == s.id || !isNewOverlap {
-					continue
-				}
-				if i := slices.IndexFunc(v.All(), func(other kea.Subnet) bool { return other.ID == id }); i >= 0 {
-					return &finding{Overlaps, fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s",
-						v.Server, s.name(v.All()[i]), id, s.desired.Prefix)}
-				}
+		isNewOverlap := func(pool netip.Prefix) bool { return pool.Overlaps(s.desired.Prefix) && !pool.Overlaps(before.Prefix) }
+		for _, other := range v.All() {
+			if other.ID != s.id && slices.ContainsFunc(v.Configuration.Subnets[other.ID].PrefixPools, isNewOverlap) {
+				return &finding{Overlaps, fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s",
+					v.Server, s.name(other), other.ID, s.desired.Prefix)}
 			}
 		}
 	}

@@ -62,9 +62,9 @@ func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
 		isSample := other.ID == v.Sample.ID
 		known := isSample
 		if !isSample && v.Configuration != nil {
-			var policy kea.SubnetPolicy
-			policy, known = v.Configuration.Subnets[other.ID]
-			otherName = policy.HAServerName
+			var configured kea.ConfiguredSubnet
+			configured, known = v.Configuration.Subnets[other.ID]
+			otherName = configured.HAServerName
 		}
 		if !known || other.ID == ownID {
 			continue

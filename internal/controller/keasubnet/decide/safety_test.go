@@ -23,9 +23,8 @@ type site struct {
 func newSite() *site {
 	v := on("kea1", nil, other(1, "10.1.0.0/24"))
 	v.Configuration = &kea.Configuration{
-		Globals:   kea.Globals{Defaults: lifetime(4000), Classes: map[string]kea.Class{"late": {OnlyAdditional: true}}},
-		Subnets:   map[uint32]kea.SubnetPolicy{1: {}},
-		Selectors: map[uint32]kea.Selector{},
+		Globals: kea.Globals{Defaults: lifetime(4000), Classes: map[string]kea.Class{"late": {OnlyAdditional: true}}},
+		Subnets: map[uint32]kea.ConfiguredSubnet{1: {}},
 	}
 	v.Networks = map[string]kea.SharedNetwork{}
 	return &site{view: v, desired: newDesired()}

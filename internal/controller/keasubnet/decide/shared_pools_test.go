@@ -16,7 +16,9 @@ func TestSharedPoolWarning(t *testing.T) {
 	t.Parallel()
 	serving := func(name, pools string) decide.View {
 		v := on(name, ownDividedSubnet(t, pools))
-		v.Configuration = &kea.Configuration{Outlines: map[uint32]kea.Outline{id: v.Config.Outline()}}
+		v.Configuration = &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{
+			id: {Outline: v.Config.Outline()},
+		}}
 		return v
 	}
 	down := func(v decide.View) decide.View {

@@ -191,12 +191,12 @@ func contractSubnets(t *testing.T, st stand) {
 		t.Errorf("Subnets: -want +got:\n%s", diff)
 	}
 	for id, want := range map[uint32]kea.SubnetOptions{subnetA: optionsOfA, subnetB: {}} {
-		options, err := s.SubnetOptions(t.Context(), id)
-		if diff := cmp.Diff(want, options); err != nil || diff != "" {
-			t.Errorf("SubnetOptions(%d): %v, -want +got:\n%s", id, err, diff)
+		config, err := s.SubnetConfig(t.Context(), id)
+		if diff := cmp.Diff(want, config.Options()); err != nil || diff != "" {
+			t.Errorf("SubnetConfig(%d): %v, -want +got:\n%s", id, err, diff)
 		}
 	}
-	_, err = s.SubnetOptions(t.Context(), unknownSubnet)
+	_, err = s.SubnetConfig(t.Context(), unknownSubnet)
 	wantClass(t, "a subnet-id that is not there", err, "not found")
 
 	none := st.start(t, setup{noSubnets: true})

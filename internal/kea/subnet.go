@@ -201,18 +201,13 @@ func (o SubnetOptions) Or(others SubnetOptions) SubnetOptions {
 	return o
 }
 
-// SubnetOptions returns the options that are set on the subnet itself (subnet4-get). Use
-// Configuration for inherited options. It returns ErrNotFound if the subnet does not exist.
-func (c *Client) SubnetOptions(ctx context.Context, subnetID uint32) (SubnetOptions, error) {
-	subnet, err := c.SubnetConfig(ctx, subnetID)
-	if err != nil {
-		return SubnetOptions{}, err
-	}
+// Options returns the options that are set on the subnet itself. Use Configuration for inherited options.
+func (s SubnetConfig) Options() SubnetOptions {
 	var options levelOptions
-	for _, o := range subnet.OptionData {
+	for _, o := range s.OptionData {
 		options.add(o)
 	}
-	return options.forAll(addressLists{}), nil
+	return options.forAll(addressLists{})
 }
 
 // Option codes (RFC 2132).

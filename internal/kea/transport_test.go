@@ -120,10 +120,6 @@ func readCalls(ctx context.Context, c *kea.Client) map[string]func() error {
 			_, err := c.SubnetConfig(ctx, subnetA)
 			return err
 		},
-		"SubnetOptions": func() error {
-			_, err := c.SubnetOptions(ctx, subnetA)
-			return err
-		},
 		"Reservation": func() error {
 			_, err := c.Reservation(ctx, kea.TargetMemory, subnetA, hw1)
 			return err

@@ -106,7 +106,7 @@ func TestLog(t *testing.T) {
 	_, _ = c.ReservationsByID(ctx, hw)
 	_ = c.DeleteReservation(ctx, kea.TargetMemory, 1, hw)
 	_, _ = c.LeasesOf(ctx, hw)
-	_, _ = c.SubnetOptions(ctx, 1)
+	_, _ = c.SubnetConfig(ctx, 1)
 	_ = c.WriteConfig(ctx)
 	for range c.LeasePages(ctx, 10) {
 	}

@@ -73,8 +73,8 @@ func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Fa
 	scopes := []uint32{GlobalSubnetID}
 	for i, sub := range site.Subnets {
 		scopes = append(scopes, sub.ID)
-		if l, read := s.layouts[sub.ID]; read && !l.outdated {
-			site.Subnets[i].Pools = l.Pools
+		if cached := s.cached[sub.ID]; cached.hasCurrentLayout() {
+			site.Subnets[i].Pools = cached.layout.Pools
 		}
 	}
 	leases := leasesOf(site, device)

@@ -15,7 +15,7 @@ func (m *Mirror) Memory(name string) int {
 		return 0
 	}
 	n := s.leases.memory + (len(s.subnets)+len(s.missing))*subnetMemory
-	n += memory.SizeOf(s.layouts) + memory.SizeOf(s.options)
+	n += memory.SizeOf(s.cached)
 	for _, st := range s.stores {
 		n += st.memory
 		for _, e := range st.tombstones {

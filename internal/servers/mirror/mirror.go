@@ -41,11 +41,8 @@ type server struct {
 	// putSubnets contains the subnets that were written since the running snapshot began, by ID. A
 	// nil value is a deleted subnet.
 	putSubnets map[uint32]*kea.Subnet
-	// options contains the options of the subnets that were read individually. It is empty if the
-	// settings contain the subnets' policies.
-	options map[uint32]kea.SubnetOptions
-	// layouts contains the layouts of the subnets that were read individually, by ID.
-	layouts      map[uint32]layout
+	// cached contains the subnets that were read individually, by ID.
+	cached       map[uint32]cachedSubnet
 	stores       map[kea.OperationTarget]*store
 	leases       *leases
 	lastSnapshot time.Time

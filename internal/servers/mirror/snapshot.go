@@ -269,23 +269,22 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 		settings:     settings,
 		subnets:      last.subnets,
 		missing:      last.missing,
-		options:      last.options,
-		layouts:      last.layouts,
+		cached:       last.cached,
 		stores:       map[kea.OperationTarget]*store{},
 		leases:       snapshot.leases,
 		lastSnapshot: snapshot.began,
 		maxSize:      max(last.maxSize, snapshot.Memory()),
 	}
-	maps.DeleteFunc(next.options, func(id uint32, _ kea.SubnetOptions) bool {
+	maps.DeleteFunc(next.cached, func(id uint32, cached cachedSubnet) bool {
 		_, known := settings.Subnets[id]
-		return known || !snapshot.hasSubnet(id)
+		isRedundant := known && cached.layout == nil
+		return isRedundant || !snapshot.hasSubnet(id)
 	})
 	next.updateMissing(&c, snapshot.subnets, now)
 	next.index = last.index
 	if !slices.Equal(last.subnets, next.subnets) {
 		next.index = indexOf(next.subnets)
 	}
-	maps.DeleteFunc(next.layouts, func(id uint32, _ layout) bool { return !snapshot.hasSubnet(id) })
 	compareSettings(&c, last, next)
 	c.Servers = last.settings.Primary != settings.Primary
 	switch {
@@ -334,8 +333,7 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 		subnets:      snapshot.subnets,
 		index:        indexOf(snapshot.subnets),
 		missing:      map[kea.Subnet]time.Time{},
-		options:      map[uint32]kea.SubnetOptions{},
-		layouts:      map[uint32]layout{},
+		cached:       map[uint32]cachedSubnet{},
 		stores:       map[kea.OperationTarget]*store{},
 		leases:       snapshot.leases,
 		lastSnapshot: snapshot.began,

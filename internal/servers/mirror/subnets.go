@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"reflect"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -107,58 +106,6 @@ func (s *server) missingIDs() map[uint32]bool {
 	out := make(map[uint32]bool, len(s.missing))
 	for sub := range s.missing {
 		out[sub.ID] = true
-	}
-	return out
-}
-
-// SubnetOptions returns the options of a subnet from the server's configuration or from
-// PutSubnetOptions. It returns false if the options still have to be read.
-func (m *Mirror) SubnetOptions(name string, id uint32) (kea.SubnetOptions, bool) {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	s, ok := m.servers[name]
-	if !ok {
-		return kea.SubnetOptions{}, false
-	}
-	if p, known := s.settings.Subnets[id]; known {
-		return p.Options, true
-	}
-	o, asked := s.options[id]
-	return o, asked
-}
-
-// PutSubnetOptions records the options of a subnet on a server whose configuration is unknown. A
-// removed option becomes an empty list, because the old value is wrong and an inherited value is
-// unknown. The result contains the subnet if its options have changed.
-func (m *Mirror) PutSubnetOptions(name string, id uint32, o kea.SubnetOptions) Changes {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	var c Changes
-	s, ok := m.servers[name]
-	if !ok {
-		return c
-	}
-	before := s.options[id]
-	s.options[id] = o.Or(kea.SubnetOptions{Routers: before.Routers[:0], DNSServers: before.DNSServers[:0]}) // nil[:0] is nil.
-	if sub, found := s.resolve(kea.SubnetRef{ID: id}); found && !reflect.DeepEqual(before, s.options[id]) {
-		c.subnet(sub)
-	}
-	return c
-}
-
-// SubnetsToReread returns the IDs of up to limit subnets that PutSubnetOptions has recorded. The
-// choice is random, so that every subnet is read again eventually.
-func (m *Mirror) SubnetsToReread(name string, limit int) []uint32 {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	var out []uint32
-	if s, ok := m.servers[name]; ok {
-		for id := range s.options {
-			if len(out) == limit {
-				break
-			}
-			out = append(out, id)
-		}
 	}
 	return out
 }

@@ -119,7 +119,9 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 			base.Elsewhere = s.leases.outside(base.Subnet.ID, q.Device, now)
 		}
 		base.Unreclaimed = s.leases.unreclaimedOf(base.Subnet.ID, q.Device)
-		base.Pools = s.layouts[base.Subnet.ID].Pools
+		if layout := s.cached[base.Subnet.ID].layout; layout != nil {
+			base.Pools = layout.Pools
+		}
 		base.Anonymous = !s.settings.leasesShow(q.Device.Type, base.Subnet.ID)
 	}
 	k := Key{base.Subnet.ID, q.Device}

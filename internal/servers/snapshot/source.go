@@ -92,47 +92,6 @@ func (s *Source) PassedOverHosts() bool { return s.passedOver.Load() }
 // same store.
 func (s *Source) AddressesUnique() bool { return s.addressesUnique.Load() }
 
-// readSubnetOptions reads a subnet's own options. They are only informational, so the previous
-// options are kept after an error.
-func (s *Source) readSubnetOptions(ctx context.Context, id uint32) mirror.Changes {
-	o, err := s.client().SubnetOptions(ctx, id)
-	if err != nil {
-		o, _ = s.mirror.SubnetOptions(s.name, id)
-	}
-	return s.mirror.PutSubnetOptions(s.name, id, o)
-}
-
-// AskSubnetOptions reads a subnet's options into the mirror when they are first needed. It sends no
-// command if Kea's configuration is known, because that contains the options.
-func (s *Source) AskSubnetOptions(ctx context.Context, id uint32) {
-	if _, asked := s.mirror.SubnetOptions(s.name, id); asked || !s.mirror.Settings(s.name).SubnetsKnown {
-		return
-	}
-	_, _, _ = s.shared.Do(fmt.Sprintf("subnet %d", id), func() (any, error) {
-		// Nobody needs a notification: callers read the mirror next, and no other resource has
-		// asked yet.
-		_ = s.readSubnetOptions(ctx, id)
-		return nil, nil
-	})
-}
-
-// AskLayout reads a subnet's layout into the mirror, unless the mirror has the current layout or the
-// server cannot return single subnets.
-func (s *Source) AskLayout(ctx context.Context, id uint32) error {
-	if s.mirror.HasCurrentLayout(s.name, id) || !s.mirror.Settings(s.name).SubnetsKnown {
-		return nil
-	}
-	_, err, _ := s.shared.Do(fmt.Sprintf("layout %d", id), func() (any, error) {
-		subnet, err := s.client().SubnetConfig(ctx, id)
-		if err != nil {
-			return nil, fmt.Errorf("cannot read the pools of subnet-id %d on server %s: %w", id, s.name, err)
-		}
-		s.mirror.PutLayout(s.name, id, subnet.Layout())
-		return nil, nil
-	})
-	return err
-}
-
 // isUnreadableHost reports whether an error means that Kea has a reservation that cannot be read.
 func isUnreadableHost(err error) bool {
 	_, malformed := errors.AsType[*kea.MalformedError](err)

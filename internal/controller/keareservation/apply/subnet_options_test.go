@@ -101,3 +101,21 @@ func TestSubnetOptions(t *testing.T) {
 		})
 	}
 }
+
+func TestAllocationReadsSubnetOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := newFixture(t)
+		fx.options.Forbidden = []string{"config-get"}
+		fx.options.Subnets[0].OptionData = []kea.OptionData{{Code: 3, Data: "10.64.0.1"}}
+		fx.start()
+		defer fx.stop()
+		fx.step("want vm01 02:00:00:01:00:01 allocate")
+		o, err := apply.Observe(fx.set, fx.desired("vm01", mac))
+		if diff := cmp.Diff([][4]byte{{10, 64, 0, 1}}, o.Options.Routers); err != nil || diff != "" {
+			t.Errorf("the routers: %v, -want, +got:\n%s", err, diff)
+		}
+		if n := fx.kea.Commands()["subnet4-get"]; n != 1 {
+			t.Errorf("the provider sent subnet4-get %d times, want once", n)
+		}
+	})
+}

@@ -16,14 +16,14 @@ const modulePath = "github.com/vitistack/provider-kea/"
 // layers are the folders of internal. A package imports only packages of its own folder and of later folders.
 var layers = []string{"cli", "composition", "controller", "lifecycle", "kube", "connection", "servers", "ownership", "kea", "memory", "logs"}
 
-// TestImports checks the rules for imports in docs/design/architecture.md. They do not apply to tests and their
-// helper packages.
+// TestImports checks the rules for imports in docs/design/architecture.md. They do not apply to _test.go files and
+// to testenv.
 func TestImports(t *testing.T) {
 	err := filepath.WalkDir(".", func(dir string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.IsDir() || dir == "." {
 			return err
 		}
-		if name := entry.Name(); name == "testenv" || name == "testdata" || strings.HasSuffix(name, "test") {
+		if name := entry.Name(); name == "testenv" || name == "testdata" {
 			return filepath.SkipDir
 		}
 		p, err := build.ImportDir(dir, 0)
@@ -59,15 +59,34 @@ func brokenRule(dir, imported string) string {
 		strings.HasPrefix(imported, modulePath+"apis/")
 	usesIndirectly := isInternal && layerOf(inside) <= layerOf("connection") && !isKubernetesFree(inside)
 	usesKubernetes := usesDirectly || usesIndirectly
+	kind := kindOf(dir)
+	importedKind := kindOf(inside)
+	isTestHelper := strings.HasSuffix(dir, "test")
 	switch {
+	case isTestHelper && strings.HasPrefix(inside, "testenv"):
+		return ""
 	case isInternal && layerOf(inside) < layerOf(dir):
 		return "a package imports only its own folder and later layers"
+	case isTestHelper:
+		return "" // The other rules concern only the product.
 	case usesKubernetes && isKubernetesFree(dir):
 		return "the layers below connection, and the packages decide and apply, do not depend on Kubernetes"
-	case isInternal && layerOf(dir) == layerOf("cli") && strings.HasPrefix(inside, "controller/kea"):
+	case layerOf(dir) == layerOf("cli") && importedKind != "":
 		return "the commands use a kind only through lifecycle.Kind"
+	case kind != "" && importedKind != "" && kind != importedKind:
+		return "a kind imports no other kind"
+	case kind != "" && inside == "lifecycle/runner":
+		return "a kind does not depend on the code that runs its controller"
 	}
 	return ""
+}
+
+// kindOf returns the folder of the kind that a package belongs to, or "".
+func kindOf(dir string) string {
+	if !strings.HasPrefix(dir, "controller/kea") {
+		return ""
+	}
+	return strings.Split(dir, "/")[1]
 }
 
 func isKubernetesFree(dir string) bool {
@@ -81,6 +100,9 @@ func TestBrokenRule(t *testing.T) {
 		"controller/keasubnet/decide": modulePath + "internal/lifecycle",
 		"cli/plan":                    modulePath + "internal/controller/keasubnet",
 		"lifecycle":                   modulePath + "internal/testenv",
+		"lifecycle/lifecycletest":     modulePath + "internal/controller/providerconfig/users",
+		"controller/keasubnet/apply":  modulePath + "internal/controller/keareservation/apply",
+		"controller/keasubnet":        modulePath + "internal/lifecycle/runner",
 	} {
 		if brokenRule(dir, imported) == "" {
 			t.Errorf("internal/%s may import %s", dir, imported)

@@ -3,6 +3,7 @@
 package kea
 
 import (
+	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -54,4 +55,13 @@ func truncate(s string, limit int) string {
 		end--
 	}
 	return s[:end]
+}
+
+// Join joins addresses or prefixes for a message.
+func Join[T fmt.Stringer](all []T) string {
+	texts := make([]string, len(all))
+	for i, a := range all {
+		texts[i] = a.String()
+	}
+	return strings.Join(texts, ", ")
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,7 +30,6 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -84,9 +84,17 @@ func (a *APIServer) NewReconciler(kind lifecycle.ControllerKind, families connec
 		ManagementPolicies: true,
 		Metrics:            runner.NewMetrics(),
 		Families:           families,
-		Usage:              users.NewTracker(nil),
+		Usage:              unlimitedUsage{},
 	}
 	return runner.NewReconciler(a, options, a.Lister, kind, recorder)
+}
+
+// unlimitedUsage lets every resource use its provider configuration.
+type unlimitedUsage struct{ runner.Usage }
+
+// Begin implements runner.Usage.
+func (unlimitedUsage) Begin(connection.Ref, resource.ProviderConfig) (end func(), err error) {
+	return func() {}, nil
 }
 
 // NewResource returns a resource with the API server's defaults. It does not store the resource.

@@ -79,7 +79,7 @@ func (r deletionRepeater) repeatRemovals(ctx context.Context, snapshot *mirror.S
 		} else {
 			err = s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID)
 		}
-		s.Set().LogCommand(DeletionOf(s, at, owner.Resource, *got, left), err)
+		s.Set().LogCommand(s.DeletionOf(at, owner.Resource, *got, left), err)
 		if err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return fmt.Errorf("cannot delete a reservation that returned from Kea's configuration file: %w", err)
 		}

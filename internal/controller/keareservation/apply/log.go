@@ -3,9 +3,7 @@
 package apply
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
@@ -80,7 +78,7 @@ func (e *executor) changeOf(op servers.Operation, cause audit.Cause, steps []dec
 			host = step.Want
 		}
 	}
-	c := changeOf(e.set, op, e.desired.Resource, host, names...)
+	c := e.set.ChangeOf(op, e.desired.Resource, host, names...)
 	c.Cause = cause
 	c.Generation = e.desired.Generation.Number
 	c.Differences = func(server string) []kea.Difference { return e.differences(steps, server) }
@@ -94,7 +92,7 @@ func (e *executor) differences(steps []decide.Step, server string) (out []kea.Di
 		if step.Server != server {
 			continue
 		}
-		place := fmt.Sprintf("%s, subnet-id %d", step.Store.Place, step.Want.SubnetID)
+		place := audit.Place(step.Store, step.Want.SubnetID)
 		switch step.Action {
 		case decide.Add:
 			store.Want = place
@@ -116,18 +114,6 @@ func (e *executor) differences(steps []decide.Step, server string) (out []kea.Di
 	return append(out, decide.FieldDifferences(before, *after, e.desired)...)
 }
 
-// DeletionOf describes, for the log, the deletion of a reservation whose resource no longer exists.
-// rest is the part of the reservation that stays in Kea, or nil.
-func DeletionOf(s *servers.Server, at kea.Store, resource string, deleted kea.Reservation, rest *kea.Reservation) servers.Change {
-	step := removalOf(at, deleted)
-	if rest != nil {
-		step = decide.Step{Store: at, Action: decide.Update, Want: *rest, Old: &deleted}
-	}
-	step.Server = s.Name
-	e := newExecutor(s.Set(), decide.Desired{Resource: resource})
-	return e.changeOf(servers.OperationDelete, audit.CauseDeletion, []decide.Step{step})
-}
-
 // endedLease describes the end of a lease for the log.
 func (s server) endedLease(l kea.Lease) servers.Change {
 	expiry := kea.Difference{Field: "expire", Observed: "never"}
@@ -135,7 +121,7 @@ func (s server) endedLease(l kea.Lease) servers.Change {
 		expiry.Observed = at.UTC().Format(time.RFC3339)
 	}
 	leased := kea.Reservation{Identifier: s.desired.Device, IPAddress: l.IPAddress}
-	c := changeOf(s.set, servers.OperationEndLease, s.desired.Resource, leased, s.Name)
+	c := s.set.ChangeOf(servers.OperationEndLease, s.desired.Resource, leased, s.Name)
 	c.Cause = audit.CauseDeletion
 	c.Generation = s.desired.Generation.Number
 	c.Differences = func(string) []kea.Difference { return []kea.Difference{expiry} }
@@ -158,25 +144,9 @@ func LogUnmarkedAdoption(set *servers.Set, desired decide.Desired) bool {
 		}
 	}
 	if len(names) > 0 {
-		c := changeOf(set, servers.OperationAdopt, desired.Resource, host, names...)
+		c := set.ChangeOf(servers.OperationAdopt, desired.Resource, host, names...)
 		c.Generation = desired.Generation.Number
 		set.LogUnmarkedAdoption(c)
 	}
 	return len(names) > 0
-}
-
-// changeOf describes a change of a reservation for the log.
-func changeOf(set *servers.Set, op servers.Operation, resource string, r kea.Reservation, names ...string) servers.Change {
-	var addresses []string
-	for _, a := range r.Addresses() {
-		addresses = append(addresses, a.String())
-	}
-	return servers.Change{
-		Kind:      decide.NamesOf(set.Family()).Kind,
-		Resource:  resource,
-		Operation: op,
-		Servers:   names,
-		Address:   strings.Join(addresses, ","),
-		Device:    r.Identifier,
-	}
 }

@@ -59,15 +59,6 @@ func hasExactly(r *kea.Reservation, addresses []netip.Addr) bool {
 	return slices.Equal(r.Addresses(), addresses)
 }
 
-// listText joins addresses or prefixes for a message.
-func listText[T fmt.Stringer](all []T) string {
-	texts := make([]string, len(all))
-	for i, a := range all {
-		texts[i] = a.String()
-	}
-	return strings.Join(texts, ", ")
-}
-
 // describe identifies the holder of an address in a message.
 func (s *situation) describe(r *kea.Reservation) string {
 	id := cmp.Or(r.Identifier.String(), "another host")

@@ -10,6 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 )
 
 // change contains the differences on one server and the steps that resolve them.
@@ -110,7 +111,7 @@ func (s *situation) addRemoval(c *change) {
 		return
 	}
 	c.differences = append(c.differences, kea.Difference{Text: "a copy in memory hides the reservation in the database"})
-	isAddressDifference := func(d kea.Difference) bool { return d.Field == fieldAddress || d.Field == fieldAddresses }
+	isAddressDifference := func(d kea.Difference) bool { return d.Field == audit.FieldAddress || d.Field == audit.FieldAddresses }
 	copyDifferences = slices.DeleteFunc(copyDifferences, isAddressDifference)
 	if len(copyDifferences) > 0 {
 		c.warnings = append(c.warnings, "removed the copy in memory that hid the reservation in the database; the copy differed: "+describeAll(copyDifferences))

@@ -103,7 +103,7 @@ func checkUnmarked(s *situation) *finding {
 				state:  AddressDiffers,
 				server: server.name(),
 				message: what + fmt.Sprintf(" that belongs to no resource, with the address %s, not %s",
-					listText(r.Addresses()), listText(s.addresses)),
+					kea.Join(r.Addresses()), kea.Join(s.addresses)),
 			}
 		}
 	}
@@ -120,7 +120,7 @@ func checkPromised(s *situation) *finding {
 		state: AddressDiffers,
 		message: fmt.Sprintf(
 			"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved",
-			s.desired.Device, s.desired.Subnet, listText(s.promised), listText(s.addresses)),
+			s.desired.Device, s.desired.Subnet, kea.Join(s.promised), kea.Join(s.addresses)),
 	}
 }
 

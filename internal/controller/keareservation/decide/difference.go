@@ -10,6 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 )
 
 const fieldMark = "user-context"
@@ -25,26 +26,7 @@ func describeAll(all []kea.Difference) string {
 
 // differences lists the fields in which want differs from observed.
 func differences(observed, want kea.Reservation) []kea.Difference {
-	var out []kea.Difference
-	add := func(field, observedText, wantText string) {
-		if observedText != wantText {
-			out = append(out, kea.Difference{Field: field, Observed: observedText, Want: wantText})
-		}
-	}
-	if observed.IPAddress != want.IPAddress || !slices.Equal(observed.MoreAddresses, want.MoreAddresses) {
-		field := fieldAddress
-		if observed.IPAddress.Is6() || want.IPAddress.Is6() {
-			field = fieldAddresses
-		}
-		add(field, listText(observed.Addresses()), listText(want.Addresses()))
-	}
-	add(fieldPrefixes, listText(observed.DelegatedPrefixes()), listText(want.DelegatedPrefixes()))
-	wanted := want.TextFields()
-	for i, f := range observed.TextFields() {
-		add(f.Name, *f.Text, *wanted[i].Text)
-	}
-	add(fieldClientClasses, strings.Join(observed.ClientClasses, ","), strings.Join(want.ClientClasses, ","))
-	out = append(out, option.Differences(observed.OptionData, want.OptionData)...)
+	out := audit.ReservationDifferences(observed, want)
 	if !ownership.SameMark(&observed, &want) {
 		out = append(out, kea.Difference{Field: fieldMark, Text: "the ownership marker is missing or differs"})
 	}
@@ -75,9 +57,7 @@ func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desire
 		observed = *old
 		observed.OptionData = option.WithoutSuboptions(old.OptionData, desired.OptionData)
 	}
-	observed.UserContext = nil
-	want.UserContext = nil
-	return differences(observed, want)
+	return audit.ReservationDifferences(observed, want)
 }
 
 // isMarkDifference reports whether a difference concerns the ownership marker.

@@ -176,7 +176,7 @@ func (s *situation) losesReserved(c change) *finding {
 		case s.desired.userNamesAddress():
 			return &finding{
 				state:   AddressDiffers,
-				message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, listText(s.addresses)),
+				message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, kea.Join(s.addresses)),
 			}
 		default:
 			return &finding{

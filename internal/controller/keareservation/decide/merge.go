@@ -14,9 +14,6 @@ import (
 // Ownership markers, differences and messages use Kea's field names (Kea ARM, "Host Reservations in
 // DHCPv4"). Reservation.TextFields has the names of the text fields.
 const (
-	fieldAddress       = "ip-address"
-	fieldAddresses     = "ip-addresses"
-	fieldPrefixes      = "prefixes"
 	fieldClientClasses = "client-classes"
 )
 

@@ -87,7 +87,7 @@ func PoolsExhausted(views []View, desired Desired, full func(server string, subn
 			return ""
 		}
 		message = fmt.Sprintf("pool %s of %s is full, so the device cannot get a lease there: enlarge the pool, or set %s to a free address outside the pool",
-			listText(open[:min(len(open), maxPrefixes)]), server.primary.Subnet.Prefix, desired.names().AddressField)
+			kea.Join(open[:min(len(open), maxPrefixes)]), server.primary.Subnet.Prefix, desired.names().AddressField)
 	}
 	return message
 }

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	reservations "github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -145,7 +144,7 @@ func (e *executor) deleteHeld(ctx context.Context, held []mirror.Held) ([]mirror
 			continue // The server has just been removed from the provider configuration.
 		}
 		err := s.Client().DeleteReservation(ctx, h.Store.Place, h.SubnetID, h.Identifier)
-		e.set.LogCommand(reservations.DeletionOf(s, h.Store, h.Resource, h.Reservation(), nil), err)
+		e.set.LogCommand(s.DeletionOf(h.Store, h.Resource, h.Reservation(), nil), err)
 		if err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return held[:i], fmt.Errorf("cannot delete the held reservation of %s from server %s: %w", h.Identifier, h.Server, err)
 		}

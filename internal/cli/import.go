@@ -83,7 +83,7 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	progress.clear()
 
 	for _, unread := range result.Unread {
-		notef("%s", kea.Printable(unread.Error(), kea.MaxMessage))
+		notef("%s", kea.Printable(unread.Error()))
 	}
 	switch {
 	case err != nil:
@@ -116,7 +116,7 @@ func existingResources(ctx context.Context, t *connection.CommandTarget, o impor
 	stored, err := plan.ReadResources(ctx, t, o.Kinds)
 	if kerrors.IsForbidden(err) {
 		notef("caution: objects without an ownership marker are imported even if a resource manages them: %s",
-			kea.Printable(err.Error(), kea.MaxMessage))
+			kea.Printable(err.Error()))
 		return nil, nil
 	}
 	referenced := connection.Ref{Kind: o.ProviderConfig.Kind, Name: o.ProviderConfig.Name}.In(o.Namespace)

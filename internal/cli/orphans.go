@@ -117,8 +117,8 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan, release release
 			address = o.Addresses[0].String()
 		}
 		// Anyone who may write to Kea can choose the text of a marker.
-		resource := kea.Printable(o.Resource, maxResource)
-		device := kea.Printable(o.Device.ExternalName(), kea.MaxMessage)
+		resource := kea.PrintableUpTo(o.Resource, maxResource)
+		device := kea.Printable(o.Device.ExternalName())
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s%s\n",
 			configName(o.Config), resource, device, address, o.SubnetID, o.Store.Server, o.Store.Place,
 			optionalColumns(o.HeldUntil.UTC().Format(time.RFC3339), o.Kind.Name))
@@ -136,7 +136,7 @@ func printOrphanSubnets(to io.Writer, orphans []providerconfig.Orphan) error {
 	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tSUBNET\tSUBNET-ID\tSERVER\tRESERVATIONS\tLEASES")
 	for _, o := range orphans {
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%d\t%d\n",
-			configName(o.Config), kea.Printable(o.Resource, maxResource), o.Subnet.Prefix, o.SubnetID, o.Store.Server, o.Reservations, o.Leases)
+			configName(o.Config), kea.PrintableUpTo(o.Resource, maxResource), o.Subnet.Prefix, o.SubnetID, o.Store.Server, o.Reservations, o.Leases)
 		err = errors.Join(err, rowErr)
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {

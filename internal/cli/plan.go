@@ -62,7 +62,7 @@ func (c *PlanCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	report, err := makePlan(ctx, t, o)
 	if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
 		for _, p := range invalid.Problems[:min(len(invalid.Problems), maxProblems)] {
-			notef("%s", kea.Printable(p.String(), kea.MaxMessage))
+			notef("%s", kea.Printable(p.String()))
 		}
 	}
 	if err != nil {

@@ -65,7 +65,7 @@ func firstToExpire(side string, chain []*x509.Certificate) *Certificate {
 	first := slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 	return &Certificate{
 		Side:      side,
-		Subject:   Printable(first.Subject.String(), maxName),
+		Subject:   PrintableUpTo(first.Subject.String(), maxName),
 		NotBefore: first.NotBefore,
 		NotAfter:  first.NotAfter,
 	}

@@ -273,7 +273,7 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 
 // addNetwork adds a shared network and its subnets.
 func (c *Configuration) addNetwork(n *wireNetwork, global ConfiguredSubnet, lists addressLists) error {
-	name := Printable(n.Name, maxName)
+	name := PrintableUpTo(n.Name, maxName)
 	inherited := n.override(global, lists)
 	inherited.SharedNetwork = name
 	inherited.Selector = n.selector()
@@ -367,7 +367,7 @@ func (c *Configuration) addLevel(name string, w *wireLevel) {
 func (c *Configuration) addOpaque(where string, options levelOptions) {
 	for _, o := range options.opaque {
 		if len(c.OpaqueOptions) < maxOpaque {
-			c.OpaqueOptions = append(c.OpaqueOptions, ConfiguredOption{Option: o, Where: Printable(where, maxReason)})
+			c.OpaqueOptions = append(c.OpaqueOptions, ConfiguredOption{Option: o, Where: PrintableUpTo(where, maxReason)})
 		}
 	}
 }

@@ -253,7 +253,7 @@ func (w *wireDetails) document(withHosts bool) (*Document, error) {
 		out.Classes = append(out.Classes, class.cleaned())
 	}
 	for i := range w.Networks {
-		name := Printable(w.Networks[i].Name, maxName)
+		name := PrintableUpTo(w.Networks[i].Name, maxName)
 		out.Networks[name] = global.Networks[i].cleaned()
 		out.SharedNetworks[name] = w.Networks[i].sharedNetwork(name)
 	}

@@ -64,7 +64,7 @@ func (e *RejectedError) Error() string {
 		return ErrNoLeaseManager.Error()
 	}
 	first, _, _ := strings.Cut(strings.TrimSpace(e.Text), "\n")
-	return fmt.Sprintf("Kea refused %s: %s", e.Command, Printable(whereInCommand.ReplaceAllString(first, ""), maxReason))
+	return fmt.Sprintf("Kea refused %s: %s", e.Command, PrintableUpTo(whereInCommand.ReplaceAllString(first, ""), maxReason))
 }
 
 // ErrNoLeaseManager matches Kea's refusal of lease commands after it has closed its lease database. A reload closes

@@ -229,11 +229,11 @@ func FuzzPrintable(f *testing.F) {
 	f.Add(strings.Repeat("é", 50), 3)
 	f.Fuzz(func(t *testing.T, s string, limit int) {
 		limit = 3 + (limit&0x7fff)%1000
-		got := kea.Printable(s, limit)
+		got := kea.PrintableUpTo(s, limit)
 		if len(got) > limit || !utf8.ValidString(got) || strings.ContainsFunc(got, unicode.IsControl) {
 			t.Errorf("got %q (%d bytes of %d)", got, len(got), limit)
 		}
-		if again := kea.Printable(got, limit); again != got {
+		if again := kea.PrintableUpTo(got, limit); again != got {
 			t.Errorf("got %q, and again %q", got, again)
 		}
 	})

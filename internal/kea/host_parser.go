@@ -184,5 +184,5 @@ func nameHost(raw []byte) string {
 		return "a host reservation"
 	}
 	return fmt.Sprintf("the host reservation of %s in the subnet with id %s",
-		Printable(string(host.HWAddress), maxName), Printable(string(host.SubnetID), maxName))
+		PrintableUpTo(string(host.HWAddress), maxName), PrintableUpTo(string(host.SubnetID), maxName))
 }

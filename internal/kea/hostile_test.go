@@ -192,7 +192,7 @@ func TestPrintable(t *testing.T) {
 		"OnlyBytes": {"A long run of continuation bytes becomes one U+FFFD and an ellipsis.", strings.Repeat("\x80", 100), 10, "\uFFFD…"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := kea.Printable(tc.in, tc.limit); got != tc.want {
+			if got := kea.PrintableUpTo(tc.in, tc.limit); got != tc.want {
 				t.Errorf("%s got %q, want %q", tc.reason, got, tc.want)
 			}
 		})

@@ -311,7 +311,7 @@ func nameLease(raw []byte) string {
 	if decode(raw, &lease) != nil || lease.IPAddress == nil {
 		return "a lease"
 	}
-	return "the lease of " + Printable(string(lease.IPAddress), maxName)
+	return "the lease of " + PrintableUpTo(string(lease.IPAddress), maxName)
 }
 
 func (l Lease) isPrefix() bool { return l.PrefixLength > 0 }

@@ -22,10 +22,13 @@ const (
 )
 
 // Printable sanitizes arbitrary bytes from a server for display and for the Kubernetes API. The
-// result is one line of valid UTF-8, at most limit bytes long. Invalid UTF-8 becomes U+FFFD,
+// result is one line of valid UTF-8, at most MaxMessage bytes long. Invalid UTF-8 becomes U+FFFD,
 // control characters become spaces, and truncated text ends in an ellipsis. Printable is
 // idempotent.
-func Printable(s string, limit int) string {
+func Printable(s string) string { return PrintableUpTo(s, MaxMessage) }
+
+// PrintableUpTo is Printable with another limit.
+func PrintableUpTo(s string, limit int) string {
 	whole := len(s) <= limit
 	if !whole {
 		s = truncate(s, limit)

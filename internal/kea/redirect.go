@@ -35,7 +35,7 @@ func redirectOf(resp *http.Response) error {
 	// The user information, the query and the fragment may contain credentials.
 	origin := url.URL{Scheme: to.Scheme, Host: to.Host}
 	target := origin.String() + tokenInPath.ReplaceAllString(to.EscapedPath(), ellipsis)
-	return &redirectError{status: resp.StatusCode, target: Printable(target, maxReason)}
+	return &redirectError{status: resp.StatusCode, target: PrintableUpTo(target, maxReason)}
 }
 
 func (c *Client) redirectReason(err error) string {

@@ -128,7 +128,7 @@ func (c *Client) version(ctx context.Context) (short, extended string, err error
 		Extended string `json:"extended"`
 	}
 	err = c.run(ctx, request{Command: "version-get", text: &short}, &v)
-	return Printable(short, maxName), v.Extended, err
+	return PrintableUpTo(short, maxName), v.Extended, err
 }
 
 // wireStatus is a status as Kea writes it.
@@ -177,9 +177,9 @@ func (w wireStatus) status() Status {
 		s.Disabled = DisabledByProgram
 	}
 	for _, text := range w.Sockets.Errors[:min(len(w.Sockets.Errors), maxSocketErrors)] {
-		s.SocketErrors = append(s.SocketErrors, Printable(text, maxText))
+		s.SocketErrors = append(s.SocketErrors, PrintableUpTo(text, maxText))
 	}
-	name := func(s string) string { return Printable(s, maxName) }
+	name := func(s string) string { return PrintableUpTo(s, maxName) }
 	for _, r := range w.HA[:min(len(w.HA), maxRelationships)] {
 		const maxScopes = 4 // A relationship has at most two.
 		var scopes []string

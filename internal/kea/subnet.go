@@ -103,7 +103,7 @@ func (s *Subnet) normalize() error {
 		return errors.New("cannot find the id of a subnet")
 	}
 	s.Prefix = s.Prefix.Masked()
-	s.SharedNetwork = Printable(s.SharedNetwork, maxName)
+	s.SharedNetwork = PrintableUpTo(s.SharedNetwork, maxName)
 	return nil
 }
 

@@ -34,7 +34,7 @@ func SetWarnings(r Resource, reason xpv2.ConditionReason, messages []string) {
 		LastTransitionTime: metav1.Now(),
 		ObservedGeneration: r.GetGeneration(),
 		Reason:             reason,
-		Message:            kea.Printable(strings.Join(messages, "; "), kea.MaxMessage),
+		Message:            kea.Printable(strings.Join(messages, "; ")),
 	})
 }
 
@@ -43,7 +43,7 @@ func SetWarnings(r Resource, reason xpv2.ConditionReason, messages []string) {
 func Unavailable(reason, message string) xpv2.Condition {
 	c := xpv2.Unavailable()
 	c.Reason = xpv2.ConditionReason(reason)
-	return c.WithMessage(kea.Printable(message, kea.MaxMessage))
+	return c.WithMessage(kea.Printable(message))
 }
 
 // Replicated returns the condition that reports whether the object is up to date on every server. outdated
@@ -60,7 +60,7 @@ func Replicated(outdated []string) xpv2.Condition {
 	}
 	c.Status = corev1.ConditionFalse
 	c.Reason = v1alpha1.ReasonServersMissing
-	return c.WithMessage(kea.Printable("missing or out of date on "+strings.Join(outdated, "; "), kea.MaxMessage))
+	return c.WithMessage(kea.Printable("missing or out of date on " + strings.Join(outdated, "; ")))
 }
 
 // NotReplicated returns the Replicated condition of a resource whose spec cannot be applied.

@@ -45,7 +45,7 @@ func Adopted(r Resource, object ObjectType, changes ...kea.Difference) event.Eve
 	}
 	if len(replaced) > 0 {
 		e.Type = event.TypeWarning
-		e.Message += " The spec replaced these values in Kea: " + kea.Printable(strings.Join(replaced, "; "), kea.MaxMessage) + "."
+		e.Message += " The spec replaced these values in Kea: " + kea.Printable(strings.Join(replaced, "; ")) + "."
 	}
 	if Allows(r, xpv2.ManagementActionDelete) {
 		e.Message += fmt.Sprintf(` Deleting this resource deletes the %[1]s from Kea. To keep the %[1]s, first set spec.managementPolicies to ["Observe"].`, object)

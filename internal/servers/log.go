@@ -114,10 +114,10 @@ func (c Change) serverNames() []string {
 func (c Change) fields() []any {
 	fields := []any{
 		"kind", c.Kind,
-		"resource", kea.Printable(c.Resource, maxLoggedName),
+		"resource", kea.PrintableUpTo(c.Resource, maxLoggedName),
 		"operation", string(c.Operation),
 		"servers", c.serverNames(),
-		"address", kea.Printable(c.Address, maxLoggedName),
+		"address", kea.PrintableUpTo(c.Address, maxLoggedName),
 	}
 	switch {
 	case c.Device.Type == kea.TypeHWAddress:

@@ -34,7 +34,7 @@ func checkKind(ctx context.Context, k lifecycle.Kind, from *imports.Source) []fi
 	problems, err := k.Check(ctx, from)
 	var harmful, harmless []string
 	for _, p := range problems {
-		text := kea.Printable(p.Subject+": "+p.Message, kea.MaxMessage)
+		text := kea.Printable(p.Subject + ": " + p.Message)
 		if p.Harmful {
 			harmful = append(harmful, text)
 		} else {

@@ -30,12 +30,12 @@ var resultStyles = map[Result]terminal.Style{
 type printer struct{ out *terminal.Writer }
 
 func (p printer) wrap(style terminal.Style, label, text string) {
-	label = kea.Printable(label, kea.MaxMessage)
-	p.out.Wrap(style, label, kea.Printable(text, kea.MaxMessage-len(label)))
+	label = kea.Printable(label)
+	p.out.Wrap(style, label, kea.PrintableUpTo(text, kea.MaxMessage-len(label)))
 }
 
 func (p printer) line(style terminal.Style, text string) {
-	p.out.Line(style, kea.Printable(text, kea.MaxMessage))
+	p.out.Line(style, kea.Printable(text))
 }
 
 // Print writes the report for people: a line for each finding, followed by its first items and its

@@ -84,12 +84,10 @@ func (d *Device) isEmpty() bool {
 }
 
 func (r *Report) note(format string, args ...any) {
-	if text := printable(fmt.Sprintf(format, args...)); !slices.Contains(r.Notes, text) {
+	if text := kea.Printable(fmt.Sprintf(format, args...)); !slices.Contains(r.Notes, text) {
 		r.Notes = append(r.Notes, text)
 	}
 }
-
-func printable(text string) string { return kea.Printable(text, kea.MaxMessage) }
 
 // An explainer adds the answers of one family to a report.
 type explainer struct {
@@ -143,7 +141,7 @@ func (e explainer) readable() (out []*findings.Server) {
 
 func (e explainer) device(read []*findings.Server, device kea.Identifier) Device {
 	d := Device{
-		Identifier: printable(device.String()),
+		Identifier: kea.Printable(device.String()),
 		Daemon:     findings.Daemon(e.set.Family()),
 		Answers:    []Answer{},
 		Leases:     []ServerLeases{},
@@ -353,10 +351,10 @@ func sameResult(a, b Answer) bool {
 func (e explainer) reservation(v selection.Verdict) Reservation {
 	h := v.Host
 	return Reservation{
-		Identifier: printable(h.Identifier.String()),
+		Identifier: kea.Printable(h.Identifier.String()),
 		SubnetID:   h.SubnetID,
 		Addresses:  h.Addresses(),
-		Hostname:   printable(h.Hostname),
+		Hostname:   kea.Printable(h.Hostname),
 		Used:       v.Used,
 		Reason:     v.Reason,
 		Owner:      OwnerOf(h.UserContext, e.kind),
@@ -371,9 +369,9 @@ func OwnerOf(userContext map[string]any, kind string) *Owner {
 	}
 	hold, _ := ownership.HoldOf(userContext)
 	return &Owner{
-		Kind:      printable(cmp.Or(owner.Kind, kind)),
-		Resource:  printable(owner.Resource),
-		Cluster:   printable(owner.Cluster),
+		Kind:      kea.Printable(cmp.Or(owner.Kind, kind)),
+		Resource:  kea.Printable(owner.Resource),
+		Cluster:   kea.Printable(owner.Cluster),
 		HeldUntil: hold.Until,
 	}
 }
@@ -382,7 +380,7 @@ func (e explainer) lease(l kea.Lease) Lease {
 	out := Lease{
 		Address:  l.IPAddress,
 		Client:   identifiers(slices.Collect(l.Identifiers())),
-		Hostname: printable(l.Hostname),
+		Hostname: kea.Printable(l.Hostname),
 		Active:   l.Active(e.now),
 		Declined: l.State == kea.LeaseStateDeclined,
 	}
@@ -393,5 +391,5 @@ func (e explainer) lease(l kea.Lease) Lease {
 }
 
 func identifiers(ids []kea.Identifier) []string {
-	return convert.Each(ids, func(id kea.Identifier) string { return printable(id.String()) })
+	return convert.Each(ids, func(id kea.Identifier) string { return kea.Printable(id.String()) })
 }

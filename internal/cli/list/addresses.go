@@ -40,7 +40,7 @@ func (from *Source) addresses(now time.Time) []Address {
 			Daemon:       daemon,
 			Address:      r.address,
 			Subnet:       r.subnet,
-			Client:       printable(r.client.ExternalName()),
+			Client:       kea.Printable(r.client.ExternalName()),
 			Reservation:  r.Reservation,
 			leaseUnknown: leaseUnknown,
 		}
@@ -63,7 +63,7 @@ func (from *Source) addresses(now time.Time) []Address {
 		}
 		row := Address{Daemon: daemon, Address: l.latest.IPAddress, Subnet: l.subnet, Lease: l.Lease}
 		if client := clientOf(l.latest); !client.IsZero() {
-			row.Client = printable(client.ExternalName())
+			row.Client = kea.Printable(client.ExternalName())
 		}
 		rows = append(rows, row)
 	}

@@ -73,7 +73,7 @@ func (from *Source) reservedOf(s *server, h *kea.Host, address netip.Addr) reser
 		subnet:  s.prefixOf(h.SubnetID, address),
 		client:  h.Identifier,
 		Reservation: &Reservation{
-			Hostname:       printable(parsed.Hostname),
+			Hostname:       kea.Printable(parsed.Hostname),
 			Owner:          explain.OwnerOf(parsed.UserContext, from.kinds[lifecycle.Reservation]),
 			Global:         h.SubnetID == 0,
 			WithoutAddress: !address.IsValid(),
@@ -125,7 +125,7 @@ func (from *Source) leases(now time.Time) []leased {
 		}
 	}
 	for _, l := range out {
-		l.Hostname = printable(l.latest.Hostname)
+		l.Hostname = kea.Printable(l.latest.Hostname)
 		l.Declined = l.latest.State == kea.LeaseStateDeclined
 		l.MissingOn = from.missingOn(l.Servers, l.subnet, (*server).leasesRead)
 		if end, ends := l.latest.Expires(); ends {

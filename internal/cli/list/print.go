@@ -64,7 +64,7 @@ func (a Address) hostnameCell() string {
 	if a.Reservation != nil {
 		name = cmp.Or(a.Reservation.Hostname, name)
 	}
-	return kea.Printable(name, maxHostname)
+	return kea.PrintableUpTo(name, maxHostname)
 }
 
 func (a Address) leaseCell(now time.Time) string {

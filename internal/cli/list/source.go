@@ -68,7 +68,7 @@ func (from *Source) add(read *findings.Server) {
 const readInPart = "could be read only in part"
 
 func (from *Source) aboutServer(name, problem string, err error) string {
-	return printable(fmt.Sprintf("Server %s of %s %s: %v", name, from.family.Daemon(), problem, err))
+	return kea.Printable(fmt.Sprintf("Server %s of %s %s: %v", name, from.family.Daemon(), problem, err))
 }
 
 // missingOn returns the servers that should have an object of a subnet, but are not among its holders. A server
@@ -116,5 +116,3 @@ func (s *server) prefixOf(subnetID uint32, address netip.Addr) netip.Prefix {
 	}
 	return netip.Prefix{}
 }
-
-func printable(text string) string { return kea.Printable(text, kea.MaxMessage) }

@@ -63,7 +63,7 @@ func (o Options) warnOfDuplicates(items []*item, others []lifecycle.Resource) {
 	for _, it := range holding {
 		if first := oldest[byObject(it.kind, it.object)]; first != it.resource {
 			warnings := slices.DeleteFunc(it.entry.Warnings, func(w string) bool { return w == unmarkedAdoption })
-			warnings = append(warnings, printable(it.entry.Kind+" "+lifecycle.Name(first)+" also manages this object, "+
+			warnings = append(warnings, kea.Printable(it.entry.Kind+" "+lifecycle.Name(first)+" also manages this object, "+
 				"which stays in Kea until both resources are deleted: keep only one of the resources"))
 			it.entry.Warnings = warnings
 		}

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -35,7 +36,7 @@ type reconciled struct {
 
 // entry translates the result of a reconcile for the report.
 func (r reconciled) entry(ref Reference) Entry {
-	e := Entry{Reference: ref, Object: printable(r.object.String())}
+	e := Entry{Reference: ref, Object: kea.Printable(r.object.String())}
 	_, invalid := errors.AsType[*runner.SpecError](r.err)
 	_, blocked := errors.AsType[*servers.BlockedError](r.err) // The Ready condition shows the reason.
 	switch {
@@ -46,10 +47,10 @@ func (r reconciled) entry(ref Reference) Entry {
 	case invalid:
 		e.Action = Blocked
 		e.Reason = string(xpv2.ReasonReconcileError)
-		e.Message = printable(r.err.Error())
+		e.Message = kea.Printable(r.err.Error())
 	case r.err != nil && !blocked:
 		e.Action = Unknown
-		e.Message = printable(r.err.Error())
+		e.Message = kea.Printable(r.err.Error())
 	default:
 		r.addWrite(&e)
 		r.addReadiness(&e)
@@ -89,9 +90,9 @@ func (r reconciled) addWrite(e *Entry) {
 	e.Changes = r.write.Fields
 	for i := range e.Changes {
 		f := &e.Changes[i]
-		f.Name = printable(f.Name)
-		f.Old = printable(f.Old)
-		f.New = printable(f.New)
+		f.Name = kea.Printable(f.Name)
+		f.Old = kea.Printable(f.Old)
+		f.New = kea.Printable(f.New)
 	}
 }
 
@@ -139,8 +140,8 @@ func (r reconciled) addWarnings(e *Entry) {
 		}
 	}
 	for _, text := range slices.Concat(r.write.Warnings, r.outcome.Warnings) {
-		if !slices.Contains(e.Warnings, printable(text)) { // The Warning condition also reports lost options.
-			e.Warnings = append(e.Warnings, printable(text))
+		if !slices.Contains(e.Warnings, kea.Printable(text)) { // The Warning condition also reports lost options.
+			e.Warnings = append(e.Warnings, kea.Printable(text))
 		}
 	}
 	if r.outcome.Adopted && e.Action == Unchanged {

@@ -78,7 +78,7 @@ func (e *expansion) remark(kind string, o client.Object, action Action, message 
 	entry := &Entry{
 		Action:    action,
 		Reference: Reference{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()},
-		Message:   printable(message),
+		Message:   kea.Printable(message),
 	}
 	if action == Unchanged {
 		entry.Warnings = []string{entry.Message}

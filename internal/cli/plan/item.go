@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -35,7 +36,7 @@ func (o Options) newItem(r lifecycle.Resource, source *manifest.Source) *item {
 	key := manifest.KeyOf(r)
 	ref := Reference{Kind: key.Kind, Namespace: key.Namespace, Name: key.Name, Source: source}
 	if c := metav1.GetControllerOfNoCopy(r); c != nil {
-		ref.Controller = printable(c.Kind + " " + c.Name)
+		ref.Controller = kea.Printable(c.Kind + " " + c.Name)
 	}
 	return &item{kind: o.Kinds.Of(r), resource: r, entry: &Entry{Reference: ref}, refusal: storedRefusal(r)}
 }

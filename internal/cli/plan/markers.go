@@ -15,6 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 )
@@ -72,7 +73,7 @@ func (o *Options) inferConfig(items []*item, report *Report) {
 	usesAnother := func(it *item) bool { return connection.RefOf(it.resource) != ref }
 	if ref != o.Config && !slices.ContainsFunc(items, usesAnother) {
 		o.Config = ref
-		report.note("The plan assumes that the selected servers are those of %s, which all manifests use.", printable(ref.Path()))
+		report.note("The plan assumes that the selected servers are those of %s, which all manifests use.", kea.Printable(ref.Path()))
 	}
 }
 
@@ -95,7 +96,7 @@ func (o Options) inferCluster(all markers, objects []manifest.Object, report *Re
 		return nil, nil
 	}
 	report.note("No cluster was read. The plan assumes that your cluster has the UID %s, which it found in ownership markers, "+
-		"and that the resources in those markers exist. Add --kubeconfig or --provider-config to check this.", printable(cluster))
+		"and that the resources in those markers exist. Add --kubeconfig or --provider-config to check this.", kea.Printable(cluster))
 	var problems []manifest.Problem
 	for _, object := range objects {
 		if connection.RefOf(object.Resource) == o.Config {

@@ -113,7 +113,7 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 	if len(items) > 0 && !slices.ContainsFunc(items, usesConfig) {
 		report.Complete = false
 		report.note("No resource uses %s. To plan resources of another provider configuration, add --provider-config %s.",
-			o.Config.Path(), printable(connection.RefOf(items[0].resource).Path()))
+			o.Config.Path(), kea.Printable(connection.RefOf(items[0].resource).Path()))
 	}
 	if err := o.run(ctx, items, others, report); err != nil {
 		return nil, err
@@ -152,7 +152,7 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 		switch ref := connection.RefOf(it.resource); {
 		case ref != o.Config:
 			it.entry.Action = Skipped
-			it.entry.Message = printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
+			it.entry.Message = kea.Printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
 		case meta.WasDeleted(it.resource) && it.entry.Action != Delete:
 			it.entry.Action = Skipped
 			it.entry.Message = "the resource is being deleted, which the plan does not cover"
@@ -194,7 +194,7 @@ func (o Options) reportNoDHCP6(e *Entry) {
 	if o.Cluster != nil && o.Cluster.isConfigStored {
 		e.Action = Blocked
 		e.Reason = string(xpv2.ReasonReconcileError)
-		e.Message = printable(o.Config.Path() + " has no kea-dhcp6 servers: add them to its spec.dhcp6")
+		e.Message = kea.Printable(o.Config.Path() + " has no kea-dhcp6 servers: add them to its spec.dhcp6")
 		return
 	}
 	e.Action = Unknown
@@ -263,7 +263,7 @@ func (r *Report) addServers(set *servers.Set) {
 		}
 		if err := connection.ErrorWithURL(statuses[i]); err != nil {
 			r.Complete = false
-			server.Error = printable(err.Error())
+			server.Error = kea.Printable(err.Error())
 		}
 		r.Servers = append(r.Servers, server)
 	}
@@ -279,5 +279,5 @@ func countsText(counts map[string]int) string {
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		texts = append(texts, fmt.Sprintf("%d %s", counts[name], name))
 	}
-	return printable(strings.Join(texts, ", "))
+	return kea.Printable(strings.Join(texts, ", "))
 }

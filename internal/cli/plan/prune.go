@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -91,7 +92,7 @@ func (p *planner) deleteAll(ctx context.Context, pruned, remaining []lifecycle.R
 func (p *planner) delete(ctx context.Context, r lifecycle.Resource, references map[string]*Reference) *Entry {
 	e := p.newItem(r, nil).entry
 	e.Action = Delete
-	e.Object = printable(p.kind.Describe(r).String())
+	e.Object = kea.Printable(p.kind.Describe(r).String())
 	if p.set == nil {
 		p.reportNoDHCP6(e)
 		return e
@@ -110,7 +111,7 @@ func (p *planner) delete(ctx context.Context, r lifecycle.Resource, references m
 		e.block(xpv2.ReasonDeleting, blocked.Message)
 	case err != nil:
 		e.Action = Unknown
-		e.Message = printable("the resource would be pruned: " + err.Error())
+		e.Message = kea.Printable("the resource would be pruned: " + err.Error())
 	case write.Successor != "":
 		e.RenamedTo = references[write.Successor]
 		e.Message = "renamed to " + write.Successor + ", which inherits the object in Kea"
@@ -131,5 +132,5 @@ func (p *planner) delete(ctx context.Context, r lifecycle.Resource, references m
 func (e *Entry) block(reason xpv2.ConditionReason, message string) {
 	e.Action = Blocked
 	e.Reason = string(reason)
-	e.Message = printable(message)
+	e.Message = kea.Printable(message)
 }

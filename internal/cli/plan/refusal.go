@@ -30,7 +30,7 @@ func (o Options) warnOfRefusal(it *item) {
 		return
 	}
 	if it.refusal != "" {
-		e.Warnings = append(e.Warnings, printable("this spec has already been refused: "+it.refusal))
+		e.Warnings = append(e.Warnings, kea.Printable("this spec has already been refused: "+it.refusal))
 	}
 	family := it.kind.Info().Family
 	for _, option := range it.object.Options {

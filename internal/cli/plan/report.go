@@ -49,7 +49,7 @@ func (r Reference) String() string {
 	text := r.Kind + " " + r.Namespace + "/" + r.Name
 	switch {
 	case r.Source != nil:
-		return text + " in " + printable(r.Source.String())
+		return text + " in " + kea.Printable(r.Source.String())
 	case r.Controller != "":
 		return text + " of " + r.Controller
 	default:
@@ -116,5 +116,3 @@ func (r *Report) HasChanges() bool {
 	s := r.Summary
 	return s[Create]+s[Adopt]+s[Change]+s[Delete]+s[Blocked] > 0
 }
-
-func printable(text string) string { return kea.Printable(text, kea.MaxMessage) }

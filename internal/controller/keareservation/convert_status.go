@@ -162,24 +162,24 @@ func textFields(o *Status, r *kea.Reservation) []struct{ status, kea *string } {
 // setReservation copies the fields of a reservation into the status.
 func (s *Status) setReservation(r *kea.Reservation) {
 	if id := r.Identifier; id.Type == kea.TypeHWAddress {
-		s.HWAddress = convert.Printable(id.Value)
+		s.HWAddress = convert.ValidUTF8(id.Value)
 	} else if !id.IsZero() {
 		s.Identifier = &v1alpha1.IdentifierObservation{
 			Type:  v1alpha1.IdentifierType(id.Type.String()),
-			Value: convert.Printable(id.Bytes()),
+			Value: convert.ValidUTF8(id.Bytes()),
 		}
 	}
 	s.Addresses = r.Addresses()
 	for _, prefix := range r.DelegatedPrefixes() {
 		s.DelegatedPrefixes = append(s.DelegatedPrefixes, v1alpha1.DelegatedPrefix{
-			Prefix:   convert.Printable(prefix.Prefix),
-			Excluded: convert.Printable(prefix.Excluded),
+			Prefix:   convert.ValidUTF8(prefix.Prefix),
+			Excluded: convert.ValidUTF8(prefix.Excluded),
 		})
 	}
 	for _, f := range textFields(s, r) {
-		*f.status = convert.Printable(*f.kea)
+		*f.status = convert.ValidUTF8(*f.kea)
 	}
-	s.ClientClasses = convert.AllPrintable(r.ClientClasses)
+	s.ClientClasses = convert.AllValidUTF8(r.ClientClasses)
 	for _, o := range r.OptionData {
 		s.OptionData = append(s.OptionData, convert.ObservedOption(o))
 	}

@@ -197,7 +197,7 @@ func lastSeen(mg *Reservation, servers []decide.ServerPlan) []decide.ServerPlan 
 }
 
 // bounded shortens a message, which may contain text from Kea, to one line of limited length.
-func bounded(s string) string { return kea.Printable(s, kea.MaxMessage) }
+func bounded(s string) string { return kea.Printable(s) }
 
 // subnetOptions returns the subnet's gateway and DNS servers. A value that is currently unknown is
 // kept from the last status, unless the subnet has changed.
@@ -252,7 +252,7 @@ func leaseOf(before *v1alpha1.Lease6, l *kea.Lease, now time.Time) *v1alpha1.Lea
 	if l == nil {
 		return nil
 	}
-	out := &v1alpha1.Lease6{IPAddress: l.IPAddress.String(), DUID: convert.Printable(l.DUID)}
+	out := &v1alpha1.Lease6{IPAddress: l.IPAddress.String(), DUID: convert.ValidUTF8(l.DUID)}
 	ends, finite := l.Expires()
 	if !finite {
 		return out

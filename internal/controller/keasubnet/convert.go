@@ -83,8 +83,8 @@ func SubnetStatus(s kea.SubnetConfig) Status {
 			First:                     p.Range.First.String(),
 			Last:                      p.Range.Last.String(),
 			OptionData:                convert.Each(p.OptionData, convert.ObservedOption),
-			ClientClasses:             convert.AllPrintable(p.ClientClasses),
-			EvaluateAdditionalClasses: convert.AllPrintable(p.AdditionalClasses),
+			ClientClasses:             convert.AllValidUTF8(p.ClientClasses),
+			EvaluateAdditionalClasses: convert.AllValidUTF8(p.AdditionalClasses),
 		}
 		pool.OtherSettings = otherSettings(p.Members(), poolMembers(pool), &room)
 		out.Pools = append(out.Pools, pool)

@@ -110,7 +110,7 @@ func text(name string, spec, status *string) field {
 	if *status != "" {
 		last = status
 	}
-	return newField(name, spec, last, func(v string) { *status = convert.Printable(v) })
+	return newField(name, spec, last, func(v string) { *status = convert.ValidUTF8(v) })
 }
 
 func classes(name string, spec []string, status *[]string) field {
@@ -120,7 +120,7 @@ func classes(name string, spec []string, status *[]string) field {
 		}
 		return &names
 	}
-	return newField(name, list(kea.ClassNames(spec)), list(*status), func(v []string) { *status = convert.AllPrintable(v) })
+	return newField(name, list(kea.ClassNames(spec)), list(*status), func(v []string) { *status = convert.AllValidUTF8(v) })
 }
 
 // duration converts to whole seconds.

@@ -44,7 +44,7 @@ func noteSettingsInKea(mg lifecycle.Resource, p decide.Plan) {
 		meta.RemoveAnnotations(mg, v1alpha1.AnnotationKeySettingsInKea)
 		return
 	}
-	names := kea.Printable(strings.Join(p.Unmanaged, ", "), kea.MaxMessage/2)
+	names := kea.PrintableUpTo(strings.Join(p.Unmanaged, ", "), kea.MaxMessage/2)
 	meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeySettingsInKea: names})
 }
 

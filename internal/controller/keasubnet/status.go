@@ -70,7 +70,7 @@ func atProvider(last Status, p decide.Plan) Status {
 		out.Servers = append(out.Servers, v1alpha1.SubnetServerObservation{
 			Name:    s.Name,
 			State:   v1alpha1.SubnetServerState(s.State),
-			Message: kea.Printable(s.Message, kea.MaxMessage),
+			Message: kea.Printable(s.Message),
 		})
 	}
 	return out
@@ -97,9 +97,9 @@ func ready(p decide.Plan) xpv2.Condition {
 		return lifecycle.Unavailable(info.Reason, "the pair does not serve the subnet until both servers have it: "+p.Difference())
 	case p.State == decide.Pending && p.Observed != nil:
 		// Clients are served, although with other settings than the spec has.
-		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Difference(), kea.MaxMessage))
+		return xpv2.Available().WithMessage(kea.Printable("Kea differs: " + p.Difference()))
 	case p.State == decide.AwaitingServer && p.Serves:
-		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Message, kea.MaxMessage))
+		return xpv2.Available().WithMessage(kea.Printable("Kea differs: " + p.Message))
 	case p.State == decide.Pending:
 		return lifecycle.Unavailable(info.Reason, "the subnet does not exist in Kea")
 	case info.Remedy == "":

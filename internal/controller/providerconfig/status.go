@@ -66,7 +66,7 @@ func statusOf(family kea.Family, statuses []servers.ServerStatus) status {
 		if p.usable && len(st.Problems) > 0 {
 			texts := strings.TrimSuffix(strings.Join(st.Problems, "; ")+"; "+p.message, "; ")
 			p.reason = v1alpha1.ReasonServersNotServing
-			p.message = kea.BreakAfterCommands(kea.Printable(texts, kea.MaxMessage))
+			p.message = kea.BreakAfterCommands(kea.Printable(texts))
 		}
 		if p.message != "" {
 			forHealthy = append(forHealthy, p)
@@ -268,7 +268,7 @@ func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration,
 func problemOf(family kea.Family, st servers.ServerStatus) problem {
 	p := problem{server: st.Name, usable: isUsable(st), state: st.State, since: st.Since}
 	p.reason, p.message = reasonAndMessage(family, st, p.usable)
-	p.message = kea.Printable(p.message, kea.MaxMessage)
+	p.message = kea.Printable(p.message)
 	return p
 }
 

@@ -130,7 +130,7 @@ func (r *request) whyNotAddress(h *kea.Reservation, p Prediction) string {
 
 func identifiersOf(l kea.Lease) (out []string) {
 	for id := range l.Identifiers() {
-		out = append(out, kea.Printable(id.String(), kea.MaxMessage))
+		out = append(out, kea.Printable(id.String()))
 	}
 	return out
 }

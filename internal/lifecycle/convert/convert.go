@@ -39,14 +39,14 @@ func ToOption6(o v1alpha1.OptionData) v1alpha1.OptionData6 {
 // ObservedOption returns an option from Kea for the status.
 func ObservedOption(o kea.OptionData) v1alpha1.OptionObservation {
 	return v1alpha1.OptionObservation{
-		Name:          Printable(o.Name),
+		Name:          ValidUTF8(o.Name),
 		Code:          new(int32(o.Code)),
-		Space:         Printable(o.Space),
-		Data:          Printable(o.Data),
+		Space:         ValidUTF8(o.Space),
+		Data:          ValidUTF8(o.Data),
 		AlwaysSend:    o.AlwaysSend,
 		NeverSend:     o.NeverSend,
 		CSVFormat:     o.CSVFormat,
-		ClientClasses: AllPrintable(o.ClientClasses),
+		ClientClasses: AllValidUTF8(o.ClientClasses),
 	}
 }
 
@@ -70,12 +70,12 @@ func OptionFromStatus(o v1alpha1.OptionObservation) kea.OptionData {
 // Replacement marks bytes that are not valid UTF-8.
 const Replacement = "\uFFFD"
 
-// Printable returns a string from Kea, which can contain any bytes, as valid UTF-8 for the
+// ValidUTF8 returns a string from Kea, which can contain any bytes, as valid UTF-8 for the
 // Kubernetes API.
-func Printable(s string) string { return strings.ToValidUTF8(s, Replacement) }
+func ValidUTF8(s string) string { return strings.ToValidUTF8(s, Replacement) }
 
-// AllPrintable applies Printable to each string. It returns nil for an empty list.
-func AllPrintable(in []string) []string { return Each(in, Printable) }
+// AllValidUTF8 applies ValidUTF8 to each string. It returns nil for an empty list.
+func AllValidUTF8(in []string) []string { return Each(in, ValidUTF8) }
 
 // Each converts the elements of a list. It returns nil for an empty list.
 func Each[From, To any](in []From, convert func(From) To) []To {
@@ -107,5 +107,5 @@ func BoundedJSON(all kea.Members, room *int) string {
 	if len(out) == 0 {
 		return ""
 	}
-	return Printable(out.String())
+	return ValidUTF8(out.String())
 }

@@ -118,7 +118,7 @@ const (
 
 // String returns the note as one line that is safe to print.
 func (n Note) String() string {
-	return kea.Printable(fmt.Sprintf("%s: %s: %s", n.Kind, n.Subject, n.Reason), kea.MaxMessage)
+	return kea.Printable(fmt.Sprintf("%s: %s: %s", n.Kind, n.Subject, n.Reason))
 }
 
 // Note adds a note.

@@ -83,9 +83,9 @@ func fieldOf(d kea.Difference) Field {
 		if d.MayBeSecret && isKnown {
 			return hidden
 		}
-		return kea.Printable(withoutCredentials(value), maxValue)
+		return kea.PrintableUpTo(withoutCredentials(value), maxValue)
 	}
-	return Field{Name: kea.Printable(d.Field, maxName), Old: show(d.Observed), New: show(d.Want)}
+	return Field{Name: kea.PrintableUpTo(d.Field, maxName), Old: show(d.Observed), New: show(d.Want)}
 }
 
 // withoutCredentials hides the login and the query of a URL, such as a boot file or an iSCSI root path. It

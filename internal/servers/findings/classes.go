@@ -139,7 +139,7 @@ func checkClasses(s *Server) []Finding {
 				f = bySeverity[Error]
 			}
 			f.Items = append(f.Items, fmt.Sprintf("%s: client class %q %s, so %s",
-				where, printable(class.Class), class.Problem, class.Effect))
+				where, kea.PrintableUpTo(class.Class, maxName), class.Problem, class.Effect))
 			if f.Paste == "" && !c.Globals.Defines(class.Class) {
 				f.Paste = fmt.Sprintf(`{"name": %s, "test": "EXPRESSION"}`, quote(class.Class))
 			}

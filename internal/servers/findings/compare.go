@@ -198,7 +198,7 @@ func compareReservations(p pair) []Finding {
 			if difference == "" {
 				continue
 			}
-			items = append(items, fmt.Sprintf("%s in %s %s", printable(client.String()), where, difference))
+			items = append(items, fmt.Sprintf("%s in %s %s", kea.PrintableUpTo(client.String(), maxName), where, difference))
 			if paste == "" {
 				server := p.a
 				h := onA

@@ -88,8 +88,13 @@ const MaxNamed = 5
 
 // FirstFew joins the first MaxNamed items, and adds the number of remaining items.
 func FirstFew(items []string) string {
-	text := strings.Join(items[:min(len(items), MaxNamed)], ", ")
-	if more := len(items) - MaxNamed; more > 0 {
+	return JoinFirst(items[:min(len(items), MaxNamed)], len(items))
+}
+
+// JoinFirst joins the first items of a longer list, and adds the number of remaining items.
+func JoinFirst(first []string, total int) string {
+	text := strings.Join(first, ", ")
+	if more := total - len(first); more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return text
@@ -134,8 +139,5 @@ func Listing(items []string, noun string, f Finding) []Finding {
 	return []Finding{f}
 }
 
-// printable sanitizes a name from Kea.
-func printable(text string) string {
-	const maxName = 256
-	return kea.Printable(text, maxName)
-}
+// maxName limits a name from Kea in a message.
+const maxName = 256

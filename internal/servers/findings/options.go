@@ -31,7 +31,7 @@ func checkOptions(s *Server) []Finding {
 	definitions := globals.OptionDefinitions
 	check("the global level", d.Global.Options, definitions, nil)
 	for _, class := range d.Classes {
-		check("class "+printable(class.Name), class.Options, slices.Concat(class.Definitions, definitions), nil)
+		check("class "+kea.PrintableUpTo(class.Name, maxName), class.Options, slices.Concat(class.Definitions, definitions), nil)
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Networks)) {
 		check("shared network "+name, d.Networks[name].Options, definitions, nil)

@@ -76,7 +76,7 @@ func (s *Server) identifiersWith(types ...kea.IdentifierType) string {
 // quote returns a value as JSON.
 func quote[T string | []string](value T) string {
 	text, _ := json.Marshal(value) // Strings always have an encoding.
-	return kea.Printable(string(text), kea.MaxMessage)
+	return kea.Printable(string(text))
 }
 
 // checkIgnoredReservations lists the existing reservations that have no effect.
@@ -221,7 +221,7 @@ func (s *Server) duplicatesInSubnets(holders map[addressKey][]holder, duplicated
 	for _, k := range duplicated {
 		var names []string
 		for _, h := range holders[k] {
-			names = append(names, fmt.Sprintf("%s (%s)", printable(h.Identifier.String()), h.store))
+			names = append(names, fmt.Sprintf("%s (%s)", kea.PrintableUpTo(h.Identifier.String(), maxName), h.store))
 		}
 		items = append(items, fmt.Sprintf("%s in %s: %s", k.address, scope(k.subnetID), strings.Join(names, ", ")))
 	}
@@ -241,7 +241,7 @@ func (s *Server) duplicatesInSubnets(holders map[addressKey][]holder, duplicated
 		Severity: Error,
 		Message:  "an address is reserved for several clients" + s.either("; if both rows are in the hosts-database, Kea refuses both clients", ""),
 		Remedy: fmt.Sprintf("decide which client keeps each address; this command deletes the reservation of %s",
-			printable(h.Identifier.String())),
+			kea.PrintableUpTo(h.Identifier.String(), maxName)),
 		Paste: s.shellCommand("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
 	})
 }

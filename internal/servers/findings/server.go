@@ -171,7 +171,7 @@ func (s *Server) withCommand(f Finding, command, arguments string) Finding {
 
 // describeHost names a reservation in the items of a finding.
 func describeHost(h *kea.Host) string {
-	text := printable(h.Identifier.String())
+	text := kea.PrintableUpTo(h.Identifier.String(), maxName)
 	separator := " with "
 	for _, a := range h.Addresses() {
 		text = text + separator + a.String()

@@ -118,7 +118,7 @@ func checkRestart(s *Server) []Finding {
 func OpaqueOptions(c *kea.Configuration) []string {
 	options := make([]string, 0, len(c.OpaqueOptions))
 	for _, o := range c.OpaqueOptions {
-		options = append(options, printable(kea.OptionName(o.Option))+" of "+o.Where)
+		options = append(options, kea.PrintableUpTo(kea.OptionName(o.Option), maxName)+" of "+o.Where)
 	}
 	slices.Sort(options)
 	return slices.Compact(options)

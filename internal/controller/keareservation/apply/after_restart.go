@@ -44,8 +44,8 @@ func (r deletionRepeater) AfterRestart(ctx context.Context, snapshot *mirror.Sna
 		}
 		if err != nil { // A refusal must not block every later snapshot.
 			r.server.Log("Cannot restore a held reservation",
-				"resource", kea.Printable(h.Resource, kea.MaxMessage),
-				"reason", kea.Printable(err.Error(), kea.MaxMessage))
+				"resource", kea.Printable(h.Resource),
+				"reason", kea.Printable(err.Error()))
 		}
 	}
 	return nil

@@ -124,7 +124,7 @@ func blocked(p decide.Plan) error {
 	if !decide.InfoOf(p.State).Blocked {
 		return nil
 	}
-	return &servers.BlockedError{State: string(p.State), Message: kea.Printable(p.Message, kea.MaxMessage)}
+	return &servers.BlockedError{State: string(p.State), Message: kea.Printable(p.Message)}
 }
 
 // isRefusal reports whether Kea refused a command, rather than not answering it.

@@ -220,7 +220,7 @@ const (
 
 // refuse remembers a change that Kea does not accept.
 func (s server) refuse(step decide.Step, period refusalPeriod, message string) error {
-	message = kea.Printable(message, kea.MaxMessage)
+	message = kea.Printable(message)
 	hasRefusal := func(v decide.View) bool { return v.Store == step.Store && v.Refusal != nil }
 	if step.Restore && slices.ContainsFunc(s.views((*servers.Server).CheckAnswers).stores, hasRefusal) {
 		s.mirror.AddRefusal(step.Store, keyOf(step.Want), step.Want)

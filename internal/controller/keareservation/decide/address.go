@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // unusable explains why no host can use an address in a subnet, or returns "". The zero prefix
@@ -93,8 +93,5 @@ func prefixes(subnets []kea.Subnet, g ownership.Grant) string {
 	for _, s := range subnets[:min(len(subnets), maxPrefixes)] {
 		names = append(names, fmt.Sprintf("%s (subnet-id %d)", s.Prefix, s.ID))
 	}
-	if more := len(subnets) - len(names); more > 0 {
-		names = append(names, fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(names, ", ")
+	return findings.JoinFirst(names, len(subnets))
 }

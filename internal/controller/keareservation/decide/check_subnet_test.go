@@ -54,7 +54,7 @@ func TestDecideSubnet(t *testing.T) {
 				State: decide.SubnetNotFound,
 				Message: "server kea1 has no subnet-id 99; its subnets are: 10.0.0.0/16 (subnet-id 1), 10.1.0.0/16 (subnet-id 2), 10.2.0.0/16 (subnet-id 3), " +
 					"10.3.0.0/16 (subnet-id 4), 10.4.0.0/16 (subnet-id 5), 10.5.0.0/16 (subnet-id 6), 10.6.0.0/16 (subnet-id 7), " +
-					"10.7.0.0/16 (subnet-id 8), 10.8.0.0/16 (subnet-id 9), 10.9.0.0/16 (subnet-id 10), and 2 more",
+					"10.7.0.0/16 (subnet-id 8), 10.8.0.0/16 (subnet-id 9), 10.9.0.0/16 (subnet-id 10) and 2 more",
 				Address: "10.123.0.50",
 				Servers: []string{"kea1 SubnetNotFound"},
 			},

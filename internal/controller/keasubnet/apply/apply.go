@@ -123,7 +123,7 @@ func blocked(p decide.Plan) error {
 	if p.State == decide.Served || p.State == decide.Pending {
 		return nil
 	}
-	return &servers.BlockedError{State: string(p.State), Message: kea.Printable(p.Message, kea.MaxMessage)}
+	return &servers.BlockedError{State: string(p.State), Message: kea.Printable(p.Message)}
 }
 
 // notify announces the changes. Reservations that wait for the subnet are enqueued only now, when

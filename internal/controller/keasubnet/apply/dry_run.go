@@ -15,6 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // simulate is ensure for a dry run. It assumes that Kea accepts every step unchanged.
@@ -58,11 +59,11 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 	}
 	if len(displaced) > 0 {
 		w.Warnings = append(w.Warnings, fmt.Sprintf("%s must move to another address, because the pools no longer contain the leased address: "+
-			"keep the addresses in a pool, or reserve them", plural(len(displaced), "client")))
+			"keep the addresses in a pool, or reserve them", findings.Count(len(displaced), "client")))
 	}
 	if len(reassigned) > 0 {
 		w.Warnings = append(w.Warnings, fmt.Sprintf("%s may have to move to another address, because the leased address may now belong to another load-balancing server: "+
-			"reserve the addresses that must not change", plural(len(reassigned), "client")))
+			"reserve the addresses that must not change", findings.Count(len(reassigned), "client")))
 	}
 	w.Changes = e.changes
 	return w.Adopts, blocked(p)

@@ -67,7 +67,7 @@ func syncAndOpen(ctx context.Context, s *servers.Server, partners []string, lost
 			}
 			sync := kea.ManualCommand{Family: s.Set().Family(), Name: "ha-sync", Arguments: fmt.Sprintf(`{"server-name": %q, "max-period": 60}`, partner)}
 			s.Log("Cannot fetch the leases of restored subnets, so Kea may lease an address twice: send ha-sync to the server",
-				"partner", partner, "command", sync.Shell(), "reason", kea.Printable(syncErr.Error(), kea.MaxMessage))
+				"partner", partner, "command", sync.Shell(), "reason", kea.Printable(syncErr.Error()))
 			continue
 		}
 		s.Log("Fetched the leases of restored subnets", "partner", partner)

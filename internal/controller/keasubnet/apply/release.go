@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/audit"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -356,7 +358,8 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 		names map[string]bool
 	}{{"reservation", names}, {"unowned reservation", l.unmarked}, {"active lease", l.leased}} {
 		if len(p.names) > 0 {
-			parts = append(parts, fmt.Sprintf("%s (%s)", plural(len(p.names), p.what), few(p.names)))
+			names := slices.Sorted(maps.Keys(p.names))
+			parts = append(parts, fmt.Sprintf("%s (%s)", findings.Count(len(names), p.what), findings.FirstFew(names)))
 		}
 	}
 	return &InUseError{
@@ -388,18 +391,4 @@ func howToKeep(desired decide.Desired) string {
 		return fmt.Sprintf("To keep the subnet, create a %s or a NetworkNamespace for it in this namespace", kind)
 	}
 	return fmt.Sprintf("To keep the subnet, create a %s with another name for it in this namespace", kind)
-}
-
-// few lists up to three names.
-func few(all map[string]bool) string {
-	const most = 3
-	names := make([]string, 0, len(all))
-	for name := range all {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	if len(names) > most {
-		names = append(names[:most], "…")
-	}
-	return strings.Join(names, ", ")
 }

@@ -357,7 +357,7 @@ func (r *restorer) withoutOpaqueOptions(c kea.SubnetConfig) kea.SubnetConfig {
 	isLost := func(o kea.OptionData) bool {
 		if o.Opaque() {
 			r.server.Log("Restoring a subnet without an option whose content Kea did not return",
-				"address", c.Prefix.String(), "option", kea.Printable(kea.OptionName(o), kea.MaxMessage))
+				"address", c.Prefix.String(), "option", kea.Printable(kea.OptionName(o)))
 		}
 		return o.Opaque()
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -183,17 +184,10 @@ func count(hosts, leases int) string {
 	case hosts == 0 && leases == 0:
 		return ""
 	case leases == 0:
-		return plural(hosts, "reservation")
+		return findings.Count(hosts, "reservation")
 	case hosts == 0:
-		return plural(leases, "active lease")
+		return findings.Count(leases, "active lease")
 	default:
-		return plural(hosts, "reservation") + " and " + plural(leases, "active lease")
+		return findings.Count(hosts, "reservation") + " and " + findings.Count(leases, "active lease")
 	}
-}
-
-func plural(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }

@@ -60,12 +60,12 @@ var toyInfo = lifecycle.Info{
 
 type toyKind struct{}
 
-func (toyKind) Info() *lifecycle.Info                            { return &toyInfo }
-func (toyKind) SetExternalName(lifecycle.Resource) error         { return nil }
-func (toyKind) Subnet(lifecycle.Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
-func (toyKind) NewRestorer(*servers.Server) servers.Restorer     { return toyRestorer{} }
-func (toyKind) Forget(lifecycle.Resource, *servers.Set)          {}
-func (toyKind) Assume(lifecycle.Resource, lifecycle.Marked)      {}
+func (toyKind) Info() *lifecycle.Info                                    { return &toyInfo }
+func (toyKind) SetExternalName(lifecycle.Resource) error                 { return nil }
+func (toyKind) Subnet(lifecycle.Resource) (kea.SubnetRef, error)         { return kea.SubnetRef{ID: 1}, nil }
+func (toyKind) NewRestartHandler(*servers.Server) servers.RestartHandler { return toyRestartHandler{} }
+func (toyKind) Forget(lifecycle.Resource, *servers.Set)                  {}
+func (toyKind) Assume(lifecycle.Resource, lifecycle.Marked)              {}
 
 func (toyKind) Check(context.Context, *imports.Source) ([]imports.Problem, error) { return nil, nil }
 
@@ -75,8 +75,8 @@ func (k toyKind) ExternalKey(r lifecycle.Resource) mirror.Topic {
 
 func (k toyKind) Topics(r lifecycle.Resource) []mirror.Topic { return []mirror.Topic{k.ExternalKey(r)} }
 
-func (toyKind) Past(lifecycle.Resource) lifecycle.Past {
-	return lifecycle.Past{WriteStarted: true}
+func (toyKind) Past(lifecycle.Resource) lifecycle.CommonPast {
+	return lifecycle.CommonPast{WriteStarted: true}
 }
 
 func (toyKind) Describe(r lifecycle.Resource) lifecycle.Object {
@@ -173,11 +173,11 @@ func (k toyKind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Res
 	}, nil
 }
 
-// toyRestorer restores nothing.
-type toyRestorer struct{}
+// toyRestartHandler restores nothing.
+type toyRestartHandler struct{}
 
-func (toyRestorer) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {
+func (toyRestartHandler) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {
 	return listed, nil
 }
-func (toyRestorer) AfterRestart(context.Context, *mirror.Snapshot) error { return nil }
-func (toyRestorer) NeedsSave() bool                                      { return false }
+func (toyRestartHandler) AfterRestart(context.Context, *mirror.Snapshot) error { return nil }
+func (toyRestartHandler) NeedsSave() bool                                      { return false }

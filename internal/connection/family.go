@@ -23,9 +23,9 @@ type Families struct {
 
 // A Kind is a kind of managed resource that uses the servers of one family.
 type Kind struct {
-	Name        string
-	Family      kea.Family
-	NewRestorer servers.NewRestorer
+	Name              string
+	Family            kea.Family
+	NewRestartHandler servers.NewRestartHandler
 }
 
 // NewFamilies returns empty Sets for both DHCP versions. The servers restore the objects of the kinds in

@@ -255,10 +255,10 @@ func checkSecrets(servers []servers.ServerConfig) error {
 
 // start creates a set and runs it.
 func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
-	cfg.Restorers = nil
+	cfg.RestartHandlers = nil
 	cfg.Lock = sets.lock
 	for _, k := range sets.kinds {
-		cfg.Restorers = append(cfg.Restorers, k.NewRestorer)
+		cfg.RestartHandlers = append(cfg.RestartHandlers, k.NewRestartHandler)
 	}
 	made, err := servers.New(cfg)
 	if err != nil {

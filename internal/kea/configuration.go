@@ -158,7 +158,7 @@ type HostDatabase struct {
 // A ConfiguredSubnet is a subnet in a Configuration. It includes the settings that the subnet inherits from
 // its shared network and from the global level.
 type ConfiguredSubnet struct {
-	Outline
+	LeaseRules
 
 	Prefix   netip.Prefix
 	Selector Selector
@@ -183,7 +183,7 @@ type ConfiguredSubnet struct {
 
 // IgnoresAddress reports whether reservations-out-of-pool makes Kea ignore a reserved address.
 func (p *ConfiguredSubnet) IgnoresAddress(a netip.Addr) bool {
-	return p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool PoolOutline) bool { return pool.Range.Contains(a) })
+	return p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool PoolWithClasses) bool { return pool.Range.Contains(a) })
 }
 
 // A SubnetSelector is the selector of the subnet with an ID.

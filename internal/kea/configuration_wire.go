@@ -243,7 +243,7 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 	}
 	lists := addressLists{}
 	keaDefaults := ConfiguredSubnet{
-		Outline:              Outline{MatchClientID: true},
+		LeaseRules:           LeaseRules{MatchClientID: true},
 		ReservationsInSubnet: true,
 		Options:              SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}},
 	}
@@ -310,7 +310,7 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited ConfiguredSub
 			if p.Pool == (Pool{}) {
 				return errNoRange
 			}
-			sub.Pools = append(sub.Pools, PoolOutline{p.lists(), p.Pool})
+			sub.Pools = append(sub.Pools, PoolWithClasses{p.lists(), p.Pool})
 			if p.Options.bootFile {
 				sub.BootFilePools = append(sub.BootFilePools, p.Pool)
 			}

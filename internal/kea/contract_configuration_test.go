@@ -70,16 +70,16 @@ func contractConfiguration(t *testing.T, st stand) {
 	}
 	ip := netip.MustParseAddr
 	prefix := netip.MustParsePrefix
-	pools := []kea.PoolOutline{
+	pools := []kea.PoolWithClasses{
 		{Range: kea.Pool{First: ip("10.123.0.64"), Last: ip("10.123.0.79")}},
 		{Range: kea.Pool{First: ip("10.123.0.100"), Last: ip("10.123.0.200")}},
 	}
 	members := map[string][]uint32{"shared": {subnetB}}
 
-	// TestInheritedValues, TestOutlines and TestDoctorControlSockets cover these members.
+	// TestInheritedValues, TestLeaseRules and TestDoctorControlSockets cover these members.
 	compare := append(cmp.Options{
 		cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "NetworkClasses", "VolatileLeases", "UnprotectedSocket", "SocketPorts"),
-		cmpopts.IgnoreFields(kea.ConfiguredSubnet{}, "Outline", "Selector", "Digest"),
+		cmpopts.IgnoreFields(kea.ConfiguredSubnet{}, "LeaseRules", "Selector", "Digest"),
 	}, compare...)
 
 	got, err := st.start(t, setup{}).Configuration(t.Context())

@@ -142,7 +142,7 @@ func FuzzSubnets(f *testing.F) {
 		}
 		membership := cmp.Options{
 			cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses", "NetworkMembers"),
-			cmpopts.IgnoreFields(kea.Outline{}, "SharedNetwork"),
+			cmpopts.IgnoreFields(kea.LeaseRules{}, "SharedNetwork"),
 		}
 		if diff := cmp.Diff(alone, shared, compare, membership); err1 == nil && diff != "" {
 			t.Errorf("-alone +shared:\n%s", diff)

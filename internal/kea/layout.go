@@ -10,7 +10,7 @@ import (
 
 // A Layout shows which addresses of a subnet can be given to clients.
 type Layout struct {
-	Pools []PoolOutline
+	Pools []PoolWithClasses
 	// Infrastructure contains the addresses of routers, relays and servers that the configuration
 	// names. They need not be in the subnet.
 	Infrastructure []netip.Addr
@@ -33,7 +33,7 @@ func (o OptionData) infrastructure() []netip.Addr {
 
 // Layout returns the subnet's layout, without the values that it inherits.
 func (s SubnetConfig) Layout() Layout {
-	out := Layout{Pools: s.Outline().Pools, Infrastructure: slices.Clone(s.RelayAddresses), OutOfPool: s.ReservationsOutOfPool}
+	out := Layout{Pools: s.LeaseRules().Pools, Infrastructure: slices.Clone(s.RelayAddresses), OutOfPool: s.ReservationsOutOfPool}
 	options := slices.Clone(s.OptionData)
 	for _, p := range s.Pools {
 		options = append(options, p.OptionData...)

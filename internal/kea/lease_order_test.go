@@ -117,7 +117,7 @@ func TestSortByUse(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{
-				1: {Outline: kea.Outline{LeaseCache: tc.cache, MatchClientID: !tc.ignoresID}},
+				1: {LeaseRules: kea.LeaseRules{LeaseCache: tc.cache, MatchClientID: !tc.ignoresID}},
 			}}
 			reversed := slices.Clone(tc.leases)
 			slices.Reverse(reversed)

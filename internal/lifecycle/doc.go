@@ -5,6 +5,6 @@
 //
 //   - A kind implements [Kind], which includes its external client.
 //   - A [Scope] gives an external client the servers of its ProviderConfig and the rights of its namespace.
-//   - [Past] and [NextManagement] determine whether a resource may overwrite, restore or delete its object.
+//   - [CommonPast] and [NextManagement] determine whether a resource may overwrite, restore or delete its object.
 //   - [Rivals] decides between resources that name the same object, and [HandOver] completes a rename.
 package lifecycle

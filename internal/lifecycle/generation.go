@@ -11,7 +11,7 @@ import (
 )
 
 // GenerationOf returns the generation of a stored resource, for the log of changes in Kea.
-func GenerationOf(r Resource, past Past) audit.Generation {
+func GenerationOf(r Resource, past CommonPast) audit.Generation {
 	replicated := r.GetCondition(v1alpha1.TypeReplicated)
 	observed := r.GetObservedGeneration()
 	if observed == 0 { // The status is from a release without the field.

@@ -26,7 +26,7 @@ type Kind interface {
 }
 
 // ControllerKind contains the methods of a kind that the controllers call. A kind may also implement
-// [Publisher], [Expecter], [Pauser], [LossRestorer] and [Maintainer].
+// [Publisher], [Expecter], [Pauser], [Restorer] and [Maintainer].
 type ControllerKind interface {
 	Info() *Info
 
@@ -40,7 +40,7 @@ type ControllerKind interface {
 	// Subnet returns the subnet that spec.access must allow.
 	Subnet(Resource) (kea.SubnetRef, error)
 	// Past returns what the stored resource shows about its earlier reconciles.
-	Past(Resource) Past
+	Past(Resource) CommonPast
 
 	// Connect returns the external client of a resource.
 	//
@@ -48,8 +48,8 @@ type ControllerKind interface {
 	// the result back into the status, and Delete returns nil only when nothing is left to delete.
 	// Changes that the client makes to the spec are saved.
 	Connect(context.Context, Env, Resource) (ExternalClient, error)
-	// NewRestorer returns what repairs the kind's objects on a server after a restart of Kea.
-	NewRestorer(*servers.Server) servers.Restorer
+	// NewRestartHandler returns what repairs the kind's objects on a server after a restart of Kea.
+	NewRestartHandler(*servers.Server) servers.RestartHandler
 	// Forget drops what the servers remember about a resource that no longer uses them.
 	Forget(Resource, *servers.Set)
 
@@ -147,7 +147,7 @@ func (all Kinds) List(suffix, conjunction string) (text string) {
 func (all Kinds) NewFamilies() connection.Families {
 	var users []connection.Kind
 	for _, k := range all {
-		users = append(users, connection.Kind{Name: k.Info().Name, Family: k.Info().Family, NewRestorer: k.NewRestorer})
+		users = append(users, connection.Kind{Name: k.Info().Name, Family: k.Info().Family, NewRestartHandler: k.NewRestartHandler})
 	}
 	return connection.NewFamilies(users...)
 }

@@ -24,7 +24,7 @@ const (
 
 // NextManagement returns status.atProvider.management after an observation. Neither an error nor a change of
 // spec.forProvider ends the management of an object.
-func NextManagement(r Resource, past Past, object ObjectState) v1alpha1.Management {
+func NextManagement(r Resource, past CommonPast, object ObjectState) v1alpha1.Management {
 	switch {
 	case ObserveOnly(r), object == ObjectForeign:
 		return v1alpha1.ManagementObserved

@@ -31,8 +31,8 @@ type Pauser interface {
 	Pause(Resource, *servers.Set)
 }
 
-// A LossRestorer is a kind that restores its lost objects from the caches after a restart of Kea.
-type LossRestorer interface {
+// A Restorer is a kind that restores its lost objects from the caches after a restart of Kea.
+type Restorer interface {
 	// Restore creates the object of a resource again on the servers that have lost it, if a reconcile
 	// would do nothing else first. It reports whether it has sent a write. The management policies allow
 	// Create and Update, and no method of the resource's external client is running.

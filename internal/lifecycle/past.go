@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Past is the part of a resource's past that all kinds have. Each kind derives it from the stored object.
-type Past struct {
+// CommonPast is the part of a resource's past that all kinds have. Each kind derives it from the stored object.
+type CommonPast struct {
 	// Management is status.atProvider.management. For a status of version 0.6 or earlier, it is Managed if
 	// the conditions prove that, and otherwise empty.
 	Management v1alpha1.Management
@@ -31,10 +31,10 @@ type Past struct {
 }
 
 // IsNew reports whether the resource is not known to have observed or written an object.
-func (p Past) IsNew() bool { return !p.Existed && !p.WriteStarted }
+func (p CommonPast) IsNew() bool { return !p.Existed && !p.WriteStarted }
 
 // NeverAllowed reports whether spec.access has kept the resource from having an object in Kea.
-func (p Past) NeverAllowed() bool { return p.Denied && !p.Existed }
+func (p CommonPast) NeverAllowed() bool { return p.Denied && !p.Existed }
 
 // WasPaused reports whether crossplane-runtime skipped the last reconcile because the resource was paused.
 func WasPaused(r Resource) bool {
@@ -80,7 +80,7 @@ func IsRestored(r metav1.Object) bool {
 }
 
 // HistoryOf returns the history of a resource's fields.
-func HistoryOf(r metav1.Object, past Past) ownership.History {
+func HistoryOf(r metav1.Object, past CommonPast) ownership.History {
 	// A resource from a backup has the external-create-pending annotation of its original.
 	copied := !past.Existed && meta.GetExternalCreatePending(r).Before(r.GetCreationTimestamp().Time)
 	h := ownership.History{New: past.IsNew() || copied}

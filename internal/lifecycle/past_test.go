@@ -33,15 +33,15 @@ func TestHistoryOf(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason   string
 		resource *testResource
-		past     Past
+		past     CommonPast
 		want     ownership.History
 	}{
-		"New":       {"The resource has written nothing.", newResource(), Past{}, ownership.History{New: true}},
-		"Blocked":   {"A resource whose creation has not started is still new, even if it has retained fields.", newResource(retains), Past{}, ownership.History{New: true, Retained: fields}},
-		"Started":   {"The marker can be the resource's own although the status was not saved.", newResource(createPending, retains), Past{WriteStarted: true}, ownership.History{Retained: fields}},
-		"Restored":  {"A resource from a backup has not written the marker.", newResource(restored), Past{WriteStarted: true}, ownership.History{New: true}},
-		"Reclaimed": {"A resource from a backup has observed its object.", newResource(restored), Past{Existed: true}, ownership.History{}},
-		"Assumed":   {"A plan without a cluster treats the marker as the resource's own.", newResource(func(r *testResource) { AssumeOwnMarker(r) }), Past{}, ownership.History{}},
+		"New":       {"The resource has written nothing.", newResource(), CommonPast{}, ownership.History{New: true}},
+		"Blocked":   {"A resource whose creation has not started is still new, even if it has retained fields.", newResource(retains), CommonPast{}, ownership.History{New: true, Retained: fields}},
+		"Started":   {"The marker can be the resource's own although the status was not saved.", newResource(createPending, retains), CommonPast{WriteStarted: true}, ownership.History{Retained: fields}},
+		"Restored":  {"A resource from a backup has not written the marker.", newResource(restored), CommonPast{WriteStarted: true}, ownership.History{New: true}},
+		"Reclaimed": {"A resource from a backup has observed its object.", newResource(restored), CommonPast{Existed: true}, ownership.History{}},
+		"Assumed":   {"A plan without a cluster treats the marker as the resource's own.", newResource(func(r *testResource) { AssumeOwnMarker(r) }), CommonPast{}, ownership.History{}},
 	} {
 		if diff := cmp.Diff(tc.want, HistoryOf(tc.resource, tc.past)); diff != "" {
 			t.Errorf("%s: %s\n-want, +got:\n%s", name, tc.reason, diff)

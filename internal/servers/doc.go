@@ -11,7 +11,7 @@
 //	  Outcome, EnqueueOnReturn ──▶│ resources that wait for a server  │
 //	                              │                                   │
 //	                              │ one loop per server:              │
-//	  Restorer ◀──────────────────│  heartbeat, probe, snapshot, save │──▶ Kea
+//	  RestartHandler ◀────────────│  heartbeat, probe, snapshot, save │──▶ Kea
 //	                              └────────────────┬──────────────────┘
 //	                                               └──▶ Config.Notify(mirror.Changes)
 //
@@ -23,7 +23,7 @@
 //
 //	loop             decides what is due, and sends heartbeats (loop.go, schedule.go)
 //	restartWatch     schedules the polls of a server that seems to be restarting (restart.go)
-//	snapshots        runs the snapshot.Reader, and calls the restorers (snapshot.go)
+//	snapshots        runs the snapshot.Reader, and calls the restart handlers (snapshot.go)
 //	identity         detects restarts and load balancers (identity.go)
 //	monitor          tracks health and status (monitor.go, health.go)
 //	admission        limits and refuses callers' commands (admission.go, window.go)
@@ -34,14 +34,14 @@
 //
 // [Server] embeds the parts that have methods for callers.
 //
-// # Callers and restorers
+// # Callers and restart handlers
 //
 // This package never adds or deletes a reservation or a subnet. Each resource kind sends its own
 // commands through [Server.Client], usually with [Each] or [EachForWrite]. A window admits three
 // commands per server, and more if the server is distant. A command's timeout starts when it is admitted.
 //
-// Each kind also supplies a [Restorer], which the loop calls during snapshots to repair the effects
-// of a Kea restart. A set without restorers changes nothing in Kea. (To find out whether Kea has a
+// Each kind also supplies a [RestartHandler], which the loop calls during snapshots to repair the effects
+// of a Kea restart. A set without restart handlers changes nothing in Kea. (To find out whether Kea has a
 // hosts-database, a running set may send a reservation-del for a reservation that cannot exist.)
 //
 // # The loop
@@ -87,5 +87,5 @@
 //   - saver.mu is taken before monitor.mu. No other lock of a part is held while another lock is
 //     taken.
 //   - Fields that belong to the loop need no lock. Settings are replaced atomically (Server.current).
-//   - No mutex is held while a command is sent, or while Config.Notify or a [Restorer] is called.
+//   - No mutex is held while a command is sent, or while Config.Notify or a [RestartHandler] is called.
 package servers

@@ -15,13 +15,13 @@ import (
 type Progress func(server string, reservations, leases int)
 
 // ReadOnce reads every server once and returns a set that has no loops and cannot write: its
-// clients refuse every command that is not a read, and Config.Restorers is ignored. progress may be
+// clients refuse every command that is not a read, and Config.RestartHandlers is ignored. progress may be
 // nil. Close the set after use.
 //
 // A server that cannot be read has an Err in Set.Servers. ReadOnce itself fails only if a URL is
 // invalid or the context ends.
 func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
-	c.Restorers = nil
+	c.RestartHandlers = nil
 	c.Notify = nil
 	c.Servers = slices.Clone(c.Servers)
 	for i := range c.Servers {

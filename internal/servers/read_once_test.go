@@ -36,7 +36,7 @@ func TestReadOnce(t *testing.T) {
 		fx.putReservations(hosts)
 		fx.addLease(0)
 		fx.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse})
-		fx.config.Restorers = []NewRestorer{func(*Server) Restorer { panic("a restorer was created") }}
+		fx.config.RestartHandlers = []NewRestartHandler{func(*Server) RestartHandler { panic("a restart handler was created") }}
 		var last string
 		fx.readOnce(func(server string, reservations, leases int) { last = fmt.Sprintln(server, reservations, leases) })
 		if want := fmt.Sprintln("kea1", hosts, 1); last != want {

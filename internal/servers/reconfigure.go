@@ -13,7 +13,7 @@ import (
 // enqueues all resources.
 //
 // If a server's URL is invalid, Reconfigure returns an error and keeps the previous servers. It
-// ignores changes of Cluster, Restorers, Lock, Notify and Log.
+// ignores changes of Cluster, RestartHandlers, Lock, Notify and Log.
 func (set *Set) Reconfigure(c Config) ([]Departure, error) {
 	departed, changes, err := set.reconfigure(c)
 	if set.notify != nil && !changes.Empty() {

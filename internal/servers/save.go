@@ -29,11 +29,11 @@ const (
 // saver records the unsaved changes of a server, and saves them with config-write. Only the loop
 // saves.
 type saver struct {
-	name      string
-	settings  func() *settings
-	monitor   *monitor
-	log       logs.Logger
-	restorers restorers
+	name            string
+	settings        func() *settings
+	monitor         *monitor
+	log             logs.Logger
+	restartHandlers restartHandlers
 
 	// fileOverridden is set by MarkFileOverridden, and cleared by a restart of Kea and by a save.
 	fileOverridden atomic.Bool
@@ -98,7 +98,7 @@ func (s *saver) saveLast(ctx context.Context) {
 	}
 }
 
-// scheduleUnrecorded schedules a save if a restorer needs one, and reports whether it is the first
+// scheduleUnrecorded schedules a save if a restart handler needs one, and reports whether it is the first
 // save. The first save must run immediately, before resources can use the server. They would
 // otherwise all report that they are not persisted after each start of the provider, and report the
 // opposite a few seconds later.
@@ -106,7 +106,7 @@ func (s *saver) scheduleUnrecorded() (first bool) {
 	if !s.Persists() || s.hasUnsaved() {
 		return false
 	}
-	if !slices.ContainsFunc(s.restorers, Restorer.NeedsSave) {
+	if !slices.ContainsFunc(s.restartHandlers, RestartHandler.NeedsSave) {
 		return false
 	}
 	s.mu.Lock()
@@ -148,7 +148,7 @@ func (s *saver) save(ctx context.Context) {
 	if err == nil {
 		s.fileOverridden.Store(false)
 		s.log.Info("Saved Kea's configuration file", "server", s.name)
-		s.restorers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationSaved(&c) })
+		s.restartHandlers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationSaved(&c) })
 	}
 }
 

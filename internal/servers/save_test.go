@@ -12,18 +12,18 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// idleRestorer restores nothing. A set saves only if it has a restorer.
-type idleRestorer struct{}
+// idleRestartHandler restores nothing. A set saves only if it has a restart handler.
+type idleRestartHandler struct{}
 
-func (idleRestorer) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {
+func (idleRestartHandler) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {
 	return listed, nil
 }
-func (idleRestorer) AfterRestart(context.Context, *mirror.Snapshot) error { return nil }
-func (idleRestorer) NeedsSave() bool                                      { return false }
+func (idleRestartHandler) AfterRestart(context.Context, *mirror.Snapshot) error { return nil }
+func (idleRestartHandler) NeedsSave() bool                                      { return false }
 
 func persist(c *Config) {
 	c.Persist = true
-	c.Restorers = []NewRestorer{func(*Server) Restorer { return idleRestorer{} }}
+	c.RestartHandlers = []NewRestartHandler{func(*Server) RestartHandler { return idleRestartHandler{} }}
 }
 
 // TestSaveDuringChanges writes a reservation every 3 seconds for an hour.

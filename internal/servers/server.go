@@ -50,8 +50,8 @@ type Server struct {
 	set     *Set
 	mirror  *mirror.Mirror
 	current atomic.Pointer[settings]
-	// restorers are in the order of Config.Restorers, and never change.
-	restorers restorers
+	// restartHandlers are in the order of Config.RestartHandlers, and never change.
+	restartHandlers restartHandlers
 	// sharedDatabase is set once a write has shown that another server of the set uses the same
 	// hosts-database.
 	sharedDatabase atomic.Bool
@@ -68,10 +68,10 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 	s.identity = &identity{settings: current}
 	s.loop = newLoop(s)
 	s.admission = newAdmission(s.Name, s.monitor, set.checkOpen, s.loop.requestTick)
-	for _, newRestorer := range set.newRestorers {
-		s.restorers = append(s.restorers, newRestorer(s))
+	for _, newRestartHandler := range set.newRestartHandlers {
+		s.restartHandlers = append(s.restartHandlers, newRestartHandler(s))
 	}
-	s.saver.restorers = s.restorers
+	s.saver.restartHandlers = s.restartHandlers
 	return s, s.configure(cfg, c)
 }
 
@@ -91,7 +91,7 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 		url:      cfg.Kea.URL,
 		endpoint: endpointOf(cfg.Kea.URL),
 		client:   client,
-		persist:  c.Persist && len(s.restorers) > 0,
+		persist:  c.Persist && len(s.restartHandlers) > 0,
 		interval: c.Interval,
 		err:      cfg.Err,
 		reading: snapshot.Options{

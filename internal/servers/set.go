@@ -71,9 +71,9 @@ type Config struct {
 	WithoutHooks bool
 	// Cluster is the cluster UID in ownership markers.
 	Cluster string
-	// Restorers create the restorers of each server, in the order in which they are called. A set
-	// without restorers only reads: its loops change nothing in Kea, and Persist is ignored.
-	Restorers []NewRestorer
+	// RestartHandlers create the restart handlers of each server, in the order in which they are called. A set
+	// without restart handlers only reads: its loops change nothing in Kea, and Persist is ignored.
+	RestartHandlers []NewRestartHandler
 	// Lock is shared by all sets that may connect to the same Kea server. It may be nil.
 	Lock *Lock
 	// Notify is called with changes in Kea. It is called concurrently, and must not block.
@@ -91,9 +91,9 @@ type Set struct {
 	// DryRun is nil unless writes are only planned. It may be set on the result of ReadOnce.
 	DryRun *dryrun.Run
 
-	family       kea.Family
-	newRestorers []NewRestorer
-	lock         *Lock
+	family             kea.Family
+	newRestartHandlers []NewRestartHandler
+	lock               *Lock
 
 	notify          func(mirror.Changes)
 	log             logs.Logger
@@ -116,7 +116,7 @@ type Set struct {
 // New returns a set of servers. It sends no command before Run.
 func New(c Config) (*Set, error) {
 	set := &Set{Cluster: c.Cluster, shared: c.Shared, release: c.Release, begun: time.Now()}
-	set.newRestorers = c.Restorers
+	set.newRestartHandlers = c.RestartHandlers
 	if len(c.Servers) > 0 {
 		set.family = c.Servers[0].Kea.Family
 	}

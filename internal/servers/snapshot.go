@@ -88,7 +88,7 @@ func (sn *snapshots) every() time.Duration {
 
 // SubnetsListed implements snapshot.Hooks.
 func (sn *snapshots) SubnetsListed(ctx context.Context, subnets []kea.Subnet, restarted bool) (_ []kea.Subnet, err error) {
-	for _, r := range sn.server.restorers {
+	for _, r := range sn.server.restartHandlers {
 		if subnets, err = r.BeforeSnapshot(ctx, subnets, restarted); err != nil {
 			return nil, err
 		}
@@ -99,7 +99,7 @@ func (sn *snapshots) SubnetsListed(ctx context.Context, subnets []kea.Subnet, re
 // AfterRestart implements snapshot.Hooks.
 func (sn *snapshots) AfterRestart(ctx context.Context, draft *mirror.Snapshot) error {
 	sn.server.fileOverridden.Store(false)
-	for _, r := range sn.server.restorers {
+	for _, r := range sn.server.restartHandlers {
 		if err := r.AfterRestart(ctx, draft); err != nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func (sn *snapshots) AfterRestart(ctx context.Context, draft *mirror.Snapshot) e
 
 // ConfigurationChanged implements snapshot.Hooks.
 func (sn *snapshots) ConfigurationChanged(c *kea.Configuration, reloaded bool) {
-	sn.server.restorers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationChanged(c, reloaded) })
+	sn.server.restartHandlers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationChanged(c, reloaded) })
 }
 
 // PageRead implements snapshot.Hooks. Devices that wait for a lease do not wait for the snapshot.

@@ -265,25 +265,25 @@ func (e explainer) noteSelection(s *findings.Server, sub selection.Subnet) bool 
 	if text := findings.UnlistedInterface(c.Globals, c.Subnets[sub.ID].Selector.Interface); text != "" {
 		e.note("Subnet %s: %s.", sub.Prefix, text)
 	}
-	if text := findings.LostContest(c, kea.Subnet{ID: sub.ID, Prefix: sub.Prefix}); text != "" {
+	if text := findings.LostClients(c, kea.Subnet{ID: sub.ID, Prefix: sub.Prefix}); text != "" {
 		e.note("%s. The answer for %s does not apply to them.", text, sub.Prefix)
 	}
-	outline := c.Subnets[sub.ID].Outline
-	own := kea.Subnet{ID: sub.ID, Prefix: sub.Prefix, SharedNetwork: outline.SharedNetwork}
+	rules := c.Subnets[sub.ID].LeaseRules
+	own := kea.Subnet{ID: sub.ID, Prefix: sub.Prefix, SharedNetwork: rules.SharedNetwork}
 	for _, other := range s.Subnets {
 		if findings.Hides(other, own, c.Subnets[sub.ID].Selector) {
 			e.note("Kea selects the enclosing subnet %s for the clients that it admits. The answer for %s does not apply to them.",
 				other.Prefix, sub.Prefix)
 		}
 	}
-	network := c.NetworkClasses[outline.SharedNetwork].Admitted
-	for _, u := range findings.UnusableClasses(c.Globals, outline, network) {
+	network := c.NetworkClasses[rules.SharedNetwork].Admitted
+	for _, u := range findings.UnusableClasses(c.Globals, rules, network) {
 		if u.ServesNobody {
 			e.note("Subnet %s serves no client, because client class %q %s.", sub.Prefix, u.Class, u.Problem)
 			return false
 		}
 	}
-	for _, class := range slices.Concat(outline.Admitted, network) {
+	for _, class := range slices.Concat(rules.Admitted, network) {
 		e.note("The answer for %s assumes that the client belongs to class %q.", sub.Prefix, class)
 	}
 	return true

@@ -88,9 +88,9 @@ func (from *Source) subnetOf(s *server, sub kea.Subnet, usage subnetUsage) Subne
 	return row
 }
 
-func countOutside(pools []kea.PoolOutline, addresses []netip.Addr) (n int) {
+func countOutside(pools []kea.PoolWithClasses, addresses []netip.Addr) (n int) {
 	for _, a := range addresses {
-		if !slices.ContainsFunc(pools, func(p kea.PoolOutline) bool { return p.Range.Contains(a) }) {
+		if !slices.ContainsFunc(pools, func(p kea.PoolWithClasses) bool { return p.Range.Contains(a) }) {
 			n++
 		}
 	}

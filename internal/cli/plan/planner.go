@@ -31,9 +31,9 @@ type planner struct {
 
 	// rivals contains all known resources by their external key.
 	rivals map[mirror.Topic][]lifecycle.Resource
-	// claimants contains the resources that name an address, by the topic of the address. An
+	// requesters contains the resources that name an address, by the topic of the address. An
 	// allocation skips these addresses, even if their resources are planned later or not at all.
-	claimants map[mirror.Topic][]lifecycle.Resource
+	requesters map[mirror.Topic][]lifecycle.Resource
 	// dependents contains the reconciled items that a change of a topic may affect.
 	dependents map[mirror.Topic][]*item
 	grants     map[string]ownership.Grant
@@ -46,7 +46,7 @@ func newPlanner(o Options, k lifecycle.Kind) *planner {
 		kind:       k,
 		set:        o.serversOf(k.Info().Family),
 		rivals:     map[mirror.Topic][]lifecycle.Resource{},
-		claimants:  map[mirror.Topic][]lifecycle.Resource{},
+		requesters: map[mirror.Topic][]lifecycle.Resource{},
 		dependents: map[mirror.Topic][]*item{},
 		grants:     map[string]ownership.Grant{},
 	}
@@ -57,7 +57,7 @@ func (p *planner) With(topic mirror.Topic) []lifecycle.Resource {
 	if rivals, isKey := p.rivals[topic]; isKey {
 		return rivals
 	}
-	return p.claimants[topic]
+	return p.requesters[topic]
 }
 
 // run plans the items of the planner's kind that have no action yet. others are resources that
@@ -121,20 +121,20 @@ func (p *planner) index(mg lifecycle.Resource) {
 	}
 	for _, topic := range p.kind.Topics(mg) {
 		if topic != key && !topic.IsSubnet() {
-			p.claimants[topic] = append(p.claimants[topic], mg)
+			p.requesters[topic] = append(p.requesters[topic], mg)
 		}
 	}
 }
 
-// endClaim removes a resource from the claimants of an address that its write has reserved or freed.
+// endRequest removes a resource from the requesters of an address that its write has reserved or freed.
 // The mirror now shows whether the address is in use, whereas the resource's status is outdated.
-func (p *planner) endClaim(mg lifecycle.Resource, address mirror.Topic) {
+func (p *planner) endRequest(mg lifecycle.Resource, address mirror.Topic) {
 	isSelf := func(other lifecycle.Resource) bool {
 		return other.GetName() == mg.GetName() && other.GetNamespace() == mg.GetNamespace()
 	}
-	p.claimants[address] = slices.DeleteFunc(p.claimants[address], isSelf)
-	if len(p.claimants[address]) == 0 {
-		delete(p.claimants, address)
+	p.requesters[address] = slices.DeleteFunc(p.requesters[address], isSelf)
+	if len(p.requesters[address]) == 0 {
+		delete(p.requesters, address)
 	}
 }
 
@@ -194,7 +194,7 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 	}
 	for topic := range run.Write.Changes.Topics {
 		if !topic.IsSubnet() { // Pruning removes subnets before any reconcile.
-			p.endClaim(mg, topic)
+			p.endRequest(mg, topic)
 			p.wake(topic)
 		}
 	}

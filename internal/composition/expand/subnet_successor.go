@@ -82,7 +82,7 @@ func FromTemplate(nn *vitistack.NetworkNamespace, s lifecycle.Resource, at netwo
 }
 
 // subnetPast returns the past of a KeaSubnet whose prefix is valid.
-func subnetPast(s lifecycle.Resource) lifecycle.Past {
+func subnetPast(s lifecycle.Resource) lifecycle.CommonPast {
 	return SubnetKind(kea.FamilyOf(SubnetPrefix(s).Addr())).Past(s)
 }
 

@@ -24,7 +24,7 @@ func desiredOf(mg *Reservation) (decide.Desired, error) {
 	}
 	desired.Adopt = lifecycle.Adopts(mg)
 	past := mg.Past()
-	desired.Past = past.Past
+	desired.Past = past.PastForPlan
 	desired.Generation = lifecycle.GenerationOf(mg.Resource, past.common())
 	if desired.Generation.Progress == audit.Blocked && past.Obstacle == decide.NoLease {
 		desired.Generation.Progress = audit.AwaitingLease

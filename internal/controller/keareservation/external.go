@@ -71,7 +71,7 @@ func (s environment) desiredAmongOthers(mg *Reservation, scope lifecycle.Scope) 
 		return desired, err
 	}
 	desired.Grant.Inherits = s.inherited(mg, scope.Servers, desired)
-	desired.Others.HasHeir = s.hasHeir(connection.RefOf(mg.Resource), scope.Servers)
+	desired.Others.HasSuccessor = s.hasSuccessor(connection.RefOf(mg.Resource), scope.Servers)
 	desired.Others.NamesDevice = s.isNamed
 	desired.Others.Exists = s.resourceExists
 	desired.Others.PublishedBy = s.publishedByAnother(mg, scope)

@@ -46,7 +46,7 @@ func (k *kind) Maintain(ctx context.Context, env lifecycle.Env, log logging.Logg
 			running.Go(func() {
 				defer busy.Delete(ref)
 				apply.EnqueueStarved(set)
-				existing := decide.Others{HasHeir: s.hasHeir(ref, set), NamesDevice: s.isNamed}
+				existing := decide.Others{HasSuccessor: s.hasSuccessor(ref, set), NamesDevice: s.isNamed}
 				err := apply.MaintainHeld(ctx, set, existing)
 				if err != nil && ctx.Err() == nil {
 					log.Info("Cannot release or restore a held reservation", "config", ref.String(), "error", err)
@@ -67,8 +67,8 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// hasHeir returns [decide.HasHeir] for the servers of a provider configuration.
-func (s environment) hasHeir(ref connection.Ref, set *servers.Set) decide.HasHeir {
+// hasSuccessor returns [decide.HasSuccessor] for the servers of a provider configuration.
+func (s environment) hasSuccessor(ref connection.Ref, set *servers.Set) decide.HasSuccessor {
 	return func(resource string, subnetID uint32, device kea.Identifier) bool {
 		return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool {
 			sameNamespace := strings.HasPrefix(resource, mg.GetNamespace()+"/")

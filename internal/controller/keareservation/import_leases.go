@@ -26,8 +26,8 @@ type activeLease struct {
 	hostKey
 
 	server *imports.Server
-	// rivalry is set if another lease of the same device or address prevents the reservation.
-	rivalry error
+	// conflict is set if another lease of the same device or address prevents the reservation.
+	conflict error
 }
 
 // String names the lease in a Note.
@@ -83,7 +83,7 @@ func (im *importer) leases(now time.Time) []*activeLease {
 		case holder.device == l.device:
 			continue // This is another server's copy.
 		default:
-			l.rivalry = fmt.Errorf("%s is newer, and only one of them can be reserved", holder)
+			l.conflict = fmt.Errorf("%s is newer, and only one of them can be reserved", holder)
 		}
 		key := l.onLink(l.device)
 		byDevice[key] = append(byDevice[key], l)
@@ -122,7 +122,7 @@ func (l *activeLease) onLink(device kea.Identifier) deviceOnLink {
 	return deviceOnLink{hostKey: key}
 }
 
-// rejectUnused sets the rivalry of each lease of one device, except for the lease that is known to be in use.
+// rejectUnused sets the conflict of each lease of one device, except for the lease that is known to be in use.
 func rejectUnused(leases []*activeLease) {
 	byUse := convert.Each(leases, func(l *activeLease) kea.Lease { return l.Lease })
 	certain := kea.SortByUse(byUse, leases[0].server.Configuration)
@@ -130,10 +130,10 @@ func rejectUnused(leases []*activeLease) {
 	for _, l := range leases {
 		switch {
 		case !certain:
-			l.rivalry = fmt.Errorf("the machine has %d active leases, and Kea's records do not show which one is in use: "+
+			l.conflict = fmt.Errorf("the machine has %d active leases, and Kea's records do not show which one is in use: "+
 				"import again after the machine has renewed its lease, or create a reservation with the machine's address", len(leases))
 		case l.IPAddress != used:
-			l.rivalry = fmt.Errorf("the machine uses its lease of %s, and only one address can be reserved", used)
+			l.conflict = fmt.Errorf("the machine uses its lease of %s, and only one address can be reserved", used)
 		}
 	}
 }
@@ -212,8 +212,8 @@ func (im *importer) importLease(l *activeLease, now time.Time) error {
 		return errors.New("a reservation would make the machine a member of the class KNOWN, which a pool in pd-pools does not admit")
 	case manager != "":
 		return fmt.Errorf("%s %s already manages the machine", im.Kind, manager)
-	case l.rivalry != nil:
-		return l.rivalry
+	case l.conflict != nil:
+		return l.conflict
 	}
 	r := kea.Reservation{SubnetID: l.SubnetID, Identifier: l.device}
 	r.SetAddresses(l.IPAddress)

@@ -34,7 +34,7 @@ type kind struct{ info lifecycle.Info }
 var _ interface {
 	lifecycle.Publisher
 	lifecycle.Expecter
-	lifecycle.LossRestorer
+	lifecycle.Restorer
 	lifecycle.Maintainer
 } = (*kind)(nil)
 
@@ -137,7 +137,7 @@ func (*kind) Topics(r lifecycle.Resource) []mirror.Topic {
 }
 
 // Past implements lifecycle.Kind.
-func (*kind) Past(r lifecycle.Resource) lifecycle.Past { return Parse(r).Past().common() }
+func (*kind) Past(r lifecycle.Resource) lifecycle.CommonPast { return Parse(r).Past().common() }
 
 // Describe implements lifecycle.Kind.
 func (*kind) Describe(r lifecycle.Resource) lifecycle.Object {
@@ -159,8 +159,10 @@ func (*kind) Describe(r lifecycle.Resource) lifecycle.Object {
 	return o
 }
 
-// NewRestorer implements lifecycle.Kind.
-func (*kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewRestorer(s) }
+// NewRestartHandler implements lifecycle.Kind.
+func (*kind) NewRestartHandler(s *servers.Server) servers.RestartHandler {
+	return apply.NewRestartHandler(s)
+}
 
 // Published implements lifecycle.Publisher.
 func (*kind) Published(r lifecycle.Resource) []mirror.Topic { return publishedBy(Parse(r)) }

@@ -20,9 +20,9 @@ const AnnotationInitialAddresses = v1alpha1.Group + "/initial-addresses"
 
 // Past is what the status and the annotations of a resource show about its earlier reconciles.
 type Past struct {
-	decide.Past
+	decide.PastForPlan
 
-	// Management is described in [lifecycle.Past].
+	// Management is described in [lifecycle.CommonPast].
 	Management v1alpha1.Management
 	// Obstacle and Service describe the last observation.
 	Obstacle decide.Obstacle
@@ -58,7 +58,7 @@ func (r *Reservation) Past() Past {
 
 	allowed := stored.rights()
 	past := Past{
-		Past: decide.Past{
+		PastForPlan: decide.PastForPlan{
 			Managed:      allowed.overwrites,
 			WriteStarted: stored.writeStarted(),
 			Published:    r.Status.Addresses,
@@ -96,8 +96,8 @@ func (r *Reservation) Past() Past {
 }
 
 // common returns the part of the past that all kinds have.
-func (p Past) common() lifecycle.Past {
-	return lifecycle.Past{
+func (p Past) common() lifecycle.CommonPast {
+	return lifecycle.CommonPast{
 		Management:   p.Management,
 		Existed:      p.Existed,
 		WriteStarted: p.WriteStarted,

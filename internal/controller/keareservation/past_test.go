@@ -155,15 +155,15 @@ func TestPastValues(t *testing.T) {
 		Problems: &v1alpha1.ReservationProblems{AddressShortage: &v1alpha1.AddressShortage{Reserved: 1, Leased: 2}},
 	}
 	isNotReady(v1alpha1.ReasonNoFreeAddress)(r)
-	want := decide.Past{
+	want := decide.PastForPlan{
 		History:   ownership.History{New: true},
 		SubnetIDs: map[string]uint32{"other": 2},
 		Shortage:  allocation.Usage{Total: 3, Reserved: 1, Leased: 2},
 	}
-	if diff := cmp.Diff(want, Parse(r).Past().Past); diff != "" {
+	if diff := cmp.Diff(want, Parse(r).Past().PastForPlan); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if got := V4.Past(r); got != (lifecycle.Past{Blocked: true}) {
+	if got := V4.Past(r); got != (lifecycle.CommonPast{Blocked: true}) {
 		t.Errorf("got %+v, want only Blocked", got)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// Restore implements lifecycle.LossRestorer. It restores a reservation whose addresses are in the status.
+// Restore implements lifecycle.Restorer. It restores a reservation whose addresses are in the status.
 func (k *kind) Restore(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) (bool, error) {
 	mg := Parse(r)
 	set, running := env.Sets.Running(connection.RefOf(r))

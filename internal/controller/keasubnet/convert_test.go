@@ -295,7 +295,7 @@ func TestEmptyValues(t *testing.T) {
 // plan returns the plan for one server. observed is nil if the server lacks the subnet.
 func plan(t *testing.T, spec v1alpha1.KeaSubnetParameters, observed *kea.SubnetConfig, last kea.SubnetConfig) decide.Plan {
 	t.Helper()
-	desired := decide.Desired{Prefix: netip.MustParsePrefix(spec.Subnet), Past: decide.Past{Config: last}}
+	desired := decide.Desired{Prefix: netip.MustParsePrefix(spec.Subnet), Past: decide.PastForPlan{Config: last}}
 	desired.Resource = owner.Resource
 	if spec.SubnetID != nil {
 		desired.ID = uint32(*spec.SubnetID)

@@ -25,7 +25,7 @@ func desiredOf(mg lifecycle.Resource) (desired decide.Desired, err error) {
 		Resource:      lifecycle.Name(mg),
 		ID:            convert.SubnetID(p.SubnetID),
 		SharedNetwork: p.SharedNetworkName,
-		Past:          past.Past,
+		Past:          past.PastForPlan,
 		Generation:    lifecycle.GenerationOf(mg, past.common),
 	}
 	if desired.Prefix, err = prefixOf(mg); err != nil {

@@ -107,7 +107,7 @@ func (*kind) Topics(mg lifecycle.Resource) []mirror.Topic {
 }
 
 // Past implements lifecycle.Kind.
-func (*kind) Past(r lifecycle.Resource) lifecycle.Past { return pastOf(r).common }
+func (*kind) Past(r lifecycle.Resource) lifecycle.CommonPast { return pastOf(r).common }
 
 // Describe implements lifecycle.Kind.
 func (k *kind) Describe(r lifecycle.Resource) lifecycle.Object {
@@ -120,8 +120,10 @@ func (k *kind) Describe(r lifecycle.Resource) lifecycle.Object {
 	return o
 }
 
-// NewRestorer implements lifecycle.Kind.
-func (*kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewRestorer(s) }
+// NewRestartHandler implements lifecycle.Kind.
+func (*kind) NewRestartHandler(s *servers.Server) servers.RestartHandler {
+	return apply.NewRestartHandler(s)
+}
 
 // Forget implements lifecycle.Kind. It stops the servers from restoring the subnet.
 func (*kind) Forget(r lifecycle.Resource, set *servers.Set) {

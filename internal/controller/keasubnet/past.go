@@ -16,9 +16,9 @@ import (
 
 // past is what the status and the annotations of a resource show about its earlier reconciles.
 type past struct {
-	decide.Past
+	decide.PastForPlan
 
-	common   lifecycle.Past
+	common   lifecycle.CommonPast
 	obstacle decide.Obstacle
 }
 
@@ -26,7 +26,7 @@ type past struct {
 func pastOf(mg lifecycle.Resource) (out past) {
 	last := statusOf(mg)
 	out.obstacle, _ = decide.ObstacleOf(string(lifecycle.ObservedReady(mg).Reason))
-	out.common = lifecycle.Past{
+	out.common = lifecycle.CommonPast{
 		Management:   last.Management,
 		Existed:      last.SubnetID != nil,
 		WriteStarted: !meta.GetExternalCreatePending(mg).IsZero(),
@@ -36,7 +36,7 @@ func pastOf(mg lifecycle.Resource) (out past) {
 	if last.Management == "" && out.common.Existed && legacyManaged(mg, last) {
 		out.common.Management = v1alpha1.ManagementManaged
 	}
-	out.Past = decide.Past{
+	out.PastForPlan = decide.PastForPlan{
 		Managed:       out.common.Existed && lifecycle.Manages(mg, out.common.Management),
 		OnlyObserved:  last.Management == v1alpha1.ManagementObserved,
 		History:       lifecycle.HistoryOf(mg, out.common),

@@ -19,7 +19,7 @@ import (
 
 func TestPast(t *testing.T) {
 	type result struct {
-		common             lifecycle.Past
+		common             lifecycle.CommonPast
 		managed, anySubnet bool
 	}
 	for name, tc := range map[string]struct {
@@ -31,21 +31,21 @@ func TestPast(t *testing.T) {
 		"WriteStarted": {
 			pending:   true,
 			condition: lifecycle.Replicated([]string{"kea1"}),
-			want:      result{common: lifecycle.Past{WriteStarted: true}},
+			want:      result{common: lifecycle.CommonPast{WriteStarted: true}},
 		},
 		"Replicated": {
 			observed:  true,
 			condition: lifecycle.Replicated(nil),
-			want:      result{common: lifecycle.Past{Existed: true, Management: v1alpha1.ManagementManaged}, managed: true},
+			want:      result{common: lifecycle.CommonPast{Existed: true, Management: v1alpha1.ManagementManaged}, managed: true},
 		},
-		"OnlyObserved": {observed: true, condition: lifecycle.NotReplicated(), want: result{common: lifecycle.Past{Existed: true}}},
+		"OnlyObserved": {observed: true, condition: lifecycle.NotReplicated(), want: result{common: lifecycle.CommonPast{Existed: true}}},
 		"NotAllowed": {
 			condition: lifecycle.Unavailable("NotAllowed", ""),
-			want:      result{common: lifecycle.Past{Blocked: true, Denied: true}},
+			want:      result{common: lifecycle.CommonPast{Blocked: true, Denied: true}},
 		},
 		"Overlaps": {
 			condition: lifecycle.Unavailable("SubnetOverlaps", ""),
-			want:      result{common: lifecycle.Past{Blocked: true}, anySubnet: true},
+			want:      result{common: lifecycle.CommonPast{Blocked: true}, anySubnet: true},
 		},
 	} {
 		r := &v1alpha1.KeaSubnet{}

@@ -38,7 +38,7 @@ type Subnet struct {
 	// reservations-out-of-pool.
 	Global, InSubnet, OutOfPool bool
 	MatchClientID               bool
-	Pools                       []kea.PoolOutline
+	Pools                       []kea.PoolWithClasses
 }
 
 // SiteOf returns the site of a subnet, without hosts and leases. It returns false if the configuration
@@ -140,7 +140,7 @@ func (sub Subnet) Honors(a netip.Addr) bool {
 	if !sub.OutOfPool {
 		return true
 	}
-	inPool := slices.ContainsFunc(sub.Pools, func(p kea.PoolOutline) bool { return p.Range.Contains(a) })
+	inPool := slices.ContainsFunc(sub.Pools, func(p kea.PoolWithClasses) bool { return p.Range.Contains(a) })
 	return !inPool
 }
 

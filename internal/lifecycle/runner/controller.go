@@ -37,8 +37,8 @@ type kindController struct {
 	unreported unreportedWaits
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
-	// restorer is nil until the controller starts.
-	restorer atomic.Pointer[restorer]
+	// restoreLoop is nil until the controller starts.
+	restoreLoop atomic.Pointer[restoreLoop]
 }
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k lifecycle.ControllerKind) *kindController {

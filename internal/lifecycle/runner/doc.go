@@ -5,7 +5,7 @@
 //
 //	API server ──────────────▶ eventHandler ─┐
 //	                                         ├─▶ queue ─▶ scheduler ─▶ managed.Reconciler ─▶ trackedClient ─▶ external client
-//	servers.Set ─▶ restorer ─▶ enqueuer ─────┘                                 │
+//	servers.Set ─▶ restoreLoop ─▶ enqueuer ──┘                                 │
 //	                                                                           └─▶ patchingClient, finalizer, quietRecorder
 //
 // By default, the managed reconciler writes a new resource several times, writes the status after
@@ -26,7 +26,7 @@
 //   - quietRecorder drops or rate-limits routine events, because every event is an API write.
 //
 // The enqueuer enqueues the resources that a change in Kea affects, so polling is only a fallback.
-// After a restart of Kea, the restorer first restores the lost objects from the caches.
+// After a restart of Kea, the restoreLoop first restores the lost objects from the caches.
 // Under spec.access, a status that somebody else has written is ignored; see own_status.go.
 // [Usage] keeps a ProviderConfig from being deleted while resources use it.
 // [ReconcileOnce] runs an external client without an API server, for the command plan.

@@ -166,9 +166,9 @@ func (k *fakeKind) Restore(_ context.Context, _ lifecycle.Env, r lifecycle.Resou
 	return k.restore(r)
 }
 
-func (*fakeKind) Past(r lifecycle.Resource) lifecycle.Past {
+func (*fakeKind) Past(r lifecycle.Resource) lifecycle.CommonPast {
 	reason := r.GetCondition(xpv2.TypeReady).Reason
-	return lifecycle.Past{
+	return lifecycle.CommonPast{
 		Existed:      r.(*testResource).Status.AtProvider.IPAddress != "",
 		WriteStarted: !meta.GetExternalCreatePending(r).IsZero(),
 		Blocked:      reason == v1alpha1.ReasonAddressConflict,

@@ -31,10 +31,10 @@ import (
 // triedPoll is how often a restore checks whether the servers of a new set have been read.
 const triedPoll = 20 * time.Millisecond
 
-// restorer restores the objects that a restart of Kea has lost, before their resources are enqueued. It
+// restoreLoop restores the objects that a restart of Kea has lost, before their resources are enqueued. It
 // reads only caches, so neither the workers nor the API server limit its speed. Errors are left to the
 // reconciles that follow, which repeat the write and report the error.
-type restorer struct {
+type restoreLoop struct {
 	*kindController
 
 	env             lifecycle.Env
@@ -50,8 +50,8 @@ type restorer struct {
 	pending map[connection.Ref]mirror.Changes
 }
 
-func newRestorer(c *kindController, o Options, env lifecycle.Env) *restorer {
-	return &restorer{
+func newRestoreLoop(c *kindController, o Options, env lifecycle.Env) *restoreLoop {
+	return &restoreLoop{
 		kindController:  c,
 		env:             env,
 		policiesEnabled: o.ManagementPolicies,
@@ -61,18 +61,18 @@ func newRestorer(c *kindController, o Options, env lifecycle.Env) *restorer {
 	}
 }
 
-// start implements source.Func. From then on, the changes in Kea reach the enqueuer through the restorer.
-func (r *restorer) start(ctx context.Context, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+// start implements source.Func. From then on, the changes in Kea reach the enqueuer through the restoreLoop.
+func (r *restoreLoop) start(ctx context.Context, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	r.sets.Listen(func(ref connection.Ref, c mirror.Changes) { r.notify(ctx, ref, c) })
 	for ref := range r.sets.AllRunning() { // Kea may have restarted together with the provider.
 		r.notify(ctx, ref, mirror.Changes{Restarted: true})
 	}
-	r.restorer.Store(r)
+	r.restoreLoop.Store(r)
 	return nil
 }
 
 // notify does not block.
-func (r *restorer) notify(ctx context.Context, ref connection.Ref, c mirror.Changes) {
+func (r *restoreLoop) notify(ctx context.Context, ref connection.Ref, c mirror.Changes) {
 	if !c.Restarted {
 		r.enqueuer.notify(ref, c)
 		return
@@ -97,7 +97,7 @@ func (r *restorer) notify(ctx context.Context, ref connection.Ref, c mirror.Chan
 // postpones reports whether the reconcile of an unchanged, Ready resource would compete with a restore for the
 // CPU. The resource is then enqueued after the restore.
 func (c *kindController) postpones(mg lifecycle.Resource) bool {
-	r := c.restorer.Load()
+	r := c.restoreLoop.Load()
 	if r == nil {
 		return false
 	}
@@ -137,10 +137,10 @@ func (c *Controller) awaitSlowRestore(ctx context.Context) {
 		perResource = 300 * time.Microsecond // A restore of more resources takes longer to reach its rate.
 	)
 	period := time.Duration(len(c.Lister.All())) * perResource
-	var r *restorer
+	var r *restoreLoop
 	finished := func(context.Context) (bool, error) {
 		if running := c.running.Load(); running != nil {
-			r = running.restorer.Load()
+			r = running.restoreLoop.Load()
 		}
 		return r != nil && r.isIdle(), nil
 	}
@@ -155,14 +155,14 @@ func (c *Controller) awaitSlowRestore(ctx context.Context) {
 	}
 }
 
-func (r *restorer) isIdle() bool {
+func (r *restoreLoop) isIdle() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.pending) == 0
 }
 
 // take returns the pending changes of a provider configuration. If there are none, its goroutine must exit.
-func (r *restorer) take(ref connection.Ref) mirror.Changes {
+func (r *restoreLoop) take(ref connection.Ref) mirror.Changes {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c := r.pending[ref]
@@ -175,7 +175,7 @@ func (r *restorer) take(ref connection.Ref) mirror.Changes {
 
 // restoreAll restores the objects of a provider configuration, with as many goroutines as a server
 // may admit commands.
-func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
+func (r *restoreLoop) restoreAll(ctx context.Context, ref connection.Ref) {
 	set, running := r.sets.Running(ref)
 	if !running {
 		return
@@ -204,8 +204,8 @@ func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
 
 // restore restores the object of one resource. The lock keeps a deletion from finding nothing in Kea
 // and removing the finalizer just before the object returns.
-func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
-	k, restores := r.kind.(lifecycle.LossRestorer)
+func (r *restoreLoop) restore(ctx context.Context, name types.NamespacedName) {
+	k, restores := r.kind.(lifecycle.Restorer)
 	if !restores {
 		return
 	}
@@ -233,7 +233,7 @@ func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
 
 // mayRestore reports whether the managed reconciler would call the external client of a cached resource
 // with the right to create and update, and without writing the resource first.
-func (r *restorer) mayRestore(mg lifecycle.Resource) bool {
+func (r *restoreLoop) mayRestore(mg lifecycle.Resource) bool {
 	if meta.WasDeleted(mg) || meta.IsPaused(mg) {
 		return false
 	}

@@ -38,8 +38,8 @@ func (p *fixture) notifyKeaRestart(t *testing.T) {
 	t.Helper()
 	c := mirror.TopicsChanged(externalKeyOf(newResource()))
 	c.Restarted = true
-	restores := newRestorer(p.r.kindController, Options{ManagementPolicies: true}, lifecycle.Env{})
-	p.r.restorer.Store(restores)
+	restores := newRestoreLoop(p.r.kindController, Options{ManagementPolicies: true}, lifecycle.Env{})
+	p.r.restoreLoop.Store(restores)
 	restores.notify(t.Context(), connection.DefaultRef, c)
 	synctest.Wait()
 }
@@ -50,8 +50,8 @@ func (p *fixture) isEnqueued() bool {
 	return len(p.r.enqueuer.pending) > 0
 }
 
-// TestRestorer checks which resources are restored ahead of the queue. All of them are enqueued.
-func TestRestorer(t *testing.T) {
+// TestRestoreLoop checks which resources are restored ahead of the queue. All of them are enqueued.
+func TestRestoreLoop(t *testing.T) {
 	const (
 		observe = xpv2.ManagementActionObserve
 		create  = xpv2.ManagementActionCreate
@@ -219,7 +219,7 @@ func TestYieldToRestore(t *testing.T) {
 
 				if tc.reloads {
 					go wait.UntilWithContext(t.Context(), func(ctx context.Context) {
-						c.running.Load().restorer.Load().notify(ctx, connection.DefaultRef, mirror.Changes{Restarted: true})
+						c.running.Load().restoreLoop.Load().notify(ctx, connection.DefaultRef, mirror.Changes{Restarted: true})
 					}, time.Second)
 				}
 

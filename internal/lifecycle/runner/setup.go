@@ -123,7 +123,7 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 		}
 	}
 	events := &eventHandler{kindController: c}
-	restores := newRestorer(c, o, c.env(oneTime))
+	restores := newRestoreLoop(c, o, c.env(oneTime))
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{

@@ -56,7 +56,7 @@ type trackedClient struct {
 	state    *reconcileState
 }
 
-// locked calls a method of an external client while the restorer leaves the resource alone.
+// locked calls a method of an external client while the restoreLoop leaves the resource alone.
 func locked[T any](ctx context.Context, locks *resourceLocks, mg lifecycle.Resource, method func(context.Context, lifecycle.Resource) (T, error)) (T, error) {
 	defer locks.lock(client.ObjectKeyFromObject(mg))()
 	return method(ctx, mg)

@@ -81,7 +81,7 @@ func OutOfPool(l kea.Layout) bool { return l.OutOfPool != nil && *l.OutOfPool }
 // isGuarded reports whether a pool is restricted to certain clients. The classes of the
 // high-availability hook only divide the pools between the servers, and a reservation makes its client
 // KNOWN.
-func isGuarded(p kea.PoolOutline) bool {
+func isGuarded(p kea.PoolWithClasses) bool {
 	if slices.Contains(p.Admitted, "KNOWN") || slices.Contains(p.Admitted, "ALL") {
 		return false
 	}

@@ -16,15 +16,15 @@ func nth(n int) netip.Addr { return netip.AddrFrom4([4]byte{10, 0, byte(n >> 8),
 
 func between(first, last int) kea.Pool { return kea.Pool{First: nth(first), Last: nth(last)} }
 
-func poolFor(first, last int, classes ...string) kea.PoolOutline {
-	return kea.PoolOutline{Range: between(first, last), ClassLists: kea.ClassLists{Admitted: classes}}
+func poolFor(first, last int, classes ...string) kea.PoolWithClasses {
+	return kea.PoolWithClasses{Range: between(first, last), ClassLists: kea.ClassLists{Admitted: classes}}
 }
 
-func withPools(all ...kea.PoolOutline) kea.Layout { return kea.Layout{Pools: all} }
+func withPools(all ...kea.PoolWithClasses) kea.Layout { return kea.Layout{Pools: all} }
 
 func TestSpaceOf(t *testing.T) {
 	infrastructure := kea.Layout{Infrastructure: []netip.Addr{nth(4), nth(1), nth(1), nth(300), netip.MustParseAddr("2001:db8::1")}}
-	outOfPool := kea.Layout{Pools: []kea.PoolOutline{poolFor(3, 5)}, OutOfPool: new(true)}
+	outOfPool := kea.Layout{Pools: []kea.PoolWithClasses{poolFor(3, 5)}, OutOfPool: new(true)}
 	cases := map[string]struct {
 		bits    int
 		wanted  kea.Pool

@@ -52,7 +52,7 @@ func (s *Server) addSubnet(id uint32, prefix string, pools ...string) {
 	s.Subnets = append(s.Subnets, kea.Subnet{ID: id, Prefix: p})
 	sub := kea.ConfiguredSubnet{Prefix: p, ReservationsInSubnet: true}
 	for _, text := range pools {
-		sub.Pools = append(sub.Pools, kea.PoolOutline{Range: pool(text)})
+		sub.Pools = append(sub.Pools, kea.PoolWithClasses{Range: pool(text)})
 	}
 	s.Configuration.Subnets[id] = sub
 }

@@ -31,7 +31,7 @@ var DefaultBootClasses = []string{"ipxeclients", "biosclients", "ueficlients"}
 
 // WithoutDefaultBootClasses returns a subnet without the lists that consist of the DefaultBootClasses. The
 // provider and kea-operator set those lists even if Kea has no network boot.
-func WithoutDefaultBootClasses(subnet kea.Outline) kea.Outline {
+func WithoutDefaultBootClasses(subnet kea.LeaseRules) kea.LeaseRules {
 	isDefault := func(classes []string) bool {
 		lacks := func(class string) bool { return !slices.Contains(classes, class) }
 		return len(classes) == len(DefaultBootClasses) && !slices.ContainsFunc(DefaultBootClasses, lacks)
@@ -52,7 +52,7 @@ const noSettings = "clients get no settings from it"
 
 // UnusableClasses returns the unusable client classes that a subnet and its pools name. network is
 // client-classes of the subnet's shared network.
-func UnusableClasses(globals kea.Globals, subnet kea.Outline, network []string) []UnusableClass {
+func UnusableClasses(globals kea.Globals, subnet kea.LeaseRules, network []string) []UnusableClass {
 	const noClient = "it admits no client to the subnet"
 	// A reservation can assign a class before the subnet is selected only with an early lookup or
 	// within a shared network. The same applies to the classes KNOWN and UNKNOWN.
@@ -150,8 +150,8 @@ func checkClasses(s *Server) []Finding {
 	}
 	var out []Finding
 	for _, sub := range s.sortedSubnets() {
-		if outline := c.Subnets[sub.ID].Outline; !slices.Contains(outline.Admitted, kea.ClosedClass) {
-			add(sub.Prefix.String(), UnusableClasses(c.Globals, WithoutDefaultBootClasses(outline), c.NetworkClasses[outline.SharedNetwork].Admitted))
+		if rules := c.Subnets[sub.ID].LeaseRules; !slices.Contains(rules.Admitted, kea.ClosedClass) {
+			add(sub.Prefix.String(), UnusableClasses(c.Globals, WithoutDefaultBootClasses(rules), c.NetworkClasses[rules.SharedNetwork].Admitted))
 			continue
 		}
 		out = append(out, Finding{

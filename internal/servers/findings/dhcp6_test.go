@@ -21,7 +21,7 @@ func healthy6(name string) *Server {
 	s.addSubnet(10, "2001:db8::/64")
 	s.editSubnet(10, func(o *kea.ConfiguredSubnet) {
 		o.MatchClientID = true // This is the default of a setting that kea-dhcp6 does not have.
-		o.Pools = []kea.PoolOutline{{Range: kea.Pool{
+		o.Pools = []kea.PoolWithClasses{{Range: kea.Pool{
 			First: netip.MustParseAddr("2001:db8::"),
 			Last:  netip.MustParseAddr("2001:db8::ffff:ffff:ffff:ffff"),
 		}}}

@@ -9,33 +9,33 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A Contest is a pair of subnets that are configured for the same clients. Kea selects only the winner, which has the
+// A SelectorConflict is a pair of subnets that are configured for the same clients. Kea selects only the winner, which has the
 // lower ID.
-type Contest struct {
+type SelectorConflict struct {
 	Winner, Loser kea.Subnet
 	// Clients is the result of kea.Selector.Overlap.
 	Clients string
 }
 
-// ContestRemedy is the remedy for a Contest.
-const ContestRemedy = "put the subnets into one shared network, or give each its own relay or interface"
+// SelectorConflictRemedy is the remedy for a SelectorConflict.
+const SelectorConflictRemedy = "put the subnets into one shared network, or give each its own relay or interface"
 
 // Describe names the subnets with a function.
-func (c Contest) Describe(name func(kea.Subnet) string) string {
+func (c SelectorConflict) Describe(name func(kea.Subnet) string) string {
 	return fmt.Sprintf("Kea selects %s, not %s, for the clients of %s", name(c.Winner), name(c.Loser), c.Clients)
 }
 
-// ContestOf returns the contest between a subnet and the rival with the lowest ID, and whether there is a rival. The
-// configuration need not contain the subnet.
-func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outline kea.Outline) (out Contest, found bool) {
+// SelectorConflictOf returns the conflict between a subnet and the competing subnet with the lowest ID, and whether
+// there is one. The configuration need not contain the subnet.
+func SelectorConflictOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, rules kea.LeaseRules) (out SelectorConflict, found bool) {
 	if selector.IsZero() {
 		return out, false
 	}
 	var lowest uint32
 	for _, candidate := range c.Selectors {
 		id := candidate.ID
-		foundLowerRival := found && id > lowest
-		if id == sub.ID || foundLowerRival {
+		foundLowerID := found && id > lowest
+		if id == sub.ID || foundLowerID {
 			continue
 		}
 		clients := selector.Overlap(candidate.Selector)
@@ -43,20 +43,20 @@ func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outl
 			continue
 		}
 		other := c.Subnets[id]
-		if outline.SharedNetwork != "" && outline.SharedNetwork == other.SharedNetwork {
+		if rules.SharedNetwork != "" && rules.SharedNetwork == other.SharedNetwork {
 			continue // The subnets of a shared network serve their clients together.
 		}
-		rival := kea.Subnet{ID: id, Prefix: other.Prefix}
-		contest := Contest{rival, sub, clients}
-		first := other.Outline
+		competing := kea.Subnet{ID: id, Prefix: other.Prefix}
+		conflict := SelectorConflict{competing, sub, clients}
+		first := other.LeaseRules
 		if sub.ID < id {
-			contest = Contest{sub, rival, clients}
-			first = outline
+			conflict = SelectorConflict{sub, competing, clients}
+			first = rules
 		}
 		// A subnet with client classes passes the other clients on.
 		admitsAll := len(first.Admitted) == 0 && len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0
 		if admitsAll {
-			out = contest
+			out = conflict
 			found = true
 			lowest = id
 		}
@@ -64,11 +64,11 @@ func ContestOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selector, outl
 	return out, found
 }
 
-// LostContest describes the clients of a subnet for which Kea selects another subnet, or returns "".
-func LostContest(c *kea.Configuration, sub kea.Subnet) string {
+// LostClients describes the clients of a subnet for which Kea selects another subnet, or returns "".
+func LostClients(c *kea.Configuration, sub kea.Subnet) string {
 	configured := c.Subnets[sub.ID]
-	if contest, found := ContestOf(c, sub, configured.Selector, configured.Outline); found && contest.Loser == sub {
-		return contest.Describe(func(sub kea.Subnet) string { return sub.Prefix.String() })
+	if conflict, found := SelectorConflictOf(c, sub, configured.Selector, configured.LeaseRules); found && conflict.Loser == sub {
+		return conflict.Describe(func(sub kea.Subnet) string { return sub.Prefix.String() })
 	}
 	return ""
 }
@@ -80,14 +80,14 @@ func checkSelectors(s *Server) []Finding {
 	}
 	var items []string
 	for _, sub := range s.sortedSubnets() {
-		if text := LostContest(s.Configuration, sub); text != "" {
+		if text := LostClients(s.Configuration, sub); text != "" {
 			items = append(items, text)
 		}
 	}
 	return Listing(items, "subnet", Finding{
 		Severity: Warning,
 		Message:  "subnets list the same relay or interface, and Kea selects only the one with the lowest ID",
-		Remedy:   ContestRemedy,
+		Remedy:   SelectorConflictRemedy,
 	})
 }
 

@@ -20,7 +20,7 @@ type ServerPools struct {
 	// Unavailable means that HA and Configuration describe the server as it was last read.
 	Unavailable bool
 
-	Pools       []kea.PoolOutline
+	Pools       []kea.PoolWithClasses
 	PrefixPools []netip.Prefix
 }
 

@@ -74,12 +74,12 @@ func checkPools(s *Server) []Finding {
 	var pools []crowded
 	hasFree := map[network]bool{}
 	for _, sub := range s.sortedSubnets() {
-		outline := s.Configuration.Subnets[sub.ID].Outline
-		n := network{name: outline.SharedNetwork}
+		rules := s.Configuration.Subnets[sub.ID].LeaseRules
+		n := network{name: rules.SharedNetwork}
 		if n.name == "" {
 			n.subnetID = sub.ID
 		}
-		for _, p := range outline.Pools {
+		for _, p := range rules.Pools {
 			size := poolSize(p.Range)
 			taken := countIn(used[sub.ID], p.Range)
 			if taken < size {

@@ -67,8 +67,8 @@ func compareConfigurations(c *Changes, before, now *server) {
 		}
 	}
 	if !all && a != b {
-		addRivals(c, a, b)
-		addRivals(c, b, a)
+		addCompetingSubnets(c, a, b)
+		addCompetingSubnets(c, b, a)
 	}
 }
 

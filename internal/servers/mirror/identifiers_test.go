@@ -17,7 +17,7 @@ func TestLeasesByIdentifier(t *testing.T) {
 	clientID := kea.Identifier{Type: kea.TypeClientID, Value: "FF000000070003AA"}
 	withoutMatching := inMemory
 	withoutMatching.Configuration = &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{
-		subnet1.ID: {Outline: kea.Outline{MatchClientID: false}},
+		subnet1.ID: {LeaseRules: kea.LeaseRules{MatchClientID: false}},
 	}}
 	for name, c := range map[string]struct {
 		device         kea.Identifier

@@ -69,7 +69,7 @@ type View struct {
 	// by Kea's. It is usually nil.
 	Unreclaimed *kea.Lease
 	// Pools is set if the subnet was read individually.
-	Pools []kea.PoolOutline
+	Pools []kea.PoolWithClasses
 	// Anonymous means that the subnet's leases do not show the device's kind of identifier. Occupants
 	// then contains only declined leases, because any other lease may be the device's own.
 	Anonymous bool

@@ -18,8 +18,8 @@ import (
 // are added after the snapshot, because their plans depend on the leases; see Restore.
 type deletionRepeater struct{ server *servers.Server }
 
-// NewRestorer returns the restorer of a server's host reservations, for servers.Config.
-func NewRestorer(s *servers.Server) servers.Restorer { return deletionRepeater{s} }
+// NewRestartHandler returns the restart handler of a server's host reservations, for servers.Config.
+func NewRestartHandler(s *servers.Server) servers.RestartHandler { return deletionRepeater{s} }
 
 // BeforeSnapshot leaves the subnets unchanged.
 func (deletionRepeater) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {

@@ -17,7 +17,7 @@ import (
 
 // MaintainHeld releases the held reservations whose time has passed, and restores the others on the
 // servers that have lost them. It skips unavailable servers, and sends no command if nothing is due.
-// existing must have HasHeir and NamesDevice.
+// existing must have HasSuccessor and NamesDevice.
 func MaintainHeld(ctx context.Context, set *servers.Set, existing decide.Others) error {
 	var firstErr error
 	for _, h := range set.Mirror.Held() {
@@ -40,7 +40,7 @@ func MaintainHeld(ctx context.Context, set *servers.Set, existing decide.Others)
 func maintainHeldOn(ctx context.Context, s *servers.Server, h mirror.Held, existing decide.Others) error {
 	set := s.Set()
 	expired := !time.Now().Before(h.Until)
-	due := expired && !existing.HasHeir(h.Resource, h.SubnetID, h.Identifier)
+	due := expired && !existing.HasSuccessor(h.Resource, h.SubnetID, h.Identifier)
 	key := mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}
 	switch {
 	case due && h.Lost:
@@ -88,7 +88,7 @@ func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
 	err := s.take(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Add, Want: want, Restore: true})
 	s.logChange(servers.OperationRestore)
 	if s.mirror.HasHost(h.Store, keyOf(want)) {
-		return nil // An heir may have been faster.
+		return nil // A successor may have been faster.
 	}
 	return err
 }

@@ -175,8 +175,8 @@ func runLoggedStep(fx *fixture, step string) {
 		return
 	}
 	fx.must(apply.MaintainHeld(fx.ctx, fx.set, decide.Others{
-		HasHeir:     func(string, uint32, kea.Identifier) bool { return false },
-		NamesDevice: func(kea.Identifier) bool { return false },
+		HasSuccessor: func(string, uint32, kea.Identifier) bool { return false },
+		NamesDevice:  func(kea.Identifier) bool { return false },
 	}))
 }
 

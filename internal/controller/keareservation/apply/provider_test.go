@@ -197,7 +197,7 @@ func (fx *fixture) restoreAll() {
 	}
 	for _, name := range fx.names() {
 		if r := fx.api.Stored(name); !meta.WasDeleted(r) {
-			_, _ = fx.kind.(lifecycle.LossRestorer).Restore(fx.ctx, env, r)
+			_, _ = fx.kind.(lifecycle.Restorer).Restore(fx.ctx, env, r)
 		}
 	}
 }

@@ -88,7 +88,7 @@ func (e *executor) staysLeased(h mirror.Held) bool {
 // isNeeded reports whether another resource inherits a held reservation or names its address.
 func (e *executor) isNeeded(h mirror.Held, subnet netip.Prefix) bool {
 	others := e.desired.Others
-	if others.HasHeir != nil && others.HasHeir(h.Resource, h.SubnetID, h.Identifier) {
+	if others.HasSuccessor != nil && others.HasSuccessor(h.Resource, h.SubnetID, h.Identifier) {
 		return true
 	}
 	return others.NamesAddress != nil && others.NamesAddress(subnet, h.IPAddress)

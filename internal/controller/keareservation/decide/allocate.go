@@ -104,7 +104,7 @@ func unrestricted(layouts []kea.Layout) []kea.Layout {
 	for i, l := range layouts {
 		out[i].Infrastructure = l.Infrastructure
 		for _, p := range l.Pools {
-			out[i].Pools = append(out[i].Pools, kea.PoolOutline{Range: p.Range})
+			out[i].Pools = append(out[i].Pools, kea.PoolWithClasses{Range: p.Range})
 		}
 	}
 	return out

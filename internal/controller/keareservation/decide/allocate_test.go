@@ -61,8 +61,8 @@ func TestOfferFrom(t *testing.T) {
 			desired := desiredAt(none)
 			desired.Allocation = &decide.Allocation{Range: c.wanted}
 			desired.Others.NamesAddress = func(_ netip.Prefix, a netip.Addr) bool { return a == c.named }
-			layouts := []kea.Layout{{Pools: []kea.PoolOutline{{Range: kea.Pool{First: ip(10), Last: ip(11)}}}}}
-			layouts[0].Pools = append(layouts[0].Pools, kea.PoolOutline{Range: kea.Pool{First: ip(20), Last: ip(21)}})
+			layouts := []kea.Layout{{Pools: []kea.PoolWithClasses{{Range: kea.Pool{First: ip(10), Last: ip(11)}}}}}
+			layouts[0].Pools = append(layouts[0].Pools, kea.PoolWithClasses{Range: kea.Pool{First: ip(20), Last: ip(21)}})
 			layouts[0].Pools[1].Admitted = []string{"phones"}
 			got := decide.OfferFrom(subnet.Prefix, netip.Addr{}, layouts, []func(netip.Addr) allocation.Use{
 				func(a netip.Addr) allocation.Use { return c.kea1[a] },

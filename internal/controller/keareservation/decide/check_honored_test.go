@@ -16,7 +16,7 @@ func TestDecideHonored(t *testing.T) {
 	policy := func(change func(*kea.ConfiguredSubnet)) func(*decide.View) {
 		return func(v *decide.View) {
 			p := kea.ConfiguredSubnet{Prefix: subnet.Prefix, ReservationsInSubnet: true}
-			p.Pools = []kea.PoolOutline{{Range: kea.Pool{First: ip(50), Last: ip(99)}}}
+			p.Pools = []kea.PoolWithClasses{{Range: kea.Pool{First: ip(50), Last: ip(99)}}}
 			change(&p)
 			v.Configured = &p
 		}

@@ -59,7 +59,7 @@ func HeldInTheWay(views []View, desired Desired, owner ownership.Owner) (out []k
 		return desired.Grant.SameNamespace(marked, owner)
 	}
 	addUnlessInherited := func(held *kea.Reservation) {
-		if !desired.Others.HasHeir.of(held) {
+		if !desired.Others.HasSuccessor.of(held) {
 			out = append(out, *held)
 		}
 	}
@@ -114,10 +114,10 @@ func WithoutHosts(views []View, released []kea.Reservation) []View {
 	return out
 }
 
-// HasHeir reports whether a resource exists that is about to inherit a held reservation. It may be nil.
-type HasHeir func(resource string, subnetID uint32, device kea.Identifier) bool
+// HasSuccessor reports whether a resource exists that is about to inherit a held reservation. It may be nil.
+type HasSuccessor func(resource string, subnetID uint32, device kea.Identifier) bool
 
-func (has HasHeir) of(r *kea.Reservation) bool {
+func (has HasSuccessor) of(r *kea.Reservation) bool {
 	owner, _ := ownership.OwnerOf(r)
 	return has != nil && has(owner.Resource, r.SubnetID, r.Identifier)
 }

@@ -19,7 +19,7 @@ type Desired struct {
 	Generation audit.Generation
 	Spec
 	Rights
-	Past   Past
+	Past   PastForPlan
 	Others Others
 
 	// LateInitialized means that Addresses was just filled in from the device's last known reservation or
@@ -57,8 +57,8 @@ type Rights struct {
 	Adopt bool
 }
 
-// Past contains the part of a resource's past that a plan depends on.
-type Past struct {
+// PastForPlan contains the part of a resource's past that a plan depends on.
+type PastForPlan struct {
 	// Managed means that the resource has created or adopted its reservation. A missing marker or
 	// another address in Kea is then drift, and needs no permission to adopt.
 	Managed bool
@@ -106,8 +106,8 @@ type Others struct {
 	NamesDevice func(kea.Identifier) bool
 	// Exists reports whether a resource, given as "namespace/name", exists and names a device.
 	Exists func(resource string, device kea.Identifier) bool
-	// HasHeir protects held reservations from a release.
-	HasHeir HasHeir
+	// HasSuccessor protects held reservations from a release.
+	HasSuccessor HasSuccessor
 }
 
 // SubnetOn returns how to find the desired reservation's subnet on a server.

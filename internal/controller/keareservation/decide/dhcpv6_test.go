@@ -119,7 +119,7 @@ func TestDecideDHCPv6(t *testing.T) {
 			v.Subnet = kea.Subnet{ID: 1, Prefix: prefix}
 			desired := decide.Desired{
 				Spec:     decide.Spec{Family: kea.DHCPv6, Subnet: kea.SubnetRef{Prefix: prefix}, Device: device},
-				Past:     decide.Past{MayWithdraw: true, LastObserved: tc.last},
+				Past:     decide.PastForPlan{MayWithdraw: true, LastObserved: tc.last},
 				Resource: owner.Resource,
 			}
 			desired.Addresses = addresses6(tc.spec)

@@ -14,8 +14,8 @@ import (
 // if it has no address that Kea can offer. A write can therefore take a device's address away.
 
 // whyHarmful explains why a reservation without a usable address would cost a client its address.
-func (f forecast) whyHarmful() string {
-	if a, h := f.without().unobstructed().reservedByOther(); h != nil {
+func (p predictor) whyHarmful() string {
+	if a, h := p.without().unobstructed().reservedByOther(); h != nil {
 		return "it would hide the reservation of " + a.String()
 	}
 	return "it would make the device a member of the class KNOWN, which the device's pool does not admit"
@@ -28,11 +28,11 @@ func checkSilenced(s *situation) *finding {
 	var found *finding
 	for _, c := range s.changes {
 		host := c.server.primary.Host
-		for _, f := range c.server.forecasts(s.desired.Device) {
-			if host == nil || !f.silenced() {
+		for _, p := range c.server.predictors(s.desired.Device) {
+			if host == nil || !p.silenced() {
 				continue
 			}
-			updateRepairs := f.with(c.want).predict().Served() && !c.server.isTaken(s.addresses...)
+			updateRepairs := p.with(c.want).predict().Served() && !c.server.isTaken(s.addresses...)
 			if updateRepairs {
 				continue
 			}
@@ -58,8 +58,8 @@ func checkHarm(s *situation) *finding {
 		if len(c.steps) == 0 {
 			continue
 		}
-		for _, f := range c.server.forecasts(s.desired.Device) {
-			if found := s.harmTo(f, c); found != nil {
+		for _, p := range c.server.predictors(s.desired.Device) {
+			if found := s.harmTo(p, c); found != nil {
 				found.state = WouldLoseAddress
 				found.server = c.server.name()
 				found.message = s.on(c.server) + found.message
@@ -71,10 +71,10 @@ func checkHarm(s *situation) *finding {
 }
 
 // harmTo returns the harm that a change does to one client, or nil. The caller completes the finding.
-func (s *situation) harmTo(f forecast, c change) *finding {
-	after := f.with(c.want)
+func (s *situation) harmTo(p predictor, c change) *finding {
+	after := p.with(c.want)
 	if after.gets(s.addresses) {
-		current := f.runsAt()
+		current := p.runsAt()
 		renumbers := current.IsValid() && !slices.Contains(after.addresses(), current)
 		if renumbers && s.providerChoseAddress() {
 			return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: set %s to the address that the device should have",
@@ -84,24 +84,24 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 	}
 
 	if !after.unobstructed().gets(s.addresses) {
-		if f.keepsAnswer(c.want) {
+		if p.keepsAnswer(c.want) {
 			return nil
 		}
-		skipped := s.skippedBySibling(f)
+		skipped := s.skippedBySibling(p)
 		if skipped != "" && s.restores(c.server) {
 			return nil // A restore must not wait for a subnet that Kea may never select.
 		}
-		why := cmp.Or(s.ignored(c.server), skipped, f.whyHarmful())
+		why := cmp.Or(s.ignored(c.server), skipped, p.whyHarmful())
 		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + why}
 	}
 
 	// Only another client's lease keeps the device from getting the address.
-	losesAnswer := f.predict().Served() && !after.predict().Served()
+	losesAnswer := p.predict().Served() && !after.predict().Served()
 	if losesAnswer && !slices.Equal(s.addresses, s.desired.Past.Published) {
 		return &finding{
 			steps: s.restoreLastGood(),
 			message: fmt.Sprintf(
-				"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...)),
+				"%s is in use by another client, and no pool would serve the device%s", s.address, p.untilFree(s.addresses...)),
 		}
 	}
 	return nil
@@ -122,14 +122,14 @@ func (s *situation) providerChoseAddress() bool {
 // only KNOWN clients.
 func (s *situation) writesEarly(c *change) bool {
 	needed := s.desired.setsMore() || len(c.want.DelegatedPrefixes()) > 0
-	for _, f := range c.server.forecasts(s.desired.Device) {
-		canLeaseBefore := f.canLease()
-		canLeaseAfter := f.with(c.want).canLease()
+	for _, p := range c.server.predictors(s.desired.Device) {
+		canLeaseBefore := p.canLease()
+		canLeaseAfter := p.with(c.want).canLease()
 		closesSubnet := canLeaseBefore && !canLeaseAfter
 		// A device whose leases are invisible may be running in any pool.
-		mayCloseItsPool := c.server.primary.Anonymous && f.closesPool(c.want)
-		if !f.keepsAnswer(c.want) || closesSubnet || mayCloseItsPool {
-			c.deferred = f.whyHarmful()
+		mayCloseItsPool := c.server.primary.Anonymous && p.closesPool(c.want)
+		if !p.keepsAnswer(c.want) || closesSubnet || mayCloseItsPool {
+			c.deferred = p.whyHarmful()
 			return false
 		}
 		if !canLeaseBefore && canLeaseAfter {
@@ -143,7 +143,7 @@ func (s *situation) writesEarly(c *change) bool {
 // if a lease can come, or if a server's configuration is unknown.
 func (s *situation) whyNoLease() (why string) {
 	for _, c := range s.changes {
-		all := c.server.forecasts(s.desired.Device)
+		all := c.server.predictors(s.desired.Device)
 		if all == nil {
 			return ""
 		}
@@ -161,13 +161,13 @@ func (s *situation) whyNoLease() (why string) {
 	return why
 }
 
-func (s *situation) leaseObstacle(server serverViews, f forecast) string {
-	sub := f.subnet
+func (s *situation) leaseObstacle(server serverViews, p predictor) string {
+	sub := p.subnet
 	set := "set " + s.desired.names().AddressField
-	switch elsewhere := f.addresses(); {
+	switch elsewhere := p.addresses(); {
 	case len(sub.Pools) == 0:
 		return fmt.Sprintf("%s has no pool, so the device cannot get a lease there: add a pool, or %s", sub.Prefix, set)
-	case f.canLease():
+	case p.canLease():
 		pinned := *s
 		pinned.setAddresses(listOf(sub.Pools[0].Range.First))
 		if ignored := pinned.ignored(server); ignored != "" {
@@ -179,7 +179,7 @@ func (s *situation) leaseObstacle(server serverViews, f forecast) string {
 		return ""
 	case elsewhere != nil:
 		return fmt.Sprintf("Kea gives the device %s, from another subnet of the shared network: reserve it in that subnet, or %s to move it", elsewhere[0], set)
-	case !slices.ContainsFunc(sub.Pools, func(p kea.PoolOutline) bool { return len(p.Admitted) > 0 }):
+	case !slices.ContainsFunc(sub.Pools, func(pool kea.PoolWithClasses) bool { return len(pool.Admitted) > 0 }):
 		return "another reservation keeps Kea from giving the device a lease in " + sub.Prefix.String() + ": run provider doctor to find it, or " + set
 	default:
 		return fmt.Sprintf("no pool of %s admits the device: change the client-classes of a pool, or %s", sub.Prefix, set)

@@ -37,11 +37,11 @@ func (s *situation) hidden(server serverViews, scope hidingScope) (out []*kea.Re
 	if !server.hasOtherHosts(s.desired.Device) {
 		return nil
 	}
-	for _, f := range server.forecasts(s.desired.Device) {
-		if scope == allHidden || f.silenced() {
-			f = f.without()
+	for _, p := range server.predictors(s.desired.Device) {
+		if scope == allHidden || p.silenced() {
+			p = p.without()
 		}
-		for _, h := range f.hiddenBy(s.bareHost(server)) {
+		for _, h := range p.hiddenBy(s.bareHost(server)) {
 			same := func(o *kea.Reservation) bool { return o.SubnetID == h.SubnetID && o.Identifier == h.Identifier }
 			if s.verdict(h) != ownership.Own && !slices.ContainsFunc(out, same) {
 				out = append(out, h)
@@ -77,7 +77,7 @@ func (s *situation) withHidden(base kea.Reservation, server serverViews) kea.Res
 // leaves the device without an answer. Neither hides anything that was not hidden before.
 func (s *situation) restores(server serverViews) bool {
 	if server.inForce() != nil {
-		return slices.ContainsFunc(server.forecasts(s.desired.Device), forecast.silenced)
+		return slices.ContainsFunc(server.predictors(s.desired.Device), predictor.silenced)
 	}
 	return s.lost(server) != nil || s.desired.Past.LastObserved != nil
 }
@@ -146,9 +146,9 @@ func (s *situation) sameUnmanaged(a, b kea.Reservation) bool {
 
 // losesReserved finds an address or a delegated prefix that the device would lose.
 func (s *situation) losesReserved(c change) *finding {
-	for _, f := range c.server.forecasts(s.desired.Device) {
-		now := f.unobstructed()
-		after := f.with(c.want).unobstructed()
+	for _, p := range c.server.predictors(s.desired.Device) {
+		now := p.unobstructed()
+		after := p.with(c.want).unobstructed()
 		if h := now.lostPrefix(after); h != nil {
 			return s.otherReservation(c.server, h, "its delegated prefix cannot be copied, because Kea reserves a prefix only once")
 		}
@@ -171,7 +171,7 @@ func (s *situation) losesReserved(c change) *finding {
 			continue // The adopt annotation permits the new address.
 		case h.SubnetID == c.want.SubnetID:
 			return s.otherReservation(c.server, h, "it has the address "+a.String())
-		case !f.subnet.Prefix.Contains(a):
+		case !p.subnet.Prefix.Contains(a):
 			return s.otherReservation(c.server, h, "its address is outside "+s.desired.Subnet.String())
 		case s.desired.userNamesAddress():
 			return &finding{
@@ -181,7 +181,7 @@ func (s *situation) losesReserved(c change) *finding {
 		default:
 			return &finding{
 				state:   OtherReservation,
-				message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, f.untilFree(a)),
+				message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, p.untilFree(a)),
 			}
 		}
 	}
@@ -189,11 +189,11 @@ func (s *situation) losesReserved(c change) *finding {
 }
 
 // lostPrefix returns the other reservation whose delegated prefix the client gets now, but not later.
-func (f forecast) lostPrefix(later forecast) *kea.Reservation {
-	prefix := f.predict()[0].Prefix
-	for i := range f.site.Hosts {
-		h := &f.site.Hosts[i]
-		reservesPrefix := f.isOther(h) && slices.Contains(h.DelegatedPrefixes(), prefix)
+func (p predictor) lostPrefix(later predictor) *kea.Reservation {
+	prefix := p.predict()[0].Prefix
+	for i := range p.site.Hosts {
+		h := &p.site.Hosts[i]
+		reservesPrefix := p.isOther(h) && slices.Contains(h.DelegatedPrefixes(), prefix)
 		if reservesPrefix && later.predict()[0].Prefix != prefix {
 			return h
 		}
@@ -233,19 +233,19 @@ func (s *situation) preferred(server serverViews) *kea.Reservation {
 	if !server.hasOtherHosts(s.desired.Device) {
 		return nil
 	}
-	for _, f := range server.forecasts(s.desired.Device) {
-		f = f.with(s.bareHost(server)).unobstructed()
-		if a, h := f.reservedByOther(); h != nil && s.address.IsValid() && !slices.Contains(s.addresses, a) {
+	for _, p := range server.predictors(s.desired.Device) {
+		p = p.with(s.bareHost(server)).unobstructed()
+		if a, h := p.reservedByOther(); h != nil && s.address.IsValid() && !slices.Contains(s.addresses, a) {
 			return h
 		}
-		for _, o := range f.predict() {
+		for _, o := range p.predict() {
 			// A device without an address to reserve may still get a lease in the desired subnet.
-			mayStillLeaseHere := !s.address.IsValid() && o.SubnetID != f.subnet.ID
+			mayStillLeaseHere := !s.address.IsValid() && o.SubnetID != p.subnet.ID
 			switch {
-			case f.isOther(o.Host) && !mayStillLeaseHere:
+			case p.isOther(o.Host) && !mayStillLeaseHere:
 				return o.Host
-			case !o.Served() && s.address.IsValid() && f.otherHost() != nil:
-				return f.otherHost()
+			case !o.Served() && s.address.IsValid() && p.otherHost() != nil:
+				return p.otherHost()
 			}
 		}
 	}

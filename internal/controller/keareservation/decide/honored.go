@@ -95,12 +95,12 @@ func (s *situation) denyingClass(server serverViews) string {
 	if host == nil || len(host.ClientClasses) == 0 || c == nil {
 		return ""
 	}
-	forecasts := server.forecasts(s.desired.Device)
-	if len(forecasts) == 0 { // A new subnet has no forecast until the next snapshot.
+	predictors := server.predictors(s.desired.Device)
+	if len(predictors) == 0 { // A new subnet has no predictor until the next snapshot.
 		return c.Globals.DenyingClassAmong(host.ClientClasses)
 	}
-	for _, f := range forecasts {
-		if class := selection.DenyingClass(f.site, f.client); class != "" {
+	for _, p := range predictors {
+		if class := selection.DenyingClass(p.site, p.client); class != "" {
 			return class
 		}
 	}

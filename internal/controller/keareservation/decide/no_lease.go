@@ -95,14 +95,14 @@ func PoolsExhausted(views []View, desired Desired, full func(server string, subn
 // openPools returns the pools of the subnet that may admit a device.
 func (s serverViews) openPools(device kea.Identifier) (out []kea.Pool) {
 	if s.primary.Machine == nil {
-		for _, p := range s.primary.Pools {
-			out = append(out, p.Range)
+		for _, pool := range s.primary.Pools {
+			out = append(out, pool.Range)
 		}
 	}
-	for _, f := range s.forecasts(device) {
-		for _, o := range f.predict() {
-			if o.SubnetID == f.subnet.ID {
-				isListed := func(p kea.Pool) bool { return slices.Contains(out, p) }
+	for _, p := range s.predictors(device) {
+		for _, o := range p.predict() {
+			if o.SubnetID == p.subnet.ID {
+				isListed := func(pool kea.Pool) bool { return slices.Contains(out, pool) }
 				out = append(out, slices.DeleteFunc(slices.Clone(o.Pools), isListed)...)
 			}
 		}

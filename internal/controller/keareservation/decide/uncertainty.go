@@ -17,8 +17,8 @@ func uncertaintyWarnings(s *situation) (out []Warning) {
 		if s.ignored(server) != "" {
 			continue
 		}
-		for _, f := range server.forecasts(s.desired.Device) {
-			why := cmp.Or(s.skippedBySibling(f), s.secondLease(server, f))
+		for _, p := range server.predictors(s.desired.Device) {
+			why := cmp.Or(s.skippedBySibling(p), s.secondLease(server, p))
 			w := Warning{Reason: "MayBeIgnored", Message: why}
 			if why != "" && !slices.Contains(out, w) {
 				out = append(out, w)
@@ -29,10 +29,10 @@ func uncertaintyWarnings(s *situation) (out []Warning) {
 }
 
 // skippedBySibling explains that Kea does not look up the reservation if it selects the subnet that a
-// forecast assumes, or returns "".
-func (s *situation) skippedBySibling(f forecast) string {
-	selected := f.site.Subnets[0]
-	if selected.ID == f.subnet.ID || !f.site.SkipsSubnetHosts() {
+// predictor assumes, or returns "".
+func (s *situation) skippedBySibling(p predictor) string {
+	selected := p.site.Subnets[0]
+	if selected.ID == p.subnet.ID || !p.site.SkipsSubnetHosts() {
 		return ""
 	}
 	name := "another subnet"
@@ -45,23 +45,23 @@ func (s *situation) skippedBySibling(f forecast) string {
 
 // secondLease explains that Kea may continue another lease of the client in the same subnet, and then
 // treats the lease of the reserved address as another client's. It returns "" otherwise.
-func (s *situation) secondLease(server serverViews, f forecast) string {
-	if len(f.site.Leases) < 2 || server.inForce() == nil || !s.address.Is4() {
+func (s *situation) secondLease(server serverViews, p predictor) string {
+	if len(p.site.Leases) < 2 || server.inForce() == nil || !s.address.Is4() {
 		return ""
 	}
-	if selected := f.site.Subnets[0]; selected.ID != f.subnet.ID {
+	if selected := p.site.Subnets[0]; selected.ID != p.subnet.ID {
 		return ""
 	}
-	f = f.unobstructed()
-	for _, l := range f.site.Leases {
-		if l.SubnetID != f.subnet.ID || l.IPAddress == s.address {
+	p = p.unobstructed()
+	for _, l := range p.site.Leases {
+		if l.SubnetID != p.subnet.ID || l.IPAddress == s.address {
 			continue
 		}
-		blocksAddress := !f.gets(s.addresses) && f.withoutLease(l.IPAddress).gets(s.addresses)
+		blocksAddress := !p.gets(s.addresses) && p.withoutLease(l.IPAddress).gets(s.addresses)
 		if !blocksAddress {
 			continue
 		}
-		if mac := f.client.Identifier(kea.TypeHWAddress); !mac.IsZero() && !l.HWAddress.IsZero() && l.HWAddress != mac {
+		if mac := p.client.Identifier(kea.TypeHWAddress); !mac.IsZero() && !l.HWAddress.IsZero() && l.HWAddress != mac {
 			return fmt.Sprintf("the device shares its client-id with %s, so Kea treats both as one client and may withhold %s: "+
 				"if one machine is a clone, give it its own client-id, for example by regenerating /etc/machine-id", l.HWAddress.Value, s.address)
 		}

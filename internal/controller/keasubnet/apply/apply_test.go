@@ -123,7 +123,7 @@ func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pai
 			p.changes.Merge(c)
 		},
 	}
-	config.Restorers = []servers.NewRestorer{apply.NewRestorer}
+	config.RestartHandlers = []servers.NewRestartHandler{apply.NewRestartHandler}
 	for i := range p.keas {
 		p.keas[i] = keatest.NewOffline(t, keatest.Options{})
 		client := p.keas[i].ClientConfig()

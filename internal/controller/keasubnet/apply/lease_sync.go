@@ -63,7 +63,7 @@ func syncAndOpen(ctx context.Context, s *servers.Server, partners []string, lost
 	for _, partner := range partners {
 		if syncErr := s.Client().SyncLeases(ctx, partner); syncErr != nil {
 			if servers.IsUnavailable(syncErr) {
-				withRestorer(s, func(r *restorer) { r.syncUnanswered = true })
+				withRestartHandler(s, func(r *restartHandler) { r.syncUnanswered = true })
 			}
 			sync := kea.ManualCommand{Family: s.Set().Family(), Name: "ha-sync", Arguments: fmt.Sprintf(`{"server-name": %q, "max-period": 60}`, partner)}
 			s.Log("Cannot fetch the leases of restored subnets, so Kea may lease an address twice: send ha-sync to the server",
@@ -90,7 +90,7 @@ func syncAndOpen(ctx context.Context, s *servers.Server, partners []string, lost
 // subnets that need no ha-sync, and those for which ha-sync cannot succeed.
 func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSubnet) map[uint32]string {
 	var unanswered bool
-	withRestorer(s, func(r *restorer) { unanswered = r.syncUnanswered })
+	withRestartHandler(s, func(r *restartHandler) { unanswered = r.syncUnanswered })
 	if unanswered || len(s.HA()) == 0 {
 		return nil
 	}

@@ -30,9 +30,9 @@ func (m managedSubnet) matches(sub kea.Subnet) bool {
 	return sub.ID == m.Config.ID && sub.Prefix == m.Config.Prefix.Masked()
 }
 
-// restorer restores the managed subnets of one server. It runs before the server's reservations are
+// restartHandler restores the managed subnets of one server. It runs before the server's reservations are
 // read, because Kea refuses to renew the leases of a subnet until the subnet is back.
-type restorer struct {
+type restartHandler struct {
 	server *servers.Server
 
 	mu sync.Mutex // guards the fields below, and is taken before the server's lock
@@ -48,9 +48,9 @@ type restorer struct {
 	watch
 }
 
-// NewRestorer returns the restorer of a server's subnets, for servers.Config.
-func NewRestorer(s *servers.Server) servers.Restorer {
-	return &restorer{
+// NewRestartHandler returns the restart handler of a server's subnets, for servers.Config.
+func NewRestartHandler(s *servers.Server) servers.RestartHandler {
+	return &restartHandler{
 		server:   s,
 		kept:     map[uint32]managedSubnet{},
 		deleted:  map[uint32]bool{},
@@ -59,9 +59,9 @@ func NewRestorer(s *servers.Server) servers.Restorer {
 	}
 }
 
-// withRestorer calls use with the server's restorer locked. It does nothing in a read-only set.
-func withRestorer(s *servers.Server, use func(*restorer)) {
-	if r, ok := servers.RestorerOf[*restorer](s); ok {
+// withRestartHandler calls use with the server's restart handler locked. It does nothing in a read-only set.
+func withRestartHandler(s *servers.Server, use func(*restartHandler)) {
+	if r, ok := servers.RestartHandlerOf[*restartHandler](s); ok {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		use(r)
@@ -78,7 +78,7 @@ func changeSubnets(set *servers.Set, change func() error) error {
 	return set.Exclusively(func() error {
 		err := change()
 		for _, s := range set.All() {
-			withRestorer(s, func(r *restorer) {
+			withRestartHandler(s, func(r *restartHandler) {
 				// A save may have run between forgetDeletedSubnet and a slow subnet4-del.
 				for id, owner := range r.deleting {
 					s.MarkUnsaved(kea.TargetMemory, unsavedKey(id), &owner)
@@ -92,7 +92,7 @@ func changeSubnets(set *servers.Set, change func() error) error {
 
 // keepSubnet records a subnet to restore.
 func keepSubnet(s *servers.Server, m managedSubnet) {
-	withRestorer(s, func(r *restorer) {
+	withRestartHandler(s, func(r *restartHandler) {
 		// The digest does not reveal that somebody moved the subnet to a different shared network.
 		before, known := r.kept[m.Config.ID]
 		moved := known && before.SharedNetwork != m.SharedNetwork
@@ -105,7 +105,7 @@ func keepSubnet(s *servers.Server, m managedSubnet) {
 
 // keepWrittenSubnet is keepSubnet for a subnet that was just sent to Kea.
 func keepWrittenSubnet(s *servers.Server, m managedSubnet) {
-	withRestorer(s, func(r *restorer) {
+	withRestartHandler(s, func(r *restartHandler) {
 		r.keep(m)
 		r.written[m.Config.ID] = true
 		s.MarkUnsaved(kea.TargetMemory, unsavedKey(m.Config.ID), nil)
@@ -113,7 +113,7 @@ func keepWrittenSubnet(s *servers.Server, m managedSubnet) {
 }
 
 // keep stores a subnet, and drops any record of its deletion. The caller holds mu.
-func (r *restorer) keep(m managedSubnet) {
+func (r *restartHandler) keep(m managedSubnet) {
 	id := m.Config.ID
 	r.kept[id] = m
 	delete(r.deleted, id)
@@ -123,13 +123,13 @@ func (r *restorer) keep(m managedSubnet) {
 
 // keptSubnet returns the subnet that is restored under an ID.
 func keptSubnet(s *servers.Server, id uint32) (m managedSubnet, ok bool) {
-	withRestorer(s, func(r *restorer) { m, ok = r.kept[id] })
+	withRestartHandler(s, func(r *restartHandler) { m, ok = r.kept[id] })
 	return m, ok
 }
 
 // forgetSubnet stops restoring a subnet.
 func forgetSubnet(s *servers.Server, id uint32) {
-	withRestorer(s, func(r *restorer) {
+	withRestartHandler(s, func(r *restartHandler) {
 		delete(r.kept, id)
 		delete(r.awaitingSave, id)
 	})
@@ -137,7 +137,7 @@ func forgetSubnet(s *servers.Server, id uint32) {
 
 // forgetDeletedSubnet is forgetSubnet for a subnet that is being deleted from Kea.
 func forgetDeletedSubnet(s *servers.Server, id uint32) {
-	withRestorer(s, func(r *restorer) {
+	withRestartHandler(s, func(r *restartHandler) {
 		owner, known := ownership.MarkOf(r.kept[id].Config.UserContext)
 		delete(r.kept, id)
 		delete(r.awaitingSave, id)
@@ -153,7 +153,7 @@ func forgetDeletedSubnet(s *servers.Server, id uint32) {
 
 // BeforeSnapshot deletes the subnets that a restart has brought back, and then adds the lost
 // subnets, which may overlap the former.
-func (r *restorer) BeforeSnapshot(ctx context.Context, listed []kea.Subnet, restarted bool) (_ []kea.Subnet, err error) {
+func (r *restartHandler) BeforeSnapshot(ctx context.Context, listed []kea.Subnet, restarted bool) (_ []kea.Subnet, err error) {
 	r.beginSnapshot()
 	if listed, err = r.dissolveTemporaryNetwork(ctx, listed); err != nil {
 		return nil, err
@@ -170,11 +170,11 @@ func (r *restorer) BeforeSnapshot(ctx context.Context, listed []kea.Subnet, rest
 }
 
 // AfterRestart does nothing, because BeforeSnapshot has repaired the subnets.
-func (*restorer) AfterRestart(context.Context, *mirror.Snapshot) error { return nil }
+func (*restartHandler) AfterRestart(context.Context, *mirror.Snapshot) error { return nil }
 
 // dissolveTemporaryNetwork completes a bulk restore during which the provider was killed. Until
 // then, the restored subnets share their addresses.
-func (r *restorer) dissolveTemporaryNetwork(ctx context.Context, listed []kea.Subnet) ([]kea.Subnet, error) {
+func (r *restartHandler) dissolveTemporaryNetwork(ctx context.Context, listed []kea.Subnet) ([]kea.Subnet, error) {
 	if !slices.ContainsFunc(listed, func(sub kea.Subnet) bool { return sub.SharedNetwork == kea.TemporaryNetwork }) {
 		return listed, nil
 	}
@@ -187,7 +187,7 @@ func (r *restorer) dissolveTemporaryNetwork(ctx context.Context, listed []kea.Su
 
 // deleteReturned deletes the subnets that Kea has loaded from its configuration file because their
 // deletion was not saved yet. Their resources no longer exist, so nothing else would.
-func (r *restorer) deleteReturned(ctx context.Context, listed []kea.Subnet) ([]kea.Subnet, error) {
+func (r *restartHandler) deleteReturned(ctx context.Context, listed []kea.Subnet) ([]kea.Subnet, error) {
 	removals := r.server.UnsavedRemovals()
 	var remaining []kea.Subnet
 	for _, sub := range listed {
@@ -219,7 +219,7 @@ func (r *restorer) deleteReturned(ctx context.Context, listed []kea.Subnet) ([]k
 }
 
 // delete deletes a subnet whose resource is gone.
-func (r *restorer) delete(ctx context.Context, o ownedSubnet, owner ownership.Owner) error {
+func (r *restartHandler) delete(ctx context.Context, o ownedSubnet, owner ownership.Owner) error {
 	s := r.server
 	sub := o.subnet
 	err := s.Client().DeleteSubnet(ctx, sub.ID)
@@ -234,7 +234,7 @@ func (r *restorer) delete(ctx context.Context, o ownedSubnet, owner ownership.Ow
 
 // restoreLost adds the managed subnets that Kea does not list, and enqueues their resources. If Kea
 // refuses a subnet, its resource reports why.
-func (r *restorer) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.Subnet, error) {
+func (r *restartHandler) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.Subnet, error) {
 	lost := r.lost(listed)
 	if len(lost) == 0 {
 		return listed, nil
@@ -274,7 +274,7 @@ func (r *restorer) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.
 
 // lost returns the managed subnets that Kea does not list, sorted by ID. A subnet whose ID or
 // addresses another subnet uses is left to its resource, which reports the conflict.
-func (r *restorer) lost(listed []kea.Subnet) []managedSubnet {
+func (r *restartHandler) lost(listed []kea.Subnet) []managedSubnet {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	clear(r.deleted)
@@ -289,7 +289,7 @@ func (r *restorer) lost(listed []kea.Subnet) []managedSubnet {
 }
 
 // add adds subnets to Kea and to their shared networks.
-func (r *restorer) add(ctx context.Context, lost []managedSubnet) (err error) {
+func (r *restartHandler) add(ctx context.Context, lost []managedSubnet) (err error) {
 	configs := make([]kea.SubnetConfig, 0, len(lost))
 	for _, m := range lost {
 		configs = append(configs, m.Config)
@@ -320,7 +320,7 @@ func (r *restorer) add(ctx context.Context, lost []managedSubnet) (err error) {
 
 // join puts restored subnets back into their shared network. The network may have changed in Kea's
 // file, so a subnet with which Kea could not start again stays outside. Its resource reports why.
-func (r *restorer) join(ctx context.Context, name string, members []kea.SubnetConfig, globals func() (kea.Globals, error)) error {
+func (r *restartHandler) join(ctx context.Context, name string, members []kea.SubnetConfig, globals func() (kea.Globals, error)) error {
 	network, err := r.server.Client().SharedNetwork(ctx, name)
 	if err != nil {
 		return err
@@ -353,7 +353,7 @@ func (r *restorer) join(ctx context.Context, name string, members []kea.SubnetCo
 
 // withoutOpaqueOptions returns a subnet without the options whose content Kea did not return.
 // Restoring such an option would send it to clients empty, and would hide an inherited value.
-func (r *restorer) withoutOpaqueOptions(c kea.SubnetConfig) kea.SubnetConfig {
+func (r *restartHandler) withoutOpaqueOptions(c kea.SubnetConfig) kea.SubnetConfig {
 	isLost := func(o kea.OptionData) bool {
 		if o.Opaque() {
 			r.server.Log("Restoring a subnet without an option whose content Kea did not return",
@@ -370,7 +370,7 @@ func (r *restorer) withoutOpaqueOptions(c kea.SubnetConfig) kea.SubnetConfig {
 }
 
 // markRestored records that Kea's configuration file lacks the restored subnets.
-func (r *restorer) markRestored(restored []managedSubnet) {
+func (r *restartHandler) markRestored(restored []managedSubnet) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, m := range restored {
@@ -382,7 +382,7 @@ func (r *restorer) markRestored(restored []managedSubnet) {
 
 // finishRestore logs the restored subnets, and deletes those whose resources were deleted during
 // the restore. Such a resource found nothing to delete in Kea.
-func (r *restorer) finishRestore(ctx context.Context, restored []managedSubnet, listed []kea.Subnet) ([]kea.Subnet, error) {
+func (r *restartHandler) finishRestore(ctx context.Context, restored []managedSubnet, listed []kea.Subnet) ([]kea.Subnet, error) {
 	r.mu.Lock()
 	deleted := maps.Clone(r.deleted)
 	r.mu.Unlock()
@@ -405,13 +405,13 @@ func (r *restorer) finishRestore(ctx context.Context, restored []managedSubnet, 
 }
 
 // logUnconfirmed logs a restore whose result is unknown.
-func (r *restorer) logUnconfirmed(lost []managedSubnet) {
+func (r *restartHandler) logUnconfirmed(lost []managedSubnet) {
 	for _, m := range lost {
 		r.server.Set().LogUnconfirmedChange(restoreOf(r.server, m))
 	}
 }
 
-func (r *restorer) list(ctx context.Context) ([]kea.Subnet, error) {
+func (r *restartHandler) list(ctx context.Context) ([]kea.Subnet, error) {
 	listed, err := r.server.Client().Subnets(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list subnets: %w", err)

@@ -42,12 +42,12 @@ func newStandalone(t *testing.T, options keatest.Options, persist bool) *standal
 	t.Helper()
 	fx := &standalone{t: t, kea: keatest.NewOffline(t, options), stop: func() {}}
 	fx.config = servers.Config{
-		Servers:   []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}},
-		Storage:   servers.StorageAuto,
-		Interval:  interval,
-		Cluster:   "c1",
-		Persist:   persist,
-		Restorers: []servers.NewRestorer{apply.NewRestorer},
+		Servers:         []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}},
+		Storage:         servers.StorageAuto,
+		Interval:        interval,
+		Cluster:         "c1",
+		Persist:         persist,
+		RestartHandlers: []servers.NewRestartHandler{apply.NewRestartHandler},
 		Notify: func(c mirror.Changes) {
 			fx.mu.Lock()
 			defer fx.mu.Unlock()
@@ -454,8 +454,8 @@ func TestRestoreOmitsOpaqueOptions(t *testing.T) {
 	})
 }
 
-// TestInterruptedRestore checks that only a set with restorers dissolves a temporary network that
-// was left behind, and that a set without restorers writes nothing.
+// TestInterruptedRestore checks that only a set with restart handlers dissolves a temporary network that
+// was left behind, and that a set without restart handlers writes nothing.
 func TestInterruptedRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newStandalone(t, keatest.Options{}, true)
@@ -464,14 +464,14 @@ func TestInterruptedRestore(t *testing.T) {
 		left.SharedNetwork = kea.TemporaryNetwork
 		fx.kea.SetSubnets(left)
 		for _, tc := range []struct {
-			restorers []servers.NewRestorer
-			want      string
-		}{{nil, kea.TemporaryNetwork}, {fx.config.Restorers, ""}} {
-			fx.config.Restorers = tc.restorers
+			restartHandlers []servers.NewRestartHandler
+			want            string
+		}{{nil, kea.TemporaryNetwork}, {fx.config.RestartHandlers, ""}} {
+			fx.config.RestartHandlers = tc.restartHandlers
 			fx.restartProvider()
 			if got := fx.set.Mirror.Subnets("kea1"); len(got) != 1 || got[0].SharedNetwork != tc.want || fx.saves() > 0 {
-				t.Errorf("with %d restorers, got the subnets %v and %d saves, want the shared network %q and none",
-					len(tc.restorers), got, fx.saves(), tc.want)
+				t.Errorf("with %d restart handlers, got the subnets %v and %d saves, want the shared network %q and none",
+					len(tc.restartHandlers), got, fx.saves(), tc.want)
 			}
 		}
 	})

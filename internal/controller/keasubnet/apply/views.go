@@ -95,7 +95,7 @@ func (e *executor) readView(ctx context.Context, s *servers.Server, v *decide.Vi
 			return fmt.Errorf("cannot read %s from server %s: %w", own.Prefix, s.Name, err)
 		default:
 			v.Config = &c
-			withRestorer(s, func(r *restorer) {
+			withRestartHandler(s, func(r *restartHandler) {
 				_, saved := r.saved[own.ID]
 				v.Unsaved = !saved
 			})

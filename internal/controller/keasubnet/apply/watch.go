@@ -11,7 +11,7 @@ import (
 )
 
 // watch follows the subnets in Kea's configuration, to find those that were edited and those that
-// the configuration file lacks. The restorer's mutex guards it.
+// the configuration file lacks. The restart handler's mutex guards it.
 type watch struct {
 	// current and saved contain the subnets as Kea last returned them and as Kea last wrote them to
 	// its file. Each is nil until that has happened, and is never modified.
@@ -37,7 +37,7 @@ func (w *watch) isInFile(id uint32) bool {
 // isSubnetSaved reports whether Kea's configuration file contains the subnet in its current form.
 // After a result of false, the next save enqueues the subnet's resource.
 func isSubnetSaved(s *servers.Server, id uint32) (saved bool) {
-	withRestorer(s, func(r *restorer) {
+	withRestartHandler(s, func(r *restartHandler) {
 		saved = s.IsSaved(unsavedKey(id)) && r.isInFile(id)
 		if !saved && s.Persists() {
 			r.awaitingSave[id] = true
@@ -47,7 +47,7 @@ func isSubnetSaved(s *servers.Server, id uint32) (saved bool) {
 }
 
 // beginSnapshot notes that the snapshot which begins now sees all writes so far.
-func (r *restorer) beginSnapshot() {
+func (r *restartHandler) beginSnapshot() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	maps.Copy(r.unverified, r.written)
@@ -56,7 +56,7 @@ func (r *restorer) beginSnapshot() {
 
 // ConfigurationChanged enqueues the resources of the subnets that changed. If it cannot tell which
 // subnets those are, it enqueues the resources of all managed subnets.
-func (r *restorer) ConfigurationChanged(c *kea.Configuration, reloaded bool) {
+func (r *restartHandler) ConfigurationChanged(c *kea.Configuration, reloaded bool) {
 	r.mu.Lock()
 	all := reloaded || c == nil || r.current == nil
 	var topics []mirror.Topic
@@ -74,7 +74,7 @@ func (r *restorer) ConfigurationChanged(c *kea.Configuration, reloaded bool) {
 }
 
 // ConfigurationSaved enqueues the resources that were waiting for the save.
-func (r *restorer) ConfigurationSaved(c *kea.Configuration) {
+func (r *restartHandler) ConfigurationSaved(c *kea.Configuration) {
 	r.mu.Lock()
 	topics := r.update(c)
 	r.saved = r.current
@@ -104,7 +104,7 @@ func (w *watch) update(c *kea.Configuration) (changed []mirror.Topic) {
 // NeedsSave reports whether Kea has a managed subnet that the latest save did not contain in its
 // current form. Before the first save, no resource may have been reconciled yet, so any subnet with
 // an ownership marker counts.
-func (r *restorer) NeedsSave() bool {
+func (r *restartHandler) NeedsSave() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	neverSaved := !r.server.HasSaved()

@@ -28,7 +28,7 @@ type Desired struct {
 	// SharedNetwork is the shared network to join, "" for none, or nil if membership is not managed.
 	SharedNetwork *string
 
-	Past Past
+	Past PastForPlan
 	// Refusals are the configurations that the servers have rejected.
 	Refusals []Refusal
 
@@ -58,8 +58,8 @@ type Desired struct {
 	NoCreate bool
 }
 
-// Past contains the part of a resource's past that a plan depends on.
-type Past struct {
+// PastForPlan contains the part of a resource's past that a plan depends on.
+type PastForPlan struct {
 	// Managed means that the resource has created or adopted its subnet. A missing marker is then
 	// drift, and needs no permission to adopt.
 	Managed bool
@@ -87,7 +87,7 @@ type Past struct {
 }
 
 // HadSubnet reports whether the resource has ever observed its subnet in Kea.
-func (p Past) HadSubnet() bool { return p.Subnet.ID != 0 }
+func (p PastForPlan) HadSubnet() bool { return p.Subnet.ID != 0 }
 
 // Cause identifies the resource as the cause of a change in Kea, so that the change does not enqueue it.
 func (desired Desired) Cause() string { return KindOf(desired.Prefix) + " " + desired.Resource }

@@ -128,7 +128,7 @@ func TestDivisionAfterRestart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			desired := withPools(t, "100-159")
-			desired.Past = decide.Past{
+			desired.Past = decide.PastForPlan{
 				Managed: true,
 				Marked:  true,
 				Subnet:  kea.Subnet{ID: id, Prefix: prefix},

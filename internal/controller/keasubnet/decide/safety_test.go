@@ -328,14 +328,14 @@ func TestSettingsKept(t *testing.T) {
 		return p.Steps[0].Want
 	}
 
-	heir := newSite()
-	heir.has("", kea.SubnetConfig{BootFileName: "a"})
-	heir.view.Config.UserContext = ownership.WithMark(nil, ownership.Owner{
+	successor := newSite()
+	successor.has("", kea.SubnetConfig{BootFileName: "a"})
+	successor.view.Config.UserContext = ownership.WithMark(nil, ownership.Owner{
 		Cluster:  me.Cluster,
 		Resource: "web/old",
 	}, []string{"boot-file-name"})
-	heir.desired.SiblingIsGone = func(string) bool { return true }
-	if got := written(heir).BootFileName; got != "a" {
+	successor.desired.SiblingIsGone = func(string) bool { return true }
+	if got := written(successor).BootFileName; got != "a" {
 		t.Errorf("a renamed resource changes its predecessor's boot file to %q", got)
 	}
 

@@ -17,7 +17,7 @@ func TestSharedPoolWarning(t *testing.T) {
 	serving := func(name, pools string) decide.View {
 		v := on(name, ownDividedSubnet(t, pools))
 		v.Configuration = &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{
-			id: {Outline: v.Config.Outline()},
+			id: {LeaseRules: v.Config.LeaseRules()},
 		}}
 		return v
 	}

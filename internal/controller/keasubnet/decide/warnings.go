@@ -70,13 +70,13 @@ func (s *situation) selectorWarnings(v *View) (out []Warning) {
 	if v.Configuration == nil {
 		return nil
 	}
-	outline := v.Config.Outline()
-	outline.SharedNetwork = v.network(s.desired)
+	rules := v.Config.LeaseRules()
+	rules.SharedNetwork = v.network(s.desired)
 	selector := kea.Selector{
 		Relays:      v.Config.RelayAddresses,
 		Interface:   v.Config.Interface,
 		InterfaceID: v.Config.InterfaceID,
-	}.Or(v.Networks[outline.SharedNetwork].Selector)
+	}.Or(v.Networks[rules.SharedNetwork].Selector)
 	if problem := findings.UnlistedInterface(v.Configuration.Globals, selector.Interface); problem != "" {
 		out = append(out, Warning{
 			Reason: reasonMayBeIgnored,
@@ -85,12 +85,12 @@ func (s *situation) selectorWarnings(v *View) (out []Warning) {
 		})
 	}
 	own := kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix.Masked()}
-	if contest, found := findings.ContestOf(v.Configuration, own, selector, outline); found {
+	if conflict, found := findings.SelectorConflictOf(v.Configuration, own, selector, rules); found {
 		out = append(out, Warning{
 			Reason:    reasonMayBeIgnored,
 			IsFinding: true,
 			Message: fmt.Sprintf(
-				"on server %s, %s: %s", v.Server, contest.Describe(s.name), findings.ContestRemedy),
+				"on server %s, %s: %s", v.Server, conflict.Describe(s.name), findings.SelectorConflictRemedy),
 		})
 	}
 	return out
@@ -116,13 +116,13 @@ func (s *situation) classWarnings(v *View) []Warning {
 	if v.Configuration == nil || IsClosed(*v.Config) {
 		return nil
 	}
-	outline := v.Config.Outline()
-	outline.SharedNetwork = v.network(s.desired)
+	rules := v.Config.LeaseRules()
+	rules.SharedNetwork = v.network(s.desired)
 	if s.desired.Generated {
-		outline = findings.WithoutDefaultBootClasses(outline)
+		rules = findings.WithoutDefaultBootClasses(rules)
 	}
 	var out []Warning
-	for _, c := range findings.UnusableClasses(v.Configuration.Globals, outline, v.Networks[outline.SharedNetwork].ClientClasses) {
+	for _, c := range findings.UnusableClasses(v.Configuration.Globals, rules, v.Networks[rules.SharedNetwork].ClientClasses) {
 		message := fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea",
 			c.Class, c.Problem, v.Server, c.Effect)
 		if c.Late {
@@ -254,7 +254,7 @@ func (s *situation) poolsOn(v *View) findings.ServerPools {
 		}
 		config = new(s.wants[v.Server])
 	}
-	out.Pools = config.Outline().Pools
+	out.Pools = config.LeaseRules().Pools
 	for _, p := range config.PrefixPools() {
 		out.PrefixPools = append(out.PrefixPools, p.Prefix())
 	}

@@ -9,12 +9,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// A Restorer repairs the objects of one resource kind on one server. Kea keeps changes in memory,
+// A RestartHandler repairs the objects of one resource kind on one server. Kea keeps changes in memory,
 // so a restart loses the objects that were added and brings back the objects that were deleted.
 //
-// Only the server's loop calls these methods, in the order of Config.Restorers. An error fails the
+// Only the server's loop calls these methods, in the order of Config.RestartHandlers. An error fails the
 // snapshot.
-type Restorer interface {
+type RestartHandler interface {
 	// BeforeSnapshot is called with the subnets that Kea lists, before reservations and leases are
 	// read. It returns the subnets that Kea has afterwards. restarted is true from a restart or
 	// reload of Kea until a snapshot succeeds.
@@ -27,7 +27,7 @@ type Restorer interface {
 	NeedsSave() bool
 }
 
-// A ConfigurationObserver is a Restorer that also follows Kea's configuration. It must not modify
+// A ConfigurationObserver is a RestartHandler that also follows Kea's configuration. It must not modify
 // the configuration.
 type ConfigurationObserver interface {
 	// ConfigurationChanged is called when Kea's subnets have changed. c is nil if the configuration
@@ -37,12 +37,12 @@ type ConfigurationObserver interface {
 	ConfigurationSaved(c *kea.Configuration)
 }
 
-// NewRestorer creates the Restorer of one resource kind for a server.
-type NewRestorer func(*Server) Restorer
+// NewRestartHandler creates the RestartHandler of one resource kind for a server.
+type NewRestartHandler func(*Server) RestartHandler
 
-// RestorerOf returns the server's Restorer of type T, and whether the server has one.
-func RestorerOf[T Restorer](s *Server) (T, bool) {
-	for _, r := range s.restorers {
+// RestartHandlerOf returns the server's RestartHandler of type T, and whether the server has one.
+func RestartHandlerOf[T RestartHandler](s *Server) (T, bool) {
+	for _, r := range s.restartHandlers {
 		if r, ok := r.(T); ok {
 			return r, true
 		}
@@ -51,11 +51,11 @@ func RestorerOf[T Restorer](s *Server) (T, bool) {
 	return none, false
 }
 
-// restorers are the restorers of one server.
-type restorers []Restorer
+// restartHandlers are the restart handlers of one server.
+type restartHandlers []RestartHandler
 
-// eachObserver calls notify for each restorer that follows Kea's configuration.
-func (all restorers) eachObserver(notify func(ConfigurationObserver)) {
+// eachObserver calls notify for each restart handler that follows Kea's configuration.
+func (all restartHandlers) eachObserver(notify func(ConfigurationObserver)) {
 	for _, r := range all {
 		if o, ok := r.(ConfigurationObserver); ok {
 			notify(o)

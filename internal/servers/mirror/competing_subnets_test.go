@@ -28,8 +28,8 @@ func newConfigurations(prefixes []netip.Prefix, selector func() kea.Selector, ch
 	return before, now
 }
 
-// TestAddRivals compares addRivals with a comparison of all pairs of subnets, for random configurations.
-func TestAddRivals(t *testing.T) {
+// TestAddCompetingSubnets compares addCompetingSubnets with a comparison of all pairs of subnets, for random configurations.
+func TestAddCompetingSubnets(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(values ...string) string { return values[random.IntN(len(values))] }
 	selector := func() kea.Selector {
@@ -55,21 +55,21 @@ func TestAddRivals(t *testing.T) {
 				}
 			}
 		}
-		addRivals(&got, now, before)
+		addCompetingSubnets(&got, now, before)
 		if diff := cmp.Diff(want.Topics, got.Topics); diff != "" {
 			t.Fatalf("subnets %v: -want, +got:\n%s", now.Subnets, diff)
 		}
 	}
 }
 
-// BenchmarkAddRivals changes 4,000 subnets that have the same interface.
-func BenchmarkAddRivals(b *testing.B) {
+// BenchmarkAddCompetingSubnets changes 4,000 subnets that have the same interface.
+func BenchmarkAddCompetingSubnets(b *testing.B) {
 	var prefixes []netip.Prefix
 	for i := range 4000 {
 		prefixes = append(prefixes, netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(i >> 8), byte(i), 0}), 24))
 	}
 	before, now := newConfigurations(prefixes, func() kea.Selector { return kea.Selector{Interface: "eth0"} }, func() bool { return true })
 	for b.Loop() {
-		addRivals(&Changes{}, now, before)
+		addCompetingSubnets(&Changes{}, now, before)
 	}
 }

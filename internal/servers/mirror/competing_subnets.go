@@ -8,9 +8,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// addRivals adds the subnets of a configuration that compete for clients with a subnet that is different in the
+// addCompetingSubnets adds the subnets of a configuration that compete for clients with a subnet that is different in the
 // other configuration. It compares no pairs of selectors, because it runs under the mirror's write lock.
-func addRivals(c *Changes, in, other *kea.Configuration) {
+func addCompetingSubnets(c *Changes, in, other *kea.Configuration) {
 	subnets := in.SubnetList()
 	changed := map[uint32]bool{}
 	for _, sub := range subnets {
@@ -23,13 +23,13 @@ func addRivals(c *Changes, in, other *kea.Configuration) {
 	if len(changed) == 0 {
 		return
 	}
-	for _, sub := range slices.Concat(rivalsBySelector(subnets, in.Subnets, changed), rivalsByPrefix(subnets, changed)) {
+	for _, sub := range slices.Concat(competingBySelector(subnets, in.Subnets, changed), competingByPrefix(subnets, changed)) {
 		c.add(ConfigTopic(sub.Prefix), "")
 	}
 }
 
-// rivalsBySelector returns the subnets whose selector matches the clients of another, changed subnet.
-func rivalsBySelector(subnets []kea.Subnet, configured map[uint32]kea.ConfiguredSubnet, changed map[uint32]bool) (out []kea.Subnet) {
+// competingBySelector returns the subnets whose selector matches the clients of another, changed subnet.
+func competingBySelector(subnets []kea.Subnet, configured map[uint32]kea.ConfiguredSubnet, changed map[uint32]bool) (out []kea.Subnet) {
 	changedFor := map[string][]uint32{}
 	for id := range changed {
 		for _, clients := range configured[id].Selector.Clients() {
@@ -38,16 +38,16 @@ func rivalsBySelector(subnets []kea.Subnet, configured map[uint32]kea.Configured
 	}
 	for _, sub := range subnets {
 		isOther := func(id uint32) bool { return id != sub.ID }
-		hasChangedRival := func(clients string) bool { return slices.ContainsFunc(changedFor[clients], isOther) }
-		if slices.ContainsFunc(configured[sub.ID].Selector.Clients(), hasChangedRival) {
+		matchesChanged := func(clients string) bool { return slices.ContainsFunc(changedFor[clients], isOther) }
+		if slices.ContainsFunc(configured[sub.ID].Selector.Clients(), matchesChanged) {
 			out = append(out, sub)
 		}
 	}
 	return out
 }
 
-// rivalsByPrefix returns the subnets that are nested with another, changed subnet.
-func rivalsByPrefix(subnets []kea.Subnet, changed map[uint32]bool) (out []kea.Subnet) {
+// competingByPrefix returns the subnets that are nested with another, changed subnet.
+func competingByPrefix(subnets []kea.Subnet, changed map[uint32]bool) (out []kea.Subnet) {
 	var enclosing []kea.Subnet
 	for _, sub := range slices.SortedFunc(slices.Values(subnets), byPrefix) {
 		enclosing = slices.DeleteFunc(enclosing, func(outer kea.Subnet) bool { return !outer.Prefix.Overlaps(sub.Prefix) })

@@ -13,9 +13,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestOutlines checks against the real Kea how config-get reports classes, match-client-id and the
+// TestLeaseRules checks against the real Kea how config-get reports classes, match-client-id and the
 // lease database.
-func TestOutlines(t *testing.T) {
+func TestLeaseRules(t *testing.T) {
 	t.Parallel()
 	classes := func(admitted, additional string) map[string]any {
 		return map[string]any{"client-classes": []string{admitted}, "evaluate-additional-classes": []string{additional}}
@@ -48,18 +48,18 @@ func TestOutlines(t *testing.T) {
 	lists := func(admitted, additional string) kea.ClassLists {
 		return kea.ClassLists{Admitted: []string{admitted}, Additional: []string{additional}}
 	}
-	type outlines struct {
+	type leaseRules struct {
 		VolatileLeases bool
 		NetworkClasses map[string]kea.ClassLists
-		Subnets        map[uint32]kea.Outline
+		Subnets        map[uint32]kea.LeaseRules
 	}
-	want := outlines{
+	want := leaseRules{
 		VolatileLeases: true,
 		NetworkClasses: map[string]kea.ClassLists{"floor": lists("n", "na")},
-		Subnets: map[uint32]kea.Outline{
+		Subnets: map[uint32]kea.LeaseRules{
 			1: {
 				ClassLists: lists("s", "sa"),
-				Pools: []kea.PoolOutline{
+				Pools: []kea.PoolWithClasses{
 					{
 						ClassLists: lists("p", "pa"),
 						Range:      kea.Pool{First: netip.MustParseAddr("10.1.0.10"), Last: netip.MustParseAddr("10.1.0.19")},
@@ -70,9 +70,9 @@ func TestOutlines(t *testing.T) {
 			3: {SharedNetwork: "floor"},
 		},
 	}
-	read := outlines{got.VolatileLeases, got.NetworkClasses, map[uint32]kea.Outline{}}
+	read := leaseRules{got.VolatileLeases, got.NetworkClasses, map[uint32]kea.LeaseRules{}}
 	for id, sub := range got.Subnets {
-		read.Subnets[id] = sub.Outline
+		read.Subnets[id] = sub.LeaseRules
 	}
 	if diff := cmp.Diff(want, read, cmpopts.EquateComparable(netip.Addr{}), cmpopts.IgnoreTypes(kea.LeaseCache{})); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

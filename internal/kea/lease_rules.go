@@ -11,19 +11,19 @@ import (
 // class while the subnet must not serve clients yet.
 const ClosedClass = "provider-kea-closed"
 
-// An Outline contains the settings of a subnet that decide which clients get which addresses.
-type Outline struct {
+// LeaseRules contains the settings of a subnet that decide which clients get which addresses.
+type LeaseRules struct {
 	ClassLists
 	// SharedNetwork is the name of the subnet's shared network, or empty.
 	SharedNetwork string
 	// MatchClientID is match-client-id, the subnet's own or the inherited value.
 	MatchClientID bool
 	LeaseCache    LeaseCache
-	Pools         []PoolOutline
+	Pools         []PoolWithClasses
 }
 
-// A PoolOutline is a pool with its client classes.
-type PoolOutline struct {
+// A PoolWithClasses is a pool with its client classes.
+type PoolWithClasses struct {
 	ClassLists
 	Range Pool
 }
@@ -36,11 +36,11 @@ type ClassLists struct {
 	Additional []string
 }
 
-// Outline returns the subnet's pools and client classes. It sets no inherited value.
-func (s SubnetConfig) Outline() Outline {
-	out := Outline{ClassLists: ClassLists{s.ClientClasses, s.AdditionalClasses}}
+// LeaseRules returns the subnet's pools and client classes. It sets no inherited value.
+func (s SubnetConfig) LeaseRules() LeaseRules {
+	out := LeaseRules{ClassLists: ClassLists{s.ClientClasses, s.AdditionalClasses}}
 	for _, p := range s.Pools {
-		out.Pools = append(out.Pools, PoolOutline{ClassLists{p.ClientClasses, p.AdditionalClasses}, p.Range})
+		out.Pools = append(out.Pools, PoolWithClasses{ClassLists{p.ClientClasses, p.AdditionalClasses}, p.Range})
 	}
 	return out
 }

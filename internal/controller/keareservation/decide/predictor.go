@@ -10,8 +10,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/selection"
 )
 
-// A forecast predicts what one client of the device gets from one server.
-type forecast struct {
+// A predictor predicts what one client of the device gets from one server.
+type predictor struct {
 	site   selection.Site
 	client selection.Client
 	// subnet and device identify the desired reservation.
@@ -19,10 +19,10 @@ type forecast struct {
 	device kea.Identifier
 }
 
-// forecasts returns a forecast for each client of a device; nil if the server's configuration is unknown.
+// predictors returns a predictor for each client of a device; nil if the server's configuration is unknown.
 // In a shared network, the device's relay may select any subnet, which can change the reservation that
-// Kea uses. Each selection that can make a difference therefore has its own forecasts.
-func (s serverViews) forecasts(device kea.Identifier) (out []forecast) {
+// Kea uses. Each selection that can make a difference therefore has its own predictors.
+func (s serverViews) predictors(device kea.Identifier) (out []predictor) {
 	m := s.primary.Machine
 	if m == nil {
 		return nil
@@ -34,7 +34,7 @@ func (s serverViews) forecasts(device kea.Identifier) (out []forecast) {
 	}
 	for _, site := range sites {
 		for _, c := range m.Clients {
-			out = append(out, forecast{site: site, client: c, subnet: m.Site.Subnets[0], device: device})
+			out = append(out, predictor{site: site, client: c, subnet: m.Site.Subnets[0], device: device})
 		}
 	}
 	return out
@@ -49,54 +49,54 @@ func (s serverViews) hasOtherHosts(device kea.Identifier) bool {
 	})
 }
 
-func (f forecast) predict() selection.Prediction { return selection.Predict(f.site, f.client) }
+func (p predictor) predict() selection.Prediction { return selection.Predict(p.site, p.client) }
 
-// with returns the forecast after a write of the desired reservation.
-func (f forecast) with(host kea.Reservation) forecast {
-	f.site = f.site.With(host)
-	return f
+// with returns the predictor after a write of the desired reservation.
+func (p predictor) with(host kea.Reservation) predictor {
+	p.site = p.site.With(host)
+	return p
 }
 
-// without returns the forecast after a deletion of the desired reservation.
-func (f forecast) without() forecast {
-	f.site = f.site.Without(f.subnet.ID, f.device)
-	return f
+// without returns the predictor after a deletion of the desired reservation.
+func (p predictor) without() predictor {
+	p.site = p.site.Without(p.subnet.ID, p.device)
+	return p
 }
 
-// unobstructed returns the forecast after the leases of all other clients have ended. LeaseConfirmed
+// unobstructed returns the predictor after the leases of all other clients have ended. LeaseConfirmed
 // reports a lease that is in the way.
-func (f forecast) unobstructed() forecast {
-	f.site.Leases = slices.DeleteFunc(slices.Clone(f.site.Leases), func(l kea.Lease) bool { return !f.client.OwnsLease(l) })
-	return f
+func (p predictor) unobstructed() predictor {
+	p.site.Leases = slices.DeleteFunc(slices.Clone(p.site.Leases), func(l kea.Lease) bool { return !p.client.OwnsLease(l) })
+	return p
 }
 
-// withoutLease returns the forecast after the lease of an address has been deleted.
-func (f forecast) withoutLease(a netip.Addr) forecast {
-	f.site.Leases = slices.DeleteFunc(slices.Clone(f.site.Leases), func(l kea.Lease) bool { return l.IPAddress == a })
-	return f
+// withoutLease returns the predictor after the lease of an address has been deleted.
+func (p predictor) withoutLease(a netip.Addr) predictor {
+	p.site.Leases = slices.DeleteFunc(slices.Clone(p.site.Leases), func(l kea.Lease) bool { return l.IPAddress == a })
+	return p
 }
 
 // isOther reports whether a host is a reservation other than the desired one.
-func (f forecast) isOther(h *kea.Reservation) bool {
-	return h != nil && (h.SubnetID != f.subnet.ID || h.Identifier != f.device)
+func (p predictor) isOther(h *kea.Reservation) bool {
+	return h != nil && (h.SubnetID != p.subnet.ID || h.Identifier != p.device)
 }
 
 // isOtherOfClient reports whether a host is a reservation other than the desired one that matches the client.
-func (f forecast) isOtherOfClient(h *kea.Reservation) bool {
-	return f.isOther(h) && slices.Contains(f.client.Identifiers, h.Identifier)
+func (p predictor) isOtherOfClient(h *kea.Reservation) bool {
+	return p.isOther(h) && slices.Contains(p.client.Identifiers, h.Identifier)
 }
 
 // reservedByOther returns an address that the client gets from a reservation other than the desired one,
 // and that reservation. It returns nil if there is none.
-func (f forecast) reservedByOther() (netip.Addr, *kea.Reservation) {
-	for _, o := range f.predict() {
-		if o.Host != nil && o.Host.HasAddress(o.Address) && !f.isOther(o.Host) {
+func (p predictor) reservedByOther() (netip.Addr, *kea.Reservation) {
+	for _, o := range p.predict() {
+		if o.Host != nil && o.Host.HasAddress(o.Address) && !p.isOther(o.Host) {
 			continue // The address comes from the desired reservation.
 		}
-		for i := range f.site.Hosts {
-			h := &f.site.Hosts[i]
-			applies := h.SubnetID != 0 || f.subnet.Global || h == o.Host
-			if applies && h.HasAddress(o.Address) && f.isOtherOfClient(h) {
+		for i := range p.site.Hosts {
+			h := &p.site.Hosts[i]
+			applies := h.SubnetID != 0 || p.subnet.Global || h == o.Host
+			if applies && h.HasAddress(o.Address) && p.isOtherOfClient(h) {
 				return o.Address, h
 			}
 		}
@@ -105,13 +105,13 @@ func (f forecast) reservedByOther() (netip.Addr, *kea.Reservation) {
 }
 
 // hiddenBy returns the other reservations whose settings the client gets now, but not after a write.
-func (f forecast) hiddenBy(host kea.Reservation) (out []*kea.Reservation) {
-	after := f.with(host).predict()
-	for _, before := range f.predict() {
-		if !f.isOther(before.Host) {
+func (p predictor) hiddenBy(host kea.Reservation) (out []*kea.Reservation) {
+	after := p.with(host).predict()
+	for _, before := range p.predict() {
+		if !p.isOther(before.Host) {
 			continue
 		}
-		stillUsesOther := func(o selection.Outcome) bool { return o.SubnetID == before.SubnetID && f.isOther(o.Host) }
+		stillUsesOther := func(o selection.Outcome) bool { return o.SubnetID == before.SubnetID && p.isOther(o.Host) }
 		if after.Uses(host.SubnetID, host.Identifier) && !slices.ContainsFunc(after, stillUsesOther) {
 			out = append(out, before.Host)
 		}
@@ -120,9 +120,9 @@ func (f forecast) hiddenBy(host kea.Reservation) (out []*kea.Reservation) {
 }
 
 // otherHost returns another reservation in a subnet that matches the client, or nil.
-func (f forecast) otherHost() *kea.Reservation {
-	for i := range f.site.Hosts {
-		if h := &f.site.Hosts[i]; h.SubnetID != 0 && f.isOtherOfClient(h) {
+func (p predictor) otherHost() *kea.Reservation {
+	for i := range p.site.Hosts {
+		if h := &p.site.Hosts[i]; h.SubnetID != 0 && p.isOtherOfClient(h) {
 			return h
 		}
 	}
@@ -130,13 +130,13 @@ func (f forecast) otherHost() *kea.Reservation {
 }
 
 // canLease reports whether the client can get a lease in the subnet of the desired reservation.
-func (f forecast) canLease() bool {
-	return slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool { return o.SubnetID == f.subnet.ID && o.Served() })
+func (p predictor) canLease() bool {
+	return slices.ContainsFunc(p.predict(), func(o selection.Outcome) bool { return o.SubnetID == p.subnet.ID && o.Served() })
 }
 
 // gets reports whether the client is certain to get one of the addresses.
-func (f forecast) gets(addresses []netip.Addr) bool {
-	for _, o := range f.predict() {
+func (p predictor) gets(addresses []netip.Addr) bool {
+	for _, o := range p.predict() {
 		if !slices.Contains(addresses, o.Address) {
 			return false
 		}
@@ -145,8 +145,8 @@ func (f forecast) gets(addresses []netip.Addr) bool {
 }
 
 // addresses returns the addresses that the client may get; nil if it may get a new pool address or none.
-func (f forecast) addresses() (out []netip.Addr) {
-	for _, o := range f.predict() {
+func (p predictor) addresses() (out []netip.Addr) {
+	for _, o := range p.predict() {
 		if !o.Address.IsValid() {
 			return nil
 		}
@@ -157,13 +157,13 @@ func (f forecast) addresses() (out []netip.Addr) {
 
 // keepsAnswer reports whether a client that is served stays served after a write, at the same address if
 // it has one.
-func (f forecast) keepsAnswer(host kea.Reservation) bool {
-	after := f.with(host)
-	before := f.predict()
+func (p predictor) keepsAnswer(host kea.Reservation) bool {
+	after := p.with(host)
+	before := p.predict()
 	if !before.Served() {
 		return true
 	}
-	if current := f.addresses(); current != nil {
+	if current := p.addresses(); current != nil {
 		return after.gets(current)
 	}
 	later := after.predict()
@@ -180,19 +180,19 @@ func (f forecast) keepsAnswer(host kea.Reservation) bool {
 }
 
 // closesPool reports whether a write shuts the client out of a pool.
-func (f forecast) closesPool(host kea.Reservation) bool {
+func (p predictor) closesPool(host kea.Reservation) bool {
 	var open []kea.Pool
-	for _, o := range f.with(host).predict() {
+	for _, o := range p.with(host).predict() {
 		open = append(open, o.Pools...)
 	}
-	isClosed := func(p kea.Pool) bool { return !slices.Contains(open, p) }
-	return slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool { return slices.ContainsFunc(o.Pools, isClosed) })
+	isClosed := func(pool kea.Pool) bool { return !slices.Contains(open, pool) }
+	return slices.ContainsFunc(p.predict(), func(o selection.Outcome) bool { return slices.ContainsFunc(o.Pools, isClosed) })
 }
 
 // runsAt returns the address that the client has leased and would keep, or the zero Addr.
-func (f forecast) runsAt() netip.Addr {
-	for _, l := range f.site.Leases {
-		if l.Active(f.site.Now) && f.client.OwnsLease(l) && f.gets([]netip.Addr{l.IPAddress}) {
+func (p predictor) runsAt() netip.Addr {
+	for _, l := range p.site.Leases {
+		if l.Active(p.site.Now) && p.client.OwnsLease(l) && p.gets([]netip.Addr{l.IPAddress}) {
 			return l.IPAddress
 		}
 	}
@@ -200,8 +200,8 @@ func (f forecast) runsAt() netip.Addr {
 }
 
 // untilFree returns UntilLeaseEnds for the lease of an address, or "" if it has none.
-func (f forecast) untilFree(addresses ...netip.Addr) string {
-	for _, l := range f.site.Leases {
+func (p predictor) untilFree(addresses ...netip.Addr) string {
+	for _, l := range p.site.Leases {
 		if slices.Contains(addresses, l.IPAddress) {
 			return " " + UntilLeaseEnds(l)
 		}
@@ -210,20 +210,20 @@ func (f forecast) untilFree(addresses ...netip.Addr) string {
 }
 
 // silenced reports whether the desired reservation, as Kea has it, leaves the client without an answer.
-func (f forecast) silenced() bool {
-	return !f.unobstructed().predict().Served() && f.without().predict().Served()
+func (p predictor) silenced() bool {
+	return !p.unobstructed().predict().Served() && p.without().predict().Served()
 }
 
 // addressesOfOther returns the addresses in the subnet that another reservation gives the device. The
 // device keeps them if the desired reservation hides that reservation.
 func addressesOfOther(servers []serverViews, device kea.Identifier) []netip.Addr {
 	for _, server := range servers {
-		for _, f := range server.forecasts(device) {
-			if f.silenced() {
-				f = f.without()
+		for _, p := range server.predictors(device) {
+			if p.silenced() {
+				p = p.without()
 			}
-			if a, h := f.reservedByOther(); f.subnet.Prefix.Contains(a) {
-				return slices.DeleteFunc(h.Addresses(), func(a netip.Addr) bool { return !f.subnet.Prefix.Contains(a) })
+			if a, h := p.reservedByOther(); p.subnet.Prefix.Contains(a) {
+				return slices.DeleteFunc(h.Addresses(), func(a netip.Addr) bool { return !p.subnet.Prefix.Contains(a) })
 			}
 		}
 	}
@@ -247,8 +247,8 @@ func InheritedAddress(views []View, desired Desired) netip.Addr {
 // zero Addr.
 func PreviousAddress(views []View, device kea.Identifier) netip.Addr {
 	for _, server := range byServer(views) {
-		for _, f := range server.forecasts(device) {
-			if all := f.addresses(); all != nil {
+		for _, p := range server.predictors(device) {
+			if all := p.addresses(); all != nil {
 				return all[0]
 			}
 		}

@@ -123,7 +123,7 @@ test test-race: export GOGC ?= 400
 test test-race: export TEST_RUN := $(shell date +%s)
 
 .PHONY: test
-test: servers ## Test every feature against real servers; ALL_TESTS=1 adds all variants, large fleets and the tools' tests.
+test: servers ## Test every feature against real servers; ALL_TESTS=1 adds variants, large fleets and tool tests.
 	@echo '==> Packages (the first results can take minutes to compile)'
 	@$(call gotestsum,pkgname) $(WAITING) $$(go list -buildvcs=false $(SLOW) ./... | grep -v /test/integration)
 	@$(if $(ALL_TESTS),CGO_ENABLED=0 go -C hack/xpkg $(TEST) -trimpath ./...)
@@ -218,13 +218,13 @@ xpkg: ## Build the Crossplane package in _output/xpkg (ARCHS="amd64 arm64", VERS
 	$(XPKG) build ../.. '$(VERSION)' '$(shell git rev-parse HEAD 2>/dev/null)' $(ARCHS)
 
 .PHONY: programs
-programs: ## Build the command line for Linux, macOS and Windows in _output/programs (PLATFORMS="linux-amd64 ...").
+programs: ## Build the CLI for Linux, macOS and Windows in _output/programs (PLATFORMS="linux-amd64 ...").
 	for platform in $(PLATFORMS); do \
 	  GOOS=$${platform%-*} GOARCH=$${platform#*-} $(RELEASE_BUILD) -o $(OUTPUT)/programs/$$platform ./cmd/provider; \
 	done
 
 .PHONY: push
-push: registry xpkg ## Push the package and Helm chart to REGISTRY=... with the tag VERSION=...; COSIGN_KEY=file signs them.
+push: registry xpkg ## Push the package and chart to REGISTRY=... with the tag VERSION=...; COSIGN_KEY=file signs them.
 	$(XPKG) push ../.. '$(IMAGE):$(VERSION)' | tee $(OUTPUT)/pushed
 	$(XPKG) push-chart ../.. '$(VERSION)' '$(IMAGE)' '$(REGISTRY)/charts/provider-kea' | tee -a $(OUTPUT)/pushed
 	$(if $(COSIGN_KEY),$(SIGN) $$(cat $(OUTPUT)/pushed))
@@ -232,7 +232,7 @@ push: registry xpkg ## Push the package and Helm chart to REGISTRY=... with the 
 	@echo 'To install the provider, run: kubectl apply -f $(OUTPUT)/install.yaml'
 
 .PHONY: release
-release: version xpkg programs ## Build the release files for VERSION=... in _output/release; install.yaml and the chart refer to REGISTRY=...
+release: version xpkg programs ## Build the release files for VERSION=... in _output/release; the manifests refer to REGISTRY=...
 	rm -rf $(OUTPUT)/release && mkdir $(OUTPUT)/release
 	cp $(ARCHS:%=$(OUTPUT)/xpkg/provider-kea-linux-%.xpkg) $(OUTPUT)/release
 	$(XPKG) chart ../.. '$(VERSION)' '$(IMAGE)' ../../$(OUTPUT)/release
@@ -251,7 +251,7 @@ release: version xpkg programs ## Build the release files for VERSION=... in _ou
 	cd $(OUTPUT)/release && sums=$$(sha256sum * 2>/dev/null || shasum -a 256 *) && echo "$$sums" | tee SHA256SUMS
 
 .PHONY: publish
-publish: ## Log in, and run make release and make push, as the release workflow does; hack/publish lists the variables.
+publish: ## Log in, and run make release and make push; hack/publish lists the variables.
 	@hack/publish
 
 # The release notes and the manifests in cluster/ describe RELEASE, so no other version may be released.

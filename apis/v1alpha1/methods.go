@@ -7,8 +7,8 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-// This file implements the accessors that crossplane-runtime requires. They are not generated
-// because angryjet does not support the types of crossplane/apis/v2 yet.
+// This file implements the accessors that crossplane-runtime requires. Many providers generate them with
+// angryjet. These are written by hand, and the assertions below fail to compile if one is missing.
 var (
 	_ resource.ModernManaged  = &KeaReservation{}
 	_ resource.ManagedList    = &KeaReservationList{}

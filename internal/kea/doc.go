@@ -23,4 +23,20 @@
 // The contract tests in this directory verify the Kea behaviour that this package relies on. They
 // run against keatest and against a real Kea with reservations in memory, PostgreSQL and MariaDB.
 // In comments, "ARM" is the Kea Administrator Reference Manual.
+//
+// # Files
+//
+//	Sending a command   client.go transport.go read_only.go family.go
+//	Connections         connections.go budget.go dial.go proxy.go redirect.go socket.go certificate.go
+//	Responses           answer.go json.go members.go limits.go response_memory.go
+//	Errors, messages    errors.go reason.go unreadable.go printable.go difference.go shell.go
+//	The server's state  server.go capabilities.go version.go clock.go statistic.go packets.go
+//	Reservations        reservation.go reservation_commands.go reservation_wire.go identifier.go
+//	                    prefixes.go store.go database.go size.go
+//	Reservation lists   reservation_pages.go listing.go page_sizes.go host.go host_parser.go
+//	Leases              lease.go lease_order.go end_lease.go lease_database.go
+//	Subnets             subnet.go subnet_commands.go subnet_config.go network.go layout.go lease_rules.go
+//	Options             option.go option_definition.go option_definition6.go
+//	config-get          configuration.go configuration_commands.go configuration_wire.go document.go
+//	                    defaults.go subnet_digest.go
 package kea

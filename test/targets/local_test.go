@@ -14,6 +14,11 @@ import (
 func TestHelp(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	shell{}.succeeds(t, "make", "\nRun locally\n", "\n  kea-up ", "\n  deploy ", "\n  e2e ", "\n  go-security-scan ")
+	for line := range strings.SplitSeq(shell{}.succeeds(t, "make help"), "\n") {
+		if len(line) > 120 {
+			t.Errorf("this line of make help is longer than 120 columns:\n%s", line)
+		}
+	}
 	shell{}.succeeds(t, "make -n gosec", "--enable-only gosec")
 	shell{}.succeeds(t, "make -n run", "go build")
 }

@@ -14,7 +14,4 @@
 //
 // +kubebuilder:object:generate=true
 // +groupName=vitistack.io
-//
-// +kubebuilder:object:generate=true
-// +groupName=vitistack.io
 package vitistack

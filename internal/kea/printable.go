@@ -27,7 +27,7 @@ const (
 // idempotent.
 func Printable(s string) string { return PrintableUpTo(s, MaxMessage) }
 
-// PrintableUpTo is Printable with another limit.
+// PrintableUpTo is Printable with another limit in bytes.
 func PrintableUpTo(s string, limit int) string {
 	whole := len(s) <= limit
 	if !whole {

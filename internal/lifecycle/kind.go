@@ -48,7 +48,7 @@ type ControllerKind interface {
 	// the result back into the status, and Delete returns nil only when nothing is left to delete.
 	// Changes that the client makes to the spec are saved.
 	Connect(context.Context, Env, Resource) (ExternalClient, error)
-	// NewRestartHandler returns what repairs the kind's objects on a server after a restart of Kea.
+	// NewRestartHandler returns the handler that repairs the kind's objects on a server after a restart of Kea.
 	NewRestartHandler(*servers.Server) servers.RestartHandler
 	// Forget drops what the servers remember about a resource that no longer uses them.
 	Forget(Resource, *servers.Set)

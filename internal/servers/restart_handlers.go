@@ -51,7 +51,7 @@ func RestartHandlerOf[T RestartHandler](s *Server) (T, bool) {
 	return none, false
 }
 
-// restartHandlers are the restart handlers of one server.
+// restartHandlers contains each kind's handler for one server.
 type restartHandlers []RestartHandler
 
 // eachObserver calls notify for each restart handler that follows Kea's configuration.

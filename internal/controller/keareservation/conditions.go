@@ -16,6 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/selection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -82,7 +83,7 @@ func ready(mg *Reservation, o apply.Observation, m moment) (xpv2.Condition, bool
 	case m == beforeWrite && mayCreate(mg, o):
 		return xpv2.Condition{}, false
 	default:
-		return xpv2.Unavailable().WithMessage(bounded(differs(o))), true
+		return xpv2.Unavailable().WithMessage(kea.Printable(differs(o))), true
 	}
 }
 
@@ -91,7 +92,7 @@ func withBlockingClass(ready xpv2.Condition, class string) xpv2.Condition {
 	if class == "" || ready.Status != corev1.ConditionTrue {
 		return ready
 	}
-	return ready.WithMessage(bounded(joinNonEmpty("; ", "the client is blocked: "+selection.Denial(class), ready.Message)))
+	return ready.WithMessage(kea.Printable(joinNonEmpty("; ", "the client is blocked: "+selection.Denial(class), ready.Message)))
 }
 
 // hasReservedAddress reports whether Kea has a reservation with an address for the device.
@@ -142,7 +143,7 @@ func differs(o apply.Observation) string {
 func reserved(message string) xpv2.Condition {
 	c := xpv2.Available()
 	c.Reason = v1alpha1.ReasonReserved
-	return c.WithMessage(bounded(message))
+	return c.WithMessage(kea.Printable(message))
 }
 
 func joinNonEmpty(separator string, parts ...string) string {

@@ -24,7 +24,7 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 			Status:             status,
 			Reason:             reason,
 			LastTransitionTime: metav1.Now(),
-		}.WithMessage(bounded(message))
+		}.WithMessage(kea.Printable(message))
 	}
 	other := otherLease(o)
 	switch {

@@ -93,7 +93,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	out.Lease = leaseOf(last.Lease, o.Lease, now)
 	out.LostOptions = nil
 	for _, name := range o.LostOptions {
-		out.LostOptions = append(out.LostOptions, bounded(name))
+		out.LostOptions = append(out.LostOptions, kea.Printable(name))
 	}
 	out.AddressShortage = shortageStatus(o.Shortage)
 	out.Gateway, out.DNSServers = subnetOptions(last, o)
@@ -106,7 +106,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 			Name:     s.Name,
 			SubnetID: subnetID(s.SubnetID),
 			State:    serverState(s),
-			Message:  bounded(s.Message),
+			Message:  kea.Printable(s.Message),
 		})
 	}
 	return out
@@ -195,9 +195,6 @@ func lastSeen(mg *Reservation, servers []decide.ServerPlan) []decide.ServerPlan 
 	}
 	return out
 }
-
-// bounded shortens a message, which may contain text from Kea, to one line of limited length.
-func bounded(s string) string { return kea.Printable(s) }
 
 // subnetOptions returns the subnet's gateway and DNS servers. A value that is currently unknown is
 // kept from the last status, unless the subnet has changed.

@@ -134,7 +134,7 @@ func TestCommit(t *testing.T) {
 			after:  content{subnets: []kea.Subnet{subnet2}},
 		},
 		"Subnets": {
-			reason: "A change of a subnet's reservation policy changes the subnet's topics.",
+			reason: "A change of a subnet's reservation configuration changes the subnet's topics.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			settings: func(s *mirror.Settings) {

@@ -5,7 +5,7 @@
 //
 //	pages ──────▶ Snapshot ────Commit──┐
 //	                                   ▼
-//	single reads ───────Put…──▶ Mirror{server → subnets, leases, policies}  ──Views──▶ plans
+//	single reads ───────Put…──▶ Mirror{server → subnets, leases, settings}  ──Views──▶ plans
 //	                              │    {store  → hosts, tombstones, normalized forms, refusals}
 //	                              ▼
 //	                           Changes (topics: devices, addresses and subnets; or everything)

@@ -15,7 +15,7 @@ import (
 // not always readable, and is read later than a KeaSubnet is written.
 type cachedSubnet struct {
 	options kea.SubnetOptions
-	// layout is nil until an allocation needs it, because snapshots keep each layout current.
+	// layout is nil until an allocation needs it, because each cached layout is read again after a change.
 	layout *kea.Layout
 	// outdated means that the subnet may have changed since the layout was read.
 	outdated bool

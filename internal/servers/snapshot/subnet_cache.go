@@ -46,7 +46,7 @@ func (s *Source) AskLayout(ctx context.Context, id uint32) error {
 }
 
 // AskSubnetOptions reads a subnet's options into the mirror when they are first needed. It sends no
-// command if Kea's configuration is known, because that contains the options.
+// command if the known configuration or the cache contains the subnet.
 func (s *Source) AskSubnetOptions(ctx context.Context, id uint32) {
 	if _, asked := s.mirror.SubnetOptions(s.name, id); asked || !s.mirror.Settings(s.name).SubnetsKnown {
 		return

@@ -13,7 +13,7 @@ import (
 func TestDecideHonored(t *testing.T) {
 	t.Parallel()
 	observed := host(ip(50), ownedBy(me))
-	policy := func(change func(*kea.ConfiguredSubnet)) func(*decide.View) {
+	configured := func(change func(*kea.ConfiguredSubnet)) func(*decide.View) {
 		return func(v *decide.View) {
 			p := kea.ConfiguredSubnet{Prefix: subnet.Prefix, ReservationsInSubnet: true}
 			p.Pools = []kea.PoolWithClasses{{Range: kea.Pool{First: ip(50), Last: ip(99)}}}
@@ -36,7 +36,7 @@ func TestDecideHonored(t *testing.T) {
 	runDecide(t, map[string]decideCase{
 		"Honored": {
 			reason:  "Kea's defaults honor a reservation inside a pool.",
-			views:   []decide.View{view("memory@kea1", has(observed), policy(func(*kea.ConfiguredSubnet) {}), identifiers("duid", "hw-address"))},
+			views:   []decide.View{view("memory@kea1", has(observed), configured(func(*kea.ConfiguredSubnet) {}), identifiers("duid", "hw-address"))},
 			desired: desiredAt(ip(50)),
 			want:    fine,
 		},
@@ -54,20 +54,20 @@ func TestDecideHonored(t *testing.T) {
 		},
 		"NotInSubnet": {
 			reason:  "Kea ignores the reservation if reservations-in-subnet is false.",
-			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.ConfiguredSubnet) { p.ReservationsInSubnet = false }))},
+			views:   []decide.View{view("memory@kea1", has(observed), configured(func(p *kea.ConfiguredSubnet) { p.ReservationsInSubnet = false }))},
 			desired: desiredAt(ip(50)),
 			want:    ignored("reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration"),
 		},
 		"InPool": {
 			reason:  "With reservations-out-of-pool, Kea ignores a reservation inside a pool.",
-			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.ConfiguredSubnet) { p.ReservationsOutOfPool = true }))},
+			views:   []decide.View{view("memory@kea1", has(observed), configured(func(p *kea.ConfiguredSubnet) { p.ReservationsOutOfPool = true }))},
 			desired: desiredAt(ip(50)),
 			want: ignored("reservations-out-of-pool is true for 10.123.0.0/24, and 10.123.0.50 is inside a pool: " +
 				"set it to false in Kea's configuration, or choose an address outside the pools"),
 		},
 		"OutOfPool": {
 			reason:  "With reservations-out-of-pool, Kea honors a reservation outside the pools.",
-			views:   []decide.View{view("memory@kea1", has(host(ip(49), ownedBy(me))), policy(func(p *kea.ConfiguredSubnet) { p.ReservationsOutOfPool = true }))},
+			views:   []decide.View{view("memory@kea1", has(host(ip(49), ownedBy(me))), configured(func(p *kea.ConfiguredSubnet) { p.ReservationsOutOfPool = true }))},
 			desired: desiredAt(ip(49)),
 			want:    plan{State: decide.Reserved, Address: "10.123.0.49", Servers: []string{"kea1 Reserved"}},
 		},
@@ -116,7 +116,7 @@ func TestDecideHonored(t *testing.T) {
 		"OnOneOfTwo": {
 			reason: "The message names the server that ignores the reservation.",
 			views: []decide.View{
-				view("memory@kea1", has(observed)), view("memory@kea2", has(observed), policy(func(p *kea.ConfiguredSubnet) { p.ReservationsInSubnet = false })),
+				view("memory@kea1", has(observed)), view("memory@kea2", has(observed), configured(func(p *kea.ConfiguredSubnet) { p.ReservationsInSubnet = false })),
 			},
 			desired: desiredAt(ip(50)),
 			want: plan{

@@ -13,9 +13,7 @@ import (
 
 // Ownership markers, differences and messages use Kea's field names (Kea ARM, "Host Reservations in
 // DHCPv4"). Reservation.TextFields has the names of the text fields.
-const (
-	fieldClientClasses = "client-classes"
-)
+const fieldClientClasses = "client-classes"
 
 // merged returns base with the desired state applied. base is the zero value if Kea has no
 // reservation. Managed fields get their desired values, fields that are no longer managed revert to

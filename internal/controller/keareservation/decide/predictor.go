@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/selection"
 )
 
-// A predictor predicts what one client of the device gets from one server.
+// A predictor calls selection.Predict for one client of the device and one server.
 type predictor struct {
 	site   selection.Site
 	client selection.Client
@@ -51,26 +51,26 @@ func (s serverViews) hasOtherHosts(device kea.Identifier) bool {
 
 func (p predictor) predict() selection.Prediction { return selection.Predict(p.site, p.client) }
 
-// with returns the predictor after a write of the desired reservation.
+// with returns a predictor for the state after a write of the desired reservation.
 func (p predictor) with(host kea.Reservation) predictor {
 	p.site = p.site.With(host)
 	return p
 }
 
-// without returns the predictor after a deletion of the desired reservation.
+// without returns a predictor for the state after a deletion of the desired reservation.
 func (p predictor) without() predictor {
 	p.site = p.site.Without(p.subnet.ID, p.device)
 	return p
 }
 
-// unobstructed returns the predictor after the leases of all other clients have ended. LeaseConfirmed
+// unobstructed returns a predictor for the state after the leases of all other clients have ended. LeaseConfirmed
 // reports a lease that is in the way.
 func (p predictor) unobstructed() predictor {
 	p.site.Leases = slices.DeleteFunc(slices.Clone(p.site.Leases), func(l kea.Lease) bool { return !p.client.OwnsLease(l) })
 	return p
 }
 
-// withoutLease returns the predictor after the lease of an address has been deleted.
+// withoutLease returns a predictor for the state after the lease of an address has been deleted.
 func (p predictor) withoutLease(a netip.Addr) predictor {
 	p.site.Leases = slices.DeleteFunc(slices.Clone(p.site.Leases), func(l kea.Lease) bool { return l.IPAddress == a })
 	return p

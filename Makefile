@@ -104,7 +104,8 @@ SLOW := ./test/targets ./internal/kea ./internal/composition/networkconfiguratio
 # These packages start goroutines.
 CONCURRENT := $(addprefix ./internal/,composition/networkconfiguration composition/networknamespace connection \
   controller/keareservation controller/keareservation/apply controller/keasubnet controller/keasubnet/apply \
-  controller/providerconfig kea/keatest kube/cached kube/fairqueue kube/gate lifecycle servers servers/mirror)
+  controller/providerconfig kea/keatest kube/cached kube/fairqueue kube/gate lifecycle lifecycle/runner \
+  servers servers/mirror)
 # Together, these integration tests use every controller, both daemons, a pair, an outage and a change of credentials.
 RACE_TESTS := AllocationForFleet|DualStack|ManagedNetworks|Outage|PairReplicates|Secrets
 

@@ -97,7 +97,7 @@ spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAdd
 `
 
 // previousRelease is the version to which users can roll back.
-const previousRelease = "0be7c0b2"
+const previousRelease = "a430533f"
 
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
@@ -108,6 +108,7 @@ func TestStoredData(t *testing.T) {
 		"7501b3e":       storedSubnets,
 		"e15a08e":       strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers,
 		"b59e4d8b":      strings.Replace(storedSubnets, "# DHCP6", dhcp6+"\n  release: {delay: 24h}", 1) + storedIdentifiers + storedSubnet6 + storedHeld,
+		"0be7c0b2":      strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers + storedSubnet6 + storedObserver,
 		previousRelease: strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers + storedSubnet6 + storedObserver,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })

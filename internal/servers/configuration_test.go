@@ -50,6 +50,21 @@ func TestConfigurationTimesOut(t *testing.T) {
 	})
 }
 
+// TestConfigurationAnswerIsLost checks that a single timeout causes no pause, because a restore may be waiting.
+func TestConfigurationAnswerIsLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := newFixture(t, 1)
+		fx.keas[0].Fail(keatest.Fault{Command: "config-get", Kind: keatest.Hang, Times: 1})
+		began := time.Now()
+		fx.start()
+		const timeoutAndHeartbeat = 3*kea.DefaultTimeout + 5*time.Second
+		fx.advance(timeoutAndHeartbeat - time.Since(began))
+		if status := fx.set.Servers()[0]; status.State != Up {
+			t.Errorf("the server is %s after %s: %v", status.State, timeoutAndHeartbeat, status.Err)
+		}
+	})
+}
+
 func TestConfigurationTooLarge(t *testing.T) {
 	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -17,7 +17,7 @@ type Pacer struct {
 // a single stall of Kea or of the network does not suspend the task for minutes.
 func (p *Pacer) Record(took time.Duration) {
 	usual := min(took, p.took)
-	pause := max(50*usual, 2*took)
+	pause := 50 * usual
 	p.took = took
 	p.next = time.Now().Add(min(pause, maxPacerPause))
 }

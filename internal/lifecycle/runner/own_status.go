@@ -35,10 +35,19 @@ type ownStatuses struct {
 type statusRecord struct {
 	// servers is when the resource's set of servers was created. Another shard may write the status between two sets.
 	servers time.Time
-	// digests has more than one entry from the start of a write until a write is confirmed.
+	// digests has more than one entry from the start of a write, or a change of the CRD, until a write is confirmed.
 	digests []uint64
+	// version is the resourceVersion that last had a recorded status. The same version can return with fewer
+	// fields, because the API server prunes each object that it reads with the current CRD.
+	version string
 	// moved means that the status describes the servers of the resource's previous provider configuration.
 	moved bool
+}
+
+func (r *statusRecord) addDigest(digest uint64) {
+	if !slices.Contains(r.digests, digest) { // A write that keeps failing repeats its status.
+		r.digests = append(r.digests, digest)
+	}
 }
 
 func newOwnStatuses() *ownStatuses {
@@ -63,13 +72,20 @@ func (o *ownStatuses) contains(r lifecycle.Resource, servers time.Time) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if record := o.byUID[r.GetUID()]; record.moved || record.servers.Equal(servers) {
-		return slices.Contains(record.digests, digest)
+		isUnchanged := record.version != "" && record.version == r.GetResourceVersion()
+		if !isUnchanged && !slices.Contains(record.digests, digest) {
+			return false
+		}
+		record.addDigest(digest)
+		record.version = r.GetResourceVersion()
+		o.byUID[r.GetUID()] = record
+		return true
 	}
 	// The API server truncates the creation timestamp to seconds.
 	if !r.GetCreationTimestamp().Time.Before(servers.Truncate(time.Second)) {
 		return false
 	}
-	o.byUID[r.GetUID()] = statusRecord{servers: servers, digests: []uint64{digest}}
+	o.byUID[r.GetUID()] = statusRecord{servers: servers, digests: []uint64{digest}, version: r.GetResourceVersion()}
 	return true
 }
 
@@ -90,14 +106,12 @@ func (o *ownStatuses) add(r lifecycle.Resource, servers time.Time, outcome write
 	record := o.byUID[r.GetUID()]
 	switch {
 	case outcome == confirmed:
-		record = statusRecord{}
+		record = statusRecord{version: r.GetResourceVersion()}
 	case !record.servers.Equal(servers):
-		record.digests = nil
+		record = statusRecord{moved: record.moved}
 	}
 	record.servers = servers
-	if !slices.Contains(record.digests, digest) { // A write that keeps failing repeats its status.
-		record.digests = append(record.digests, digest)
-	}
+	record.addDigest(digest)
 	o.byUID[r.GetUID()] = record
 }
 

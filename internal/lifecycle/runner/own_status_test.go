@@ -121,3 +121,32 @@ func TestStatusAfterMove(t *testing.T) {
 		t.Error("the status from the previous provider configuration is accepted")
 	}
 }
+
+// TestStatusUnderOlderCRD covers a rollback, in which the API server prunes a field of a stored status.
+func TestStatusUnderOlderCRD(t *testing.T) {
+	servers := time.Now()
+	for name, record := range map[string]func(*ownStatuses, *testResource){
+		"Written":            func(o *ownStatuses, r *testResource) { o.add(r, servers, confirmed) },
+		"FromBeforeTheStart": func(o *ownStatuses, r *testResource) { o.contains(r, servers) },
+	} {
+		statuses := newOwnStatuses()
+		r := newResource(seenInKea)
+		r.ResourceVersion = "1"
+		r.Status.AtProvider.Management = v1alpha1.ManagementManaged
+		record(statuses, r)
+
+		r.Status.AtProvider.Management = ""
+		if !statuses.contains(r, servers) {
+			t.Errorf("%s: the pruned status counts as foreign", name)
+		}
+		r.ResourceVersion = "2"
+		if !statuses.contains(r, servers) {
+			t.Errorf("%s: the pruned status counts as foreign after an edit of the spec", name)
+		}
+		r.ResourceVersion = "3"
+		r.Status.AtProvider.Hostname = "forged"
+		if statuses.contains(r, servers) {
+			t.Errorf("%s: a foreign status is accepted", name)
+		}
+	}
+}

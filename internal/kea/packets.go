@@ -63,17 +63,6 @@ func (c *Client) PacketCounters(ctx context.Context) (*PacketCounters, error) {
 	}, nil
 }
 
-// ReceivedNoPacket reports whether no DHCP packet has reached Kea since its start. It returns false if the statistic
-// is unavailable. Unlike PacketCounters, the statistic includes the packets that a standby server drops.
-func (c *Client) ReceivedNoPacket(ctx context.Context) (bool, error) {
-	name := "pkt4-received"
-	if c.family == DHCPv6 {
-		name = "pkt6-received"
-	}
-	all, err := c.counters(ctx, name)
-	return len(all) > 0 && all[0].total == 0, err
-}
-
 // A counter is a statistic that Kea increments.
 type counter struct {
 	total int64

@@ -22,21 +22,14 @@ func (s *Server) readPackets(ctx context.Context) {
 	if err != nil || counters == nil {
 		return
 	}
-	noneReceived := false
-	if len(s.loop.lastStatus.SocketErrors) > 0 {
-		if noneReceived, err = s.Client().ReceivedNoPacket(ctx); err != nil {
-			return
-		}
-	}
 	tracker := &s.loop.snapshots.packets
 	if tracker.instance != instance {
 		*tracker = newPacketTracker(s.set.family, instance, s.loop.lastStatus.Uptime, time.Now())
 	}
 	packets := tracker.update(*counters, s.Result().LeaseActivity, s.HA())
-	packets.NoneReceived = noneReceived
 	before := s.currentStatus().Packets
 	s.setStatus(func(st *ServerStatus) { st.Packets = &packets })
-	if packets.KeepsRefusing() != before.KeepsRefusing() || packets.HeardNoClient() != before.HeardNoClient() {
+	if packets.KeepsRefusing() != before.KeepsRefusing() {
 		s.updateProblems()
 	}
 }

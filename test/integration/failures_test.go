@@ -379,13 +379,10 @@ func takePort(s *failingSite) func() {
 	}
 }
 
-// startWithLinkDown leaves Kea without leases and without clients, because "*" excludes the loopback interface.
 func startWithLinkDown(s *failingSite) func() {
-	requireDownInterface(s)
-	repair := withGlobal("interfaces-config", jsonObject{"interfaces": []string{"*"}, "dhcp-socket-type": "udp"})(s)
-	s.kea.RestartWithoutLeases(s.t)
-	explained := s.runCommand(0, "explain", macOf(99), "--subnet=1") // A spare port would look the same.
-	expectContains(s.t.(*testing.T), "explain's output", explained, "Next request: a free address", "has heard no client")
+	listed := jsonObject{"interfaces": []string{requireDownInterface(s)}, "dhcp-socket-type": "udp"}
+	repair := withGlobal("interfaces-config", listed)(s)
+	s.kea.Restart(s.t)
 	return repair
 }
 

@@ -123,10 +123,12 @@ func listenEverywhere(s *failingSite, socketError string) {
 	expectContains(s.t.(*testing.T), "Kea's status", string(s.sendCommand("status-get", jsonObject{})), socketError)
 }
 
-// addUnusedPort expects no alarm before the next boot, while the only machine is off.
+// addUnusedPort expects only a warning, even while Kea has heard no client since its start.
 func addUnusedPort(s *failingSite, p *prometheusServer) {
 	requireDownInterface(s)
 	listenEverywhere(s, "is down")
+	s.kea.Restart(s.t)
+	s.awaitServerWarning("is down", "list the interfaces in use")
 	s.expectNoAlarm(p)
 	expectContains(s.t.(*testing.T), "doctor's output", s.runCommand(0, "doctor"), "list the interfaces in use")
 }
@@ -142,18 +144,22 @@ func addUnusedPortToStandby(s *failingSite, _ *prometheusServer) {
 	s.standby.AwaitHAState(s.t, testenv.HotStandby)
 }
 
-// requireDownInterface creates a network interface that is down. Without that permission, it needs an existing one.
-func requireDownInterface(s *failingSite) {
+// requireDownInterface creates a network interface that is down, and returns its name. Without that permission,
+// it needs an existing interface.
+func requireDownInterface(s *failingSite) string {
 	name := fmt.Sprint("kea", s.kea.PID())
 	out, err := exec.Command("ip", "link", "add", name, "type", "bridge").CombinedOutput()
 	if err == nil {
 		s.t.Cleanup(func() { _ = exec.Command("ip", "link", "delete", name).Run() })
-		return
+		return name
 	}
 	isDown := func(in net.Interface) bool { return in.Flags&net.FlagUp == 0 }
-	if all, _ := net.Interfaces(); !slices.ContainsFunc(all, isDown) {
+	all, _ := net.Interfaces()
+	i := slices.IndexFunc(all, isDown)
+	if i < 0 {
 		s.t.Fatalf("the test needs a network interface that is down (%s): add one with sudo ip link add kea-unused type bridge", out)
 	}
+	return all[i].Name
 }
 
 func takePortOnOtherInterface(s *failingSite, _ *prometheusServer) {

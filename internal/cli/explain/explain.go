@@ -131,7 +131,7 @@ func (e explainer) readable() (out []*findings.Server) {
 			case f.Severity == findings.Warning, f.Severity == findings.Error:
 				e.note("Server %s: %s.", name, f.WithItems())
 			}
-			if f.Silent && !f.Unproven {
+			if f.Silent {
 				e.silent[s.Name] = true
 			}
 		}

@@ -55,8 +55,6 @@ type Finding struct {
 	InSetup bool `json:"-"`
 	// Silent means that the server answers no client at all.
 	Silent bool `json:"-"`
-	// Unproven means that Silent is inferred from a lack of traffic, which a quiet network also causes.
-	Unproven bool `json:"-"`
 }
 
 // String returns the message and the remedy.

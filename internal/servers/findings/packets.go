@@ -15,12 +15,7 @@ type Packets struct {
 	// RefusedOffers estimates how many requests for an offered address have failed since Kea last granted
 	// and stored a lease.
 	RefusedOffers int64
-	// NoneReceived means that no packet of any type has reached Kea. It is read only while Kea reports socket errors.
-	NoneReceived bool
 }
-
-// HeardNoClient reports whether Kea is known to have received nothing since its start. p may be nil.
-func (p *Packets) HeardNoClient() bool { return p != nil && p.NoneReceived }
 
 // maxRefusedOffers is the number of refusals in a row that counts as an outage. The alert KeaRefusesClients
 // uses the same number.

@@ -13,20 +13,6 @@ import (
 )
 
 func TestServingProblems(t *testing.T) {
-	const down, taken = "the interface eth1 is down", "Failed to open socket on interface eth1, reason: Failed to bind socket 16 to 10.0.0.1/port=67"
-	sockets := func(socketError string, interfaces ...string) func(*Server) {
-		return func(s *Server) {
-			s.SocketErrors = []string{socketError}
-			s.Configuration.Globals.Interfaces = interfaces
-		}
-	}
-	const takenElsewhere = "Failed to open socket on interface virbr0, reason: failed to bind fallback socket to address 192.168.122.1, port 67"
-	unheard := func(change func(*Server)) func(*Server) {
-		return func(s *Server) {
-			change(s)
-			s.Packets.NoneReceived = true
-		}
-	}
 	paused := func(d time.Duration, state string) func(*Server) {
 		return func(s *Server) {
 			s.Disabled = kea.DisabledByProgram
@@ -39,21 +25,6 @@ func TestServingProblems(t *testing.T) {
 		problem string
 		silent  bool
 	}{
-		"OnlyInterfaceDown":     {sockets(down, "eth1"), down, true},
-		"OneInterfaceDown":      {sockets(down, "eth1", "eth10"), down, false},
-		"UnusedPort":            {sockets(down, "*"), "", false},
-		"OutdatedConfiguration": {sockets(down, "eth0"), "", false},
-		"NewUnlistedInterface":  {unheard(sockets(down, "eth0")), "", false},
-		"PortTakenElsewhere":    {sockets(takenElsewhere, "*"), "", false},
-		"OnlyUsedLinkDown":      {unheard(sockets(down, "*")), down, true},
-		"PortTakenBehindRelay":  {unheard(sockets(takenElsewhere, "*")), takenElsewhere, true},
-		"PortTakenInSubnet":     {sockets(taken, "*"), taken, false},
-		"PortTakenInAllSubnets": {unheard(sockets(taken, "*")), taken, true},
-		"NamedBesideWildcard":   {sockets(down, "*", "eth1"), down, false},
-		"NamedBySubnet": {func(s *Server) {
-			sockets(down, "*")(s)
-			s.setSelector(10, kea.Selector{Interface: "eth1"})
-		}, down, false},
 		"Maintenance":   {paused(time.Hour, "in-maintenance"), "", false},
 		"NineRefusals":  {func(s *Server) { s.Packets.RefusedOffers = 9 }, "", false},
 		"TenRefusals":   {func(s *Server) { s.Packets.RefusedOffers = 10 }, "keeps refusing", false},

@@ -11,8 +11,8 @@ import (
 )
 
 // checkSockets reports the DHCP sockets that Kea could not open. With "*" in interfaces-config, Kea also
-// lists the interfaces that no client uses, and it never lists its open sockets. An error therefore counts
-// only if the interface is known to be in use, or while Kea has heard no client.
+// lists the interfaces that no client uses, and it never lists its open sockets. An error is therefore only a
+// warning, unless the configuration shows that the interface is in use.
 func checkSockets(s *Server) []Finding {
 	if len(s.SocketErrors) == 0 {
 		return nil
@@ -32,21 +32,18 @@ func checkSockets(s *Server) []Finding {
 		failed.Silent = !slices.ContainsFunc(interfaces, func(name string) bool { return !all.names(name) })
 		return Listing(s.SocketErrors, "socket", failed)
 	}
-	if listensEverywhere && s.Packets.HeardNoClient() {
-		failed.Message += ", and has heard no client since its start"
-		failed.Silent = true
-		failed.Unproven = true
-		return Listing(s.SocketErrors, "socket", failed)
-	}
 	inUse := slices.DeleteFunc(slices.Clone(s.SocketErrors), func(text string) bool { return !s.usesInterfaceOf(socketErrorOf(text)) })
 	if len(inUse) > 0 {
 		return Listing(inUse, "socket", failed)
 	}
-	unused := Finding{Severity: Info, Message: "Kea does not listen on some interfaces that no subnet names"}
 	if listensEverywhere {
-		unused.Remedy = `list the interfaces in use instead of "*" in interfaces-config, so that the provider can tell a failed network from a spare port`
+		return Listing(s.SocketErrors, "socket", Finding{
+			Severity: Warning,
+			Message:  "Kea does not listen on some interfaces, which is harmless if no client or relay uses them",
+			Remedy:   `list the interfaces in use instead of "*" in interfaces-config, so that the provider can tell a failed network from a spare port`,
+		})
 	}
-	return Listing(s.SocketErrors, "socket", unused)
+	return Listing(s.SocketErrors, "socket", Finding{Severity: Info, Message: "Kea does not listen on some interfaces that no subnet names"})
 }
 
 // interfaces returns the names in interfaces-config. It assumes "*" if the configuration is unknown.

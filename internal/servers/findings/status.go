@@ -22,6 +22,11 @@ func Warnings(s *Server) []string {
 			}
 		}
 	}
+	for _, f := range checkSockets(s) {
+		if f.Severity == Warning { // Problems returns the errors.
+			out = append(out, f.WithItems())
+		}
+	}
 	return out
 }
 

@@ -60,6 +60,10 @@ func TestRequest(t *testing.T) {
 		}
 		got = r
 		body = string(raw)
+		if strings.Contains(body, "config-write") {
+			_, _ = io.WriteString(w, `[{"result": 0, "arguments": {"size": 4350}}]`)
+			return
+		}
 		_, _ = io.WriteString(w, `[{"result": 0}]`)
 	}))
 	t.Cleanup(srv.Close)

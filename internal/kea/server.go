@@ -4,6 +4,7 @@ package kea
 
 import (
 	"context"
+	"errors"
 	"math"
 	"reflect"
 	"slices"
@@ -116,10 +117,23 @@ func (c *Client) Status(ctx context.Context) (Status, error) {
 // WriteConfig makes the server save its configuration, including the host reservations in memory,
 // to its configuration file (config-write). Kea rewrites the whole file with defaults expanded and
 // secrets in clear text, and loses the content of opaque options (see Configuration.OpaqueOptions).
-// It returns a *RejectedError if Kea cannot write the file.
+// It returns a *RejectedError if Kea cannot open the file, and ErrFileTruncated if Kea cannot complete it.
 func (c *Client) WriteConfig(ctx context.Context) error {
-	return c.run(ctx, request{Command: commandConfigWrite, effect: once}, nil)
+	var written struct {
+		Size int64 `json:"size"`
+	}
+	if err := c.run(ctx, request{Command: commandConfigWrite, effect: once}, &written); err != nil {
+		return err
+	}
+	if written.Size < 0 {
+		return ErrFileTruncated
+	}
+	return nil
 }
+
+// ErrFileTruncated reports a config-write that Kea answers with success and the size -1.
+var ErrFileTruncated = errors.New("config-write has left an incomplete file, probably because the disk is full: " +
+	"do not restart or reload Kea; free disk space, and wait until the provider has saved the file again")
 
 // version returns the short version and the extended text, which lists the server's build details
 // and loaded backends.

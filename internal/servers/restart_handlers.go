@@ -35,6 +35,8 @@ type ConfigurationObserver interface {
 	ConfigurationChanged(c *kea.Configuration, reloaded bool)
 	// ConfigurationSaved is called after Kea has written c to its configuration file.
 	ConfigurationSaved(c *kea.Configuration)
+	// FileTruncated is called after a failed save has destroyed the content of that file.
+	FileTruncated()
 }
 
 // NewRestartHandler creates the RestartHandler of one resource kind for a server.

@@ -150,6 +150,9 @@ func (s *saver) save(ctx context.Context) {
 		s.log.Info("Saved Kea's configuration file", "server", s.name)
 		s.restartHandlers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationSaved(&c) })
 	}
+	if errors.Is(err, kea.ErrFileTruncated) {
+		s.restartHandlers.eachObserver(ConfigurationObserver.FileTruncated)
+	}
 }
 
 // configuration reads Kea's configuration, unless the provider could not accept the answer. Kea serves no client

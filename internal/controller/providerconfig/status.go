@@ -307,6 +307,9 @@ func reasonAndMessage(family kea.Family, st servers.ServerStatus, usable bool) (
 // notSaved returns the message for a failed save. It adds a remedy to a refusal, because Kea's text
 // has none when the file is not writable.
 func notSaved(family kea.Family, err error) string {
+	if errors.Is(err, kea.ErrFileTruncated) {
+		return "cannot save changes to Kea's configuration file: " + err.Error() // To stop saving would keep the damage.
+	}
 	var remedy string
 	if rejected := (*kea.RejectedError)(nil); errors.As(err, &rejected) {
 		remedy = "make the configuration file writable for " + family.Daemon() + "; "

@@ -88,6 +88,20 @@ func (r *restartHandler) ConfigurationSaved(c *kea.Configuration) {
 	r.server.EnqueueWhenUsable(topics...)
 }
 
+// FileTruncated enqueues the resources whose subnets were saved.
+func (r *restartHandler) FileTruncated() {
+	r.mu.Lock()
+	var topics []mirror.Topic
+	for id, m := range r.kept {
+		if r.isInFile(id) {
+			topics = append(topics, m.topic())
+		}
+	}
+	r.saved = nil
+	r.mu.Unlock()
+	r.server.EnqueueWhenUsable(topics...)
+}
+
 // update records the subnets of a configuration, and returns the topics of those that changed.
 func (w *watch) update(c *kea.Configuration) (changed []mirror.Topic) {
 	digests := make(map[uint32]kea.SubnetDigest, len(c.Subnets))

@@ -57,7 +57,7 @@ func (c *Configuration) ignoresClientID(subnetID uint32) bool {
 // A machine that boots from the network has one lease for its firmware and one for its operating system.
 // Because of lease caching, the firmware's lease can look newer although the operating system made the last
 // request (TestLeaseCache). Where the times cannot order the leases, the operating system's lease wins. Firmware
-// sends no host name, so the newest lease wins if it has one.
+// sends no host name, so the newest lease wins if it has a name that can be the client's.
 //
 // c may be nil. For DHCPv6 leases, ipv4 contains the interface's DHCPv4 leases, if they are known.
 func SortByUse(leases []Lease, c *Configuration, ipv4 ...Lease) (certain bool) {
@@ -70,7 +70,7 @@ func SortByUse(leases []Lease, c *Configuration, ipv4 ...Lease) (certain bool) {
 	})
 
 	newest := leases[0]
-	if newest.Hostname != "" {
+	if newest.Hostname != "" && !newest.mayBeFirmwareWithGeneratedName() {
 		return true
 	}
 	candidates := prefer(leases, func(l Lease) bool {
@@ -90,6 +90,21 @@ func SortByUse(leases []Lease, c *Configuration, ipv4 ...Lease) (certain bool) {
 	copy(leases[1:], leases[:slices.Index(leases, used)])
 	leases[0] = used
 	return !hasRival
+}
+
+// mayBeFirmwareWithGeneratedName reports whether a lease may be the firmware's although it has a host name. With
+// ddns-replace-client-name, Kea generates a name such as myhost-10-0-0-1 from the address.
+func (l Lease) mayBeFirmwareWithGeneratedName() bool {
+	address := strings.NewReplacer(".", "-", ":", "-").Replace(l.IPAddress.String())
+	return l.mayBeOfFirmware() && strings.Contains(l.Hostname+".", "-"+address+".")
+}
+
+// MayBeFirmwareNamedBy reports whether a lease may be the firmware's although it has a host name. Kea stores the
+// name of a reservation in the lease, in lower case and with ddns-qualifying-suffix.
+func (l Lease) MayBeFirmwareNamedBy(host *Reservation) bool {
+	leased, _, _ := strings.Cut(l.Hostname, ".")
+	reserved, _, _ := strings.Cut(host.Hostname, ".")
+	return l.mayBeOfFirmware() && strings.EqualFold(leased, reserved)
 }
 
 // prefer returns the leases that match, or all leases if none matches.

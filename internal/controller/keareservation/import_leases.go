@@ -16,7 +16,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/selection"
-	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 )
 
@@ -96,10 +95,10 @@ func (im *importer) leases(now time.Time) []*activeLease {
 		}
 	}
 	for _, leases := range byDevice {
-		rejectUnused(leases)
+		im.rejectUnused(leases, now)
 	}
 	for _, leases := range byInterface {
-		rejectUnused(leases)
+		im.rejectUnused(leases, now)
 	}
 	return out
 }
@@ -123,8 +122,15 @@ func (l *activeLease) onLink(device kea.Identifier) deviceOnLink {
 }
 
 // rejectUnused sets the conflict of each lease of one device, except for the lease that is known to be in use.
-func rejectUnused(leases []*activeLease) {
-	byUse := convert.Each(leases, func(l *activeLease) kea.Lease { return l.Lease })
+func (im *importer) rejectUnused(leases []*activeLease, now time.Time) {
+	if len(leases) < 2 {
+		return
+	}
+	var byUse []kea.Lease
+	for _, l := range leases {
+		machine := im.Set.Mirror.Machine(l.server.Name, l.SubnetID, l.device, now)
+		byUse = append(byUse, machine.WithoutReservedNames([]kea.Lease{l.Lease})...)
+	}
 	certain := kea.SortByUse(byUse, leases[0].server.Configuration)
 	used := byUse[0].IPAddress
 	for _, l := range leases {

@@ -65,3 +65,24 @@ type Machine struct {
 func (m *Machine) Sends(id kea.Identifier) bool {
 	return slices.ContainsFunc(m.Clients, func(c Client) bool { return slices.Contains(c.Identifiers, id) })
 }
+
+// WithoutReservedNames returns a copy of the machine's leases for kea.SortByUse. The copy omits the host names
+// that firmware may have received from a reservation. m may be nil.
+func (m *Machine) WithoutReservedNames(leases []kea.Lease) []kea.Lease {
+	out := slices.Clone(leases)
+	if m == nil {
+		return out
+	}
+	for _, host := range m.Site.Hosts {
+		isIgnored := host.SubnetID == 0 && !m.Site.Subnets[0].Global
+		if isIgnored || !m.Sends(host.Identifier) {
+			continue
+		}
+		for i := range out {
+			if out[i].MayBeFirmwareNamedBy(&host) {
+				out[i].Hostname = ""
+			}
+		}
+	}
+	return out
+}

@@ -232,7 +232,7 @@ func leaseInUse(views []View) *kea.Lease {
 	var leases []kea.Lease
 	var configuration *kea.Configuration
 	for i := range views {
-		leases = append(leases, views[i].Leases...)
+		leases = append(leases, views[i].Machine.WithoutReservedNames(views[i].Leases)...)
 		configuration = cmp.Or(configuration, views[i].Settings.Configuration)
 	}
 	reservesHostname := func(v View) bool { return v.Host != nil && v.Host.Hostname != "" }

@@ -44,7 +44,7 @@ func clusterWith(t *testing.T, text string, ready xpv2.Condition) *plan.Cluster 
 	status.HWAddress = keareservation.Parse(r).Device.Value
 	status.Management = v1alpha1.ManagementManaged
 	keareservation.Parse(r).SetStatus(status)
-	r.SetConditions(ready.WithObservedGeneration(1))
+	lifecycle.SetConditions(r, ready, lifecycle.Replicated(nil))
 	return &plan.Cluster{Stored: map[manifest.Key]lifecycle.Resource{manifest.KeyOf(r): r}}
 }
 

@@ -80,6 +80,8 @@ func (r *Reservation) Past() Past {
 	}
 	if allowed.deletes {
 		past.Management = v1alpha1.ManagementManaged
+	} else if past.Management != "" && stored.mayHaveMoved() {
+		past.Management = v1alpha1.ManagementObserved
 	}
 	past.History = lifecycle.HistoryOf(r, past.common())
 	if allowed.restores {
@@ -146,7 +148,6 @@ func (s storedReservation) hasAddress() bool {
 }
 
 // rights lists what a resource may do with the reservation in its status, even without an ownership marker.
-// The fields differ from each other only for a status of version 0.6 or earlier.
 type rights struct{ restores, overwrites, deletes bool }
 
 func (s storedReservation) rights() rights {
@@ -154,7 +155,16 @@ func (s storedReservation) rights() rights {
 		return s.legacyRights()
 	}
 	manages := s.existed() && lifecycle.Manages(s.Resource, s.Status.Management)
+	if s.mayHaveMoved() {
+		return rights{restores: manages}
+	}
 	return rights{restores: manages, overwrites: manages, deletes: manages}
+}
+
+// mayHaveMoved reports whether the status may describe the servers of another provider configuration. The API
+// server accepts a new providerConfigRef while the status has no address.
+func (s storedReservation) mayHaveMoved() bool {
+	return !s.publishesAddress() && lifecycle.SpecChanged(s.Resource)
 }
 
 // keaAcceptedSpec reports whether the reservation in the status is Kea's form of the current spec.

@@ -126,14 +126,30 @@ func (r Rivals) mayInherit(other Resource) bool {
 // object. Several resources can manage an object that cannot be given an ownership marker. Only the
 // last of them may delete it, because the others could not restore its opaque options.
 func (r Rivals) ManagedByAnother() bool {
+	return slices.ContainsFunc(r.All, func(other Resource) bool { return r.isOtherManager(other) && r.SameObject(other) })
+}
+
+// HasClaim reports whether another resource restores its object on Self's servers after a restart of Kea. Self
+// must not take the place of that object, although Kea lacks the object or its ownership marker until then.
+func (r Rivals) HasClaim(other Resource) bool {
+	return MayRestore(other) && r.isOtherManager(other)
+}
+
+// MayRestore reports whether the management policies let a resource restore a lost object.
+func MayRestore(r Resource) bool {
+	return Allows(r, xpv2.ManagementActionCreate) && Allows(r, xpv2.ManagementActionUpdate)
+}
+
+// isOtherManager reports whether another resource stays, and manages an object on Self's servers.
+func (r Rivals) isOtherManager(other Resource) bool {
+	if Name(other) == Name(r.Self) || meta.WasDeleted(other) {
+		return false
+	}
+	if !Manages(other, r.Kind.Past(other).Management) {
+		return false
+	}
 	sharing := r.Sets.Sharing(connection.RefOf(r.Self))
-	return slices.ContainsFunc(r.All, func(other Resource) bool {
-		manages := !meta.WasDeleted(other) && Manages(other, r.Kind.Past(other).Management)
-		if !manages || Name(other) == Name(r.Self) {
-			return false
-		}
-		return slices.Contains(sharing, connection.RefOf(other)) && r.SameObject(other) && !r.isRefused(other)
-	})
+	return slices.Contains(sharing, connection.RefOf(other)) && !r.isRefused(other)
 }
 
 // InheritsFrom reports whether Self inherits the object of another resource of this cluster, given

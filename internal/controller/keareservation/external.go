@@ -75,9 +75,8 @@ func (s environment) desiredAmongOthers(mg *Reservation, scope lifecycle.Scope) 
 	desired.Others.NamesDevice = s.isNamed
 	desired.Others.Exists = s.resourceExists
 	desired.Others.PublishedBy = s.publishedByAnother(mg, scope)
-	if desired.Allocation != nil {
-		desired.Others.NamesAddress = s.namedByAnother(mg, scope)
-	}
+	desired.Others.NamesAddress = s.namedByAnother(mg, scope)
+	desired.Others.Claims = s.claimsOfOthers(mg, scope)
 	return desired, nil
 }
 

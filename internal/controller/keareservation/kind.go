@@ -165,7 +165,10 @@ func (*kind) NewRestartHandler(s *servers.Server) servers.RestartHandler {
 }
 
 // Published implements lifecycle.Publisher.
-func (*kind) Published(r lifecycle.Resource) []mirror.Topic { return publishedBy(Parse(r)) }
+func (*kind) Published(r lifecycle.Resource) []mirror.Topic {
+	mg := Parse(r)
+	return append(publishedBy(mg), claimedBy(mg)...)
+}
 
 // Expect implements lifecycle.Expecter. It looks up the lease of a device whose spec has no address.
 func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) (started, onlyWaits bool) {

@@ -83,6 +83,11 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 		if past.Accepted != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}
+		if len(o.Reassigned) > 0 {
+			isReassigned := func(a netip.Addr) bool { return slices.Contains(o.Reassigned, a) }
+			out.Addresses = slices.DeleteFunc(slices.Clone(last.Addresses), isReassigned)
+			out.LostAtGeneration = 0
+		}
 	case o.Observed != nil && showsObserved(mg, o):
 		out.setReservation(o.Observed)
 		if management == v1alpha1.ManagementManaged {

@@ -24,6 +24,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	desired, err := desiredOf(mg)
 	desired.SiblingIsGone = rivals.InheritsFrom
 	desired.ForeignOwnerIsDeleted = ownerDeleted(env.All, rivals)
+	desired.Claims = claimsOfOthers(env.All, rivals)
 	desired.Generated = isGenerated(mg)
 	if meta.WasDeleted(mg) && k.Past(mg).IsNew() {
 		set, running := env.Sets.Running(connection.RefOf(mg))

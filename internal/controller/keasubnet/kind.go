@@ -31,7 +31,10 @@ var (
 
 type kind struct{ info lifecycle.Info }
 
-var _ lifecycle.Pauser = (*kind)(nil)
+var (
+	_ lifecycle.Pauser    = (*kind)(nil)
+	_ lifecycle.Publisher = (*kind)(nil)
+)
 
 func newKind(family kea.Family, name string, resource schema.GroupResource, emptyList client.ObjectList) *kind {
 	k := &kind{info: lifecycle.Info{
@@ -99,6 +102,9 @@ func (*kind) Topics(mg lifecycle.Resource) []mirror.Topic {
 	}
 	if former := past.Subnet.Prefix; former.IsValid() && former != prefix {
 		out = append(out, mirror.ConfigTopic(former), mirror.PrefixTopic(former))
+	}
+	if past.HasClaim {
+		out = append(out, claimsTopic)
 	}
 	if past.obstacle == decide.OtherSubnet {
 		out = append(out, mirror.AnySubnet)

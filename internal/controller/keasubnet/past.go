@@ -4,6 +4,7 @@ package keasubnet
 
 import (
 	"net/netip"
+	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
@@ -48,6 +49,8 @@ func pastOf(mg lifecycle.Resource) (out past) {
 		LostOptions:   lostOptionsOf(mg),
 		Marked:        last.Marked,
 	}
+	wasReplaced := out.obstacle == decide.OtherSubnet && !slices.ContainsFunc(last.Servers, hadSubnet)
+	out.HasClaim = out.Managed && !wasReplaced
 	out.Subnet.Prefix, _ = netip.ParsePrefix(last.Subnet)
 	for _, text := range last.OverlappingSubnets {
 		if prefix, err := netip.ParsePrefix(text); err == nil {
@@ -55,6 +58,11 @@ func pastOf(mg lifecycle.Resource) (out past) {
 		}
 	}
 	return out
+}
+
+func hadSubnet(server v1alpha1.SubnetServerObservation) bool {
+	state := decide.ServerState(server.State)
+	return state == decide.ServerServed || state == decide.ServerOutOfDate
 }
 
 // lastOpaque returns the options in a status whose content Kea does not return.

@@ -115,7 +115,7 @@ func (e *executor) view(v mirror.View, unavailable bool) decide.View {
 		out.Tombstone = nil
 		out.ForeignTombstone = true
 	}
-	return decide.WithoutWithdrawn(out, e.desired)
+	return decide.WithoutGivenUp(out, e.desired)
 }
 
 // isOwn reports whether a mark names the desired reservation's resource, or a resource that it

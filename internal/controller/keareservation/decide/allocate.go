@@ -126,23 +126,3 @@ func checkOffer(s *situation) *finding {
 		return nil
 	}
 }
-
-// WithoutWithdrawn removes a withdrawn address from the tombstone in a view. A withdrawal whose
-// response was lost leaves a tombstone, and restoring its address would cause the conflict again.
-func WithoutWithdrawn(v View, desired Desired) View {
-	if v.Tombstone == nil || desired.Allocation == nil {
-		return v
-	}
-	wasTentative := desired.Past.MayWithdraw && len(desired.Past.Published) == 0
-	if !wasTentative {
-		return v
-	}
-	address := v.Tombstone.IPAddress
-	occupiesAddress := func(l kea.Lease) bool { return l.IPAddress == address }
-	publishedByAnother := desired.Others.PublishedBy != nil && desired.Others.PublishedBy(v.Subnet, address) != ""
-	if publishedByAnother || v.holder(address) != nil || slices.ContainsFunc(v.Occupants, occupiesAddress) {
-		v.Tombstone = new(v.Tombstone.Clone())
-		v.Tombstone.IPAddress = netip.Addr{}
-	}
-	return v
-}

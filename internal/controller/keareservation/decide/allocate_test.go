@@ -209,7 +209,7 @@ func TestWithdrawnAddressOfAnother(t *testing.T) {
 		desired := desiredAt(none, allocates)
 		desired.Past.MayWithdraw = true
 		desired.Others.PublishedBy = func(kea.Subnet, netip.Addr) string { return publisher }
-		if got := decide.WithoutWithdrawn(v, desired).Tombstone.IPAddress; got != want {
+		if got := decide.WithoutGivenUp(v, desired).Tombstone.IPAddress; got != want {
 			t.Errorf("with the publisher %q, the address to restore is %v, want %v", publisher, got, want)
 		}
 	}

@@ -55,6 +55,7 @@ var checks = []func(*situation) *finding{
 	checkAllowed,
 	checkSubnet,
 	checkOwner,
+	checkClaims,
 	checkUnmarked,
 	checkPromised,
 	checkAddressInSubnet,
@@ -229,7 +230,7 @@ func checkAddressInSubnet(s *situation) *finding {
 	for _, server := range s.servers {
 		for _, a := range s.addresses {
 			if message := unusable(server.primary.Subnet.Prefix, a); message != "" {
-				return &finding{state: AddressNotInSubnet, server: server.name(), message: message}
+				return &finding{state: AddressNotInSubnet, server: server.name(), steps: s.restoreLastGood(), message: message}
 			}
 		}
 	}

@@ -99,6 +99,8 @@ type Others struct {
 	// PublishedBy returns the resource of another device that has published an address of a subnet, as
 	// "namespace/name", or "".
 	PublishedBy func(kea.Subnet, netip.Addr) string
+	// Claims returns the claims for an identifier, and for the identifiers that embed it.
+	Claims func(kea.Identifier) []Claim
 	// NamesAddress reports whether another resource names an address of a subnet, which must then not be
 	// allocated. Kea may lack that resource's reservation, for example after a restart.
 	NamesAddress func(subnet netip.Prefix, address netip.Addr) bool

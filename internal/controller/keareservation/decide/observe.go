@@ -4,6 +4,7 @@ package decide
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -23,6 +24,8 @@ type Observation struct {
 	Observed *kea.Reservation
 	// Marked means that Observed carries the ownership marker of the resource or of a predecessor.
 	Marked bool
+	// Reassigned are the published addresses that another host has taken since Kea lost the reservation.
+	Reassigned []netip.Addr
 	// UserContext is the part of Observed's user-context that the status may show.
 	UserContext map[string]any
 	// Subnet is the subnet on the first server that has it, or the zero value. That server need not
@@ -132,6 +135,9 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		servers: byServer(available),
 	}
 	s.setAddresses(o.Addresses)
+	if o.Observed == nil && len(o.Steps) == 0 {
+		o.Reassigned = reassigned(s.servers, desired)
+	}
 	o.Occupant = s.occupant()
 	o.Unattributed = s.unattributedLease()
 	o.Stranded = s.stranded()

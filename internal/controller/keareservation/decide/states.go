@@ -3,6 +3,9 @@
 package decide
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -335,3 +338,6 @@ func EvidenceOf(reason string) (_ Evidence, known bool) {
 	e, known := reasons[reason]
 	return e, known
 }
+
+// Reasons returns all reasons of the Ready condition, for the tests that must cover them.
+func Reasons() []string { return slices.Sorted(maps.Keys(reasons)) }

@@ -13,7 +13,7 @@ import (
 
 // keep records the form in which each server restores the subnet after a restart of Kea.
 func (e *executor) keep(views []decide.View, p decide.Plan) {
-	if e.desired.NoCreate || p.Foreign {
+	if e.desired.NoCreate || p.Foreign || isReplaced(p) {
 		e.forget(p.ID)
 		return
 	}
@@ -31,6 +31,12 @@ func (e *executor) keep(views []decide.View, p decide.Plan) {
 			e.keepObserved(s, *v.Config, own.SharedNetwork)
 		}
 	}
+}
+
+// isReplaced reports whether another subnet has taken the place of a lost subnet. A restart must not bring back both.
+func isReplaced(p decide.Plan) bool {
+	conflicts := p.State == decide.Overlaps || p.State == decide.IDInUse
+	return conflicts && p.Observed == nil && len(p.Steps) == 0
 }
 
 // keepObserved restores a subnet as Kea has it, unless a more complete form is already recorded. It

@@ -33,8 +33,8 @@ type situation struct {
 
 // checks are listed in the order in which a user should learn about their findings.
 var checks = []func(*situation) *finding{
-	checkAllowed, checkHook, checkOwner, checkSettingsKnown, checkIDs, checkOverlaps, checkPrefixPools, checkIDInUse, checkLeft,
-	checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions,
+	checkAllowed, checkHook, checkOwner, checkSettingsKnown, checkIDs, checkOverlaps, checkPrefixPools, checkIDInUse, checkClaims,
+	checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions,
 }
 
 func (s *situation) check() *finding {

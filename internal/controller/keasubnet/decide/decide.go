@@ -181,6 +181,9 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 			return p
 		}
 	}
+	if f.state == OwnedByAnother && p.Observed != nil {
+		p.Foreign = true // Without an ownership marker, only a claim shows the owner.
+	}
 	p.State = f.state
 	p.Message = f.message
 	p.Steps = s.lastGoodSteps()

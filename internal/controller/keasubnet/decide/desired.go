@@ -46,6 +46,8 @@ type Desired struct {
 	// ForeignOwnerIsDeleted reports whether the owner of a subnet, in another namespace, is being deleted or no longer exists.
 	// It is nil if this resource does not ask for such a subnet.
 	ForeignOwnerIsDeleted func(resource string, subnetID uint32) bool
+	// Claims returns the claims of other resources that may conflict with a subnet's prefix or ID. It may be nil.
+	Claims func(kea.Subnet) []Claim
 	// Generated means that the resource was generated for a NetworkNamespace.
 	Generated bool
 	// NamespaceDeleted means that no successor can be created in the resource's namespace.
@@ -63,6 +65,8 @@ type PastForPlan struct {
 	// Managed means that the resource has created or adopted its subnet. A missing marker is then
 	// drift, and needs no permission to adopt.
 	Managed bool
+	// HasClaim means that the resource is Managed, and that no other subnet has replaced its subnet in Kea.
+	HasClaim bool
 	// OnlyObserved means that the resource has not adopted the subnet in Config, and does not restore it. A status
 	// of version 0.6 or earlier can be neither Managed nor OnlyObserved.
 	OnlyObserved bool

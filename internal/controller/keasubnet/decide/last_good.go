@@ -12,7 +12,7 @@ import (
 )
 
 // lastGoodChecks find the obstacles that also apply to a configuration that Kea has served before.
-var lastGoodChecks = []func(*situation) *finding{checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkIDInUse}
+var lastGoodChecks = []func(*situation) *finding{checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkIDInUse, checkClaims}
 
 // lastGoodSteps returns the steps that restore the last observed subnet on the servers that lost it.
 // They apply while the spec is blocked, so that a mistake in the spec does not become an outage at

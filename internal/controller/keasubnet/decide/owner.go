@@ -59,12 +59,17 @@ func checkOwner(s *situation) *finding {
 	if v == nil || s.desired.ObserveOnly {
 		return nil
 	}
-	owner, marked := ownership.MarkOf(v.Config.UserContext)
-	if !marked {
+	if _, marked := ownership.MarkOf(v.Config.UserContext); !marked {
 		return &finding{NotAllowed, fmt.Sprintf("the subnet already exists on server %s, and this namespace may not adopt it", v.Server)}
 	}
+	return s.ownedBy(v.Server, *v.Config)
+}
+
+// ownedBy returns the finding for a subnet with the ownership marker of another resource.
+func (s *situation) ownedBy(server string, existing kea.SubnetConfig) *finding {
+	owner, _ := ownership.MarkOf(existing.UserContext)
 	var remedy string
-	switch s.desired.Verdict(s.owner, *v.Config) {
+	switch s.desired.Verdict(s.owner, existing) {
 	case ownership.OwnedBySibling:
 		remedy = fmt.Sprintf("if this %s replaces that one, delete the old one; the subnet stays in Kea and this %[1]s inherits it",
 			KindOf(s.desired.Prefix))
@@ -75,7 +80,7 @@ func checkOwner(s *situation) *finding {
 			"; choose another prefix, or ask the administrator of the provider configuration to allow it in spec.access with adopt: Any"
 	}
 	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s",
-		v.Server, owner.NameFor(s.owner, KindOf(s.desired.Prefix)), remedy)}
+		server, owner.NameFor(s.owner, KindOf(s.desired.Prefix)), remedy)}
 }
 
 // retained returns the fields that only a predecessor has managed. base is the observed subnet.

@@ -2,6 +2,11 @@
 
 package decide
 
+import (
+	"maps"
+	"slices"
+)
+
 // State summarizes a subnet across all servers.
 type State string
 
@@ -124,3 +129,6 @@ func ObstacleOf(reason string) (_ Obstacle, known bool) {
 	o, known := reasons[reason]
 	return o, known
 }
+
+// Reasons returns all reasons of the Ready condition, for the tests that must cover them.
+func Reasons() []string { return slices.Sorted(maps.Keys(reasons)) }

@@ -17,6 +17,8 @@ type View struct {
 	Unavailable error
 	// HookMissing means that the server cannot change its subnets.
 	HookMissing bool
+	// Unread means that the server may serve clients, and that the provider does not know its subnets.
+	Unread bool
 	// HA lists the server's high-availability relationships.
 	HA []kea.HAStatus
 	// Subnets contains at least the subnets that overlap with the desired subnet, or have its ID.
@@ -165,4 +167,26 @@ func (v *View) runsAs(name string) bool {
 // worksWithPartner reports whether a server sends each lease to its partner before it answers.
 func worksWithPartner(r kea.HAStatus) bool {
 	return !slices.Contains([]string{"partner-down", "terminated", "passive-backup"}, r.State)
+}
+
+// UnreadServer returns the name of a server that may have subnets which the views lack, or "". That includes
+// the working partner of a server in a single pair, if the provider cannot reach that partner.
+func UnreadServer(views []View) string {
+	var available []*View
+	for _, v := range pointers(views) {
+		if v.Unread {
+			return v.Server
+		}
+		if v.Unavailable == nil {
+			available = append(available, v)
+		}
+	}
+	for _, v := range available {
+		partner := v.workingPartner("")
+		isPartner := func(other *View) bool { return other.runsAs(partner) }
+		if v.InOnePair() && partner != "" && !slices.ContainsFunc(available, isPartner) {
+			return partner
+		}
+	}
+	return ""
 }

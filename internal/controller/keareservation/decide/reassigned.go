@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// An administrator can delete a reservation and give its address to another host. The resource must then forget
+// the address. Otherwise, it would restore the address after a restart of Kea, before the other host returns.
+
+// reassigned returns the published addresses that another host has for good.
+func reassigned(servers []serverViews, desired Desired) (out []netip.Addr) {
+	for _, a := range desired.Past.Published {
+		if slices.ContainsFunc(servers, func(s serverViews) bool { return s.hasLastingHolder(a, desired.Others) }) {
+			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// hasLastingHolder reports whether another host has an address, and no resource is about to move that host. After
+// a restart, a host from Kea's file can have its former address for a moment.
+func (s serverViews) hasLastingHolder(a netip.Addr, others Others) bool {
+	holder := s.holder(a)
+	if holder == nil {
+		return false
+	}
+	if others.NamesDevice == nil || !others.NamesDevice(holder.Identifier) {
+		return true
+	}
+	return others.NamesAddress != nil && others.NamesAddress(s.primary.Subnet.Prefix, a)
+}
+
+// WithoutGivenUp removes the addresses that the resource has given up from the tombstone in a view. These are
+// reassigned addresses, and a tentative address whose withdrawal got no response. Restoring such an address would
+// cause the conflict again.
+func WithoutGivenUp(v View, desired Desired) View {
+	if v.Tombstone == nil || !desired.Past.MayWithdraw {
+		return v
+	}
+	isGivenUp := func(a netip.Addr) bool {
+		return !slices.Contains(desired.Past.Published, a) && v.isUsedByAnother(a, desired)
+	}
+	if addresses := v.Tombstone.Addresses(); slices.ContainsFunc(addresses, isGivenUp) {
+		v.Tombstone = new(v.Tombstone.Clone())
+		v.Tombstone.SetAddresses(slices.DeleteFunc(slices.Clone(addresses), isGivenUp)...)
+	}
+	return v
+}
+
+// isUsedByAnother reports whether another device has reserved an address. For a first allocation, a lease
+// suffices.
+func (v *View) isUsedByAnother(a netip.Addr, desired Desired) bool {
+	if v.holder(a) != nil {
+		return true
+	}
+	if desired.Others.PublishedBy != nil && desired.Others.PublishedBy(v.Subnet, a) != "" {
+		return true
+	}
+	isTentative := desired.Allocation != nil && len(desired.Past.Published) == 0
+	return isTentative && slices.ContainsFunc(v.Occupants, func(l kea.Lease) bool { return l.IPAddress == a })
+}

@@ -21,7 +21,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // An expansion applies the decisions of package expand to the stored resources, as the
@@ -200,7 +199,8 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecy
 			continue
 		}
 		around, _ := policy.SurroundingsOf(nn, *at, e.stack.networks, subnets) // refuses returns no error.
-		change := policy.ChangeOf(nn, *at, around, template, func() bool { return at.Config == e.Config && !hasSubnet(set, at.Prefix) })
+		keaLacksSubnet := func() bool { return at.Config == e.Config && expand.LacksSubnet(set, at.Prefix) }
+		change := policy.ChangeOf(nn, *at, around, template, keaLacksSubnet)
 		e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, cmp.Or(change.Overlap, change.Wrong))
 		e.remark(vitistack.NetworkNamespaceKind, nn, Unchanged, change.Warning)
 		switch {
@@ -221,14 +221,6 @@ func (e *expansion) plansIPv6Subnet(policy expand.SubnetPolicy, nn *vitistack.Ne
 		return false // The template of another provider configuration is unknown.
 	}
 	return e.Servers6 != nil && expand.TemplatesOf(e.Cluster.config).IPv6 != nil
-}
-
-// hasSubnet reports whether any server has a prefix.
-func hasSubnet(set *servers.Set, prefix netip.Prefix) bool {
-	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
-		_, found := set.Mirror.Resolve(s.Name, kea.SubnetRef{Prefix: prefix})
-		return found
-	})
 }
 
 func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) error {

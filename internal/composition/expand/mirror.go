@@ -9,6 +9,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	reservation "github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	subnet "github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -44,6 +45,15 @@ func SubnetStateOf(set *servers.Set, at *Target) SubnetState {
 	return out
 }
 
+// LacksSubnet reports whether the mirror proves that no server has a prefix. set must not be nil.
+func LacksSubnet(set *servers.Set, prefix netip.Prefix) bool {
+	hasSubnet := func(s *servers.Server) bool {
+		_, found := set.Mirror.Resolve(s.Name, kea.SubnetRef{Prefix: prefix})
+		return found
+	}
+	return subnet.KnowsAllSubnets(set) && !slices.ContainsFunc(set.All(), hasSubnet)
+}
+
 // Leases implements IPv6Source.Leases.
 func Leases(set *servers.Set, at *Target, device kea.Identifier, now time.Time) (out []kea.Lease) {
 	if set == nil {
@@ -53,7 +63,7 @@ func Leases(set *servers.Set, at *Target, device kea.Identifier, now time.Time) 
 	views, _ := set.Mirror.Views(serverNames(set), query, now) // A server that was not read shows no leases.
 	for i := range views {
 		if views[i].Primary {
-			out = append(out, views[i].Leases...)
+			out = append(out, views[i].Machine.WithoutReservedNames(views[i].Leases)...)
 		}
 	}
 	return out

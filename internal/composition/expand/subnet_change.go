@@ -20,7 +20,7 @@ type SubnetChange struct {
 }
 
 // ChangeOf returns the change for a NetworkNamespace that needs a KeaSubnet in a target. It calls keaLacksSubnet
-// only if the change depends on the result.
+// only if the change depends on the result. While Kea may have the subnet, the KeaSubnet gets no settings.
 func (p SubnetPolicy) ChangeOf(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, around Surroundings, t SubnetTemplates, keaLacksSubnet func() bool) SubnetChange {
 	isMissing := func() bool { return !around.Refused && keaLacksSubnet() }
 	plan := p.Decide(nn, at, around.Networks, around.Subnets)

@@ -3,8 +3,8 @@
 // Package networknamespace creates a KeaSubnet for each VitiStack NetworkNamespace that requests
 // one, widens the KeaSubnet when the network grows, and replaces it if it is deleted while the network
 // exists. It never deletes a KeaSubnet or changes its other settings, which belong to the user after
-// creation. The exception is a KeaSubnet without settings whose subnet was deleted before it could be
-// adopted: that KeaSubnet gets the template's settings.
+// creation. The exception is a KeaSubnet without settings that finds no subnet to adopt: that
+// KeaSubnet gets the template's settings.
 //
 // A second instance of the controller does the same with KeaSubnet6s, for the provider configurations that
 // have dhcp6.subnetTemplate.

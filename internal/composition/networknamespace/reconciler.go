@@ -110,7 +110,8 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	if wrong != "" {
 		return warning(reasonMisconfigured, wrong), nil
 	}
-	set := r.unread.serversOf(at.Config, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
+	request := reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)}
+	set := r.unread.serversOf(at.Config, request)
 	if set == nil || templates == nil {
 		return nil, nil
 	}
@@ -126,7 +127,10 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	if err != nil {
 		return nil, err
 	}
-	change := r.policy.ChangeOf(nn, *at, around, *templates, func() bool { return !subnetExists(ctx, set, at.Prefix) })
+	keaLacksSubnet := func() bool {
+		return r.unread.knowsAllSubnets(set, at.Config, request) && !subnetExists(ctx, set, at.Prefix)
+	}
+	change := r.policy.ChangeOf(nn, *at, around, *templates, keaLacksSubnet)
 	warnings := slices.Concat(
 		warning(reasonOverlap, change.Overlap),
 		warning(reasonMisconfigured, change.Wrong),

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -40,13 +41,27 @@ func (u *unread) serversOf(ref connection.Ref, nn reconcile.Request) *servers.Se
 	if set := u.serversIfRead(ref); set != nil {
 		return set
 	}
+	u.add(ref, nn)
+	return u.serversIfRead(ref) // The last server may have been read just now.
+}
+
+// knowsAllSubnets is apply.KnowsAllSubnets. After a result of false, the NetworkNamespace is enqueued when the
+// servers change.
+func (u *unread) knowsAllSubnets(set *servers.Set, ref connection.Ref, nn reconcile.Request) bool {
+	if apply.KnowsAllSubnets(set) {
+		return true
+	}
+	u.add(ref, nn)
+	return apply.KnowsAllSubnets(set) // The last server may have been read just now.
+}
+
+func (u *unread) add(ref connection.Ref, nn reconcile.Request) {
 	u.mu.Lock()
+	defer u.mu.Unlock()
 	if u.waiting[ref] == nil {
 		u.waiting[ref] = map[reconcile.Request]bool{}
 	}
 	u.waiting[ref][nn] = true
-	u.mu.Unlock()
-	return u.serversIfRead(ref) // The last server may have been read just now.
 }
 
 // serversIfRead is serversOf without the registration for a later enqueue.

@@ -154,57 +154,15 @@ func hookMissing(server, hook, what string) decide.Offer {
 // awaitedServer returns the name of an unreachable server that may give away addresses of the subnet
 // without the other servers knowing, or "".
 func (e *executor) awaitedServer(v views) string {
+	reachable := slices.DeleteFunc(slices.Clone(v.servers), func(s *servers.Server) bool { return v.errs[s.Name] != nil })
 	for _, s := range v.servers {
 		lacksSubnet := slices.ContainsFunc(v.stores, func(store decide.View) bool { return store.Server == s.Name && !store.SubnetFound })
 		if v.errs[s.Name] == nil || lacksSubnet || e.set.IsShared() {
 			continue
 		}
-		servesClients := !isTakenOver(s, v) && !isBackup(s, v)
-		if servesClients {
+		if s.MayServeClients(reachable) {
 			return s.Name
 		}
 	}
 	return ""
-}
-
-// isTakenOver reports whether a reachable server has taken over the clients of an unreachable server.
-func isTakenOver(down *servers.Server, v views) bool {
-	replacesDown := func(r kea.HAStatus) bool {
-		if r.State != "partner-down" {
-			return false
-		}
-		if len(v.servers) == 2 {
-			// A server that has not answered since the provider started has no known name in its pair.
-			return true
-		}
-		isPeer := func(own kea.HAStatus) bool { return own.ServerName == r.PeerName }
-		return r.PeerName == down.Name || slices.ContainsFunc(down.HA(), isPeer)
-	}
-	return slices.ContainsFunc(v.servers, func(s *servers.Server) bool {
-		return v.errs[s.Name] == nil && slices.ContainsFunc(s.HA(), replacesDown)
-	})
-}
-
-// isBackup reports whether an unreachable server has the role backup, and so serves no clients.
-// status-get does not list backup servers. A server that has not answered since the provider started
-// therefore counts as a backup if the reachable servers account for all active roles.
-func isBackup(down *servers.Server, v views) bool {
-	isActive := func(r kea.HAStatus) bool { return r.Role != "backup" }
-	if own := down.HA(); len(own) > 0 {
-		return !slices.ContainsFunc(own, isActive)
-	}
-	if !slices.Contains(v.unread, down.Name) {
-		return false // The server has answered, and reported no high-availability role.
-	}
-	var reachable []kea.HAStatus
-	for _, s := range v.servers {
-		if v.errs[s.Name] == nil {
-			reachable = append(reachable, s.HA()...)
-		}
-	}
-	lacksPartner := func(r kea.HAStatus) bool {
-		return isActive(r) && r.Mode != "passive-backup" &&
-			!slices.ContainsFunc(reachable, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
-	}
-	return slices.ContainsFunc(reachable, isActive) && !slices.ContainsFunc(reachable, lacksPartner)
 }

@@ -69,6 +69,7 @@ func (e *executor) views(ctx context.Context, source listSource) ([]decide.View,
 func (e *executor) readView(ctx context.Context, s *servers.Server, v *decide.View, source listSource) error {
 	v.Server = s.Name
 	v.HA = s.HA()
+	v.Unread = isUnread(s)
 	v.HookMissing = s.Lacks(kea.HookSubnetCmds)
 	v.Subnets = e.set.Mirror.Overlapping(s.Name, e.desired.Prefix)
 	v.AllSubnets = e.set.Mirror.Subnets(s.Name)

@@ -230,3 +230,31 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 		})
 	}
 }
+
+// A device may have a lease that the mirror lacks, and so may the offered address.
+func TestAllocationStopsIfLeaseLookupFails(t *testing.T) {
+	for _, lookup := range []string{"lease4-get-by-hw-address", "lease4-get"} {
+		t.Run(lookup, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newFixture(t)
+				fx.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr("10.64.0.10"), Last: netip.MustParseAddr("10.64.0.11")}}
+				fx.startKeas()
+				fx.start()
+				defer fx.stop()
+				fx.kea.Fail(keatest.Fault{Command: lookup, Kind: keatest.Reject})
+				fx.tick(10 * time.Second) // The snapshot's leases are no longer recent.
+				fx.step("want vm01 " + mac + " allocate")
+				fx.tick(10 * time.Second)
+				if sent := fx.kea.Commands(); sent[lookup] == 0 || sent["reservation-add"] > 0 {
+					t.Errorf("want %s and no reservation-add, got the commands %v", lookup, sent)
+				}
+
+				fx.kea.ClearFaults()
+				fx.tick(2 * time.Minute)
+				if state := fx.state("vm01"); !strings.HasPrefix(state, "Reserved") {
+					t.Errorf("after the fault, the state is %q", state)
+				}
+			})
+		})
+	}
+}

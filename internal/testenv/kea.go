@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"os"
@@ -101,6 +102,13 @@ func (k *Kea) EditConfig(tb testing.TB, change func(*KeaOptions)) {
 // DHCPPort returns the UDP port on which Kea receives requests, or 0 for the standard port.
 func (k *Kea) DHCPPort() int { return k.options.DHCPPort }
 
+// Authenticate adds Kea's credentials to a request, if Kea has any.
+func (k *Kea) Authenticate(req *http.Request) {
+	if k.options.Username != "" {
+		req.SetBasicAuth(k.options.Username, k.options.Password)
+	}
+}
+
 // TryStart is like Start but returns the error.
 func (k *Kea) TryStart() error { return k.start() }
 
@@ -174,7 +182,15 @@ func (k *Kea) DeleteLeaseFile(tb testing.TB) {
 // FillDisk makes every further write of Kea to a file fail, as on a full disk, until Kea restarts.
 func (k *Kea) FillDisk(tb testing.TB) {
 	tb.Helper()
-	if err := forbidFileGrowth(k.PID()); err != nil {
+	if err := limitFileSize(k.PID(), 0); err != nil {
+		tb.Fatal(err)
+	}
+}
+
+// FreeDisk reverts FillDisk.
+func (k *Kea) FreeDisk(tb testing.TB) {
+	tb.Helper()
+	if err := limitFileSize(k.PID(), math.MaxUint64); err != nil {
 		tb.Fatal(err)
 	}
 }
@@ -247,7 +263,7 @@ func (k *Kea) post(ctx context.Context, command string) ([]byte, error) {
 		return nil, fmt.Errorf("cannot create a request: %w", err)
 	}
 	req.Header.Set("Content-Type", "application/json")
-	req.SetBasicAuth(k.options.Username, k.options.Password)
+	k.Authenticate(req)
 	req.Close = true // an idle connection would keep Kea busy when it stops
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {

@@ -126,6 +126,16 @@ func hostsDatabaseOf(kind, host string, port int, name, user string, extra map[s
 	return out
 }
 
+// ReconnectSettings returns the database settings that keep Kea running during an outage. By default, Kea exits.
+func ReconnectSettings() map[string]any {
+	return map[string]any{
+		"on-fail":             "serve-retry-continue",
+		"max-reconnect-tries": 1000,
+		"reconnect-wait-time": 500,
+		"retry-on-startup":    true,
+	}
+}
+
 // DefaultSubnet returns the subnet that a Kea serves unless KeaOptions.Subnets is set.
 func DefaultSubnet() Subnet {
 	return Subnet{ID: 1, Prefix: "10.123.0.0/24", Pools: []string{"10.123.0.100 - 10.123.0.200"}}

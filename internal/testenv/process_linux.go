@@ -21,9 +21,9 @@ func DieWithParent(cmd *exec.Cmd) {
 // A child inherits the ignored signal, so forbidFileGrowth fails its writes instead of killing it.
 func init() { signal.Ignore(syscall.SIGXFSZ) }
 
-// forbidFileGrowth limits the size of a process's files to 0 bytes.
-func forbidFileGrowth(pid int) error {
-	if err := unix.Prlimit(pid, unix.RLIMIT_FSIZE, &unix.Rlimit{}, nil); err != nil {
+// limitFileSize sets the soft limit for the files that a process writes.
+func limitFileSize(pid int, bytes uint64) error {
+	if err := unix.Prlimit(pid, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: bytes, Max: unix.RLIM_INFINITY}, nil); err != nil {
 		return fmt.Errorf("cannot limit the file size of process %d: %w", pid, err)
 	}
 	return nil

@@ -14,4 +14,6 @@ func DieWithParent(*exec.Cmd) {}
 
 func wrapWithDeathSignal(bin, _ string) (string, error) { return bin, nil }
 
-func forbidFileGrowth(int) error { return errors.New("a full disk can be simulated only on Linux") }
+func limitFileSize(int, uint64) error {
+	return errors.New("a full disk can be simulated only on Linux")
+}

@@ -216,7 +216,7 @@ func (fx *fixture) startKeas() {
 		fx.addServer(&server{Kea: pair[0], name: "kea1" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		fx.addServer(&server{Kea: pair[1], name: "kea2" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		o.Postgres = postgres
-		o.Extra["hosts-database"] = postgres.HostsDatabase(reconnectSettings)
+		o.Extra["hosts-database"] = postgres.HostsDatabase(testenv.ReconnectSettings())
 		fx.addServer(&server{
 			Kea:    testenv.StartKea(fx.t, relayed(o, postgresConfig, 0)),
 			name:   "kea3" + suffix,
@@ -229,7 +229,7 @@ func (fx *fixture) startKeas() {
 	o := keaOptions(kea.DHCPv4)
 	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: maria.Start, end: maria.Kill}, maria}
 	o.MariaDB = maria
-	o.Extra["hosts-database"] = maria.HostsDatabase(reconnectSettings)
+	o.Extra["hosts-database"] = maria.HostsDatabase(testenv.ReconnectSettings())
 	fx.addServer(&server{
 		Kea:    testenv.StartKea(fx.t, relayed(o, mysqlConfig, 0)),
 		name:   "kea4",
@@ -256,14 +256,6 @@ func (fx *fixture) addServer(s *server) {
 // serversIn returns the Kea servers of a family.
 func (fx *fixture) serversIn(family kea.Family) []*server {
 	return slices.DeleteFunc(slices.Clone(fx.keas), func(s *server) bool { return s.family != family })
-}
-
-// reconnectSettings keeps Kea running while its database is unavailable. By default, Kea exits.
-var reconnectSettings = map[string]any{
-	"on-fail":             "serve-retry-continue",
-	"max-reconnect-tries": 1000,
-	"reconnect-wait-time": 500,
-	"retry-on-startup":    true,
 }
 
 // recordUnmanaged adds an unowned reservation to each database, and records everything that the

@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -273,26 +274,9 @@ func keaContent(t *testing.T, dhcp4, dhcp6 *testenv.Kea) func(context.Context) (
 		client6.Close()
 	})
 	return func(ctx context.Context) (string, error) {
-		all := map[string]json.Marshaler{}
-		var err error
-		for _, keaClient := range []*kea.Client{client4, client6} {
-			subnets, listErr := keaClient.Subnets(ctx)
-			err = errors.Join(err, listErr)
-			for _, s := range subnets {
-				config, readErr := keaClient.SubnetConfig(ctx, s.ID)
-				all[s.Prefix.String()] = config
-				err = errors.Join(err, readErr)
-			}
-			for page, err := range keaClient.ReservationPages(ctx, 1000) {
-				if err != nil {
-					return "", err
-				}
-				for _, r := range page.Reservations() {
-					all[r.Identifier.String()] = r
-				}
-			}
-		}
-		text, marshalErr := json.MarshalIndent(all, "", " ")
-		return string(text), errors.Join(err, marshalErr)
+		content4, err4 := keatest.Content(ctx, client4)
+		content6, err6 := keatest.Content(ctx, client6)
+		text, err := json.MarshalIndent([]map[string]string{content4, content6}, "", " ")
+		return string(text), errors.Join(err4, err6, err)
 	}
 }

@@ -65,6 +65,7 @@
 //
 //	pair              two Kea servers in high availability (pair_fixture_test.go)
 //	dualStack         kea-dhcp4 and kea-dhcp6, each with a relay (dual_stack_fixture_test.go)
+//	testNetwork       a prefix with machines, for a case that runs in both families (network_fixture_test.go)
 //	relayedSite       one Kea with a relay (fixture_dhcp_test.go)
 //	lifecycleFixture  a case that runs for every kind of resource (lifecycle_fixture_test.go)
 //	site              a running network for the procedures in docs (procedures_site_test.go)

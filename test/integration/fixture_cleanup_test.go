@@ -29,10 +29,15 @@ import (
 // because the provider replaces the deleted resources of an owner that exists.
 func namespacedKinds() []schema.GroupVersionKind {
 	kinds := []schema.GroupVersionKind{vitistack.NetworkConfigurationGroupVersionKind, vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind)}
-	for _, k := range controller.Kinds {
-		kinds = append(kinds, v1alpha1.KeaSubnetGroupVersionKind.GroupVersion().WithKind(k.Info().Name))
-	}
+	kinds = append(kinds, managedKinds()...)
 	return append(kinds, v1alpha1.ProviderConfigGroupVersionKind)
+}
+
+func managedKinds() (kinds []schema.GroupVersionKind) {
+	for _, k := range controller.Kinds {
+		kinds = append(kinds, v1alpha1.SchemeGroupVersion.WithKind(k.Info().Name))
+	}
+	return kinds
 }
 
 // registerCleanup deletes a provider configuration and the fixture's resources when the test ends, so

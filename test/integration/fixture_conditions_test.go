@@ -101,6 +101,17 @@ func (fx *fixture) awaitConditions(o conditionedObject, want ...condition) {
 	})
 }
 
+// awaitReason waits for a reason of the Ready condition, regardless of its status.
+func (fx *fixture) awaitReason(o conditionedObject, reason xpv2.ConditionReason) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprintf("%s to report %s", o.GetName(), reason), func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return err
+		}
+		return errorIf(o.GetCondition(xpv2.TypeReady).Reason != reason, formatConditions(o))
+	})
+}
+
 // hasConditions returns a check of conditions for awaitEachReservation.
 func hasConditions(want ...condition) func(*v1alpha1.KeaReservation) error {
 	return func(r *v1alpha1.KeaReservation) error { return compareConditions(r, want) }

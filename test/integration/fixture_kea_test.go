@@ -71,6 +71,7 @@ func (fx *fixture) trySendCommand(ctx context.Context, name string, arguments an
 		return keaResponse{}, err
 	}
 	req.Header.Set("Content-Type", "application/json")
+	fx.kea.Authenticate(req)
 	resp, err := cmp.Or(fx.httpClient, http.DefaultClient).Do(req)
 	if err != nil {
 		return keaResponse{}, err

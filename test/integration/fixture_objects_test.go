@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,6 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -105,6 +108,27 @@ func updateObject[T client.Object](fx *fixture, o T, change func(T)) {
 		change(o)
 		return fx.client.Update(ctx, o)
 	})
+}
+
+// pauseResources pauses resources, and waits until the provider has confirmed that.
+func (fx *fixture) pauseResources(all ...lifecycle.Resource) {
+	fx.t.Helper()
+	for _, r := range all {
+		updateObject(fx, r, func(r lifecycle.Resource) {
+			meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
+		})
+	}
+	for _, r := range all {
+		fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	}
+}
+
+// resumeResources reverts pauseResources without waiting.
+func (fx *fixture) resumeResources(all ...lifecycle.Resource) {
+	fx.t.Helper()
+	for _, r := range all {
+		updateObject(fx, r, func(r lifecycle.Resource) { meta.RemoveAnnotations(r, meta.AnnotationKeyReconciliationPaused) })
+	}
 }
 
 // deleteObject requests the deletion of an object without waiting. A missing object is not an error.

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"strings"
+	"sync"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -130,6 +131,23 @@ func (fx *fixture) connectToKea(k *testenv.Kea, username, password string) {
 	}
 	fx.keaClient = keaClient
 	fx.t.Cleanup(keaClient.Close)
+}
+
+// A subtest is a named step for runTogether.
+type subtest struct {
+	name string
+	run  func(*testing.T)
+}
+
+// runTogether runs subtests concurrently, and reports whether all have passed. Unlike parallel subtests, they
+// end before the caller continues.
+func runTogether(t *testing.T, all []subtest) bool {
+	var running sync.WaitGroup
+	for _, s := range all {
+		running.Go(func() { t.Run(s.name, s.run) })
+	}
+	running.Wait()
+	return !t.Failed()
 }
 
 // expectEqual fails the test if got differs from want.

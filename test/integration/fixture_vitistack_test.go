@@ -21,9 +21,17 @@ import (
 // configuration.
 func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace {
 	fx.t.Helper()
+	nn := fx.newNetworkNamespace("net")
+	fx.createObject(nn)
+	fx.updateNetworkStatus(nn, prefix)
+	return nn
+}
+
+// newNetworkNamespace returns a NetworkNamespace without a status, and does not create it.
+func (fx *fixture) newNetworkNamespace(name string) *crds.NetworkNamespace {
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
 		Namespace:   fx.namespace,
-		Name:        "net",
+		Name:        name,
 		Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + fx.namespace},
 	}}
 	nn.Spec.DatacenterIdentifier = "dc1"
@@ -31,8 +39,6 @@ func (fx *fixture) createNetworkNamespace(prefix string) *crds.NetworkNamespace 
 	nn.Spec.ClusterIdentifier = "cluster1"
 	nn.Spec.Environment = "test"
 	nn.Spec.Provider = "example"
-	fx.createObject(nn)
-	fx.updateNetworkStatus(nn, prefix)
 	return nn
 }
 

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -43,4 +44,34 @@ func TestPersistSetLater(t *testing.T) {
 	fx.awaitConditions(n, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
 	expectEqual(t, "the KeaSubnet's resourceVersion after a restart", n.ResourceVersion, version)
 	expectEqual(t, "the saves after a restart", fx.countCommands("config-write"), 1)
+}
+
+// TestSaveOnFullDisk covers a config-write that truncates Kea's file, and that Kea reports as a success.
+func TestSaveOnFullDisk(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := newTestNetwork(t, family)
+		for machine := 20; machine < 40; machine++ {
+			n.createHandMadeHost(machine, machine) // Kea does not notice an error in the last 8 KiB of the file.
+		}
+		config := n.newConfigRef()
+		updateObject(n.fixture, config, func(c *v1alpha1.ClusterProviderConfig) {
+			c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
+			if c.Spec.DHCP6 != nil {
+				c.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
+			}
+		})
+		isPersisted := condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue}
+		saved := n.createResource(n.newNetworkSubnet("saved"), isPersisted)
+
+		n.kea.FillDisk(t)
+		createOwner(n)
+		n.awaitConditions(config, byFamily(family, isNotReady, dhcp6NotReady)(v1alpha1.ReasonNotSaved, "do not restart"))
+		n.awaitConditions(saved, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionFalse})
+
+		n.kea.FreeDisk(t)
+		n.awaitConditions(saved, isPersisted)
+		n.kea.Restart(t)
+		expectEqual(t, "the address after a restart", n.getOffer(1).Address, n.address(11))
+	})
 }

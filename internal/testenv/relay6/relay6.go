@@ -47,6 +47,8 @@ type Device struct {
 	// Option79 is the MAC address that the relay reports in the Client Link-Layer Address option
 	// (RFC 6939). If it is empty, the relay does not send the option.
 	Option79 string
+	// Hostname is the name in the Client FQDN option of a REQUEST (RFC 4704), or empty for no option.
+	Hostname string
 }
 
 // LinkLayerDUID returns the DUID-LL of a MAC address (RFC 8415, section 11.4).
@@ -69,6 +71,9 @@ func (r *Relay) Lease(d Device, subnet netip.Addr, within time.Duration) (netip.
 	request, err := dhcpv6.NewRequestFromAdvertise(advertise)
 	if err != nil {
 		return netip.Addr{}, fmt.Errorf("%w: %w", ErrNoAddress, err)
+	}
+	if d.Hostname != "" {
+		dhcpv6.WithFQDN(0, d.Hostname)(request)
 	}
 	reply, err := r.exchange(request, d, subnet, within)
 	if err != nil {

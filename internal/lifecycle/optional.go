@@ -20,9 +20,8 @@ type Publisher interface {
 
 // An Expecter is a kind that prepares the first reconcile of a new resource.
 type Expecter interface {
-	// Expect reports whether it started a lookup in Kea whose result enqueues the resource. onlyWaits means
-	// that, until then, a reconcile would do nothing but report the wait.
-	Expect(Resource, Scope) (started, onlyWaits bool)
+	// Expect reports whether it started a lookup in Kea whose result enqueues the resource.
+	Expect(Resource, Scope) bool
 }
 
 // A Pauser is a kind for which the servers work in the background.

@@ -171,11 +171,11 @@ func (*kind) Published(r lifecycle.Resource) []mirror.Topic {
 }
 
 // Expect implements lifecycle.Expecter. It looks up the lease of a device whose spec has no address.
-func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) (started, onlyWaits bool) {
+func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) bool {
 	mg := Parse(r)
 	desired, err := desiredInScope(mg, scope)
 	if err != nil || len(mg.Addresses) > 0 {
-		return false, false
+		return false
 	}
 	return apply.Expect(scope.Servers, desired)
 }

@@ -34,7 +34,6 @@ type kindController struct {
 	locks      resourceLocks
 	statuses   *ownStatuses
 	written    *cached.Writes
-	unreported unreportedWaits
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
 	// restoreLoop is nil until the controller starts.

@@ -146,43 +146,24 @@ func TestHeadStart(t *testing.T) {
 	})
 }
 
-// TestMassCreation checks that the reports of many waiting resources are spread out, and delay no single resource.
+// TestMassCreation checks that every new resource gets its first reconcile after the head start.
 func TestMassCreation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newFixture(t, &fakeExternal{}, config())
 		p.r.kind.(*fakeKind).expects = true
 		h := &eventHandler{kindController: p.r.kindController}
 		q := queueOf(t)
-		create := func(namespace, name string) {
+		const fleet = 1000
+		for i := range fleet {
 			r := newResource()
-			r.SetNamespace(namespace)
-			r.SetName(name)
+			r.SetName(strconv.Itoa(i))
 			h.Create(t.Context(), event.CreateEvent{Object: r}, q)
 		}
-		expectDue := func(what string, after time.Duration, want int) {
-			t.Helper()
-			time.Sleep(after)
-			synctest.Wait()
-			if q.Len() != want {
-				t.Errorf("%s: %d resources are due, want %d", what, q.Len(), want)
-			}
-			for q.Len() > 0 {
-				req, _ := q.Get()
-				if _, err := p.r.Reconcile(t.Context(), req); err != nil {
-					t.Fatal(err)
-				}
-				q.Done(req)
-			}
+		time.Sleep(headStart)
+		synctest.Wait()
+		if q.Len() != fleet {
+			t.Errorf("%d resources are due, want %d", q.Len(), fleet)
 		}
-		for i := range 1000 {
-			create("fleet", strconv.Itoa(i))
-		}
-		create("neighbor", "single")
-		expectDue("the first of each namespace", headStart, 2)
-		expectDue("10 per second", 10*time.Second, 100)
-		expectDue("the rest", 90*time.Second, 899)
-		create("fleet", "single")
-		expectDue("after the mass creation", headStart, 1)
 	})
 }
 

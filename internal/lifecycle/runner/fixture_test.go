@@ -157,10 +157,8 @@ func (*fakeKind) ExternalKey(r lifecycle.Resource) mirror.Topic {
 func (k *fakeKind) Topics(r lifecycle.Resource) []mirror.Topic {
 	return []mirror.Topic{k.ExternalKey(r)}
 }
-func (k *fakeKind) Expect(lifecycle.Resource, lifecycle.Scope) (started, onlyWaits bool) {
-	return k.expects, k.expects
-}
-func (*fakeKind) Forget(lifecycle.Resource, *servers.Set) {}
+func (k *fakeKind) Expect(lifecycle.Resource, lifecycle.Scope) bool { return k.expects }
+func (*fakeKind) Forget(lifecycle.Resource, *servers.Set)           {}
 
 func (k *fakeKind) Restore(_ context.Context, _ lifecycle.Env, r lifecycle.Resource) (bool, error) {
 	return k.restore(r)

@@ -35,7 +35,6 @@ type scheduler struct {
 
 // Reconcile implements reconcile.Reconciler.
 func (s *scheduler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	s.unreported.remove(req.NamespacedName)
 	result, err := s.schedule(ctx, req)
 	if kerrors.IsConflict(err) {
 		// The cache does not have the provider's last write yet.

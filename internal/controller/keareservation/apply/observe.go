@@ -189,13 +189,12 @@ func (e *executor) adoptsAddress(v views) bool {
 }
 
 // Expect announces that a desired reservation will be observed soon. It reports whether the
-// reservation needs the device's lease, and if so requests the lease from the servers now. onlyWaits means
-// that there is no conflict to report and nothing to write before that lease.
-func Expect(set *servers.Set, desired decide.Desired) (needsLease, onlyWaits bool) {
+// reservation needs the device's lease, and if so requests the lease from the servers now.
+func Expect(set *servers.Set, desired decide.Desired) bool {
 	e := newExecutor(set, desired)
 	v := e.views((*servers.Server).CheckUsable)
 	if !decide.Allowed(v.stores, desired) || !decide.NeedsLease(v.stores, desired) {
-		return false, false
+		return false
 	}
 	_ = e.onEach(v, func(s server, v decide.View) error {
 		if v.Settings.LeasesKnown {
@@ -203,9 +202,7 @@ func Expect(set *servers.Set, desired decide.Desired) (needsLease, onlyWaits boo
 		}
 		return nil
 	})
-	plan := e.decide(v)
-	hasWrites := len(plan.Steps) > 0 || len(e.earlyReleases(v)) > 0
-	return true, plan.State == decide.AwaitingLease && !hasWrites
+	return true
 }
 
 // ExpectedAddress returns the address that would be reserved now according to the mirror, without

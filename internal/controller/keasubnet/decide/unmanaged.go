@@ -61,6 +61,6 @@ func checkSettingsKnown(s *situation) *finding {
 		return &finding{AwaitingServer, fmt.Sprintf("server %s may already have the subnet, but cannot be read: "+
 			"check that the server runs, and that the provider configuration has its URL", name)}
 	}
-	return &finding{SettingsUnknown, fmt.Sprintf("Kea has lost the subnet, and neither the spec nor the status contains these settings (%s)",
+	return &finding{SettingsUnknown, fmt.Sprintf("no server has the subnet, and neither the spec nor the status contains these settings (%s)",
 		s.desired.Past.SettingsInKea)}
 }

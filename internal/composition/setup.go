@@ -68,6 +68,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		Logger:                  o.Logger,
 		DefaultProviderConfig:   o.DefaultConfig,
 		StrictProvider:          o.StrictProvider,
+		ManageSubnets:           o.ManageSubnets,
 		Networks:                networks,
 		Access:                  o.Access,
 		Families:                o.Families,

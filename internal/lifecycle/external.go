@@ -36,6 +36,8 @@ type Composer interface {
 	Recreates(deleted Resource) bool
 	// Lists reports whether the machine of a deleted resource still exists.
 	Lists(deleted Resource) bool
+	// GeneratesSubnet reports whether the provider generates the subnet of a resource.
+	GeneratesSubnet(Resource) bool
 }
 
 // A Finder looks up resources by their external key. The results must not be modified.

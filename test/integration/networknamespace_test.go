@@ -3,10 +3,13 @@
 package integration
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -48,4 +51,31 @@ func TestManagedNetworks(t *testing.T) {
 	fx.awaitDeletion(adopted)
 	awaitNoSubnetInKea(t, fx.keaClient, id)
 	awaitSubnetInKea(t, fx.keaClient, 7)
+}
+
+// TestWaitForGeneratedSubnetIsNoFailure uses a paused KeaSubnet in place of a KeaSubnet that is still in the queue.
+func TestWaitForGeneratedSubnetIsNoFailure(t *testing.T) {
+	t.Parallel()
+	const prefix = "10.65.0.0/24"
+	fx := newFixture(t, testenv.KeaOptions{})
+	queued := fx.newSubnet("net", subnetParams{Subnet: prefix, Pools: poolIn("10.65.0")})
+	queued.Annotations = map[string]string{meta.AnnotationKeyReconciliationPaused: "true"}
+	fx.createObject(queued)
+	nn := fx.newNetworkNamespace("net")
+	nn.Annotations["kea.crossplane.io/subnet"] = "managed"
+	fx.createObject(nn)
+	fx.updateNetworkStatus(nn, prefix)
+	fx.createObject(fx.newNetworkConfiguration("vm01", mac))
+	generated := fx.newReservation("vm01-000212345678", reservationParams{})
+	fx.awaitReason(generated, v1alpha1.ReasonSubnetNotFound)
+	fx.resumeResources(queued)
+	fx.awaitReason(generated, v1alpha1.ReasonAwaitingLease)
+
+	fx.createObject(fx.newReservation("mistyped", reservationParams{Subnet: "10.66.0.0/24", HWAddress: otherMAC}))
+	fx.awaitLogLine("Resource failed", "mistyped", "SubnetNotFound")
+	for _, line := range fx.provider.getLogLinesWith(fx.namespace + "/vm01") {
+		if strings.Contains(line, `"level":"warn"`) || strings.Contains(line, "Resource recovered") {
+			t.Errorf("the log contains %s", line)
+		}
+	}
 }

@@ -203,7 +203,7 @@ func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Namespac
 // target. Only the oldest creates the KeaSubnet.
 func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) bool {
 	for _, other := range networks {
-		if !lifecycle.Older(other, nn) || !p.hasTarget(other, at) {
+		if !lifecycle.Older(other, nn) || !p.HasTarget(other, at) {
 			continue
 		}
 		// An older NetworkNamespace that already has a KeaSubnet was denied the subnet; see findSubnet.
@@ -214,8 +214,8 @@ func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.Namespa
 	return true
 }
 
-// hasTarget reports whether a NetworkNamespace needs a KeaSubnet in a target.
-func (p SubnetPolicy) hasTarget(nn *vitistack.NetworkNamespace, at network.NamespaceTarget) bool {
+// HasTarget reports whether a NetworkNamespace needs a KeaSubnet in a target.
+func (p SubnetPolicy) HasTarget(nn *vitistack.NetworkNamespace, at network.NamespaceTarget) bool {
 	target, _ := p.TargetOf(nn)
 	return target != nil && *target == at
 }

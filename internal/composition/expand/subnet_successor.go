@@ -39,7 +39,7 @@ func needsSuccessor(s lifecycle.Resource) bool {
 // in the deleted KeaSubnet's own namespace takes precedence.
 func (p SubnetPolicy) planSuccessor(deleted lifecycle.Resource, nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) SubnetPlan {
 	replaces := func(other *vitistack.NetworkNamespace) bool {
-		return mayReplace(other, deleted) && p.hasTarget(other, at)
+		return mayReplace(other, deleted) && p.HasTarget(other, at)
 	}
 	if slices.ContainsFunc(networks, replaces) || !p.isFirst(nn, at, networks, all) {
 		return SubnetPlan{}

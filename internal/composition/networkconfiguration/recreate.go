@@ -13,7 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -32,7 +34,7 @@ const (
 type runningController struct {
 	ctx        context.Context
 	reconciler *reconciler
-	networks   toolscache.Store
+	networks   toolscache.Indexer
 	// knowsMachines reports whether the cache contains all NetworkConfigurations.
 	knowsMachines func() bool
 }
@@ -72,6 +74,24 @@ func (s *starter) Lists(deleted lifecycle.Resource) bool {
 	}
 	exists := func(nc *vitistack.NetworkConfiguration) bool { return !meta.WasDeleted(nc) }
 	return slices.ContainsFunc(c.reconciler.machines.withMAC(expand.HWAddressOf(deleted)), exists)
+}
+
+// GeneratesSubnet implements lifecycle.Composer. It covers only IPv4, because a machine gets its KeaReservation6
+// after Kea has the subnet.
+func (s *starter) GeneratesSubnet(r lifecycle.Resource) bool {
+	c := s.running.Load()
+	if c == nil {
+		return false
+	}
+	policy := expand.SubnetPolicy{Policy: network.Policy{Config: s.options.DefaultProviderConfig}, All: s.options.ManageSubnets}
+	wanted := network.NamespaceTarget{Config: connection.RefOf(r), Prefix: keareservation.Parse(r).Subnet.Prefix}
+	networks, _ := c.networks.ByIndex(toolscache.NamespaceIndex, r.GetNamespace()) // It fails only without the index.
+	for _, o := range networks {
+		if nn, ok := o.(*vitistack.NetworkNamespace); ok && policy.HasTarget(nn, wanted) {
+			return true
+		}
+	}
+	return false
 }
 
 // recreates reports whether the controller is about to recreate a KeaReservation that is being

@@ -43,6 +43,9 @@ type Options struct {
 	// without spec.ipAllocation. Otherwise both default to Kea.
 	StrictProvider bool
 
+	// ManageSubnets means that every NetworkNamespace gets a KeaSubnet.
+	ManageSubnets bool
+
 	Networks *network.Watch
 	Access   lifecycle.AccessCheck
 

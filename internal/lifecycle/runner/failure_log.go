@@ -22,13 +22,16 @@ const repeatMessage = "Resource failed again"
 // failureLog logs when a resource starts failing and when it recovers. It compares the stored status
 // before and after a reconcile, so it needs no memory per resource.
 type failureLog struct {
-	kind                 string
+	kind lifecycle.ControllerKind
+	// composer may be nil.
+	composer             lifecycle.Composer
 	transitions, repeats *logs.Summarizer
 }
 
-func newFailureLog(log logs.Logger, kind string) failureLog {
+func newFailureLog(log logs.Logger, kind lifecycle.ControllerKind, composer lifecycle.Composer) failureLog {
 	return failureLog{
 		kind:        kind,
+		composer:    composer,
 		transitions: logs.NewSummarizer(log, logs.DefaultBurst, logs.DefaultPeriod),
 		repeats:     logs.NewSummarizer(log, 0, repeatPeriod),
 	}
@@ -40,24 +43,31 @@ type failure struct {
 	message string
 }
 
-// failureOf returns the error in Synced, or else the obstacle in Ready. Waiting for the first lease
-// is normal and not a failure.
-func failureOf(r lifecycle.Resource) failure {
+// failureOf returns the error in Synced, or else the obstacle in Ready.
+func (l failureLog) failureOf(r lifecycle.Resource) failure {
 	if synced := r.GetCondition(xpv2.TypeSynced); synced.Reason == xpv2.ReasonReconcileError {
 		return failure{synced.Reason, synced.Message}
 	}
 	ready := r.GetCondition(xpv2.TypeReady)
-	isNormalWait := ready.Reason == xpv2.ReasonCreating || ready.Reason == v1alpha1.ReasonAwaitingLease
-	if ready.Status != corev1.ConditionFalse || isNormalWait {
+	if ready.Status != corev1.ConditionFalse || l.isNormalWait(r, ready.Reason) {
 		return failure{}
 	}
 	return failure{ready.Reason, ready.Message}
 }
 
+// isNormalWait reports whether a new resource waits for its first lease, or for a generated subnet. The resource
+// of that subnet logs its own failures.
+func (l failureLog) isNormalWait(r lifecycle.Resource, reason xpv2.ConditionReason) bool {
+	if reason == v1alpha1.ReasonSubnetNotFound && l.composer != nil {
+		return !l.kind.Past(r).Existed && l.composer.GeneratesSubnet(r)
+	}
+	return reason == xpv2.ReasonCreating || reason == v1alpha1.ReasonAwaitingLease
+}
+
 // reconciled logs the outcome of a reconcile whose status was stored.
 func (l failureLog) reconciled(before, after lifecycle.Resource) {
-	previous := failureOf(before)
-	current := failureOf(after)
+	previous := l.failureOf(before)
+	current := l.failureOf(after)
 	switch {
 	case lifecycle.WasPaused(after):
 	case current == failure{}:
@@ -72,7 +82,7 @@ func (l failureLog) reconciled(before, after lifecycle.Resource) {
 // finalized logs the completion of a deletion that had failed.
 func (l failureLog) finalized(r lifecycle.Resource) {
 	if r.GetCondition(xpv2.TypeReady).Reason == xpv2.ReasonDeleting {
-		l.recovered(r, failureOf(r))
+		l.recovered(r, l.failureOf(r))
 	}
 }
 
@@ -86,7 +96,7 @@ func (l failureLog) recovered(r lifecycle.Resource, previous failure) {
 
 func (l failureLog) fields(r lifecycle.Resource, f failure, messageKey string) []any {
 	return []any{
-		"providerConfig", connection.RefOf(r).Path(), "kind", l.kind, "resource", lifecycle.Name(r), "reason", string(f.reason), messageKey, f.message,
+		"providerConfig", connection.RefOf(r).Path(), "kind", l.kind.Info().Name, "resource", lifecycle.Name(r), "reason", string(f.reason), messageKey, f.message,
 	}
 }
 

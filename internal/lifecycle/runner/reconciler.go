@@ -72,7 +72,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 	return &scheduler{
 		kindController: c,
 		poll:           o.Poll,
-		failures:       newFailureLog(o.Logger, c.kind.Info().Name),
+		failures:       newFailureLog(o.Logger, c.kind, c.composer),
 		log:            o.Logger,
 		reconciler:     managed.NewReconciler(clientManager{client: patching}, kind, options...),
 	}

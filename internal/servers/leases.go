@@ -146,7 +146,10 @@ func (c *leaseChecks) gap(interval time.Duration, waiters waitersState) time.Dur
 	}
 	gap := max(interval/30, 4*c.took)
 	if c.busy {
-		gap = max(gap, c.ended.Sub(waiters.changedAt)/60)
+		// A check costs one command per subnet. The gap reaches 5s after 5 minutes, or with 75 subnets after 1 minute.
+		subnets := time.Duration(max(len(c.changed), 15))
+		waited := min(c.ended.Sub(waiters.changedAt), 24*time.Hour) // The product must not overflow.
+		gap = max(gap, waited*subnets/900)
 	}
 	return max(minGap, min(gap, interval/ticksPerSnapshot))
 }

@@ -19,6 +19,10 @@ import (
 
 // TestLeaseChecks checks that leases are polled once a second, and less often if polling is expensive.
 func TestLeaseChecks(t *testing.T) {
+	manySubnets := leaseChecks{busy: true, changed: map[uint32]string{}}
+	for id := range uint32(90) {
+		manySubnets.changed[id] = ""
+	}
 	for name, tc := range map[string]struct {
 		checks                 leaseChecks
 		isNew                  bool
@@ -32,6 +36,8 @@ func TestLeaseChecks(t *testing.T) {
 		"ShortInterval":           {interval: 3 * time.Second, want: minGap},
 		"HourOnIdleServer":        {waited: time.Hour, want: time.Second},
 		"MinutesOnBusyServer":     {checks: leaseChecks{busy: true}, waited: 2 * time.Minute, want: 2 * time.Second},
+		"BootingInManySubnets":    {checks: manySubnets, waited: 5 * time.Second, want: time.Second},
+		"MinuteInManySubnets":     {checks: manySubnets, waited: time.Minute, want: 5 * time.Second},
 		"HourOnBusyServer":        {checks: leaseChecks{busy: true}, waited: time.Hour, want: 5 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {

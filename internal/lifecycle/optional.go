@@ -4,6 +4,9 @@ package lifecycle
 
 import (
 	"context"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 
@@ -22,6 +25,14 @@ type Publisher interface {
 type Expecter interface {
 	// Expect reports whether it started a lookup in Kea whose result enqueues the resource.
 	Expect(Resource, Scope) bool
+}
+
+// An Expirer is a kind whose status shows the expiry of a lease. A renewal enqueues no resource.
+type Expirer interface {
+	// Expiry returns a pointer to that time in the status, or nil.
+	Expiry(Resource) *metav1.Time
+	// RefreshExpiry reads the lease into the mirror, unless the mirror was read after the given time.
+	RefreshExpiry(ctx context.Context, r Resource, set *servers.Set, readAfter time.Time)
 }
 
 // A Pauser is a kind for which the servers work in the background.

@@ -68,7 +68,7 @@ func TestHostnameInLease(t *testing.T) {
 		},
 	}
 	runForEachFamily(t, func(t *testing.T, family kea.Family) {
-		first := newTestNetwork(t, family, func(first testNetwork, o *testenv.KeaOptions) {
+		first := shared.newTestNetwork(t, family, func(first testNetwork, o *testenv.KeaOptions) {
 			o.Subnets = nil
 			var global []jsonObject
 			for i, tc := range cases {

@@ -17,8 +17,8 @@ import (
 func TestMovedReservationKeepsNoRights(t *testing.T) {
 	t.Parallel()
 	runForEachFamily(t, func(t *testing.T, family kea.Family) {
-		from := newTestNetwork(t, family)
-		to := newTestNetwork(t, family)
+		from := shared.newTestNetwork(t, family)
+		to := shared.newTestNetwork(t, family)
 		move := func(name string, machine int, want xpv2.ConditionReason) {
 			to.createHandMadeHost(machine, 10+machine)
 			before := to.getOffer(machine)

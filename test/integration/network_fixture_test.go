@@ -77,9 +77,9 @@ type testNetwork struct {
 
 // newTestNetwork starts a Kea of a family, and creates a provider configuration for it in a new namespace.
 // configure may change Kea's options, which contain the network as a hand-made subnet.
-func newTestNetwork(t *testing.T, family kea.Family, configure ...func(testNetwork, *testenv.KeaOptions)) testNetwork {
+func (env *environment) newTestNetwork(t *testing.T, family kea.Family, configure ...func(testNetwork, *testenv.KeaOptions)) testNetwork {
 	t.Helper()
-	d, options := newDaemon(newBareFixture(t, ""), family)
+	d, options := newDaemon(env.newFixture(t, &testenv.Kea{}), family)
 	n := testNetwork{d, 1}
 	options.Subnets = []testenv.Subnet{n.newFileSubnet()}
 	for _, change := range configure {

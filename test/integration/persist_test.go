@@ -50,7 +50,7 @@ func TestPersistSetLater(t *testing.T) {
 func TestSaveOnFullDisk(t *testing.T) {
 	t.Parallel()
 	runForEachFamily(t, func(t *testing.T, family kea.Family) {
-		n := newTestNetwork(t, family)
+		n := shared.newTestNetwork(t, family)
 		for machine := 20; machine < 40; machine++ {
 			n.createHandMadeHost(machine, machine) // Kea does not notice an error in the last 8 KiB of the file.
 		}

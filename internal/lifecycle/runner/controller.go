@@ -34,6 +34,7 @@ type kindController struct {
 	locks      resourceLocks
 	statuses   *ownStatuses
 	written    *cached.Writes
+	expiries   *expiryTurns
 	// packageDeleted is gate.Gate.PackageDeleted.
 	packageDeleted func() bool
 	// restoreLoop is nil until the controller starts.
@@ -55,6 +56,7 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k lifecy
 		started:        time.Now(),
 		statuses:       newOwnStatuses(),
 		written:        cached.NewWrites(),
+		expiries:       newExpiryTurns(o.Poll),
 		packageDeleted: func() bool { return false },
 	}
 }

@@ -75,13 +75,18 @@ type fakeExternal struct {
 	observeErr, err error
 	// ready is the Ready condition after a write, and when no write is needed.
 	ready xpv2.Condition
-	calls []string
-	scope lifecycle.Scope
+	// observe changes the status in Observe. It may be nil.
+	observe func(*testResource)
+	calls   []string
+	scope   lifecycle.Scope
 }
 
 func (e *fakeExternal) Observe(_ context.Context, mg lifecycle.Resource) (managed.ExternalObservation, error) {
 	r := mg.(*testResource)
 	e.calls = append(e.calls, "observe")
+	if e.observe != nil {
+		e.observe(r)
+	}
 	if e.lateInit {
 		r.Spec.ForProvider.IPAddress = "10.123.0.50"
 	}
@@ -266,7 +271,7 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 	synctest.Wait()
 	o := Options{
 		Logger:             &p.log,
-		Poll:               30 * time.Minute,
+		Poll:               defaultPoll,
 		ManagementPolicies: true,
 		Metrics:            NewMetrics(),
 		Families:           connection.Families{DHCP4: p.sets},

@@ -58,6 +58,7 @@ func versionsOf(e event.UpdateEvent) (before, now lifecycle.Resource, ok bool) {
 
 // Create implements handler.EventHandler.
 func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	h.expiries.add()
 	r, ok := e.Object.(lifecycle.Resource)
 	if ok && !h.mayServe(ctx, connection.RefOf(r)) {
 		return // At startup, other shards' resources would use up the queue's rate limit.
@@ -77,6 +78,7 @@ func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqu
 	if r, ok := e.Object.(lifecycle.Resource); ok {
 		h.forget(r)
 		h.statuses.forget(r)
+		h.expiries.remove(r)
 		h.enqueueRivals(r)
 		h.enqueueSharing(r, published(h.kind, r)...)
 	}

@@ -28,7 +28,7 @@ func TestUpgradeWritesNoIdleStatus(t *testing.T) {
 	} {
 		now := newResource(seenInKea, withManagement(v1alpha1.ManagementManaged))
 		now.Status.AtProvider.UserContext = `{"comment":"rack 4"}`
-		if got := needsStatusWrite(&tc.state, now); got != tc.want {
+		if got := (statusWriter{}).needsStatusWrite(&tc.state, now); got != tc.want {
 			t.Errorf("%s: the status is written: %t, want %t", name, got, tc.want)
 		}
 	}

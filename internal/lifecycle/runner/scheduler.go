@@ -94,7 +94,8 @@ func (s *scheduler) isFinalized(r lifecycle.Resource) bool {
 // removes the finalizer only in the run after a change, which would otherwise wait for a backoff or
 // a poll. There is no third run, so a change that has no effect cannot cause a busy loop.
 func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored lifecycle.Resource) (reconcile.Result, error) {
-	state := &reconcileState{stored: stored}
+	hasTurn := s.takeExpiryTurn(ctx, stored)
+	state := &reconcileState{stored: stored, hasExpiryTurn: hasTurn}
 	result, err := s.runOnce(ctx, req, state)
 	succeeded := err == nil && result.RequeueAfter > 0
 	wroteNothing := state.inSync && state.stored.GetResourceVersion() == stored.GetResourceVersion()
@@ -116,8 +117,10 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored lifec
 		return reconcile.Result{}, err
 	case state.err != nil && state.statusStored: // An unreported error must not wait for Kea.
 		return s.retry(state.stored, state.err), nil
+	case hasTurn:
+		return result, nil // A short lease causes only one write per poll interval.
 	default:
-		return result, nil
+		return s.withExpiryPoll(result, state.stored), nil
 	}
 }
 
@@ -147,6 +150,8 @@ type reconcileState struct {
 	stored lifecycle.Resource
 	// foreignStatus is the result of kindController.hasForeignStatus for the first version of stored.
 	foreignStatus bool
+	// hasExpiryTurn means that a later expiry of the lease suffices for a status write.
+	hasExpiryTurn bool
 	// err is the error of the initializer, the connector or the external client. The runtime reports
 	// these errors in the status and does not return them.
 	err error

@@ -47,7 +47,7 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 	if mg.GetObservedGeneration() != 0 {
 		w.setObservedGeneration(mg)
 	}
-	if needsStatusWrite(state, mg) || w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
+	if w.needsStatusWrite(state, mg) || w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
 		w.setObservedGeneration(mg)
 		putSyncedFirst(lifecycle.ConditionsOf(mg).Conditions)
 		// The API server ignores the runtime's unsaved annotations, but would list them in managedFields.
@@ -70,7 +70,10 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 
 // needsStatusWrite reports whether a status has changed. A status gains status.atProvider.management with its
 // next change, so that an upgrade does not write to every resource.
-func needsStatusWrite(state *reconcileState, mg lifecycle.Resource) bool {
+func (w statusWriter) needsStatusWrite(state *reconcileState, mg lifecycle.Resource) bool {
+	if !state.hasExpiryTurn {
+		mg = withoutLaterExpiry(w.kind, mg, state.stored)
+	}
 	if sameStatus(state.stored, mg) {
 		return false
 	}

@@ -34,7 +34,7 @@ var panels = []panel{
 		{figure: "kea-operator: machines pinned per second", label: "kea-operator", other: true},
 	}},
 	{"Machines per second on a pair, including their boot", []series{{figure: "Machines per second, from registration to Ready"}}},
-	{"Resident memory at rest, MB (lower is better)", []series{{figure: "Idle: resident memory, MB"}}},
+	{"Resident memory during the day, MB (lower is better)", []series{{figure: "Day: resident memory, MB"}}},
 	{"Startup time, seconds (lower is better)", []series{{figure: "Startup: time to observe all resources"}}},
 }
 

@@ -8,11 +8,11 @@
 //
 //	networks  a namespace and a generated subnet for every 20 machines
 //	creation  all machines are registered, and then boot by DHCP
-//	rest      two minutes in which nothing happens
 //	waiting   machines that stay off, and then boot one by one
 //	saving    a new machine every 3 seconds (Fleet only)
 //	start-up  a provider that finds everything in place
 //	restore   a server that has lost its configuration file (Fleet only)
+//	day       the machines renew, guests come and go, and the leader changes
 //
 // The other parts use one server. benchmarks.md lists the parts and the variables.
 //

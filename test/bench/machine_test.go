@@ -28,7 +28,7 @@ func describeComputer() string {
 			break
 		}
 	}
-	return fmt.Sprintf("provider-kea %s, %s, %d cores (%s), Go %s",
+	return fmt.Sprintf("provider-kea %s, %s; %d cores (%s); Go %s",
 		commit(), time.Now().UTC().Format(time.DateOnly), runtime.NumCPU(), cpu, strings.TrimPrefix(runtime.Version(), "go"))
 }
 

@@ -130,7 +130,14 @@ type tracker struct {
 func track(b *testing.B, cfg *rest.Config, kind client.Object) *tracker {
 	b.Helper()
 	t := &tracker{ready: map[string]time.Time{}, reported: map[string]time.Time{}}
-	c, err := cache.New(cfg, cache.Options{Scheme: newScheme(b), DefaultTransform: onlyPhase})
+	watch(b, cfg, kind, onlyPhase, t.record)
+	return t
+}
+
+// watch passes each version of a kind's objects to record, until the benchmark ends.
+func watch(b *testing.B, cfg *rest.Config, kind client.Object, reduce toolscache.TransformFunc, record func(any)) {
+	b.Helper()
+	c, err := cache.New(cfg, cache.Options{Scheme: newScheme(b), DefaultTransform: reduce})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -139,13 +146,12 @@ func track(b *testing.B, cfg *rest.Config, kind client.Object) *tracker {
 		b.Fatal(err)
 	}
 	if _, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    t.record,
-		UpdateFunc: func(_, o any) { t.record(o) },
+		AddFunc:    record,
+		UpdateFunc: func(_, o any) { record(o) },
 	}); err != nil {
 		b.Fatal(err)
 	}
 	go func() { _ = c.Start(b.Context()) }()
-	return t
 }
 
 func onlyPhase(o any) (any, error) {
@@ -221,10 +227,11 @@ func (t *tracker) readyTimes(first, n int) (out []time.Time) {
 // awaitAnyPhase waits until n machines, starting at first, report a phase, and returns when the last one did.
 func (w *world) awaitAnyPhase(first, n int) (last time.Time) {
 	w.b.Helper()
-	w.await(fmt.Sprintf("%d machines to have a phase", n), seldom, func(context.Context) error {
+	i := 0 // A poll continues where the previous poll has stopped.
+	w.await(fmt.Sprintf("%d machines to have a phase", n), often, func(context.Context) error {
 		w.machines.mu.Lock()
 		defer w.machines.mu.Unlock()
-		for i := range n {
+		for ; i < n; i++ {
 			at, reported := w.machines.reported[nameOf(first+i)]
 			if !reported {
 				return fmt.Errorf("%s has none", nameOf(first+i))

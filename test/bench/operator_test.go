@@ -45,6 +45,9 @@ func comparison(b *testing.B, n int) *report {
 			w.startProvider()
 			defer w.profile("comparison-" + name)()
 			ours = w.pin(w.provider.pid(), 0, n)
+			if delay == 0 {
+				ours.idle = w.idleProvider(n)
+			}
 		})
 		if !ok {
 			b.FailNow()
@@ -67,6 +70,10 @@ func comparison(b *testing.B, n int) *report {
 		{what: "kea-operator: CPU per machine, ms", got: theirs.cpu},
 		{what: "provider-kea: resident memory, MB", got: ours.memory},
 		{what: "kea-operator: resident memory, MB", got: theirs.memory},
+		{what: "provider-kea, idle: API writes per machine and day", got: perMachineAndDay(ours.idle.writes, n)},
+		{what: "kea-operator, idle: API writes per machine and day", got: perMachineAndDay(theirs.idle.writes, n)},
+		{what: "provider-kea, idle: commands per machine and hour", got: formatPerItem(ours.idle.commandsPerHour, n)},
+		{what: "kea-operator, idle: commands per machine and hour", got: formatPerItem(theirs.idle.commandsPerHour, n)},
 	})
 	r.took = time.Since(began)
 	return r
@@ -76,6 +83,7 @@ func comparison(b *testing.B, n int) *report {
 type pinning struct {
 	rate                float64 // machines per second
 	writes, cpu, memory string
+	idle                idleCost
 }
 
 // pin creates n machines that have a lease, and measures the process that pins them. The first
@@ -113,7 +121,8 @@ func (w *world) operator(program string, n int) pinning {
 	w.b.Helper()
 	dir := w.b.TempDir()
 	writeLeases(w.b, dir, operatorFirst, n)
-	k, stop, err := testenv.NewKea(dir, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}})
+	relay := testenv.NewRelay(w.b, 1)
+	k, stop, err := testenv.NewKea(dir, w.keaOptions(relay))
 	if err != nil {
 		w.b.Fatal(err)
 	}
@@ -124,6 +133,11 @@ func (w *world) operator(program string, n int) pinning {
 		_ = cmd.Wait()
 	}()
 	out := w.pin(cmd.Process.Pid, operatorFirst, n)
+	if w.delay == 0 {
+		stopRenewals := w.startRenewals(relay, operatorFirst, n, parsedAddressOf)
+		out.idle = w.idle(k)
+		stopRenewals()
+	}
 	w.parallel(n, workers, func(ctx context.Context, i int) error {
 		return w.client.Delete(ctx, networkConfiguration(operatorFirst+i))
 	})

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -33,6 +34,11 @@ type provider struct {
 
 func (p *provider) pid() int { return p.cmd.Process.Pid }
 
+func (p *provider) stop() {
+	_ = p.cmd.Process.Signal(syscall.SIGTERM)
+	_ = p.cmd.Wait()
+}
+
 func (w *world) startProvider() {
 	w.b.Helper()
 	dir := w.b.TempDir()
@@ -48,7 +54,7 @@ func (w *world) startProvider() {
 	defer func() { _ = log.Close() }()
 	health := freeTCP(w.b)
 	p.cmd = exec.Command(w.program, "--metrics-bind-address="+p.metrics, "--health-probe-bind-address="+health)
-	p.cmd.Args = append(p.cmd.Args, testenv.ShippedFlags()...)
+	p.cmd.Args = slices.Concat(p.cmd.Args, testenv.ShippedFlags(), w.flags)
 	if *profilesFlag != "" {
 		p.pprof = freeTCP(w.b)
 		p.cmd.Args = append(p.cmd.Args, "--pprof-bind-address="+p.pprof)
@@ -75,8 +81,7 @@ func (w *world) stopProvider() {
 	if w.provider == nil {
 		return
 	}
-	_ = w.provider.cmd.Process.Signal(syscall.SIGTERM)
-	_ = w.provider.cmd.Wait()
+	w.provider.stop()
 	w.showLog("the provider", w.provider.log)
 	w.provider = nil
 }

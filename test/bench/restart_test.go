@@ -74,7 +74,7 @@ func restart(b *testing.B, n int) *report {
 // addKnownPool replaces Kea with a Kea that has the same URL and leases, and a pool for clients with a reservation.
 func (w *world) addKnownPool() {
 	w.b.Helper()
-	options := w.keaOptions()
+	options := w.keaOptions(w.relay)
 	options.Port = w.kea.Port
 	options.Subnets[0].Extra = object{"pools": []object{{"pool": prefix, "client-classes": []string{"KNOWN"}}}}
 	w.kea.Stop()

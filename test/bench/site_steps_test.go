@@ -12,8 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -68,23 +66,8 @@ func (s *site) awaitSubnetsPersisted() {
 	})
 }
 
-// awaitKeaReservations waits until each machine has a KeaReservation.
-func (s *site) awaitKeaReservations() {
-	s.b.Helper()
-	s.await("all KeaReservations to exist", seldom, func(ctx context.Context) error {
-		list := &v1alpha1.KeaReservationList{}
-		if err := s.client.List(ctx, list, client.Limit(1)); err != nil {
-			return err
-		}
-		if len(list.Items)+int(ptr.Deref(list.RemainingItemCount, 0)) < s.created {
-			return errBusy
-		}
-		return nil
-	})
-}
-
 // massCreation measures the API server's baseline, and then registers the whole fleet at once. The machines boot when
-// all have a KeaReservation, because a machine that boots earlier costs fewer writes.
+// all have reported their wait, because a real machine takes minutes to boot.
 func (s *site) massCreation() []row {
 	s.b.Helper()
 	s.mustBoot(s.createMachines(1))
@@ -100,7 +83,7 @@ func (s *site) massCreation() []row {
 	stopBystander := s.startBystander()
 	start := time.Now()
 	first := s.createMachines(n)
-	s.awaitKeaReservations()
+	s.awaitAnyPhase(first, n)
 	registered := time.Since(start)
 	s.parallel(n, workers, func(ctx context.Context, i int) error { return s.boot(ctx, first+i) })
 	booted := time.Since(start)
@@ -155,7 +138,7 @@ func (s *site) waiting() []row {
 	slices.Sort(took)
 	return []row{
 		{what: "Time until a machine reports that it waits", got: seconds(reported)},
-		{what: "90 machines off: commands per minute and server", got: s.perMinuteAndServer(now.since(before).commands, resting)},
+		{what: "90 machines off, no guests: commands per minute and server", got: s.perMinuteAndServer(now.since(before).commands, resting)},
 		{what: "Time from lease to Ready, p50 / p99", got: seconds(percentile(took, 50)) + " / " + seconds(percentile(took, 99))},
 	}
 }

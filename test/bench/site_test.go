@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -69,6 +70,8 @@ type site struct {
 
 	fleet, networks int
 	storage         v1alpha1.HostStorage
+	// leased maps each booted machine to its address.
+	leased sync.Map
 }
 
 // newSite starts everything except the provider.
@@ -89,6 +92,9 @@ func newSite(b *testing.B, fleet int, storage v1alpha1.HostStorage) *site {
 	standby := primary
 	s.relay.Configure(0, &primary)
 	s.relay.Configure(1, &standby)
+	s.speed = speedFor(fleet)
+	s.speed.shortenRenewals(&primary)
+	s.speed.shortenRenewals(&standby)
 	pair := testenv.StartKeaPair(b, testenv.HotStandby, primary, standby)
 	s.kea = pair[0]
 	s.standby = pair[1]
@@ -96,7 +102,7 @@ func newSite(b *testing.B, fleet int, storage v1alpha1.HostStorage) *site {
 	config := providerConfig(configName, s.delayed(s.kea.URL))
 	config.Spec.Servers = append(config.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: s.delayed(s.standby.URL)})
 	config.Spec.Hosts = v1alpha1.Hosts{Storage: storage, Shared: s.usesDatabase(), Persist: v1alpha1.HostPersistenceConfigWrite}
-	// The machines do not renew their leases, and a large run outlasts the default lifetime.
+	// The machines renew only in the last step, and a large run outlasts the default lifetime.
 	config.Spec.SubnetTemplate.ValidLifetime = &metav1.Duration{Duration: 24 * time.Hour}
 	s.create(config)
 	return s
@@ -112,7 +118,6 @@ func (s *site) run(r *report) {
 	s.startProvider()
 	r.step("networks", s.createNetworks())
 	r.step("creation", s.massCreation())
-	r.step("rest", s.rest())
 	r.step("waiting", s.waiting())
 	if !s.usesDatabase() {
 		r.step("saving", s.saving())
@@ -121,6 +126,7 @@ func (s *site) run(r *report) {
 	if !s.usesDatabase() {
 		r.step("restore", s.restoreLostFile())
 	}
+	r.step("day", s.day())
 }
 
 // networkOf fills one network after the other with the fleet, and spreads later machines over all networks.
@@ -151,8 +157,9 @@ func (s *site) createManagedNetwork(ctx context.Context, network int) error {
 func (s *site) boot(ctx context.Context, machine int) error {
 	router := prefixOfNetwork(s.networkOf(machine)).Addr().Next()
 	for {
-		_, err := s.relay.Lease(macOf(machine), router, retransmission)
+		address, err := s.relay.Lease(macOf(machine), router, retransmission)
 		if !errors.Is(err, testenv.ErrNoAnswer) || ctx.Err() != nil {
+			s.leased.Store(machine, address)
 			return err
 		}
 	}

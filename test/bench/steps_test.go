@@ -42,9 +42,13 @@ func (w *world) rest() []row {
 	}
 }
 
-// perMinuteAndServer formats the commands of a whole number of minutes.
+// perMinuteAndServer formats the commands of a period.
 func (w *world) perMinuteAndServer(commands map[string]float64, period time.Duration) string {
-	return formatPerItem(commands, int(period/time.Minute)*len(w.servers()))
+	perMinute := map[string]float64{}
+	for command, n := range commands {
+		perMinute[command] = n / period.Minutes()
+	}
+	return formatPerItem(perMinute, len(w.servers()))
 }
 
 // shareOfKea formats the response times of commands as a share of each server's time.

@@ -55,7 +55,7 @@ func onlySubnets(b *testing.B, n int) *report {
 func (w *world) subnets(n int) []row {
 	w.b.Helper()
 	w.relay = testenv.NewRelay(w.b, 1) // This directs the bystander to the subnets' Kea.
-	k := testenv.StartKea(w.b, w.keaOptions())
+	k := testenv.StartKea(w.b, w.keaOptions(w.relay))
 	w.kea = k
 	w.machines = track(w.b, w.plane.Config, &v1alpha1.KeaSubnet{})
 	w.create(providerConfig(subnetsName, w.delayed(k.URL)))
@@ -107,7 +107,7 @@ func (w *world) bareSubnets(n int) (time.Duration, map[string]float64) {
 	if err != nil {
 		w.b.Fatal(err)
 	}
-	w.kea = testenv.StartKea(w.b, testenv.KeaOptions{Subnets: w.keaOptions().Subnets})
+	w.kea = testenv.StartKea(w.b, testenv.KeaOptions{Subnets: w.keaOptions(w.relay).Subnets})
 	c := newKeaClient(w.kea.URL)
 	defer c.http.CloseIdleConnections()
 

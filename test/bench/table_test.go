@@ -157,7 +157,7 @@ func (r *report) update(page string) string {
 	for _, x := range r.figures() {
 		values[x.what] = details.ReplaceAllString(x.got, "")
 	}
-	values[environment] = r.about
+	values[environment] = withoutStated(r.about, page)
 	values["Figure"] = thousands(r.machines) + " machines"
 	values["---"] = "---"
 
@@ -187,6 +187,13 @@ func (r *report) update(page string) string {
 	return strings.Join(lines, "\n")
 }
 
+// withoutStated removes the parts of an environment that the page states above its first table.
+func withoutStated(about, page string) string {
+	method, _, _ := strings.Cut(page, "\n|")
+	isStated := func(part string) bool { return strings.Contains(method, part) }
+	return strings.Join(slices.DeleteFunc(strings.Split(about, "; "), isStated), "; ")
+}
+
 // cellsOf returns the cells of a table row, or nil for any other line.
 func cellsOf(line string) []string {
 	if !strings.HasPrefix(line, "|") {
@@ -200,7 +207,7 @@ func cellsOf(line string) []string {
 }
 
 func TestUpdate(t *testing.T) {
-	const page = `Text.
+	const page = `Measured with Go 1.26.
 | Figure | 1,000 machines | 10,000 machines |
 | --- | --- | --- |
 | Rate | 1 | 2 |
@@ -209,14 +216,14 @@ func TestUpdate(t *testing.T) {
 `
 	const otherSection = "## Other\n| Rate | 5 | 6 |\n"
 	for machines, want := range map[int]string{
-		1000: `Text.
+		1000: `Measured with Go 1.26.
 | Figure | 1,000 machines | 10,000 machines |
 | --- | --- | --- |
 | Rate | 7 [6 to 8] | 2 |
 | Old | – | 4 |
 | Environment | 2 cores (CPU) | b |
 `,
-		250: `Text.
+		250: `Measured with Go 1.26.
 | Figure | 1,000 machines | 10,000 machines | 250 machines |
 | --- | --- | --- | --- |
 | Rate | 1 | 2 | 7 [6 to 8] |
@@ -226,7 +233,7 @@ func TestUpdate(t *testing.T) {
 	} {
 		r := &report{
 			machines: machines,
-			about:    "2 cores (CPU)",
+			about:    "2 cores (CPU); Go 1.26",
 			rows:     []row{{what: "Rate", got: "7 (all in 3 s) [6 to 8]"}, {what: "Unlisted", got: "9"}},
 		}
 		if diff := gocmp.Diff(want+otherSection, r.update(page+otherSection)); diff != "" {

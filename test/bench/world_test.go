@@ -50,8 +50,10 @@ type world struct {
 	standby            *testenv.Kea // nil for a single server
 	relay              *testenv.Relay
 	delay              time.Duration // per command to Kea
+	speed              speed
 	program            string
-	kubeconfig         []byte // for the provider
+	flags              []string // for the provider, in addition to the shipped flags
+	kubeconfig         []byte   // for the provider
 	provider           *provider
 	starts             int
 	machines           *tracker
@@ -69,11 +71,12 @@ func newWorld(b *testing.B, n int) *world {
 func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
 	b.Helper()
 	w := newWorldWithoutKea(b, delay)
+	w.speed = speedFor(n)
 	w.namespaceOf = func(int) string { return namespace }
 	w.relay = testenv.NewRelay(b, 1)
 	dir := b.TempDir()
 	writeLeases(b, dir, 0, n)
-	kea, stop, err := testenv.NewKea(dir, w.keaOptions())
+	kea, stop, err := testenv.NewKea(dir, w.keaOptions(w.relay))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -109,9 +112,10 @@ func newWorldWithoutKea(b *testing.B, delay time.Duration) *world {
 	return w
 }
 
-func (w *world) keaOptions() testenv.KeaOptions {
+func (w *world) keaOptions(relay *testenv.Relay) testenv.KeaOptions {
 	options := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}, probeSubnet()}}
-	w.relay.Configure(0, &options)
+	relay.Configure(0, &options)
+	w.speed.shortenRenewals(&options)
 	return options
 }
 
@@ -281,7 +285,7 @@ func freeTCP(b *testing.B) string {
 // about describes the environment: the computer, the versions and the load.
 func (w *world) about() string {
 	w.b.Helper()
-	return fmt.Sprintf("%s; Kea %s, Kubernetes %s; load average %s",
+	return fmt.Sprintf("%s; Kea %s; Kubernetes %s; load average %s",
 		describeComputer(), keaVersion(w.b, w.kea.URL), w.kubernetesVersion(), loadAverage())
 }
 

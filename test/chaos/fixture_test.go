@@ -101,6 +101,8 @@ type server struct {
 	// foreign describes the reservations that the provider does not own, and subnetsInFile the
 	// subnets in the server's configuration file.
 	foreign, subnetsInFile []string
+	// leaseTime is the lifetime of the leases that the test adds. Zero means a day.
+	leaseTime time.Duration
 }
 
 func newFixture(t testing.TB, program string) *fixture {

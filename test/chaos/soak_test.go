@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -61,6 +62,12 @@ func BenchmarkSoak(b *testing.B) {
 	fx := newFixture(b, mustBuild(b, testenv.BuildProvider))
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
+	var renewing sync.WaitGroup
+	for _, s := range fx.keas {
+		s.leaseTime = soakLeaseTime
+		renewing.Go(func() { s.keepRenewing(ctx) })
+	}
+	b.Cleanup(renewing.Wait)
 	sampled := make(chan []sample, 1)
 	go func() { sampled <- fx.collectSamples(ctx, of.start) }()
 	if wrong := fx.runAndAwait(h); wrong != "" {

@@ -4,6 +4,7 @@ package chaos
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -183,7 +184,7 @@ func (s *server) lease(ctx context.Context, subnetID uint32, id identity, addres
 	lease := id.inLease(s.family)
 	lease["ip-address"] = ip
 	lease["subnet-id"] = subnetID
-	lease["valid-lft"] = 86400
+	lease["valid-lft"] = int(cmp.Or(s.leaseTime, 24*time.Hour).Seconds())
 	result, err = s.command(ctx, "lease4-add", lease)
 	if err == nil && result != 0 {
 		err = fmt.Errorf("cannot add a lease: result %d", result)

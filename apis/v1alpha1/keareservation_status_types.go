@@ -14,7 +14,8 @@ type Lease struct {
 	IPAddress string `json:"ipAddress,omitempty"`
 
 	// Expires is when the lease ends unless the device renews it. The provider updates this field
-	// only after the time has passed, not on every renewal. Omitted for infinite leases.
+	// about a minute after the time has passed, not on every renewal. With short leases, or if many
+	// leases end together, the update can take one poll interval. Omitted for infinite leases.
 	// +optional
 	Expires *metav1.Time `json:"expires,omitempty"`
 }

@@ -2001,7 +2001,8 @@ spec:
                       expires:
                         description: |-
                           Expires is when the lease ends unless the device renews it. The provider updates this field
-                          only after the time has passed, not on every renewal. Omitted for infinite leases.
+                          about a minute after the time has passed, not on every renewal. With short leases, or if many
+                          leases end together, the update can take one poll interval. Omitted for infinite leases.
                         format: date-time
                         type: string
                       ipAddress:
@@ -2808,7 +2809,8 @@ spec:
                       expires:
                         description: |-
                           Expires is when the lease ends unless the device renews it. The provider updates this field
-                          only after the time has passed, not on every renewal. Omitted for infinite leases.
+                          about a minute after the time has passed, not on every renewal. With short leases, or if many
+                          leases end together, the update can take one poll interval. Omitted for infinite leases.
                         format: date-time
                         type: string
                       ipAddress:

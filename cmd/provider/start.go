@@ -46,7 +46,7 @@ type startCommand struct {
 	Debug    bool   `group:"monitoring" env:"DEBUG" help:"Log every reconcile, not only changes and failures."`
 	LogLevel string `group:"monitoring" default:"info" env:"LOG_LEVEL" help:"Lowest level to log: debug, info, warn or error. --debug takes precedence."`
 
-	Poll time.Duration `group:"reconciles" default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile. 0 disables polling."`
+	Poll time.Duration `group:"reconciles" default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. Changes in Kea trigger a reconcile, so polls mainly update lease.expires in the status. 0 disables polling and these updates."`
 	Sync time.Duration `group:"reconciles" default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile. 0 disables the periodic reconcile."`
 
 	MaxReconcileRate        int `group:"reconciles" default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`

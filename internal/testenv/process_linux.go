@@ -18,7 +18,7 @@ func DieWithParent(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 }
 
-// A child inherits the ignored signal, so forbidFileGrowth fails its writes instead of killing it.
+// A child inherits the ignored signal, so limitFileSize fails its writes instead of killing it.
 func init() { signal.Ignore(syscall.SIGXFSZ) }
 
 // limitFileSize sets the soft limit for the files that a process writes.

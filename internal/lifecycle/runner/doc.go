@@ -12,7 +12,7 @@
 // every reconcile, and retries every resource throughout an outage. reconciler.go configures five
 // adapters that avoid these costs. They share a reconcileState through the context.
 //
-//   - patchingClient writes only what changed, because idle resources must cause no writes. A full
+//   - patchingClient writes only what changed, because most reconciles change nothing. A full
 //     update would also conflict with the user's server-side apply.
 //   - finalizer saves the finalizer, the annotations and the late-initialized address in one patch,
 //     because the API server must have all three before Kea changes.
@@ -25,7 +25,8 @@
 //     deleted, to record the time to readiness or to remove the finalizer without a backoff.
 //   - quietRecorder drops or rate-limits routine events, because every event is an API write.
 //
-// The enqueuer enqueues the resources that a change in Kea affects, so polling is only a fallback.
+// The enqueuer enqueues the resources that a change in Kea affects. Polls are a fallback, and update
+// the expiries of leases; see expiry.go.
 // After a restart of Kea, the restoreLoop first restores the lost objects from the caches.
 // Under spec.access, a status that somebody else has written is ignored; see own_status.go.
 // [Usage] keeps a ProviderConfig from being deleted while resources use it.

@@ -56,7 +56,11 @@ var announcements = []string{
 	"Shutting down ", "shutting down ", "Wait completed",
 }
 
-// quietCore drops the announcements.
+// failedRead is an error that client-go both logs and returns. The caller reports it, unless the caller has
+// cancelled the request, as a controller does when its CRD is upgraded.
+const failedRead = "Unexpected error when reading response body"
+
+// quietCore drops the announcements and failedRead.
 type quietCore struct{ zapcore.Core }
 
 // With implements zapcore.Core.
@@ -64,6 +68,9 @@ func (c quietCore) With(fields []zapcore.Field) zapcore.Core { return quietCore{
 
 // Check implements zapcore.Core.
 func (c quietCore) Check(e zapcore.Entry, checked *zapcore.CheckedEntry) *zapcore.CheckedEntry {
+	if e.Message == failedRead {
+		return checked
+	}
 	startsMessage := func(prefix string) bool { return strings.HasPrefix(e.Message, prefix) }
 	if e.Level == zapcore.InfoLevel && slices.ContainsFunc(announcements, startsMessage) {
 		return checked

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"strings"
@@ -118,15 +119,16 @@ func TestLogLevels(t *testing.T) {
 	}
 }
 
-// TestLibraryAnnouncements checks that only the debug level announces each controller.
+// TestLibraryAnnouncements checks that only the debug level announces each controller, and repeats client-go's errors.
 func TestLibraryAnnouncements(t *testing.T) {
-	for level, wantLines := range map[zapcore.Level]int{zapcore.InfoLevel: 2, zapcore.DebugLevel: 4} {
+	for level, wantLines := range map[zapcore.Level]int{zapcore.InfoLevel: 2, zapcore.DebugLevel: 5} {
 		out := &bytes.Buffer{}
 		log := newLibraryLogger(out, level).WithValues("controller", "managed/keasubnet")
 		log.Info("Starting EventSource")
 		log.Info("All workers finished")
 		log.Info("Successfully acquired lease")
 		log.Error(errors.New("boom"), "Starting failed")
+		log.Error(context.Canceled, failedRead)
 		if got := strings.Count(out.String(), "\n"); got != wantLines {
 			t.Errorf("level %s: got %d lines, want %d:\n%s", level, got, wantLines, out)
 		}

@@ -220,6 +220,9 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 			ipv6 = append(ipv6, p)
 		}
 	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return 0, err // An interrupted request needs no warning; see Reconcile.
+	}
 	r.events.Record(nc, events)
 	if !ipv4[0].Assignment.Ours { // If Kea serves any attachment, it serves the first.
 		inError.configs.Delete(client.ObjectKeyFromObject(nc))

@@ -30,7 +30,7 @@ type Expecter interface {
 type Expirer interface {
 	// Expiry returns a pointer to that time in the status, or nil.
 	Expiry(Resource) *metav1.Time
-	// RefreshExpiry reads the lease into the mirror, unless the mirror was read after the given time.
+	// RefreshExpiry reads the lease into the mirror, if the mirror's copy is older than readAfter or has expired.
 	RefreshExpiry(ctx context.Context, r Resource, set *servers.Set, readAfter time.Time)
 }
 

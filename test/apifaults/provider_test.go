@@ -48,6 +48,8 @@ type item struct {
 	backoff time.Duration
 }
 
+const poll = 10 * time.Minute
+
 // startProvider starts a provider with the settings that cmd/provider would use.
 func (fx *fixture) startProvider() {
 	families := managed.Kinds.NewFamilies()
@@ -71,7 +73,7 @@ func (fx *fixture) startProvider() {
 	var err error
 	p.controller, err = fx.kind.newController(intercepted, fx, runner.Options{
 		Logger:             logging.NewNopLogger(),
-		Poll:               10 * time.Minute,
+		Poll:               poll,
 		ManagementPolicies: true,
 		Metrics:            runner.NewMetrics(),
 		Families:           families,

@@ -199,15 +199,17 @@ func withExpectedAddress(a string) func(resource.Managed) {
 	}
 }
 
-// lease returns a step that gives the device a lease on all servers.
-func lease(a string) func(*fixture) {
+// lease returns a step that gives the device a lease of one hour on all servers.
+func lease(a string) func(*fixture) { return leaseFor(a, time.Hour) }
+
+func leaseFor(a string, lifetime time.Duration) func(*fixture) {
 	return func(fx *fixture) {
 		l := kea.Lease{
 			HWAddress:     kea.HWAddress(mac),
 			IPAddress:     fx.ip(a),
 			SubnetID:      1,
 			CLTT:          time.Now().Truncate(time.Second),
-			ValidLifetime: time.Hour,
+			ValidLifetime: lifetime,
 		}
 		if l.IPAddress.Is6() {
 			l.DUID = "00:03:00:01:" + mac

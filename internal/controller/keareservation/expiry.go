@@ -41,11 +41,19 @@ func (*kind) RefreshExpiry(ctx context.Context, r lifecycle.Resource, set *serve
 	}
 	for _, s := range set.All() {
 		isRecent := set.Mirror.AgeOfLeases(s.Name, mg.Device, readAfter) <= 0
-		if isRecent || s.CheckAnswers() != nil || s.Lacks(kea.HookLeaseCmds) {
+		if isRecent && !mayBeRenewed(set.Mirror.LeaseOf(s.Name, address)) {
+			continue
+		}
+		if s.CheckAnswers() != nil || s.Lacks(kea.HookLeaseCmds) {
 			continue
 		}
 		if found, _ := s.ReadLeaseOfAddress(ctx, address); found {
 			return // A partner has the same lease.
 		}
 	}
+}
+
+// mayBeRenewed reports whether a lease has expired since the mirror read it, or expires during this reconcile.
+func mayBeRenewed(l kea.Lease) bool {
+	return l.IPAddress.IsValid() && !l.Active(time.Now().Add(time.Second))
 }

@@ -32,10 +32,12 @@ type expiryTurns struct {
 	// waiting contains the turns that are assigned, and next is the earliest free turn.
 	waiting map[types.UID]time.Time
 	next    time.Time
+	// finished contains the time of each resource's last turn.
+	finished map[types.UID]time.Time
 }
 
 func newExpiryTurns(poll time.Duration) *expiryTurns {
-	return &expiryTurns{poll: poll, waiting: map[types.UID]time.Time{}}
+	return &expiryTurns{poll: poll, waiting: map[types.UID]time.Time{}, finished: map[types.UID]time.Time{}}
 }
 
 func (t *expiryTurns) add() {
@@ -49,18 +51,25 @@ func (t *expiryTurns) remove(r lifecycle.Resource) {
 	defer t.mu.Unlock()
 	t.resources--
 	delete(t.waiting, r.GetUID())
+	delete(t.finished, r.GetUID())
 }
 
 // grace returns how long an expiry stays in the status. A client that renews at half its lease time also renews at
 // about the published expiry. Waiting for that renewal halves the writes.
 func (t *expiryTurns) grace() time.Duration { return min(t.poll/30, time.Minute) }
 
+// untilDue returns the time until a resource may join the line. A short lease gets only one turn per poll interval.
+// The caller must hold mu.
+func (t *expiryTurns) untilDue(uid types.UID, expiry time.Time) time.Duration {
+	return max(time.Until(expiry.Add(t.grace())), time.Until(t.finished[uid].Add(t.poll)))
+}
+
 // take reports whether a resource has its turn now. If its expiry is due, the resource joins the line.
 func (t *expiryTurns) take(uid types.UID, expiry time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := time.Now()
-	if expiry.Add(t.grace()).After(now) {
+	if t.untilDue(uid, expiry) > 0 {
 		delete(t.waiting, uid) // Another write may have replaced the expiry.
 		return false
 	}
@@ -80,27 +89,41 @@ func (t *expiryTurns) take(uid types.UID, expiry time.Time) bool {
 	return true
 }
 
+// finish records that a resource has used its turn.
+func (t *expiryTurns) finish(uid types.UID) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.finished[uid] = time.Now()
+}
+
 // until returns the time until a resource should call take again. The result is positive, as RequeueAfter requires.
 func (t *expiryTurns) until(uid types.UID, expiry time.Time) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return max(time.Until(expiry.Add(t.grace())), time.Until(t.waiting[uid]), time.Millisecond)
+	return max(t.untilDue(uid, expiry), time.Until(t.waiting[uid]), time.Millisecond)
 }
 
 // takeExpiryTurn reports whether a later expiry suffices for a status write in this reconcile.
-func (c *kindController) takeExpiryTurn(ctx context.Context, r lifecycle.Resource) bool {
+func (c *kindController) takeExpiryTurn(r lifecycle.Resource) bool {
 	if _, hasOwnInterval := meta.GetPollInterval(r); hasOwnInterval {
 		return true
 	}
 	expiry := expiryOf(c.kind, r)
-	if expiry == nil || c.expiries.poll == 0 || !c.expiries.take(r.GetUID(), expiry.Time) {
-		return false
+	return expiry != nil && c.expiries.poll != 0 && c.expiries.take(r.GetUID(), expiry.Time)
+}
+
+// refreshExpiry looks for a renewal that the snapshots have missed. On a large server, they are minutes apart.
+func (c *kindController) refreshExpiry(ctx context.Context, r lifecycle.Resource, hasTurn bool) {
+	expiry := expiryOf(c.kind, r)
+	set, running := c.sets.Running(connection.RefOf(r))
+	if expiry == nil || !running {
+		return
 	}
-	if set, running := c.sets.Running(connection.RefOf(r)); running {
-		// The snapshots of a large server are minutes apart, and would miss the renewal.
-		c.kind.(lifecycle.Expirer).RefreshExpiry(ctx, r, set, expiry.Add(c.expiries.grace()/2))
+	var readAfter time.Time
+	if hasTurn && expiry.Time.Before(time.Now()) {
+		readAfter = expiry.Add(c.expiries.grace() / 2)
 	}
-	return true
+	c.kind.(lifecycle.Expirer).RefreshExpiry(ctx, r, set, readAfter)
 }
 
 // withExpiryPoll moves the next poll of a resource forward to its turn.

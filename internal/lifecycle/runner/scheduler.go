@@ -94,7 +94,8 @@ func (s *scheduler) isFinalized(r lifecycle.Resource) bool {
 // removes the finalizer only in the run after a change, which would otherwise wait for a backoff or
 // a poll. There is no third run, so a change that has no effect cannot cause a busy loop.
 func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored lifecycle.Resource) (reconcile.Result, error) {
-	hasTurn := s.takeExpiryTurn(ctx, stored)
+	hasTurn := s.takeExpiryTurn(stored)
+	s.refreshExpiry(ctx, stored, hasTurn)
 	state := &reconcileState{stored: stored, hasExpiryTurn: hasTurn}
 	result, err := s.runOnce(ctx, req, state)
 	succeeded := err == nil && result.RequeueAfter > 0
@@ -118,7 +119,8 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored lifec
 	case state.err != nil && state.statusStored: // An unreported error must not wait for Kea.
 		return s.retry(state.stored, state.err), nil
 	case hasTurn:
-		return result, nil // A short lease causes only one write per poll interval.
+		s.expiries.finish(stored.GetUID())
+		return result, nil
 	default:
 		return s.withExpiryPoll(result, state.stored), nil
 	}

@@ -97,7 +97,7 @@ env:
 # replicaCount: 1 # one replica is active, and the others are on standby
 resources:
   requests: {cpu: 100m, memory: 96Mi} # For 1,000 machines.
-  limits: {memory: 1Gi} # For 50,000 machines. A CPU limit would slow down recovery.
+  limits: {memory: 1Gi} # For 40,000 machines. A CPU limit would slow down recovery.
 serviceAccount:
   create: true
   name: "" # defaults to provider-kea; required if create is false

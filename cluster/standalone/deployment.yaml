@@ -37,7 +37,7 @@ spec:
           httpGet: {path: /readyz, port: probes}
         resources:
           requests: {cpu: 100m, memory: 96Mi} # For 1,000 machines.
-          limits: {memory: 1Gi} # For 50,000 machines. A CPU limit would slow down recovery.
+          limits: {memory: 1Gi} # For 40,000 machines. A CPU limit would slow down recovery.
         env:
         # Go collects garbage more often near this limit. Raise it together with the memory limit.
         - {name: GOMEMLIMIT, value: 900MiB}

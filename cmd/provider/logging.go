@@ -3,6 +3,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -14,6 +16,7 @@ import (
 	"go.uber.org/zap/zapcore"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 )
@@ -56,11 +59,15 @@ var announcements = []string{
 	"Shutting down ", "shutting down ", "Wait completed",
 }
 
-// failedRead is an error that client-go both logs and returns. The caller reports it, unless the caller has
-// cancelled the request, as a controller does when its CRD is upgraded.
-const failedRead = "Unexpected error when reading response body"
+// harmlessErrors maps a message of client-go to the check for its harmless cause.
+var harmlessErrors = map[string]func(error) bool{
+	// A controller cancels its requests when its CRD is upgraded.
+	"Unexpected error when reading response body": func(err error) bool { return errors.Is(err, context.Canceled) },
+	// Another replica has won the first election.
+	"Error initially creating lease lock": kerrors.IsAlreadyExists,
+}
 
-// quietCore drops the announcements and failedRead.
+// quietCore drops the announcements and the harmless errors.
 type quietCore struct{ zapcore.Core }
 
 // With implements zapcore.Core.
@@ -68,14 +75,25 @@ func (c quietCore) With(fields []zapcore.Field) zapcore.Core { return quietCore{
 
 // Check implements zapcore.Core.
 func (c quietCore) Check(e zapcore.Entry, checked *zapcore.CheckedEntry) *zapcore.CheckedEntry {
-	if e.Message == failedRead {
-		return checked
+	if harmlessErrors[e.Message] != nil && c.Enabled(e.Level) {
+		return checked.AddCore(e, c) // Only Write sees the error.
 	}
 	startsMessage := func(prefix string) bool { return strings.HasPrefix(e.Message, prefix) }
 	if e.Level == zapcore.InfoLevel && slices.ContainsFunc(announcements, startsMessage) {
 		return checked
 	}
 	return c.Core.Check(e, checked)
+}
+
+// Write implements zapcore.Core.
+func (c quietCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
+	isHarmless := harmlessErrors[e.Message]
+	for _, f := range fields {
+		if err, ok := f.Interface.(error); ok && isHarmless != nil && isHarmless(err) {
+			return nil
+		}
+	}
+	return c.Core.Write(e, fields)
 }
 
 // levelCore drops lines below a level. crossplane-runtime's logger has no warn level, so levelCore

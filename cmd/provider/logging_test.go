@@ -12,6 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/zap/zapcore"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // encodingCounter is a value that counts how often it is encoded.
@@ -119,18 +121,35 @@ func TestLogLevels(t *testing.T) {
 	}
 }
 
-// TestLibraryAnnouncements checks that only the debug level announces each controller, and repeats client-go's errors.
+// TestLibraryAnnouncements checks that only the debug level announces each controller.
 func TestLibraryAnnouncements(t *testing.T) {
-	for level, wantLines := range map[zapcore.Level]int{zapcore.InfoLevel: 2, zapcore.DebugLevel: 5} {
+	for level, wantLines := range map[zapcore.Level]int{zapcore.InfoLevel: 2, zapcore.DebugLevel: 4} {
 		out := &bytes.Buffer{}
 		log := newLibraryLogger(out, level).WithValues("controller", "managed/keasubnet")
 		log.Info("Starting EventSource")
 		log.Info("All workers finished")
 		log.Info("Successfully acquired lease")
 		log.Error(errors.New("boom"), "Starting failed")
-		log.Error(context.Canceled, failedRead)
 		if got := strings.Count(out.String(), "\n"); got != wantLines {
 			t.Errorf("level %s: got %d lines, want %d:\n%s", level, got, wantLines, out)
+		}
+	}
+}
+
+func TestHarmlessLibraryErrors(t *testing.T) {
+	for message, harmless := range map[string]error{
+		"Unexpected error when reading response body": context.Canceled,
+		"Error initially creating lease lock":         kerrors.NewAlreadyExists(schema.GroupResource{Resource: "leases"}, "lock"),
+	} {
+		out := &bytes.Buffer{}
+		log := newLibraryLogger(out, zapcore.InfoLevel).WithValues("lock", "provider-kea")
+		log.Error(harmless, message)
+		if out.Len() > 0 {
+			t.Errorf("the log contains a harmless error: %s", out)
+		}
+		log.Error(errors.New("connection reset"), message)
+		if !strings.Contains(out.String(), `"lock":"provider-kea","error":"connection reset"`) {
+			t.Errorf("%s: the log lacks another cause: %s", message, out)
 		}
 	}
 }

@@ -3,27 +3,45 @@
 package keasubnet
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// claimsTopic indexes the resources that claim a subnet. No change in Kea has this topic.
-const claimsTopic mirror.Topic = "subnet claims"
+// claimTopic indexes the claims for a prefix, and innerClaimTopic the claims for any part of a prefix. No change in
+// Kea has these topics.
+func claimTopic(p netip.Prefix) mirror.Topic      { return mirror.Topic("claim for " + p.String()) }
+func innerClaimTopic(p netip.Prefix) mirror.Topic { return mirror.Topic("claim inside " + p.String()) }
+
+// topicsOfClaim returns the topics under which a claim is indexed.
+func topicsOfClaim(p netip.Prefix) []mirror.Topic {
+	return append(convert.Each(widerPrefixes(p), innerClaimTopic), claimTopic(p.Masked()))
+}
+
+// topicsOfOverlaps returns the topics of all claims that overlap with a prefix.
+func topicsOfOverlaps(p netip.Prefix) []mirror.Topic {
+	return append(convert.Each(widerPrefixes(p), claimTopic), claimTopic(p.Masked()), innerClaimTopic(p.Masked()))
+}
+
+func widerPrefixes(p netip.Prefix) (out []netip.Prefix) {
+	for bits := range p.Bits() {
+		out = append(out, netip.PrefixFrom(p.Addr(), bits).Masked())
+	}
+	return out
+}
 
 // claimsOfOthers returns [decide.Desired.Claims] for a resource.
 func claimsOfOthers(all lifecycle.Finder, rivals lifecycle.Rivals) func(kea.Subnet) []decide.Claim {
 	return func(wanted kea.Subnet) (claims []decide.Claim) {
 		candidates := slices.Clone(all.With(mirror.SubnetIDTopic(wanted.ID)))
-		for _, other := range all.With(claimsTopic) {
-			// The prefix in the spec contains the prefix in the status, and is much cheaper to read.
-			if prefix, _ := prefixOf(other); prefix.Overlaps(wanted.Prefix) {
-				candidates = append(candidates, other)
-			}
+		for _, topic := range topicsOfOverlaps(wanted.Prefix) {
+			candidates = append(candidates, all.With(topic)...)
 		}
 		for _, other := range candidates {
 			if past := pastOf(other); past.HasClaim && rivals.HasClaim(other) {

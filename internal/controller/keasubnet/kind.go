@@ -104,7 +104,7 @@ func (*kind) Topics(mg lifecycle.Resource) []mirror.Topic {
 		out = append(out, mirror.ConfigTopic(former), mirror.PrefixTopic(former))
 	}
 	if past.HasClaim {
-		out = append(out, claimsTopic)
+		out = append(out, topicsOfClaim(past.Subnet.Prefix)...)
 	}
 	if past.obstacle == decide.OtherSubnet {
 		out = append(out, mirror.AnySubnet)

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -32,7 +33,9 @@ func (*fakeKind) Expiry(r lifecycle.Resource) *metav1.Time {
 	return nil
 }
 
-func (*fakeKind) RefreshExpiry(context.Context, lifecycle.Resource, *servers.Set, time.Time) {}
+func (k *fakeKind) RefreshExpiry(context.Context, lifecycle.Resource, *servers.Set, time.Time) {
+	k.refreshes++
+}
 
 // newRenewingFixture returns a fixture whose machine boots now, and renews a second after half its lease time.
 func newRenewingFixture(t *testing.T, lifetime time.Duration) *fixture {
@@ -94,6 +97,30 @@ func TestExpiryWithoutPolls(t *testing.T) {
 			t.Errorf("another change of the status keeps the expiry %s", expiry)
 		}
 	})
+}
+
+func TestOnlyAnActiveResourceLooksUpItsLease(t *testing.T) {
+	expired := func(r *testResource) { r.Status.AtProvider.Lease = &v1alpha1.Lease{Expires: new(r.CreationTimestamp)} }
+	paused := func(r *testResource) {
+		r.Annotations = map[string]string{meta.AnnotationKeyReconciliationPaused: "true"}
+	}
+	for name, tc := range map[string]struct {
+		change func(*testResource)
+		want   int
+	}{
+		"Active": {func(*testResource) {}, 1},
+		"Paused": {paused, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newResource(withFinalizer, seenInKea, expired, tc.change), config())
+				fx.mustReconcile(t)
+				if got := fx.r.kind.(*fakeKind).refreshes; got != tc.want {
+					t.Errorf("the lease is looked up %d times, want %d", got, tc.want)
+				}
+			})
+		})
+	}
 }
 
 func TestExpiryTurns(t *testing.T) {

@@ -139,6 +139,8 @@ type fakeKind struct {
 	external *fakeExternal
 	expects  bool
 	restore  func(lifecycle.Resource) (bool, error)
+	// refreshes counts the calls of RefreshExpiry.
+	refreshes int
 }
 
 func newFakeKind(l *fakeExternal) *fakeKind {

@@ -39,6 +39,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		kube:            patching,
 		locks:           &c.locks,
 		policiesEnabled: o.ManagementPolicies,
+		refreshExpiry:   c.refreshExpiry,
 	}
 
 	options := []managed.ReconcilerOption{

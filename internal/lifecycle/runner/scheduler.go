@@ -95,7 +95,6 @@ func (s *scheduler) isFinalized(r lifecycle.Resource) bool {
 // a poll. There is no third run, so a change that has no effect cannot cause a busy loop.
 func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored lifecycle.Resource) (reconcile.Result, error) {
 	hasTurn := s.takeExpiryTurn(stored)
-	s.refreshExpiry(ctx, stored, hasTurn)
 	state := &reconcileState{stored: stored, hasExpiryTurn: hasTurn}
 	result, err := s.runOnce(ctx, req, state)
 	succeeded := err == nil && result.RequeueAfter > 0

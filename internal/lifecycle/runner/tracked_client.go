@@ -26,6 +26,7 @@ type trackedConnector struct {
 	kube            *patchingClient
 	locks           *resourceLocks
 	policiesEnabled bool
+	refreshExpiry   func(ctx context.Context, r lifecycle.Resource, hasTurn bool)
 }
 
 // Connect implements managed.TypedExternalConnector.
@@ -44,6 +45,7 @@ func (c *trackedConnector) Connect(ctx context.Context, mg lifecycle.Resource) (
 	if err != nil {
 		return nil, state.track(err)
 	}
+	c.refreshExpiry(ctx, mg, state.hasExpiryTurn)
 	return &trackedClient{trackedConnector: c, external: external, state: state}, nil
 }
 

@@ -136,6 +136,15 @@ type leaseChecks struct {
 	changed map[uint32]string
 }
 
+// On a busy server, a check costs one command per subnet. With these values, the gap reaches 5s after 5 minutes, or
+// with 75 subnets after 1 minute.
+const (
+	// commandsPerWait is the number of commands in a period as long as the devices have waited.
+	commandsPerWait = 900
+	// minSubnetsPerCheck is the lowest cost that counts for a check.
+	minSubnetsPerCheck = 15
+)
+
 // gap returns the time between two checks. The minimum is the snapshot interval divided by 30 (1s
 // by default). It grows up to the heartbeat interval with the duration of a check. On a busy server, it also grows
 // while the same devices keep waiting. For a new device, the gap is twice the duration of a check, which
@@ -146,10 +155,9 @@ func (c *leaseChecks) gap(interval time.Duration, waiters waitersState) time.Dur
 	}
 	gap := max(interval/30, 4*c.took)
 	if c.busy {
-		// A check costs one command per subnet. The gap reaches 5s after 5 minutes, or with 75 subnets after 1 minute.
-		subnets := time.Duration(max(len(c.changed), 15))
+		subnets := time.Duration(max(len(c.changed), minSubnetsPerCheck))
 		waited := min(c.ended.Sub(waiters.changedAt), 24*time.Hour) // The product must not overflow.
-		gap = max(gap, waited*subnets/900)
+		gap = max(gap, waited*subnets/commandsPerWait)
 	}
 	return max(minGap, min(gap, interval/ticksPerSnapshot))
 }

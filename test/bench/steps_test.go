@@ -117,7 +117,7 @@ func (w *world) startUp() []row {
 		return err
 	})
 	// Some resources are reconciled twice: before and after the first snapshot. Startup therefore ends
-	// with the last reconcile, whose time is known to within a second.
+	// when the queues are empty, which is known to within a second.
 	now := w.awaitQuiet()
 	took := now.at.Sub(start)
 	_, _, peak := memory(w.provider.pid())

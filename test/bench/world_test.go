@@ -242,8 +242,8 @@ func (w *world) await(what string, every time.Duration, check func(context.Conte
 // errBusy is returned by a check whose condition is not met yet.
 var errBusy = errors.New("there is still work")
 
-// awaitQuiet waits until the provider's queues are empty, and it has neither written nor reconciled for
-// three seconds. It returns the first reading after the last activity.
+// awaitQuiet waits until the provider's queues are empty, and it has not written for three seconds. It returns
+// the first reading after the last activity. Reconciles do not count, because the polls of a large fleet never pause.
 func (w *world) awaitQuiet() cost {
 	w.b.Helper()
 	last := w.cost()
@@ -252,8 +252,8 @@ func (w *world) awaitQuiet() cost {
 		if err != nil {
 			return err
 		}
-		hasWorked := total(now.writes) != total(last.writes) || now.reconciles != last.reconciles
-		if hasWorked || now.queued > 0 {
+		hasWritten := total(now.writes) != total(last.writes)
+		if hasWritten || now.queued > 0 {
 			last = now
 			return errBusy
 		}

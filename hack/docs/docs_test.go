@@ -204,7 +204,8 @@ func TestNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	var flags []string
-	for _, command := range []string{"commandLine", sharedFlags, "startCommand", "OrphansCommand", "removeFinalizersCommand", "DoctorCommand", "ExplainCommand", "ImportCommand", "ListCommand", "PlanCommand"} {
+	commands := []string{"commandLine", "startCommand", "OrphansCommand", "removeFinalizersCommand", "DoctorCommand", "ExplainCommand", "ImportCommand", "ListCommand", "PlanCommand"}
+	for _, command := range slices.Concat(commands, sharedFlags) {
 		for _, row := range s.flags(command) {
 			flags = append(flags, strings.Trim(row[0], "`"))
 		}

@@ -109,8 +109,8 @@ func constantsOf(group *ast.GenDecl) []*ast.ValueSpec {
 
 var wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
-// sharedFlags is the group of flags that most commands embed, and that has a table of its own.
-const sharedFlags = "DialFlags"
+// sharedFlags are the groups of flags that most commands embed, and that have their own tables.
+var sharedFlags = []string{"DialFlags", "loginFlags"}
 
 // flags returns a row for each visible flag of a command: its name, variable, default and help.
 func (s *source) flags(command string) table {
@@ -124,7 +124,7 @@ func (s *source) flags(command string) table {
 		}
 		tag := reflect.StructTag(s.stringOf(f.Tag))
 		if _, embedded := tag.Lookup("embed"); embedded {
-			if group := strings.TrimPrefix(types.ExprString(f.Type), "cli."); group != sharedFlags {
+			if group := strings.TrimPrefix(types.ExprString(f.Type), "cli."); !slices.Contains(sharedFlags, group) {
 				out = append(out, s.flags(group)...)
 			}
 			continue

@@ -13,6 +13,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -25,7 +27,8 @@ type OrphansCommand struct {
 	Subnets        bool   `xor:"list" help:"List orphaned subnets instead of orphaned reservations."`
 	Held           bool   `xor:"list" help:"List the reservations that spec.release.delay holds, with their time of release, instead of orphaned reservations."`
 
-	Network DialFlags `embed:""`
+	Login   loginFlags `embed:""`
+	Network DialFlags  `embed:""`
 }
 
 // Run prints a table of the orphans.
@@ -42,12 +45,31 @@ func (c *OrphansCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	if err != nil {
 		return err
 	}
-	reader, err := newClient()
+	kube, err := newClient()
 	if err != nil {
 		return err
 	}
-	orphans, err := providerconfig.OrphanLister{Reader: reader, Network: network, Kinds: kinds}.List(ctx, only)
+	lister := providerconfig.OrphanLister{Kube: kube, Network: network, Kinds: kinds}
+	targets, err := lister.Targets(ctx, only)
+	if err != nil {
+		return err
+	}
+	if names := c.Login.connectionFlags().Names(); len(names) > 0 && !slices.ContainsFunc(targets, usesEnvironment) {
+		return fmt.Errorf("cannot use %s, because each provider configuration has its own login and TLS settings: remove these flags",
+			strings.Join(names, ", "))
+	}
+	orphans, err := lister.List(ctx, targets, c.resolve)
 	return c.print(os.Stdout, os.Stderr, orphans, err)
+}
+
+// resolve applies the login flags only to the provider configurations that use the provider's environment.
+func (c *OrphansCommand) resolve(ctx context.Context, kube client.Client, t *connection.CommandTarget) error {
+	if !usesEnvironment(t) {
+		return providerconfig.ResolveTarget(ctx, kube, t)
+	}
+	t.Kube = kube
+	flags := targetFlags{Login: c.Login, Network: c.Network}
+	return flags.resolveLogin(ctx, t)
 }
 
 // print writes one table to stdout, so that scripts can parse it, and any notes to stderr. listErr is

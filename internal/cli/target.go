@@ -18,16 +18,8 @@ type targetFlags struct {
 	KeaDHCP6URL    []string `group:"servers" name:"kea-dhcp6-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp6 server's control socket. Repeat the flag for each server. Replaces KEA_DHCP6_URL."`
 	ProviderConfig string   `group:"servers" placeholder:"KIND/[NAMESPACE/]NAME" help:"Read the servers and their credentials from a provider configuration in the cluster: ClusterProviderConfig/name or ProviderConfig/namespace/name."`
 
-	Username     string `group:"login" placeholder:"NAME" help:"User name for Kea's basic authentication. Replaces KEA_BASIC_AUTH_USERNAME."`
-	PasswordFile string `group:"login" placeholder:"FILE" help:"File that contains the password. Replaces KEA_BASIC_AUTH_PASSWORD."`
-
-	CAFile                string `group:"login" name:"ca-file" placeholder:"FILE" help:"PEM file with the CA certificates that verify the servers. The default is the system's CAs."`
-	CertFile              string `group:"login" placeholder:"FILE" help:"PEM file with the client certificate."`
-	KeyFile               string `group:"login" placeholder:"FILE" help:"PEM file with the private key of the client certificate."`
-	TLSServerName         string `group:"login" name:"tls-server-name" placeholder:"NAME" help:"Name to expect in the servers' certificates. The default is the host of each URL."`
-	InsecureSkipTLSVerify bool   `group:"login" name:"insecure-skip-tls-verify" help:"Do not verify the servers' certificates. Anyone on the network path can then read the password."`
-
-	Network DialFlags `embed:""`
+	Login   loginFlags `embed:""`
+	Network DialFlags  `embed:""`
 }
 
 // clusterUse says whether a command needs a cluster.
@@ -75,17 +67,10 @@ func (f *targetFlags) parseSettings(flags environment.Flags) (environment.Settin
 }
 
 func (f *targetFlags) connectionFlags() environment.Flags {
-	return environment.Flags{
-		URLs:         f.KeaURL,
-		DHCP6URLs:    f.KeaDHCP6URL,
-		Username:     f.Username,
-		PasswordFile: f.PasswordFile,
-		CAFile:       f.CAFile,
-		CertFile:     f.CertFile,
-		KeyFile:      f.KeyFile,
-		ServerName:   f.TLSServerName,
-		Insecure:     f.InsecureSkipTLSVerify,
-	}
+	flags := f.Login.connectionFlags()
+	flags.URLs = f.KeaURL
+	flags.DHCP6URLs = f.KeaDHCP6URL
+	return flags
 }
 
 // resolveUnstored resolves a target whose servers come from flags or variables.

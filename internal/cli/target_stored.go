@@ -25,27 +25,36 @@ func (f *targetFlags) resolveStored(ctx context.Context, use clusterUse) (*conne
 	if err != nil {
 		return nil, err
 	}
+	return t, f.resolveLogin(ctx, t)
+}
+
+// resolveLogin gives the servers of a provider configuration their login and certificates.
+func (f *targetFlags) resolveLogin(ctx context.Context, t *connection.CommandTarget) (err error) {
 	flags := f.connectionFlags()
-	usesEnvironment := t.Ref.Namespace == "" && t.Spec.Credentials.Source == xpv2.CredentialsSourceEnvironment
+	takesFlags := usesEnvironment(t)
 	switch {
-	case usesEnvironment && !environment.NamesServers(os.Getenv):
+	case takesFlags && !environment.NamesServers(os.Getenv):
 		err = f.replaceEnvironment(t, flags)
-	case usesEnvironment, len(flags.Names()) == 0:
+	case takesFlags, len(flags.Names()) == 0:
 		_, t.Network, err = f.parseSettings(flags)
 	default:
 		err = fmt.Errorf("cannot use %s, because %s has its own login and TLS settings: remove these flags, or name the servers with --kea-url",
 			strings.Join(flags.Names(), ", "), t.Ref.Path())
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := providerconfig.ResolveTarget(ctx, t.Kube, t); err != nil {
-		return nil, err
+		return err
 	}
-	if usesEnvironment {
+	if takesFlags {
 		nameFlagsInHints(t)
 	}
-	return t, nil
+	return nil
+}
+
+func usesEnvironment(t *connection.CommandTarget) bool {
+	return t.Ref.Namespace == "" && t.Spec.Credentials.Source == xpv2.CredentialsSourceEnvironment
 }
 
 // readConfig reads the provider configuration in --provider-config, or else the default.

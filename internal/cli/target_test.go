@@ -46,14 +46,13 @@ func TestTarget(t *testing.T) {
 		"URLs":      {targetFlags{KeaURL: []string{"http://a:8000", "B:8001/"}}, "", "kea1 http://a:8000 :, kea2 http://b:8001 :, Auto 10s"},
 		"Variables": {targetFlags{}, "KEA_HOST=a KEA_BASIC_AUTH_USERNAME=u KEA_BASIC_AUTH_PASSWORD=s3cret KEA_PRIMARY_RETRIES=2", "kea1 http://a:8000 u:s3cret, Auto 10s"},
 		"File": {targetFlags{
-			KeaURL:       []string{"http://a:1"},
-			Username:     "u",
-			PasswordFile: "password",
+			KeaURL: []string{"http://a:1"},
+			Login:  loginFlags{Username: "u", PasswordFile: "password"},
 		}, "", "kea1 http://a:1 u:s3cret, Auto 10s"},
 		"Mixed": {
 			targetFlags{
-				KeaURL:   []string{"http://a:1"},
-				Username: "u",
+				KeaURL: []string{"http://a:1"},
+				Login:  loginFlags{Username: "u"},
 			}, "KEA_BASIC_AUTH_PASSWORD=s3cret KEA_HOSTS_STORAGE=memory KEA_TIMEOUT_SECONDS=3",
 			"kea1 http://a:1 u:s3cret, Memory 3s",
 		},
@@ -84,36 +83,34 @@ func TestTargetErrors(t *testing.T) {
 		env, want string
 	}{
 		"Nothing":    {targetFlags{}, "", "no Kea server is selected: add --kea-url"},
-		"OnlyLogin":  {targetFlags{Username: "u"}, "", "no Kea server is selected: add --kea-url"},
+		"OnlyLogin":  {targetFlags{Login: loginFlags{Username: "u"}}, "", "no Kea server is selected: add --kea-url"},
 		"OnlyDHCPv6": {targetFlags{KeaDHCP6URL: plain}, "", "for --kea-dhcp6-url: add --kea-url"},
 		"TwoSources": {targetFlags{KeaURL: plain}, "KEA_URL=http://b", "--kea-url and KEA_URL are both set"},
 		"Secondary":  {targetFlags{KeaURL: plain}, "KEA_SECONDARY_URLS=http://b", "--kea-url and KEA_SECONDARY_URLS are both set"},
 		"TwoPasswords": {targetFlags{
-			KeaURL:       plain,
-			Username:     "u",
-			PasswordFile: "password",
+			KeaURL: plain,
+			Login:  loginFlags{Username: "u", PasswordFile: "password"},
 		}, "KEA_BASIC_AUTH_PASSWORD=s3cret", "--password-file and KEA_BASIC_AUTH_PASSWORD are both set"},
 		"ConfigAndFlags": {targetFlags{
 			KeaURL:         plain,
-			Username:       "u",
+			Login:          loginFlags{Username: "u"},
 			ProviderConfig: "ClusterProviderConfig/a",
 		}, "", "cannot combine --provider-config with --kea-url:"},
 		"ConfigFormat":   {targetFlags{ProviderConfig: "default"}, "", "write ClusterProviderConfig/<name>"},
 		"PasswordInURL":  {targetFlags{KeaURL: []string{"http://a", "http://u:s3cret@b"}}, "", "--kea-url is invalid: the URL contains credentials: move them to --username and KEA_BASIC_AUTH_PASSWORD"},
 		"Comma":          {targetFlags{KeaURL: []string{"http://a,http://b"}}, "", "repeat the flag"},
 		"EmptyURL":       {targetFlags{KeaURL: []string{""}}, "KEA_URL=http://b", "exactly one URL"},
-		"NoUsername":     {targetFlags{KeaURL: plain, PasswordFile: "password"}, "", "--password-file has no effect because --username is not set"},
+		"NoUsername":     {targetFlags{KeaURL: plain, Login: loginFlags{PasswordFile: "password"}}, "", "--password-file has no effect because --username is not set"},
 		"UnusedPassword": {targetFlags{KeaURL: plain}, "KEA_BASIC_AUTH_PASSWORD=s3cret", "KEA_BASIC_AUTH_PASSWORD has no effect because --username is not set"},
-		"NoPasswordFile": {targetFlags{KeaURL: plain, Username: "u", PasswordFile: "none"}, "", "cannot read --password-file"},
-		"CAWithoutTLS":   {targetFlags{KeaURL: plain, CAFile: "ca.crt"}, "", "--ca-file has no effect because no server URL starts with https://"},
-		"InsecureNoTLS":  {targetFlags{KeaURL: plain, InsecureSkipTLSVerify: true}, "", "--insecure-skip-tls-verify has no effect"},
+		"NoPasswordFile": {targetFlags{KeaURL: plain, Login: loginFlags{Username: "u", PasswordFile: "none"}}, "", "cannot read --password-file"},
+		"CAWithoutTLS":   {targetFlags{KeaURL: plain, Login: loginFlags{CAFile: "ca.crt"}}, "", "--ca-file has no effect because no server URL starts with https://"},
+		"InsecureNoTLS":  {targetFlags{KeaURL: plain, Login: loginFlags{InsecureSkipTLSVerify: true}}, "", "--insecure-skip-tls-verify has no effect"},
 		"InsecureWithCA": {targetFlags{
-			KeaURL:                secure,
-			InsecureSkipTLSVerify: true,
-			CAFile:                "ca.crt",
+			KeaURL: secure,
+			Login:  loginFlags{InsecureSkipTLSVerify: true, CAFile: "ca.crt"},
 		}, "", "--ca-file has no effect with --insecure-skip-tls-verify"},
-		"InvalidCA":        {targetFlags{KeaURL: secure, CAFile: "password"}, "", `cannot use --ca-file "password": the data is not in PEM format`},
-		"CertificateAlone": {targetFlags{KeaURL: secure, CertFile: "tls.crt"}, "", "--cert-file and --key-file must be set together"},
+		"InvalidCA":        {targetFlags{KeaURL: secure, Login: loginFlags{CAFile: "password"}}, "", `cannot use --ca-file "password": the data is not in PEM format`},
+		"CertificateAlone": {targetFlags{KeaURL: secure, Login: loginFlags{CertFile: "tls.crt"}}, "", "--cert-file and --key-file must be set together"},
 		"TLSSecret":        {targetFlags{KeaURL: secure}, "KEA_TLS_SECRET_NAME=a POD_NAMESPACE=b", "requires a cluster"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -149,17 +146,17 @@ func TestTargetTLS(t *testing.T) {
 		flags targetFlags
 		want  string
 	}{
-		"Complete":   {targetFlags{CAFile: file, Username: "u", PasswordFile: "password"}, "<nil>"},
-		"Insecure":   {targetFlags{InsecureSkipTLSVerify: true, Username: "u", PasswordFile: "password"}, "<nil>"},
+		"Complete":   {targetFlags{Login: loginFlags{CAFile: file, Username: "u", PasswordFile: "password"}}, "<nil>"},
+		"Insecure":   {targetFlags{Login: loginFlags{InsecureSkipTLSVerify: true, Username: "u", PasswordFile: "password"}}, "<nil>"},
 		"NoCA":       {targetFlags{}, "--ca-file"},
-		"NoLogin":    {targetFlags{CAFile: file}, "add --username"},
-		"NoPassword": {targetFlags{CAFile: file, Username: "u"}, "no password was given"},
-		"Name":       {targetFlags{CAFile: file, TLSServerName: "kea.invalid"}, "--tls-server-name"},
+		"NoLogin":    {targetFlags{Login: loginFlags{CAFile: file}}, "add --username"},
+		"NoPassword": {targetFlags{Login: loginFlags{CAFile: file, Username: "u"}}, "no password was given"},
+		"Name":       {targetFlags{Login: loginFlags{CAFile: file, TLSServerName: "kea.invalid"}}, "--tls-server-name"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.flags.KeaURL = []string{server.URL}
-			tc.flags.CertFile = file
-			tc.flags.KeyFile = file
+			tc.flags.Login.CertFile = file
+			tc.flags.Login.KeyFile = file
 			target, err := resolveWith(t, tc.flags, "")
 			if err != nil {
 				t.Fatal(err)

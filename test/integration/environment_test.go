@@ -135,6 +135,9 @@ func TestEnvironment(t *testing.T) {
 		out := runProgram(t, 0, "", command, kubeconfig, caFlag, "--username="+user, "--password-file="+passwordFile)
 		expectContains(t, "the output of "+command, out.stdout, want)
 	}
+	expectContains(t, "the notes of orphans without a login", runProgram(t, 1, "", "orphans", kubeconfig, caFlag).stderr, "add --username")
+	orphans := runProgram(t, 0, "", "orphans", kubeconfig, caFlag, "--username="+user, "--password-file="+passwordFile)
+	expectContains(t, "the notes of orphans", orphans.stderr, "No orphans found")
 
 	// A renewed CA file takes effect without a restart.
 	server.Stop()

@@ -124,10 +124,12 @@ func TestDHCP6Servers(t *testing.T) {
 	r6 = fx.newReservation6("static-ipv6", mac, ip6("50"))
 	fx.createObject(r6)
 	fx.awaitConditions(r6, isReady)
-	orphans, err := providerconfig.OrphanLister{
-		Kinds:  controller.Kinds,
-		Reader: fx.client,
-	}.List(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
+	lister := providerconfig.OrphanLister{Kinds: controller.Kinds, Kube: fx.client}
+	targets, err := lister.Targets(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
+	if err != nil {
+		t.Fatal(err)
+	}
+	orphans, err := lister.List(t.Context(), targets, providerconfig.ResolveTarget)
 	got := orphans.Reservations
 	onlyTheOrphan := len(got) == 1 && got[0].Kind.Name == v1alpha1.KeaReservation6Kind && got[0].Device == orphan.Identifier
 	if err != nil || !onlyTheOrphan {

@@ -24,23 +24,26 @@ import (
 // OrphanLister lists orphans without a running provider, by reading the API server and the Kea servers
 // itself. It changes nothing.
 type OrphanLister struct {
-	// Reader reads from the API server.
-	Reader  client.Reader
+	Kube    client.Client
 	Network connection.DialSettings
 	Kinds   lifecycle.Kinds
 }
 
-// List returns the orphans of one provider configuration, or of all if only is zero. If a server cannot
-// be read, List returns the orphans of the other servers and an error.
-func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, error) {
-	id, err := (&cluster{reader: l.Reader}).id(ctx)
-	if err != nil {
-		return Orphans{}, err
-	}
+// Targets returns one provider configuration, or all if only is zero.
+func (l OrphanLister) Targets(ctx context.Context, only connection.Ref) (out []*connection.CommandTarget, _ error) {
 	all, err := l.configs(ctx, only)
-	if err != nil {
-		return Orphans{}, err
+	for _, ref := range slices.SortedFunc(maps.Keys(all), func(a, b connection.Ref) int { return cmp.Compare(a.Key(), b.Key()) }) {
+		out = append(out, storedTarget(ref, all[ref], l.Network))
 	}
+	return out, err
+}
+
+// A Resolver gives a target its credentials, like ResolveTarget.
+type Resolver func(context.Context, client.Client, *connection.CommandTarget) error
+
+// List returns the orphans of some targets. If a server cannot be read, List returns the orphans of the other
+// servers and an error.
+func (l OrphanLister) List(ctx context.Context, targets []*connection.CommandTarget, resolve Resolver) (Orphans, error) {
 	// A kind is listed only if its family has servers, because the user may lack the permission.
 	listed := map[lifecycle.Kind]func() (lifecycle.Exists, error){}
 	for _, k := range l.Kinds {
@@ -50,9 +53,8 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, e
 		out  Orphans
 		errs []error
 	)
-	for _, ref := range slices.SortedFunc(maps.Keys(all), func(a, b connection.Ref) int { return cmp.Compare(a.Key(), b.Key()) }) {
-		t := storedTarget(ref, all[ref], l.Network)
-		if err := resolveSecrets(ctx, l.Reader, t, id); err != nil {
+	for _, t := range targets {
+		if err := resolve(ctx, l.Kube, t); err != nil {
 			errs = append(errs, err)
 			continue
 		}
@@ -69,13 +71,13 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, e
 // before reading Kea. A resource that is deleted in between is then still listed, and its reservation
 // is not mistaken for an orphan.
 func (l OrphanLister) exists(ctx context.Context, k lifecycle.Kind) (lifecycle.Exists, error) {
-	existsNow := existsIn(ctx, l.Reader, k)
+	existsNow := existsIn(ctx, l.Kube, k)
 	if isOptional(k) {
 		return existsNow, nil
 	}
 	const pageSize = 500
 	devices := map[string]kea.Identifier{}
-	for o, err := range kube.List(ctx, l.Reader, k.Info().NewList(), pageSize) {
+	for o, err := range kube.List(ctx, l.Kube, k.Info().NewList(), pageSize) {
 		if apimeta.IsNoMatchError(err) { // Without the CRD, no resource exists.
 			return func(string, lifecycle.Object) (bool, error) { return false, nil }, nil
 		}
@@ -98,7 +100,7 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 	out := map[connection.Ref]config{}
 	for _, k := range []kind{namespaced, clusterWide} {
 		list := k.newList()
-		if err := l.Reader.List(ctx, list); err != nil {
+		if err := l.Kube.List(ctx, list); err != nil {
 			return nil, fmt.Errorf("cannot list provider configurations: %w", err)
 		}
 		_ = apimeta.EachListItem(list, func(o runtime.Object) error { // The function returns no error.

@@ -402,11 +402,10 @@ func TestOrphanLister(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			orphans, err := OrphanLister{
-				Kinds:   controller.Kinds,
-				Reader:  c,
-				Network: connection.DialSettings{TenantHosts: hosts, Environment: tc.env},
-			}.List(t.Context(), tc.only)
+			lister := OrphanLister{Kinds: controller.Kinds, Kube: c, Network: connection.DialSettings{TenantHosts: hosts, Environment: tc.env}}
+			targets, targetsErr := lister.Targets(t.Context(), tc.only)
+			orphans, listErr := lister.List(t.Context(), targets, ResolveTarget)
+			err = errors.Join(targetsErr, listErr)
 			if !hasText(err, tc.err) {
 				t.Errorf("%s\nList(...): error %v, want %q", tc.reason, err, tc.err)
 			}

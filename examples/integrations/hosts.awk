@@ -6,7 +6,7 @@
 #   awk -v subnets=10.1.20.0/24,10.1.30.0/24 -f hosts.awk FILE...
 #
 # A CSV file's name ends in .csv or .tsv. Its header names the columns, as in "Hostname", "MAC" and "IP address".
-# A file with only these three columns needs no header.
+# A file with only these three columns needs no header. The English titles of Windows DHCP work too.
 
 BEGIN {
   subnet_count = split(subnets, prefixes, / *, */)
@@ -19,38 +19,54 @@ BEGIN {
 
 FNR == 1 {
   end_file()
+  is_csv = lower(FILENAME) ~ /[.][ct]sv$/
   byte_order_mark = "\357\273\277"
   if (index($0, byte_order_mark) == 1) $0 = substr($0, length(byte_order_mark) + 1)
+  is_utf16 = substr($0, 1, 2) == "\377\376" || substr($0, 1, 2) == "\376\377"
+  if (is_utf16) report(FILENAME ":1", "skipped", "the file is in UTF-16: save it as UTF-8, or convert it with iconv -f UTF-16 -t UTF-8")
 }
 
-{
-  sub(/\r$/, "")
-  place = FILENAME ":" FNR
+# A line ends with LF, CR LF or CR.
+!is_utf16 {
+  sub(/\r+$/, "")
+  line_count = split($0, lines, "\r")
+  if (line_count == 0) read_line("")
+  for (n = 1; n <= line_count; n++) read_line(lines[n])
 }
-
-tolower(FILENAME) ~ /[.][ct]sv$/ { read_csv($0); next }
-/^[ \t}]*(#|$)/ && depth == 0 { next }
-/^[ \t]*dhcp-host *=/ { read_dnsmasq($0); next }
-depth > 0 || /^([^#]*[{};])?[ \t]*host[ \t]/ { read_dhcpd($0); next }
-{ report(place, "not a host", trim($0)) }
 
 END {
   if (failed) exit 2
   end_file()
   printf "Hosts: %d converted, %d skipped.\n", converted, skipped >"/dev/stderr"
-  if (converted + skipped == 0) print "The name of a CSV file must end in .csv or .tsv." >"/dev/stderr"
+  if (converted + skipped == 0 && !is_csv) print "The name of a CSV file must end in .csv or .tsv." >"/dev/stderr"
 }
 
 function end_file() {
   if (depth > 0) skip_host("the host block has no closing brace")
   if (row != "") skip_host("a quote is not closed, so the rest of the file was not read")
-  depth = has_columns = 0
+  depth = line_number = has_columns = lacks_header = 0
   row = ""
+}
+
+function read_line(line) {
+  line_number++
+  place = FILENAME ":" line_number
+  if (is_csv) {
+    read_csv(line)
+    return
+  }
+  if (index(line, "#")) line = substr(line, 1, index(line, "#") - 1)
+  if (line ~ /^[ \t]*dhcp-host *=/) {
+    read_dnsmasq(line)
+  } else if (depth > 0 || line ~ /(^|[{};])[ \t]*host[ \t]/) {
+    read_dhcpd(line)
+  } else if (line !~ /^[ \t}]*$/) {
+    report(place, "not a host", trim(line))
+  }
 }
 
 # depth is 1 after the word "host", 2 inside the host's braces, and higher inside a condition.
 function read_dhcpd(line,    statements, count, i, statement) {
-  sub(/#.*/, "", line)
   gsub(/[{}]/, ";&;", line)
   count = split(line, statements, ";")
   for (i = 1; i <= count; i++) {
@@ -90,7 +106,6 @@ function add_statement(statement,    words) {
 }
 
 function read_dnsmasq(line,    fields, count, i, field) {
-  sub(/#.*/, "", line)
   sub(/^[^=]*=/, "", line)
   start_host()
   count = split(line, fields, ",")
@@ -113,16 +128,18 @@ function read_csv(line,    cells) {
   if (row == "") start_host()
   row = row line " "
   if (gsub(/"/, "&", row) % 2 == 1) return
-  if (place != host_place) report(host_place, "one row", "a quoted cell continues to line " FNR)
+  if (place != host_place) report(host_place, "one row", "a quoted cell continues to line " line_number)
   line = without_quoted_separators(row)
   row = ""
-  if (line ~ /^[ \t,;]*$|^sep=/) return
+  if (line ~ /^[ \t,;]*$|^sep=|^#TYPE /) return
   if (!has_columns && !find_columns(line)) {
-    skip_host("expected a header with one MAC column and one IP column")
+    if (!lacks_header) report(host_place, "skipped", "all rows before a header: name one column \"MAC\", one \"IP\" and one \"Hostname\"")
+    lacks_header = 1
+    skipped++
     return
   }
   split(line, cells, separator)
-  if (column_of_title(cells[column["mac"]]) == "mac") return # the header
+  if (column_of_title(cells[column["mac"]]) ~ /^(mac|id)$/) return # the header
   name = trim(cells[column["hostname"]])
   mac = mac_of(trim(cells[column["mac"]]))
   ip = trim(cells[column["ip"]])
@@ -135,6 +152,7 @@ function find_columns(line,    cells, count, i, kind, found) {
   if (line ~ /;/) separator = ";"
   if (line ~ /\t/) separator = "\t"
   split("", column)
+  split("", found)
   count = split(line, cells, separator)
   for (i = 1; i <= count; i++) {
     kind = column_of_title(cells[i])
@@ -142,17 +160,36 @@ function find_columns(line,    cells, count, i, kind, found) {
     column[kind] = i
     found[kind]++
   }
+  use_instead("id", "mac", found)
+  use_instead("address", "ip", found)
+  use_instead("name", "hostname", found)
   has_columns = found["mac"] == 1 && found["ip"] == 1
-  if (!found["hostname"] && found["name"] == 1) column["hostname"] = column["name"]
-  if (has_columns && !column["hostname"]) report(host_place, "omitted", "names, because no column is called Hostname")
+  if (has_columns) report_other_columns(cells, count)
   return has_columns
 }
 
+# use_instead lets the only column of a vague kind stand in for a missing column.
+function use_instead(vague, kind, found) {
+  if (found[kind] || found[vague] != 1) return
+  column[kind] = column[vague]
+  found[kind] = 1
+}
+
+function report_other_columns(titles, count,    i, is_used) {
+  if (!column["hostname"]) report(host_place, "omitted", "names, because no column is called Hostname")
+  for (i = 1; i <= count; i++) {
+    is_used = i == column["mac"] || i == column["ip"] || i == column["hostname"]
+    if (!is_used && trim(titles[i]) != "") report(host_place, "omitted", "column " trim(titles[i]))
+  }
+}
+
 function column_of_title(title) {
-  title = tolower(trim(title))
+  title = lower(trim(title))
   gsub(/[ _-]/, "", title)
   if (title ~ /^(mac|hw|hardware)(add?r(esse?)?)?$/) return "mac"
+  if (title ~ /^(client|unique)id$/) return "id"
   if (title ~ /^ip(v4)?(add?r(esse?)?)?$/) return "ip"
+  if (title ~ /^(clientip)?add?r(esse?)?$/) return "address"
   if (title ~ /^host(name)?$/) return "hostname"
   if (title ~ /^(device|computer|machine|server)?name$/) return "name"
   return ""
@@ -195,7 +232,7 @@ function add_address(text) {
 
 # mac_of accepts 0:1b:2c:3d:4e:5f, 00-1B-2C-3D-4E-5F, 001b.2c3d.4e5f and 001b2c3d4e5f. Otherwise, it returns "".
 function mac_of(text,    bytes, i) {
-  text = tolower(text)
+  text = lower(text)
   if (split(text, bytes, /[:-]/) == 6) {
     text = ""
     for (i = 1; i <= 6; i++) text = text (length(bytes[i]) == 1 ? "0" : "") bytes[i]
@@ -236,8 +273,8 @@ function why_skipped() {
 
 # resource_name returns a unique name that Kubernetes accepts.
 function resource_name(    out) {
-  out = substr(tolower(name), 1, 63)
-  gsub(/[^0123456789abcdefghijklmnopqrstuvwxyz]+/, "-", out) # Some locales put accented letters into a-z.
+  out = substr(lower(name), 1, 63)
+  gsub(/[^a-z0-9]+/, "-", out)
   gsub(/^-|-$/, "", out)
   if (out == "") out = "host"
   while (out == "host" || (out in used)) {
@@ -269,11 +306,35 @@ function print_host() {
   print "    subnet: " subnet_of(ip)
   print "    hwAddress: \"" mac "\""
   print "    ipAddress: " ip
-  if (name ~ /^([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?[.]?)+$/) {
-    print "    hostname: \"" tolower(name) "\""
-  } else if (name != "") {
-    report(host_place, "omitted", "invalid hostname " name)
+  if (name == "") return
+  if (is_hostname(lower(name))) {
+    print "    hostname: \"" lower(name) "\""
+  } else {
+    report(host_place, "omitted", "hostname " name ", which is not a DNS name in ASCII")
   }
+}
+
+# is_hostname checks each label separately, because nested repetitions take mawk exponential time.
+function is_hostname(text,    labels, count, i) {
+  if (length(text) > 253) return 0
+  sub(/[.]$/, "", text)
+  count = split(text, labels, ".")
+  for (i = 1; i <= count; i++) {
+    if (labels[i] == "" || length(labels[i]) > 63 || labels[i] ~ /^-|-$|[ :?]/) return 0
+  }
+  return count > 0
+}
+
+# lower converts ASCII letters, and replaces each character that no name or address needs with "?". The function
+# tolower would abort original-awk if the text is not valid in the locale.
+function lower(text,    kept, i, position, out) {
+  kept = "abcdefghijklmnopqrstuvwxyz0123456789 .:_-"
+  for (i = 1; i <= length(text); i++) {
+    position = index(kept, substr(text, i, 1))
+    if (!position) position = index("ABCDEFGHIJKLMNOPQRSTUVWXYZ", substr(text, i, 1))
+    out = out (position ? substr(kept, position, 1) : "?")
+  }
+  return out
 }
 
 # trim removes quotes, and spaces at both ends.

@@ -41,17 +41,21 @@ host	two { hardware ethernet 2:0:0:0:0:e; fixed-address 10.123.0.20 , 10.9.0.20;
 host open {
 `,
 		"dnsmasq.conf": `# hosts
-dhcp-host=02:00:00:00:00:08,cam,10.123.0.18,12H,
+dhcp-host=02:00:00:00:00:08,lab_cam,10.123.0.18,12H,
 dhcp-host=02:00:00:00:00:09,ignore
 dhcp-host=02:00:00:00:00:0a,02:00:00:00:00:0b,10.123.0.19
 `,
 	}
-	const wantNotes = `a.csv:2: one row: a quoted cell continues to line 3
-a.csv:4: omitted: invalid hostname Büro: Drucker
+	const wantNotes = `a.csv:1: omitted: column #
+a.csv:1: omitted: column Gateway
+a.csv:1: omitted: column Name
+a.csv:1: omitted: column Serial
+a.csv:2: one row: a quoted cell continues to line 3
+a.csv:4: omitted: hostname Büro: Drucker, which is not a DNS name in ASCII
 a.csv:5: skipped: typo: no valid MAC address
 a.csv:6: skipped: far: 10.9.0.1 is in none of the subnets
 a.csv:7: skipped: dynamic: no valid IPv4 address
-c.csv:1: skipped: expected a header with one MAC column and one IP column
+c.csv:1: skipped: all rows before a header: name one column "MAC", one "IP" and one "Hostname"
 dhcpd.conf:1: not a host: authoritative;
 dhcpd.conf:6: omitted: if exists user-class
 dhcpd.conf:6: omitted: filename boot.ipxe
@@ -63,11 +67,12 @@ dnsmasq.conf:4: skipped: several MAC addresses
 Hosts: 6 converted, 8 skipped.
 `
 	const wantExport = `"nas01","02:00:00:00:00:aa","10.123.0.11"
-,"02:00:00:00:00:02","10.123.0.12"
+"","02:00:00:00:00:02","10.123.0.12"
 "123","02:00:00:00:00:05","10.123.0.15"
 "nas01","02:00:00:00:00:06","10.123.0.16"
 "node7","02:00:00:00:00:07","10.123.0.17"
-"cam","02:00:00:00:00:08","10.123.0.18"
+"lab_cam","02:00:00:00:00:08","10.123.0.18"
+"'=1+1","02:00:00:00:00:30","10.123.0.30"
 `
 	r := newRecipe(t, nil)
 	dir := t.TempDir()
@@ -88,5 +93,7 @@ Hosts: 6 converted, 8 skipped.
 	for _, manifest := range strings.Split(run("cat hosts.yaml"), "---\n")[1:] {
 		r.awaitConditions(r.createReservationFromManifest(manifest), isReady)
 	}
+	formula := jsonObject{"subnet-id": 1, "hw-address": "02:00:00:00:00:30", "ip-address": "10.123.0.30", "hostname": "=1+1"}
+	r.sendCommand("reservation-add", jsonObject{"reservation": formula, "operation-target": inMemory})
 	expectEqual(t, "the export", run(manualCode(t, "integrations.md", "@csv")), wantExport)
 }

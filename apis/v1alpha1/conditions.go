@@ -54,7 +54,7 @@ const (
 	// because some of them are inherited. Set the fields that the message names.
 	ReasonLifetimeMismatch xpv2.ConditionReason = "LifetimeMismatch"
 	// ReasonNestedSubnet means that an enclosing subnet with a lower ID receives this
-	// subnet's clients. Set spec.forProvider.relay, or remove one of the two subnets.
+	// subnet's clients. Delete this subnet, or create it again with a lower subnetId.
 	ReasonNestedSubnet xpv2.ConditionReason = "NestedSubnet"
 	// ReasonLeasesLostAtRestart means that the subnet is not persisted and lease-checks
 	// is fix-del or del, so a restart or reload of Kea deletes the subnet's leases. Set
@@ -199,11 +199,9 @@ const (
 	// the lease on the client, or wait for its next renewal.
 	ReasonOtherLease xpv2.ConditionReason = "OtherAddressLeased"
 	// ReasonTwoLeases means that the client holds two active leases because its firmware and its
-	// operating system send different client IDs. Delete the unused lease with lease4-del. Then set
-	// match-client-id to false in Kea, for the subnet or globally,
-	// or set matchClientId to false in the KeaSubnet and in spec.subnetTemplate.
-	// IPv6 reservations then need link-layer DUIDs. In DHCPv6, configure the operating system with the
-	// firmware's DUID and IAID, or wait until the firmware's lease expires.
+	// operating system send different client IDs. Delete the unused lease. Unless clients share a
+	// MAC address, then set matchClientId to false, as the message describes. In DHCPv6, wait until
+	// the firmware's lease expires.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
 	// ReasonAddressInUse means that the reserved address is leased to another client or under a former
 	// subnet ID, so this client cannot get that address for now. Wait until that lease expires, or release it.
@@ -240,7 +238,7 @@ const (
 const (
 	// ReasonSubnetOverlaps means that the prefix would overlap another subnet in Kea, and Kea would
 	// serve the clients of both from only one of the two subnets. Choose another prefix, or remove
-	// the other subnet.
+	// the other subnet if no client uses it.
 	ReasonSubnetOverlaps xpv2.ConditionReason = "SubnetOverlaps"
 	// ReasonSubnetIDsDiffer means that the subnet's ID differs between two servers, or between
 	// Kea and the spec. Give the subnet the same ID on all servers, and omit or correct
@@ -261,7 +259,7 @@ const (
 	// ReasonAwaitingServer means that a subnet's change or an allocation waits for an unreachable
 	// server, because partners need the same subnets, and that server may have leased any
 	// address. Restore the connection, or add the missing
-	// partner to spec.servers. The provider also proceeds once the other server is in the
+	// partner to the servers. The provider also proceeds once the other server is in the
 	// partner-down state.
 	ReasonAwaitingServer xpv2.ConditionReason = "AwaitingServer"
 )
@@ -318,9 +316,8 @@ const (
 	// otherwise, configure the subnets.
 	ReasonNoSubnets xpv2.ConditionReason = "NoSubnets"
 	// ReasonNotSaved means that spec.hosts.persist is ConfigWrite, but Kea cannot write its
-	// configuration file, or writing it would damage the configuration. Make the file writable,
-	// remove the option or the configuration backend named in the message, or set persist to
-	// Never.
+	// configuration file, or writing it would damage the configuration. Follow the remedy in the
+	// message, or set persist to Never.
 	ReasonNotSaved xpv2.ConditionReason = "MemoryHostsNotSaved"
 	// ReasonLimitExceeded means that a response from Kea, or the number of reservations, exceeds
 	// a limit of the provider. Follow the remedy in the message. For a larger memory

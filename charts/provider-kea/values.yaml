@@ -131,7 +131,7 @@ podDisruptionBudget:
   # minAvailable: 1 # or set maxUnavailable
   # unhealthyPodEvictionPolicy: IfHealthyBudget
 # ingress and egress are lists of NetworkPolicy rules. By default, they allow the pod's ports, and
-# connections to the ports 53, 443, 6443, 8000 and 8006, and to the ports of the configured servers.
+# connections to the ports 53, 443, 6443, 8000, 8004 and 8006, and to the ports of the configured servers.
 networkPolicy:
   enabled: false
 

@@ -43,6 +43,17 @@ func TestCommandProcess(t *testing.T) {
 // runCommand runs a command, checks its exit status, and returns its standard output and error.
 func runCommand(t *testing.T, status int, arguments ...string) (stdout, stderr string) {
 	t.Helper()
+	got, stdout, stderr := tryCommand(t, arguments...)
+	t.Logf("%q:\n%s%s", arguments, stdout, stderr)
+	if got != status {
+		t.Fatalf("%q: want exit status %d, got %d", arguments, status, got)
+	}
+	return stdout, stderr
+}
+
+// tryCommand is like runCommand, but returns the exit status.
+func tryCommand(t *testing.T, arguments ...string) (status int, stdout, stderr string) {
+	t.Helper()
 	program, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -53,11 +64,10 @@ func runCommand(t *testing.T, status int, arguments ...string) (stdout, stderr s
 	cmd.Stdout = &out
 	cmd.Stderr = &notes
 	cmd.Env = []string{"HOME=" + cmd.Dir, commandArguments + "=" + strings.Join(arguments, "\n")}
-	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
-		t.Fatalf("%q: want exit status %d, got %v\n%s%s", arguments, status, err, &out, &notes)
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		t.Fatal(err)
 	}
-	t.Logf("%q:\n%s%s", arguments, &out, &notes)
-	return out.String(), notes.String()
+	return cmd.ProcessState.ExitCode(), out.String(), notes.String()
 }
 
 func runDoctor(t *testing.T, status int, arguments ...string) (stdout, stderr string) {
@@ -179,6 +189,9 @@ func TestDoctorWithoutHooks(t *testing.T) {
 	expectFinding(t, found["match-client-id"], findings.Info)
 
 	text, _ := runDoctor(t, 1, "--kea-url", server.URL)
+	if strings.Count(text, "send config-write before you edit the file") != 1 {
+		t.Error("want one caution about the restart")
+	}
 	_, block, _ := strings.Cut(text, "restart Kea\n")
 	block, _, _ = strings.Cut(block, "Result:")
 	var file struct{ Dhcp4 object }
@@ -188,7 +201,7 @@ func TestDoctorWithoutHooks(t *testing.T) {
 	}
 	maps.DeleteFunc(file.Dhcp4, func(name string, _ any) bool { return strings.Contains(block, `"`+name+`":`) })
 	rest, _ := json.Marshal(file.Dhcp4)
-	block = strings.NewReplacer("/etc/kea", server.Dir, "0.0.0.0", "127.0.0.1", "8000", strconv.Itoa(server.Port)).Replace(block)
+	block = strings.NewReplacer("/etc/kea", server.Dir, "0.0.0.0", "127.0.0.1", "8004", strconv.Itoa(server.Port)).Replace(block)
 	for name, content := range map[string]string{
 		filepath.Base(server.Config): `{"Dhcp4": {` + block + string(rest[1:]) + "}",
 		"crossplane-user":            "u",
@@ -435,11 +448,8 @@ func TestDoctorPair(t *testing.T) {
 		withDHCPListener(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 20, Prefix: "10.2.0.0/24"}}}))
 	both := []string{"--kea-url", pair[0].URL, "--kea-url", pair[1].URL}
 	found := expectDoctorErrors(t, 1, "subnets-differ subnet-ids-differ reservations-differ", both...)
-	for code, want := range map[string]string{"subnets-differ": "10.3.0.0/24", "reservations-differ": "10.123.0.50"} {
-		if out, err := exec.Command("sh", "-c", found[code].Paste).CombinedOutput(); err != nil || !strings.Contains(string(out), want) {
-			t.Errorf("the remedy of %s does not print %s: %v\n%s", code, want, err, out)
-		}
-	}
+	expectFinding(t, found["subnets-differ"], findings.Error, "10.3.0.0/24")
+	expectFinding(t, found["reservations-differ"], findings.Error, "02:00:00:00:00:01")
 	expectFinding(t, expectDoctorErrors(t, 1, "ha-partner", both[:2]...)["subnets-differ"], findings.Skipped, "kea2")
 	pair[1].Kill()
 	found = expectDoctorErrors(t, 2, "connection", both...)

@@ -40,11 +40,15 @@ func DeleteReservationCommand(f Family, place OperationTarget, r *Reservation) M
 // Shell returns a shell command that takes the server's URL and login from the variables that the provider
 // reads. A resource's messages use this form, because tenants may not see the URL.
 func (c ManualCommand) Shell() string {
-	variable := "KEA_URL"
+	return c.curl(`--user "$KEA_BASIC_AUTH_USERNAME" `, `"${`+c.URLVariable()+shellEnd)
+}
+
+// URLVariable returns the variable from which the result of Shell takes the URL.
+func (c ManualCommand) URLVariable() string {
 	if c.Family == DHCPv6 {
-		variable = "KEA_DHCP6_URL"
+		return "KEA_DHCP6_URL"
 	}
-	return c.curl(`--user "$KEA_BASIC_AUTH_USERNAME" `, `"${`+variable+shellEnd)
+	return "KEA_URL"
 }
 
 // shellEnd is the last text of every command from Shell.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // sameServerError reports that two configured servers are the same Kea process.
@@ -20,7 +21,7 @@ type sameServerError struct {
 // Error names the other server and the remedy.
 func (e *sameServerError) Error() string {
 	return fmt.Sprintf("the URL reaches the same %s process as server %s: correct the URL, or remove this server from %s",
-		e.family.Daemon(), e.first, serversField(e.family))
+		e.family.Daemon(), e.first, findings.ServersSetting(e.family))
 }
 
 // checkDistinct returns an error if an earlier server of the configuration is the same process.

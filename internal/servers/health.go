@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // Health is the availability of a server. The zero value means that it has not answered yet.
@@ -115,12 +116,7 @@ type severalProcessesError struct{ family kea.Family }
 // Error names the remedy.
 func (e severalProcessesError) Error() string {
 	return fmt.Sprintf("the URL reaches more than one %s process, probably through a load balancer: list each Kea server with its own URL in %s",
-		e.family.Daemon(), serversField(e.family))
-}
-
-// serversField returns the field of a provider configuration that lists the servers of a family.
-func serversField(f kea.Family) string {
-	return [...]string{kea.DHCPv4: "spec.servers", kea.DHCPv6: "spec.dhcp6.servers"}[f]
+		e.family.Daemon(), findings.ServersSetting(e.family))
 }
 
 // ErrSubnetsLost reports a server that answers, but has just lost all its subnets.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
 	"github.com/vitistack/provider-kea/internal/logs"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -180,7 +181,7 @@ func checkSaveable(c *kea.Configuration) error {
 		return nil
 	}
 	return &unsaveableError{"it would erase the content of " + findings.FirstFew(findings.OpaqueOptions(c)) +
-		", which Kea does not return: remove the option from Kea's configuration"}
+		", which Kea does not return: " + option.DefineAsBinary}
 }
 
 // reportUnsaveable reports that the configuration cannot be saved, or can be saved again, without

@@ -119,6 +119,7 @@ func TestChartSettings(t *testing.T) {
 				"NetworkPolicy/provider-kea spec podSelector":      selector,
 				"NetworkPolicy/provider-kea spec ingress":          `[{ports: [{port: metrics, protocol: TCP}, {port: probes, protocol: TCP}]}]`,
 				"NetworkPolicy/provider-kea spec egress 0 ports 4": `{port: 8000, protocol: TCP}`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 5": `{port: 8004, protocol: TCP}`,
 				podSpec + "topologySpreadConstraints":              `[{topologyKey: zone, labelSelector: ` + selector + `}]`,
 			},
 		},
@@ -139,15 +140,15 @@ func TestChartSettings(t *testing.T) {
 networkPolicy: {enabled: true}
 kea: {url: "https://[2001:db8::1]", port: 8001, secondaryUrls: "b:8002/kea, c:8002", dhcp6: {url: "http://a"}}`,
 			want: map[string]string{
-				"NetworkPolicy/provider-kea spec egress 0 ports 6 port": `8001`,
-				"NetworkPolicy/provider-kea spec egress 0 ports 7 port": `8002`,
-				"NetworkPolicy/provider-kea spec egress 0 ports 8 port": `80`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 7 port": `8001`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 8 port": `8002`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 9 port": `80`,
 			},
 		},
 		"PolicyWithServers": {
 			reason: "The policy should allow the port of every server.",
 			values: `{networkPolicy: {enabled: true}, kea: {servers: [{name: a, url: "https://a:8443"}]}}`,
-			want:   map[string]string{"NetworkPolicy/provider-kea spec egress 0 ports 6 port": `8443`},
+			want:   map[string]string{"NetworkPolicy/provider-kea spec egress 0 ports 7 port": `8443`},
 		},
 		"OwnBudgetAndPolicy": {
 			reason: "Zero and an empty list should replace the defaults.",

@@ -13,7 +13,7 @@
 
 {{- /* Kea's usual ports and the ports of the configured servers, as a JSON list. */ -}}
 {{- define "provider-kea.keaPorts" -}}
-{{- $ports := list 8000 8006 }}
+{{- $ports := list 8000 8004 8006 }}
 {{- $env := dict }}
 {{- range include "provider-kea.env" . | fromJsonArray }}
 {{- $_ := set $env .name (.value | default "") }}

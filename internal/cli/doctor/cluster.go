@@ -17,7 +17,6 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
@@ -77,7 +76,6 @@ func (c Cluster) crdFindings(missing []gate.MissingCRD) []findings.Finding {
 			Items:      []string{name},
 			NamesItems: true,
 			Remedy:     crd.Remedy,
-			Paste:      "kubectl get customresourcedefinition " + name,
 		}
 		if c.isSubnetCRD(crd.CRD) {
 			f.Severity = findings.Warning
@@ -148,8 +146,7 @@ func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission)
 			}
 			f.Remedy = "if the provider runs with --secret-namespaces, pass the same flag to doctor; " +
 				"otherwise, with Crossplane, apply cluster/rbac and check that its RBAC manager is running; " +
-				"without Crossplane, reapply the manifests or the chart; this command lists the current permissions"
-			f.Paste = "kubectl auth can-i --list --as " + kea.ShellQuote(gate.UserName(account))
+				"without Crossplane, reapply the manifests or the chart"
 		}
 		out = append(out, f)
 	}

@@ -51,6 +51,10 @@ func (r Report) Print(to io.Writer) error {
 	for _, text := range usageTable(r.Addresses) {
 		p.line(terminal.Plain, text)
 	}
+	if r.Caution != "" {
+		p.out.Blank()
+		p.wrap(terminal.Warning, "Caution: ", r.Caution)
+	}
 	for _, setup := range r.Setup {
 		p.setup(setup)
 	}

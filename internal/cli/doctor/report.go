@@ -39,7 +39,14 @@ type Report struct {
 	Addresses []SubnetUsage `json:"addresses"`
 	// Setup has an entry for each server whose configuration lacks something for the provider.
 	Setup []findings.Setup `json:"setup,omitempty"`
+	// Caution applies to every remedy that needs a restart or reload of Kea.
+	Caution string `json:"caution,omitempty"`
 }
+
+const restartCaution = "a restart or reload erases the subnets and reservations that other tools, such as kea-operator, have added only to Kea's memory. " +
+	"To keep them, copy Kea's file, and send config-write before you edit the file. " +
+	"config-write removes comments, replaces each <?include?> with its content, " +
+	"and empties the options that the check restart names, such as option 43, so set their data again."
 
 // Summary counts the findings by severity.
 type Summary struct {
@@ -103,6 +110,15 @@ func NewDaemon(servers []*findings.Server, more ...findings.SetCheck) Daemon {
 	return Daemon{servers, findings.Check(servers, more...)}
 }
 
+// mayNeedRestart reports whether a remedy may change the configuration of a running server.
+func (d Daemon) mayNeedRestart() bool {
+	wasRead := func(s *findings.Server) bool { return s.Err == nil }
+	asksForChange := func(f findings.Finding) bool {
+		return f.Severity == findings.Error || f.Severity == findings.Warning || f.Paste != ""
+	}
+	return slices.ContainsFunc(d.Servers, wasRead) && slices.ContainsFunc(d.Findings, asksForChange)
+}
+
 // NewReport joins the findings about the servers and the cluster.
 func NewReport(daemons []Daemon, usage Usage, cluster []findings.Finding) Report {
 	r := Report{Addresses: usage.subnets()}
@@ -110,6 +126,9 @@ func NewReport(daemons []Daemon, usage Usage, cluster []findings.Finding) Report
 	for _, d := range daemons {
 		r.Findings = append(r.Findings, d.Findings...)
 		all = append(all, d.Servers...)
+		if d.mayNeedRestart() {
+			r.Caution = restartCaution
+		}
 	}
 	r.Findings = append(r.Findings, cluster...)
 	for _, s := range all {

@@ -128,7 +128,7 @@ func twoLeasesRemedy(l kea.Lease, ignoresClientID bool) string {
 	default:
 		// Without match-client-id, Kea finds either lease by its MAC address (TestRemedyForTwoLeases).
 		return "it was reinstalled, or its firmware and its operating system send different client-ids; " +
-			"first delete the unused lease of each such device, and then set match-client-id: false for the subnet in Kea, " +
+			"unless clients share a MAC address, first delete the unused lease of each such device, and then set match-client-id: false for the subnet in Kea, " +
 			"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs" + command
 	}
 }

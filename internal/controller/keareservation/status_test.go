@@ -142,7 +142,7 @@ func TestSetStatus(t *testing.T) {
 				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
 				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, "the device has two active leases: 10.123.0.50 under client-id ff:01 and 10.123.0.51 under client-id 01:02: " +
 					"it was reinstalled, or its firmware and its operating system send different client-ids; " +
-					"first delete the unused lease of each such device, and then set match-client-id: false for the subnet in Kea, " +
+					"unless clients share a MAC address, first delete the unused lease of each such device, and then set match-client-id: false for the subnet in Kea, " +
 					"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs; " +
 					"to delete a lease, replace ADDRESS, and run this for every server: " + kea.DeleteLeaseCommand(kea.DHCPv4, "ADDRESS").Shell()},
 				conditionSummary{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},

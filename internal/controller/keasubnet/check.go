@@ -40,7 +40,7 @@ func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Pro
 		if c := views[0].Config; prefix.Addr().Is4() && !timersAscend(c.RenewTimer, c.RebindTimer, c.ValidLifetime) {
 			out = append(out, imports.Problem{
 				Subject: subject,
-				Message: "the timers must satisfy renew-timer <= rebind-timer <= valid-lifetime, or Kea does not send them",
+				Message: "the timers must satisfy renew-timer <= rebind-timer <= valid-lifetime, or Kea does not send them: lower the timers in this subnet",
 			})
 		}
 		_, differing := commonConfig(views, nil)

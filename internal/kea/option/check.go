@@ -185,6 +185,10 @@ func checkExtraValues(e entry) *Problem {
 	}
 }
 
+// DefineAsBinary is the remedy that makes Kea send and return the bytes of a container, such as option 43.
+const DefineAsBinary = "define the option with type binary in Kea's option-def, which works only for option 43 and your own options; " +
+	"wherever the option is built from sub-options, first replace them with hexadecimal data and csv-format: false, or Kea does not start"
+
 // checkSuboptionBytes finds bytes that Kea drops because it parses the data of a container as
 // sub-options. Kea returns no data for a container, which identifies one even without definitions.
 func checkSuboptionBytes(e entry) *Problem {
@@ -197,7 +201,7 @@ func checkSuboptionBytes(e entry) *Problem {
 		return nil
 	}
 	return e.problem(Ignored, "reaches clients empty or incomplete, because its data is not a sequence of sub-options (code, length, value): "+
-		"correct the data, or define the option with type binary in Kea's option-def")
+		"correct the data, or "+DefineAsBinary)
 }
 
 // isSuboptionList reports whether the data of an option consists of at least one complete sub-option.

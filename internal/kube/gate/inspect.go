@@ -76,7 +76,7 @@ func MissingPermissions(ctx context.Context, reviews authclient.AuthorizationV1I
 	if account != (types.NamespacedName{}) {
 		allowed = func(ctx context.Context, p Permission) (bool, error) {
 			got, err := reviews.SubjectAccessReviews().Create(ctx, &authv1.SubjectAccessReview{Spec: authv1.SubjectAccessReviewSpec{
-				User:               UserName(account),
+				User:               userName(account),
 				Groups:             []string{"system:serviceaccounts", "system:serviceaccounts:" + account.Namespace, "system:authenticated"},
 				ResourceAttributes: p.attributes(),
 			}}, metav1.CreateOptions{})
@@ -99,7 +99,7 @@ func MissingPermissions(ctx context.Context, reviews authclient.AuthorizationV1I
 	return missing, nil
 }
 
-// UserName returns the name under which a ServiceAccount is authenticated.
-func UserName(account types.NamespacedName) string {
+// userName returns the name under which a ServiceAccount is authenticated.
+func userName(account types.NamespacedName) string {
 	return "system:serviceaccount:" + account.Namespace + ":" + account.Name
 }

@@ -54,7 +54,7 @@ func importOption(o kea.OptionData) v1alpha1.OptionData {
 // contained it as want, or returns "". all are the options of the same object.
 func optionProblem(want, observed kea.OptionData, all []kea.OptionData, definitions []kea.OptionDefinition) string {
 	if observed.Opaque() {
-		return "Kea does not return the option's content: to import the option, define it with type binary in option-def"
+		return "Kea does not return the option's content: to import it, " + option.DefineAsBinary
 	}
 	if problem := TextProblem(observed.Name, observed.Space, observed.Data); problem != "" {
 		return problem

@@ -180,6 +180,13 @@ func TestCheckOneServer(t *testing.T) {
 			s.PlainPassword = true
 			s.Configuration.Document.Sockets = []kea.ControlSocket{{Type: "unix", Path: "/run/kea/kea4-ctrl-socket"}}
 		}, "warning tls, warning control-sockets", "enable TLS in the Control Agent", 0},
+		"ControlAgentOnTheSuggestedPort": {func(s *Server) {
+			s.URL = "https://kea1:8004"
+			s.Configuration.Document.Sockets = []kea.ControlSocket{{Type: "unix", Path: "/run/kea/kea4-ctrl-socket"}}
+		}, "warning control-sockets", `"socket-port": 8014`, 0},
+		"OptionInKeasTerms": {func(s *Server) {
+			s.Configuration.Document.Global.Options = []kea.OptionData{{Code: 26, Data: "1500, 9000"}}
+		}, "error options", "set csv-format: false", 0},
 		"Open": {func(s *Server) {
 			s.URL = "http://kea1"
 			s.HasLogin = false
@@ -227,8 +234,8 @@ func TestCheckOneServer(t *testing.T) {
 			s.Configuration.HostDatabases = []kea.HostDatabase{{}, {ReadOnly: true}}
 		},
 			"error storage", "read-only", 1},
-		"Backend":        {func(s *Server) { s.Configuration.Backend = true }, "warning storage, info restart", "persist: Never", 1},
-		"SharedDatabase": {func(s *Server) { s.SharesDatabase = true }, "warning storage", "shared: true", 1},
+		"Backend":        {func(s *Server) { s.Configuration.Backend = true }, "warning storage, info restart", "persist to Never", 1},
+		"SharedDatabase": {func(s *Server) { s.SharesDatabase = true }, "warning storage", "shared to true", 1},
 		"NotSaved": {func(s *Server) {
 			s.Persist = false
 			s.reserve(memory, 10, 1, "")
@@ -245,6 +252,10 @@ func TestCheckOneServer(t *testing.T) {
 		},
 			"info restart", "loses the subnets that", 0},
 		"VolatileLeases": {func(s *Server) { s.Configuration.VolatileLeases = true }, "warning restart", "loses all leases", 0},
+		"VolatileLeasesWithoutHook": {func(s *Server) {
+			s.Configuration.VolatileLeases = true
+			s.Capabilities.MissingHooks = []string{kea.HookLeaseCmds}
+		}, "error hooks, warning restart", "cannot save the current leases", 0},
 		"DropsLeases": {func(s *Server) {
 			s.Persist = false
 			s.Configuration.DropsLeases = true
@@ -335,7 +346,7 @@ func TestCheckOneServer(t *testing.T) {
 		}},
 		"UndefinedGuard": {func(s *Server) {
 			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Admitted = []string{"glod"} })
-		}, "error undefined-classes", `{"name": "glod"`, 0},
+		}, "error undefined-classes", `"glod" is not defined`, 0},
 		"OneGuardWorks": {func(s *Server) {
 			s.editSubnet(10, func(o *kea.ConfiguredSubnet) { o.Admitted = []string{"late", "gold"} })
 		}, "warning undefined-classes", "only-in-additional-list", 0},
@@ -505,7 +516,8 @@ func TestCheckSeveralServers(t *testing.T) {
 			b.reserve(database, 10, 1, "10.0.0.5")
 			b.reserve(memory, 10, 1, "10.0.0.6")
 		}, "error reservations-differ", "differs in ip-address"},
-		"PartnerNotGiven": {func(_, b *Server) { b.HA = nil }, "error ha-partner, " + comparisonsSkipped, "partner kea2 was not given"},
+		"PartnerNotGiven":     {func(_, b *Server) { b.HA = nil }, "error ha-partner, " + comparisonsSkipped, "partner kea2 was not given"},
+		"PartnerInHelmValues": {func(_, b *Server) { b.HA = nil }, "error ha-partner, " + comparisonsSkipped, "kea.secondaryUrl"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := healthy("kea1")

@@ -140,9 +140,6 @@ func checkClasses(s *Server) []Finding {
 			}
 			f.Items = append(f.Items, fmt.Sprintf("%s: client class %q %s, so %s",
 				where, kea.PrintableUpTo(class.Class, maxName), class.Problem, class.Effect))
-			if f.Paste == "" && !c.Globals.Defines(class.Class) {
-				f.Paste = fmt.Sprintf(`{"name": %s, "test": "EXPRESSION"}`, quote(class.Class))
-			}
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.NetworkClasses)) {
@@ -158,7 +155,6 @@ func checkClasses(s *Server) []Finding {
 			Severity: Warning,
 			Message:  fmt.Sprintf("%s serves no client, because the provider keeps it closed until the load-balancing partner has it", sub.Prefix),
 			Remedy:   "check the conditions of its " + s.either("KeaSubnet", "KeaSubnet6"),
-			Paste:    "kubectl get " + s.either("keasubnets", "keasubnet6s") + " --all-namespaces",
 		})
 	}
 	for _, severity := range []Severity{Error, Warning} {

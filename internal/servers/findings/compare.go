@@ -118,8 +118,8 @@ func compareSubnets(p pair) []Finding {
 			Message:    message,
 			Items:      items,
 			NamesItems: true,
-			Remedy:     "add each subnet to the configuration of " + lacks.Name + " with the same ID, as " + has.Family.Name("subnet4-get") + " on " + has.Name + " prints it",
-			Paste:      has.shellCommand("subnet4-get", fmt.Sprintf(`{"id": %d}`, own[missing[0]])),
+			Remedy: "copy each subnet with its ID and reservations from the configuration file of " + has.Name + " to the file of " + lacks.Name +
+				"; if the file lacks the subnet, use " + has.Family.Name("subnet4-get") + ", which omits the reservations and the data of vendor options",
 		})
 	}
 	return out
@@ -183,7 +183,6 @@ func compareReservations(p pair) []Finding {
 	a := p.a.effectiveHosts()
 	b := p.b.effectiveHosts()
 	var items []string
-	paste := ""
 	for _, sub := range append([]commonSubnet{{}}, p.commonSubnets()...) {
 		where := scope(0)
 		if sub.prefix.IsValid() {
@@ -199,23 +198,13 @@ func compareReservations(p pair) []Finding {
 				continue
 			}
 			items = append(items, fmt.Sprintf("%s in %s %s", kea.PrintableUpTo(client.String(), maxName), where, difference))
-			if paste == "" {
-				server := p.a
-				h := onA
-				if h == nil {
-					server = p.b
-					h = onB
-				}
-				paste = server.shellCommand("reservation-get", "{"+selector(h)+"}")
-			}
 		}
 	}
 	return Listing(items, "reservation", Finding{
 		Severity: p.severity(),
 		Message:  fmt.Sprintf("reservations differ between %s, so a client's answer depends on the server", p),
-		Remedy: "make the reservations equal, or let " + p.a.either("KeaReservations", "KeaReservation6s") +
-			" manage them; this command prints the first reservation",
-		Paste: paste,
+		Remedy: "make the reservations equal, with the addresses that the clients use, or let " +
+			p.a.either("KeaReservations", "KeaReservation6s") + " manage them",
 	})
 }
 

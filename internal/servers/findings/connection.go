@@ -3,14 +3,11 @@
 package findings
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -20,11 +17,11 @@ import (
 var PlainPassword = Finding{
 	Severity: Warning,
 	Message:  "the password is sent unencrypted over HTTP",
-	Remedy:   "enable TLS in Kea, and start the URL with https://",
-	Paste:    `"socket-type": "https", ` + pasteTLS,
+	Remedy:   "enable TLS in Kea with certificate files that Kea can read, and " + useHTTPS,
+	Paste:    pasteTLS,
 }
 
-const pasteTLS = `"trust-anchor": "/etc/kea/ca.crt", "cert-file": "/etc/kea/tls.crt", "key-file": "/etc/kea/tls.key", "cert-required": false`
+const useHTTPS = "use https:// and the CA in all clients of the socket, including high-availability peers"
 
 func isUnauthorized(err error) bool {
 	_, unauthorized := errors.AsType[*kea.UnauthorizedError](err)
@@ -46,7 +43,7 @@ func checkConnection(s *Server) []Finding {
 		Severity: Error,
 		Message:  s.Err.Error(),
 		Remedy:   "test the URL from this machine",
-		Paste:    s.shellCommand("version-get", ""),
+		Paste:    s.shellCommand(pasteVersionGet, ""),
 	}}
 }
 
@@ -54,13 +51,7 @@ func checkTLS(s *Server) []Finding {
 	u, err := url.Parse(s.URL)
 	switch {
 	case err == nil && kea.IsTLSFailure(s.Err):
-		address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443"))
-		return []Finding{{
-			Severity: Error,
-			Message:  s.Err.Error(),
-			Remedy:   "show the handshake and the certificate",
-			Paste:    "openssl s_client -connect " + kea.ShellQuote(address) + " </dev/null",
-		}}
+		return report(Error, "%v", s.Err)
 	case err != nil, s.Err != nil && !isUnauthorized(s.Err):
 		return report(Skipped, NotRead)
 	case s.usesSocket():
@@ -69,8 +60,8 @@ func checkTLS(s *Server) []Finding {
 		return report(OK, "the connection is encrypted")
 	case s.PlainPassword && s.behindAgent():
 		f := PlainPassword
-		f.Remedy = "enable TLS in the Control Agent, and start the URL with https://"
-		f.Paste = pasteTLS
+		f.Remedy = "enable TLS in the Control Agent, and " + useHTTPS
+		f.Paste = ""
 		return []Finding{f}
 	case s.PlainPassword:
 		return []Finding{PlainPassword}
@@ -90,7 +81,7 @@ func checkLogin(s *Server) []Finding {
 			Severity: Error,
 			Message:  s.Err.Error(),
 			Remedy:   "test the credentials; curl asks for the password",
-			Paste:    s.shellCommand("version-get", ""),
+			Paste:    s.shellCommand(pasteVersionGet, ""),
 		}}
 	case s.Err != nil:
 		return report(Skipped, NotRead)
@@ -129,7 +120,7 @@ func checkControlSockets(s *Server) []Finding {
 			Severity: Error,
 			Message:  "Kea has no HTTP control socket, and the provider cannot use a Unix socket",
 			Remedy:   "add an HTTP socket to " + s.file() + "; if a Control Agent serves this Kea, check its URL instead",
-			Paste:    s.httpSocket(),
+			Paste:    s.pasteSocket(),
 			InSetup:  true,
 		})
 	}
@@ -137,24 +128,26 @@ func checkControlSockets(s *Server) []Finding {
 		out = append(out, Finding{
 			Severity: Warning,
 			Message:  "Kea has no HTTP control socket of its own, and Kea 3.1.8 and newer have no Control Agent",
-			Remedy:   "before you upgrade Kea, add an HTTP socket to " + s.file() + " and use its URL",
-			Paste:    s.httpSocket(),
+			Remedy:   "before you upgrade Kea, add an HTTP socket to " + s.file() + " and use its URL; " + loginFiles + "; " + freePort,
+			Paste:    s.pasteSocket(),
 		})
 	}
 	if s.Configuration.ClearTextLogin {
 		out = append(out, Finding{
 			Severity: Warning,
 			Message:  "a control socket has a clear-text user or password, which Kea 3.1 and newer reject at startup",
-			Remedy:   "before you upgrade Kea, move each user and password in control-sockets of " + s.file() + " to its own file",
-			Paste:    pasteLogin,
+			Remedy: "before you upgrade Kea, move each user and password in control-sockets of " + s.file() + " to its own file, which Kea must be able to read; " +
+				"keep one entry in clients for each login",
+			Paste: pasteLogin,
 		})
 	}
 	if s.Configuration.UnprotectedSocket {
 		out = append(out, Finding{
 			Severity: Warning,
 			Message:  "an HTTP control socket has neither authentication nor TLS, which Kea 3.1 and newer reject at startup",
-			Remedy:   "before you upgrade Kea, add authentication to the socket in " + s.file(),
-			Paste:    pasteLogin,
+			Remedy: "before you upgrade Kea, add authentication to the socket in " + s.file() + "; " + loginFiles +
+				"; first give the login to all clients of the socket, including high-availability peers (basic-auth-user and basic-auth-password-file)",
+			Paste: pasteLogin,
 		})
 	}
 	return out
@@ -166,16 +159,15 @@ func checkHooks(s *Server) []Finding {
 		kea.HookSubnetCmds: s.either("KeaSubnets do not work, and KeaReservations", "KeaSubnet6s do not work, and KeaReservation6s") + " must set subnetId",
 		kea.HookLeaseCmds:  s.either("KeaReservations must set ipAddress", "KeaReservation6s must set ipAddresses") + ", and report no leases",
 	}
-	var items, libraries []string
+	var items []string
 	for _, hook := range s.Capabilities.MissingHooks {
 		items = append(items, "without "+hook+", "+withoutHook[hook])
-		libraries = append(libraries, fmt.Sprintf(`{"library": %q}`, hook))
 	}
 	out := Listing(items, "hook", Finding{
 		Severity: Error,
 		Message:  "required hook libraries are not loaded",
-		Remedy:   "add them to hooks-libraries in " + s.file() + " and reload Kea; if they are loaded, allow the account their commands",
-		Paste:    strings.Join(libraries, ", "),
+		Remedy:   "install them, add them to hooks-libraries in " + s.file() + " and reload Kea; if they are loaded, allow the account their commands",
+		Paste:    pasteLibraries(s.Capabilities.MissingHooks...),
 		InSetup:  s.hasDocument() && s.hookLines() != nil,
 	})
 	if s.Capabilities.HostCache && s.Storage == kea.TargetDatabase {
@@ -216,7 +208,6 @@ func checkClock(s *Server) []Finding {
 		Message: fmt.Sprintf("the clock of Kea, or of a proxy in front of Kea, is about %d min %s the provider's",
 			s.ClockAhead.Abs().Round(time.Minute)/time.Minute, direction),
 		Remedy: "synchronize the clocks with NTP",
-		Paste:  "timedatectl set-ntp true",
 	}}
 }
 

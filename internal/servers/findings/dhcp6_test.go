@@ -47,14 +47,14 @@ func TestCheckDHCPv6(t *testing.T) {
 		"Healthy":         {edit: func(_, _ *Server) {}},
 		"ExplicitSources": {edit: sources("duid", "client-link-addr-option")},
 		"NoOption79":      {sources("duid", "ipv6-link-local"), "info mac-sources", "option 79", 0},
-		"OnlyLinkLocal":   {sources("ipv6-link-local"), "warning mac-sources", `"mac-sources": ["any"]`, 1},
+		"OnlyLinkLocal":   {sources("ipv6-link-local"), "warning mac-sources", `"mac-sources": ["ipv6-link-local","client-link-addr-option","duid"]`, 1},
 		"NoHWAddress":     {func(a, _ *Server) { a.Configuration.Identifiers = []string{"duid"} }, "error reservation-settings", `["duid","hw-address"]`, 1},
 		"NoDUID": {func(a, _ *Server) {
 			a.Configuration.Identifiers = []string{"hw-address"}
 		}, "warning reservation-settings", `["hw-address","duid"]`, 1},
 		"NoHooks": {func(a, _ *Server) { a.Capabilities.MissingHooks = []string{kea.HookSubnetCmds, kea.HookLeaseCmds} },
 			"error hooks", "KeaReservation6s must set ipAddresses", 0},
-		"NotSaved": {func(a, _ *Server) { a.Persist = false }, "info restart", "dhcp6: {hosts: {persist: ConfigWrite}}", 0},
+		"NotSaved": {func(a, _ *Server) { a.Persist = false }, "info restart", "dhcp6.hosts.persist: ConfigWrite", 0},
 		"InDatabase": {func(a, _ *Server) {
 			a.Persist = false
 			a.Storage = database

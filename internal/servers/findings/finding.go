@@ -47,7 +47,7 @@ type Finding struct {
 	NamesItems bool `json:"-"`
 	// Remedy is the next step. It is empty if Message quotes an error that contains the next step.
 	Remedy string `json:"remedy,omitempty"`
-	// Paste is a shell command, an SQL statement or a part of a configuration for the remedy.
+	// Paste is a shell command, an SQL statement or a part of Kea's configuration. See snippets.go.
 	Paste string `json:"paste,omitempty"`
 	// Command is the Kea command that the remedy asks for, if any. Paste then sends it to the server's URL.
 	Command kea.ManualCommand `json:"-"`
@@ -78,7 +78,7 @@ func (f Finding) ForCondition() string {
 	if f.Command.Name == "" {
 		return f.WithItems()
 	}
-	return f.WithItems() + ": " + f.Command.Shell()
+	return f.WithItems() + "; set " + f.Command.URLVariable() + " in your shell to that server's URL, and run: " + f.Command.Shell()
 }
 
 // MaxNamed is the number of items that a text for people names.

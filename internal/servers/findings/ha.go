@@ -26,7 +26,6 @@ func checkHAState(s *Server) []Finding {
 		f := Finding{
 			Severity: Warning,
 			Message:  fmt.Sprintf("%s (%s) is in state %s", r.ServerName, r.Role, r.State),
-			Paste:    s.shellCommand("status-get", ""),
 		}
 		switch {
 		case r.State == stateTerminated:
@@ -36,7 +35,7 @@ func checkHAState(s *Server) []Finding {
 			f.Message += ", so the servers no longer exchange leases"
 			f.Remedy = "correct the clocks and any subnets that differ, then send ha-reset to both servers " +
 				"(if Kea terminates again because it remembers the old clock skew, repeat ha-reset after 15 seconds)"
-			f = s.withCommand(f, "ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
+			f = s.withCommand(f, pasteReset, fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
 		case r.State == statePartnerDown:
 			f.Message += ", so it serves all clients alone"
 			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"
@@ -45,7 +44,6 @@ func checkHAState(s *Server) []Finding {
 			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"
 		case slices.Contains([]string{"hot-standby", "load-balancing", "passive-backup", stateBackup}, r.State):
 			f.Severity = OK
-			f.Paste = ""
 		default:
 			f.Message += ", which is not normal operation"
 			f.Remedy = "unless maintenance is in progress, check Kea's log if the state lasts longer than a minute"
@@ -70,8 +68,7 @@ func checkHAServerName(s *Server) []Finding {
 		return naming(without, Finding{
 			Severity: Error,
 			Message:  "ha-server-name is missing for %s, and a server with several high-availability relationships serves no clients in such a subnet",
-			Remedy:   setName,
-			Paste:    `"user-context": {"ha-server-name": "PARTNER_NAME"}`,
+			Remedy:   setName + ", to the name of the partner that serves the subnet",
 		})
 	}
 	with := s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return p.HAServerName != "" })
@@ -79,9 +76,17 @@ func checkHAServerName(s *Server) []Finding {
 		Severity: Error,
 		Message: "ha-server-name is set for " + FirstFew(with) + " but not for %s, so after an outage the server does not fetch the leases of " +
 			"subnets without the name from its partner, and assigns addresses that are already in use",
-		Remedy: setName + " or on none",
-		Paste:  fmt.Sprintf(`"user-context": {"ha-server-name": %s}`, quote(s.HA[0].ServerName)),
+		Remedy: setName + " or on none, on both partners, and keep the other entries of user-context",
+		Paste:  fmt.Sprintf(pasteHAServerName, quote(s.haServerNameInUse())),
 	})
+}
+
+// haServerNameInUse returns a name that the subnets have, so that both partners get the same advice.
+func (s *Server) haServerNameInUse() (name string) {
+	for _, sub := range s.Configuration.Subnets {
+		name = max(name, sub.HAServerName)
+	}
+	return name
 }
 
 // relationWith returns the server's relationship with a partner.
@@ -106,8 +111,8 @@ func checkPartners(servers []*Server) []Finding {
 	return orPassed(naming(missingPartners(servers), Finding{
 		Severity: Error,
 		Message:  "the high-availability partner %s was not given, and Kea does not copy reservations or subnets to a partner",
-		Remedy: "add the URL of the partner's control socket to " +
-			servers[0].either("spec.servers, or with another --kea-url", "spec.dhcp6.servers, or with another --kea-dhcp6-url"),
+		Remedy: "add the URL of the partner's control socket to " + ServersSetting(servers[0].Family) +
+			", or with another " + servers[0].either("--kea-url", "--kea-dhcp6-url"),
 	}), "no high-availability partner is missing")
 }
 

@@ -5,9 +5,19 @@ package findings
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+// keaNames replaces the fields of a spec with the settings of Kea's configuration.
+var keaNames = strings.NewReplacer(
+	"csvFormat", "csv-format",
+	"optionData", "option-data",
+	"alwaysSend", "always-send",
+	"neverSend", "never-send",
+	"validLifetime", "valid-lifetime",
 )
 
 // checkOptions applies the checks of a resource's options to every list of options in Kea.
@@ -19,9 +29,9 @@ func checkOptions(s *Server) []Finding {
 		readable := slices.DeleteFunc(slices.Clone(options), kea.OptionData.Opaque)
 		for _, p := range option.Check(readable, options, definitions) {
 			if p.Severity == option.Warning {
-				ineffective = append(ineffective, where+": "+p.Message)
+				ineffective = append(ineffective, where+": "+keaNames.Replace(p.Message))
 			} else {
-				damaged = append(damaged, where+": "+p.Message)
+				damaged = append(damaged, where+": "+keaNames.Replace(p.Message))
 			}
 		}
 		for _, message := range option.UndefinedClasses(options, globals, classes) {

@@ -15,12 +15,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// Parts of Kea's configuration that make Kea honor reservations.
-const (
-	pasteInSubnet  = `"reservations-in-subnet": true`
-	pasteOutOfPool = `"reservations-out-of-pool": false`
-)
-
 // checkReservationSettings finds the settings that make Kea ignore the provider's reservations
 // (Kea ARM, "Fine-Tuning DHCPv4 Host Reservation").
 func checkReservationSettings(s *Server) []Finding {
@@ -30,7 +24,7 @@ func checkReservationSettings(s *Server) []Finding {
 			Severity: Error,
 			Message:  "host-reservation-identifiers does not include hw-address, so Kea ignores all reservations by MAC address",
 			Remedy:   "add hw-address in Kea's configuration",
-			Paste:    s.identifiersWith(kea.TypeHWAddress),
+			Paste:    s.pasteIdentifiers(kea.TypeHWAddress),
 			InSetup:  s.hasDocument(),
 		})
 	}
@@ -40,7 +34,7 @@ func checkReservationSettings(s *Server) []Finding {
 			Message: "host-reservation-identifiers does not include duid, " +
 				"so Kea ignores the reservations of machines whose DHCPv6 requests do not show a MAC address",
 			Remedy: "add duid in Kea's configuration",
-			Paste:  s.identifiersWith(kea.TypeDUID),
+			Paste:  s.pasteIdentifiers(kea.TypeDUID),
 		})
 	}
 	notInSubnet := s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return !p.ReservationsInSubnet })
@@ -64,13 +58,13 @@ func (s *Server) looksUp(t kea.IdentifierType) bool {
 	return slices.Contains(s.Configuration.Identifiers, t.String())
 }
 
-// identifiersWith returns the setting host-reservation-identifiers with more types.
-func (s *Server) identifiersWith(types ...kea.IdentifierType) string {
+// pasteIdentifiers returns the setting host-reservation-identifiers with more types.
+func (s *Server) pasteIdentifiers(types ...kea.IdentifierType) string {
 	names := slices.Clone(s.Configuration.Identifiers)
 	for _, t := range types {
 		names = append(names, t.String())
 	}
-	return `"host-reservation-identifiers": ` + quote(names)
+	return fmt.Sprintf(pasteIdentifiers, quote(names))
 }
 
 // quote returns a value as JSON.
@@ -102,26 +96,36 @@ func checkIgnoredReservations(s *Server) []Finding {
 			inPool = append(inPool, describeHost(h))
 		}
 	}
-	ignored := func(items []string, reason, remedy, paste string) []Finding {
-		return Listing(items, "reservation", Finding{
-			Severity: Error,
-			Message:  "Kea ignores reservations because " + reason,
-			Remedy:   remedy,
-			Paste:    paste,
-		})
-	}
+	const because = "Kea ignores reservations because "
 	return slices.Concat(
-		ignored(byType, "host-reservation-identifiers lacks their type", "add the type in "+s.file(),
-			s.identifiersWith(slices.Sorted(maps.Keys(types))...)),
-		ignored(notInSubnet, "reservations-in-subnet is false", "set reservations-in-subnet to true for their subnets in "+s.file(), pasteInSubnet),
-		ignored(inPool, "reservations-out-of-pool is true and their addresses are inside a pool",
-			"set reservations-out-of-pool to false for their subnets in "+s.file(), pasteOutOfPool),
-		ignored(global, "they are global and reservations-global is false in every subnet",
-			"set reservations-global to true in "+s.file(), `"reservations-global": true`),
+		Listing(byType, "reservation", Finding{
+			Severity: Error,
+			Message:  because + "host-reservation-identifiers lacks their type",
+			Remedy:   "add the type in " + s.file(),
+			Paste:    s.pasteIdentifiers(slices.Sorted(maps.Keys(types))...),
+		}),
+		Listing(notInSubnet, "reservation", Finding{
+			Severity: Error,
+			Message:  because + "reservations-in-subnet is false",
+			Remedy:   "set reservations-in-subnet to true for their subnets in " + s.file(),
+			Paste:    pasteInSubnet,
+		}),
+		Listing(inPool, "reservation", Finding{
+			Severity: Error,
+			Message:  because + "reservations-out-of-pool is true and their addresses are inside a pool",
+			Remedy:   "set reservations-out-of-pool to false for their subnets in " + s.file(),
+			Paste:    pasteOutOfPool,
+		}),
+		Listing(global, "reservation", Finding{
+			Severity: Error,
+			Message:  because + "they are global and reservations-global is false in every subnet",
+			Remedy:   "delete the obsolete reservations, and then set reservations-global to true in " + s.file(),
+			Paste:    pasteGlobal,
+		}),
 		Listing(stray, "reservation", Finding{
 			Severity: Warning,
 			Message:  "reservations refer to subnet IDs that this server does not have, and would apply to a new subnet with such an ID",
-			Remedy:   "delete the reservations unless another server uses the same hosts-database and has these subnets",
+			Remedy:   "delete the reservations, unless the subnets were lost in a restart, or another server uses the same hosts-database and has them",
 		}),
 	)
 }
@@ -134,10 +138,16 @@ func checkMACSources(s *Server) []Finding {
 	if len(sources) == 0 || slices.Contains(sources, "any") {
 		return nil
 	}
-	f := Finding{Severity: Info, Remedy: "add the missing sources in " + s.file() + ", or use the default", Paste: `"mac-sources": ["any"]`}
-	duid := slices.Contains(sources, "duid")
 	// config-get returns client-link-addr-option for its alias rfc6939 too.
-	relay := slices.Contains(sources, "client-link-addr-option")
+	const fromRelay, fromDUID = "client-link-addr-option", "duid"
+	missing := slices.DeleteFunc([]string{fromRelay, fromDUID}, func(name string) bool { return slices.Contains(sources, name) })
+	f := Finding{
+		Severity: Info,
+		Remedy:   "append the missing sources in " + s.file(), // Another order could change the MAC address of a running client.
+		Paste:    fmt.Sprintf(pasteMACSources, quote(slices.Concat(sources, missing))),
+	}
+	duid := slices.Contains(sources, fromDUID)
+	relay := slices.Contains(sources, fromRelay)
 	switch {
 	case duid && relay:
 		return nil
@@ -242,6 +252,6 @@ func (s *Server) duplicatesInSubnets(holders map[addressKey][]holder, duplicated
 		Message:  "an address is reserved for several clients" + s.either("; if both rows are in the hosts-database, Kea refuses both clients", ""),
 		Remedy: fmt.Sprintf("decide which client keeps each address; this command deletes the reservation of %s",
 			kea.PrintableUpTo(h.Identifier.String(), maxName)),
-		Paste: s.shellCommand("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
+		Paste: s.shellCommand(pasteDelete, fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
 	})
 }

@@ -109,11 +109,13 @@ func gapIn(m Member, r kea.HAStatus, all []Member) (Finding, bool) {
 		gap.Remedy = "if " + r.PeerName + " is down, "
 	}
 	gap.Message += ", so " + affectedClients(m, r, unserved)
-	command, arguments := takeoverCommand(r, partnerWorks)
-	gap.Command = kea.ManualCommand{Family: m.Family, Name: command, Arguments: arguments}
-	gap.Remedy += "send " + command + " to server " + m.Name
+	gap.Command = takeoverCommand(r, unserved, partnerWorks)
+	gap.Command.Family = m.Family
+	gap.Remedy += "send " + gap.Command.Name + " to server " + m.Name
 	switch {
-	case arguments != "": // The command concerns only this relationship, and Kea never takes that step by itself.
+	case partnerWorks:
+		gap.Remedy += ", unless you have just sent a command to its partner" // Two servers must not serve one scope.
+	case gap.Command.Arguments != "": // The command concerns only this relationship, and Kea never takes that step by itself.
 	case len(m.HA) > 1:
 		gap.Remedy += ", which then takes over from all its partners"
 	case !r.ReachesPeer():
@@ -156,19 +158,16 @@ func affectedClients(m Member, r kea.HAStatus, unserved []string) string {
 	return "the " + clients + " get no answer"
 }
 
-// takeoverCommand returns the command that makes a server serve all scopes of a relationship.
-func takeoverCommand(r kea.HAStatus, partnerWorks bool) (command, arguments string) {
+// takeoverCommand returns the command that makes a server serve the unserved scopes of a relationship too.
+func takeoverCommand(r kea.HAStatus, unserved []string, partnerWorks bool) kea.ManualCommand {
 	switch {
 	case r.State == stateInMaintenance || r.State == stateTerminated: // Kea rejects ha-maintenance-start in these states.
-		return "ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName))
+		return kea.ManualCommand{Name: pasteReset, Arguments: fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName))}
 	case r.State == statePartnerDown || partnerWorks: // auto-failover is false, or ha-scopes has removed a scope.
-		scopes := r.AllScopes()
-		for i := range scopes {
-			scopes[i] = quote(scopes[i])
-		}
-		return "ha-scopes", fmt.Sprintf(`{"server-name": %s, "scopes": [%s]}`, quote(r.ServerName), strings.Join(scopes, ", "))
+		scopes := slices.Concat(r.Scopes, unserved)
+		return kea.ManualCommand{Name: pasteScopes, Arguments: fmt.Sprintf(`{"server-name": %s, "scopes": %s}`, quote(r.ServerName), quote(scopes))}
 	default:
-		return "ha-maintenance-start", ""
+		return kea.ManualCommand{Name: pasteMaintenanceStart}
 	}
 }
 

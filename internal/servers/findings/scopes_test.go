@@ -43,6 +43,7 @@ func TestGaps(t *testing.T) {
 		"PrimarySilent":   {standby, func(a, _ *Member) { a.Silent = true }, "which still answers heartbeats", true},
 		"PartnerSilent":   {balancing, func(a, _ *Member) { a.Silent = true }, "half of the clients", false},
 		"ScopeRemoved":    {standby, func(a, _ *Member) { a.HA[0].Scopes = nil }, `"command": "ha-scopes", "service": ["dhcp4"], "arguments": {"server-name": "b", "scopes": ["a"]}`, true},
+		"OwnScopeRemoved": {balancing, func(_, b *Member) { b.HA[0].Scopes = nil }, `"scopes": ["b"]}`, true},
 		"DeadBeforeFirstRead": {standby, func(a, b *Member) {
 			killFirst(a, b)
 			a.HA = nil

@@ -18,7 +18,8 @@ type SelectorConflict struct {
 }
 
 // SelectorConflictRemedy is the remedy for a SelectorConflict.
-const SelectorConflictRemedy = "put the subnets into one shared network, or give each its own relay or interface"
+const SelectorConflictRemedy = "if the relay names each client's link in option 82 (link selection), omit relay from the subnets; " +
+	"otherwise, give each subnet its own relay or interface, or put subnets of the same link into one shared network"
 
 // Describe names the subnets with a function.
 func (c SelectorConflict) Describe(name func(kea.Subnet) string) string {

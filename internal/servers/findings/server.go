@@ -146,10 +146,13 @@ func (s *Server) either(dhcp4, dhcp6 string) string {
 // hostsField returns the path of the server's hosts settings in the spec of a provider configuration.
 func (s *Server) hostsField() string { return s.either("hosts", "dhcp6.hosts") }
 
-// pasteHosts returns a part of a provider configuration's spec with one of the hosts settings.
-func (s *Server) pasteHosts(setting string) string {
-	hosts := "hosts: {" + setting + "}"
-	return s.either(hosts, "dhcp6: {"+hosts+"}")
+// ServersSetting names where a user lists the servers of a family. The provider reverts an edit of a list that it
+// has generated from its variables.
+func ServersSetting(f kea.Family) string {
+	if f == kea.DHCPv6 {
+		return "spec.dhcp6.servers (with kea.url or KEA_URL: kea.dhcp6.secondaryUrls or KEA_DHCP6_SECONDARY_URLS)"
+	}
+	return "spec.servers (with kea.url or KEA_URL: kea.secondaryUrl or KEA_SECONDARY_URL)"
 }
 
 // shellCommand returns a shell command that sends a command to the server. command is the DHCPv4 name, and

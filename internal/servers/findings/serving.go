@@ -3,6 +3,7 @@
 package findings
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -16,31 +17,22 @@ const maxPause = 2 * time.Minute
 // CheckServing finds the reasons why a server answers no client, or none on some interfaces.
 func CheckServing(s *Server) []Finding {
 	var out []Finding
-	ignoresAll := func(cause, remedy, paste string) {
-		out = append(out, Finding{
-			Severity: Error,
-			Silent:   true,
-			Message:  "Kea answers no client, because " + cause,
-			Remedy:   remedy,
-			Paste:    paste,
-		})
-	}
 	if s.Configuration != nil && len(s.Configuration.Globals.Interfaces) == 0 {
 		// kea-dhcp6 receives unicast only on the listed addresses (Kea ARM, "Unicast Traffic Support").
-		ignoresAll("interfaces-config lists no interface",
-			"list the interfaces that receive DHCP requests in "+s.file()+s.either("", ", each with the address to which relays send"),
-			`"interfaces-config": {"interfaces": ["`+s.either("INTERFACE", "INTERFACE/ADDRESS")+`"]}`)
+		f := ignoresAll("interfaces-config lists no interface",
+			"list the interfaces that receive DHCP requests in interfaces-config of "+s.file()+s.either("", ", each with the address to which relays send"))
+		f.Paste = fmt.Sprintf(pasteInterfaces, s.either("INTERFACE", "INTERFACE/ADDRESS"))
+		out = append(out, f)
 	}
 	switch {
 	case s.Disabled == kea.DisabledByUser:
-		ignoresAll("dhcp-disable is in effect", "unless the server is in maintenance, send dhcp-enable", "")
-		last := len(out) - 1
-		out[last] = s.withCommand(out[last], "dhcp-enable", "")
+		f := ignoresAll("dhcp-disable is in effect", "unless the server is in maintenance, send dhcp-enable")
+		out = append(out, s.withCommand(f, pasteEnable, ""))
 	case s.Disabled == kea.DisabledByDatabase:
-		ignoresAll("it has lost a database", "restore the database, which Kea's log names", "")
+		out = append(out, ignoresAll("it has lost a database", "restore the database, which Kea's log names"))
 	case s.Disabled == "", s.leavesClientsToOthers():
 	case !IsPausing(s):
-		ignoresAll("high availability or another program keeps DHCP paused", "check dhcp-state and the high-availability state in status-get", "")
+		out = append(out, ignoresAll("high availability or another program keeps DHCP paused", "check dhcp-state and the high-availability state in status-get"))
 	default:
 		out = append(out, Finding{
 			Severity: Warning,
@@ -49,6 +41,10 @@ func CheckServing(s *Server) []Finding {
 		})
 	}
 	return append(out, checkSockets(s)...)
+}
+
+func ignoresAll(cause, remedy string) Finding {
+	return Finding{Severity: Error, Silent: true, Message: "Kea answers no client, because " + cause, Remedy: remedy}
 }
 
 // leavesClientsToOthers reports whether high availability has disabled DHCP on purpose. Gaps checks that

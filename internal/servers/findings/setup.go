@@ -4,13 +4,19 @@ package findings
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-const pasteLogin = `"authentication": {"type": "basic", "directory": "/etc/kea", "clients": [{"user-file": "crossplane-user", "password-file": "crossplane-password"}]}`
+// Kea does not start with a new socket unless both of these conditions are met.
+const (
+	loginFiles = "store a user name in /etc/kea/crossplane-user and a password in /etc/kea/crossplane-password, readable by Kea"
+	freePort   = "choose another port if ss -ltn lists this one, because the check with -t opens no port"
+)
 
 // A Setup contains everything that a server's configuration lacks for the provider.
 type Setup struct {
@@ -28,7 +34,7 @@ func SetupOf(s *Server) (Setup, bool) {
 	}
 	lines := slices.Concat(s.socketLines(), s.hookLines())
 	if !s.looksUp(kea.TypeHWAddress) {
-		lines = append(lines, s.identifiersWith(kea.TypeHWAddress)+",")
+		lines = append(lines, s.pasteIdentifiers(kea.TypeHWAddress)+",")
 	}
 	return Setup{
 		Daemon: Daemon(s.Family),
@@ -52,8 +58,21 @@ func (s *Server) servesNoHTTP() bool {
 	return s.hasDocument() && !slices.ContainsFunc(s.Configuration.Document.Sockets, isHTTP)
 }
 
-func (s *Server) httpSocket() string {
-	return `{"socket-type": "http", "socket-address": "0.0.0.0", "socket-port": ` + s.either("8000", "8006") + ", " + pasteLogin + "}"
+// pasteSocket avoids the usual ports of the Control Agent and of high-availability listeners, 8000 and 8001.
+func (s *Server) pasteSocket() string {
+	port := [...]int{kea.DHCPv4: 8004, kea.DHCPv6: 8006}[s.Family]
+	if agent, err := url.Parse(s.URL); err == nil && agent.Port() == strconv.Itoa(port) {
+		port += 10
+	}
+	return fmt.Sprintf(pasteSocket, port, pasteLogin)
+}
+
+func pasteLibraries(names ...string) string {
+	entries := make([]string, len(names))
+	for i, name := range names {
+		entries[i] = fmt.Sprintf(pasteLibrary, quote(name))
+	}
+	return strings.Join(entries, ", ")
 }
 
 func (s *Server) socketLines() []string {
@@ -61,13 +80,14 @@ func (s *Server) socketLines() []string {
 		return nil
 	}
 	lines := []string{
-		`// Delete "control-socket" too. Store a user name in /etc/kea/crossplane-user, and a password in /etc/kea/crossplane-password.`,
+		`// Delete "control-socket" too, and ` + loginFiles + ".",
+		"// For the HTTP socket, " + freePort + ".",
 		`"control-sockets": [`,
 	}
 	for _, c := range s.Configuration.Document.Sockets {
 		lines = append(lines, `  {"socket-type": "unix", "socket-name": `+quote(c.Path)+"},")
 	}
-	return append(lines, "  "+s.httpSocket(), "],")
+	return append(lines, "  "+s.pasteSocket(), "],")
 }
 
 // hookLines repeats the libraries that are loaded, but not their parameters, which may be credentials.
@@ -82,14 +102,11 @@ func (s *Server) hookLines() []string {
 		if h.HasParameters {
 			lines = append(lines, "  // Move your entry for "+quote(h.Library)+" here, with its parameters and a final comma.")
 		} else {
-			lines = append(lines, `  {"library": `+quote(h.Library)+"},")
+			lines = append(lines, "  "+pasteLibraries(h.Library)+",")
 		}
 	}
 	if len(missing) == 0 {
 		return nil // The account may not send the commands.
 	}
-	for i, name := range missing {
-		missing[i] = `{"library": ` + quote(name) + "}"
-	}
-	return append(lines, "  "+strings.Join(missing, ", "), "],")
+	return append(lines, "  "+pasteLibraries(missing...), "],")
 }

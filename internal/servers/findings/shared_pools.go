@@ -38,7 +38,7 @@ type SharedPool struct {
 // Describe returns the problem and its remedy. pools names the pools concerned.
 func (p SharedPool) Describe(pools string) string {
 	return fmt.Sprintf("servers %s and %s do not share their leases, so they can give one address of %s to two clients: "+
-		"configure the servers as high-availability partners or with the same lease-database, and until then let only one of them answer these clients",
+		"configure the servers as high-availability partners, and until then let only one of them answer these clients",
 		p.Servers[0], p.Servers[1], pools)
 }
 

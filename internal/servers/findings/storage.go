@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -28,8 +29,7 @@ func checkStorage(s *Server) []Finding {
 			Severity: Error,
 			Message:  "one of Kea's hosts-databases is read-only",
 			Remedy: "Kea writes reservations only to the databases listed before it, and answers every change with an error; " +
-				"make the database writable, or remove it from hosts-databases",
-			Paste: `"readonly": false`,
+				"give Kea's account write access to the database, and then set readonly to false",
 		})
 	}
 	if c != nil && c.Backend && s.Persist {
@@ -37,7 +37,6 @@ func checkStorage(s *Server) []Finding {
 			Severity: Warning,
 			Message:  s.hostsField() + ".persist: ConfigWrite has no effect, because " + BackendNotSaved,
 			Remedy:   "set " + s.hostsField() + ".persist to Never",
-			Paste:    s.pasteHosts("persist: Never"),
 		})
 	}
 	if s.SharesDatabase && !s.Shared {
@@ -45,7 +44,6 @@ func checkStorage(s *Server) []Finding {
 			Severity: Warning,
 			Message:  "another server uses the same hosts-database",
 			Remedy:   "set " + s.hostsField() + ".shared to true, so that each reservation is written once",
-			Paste:    s.pasteHosts("shared: true"),
 		})
 	}
 	if s.Storage == kea.TargetDatabase {
@@ -60,20 +58,15 @@ func checkRestart(s *Server) []Finding {
 	c := s.Configuration
 	var out []Finding
 	if c.VolatileLeases {
-		out = append(out, Finding{
-			Severity: Warning,
-			Message:  "a restart loses all leases, because lease-database has persist: false",
-			Remedy:   "store the leases in a file",
-			Paste:    `"lease-database": {"type": "memfile", "persist": true}`,
-		})
+		out = append(out, volatileLeases(s))
 	}
 	unsaveable := naming(OpaqueOptions(c), Finding{
 		Severity: Info,
 		Message:  "with " + s.hostsField() + ".persist: ConfigWrite, the provider cannot save the configuration, because config-write would erase the content of %s",
-		Remedy:   "if you use that setting, define the option with type binary in option-def, or remove the option from Kea's configuration",
+		Remedy:   "if you use that setting, " + option.DefineAsBinary,
 	})
 	if s.Family == kea.DHCPv4 && slices.ContainsFunc(c.OpaqueOptions, func(o kea.ConfiguredOption) bool { return o.Option.Code == 43 }) {
-		unsaveable[0].Paste = `{"name": "vendor-encapsulated-options", "code": 43, "type": "binary"}`
+		unsaveable[0].Paste = pasteOption43
 	}
 	saveable := len(unsaveable) == 0 && !c.Backend
 	if s.Persist && saveable {
@@ -84,7 +77,7 @@ func checkRestart(s *Server) []Finding {
 			Severity: Error,
 			Message:  "lease-checks is fix-del or del, so a restart or reload deletes the leases of %s, unless Kea's configuration file contains the subnet, and Kea then assigns addresses that are in use",
 			Remedy:   "set lease-checks to warn in Kea, or set " + s.hostsField() + ".persist to ConfigWrite",
-			Paste:    `"sanity-checks": {"lease-checks": "warn"}`,
+			Paste:    pasteLeaseChecks,
 		})...)
 	}
 	if s.Persist && len(unsaveable) > 0 {
@@ -107,10 +100,23 @@ func checkRestart(s *Server) []Finding {
 	}
 	if saveable {
 		lost.Remedy = "to keep them, let the provider rewrite Kea's configuration file, which removes its comments and replaces each <?include?> with the included content; " +
-			"keep a copy of the file, and add this to the spec of the provider configuration"
-		lost.Paste = s.pasteHosts("persist: ConfigWrite")
+			"keep a copy of the file, make the file writable for Kea, and set " + s.hostsField() + ".persist: ConfigWrite in the provider configuration"
 	}
 	return slices.Concat(out, []Finding{lost}, unsaveable)
+}
+
+func volatileLeases(s *Server) Finding {
+	keepLeases := "just before the next restart or reload, send " + s.Family.Name("lease4-write") +
+		" with the filename " + s.either("kea-leases4.csv", "kea-leases6.csv")
+	if slices.Contains(s.Capabilities.MissingHooks, kea.HookLeaseCmds) {
+		keepLeases = "Kea cannot save the current leases without " + kea.HookLeaseCmds + ", so renew the lease on every client right after the next restart or reload"
+	}
+	return Finding{
+		Severity: Warning,
+		Message:  "a restart or reload loses all leases, because lease-database has persist: false, and Kea then assigns addresses that are in use",
+		Remedy:   "before you follow another remedy, replace the whole entry lease-database, including its name; " + keepLeases,
+		Paste:    pasteLeaseFile,
+	}
 }
 
 // OpaqueOptions returns the sorted names and locations of the options whose content config-write
@@ -175,6 +181,6 @@ func checkUnreadable(s *Server) []Finding {
 		Message: fmt.Sprintf("Kea cannot read at least %s in its hosts-database, and does not answer those clients",
 			Count(len(rows), "reservation")),
 		Remedy: fmt.Sprintf("correct or delete the rows with host_id %s in the hosts table", FirstFew(rows)),
-		Paste:  "SELECT * FROM hosts WHERE " + strings.Join(conditions[:min(len(conditions), MaxNamed)], " OR ") + ";",
+		Paste:  fmt.Sprintf(pasteSelect, strings.Join(conditions[:min(len(conditions), MaxNamed)], " OR ")),
 	})
 }

@@ -20,6 +20,11 @@ func Hides(outer, inner kea.Subnet, selector kea.Selector) bool {
 	return encloses && outer.ID < inner.ID
 }
 
+// HiddenSubnetRemedy is the remedy for Hides. A relay address would not do, because it does not select the subnet for
+// a unicast renewal.
+const HiddenSubnetRemedy = "remove the inner subnet, or create it again with a lower ID than the enclosing subnet, which moves its clients to its own addresses; " +
+	"IDs start at 1, so you may first have to renumber the enclosing subnet with its leases and database rows"
+
 func checkOverlaps(s *Server) []Finding {
 	var hidden, nested []string
 	// enclosing contains the subnets around the current one. Their IDs descend, because a subnet
@@ -47,8 +52,7 @@ func checkOverlaps(s *Server) []Finding {
 	return slices.Concat(Listing(hidden, "subnet", Finding{
 		Severity: Error,
 		Message:  "a subnet serves no client, because Kea selects an enclosing subnet with a lower ID",
-		Remedy:   "remove one of the subnets, or list the inner subnet's relay agents in that subnet",
-		Paste:    `"relay": {"ip-addresses": ["RELAY_ADDRESS"]}`,
+		Remedy:   HiddenSubnetRemedy,
 	}), Listing(nested, "subnet", Finding{
 		Severity: Warning,
 		Message:  "subnets overlap, and Kea selects by relay, interface, client class and lowest ID, not by the longest prefix",

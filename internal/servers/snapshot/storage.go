@@ -24,7 +24,7 @@ const (
 
 // Errors of a server that cannot store reservations as Options.Storage demands.
 var (
-	ErrNoDatabase       = errors.New("Kea has no hosts-database: configure hosts-database in Kea, or set hosts.storage to Auto or Memory")
+	ErrNoDatabase       = errors.New("Kea has no hosts-database: configure hosts-database and its hook library in Kea, or set hosts.storage to Auto or Memory")
 	ErrDatabaseReadOnly = errors.New("Kea's first hosts-database is read-only: set hosts.storage to Memory, or make the database writable in Kea's configuration")
 	ErrDatabaseUnclear  = errors.New("cannot determine whether Kea has a hosts-database, because libdhcp_host_cache.so answers like a database and Kea's configuration cannot be read: set hosts.storage to Memory or Database")
 )

@@ -16,6 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -55,7 +56,7 @@ func (e *WaitingError) Error() string {
 	return fmt.Sprintf("cannot remove the reservation from %s, which is unavailable (see the status of the provider configuration): "+
 		"the deletion continues when the server returns; to leave the reservation there, set the annotation kea.crossplane.io/abandon: %s on this resource, "+
 		"or take the server out of %s",
-		decide.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), decide.NamesOf(e.Family).ServersField)
+		decide.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), findings.ServersSetting(e.Family))
 }
 
 // isWaiting reports whether err is a *WaitingError.

@@ -13,9 +13,9 @@ type Names struct {
 	Address, AddressField string
 	// AnotherAddress is the object of "choose".
 	AnotherAddress string
-	// PrefixField belongs to a NetworkNamespace, and ServersField and HostsField to a provider configuration.
-	PrefixField, ServersField, HostsField string
-	DNSOption                             string
+	// PrefixField belongs to a NetworkNamespace, and HostsField to a provider configuration.
+	PrefixField, HostsField string
+	DNSOption               string
 }
 
 var names = [...]Names{
@@ -25,7 +25,6 @@ var names = [...]Names{
 		AddressField:   "spec.forProvider.ipAddress",
 		AnotherAddress: "another spec.forProvider.ipAddress",
 		PrefixField:    "status.ipv4Prefix",
-		ServersField:   "spec.servers",
 		HostsField:     "spec.hosts",
 		DNSOption:      "domain-name-servers",
 	},
@@ -35,7 +34,6 @@ var names = [...]Names{
 		AddressField:   "spec.forProvider.ipAddresses",
 		AnotherAddress: "another address in spec.forProvider.ipAddresses",
 		PrefixField:    "status.ipv6Prefix",
-		ServersField:   "spec.dhcp6.servers",
 		HostsField:     "spec.dhcp6.hosts",
 		DNSOption:      "dns-servers",
 	},

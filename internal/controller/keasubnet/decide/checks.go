@@ -87,7 +87,8 @@ func checkIDs(s *situation) *finding {
 		switch {
 		case !ok:
 		case has.ID != s.id:
-			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s and ID %d on server %s: give it the same ID in both configurations",
+			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s and ID %d on server %s: "+
+				"give it the same ID in both configurations, and update the leases and database rows that refer to the old ID",
 				s.id, first, has.ID, v.Server)}
 		case s.desired.ID != 0 && has.ID != s.desired.ID:
 			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s: set spec.forProvider.subnetId to that ID, or omit it", has.ID, v.Server)}

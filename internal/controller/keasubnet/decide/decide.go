@@ -10,6 +10,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // A Plan contains the state of a subnet and the steps that make Kea match the spec.
@@ -228,7 +229,8 @@ func (s *situation) awaiting(partner string) *finding {
 			return &finding{AwaitingServer, fmt.Sprintf("server %s cannot be reached, and its partner still depends on it: %s", v.Server, why)}
 		}
 	}
-	return &finding{AwaitingServer, fmt.Sprintf("%s, the partner of a server, is not in spec.servers of the provider configuration: add it; %s", partner, why)}
+	return &finding{AwaitingServer, fmt.Sprintf("%s, the partner of a server, is not in %s: add it; %s",
+		partner, findings.ServersSetting(kea.FamilyOf(s.desired.Prefix.Addr())), why)}
 }
 
 // stepOf returns the step that writes the wanted subnet to a server, and whether the step is needed.

@@ -61,7 +61,7 @@ var states = map[State]Info{
 	Refused:        {Reason: "Refused"},
 	IDsDiffer:      {Reason: "SubnetIDsDiffer"},
 	IDInUse:        {Reason: "SubnetIDInUse", Retried: true},
-	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "choose another prefix, or remove the other subnet"},
+	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "choose another prefix, or remove the other subnet if no client uses it"},
 	NetworkNotFound: {
 		Reason:  "SharedNetworkNotFound",
 		Remedy:  "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName",
@@ -74,7 +74,7 @@ var states = map[State]Info{
 	},
 	OpaqueOption: {
 		Reason: "OpaqueOption",
-		Remedy: "a change would erase it: set its data in spec.forProvider.optionData, as hexadecimal digits with csvFormat: false, or remove it in Kea",
+		Remedy: "a change would erase it: set its data in spec.forProvider.optionData, as hexadecimal digits with csvFormat: false, or remove it in Kea if no client needs it",
 	},
 }
 

@@ -273,7 +273,7 @@ func (s *situation) lifetimeWarnings(v *View) (out []Warning) {
 			out = append(out, Warning{
 				Reason: reasonLifetimes,
 				Message: fmt.Sprintf(
-					"%s (%ds) exceeds %s (%ds), so %s: set both in spec.forProvider", name, *seconds, limitName, *limit, effect),
+					"%s (%ds) exceeds %s (%ds), so %s: set both in the subnet", name, *seconds, limitName, *limit, effect),
 			})
 		}
 	}
@@ -299,7 +299,7 @@ func (s *situation) bootWarnings(v *View) []Warning {
 					Reason: reasonBootClasses,
 					Message: fmt.Sprintf(
 						"boot class %q is evaluated only for a pool, so clients with a reservation outside that pool get no boot file from it: "+
-							"list the class in spec.forProvider.evaluateAdditionalClasses", name),
+							"list the class in the subnet's evaluate-additional-classes (spec.forProvider.evaluateAdditionalClasses)", name),
 				}}
 			}
 		}
@@ -317,8 +317,8 @@ func (s *situation) nestingWarnings(v *View) []Warning {
 				Reason:    reasonNestedSubnet,
 				IsFinding: true,
 				Message: fmt.Sprintf(
-					"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
-						"set spec.forProvider.relay, or remove one of the subnets", v.Server, s.name(other)),
+					"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: %s",
+					v.Server, s.name(other), findings.HiddenSubnetRemedy),
 			}}
 		}
 	}

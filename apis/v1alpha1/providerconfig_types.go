@@ -351,9 +351,9 @@ type ClusterProviderConfigSpec struct {
 	SubnetTemplate SubnetTemplate `json:"subnetTemplate,omitzero"`
 
 	// FormerClusterUIDs lists the UIDs that this cluster's kube-system namespace had before the
-	// cluster was rebuilt. If an ownership marker in Kea contains one of these UIDs, the resource
-	// with the marker's namespace and name takes over the object and updates the marker. Never list
-	// the UID of a cluster that is still running, because the two clusters would take each other's
+	// cluster was rebuilt. If an ownership marker in Kea contains one of these UIDs, a resource in
+	// the marker's namespace takes over the object, even under another name. Never list the UID of
+	// a cluster that is still running, because the two clusters would take each other's
 	// reservations.
 	// +optional
 	// +listType=set

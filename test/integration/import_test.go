@@ -345,7 +345,7 @@ func TestImportDualStack(t *testing.T) {
 			"user-context": ownership.WithMark(nil, owner, nil),
 		},
 	})
-	expectContains(t, "the notes of an unused flag", run(1, "", "orphans", stored, "--username=admin").stderr, "has its own login")
+	expectContains(t, "the notes of an unused flag", run(1, "", "orphans", append([]string{"--username=admin"}, stored...)).stderr, "has its own login")
 	table := strings.Join(strings.Fields(run(0, "", "orphans", stored).stdout), " ")
 	expectEqual(t, "the orphans", table, "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE KIND "+
 		fmt.Sprintf("ClusterProviderConfig/%s %s duid=01:02:03 2001:db8:123::40 1 kea1 memory KeaReservation6",

@@ -323,9 +323,37 @@ func providerDeletedByMistake(s *site) {
 	s.reinstallProvider()
 }
 
-// uninstall runs the commands that apply without Crossplane.
 func uninstall(s *site) {
 	s.expireLeases()
+	s.runUninstallCommands()
+}
+
+func uninstallAndKeepEverything(s *site) {
+	s.runShell(s.getManualCode("upgrade.md", `["Observe"]`))
+	s.awaitSnapshots(2) // The composition controller has time to revert the patch.
+	s.runUninstallCommands()
+	s.provider.stop()
+	s.ownCluster.installCRDs(allCRDs...)
+}
+
+// startCleanAfterTrial moves on to a Kea in which the network is hand-made, and its machines have other addresses.
+func startCleanAfterTrial(s *site) {
+	uninstall(s)
+	s.provider.stop()
+	s.runShell("kubectl delete -f package/crds --ignore-not-found")
+	s.startKea(testenv.KeaOptions{})
+	s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) {
+		o.Subnets = append(o.Subnets, testenv.Subnet{ID: 70, Prefix: sitePrefix, Pools: []string{"10.70.0.100-10.70.0.200"}})
+	})
+	s.kea.Restart(s.t)
+	s.rebootMachine(vm1)
+	s.rebootMachine(vm2)
+	s.reinstallProvider()
+}
+
+// runUninstallCommands runs the commands that apply without Crossplane.
+func (s *site) runUninstallCommands() {
+	s.t.Helper()
 	lines := strings.Split(s.getManualCode("upgrade.md", "kubectl annotate mrds"), "\n")
 	s.runShell(strings.Join(slices.DeleteFunc(lines, func(line string) bool {
 		return !strings.HasPrefix(line, "kubectl delete crds") && !strings.HasPrefix(line, "kubectl delete clusterproviderconfigs")

@@ -77,22 +77,25 @@ func renamePrinter(s *site) {
 	s.deleteObject(s.newPrinterReservation("printer"))
 }
 
+// swapAddresses swaps the addresses of two running machines. Each reboot must give a machine its new address at once.
 func swapAddresses(s *site) {
-	first := s.awaitReservationOf(printer)
-	second := s.awaitReservationOf(vm2)
-	updateObject(s.fixture, first, withAddress("10.70.0.3"))
-	s.awaitConditions(first, isReady)
-	updateObject(s.fixture, first, withAddress(second.Spec.ForProvider.IPAddress))
-	updateObject(s.fixture, second, withAddress("10.70.0.2"))
-	s.awaitManagedSite()
-	s.rebootMachine(vm2) // The machine gives up its lease on the printer's new address.
+	s.rebootMachine(printer)
+	for _, step := range []struct{ machine, address string }{{printer, "10.70.0.3"}, {vm2, "10.70.0.2"}, {printer, "10.70.0.5"}} {
+		r := s.awaitReservationOf(step.machine)
+		updateObject(s.fixture, r, withAddress(step.address))
+		s.awaitConditions(r, isReady)
+		expectEqual(s.t, "the address of "+step.machine, s.rebootMachine(step.machine), step.address)
+	}
 }
 
-func (s *site) rebootMachine(hw string) {
+// rebootMachine returns the address that the machine gets.
+func (s *site) rebootMachine(hw string) string {
 	s.t.Helper()
-	if _, err := s.relay.Lease(hw, addr("10.70.0.1"), testenv.Patience); err != nil {
+	address, err := s.relay.Lease(hw, addr("10.70.0.1"), testenv.Patience)
+	if err != nil {
 		s.t.Fatal(err)
 	}
+	return address.String()
 }
 
 // renameSubnet replaces the network's KeaSubnet with a KeaSubnet from a manifest, which it returns.

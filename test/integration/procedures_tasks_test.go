@@ -3,8 +3,12 @@
 package integration
 
 import (
+	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -99,6 +103,28 @@ func retireSubnet(s *site) {
 	s.runShell(s.getManualCode("tasks.md", `"pools"`, "web", s.awaitKeaSubnet().Name))
 	s.deleteNetwork()
 	s.expireLeases()
+}
+
+// editKeasFile lets the provider save a deletion during the edit. Both changes must last.
+func editKeasFile(s *site) {
+	enableConfigWrite(s)
+	names := []string{
+		"/etc/kea", s.kea.Dir,
+		"kea-dhcp4.conf", s.kea.Config,
+		"/usr/sbin/kea-dhcp4", "HOME=" + os.Getenv("HOME") + " " + testenv.Root() + "/hack/kea run merged.conf -X",
+		"pkill -HUP -x kea-dhcp4", fmt.Sprint("kill -HUP ", s.kea.PID()),
+	}
+	s.runShell(s.getManualCode("tasks.md", "umask", names...) + "sed -i.old s/camera.0/edited.0/ edited.conf")
+	s.deleteObjectAndWait(s.awaitReservationOf(printer))
+	testenv.Eventually(s.t, "the deletion to be saved", func(context.Context) error {
+		file, err := os.ReadFile(s.kea.Config)
+		if !json.Valid(file) || strings.Contains(string(file), printer) {
+			return errors.Join(err, errors.New("the file is incomplete or contains the printer"))
+		}
+		return nil
+	})
+	s.runShell("cd " + s.kea.Dir + "\n" + s.getManualCode("tasks.md", "diff3", names...))
+	s.awaitSnapshots(2)
 }
 
 func changePassword(s *site) {

@@ -58,6 +58,7 @@ var procedures = []procedure{
 		changes: siteState{printer: "is offered 10.123.0.10 "},
 	},
 	{name: "RetireSubnet", page: "tasks.md", heading: "Retiring a subnet", steps: retireSubnet, changes: noNetwork},
+	{name: "EditKeasFile", page: "tasks.md", heading: "Editing Kea's file", steps: editKeasFile, changes: siteState{camera: "edited.0", printer: removed}},
 	{name: "ChangePassword", page: "tasks.md", heading: "Changing Kea's password", steps: changePassword},
 	{name: "UpgradeKea", page: "tasks.md", heading: "Upgrading Kea", steps: upgradeKea},
 	{name: "AddHealthChecks", page: "gitops.md", heading: "Health check", steps: addHealthChecks},
@@ -71,7 +72,7 @@ var procedures = []procedure{
 		page:    "reservations.md",
 		heading: "Swapping two addresses",
 		steps:   swapAddresses,
-		changes: siteState{printer: `"ip-address":"10.70.0.5"`, vm2: "is offered 10.70.0.2 "},
+		changes: siteState{printer: "is offered 10.70.0.5 ", vm2: "is offered 10.70.0.2 "},
 	},
 	{name: "RenameSubnet", page: "subnets.md", heading: "Adopting an existing subnet", steps: func(s *site) { renameSubnet(s) }},
 	{name: "UndoSubnetDeletion", page: "subnets.md", heading: "Deletion", steps: undoSubnetDeletion},
@@ -225,6 +226,21 @@ var procedures = []procedure{
 var crdProcedures = []procedure{
 	{name: "RollBackAndInstall", page: "kea-operator.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall},
 	{name: "ProviderDeletedByMistake", page: "backup.md", heading: "The Provider was deleted by mistake", steps: providerDeletedByMistake},
+	{name: "UninstallAndKeepEverything", page: "upgrade.md", heading: "Uninstalling", steps: uninstallAndKeepEverything, unmanaged: true},
+	{
+		name:    "StartCleanAfterTrial",
+		page:    "configuration.md",
+		heading: "Connecting to Kea",
+		steps:   startCleanAfterTrial,
+		changes: siteState{
+			siteSubnet:  removed,
+			"subnet 70": "10.70.0.100-10.70.0.200",
+			vm1:         "is offered 10.70.0.100 ",
+			vm2:         "is offered 10.70.0.101 ",
+			printer:     "is offered 10.70.0.2 with [] []",
+			guest:       "[] []",
+		},
+	},
 	{name: "Uninstall", page: "upgrade.md", heading: "Uninstalling", steps: uninstall, changes: noNetwork, unmanaged: true},
 }
 

@@ -160,6 +160,29 @@ func TestRecipeNetworkBoot(t *testing.T) {
 	}
 }
 
+// TestRecipeBootFileInClass follows the guide's advice for a site whose class sets the field boot-file-name.
+func TestRecipeBootFileInClass(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		class     jsonObject
+		wantField string
+	}{
+		"Field":  {jsonObject{"boot-file-name": "site.ipxe"}, "site.ipxe"},
+		"Option": {jsonObject{"option-data": []jsonObject{{"name": "boot-file-name", "data": "site.ipxe"}}}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tc.class["name"] = "ipxe"
+			tc.class["test"] = "member('ALL')"
+			r := newRecipe(t, jsonObject{"client-classes": []jsonObject{tc.class}})
+			own := []v1alpha1.OptionData{{Name: "boot-file-name", Data: "rescue.ipxe", ClientClasses: []string{"ipxe"}}}
+			r.createReadyReservation(r.newReservation("node", reservationParams{HWAddress: mac, IPAddress: "10.123.0.10", OptionData: own}))
+			offer := r.awaitOffer(mac, addr("10.123.0.1"), testenv.DHCPOption{Code: optionRequestList, Data: []byte{optionBootFile}})
+			expectEqual(t, "the option", string(offer.Options[optionBootFile]), "rescue.ipxe")
+			expectEqual(t, "the field", offer.BootFile, tc.wantField)
+		})
+	}
+}
+
 func TestRecipeVirtualIP(t *testing.T) {
 	t.Parallel()
 	r := newRecipe(t, jsonObject{"match-client-id": false}) // As for network boot. Leases then show no client-id.

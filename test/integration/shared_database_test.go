@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -38,4 +39,21 @@ func TestSharedDatabase(t *testing.T) {
 		"operation-target": inDatabase,
 	})
 	fx.awaitHostInDatabase(macOf(2), "10.123.0.2")
+}
+
+// TestDoctorFindsSeparateDatabases covers hosts.shared on servers that do not share their database. With the
+// provider configuration, doctor would rely on that setting too.
+func TestDoctorFindsSeparateDatabases(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Postgres: createDatabase(t)})
+	second := testenv.StartKea(t, testenv.KeaOptions{Postgres: createDatabase(t)})
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Hosts.Storage = v1alpha1.HostStorageDatabase
+		c.Spec.Hosts.Shared = true
+		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
+	})
+	fx.awaitConfigReady()
+	fx.createReadyReservation(fx.newNumberedReservation(1))
+	report := runProgram(t, 0, "", "doctor", "--kea-url", fx.kea.URL, "--kea-url", second.URL)
+	expectContains(t, "the report", report.stdout, "reservations-differ", macOf(1))
 }

@@ -37,7 +37,16 @@ func ResolveTarget(ctx context.Context, kube client.Client, t *connection.Comman
 		return err
 	}
 	t.Kube = kube
-	return resolveSecrets(ctx, kube, t, id)
+	if err := t.Network.SecretNamespaces.CheckConfig(t.Ref); err != nil {
+		return fmt.Errorf("cannot use %s: %w", t.Ref, err)
+	}
+	names := t.Network.Environment.SecretNames(&t.Spec.ProviderConfigSpec, t.Ref.Namespace)
+	secrets, _, err := readSecrets(ctx, kube, t.Network.SecretNamespaces, names)
+	if err != nil {
+		return fmt.Errorf("cannot use %s: %w", t.Ref, err)
+	}
+	t.Resolve(id, secrets)
+	return nil
 }
 
 func storedTarget(ref connection.Ref, pc config, network connection.DialSettings) *connection.CommandTarget {
@@ -47,19 +56,6 @@ func storedTarget(ref connection.Ref, pc config, network connection.DialSettings
 		t.Spec = c.Spec
 	}
 	return t
-}
-
-func resolveSecrets(ctx context.Context, reader client.Reader, t *connection.CommandTarget, clusterUID string) error {
-	if err := t.Network.SecretNamespaces.CheckConfig(t.Ref); err != nil {
-		return fmt.Errorf("cannot use %s: %w", t.Ref, err)
-	}
-	names := t.Network.Environment.SecretNames(&t.Spec.ProviderConfigSpec, t.Ref.Namespace)
-	secrets, _, err := readSecrets(ctx, reader, t.Network.SecretNamespaces, names)
-	if err != nil {
-		return fmt.Errorf("cannot use %s: %w", t.Ref, err)
-	}
-	t.Resolve(clusterUID, secrets)
-	return nil
 }
 
 // listConfigs is the remedy for a provider configuration that does not exist.

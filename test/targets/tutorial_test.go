@@ -3,7 +3,6 @@
 package targets
 
 import (
-	"errors"
 	"net"
 	"os"
 	"path/filepath"
@@ -47,8 +46,8 @@ ln -s "$STATE_DIR/provider" "$TMPDIR/kubectl-kea"
 `
 
 // TestTutorial runs the commands of docs/tutorial.md in one shell, and compares the output with the
-// page. Before the last step stops the servers, it also runs the README's example. If micromamba is
-// available, the API server and kubectl have the oldest supported version.
+// page. Before the last step stops the servers, it also runs the README's example. The API server and
+// kubectl have the oldest supported version, if that version can be downloaded.
 func TestTutorial(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
@@ -71,7 +70,7 @@ func TestTutorial(t *testing.T) {
 	}
 	_, port, _ := net.SplitHostPort(address)
 	dir := t.TempDir()
-	sh := shell{"STATE_DIR=" + dir, "TMPDIR=" + dir, "KUBECACHEDIR=" + dir, "PORT=" + port, "CONDA_KUBERNETES=" + oldestKubernetes}
+	sh := shell{"STATE_DIR=" + dir, "TMPDIR=" + dir, "KUBECACHEDIR=" + dir, "PORT=" + port, "KUBERNETES_RELEASE=" + oldestKubernetes}
 	out := sh.succeeds(t, stopServers+strings.Join(steps[:last], "")+example+steps[last]+"trap - EXIT")
 
 	rest := normalize(out)
@@ -89,13 +88,12 @@ func TestDemo(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	dir := t.TempDir()
-	program, err := testenv.BuildProvider(dir)
-	address, addressErr := testenv.FreeAddress()
-	if err := errors.Join(err, addressErr); err != nil {
+	address, err := testenv.FreeAddress()
+	if err != nil {
 		t.Fatal(err)
 	}
 	_, port, _ := net.SplitHostPort(address)
-	out := shell{"DEMO_ONCE=1", "KUBECACHEDIR=" + dir, "PORT=" + port, "PROGRAM=" + program}.succeeds(t, `hack/demo "$PROGRAM"`)
+	out := shell{"DEMO_ONCE=1", "KUBECACHEDIR=" + dir, "PORT=" + port, "DIR=" + dir}.succeeds(t, `make OUTPUT="$DIR" demo`)
 	_, shown, _ := strings.Cut(blocks(t, "README.md", "console")[0], "...\n")
 	shown, _, _ = strings.Cut(shown, "\n$ ")
 	withoutBold := strings.NewReplacer("\033[1m", "", "\033[0m", "").Replace(out)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // TestSubnet6SpecIsCopied checks that specOf and newResource copy every field of KeaSubnet6Parameters.
@@ -52,26 +53,49 @@ func TestSubnet6StatusIsCopied(t *testing.T) {
 	}
 }
 
-// TestSubnet6SettingsReachStatus follows every setting of a KeaSubnet6 from the spec through the field
-// table into the status.
-func TestSubnet6SettingsReachStatus(t *testing.T) {
-	mg := &v1alpha1.KeaSubnet6{}
-	setEveryField(t, &mg.Spec.ForProvider)
-	spec := specOf(mg)
-	var status Status
-	members := kea.Members{}
-	for _, f := range subnetFields(&spec, &status) {
-		f.fromSpec(members)
-		f.toStatus(members)
-	}
-	storeStatus(mg, status)
+// TestSettingsReachStatus follows every setting of both kinds from the spec through the field table into the status.
+func TestSettingsReachStatus(t *testing.T) {
+	v4 := &v1alpha1.KeaSubnet{}
+	v6 := &v1alpha1.KeaSubnet6{}
+	for kind, tc := range map[string]struct {
+		resource                lifecycle.Resource
+		forProvider, atProvider any
+	}{
+		"KeaSubnet":  {v4, &v4.Spec.ForProvider, &v4.Status.AtProvider},
+		"KeaSubnet6": {v6, &v6.Spec.ForProvider, &v6.Status.AtProvider},
+	} {
+		setEveryField(t, tc.forProvider)
+		spec := specOf(tc.resource)
+		var status Status
+		members := kea.Members{}
+		for _, f := range subnetFields(&spec, &status) {
+			f.fromSpec(members)
+			f.toStatus(members)
+		}
+		storeStatus(tc.resource, status)
 
-	want := jsonFields(t, mg.Spec.ForProvider)
-	for _, notInTable := range []string{"subnet", "subnetId", "pools", "optionData"} {
-		delete(want, notInTable)
+		want := jsonFields(t, tc.forProvider)
+		for _, notInTable := range []string{"subnet", "subnetId", "sharedNetworkName", "pools", "optionData"} {
+			delete(want, notInTable)
+		}
+		if diff := cmp.Diff(want, jsonFields(t, tc.atProvider)); diff != "" {
+			t.Errorf("add the field to subnetFields and to %sObservation: -spec +status:\n%s", kind, diff)
+		}
 	}
-	if diff := cmp.Diff(want, jsonFields(t, mg.Status.AtProvider)); diff != "" {
-		t.Errorf("add the field to subnetFields and to KeaSubnet6Observation: -spec +status:\n%s", diff)
+}
+
+// TestSettingsAreInherited checks that import --self-contained knows every setting. Otherwise, the command
+// would print Kea's default, and miss a value that the subnet inherits.
+func TestSettingsAreInherited(t *testing.T) {
+	inUserContext := []string{kea.MemberHAServer, kea.MemberComment}
+	for _, f := range subnetFields(&Spec{}, &Status{}) {
+		if slices.Contains(inUserContext, f.name) {
+			continue
+		}
+		document := kea.Document{Global: kea.Level{Settings: kea.Members{f.name: []byte(`"not the default"`)}}}
+		if document.Effective(kea.SubnetConfig{}, "")[f.name] == nil {
+			t.Errorf("add %q with Kea's default to clientSettings in internal/kea/document.go", f.name)
+		}
 	}
 }
 

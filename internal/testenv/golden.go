@@ -3,6 +3,7 @@
 package testenv
 
 import (
+	"flag"
 	"os"
 	"strings"
 	"testing"
@@ -10,10 +11,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Golden compares a text with a file, or writes the file if update is true.
-func Golden(tb testing.TB, file, text string, update bool) {
+var update = flag.Bool("update", false, "rewrite the golden files in testdata")
+
+// Golden compares a text with a file. With the flag -update, it first writes the text to the file.
+func Golden(tb testing.TB, file, text string) {
 	tb.Helper()
-	if update {
+	if *update {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			tb.Fatal(err)
 		}
@@ -23,6 +26,6 @@ func Golden(tb testing.TB, file, text string, update bool) {
 		tb.Fatal(err)
 	}
 	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(text, "\n")); diff != "" {
-		tb.Errorf("%s is not up to date, run this test with -update: -want, +got:\n%s", file, diff)
+		tb.Errorf("the output differs from %s: -want, +got:\n%s\nOnly if you intend every difference, run this test with -update.", file, diff)
 	}
 }

@@ -11,10 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-var (
-	updateTable = flag.Bool("update", false, "update the table of API server faults in testdata/faults.md")
-	everyFault  = flag.Bool("every-fault", false, "inject each fault into each write, instead of running a sample")
-)
+var everyFault = flag.Bool("every-fault", false, "inject each fault into each write, instead of running a sample")
 
 // checkTable checks that testdata/faults.md lists the current cases, or updates the file.
 func checkTable(t *testing.T, writes map[string][]string) {
@@ -31,5 +28,5 @@ func checkTable(t *testing.T, writes map[string][]string) {
 			fmt.Fprintf(&out, "| %s | %s | %s | %s |\n", k.name, s.name, s.what, strings.Join(writes[k.name+"/"+s.name], ", "))
 		}
 	}
-	testenv.Golden(t, "testdata/faults.md", out.String(), *updateTable)
+	testenv.Golden(t, "testdata/faults.md", out.String())
 }

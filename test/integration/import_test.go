@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -28,25 +27,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-var updateImports = flag.Bool("update-imports", false, "rewrite the expected output in testdata/import")
-
 // expectImportOutput compares the output of an import with a file in testdata/import.
 func expectImportOutput(t *testing.T, name string, got programOutput) {
 	t.Helper()
-	file := filepath.Join("testdata", "import", name)
-	text := got.stderr + got.stdout
-	if *updateImports {
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), text); diff != "" {
-		t.Errorf("%s (rewrite it with -update-imports): -want, +got:\n%s", file, diff)
-	}
+	testenv.Golden(t, filepath.Join("testdata", "import", name), got.stderr+got.stdout)
 }
 
 // withoutMarkers returns the answer to config-get without ownership markers, and their number. Lists

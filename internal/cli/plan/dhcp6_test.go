@@ -15,6 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // host6 returns a KeaReservation6 of device n in 2001:db8::/64.
@@ -50,7 +51,7 @@ func TestDualStack(t *testing.T) {
 		host6("options", 7, "ipAddresses: ['2001:db8::70'], optionData: [{name: dns-servers, data: '2001:db8::53'}, {name: routers, data: x}]")
 	synctest.Test(t, func(t *testing.T) {
 		report := planOf(t, manifests, nil, newKea(t, "10.0.0.0/24", existing(1, "", "c1:dhcp/same")), newKea6(t, "c1:dhcp/same", "", "c1:dhcp/former-name"))
-		checkGolden(t, "dual-stack.txt", textOf(t, report))
+		testenv.Golden(t, "testdata/dual-stack.txt", textOf(t, report))
 	})
 }
 

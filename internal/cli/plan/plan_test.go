@@ -6,12 +6,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"maps"
 	"net/netip"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -29,6 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 const cluster = "c1"
@@ -373,40 +371,21 @@ func TestOutput(t *testing.T) {
 				}
 				report, err := tryPlan(t, tc.manifests, plan.Options{Prune: tc.prune}, keas...)
 				if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
-					checkGolden(t, name+".txt", strings.Join(convert.Each(invalid.Problems, manifest.Problem.String), "\n")+"\n")
+					testenv.Golden(t, "testdata/"+name+".txt", strings.Join(convert.Each(invalid.Problems, manifest.Problem.String), "\n")+"\n")
 					return
 				} else if err != nil {
 					t.Fatal(err)
 				}
-				checkGolden(t, name+".txt", textOf(t, report))
+				testenv.Golden(t, "testdata/"+name+".txt", textOf(t, report))
 				if report.Complete != (tc.status != 2) || report.HasChanges() != (tc.status == 1) {
 					t.Errorf("want the exit status %d, got Complete %t and HasChanges %t", tc.status, report.Complete, report.HasChanges())
 				}
 				if name == "freed-address" {
 					text, _ := json.MarshalIndent(report, "", "  ")
-					checkGolden(t, name+".json", string(text)+"\n")
+					testenv.Golden(t, "testdata/"+name+".json", string(text)+"\n")
 				}
 			})
 		})
-	}
-}
-
-var update = flag.Bool("update", false, "rewrite the files in testdata")
-
-func checkGolden(t *testing.T, name, got string) {
-	t.Helper()
-	file := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(file, []byte(got), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
 

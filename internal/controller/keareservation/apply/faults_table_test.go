@@ -34,5 +34,5 @@ func checkTable(t *testing.T, commands map[string][]string) {
 	for _, s := range scripts {
 		fmt.Fprintf(&out, "| %s | %s | `%s` |\n", s.name, s.what, strings.Join(slices.Compact(slices.Clone(commands[s.name])), "`, `"))
 	}
-	testenv.Golden(t, "testdata/faults.md", out.String(), *update)
+	testenv.Golden(t, "testdata/faults.md", out.String())
 }

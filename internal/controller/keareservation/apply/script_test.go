@@ -3,18 +3,16 @@
 package apply_test
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
 
-	"github.com/google/go-cmp/cmp"
 	"golang.org/x/tools/txtar"
-)
 
-var update = flag.Bool("update", false, "write what the scripts print into them")
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
 
 // TestScripts runs the scripts in testdata through the provider's reconciler. Each script is a txtar archive
 // with a description and steps. The name of a section is a step, and its content is the expected output: the
@@ -58,16 +56,7 @@ func runScript(t *testing.T, file string) {
 		}
 		fx.stop()
 	})
-	if *update {
-		if err := os.WriteFile(file, txtar.Format(&got), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want := string(txtar.Format(script))
-	if diff := cmp.Diff(strings.Split(want, "\n"), strings.Split(string(txtar.Format(&got)), "\n")); diff != "" {
-		t.Errorf("%s: -want, +got:\n%s", file, diff)
-	}
+	testenv.Golden(t, file, string(txtar.Format(&got)))
 }
 
 // lines appends a line break to a text, unless the text is empty.

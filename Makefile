@@ -58,11 +58,11 @@ clean: ## Stop the local servers and remove _output.
 
 ##@ Run locally
 
-# Kea comes first, so that a system without Kea fails at once. The builds run in parallel, because linking and
-# downloading leave a core idle.
+# The downloads run during the compilation.
 .PHONY: demo
-demo: kea ## Boot a machine, pin its addresses and restart Kea, on local servers; runs until Ctrl-C.
-	@$(MAKE) --no-print-directory -j2 build kubernetes
+demo: ## Boot a machine, pin its addresses and restart Kea, on local servers; runs until Ctrl-C.
+	@hack/kea check
+	@WITHOUT_CONTROLLERS=1 $(MAKE) --no-print-directory -j3 build kea kubernetes
 	hack/demo $(OUTPUT)/provider
 
 .PHONY: kea-up
@@ -108,12 +108,17 @@ CONCURRENT := $(addprefix ./internal/,composition/networkconfiguration compositi
   servers servers/mirror)
 # Together, these integration tests use every controller, both daemons, a pair, an outage and a change of credentials.
 RACE_TESTS := AllocationForFleet|DualStack|ManagedNetworks|Outage|PairReplicates|Secrets
+# These tests check sizes and counts, and are slow with the race detector. make test runs them too.
+RACE_REPETITIONS := Memory.*|ShareSize|ExpiryWrites|WaitInManySubnets|AllocationFaults
 
 # make lint runs go vet. The timeout includes builds, which are slow on a new machine with two cores.
 TEST_FLAGS := -vet=off -timeout 45m
 TEST := test -count=1 $(TEST_FLAGS)
-# $(call gotestsum,FORMAT) is go test with the provider's build flags. It prints each result at once, and the failures last.
-gotestsum = $(TOOLS) gotest.tools/gotestsum --format=$(1) --format-hide-empty-pkg --hide-summary=skipped -- $(TEST_FLAGS)
+# $(call test-events,MODULE) is go test with the provider's build flags, for TEST_REPORT.
+test-events = CGO_ENABLED=0 go -C $(1) test -json -trimpath $(TEST_FLAGS)
+# TEST_REPORT prints the progress, each failure at once, and finally all failures and one total.
+TEST_REPORT := $(TOOL) ./hack/progress | $(TOOLS) gotest.tools/gotestsum --format=pkgname-and-test-fails \
+  --format-hide-empty-pkg --hide-summary=skipped --raw-command -- cat
 # Tests that wait for servers leave cores idle, so more of them run at once than there are cores.
 PARALLEL = $$(($$(getconf _NPROCESSORS_ONLN) + 2))
 WAITING = -p $(PARALLEL) -parallel $(PARALLEL)
@@ -123,13 +128,16 @@ test test-race: export GOGC ?= 400
 # Tests that use a server read TEST_RUN, so Go reuses only the results of the other packages. See testenv.NeedsServer.
 test test-race: export TEST_RUN := $(shell date +%s)
 
+# The recipe sets pipefail itself, because macOS's make ignores .SHELLFLAGS.
 .PHONY: test
 test: servers ## Test every feature against real servers; ALL_TESTS=1 adds variants, large fleets and tool tests.
-	@echo '==> Packages (the first results can take minutes to compile)'
-	@$(call gotestsum,pkgname) $(WAITING) $$(go list -buildvcs=false $(SLOW) ./... | grep -v /test/integration)
-	@$(if $(ALL_TESTS),CGO_ENABLED=0 go -C hack/xpkg $(TEST) -trimpath ./...)
-	@echo '==> Integration tests'
-	@$(call gotestsum,testname) ./test/integration
+	@echo 'Compiling and running the tests. The first results can take a few minutes.'
+	@set -eo pipefail; { \
+	  $(call test-events,.) $(WAITING) $$(go list -buildvcs=false $(SLOW) ./... | grep -v /test/integration); \
+	  $(if $(ALL_TESTS),$(call test-events,hack/xpkg) -count=1 ./...;) \
+	  $(call test-events,.) ./test/integration; \
+	} | $(TEST_REPORT)
+	@$(if $(ALL_TESTS),,echo 'No server is missing: make test ALL_TESTS=1 also runs the skipped variants.')
 
 .PHONY: test-unit
 test-unit: ## Run only the tests that need no server.
@@ -138,7 +146,7 @@ test-unit: ## Run only the tests that need no server.
 # -short skips the exhaustive tests, which the race detector makes several times slower.
 .PHONY: test-race
 test-race: servers ## Run the concurrent code with the race detector, which needs a C compiler.
-	CGO_ENABLED=1 go test $(TEST_FLAGS) $(WAITING) -race -short $(CONCURRENT)
+	CGO_ENABLED=1 go test $(TEST_FLAGS) $(WAITING) -race -short $(CONCURRENT) $(if $(SKIP_REPETITIONS),-skip '^Test($(RACE_REPETITIONS))$$')
 	CGO_ENABLED=1 go test $(TEST_FLAGS) -race ./internal/kea -run '^TestBudget'
 	CGO_ENABLED=0 ALL_TESTS=1 go $(TEST) -trimpath ./test/integration -run '^Test($(RACE_TESTS))$$' -race-provider
 
@@ -207,6 +215,7 @@ generate: ## Regenerate deep-copy code, CRDs, manifests, chart files and the tab
 # Without -buildvcs=false, Go fails in a checkout that belongs to another user, as in a container.
 .PHONY: build
 build: ## Build the provider as _output/provider.
+	@echo 'Compiling the provider. The first build also compiles its libraries, which takes several minutes.'
 	CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags '-X main.version=$(VERSION)' -o $(OUTPUT)/provider ./cmd/provider
 
 # The same commit, VERSION and Go version produce the same program in any directory and on any machine.

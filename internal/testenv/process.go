@@ -54,9 +54,7 @@ func startProcess(log string, env []string, name string, args ...string) (*proce
 // awaitReady waits until check succeeds. If the process exits first or the wait times out, the process
 // is killed and the error includes the end of its log.
 func (p *process) awaitReady(check func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
-	defer cancel()
-	err := pollUntilSuccess(ctx, func(ctx context.Context) error {
+	err := Poll("the server with the log "+p.log, func(ctx context.Context) error {
 		if p.ended() {
 			return fmt.Errorf("%w with %s", errExited, p.cmd.ProcessState)
 		}

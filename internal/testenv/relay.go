@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"slices"
@@ -176,6 +177,8 @@ func (r *Relay) ask(hw string, subnet, ciaddr netip.Addr, within time.Duration, 
 		control, forget = r.send(net.HardwareAddr{2, 255, 255, 255, 255, 255}, r.control, netip.Addr{}, dhcpDiscover)
 		defer forget()
 	}
+	stopReport := ReportLongWait(func() string { return fmt.Sprintf("a DHCP answer to %s on the link of %s", hw, subnet) })
+	defer stopReport()
 	select {
 	case answer := <-answers:
 		return parseAnswer(answer)

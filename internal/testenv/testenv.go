@@ -63,6 +63,17 @@ func SkipUnlessAllTests(tb testing.TB) {
 	}
 }
 
+// SkipsRepetitions reports whether SKIP_REPETITIONS is set, as it is in .ci/run except for the weekly run.
+func SkipsRepetitions() bool { return os.Getenv("SKIP_REPETITIONS") != "" }
+
+// SkipRepetition marks a test that covers the same code as another test, which .ci/run does run.
+func SkipRepetition(tb testing.TB) {
+	tb.Helper()
+	if SkipsRepetitions() {
+		tb.Skip("set SKIP_REPETITIONS= to run this test")
+	}
+}
+
 // hackBin returns the directory that `hack/<script> bin` prints. The script's progress is passed to
 // stderr, because the first call on a machine takes minutes.
 func hackBin(script string) (string, error) {

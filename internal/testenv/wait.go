@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -26,34 +28,54 @@ func patienceFromEnvironment() time.Duration {
 	return patience
 }
 
+// longWait is the time after which a wait is reported.
+const longWait = 30 * time.Second
+
+// ReportLongWait prints one line about a wait, unless stop is called within 30 seconds. make test and go test -v show
+// the line at once. describe returns what is awaited, and the last state.
+func ReportLongWait(describe func() string) (stop func() bool) {
+	timer := time.AfterFunc(longWait, func() {
+		line := strings.Join(strings.Fields(describe()), " ")
+		fmt.Fprintf(os.Stderr, "Still waiting after %s for %.600s\n", longWait, line) // go test -json splits long lines.
+	})
+	return timer.Stop
+}
+
 // Eventually waits until check returns nil, and fails the test with check's
 // last error when that takes too long.
 func Eventually(tb testing.TB, what string, check func(context.Context) error) {
 	tb.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
-	defer cancel()
-	if err := pollUntilSuccess(ctx, check); err != nil {
+	if err := Poll(what+" in "+tb.Name(), check); err != nil {
 		tb.Fatalf("%s did not happen in %s: %v", what, Patience, err)
 	}
 }
 
-// pollUntilSuccess calls check until it returns nil or ctx ends, and then returns check's last error. An error
-// caused by the end of ctx is ignored in favour of the previous one. The interval grows, because
+// Poll calls check until it returns nil or Patience has passed, and then returns check's last error. An error
+// caused by the timeout is ignored in favour of the previous one. The interval grows, because
 // polling by many parallel tests would slow down the work that they wait for.
-func pollUntilSuccess(ctx context.Context, check func(context.Context) error) error {
+func Poll(what string, check func(context.Context) error) error {
 	const first, longest = 50 * time.Millisecond, 500 * time.Millisecond
-	var last error
+	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	defer cancel()
+	var last atomic.Pointer[error]
+	stopReport := ReportLongWait(func() string {
+		if err := last.Load(); err != nil {
+			return fmt.Sprintf("%s: %v", what, *err)
+		}
+		return what + ": the first check has not returned"
+	})
+	defer stopReport()
 	for wait := first; ; wait = min(wait*3/2, longest) {
 		err := check(ctx)
 		if err == nil || errors.Is(err, errExited) {
 			return err
 		}
-		if last == nil || ctx.Err() == nil {
-			last = err
+		if last.Load() == nil || ctx.Err() == nil {
+			last.Store(&err)
 		}
 		select {
 		case <-ctx.Done():
-			return last
+			return *last.Load()
 		case <-time.After(wait):
 		}
 	}

@@ -392,6 +392,8 @@ func (s *site) runShell(commands string) {
 	cmd.Dir = dir
 	cmd.WaitDelay = time.Second
 	cmd.Env = append(testenv.ProviderEnviron(), "KUBECONFIG="+kubeconfig, "HOME="+dir, "PATH="+dir+":"+s.plane.Env.BinaryAssetsDirectory+":"+os.Getenv("PATH"))
+	stopReport := testenv.ReportLongWait(func() string { return "these commands in " + s.t.Name() + ": " + commands })
+	defer stopReport()
 	if out, err := cmd.CombinedOutput(); err != nil {
 		s.t.Fatalf("%s: %v\n%s", commands, err, out)
 	}

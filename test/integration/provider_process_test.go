@@ -68,22 +68,21 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start the provider: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
-	defer cancel()
-	for range time.Tick(50 * time.Millisecond) {
+	err = testenv.Poll("the start of the provider", func(ctx context.Context) error {
 		_, err := httpGet(ctx, "http://"+health+"/readyz")
 		if err == nil {
 			_, err = httpGet(ctx, "http://"+p.metrics+"/metrics") // The two servers start independently.
 		}
-		if err == nil {
-			return p, nil
+		if err != nil {
+			return fmt.Errorf("%w; see %s", err, p.logFile)
 		}
-		if ctx.Err() != nil {
-			break
-		}
+		return nil
+	})
+	if err != nil {
+		p.stop()
+		return nil, fmt.Errorf("the provider did not get ready:\n%s", tail(p.getLog(), 30))
 	}
-	p.stop()
-	return nil, fmt.Errorf("the provider did not get ready:\n%s", tail(p.getLog(), 30))
+	return p, nil
 }
 
 // stop shuts the provider down gracefully.

@@ -260,6 +260,8 @@ func TestRecipeDDNS(t *testing.T) {
 	r.awaitConditions(named, isReady)
 	r.awaitLease(mac, addr("10.123.0.0"), testenv.DHCPOption{Code: optionHostname, Data: []byte("own-name")})
 
+	stopReport := testenv.ReportLongWait(func() string { return "a DNS update in " + t.Name() })
+	defer stopReport()
 	if err := ddns.SetReadDeadline(time.Now().Add(testenv.Patience)); err != nil {
 		t.Fatal(err)
 	}

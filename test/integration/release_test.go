@@ -197,11 +197,14 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 			return false
 		})
 		s.deleteObject(r)
-		select {
-		case <-killed:
-		case <-time.After(testenv.Patience):
-			t.Fatalf("the provider sent no %s", command)
-		}
+		testenv.Eventually(t, command, func(context.Context) error {
+			select {
+			case <-killed:
+				return nil
+			default:
+				return errors.New("the provider has not sent the command")
+			}
+		})
 		c.startProvider()
 		awaitHostReleased(t, s.keaClient, 1, n)
 		expectEqual(t, "the lease is active after a death before "+command, isLeased(t, s.keaClient, address), false)

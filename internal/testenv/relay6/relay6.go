@@ -140,6 +140,8 @@ func (r *Relay) exchange(m *dhcpv6.Message, d Device, subnet netip.Addr, within 
 	if _, err := conn.Write(forward.ToBytes()); err != nil {
 		return nil, err
 	}
+	stopReport := testenv.ReportLongWait(func() string { return fmt.Sprintf("a DHCPv6 answer to %s on the link of %s", d.DUID, subnet) })
+	defer stopReport()
 	_ = conn.SetReadDeadline(time.Now().Add(within))
 	buffer := make([]byte, 1500)
 	n, err := conn.Read(buffer)

@@ -4,9 +4,16 @@ on:
   push: {branches: [main]}
   pull_request:
   workflow_call: # by the release and weekly workflows
+    inputs:
+      repetitions: {description: Also run the tests that repeat other tests, type: boolean, default: true}
 permissions: {contents: read}
 jobs:
   check:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, test, e2e]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     # Debian provides Kea and containerd. The container is privileged, because hack/cluster's kubelet creates cgroups.
@@ -15,8 +22,20 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false} # the end-to-end test builds the released version
-      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2
+      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 zstd
+      - id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache/go-build
+            ~/.cache/golangci-lint
+          key: ${{ matrix.stage }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum') }}
+          restore-keys: ${{ matrix.stage }}-${{ steps.go.outputs.version }}-
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: {init-shell: none} # hack/ gets Helm and Kubernetes from conda-forge
       - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}
+        env:
+          SKIP_REPETITIONS: ${{ !inputs.repetitions && '1' || '' }}

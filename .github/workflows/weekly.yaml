@@ -24,3 +24,23 @@ jobs:
         with: {init-shell: none}
       - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
       - run: make ${{ matrix.target }}
+  kea-3-2:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container: {image: "golang:1.26-trixie", options: --init}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - name: Install ISC's packages # https://kb.isc.org/docs/isc-kea-packages
+        env:
+          REPOSITORY: https://dl.cloudsmith.io/public/isc/kea-3-2
+          DEBIAN_FRONTEND: noninteractive
+        run: |
+          curl --fail --silent --show-error --location --output /etc/apt/keyrings/kea.asc "$REPOSITORY/gpg.key"
+          echo "deb [signed-by=/etc/apt/keyrings/kea.asc] $REPOSITORY/deb/debian trixie main" >/etc/apt/sources.list.d/kea.list
+          apt-get update
+          apt-get install --yes --no-install-recommends postgresql mariadb-server \
+            isc-kea-dhcp4 isc-kea-dhcp6 isc-kea-admin isc-kea-hooks isc-kea-pgsql isc-kea-mysql
+          kea-dhcp4 -v | grep '^3[.]2[.]'
+      - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
+      - run: make test USE_INSTALLED_KEA=1 # Without micromamba, this also tests the download of Kubernetes.

@@ -178,6 +178,7 @@ func TestContract(t *testing.T) {
 					t.Run(p.name, func(t *testing.T) {
 						if s.mySQL && p.name == "Reread" { // The case tries every standard option.
 							testenv.SkipUnlessAllTests(t)
+							testenv.SkipRepetition(t)
 						}
 						p.run(t, s)
 					})

@@ -45,7 +45,7 @@ func TestProvider(t *testing.T) {
 		{"StatusProtected", "A tenant with the role crossplane-edit can change a resource, but not its status.", statusProtected},
 		{"ColdStart", "A new pod reconciles the existing resources, and writes nothing.", coldStart},
 		{"LeaseIsPinned", "A device's lease becomes its reservation, and the device gets that address again after other devices have obtained leases.", leaseIsPinned},
-		{"TwoClientIDs", "A machine with two client-ids does not get its reserved address, and its KeaReservation reports why.", twoClientIDs},
+		{"TwoClientIDs", "A machine with two client-ids does not get its reserved address, and its KeaReservation reports why.", repetition(twoClientIDs)},
 		{"KeaRestarted", "Reservations that Kea has lost are restored before the device's next request.", keaRestarted},
 		{"MACRemoved", "Removing a hardware address from a NetworkConfiguration deletes its reservation from Kea.", macRemoved},
 		{"NetworkConfigurationDeleted", "A deleted NetworkConfiguration leaves nothing in Kea.", networkConfigurationDeleted},
@@ -54,20 +54,20 @@ func TestProvider(t *testing.T) {
 		{"Composition", "A platform team's XR is ready once its reservation is, and deleting the XR deletes the reservation.", composition},
 		{"Network", "An XR of a subnet and its machines becomes ready, and is deleted with all its resources.", networkComposition},
 		{"Rack", "An XR with a list of hosts reserves each address, and follows a new network card.", rackComposition},
-		{"HighAvailability", "A device gets its address from the standby while the primary is down, and from the primary after it restarts without reservations.", highAvailability},
+		{"HighAvailability", "A device gets its address from the standby while the primary is down, and from the primary after it restarts without reservations.", repetition(highAvailability)},
 		{"DualStack", "A NetworkNamespace gets its IPv6 subnet, and a machine's DHCPv6 lease in it is pinned and reported.", dualStack},
 		{"NothingRefused", "The API server has refused none of the pod's requests, and the pod's log contains no error and no secret.", nothingRefused},
-		{"NamespaceDeleted", "A namespace is deleted completely, even if it contains the ProviderConfig and its Secret.", namespaceDeleted},
+		{"NamespaceDeleted", "A namespace is deleted completely, even if it contains the ProviderConfig and its Secret.", repetition(namespaceDeleted)},
 		{"Upgrade", "A downgrade to the released version and an upgrade from it write neither to Kea nor to a KeaReservation, and that version's manifests still apply.", upgrade},
 		{"Protected", "A ClusterUsage keeps the Provider from being deleted by mistake.", protected},
 		{"ChartRefuses", "The Helm chart refuses to install while Crossplane runs the provider.", chartRefuses},
 		{"Reinstall", "A Provider that is deleted with --cascade=orphan and reinstalled loses nothing and writes nothing.", reinstall},
 		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", deletedByMistake},
 		{"Uninstall", "The documented uninstall procedure leaves nothing behind.", uninstall},
-		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which deletes nothing from Kea.", helm3.chart},
+		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which deletes nothing from Kea.", repetition(helm3.chart)},
 		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},
 		{"FromKeaOperatorHelm3", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", helm3.fromKeaOperator},
-		{"FromKeaOperatorHelm4", "The upgrade and the rollback also work with Helm 4.", helm4.fromKeaOperator},
+		{"FromKeaOperatorHelm4", "The upgrade and the rollback also work with Helm 4.", repetition(helm4.fromKeaOperator)},
 		{"Hardened", "The hardened example pins a machine, reads no Secret of a tenant, and refuses a tenant's ProviderConfig.", hardened},
 	}
 	for _, s := range steps {
@@ -76,6 +76,15 @@ func TestProvider(t *testing.T) {
 			t.Fatalf("%s: %s", s.name, s.reason)
 		}
 		t.Logf("%-28s %5.1f s  %s", s.name, time.Since(start).Seconds(), s.reason)
+	}
+}
+
+// repetition marks a step that repeats an integration test, or another step with the other version of Helm.
+// No later step may depend on it.
+func repetition(run func(*testing.T, *world)) func(*testing.T, *world) {
+	return func(t *testing.T, w *world) {
+		testenv.SkipRepetition(t)
+		run(t, w)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,6 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // A keaObject contains the parts of a reservation or subnet that the life-cycle suite examines.
@@ -71,6 +73,22 @@ type lifecycleKind struct {
 
 // sharesCode reports whether another entry of lifecycleKinds tests the same external client.
 func (k lifecycleKind) sharesCode() bool { return k.family == kea.DHCPv6 || k.variant != "" }
+
+// runsEveryCase reports whether this run includes all cases of the kind.
+func (k lifecycleKind) runsEveryCase() bool {
+	if !k.sharesCode() {
+		return true
+	}
+	return testenv.AllTests() && !testenv.SkipsRepetitions()
+}
+
+// skipRepetition marks a case that need not run for every kind.
+func (k lifecycleKind) skipRepetition(t *testing.T) {
+	t.Helper()
+	if !k.runsEveryCase() {
+		t.Skip("set ALL_TESTS=1 and SKIP_REPETITIONS= to run this case for every kind")
+	}
+}
 
 // lifecycleKinds lists every kind of managed resource.
 var lifecycleKinds = []lifecycleKind{

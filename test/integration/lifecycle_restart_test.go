@@ -10,7 +10,6 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // A restartCase prepares a life-cycle case. It returns the steps to take while the provider is
@@ -25,9 +24,7 @@ func TestLifecyclePoliciesDisabled(t *testing.T) {
 	c.startProvider("--no-enable-management-policies")
 	for _, kind := range lifecycleKinds {
 		t.Run(kind.name+kind.variant, func(t *testing.T) {
-			if kind.sharesCode() {
-				testenv.SkipUnlessAllTests(t)
-			}
+			kind.skipRepetition(t)
 			s := newLifecycleFixture(t, c.environment, kind)
 			s.setKeaObject(newHandMadeObject(handMadeFile))
 			before := s.createReadyResource("before")
@@ -70,7 +67,7 @@ func TestLifecycleProviderRestart(t *testing.T) {
 			"DeletedMeanwhile": prepareDeletedMeanwhile,
 			"RenamedMeanwhile": prepareRenamedMeanwhile,
 		} {
-			if kind.sharesCode() && name != "LastGoodState" && !testenv.AllTests() {
+			if !kind.runsEveryCase() && name != "LastGoodState" {
 				continue
 			}
 			p := prepared{name: kind.name + kind.variant + "/" + name, suite: newLifecycleFixture(t, c.environment, kind)}

@@ -56,8 +56,8 @@ func TestLifecycle(t *testing.T) {
 	for _, kind := range lifecycleKinds {
 		for name, run := range cases {
 			t.Run(kind.name+kind.variant+"/"+name, func(t *testing.T) {
-				if kind.sharesCode() && !slices.Contains(forEveryKind, name) {
-					testenv.SkipUnlessAllTests(t)
+				if !slices.Contains(forEveryKind, name) {
+					kind.skipRepetition(t)
 				}
 				t.Parallel()
 				s := newLifecycleFixture(t, &shared.environment, kind)

@@ -51,6 +51,7 @@ func TestAuditTrail(t *testing.T) {
 	t.Parallel()
 	for _, kind := range lifecycleKinds {
 		t.Run(kind.name+kind.variant, func(t *testing.T) {
+			kind.skipRepetition(t)
 			t.Parallel()
 			testAuditTrail(newLifecycleFixture(t, &shared.environment, kind))
 		})

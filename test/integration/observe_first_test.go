@@ -10,7 +10,6 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // TestObserveFirst checks for every kind that observing an object gives a resource no claim to the object.
@@ -24,9 +23,7 @@ func TestObserveFirst(t *testing.T) {
 	for _, kind := range lifecycleKinds {
 		for name, run := range cases {
 			t.Run(kind.name+kind.variant+"/"+name, func(t *testing.T) {
-				if kind.sharesCode() {
-					testenv.SkipUnlessAllTests(t)
-				}
+				kind.skipRepetition(t)
 				t.Parallel()
 				s := newLifecycleFixture(t, &shared.environment, kind)
 				s.setKeaObject(newHandMadeObject(firstFile))

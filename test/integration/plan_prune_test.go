@@ -12,7 +12,6 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/plan"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // A pruneCase replaces the manifest of a resource that has adopted its object.
@@ -40,9 +39,7 @@ func testPruneThenApply(t *testing.T) {
 	for _, kind := range lifecycleKinds {
 		for name, tc := range cases {
 			t.Run(kind.name+kind.variant+"/"+name, func(t *testing.T) {
-				if kind.sharesCode() {
-					testenv.SkipUnlessAllTests(t)
-				}
+				kind.skipRepetition(t)
 				t.Parallel()
 				tc.run(t, newLifecycleFixture(t, &shared.environment, kind))
 			})

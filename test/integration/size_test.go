@@ -44,9 +44,7 @@ func forEachKind(t *testing.T, run func(*testing.T, lifecycleKind)) {
 			continue
 		}
 		t.Run(kind.name, func(t *testing.T) {
-			if kind.sharesCode() {
-				testenv.SkipUnlessAllTests(t)
-			}
+			kind.skipRepetition(t)
 			t.Parallel()
 			run(t, kind)
 		})

@@ -20,6 +20,7 @@ func TestServing(t *testing.T) {
 		t.Run(r.name, func(t *testing.T) {
 			if r.name != v1.name {
 				testenv.SkipUnlessAllTests(t) // TestStarting also serves a machine with the older releases.
+				testenv.SkipRepetition(t)
 			}
 			r.install(t, plane)
 			kube := newClient(t, plane.Config, r.networkNamespaces)

@@ -44,12 +44,12 @@ func report(events io.Reader, out io.Writer) error {
 			return err
 		}
 		if strings.HasPrefix(e.Output, "Still waiting ") { // See testenv.ReportLongWait.
-			fmt.Fprint(out, "…  ", e.Output)
+			_, _ = fmt.Fprint(out, "…  ", e.Output)
 		}
 		if e.isPassedIntegrationTest() {
 			passed++
 			if passed%testsPerLine == 0 {
-				fmt.Fprintf(out, "…  test/integration: %d passed\n", passed)
+				_, _ = fmt.Fprintf(out, "…  test/integration: %d passed\n", passed)
 			}
 		}
 	}

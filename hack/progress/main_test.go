@@ -40,14 +40,18 @@ func TestWaitInVain(t *testing.T) {
 		"Shortened": {patience: "20s", failsAfter: "20s"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cmd := exec.Command("go", "tool", "test2json", os.Args[0], "-test.v=test2json", "-test.run=^TestWaitInVain$")
+			cmd := exec.Command(os.Args[0], "-test.run=^TestWaitInVain$")
 			cmd.Env = append(os.Environ(), "WAIT_IN_VAIN=1", "PATIENCE="+tc.patience)
-			events, err := cmd.Output()
+			output, err := cmd.CombinedOutput()
 			failure := fmt.Sprintf("the lease did not happen in %s:", tc.failsAfter)
-			if err == nil || !strings.Contains(string(events), failure) {
-				t.Fatalf("want the failure %q, got %v:\n%s", failure, err, events)
+			if err == nil || !strings.Contains(string(output), failure) {
+				t.Fatalf("want the failure %q, got %v:\n%s", failure, err, output)
 			}
-			expectReport(t, string(events), tc.want)
+			var events strings.Builder
+			for line := range strings.Lines(string(output)) {
+				fmt.Fprintf(&events, `{"Action": "output", "Output": %q}`, line)
+			}
+			expectReport(t, events.String(), tc.want)
 		})
 	}
 }

@@ -221,6 +221,9 @@ func (s *repairSite) getContent() map[string]string {
 				s.t.Fatal(err)
 			}
 			for name, text := range objects {
+				// subnet6-add stores this default, but network6-add does not. It is therefore missing if Kea restarts
+				// before the provider has read a new subnet back. Outside a shared network, both forms mean the same.
+				text = strings.Replace(text, `"rapid-commit":false,`, "", 1)
 				content[fmt.Sprintf("%s on %s %d", name, family.Daemon(), i+1)] = strings.ReplaceAll(text, s.namespace, "NAMESPACE")
 			}
 		}

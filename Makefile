@@ -62,7 +62,7 @@ clean: ## Stop the local servers and remove _output.
 .PHONY: demo
 demo: ## Boot a machine, pin its addresses and restart Kea, on local servers; runs until Ctrl-C.
 	@hack/kea check
-	@WITHOUT_CONTROLLERS=1 $(MAKE) --no-print-directory -j3 build kea kubernetes
+	@$(MAKE) --no-print-directory -j3 build kea kubernetes
 	hack/demo $(OUTPUT)/provider
 
 .PHONY: kea-up

@@ -35,7 +35,7 @@ jobs:
           restore-keys: ${{ matrix.stage }}-${{ steps.go.outputs.version }}-
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: {init-shell: none} # hack/ gets Helm and Kubernetes from conda-forge
-      - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
+      - run: git config --global --add safe.directory '*' # the container's user does not own the checkout
       - run: .ci/run ${{ matrix.stage }}
         env:
           SKIP_REPETITIONS: ${{ !inputs.repetitions && '1' || '' }}

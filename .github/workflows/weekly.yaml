@@ -22,7 +22,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: {init-shell: none}
-      - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
+      - run: git config --global --add safe.directory '*' # the container's user does not own the checkout
       - run: make ${{ matrix.target }}
   kea-3-2:
     runs-on: ubuntu-latest
@@ -42,5 +42,5 @@ jobs:
           apt-get install --yes --no-install-recommends postgresql mariadb-server \
             isc-kea-dhcp4 isc-kea-dhcp6 isc-kea-admin isc-kea-hooks isc-kea-pgsql isc-kea-mysql
           kea-dhcp4 -v | grep '^3[.]2[.]'
-      - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
+      - run: git config --global --add safe.directory '*' # the container's user does not own the checkout
       - run: make test USE_INSTALLED_KEA=1 # Without micromamba, this also tests the download of Kubernetes.

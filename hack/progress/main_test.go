@@ -43,7 +43,7 @@ func TestWaitInVain(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "-test.run=^TestWaitInVain$")
 			cmd.Env = append(os.Environ(), "WAIT_IN_VAIN=1", "PATIENCE="+tc.patience)
 			output, err := cmd.CombinedOutput()
-			failure := fmt.Sprintf("the lease did not happen in %s:", tc.failsAfter)
+			failure := fmt.Sprintf("timed out after %s waiting for the lease:", tc.failsAfter)
 			if err == nil || !strings.Contains(string(output), failure) {
 				t.Fatalf("want the failure %q, got %v:\n%s", failure, err, output)
 			}

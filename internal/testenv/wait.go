@@ -46,7 +46,7 @@ func ReportLongWait(describe func() string) (stop func() bool) {
 func Eventually(tb testing.TB, what string, check func(context.Context) error) {
 	tb.Helper()
 	if err := Poll(what+" in "+tb.Name(), check); err != nil {
-		tb.Fatalf("%s did not happen in %s: %v", what, Patience, err)
+		tb.Fatalf("timed out after %s waiting for %s: %v", Patience, what, err)
 	}
 }
 

@@ -69,15 +69,6 @@ func TestKubernetesSources(t *testing.T) {
 	}
 }
 
-func TestKubernetesWithoutControllers(t *testing.T) {
-	testenv.SkipUnlessAllTests(t)
-	server, _ := startDownloadServer(t, serveProgram)
-	sh := newKubernetesShell(t, server.URL, "")
-	const listPrograms = `LC_ALL=C ls "$(hack/kubernetes bin)"`
-	sh.with("WITHOUT_CONTROLLERS=1").prints(t, listPrograms, "etcd", "kube-apiserver", "kubectl")
-	sh.prints(t, listPrograms, "etcd", "kube-apiserver", "kube-controller-manager", "kubectl")
-}
-
 // newKubernetesShell returns a shell with a given etcd, and with a cache that contains only compiled programs.
 func newKubernetesShell(t *testing.T, downloads, micromamba string) shell {
 	t.Helper()

@@ -60,6 +60,7 @@ func TestKubernetesSources(t *testing.T) {
 				t.Errorf("the second call sent %d requests", n)
 			}
 			if tc.want == "compiled" {
+				sh.succeeds(t, "hack/kubernetes bin", "Kubernetes 1.2.3 is unavailable")
 				sh.prints(t, `find "$PROVIDER_KEA_CACHE"/kubernetes/release-* -name 'kube-controller-manager*'`)
 			}
 			if tc.micromamba != "" {

@@ -62,6 +62,9 @@ func (fx *fixture) describeNamespace(ctx context.Context, config client.Object) 
 	const maxResources, maxLines = 20, 200
 	out := &strings.Builder{}
 	addManifest := func(o client.Object) {
+		if kind, err := fx.client.GroupVersionKindFor(o); err == nil {
+			o.GetObjectKind().SetGroupVersionKind(kind) // The client clears the kind of a typed object.
+		}
 		o.SetManagedFields(nil)
 		manifest, _ := yaml.Marshal(o)
 		fmt.Fprintf(out, "---\n%s", manifest)

@@ -269,10 +269,16 @@ func until[T client.Object](fx *fixture, o T, what string, is func(T) bool) {
 		if err := fx.get(o); err != nil {
 			return err
 		}
-		if !is(o) {
-			return fmt.Errorf("%s is not yet so: %+v", o.GetName(), o)
+		if is(o) {
+			return nil
 		}
-		return nil
+		o.SetManagedFields(nil)
+		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
+		if err != nil {
+			return err
+		}
+		// The status comes first, because the report of a long wait is truncated.
+		return fmt.Errorf("%s has status %v, spec %v and metadata %v", o.GetName(), fields["status"], fields["spec"], fields["metadata"])
 	})
 }
 

@@ -63,7 +63,7 @@ func SkipUnlessAllTests(tb testing.TB) {
 	}
 }
 
-// SkipsRepetitions reports whether SKIP_REPETITIONS is set, as it is in .ci/run except for the weekly run.
+// SkipsRepetitions reports whether SKIP_REPETITIONS is set, as it is in .ci/run except weekly and for a release.
 func SkipsRepetitions() bool { return os.Getenv("SKIP_REPETITIONS") != "" }
 
 // SkipRepetition marks a test that covers the same code as another test, which .ci/run does run.

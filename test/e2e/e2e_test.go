@@ -53,7 +53,7 @@ func TestProvider(t *testing.T) {
 		{"ReservationInChart", "Helm 4 waits until a reservation is in Kea, and changes an allocated address with --force-conflicts.", reservationInChart},
 		{"Composition", "A platform team's XR is ready once its reservation is, and deleting the XR deletes the reservation.", composition},
 		{"Network", "An XR of a subnet and its machines becomes ready, and is deleted with all its resources.", networkComposition},
-		{"Rack", "An XR with a list of hosts reserves each address, and follows a new network card.", rackComposition},
+		{"Rack", "An XR with a list of hosts reserves each address, and follows a new network card.", repetition(rackComposition)},
 		{"HighAvailability", "A device gets its address from the standby while the primary is down, and from the primary after it restarts without reservations.", repetition(highAvailability)},
 		{"DualStack", "A NetworkNamespace gets its IPv6 subnet, and a machine's DHCPv6 lease in it is pinned and reported.", dualStack},
 		{"NothingRefused", "The API server has refused none of the pod's requests, and the pod's log contains no error and no secret.", nothingRefused},
@@ -62,7 +62,7 @@ func TestProvider(t *testing.T) {
 		{"Protected", "A ClusterUsage keeps the Provider from being deleted by mistake.", protected},
 		{"ChartRefuses", "The Helm chart refuses to install while Crossplane runs the provider.", chartRefuses},
 		{"Reinstall", "A Provider that is deleted with --cascade=orphan and reinstalled loses nothing and writes nothing.", reinstall},
-		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", deletedByMistake},
+		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", repetition(deletedByMistake)},
 		{"Uninstall", "The documented uninstall procedure leaves nothing behind.", uninstall},
 		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which deletes nothing from Kea.", repetition(helm3.chart)},
 		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},
@@ -79,8 +79,8 @@ func TestProvider(t *testing.T) {
 	}
 }
 
-// repetition marks a step that repeats an integration test, or another step with the other version of Helm.
-// No later step may depend on it.
+// repetition marks a step that repeats an integration test, or another step with a different example or version
+// of Helm. No later step may depend on it.
 func repetition(run func(*testing.T, *world)) func(*testing.T, *world) {
 	return func(t *testing.T, w *world) {
 		testenv.SkipRepetition(t)

@@ -26,11 +26,7 @@ var configurations = flag.Int("configurations", 300, "number of provider configu
 // The test is not parallel, because its load could make a provider lose its Lease.
 func TestManyConfigurations(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
-	const prefix, maxDescriptors = "10.123.0.0/16", 500
-	restarts := 5
-	if testenv.SkipsRepetitions() {
-		restarts = 1
-	}
+	const prefix, restarts, maxDescriptors = "10.123.0.0/16", 5, 500
 	c := borrowCluster(t)
 	c.startProvider()
 	relay := testenv.NewRelay(t, 1)

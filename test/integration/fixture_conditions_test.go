@@ -27,6 +27,18 @@ type condition struct {
 	Message string // a substring of the message
 }
 
+// String omits the parts that match anything.
+func (want condition) String() string {
+	text := fmt.Sprintf("%s=%s", want.Type, want.Status)
+	if want.Reason != "" {
+		text += fmt.Sprintf(" (%s)", want.Reason)
+	}
+	if want.Message != "" {
+		text += fmt.Sprintf(" containing %q", want.Message)
+	}
+	return text
+}
+
 // matches reports whether an actual condition has the expected status, reason and message.
 func (want condition) matches(got xpv2.Condition) bool {
 	if want.Reason != "" && got.Reason != want.Reason {
@@ -92,7 +104,7 @@ func hasWarning(reason xpv2.ConditionReason, message string) condition {
 func (fx *fixture) awaitConditions(o conditionedObject, want ...condition) {
 	fx.t.Helper()
 	var last error
-	testenv.Eventually(fx.t, fmt.Sprintf("%s to have %+v", o.GetName(), want), func(ctx context.Context) error {
+	testenv.Eventually(fx.t, fmt.Sprintf("%s to have %s", o.GetName(), want), func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return errors.Join(last, err)
 		}
@@ -132,7 +144,7 @@ func compareConditions(o conditionedObject, want []condition) error {
 	for _, w := range want {
 		c := o.GetCondition(w.Type)
 		if !w.matches(c) || c.ObservedGeneration != o.GetGeneration() {
-			errs = append(errs, fmt.Errorf("%s is %s %s %q, observed at %d of %d",
+			errs = append(errs, fmt.Errorf("%s is %s %s %q, observed at generation %d of %d",
 				w.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, o.GetGeneration()))
 		}
 	}

@@ -26,6 +26,7 @@ var configurations = flag.Int("configurations", 300, "number of provider configu
 // The test is not parallel, because its load could make a provider lose its Lease.
 func TestManyConfigurations(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
+	testenv.SkipRepetition(t) // TestBudgetIncludesIdleConnections checks the limit with the same number of clients.
 	const prefix, restarts, maxDescriptors = "10.123.0.0/16", 5, 500
 	c := borrowCluster(t)
 	c.startProvider()

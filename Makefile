@@ -144,9 +144,11 @@ test-unit: ## Run only the tests that need no server.
 	UNIT_TESTS_ONLY=true CGO_ENABLED=0 go test -short -vet=off -trimpath ./internal/...
 
 # -short skips the exhaustive tests, which the race detector makes several times slower.
+# The tests of CONCURRENT that need a server are repetitions here, because RACE_TESTS run the same controllers.
 .PHONY: test-race
 test-race: servers ## Run the concurrent code with the race detector, which needs a C compiler.
-	CGO_ENABLED=1 go test $(TEST_FLAGS) $(WAITING) -race -short $(CONCURRENT) $(if $(SKIP_REPETITIONS),-skip '^Test($(RACE_REPETITIONS))$$')
+	UNIT_TESTS_ONLY=$(SKIP_REPETITIONS) CGO_ENABLED=1 go test $(TEST_FLAGS) $(WAITING) -race -short $(CONCURRENT) \
+	  $(if $(SKIP_REPETITIONS),-skip '^Test($(RACE_REPETITIONS))$$')
 	CGO_ENABLED=1 go test $(TEST_FLAGS) -race ./internal/kea -run '^TestBudget'
 	CGO_ENABLED=0 ALL_TESTS=1 go $(TEST) -trimpath ./test/integration -run '^Test($(RACE_TESTS))$$' -race-provider
 

@@ -46,10 +46,10 @@ func Root() string {
 // and make test never takes its result from Go's test cache, which does not track other programs.
 func NeedsServer(tb testing.TB) {
 	tb.Helper()
-	_ = os.Getenv("TEST_RUN") // Reading the variable makes it part of the cache key, and make changes it for each run.
 	if os.Getenv("UNIT_TESTS_ONLY") != "" {
-		tb.Skip("make test-unit starts no servers: run make test")
+		tb.Skip("UNIT_TESTS_ONLY skips the tests that need a server: run make test")
 	}
+	_ = os.Getenv("TEST_RUN") // Reading the variable makes it part of the cache key, and make changes it for each run.
 }
 
 // AllTests reports whether ALL_TESTS is set, as it is in .ci/run.

@@ -176,7 +176,15 @@ func (w *world) uids(t *testing.T) map[types.UID]bool {
 // uninstall runs the documented procedure while machines and a Host exist, whose controllers would
 // recreate deleted KeaReservations.
 func uninstall(t *testing.T, w *world) {
-	runDocumented(t, "uninstall")
+	// Crossplane can reconcile the ProviderRevision at any time. Unless the revision is paused, that removes the pause
+	// annotation from its ManagedResourceDefinitions.
+	const reconcile = "kubectl annotate providerrevisions --all --overwrite e2e=uninstall\n"
+	commands := block(t, "sh uninstall")
+	deletion := strings.Index(commands, "kubectl delete crds")
+	if deletion < 0 {
+		t.Fatal("the procedure no longer deletes the CRDs: update this test")
+	}
+	runCommands(t, commands[:deletion]+reconcile+commands[deletion:])
 	for _, mac := range []string{eth0, eth1, plainMAC} {
 		w.awaitNotReservedInKea(t, mac)
 	}
@@ -209,7 +217,12 @@ func block(t *testing.T, words string) string {
 // runDocumented runs the commands of a block in the manual.
 func runDocumented(t *testing.T, task string) {
 	t.Helper()
-	commands := block(t, "sh "+task)
+	runCommands(t, block(t, "sh "+task))
+}
+
+// runCommands runs shell commands in the root of the repository.
+func runCommands(t *testing.T, commands string) {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testenv.Patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", commands)
@@ -225,6 +238,6 @@ func runDocumented(t *testing.T, task string) {
 	out, err := cmd.CombinedOutput()
 	t.Log("\n" + string(out))
 	if err != nil {
-		t.Fatalf("cannot %s as it is documented: %v", task, err)
+		t.Fatalf("the documented commands failed: %v\n%s", err, commands)
 	}
 }

@@ -98,19 +98,21 @@ spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAdd
 `
 
 // previousRelease is the version to which users can roll back.
-const previousRelease = "a430533f"
+const previousRelease = "f2cb2971"
 
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
 func TestStoredData(t *testing.T) {
 	t.Parallel()
 	const dhcp6 = "dhcp6: {servers: [{name: kea1, url: URL6}]}"
+	withObserver := strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers + storedSubnet6 + storedObserver
 	for commit, manifest := range map[string]string{
 		"7501b3e":       storedSubnets,
 		"e15a08e":       strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers,
 		"b59e4d8b":      strings.Replace(storedSubnets, "# DHCP6", dhcp6+"\n  release: {delay: 24h}", 1) + storedIdentifiers + storedSubnet6 + storedHeld,
-		"0be7c0b2":      strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers + storedSubnet6 + storedObserver,
-		previousRelease: strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers + storedSubnet6 + storedObserver,
+		"0be7c0b2":      withObserver,
+		"a430533f":      withObserver,
+		previousRelease: withObserver,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })
 	}

@@ -101,7 +101,8 @@ type networkChoice struct {
 //
 // If spec.networkNamespaceName is empty, networkOf prefers, in this order: a network in which the
 // interface already has an address, the network whose VLAN matches the interface's name
-// (kubevirt-operator names interfaces vlan<id>), and the oldest network. Interfaces with the same
+// (kubevirt-operator names interfaces vlan<id>) or the VLAN of a machine's only interface
+// (proxmox-operator sets the field vlan), and the oldest network. Interfaces with the same
 // hardware address share one KeaReservation, and therefore one network; see Device.LeftOut.
 func (c networkChoice) networkOf(d Device) (*vitistack.NetworkNamespace, string) {
 	if name := NetworkNameOf(c.nc); name != "" || len(c.networks) <= 1 {
@@ -113,6 +114,9 @@ func (c networkChoice) networkOf(d Device) (*vitistack.NetworkNamespace, string)
 		return sameMAC || other.Name == d.Name
 	}
 	chosen, candidates := c.oldest(func(nn *vitistack.NetworkNamespace) bool {
+		if len(c.devices) == 1 {
+			return nn.Status.VlanID != 0 && nn.Status.VlanID == c.devices[0].VLAN
+		}
 		return slices.ContainsFunc(c.devices, func(other Device) bool {
 			return sharesNetwork(other) && isNamedAfter(other.Name, nn)
 		})

@@ -31,18 +31,34 @@ func TestAttachmentsOf(t *testing.T) {
 	for name, tc := range map[string]struct {
 		names, macs []string
 		network     string
+		// vlan is the field vlan of the first interface.
+		vlan string
 		// addresses lists the address of each interface in the status.
 		addresses   []string
 		want, guess string
 	}{
-		"TwoVLANs":       {names: []string{"vlan30", "vlan20"}, want: "net30: vlan30; net20: vlan20"},
-		"OneVLANTwice":   {names: []string{"vlan20", "vlan20"}, want: "net20: vlan20 vlan20"},
-		"OtherInterface": {names: []string{"vlan20", "eth1"}, want: "net20: vlan20; net: eth1", guess: rename},
-		"NamedNetwork":   {names: []string{"vlan20", "vlan30"}, network: "net", want: "net: vlan20 vlan30"},
-		"SharedMAC":      {names: []string{"vlan30", "vlan20"}, macs: []string{MAC1, MAC1}, want: "net20: vlan30 vlan20"},
-		"NoMAC":          {names: []string{"ib0", "vlan20"}, macs: []string{"", MAC2}, want: "net20: ib0 vlan20"},
-		"VLANWithoutMAC": {names: []string{"vlan20", "vlan30"}, macs: []string{MAC1, ""}, want: "net20: vlan20; net30: vlan30"},
-		"KeaComesFirst":  {names: []string{"vlan40", "vlan30"}, want: "net30: vlan30; static: vlan40"},
+		"TwoVLANs":                 {names: []string{"vlan30", "vlan20"}, want: "net30: vlan30; net20: vlan20"},
+		"OneVLANTwice":             {names: []string{"vlan20", "vlan20"}, want: "net20: vlan20 vlan20"},
+		"OtherInterface":           {names: []string{"vlan20", "eth1"}, want: "net20: vlan20; net: eth1", guess: rename},
+		"NamedNetwork":             {names: []string{"vlan20", "vlan30"}, network: "net", want: "net: vlan20 vlan30"},
+		"SharedMAC":                {names: []string{"vlan30", "vlan20"}, macs: []string{MAC1, MAC1}, want: "net20: vlan30 vlan20"},
+		"NoMAC":                    {names: []string{"ib0", "vlan20"}, macs: []string{"", MAC2}, want: "net20: ib0 vlan20"},
+		"VLANWithoutMAC":           {names: []string{"vlan20", "vlan30"}, macs: []string{MAC1, ""}, want: "net20: vlan20; net30: vlan30"},
+		"KeaComesFirst":            {names: []string{"vlan40", "vlan30"}, want: "net30: vlan30; static: vlan40"},
+		"VLANField":                {names: []string{"net0"}, vlan: "30", want: "net30: net0"},
+		"VLANFieldWithoutMAC":      {names: []string{"net0"}, macs: []string{""}, vlan: "30", want: "net30: net0"},
+		"VLANSuffix":               {names: []string{"eth0.30"}, want: "net30: eth0.30"},
+		"UnknownVLAN":              {names: []string{"net0"}, vlan: "31", want: "net: net0", guess: setName},
+		"NameBeforeVLANField":      {names: []string{"vlan20"}, vlan: "30", want: "net20: vlan20"},
+		"NetworkBeforeVLANField":   {names: []string{"net0"}, vlan: "30", network: "net20", want: "net20: net0"},
+		"VLANFieldOfTwoInterfaces": {names: []string{"net0", "net1"}, vlan: "30", want: "net: net0 net1", guess: setName},
+		"AddressBeforeVLANField": {
+			names:     []string{"net0"},
+			vlan:      "30",
+			addresses: []string{"10.20.0.5"},
+			want:      "net20: net0",
+			guess:     setName,
+		},
 		"OnlyTheInterfaceWithAnAddressStays": {
 			names:     []string{"vlan20", "vlan30"},
 			addresses: []string{"10.20.0.5"},
@@ -69,9 +85,10 @@ func TestAttachmentsOf(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if tc.macs == nil {
-				tc.macs = []string{MAC1, MAC2}
+				tc.macs = []string{MAC1, MAC2}[:len(tc.names)]
 			}
 			nc := Machine("vm", tc.macs, InterfaceNames(tc.names...), InNetwork(tc.network))
+			nc.Spec.NetworkInterfaces[0].Vlan = tc.vlan
 			for i, address := range tc.addresses {
 				in := vitistack.NetworkConfigurationInterface{NetworkConfigurationInterface: nc.Spec.NetworkInterfaces[i]}
 				if strings.Contains(address, ":") {

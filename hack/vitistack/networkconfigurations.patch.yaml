@@ -14,3 +14,16 @@
 - op: add
   path: /spec/versions/0/schema/openAPIV3Schema/properties/status/properties/networkInterfaces/items/properties/allocationExpiry
   value: {type: string, format: date-time}
+
+# The manifest in kea-operator's README has no name, and has three fields of an earlier API.
+- op: remove
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/spec/required
+- op: add
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/clusterName
+  value: {type: string}
+- op: add
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/datacenterName
+  value: {type: string}
+- op: add
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/supervisorName
+  value: {type: string}

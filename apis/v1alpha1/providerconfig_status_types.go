@@ -142,4 +142,10 @@ type ProviderConfigStatus struct {
 	// DHCP6 is the observed state of the servers in spec.dhcp6.
 	// +optional
 	DHCP6 *DHCP6Status `json:"dhcp6,omitempty"`
+
+	// AcceptedProviders is the provider's --accepted-providers, for the commands plan and explain. It is
+	// absent if that flag is not set.
+	// +optional
+	// +listType=atomic
+	AcceptedProviders *[]string `json:"acceptedProviders,omitempty"`
 }

@@ -85,6 +85,7 @@ secretNamespaces: [] # for example [provider-kea]
 #     aggregateClusterRoles: true # extends the built-in roles view, edit and admin
 
 # manageSubnets: true # the default with kea.url; otherwise the default is false
+# acceptedProviders: [example, proxmox] # values of spec.provider that are treated like an empty field
 # maxConcurrentReconciles: 16
 logging: {}
   # level: info

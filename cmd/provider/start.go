@@ -112,6 +112,9 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 	for _, ignored := range append(c.settings.Ignored, ignoredFlags(parsed)...) {
 		log.Info("Ignoring a setting", "setting", ignored.Name, "warning", ignored.Reason)
 	}
+	if policy.StrictProvider && c.Composition.Providers.HasList() {
+		log.Info("Ignoring a setting", "setting", "--accepted-providers", "warning", "--strict-provider requires spec.provider to be kea")
+	}
 	leader := leadership.New()
 	mgr, err := c.newManager(cfg, leader, shard)
 	if err != nil {
@@ -143,6 +146,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 		"secret-namespaces", network.SecretNamespaces,
 		"manage-subnets", policy.ManageSubnets,
 		"strict-provider", policy.StrictProvider,
+		"accepted-providers", policy.AcceptedProviders,
 	)
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("cannot run the controllers: %w", err)
@@ -213,7 +217,11 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	o.Families = families
 	o.Shard = shard
 	o.Usage = usage
-	if err := providerconfig.Setup(ctx, mgr, g, log, families, shard, network, usage); err != nil {
+	var acceptedProviders *[]string
+	if c.Composition.Providers.HasList() {
+		acceptedProviders = &policy.AcceptedProviders
+	}
+	if err := providerconfig.Setup(ctx, mgr, g, log, families, shard, network, usage, acceptedProviders); err != nil {
 		return err
 	}
 	providerconfig.SetupOldUsages(mgr, g)

@@ -3,10 +3,14 @@
 package main
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/vitistack/provider-kea/internal/connection/environment"
 )
 
 func TestFlags(t *testing.T) {
@@ -57,6 +61,46 @@ func TestFlags(t *testing.T) {
 			}
 			if err == nil && !tc.check(&c.Start) {
 				t.Errorf("%s\nParse(%q): %+v", tc.reason, tc.args, c.Start)
+			}
+		})
+	}
+}
+
+func TestAcceptedProviders(t *testing.T) {
+	const flag = "--accepted-providers="
+	for name, tc := range map[string]struct {
+		args     []string
+		variable *string
+		want     []string
+		err      string
+	}{
+		"Default":       {want: []string{"example", "proxmox"}},
+		"List":          {args: []string{flag + "proxmox, DC-West,"}, want: []string{"proxmox", "dc-west"}},
+		"Repeated":      {args: []string{flag + "a", flag + "b"}, want: []string{"a", "b"}},
+		"EmptyFlag":     {args: []string{flag}},
+		"Variable":      {variable: new("a,b"), want: []string{"a", "b"}},
+		"EmptyVariable": {variable: new("")},
+		"Both":          {args: []string{flag + "a"}, variable: new("b"), want: []string{"a"}},
+		"Spaces":        {args: []string{flag + "a b"}, err: "separate the values with commas"},
+		"Static":        {args: []string{flag + "static-ip-operator"}, err: "remove the value"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if tc.variable != nil {
+				t.Setenv("ACCEPTED_PROVIDERS", *tc.variable)
+			}
+			c := &commandLine{}
+			if _, err := kong.Must(c).Parse(tc.args); err != nil {
+				t.Fatal(err)
+			}
+			policy, err := c.Start.Composition.Policy(environment.Settings{})
+			if (err != nil) != (tc.err != "") {
+				t.Fatalf("got the error %v, want %q", err, tc.err)
+			}
+			if err != nil && !strings.Contains(err.Error(), tc.err) {
+				t.Errorf("got the error %q, want %q", err, tc.err)
+			}
+			if !slices.Equal(policy.AcceptedProviders, tc.want) {
+				t.Errorf("got %q, want %q", policy.AcceptedProviders, tc.want)
 			}
 		})
 	}

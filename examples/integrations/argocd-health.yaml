@@ -41,7 +41,8 @@ data:
       return {status = "Healthy"} -- Waves and hooks do not read the annotation themselves.
     end
     local status = obj.status or {}
-    local usesKea = {[""] = true, kea = true, Kea = true, KEA = true}
+    -- List the values of --accepted-providers here, except with --strict-provider.
+    local usesKea = {[""] = true, kea = true, Kea = true, KEA = true, example = true, proxmox = true}
     if not usesKea[obj.spec.provider or ""] then
       return {status = "Healthy"}
     end

@@ -8,6 +8,10 @@ import (
 	"os"
 
 	"github.com/vitistack/provider-kea/internal/cli/explain"
+	"github.com/vitistack/provider-kea/internal/cli/plan"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -17,8 +21,9 @@ type ExplainCommand struct {
 	Machine string   `arg:"" help:"MAC address, reserved or leased IP address, hostname, owner as NAMESPACE/NAME, or identifier as TYPE=VALUE with the type client-id, duid, circuit-id or flex-id."`
 	Subnet  []string `placeholder:"PREFIX|ID" help:"Show what the machine gets in this subnet. Repeat the flag for several subnets. The default is the subnets of its reservations and leases."`
 
-	Target targetFlags `embed:""`
-	Output outputFlags `embed:""`
+	Providers ProviderFlags `embed:""`
+	Target    targetFlags   `embed:""`
+	Output    outputFlags   `embed:""`
 }
 
 // Run prints the answer to standard output, and its notes to standard error.
@@ -50,6 +55,11 @@ func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	if err != nil {
 		return err
 	}
+	if t.Kube != nil && !report.IsManaged() {
+		if err := c.noteSkipped(ctx, t, q, report); err != nil {
+			return err
+		}
+	}
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
 	} else {
@@ -62,4 +72,23 @@ func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 		return statusIncomplete
 	}
 	return err
+}
+
+// noteSkipped reads the NetworkConfigurations, and notes why the provider skips the machine. It fails only
+// for an invalid flag, because the rest of the report needs no permission to read VitiStack's objects.
+func (c *ExplainCommand) noteSkipped(ctx context.Context, t *connection.CommandTarget, q explain.Question, report *explain.Report) error {
+	stack, err := plan.ReadVitiStack(ctx, t.Kube)
+	if err == nil {
+		err = c.Providers.defaultToInstalled(ctx, t)
+	}
+	if err != nil {
+		report.NoteUnreadMachines(err)
+		return nil
+	}
+	policy, err := c.Providers.policy(environment.StrictDefaults(os.Getenv))
+	if err != nil {
+		return err
+	}
+	report.NoteSkipped(q, stack, expand.Policy{AcceptedProviders: policy.AcceptedProviders, Strict: policy.StrictProvider})
+	return nil
 }

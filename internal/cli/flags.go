@@ -18,7 +18,8 @@ import (
 
 // CompositionFlags configure how VitiStack's objects are expanded into managed resources.
 type CompositionFlags struct {
-	StrictProvider        bool   `group:"vitistack" env:"STRICT_PROVIDER" help:"Report an error for NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. Existing reservations are kept. By default, both kinds are assumed to use Kea."`
+	Providers ProviderFlags `embed:""`
+
 	ManageSubnets         *bool  `group:"vitistack" env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
 	DefaultProviderConfig string `group:"vitistack" default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
 }
@@ -30,11 +31,13 @@ func (f CompositionFlags) Policy(settings environment.Settings) (composition.Pol
 	if err != nil {
 		return composition.Policy{}, fmt.Errorf("cannot use --default-provider-config %q: %w", f.DefaultProviderConfig, err)
 	}
-	return composition.Policy{
-		DefaultConfig:  ref,
-		StrictProvider: f.StrictProvider || settings.StrictDefaults,
-		ManageSubnets:  ptr.Deref(f.ManageSubnets, settings.HasServers()),
-	}, nil
+	policy, err := f.Providers.policy(settings.StrictDefaults)
+	if err != nil {
+		return composition.Policy{}, err
+	}
+	policy.DefaultConfig = ref
+	policy.ManageSubnets = ptr.Deref(f.ManageSubnets, settings.HasServers())
+	return policy, nil
 }
 
 // DialFlags are the flags for connections to Kea servers.

@@ -85,6 +85,9 @@ func (c *PlanCommand) planFiles(ctx context.Context, t *connection.CommandTarget
 }
 
 func (c *PlanCommand) planCluster(ctx context.Context, t *connection.CommandTarget, o plan.Options) (*plan.Report, error) {
+	if err := c.Composition.Providers.defaultToInstalled(ctx, t); err != nil {
+		return nil, err
+	}
 	settings := environment.Settings{Connection: t.Network.Environment, StrictDefaults: environment.StrictDefaults(os.Getenv)}
 	policy, err := c.Composition.Policy(settings)
 	if err != nil {

@@ -42,6 +42,7 @@ type Options struct {
 // A Policy contains the settings that decide which resources are created.
 type Policy struct {
 	DefaultConfig                 connection.Ref
+	AcceptedProviders             []string
 	StrictProvider, ManageSubnets bool
 }
 
@@ -68,6 +69,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		Logger:                  o.Logger,
 		DefaultProviderConfig:   o.DefaultConfig,
 		StrictProvider:          o.StrictProvider,
+		AcceptedProviders:       o.AcceptedProviders,
 		ManageSubnets:           o.ManageSubnets,
 		Networks:                networks,
 		Access:                  o.Access,

@@ -1157,6 +1157,14 @@ spec:
             description: A ProviderConfigStatus is the observed state of a provider
               configuration.
             properties:
+              acceptedProviders:
+                description: |-
+                  AcceptedProviders is the provider's --accepted-providers, for the commands plan and explain. It is
+                  absent if that flag is not set.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: Conditions of the resource.
                 items:

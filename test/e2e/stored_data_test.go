@@ -118,7 +118,16 @@ func TestStoredData(t *testing.T) {
 	}
 }
 
-func upgradeStoredData(t *testing.T, commit, manifest string) {
+// An upgradeCluster is a control plane with the CRDs of a released version.
+type upgradeCluster struct {
+	t          *testing.T
+	kubeconfig string
+	// released and current are the provider's programs.
+	released, current string
+}
+
+func newUpgradeCluster(t *testing.T, commit string, otherCRDs ...string) upgradeCluster {
+	t.Helper()
 	build := exec.CommandContext(t.Context(), filepath.Join(testenv.Root(), "hack", "released"), "build", commit)
 	build.Stderr = os.Stderr
 	out, err := build.Output()
@@ -129,19 +138,31 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	dir := t.TempDir()
 	current, err := testenv.BuildProvider(dir)
 	kubeconfig := filepath.Join(dir, "kubeconfig")
-	plane := testenv.StartControlPlane(t, filepath.Join(tree, "package", "crds"))
+	plane := testenv.StartControlPlane(t, append(otherCRDs, filepath.Join(tree, "package", "crds"))...)
 	if err := errors.Join(err, os.WriteFile(kubeconfig, plane.Kubeconfig, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	run := func(stdin string, args ...string) string {
-		t.Helper()
-		// kubectl caches the kinds by host and port, and an earlier API server may have had the same port.
-		out, err := tryKubectl(stdin, append(args, "--kubeconfig="+kubeconfig, "--cache-dir="+dir)...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return out
+	return upgradeCluster{
+		t:          t,
+		kubeconfig: kubeconfig,
+		released:   filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH),
+		current:    current,
 	}
+}
+
+func (c upgradeCluster) kubectl(stdin string, args ...string) string {
+	c.t.Helper()
+	// kubectl caches the kinds by host and port, and an earlier API server may have had the same port.
+	out, err := tryKubectl(stdin, append(args, "--kubeconfig="+c.kubeconfig, "--cache-dir="+filepath.Dir(c.kubeconfig))...)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return out
+}
+
+func upgradeStoredData(t *testing.T, commit, manifest string) {
+	c := newUpgradeCluster(t, commit)
+	run := c.kubectl
 	await := func(state string) {
 		t.Helper()
 		run("", "wait", "managed", "--all", "--for="+state, "--timeout="+testenv.Patience.String())
@@ -158,8 +179,7 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	kea6 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
 	content := keaContent(t, kea4.kea, kea6.kea)
 
-	released := filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH)
-	stop := runProvider(t, released, kubeconfig)
+	stop := runProvider(t, c.released, c.kubeconfig)
 	placeholders := strings.NewReplacer(
 		"URL4", kea4.kea.URL,
 		"URL6", kea6.kea.URL,
@@ -189,7 +209,7 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	from4 := len(kea4.kea.Log())
 	from6 := len(kea6.kea.Log())
 	run("", "apply", "--server-side", "--force-conflicts", "-f", filepath.Join(testenv.Root(), "package", "crds"))
-	stop = runProvider(t, current, kubeconfig)
+	stop = runProvider(t, c.current, c.kubeconfig)
 	reconcileAll("upgraded")
 	for line := range strings.Lines(run("", "get", "managed", `--output=jsonpath={range .items[*]}{.metadata.name} {.status.atProvider.management}{"\n"}{end}`)) {
 		name, management, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -214,11 +234,11 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 		stop()
 		kea4.kea.Restart(t)
 		kea6.kea.Restart(t)
-		stop = runProvider(t, released, kubeconfig)
+		stop = runProvider(t, c.released, c.kubeconfig)
 		awaitContent("the restore after a rollback", before)
 		reconcileAll("rolled-back")
 		stop()
-		runProvider(t, current, kubeconfig)
+		runProvider(t, c.current, c.kubeconfig)
 	}
 
 	if strings.Contains(manifest, storedHeld) {

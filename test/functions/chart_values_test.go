@@ -82,6 +82,16 @@ func TestChartSettings(t *testing.T) {
 				cleanupPod + "restartPolicy":   `Never`,
 			},
 		},
+		"AcceptedProviders": {
+			reason: "acceptedProviders should set a variable.",
+			values: `acceptedProviders: [proxmox, dc-west]`,
+			want:   map[string]string{env + "ACCEPTED_PROVIDERS value": `"proxmox,dc-west"`},
+		},
+		"NoAcceptedProviders": {
+			reason: "An empty list should replace the provider's default.",
+			values: `acceptedProviders: []`,
+			want:   map[string]string{env + "ACCEPTED_PROVIDERS value": `""`},
+		},
 		"AccessWithURL": {
 			reason: "With kea.url, kea.access should set a variable.",
 			values: `kea: {url: kea1, access: [{subnets: [10.64.0.0/16], manageSubnets: true}]}`,

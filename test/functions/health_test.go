@@ -59,6 +59,7 @@ func TestHealthOfNetworkConfiguration(t *testing.T) {
 		`metadata = {}, spec = {}, status = {phase = "Ready"}`:                        {"Healthy", "nil"},
 		`metadata = {}, spec = {provider = "kea"}, status = {phase = "Error"}`:        {"Degraded", "nil"},
 		`metadata = {}, spec = {provider = "static"}`:                                 {"Healthy", "nil"},
+		`metadata = {}, spec = {provider = "proxmox"}`:                                {"Progressing", "nil"},
 		ignoredMetadata: {"Healthy", "nil"},
 	} {
 		if got := health(t, "vitistack.io_NetworkConfiguration", "{"+fields+"}"); got != want {

@@ -159,15 +159,21 @@ func (fx *fixture) deleteObjectAndWait(o client.Object) {
 }
 
 // awaitAdoptionEvent waits for the event that warns about the deletion of an adopted object.
-func (fx *fixture) awaitAdoptionEvent(name string) (found corev1.Event) {
+func (fx *fixture) awaitAdoptionEvent(name string) corev1.Event {
 	fx.t.Helper()
-	testenv.Eventually(fx.t, "the adoption event of "+name, func(ctx context.Context) error {
+	return fx.awaitEvent(name, "AdoptedExternalResource", "Deleting this resource deletes")
+}
+
+// awaitEvent waits until an object has exactly one event with a reason. Its message must contain a text.
+func (fx *fixture) awaitEvent(name, reason, text string) (found corev1.Event) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "the event "+reason+" of "+name, func(ctx context.Context) error {
 		events := &corev1.EventList{}
 		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{
-			"reason":              "AdoptedExternalResource",
+			"reason":              reason,
 			"involvedObject.name": name,
 		})
-		if err == nil && (len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "Deleting this resource deletes")) {
+		if err == nil && (len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, text)) {
 			err = fmt.Errorf("the events are %v", events.Items)
 		}
 		if err == nil {

@@ -35,6 +35,8 @@
   (list (and (include "provider-kea.on" ($kea.tls).enabled) $kea.tls.certFile) `kea\.auth\..*` "the client certificate in kea.tls.certFile replaces basic authentication")
   (list $plainHTTP `kea\.tls\.(serverName|caFile|certFile|keyFile|secretName|secretNamespace)` "every URL starts with http://")
   (list (regexMatch "--manage-subnets" (print .Values.args .Values.extraArgs)) `manageSubnets` "the flag in extraArgs or args takes precedence")
+  (list (regexMatch "--accepted-providers" (print .Values.args .Values.extraArgs)) `acceptedProviders` "the flag in extraArgs or args takes precedence")
+  (list (include "provider-kea.on" $kea.strictDefaults) `acceptedProviders` "kea.strictDefaults requires spec.provider to be kea")
 }}
 {{- range list "storage" "shared" "dhcp4Only" "persist" }}
 {{- $rules = append $rules (list (hasKey $settings (print "kea.hosts." .)) (print `hosts\.` .) (printf "kea.hosts.%s takes precedence" .)) }}
@@ -54,7 +56,7 @@
 {{- $rules = append $rules (list true (regexQuoteMeta $path) "not a value of this chart") }}
 {{- end }}
 {{- end }}
-{{- $variables := include "provider-kea.variables" . | fromYaml | merge (dict "manageSubnets" "MANAGE_SUBNETS"
+{{- $variables := include "provider-kea.variables" . | fromYaml | merge (dict "manageSubnets" "MANAGE_SUBNETS" "acceptedProviders" "ACCEPTED_PROVIDERS"
   "kea.auth.username" "KEA_BASIC_AUTH_USERNAME" "kea.auth.password" "KEA_BASIC_AUTH_PASSWORD") }}
 {{- range $variable := include "provider-kea.userEnv" . | fromJsonArray }}
 {{- range $path, $name := $variables }}
@@ -67,7 +69,7 @@
   `(global|image|kea|env|resources|nodeSelector|affinity|podLabels|podAnnotations)\..*`
   `(podSecurityContext|securityContext|livenessProbe|readinessProbe)\..*`
   `imagePullSecrets|replicaCount|replicas|args|extraArgs|env|tolerations|priorityClassName|volumes|volumeMounts`
-  `manageSubnets|maxConcurrentReconciles|logging\.level|uninstallHook\.enabled|podMonitor\.interval`
+  `acceptedProviders|manageSubnets|maxConcurrentReconciles|logging\.level|uninstallHook\.enabled|podMonitor\.interval`
   `secretNamespaces|topologySpreadConstraints|(podDisruptionBudget|networkPolicy)\..*`
   `hosts\.(storage|shared|dhcp4Only|persist)`
   `serviceAccount\.(create|name|automount|annotations\..*)`

@@ -121,6 +121,10 @@ kea.dhcp6.hosts.persist: KEA_DHCP6_HOSTS_PERSIST
 {{- define "provider-kea.env" -}}
 {{- $settings := include "provider-kea.settings" . | fromJson }}
 {{- $chart := dict "POD_NAMESPACE" (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" "metadata.namespace"))) }}
+{{- if kindIs "slice" .Values.acceptedProviders }}
+{{- /* An empty list differs from the default. */}}
+{{- $_ := set $chart "ACCEPTED_PROVIDERS" (dict "value" (join "," .Values.acceptedProviders)) }}
+{{- end }}
 {{- with .Values.secretNamespaces }}
 {{- $_ := set $chart "SECRET_NAMESPACES" (dict "value" (uniq . | join ",")) }}
 {{- end }}

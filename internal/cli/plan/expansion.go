@@ -33,12 +33,12 @@ type expansion struct {
 	items map[manifest.Key]*item
 	// remarks are the entries of VitiStack's objects that have a problem or a warning.
 	remarks []*Entry
-	// ignored counts the NetworkConfigurations that another provider serves.
-	ignored int
+	// skipped counts the NetworkConfigurations that the provider does not handle, by cause.
+	skipped map[string]int
 }
 
 func newExpansion(o Options, stack *VitiStack) *expansion {
-	e := &expansion{Options: o, stack: stack, now: time.Now(), items: map[manifest.Key]*item{}}
+	e := &expansion{Options: o, stack: stack, now: time.Now(), items: map[manifest.Key]*item{}, skipped: map[string]int{}}
 	for _, r := range o.Cluster.Stored {
 		e.put(r)
 	}
@@ -115,7 +115,13 @@ func (e *expansion) expand(c composition.Policy) error {
 	subnets.Family = kea.DHCPv6
 	subnets6 := e.expandNetworks(subnets)
 
-	policy := expand.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig, Access: e.refuses}
+	policy := expand.Policy{
+		AcceptedProviders: c.AcceptedProviders,
+		Strict:            c.StrictProvider,
+		StrictNetworks:    strictNetworks,
+		Config:            c.DefaultConfig,
+		Access:            e.refuses,
+	}
 	from := newSource(e.Options, e.stack, kea.DHCPv4)
 	from6 := newSource(e.Options, e.stack, kea.DHCPv6)
 	for _, s := range subnets6 {
@@ -130,6 +136,9 @@ func (e *expansion) expand(c composition.Policy) error {
 		situations, err := policy.SituationsOf(from, nc)
 		if err != nil {
 			return err
+		}
+		if cause := policy.SkipCause(nc, situations[0].Networks); cause != "" {
+			e.skipped[cause]++
 		}
 		for _, s := range situations {
 			p := policy.Decide(s)
@@ -263,9 +272,6 @@ func (e *expansion) remarkOnMachine(s *expand.Situation, p expand.AttachmentPlan
 	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
 	a := p.Assignment
 	if !a.Ours {
-		if s.Index == 0 { // Otherwise the machine is counted already, or Kea serves another interface.
-			e.ignored++
-		}
 		remark(Unchanged, a.Unserved)
 		return
 	}

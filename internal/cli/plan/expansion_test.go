@@ -42,8 +42,8 @@ func TestExpandSeveralNetworks(t *testing.T) {
 		for _, remark := range e.remarks {
 			got = append(got, remark.Message)
 		}
-		if diff := cmp.Diff(want, got); diff != "" || e.ignored != 0 {
-			t.Errorf("strict is %t: %d machines are ignored; -want, +got:\n%s", strict, e.ignored, diff)
+		if diff := cmp.Diff(want, got); diff != "" || len(e.skipped) != 0 {
+			t.Errorf("strict is %t: the skipped machines are %v; -want, +got:\n%s", strict, e.skipped, diff)
 		}
 	}
 }

@@ -131,8 +131,8 @@ func Resources(ctx context.Context, o Options, stack *VitiStack, c composition.P
 		return nil, err
 	}
 	report := o.newReport()
-	if e.ignored > 0 {
-		report.note("Skipped %d NetworkConfigurations that Kea does not serve.", e.ignored)
+	for _, cause := range slices.Sorted(maps.Keys(e.skipped)) {
+		report.note("Skipped %s: %s.", findings.Count(e.skipped[cause], "NetworkConfiguration"), kea.Printable(cause))
 	}
 	if err := o.run(ctx, e.sortedItems(), nil, report); err != nil {
 		return nil, err

@@ -78,6 +78,19 @@ func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) 
 	return v, nil
 }
 
+// Machines returns the NetworkConfigurations.
+func (v *VitiStack) Machines() []*vitistack.NetworkConfiguration { return v.machines }
+
+// Networks returns the NetworkNamespaces in a namespace.
+func (v *VitiStack) Networks(namespace string) (out []vitistack.NetworkNamespace) {
+	for _, nn := range v.networks {
+		if nn.Namespace == namespace {
+			out = append(out, *nn)
+		}
+	}
+	return out
+}
+
 // source implements expand.IPv6Source for the objects that a plan has read. It finds the
 // reservations of one family.
 type source struct {

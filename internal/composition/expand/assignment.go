@@ -16,7 +16,10 @@ import (
 
 // A Policy contains the provider settings that apply to all NetworkConfigurations.
 type Policy struct {
-	// Strict rejects NetworkConfigurations without spec.provider.
+	// AcceptedProviders lists the values of spec.provider that are treated like an empty field, in lower case.
+	AcceptedProviders []string
+
+	// Strict rejects NetworkConfigurations without spec.provider, and skips those of AcceptedProviders.
 	Strict bool
 
 	// StrictNetworks rejects NetworkNamespaces without spec.ipAllocation.
@@ -55,6 +58,10 @@ type Assignment struct {
 	Ours     bool
 	Unserved string
 
+	// Skipped gives the cause and the remedy if spec.provider keeps the provider from handling an
+	// attachment that may use DHCP.
+	Skipped string
+
 	// Target is nil while it is unknown. In that case either Waiting describes a temporary state,
 	// or Wrong describes a mistake that the user must correct.
 	Target  *Target
@@ -71,8 +78,8 @@ type Assignment struct {
 
 // AssignmentOf returns the assignment of one of a NetworkConfiguration's attachments in a family.
 func (p Policy) AssignmentOf(family kea.Family, nc *vitistack.NetworkConfiguration, a Attachment) Assignment {
-	if ServedByOther(nc) {
-		return Assignment{}
+	if p.SkipsProvider(nc) {
+		return Assignment{Skipped: p.skippedMessage(nc, a.Network)}
 	}
 	nn := a.Network
 	if nn == nil {
@@ -104,18 +111,6 @@ func (p Policy) AssignmentOf(family kea.Family, nc *vitistack.NetworkConfigurati
 		s.Target.Allocate, s.Ignored = allocates(nn)
 	}
 	return s
-}
-
-// ProviderOf returns a NetworkConfiguration's spec.provider. It is usually empty because
-// kubevirt-operator never sets it.
-func ProviderOf(nc *vitistack.NetworkConfiguration) string {
-	return strings.TrimSpace(nc.Spec.Provider)
-}
-
-// ServedByOther reports whether a NetworkConfiguration names a provider other than Kea.
-func ServedByOther(nc *vitistack.NetworkConfiguration) bool {
-	provider := ProviderOf(nc)
-	return provider != "" && !strings.EqualFold(provider, vitistack.ProviderKea)
 }
 
 // servedByKea reports whether Kea assigns a NetworkConfiguration's addresses, according to its

@@ -6,8 +6,8 @@
 // A NetworkConfiguration gets a KeaReservation for each hardware address. Its interfaces are grouped
 // by network (attachment.go). For each group, [Policy.SituationsOf] collects the objects that matter
 // (situation.go), and [Policy.Decide] returns the KeaReservations to apply and to delete (plan.go).
-// The decision depends on the network (assignment.go), on the existing KeaReservations
-// (copies.go), and on other machines with the same hardware address (duplicates.go).
+// The decision depends on spec.provider (provider.go), on the network (assignment.go), on the existing
+// KeaReservations (copies.go), and on other machines with the same hardware address (duplicates.go).
 //
 // In a dual-stack network, the same rules give it a KeaReservation6 for each hardware address
 // (child_fields.go). [Policy.IPv6SituationOf] collects that second situation, and ipv6.go contains the rules

@@ -74,9 +74,15 @@ func (p Policy) Decide(s *Situation) AttachmentPlan {
 		Assignment: p.AssignmentOf(s.Family(), s.Machine, a),
 		Blocked:    map[kea.Identifier]Blocker{},
 	}
+	// As with an empty spec.provider, enabling strict mode takes no address from a running machine.
+	skippedOnlyIfStrict := out.Assignment.Skipped != "" && p.acceptsProvider(s.Machine)
+	if skippedOnlyIfStrict {
+		out.prune(s, a.MACs())
+		return out
+	}
 	if !out.Assignment.Ours {
 		for _, r := range s.Owned {
-			out.drop(r, !ServedByOther(s.Machine))
+			out.drop(r, !p.reassignedByUser(s.Machine))
 		}
 		return out
 	}

@@ -21,6 +21,22 @@ func chosenByUser(nc *vitistack.NetworkConfiguration, r Child, at *Target) bool 
 	return NetworkNameOf(nc) != "" && r.GetLabels()[LabelNetworkNamespace] != LabelValue(at.Network)
 }
 
+// reassignedByUser reports whether the user gave a NetworkConfiguration to another provider by changing
+// spec.provider. If the spec is unchanged since the last status, the value was removed from AcceptedProviders
+// instead.
+func (p Policy) reassignedByUser(nc *vitistack.NetworkConfiguration) bool {
+	switch {
+	case !p.SkipsProvider(nc):
+		return false
+	case ProviderOf(nc) == vitistack.ProviderStatic:
+		return true // AcceptedProviders never contains this value.
+	case apimeta.IsStatusConditionTrue(nc.Status.Conditions, ConditionRemovalsHeld):
+		return false // An edit of another field must not confirm the removals.
+	}
+	ready := apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
+	return ready != nil && ready.ObservedGeneration != nc.Generation
+}
+
 // isFromNetwork reports whether a KeaReservation was created for a target's NetworkNamespace and
 // provider configuration, possibly under another prefix.
 func isFromNetwork(r Child, at *Target) bool {

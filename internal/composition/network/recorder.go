@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/logs"
 )
 
-// A Recorder records and logs each warning about an object once, and logs when the warning ends.
+// A Recorder records each event about an object once, and logs when a warning begins and ends.
 // Repeating an event would cost an API write per reconcile. A Recorder serves one kind and is safe
 // for concurrent use.
 type Recorder struct {
@@ -21,11 +21,14 @@ type Recorder struct {
 	log      *logs.Summarizer
 
 	mu sync.Mutex // guards recorded
-	// recorded contains the current warnings of each object that has any.
-	recorded map[types.NamespacedName]map[warning]bool
+	// recorded contains the current events of each object that has any.
+	recorded map[types.NamespacedName]map[eventKey]bool
 }
 
-type warning struct{ reason, message string }
+type eventKey struct {
+	eventType       event.Type
+	reason, message string
+}
 
 // NewRecorder returns a Recorder for a kind.
 func NewRecorder(kind string, r event.Recorder, log logs.Logger) *Recorder {
@@ -33,11 +36,11 @@ func NewRecorder(kind string, r event.Recorder, log logs.Logger) *Recorder {
 		kind:     kind,
 		recorder: r,
 		log:      logs.NewSummarizer(log, logs.DefaultBurst, logs.DefaultPeriod),
-		recorded: map[types.NamespacedName]map[warning]bool{},
+		recorded: map[types.NamespacedName]map[eventKey]bool{},
 	}
 }
 
-// Record takes all current warnings of an object and reports the differences from the previous call.
+// Record takes all current events of an object and reports the differences from the previous call.
 func (a *Recorder) Record(o client.Object, events []event.Event) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -45,28 +48,31 @@ func (a *Recorder) Record(o client.Object, events []event.Event) {
 	before := a.recorded[name]
 	delete(a.recorded, name)
 	if len(events) > 0 {
-		a.recorded[name] = map[warning]bool{}
+		a.recorded[name] = map[eventKey]bool{}
 	}
 	for _, e := range events {
-		w := warning{string(e.Reason), e.Message}
-		if !before[w] && !a.recorded[name][w] {
+		key := eventKey{e.Type, string(e.Reason), e.Message}
+		if !before[key] && !a.recorded[name][key] {
 			a.recorder.Event(o, e) // Event does not wait for the API server.
-			a.logWarning("Warning raised", "warning", name, w)
+			a.logWarning("Warning raised", "warning", name, key)
 		}
-		a.recorded[name][w] = true
+		a.recorded[name][key] = true
 	}
-	for w := range before {
-		if !a.recorded[name][w] {
-			a.logWarning("Warning cleared", "previousWarning", name, w)
+	for key := range before {
+		if !a.recorded[name][key] {
+			a.logWarning("Warning cleared", "previousWarning", name, key)
 		}
 	}
 }
 
-func (a *Recorder) logWarning(msg, messageKey string, name types.NamespacedName, w warning) {
-	a.log.Log(name.Namespace+" "+w.message, msg, "kind", a.kind, "resource", name.String(), "reason", w.reason, messageKey, w.message)
+func (a *Recorder) logWarning(msg, messageKey string, name types.NamespacedName, key eventKey) {
+	if key.eventType != event.TypeWarning {
+		return
+	}
+	a.log.Log(name.Namespace+" "+key.message, msg, "kind", a.kind, "resource", name.String(), "reason", key.reason, messageKey, key.message)
 }
 
-// Forget drops the recorded warnings of a deleted object.
+// Forget drops the recorded events of a deleted object.
 func (a *Recorder) Forget(name types.NamespacedName) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

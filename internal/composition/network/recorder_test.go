@@ -29,6 +29,7 @@ func (r *recorder) Event(_ runtime.Object, e event.Event) {
 func TestRecorder(t *testing.T) {
 	a := event.Warning("A", errors.New("a"))
 	b := event.Warning("B", errors.New("b"))
+	normal := event.Normal("C", "c")
 	r := &recorder{}
 	log := &logstest.Recorder{}
 	once := NewRecorder(vitistack.NetworkConfigurationKind, r, log)
@@ -45,6 +46,8 @@ func TestRecorder(t *testing.T) {
 		{"An event that was already recorded is not recorded again", []event.Event{a, b}, nil},
 		{"A cleared warning records no event", []event.Event{a}, nil},
 		{"A warning that recurs is recorded again", []event.Event{a, b}, []string{"B"}},
+		{"A normal event is recorded, but not logged", []event.Event{a, b, normal}, []string{"C"}},
+		{"A normal event is not recorded again", []event.Event{a, b, normal}, nil},
 	}
 	for _, s := range steps {
 		r.reasons = nil

@@ -135,7 +135,7 @@ func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
 
 // unconfirmedText returns the message about unconfirmed removals, or "" if there are none. The message omits
 // their number, because every change to it would cost a status write.
-func (g *guard) unconfirmedText(s *expand.Situation, p expand.AttachmentPlan) string {
+func (g *guard) unconfirmedText(policy expand.Policy, s *expand.Situation, p expand.AttachmentPlan) string {
 	if len(p.Unconfirmed) == 0 {
 		return ""
 	}
@@ -146,13 +146,15 @@ func (g *guard) unconfirmedText(s *expand.Situation, p expand.AttachmentPlan) st
 	}
 	return fmt.Sprintf("%[1]ss are due for removal because %[2]s. They are kept because %s %s would lose more than %d%% of its %[1]ss (and more than %[6]d) within a minute. "+
 		"Revert the change, or confirm the removals by annotating %s with %s: \"true\"",
-		expand.KindOf(s.Family()), causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
+		expand.KindOf(s.Family()), causeOf(policy, s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
 }
 
 // causeOf describes the change that caused the unconfirmed removals.
-func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
+func causeOf(policy expand.Policy, s *expand.Situation, p expand.AttachmentPlan) string {
 	isListed := slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child))
 	switch {
+	case policy.SkipsProvider(s.Machine):
+		return fmt.Sprintf("the provider does not accept spec.provider %q (see --accepted-providers)", expand.ProviderOf(s.Machine))
 	case !p.Assignment.Ours:
 		return "the NetworkNamespace no longer uses Kea"
 	case s.IPv6 != nil && p.Assignment.Target == nil && isListed:

@@ -182,7 +182,7 @@ func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan 
 	}
 	kind := r.children[s.Family()]
 	out.Remove, out.Unconfirmed = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
-	out.unconfirmed = kind.guard.unconfirmedText(s, out.AttachmentPlan)
+	out.unconfirmed = kind.guard.unconfirmedText(r.policy, s, out.AttachmentPlan)
 	return out
 }
 
@@ -226,7 +226,7 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	r.events.Record(nc, events)
 	if !ipv4[0].Assignment.Ours { // If Kea serves any attachment, it serves the first.
 		inError.configs.Delete(client.ObjectKeyFromObject(nc))
-		r.skipped.record(r.log, ipv4[0].situation)
+		r.skipped.record(r.log, r.policy, ipv4[0].situation)
 		return 0, errors.Join(err, r.reportUnconfirmed(ctx, nc, unconfirmed))
 	}
 

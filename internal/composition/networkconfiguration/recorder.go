@@ -37,6 +37,10 @@ const (
 	// reasonUnserved means that the NetworkNamespace names an unknown DHCP server, so the machine
 	// gets no reservation. If Kea serves the network, set spec.ipAllocation.provider to kea.
 	reasonUnserved event.Reason = "UnknownDHCPServer"
+	// reasonOtherProvider means that spec.provider has a value that the provider does not accept, so the
+	// machine gets no reservation. If Kea assigns the machine's addresses, set spec.provider to kea, or add
+	// the value to --accepted-providers.
+	reasonOtherProvider event.Reason = "OtherProvider"
 	// reasonRemovalsHeld means that a change would remove more KeaReservations within a minute than
 	// --max-removal-percent allows. Revert the change, or confirm it by setting the annotation
 	// kea.crossplane.io/confirm-removals to "true" on the NetworkNamespace or the provider
@@ -44,7 +48,7 @@ const (
 	reasonRemovalsHeld event.Reason = "RemovalsHeld"
 )
 
-// eventsOf returns the warning events for a NetworkConfiguration's current state. unconfirmed is the
+// eventsOf returns the events for a NetworkConfiguration's current state. unconfirmed is the
 // message about unconfirmed removals, if any. Success is reported only in the status, because an event
 // would cost one more write per machine.
 func eventsOf(s *expand.Situation, p expand.AttachmentPlan, unconfirmed string, failed error) []event.Event {
@@ -57,6 +61,9 @@ func eventsOf(s *expand.Situation, p expand.AttachmentPlan, unconfirmed string, 
 	}
 	if p.Assignment.Unserved != "" {
 		warn(reasonUnserved, p.Assignment.Unserved)
+	}
+	if p.Assignment.Skipped != "" {
+		out = append(out, event.Normal(reasonOtherProvider, "no reservation is created: "+p.Assignment.Skipped))
 	}
 	if !p.Assignment.Ours {
 		return out

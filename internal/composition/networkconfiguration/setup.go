@@ -43,6 +43,9 @@ type Options struct {
 	// without spec.ipAllocation. Otherwise both default to Kea.
 	StrictProvider bool
 
+	// AcceptedProviders is expand.Policy.AcceptedProviders.
+	AcceptedProviders []string
+
 	// ManageSubnets means that every NetworkNamespace gets a KeaSubnet.
 	ManageSubnets bool
 

@@ -24,11 +24,12 @@ type skipLog struct {
 type skipReason struct{ provider, network string }
 
 // record logs why a NetworkConfiguration is not assigned to the provider.
-func (l *skipLog) record(log logging.Logger, s *expand.Situation) {
+func (l *skipLog) record(log logging.Logger, policy expand.Policy, s *expand.Situation) {
 	name := client.ObjectKeyFromObject(s.Machine).String()
-	if expand.ServedByOther(s.Machine) {
+	if policy.SkipsProvider(s.Machine) {
 		if provider := expand.ProviderOf(s.Machine); l.isNew(skipReason{provider: provider}) {
-			log.Info("Skipping NetworkConfigurations of another provider: spec.provider must be kea or empty", "provider", provider, "resource", name)
+			log.Info("Skipping NetworkConfigurations of another provider: spec.provider must be kea or empty, or in --accepted-providers without --strict-provider",
+				"provider", provider, "resource", name)
 		}
 		return
 	}

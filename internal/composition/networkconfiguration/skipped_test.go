@@ -21,13 +21,13 @@ func TestSkipLog(t *testing.T) {
 	for i, provider := range []string{"example", " example", "other", "", "kea", "example"} {
 		vm := Machine(fmt.Sprint("vm", i), nil)
 		vm.Spec.Provider = provider
-		skipped.record(log, &expand.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{static}})
+		skipped.record(log, expand.Policy{}, &expand.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{static}})
 	}
 	for text, want := range map[string]int{
-		"Skipping": 3,
-		"spec.provider must be kea or empty provider=example": 1,
-		"spec.provider must be kea or empty provider=other":   1,
-		"networkNamespace=" + static.Namespace + "/net":       1,
+		"Skipping":          3,
+		" provider=example": 1,
+		" provider=other":   1,
+		"networkNamespace=" + static.Namespace + "/net": 1,
 	} {
 		if got := log.Lines(text); len(got) != want {
 			t.Errorf("got %q, want %d lines with %q", got, want, text)

@@ -11,6 +11,10 @@ import (
 // from ISC Kea.
 const ProviderKea = "kea"
 
+// ProviderStatic is the provider of NetworkConfigurations whose addresses come from VitiStack's
+// static-ip-operator.
+const ProviderStatic = "static-ip-operator"
+
 // Finalizers that kea-operator adds to NetworkConfigurations. Versions up to 0.0.12 used
 // OldKeaOperatorFinalizer, and later versions do not replace it on existing objects.
 const (

@@ -46,6 +46,8 @@ type reconciler struct {
 	shard   connection.Shard
 	network connection.DialSettings
 	usage   *users.Tracker
+	// acceptedProviders is the value of status.acceptedProviders.
+	acceptedProviders *[]string
 	// kinds is used only for DHCPv6, whose managed resource is optional.
 	kinds optionalKinds
 	// running is the context in which the sets run. It is canceled when the manager stops.
@@ -324,6 +326,10 @@ func (r *reconciler) writeStatus(ctx context.Context, pc config, st status) erro
 	st.ready = withAccessNotice(st.ready, pc)
 	pc.SetConditions(st.ready.WithObservedGeneration(pc.GetGeneration()), st.healthy.WithObservedGeneration(pc.GetGeneration()))
 	pc.SetServers(st.servers, st.serving)
+	pc.GetStatus().AcceptedProviders = nil
+	if r.acceptedProviders != nil {
+		pc.GetStatus().AcceptedProviders = new(slices.Clone(*r.acceptedProviders)) // The response overwrites pc.
+	}
 	// Do not advance observedGeneration while Kea is unreachable. If an earlier version wrote the
 	// status without the field, add it only with the next change, so an upgrade causes no writes.
 	if st.ready.Reason != v1alpha1.ReasonUnreachable {

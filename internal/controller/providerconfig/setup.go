@@ -38,7 +38,7 @@ const bySecret = "secret"
 // Setup adds the controllers for each kind of provider configuration once its CRD is served. The
 // controllers keep running if the CRD is deleted. They ignore provider configurations outside the
 // shard. The server sets run until ctx is canceled.
-func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.DialSettings, usage *users.Tracker) error {
+func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.DialSettings, usage *users.Tracker, acceptedProviders *[]string) error {
 	secrets, err := watchSecrets(mgr, g, network.SecretNamespaces)
 	if err != nil {
 		return err
@@ -59,6 +59,8 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 				cluster: cluster,
 				log:     log,
 				health:  healthLog{log: log},
+
+				acceptedProviders: acceptedProviders,
 			}
 		}
 		reconcilers := []*reconciler{

@@ -8,6 +8,7 @@ import (
 
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -28,6 +29,17 @@ func ReadTarget(ctx context.Context, kube client.Client, ref connection.Ref) (*c
 	t := storedTarget(ref, pc, connection.DialSettings{})
 	t.Kube = kube
 	return t, nil
+}
+
+// ReadAcceptedProviders returns status.acceptedProviders of a provider configuration, or nil if the
+// field, the configuration or its CRD does not exist.
+func ReadAcceptedProviders(ctx context.Context, kube client.Client, ref connection.Ref) ([]string, error) {
+	pc := ref.Empty().(config)
+	err := kube.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, pc)
+	if client.IgnoreNotFound(err) != nil && !apimeta.IsNoMatchError(err) {
+		return nil, fmt.Errorf("cannot get %s for its status.acceptedProviders: %w", ref, err)
+	}
+	return ptr.Deref(pc.GetStatus().AcceptedProviders, nil), nil
 }
 
 // ResolveTarget connects a target to a cluster, and reads its Secrets and the cluster UID.

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package expand_test
+
+import (
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func acceptProxmox(strict bool) expand.Policy {
+	return expand.Policy{AcceptedProviders: []string{"proxmox"}, Strict: strict, Config: ClusterConfig("default")}
+}
+
+func TestAssignmentByProvider(t *testing.T) {
+	dhcp := new(Network("net", "10.0.0.0/24", 0))
+	static := new(Network("net", "10.0.0.0/24", 0, Allocation("static", "")))
+	otherServer := new(Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "other")))
+	const extendList = "--accepted-providers=proxmox,dc-west (Helm: acceptedProviders)"
+	for name, tc := range map[string]struct {
+		provider string
+		network  *vitistack.NetworkNamespace
+		strict   bool
+		ours     bool
+		// remedy is the end of Assignment.Skipped.
+		remedy string
+	}{
+		"Accepted":                {provider: "Proxmox", network: dhcp, ours: true},
+		"AcceptedWithoutNetwork":  {provider: "proxmox", ours: true},
+		"AcceptedInStaticNetwork": {provider: "proxmox", network: static},
+		"AcceptedWithOtherServer": {provider: "proxmox", network: otherServer},
+		"AcceptedButStrict":       {provider: "proxmox", network: dhcp, strict: true, remedy: "to kea, as --strict-provider requires"},
+		"Other":                   {provider: "dc-west", network: dhcp, remedy: extendList},
+		"OtherWithoutNetwork":     {provider: "dc-west", remedy: extendList},
+		"OtherInStaticNetwork":    {provider: "dc-west", network: static},
+		"OtherWithOtherServer":    {provider: "dc-west", network: otherServer, remedy: "set spec.provider to kea"},
+		"StaticIPOperator":        {provider: "static-ip-operator", network: dhcp},
+	} {
+		t.Run(name, func(t *testing.T) {
+			nc := Machine("vm", nil, Provider(tc.provider))
+			got := acceptProxmox(tc.strict).AssignmentOf(kea.DHCPv4, nc, expand.Attachment{Network: tc.network})
+			if got.Ours != tc.ours {
+				t.Errorf("Ours is %t, want %t", got.Ours, tc.ours)
+			}
+			if !strings.HasSuffix(got.Skipped, tc.remedy) || (got.Skipped == "") != (tc.remedy == "") {
+				t.Errorf("Skipped is %q, want the remedy %q", got.Skipped, tc.remedy)
+			}
+		})
+	}
+}
+
+// TestRemovalByProvider checks what happens to the reserved address of a machine that is skipped.
+func TestRemovalByProvider(t *testing.T) {
+	const generation = 2
+	unedited := metav1.Condition{Type: vitistack.ConditionReady, ObservedGeneration: generation}
+	edited := metav1.Condition{Type: vitistack.ConditionReady, ObservedGeneration: generation - 1}
+	held := metav1.Condition{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}
+	for name, tc := range map[string]struct {
+		provider   string
+		conditions []metav1.Condition
+		strict     bool
+		want       string
+	}{
+		"ProviderEdited":   {provider: "dc-west", conditions: []metav1.Condition{edited}, want: "removed"},
+		"RemovedFromList":  {provider: "dc-west", conditions: []metav1.Condition{unedited}, want: "guarded"},
+		"WithoutStatus":    {provider: "dc-west", want: "guarded"},
+		"EditedWhileHeld":  {provider: "dc-west", conditions: []metav1.Condition{edited, held}, want: "guarded"},
+		"StaticIPOperator": {provider: "static-ip-operator", conditions: []metav1.Condition{unedited, held}, want: "removed"},
+		"StrictEnabled":    {provider: "proxmox", conditions: []metav1.Condition{unedited}, strict: true, want: "kept"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			nc := Machine("vm", []string{MAC1}, Provider(tc.provider))
+			nc.Generation = generation
+			nc.Status.Conditions = tc.conditions
+			p := acceptProxmox(tc.strict).Decide(&expand.Situation{
+				Machine:  nc,
+				Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)},
+				Owned:    []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, WithAddress)},
+			})
+			got := "removed"
+			if len(p.Remove) == 0 {
+				got = "kept"
+			} else if p.Remove[0].Indirect {
+				got = "guarded"
+			}
+			if got != tc.want {
+				t.Errorf("the KeaReservation is %s, want %s", got, tc.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestAcceptedProviders adds a site's own value of spec.provider to --accepted-providers, and then empties the list.
+// The commands get no such flag.
+func TestAcceptedProviders(t *testing.T) {
+	t.Parallel()
+	const (
+		machineCount = 8
+		remedy       = "--accepted-providers=example,proxmox,dc-west"
+	)
+	c := borrowCluster(t)
+	c.startProvider()
+	s := c.newRelayedSite(testenv.KeaOptions{})
+	s.createObject(s.newConfig())
+	nn := s.createNetworkNamespace(subnet)
+	var machines []*vitistack.NetworkConfiguration
+	var addresses []string
+	for n := range machineCount {
+		nc := s.newNetworkConfiguration(fmt.Sprint("vm", n), macOf(n))
+		nc.Spec.Provider = "dc-west"
+		if n == 0 {
+			nc.Spec.Provider = "proxmox"
+		}
+		addresses = append(addresses, awaitLease(t, s.relay, macOf(n)))
+		s.createObject(nc)
+		machines = append(machines, nc)
+	}
+	target := []string{newKubeconfigFlag(t, c.plane), "--provider-config=ClusterProviderConfig/" + s.namespace}
+	run := func(args ...string) programOutput { return runProgram(t, 0, "", append(args, target...)...) }
+
+	s.awaitPhase(machines[0], vitistack.PhaseReady)
+	event := s.awaitEvent("vm1", "OtherProvider", remedy)
+	expectEqual(t, "the event's type", event.Type, corev1.EventTypeNormal)
+	s.expectNoHost(1)
+	expectContains(t, "plan", run("plan").stderr, `Skipped 7 NetworkConfigurations: spec.provider is "dc-west"`, remedy)
+	for _, machine := range []string{macOf(1), addresses[1], s.namespace + "/vm1"} {
+		expectContains(t, "explain", run("explain", machine).stderr, `/vm1: spec.provider is "dc-west"`, remedy)
+	}
+
+	restart := func(flag string, listLength int) {
+		c.provider.stop()
+		c.startProvider(flag)
+		testenv.Eventually(t, "status.acceptedProviders", func(ctx context.Context) error {
+			config := s.newConfigRef()
+			if err := s.client.Get(ctx, client.ObjectKeyFromObject(config), config); err != nil {
+				return err
+			}
+			list := config.Status.AcceptedProviders
+			return errorIf(list == nil || len(*list) != listLength, fmt.Sprint("the list is ", list))
+		})
+	}
+	restart(remedy, 3)
+	for n, nc := range machines {
+		s.awaitPhase(nc, vitistack.PhaseReady)
+		s.awaitHost(macOf(n), addresses[n])
+	}
+	expectContains(t, "plan", run("plan").stdout, "No changes")
+	expectContains(t, "plan", run("plan", "--fail-on=blocked", "--accepted-providers=proxmox").stdout, "7 to delete")
+
+	restart("--accepted-providers=", 0)
+	testenv.Eventually(t, "all but five removals to be held", func(ctx context.Context) error {
+		held := 0
+		for n, nc := range machines {
+			if err := s.client.Get(ctx, client.ObjectKeyFromObject(nc), nc); err != nil {
+				return err
+			}
+			if apimeta.IsStatusConditionTrue(nc.Status.Conditions, expand.ConditionRemovalsHeld) && s.getHost(macOf(n)) != nil {
+				held++
+			}
+		}
+		return errorIf(held != machineCount-5, fmt.Sprint(held, " removals are held"))
+	})
+	nn.Annotations[v1alpha1.AnnotationKeyConfirmRemovals] = "true"
+	if err := s.client.Update(t.Context(), nn); err != nil {
+		t.Fatal(err)
+	}
+	s.awaitNoHosts()
+	expectContains(t, "explain", run("explain", macOf(0)).stderr, "--accepted-providers=proxmox ")
+}

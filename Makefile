@@ -318,6 +318,10 @@ faults: ## Run the full fault-injection matrix and 2,000 random sites (make test
 test-integrations: servers ## Run the recipes of docs/integrations.md with external-dns and Kyverno.
 	tools=$$(hack/integrations external-dns kyverno); CGO_ENABLED=0 go $(TEST) -trimpath ./test/integration -run '^Test(ExternalDNS|Kyverno)$$' -tools="$$tools"
 
+.PHONY: test-compose
+test-compose: kubernetes ## Run the quick start of docs/kea-operator.md with Docker Compose; needs port 8000.
+	CGO_ENABLED=0 ALL_TESTS=1 go $(TEST) -trimpath ./test/targets -run '^TestQuickStart$$' -compose
+
 .PHONY: test-publish
 test-publish: ## Publish a release to a local registry, and check its files with kubeconform and krew.
 	tools=$$(hack/integrations kubeconform krew); CGO_ENABLED=0 go -C hack/xpkg $(TEST) -trimpath . -run '^TestPublish$$' -tools="$$tools"

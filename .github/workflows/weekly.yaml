@@ -24,6 +24,15 @@ jobs:
         with: {init-shell: none}
       - run: git config --global --add safe.directory '*' # the container's user does not own the checkout
       - run: make ${{ matrix.target }}
+  compose:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with: {go-version: "1.26", cache: false}
+      - run: make test-compose
   kea-3-2:
     runs-on: ubuntu-latest
     timeout-minutes: 120

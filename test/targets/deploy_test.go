@@ -3,13 +3,11 @@
 package targets
 
 import (
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -66,11 +64,7 @@ func install(t *testing.T, sh shell) {
 
 // run follows "Running the provider locally" in CONTRIBUTING.md. It leaves resources with finalizers behind.
 func run(t *testing.T, sh shell) {
-	address, err := testenv.FreeAddress()
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, port, _ := net.SplitHostPort(address)
+	port := freePort(t)
 	dir := t.TempDir()
 	sh = sh.with("STATE_DIR="+dir, "PORT="+port, "DIR="+dir)
 	defer sh.succeeds(t, "make kea-down")
@@ -81,22 +75,8 @@ func run(t *testing.T, sh shell) {
 		done
 		make build OUTPUT="$DIR"`)
 
-	// In another directory, the provider does not read the developer's .env file.
-	provider := sh.command(`. "$DIR/exports"
-		exec make -f "$PWD/Makefile" -C "$DIR" --old-file=build run OUTPUT=. ARGS='--metrics-bind-address=0 --health-probe-bind-address=0'`)
-	var log strings.Builder
-	provider.Stdout = &log
-	provider.Stderr = &log
-	if err := provider.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		_ = provider.Process.Signal(syscall.SIGTERM) // make passes the signal on
-		_ = provider.Wait()
-		if t.Failed() {
-			t.Logf("make run:\n%s", &log)
-		}
-	}()
+	stop := sh.start(t, `. "$DIR/exports"; `+makeRun)
+	defer stop()
 
 	sh.succeeds(t, `eval "$(sed -n 's/^#   kubectl/kubectl/p' examples/networkconfiguration.yaml)"
 		kubectl wait --for=condition=Ready --timeout=5m networkconfiguration/machine01`)

@@ -5,15 +5,21 @@ package targets
 import (
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
+
+// makeRun is make run for the program in $DIR. In that directory, the provider does not read the developer's .env file.
+const makeRun = `exec make -f "$PWD/Makefile" -C "$DIR" --old-file=build run OUTPUT=. ARGS='--metrics-bind-address=0 --health-probe-bind-address=0'`
 
 // A shell runs command lines in the repository's root, with these additional environment variables.
 type shell []string
@@ -67,6 +73,28 @@ func (s shell) fails(t *testing.T, line string, texts ...string) string {
 	return expectTexts(t, line, string(out), texts)
 }
 
+// start runs a command line until the test ends or stop is called. The line must end with exec, so that its
+// program gets the signal.
+func (s shell) start(t *testing.T, line string) (stop func()) {
+	t.Helper()
+	var log strings.Builder
+	cmd := s.command(line)
+	cmd.Stdout = &log
+	cmd.Stderr = &log
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	stop = sync.OnceFunc(func() {
+		_ = cmd.Process.Signal(syscall.SIGTERM)
+		_ = cmd.Wait()
+		if t.Failed() {
+			t.Logf("%s:\n%s", line, &log)
+		}
+	})
+	t.Cleanup(stop)
+	return stop
+}
+
 // eventually repeats a command line until it succeeds.
 func (s shell) eventually(t *testing.T, line string) {
 	t.Helper()
@@ -101,4 +129,14 @@ func expectTexts(t *testing.T, line, out string, texts []string) string {
 		}
 	}
 	return out
+}
+
+func freePort(t *testing.T) string {
+	t.Helper()
+	address, err := testenv.FreeAddress()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, port, _ := net.SplitHostPort(address)
+	return port
 }

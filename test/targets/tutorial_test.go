@@ -3,7 +3,6 @@
 package targets
 
 import (
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -64,11 +63,7 @@ func TestTutorial(t *testing.T) {
 	).Replace(blocks(t, "README.md", "sh example")[0])
 	example += `hack/kea boot 00:02:12:34:56:7d | grep 'ACK 10.123.0.10$'` + "\n" + withKubectl
 
-	address, err := testenv.FreeAddress()
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, port, _ := net.SplitHostPort(address)
+	port := freePort(t)
 	dir := t.TempDir()
 	sh := shell{"STATE_DIR=" + dir, "TMPDIR=" + dir, "KUBECACHEDIR=" + dir, "PORT=" + port, "KUBERNETES_RELEASE=" + oldestKubernetes}
 	out := sh.succeeds(t, stopServers+strings.Join(steps[:last], "")+example+steps[last]+"trap - EXIT")
@@ -88,11 +83,7 @@ func TestDemo(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	dir := t.TempDir()
-	address, err := testenv.FreeAddress()
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, port, _ := net.SplitHostPort(address)
+	port := freePort(t)
 	out := shell{"DEMO_ONCE=1", "KUBECACHEDIR=" + dir, "PORT=" + port, "DIR=" + dir}.succeeds(t, `make OUTPUT="$DIR" demo`)
 	_, shown, _ := strings.Cut(blocks(t, "README.md", "console")[0], "...\n")
 	shown, _, _ = strings.Cut(shown, "\n$ ")

@@ -68,6 +68,9 @@ func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	for _, note := range report.Notes {
 		notef("%s", note)
 	}
+	if t.Kube == nil && !report.IsManaged() {
+		notef("No cluster was checked. If this machine has a NetworkConfiguration, add --kubeconfig FILE to see whether the provider skips it.")
+	}
 	if err == nil && !report.Complete {
 		return statusIncomplete
 	}

@@ -23,7 +23,7 @@ func TestAcceptedProviders(t *testing.T) {
 	t.Parallel()
 	const (
 		machineCount = 8
-		remedy       = "--accepted-providers=example,proxmox,dc-west"
+		remedy       = `--accepted-providers (Helm: acceptedProviders), which is now "example,proxmox"`
 	)
 	c := borrowCluster(t)
 	c.startProvider()
@@ -53,6 +53,8 @@ func TestAcceptedProviders(t *testing.T) {
 	for _, machine := range []string{macOf(1), addresses[1], s.namespace + "/vm1"} {
 		expectContains(t, "explain", run("explain", machine).stderr, `/vm1: spec.provider is "dc-west"`, remedy)
 	}
+	withoutCluster := runProgram(t, 0, "", "explain", macOf(1), "--kea-url", s.kea.URL)
+	expectContains(t, "explain", withoutCluster.stderr, "add --kubeconfig")
 
 	restart := func(flag string, listLength int) {
 		c.provider.stop()
@@ -66,7 +68,7 @@ func TestAcceptedProviders(t *testing.T) {
 			return errorIf(list == nil || len(*list) != listLength, fmt.Sprint("the list is ", list))
 		})
 	}
-	restart(remedy, 3)
+	restart("--accepted-providers=example,proxmox,dc-west", 3)
 	for n, nc := range machines {
 		s.awaitPhase(nc, vitistack.PhaseReady)
 		s.awaitHost(macOf(n), addresses[n])
@@ -92,5 +94,5 @@ func TestAcceptedProviders(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.awaitNoHosts()
-	expectContains(t, "explain", run("explain", macOf(0)).stderr, "--accepted-providers=proxmox ")
+	expectContains(t, "explain", run("explain", macOf(0)).stderr, `which is now ""`)
 }

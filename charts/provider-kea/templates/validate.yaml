@@ -60,6 +60,12 @@
 {{- fail (printf "serviceAccount.name is %s, which a hook of this chart creates and deletes. Choose another name." .Values.serviceAccount.name) }}
 {{- end }}
 
+{{- range .Values.acceptedProviders }}
+{{- if eq (lower .) "static-ip-operator" }}
+{{- fail "acceptedProviders lists static-ip-operator, which assigns the addresses itself. Remove that value." }}
+{{- end }}
+{{- end }}
+
 {{- with $listed := .Values.secretNamespaces }}
 {{- /* The provider would watch other namespaces than those in which it has a Role. */}}
 {{- $isOverridden := contains "--secret-namespaces" (print $.Values.args $.Values.extraArgs) }}

@@ -64,7 +64,7 @@ func (p Policy) skippedMessage(nc *vitistack.NetworkConfiguration, nn *vitistack
 	if p.Strict {
 		return message + ", as --strict-provider requires"
 	}
-	// The remedy repeats the current values, because their machines would otherwise lose their reservations.
-	list := strings.Join(append(slices.Clone(p.AcceptedProviders), provider), ",")
-	return fmt.Sprintf("%s, or run the provider with --accepted-providers=%s (Helm: acceptedProviders)", message, list)
+	// The remedy names the current values, because their machines would otherwise lose their reservations.
+	return fmt.Sprintf("%s, or add the value to the provider's --accepted-providers (Helm: acceptedProviders), which is now %q",
+		message, strings.Join(p.AcceptedProviders, ","))
 }

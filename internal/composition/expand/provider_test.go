@@ -22,7 +22,7 @@ func TestAssignmentByProvider(t *testing.T) {
 	dhcp := new(Network("net", "10.0.0.0/24", 0))
 	static := new(Network("net", "10.0.0.0/24", 0, Allocation("static", "")))
 	otherServer := new(Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "other")))
-	const extendList = "--accepted-providers=proxmox,dc-west (Helm: acceptedProviders)"
+	const extendList = `--accepted-providers (Helm: acceptedProviders), which is now "proxmox"`
 	for name, tc := range map[string]struct {
 		provider string
 		network  *vitistack.NetworkNamespace

@@ -63,7 +63,7 @@ func eventsOf(s *expand.Situation, p expand.AttachmentPlan, unconfirmed string, 
 		warn(reasonUnserved, p.Assignment.Unserved)
 	}
 	if p.Assignment.Skipped != "" {
-		out = append(out, event.Normal(reasonOtherProvider, "no reservation is created: "+p.Assignment.Skipped))
+		out = append(out, event.Normal(reasonOtherProvider, "the machine gets no reservation: "+p.Assignment.Skipped))
 	}
 	if !p.Assignment.Ours {
 		return out

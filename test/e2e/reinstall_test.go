@@ -174,7 +174,7 @@ func (w *world) uids(t *testing.T) map[types.UID]bool {
 }
 
 // uninstall runs the documented procedure while machines and a Host exist, whose controllers would
-// recreate deleted KeaReservations.
+// recreate deleted KeaReservations. It first abandons the procedure before the deletion, and resumes.
 func uninstall(t *testing.T, w *world) {
 	// Crossplane can reconcile the ProviderRevision at any time. Unless the revision is paused, that removes the pause
 	// annotation from its ManagedResourceDefinitions.
@@ -184,6 +184,10 @@ func uninstall(t *testing.T, w *world) {
 	if deletion < 0 {
 		t.Fatal("the procedure no longer deletes the CRDs: update this test")
 	}
+	runCommands(t, commands[:deletion])
+	runDocumented(t, "resume")
+	w.awaitResumed(t)
+
 	runCommands(t, commands[:deletion]+reconcile+commands[deletion:])
 	for _, mac := range []string{eth0, eth1, plainMAC} {
 		w.awaitNotReservedInKea(t, mac)
@@ -199,6 +203,20 @@ func uninstall(t *testing.T, w *world) {
 		}
 		return nil
 	})
+}
+
+// awaitResumed waits until no ProviderRevision or ManagedResourceDefinition is paused, and the provider is healthy.
+func (w *world) awaitResumed(t *testing.T) {
+	t.Helper()
+	const pauses = `jsonpath={.items[*].metadata.annotations.crossplane\.io/paused} {.items[*].status.conditions[?(@.reason=="ReconcilePaused")].reason}`
+	testenv.Eventually(t, "Crossplane to resume", func(context.Context) error {
+		found := kubectl(t, "get", "providerrevisions,mrds", "-o", pauses)
+		if strings.TrimSpace(found) != "" {
+			return fmt.Errorf("pause annotations or conditions remain: %s", found)
+		}
+		return nil
+	})
+	w.awaitHealthy(t)
 }
 
 // block returns the content of the block in the manual that is labeled with these words.

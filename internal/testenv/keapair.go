@@ -63,18 +63,11 @@ func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, route fun
 // is named branch<i+1>, and each subnet needs that name as its ha-server-name.
 func StartKeaHub(tb testing.TB, hub KeaOptions, branches ...KeaOptions) (*Kea, []*Kea) {
 	tb.Helper()
-	peer := func(name, role string) any {
-		port, err := freePort()
-		if err != nil {
-			tb.Fatal(err)
-		}
-		return peerOf(name, role, loopback(port))
-	}
 	var out []*Kea
 	for i, o := range branches {
 		branchName := fmt.Sprintf("branch%d", i+1)
 		hubName := fmt.Sprintf("hub%d", i+1)
-		peers := []any{peer(branchName, "primary"), peer(hubName, "standby")}
+		peers := []any{newPeer(tb, branchName, "primary"), newPeer(tb, hubName, "standby")}
 		out = append(out, StartKea(tb, withHA(o, HotStandby, branchName, peers)))
 		hub = withHA(hub, HotStandby, hubName, peers)
 	}
@@ -83,6 +76,34 @@ func StartKeaHub(tb testing.TB, hub KeaOptions, branches ...KeaOptions) (*Kea, [
 		branch.AwaitHAState(tb, HotStandby)
 	}
 	return k, out
+}
+
+// StartKeaPairWithBackup starts a hot-standby pair and a backup server. Each server is named after its role.
+func StartKeaPairWithBackup(tb testing.TB, primary, standby, backup KeaOptions) []*Kea {
+	tb.Helper()
+	roles := []string{"primary", "standby", "backup"}
+	var peers []any
+	for _, role := range roles {
+		peers = append(peers, newPeer(tb, role, role))
+	}
+	var out []*Kea
+	for i, o := range []KeaOptions{primary, standby, backup} {
+		out = append(out, StartKea(tb, withHA(o, HotStandby, roles[i], peers)))
+	}
+	for _, k := range out[:2] {
+		k.AwaitHAState(tb, HotStandby)
+	}
+	return out
+}
+
+// newPeer returns a peer that listens on a free port.
+func newPeer(tb testing.TB, name, role string) any {
+	tb.Helper()
+	port, err := freePort()
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return peerOf(name, role, loopback(port))
 }
 
 func peerOf(name, role, address string) any {

@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -27,6 +28,8 @@ type repairSetup string
 const (
 	singleServer      repairSetup = "Single"
 	hotStandbyPair    repairSetup = "Pair"
+	pairWithBackup    repairSetup = "PairWithBackup"
+	twoWithoutHA      repairSetup = "TwoWithoutHA"
 	withHostsDatabase repairSetup = "Database"
 )
 
@@ -83,10 +86,15 @@ func (s *repairSite) startServers(family kea.Family, setup repairSetup) (entries
 	first := s.addServer(family)
 	first.Subnets = append(first.Subnets, s.network(family, oneServerNetworkID).newFileSubnet())
 	var started []*testenv.Kea
-	if setup == hotStandbyPair {
+	switch setup {
+	case hotStandbyPair:
 		pair := testenv.StartKeaPair(s.t, testenv.HotStandby, first, s.addServer(family))
 		started = pair[:]
-	} else {
+	case pairWithBackup:
+		started = testenv.StartKeaPairWithBackup(s.t, first, s.addServer(family), s.addServer(family))
+	case twoWithoutHA:
+		started = append(started, testenv.StartKea(s.t, first), testenv.StartKea(s.t, s.addServer(family)))
+	case singleServer, withHostsDatabase:
 		started = append(started, testenv.StartKea(s.t, first))
 	}
 	for i, d := range s.servers[family] {
@@ -199,6 +207,37 @@ func (s *repairSite) deleteResources() {
 	for _, r := range s.resources {
 		s.awaitDeletion(r)
 	}
+}
+
+// expectService checks whether staticMachine gets its reserved address in a network, in both families.
+func (s *repairSite) expectService(id int, want service) {
+	s.t.Helper()
+	for _, family := range families {
+		prefix := s.network(family, id).prefix()
+		if want == served {
+			testenv.Eventually(s.t, "the reserved address in "+prefix, func(context.Context) error { return s.checkServed(family, id) })
+		} else if s.checkServed(family, id) == nil {
+			s.t.Errorf("the machine in %s is served, want %q", prefix, want)
+		}
+	}
+}
+
+// checkServed returns an error unless a server offers staticMachine its reserved address, and no server offers
+// another address.
+func (s *repairSite) checkServed(family kea.Family, id int) error {
+	offers := 0
+	for i, d := range s.servers[family] {
+		n := testNetwork{d, id}
+		got, err := n.tryGetOffer(staticMachine)
+		if err != nil {
+			continue
+		}
+		if got.Address != n.address(11) {
+			return fmt.Errorf("server %d offers %s", i+1, got.Address)
+		}
+		offers++
+	}
+	return errorIf(offers == 0, "no server offers an address")
 }
 
 func (s *repairSite) getOffers() map[string]offer {

@@ -6,10 +6,11 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// KnowsAllSubnets reports whether the provider has read the subnets of every server that may serve clients. Until
+// KnowsAllSubnets reports whether the provider has read every server that a new network waits for. Until
 // then, a subnet that the provider does not find may still exist. It does not contact Kea.
 func KnowsAllSubnets(set *servers.Set) bool {
 	var views []decide.View
@@ -19,7 +20,8 @@ func KnowsAllSubnets(set *servers.Set) bool {
 	return decide.UnreadServer(views) == ""
 }
 
-// isUnread returns View.Unread.
+// isUnread returns View.Unread. kea-operator creates subnets only on the first server, so a new network waits for that
+// server until a partner has taken over. Waiting for a dead later server would leave the network without DHCP.
 func isUnread(s *servers.Server) bool {
 	set := s.Set()
 	if set.Mirror.Settings(s.Name).SubnetsKnown {
@@ -29,5 +31,17 @@ func isUnread(s *servers.Server) bool {
 	if !isUnusable(s) {
 		return true
 	}
-	return s.MayServeClients(slices.DeleteFunc(slices.Clone(set.All()), isUnusable))
+	reachable := slices.DeleteFunc(slices.Clone(set.All()), isUnusable)
+	if !s.MayServeClients(reachable) {
+		return false
+	}
+	var relations []kea.HAStatus
+	for _, other := range reachable {
+		relations = append(relations, other.HA()...)
+	}
+	if decide.LacksWorkingPartner(relations) {
+		return true
+	}
+	hasTakenOver := func(r kea.HAStatus) bool { return r.State == "partner-down" }
+	return s == set.All()[0] && !slices.ContainsFunc(relations, hasTakenOver)
 }

@@ -59,7 +59,8 @@ func checkSettingsKnown(s *situation) *finding {
 	}
 	if name := UnreadServer(s.views); name != "" {
 		return &finding{AwaitingServer, fmt.Sprintf("server %s may already have the subnet, but cannot be read: "+
-			"check that the server runs, and that the provider configuration has its URL", name)}
+			"check that the server runs, and that the provider configuration has its URL; "+
+			"if the server is dead, remove it from the provider configuration, or let its high-availability partner take over if it has one", name)}
 	}
 	return &finding{SettingsUnknown, fmt.Sprintf("no server has the subnet, and neither the spec nor the status contains these settings (%s)",
 		s.desired.Past.SettingsInKea)}

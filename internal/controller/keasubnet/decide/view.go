@@ -17,7 +17,7 @@ type View struct {
 	Unavailable error
 	// HookMissing means that the server cannot change its subnets.
 	HookMissing bool
-	// Unread means that the server may serve clients, and that the provider does not know its subnets.
+	// Unread means that the provider does not know the server's subnets, and that a new network waits for them.
 	Unread bool
 	// HA lists the server's high-availability relationships.
 	HA []kea.HAStatus
@@ -167,6 +167,15 @@ func (v *View) runsAs(name string) bool {
 // worksWithPartner reports whether a server sends each lease to its partner before it answers.
 func worksWithPartner(r kea.HAStatus) bool {
 	return !slices.Contains([]string{"partner-down", "terminated", "passive-backup"}, r.State)
+}
+
+// LacksWorkingPartner reports whether the relationships of the reachable servers name a working partner that is
+// not among these servers, such as a branch of a hub.
+func LacksWorkingPartner(relations []kea.HAStatus) bool {
+	return slices.ContainsFunc(relations, func(r kea.HAStatus) bool {
+		isPartner := func(other kea.HAStatus) bool { return other.ServerName == r.PeerName }
+		return r.PeerName != "" && worksWithPartner(r) && !slices.ContainsFunc(relations, isPartner)
+	})
 }
 
 // UnreadServer returns the name of a server that may have subnets which the views lack, or "". That includes

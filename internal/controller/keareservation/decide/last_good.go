@@ -22,7 +22,7 @@ func (s *situation) restoreLastGood() []Step {
 		}
 		v := server.primary
 		last := s.lastGood(server.primary)
-		if last == nil || !last.IPAddress.IsValid() || server.isTaken(last.Addresses()...) {
+		if last == nil || !last.IPAddress.IsValid() || !server.canRestore(last) {
 			continue
 		}
 		// Kea does not return the content of some options, but the desired state may have it. If Kea
@@ -38,6 +38,14 @@ func (s *situation) restoreLastGood() []Step {
 		}
 	}
 	return steps
+}
+
+// canRestore reports whether the addresses of a previous reservation are free, and still inside the subnet. A subnet
+// can get another prefix under the same ID.
+func (s serverViews) canRestore(last *kea.Reservation) bool {
+	prefix := s.primary.Subnet.Prefix
+	isOutside := func(a netip.Addr) bool { return prefix.IsValid() && !prefix.Contains(a) }
+	return !slices.ContainsFunc(last.Addresses(), isOutside) && !s.isTaken(last.Addresses()...)
 }
 
 // undoReload returns the step that replaces the unmarked reservation from Kea's configuration file,
@@ -57,7 +65,7 @@ func (s *situation) undoReload(server serverViews) []Step {
 	if reloaded == server.hidingCopy() && primaryIsIntact {
 		return []Step{{Server: v.Server, Store: server.copy.Store, Action: Remove, Want: *reloaded, Restore: true}}
 	}
-	if v.Store.Place != kea.TargetMemory || v.Host == nil || server.isTaken(last.Addresses()...) {
+	if v.Store.Place != kea.TargetMemory || v.Host == nil || !server.canRestore(last) {
 		return nil
 	}
 	restorable := withoutOpaque(*last, Desired{})

@@ -3,6 +3,7 @@
 package decide_test
 
 import (
+	"net/netip"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -52,6 +53,7 @@ func TestRestoreLastGood(t *testing.T) {
 			view: view("memory@kea1", withHolders(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})),
 			last: last,
 		},
+		"OtherPrefix":      {view: view("memory@kea1", lost(host(netip.MustParseAddr("10.124.0.50"), ownedBy(me))))},
 		"AddressNotUsable": {view: view("memory@kea1"), last: host(ip(255))},
 		"OtherOwner":       {view: view("memory@kea1", func(v *decide.View) { v.ForeignTombstone = true }), last: last},
 	}

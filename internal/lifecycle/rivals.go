@@ -135,8 +135,11 @@ func (r Rivals) HasClaim(other Resource) bool {
 	return MayRestore(other) && r.isOtherManager(other)
 }
 
-// MayRestore reports whether the management policies let a resource restore a lost object.
+// MayRestore reports whether a resource stays, and its management policies let it restore a lost object.
 func MayRestore(r Resource) bool {
+	if meta.WasDeleted(r) {
+		return false
+	}
 	return Allows(r, xpv2.ManagementActionCreate) && Allows(r, xpv2.ManagementActionUpdate)
 }
 

@@ -8,9 +8,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -107,6 +109,27 @@ func (fx *fixture) tryCountCommandsWhere(ctx context.Context, pick func(command 
 func (fx *fixture) countHostWrites() int {
 	fx.t.Helper()
 	return fx.countCommands("reservation-add") + fx.countCommands("reservation-update")
+}
+
+// expectNoWritesDuring fails the test if the provider sends a write command while a function runs, even if Kea
+// refuses the command.
+func (fx *fixture) expectNoWritesDuring(what string, run func()) {
+	fx.t.Helper()
+	countWrites := func() map[string]int {
+		counts, err := fx.provider.getCommandCounts(fx.t.Context(), fx.namespace)
+		if err != nil {
+			fx.t.Fatal(err)
+		}
+		maps.DeleteFunc(counts, func(command string, _ int) bool {
+			return strings.Contains(command, "-get") || strings.Contains(command, "list")
+		})
+		return counts
+	}
+	before := countWrites()
+	run()
+	if diff := cmp.Diff(before, countWrites()); diff != "" {
+		fx.t.Errorf("the provider sends write commands for %s: -before, +after:\n%s", what, diff)
+	}
 }
 
 // pollingCommands are the commands of heartbeats, snapshots and probes, which change nothing. The provider

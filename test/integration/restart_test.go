@@ -24,7 +24,8 @@ import (
 )
 
 // TestRestartChangesNothing restarts Kea and the provider on a site that has a resource for every lasting
-// reason of the Ready condition. Each machine must keep its DHCP answer, and each resource its reason.
+// reason of the Ready condition. Each machine must keep its DHCP answer, and each resource its reasons.
+// Once the site has settled, the provider must write nothing.
 func TestRestartChangesNothing(t *testing.T) {
 	t.Parallel()
 	s := newRestartSite(t)
@@ -43,6 +44,7 @@ func TestRestartChangesNothing(t *testing.T) {
 		s.awaitState("after a restart of "+step.name, before)
 		s.reconcileResources()
 		s.awaitState("after a restart of "+step.name+", and a reconcile of every resource", before)
+		s.expectNoWritesDuring("the settled site after a restart of "+step.name, s.reconcileResources)
 	}
 }
 
@@ -223,7 +225,9 @@ func (s *restartSite) getState() restartState {
 		}
 	}
 	for _, r := range s.getResources() {
-		state.Reasons[lifecycle.KindName(r)+" "+r.GetName()] = r.GetCondition(xpv2.TypeReady).Reason
+		for _, c := range []xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced} {
+			state.Reasons[fmt.Sprintf("%s of %s %s", c, lifecycle.KindName(r), r.GetName())] = r.GetCondition(c).Reason
+		}
 	}
 	return state
 }

@@ -15,6 +15,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -166,4 +167,27 @@ func TestExpiryTurns(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestWatchEventsSpaceTheTurns checks that the time between two turns follows the size of the fleet.
+func TestWatchEventsSpaceTheTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const created, removed = 3 * minTurnsPerPoll, minTurnsPerPoll
+		h := &eventHandler{kindController: newFixture(t, &fakeExternal{}, config()).r.kindController}
+		q := queueOf(t)
+		for range created {
+			h.Create(t.Context(), event.CreateEvent{Object: newResource(), IsInInitialList: true}, q)
+		}
+		for range removed {
+			h.Delete(t.Context(), event.DeleteEvent{Object: newResource()}, q)
+		}
+
+		expired := time.Now().Add(-time.Hour)
+		h.expiries.take("first", expired)
+		h.expiries.take("second", expired)
+		want := defaultPoll / (created - removed)
+		if got := h.expiries.until("second", expired); got != want {
+			t.Errorf("the second turn is in %s, want %s", got, want)
+		}
+	})
 }

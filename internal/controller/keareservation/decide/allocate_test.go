@@ -214,3 +214,18 @@ func TestWithdrawnAddressOfAnother(t *testing.T) {
 		}
 	}
 }
+
+// TestPublishedAddressIsNotGivenUp covers a host from Kea's file that has the address for a moment after a restart.
+func TestPublishedAddressIsNotGivenUp(t *testing.T) {
+	t.Parallel()
+	for published, want := range map[netip.Addr]netip.Addr{ip(50): ip(50), ip(51): none} {
+		holder := kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}
+		v := view("memory@kea1", lost(host(ip(50))), withHolders(holder))
+		desired := desiredAt(none)
+		desired.Past.MayWithdraw = true
+		desired.Past.Published = []netip.Addr{published}
+		if got := decide.WithoutGivenUp(v, desired).Tombstone.IPAddress; got != want {
+			t.Errorf("with %s in the status, the address to restore is %v, want %v", published, got, want)
+		}
+	}
+}

@@ -62,7 +62,7 @@ func TestProvider(t *testing.T) {
 		{"Protected", "A ClusterUsage keeps the Provider from being deleted by mistake.", protected},
 		{"ChartRefuses", "The Helm chart refuses to install while Crossplane runs the provider.", chartRefuses},
 		{"Reinstall", "A Provider that is deleted with --cascade=orphan and reinstalled loses nothing and writes nothing.", reinstall},
-		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", repetition(deletedByMistake)},
+		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", deletedByMistake},
 		{"Uninstall", "The documented uninstall procedure leaves nothing behind.", uninstall},
 		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which deletes nothing from Kea.", repetition(helm3.chart)},
 		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},

@@ -20,6 +20,8 @@ func TestServing(t *testing.T) {
 		t.Run(r.name, func(t *testing.T) {
 			if r.name != v1.name {
 				testenv.SkipUnlessAllTests(t) // TestStarting also serves a machine with the older releases.
+			}
+			if r.name == v08.name {
 				testenv.SkipRepetition(t)
 			}
 			r.install(t, plane)
@@ -33,6 +35,9 @@ func TestServing(t *testing.T) {
 			t.Run("Scenarios", func(t *testing.T) {
 				for name, scenario := range scenarios {
 					t.Run(name, func(t *testing.T) {
+						if r.name == v035.name && name != "HappyPath" {
+							testenv.SkipRepetition(t)
+						}
 						t.Parallel()
 						fx := newFixture(t, kube)
 						fx.writes = w

@@ -85,6 +85,7 @@ func TestDemo(t *testing.T) {
 	dir := t.TempDir()
 	port := freePort(t)
 	out := shell{"DEMO_ONCE=1", "KUBECACHEDIR=" + dir, "PORT=" + port, "DIR=" + dir}.succeeds(t, `make OUTPUT="$DIR" demo`)
+	expectTexts(t, "make demo", out, []string{"WARNING  restart", " 1 warning,"})
 	_, shown, _ := strings.Cut(blocks(t, "README.md", "console")[0], "...\n")
 	shown, _, _ = strings.Cut(shown, "\n$ ")
 	withoutBold := strings.NewReplacer("\033[1m", "", "\033[0m", "").Replace(out)

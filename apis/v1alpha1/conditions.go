@@ -132,12 +132,13 @@ const (
 	// provider proceeds as soon as an address is free.
 	ReasonNoFreeAddress xpv2.ConditionReason = "NoFreeAddress"
 	// ReasonSubnetNotFound means that Kea does not have the subnet. Create the subnet, for
-	// example with a KeaSubnet, or correct spec.forProvider.subnet. A subnet that disappears
+	// example with a KeaSubnet, or recreate the resource with an existing subnet. If the subnet was
+	// only resized, update spec.forProvider.subnet instead. A subnet that disappears
 	// from Kea is reported after one minute.
 	ReasonSubnetNotFound xpv2.ConditionReason = "SubnetNotFound"
 	// ReasonAddressConflict means that another host has a reservation for the address. Choose
-	// another address, or remove that reservation. To swap two addresses, first move one of the
-	// two hosts to a free address.
+	// another address, or remove that reservation. To swap two addresses, follow the steps in
+	// docs/reservations.md.
 	ReasonAddressConflict xpv2.ConditionReason = "AddressConflict"
 	// ReasonAddressNotInSubnet means that the address is outside the subnet, or is its network,
 	// broadcast or Subnet-Router anycast address. Correct spec.forProvider.ipAddress or ipAddresses.
@@ -260,7 +261,7 @@ const (
 	// server, because partners need the same subnets, and that server may have leased any
 	// address. Restore the connection, or add the missing
 	// partner to the servers. The provider also proceeds once the other server is in the
-	// partner-down state.
+	// partner-down state, or once you remove a dead server that has no partner.
 	ReasonAwaitingServer xpv2.ConditionReason = "AwaitingServer"
 )
 

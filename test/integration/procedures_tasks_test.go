@@ -74,7 +74,7 @@ func (s *site) replaceCard() *v1alpha1.KeaReservation {
 
 func replaceCardAndDeleteLease(s *site) {
 	r := s.replaceCard()
-	s.awaitConditions(r, condition{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionUnknown, Reason: v1alpha1.ReasonAddressInUse})
+	s.awaitConditions(r, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "curl "))
 	getMessage := strings.TrimSpace(s.getManualCode("tasks.md", "jsonpath", "vm01", r.Name))
 	// With a password after the name, curl does not prompt.
 	s.runShell(fmt.Sprintf(`KEA_URL=%s KEA_BASIC_AUTH_USERNAME=crossplane:secret; message=$(%s); eval "curl ${message#*: curl }"`,

@@ -57,6 +57,23 @@ func TestResult(t *testing.T) {
 	}
 }
 
+func TestCaution(t *testing.T) {
+	inMemory := findings.Finding{Code: "restart", Severity: findings.Warning}
+	for name, tc := range map[string]struct {
+		other findings.Finding
+		want  bool
+	}{
+		"HealthySite":    {findings.Finding{Code: "tls", Severity: findings.Info}, false},
+		"OtherWarning":   {findings.Finding{Code: "options", Severity: findings.Warning}, true},
+		"VolatileLeases": {findings.Finding{Code: "restart", Severity: findings.Warning, Paste: "{}"}, true},
+	} {
+		d := Daemon{Servers: []*findings.Server{{}}, Findings: []findings.Finding{inMemory, tc.other}}
+		if got := d.mayNeedRestart(); got != tc.want {
+			t.Errorf("%s: the report has a caution: %t, want %t", name, got, tc.want)
+		}
+	}
+}
+
 func TestPrint(t *testing.T) {
 	report := Report{
 		Result: Failed,

@@ -166,6 +166,9 @@ func acceptsAddresses(mg *Reservation, addresses []netip.Addr) bool {
 // For an observe-only resource, any reservation of the device counts.
 func replicated(mg *Reservation, o apply.Observation) xpv2.Condition {
 	if decide.InfoOf(o.State).Blocked && !lifecycle.ObserveOnly(mg) {
+		if o.State.LacksLease() || o.State == decide.AwaitingServer {
+			return lifecycle.NotReplicated().WithMessage("no address is reserved yet; see the Ready condition")
+		}
 		return lifecycle.NotReplicated().WithMessage("the spec cannot be applied to any server; see the Ready condition")
 	}
 	var missing []string

@@ -39,7 +39,9 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	case o.Stranded != "":
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, o.Stranded)
 	case o.Lease == nil && o.Occupant != nil:
-		return condition(corev1.ConditionUnknown, occupantReason(o), decide.Occupied(*o.Occupant))
+		return condition(corev1.ConditionUnknown, occupantReason(o), occupied(o))
+	case o.Lease == nil && o.Unattributed != nil && mayConflict(o):
+		return condition(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, inUse(*o.Unattributed))
 	case o.Lease == nil && o.Unattributed != nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, fmt.Sprintf("%s is leased %s, and Kea cannot tell whether that client is this device%s; "+
 			"if it is not, this device cannot get that address %s",
@@ -52,10 +54,29 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, twoLeases(*o.Lease, *other, o.IgnoresClientID))
 	case o.Occupant != nil:
 		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s",
-			o.Lease.IPAddress, decide.Occupied(*o.Occupant)))
+			o.Lease.IPAddress, occupied(o)))
 	default:
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, otherAddress(o))
 	}
+}
+
+// occupied describes another device's lease of the address.
+func occupied(o apply.Observation) string {
+	if mayConflict(o) {
+		return inUse(*o.Occupant)
+	}
+	return decide.Occupied(*o.Occupant)
+}
+
+// mayConflict reports whether the address may be reserved for another machine. The checks of the owner and of an
+// unowned reservation take precedence over a conflict.
+func mayConflict(o apply.Observation) bool {
+	return o.State == decide.AddressConflict || o.State == decide.AddressDiffers || decide.InfoOf(o.State).Foreign
+}
+
+// inUse describes a lease without the advice to delete it, which would harm the machine and free nothing.
+func inUse(l kea.Lease) string {
+	return fmt.Sprintf("%s is in use; see the Ready condition", l.IPAddress)
 }
 
 // otherAddress describes the address that the device has instead of the reserved one.

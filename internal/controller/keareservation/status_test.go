@@ -210,7 +210,7 @@ func TestSetStatus(t *testing.T) {
 			want: want{
 				conditionSummary{corev1.ConditionFalse, v1alpha1.ReasonAwaitingLease, decide.InfoOf(decide.AwaitingLease).Remedy},
 				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
-				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
+				conditionSummary{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "no address is reserved yet; see the Ready condition"},
 			},
 		},
 		"Observed": {
@@ -631,7 +631,7 @@ func TestRemedyOfMachine(t *testing.T) {
 		}}
 	})
 	for mg, want := range map[*v1alpha1.KeaReservation]string{
-		byHand:  "update spec.forProvider.subnet",
+		byHand:  "recreate this KeaReservation",
 		machine: "correct status.ipv4Prefix of the machine's NetworkNamespace",
 	} {
 		if c, _ := ready(Parse(mg), observationIn(decide.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {

@@ -63,7 +63,7 @@ func checkHAServerName(s *Server) []Finding {
 		return nil
 	}
 	without := s.subnetsWith(func(_ uint32, p kea.ConfiguredSubnet) bool { return p.HAServerName == "" })
-	setName := "set ha-server-name (haServerName in a " + s.either("KeaSubnet", "KeaSubnet6") + ") on every subnet"
+	setName := "set ha-server-name in user-context (haServerName in a " + s.either("KeaSubnet", "KeaSubnet6") + ") on every subnet"
 	if len(s.HA) > 1 {
 		return naming(without, Finding{
 			Severity: Error,

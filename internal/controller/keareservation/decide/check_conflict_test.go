@@ -15,7 +15,7 @@ func TestDecideConflict(t *testing.T) {
 	const (
 		choose = ": choose another spec.forProvider.ipAddress, or remove that reservation"
 		swap   = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
-			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
+			"to swap two addresses, follow docs/reservations.md#swapping-two-addresses"
 	)
 	fromFileOn := func(server, selector string) string {
 		return ": that reservation has no owner, and probably comes from Kea's configuration file: choose another spec.forProvider.ipAddress; " +

@@ -144,7 +144,7 @@ func checkSubnet(s *situation) *finding {
 	return &finding{
 		state: HookMissing,
 		message: fmt.Sprintf("server %s does not load %s, so %s cannot be looked up: "+
-			"add the library to hooks-libraries, or identify the subnet by subnetId",
+			"add the library to hooks-libraries, or recreate the resource with subnetId",
 			ServerLabel(s.desired.Family, firstServer(s.views)), kea.HookSubnetCmds, s.desired.Subnet),
 	}
 }
@@ -318,7 +318,7 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 		return "the provider reserves an address for only one device, even with ip-reservations-unique: false; choose " + n.AnotherAddress
 	}
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
-		return moveRemedy(n) + "; to swap two addresses, move one " + n.Kind + " to a free address, wait until both are Ready, and then set its final address"
+		return moveRemedy(n) + "; to swap two addresses, follow docs/reservations.md#swapping-two-addresses"
 	}
 	if unmarked(holder) && server.placeOf(holder) == kea.TargetMemory {
 		return s.fileRemedy(server, holder)

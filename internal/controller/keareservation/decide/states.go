@@ -158,7 +158,8 @@ func statesOf(f kea.Family) map[State]Info {
 			Blocked: true,
 			Reason:  "SubnetNotFound",
 			Server:  serverBlocked,
-			Remedy:  "add the subnet to Kea, update spec.forProvider.subnet if the network's prefix has changed, or create a " + n.Kind + " in an existing subnet",
+			Remedy: "add the subnet to Kea, or recreate this " + n.Kind + " with an existing subnet; " +
+				"if the subnet was only resized and still contains the reserved address, update spec.forProvider.subnet instead",
 		},
 		AddressNotInSubnet: {
 			Blocked: true,

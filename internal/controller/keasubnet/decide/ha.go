@@ -159,7 +159,7 @@ func checkHAName(s *situation) *finding {
 	return nil
 }
 
-const mixAdvice = "so a returning server would not fetch all leases from its partner: in Kea, set ha-server-name on all subnets or on none"
+const mixAdvice = "so a returning server would not fetch all leases from its partner: in Kea, set ha-server-name in user-context on all subnets or on none"
 
 // haWarnings returns the problems with ha-server-name on a server that has the subnet.
 func (s *situation) haWarnings(v *View) []Warning {

@@ -44,11 +44,12 @@ type Report struct {
 }
 
 const restartCaution = "a restart or reload erases the subnets and reservations that other tools, such as kea-operator, have added only to Kea's memory. " +
-	"To keep them, copy Kea's file, and send config-write before you edit the file. " +
-	"config-write removes comments, replaces each <?include?> with its content, " +
-	"and empties the options that the check restart names, such as option 43, so set their data again. " +
-	"If the provider already manages this Kea, set hosts.persist: ConfigWrite in the provider configuration instead of sending config-write. " +
-	"Otherwise, a deleted reservation returns from the file, and takes its address from the machine that has reused it."
+	"To keep them, copy Kea's file, and save the configuration. " +
+	"If the provider already manages this Kea, set hosts.persist: ConfigWrite in the provider configuration: " +
+	"after a single save, a deleted reservation would return from the file, and take its address from the machine that has reused it. " +
+	"Otherwise, send config-write before you edit the file. " +
+	"A save removes comments, and replaces each <?include?> with its content. " +
+	"It also empties some options, such as option 43, so set their data again. The check \"restart\" lists these options."
 
 // Summary counts the findings by severity.
 type Summary struct {
@@ -116,10 +117,9 @@ func NewDaemon(servers []*findings.Server, more ...findings.SetCheck) Daemon {
 func (d Daemon) mayNeedRestart() bool {
 	wasRead := func(s *findings.Server) bool { return s.Err == nil }
 	asksForChange := func(f findings.Finding) bool {
-		if f.Code == "restart" && f.Paste == "" {
-			return false // Every site without ConfigWrite has this warning, and its remedy needs no restart.
-		}
-		return f.Severity == findings.Error || f.Severity == findings.Warning || f.Paste != ""
+		// Every site without ConfigWrite has the warning "restart", whose remedy needs no restart.
+		isOtherWarning := f.Severity == findings.Warning && f.Code != "restart"
+		return f.Severity == findings.Error || isOtherWarning || f.Paste != ""
 	}
 	return slices.ContainsFunc(d.Servers, wasRead) && slices.ContainsFunc(d.Findings, asksForChange)
 }

@@ -66,7 +66,7 @@ func TestDecideSubnet(t *testing.T) {
 			want: plan{
 				State: decide.HookMissing,
 				Message: "server kea1 does not load libdhcp_subnet_cmds.so, so 10.123.0.0/24 cannot be looked up: " +
-					"add the library to hooks-libraries, or recreate the resource with subnetId",
+					"add the library to hooks-libraries, or use subnetId in a new resource",
 				Address: "10.123.0.50",
 				Servers: []string{"kea1 HookMissing"},
 			},

@@ -144,7 +144,7 @@ func checkSubnet(s *situation) *finding {
 	return &finding{
 		state: HookMissing,
 		message: fmt.Sprintf("server %s does not load %s, so %s cannot be looked up: "+
-			"add the library to hooks-libraries, or recreate the resource with subnetId",
+			"add the library to hooks-libraries, or use subnetId in a new resource",
 			ServerLabel(s.desired.Family, firstServer(s.views)), kea.HookSubnetCmds, s.desired.Subnet),
 	}
 }

@@ -159,7 +159,7 @@ func statesOf(f kea.Family) map[State]Info {
 			Reason:  "SubnetNotFound",
 			Server:  serverBlocked,
 			Remedy: "add the subnet to Kea, or recreate this " + n.Kind + " with an existing subnet; " +
-				"if the subnet was only resized and still contains the reserved address, update spec.forProvider.subnet instead",
+				"if the prefix in spec.forProvider.subnet was only resized and still contains the reserved address, update that field instead",
 		},
 		AddressNotInSubnet: {
 			Blocked: true,

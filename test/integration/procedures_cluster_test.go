@@ -313,8 +313,14 @@ func providerDeletedByMistake(s *site) {
 	s.runShell("kubectl patch" + configCRDs + `--type=merge --patch '{"metadata": {"ownerReferences": ` +
 		`[{"apiVersion": "pkg.crossplane.io/v1", "kind": "ProviderRevision", "name": "provider-kea-1", "uid": "1"}]}}'`)
 	resources := []conditionedObject{s.newPrinterReservation("printer"), s.awaitReservationOf(vm1), s.awaitKeaSubnet()}
+	s.awaitSnapshots(2) // The provider has seen the owner.
+
+	// A provider that is short of CPU time receives the events of all its watches at once.
+	s.runShell(fmt.Sprint("kill -STOP ", s.provider.cmd.Process.Pid))
 	s.runShell("kubectl delete" + configCRDs + "--wait=false")
 	s.runShell("kubectl delete -f package/crds --wait=false --ignore-not-found")
+	s.runShell("kubectl wait keareservations,keasubnets --all --all-namespaces --for=jsonpath={.metadata.deletionTimestamp}")
+	s.runShell(fmt.Sprint("kill -CONT ", s.provider.cmd.Process.Pid))
 	for _, r := range resources {
 		s.awaitConditions(r, condition{xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError, "the Provider was deleted"})
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	extclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	authclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -176,20 +175,6 @@ func (g *Gate) Meets(n Need) bool {
 		return true
 	}
 	return len(missing) == 0 && g.isGranted(n.Permissions...)
-}
-
-// PackageDeleted reports whether Kubernetes is deleting the objects of the provider's Crossplane package. The
-// ProviderRevision owns the CRDs of provider configurations directly, so their deletion starts before the deletion
-// of the managed resources, and lasts while a configuration is in use. Call it only from a running part.
-func (g *Gate) PackageDeleted() bool {
-	found, _ := g.crds.split([]CRD{ProviderConfigs, ClusterProviderConfigs})
-	isRevision := func(owner metav1.OwnerReference) bool { return owner.Kind == "ProviderRevision" }
-	for _, crd := range found {
-		if !crd.DeletionTimestamp.IsZero() && slices.ContainsFunc(crd.OwnerReferences, isRevision) {
-			return true
-		}
-	}
-	return false
 }
 
 // Require declares that an optional CRD is in use. From then on, the gate reports the CRD and the

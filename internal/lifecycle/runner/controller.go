@@ -36,7 +36,7 @@ type kindController struct {
 	written    *cached.Writes
 	expiries   *expiryTurns
 	// packageDeleted is gate.Gate.PackageDeleted.
-	packageDeleted func() bool
+	packageDeleted func(context.Context) (bool, error)
 	// restoreLoop is nil until the controller starts.
 	restoreLoop atomic.Pointer[restoreLoop]
 }
@@ -57,7 +57,7 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k lifecy
 		statuses:       newOwnStatuses(),
 		written:        cached.NewWrites(),
 		expiries:       newExpiryTurns(o.Poll),
-		packageDeleted: func() bool { return false },
+		packageDeleted: func(context.Context) (bool, error) { return false, nil },
 	}
 }
 

@@ -35,8 +35,10 @@ var errPackageDeleted = errors.New("nothing is deleted from Kea, because the Pro
 func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (lifecycle.Scope, error) {
 	ref := connection.RefOf(r)
 	deleted := meta.WasDeleted(r)
-	if deleted && c.packageDeleted() {
-		return lifecycle.Scope{}, errPackageDeleted
+	if deleted {
+		if err := c.checkPackage(ctx); err != nil {
+			return lifecycle.Scope{}, err
+		}
 	}
 	pc, err := configOf(ctx, c.reader, ref)
 	if isConfigMissing(err) {
@@ -82,6 +84,18 @@ func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (l
 		s.EndUsage, err = c.usage.Begin(ref, pc)
 	}
 	return s, err
+}
+
+// checkPackage returns an error if the Provider was deleted, or if that is unknown.
+func (c *kindController) checkPackage(ctx context.Context) error {
+	deleted, err := c.packageDeleted(ctx)
+	if err != nil {
+		return fmt.Errorf("cannot check whether the Provider was deleted: %w", err)
+	}
+	if deleted {
+		return errPackageDeleted
+	}
+	return nil
 }
 
 // serversOf returns the servers of a provider configuration.

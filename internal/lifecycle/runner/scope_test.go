@@ -3,6 +3,8 @@
 package runner
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +21,7 @@ func TestDeletedProviderDeletesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		external := &fakeExternal{}
 		fx := newFixture(t, external, newResource(withFinalizer, seenInKea, deleted), config())
-		fx.r.packageDeleted = func() bool { return true }
+		fx.r.packageDeleted = func(context.Context) (bool, error) { return true, nil }
 
 		fx.mustReconcile(t)
 
@@ -36,12 +38,27 @@ func TestDeletedProviderDeletesNothing(t *testing.T) {
 	})
 }
 
+// TestUnreadablePackageDeletesNothing checks that a deletion waits until the Provider is known to exist.
+func TestUnreadablePackageDeletesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		external := &fakeExternal{}
+		fx := newFixture(t, external, newResource(withFinalizer, seenInKea, deleted), config())
+		fx.r.packageDeleted = func(context.Context) (bool, error) { return false, errors.New("forbidden") }
+
+		fx.mustReconcile(t)
+
+		if len(external.calls) > 0 {
+			t.Errorf("the external client received the calls %q, want none", external.calls)
+		}
+	})
+}
+
 // TestDeletedProviderStillUpdates checks that a deleted Provider blocks only deletions.
 func TestDeletedProviderStillUpdates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		external := &fakeExternal{differs: true, ready: xpv2.Available()}
 		fx := newFixture(t, external, newResource(withFinalizer, seenInKea), config())
-		fx.r.packageDeleted = func() bool { return true }
+		fx.r.packageDeleted = func(context.Context) (bool, error) { return true, nil }
 
 		fx.mustReconcile(t)
 

@@ -53,6 +53,7 @@ func TestDoctorFindsSeparateDatabases(t *testing.T) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
 	})
 	fx.awaitConfigReady()
+	fx.awaitSnapshots(2) // A running server applies hosts.shared with its next complete snapshot.
 	fx.createReadyReservation(fx.newNumberedReservation(1))
 	report := runProgram(t, 0, "", "doctor", "--kea-url", fx.kea.URL, "--kea-url", second.URL)
 	expectContains(t, "the report", report.stdout, "reservations-differ", macOf(1))

@@ -28,6 +28,8 @@ type CommonPast struct {
 	// Blocked means that the last observation found an obstacle that the provider cannot remove. Denied means
 	// that spec.access was that obstacle.
 	Blocked, Denied bool
+	// Waiting means that the obstacle is only a lease, a subnet or a server that is still missing.
+	Waiting bool
 }
 
 // IsNew reports whether the resource is not known to have observed or written an object.

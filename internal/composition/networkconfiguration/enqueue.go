@@ -10,6 +10,8 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -44,6 +46,9 @@ func (c requestSet) enqueue(q queue) {
 	}
 }
 
+// priorityNormal is controller-runtime's default, which new and edited objects have.
+const priorityNormal = 0
+
 // priorityReserved is the priority of a NetworkConfiguration whose reservation has just been
 // created. When many machines are created at once, each machine then becomes Ready as soon as Kea
 // has its reservation, instead of waiting behind the machines that have not been started.
@@ -70,13 +75,27 @@ func (w *enqueuer) onNetworkConfiguration() handler.Funcs {
 	}
 	handlers := handlerFuncs(add)
 	handlers.CreateFunc = func(_ context.Context, e event.CreateEvent, q queue) {
-		if e.IsInInitialList { // The rivals are in the list too.
-			q.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(e.Object)})
+		nc, ok := e.Object.(*vitistack.NetworkConfiguration)
+		if ok && e.IsInInitialList { // The rivals are in the list too.
+			fairqueue.AddWithPriority(q, priorityAtStart(nc), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nc)})
 			return
 		}
 		add(q, e.Object)
 	}
 	return handlers
+}
+
+// priorityAtStart returns the priority of a NetworkConfiguration that exists when the controller starts.
+// Unfinished work does not wait for the rest of the fleet.
+func priorityAtStart(nc *vitistack.NetworkConfiguration) int {
+	ready := apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
+	if ready == nil || meta.WasDeleted(nc) {
+		return priorityNormal
+	}
+	if ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != nc.Generation {
+		return priorityNormal
+	}
+	return handler.LowPriority
 }
 
 // onNetworkNamespace enqueues the NetworkConfigurations that use or might use the NetworkNamespace,
@@ -225,7 +244,7 @@ func changed[T client.Object](same func(a, b T) bool) predicate.Funcs {
 }
 
 // repeated accepts the events that the cache sends for all objects, when the controller starts and
-// every SyncInterval. handler.Funcs enqueues these with low priority.
+// every SyncInterval. handler.Funcs enqueues a resync with low priority.
 var repeated = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 	return e.ObjectOld.GetResourceVersion() == e.ObjectNew.GetResourceVersion()
 }}

@@ -8,7 +8,10 @@ import (
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -19,6 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 )
 
 func TestChanged(t *testing.T) {
@@ -70,8 +74,7 @@ func TestChanged(t *testing.T) {
 	}
 }
 
-// TestInitialList checks that the objects that exist at the start enqueue each NetworkConfiguration
-// with low priority, and that only later objects cause lookups.
+// TestInitialList checks that only the NetworkConfigurations of the initial list are enqueued at the start.
 func TestInitialList(t *testing.T) {
 	child := Reservation(Machine("vm", nil), At("10.0.0.0/24"), MAC1)
 	for _, initial := range []bool{true, false} {
@@ -81,13 +84,48 @@ func TestInitialList(t *testing.T) {
 	}
 	e := event.CreateEvent{Object: Machine("vm", []string{MAC1}), IsInInitialList: true}
 	if !repeated.Create(e) {
-		t.Fatal("a NetworkConfiguration of the initial list is dropped")
+		t.Error("a NetworkConfiguration of the initial list is dropped")
 	}
-	q := priorityqueue.New[reconcile.Request](t.Name())
-	defer q.ShutDown()
-	new(enqueuer).onNetworkConfiguration().Create(t.Context(), e, q) // A lookup would panic without a store.
-	if got, priority, _ := q.GetWithPriority(); got.Name != "vm" || priority != handler.LowPriority {
-		t.Errorf("enqueued %s with priority %d, want vm with priority %d", got.Name, priority, handler.LowPriority)
+}
+
+// TestOrderAtStart checks which machines overtake the Ready machines that precede them in the initial list.
+func TestOrderAtStart(t *testing.T) {
+	reports := func(status metav1.ConditionStatus) MachineOption {
+		return func(nc *vitistack.NetworkConfiguration) {
+			nc.Status.Conditions = []metav1.Condition{{Type: vitistack.ConditionReady, Status: status, ObservedGeneration: nc.Generation}}
+		}
+	}
+	ready := reports(metav1.ConditionTrue)
+	edited := func(nc *vitistack.NetworkConfiguration) { nc.Generation++ }
+	overtakes := []string{"a", "vm", "b", "c"} // The priorities take turns.
+	waits := []string{"a", "b", "c", "vm"}
+	for name, tc := range map[string]struct {
+		machine client.Object
+		want    []string
+	}{
+		"New":      {Machine("vm", []string{MAC1}), overtakes},
+		"NotReady": {Machine("vm", []string{MAC1}, reports(metav1.ConditionFalse)), overtakes},
+		"Edited":   {Machine("vm", []string{MAC1}, ready, edited), overtakes},
+		"Deleted":  {Machine("vm", []string{MAC1}, ready, Deleted), overtakes},
+		"Ready":    {Machine("vm", []string{MAC1}, ready), waits},
+	} {
+		t.Run(name, func(t *testing.T) {
+			q := fairqueue.Options{}.New("", workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
+			defer q.ShutDown()
+			h := new(enqueuer).onNetworkConfiguration() // A lookup of rivals would panic without a store.
+			list := []client.Object{Machine("a", nil, ready), Machine("b", nil, ready), Machine("c", nil, ready), tc.machine}
+			for _, nc := range list {
+				h.Create(t.Context(), event.CreateEvent{Object: nc, IsInInitialList: true}, q)
+			}
+			var got []string
+			for q.Len() > 0 {
+				req, _ := q.Get()
+				got = append(got, req.Name)
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("order: -want, +got:\n%s", diff)
+			}
+		})
 	}
 }
 

@@ -105,6 +105,7 @@ func (p Past) common() lifecycle.CommonPast {
 		WriteStarted: p.WriteStarted,
 		Denied:       p.Obstacle == decide.NoAccess,
 		Blocked:      p.Obstacle != decide.NoObstacle,
+		Waiting:      p.Obstacle == decide.NoLease || p.Obstacle == decide.NoSubnet || p.Obstacle == decide.NoServer,
 	}
 }
 

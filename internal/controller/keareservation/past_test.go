@@ -168,6 +168,22 @@ func TestPastValues(t *testing.T) {
 	}
 }
 
+// TestWaitingReasons checks that no reason of a rival counts as waiting.
+func TestWaitingReasons(t *testing.T) {
+	var got []string
+	for _, reason := range decide.Reasons() {
+		r := &v1alpha1.KeaReservation{}
+		isNotReady(xpv2.ConditionReason(reason))(r)
+		if V4.Past(r).Waiting {
+			got = append(got, reason)
+		}
+	}
+	want := []string{"AwaitingLease", "AwaitingServer", "NoLeaseToPin", "SubnetNotFound"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
 func isNotReady(reason xpv2.ConditionReason) func(*v1alpha1.KeaReservation) {
 	return func(mg *v1alpha1.KeaReservation) { mg.SetConditions(lifecycle.Unavailable(string(reason), "")) }
 }

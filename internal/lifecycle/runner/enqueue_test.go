@@ -21,6 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -111,7 +112,7 @@ func TestConcerned(t *testing.T) {
 // queueOf returns a queue that is shut down when the test ends.
 func queueOf(t *testing.T) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 	t.Helper()
-	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
+	q := fairqueue.Options{}.New("", workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	t.Cleanup(q.ShutDown)
 	return q
 }

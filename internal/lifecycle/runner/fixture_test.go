@@ -176,7 +176,8 @@ func (*fakeKind) Past(r lifecycle.Resource) lifecycle.CommonPast {
 	return lifecycle.CommonPast{
 		Existed:      r.(*testResource).Status.AtProvider.IPAddress != "",
 		WriteStarted: !meta.GetExternalCreatePending(r).IsZero(),
-		Blocked:      reason == v1alpha1.ReasonAddressConflict,
+		Blocked:      reason == v1alpha1.ReasonAddressConflict || reason == v1alpha1.ReasonAwaitingLease,
+		Waiting:      reason == v1alpha1.ReasonAwaitingLease,
 		Denied:       reason == v1alpha1.ReasonNotAllowed,
 	}
 }

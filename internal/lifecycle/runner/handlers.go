@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -60,16 +61,18 @@ func versionsOf(e event.UpdateEvent) (before, now lifecycle.Resource, ok bool) {
 func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	h.expiries.add()
 	r, ok := e.Object.(lifecycle.Resource)
-	if ok && !h.mayServe(ctx, connection.RefOf(r)) {
+	if !ok {
+		return
+	}
+	if !h.mayServe(ctx, connection.RefOf(r)) {
 		return // At startup, other shards' resources would use up the queue's rate limit.
 	}
-	if ok && !e.IsInInitialList {
-		if delay := h.untilFirstReconcile(ctx, r); delay > 0 {
-			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, delay)
-			return
-		}
+	req := reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}
+	if e.IsInInitialList {
+		fairqueue.AddWithPriority(q, priorityAtStart(h.kind, r), req)
+		return
 	}
-	h.EnqueueRequestForObject.Create(ctx, e, q)
+	q.AddAfter(req, h.untilFirstReconcile(ctx, r))
 }
 
 // Delete implements handler.EventHandler. If the management policies lack Delete, the external

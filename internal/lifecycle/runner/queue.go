@@ -5,18 +5,42 @@ package runner
 import (
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"golang.org/x/time/rate"
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// Priorities of requests. New and edited resources have controller-runtime's default of 0.
+// Priorities of requests.
 const (
+	// priorityNormal is controller-runtime's default, which new and edited resources have.
+	priorityNormal = 0
 	// prioritySingle is for a retry, and for a change in Kea that affects few resources.
 	prioritySingle = -10
-	// priorityMany is for polls, and for a change that affects many resources. controller-runtime
-	// uses the same priority for the resources that exist at startup.
+	// priorityMany is for polls, and for a change that affects many resources.
 	priorityMany = handler.LowPriority
 )
+
+// priorityAtStart returns the priority of a resource that exists when the controller starts. Unfinished work
+// does not wait for the rest of the fleet.
+func priorityAtStart(k lifecycle.ControllerKind, r lifecycle.Resource) int {
+	ready := r.GetCondition(xpv2.TypeReady)
+	if meta.WasDeleted(r) || ready.ObservedGeneration != r.GetGeneration() {
+		return priorityNormal
+	}
+	if ready.Status == corev1.ConditionTrue {
+		return priorityMany
+	}
+	if past := k.Past(r); past.Blocked && !past.Waiting {
+		// If Kea has restarted too, an earlier turn would let a rival take the place of an owner that has no
+		// claim. See lifecycle.Rivals.HasClaim.
+		return priorityMany
+	}
+	return priorityNormal
+}
 
 // burst is the number of seconds of the rate limit that an idle queue can save up.
 const burst = 10

@@ -41,11 +41,8 @@ func (s *scheduler) Reconcile(ctx context.Context, req reconcile.Request) (recon
 		result = withBackoff()
 		err = nil
 	}
-	switch {
-	case err != nil || result.Requeue: //nolint:staticcheck // See withBackoff.
+	if err != nil || result.Requeue { //nolint:staticcheck // See withBackoff.
 		result.Priority = new(prioritySingle)
-	case result.RequeueAfter >= minPoll:
-		result.Priority = new(priorityMany)
 	}
 	return result, err
 }
@@ -75,9 +72,13 @@ func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconc
 	delay := max(s.untilTried(ctx, stored), s.untilComposerRuns(stored))
 	if delay > 0 || s.postpones(stored) {
 		s.limit.refund()
-		return reconcile.Result{RequeueAfter: delay}, nil
+		return reconcile.Result{RequeueAfter: delay}, nil // The request keeps its priority.
 	}
-	return s.run(ctx, req, stored)
+	result, err := s.run(ctx, req, stored)
+	if result.RequeueAfter >= minPoll {
+		result.Priority = new(priorityMany)
+	}
+	return result, err
 }
 
 // isFinalized reports whether a deleted resource no longer has the provider's finalizer. The runtime

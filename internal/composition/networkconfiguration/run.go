@@ -23,7 +23,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle/runner"
 )
 
 // run runs the controller until ctx is cancelled. The gate cancels ctx when the CRDs change. run
@@ -53,13 +52,12 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err != nil {
 		return fmt.Errorf("cannot watch NetworkConfigurations: %w", err)
 	}
+	g.Go(func() error { return machineCache.Start(ctx) }) // It loads while childKinds waits for the other caches.
 
 	children, err := s.childKinds(ctx)
 	if err != nil {
 		return err
 	}
-	s.yieldToRestore(ctx, children)
-	g.Go(func() error { return machineCache.Start(ctx) })
 	r := s.newReconciler(vitistackReader{machineCache, networks}, machines{byIndex}, children)
 	r.hasAllocationFields = vitistack.HasAllocationFields(crds[vitistack.NetworkConfigurationResource])
 	c, err := s.newController(machineCache, networks, r)
@@ -76,17 +74,6 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
 	return nil
-}
-
-// yieldToRestore lets a restore of the children's reservations run before the NetworkConfigurations are loaded.
-func (s *starter) yieldToRestore(ctx context.Context, children map[kea.Family]*childKind) {
-	var kinds []*runner.Controller
-	for _, child := range children {
-		kinds = append(kinds, child.Controller)
-	}
-	if runner.YieldToRestore(ctx, kinds...) {
-		s.log.Info("Loading NetworkConfigurations although a restore is still running", "waited", runner.YieldLimit.String())
-	}
 }
 
 // startOfStorage is how long an API server may take to serve a CRD that has changed.

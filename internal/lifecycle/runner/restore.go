@@ -4,9 +4,7 @@ package runner
 
 import (
 	"context"
-	"errors"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	changelogs "github.com/crossplane/crossplane-runtime/v2/apis/changelogs/proto/v1alpha1"
@@ -41,8 +39,6 @@ type restoreLoop struct {
 	policiesEnabled bool
 	changeLogger    managed.ChangeLogger
 	log             logging.Logger
-	// written counts the writes since YieldToRestore last read it.
-	written atomic.Int64
 
 	mu sync.Mutex // guards pending
 	// pending contains the changes that wait for a restore. A provider configuration has an entry while
@@ -115,52 +111,6 @@ func (c *kindController) postpones(mg lifecycle.Resource) bool {
 	return true
 }
 
-// YieldLimit bounds YieldToRestore, because a Kea that keeps reloading keeps the restore busy.
-const YieldLimit = 30 * time.Second
-
-// YieldToRestore blocks while one of the kinds restores more than 250 objects per second, so that the caller's
-// start-up does not compete for the CPU. It reports whether YieldLimit has ended the wait.
-func YieldToRestore(ctx context.Context, kinds ...*Controller) (timedOut bool) {
-	ctx, cancel := context.WithTimeout(ctx, YieldLimit)
-	defer cancel()
-	for _, c := range kinds {
-		c.awaitSlowRestore(ctx)
-	}
-	return errors.Is(ctx.Err(), context.DeadlineExceeded)
-}
-
-// awaitSlowRestore blocks until the kind's restore is finished or slow. A slow server leaves the CPU free, so
-// the caller waits only for one measurement.
-func (c *Controller) awaitSlowRestore(ctx context.Context) {
-	const (
-		busyRate    = 250
-		perResource = 300 * time.Microsecond // A restore of more resources takes longer to reach its rate.
-	)
-	period := time.Duration(len(c.Lister.All())) * perResource
-	var r *restoreLoop
-	finished := func(context.Context) (bool, error) {
-		if running := c.running.Load(); running != nil {
-			r = running.restoreLoop.Load()
-		}
-		return r != nil && r.isIdle(), nil
-	}
-	for wait.PollUntilContextTimeout(ctx, triedPoll, period, true, finished) != nil {
-		if r == nil || ctx.Err() != nil {
-			return
-		}
-		writesInPeriod := r.written.Swap(0)
-		if float64(writesInPeriod) <= busyRate*period.Seconds() {
-			return
-		}
-	}
-}
-
-func (r *restoreLoop) isIdle() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.pending) == 0
-}
-
 // take returns the pending changes of a provider configuration. If there are none, its goroutine must exit.
 func (r *restoreLoop) take(ref connection.Ref) mirror.Changes {
 	r.mu.Lock()
@@ -218,11 +168,7 @@ func (r *restoreLoop) restore(ctx context.Context, name types.NamespacedName) {
 		return
 	}
 	sent, err := k.Restore(ctx, r.env, mg)
-	if !sent {
-		return
-	}
-	r.written.Add(1)
-	if r.changeLogger == nil {
+	if !sent || r.changeLogger == nil {
 		return
 	}
 	mg.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(r.kind.Info().Name)) // The cache omits it.

@@ -3,8 +3,6 @@
 package runner
 
 import (
-	"context"
-	"strconv"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -12,8 +10,6 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	"k8s.io/apimachinery/pkg/util/wait"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
@@ -172,63 +168,6 @@ func TestRestoreComesFirst(t *testing.T) {
 				_, enqueued := fx.r.enqueuer.take()[batchKey{ref: connection.DefaultRef}].Topics[externalKeyOf(r)]
 				if waits != tc.waits || enqueued != tc.waits || fx.r.postpones(r) {
 					t.Errorf("waits: %t, enqueued afterwards: %t, want %t; still waits: %t", waits, enqueued, tc.waits, fx.r.postpones(r))
-				}
-			})
-		})
-	}
-}
-
-// TestYieldToRestore checks how long another controller's start-up waits for a restore of 2,000 objects.
-func TestYieldToRestore(t *testing.T) {
-	const objects = 2000
-	for name, tc := range map[string]struct {
-		perSecond time.Duration
-		lost      bool
-		// reloads makes Kea lose the objects again every second.
-		reloads bool
-		want    time.Duration
-	}{
-		"KeepsReloading": {perSecond: 1000, lost: true, reloads: true, want: YieldLimit},
-		"FastServer":     {perSecond: 1000, lost: true, want: 2 * time.Second},
-		"SlowServer":     {perSecond: 100, lost: true, want: 600 * time.Millisecond},
-		"NothingLost":    {perSecond: 100_000, want: 20 * time.Millisecond},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				var all []*testResource
-				stored := []client.Object{config()}
-				for i := range objects {
-					r := newResource(withFinalizer, seenInKea)
-					r.Name = strconv.Itoa(i)
-					all = append(all, r)
-					stored = append(stored, r)
-				}
-				fx := newFixture(t, &fakeExternal{}, stored...)
-				fx.r.lister = listerOf(t, all...)
-				responses := time.Tick(time.Second / tc.perSecond)
-				fx.r.kind.(*fakeKind).restore = func(lifecycle.Resource) (bool, error) {
-					select {
-					case <-responses:
-					case <-t.Context().Done():
-					}
-					return tc.lost, nil
-				}
-				c := &Controller{Lister: fx.r.lister}
-				c.running.Store(fx.r.kindController)
-				fx.notifyKeaRestart(t)
-
-				if tc.reloads {
-					go wait.UntilWithContext(t.Context(), func(ctx context.Context) {
-						c.running.Load().restoreLoop.Load().notify(ctx, connection.DefaultRef, mirror.Changes{Restarted: true})
-					}, time.Second)
-				}
-
-				start := time.Now()
-				if timedOut := YieldToRestore(t.Context(), c); timedOut != tc.reloads {
-					t.Errorf("timed out: %t, want %t", timedOut, tc.reloads)
-				}
-				if got := time.Since(start); (got - tc.want).Abs() > triedPoll {
-					t.Errorf("waited for %s, want %s", got, tc.want)
 				}
 			})
 		})

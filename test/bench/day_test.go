@@ -18,6 +18,8 @@ const (
 	firstGuest = 200_000
 	// newMachines is the number of machines whose time to Ready is measured during the day.
 	newMachines = 11
+	// leaderChanges is the number of measured changes of leader. Each includes a random wait for the Lease.
+	leaderChanges = 5
 )
 
 // day measures one lease time of an ordinary day: the fleet renews, guests come and go, and some machines are off.
@@ -46,7 +48,7 @@ func (s *site) day() []row {
 	spent := now.since(before)
 	period := now.at.Sub(before.at)
 	_, _, peak := memory(s.provider.pid())
-	return append(rows, []row{
+	rows = append(rows, []row{
 		{what: "Day: speed", got: strconv.Itoa(int(s.speed))},
 		{what: "Day: API writes per machine and day", got: perMachineAndDay(spent.writes, running)},
 		{what: "Day: API writes in one lease time", got: formatCounts(spent.writes)},
@@ -57,8 +59,8 @@ func (s *site) day() []row {
 		{what: "Day: resident memory, MB", got: fmt.Sprintf("%.0f", meanMemory)},
 		{what: "Day: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak)},
 		{what: "Day: new machine Ready, median / longest", got: s.timeNewMachines()},
-		{what: "Day: new machine Ready after a change of leader", got: seconds(s.timeChangeOfLeader())},
 	}...)
+	return append(rows, s.changeLeaders()...)
 }
 
 // admitGuest gives a client without a reservation a short lease, which the client lets expire.
@@ -89,6 +91,22 @@ func (s *site) timeNewMachines() string {
 	}
 	slices.Sort(took)
 	return seconds(percentile(took, 50)) + " / " + seconds(slices.Max(took))
+}
+
+// changeLeaders measures several changes of leader.
+func (s *site) changeLeaders() []row {
+	s.b.Helper()
+	var took, peaks []float64
+	for range leaderChanges {
+		took = append(took, s.timeChangeOfLeader().Seconds())
+		s.awaitObserved()
+		_, _, peak := memory(s.provider.pid())
+		peaks = append(peaks, peak)
+	}
+	return []row{
+		{what: "Day: new machine Ready after a change of leader", got: formatMedian("%.1f s", took)},
+		{what: "Day: peak resident memory of a new leader, MB", got: formatMedian("%.0f", peaks)},
+	}
 }
 
 // timeChangeOfLeader shuts the leader down beside a standby replica, and measures until a machine is Ready that

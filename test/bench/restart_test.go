@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// maxRestart limits the fleet to the size of the published figure.
-	maxRestart = 1000
+	// jointRestarts is how often Kea and each build of the provider restart together.
+	jointRestarts = 3
 	// renewalTimeout is how long a client waits for an answer. It is generous, because a NAK that
 	// arrives later is not counted.
 	renewalTimeout = time.Second
@@ -35,7 +35,7 @@ func BenchmarkRestart(b *testing.B) { measure(b, restart) }
 func restart(b *testing.B, n int) *report {
 	b.Helper()
 	began := time.Now()
-	n = min(n, maxRestart)
+	n = min(n, maxRestore)
 	w := newWorld(b, n)
 	w.addKnownPool()
 	r := &report{section: "Restart", machines: n, about: w.about()}
@@ -45,30 +45,68 @@ func restart(b *testing.B, n int) *report {
 	before := w.awaitQuiet()
 
 	stop := w.profile("restart")
-	w.kea.Kill()
-	var seen renewals
-	var clients errgroup.Group
-	clients.Go(func() error { return seen.renewAll(b.Context(), w.relay, n) })
-	w.kea.Start(b)
-	if err := clients.Wait(); err != nil {
-		b.Fatal(err)
-	}
+	seen := w.renewDuringRestart(func() {})
 	stop()
-	if seen.naks == 0 {
-		b.Fatal("Kea sent no NAK, so the renewals cannot have reached Kea during the restore: run the benchmark on an idle computer")
-	}
 	spent := w.spentSince(before)
 	r.step("restart", []row{
 		{
 			what: "Time from Kea's first DHCP answer to its last NAK",
-			got:  fmt.Sprintf("%.2f s (%d NAKs)", seen.lastNAK.Sub(seen.first).Seconds(), seen.naks),
+			got:  fmt.Sprintf("%.2f s (%d NAKs)", seen.refusedFor().Seconds(), seen.naks),
 		},
 		{what: "Provider CPU for the restore", got: fmt.Sprintf("%.2f s", spent.cpu[providerProgram])},
 		{what: "Kea commands per restored reservation", got: formatPerItem(spent.commands, n)},
 		{what: "API writes for the restore", got: formatCounts(spent.writes)},
 	})
+	r.step("joint", w.compareJointRestarts())
 	r.took = time.Since(began)
 	return r
+}
+
+// compareJointRestarts measures joint restarts. With -previous, the two builds take turns.
+func (w *world) compareJointRestarts() []row {
+	w.b.Helper()
+	const what = "The same time if the provider restarts too"
+	program := w.program
+	var current, previous []float64
+	for range jointRestarts {
+		current = append(current, w.timeJointRestart(program).Seconds())
+		if *previousFlag != "" {
+			previous = append(previous, w.timeJointRestart(*previousFlag).Seconds())
+		}
+	}
+	rows := []row{{what: what, got: formatMedian("%.1f s", current)}}
+	if *previousFlag == "" {
+		return rows
+	}
+	return append(rows, ofPreviousBuild([]row{{what: what, got: formatMedian("%.1f s", previous)}})...)
+}
+
+// timeJointRestart starts Kea and then a build of the provider, and returns how long Kea refuses renewals.
+func (w *world) timeJointRestart(program string) time.Duration {
+	w.b.Helper()
+	w.stopProvider()
+	w.program = program
+	seen := w.renewDuringRestart(w.startProvider)
+	w.awaitObserved()
+	w.awaitQuiet()
+	return seen.refusedFor()
+}
+
+// renewDuringRestart kills and starts Kea, calls afterStart, and returns when every machine has renewed its lease.
+func (w *world) renewDuringRestart(afterStart func()) (seen renewals) {
+	w.b.Helper()
+	w.kea.Kill()
+	var clients errgroup.Group
+	clients.Go(func() error { return seen.renewAll(w.b.Context(), w.relay, w.created) })
+	w.kea.Start(w.b)
+	afterStart()
+	if err := clients.Wait(); err != nil {
+		w.b.Fatal(err)
+	}
+	if seen.naks == 0 {
+		w.b.Fatal("Kea sent no NAK, so the renewals cannot have reached Kea during the restore: run the benchmark on an idle computer")
+	}
+	return seen
 }
 
 // addKnownPool replaces Kea with a Kea that has the same URL and leases, and a pool for clients with a reservation.
@@ -91,6 +129,8 @@ type renewals struct {
 	first, lastNAK time.Time
 	naks           int
 }
+
+func (r *renewals) refusedFor() time.Duration { return r.lastNAK.Sub(r.first) }
 
 // renewAll renews the lease of each machine in turn, and repeats a renewal until Kea acknowledges
 // it. The provider restores in random order, so the renewals soon wait at one of the last machines

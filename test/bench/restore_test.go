@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// maxRestore limits the fleet. BenchmarkFleet restores larger fleets.
+	// maxRestore limits the fleet of the parts Restore and Restart. BenchmarkFleet restores larger fleets.
 	maxRestore = 10_000
 	// stuckAfter ends the measurement of a restore that makes no progress.
 	stuckAfter = 30 * time.Second

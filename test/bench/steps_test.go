@@ -5,6 +5,7 @@ package bench
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -98,6 +99,12 @@ func percentile(in []time.Duration, p int) time.Duration {
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
+// formatMedian formats the median of several measurements, followed by their range in parentheses.
+func formatMedian(format string, values []float64) string {
+	sorted := slices.Sorted(slices.Values(values))
+	return fmt.Sprintf(format+" ("+format+" to "+format+")", sorted[len(sorted)/2], sorted[0], sorted[len(sorted)-1])
+}
+
 // startUp starts a provider that finds everything in place.
 func (w *world) startUp() []row {
 	w.b.Helper()
@@ -108,14 +115,7 @@ func (w *world) startUp() []row {
 	start := time.Now()
 	w.startProvider()
 	stop := w.profile("start-up")
-	w.await("reservations to be observed", sometimes, func(ctx context.Context) error {
-		now := newCost()
-		err := w.readProvider(ctx, &now)
-		if err == nil && now.reconciles < float64(w.created) {
-			err = errBusy
-		}
-		return err
-	})
+	w.awaitObserved()
 	// Some resources are reconciled twice: before and after the first snapshot. Startup therefore ends
 	// when the queues are empty, which is known to within a second.
 	now := w.awaitQuiet()
@@ -132,6 +132,21 @@ func (w *world) startUp() []row {
 		{what: "Startup: CPU seconds of the API server", got: fmt.Sprintf("%.1f", spent.cpu[apiServerProgram])},
 		{what: "Startup: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak)},
 	}
+}
+
+// awaitObserved waits until a new leader has run as many reconciles as there are machines, and its queues are empty.
+func (w *world) awaitObserved() {
+	w.b.Helper()
+	w.await("reservations to be observed", sometimes, func(ctx context.Context) error {
+		now := newCost()
+		if err := w.readProvider(ctx, &now); err != nil {
+			return err
+		}
+		if now.reconciles < float64(w.created) || now.queued > 0 {
+			return errBusy
+		}
+		return nil
+	})
 }
 
 func only(m map[string]float64, names ...string) map[string]float64 {

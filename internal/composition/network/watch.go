@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
@@ -66,20 +67,9 @@ func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cac
 // NewController returns a controller that the caller starts and stops, and that watches some sources.
 func NewController(mgr ctrl.Manager, name string, o controller.Options, sources ...source.Source) (controller.Controller, error) {
 	o.CacheSyncTimeout = readLimit
-	o.Logger = mgr.GetLogger()
 	o.NewQueue = fairqueue.Options{}.New
 	o.SkipNameValidation = new(true) // A restarted controller reuses its name.
-	o.DefaultFromConfig(mgr.GetControllerOptions())
-	c, err := controller.NewUnmanaged(name, o)
-	if err != nil {
-		return nil, fmt.Errorf("cannot create the controller %s: %w", name, err)
-	}
-	for _, s := range sources {
-		if err := c.Watch(s); err != nil {
-			return nil, fmt.Errorf("cannot add a watch to the controller %s: %w", name, err)
-		}
-	}
-	return c, nil
+	return kube.NewController(mgr, name, o, sources...)
 }
 
 // A Watch keeps one cache of NetworkNamespaces for all controllers, while any of them runs. It is safe for

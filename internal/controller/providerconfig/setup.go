@@ -28,6 +28,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig/users"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -141,12 +142,9 @@ func setupConnection(mgr ctrl.Manager, r *reconciler, secrets []toolscache.Share
 type filledCacheManager struct{ ctrl.Manager }
 
 // GetCache implements manager.Manager.
-func (m filledCacheManager) GetCache() cache.Cache { return filledCache{m.Manager.GetCache()} }
-
-type filledCache struct{ cache.Cache }
-
-// WaitForCacheSync implements cache.Informers.
-func (filledCache) WaitForCacheSync(context.Context) bool { return true }
+func (m filledCacheManager) GetCache() cache.Cache {
+	return cached.SharedCache{Cache: m.Manager.GetCache()}
+}
 
 // setupUsage adds the controller that counts a configuration's users and blocks its deletion while
 // it is in use.

@@ -10,10 +10,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// SharedCache wraps a cache that outlives the controllers that watch it. controller-runtime's
+// SharedCache wraps a cache for the sources of controllers that start and stop independently. controller-runtime's
 // sources never remove their event handlers, which would keep a stopped controller in memory.
 // SharedCache removes the handlers when their source stops.
 type SharedCache struct{ cache.Cache }
+
+// WaitForCacheSync implements cache.Informers. It does not wait for the informers of other kinds. A source
+// still waits until its own handler has received the initial list.
+func (SharedCache) WaitForCacheSync(context.Context) bool { return true }
 
 // GetInformer implements cache.Informers. A source passes a context that is canceled when the
 // source stops. The source waits for the informer itself, and would log a canceled wait here as an error.

@@ -40,8 +40,6 @@ func (c *countingCache) GetInformer(_ context.Context, _ client.Object, opts ...
 	return c, nil
 }
 
-func (c *countingCache) WaitForCacheSync(context.Context) bool { return true }
-
 func (c *countingCache) AddEventHandlerWithOptions(toolscache.ResourceEventHandler, toolscache.HandlerOptions) (toolscache.ResourceEventHandlerRegistration, error) {
 	c.handlers.Add(1)
 	return synced{}, nil

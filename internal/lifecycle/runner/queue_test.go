@@ -3,6 +3,7 @@
 package runner
 
 import (
+	"context"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -10,10 +11,11 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 func available(r *testResource) {
@@ -43,19 +45,23 @@ func newFleet(namespace string, size int, changes ...func(*testResource)) (fleet
 	return fleet
 }
 
-// orderAtStart enqueues an initial list, and returns the order in which one worker gets the resources.
+// orderAtStart starts a controller with one worker, and returns the order in which it reconciles an initial list.
 func orderAtStart(t *testing.T, list []*testResource) (order []string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		h := &eventHandler{kindController: newFixture(t, &fakeExternal{}, config()).r.kindController}
-		q := queueOf(t)
-		for _, r := range list {
-			h.Create(t.Context(), event.CreateEvent{Object: r, IsInInitialList: true}, q)
+		reconciled := make(chan string, len(list))
+		record := reconcile.Func(func(_ context.Context, req reconcile.Request) (reconcile.Result, error) {
+			reconciled <- req.String()
+			return reconcile.Result{}, nil
+		})
+		c := newFixture(t, &fakeExternal{}, config()).r.kindController
+		c.limit = newReconcileLimit(len(list))
+		mgr := runningManager{t: t, list: list}
+		if err := c.addController(mgr, 1, record, &stateRecorder{}, newRestoreLoop(c, Options{}, lifecycle.Env{})); err != nil {
+			t.Fatal(err)
 		}
-		for q.Len() > 0 {
-			req, _ := q.Get()
-			order = append(order, req.String())
-			q.Done(req)
+		for range list {
+			order = append(order, <-reconciled)
 		}
 	})
 	return order

@@ -14,15 +14,17 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kube"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/fairqueue"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -122,22 +124,32 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 			return fmt.Errorf("cannot start the maintenance of %ss: %w", c.kind.Info().Name, err)
 		}
 	}
-	events := &eventHandler{kindController: c}
+	recorder := event.NewAPIRecorder(mgr.GetEventRecorderFor(name)) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	restores := newRestoreLoop(c, o, c.env(oneTime))
-	err = ctrl.NewControllerManagedBy(mgr).
-		Named(name).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: o.Workers,
-			RateLimiter:             ratelimiter.NewController(),
-			NewQueue:                fairqueue.Options{Limit: c.limit.Limiter, BackendOf: c.backendOf, Workers: o.Workers}.New,
-		}).
-		Watches(c.kind.Info().New(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
-		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
-		WatchesRawSource(source.Func(c.enqueuer.start)).
-		WatchesRawSource(source.Func(restores.start)).
-		Complete(newReconciler(mgr.GetClient(), o, c, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), oneTime)) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+	return c.addController(mgr, o.Workers, newReconciler(mgr.GetClient(), o, c, recorder, oneTime), states, restores)
+}
+
+// addController connects the sources, the queue and the reconciler, and adds them to the manager.
+func (c *kindController) addController(mgr ctrl.Manager, workers int, r reconcile.Reconciler, states *stateRecorder, restores *restoreLoop) error {
+	o := controller.Options{
+		Reconciler:              r,
+		MaxConcurrentReconciles: workers,
+		RateLimiter:             ratelimiter.NewController(),
+		NewQueue:                fairqueue.Options{Limit: c.limit.Limiter, BackendOf: c.backendOf, Workers: workers}.New,
+	}
+	shared := cached.SharedCache{Cache: mgr.GetCache()}
+	events := &eventHandler{kindController: c}
+	runnable, err := kube.NewController(mgr, managed.ControllerName(c.kind.Info().Name), o,
+		source.Kind[client.Object](shared, c.kind.Info().New(), events, states.observeEvents(), events.concerns()),
+		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)),
+		source.Func(c.enqueuer.start),
+		source.Func(restores.start),
+	)
 	if err != nil {
-		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.Info().Name, err)
+		return err
+	}
+	if err := mgr.Add(runnable); err != nil {
+		return fmt.Errorf("cannot start the controller of %ss: %w", c.kind.Info().Name, err)
 	}
 	return nil
 }

@@ -87,33 +87,40 @@ func AddWithPriority(q kube.Queue, priority int, reqs ...reconcile.Request) {
 }
 
 // Add implements kube.Queue.
-func (q *queue) Add(req reconcile.Request) { q.add(req, 0, 0) }
+func (q *queue) Add(req reconcile.Request) { q.AddWithOpts(priorityqueue.AddOpts{}, req) }
 
 // AddAfter implements kube.Queue.
-func (q *queue) AddAfter(req reconcile.Request, delay time.Duration) { q.add(req, 0, delay) }
-
-// AddRateLimited implements kube.Queue.
-func (q *queue) AddRateLimited(req reconcile.Request) { q.add(req, 0, q.backoff.When(req)) }
-
-// AddWithOpts implements priorityqueue.PriorityQueue.
-func (q *queue) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.Request) {
-	for _, req := range reqs {
-		if o.RateLimited {
-			o.After = q.backoff.When(req)
-		}
-		q.add(req, ptr.Deref(o.Priority, 0), o.After)
-	}
+func (q *queue) AddAfter(req reconcile.Request, delay time.Duration) {
+	q.AddWithOpts(priorityqueue.AddOpts{After: delay}, req)
 }
 
-// add keeps the highest priority and the shortest delay of a request that is added repeatedly.
-func (q *queue) add(req reconcile.Request, priority int, delay time.Duration) {
-	backend := ""
-	due := time.Now().Add(delay)
+// AddRateLimited implements kube.Queue.
+func (q *queue) AddRateLimited(req reconcile.Request) {
+	q.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, req)
+}
+
+// AddWithOpts implements priorityqueue.PriorityQueue. It adds all requests under one lock. Otherwise, the workers
+// would take the requests of a large batch as they arrive, whatever their priorities.
+func (q *queue) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.Request) {
+	backends := make([]string, len(reqs))
 	if q.options.BackendOf != nil {
-		backend = q.options.BackendOf(req)
+		for i, req := range reqs {
+			backends[i] = q.options.BackendOf(req)
+		}
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	for i, req := range reqs {
+		if o.RateLimited {
+			o.After = q.backoff.When(req)
+		}
+		q.add(req, backends[i], ptr.Deref(o.Priority, 0), o.After)
+	}
+}
+
+// add keeps the highest priority and the shortest delay of a request that is added repeatedly. The caller holds mu.
+func (q *queue) add(req reconcile.Request, backend string, priority int, delay time.Duration) {
+	due := time.Now().Add(delay)
 	e, known := q.lines.entries[req]
 	if !known {
 		e = &entry{priority: priority}

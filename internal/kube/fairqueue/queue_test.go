@@ -207,6 +207,25 @@ func TestQueueOrder(t *testing.T) {
 	}
 }
 
+// TestQueueOrderInBatch checks that an idle worker takes no request of a batch before the batch is complete. The
+// first snapshot of Kea ends the delay of a whole fleet in this way.
+func TestQueueOrderInBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorkerPool(t, 1, 500, nil)
+		fleet := requests("a1", 4)
+		w.queue.AddAfter(fleet[3], time.Hour)
+		w.queue.(*queue).options.BackendOf = func(reconcile.Request) string {
+			synctest.Wait() // The worker could run between two requests.
+			return "a"
+		}
+		AddWithPriority(w.queue, priorityMany, fleet...)
+		const want = "[a1/0 a1/3 a1/1 a1/2]"
+		if begun, _ := w.after(time.Minute); fmt.Sprint(begun) != want {
+			t.Errorf("the order is %s, want %s", begun, want)
+		}
+	})
+}
+
 // TestQueueDelays checks that a request runs once, after its shortest delay.
 func TestQueueDelays(t *testing.T) {
 	for _, delays := range [][]time.Duration{{time.Minute}, {time.Minute, time.Second}, {time.Second, time.Minute}, {time.Minute, 0}} {

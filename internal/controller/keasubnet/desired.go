@@ -20,7 +20,7 @@ import (
 // error for a spec that the API server rejects.
 func desiredOf(mg lifecycle.Resource) (desired decide.Desired, err error) {
 	p := specOf(mg)
-	past := pastOf(mg)
+	past := pastWithConfig(mg)
 	desired = decide.Desired{
 		Resource:      lifecycle.Name(mg),
 		ID:            convert.SubnetID(p.SubnetID),

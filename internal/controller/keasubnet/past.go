@@ -23,7 +23,8 @@ type past struct {
 	obstacle decide.Obstacle
 }
 
-// pastOf derives the past of a resource. No other code draws conclusions from a stored reason.
+// pastOf derives the past of a resource. No other code draws conclusions from a stored reason. It omits
+// Config and Opaque, which are expensive to convert, because every lookup in the cache's index calls pastOf.
 func pastOf(mg lifecycle.Resource) (out past) {
 	last := statusOf(mg)
 	out.obstacle, _ = decide.ObstacleOf(string(lifecycle.ObservedReady(mg).Reason))
@@ -42,8 +43,6 @@ func pastOf(mg lifecycle.Resource) (out past) {
 		OnlyObserved:  last.Management == v1alpha1.ManagementObserved,
 		History:       lifecycle.HistoryOf(mg, out.common),
 		Subnet:        kea.Subnet{ID: convert.SubnetID(last.SubnetID), SharedNetwork: last.SharedNetworkName},
-		Config:        SubnetFromStatus(last),
-		Opaque:        lastOpaque(last),
 		SettingsInKea: mg.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea],
 		Inherited:     last.InheritedFields,
 		LostOptions:   lostOptionsOf(mg),
@@ -57,6 +56,15 @@ func pastOf(mg lifecycle.Resource) (out past) {
 			out.Overlaps = append(out.Overlaps, prefix)
 		}
 	}
+	return out
+}
+
+// pastWithConfig is pastOf with the fields Config and Opaque.
+func pastWithConfig(mg lifecycle.Resource) past {
+	last := statusOf(mg)
+	out := pastOf(mg)
+	out.Config = SubnetFromStatus(last)
+	out.Opaque = lastOpaque(last)
 	return out
 }
 

@@ -13,6 +13,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -134,8 +135,9 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	configured := handler.EnqueueRequestsFromMapFunc(r.usersOf)
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
 	c, err := network.NewController(s.mgr, controllerNames[family], controller.Options{Reconciler: r, RateLimiter: s.RateLimiter},
-		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, changed),
-		source.Kind[client.Object](shared, expand.SubnetKind(family).Info().New(), changed),
+		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, &handler.EnqueueRequestForObject{}),
+		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, changed, afterInitialList),
+		source.Kind[client.Object](shared, expand.SubnetKind(family).Info().New(), changed, afterInitialList),
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, configured, predicate.GenerationChangedPredicate{}),
 		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, configured, predicate.GenerationChangedPredicate{}),
 		s.unread,
@@ -149,6 +151,10 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	return nil
 }
 
+// afterInitialList skips the objects that exist when the controller starts. Every NetworkNamespace is enqueued then,
+// and searching for the overlaps of each object would take quadratic time.
+var afterInitialList = predicate.Funcs{CreateFunc: func(e event.CreateEvent) bool { return !e.IsInInitialList }}
+
 // overlappingNetworks returns the NetworkNamespaces whose prefix overlaps the prefix of a changed
 // NetworkNamespace or KeaSubnet.
 func (r *reconciler) overlappingNetworks(_ context.Context, o client.Object) []reconcile.Request {
@@ -159,7 +165,6 @@ func (r *reconciler) overlappingNetworks(_ context.Context, o client.Object) []r
 		prefix = expand.SubnetPrefix(o)
 	case *vitistack.NetworkNamespace:
 		prefix = r.prefixOf(o)
-		out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o)}) // It may have no prefix.
 	}
 	for _, nn := range r.allNetworks() {
 		if prefix.Overlaps(r.prefixOf(nn)) {

@@ -19,7 +19,7 @@ const (
 	// newMachines is the number of machines whose time to Ready is measured during the day.
 	newMachines = 11
 	// leaderChanges is the number of measured changes of leader. Each includes a random wait for the Lease.
-	leaderChanges = 5
+	leaderChanges = 9
 )
 
 // day measures one lease time of an ordinary day: the fleet renews, guests come and go, and some machines are off.
@@ -60,7 +60,10 @@ func (s *site) day() []row {
 		{what: "Day: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak)},
 		{what: "Day: new machine Ready, median / longest", got: s.timeNewMachines()},
 	}...)
-	return append(rows, s.changeLeaders()...)
+	if s.program == *previousFlag {
+		return rows // This build has taken its turns as leader on the current build's site.
+	}
+	return append(rows, s.takeTurns(leaderChanges, s.changeLeader)...)
 }
 
 // admitGuest gives a client without a reservation a short lease, which the client lets expire.
@@ -93,25 +96,9 @@ func (s *site) timeNewMachines() string {
 	return seconds(percentile(took, 50)) + " / " + seconds(slices.Max(took))
 }
 
-// changeLeaders measures several changes of leader.
-func (s *site) changeLeaders() []row {
-	s.b.Helper()
-	var took, peaks []float64
-	for range leaderChanges {
-		took = append(took, s.timeChangeOfLeader().Seconds())
-		s.awaitObserved()
-		_, _, peak := memory(s.provider.pid())
-		peaks = append(peaks, peak)
-	}
-	return []row{
-		{what: "Day: new machine Ready after a change of leader", got: formatMedian("%.1f s", took)},
-		{what: "Day: peak resident memory of a new leader, MB", got: formatMedian("%.0f", peaks)},
-	}
-}
-
-// timeChangeOfLeader shuts the leader down beside a standby replica, and measures until a machine is Ready that
+// changeLeader shuts the leader down beside a standby replica, and measures until a machine is Ready that
 // is registered and booted at that moment.
-func (s *site) timeChangeOfLeader() time.Duration {
+func (s *site) changeLeader() []figure {
 	s.b.Helper()
 	leader := s.provider
 	s.startProvider()
@@ -120,5 +107,11 @@ func (s *site) timeChangeOfLeader() time.Duration {
 	leader.stop()
 	machine := s.createMachines(1)
 	s.mustBoot(machine)
-	return s.awaitReady(machine, 1)[0].Sub(start)
+	took := s.awaitReady(machine, 1)[0].Sub(start)
+	s.awaitObserved()
+	_, _, peak := memory(s.provider.pid())
+	return []figure{
+		{what: "Day: new machine Ready after a change of leader", format: "%.1f s", value: took.Seconds()},
+		{what: "Day: peak resident memory of a new leader, MB", format: "%.0f", value: peak},
+	}
 }

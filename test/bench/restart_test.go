@@ -57,39 +57,19 @@ func restart(b *testing.B, n int) *report {
 		{what: "Kea commands per restored reservation", got: formatPerItem(spent.commands, n)},
 		{what: "API writes for the restore", got: formatCounts(spent.writes)},
 	})
-	r.step("joint", w.compareJointRestarts())
+	r.step("joint", w.takeTurns(jointRestarts, w.restartJointly))
 	r.took = time.Since(began)
 	return r
 }
 
-// compareJointRestarts measures joint restarts. With -previous, the two builds take turns.
-func (w *world) compareJointRestarts() []row {
-	w.b.Helper()
-	const what = "The same time if the provider restarts too"
-	program := w.program
-	var current, previous []float64
-	for range jointRestarts {
-		current = append(current, w.timeJointRestart(program).Seconds())
-		if *previousFlag != "" {
-			previous = append(previous, w.timeJointRestart(*previousFlag).Seconds())
-		}
-	}
-	rows := []row{{what: what, got: formatMedian("%.1f s", current)}}
-	if *previousFlag == "" {
-		return rows
-	}
-	return append(rows, ofPreviousBuild([]row{{what: what, got: formatMedian("%.1f s", previous)}})...)
-}
-
-// timeJointRestart starts Kea and then a build of the provider, and returns how long Kea refuses renewals.
-func (w *world) timeJointRestart(program string) time.Duration {
+// restartJointly starts Kea and then the provider, and measures how long Kea refuses renewals.
+func (w *world) restartJointly() []figure {
 	w.b.Helper()
 	w.stopProvider()
-	w.program = program
 	seen := w.renewDuringRestart(w.startProvider)
 	w.awaitObserved()
 	w.awaitQuiet()
-	return seen.refusedFor()
+	return []figure{{what: "The same time if the provider restarts too", format: "%.1f s", value: seen.refusedFor().Seconds()}}
 }
 
 // renewDuringRestart kills and starts Kea, calls afterStart, and returns when every machine has renewed its lease.

@@ -5,7 +5,6 @@ package bench
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -98,12 +97,6 @@ func percentile(in []time.Duration, p int) time.Duration {
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
-
-// formatMedian formats the median of several measurements, followed by their range in parentheses.
-func formatMedian(format string, values []float64) string {
-	sorted := slices.Sorted(slices.Values(values))
-	return fmt.Sprintf(format+" ("+format+" to "+format+")", sorted[len(sorted)/2], sorted[0], sorted[len(sorted)-1])
-}
 
 // startUp starts a provider that finds everything in place.
 func (w *world) startUp() []row {

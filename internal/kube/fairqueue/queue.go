@@ -8,7 +8,6 @@ package fairqueue
 
 import (
 	"context"
-	"runtime"
 	"sync"
 	"time"
 
@@ -167,9 +166,6 @@ func (q *queue) Get() (req reconcile.Request, shutdown bool) {
 
 // GetWithPriority implements priorityqueue.PriorityQueue.
 func (q *queue) GetWithPriority() (req reconcile.Request, priority int, shutdown bool) {
-	// Reconciles of unchanged objects never block, and Go preempts a busy worker only after 10 ms. Without this
-	// yield, a reconcile that has work to do would wait for all busy workers after each of its network calls.
-	runtime.Gosched()
 	if q.options.Limit != nil && q.options.Limit.Wait(q.open) != nil {
 		return req, 0, true
 	}

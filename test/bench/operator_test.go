@@ -164,7 +164,7 @@ func (w *world) startOperator(program, dir, kea string) *exec.Cmd {
 	}
 	defer func() { _ = log.Close() }()
 	w.b.Cleanup(func() { w.showLog("kea-operator", log.Name()) })
-	cmd := exec.Command(program, "--health-probe-bind-address="+freeTCP(w.b))
+	cmd := exec.Command(program, "--health-probe-bind-address="+freeAddress(w.b))
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+config, "KEA_URL="+kea)
 	cmd.Stdout = log
 	cmd.Stderr = log

@@ -46,17 +46,17 @@ func (w *world) startProvider() {
 	if err := os.WriteFile(file, w.kubeconfig, 0o600); err != nil {
 		w.b.Fatal(err)
 	}
-	p := &provider{metrics: freeTCP(w.b), log: filepath.Join(dir, "provider.log")}
+	p := &provider{metrics: freeAddress(w.b), log: filepath.Join(dir, "provider.log")}
 	log, err := os.Create(p.log)
 	if err != nil {
 		w.b.Fatal(err)
 	}
 	defer func() { _ = log.Close() }()
-	health := freeTCP(w.b)
+	health := freeAddress(w.b)
 	p.cmd = exec.Command(w.program, "--metrics-bind-address="+p.metrics, "--health-probe-bind-address="+health)
 	p.cmd.Args = slices.Concat(p.cmd.Args, testenv.ShippedFlags(), w.flags)
 	if *profilesFlag != "" {
-		p.pprof = freeTCP(w.b)
+		p.pprof = freeAddress(w.b)
 		p.cmd.Args = append(p.cmd.Args, "--pprof-bind-address="+p.pprof)
 	}
 	p.cmd.Env = append(testenv.ProviderEnviron(), "KUBECONFIG="+file)

@@ -98,7 +98,7 @@ spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAdd
 `
 
 // previousRelease is the version to which users can roll back.
-const previousRelease = "f2cb2971"
+const previousRelease = "607840a8"
 
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
@@ -112,6 +112,7 @@ func TestStoredData(t *testing.T) {
 		"b59e4d8b":      strings.Replace(storedSubnets, "# DHCP6", dhcp6+"\n  release: {delay: 24h}", 1) + storedIdentifiers + storedSubnet6 + storedHeld,
 		"0be7c0b2":      withObserver,
 		"a430533f":      withObserver,
+		"f2cb2971":      withObserver,
 		previousRelease: withObserver,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })
@@ -262,10 +263,11 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 }
 
 // runProvider runs a provider program until the test ends or stop is called.
-func runProvider(t *testing.T, program, kubeconfig string) (stop func()) {
+func runProvider(t *testing.T, program, kubeconfig string, flags ...string) (stop func()) {
 	t.Helper()
 	var log strings.Builder
 	cmd := exec.Command(program, append(testenv.ShippedFlags(), "--metrics-bind-address=0", "--health-probe-bind-address=0")...)
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Env = append(testenv.ProviderEnviron(), "KUBECONFIG="+kubeconfig)
 	cmd.Stderr = &log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -37,7 +37,7 @@ import (
 // HelmCommands are the commands that the Helm chart runs.
 type HelmCommands struct {
 	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" example:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" example:"remove-finalizers --namespace provider-kea" help:"Wait for the provider's pods to exit, then remove its finalizers from all managed resources and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after a Crossplane Provider was deleted by mistake."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" example:"remove-finalizers --namespace provider-kea" help:"Wait for the provider's pods to exit, then remove its finalizers from all managed resources and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after the provider or its CRDs were deleted by mistake."`
 }
 
 // applyCRDsCommand is the chart's pre-upgrade hook. It is needed because Helm never upgrades a CRD.
@@ -102,7 +102,7 @@ func forEachCRD(f func(*unstructured.Unstructured) error) error {
 
 // removeFinalizersCommand is the chart's post-delete hook. Uninstalling the chart leaves
 // KeaReservations, KeaSubnets and provider configurations in place, and their finalizers would
-// block deletion once the provider is gone. After a Crossplane Provider was deleted, it keeps the next
+// block deletion once the provider is gone. After the CRDs were deleted by mistake, it keeps the next
 // provider from deleting their objects from Kea.
 type removeFinalizersCommand struct {
 	Namespace string `required:"" env:"POD_NAMESPACE" help:"Namespace in which the provider was installed."`
@@ -123,7 +123,7 @@ func removeFinalizers(ctx context.Context, c client.Client, kinds lifecycle.Kind
 	deployment := &appsv1.Deployment{}
 	err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "provider-kea"}, deployment)
 	if err == nil && deployment.DeletionTimestamp == nil {
-		_, err := fmt.Fprintf(os.Stdout, "The Deployment %s/%s still exists, so no finalizer was removed.\n", namespace, deployment.Name)
+		_, err := fmt.Fprintf(os.Stdout, "The Deployment %s/%s still exists, so no finalizer was removed. To remove the finalizers, delete the Deployment first.\n", namespace, deployment.Name)
 		return err
 	}
 	if client.IgnoreNotFound(err) != nil && !kerrors.IsForbidden(err) { // Older charts' roles do not allow this request.

@@ -69,6 +69,9 @@ func TestProvider(t *testing.T) {
 		{"FromKeaOperatorHelm3", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", helm3.fromKeaOperator},
 		{"FromKeaOperatorHelm4", "The upgrade and the rollback also work with Helm 4.", repetition(helm4.fromKeaOperator)},
 		{"Hardened", "The hardened example pins a machine, reads no Secret of a tenant, and refuses a tenant's ProviderConfig.", hardened},
+		{"KustomizationDeleted", "kubectl delete -k deletes nothing from Kea, and the documented recovery and uninstallation work.", kustomizationDeleted},
+		{"ChartCRDsDeletedHelm3", "Deleting the CRDs of a release deletes nothing from Kea, and helm upgrade completes the recovery.", repetition(helm3.chartCRDsDeleted)},
+		{"ChartCRDsDeletedHelm4", "The recovery also works with Helm 4.", repetition(helm4.chartCRDsDeleted)},
 	}
 	for _, s := range steps {
 		start := time.Now()

@@ -110,12 +110,7 @@ func deletedByMistake(t *testing.T, w *world) {
 		return nil
 	})
 	runDocumented(t, "repair")
-	testenv.Eventually(t, "Kubernetes to delete the CRDs of the old revision", func(context.Context) error {
-		if left := kubectl(t, "get", "crds", "-o", "jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}"); left != "" {
-			return errors.New(left)
-		}
-		return nil
-	})
+	awaitNoTerminatingCRDs(t)
 	kubectl(t, "annotate", "providerrevisions.pkg.crossplane.io", "--all", "e2e=now") // This avoids a minute's wait for Crossplane's next reconcile.
 	w.awaitHealthy(t)
 	w.configure(t)

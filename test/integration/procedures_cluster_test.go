@@ -307,26 +307,58 @@ func rollBackAndInstall(s *site) {
 	s.reinstallProvider()
 }
 
+// providerDeletedByMistake deletes the CRDs while the provider runs, and then repeats the installation too early.
 func providerDeletedByMistake(s *site) {
-	// Kubernetes deletes the CRDs that the revision owns, then the CRDs of its ManagedResourceDefinitions, and the pod last.
-	const configCRDs = " crds providerconfigs.kea.crossplane.io clusterproviderconfigs.kea.crossplane.io "
-	s.runShell("kubectl patch" + configCRDs + `--type=merge --patch '{"metadata": {"ownerReferences": ` +
-		`[{"apiVersion": "pkg.crossplane.io/v1", "kind": "ProviderRevision", "name": "provider-kea-1", "uid": "1"}]}}'`)
+	const cause = "CustomResourceDefinition clusterproviderconfigs.kea.crossplane.io was deleted"
 	resources := []conditionedObject{s.newPrinterReservation("printer"), s.awaitReservationOf(vm1), s.awaitKeaSubnet()}
-	s.awaitSnapshots(2) // The provider has seen the owner.
+	observer := s.newReservation("camera", reservationParams{Subnet: subnet, HWAddress: camera})
+	observer.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
+	s.createReadyReservation(observer)
 
 	// A provider that is short of CPU time receives the events of all its watches at once.
 	s.runShell(fmt.Sprint("kill -STOP ", s.provider.cmd.Process.Pid))
-	s.runShell("kubectl delete" + configCRDs + "--wait=false")
-	s.runShell("kubectl delete -f package/crds --wait=false --ignore-not-found")
-	s.runShell("kubectl wait keareservations,keasubnets --all --all-namespaces --for=jsonpath={.metadata.deletionTimestamp}")
+	s.runShell("kubectl delete -f package/crds --wait=false")
+	s.runShell("kubectl wait keareservations/printer keasubnets/net --for=jsonpath={.metadata.deletionTimestamp}")
 	s.runShell(fmt.Sprint("kill -CONT ", s.provider.cmd.Process.Pid))
 	for _, r := range resources {
-		s.awaitConditions(r, condition{xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError, "the Provider was deleted"})
+		s.awaitBlockedDeletion(r, cause)
 	}
+	s.awaitDeletion(observer)
+	s.awaitConditions(s.newConfigRef(), condition{Type: "Terminating", Status: corev1.ConditionTrue, Message: cause})
 	s.provider.stop()
+
+	s.runShell("kubectl apply --server-side --force-conflicts -f package/crds")
+	s.runShell(`kubectl patch keareservations/printer --subresource=status --type=merge --patch='{"status": {"conditions": null}}'`)
+	s.startProvider()
+	s.awaitBlockedDeletion(s.newPrinterReservation("printer"), cause)
+	s.provider.stop()
+
+	listTerminating := s.getManualCode("backup.md", "deletionTimestamp")
+	s.runShell(`[[ "$(` + listTerminating + `)" = *keareservations* ]]`)
 	s.runShell(s.getManualCode("backup.md", "provider remove-finalizers"))
+	s.runShell("kubectl delete -f package/crds --ignore-not-found")
 	s.reinstallProvider()
+}
+
+// unusedCRDDeletedByMistake deletes the CRD of ProviderConfigs, which the site does not use, and then a resource.
+func unusedCRDDeletedByMistake(s *site) {
+	s.runShell("kubectl delete crds providerconfigs.kea.crossplane.io")
+	r := s.awaitReservationOf(printer)
+	s.deleteObject(r)
+	s.awaitBlockedDeletion(r, "CustomResourceDefinition providerconfigs.kea.crossplane.io was deleted")
+	s.runShell(`[ -z "$(` + s.getManualCode("backup.md", "deletionTimestamp") + `)" ]`)
+	s.runShell(s.getManualCode("backup.md", "-f package/crds --server-side"))
+	s.awaitDeletion(r)
+}
+
+// rescueAfterCRDDeletion keeps the subnet, whose leases block its deletion, after the other kinds are gone.
+func rescueAfterCRDDeletion(s *site) {
+	s.runShell("kubectl delete crds keasubnets.kea.crossplane.io --wait=false")
+	s.runShell("kubectl delete crds keareservations.kea.crossplane.io keareservation6s.kea.crossplane.io keasubnet6s.kea.crossplane.io")
+	s.runShell(s.getManualCode("upgrade.md", `["Observe"]`))
+	s.runShell("kubectl wait --for=delete --timeout=5m crds/keasubnets.kea.crossplane.io")
+	s.provider.stop()
+	s.ownCluster.installCRDs(allCRDs...)
 }
 
 func uninstall(s *site) {

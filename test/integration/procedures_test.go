@@ -225,7 +225,22 @@ var procedures = []procedure{
 // crdProcedures delete the CRDs, so they cannot use borrowCluster. Only the last leaves the CRDs deleted.
 var crdProcedures = []procedure{
 	{name: "RollBackAndInstall", page: "kea-operator.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall},
-	{name: "ProviderDeletedByMistake", page: "backup.md", heading: "The Provider was deleted by mistake", steps: providerDeletedByMistake},
+	{name: "ProviderDeletedByMistake", page: "backup.md", heading: "The provider was deleted by mistake", steps: providerDeletedByMistake},
+	{
+		name:    "UnusedCRDDeletedByMistake",
+		page:    "backup.md",
+		heading: "The provider was deleted by mistake",
+		steps:   unusedCRDDeletedByMistake,
+		changes: siteState{printer: removed},
+	},
+	{
+		name:      "RescueAfterCRDDeletion",
+		page:      "upgrade.md",
+		heading:   "Resuming after an abandoned uninstallation",
+		steps:     rescueAfterCRDDeletion,
+		changes:   siteState{vm1: removed, vm2: removed, printer: removed},
+		unmanaged: true,
+	},
 	{name: "UninstallAndKeepEverything", page: "upgrade.md", heading: "Uninstalling", steps: uninstallAndKeepEverything, unmanaged: true},
 	{
 		name:    "StartCleanAfterTrial",

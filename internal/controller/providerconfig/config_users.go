@@ -48,6 +48,8 @@ type usageReconciler struct {
 	usage    *users.Tracker
 	shard    connection.Shard
 	recorder event.Recorder
+	// checkConfigCRDs is gate.Gate.CheckConfigCRDs.
+	checkConfigCRDs func(context.Context) error
 }
 
 // Reconcile updates status.users and the finalizer of one provider configuration.
@@ -113,6 +115,10 @@ func terminating(pc config, message string) xpv2.Condition {
 
 // inUse returns the condition of a deleted provider configuration with users.
 func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc config, by []users.KindCount) xpv2.Condition {
+	if err := r.checkConfigCRDs(ctx); err != nil {
+		// undoCommand would complete the deletion of the CRD, which keeps deleted resources from changing Kea.
+		return terminating(pc, "resources use this configuration: "+err.Error())
+	}
 	message := inUseMessage(ref, by)
 	if !namespaceTerminating(ctx, r.reader, pc) { // A terminating namespace does not allow recreating the object.
 		message += "; if the configuration was deleted by mistake, restore it with: " + undoCommand(ref)

@@ -90,6 +90,8 @@ func usageReconcilerOf(t *testing.T, u *users.Tracker, deleted bool, faults inte
 		reader:   c,
 		usage:    u,
 		recorder: event.NewNopRecorder(),
+
+		checkConfigCRDs: func(context.Context) error { return nil },
 	}, c
 }
 

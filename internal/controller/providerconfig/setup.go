@@ -87,7 +87,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 						return fmt.Errorf("cannot set up the orphan controller of %s: %w", k.name, err)
 					}
 				}
-				if err := setupUsage(mgr, c, shard, usage); err != nil {
+				if err := setupUsage(mgr, g, c, shard, usage); err != nil {
 					return fmt.Errorf("cannot set up the usage controller of %s: %w", k.name, err)
 				}
 				return nil
@@ -148,7 +148,7 @@ func (m filledCacheManager) GetCache() cache.Cache {
 
 // setupUsage adds the controller that counts a configuration's users and blocks its deletion while
 // it is in use.
-func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *users.Tracker) error {
+func setupUsage(mgr ctrl.Manager, g *gate.Gate, c configs, shard connection.Shard, usage *users.Tracker) error {
 	name := xpconfig.ControllerName(c.kind.name)
 	changed := &queueSource{kind: c.kind.name, delay: usageDelay}
 	usage.Listen(changed.add)
@@ -158,6 +158,8 @@ func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *user
 		usage:    usage,
 		shard:    shard,
 		recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
+
+		checkConfigCRDs: g.CheckConfigCRDs,
 	}
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(name).

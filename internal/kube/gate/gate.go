@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	authclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // askEvery is the interval between access reviews while a permission is missing, and between
@@ -72,6 +73,8 @@ type Gate struct {
 	clients struct {
 		crds   extclient.Interface
 		access *access
+		// apiServer reads without a cache.
+		apiServer client.Reader
 	}
 	parts []Part
 	needs []Need // from parts and AlsoReport
@@ -113,6 +116,7 @@ func New(mgr ctrl.Manager, o Options) (*Gate, error) {
 	}
 	g := &Gate{options: o, log: o.Logger, ask: make(chan struct{}, 1), required: map[string]bool{}, changed: make(chan struct{})}
 	g.clients.crds = crds
+	g.clients.apiServer = mgr.GetAPIReader()
 	g.clients.access = &access{reviews: auth.SelfSubjectAccessReviews()}
 	if err := mgr.Add(g); err != nil {
 		return nil, fmt.Errorf("cannot add the gate to the manager: %w", err)

@@ -35,29 +35,29 @@ type kindController struct {
 	statuses   *ownStatuses
 	written    *cached.Writes
 	expiries   *expiryTurns
-	// packageDeleted is gate.Gate.PackageDeleted.
-	packageDeleted func(context.Context) (bool, error)
+	// checkConfigCRDs is gate.Gate.CheckConfigCRDs.
+	checkConfigCRDs func(context.Context) error
 	// restoreLoop is nil until the controller starts.
 	restoreLoop atomic.Pointer[restoreLoop]
 }
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k lifecycle.ControllerKind) *kindController {
 	return &kindController{
-		kind:           k,
-		lister:         lister,
-		reader:         reader,
-		sets:           o.Families.Of(k.Info().Family),
-		usage:          o.Usage,
-		labels:         o.Namespaces.labelsOf,
-		namespaces:     o.Namespaces,
-		shard:          o.Shard,
-		enqueuer:       newEnqueuer(k.Info().Name, lister),
-		limit:          newReconcileLimit(o.PerSecond),
-		started:        time.Now(),
-		statuses:       newOwnStatuses(),
-		written:        cached.NewWrites(),
-		expiries:       newExpiryTurns(o.Poll),
-		packageDeleted: func(context.Context) (bool, error) { return false, nil },
+		kind:            k,
+		lister:          lister,
+		reader:          reader,
+		sets:            o.Families.Of(k.Info().Family),
+		usage:           o.Usage,
+		labels:          o.Namespaces.labelsOf,
+		namespaces:      o.Namespaces,
+		shard:           o.Shard,
+		enqueuer:        newEnqueuer(k.Info().Name, lister),
+		limit:           newReconcileLimit(o.PerSecond),
+		started:         time.Now(),
+		statuses:        newOwnStatuses(),
+		written:         cached.NewWrites(),
+		expiries:        newExpiryTurns(o.Poll),
+		checkConfigCRDs: func(context.Context) error { return nil },
 	}
 }
 

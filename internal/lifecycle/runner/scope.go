@@ -26,18 +26,14 @@ import (
 // because the configuration may be unusable.
 const readWait = 2 * time.Second
 
-// errPackageDeleted protects Kea while the pod of a deleted Provider is still running.
-var errPackageDeleted = errors.New("nothing is deleted from Kea, because the Provider was deleted: " +
-	`follow "The Provider was deleted by mistake" in docs/backup.md`)
-
 // openScope is a ScopeOpener. It waits briefly for the servers of a new ProviderConfig, unless the
 // resource may not use them.
 func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (lifecycle.Scope, error) {
 	ref := connection.RefOf(r)
 	deleted := meta.WasDeleted(r)
 	if deleted {
-		if err := c.checkPackage(ctx); err != nil {
-			return lifecycle.Scope{}, err
+		if err := c.checkConfigCRDs(ctx); err != nil {
+			return lifecycle.Scope{}, fmt.Errorf("nothing is deleted from Kea: %w", err)
 		}
 	}
 	pc, err := configOf(ctx, c.reader, ref)
@@ -84,18 +80,6 @@ func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (l
 		s.EndUsage, err = c.usage.Begin(ref, pc)
 	}
 	return s, err
-}
-
-// checkPackage returns an error if the Provider was deleted, or if that is unknown.
-func (c *kindController) checkPackage(ctx context.Context) error {
-	deleted, err := c.packageDeleted(ctx)
-	if err != nil {
-		return fmt.Errorf("cannot check whether the Provider was deleted: %w", err)
-	}
-	if deleted {
-		return errPackageDeleted
-	}
-	return nil
 }
 
 // serversOf returns the servers of a provider configuration.

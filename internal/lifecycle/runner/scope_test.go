@@ -15,13 +15,13 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-// TestDeletedProviderDeletesNothing checks that the pod of a deleted Provider leaves the object of a deleted
-// resource in Kea. Kubernetes deletes all resources together with the Provider's CRDs.
+// TestDeletedProviderDeletesNothing checks that the pod of a deleted provider leaves the object of a deleted
+// resource in Kea. Kubernetes deletes all resources together with the provider's CRDs.
 func TestDeletedProviderDeletesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		external := &fakeExternal{}
 		fx := newFixture(t, external, newResource(withFinalizer, seenInKea, deleted), config())
-		fx.r.packageDeleted = func(context.Context) (bool, error) { return true, nil }
+		fx.r.checkConfigCRDs = func(context.Context) error { return errors.New("the CRD was deleted") }
 
 		fx.mustReconcile(t)
 
@@ -32,33 +32,18 @@ func TestDeletedProviderDeletesNothing(t *testing.T) {
 		if stored == nil || !meta.FinalizerExists(stored, managed.FinalizerName) {
 			t.Fatal("the finalizer was removed, want the resource to keep it")
 		}
-		if message := stored.GetCondition(xpv2.TypeSynced).Message; !strings.Contains(message, "the Provider was deleted") {
-			t.Errorf("Synced has the message %q, want it to report the deleted Provider", message)
+		if message := stored.GetCondition(xpv2.TypeSynced).Message; !strings.Contains(message, "the CRD was deleted") {
+			t.Errorf("Synced has the message %q, want it to report the deleted CRD", message)
 		}
 	})
 }
 
-// TestUnreadablePackageDeletesNothing checks that a deletion waits until the Provider is known to exist.
-func TestUnreadablePackageDeletesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		external := &fakeExternal{}
-		fx := newFixture(t, external, newResource(withFinalizer, seenInKea, deleted), config())
-		fx.r.packageDeleted = func(context.Context) (bool, error) { return false, errors.New("forbidden") }
-
-		fx.mustReconcile(t)
-
-		if len(external.calls) > 0 {
-			t.Errorf("the external client received the calls %q, want none", external.calls)
-		}
-	})
-}
-
-// TestDeletedProviderStillUpdates checks that a deleted Provider blocks only deletions.
+// TestDeletedProviderStillUpdates checks that a deleted provider blocks only deletions.
 func TestDeletedProviderStillUpdates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		external := &fakeExternal{differs: true, ready: xpv2.Available()}
 		fx := newFixture(t, external, newResource(withFinalizer, seenInKea), config())
-		fx.r.packageDeleted = func(context.Context) (bool, error) { return true, nil }
+		fx.r.checkConfigCRDs = func(context.Context) error { return errors.New("the CRD was deleted") }
 
 		fx.mustReconcile(t)
 

@@ -95,7 +95,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k lifecycle.Kind) *Control
 			}
 			c := newKindController(mgr.GetClient(), o, out.Lister, k)
 			c.composer = out.Composer
-			c.packageDeleted = g.PackageDeleted
+			c.checkConfigCRDs = g.CheckConfigCRDs
 			out.running.Store(c)
 			return add(mgr, o, c) // The queue outlives this context, and its cache does not block.
 		},

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// The steps in this file delete an installation without Crossplane while its pod runs.
+
+// kustomizationDeleted runs the inverse of the installation command. It ends with the documented uninstallation.
+func kustomizationDeleted(t *testing.T, w *world) {
+	dir := w.writeKustomization(t)
+	install := func() {
+		kubectl(t, "apply", "--server-side", "-k", dir)
+		w.configure(t)
+	}
+	install()
+	applyFleet(t)
+	from := len(w.kea.Log())
+
+	kubectl(t, "delete", "-k", dir, "--wait=false")
+	kubectl(t, "wait", "--for=delete", "namespace/"+providerName, "--timeout=2m")
+	removeFinalizersWithoutCrossplane(t)
+	w.expectNoWrites(t, from)
+
+	before := w.awaitStableState(t).Reservations
+	install()
+	applyFleet(t)
+	if diff := cmp.Diff(before, w.awaitStableState(t).Reservations); diff != "" {
+		t.Errorf("Kea's reservations: -before, +after:\n%s", diff)
+	}
+
+	runUninstallLine(t, "kubectl delete crds")
+	w.awaitNotReservedInKea(t, fleetMAC(0))
+	runUninstallLine(t, "kubectl delete clusterproviderconfigs")
+	kubectl(t, "delete", "-k", dir, "--ignore-not-found", "--timeout=2m")
+}
+
+// chartCRDsDeleted deletes the CRDs of a release, whose pod keeps its permissions. It then resumes an abandoned
+// uninstallation.
+func (h helm) chartCRDsDeleted(t *testing.T, w *world) {
+	install := w.installCommand(t, h)
+	upgrade := append([]string{"upgrade"}, install[1:]...)
+	h.run(t, install...)
+	applyFleet(t)
+	from := len(w.kea.Log())
+
+	runCommands(t, "kubectl delete -f package/crds --wait=false")
+	kubectl(t, "wait", "keareservations,keasubnets", "--selector=fleet", "--for=condition=Synced=False", "--timeout=2m")
+	removeFinalizersWithoutCrossplane(t)
+	w.expectNoWrites(t, from)
+
+	runCommands(t, "kubectl apply -f package/crds --server-side --force-conflicts")
+	h.run(t, upgrade...)
+	applyFleet(t)
+
+	runUninstallLine(t, "kubectl delete crds")
+	w.awaitNotReservedInKea(t, fleetMAC(0))
+	h.run(t, upgrade...)
+	applyFleet(t)
+
+	runUninstallLine(t, "kubectl delete crds")
+	runUninstallLine(t, "kubectl delete clusterproviderconfigs")
+	h.run(t, "uninstall", providerName, "--namespace="+providerName)
+	runCommands(t, "kubectl delete -f package/crds --ignore-not-found")
+	kubectl(t, "delete", "namespace", providerName, "--timeout=2m")
+}
+
+// writeKustomization copies cluster/standalone with the pushed image, and returns the copy's directory.
+func (w *world) writeKustomization(t *testing.T) string {
+	t.Helper()
+	root := t.TempDir()
+	if err := os.CopyFS(root, os.DirFS(filepath.Join(testenv.Root(), "cluster"))); err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(root, "standalone")
+	runCommands(t, fmt.Sprintf("sed -i 's|registry.example.com/vitistack|%s|; s|newTag: .*|newTag: %s|' %q/kustomization.yaml", w.registry, thisBuild, dir))
+	return dir
+}
+
+func fleetMAC(n int) string { return fmt.Sprintf("00:02:12:34:73:%02x", n) }
+
+// applyFleet applies a subnet and 20 reservations, and waits until they are Ready.
+func applyFleet(t *testing.T) {
+	t.Helper()
+	var manifest strings.Builder
+	manifest.WriteString(`
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaSubnet
+metadata: {namespace: default, name: fleet, labels: {fleet: ""}}
+spec: {forProvider: {subnet: 10.73.0.0/24}}
+`)
+	for n := range 20 {
+		fmt.Fprintf(&manifest, `---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation
+metadata: {namespace: default, name: fleet%d, labels: {fleet: ""}}
+spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.%d}}
+`, n, subnet, fleetMAC(n), 200+n)
+	}
+	apply(t, manifest.String())
+	kubectl(t, "wait", "keareservations,keasubnets", "--selector=fleet", "--for=condition=Ready", "--timeout=5m")
+}
+
+// removeFinalizersWithoutCrossplane follows the first two steps of the recovery in docs/backup.md.
+func removeFinalizersWithoutCrossplane(t *testing.T) {
+	t.Helper()
+	runDocumented(t, "stop")
+	runCommands(t, strings.Replace(block(t, "sh repair"), crossplaneNamespace, providerName, 1))
+	awaitNoTerminatingCRDs(t)
+}
+
+func awaitNoTerminatingCRDs(t *testing.T) {
+	t.Helper()
+	testenv.Eventually(t, "Kubernetes to delete the CRDs", func(context.Context) error {
+		if left := kubectl(t, "get", "crds", "-o", "jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}"); left != "" {
+			return errors.New(left)
+		}
+		return nil
+	})
+}
+
+// expectNoWrites checks that Kea's log has no write command after an offset.
+func (w *world) expectNoWrites(t *testing.T, from int) {
+	t.Helper()
+	if writes := w.writes(from); len(writes) > 0 {
+		t.Fatalf("the provider changed Kea:\n%s", strings.Join(writes, "\n"))
+	}
+}
+
+// runUninstallLine runs one command of the documented uninstallation.
+func runUninstallLine(t *testing.T, prefix string) {
+	t.Helper()
+	for line := range strings.Lines(block(t, "sh uninstall")) {
+		if strings.HasPrefix(line, prefix) {
+			runCommands(t, line)
+			return
+		}
+	}
+	t.Fatalf("the uninstallation has no command %q: update this test", prefix)
+}

@@ -17,7 +17,7 @@ import (
 
 // ProviderFlags select NetworkConfigurations by their spec.provider.
 type ProviderFlags struct {
-	AcceptedProviders []string `group:"vitistack" env:"ACCEPTED_PROVIDERS" placeholder:"VALUE" help:"Comma-separated list of the values of a NetworkConfiguration's spec.provider that are treated like an empty field, so that these machines get reservations. The list can be empty. Removing a value deletes the reservations of its machines. The default is example,proxmox, but plan and explain default to the installed provider's list."`
+	AcceptedProviders []string `group:"vitistack" env:"ACCEPTED_PROVIDERS" placeholder:"VALUE" help:"Comma-separated list of the values of a NetworkConfiguration's spec.provider that are treated like an empty field, so that these machines get reservations. The list replaces the default, and can be empty. Removing a value deletes the reservations of its machines after confirmation. The default is example,proxmox, but plan and explain default to the installed provider's list."`
 	StrictProvider    bool     `group:"vitistack" env:"STRICT_PROVIDER" help:"Report an error for NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. By default, both kinds are assumed to use Kea. The machines of --accepted-providers are skipped. Existing reservations are kept."`
 }
 

@@ -17,8 +17,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestAcceptedProviders adds a site's own value of spec.provider to --accepted-providers, and then empties the list.
-// The commands get no such flag.
+// TestAcceptedProviders adds a site's own value of spec.provider to --accepted-providers, and then removes values from
+// the list. The commands get no such flag.
 func TestAcceptedProviders(t *testing.T) {
 	t.Parallel()
 	const (
@@ -74,21 +74,45 @@ func TestAcceptedProviders(t *testing.T) {
 		s.awaitHost(macOf(n), addresses[n])
 	}
 	expectContains(t, "plan", run("plan").stdout, "No changes")
-	expectContains(t, "plan", run("plan", "--fail-on=blocked", "--accepted-providers=proxmox").stdout, "7 to delete")
+	expectContains(t, "explain", run("explain", s.namespace+"/vm1").stderr, "/vm1 has the MAC address "+macOf(1))
+	expectContains(t, "plan", run("plan", "--fail-on=blocked", "--accepted-providers=proxmox").stdout,
+		"7 to delete", "waits for confirmation, unless --max-removal-percent is 100")
 
-	restart("--accepted-providers=", 0)
-	testenv.Eventually(t, "all but five removals to be held", func(ctx context.Context) error {
-		held := 0
-		for n, nc := range machines {
-			if err := s.client.Get(ctx, client.ObjectKeyFromObject(nc), nc); err != nil {
+	awaitHeld := func(want int) {
+		testenv.Eventually(t, fmt.Sprint(want, " removals to be held"), func(ctx context.Context) error {
+			all := &vitistack.NetworkConfigurationList{}
+			if err := s.client.List(ctx, all, client.InNamespace(s.namespace)); err != nil {
 				return err
 			}
-			if apimeta.IsStatusConditionTrue(nc.Status.Conditions, expand.ConditionRemovalsHeld) && s.getHost(macOf(n)) != nil {
-				held++
+			held := 0
+			for _, nc := range all.Items {
+				if apimeta.IsStatusConditionTrue(nc.Status.Conditions, expand.ConditionRemovalsHeld) {
+					held++
+				}
 			}
-		}
-		return errorIf(held != machineCount-5, fmt.Sprint(held, " removals are held"))
-	})
+			return errorIf(held != want, fmt.Sprint(held, " removals are held"))
+		})
+	}
+	writes := s.countHostWritesInKeaLog()
+	restart("--accepted-providers=dc-west", 1)
+	awaitHeld(1)
+	s.awaitEvent("vm0", "RemovalsHeld", `spec.provider "proxmox" is not in --accepted-providers`)
+	restart("--accepted-providers=proxmox,dc-west", 2)
+	awaitHeld(0)
+	expectEqual(t, "the number of writes to Kea", s.countHostWritesInKeaLog(), writes)
+
+	// An edit of a machine's own spec, and the deletion of a machine, need no confirmation.
+	updateObject(s.fixture, machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "dc-east" })
+	s.awaitNoHost(macOf(1))
+	restart("--accepted-providers=", 0)
+	awaitHeld(machineCount - 1)
+	s.deleteObject(machines[2])
+	s.awaitNoHost(macOf(2))
+
+	s.kea.Restart(t)
+	s.awaitHost(macOf(0), addresses[0])
+	s.awaitOffer(macOf(0), addresses[0], "")
+
 	nn.Annotations[v1alpha1.AnnotationKeyConfirmRemovals] = "true"
 	if err := s.client.Update(t.Context(), nn); err != nil {
 		t.Fatal(err)

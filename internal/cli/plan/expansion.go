@@ -4,6 +4,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -143,7 +144,7 @@ func (e *expansion) expand(c composition.Policy) error {
 		for _, s := range situations {
 			p := policy.Decide(s)
 			e.remarkOnMachine(s, p)
-			if err := cmp.Or(e.expandMachine(nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
+			if err := cmp.Or(e.expandMachine(policy, nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
 				return err
 			}
 		}
@@ -179,7 +180,7 @@ func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.
 			}
 		}
 	}
-	return e.expandMachine(nc, p)
+	return e.expandMachine(policy, nc, p)
 }
 
 // expandNetworks plans the subnets of one family, and returns the stored and the new resources.
@@ -232,7 +233,7 @@ func (e *expansion) plansIPv6Subnet(policy expand.SubnetPolicy, nn *vitistack.Ne
 	return e.Servers6 != nil && expand.TemplatesOf(e.Cluster.config).IPv6 != nil
 }
 
-func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) error {
+func (e *expansion) expandMachine(policy expand.Policy, nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) error {
 	for _, a := range p.Apply {
 		at := p.Assignment.Target
 		key := manifest.Key{Kind: expand.KindOf(at.Family), Namespace: nc.Namespace, Name: a.Name}
@@ -259,7 +260,11 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.A
 		entry.Action = Delete
 		entry.Object = it.kind.Describe(r).String()
 		entry.Message = "the NetworkConfiguration no longer needs this " + entry.Kind
-		if removal.Indirect {
+		switch {
+		case removal.Indirect && policy.IsUnlisted(nc):
+			entry.Message = fmt.Sprintf("spec.provider %q is not in --accepted-providers; "+
+				"the deletion waits for confirmation, unless --max-removal-percent is 100", expand.ProviderOf(nc))
+		case removal.Indirect:
 			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
 		}
 	}

@@ -36,6 +36,8 @@ const (
 	minRemovals = 5
 	// removalWindow is the period over which removals are counted.
 	removalWindow = time.Minute
+	// unlimitedPercent disables the guard.
+	unlimitedPercent = 100
 )
 
 // confirmsRemovals reports whether the user has confirmed removals on an object.
@@ -61,7 +63,7 @@ type budget struct {
 // limitOf returns how many of all KeaReservations may be removed. 100 percent disables the limit,
 // so it also covers KeaReservations that are created during the window.
 func limitOf(all, percent int) int {
-	if percent >= 100 {
+	if percent >= unlimitedPercent {
 		return math.MaxInt
 	}
 	return max(minRemovals, all*percent/100)
@@ -127,6 +129,22 @@ func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, con
 	return admitted, unconfirmed
 }
 
+// splitUnlisted is like split, for a NetworkConfiguration whose spec.provider is not in --accepted-providers. Even
+// the first indirect removal waits for confirmation. The budgets stay open, so unrelated removals continue.
+func (g *guard) splitUnlisted(all []expand.Removal, confirmed func(connection.Ref) bool) (admitted, unconfirmed []expand.Removal) {
+	if g.percent >= unlimitedPercent {
+		return all, nil
+	}
+	for _, r := range all {
+		if !r.Indirect || confirmed(connection.RefOf(r.Child)) {
+			admitted = append(admitted, r)
+		} else {
+			unconfirmed = append(unconfirmed, r)
+		}
+	}
+	return admitted, unconfirmed
+}
+
 // removalsHeld reports whether a NetworkConfiguration's status says that removals
 // wait for confirmation.
 func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
@@ -144,18 +162,22 @@ func (g *guard) unconfirmedText(policy expand.Policy, s *expand.Situation, p exp
 	if nn := s.Attachment().Network; nn != nil {
 		where = "NetworkNamespace " + nn.Name
 	}
+	confirm := fmt.Sprintf(`confirm the removals by annotating %s with %s: "true"`, where, annotationConfirmRemovals)
+	if policy.IsUnlisted(s.Machine) {
+		return fmt.Sprintf("%ss are due for removal because spec.provider %q is not in --accepted-providers (Helm: acceptedProviders), which is now %q. "+
+			"They are kept because such a removal needs confirmation. Add the value to the list, or %s",
+			expand.KindOf(s.Family()), expand.ProviderOf(s.Machine), strings.Join(policy.AcceptedProviders, ","), confirm)
+	}
 	return fmt.Sprintf("%[1]ss are due for removal because %[2]s. They are kept because %s %s would lose more than %d%% of its %[1]ss (and more than %[6]d) within a minute. "+
-		"Revert the change, or confirm the removals by annotating %s with %s: \"true\"",
-		expand.KindOf(s.Family()), causeOf(policy, s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
+		"Revert the change, or %s",
+		expand.KindOf(s.Family()), causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, confirm)
 }
 
 // causeOf describes the change that caused the unconfirmed removals.
-func causeOf(policy expand.Policy, s *expand.Situation, p expand.AttachmentPlan) string {
+func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
 	isListed := slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child))
 	switch {
-	case policy.SkipsProvider(s.Machine):
-		return fmt.Sprintf("the provider does not accept spec.provider %q (see --accepted-providers)", expand.ProviderOf(s.Machine))
-	case !p.Assignment.Ours:
+	case !p.Assignment.Ours && p.Assignment.Skipped == "":
 		return "the NetworkNamespace no longer uses Kea"
 	case s.IPv6 != nil && p.Assignment.Target == nil && isListed:
 		return "the NetworkNamespace has no status.ipv6Prefix"

@@ -65,7 +65,8 @@ type Options struct {
 
 	// MaxRemovalPercent is the percentage of a provider configuration's KeaReservations that may be
 	// removed within a minute as a side effect of other changes. Up to 5 removals are always
-	// allowed. Further removals are held until the user confirms them.
+	// allowed. Further removals, and all removals that AcceptedProviders causes, are held until the user
+	// confirms them.
 	MaxRemovalPercent int
 
 	// MaxConcurrentReconciles is the number of workers. Zero means the manager's default.

@@ -21,6 +21,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
@@ -154,6 +155,10 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 	return nil
 }
 
+// cacheSyncTimeout is how long a controller waits for its caches. The process exits if a controller in the manager
+// exceeds the timeout. A large fleet can take minutes to load, and a conversion webhook can be down for hours.
+const cacheSyncTimeout = 24 * time.Hour
+
 func (c *startCommand) newManager(cfg *rest.Config, leader *leadership.Leader, shard connection.Shard) (ctrl.Manager, error) {
 	s, err := cli.NewScheme()
 	if err != nil {
@@ -185,6 +190,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership.Leader, s
 		Metrics:                       metricsserver.Options{BindAddress: c.MetricsBindAddress},
 		HealthProbeBindAddress:        c.HealthProbeBindAddress,
 		PprofBindAddress:              c.PprofBindAddress,
+		Controller:                    config.Controller{CacheSyncTimeout: cacheSyncTimeout},
 		Cache: cache.Options{
 			DefaultTransform: cached.Share,
 			// Secrets have their own informers. The transform keeps their data out of this cache too.

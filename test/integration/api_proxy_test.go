@@ -31,6 +31,37 @@ type apiProxy struct {
 	delayed sync.RWMutex
 	// creations counts the requests that create a resource of the provider.
 	creations atomic.Int64
+	// lists maps a plural name, such as keareservations, to its *heldList.
+	lists sync.Map
+}
+
+// A heldList holds back the requests that list or watch a kind in all namespaces.
+type heldList struct {
+	released chan struct{}
+	requests atomic.Int64
+}
+
+// holdList holds back the list of a kind until release is called.
+func (p *apiProxy) holdList(plural string) *heldList {
+	l := &heldList{released: make(chan struct{})}
+	p.lists.Store(plural, l)
+	return l
+}
+
+func (l *heldList) release() { close(l.released) }
+
+// awaitRelease blocks a request for a held list.
+func (p *apiProxy) awaitRelease(r *http.Request) {
+	value, _ := p.lists.Load(strings.TrimPrefix(r.URL.Path, "/apis/"+v1alpha1.SchemeGroupVersion.String()+"/"))
+	l, isHeld := value.(*heldList)
+	if !isHeld {
+		return
+	}
+	l.requests.Add(1)
+	select {
+	case <-l.released:
+	case <-r.Context().Done():
+	}
 }
 
 // A delayedBody returns its data only while a lock is free.
@@ -78,6 +109,7 @@ func (c *cluster) startAPIProxy() *apiProxy {
 		if r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, "/apis/"+v1alpha1.Group+"/") {
 			p.creations.Add(1)
 		}
+		p.awaitRelease(r)
 		forward.ServeHTTP(w, r)
 	}))
 	c.t.Cleanup(p.Close)

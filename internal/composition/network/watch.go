@@ -24,10 +24,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 )
 
-// readLimit is the sync timeout for the caches of NewCache. It is long because a conversion webhook
-// can be down for hours, and restarting the controller would only fill the log.
-const readLimit = 24 * time.Hour
-
 // CRD returns the gate requirement for one of VitiStack's kinds. versions lists the supported
 // versions in order of preference. The schema is retained because older CRDs lack some fields.
 func CRD(r schema.GroupResource, versions ...string) gate.CRD {
@@ -66,7 +62,6 @@ func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cac
 
 // NewController returns a controller that the caller starts and stops, and that watches some sources.
 func NewController(mgr ctrl.Manager, name string, o controller.Options, sources ...source.Source) (controller.Controller, error) {
-	o.CacheSyncTimeout = readLimit
 	o.NewQueue = fairqueue.Options{}.New
 	o.SkipNameValidation = new(true) // A restarted controller reuses its name.
 	return kube.NewController(mgr, name, o, sources...)

@@ -5,7 +5,6 @@ package networkconfiguration
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
@@ -47,14 +46,9 @@ var ipv6ByMAC = cached.NewIndex("mac", func(r expand.Child) []string {
 	return []string{expand.HWAddressOf(r).String()}
 })
 
-// indexLimit is the timeout for indexing KeaReservations in the manager's cache, whose CRD can be
-// deleted at any time. After a timeout the controller is restarted.
-const indexLimit = 2 * time.Minute
-
-// childKinds fills the caches of the available kinds and returns them.
-func (s *starter) childKinds(ctx context.Context) (map[kea.Family]*childKind, error) {
-	ctx, done := context.WithTimeout(ctx, indexLimit)
-	defer done()
+// childKinds fills the caches of the available kinds and returns them. It has no timeout, because a restart of the
+// controller would discard the NetworkConfigurations that have been loaded.
+func (s *starter) childKinds(ctx context.Context, hasIPv6 bool) (map[kea.Family]*childKind, error) {
 	o := s.options
 	if err := o.Reservations.Lister.Fill(ctx); err != nil {
 		return nil, err
@@ -63,7 +57,7 @@ func (s *starter) childKinds(ctx context.Context) (map[kea.Family]*childKind, er
 		return o.Reservations.Lister.With(mirror.DeviceTopic(mac))
 	}
 	out := map[kea.Family]*childKind{kea.DHCPv4: s.newChildKind(o.Reservations, withMAC)}
-	if !s.hasIPv6() {
+	if !hasIPv6 {
 		return out, nil
 	}
 

@@ -54,7 +54,13 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	}
 	g.Go(func() error { return machineCache.Start(ctx) }) // It loads while childKinds waits for the other caches.
 
-	children, err := s.childKinds(ctx)
+	// The cache of KeaReservation6s never fills if their CRD is deleted, so that change must also end childKinds.
+	hasIPv6 := s.hasIPv6()
+	g.Go(func() error { return s.awaitIPv6Change(ctx, hasIPv6) })
+	children, err := s.childKinds(ctx, hasIPv6)
+	if errors.Is(context.Cause(ctx), errIPv6Changed) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -69,7 +75,6 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 
 	g.Go(func() error { return c.Start(ctx) })
 	g.Go(func() error { return s.reportUnread(ctx, networks.Informer) })
-	g.Go(func() error { return s.awaitIPv6Change(ctx, children[kea.DHCPv6] != nil) })
 	if err := g.Wait(); err != nil && !errors.Is(err, errIPv6Changed) {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}

@@ -161,7 +161,8 @@ func setupUsage(mgr ctrl.Manager, g *gate.Gate, c configs, shard connection.Shar
 
 		checkConfigCRDs: g.CheckConfigCRDs,
 	}
-	return ctrl.NewControllerManagedBy(mgr).
+	// The cache of a kind never fills if its CRD is deleted during the start, which must not block an uninstallation.
+	return ctrl.NewControllerManagedBy(filledCacheManager{mgr}).
 		Named(name).
 		For(c.kind.newConfig(), specOrLabels).
 		WatchesRawSource(changed).

@@ -50,15 +50,13 @@ func NewLister(informers cache.Informers, k lifecycle.ControllerKind) *Lister {
 	}
 }
 
-// Fill waits for up to cached.SyncLimit until the cache is filled. It may be called again.
+// Fill waits until the cache is filled or ctx is canceled. It may be called again.
 func (l *Lister) Fill(ctx context.Context) error {
 	l.filling.Lock()
 	defer l.filling.Unlock()
 	if l.store.Load() != nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, cached.SyncLimit)
-	defer cancel()
 	store, err := cached.AddIndexers(ctx, l.informers, l.empty, l.indexers()...)
 	if err != nil {
 		return fmt.Errorf("cannot index %T: %w", l.empty, err)

@@ -56,7 +56,7 @@ func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 		return err
 	}
 	if t.Kube != nil && !report.IsManaged() {
-		if err := c.noteSkipped(ctx, t, q, report); err != nil {
+		if err := c.noteMachines(ctx, t, q, report); err != nil {
 			return err
 		}
 	}
@@ -77,9 +77,9 @@ func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	return err
 }
 
-// noteSkipped reads the NetworkConfigurations, and notes why the provider skips the machine. It fails only
+// noteMachines reads the NetworkConfigurations, and adds the notes about the machine. It fails only
 // for an invalid flag, because the rest of the report needs no permission to read VitiStack's objects.
-func (c *ExplainCommand) noteSkipped(ctx context.Context, t *connection.CommandTarget, q explain.Question, report *explain.Report) error {
+func (c *ExplainCommand) noteMachines(ctx context.Context, t *connection.CommandTarget, q explain.Question, report *explain.Report) error {
 	stack, err := plan.ReadVitiStack(ctx, t.Kube)
 	if err == nil {
 		err = c.Providers.defaultToInstalled(ctx, t)
@@ -92,6 +92,6 @@ func (c *ExplainCommand) noteSkipped(ctx context.Context, t *connection.CommandT
 	if err != nil {
 		return err
 	}
-	report.NoteSkipped(q, stack, expand.Policy{AcceptedProviders: policy.AcceptedProviders, Strict: policy.StrictProvider})
+	report.NoteMachines(q, stack, expand.Policy{AcceptedProviders: policy.AcceptedProviders, Strict: policy.StrictProvider})
 	return nil
 }

@@ -74,7 +74,7 @@ func TestAcceptedProviders(t *testing.T) {
 		s.awaitHost(macOf(n), addresses[n])
 	}
 	expectContains(t, "plan", run("plan").stdout, "No changes")
-	expectContains(t, "explain", run("explain", s.namespace+"/vm1").stderr, "/vm1 has the MAC address "+macOf(1))
+	expectContains(t, "explain", run("explain", s.namespace+"/vm1").stderr, "with its MAC address", "/vm1 has the MAC address "+macOf(1))
 	expectContains(t, "plan", run("plan", "--fail-on=blocked", "--accepted-providers=proxmox").stdout,
 		"7 to delete", "waits for confirmation, unless --max-removal-percent is 100")
 

@@ -30,8 +30,9 @@ func (r *Report) IsManaged() bool {
 	return false
 }
 
-// NoteSkipped notes why the provider skips the NetworkConfigurations that a question concerns.
-func (r *Report) NoteSkipped(q Question, stack VitiStack, policy expand.Policy) {
+// NoteMachines notes why the provider skips the NetworkConfigurations that a question concerns. If the question
+// names a NetworkConfiguration, it also notes the MAC addresses.
+func (r *Report) NoteMachines(q Question, stack VitiStack, policy expand.Policy) {
 	isExplained := func(mac kea.Identifier) bool {
 		return mac == q.Device || slices.ContainsFunc(r.Devices, func(d Device) bool { return d.Identifier == mac.String() })
 	}
@@ -41,6 +42,11 @@ func (r *Report) NoteSkipped(q Question, stack VitiStack, policy expand.Policy) 
 		}
 		if cause := policy.SkipCause(nc, stack.Networks(nc.Namespace)); cause != "" {
 			r.note("The provider skips NetworkConfiguration %s: %s.", lifecycle.Name(nc), cause)
+		}
+		if lifecycle.Name(nc) == q.Owner {
+			for _, mac := range expand.MACsOf(nc) {
+				r.note("NetworkConfiguration %s has the MAC address %s.", q.Owner, mac)
+			}
 		}
 	}
 }

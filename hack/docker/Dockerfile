@@ -14,8 +14,5 @@ RUN find /etc/apt/sources.list* -type f -exec sed -i s/trixie-updates/trixie-bac
 COPY kea-dhcp4.conf /etc/kea/kea-dhcp4.conf
 
 # Kea is process 1 after every start, so it would mistake the PID file of a killed container for a running Kea.
-# Each start empties /dev/shm.
-ENV KEA_PIDFILE_DIR=/dev/shm
-
 # Without -X, Kea 3.1 and newer refuse a control socket that has no login.
-CMD ["kea-dhcp4", "-X", "-c", "/etc/kea/kea-dhcp4.conf"]
+CMD ["sh", "-c", "rm -f /run/kea/*.pid && exec kea-dhcp4 -X -c /etc/kea/kea-dhcp4.conf"]

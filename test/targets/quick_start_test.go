@@ -49,13 +49,29 @@ func TestQuickStart(t *testing.T) {
 	sh.succeeds(t, deleteNamespace)
 }
 
-// startComposeKea runs compose.yaml until the test ends. restart kills the container, and then replaces it.
+// TestQuickStartLogin checks the login that the quick start names for the Kea of make kea-up.
+func TestQuickStartLogin(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	const startKea, login = `eval "$(make -s kea-up)"`, "-u crossplane:demo"
+	port := freePort(t)
+	sh := shell{"STATE_DIR=" + t.TempDir(), "PORT=" + port}
+	sh.succeeds(t, "cat "+quickStartPage, startKea, login)
+
+	defer sh.succeeds(t, "make kea-down")
+	sh.succeeds(t, startKea)
+	withLogin := strings.NewReplacer("curl", "curl "+login, "8000", port)
+	sh.succeeds(t, withLogin.Replace(blocks(t, quickStartPage, "sh reservations")[0]), "IPv4 host(s) found")
+}
+
+// startComposeKea runs compose.yaml until the test ends. restart kills, restarts and then replaces the container.
 func startComposeKea(t *testing.T, sh shell) (url string, restart func()) {
 	sh = sh.with("COMPOSE_PROJECT_NAME=provider-kea-test")
 	t.Cleanup(func() { sh.succeeds(t, "docker compose down --volumes") })
 	sh.succeeds(t, blocks(t, quickStartPage, "sh compose")[0])
 	return "http://localhost:8000", func() {
 		sh.succeeds(t, "docker compose kill; docker compose up --wait")
+		sh.succeeds(t, "docker compose restart; docker compose up --wait")
 		sh.succeeds(t, "docker compose down; docker compose up --wait")
 	}
 }

@@ -74,7 +74,7 @@ type startCommand struct {
 
 	Composition cli.CompositionFlags `embed:""`
 
-	MaxRemovalPercent int `group:"vitistack" default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed, except that every removal caused by --accepted-providers waits. 100 disables the protection."`
+	MaxRemovalPercent int `group:"vitistack" default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. The limit is at least 5 removals. Removals that --accepted-providers causes wait even below the limit. 100 disables the protection."`
 
 	KeaOperator keaOperatorFlags `embed:""`
 

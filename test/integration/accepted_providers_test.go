@@ -5,6 +5,7 @@ package integration
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -76,7 +78,7 @@ func TestAcceptedProviders(t *testing.T) {
 	expectContains(t, "plan", run("plan").stdout, "No changes")
 	expectContains(t, "explain", run("explain", s.namespace+"/vm1").stderr, "with its MAC address", "/vm1 has the MAC address "+macOf(1))
 	expectContains(t, "plan", run("plan", "--fail-on=blocked", "--accepted-providers=proxmox").stdout,
-		"7 to delete", "waits for confirmation, unless --max-removal-percent is 100")
+		"7 to delete", "needs confirmation, unless --max-removal-percent is 100")
 
 	awaitHeld := func(want int) {
 		testenv.Eventually(t, fmt.Sprint(want, " removals to be held"), func(ctx context.Context) error {
@@ -93,9 +95,17 @@ func TestAcceptedProviders(t *testing.T) {
 			return errorIf(held != want, fmt.Sprint(held, " removals are held"))
 		})
 	}
+	// This machine is off, and its hand-made reservation has only a hostname.
+	s.createHost(kea.Reservation{Identifier: kea.HWAddress(mac), Hostname: "off"})
+	s.awaitSnapshots(2)
+	off := s.newNetworkConfiguration("off", mac)
+	off.Spec.Provider = "proxmox"
+	s.createObject(off)
+	s.awaitAdoptionEvent("off-" + strings.ReplaceAll(mac, ":", ""))
+
 	writes := s.countHostWritesInKeaLog()
 	restart("--accepted-providers=dc-west", 1)
-	awaitHeld(1)
+	awaitHeld(2)
 	s.awaitEvent("vm0", "RemovalsHeld", `spec.provider "proxmox" is not in --accepted-providers`)
 	restart("--accepted-providers=proxmox,dc-west", 2)
 	awaitHeld(0)
@@ -105,7 +115,7 @@ func TestAcceptedProviders(t *testing.T) {
 	updateObject(s.fixture, machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "dc-east" })
 	s.awaitNoHost(macOf(1))
 	restart("--accepted-providers=", 0)
-	awaitHeld(machineCount - 1)
+	awaitHeld(machineCount)
 	s.deleteObject(machines[2])
 	s.awaitNoHost(macOf(2))
 

@@ -263,7 +263,7 @@ func (e *expansion) expandMachine(policy expand.Policy, nc *vitistack.NetworkCon
 		switch {
 		case removal.Indirect && policy.IsUnlisted(nc):
 			entry.Message = fmt.Sprintf("spec.provider %q is not in --accepted-providers; "+
-				"the deletion waits for confirmation, unless --max-removal-percent is 100", expand.ProviderOf(nc))
+				"the deletion needs confirmation, unless --max-removal-percent is 100", expand.ProviderOf(nc))
 		case removal.Indirect:
 			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
 		}

@@ -80,6 +80,13 @@ func (p Policy) Decide(s *Situation) AttachmentPlan {
 		out.prune(s, a.MACs())
 		return out
 	}
+	if p.IsUnlisted(s.Machine) && !p.reassignedByUser(s.Machine) {
+		for _, r := range s.Owned {
+			// Unlike drop, this also guards a reservation that has only a hostname, or that awaits a restore.
+			out.addRemoval(Removal{Child: r, Indirect: PastOf(r).MayExist})
+		}
+		return out
+	}
 	if !out.Assignment.Ours {
 		for _, r := range s.Owned {
 			out.drop(r, !p.reassignedByUser(s.Machine))
@@ -194,11 +201,16 @@ func (out *AttachmentPlan) prune(s *Situation, macs []kea.Identifier) {
 const unguarded = false
 
 // drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that has
-// no address, because nothing is lost with it.
+// no address.
 func (out *AttachmentPlan) drop(r Child, indirect bool) {
-	isPlanned := slices.ContainsFunc(out.Remove, func(planned Removal) bool { return planned.Child == r })
-	if isPlanned || meta.WasDeleted(r) {
+	out.addRemoval(Removal{Child: r, Indirect: indirect && PastOf(r).HasAddress})
+}
+
+// addRemoval adds a removal, unless it is planned or has begun.
+func (out *AttachmentPlan) addRemoval(r Removal) {
+	isPlanned := slices.ContainsFunc(out.Remove, func(planned Removal) bool { return planned.Child == r.Child })
+	if isPlanned || meta.WasDeleted(r.Child) {
 		return
 	}
-	out.Remove = append(out.Remove, Removal{Child: r, Indirect: indirect && PastOf(r).HasAddress})
+	out.Remove = append(out.Remove, r)
 }

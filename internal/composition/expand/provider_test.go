@@ -6,8 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -91,6 +94,34 @@ func TestRemovalByProvider(t *testing.T) {
 			}
 			if got != tc.want {
 				t.Errorf("the KeaReservation is %s, want %s", got, tc.want)
+			}
+		})
+	}
+}
+
+// TestUnlistedWithoutAddress removes a value from the list while Kea reserves no address for its machine.
+func TestUnlistedWithoutAddress(t *testing.T) {
+	adopted := func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.HWAddress = MAC1 }
+	subnetLost := func(r *v1alpha1.KeaReservation) {
+		r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSubnetNotFound})
+	}
+	for name, tc := range map[string]struct {
+		state       []ReservationOption
+		wantGuarded bool
+	}{
+		"NothingInKea":  {state: []ReservationOption{Waiting}},
+		"Adopted":       {state: []ReservationOption{Waiting, adopted}, wantGuarded: true},
+		"AwaitsRestore": {state: []ReservationOption{WithAddress, subnetLost}, wantGuarded: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			nc := Machine("vm", []string{MAC1}, Provider("proxmox"))
+			p := expand.Policy{}.Decide(&expand.Situation{
+				Machine:  nc,
+				Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)},
+				Owned:    []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, tc.state...)},
+			})
+			if len(p.Remove) != 1 || p.Remove[0].Indirect != tc.wantGuarded {
+				t.Errorf("the removals are %+v, want one with Indirect %t", p.Remove, tc.wantGuarded)
 			}
 		})
 	}

@@ -355,7 +355,9 @@ func unusedCRDDeletedByMistake(s *site) {
 func rescueAfterCRDDeletion(s *site) {
 	s.runShell("kubectl delete crds keasubnets.kea.crossplane.io --wait=false")
 	s.runShell("kubectl delete crds keareservations.kea.crossplane.io keareservation6s.kea.crossplane.io keasubnet6s.kea.crossplane.io")
+	s.provider.stop()
 	s.runShell(s.getManualCode("upgrade.md", `["Observe"]`))
+	s.startProvider()
 	s.runShell("kubectl wait --for=delete --timeout=5m crds/keasubnets.kea.crossplane.io")
 	s.provider.stop()
 	s.ownCluster.installCRDs(allCRDs...)

@@ -68,8 +68,8 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 	case q.Address.IsValid():
 		r.note("No reservation or lease of a client was found for %s.", q.Address)
 	case q.Owner != "":
-		r.note("No reservation belongs to a KeaReservation or KeaReservation6 named %s. "+
-			"For a NetworkConfiguration, run provider explain with its MAC address. For a subnet, run provider list subnets.", q.Owner)
+		r.note("If %s is a NetworkConfiguration, run provider explain with its MAC address. For a subnet, run provider list subnets. "+
+			"No KeaReservation or KeaReservation6 with that name owns a reservation.", q.Owner)
 	case q.Hostname != "":
 		r.note("No reservation or active lease has the hostname %s.", q.Hostname)
 	default:

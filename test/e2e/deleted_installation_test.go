@@ -107,7 +107,7 @@ apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
 metadata: {namespace: default, name: fleet%d, labels: {fleet: ""}}
 spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.%d}}
-`, n, subnet, fleetMAC(n), 200+n)
+`, n, subnet, fleetMAC(n), 150+n)
 	}
 	apply(t, manifest.String())
 	kubectl(t, "wait", "keareservations,keasubnets", "--selector=fleet", "--for=condition=Ready", "--timeout=5m")

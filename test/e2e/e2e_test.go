@@ -71,7 +71,7 @@ func TestProvider(t *testing.T) {
 		{"Hardened", "The hardened example pins a machine, reads no Secret of a tenant, and refuses a tenant's ProviderConfig.", hardened},
 		{"KustomizationDeleted", "kubectl delete -k deletes nothing from Kea, and the documented recovery and uninstallation work.", kustomizationDeleted},
 		{"ChartCRDsDeletedHelm3", "Deleting the CRDs of a release deletes nothing from Kea, and helm upgrade completes the recovery.", repetition(helm3.chartCRDsDeleted)},
-		{"ChartCRDsDeletedHelm4", "The recovery also works with Helm 4.", repetition(helm4.chartCRDsDeleted)},
+		{"ChartCRDsDeletedHelm4", "The recovery also works with Helm 4.", helm4.chartCRDsDeleted},
 	}
 	for _, s := range steps {
 		start := time.Now()

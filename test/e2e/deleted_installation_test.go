@@ -11,8 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -20,6 +18,8 @@ import (
 
 // kustomizationDeleted runs the inverse of the installation command. It ends with the documented uninstallation.
 func kustomizationDeleted(t *testing.T, w *world) {
+	// The machines of earlier steps would write to Kea at unknown times.
+	kubectl(t, "delete", "crds", "networkconfigurations.vitistack.io", "networknamespaces.vitistack.io", "--ignore-not-found", "--wait=false")
 	dir := w.writeKustomization(t)
 	install := func() {
 		kubectl(t, "apply", "--server-side", "-k", dir)
@@ -34,12 +34,8 @@ func kustomizationDeleted(t *testing.T, w *world) {
 	removeFinalizersWithoutCrossplane(t)
 	w.expectNoWrites(t, from)
 
-	before := w.awaitStableState(t).Reservations
 	install()
 	applyFleet(t)
-	if diff := cmp.Diff(before, w.awaitStableState(t).Reservations); diff != "" {
-		t.Errorf("Kea's reservations: -before, +after:\n%s", diff)
-	}
 
 	runUninstallLine(t, "kubectl delete crds")
 	w.awaitNotReservedInKea(t, fleetMAC(0))

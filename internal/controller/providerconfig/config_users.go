@@ -116,7 +116,7 @@ func terminating(pc config, message string) xpv2.Condition {
 // inUse returns the condition of a deleted provider configuration with users.
 func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc config, by []users.KindCount) xpv2.Condition {
 	if err := r.checkConfigCRDs(ctx); err != nil {
-		// undoCommand would complete the deletion of the CRD, which keeps deleted resources from changing Kea.
+		// The terminating CRD keeps deleted resources from changing Kea. undoCommand would end that protection.
 		return terminating(pc, "resources use this configuration: "+err.Error())
 	}
 	message := inUseMessage(ref, by)

@@ -261,7 +261,7 @@ func (e *expansion) expandMachine(policy expand.Policy, nc *vitistack.NetworkCon
 		entry.Object = it.kind.Describe(r).String()
 		entry.Message = "the NetworkConfiguration no longer needs this " + entry.Kind
 		switch {
-		case removal.Indirect && policy.IsUnlisted(nc):
+		case removal.Indirect && policy.RemovedFromList(nc):
 			entry.Message = fmt.Sprintf("spec.provider %q is not in --accepted-providers; "+
 				"the deletion needs confirmation, unless --max-removal-percent is 100", expand.ProviderOf(nc))
 		case removal.Indirect:

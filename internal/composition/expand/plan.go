@@ -80,7 +80,7 @@ func (p Policy) Decide(s *Situation) AttachmentPlan {
 		out.prune(s, a.MACs())
 		return out
 	}
-	if p.IsUnlisted(s.Machine) && !p.reassignedByUser(s.Machine) {
+	if p.RemovedFromList(s.Machine) {
 		for _, r := range s.Owned {
 			// Unlike drop, this also guards a reservation that has only a hostname, or that awaits a restore.
 			out.addRemoval(Removal{Child: r, Indirect: PastOf(r).MayExist})

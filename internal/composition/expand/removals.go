@@ -37,6 +37,20 @@ func (p Policy) reassignedByUser(nc *vitistack.NetworkConfiguration) bool {
 	return ready != nil && ready.ObservedGeneration != nc.Generation
 }
 
+// RemovedFromList reports whether a change of AcceptedProviders, and no edit of the spec, causes the removal of a
+// NetworkConfiguration's KeaReservations.
+func (p Policy) RemovedFromList(nc *vitistack.NetworkConfiguration) bool {
+	return p.IsUnlisted(nc) && !p.reassignedByUser(nc) && !editedBeforeFirstStatus(nc)
+}
+
+// editedBeforeFirstStatus reports whether a NetworkConfiguration was edited, and has no condition of the provider.
+// A new machine gets its KeaReservations before its first status.
+func editedBeforeFirstStatus(nc *vitistack.NetworkConfiguration) bool {
+	ready := apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
+	held := apimeta.FindStatusCondition(nc.Status.Conditions, ConditionRemovalsHeld)
+	return nc.Generation > 1 && ready == nil && held == nil
+}
+
 // isFromNetwork reports whether a KeaReservation was created for a target's NetworkNamespace and
 // provider configuration, possibly under another prefix.
 func isFromNetwork(r Child, at *Target) bool {

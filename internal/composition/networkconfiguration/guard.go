@@ -129,7 +129,7 @@ func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, con
 	return admitted, unconfirmed
 }
 
-// splitUnlisted is like split, for a NetworkConfiguration whose spec.provider is not in --accepted-providers. Even
+// splitUnlisted is like split, for a NetworkConfiguration whose spec.provider was removed from the list. Even
 // the first indirect removal waits for confirmation. The budgets stay open, so unrelated removals continue.
 func (g *guard) splitUnlisted(all []expand.Removal, confirmed func(connection.Ref) bool) (admitted, unconfirmed []expand.Removal) {
 	if g.percent >= unlimitedPercent {

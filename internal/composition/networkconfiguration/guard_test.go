@@ -144,7 +144,9 @@ func TestGuard(t *testing.T) {
 // TestRemovalOfUnlistedMachine plans the removal of one machine, which is below the limit, and then the removal of
 // an unrelated machine whose network no longer uses Kea.
 func TestRemovalOfUnlistedMachine(t *testing.T) {
-	edited := metav1.Condition{Type: vitistack.ConditionReady, ObservedGeneration: -1}
+	const generation = 2
+	unedited := metav1.Condition{Type: vitistack.ConditionReady, ObservedGeneration: generation}
+	edited := metav1.Condition{Type: vitistack.ConditionReady, ObservedGeneration: generation - 1}
 	held := metav1.Condition{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}
 	for name, tc := range map[string]struct {
 		percent    int
@@ -152,11 +154,12 @@ func TestRemovalOfUnlistedMachine(t *testing.T) {
 		confirm    string
 		wantHeld   bool
 	}{
-		"RemovedFromList":        {percent: 10, wantHeld: true},
+		"RemovedFromList":        {percent: 10, conditions: []metav1.Condition{unedited}, wantHeld: true},
 		"AlreadyHeld":            {percent: 10, conditions: []metav1.Condition{held}, wantHeld: true},
 		"Confirmed":              {percent: 10, conditions: []metav1.Condition{held}, confirm: "true"},
 		"ProviderEdited":         {percent: 10, conditions: []metav1.Condition{edited}},
-		"ProtectionOff":          {percent: 100},
+		"EditedBeforeStatus":     {percent: 10},
+		"ProtectionOff":          {percent: 100, conditions: []metav1.Condition{unedited}},
 		"ProtectionOffWhileHeld": {percent: 100, conditions: []metav1.Condition{held}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -175,6 +178,7 @@ func TestRemovalOfUnlistedMachine(t *testing.T) {
 				})
 			}
 			nc := Machine("vm", []string{MAC1}, Provider("proxmox"))
+			nc.Generation = generation
 			nc.Status.Conditions = tc.conditions
 			nn := Network("net", "10.0.0.0/24", 0)
 			nn.Annotations = map[string]string{annotationConfirmRemovals: tc.confirm}

@@ -181,7 +181,7 @@ func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan 
 		return configConfirms(ctx, r.kube, ref)
 	}
 	kind := r.children[s.Family()]
-	if r.policy.IsUnlisted(s.Machine) {
+	if r.policy.RemovedFromList(s.Machine) {
 		out.Remove, out.Unconfirmed = kind.guard.splitUnlisted(out.Remove, confirmed)
 	} else {
 		out.Remove, out.Unconfirmed = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)

@@ -99,6 +99,10 @@ func TestMachineOff(t *testing.T) {
 				return fmt.Errorf("there are %d KeaReservations", len(all.Items))
 			}
 			r = &all.Items[0]
+			// The machine's status can still describe the predecessor of a new KeaReservation.
+			if r.Spec.ForProvider.IPAddress != address {
+				return fmt.Errorf("%s is pinned to %q", formatConditions(r), r.Spec.ForProvider.IPAddress)
+			}
 			interfaces := nc.Status.NetworkInterfaces
 			showsAddress := len(interfaces) == 1 && interfaces[0].DHCPReserved && slices.Equal(interfaces[0].IPv4Addresses, []string{address})
 			if nc.Status.Phase != vitistack.PhaseReady || !showsAddress || !reached() {

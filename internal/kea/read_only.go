@@ -15,7 +15,6 @@ var readCommands = map[string]bool{
 	"status-get":                 true,
 	commandConfigGet:             true,
 	commandStatisticGet:          true,
-	"statistic-get-all":          true,
 	"subnet4-list":               true,
 	"subnet4-get":                true,
 	"network4-get":               true,

@@ -83,11 +83,8 @@ const (
 // AllocationMethod is where an interface's address comes from.
 type AllocationMethod string
 
-// Values of AllocationMethod.
-const (
-	AllocationMethodDHCP   AllocationMethod = "dhcp"
-	AllocationMethodStatic AllocationMethod = "static"
-)
+// AllocationMethodDHCP is the only AllocationMethod that the provider reports.
+const AllocationMethodDHCP AllocationMethod = "dhcp"
 
 // A NetworkConfiguration describes the network interfaces of a machine.
 //

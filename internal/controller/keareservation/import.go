@@ -268,8 +268,7 @@ func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
 			return false, fmt.Errorf("server %s shares the hosts-database, but has another ID for the subnet and ignores the reservation", s.Name)
 		}
 		if s.State == decide.Pending && !s.Exists {
-			return false, fmt.Errorf("%s: server %s does not have it, and the provider would create it there",
-				imports.ServersDisagree, s.Name)
+			return false, imports.MissingOn(s.Name)
 		}
 	}
 	for _, step := range o.Steps {

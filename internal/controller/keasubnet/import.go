@@ -122,7 +122,7 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 			return fmt.Errorf("server %s has %d subnets with this prefix, and a %s cannot tell them apart", v.Server, uses, from.Kind)
 		}
 		if v.Config == nil && owner.Resource == "" {
-			return fmt.Errorf("%s: server %s does not have it, and the provider would create it there", imports.ServersDisagree, v.Server)
+			return imports.MissingOn(v.Server)
 		}
 	}
 	bare := decide.Desired{Prefix: prefix, ObserveOnly: true}

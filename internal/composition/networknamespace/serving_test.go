@@ -37,9 +37,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestServing runs the controller against a real API server. Each scenario has its own namespace and
-// ClusterProviderConfig, both named after the scenario, and its own Kea server with the subnet 10.0.0.0/24.
-func TestServing(t *testing.T) {
+// startAPIServer starts a real API server with the CRDs that the controller needs.
+func startAPIServer(t *testing.T) (*rest.Config, client.Client) {
+	t.Helper()
 	crds := filepath.Join(testenv.Root(), "package", "crds")
 	plane := testenv.StartControlPlane(t,
 		filepath.Join(testenv.Root(), "internal", "composition", "vitistack", "testdata", "networknamespaces-v0.8.70.yaml"),
@@ -51,8 +51,31 @@ func TestServing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return plane.Config, kube
+}
+
+// TestNetworkBeforeStart checks that the controller enqueues the NetworkNamespaces that exist when it starts.
+// The test has no provider configuration, whose own event would also enqueue the network.
+func TestNetworkBeforeStart(t *testing.T) {
+	config, kube := startAPIServer(t)
+	fx := &fixture{T: t, kube: kube, sets: connection.NewSets(), name: "existing"}
+	fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.name}})
+	nn := fx.network("net", "10.1.0.0/24")
+	patch := client.MergeFrom(nn.DeepCopy())
+	nn.Annotations[expand.AnnotationSubnet] = "mistyped"
+	if err := kube.Patch(t.Context(), nn, patch); err != nil {
+		t.Fatal(err)
+	}
+	startManager(t, config, fx.sets)
+	fx.awaitEvent(nn, "Misconfigured", `is "mistyped"`)
+}
+
+// TestServing runs the controller against a real API server. Each scenario has its own namespace and
+// ClusterProviderConfig, both named after the scenario, and its own Kea server with the subnet 10.0.0.0/24.
+func TestServing(t *testing.T) {
+	config, kube := startAPIServer(t)
 	sets := connection.NewSets()
-	startManager(t, plane.Config, sets)
+	startManager(t, config, sets)
 	t.Run("Scenarios", func(t *testing.T) {
 		for name, scenario := range map[string]func(*fixture){
 			"made":    made,

@@ -75,3 +75,35 @@ func TestRestoreLastGood(t *testing.T) {
 		})
 	}
 }
+
+// TestUndoReload covers an adopted reservation that a reload has reverted while the spec is blocked.
+func TestUndoReload(t *testing.T) {
+	t.Parallel()
+	reloaded := view("memory@kea1", has(host(ip(49))))
+	twoDomains := kea.OptionData{Name: "domain-name", Data: "a.example,b.example"}
+	cases := map[string]struct {
+		last netip.Addr
+		want *kea.Reservation // nil if nothing is written.
+	}{
+		"InsideSubnet":  {last: ip(50), want: host(ip(50), ownedBy(me))},
+		"OutsideSubnet": {last: netip.MustParseAddr("10.124.0.50")},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			desired := desiredAt(ip(51), options(twoDomains))
+			desired.Past.Managed = true
+			desired.Past.LastObserved = host(tc.last)
+			p := decide.Decide([]decide.View{reloaded}, desired, me)
+			if p.State != decide.InvalidOption {
+				t.Errorf("state %s, want InvalidOption", p.State)
+			}
+			var got *kea.Reservation
+			if len(p.Steps) > 0 {
+				got = new(onlyStep(t, p).Want)
+			}
+			if diff := cmp.Diff(tc.want, got, equate()); diff != "" {
+				t.Errorf("restored reservation: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}

@@ -18,8 +18,6 @@ const (
 	firstGuest = 200_000
 	// newMachines is the number of machines whose time to Ready is measured during the day.
 	newMachines = 11
-	// leaderChanges is the number of measured changes of leader. Each includes a random wait for the Lease.
-	leaderChanges = 9
 )
 
 // day measures one lease time of an ordinary day: the fleet renews, guests come and go, and some machines are off.
@@ -63,7 +61,7 @@ func (s *site) day() []row {
 	if s.program == *previousFlag {
 		return rows // This build has taken its turns as leader on the current build's site.
 	}
-	return append(rows, s.takeTurns(leaderChanges, s.changeLeader)...)
+	return append(rows, s.takeTurns(s.leaderChanges(), s.changeLeader)...)
 }
 
 // admitGuest gives a client without a reservation a short lease, which the client lets expire.
@@ -94,6 +92,15 @@ func (s *site) timeNewMachines() string {
 	}
 	slices.Sort(took)
 	return seconds(percentile(took, 50)) + " / " + seconds(slices.Max(took))
+}
+
+// leaderChanges returns the number of measured changes of leader. Each includes a random wait for the Lease.
+// In a large fleet, that wait matters little, and each change takes minutes.
+func (s *site) leaderChanges() int {
+	if s.fleet > 10_000 {
+		return 3
+	}
+	return 9
 }
 
 // changeLeader shuts the leader down beside a standby replica, and measures until a machine is Ready that

@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// describeComputer returns the provider's commit, the date, the CPU and the Go version.
+// describeComputer returns the provider's version and commit, the date, the CPU and the Go version.
 func describeComputer() string {
 	cpu := runtime.GOARCH
 	b, _ := os.ReadFile("/proc/cpuinfo")
@@ -28,8 +28,19 @@ func describeComputer() string {
 			break
 		}
 	}
-	return fmt.Sprintf("provider-kea %s, %s; %d cores (%s); Go %s",
-		commit(), time.Now().UTC().Format(time.DateOnly), runtime.NumCPU(), cpu, strings.TrimPrefix(runtime.Version(), "go"))
+	return fmt.Sprintf("provider-kea %s at %s, %s; %d cores (%s); Go %s",
+		version(), commit(), time.Now().UTC().Format(time.DateOnly), runtime.NumCPU(), cpu, strings.TrimPrefix(runtime.Version(), "go"))
+}
+
+// version returns the version that the measured commit belongs to.
+func version() string {
+	makefile, _ := os.ReadFile(filepath.Join(testenv.Root(), "Makefile"))
+	for line := range strings.Lines(string(makefile)) {
+		if release, ok := strings.CutPrefix(line, "RELEASE := v"); ok {
+			return strings.TrimSpace(release)
+		}
+	}
+	return "of an unknown version"
 }
 
 // commit returns the commit that is measured. Changes to the benchmark's own results do not make it
@@ -41,7 +52,7 @@ func commit() string {
 	}
 	name, err := git("describe", "--tags", "--always")
 	if err != nil {
-		return "of an unknown commit"
+		return "an unknown commit"
 	}
 	if _, err := git("diff", "--quiet", "HEAD", "--", ":!docs/design/benchmarks.*"); err != nil {
 		return name + "-dirty"

@@ -23,8 +23,8 @@ const sampleInterval = 97
 // TestFaults injects every fault into every command of a few scripts. faults_kinds_test.go defines the faults,
 // and faults_scripts_test.go defines the setups and the scripts. After a fault, the invariants in
 // faults_invariants_test.go must hold. A cell is one fault in one command, and the table in testdata/faults.md
-// lists the cells. By default only a sample is run. To run all cells (ten minutes of CPU time) or one script,
-// or to write the table:
+// lists the cells. By default only a sample is run. To run all cells (at least 22 minutes of CPU time)
+// or one script, or to write the table:
 //
 //	go test ./internal/controller/keareservation/apply -run TestFaults -every-fault
 //	go test ./internal/controller/keareservation/apply -run TestFaults/MoveAddress -every-fault

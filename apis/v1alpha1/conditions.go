@@ -206,8 +206,8 @@ const (
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
 	// ReasonAddressInUse means that the reserved address is leased to another client or under a former
 	// subnet ID, so this client cannot get that address for now. If the message refers to the Ready condition, resolve
-	// that condition and keep the lease, which can belong to the running owner of the address. Otherwise, wait until
-	// the lease expires, or release it once its client no longer uses the address.
+	// that condition and keep the lease, which can belong to the machine that has the reservation. Otherwise, wait until
+	// the lease expires, or delete it once its client no longer uses the address.
 	ReasonAddressInUse xpv2.ConditionReason = "AddressInUse"
 	// ReasonAddressDeclined means that a client found the reserved address in use and declined
 	// it, so Kea withholds it for decline-probation-period. Find the host that uses the address

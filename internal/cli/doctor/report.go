@@ -44,14 +44,14 @@ type Report struct {
 }
 
 const restartCaution = "a restart or reload erases the subnets and reservations that other tools, such as kea-operator, have added only to Kea's memory. " +
-	"To keep them, copy Kea's file, and save the configuration before you edit the file. " +
-	"If the provider does not manage this Kea yet, send config-write. " +
-	"If it does, do not send config-write yourself: a reservation that is deleted later would return from the file, " +
+	"To keep them, copy Kea's file, and save the configuration. " +
+	"If the provider does not manage this Kea yet, send config-write before you edit the file. " +
+	"Otherwise, set hosts.persist: ConfigWrite in the provider configuration. " +
+	"After a manual save without that setting, a deleted reservation would return from the file, " +
 	"and take its address from the machine that has reused it. " +
-	"Instead, set hosts.persist: ConfigWrite in the provider configuration, which keeps the file up to date. " +
-	"If the provider cannot save, add the other tools' objects to the file by hand. " +
+	"The provider does not save in every case, so check the file, and add the missing objects by hand. " +
 	"A save removes comments, and replaces each <?include?> with its content. " +
-	"It also empties some options, such as option 43, so set their data again. The check \"restart\" lists these options."
+	"A manual save also empties some options, such as option 43, so set their data again. The check \"restart\" lists these options."
 
 // Summary counts the findings by severity.
 type Summary struct {

@@ -19,7 +19,7 @@ const ServersDisagree = "the servers disagree"
 // MissingOn returns the reason for skipping an object that a server lacks.
 func MissingOn(server string) error {
 	return fmt.Errorf("%s: server %s does not have it, and the provider would create it there: "+
-		"to accept that, import with only the --kea-url of a server that has it", ServersDisagree, server)
+		"to copy another server's objects and pools there, import with only that server's --kea-url", ServersDisagree, server)
 }
 
 // A Result contains the specs of one kind, and what they lack.

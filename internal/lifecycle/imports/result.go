@@ -19,7 +19,7 @@ const ServersDisagree = "the servers disagree"
 // MissingOn returns the reason for skipping an object that a server lacks.
 func MissingOn(server string) error {
 	return fmt.Errorf("%s: server %s does not have it, and the provider would create it there: "+
-		"to copy another server's objects and pools there, import with only that server's --kea-url", ServersDisagree, server)
+		"to copy another server's objects there and replace the pools, import with only that server's URL", ServersDisagree, server)
 }
 
 // A Result contains the specs of one kind, and what they lack.

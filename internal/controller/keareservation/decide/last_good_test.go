@@ -19,12 +19,15 @@ func TestRestoreLastGood(t *testing.T) {
 	vendor := kea.OptionData{Code: 43, Data: "010141", CSVFormat: new(false)}
 	last := host(ip(50), withOptions(keaDNS, keaRouters))
 	restored := host(ip(50), withOptions(keaDNS, keaRouters), ownedBy(me))
+	reloaded := view("memory@kea1", has(host(ip(49)))) // A reload has brought back the unmarked reservation.
+	outside := netip.MustParseAddr("10.124.0.50")
 	refusing := func(r *kea.Reservation) func(*decide.View) {
 		return func(v *decide.View) { v.Refusal = &mirror.Refusal{Want: *r} }
 	}
 	cases := map[string]struct {
 		view    decide.View
 		options []kea.OptionData
+		adopted bool
 		last    *kea.Reservation
 		want    *kea.Reservation // nil if nothing is written.
 	}{
@@ -53,47 +56,19 @@ func TestRestoreLastGood(t *testing.T) {
 			view: view("memory@kea1", withHolders(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})),
 			last: last,
 		},
-		"OtherPrefix":      {view: view("memory@kea1", lost(host(netip.MustParseAddr("10.124.0.50"), ownedBy(me))))},
+		"OtherPrefix":      {view: view("memory@kea1", lost(host(outside, ownedBy(me))))},
 		"AddressNotUsable": {view: view("memory@kea1"), last: host(ip(255))},
 		"OtherOwner":       {view: view("memory@kea1", func(v *decide.View) { v.ForeignTombstone = true }), last: last},
+
+		"Reloaded":                {view: reloaded, adopted: true, last: host(ip(50)), want: host(ip(50), ownedBy(me))},
+		"ReloadedWithOtherPrefix": {view: reloaded, adopted: true, last: host(outside)},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			desired := desiredAt(ip(51), options(append(tc.options, twoDomains)...))
+			desired.Past.Managed = tc.adopted
 			desired.Past.LastObserved = tc.last
 			p := decide.Decide([]decide.View{tc.view}, desired, me)
-			if p.State != decide.InvalidOption {
-				t.Errorf("state %s, want InvalidOption", p.State)
-			}
-			var got *kea.Reservation
-			if len(p.Steps) > 0 {
-				got = new(onlyStep(t, p).Want)
-			}
-			if diff := cmp.Diff(tc.want, got, equate()); diff != "" {
-				t.Errorf("restored reservation: -want, +got:\n%s", diff)
-			}
-		})
-	}
-}
-
-// TestUndoReload covers an adopted reservation that a reload has reverted while the spec is blocked.
-func TestUndoReload(t *testing.T) {
-	t.Parallel()
-	reloaded := view("memory@kea1", has(host(ip(49))))
-	twoDomains := kea.OptionData{Name: "domain-name", Data: "a.example,b.example"}
-	cases := map[string]struct {
-		last netip.Addr
-		want *kea.Reservation // nil if nothing is written.
-	}{
-		"InsideSubnet":  {last: ip(50), want: host(ip(50), ownedBy(me))},
-		"OutsideSubnet": {last: netip.MustParseAddr("10.124.0.50")},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			desired := desiredAt(ip(51), options(twoDomains))
-			desired.Past.Managed = true
-			desired.Past.LastObserved = host(tc.last)
-			p := decide.Decide([]decide.View{reloaded}, desired, me)
 			if p.State != decide.InvalidOption {
 				t.Errorf("state %s, want InvalidOption", p.State)
 			}

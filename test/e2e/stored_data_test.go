@@ -98,7 +98,7 @@ spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAdd
 `
 
 // previousRelease is the version to which users can roll back.
-const previousRelease = "607840a8"
+const previousRelease = "74071f27"
 
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
@@ -113,6 +113,7 @@ func TestStoredData(t *testing.T) {
 		"0be7c0b2":      withObserver,
 		"a430533f":      withObserver,
 		"f2cb2971":      withObserver,
+		"607840a8":      withObserver,
 		previousRelease: withObserver,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })

@@ -13,6 +13,7 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/insomniacslk/dhcp/dhcpv6"
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -152,6 +153,17 @@ func (n testNetwork) createHandMadeHost(machine, host int) {
 	h := n.newHandMadeHost(machine, host)
 	h["subnet-id"] = n.id
 	n.sendCommand("reservation-add", jsonObject{"reservation": h, "operation-target": inMemory})
+}
+
+// createVLAN creates the network's NetworkNamespace, whose name and VLAN contain the network's number.
+func (n testNetwork) createVLAN() *crds.NetworkNamespace {
+	n.t.Helper()
+	nn := n.newNetworkNamespace(fmt.Sprint("net", n.id))
+	n.createObject(nn)
+	nn.Status.VlanID = n.id
+	nn.Status.IPv6Prefix = byFamily(n.family, "", n.prefix())
+	n.updateNetworkStatus(nn, byFamily(n.family, n.prefix(), ""))
+	return nn
 }
 
 // addressField returns the field of spec.forProvider that reserves an address.

@@ -106,6 +106,10 @@ func (r *reconciler) recreates(ctx context.Context, gone expand.Child) bool {
 	if mac.IsZero() {
 		return false // The controller did not create this KeaReservation.
 	}
+	// This check comes first, so that the loop finds a NetworkConfiguration that is restored between the two reads.
+	if r.awaitsOwner(ctx, gone) {
+		return true
+	}
 	for _, nc := range r.machines.withMAC(mac) {
 		createdForMachine := expand.Controls(nc, gone) || expand.IsNamesake(nc, gone) || expand.OrphanOf(nc, gone)
 		if !createdForMachine {
@@ -123,7 +127,7 @@ func (r *reconciler) recreates(ctx context.Context, gone expand.Child) bool {
 		}
 		return slices.ContainsFunc(situations, isRecreated)
 	}
-	return r.awaitsOwner(ctx, gone)
+	return false
 }
 
 // awaitsOwner reports whether a KeaReservation was recently restored from a backup and its

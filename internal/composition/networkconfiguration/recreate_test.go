@@ -3,12 +3,16 @@
 package networkconfiguration
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
@@ -75,5 +79,28 @@ func TestAwaitsOwner(t *testing.T) {
 				t.Errorf("%s\nawaitsOwner(...): %t, want %t", tc.reason, got, tc.want)
 			}
 		})
+	}
+}
+
+// TestOwnerArrivesDuringRecreates restores a NetworkConfiguration just before recreates gets it by name.
+func TestOwnerArrivesDuringRecreates(t *testing.T) {
+	vm := Machine("vm", []string{MAC1})
+	restored := Reservation(vm, At("10.0.0.0/24"), MAC1, WithAddress, Terminating)
+	restored.CreationTimestamp = metav1.NewTime(Epoch)
+	kube := fake.NewClientBuilder().WithScheme(newScheme(t)).Build()
+	r := &reconciler{machines: machinesOf(t, kube), now: func() time.Time { return Epoch }}
+	if err := r.machines.store.AddIndexers(byMAC.Indexers()); err != nil {
+		t.Fatal(err)
+	}
+	r.vitistack = interceptor.NewClient(kube, interceptor.Funcs{
+		Get: func(context.Context, client.WithWatch, client.ObjectKey, client.Object, ...client.GetOption) error {
+			return r.machines.store.Add(vm)
+		},
+		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error {
+			return errors.New("the NetworkNamespaces are not cached yet")
+		},
+	})
+	if !r.recreates(t.Context(), restored) {
+		t.Error("recreates(...): false, want true")
 	}
 }

@@ -143,13 +143,14 @@ func (e *external) Update(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 // Delete removes or holds the reservation on every server, unless a successor inherits it.
 func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.ExternalDelete, error) {
 	mg := e.mg
+	awaitsSuccessor := e.awaitsSuccessor(mg)
 	switch {
 	case e.hasSuccessor(mg):
 		if abandoned, err := e.handOver(mg).Run(ctx); !abandoned {
 			return managed.ExternalDelete{}, err
 		}
-	case e.awaitsSuccessor(mg):
-		return managed.ExternalDelete{}, e.errAwaitingSuccessor()
+	case awaitsSuccessor:
+		return managed.ExternalDelete{}, e.errAwaitingSuccessor(mg)
 	}
 	err := apply.Delete(ctx, e.scope.Servers, e.desired, e.deletion(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
@@ -176,11 +177,12 @@ func (e *external) deletion(mg *Reservation) apply.Deletion {
 
 // remains reports whether Delete has work to do or an error to report.
 func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
+	awaitsSuccessor := e.awaitsSuccessor(mg)
 	switch {
 	case e.hasSuccessor(mg):
 		return e.handOver(mg).Remains(ctx)
-	case e.awaitsSuccessor(mg):
-		return true, lifecycle.WaitQuietly(mg.Resource, e.errAwaitingSuccessor())
+	case awaitsSuccessor:
+		return true, lifecycle.WaitQuietly(mg.Resource, e.errAwaitingSuccessor(mg))
 	default:
 		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletion(mg)), nil
 	}

@@ -33,8 +33,11 @@ func (e *external) rivalsInSubnet(mg *Reservation) lifecycle.Rivals {
 // longestWait limits the wait for a successor, because a quota or an admission policy may refuse it.
 const longestWait = 10 * time.Minute
 
-// awaitsSuccessor reports whether the deletion waits for a successor that is about to be created.
-// Leaving the reservation before the successor exists could orphan it.
+// awaitsSuccessor reports whether the deletion waits for a successor that is about to be created, or that
+// cannot inherit yet. Leaving the reservation before the successor exists could orphan it.
+//
+// Call awaitsSuccessor before hasSuccessor. In the opposite order, both return false if the successor or the
+// subnet appears between the calls.
 func (e *external) awaitsSuccessor(mg *Reservation) bool {
 	if e.Composer == nil || len(lifecycle.Abandoned(mg)) > 0 {
 		return false
@@ -42,11 +45,24 @@ func (e *external) awaitsSuccessor(mg *Reservation) bool {
 	if time.Since(mg.GetDeletionTimestamp().Time) >= longestWait {
 		return false
 	}
-	return e.Composer.Recreates(mg.Resource)
+	return e.Composer.Recreates(mg.Resource) || e.awaitsSubnet(mg)
+}
+
+// awaitsSubnet reports whether a resource from a backup lacks the subnet in which it would hand over its machine's
+// address. Until then, only the resource's spec stores that address.
+func (e *external) awaitsSubnet(mg *Reservation) bool {
+	if !e.past.CreatedWithAddress || e.desired.Grant.Denies(e.desired.Subnet) {
+		return false
+	}
+	return e.subnetID(mg) == 0 && e.Composer.Lists(mg.Resource)
 }
 
 // errAwaitingSuccessor explains why a deleted resource stays.
-func (e *external) errAwaitingSuccessor() error {
+func (e *external) errAwaitingSuccessor(mg *Reservation) error {
+	if e.awaitsSubnet(mg) {
+		return fmt.Errorf("cannot hand over the address yet: a NetworkConfiguration lists the device, but no server is known to have %s. "+
+			"To keep the address, restore the subnet; otherwise, the deletion continues after ten minutes", e.desired.Subnet)
+	}
 	return fmt.Errorf("cannot free the address yet: a NetworkConfiguration lists the device, or is being restored, and its new %[1]s will keep the address. "+
 		"The address is freed after ten minutes if no %[1]s is created; to free it sooner, remove the device from the NetworkConfiguration", e.kind.info.Name)
 }

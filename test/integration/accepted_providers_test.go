@@ -9,11 +9,9 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -80,21 +78,6 @@ func TestAcceptedProviders(t *testing.T) {
 	expectContains(t, "plan", run("plan", "--fail-on=blocked", "--accepted-providers=proxmox").stdout,
 		"7 to delete", "needs confirmation, unless --max-removal-percent is 100")
 
-	awaitHeld := func(want int) {
-		testenv.Eventually(t, fmt.Sprint(want, " removals to be held"), func(ctx context.Context) error {
-			all := &vitistack.NetworkConfigurationList{}
-			if err := s.client.List(ctx, all, client.InNamespace(s.namespace)); err != nil {
-				return err
-			}
-			held := 0
-			for _, nc := range all.Items {
-				if apimeta.IsStatusConditionTrue(nc.Status.Conditions, expand.ConditionRemovalsHeld) {
-					held++
-				}
-			}
-			return errorIf(held != want, fmt.Sprint(held, " removals are held"))
-		})
-	}
 	// This machine is off, and its hand-made reservation has only a hostname.
 	s.createHost(kea.Reservation{Identifier: kea.HWAddress(mac), Hostname: "off"})
 	s.awaitSnapshots(2)
@@ -105,17 +88,19 @@ func TestAcceptedProviders(t *testing.T) {
 
 	writes := s.countHostWritesInKeaLog()
 	restart("--accepted-providers=dc-west", 1)
-	awaitHeld(2)
+	s.awaitHeldMachines(2)
 	s.awaitEvent("vm0", "RemovalsHeld", `spec.provider "proxmox" is not in --accepted-providers`)
 	restart("--accepted-providers=proxmox,dc-west", 2)
-	awaitHeld(0)
+	s.awaitHeldMachines(0)
 	expectEqual(t, "the number of writes to Kea", s.countHostWritesInKeaLog(), writes)
 
-	// An edit of a machine's own spec, and the deletion of a machine, need no confirmation.
+	// An edit to an unknown value needs confirmation too. Static addresses and the deletion of a machine do not.
 	updateObject(s.fixture, machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "dc-east" })
+	s.awaitEvent("vm1", "RemovalsHeld", `spec.provider "dc-east" is not in --accepted-providers`)
+	updateObject(s.fixture, machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = vitistack.ProviderStatic })
 	s.awaitNoHost(macOf(1))
 	restart("--accepted-providers=", 0)
-	awaitHeld(machineCount)
+	s.awaitHeldMachines(machineCount)
 	s.deleteObject(machines[2])
 	s.awaitNoHost(macOf(2))
 

@@ -5,12 +5,15 @@ package integration
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -86,5 +89,38 @@ func (fx *fixture) awaitPhase(nc *vitistack.NetworkConfiguration, phase string) 
 			err = fmt.Errorf("it is %s: %s", nc.Status.Phase, nc.Status.Message)
 		}
 		return err
+	})
+}
+
+// awaitMachineCondition waits until a NetworkConfiguration's condition is true, and its message contains a text.
+func (fx *fixture) awaitMachineCondition(nc *vitistack.NetworkConfiguration, conditionType, text string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, nc.Name+" to have the condition "+conditionType, func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(nc), nc); err != nil {
+			return err
+		}
+		c := apimeta.FindStatusCondition(nc.Status.Conditions, conditionType)
+		if c == nil || c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, text) {
+			return fmt.Errorf("the condition is %+v", c)
+		}
+		return nil
+	})
+}
+
+// awaitHeldMachines waits for the number of NetworkConfigurations with the condition RemovalsHeld.
+func (fx *fixture) awaitHeldMachines(want int) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprint(want, " removals to be held"), func(ctx context.Context) error {
+		all := &vitistack.NetworkConfigurationList{}
+		if err := fx.client.List(ctx, all, client.InNamespace(fx.namespace)); err != nil {
+			return err
+		}
+		held := 0
+		for _, nc := range all.Items {
+			if apimeta.IsStatusConditionTrue(nc.Status.Conditions, expand.ConditionRemovalsHeld) {
+				held++
+			}
+		}
+		return errorIf(held != want, fmt.Sprint(held, " removals are held"))
 	})
 }

@@ -4,7 +4,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -144,7 +143,7 @@ func (e *expansion) expand(c composition.Policy) error {
 		for _, s := range situations {
 			p := policy.Decide(s)
 			e.remarkOnMachine(s, p)
-			if err := cmp.Or(e.expandMachine(policy, nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
+			if err := cmp.Or(e.expandMachine(nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
 				return err
 			}
 		}
@@ -180,7 +179,7 @@ func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.
 			}
 		}
 	}
-	return e.expandMachine(policy, nc, p)
+	return e.expandMachine(nc, p)
 }
 
 // expandNetworks plans the subnets of one family, and returns the stored and the new resources.
@@ -233,7 +232,7 @@ func (e *expansion) plansIPv6Subnet(policy expand.SubnetPolicy, nn *vitistack.Ne
 	return e.Servers6 != nil && expand.TemplatesOf(e.Cluster.config).IPv6 != nil
 }
 
-func (e *expansion) expandMachine(policy expand.Policy, nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) error {
+func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) error {
 	for _, a := range p.Apply {
 		at := p.Assignment.Target
 		key := manifest.Key{Kind: expand.KindOf(at.Family), Namespace: nc.Namespace, Name: a.Name}
@@ -261,9 +260,8 @@ func (e *expansion) expandMachine(policy expand.Policy, nc *vitistack.NetworkCon
 		entry.Object = it.kind.Describe(r).String()
 		entry.Message = "the NetworkConfiguration no longer needs this " + entry.Kind
 		switch {
-		case removal.Indirect && policy.RemovedFromList(nc):
-			entry.Message = fmt.Sprintf("spec.provider %q is not in --accepted-providers; "+
-				"the deletion needs confirmation, unless --max-removal-percent is 100", expand.ProviderOf(nc))
+		case removal.PossibleMistake != nil:
+			entry.Message = removal.PossibleMistake.Cause + "; the deletion needs confirmation, unless --max-removal-percent is 100"
 		case removal.Indirect:
 			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
 		}

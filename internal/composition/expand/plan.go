@@ -57,6 +57,9 @@ type Removal struct {
 	// Indirect means that the removal is a side effect of a change that the provider observed, not a
 	// direct request by a user. The guard limits only these removals.
 	Indirect bool
+
+	// PossibleMistake is set if an indirect removal waits for confirmation even below the guard's limit.
+	PossibleMistake *Mistake
 }
 
 // A Blocker is the reason why a device cannot have a KeaReservation.
@@ -80,17 +83,8 @@ func (p Policy) Decide(s *Situation) AttachmentPlan {
 		out.prune(s, a.MACs())
 		return out
 	}
-	if p.RemovedFromList(s.Machine) {
-		for _, r := range s.Owned {
-			// Unlike drop, this also guards a reservation that has only a hostname, or that awaits a restore.
-			out.addRemoval(Removal{Child: r, Indirect: PastOf(r).MayExist})
-		}
-		return out
-	}
 	if !out.Assignment.Ours {
-		for _, r := range s.Owned {
-			out.drop(r, !p.reassignedByUser(s.Machine))
-		}
+		p.dropUnserved(&out, s)
 		return out
 	}
 
@@ -197,8 +191,11 @@ func (out *AttachmentPlan) prune(s *Situation, macs []kea.Identifier) {
 	}
 }
 
-// unguarded is the argument of drop for a removal that the guard does not limit. See Removal.Indirect.
-const unguarded = false
+// These arguments of drop select whether the guard limits a removal. See Removal.Indirect.
+const (
+	guarded   = true
+	unguarded = false
+)
 
 // drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that has
 // no address.

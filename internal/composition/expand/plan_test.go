@@ -291,7 +291,7 @@ func TestDecide(t *testing.T) {
 			want:   want{ours: true, remove: []removal{{leftover.Name, false}}},
 		},
 		"NotOurs": {
-			reason: "The KeaReservations are removed when a user assigns the machine to another provider",
+			reason: "A KeaReservation without a reservation is removed at once when the machine gets another provider",
 			s: expand.Situation{
 				Machine:  Machine("vm", []string{MAC1}, Provider("other")),
 				Networks: networks,

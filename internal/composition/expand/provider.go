@@ -26,11 +26,6 @@ func (p Policy) SkipsProvider(nc *vitistack.NetworkConfiguration) bool {
 	return p.Strict || !p.acceptsProvider(nc)
 }
 
-// IsUnlisted reports whether a NetworkConfiguration is skipped because AcceptedProviders lacks its spec.provider.
-func (p Policy) IsUnlisted(nc *vitistack.NetworkConfiguration) bool {
-	return p.SkipsProvider(nc) && !p.acceptsProvider(nc)
-}
-
 func (p Policy) acceptsProvider(nc *vitistack.NetworkConfiguration) bool {
 	return slices.Contains(p.AcceptedProviders, ProviderOf(nc))
 }

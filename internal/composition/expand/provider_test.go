@@ -70,7 +70,7 @@ func TestRemovalByProvider(t *testing.T) {
 		strict     bool
 		want       string
 	}{
-		"ProviderEdited":   {provider: "dc-west", conditions: []metav1.Condition{edited}, want: "removed"},
+		"ProviderEdited":   {provider: "dc-west", conditions: []metav1.Condition{edited}, want: "guarded"},
 		"RemovedFromList":  {provider: "dc-west", conditions: []metav1.Condition{unedited}, want: "guarded"},
 		"WithoutStatus":    {provider: "dc-west", want: "guarded"},
 		"EditedWhileHeld":  {provider: "dc-west", conditions: []metav1.Condition{edited, held}, want: "guarded"},
@@ -99,8 +99,8 @@ func TestRemovalByProvider(t *testing.T) {
 	}
 }
 
-// TestUnlistedWithoutAddress removes a value from the list while Kea reserves no address for its machine.
-func TestUnlistedWithoutAddress(t *testing.T) {
+// TestMistakeWithoutAddress stops serving a machine for which Kea reserves no address.
+func TestMistakeWithoutAddress(t *testing.T) {
 	adopted := func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.HWAddress = MAC1 }
 	subnetLost := func(r *v1alpha1.KeaReservation) {
 		r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSubnetNotFound})
@@ -113,16 +113,25 @@ func TestUnlistedWithoutAddress(t *testing.T) {
 		"Adopted":       {state: []ReservationOption{Waiting, adopted}, wantGuarded: true},
 		"AwaitsRestore": {state: []ReservationOption{WithAddress, subnetLost}, wantGuarded: true},
 	} {
-		t.Run(name, func(t *testing.T) {
-			nc := Machine("vm", []string{MAC1}, Provider("proxmox"))
-			p := expand.Policy{}.Decide(&expand.Situation{
-				Machine:  nc,
-				Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)},
-				Owned:    []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, tc.state...)},
+		for mistake, change := range map[string]struct {
+			provider string
+			network  vitistack.NetworkNamespace
+		}{
+			"UnknownProvider": {"proxmox", Network("net", "10.0.0.0/24", 0)},
+			"UnknownServer":   {"", Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "kae"))},
+			"FellIntoStatic":  {"", Network("static", "10.1.0.0/24", 0, Allocation("static", ""))},
+		} {
+			t.Run(name+"/"+mistake, func(t *testing.T) {
+				nc := Machine("vm", []string{MAC1}, Provider(change.provider))
+				p := expand.Policy{}.Decide(&expand.Situation{
+					Machine:  nc,
+					Networks: []vitistack.NetworkNamespace{change.network},
+					Owned:    []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, tc.state...)},
+				})
+				if len(p.Remove) != 1 || p.Remove[0].Indirect != tc.wantGuarded {
+					t.Errorf("the removals are %+v, want one with Indirect %t", p.Remove, tc.wantGuarded)
+				}
 			})
-			if len(p.Remove) != 1 || p.Remove[0].Indirect != tc.wantGuarded {
-				t.Errorf("the removals are %+v, want one with Indirect %t", p.Remove, tc.wantGuarded)
-			}
-		})
+		}
 	}
 }

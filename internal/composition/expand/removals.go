@@ -21,36 +21,6 @@ func chosenByUser(nc *vitistack.NetworkConfiguration, r Child, at *Target) bool 
 	return NetworkNameOf(nc) != "" && r.GetLabels()[LabelNetworkNamespace] != LabelValue(at.Network)
 }
 
-// reassignedByUser reports whether the user gave a NetworkConfiguration to another provider by changing
-// spec.provider. If the spec is unchanged since the last status, the value was removed from AcceptedProviders
-// instead.
-func (p Policy) reassignedByUser(nc *vitistack.NetworkConfiguration) bool {
-	switch {
-	case !p.SkipsProvider(nc):
-		return false
-	case ProviderOf(nc) == vitistack.ProviderStatic:
-		return true // AcceptedProviders never contains this value.
-	case apimeta.IsStatusConditionTrue(nc.Status.Conditions, ConditionRemovalsHeld):
-		return false // An edit of another field must not confirm the removals.
-	}
-	ready := apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
-	return ready != nil && ready.ObservedGeneration != nc.Generation
-}
-
-// RemovedFromList reports whether a change of AcceptedProviders, and no edit of the spec, causes the removal of a
-// NetworkConfiguration's KeaReservations.
-func (p Policy) RemovedFromList(nc *vitistack.NetworkConfiguration) bool {
-	return p.IsUnlisted(nc) && !p.reassignedByUser(nc) && !editedBeforeFirstStatus(nc)
-}
-
-// editedBeforeFirstStatus reports whether a NetworkConfiguration was edited, and has no condition of the provider.
-// A new machine gets its KeaReservations before its first status.
-func editedBeforeFirstStatus(nc *vitistack.NetworkConfiguration) bool {
-	ready := apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
-	held := apimeta.FindStatusCondition(nc.Status.Conditions, ConditionRemovalsHeld)
-	return nc.Generation > 1 && ready == nil && held == nil
-}
-
 // isFromNetwork reports whether a KeaReservation was created for a target's NetworkNamespace and
 // provider configuration, possibly under another prefix.
 func isFromNetwork(r Child, at *Target) bool {

@@ -106,11 +106,13 @@ func newGuard(percent int) *guard {
 func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, unconfirmed []expand.Removal) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for _, r := range all {
+	admit := func(r expand.Removal) bool {
 		ref := connection.RefOf(r.Child)
 		if !r.Indirect || confirmed(ref) {
-			admitted = append(admitted, r)
-			continue
+			return true
+		}
+		if r.PossibleMistake != nil {
+			return g.percent >= unlimitedPercent // The budget stays open, so unrelated removals continue.
 		}
 		b := g.budgets[ref]
 		if b == nil || !now.Before(b.ends) {
@@ -120,23 +122,10 @@ func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, con
 		if alreadyHeld {
 			b.close(now)
 		}
-		if b.admit(r.GetUID(), now) {
-			admitted = append(admitted, r)
-		} else {
-			unconfirmed = append(unconfirmed, r)
-		}
-	}
-	return admitted, unconfirmed
-}
-
-// splitUnlisted is like split, for a NetworkConfiguration whose spec.provider was removed from the list. Even
-// the first indirect removal waits for confirmation. The budgets stay open, so unrelated removals continue.
-func (g *guard) splitUnlisted(all []expand.Removal, confirmed func(connection.Ref) bool) (admitted, unconfirmed []expand.Removal) {
-	if g.percent >= unlimitedPercent {
-		return all, nil
+		return b.admit(r.GetUID(), now)
 	}
 	for _, r := range all {
-		if !r.Indirect || confirmed(connection.RefOf(r.Child)) {
+		if admit(r) {
 			admitted = append(admitted, r)
 		} else {
 			unconfirmed = append(unconfirmed, r)
@@ -153,7 +142,7 @@ func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
 
 // unconfirmedText returns the message about unconfirmed removals, or "" if there are none. The message omits
 // their number, because every change to it would cost a status write.
-func (g *guard) unconfirmedText(policy expand.Policy, s *expand.Situation, p expand.AttachmentPlan) string {
+func (g *guard) unconfirmedText(s *expand.Situation, p expand.AttachmentPlan) string {
 	if len(p.Unconfirmed) == 0 {
 		return ""
 	}
@@ -163,13 +152,13 @@ func (g *guard) unconfirmedText(policy expand.Policy, s *expand.Situation, p exp
 		where = "NetworkNamespace " + nn.Name
 	}
 	confirm := fmt.Sprintf(`confirm the removals by annotating %s with %s: "true"`, where, annotationConfirmRemovals)
-	if policy.IsUnlisted(s.Machine) {
-		return fmt.Sprintf("%ss are due for removal because spec.provider %q is not in --accepted-providers (Helm: acceptedProviders), which is now %q. "+
-			"They are kept because such a removal needs confirmation. Add the value to the list, or %s",
-			expand.KindOf(s.Family()), expand.ProviderOf(s.Machine), strings.Join(policy.AcceptedProviders, ","), confirm)
+	if mistake := p.Unconfirmed[0].PossibleMistake; mistake != nil {
+		return fmt.Sprintf("%ss are due for removal because %s. They are kept because such a removal needs confirmation. %s, or %s",
+			expand.KindOf(s.Family()), mistake.Cause, mistake.Remedy, confirm)
 	}
-	return fmt.Sprintf("%[1]ss are due for removal because %[2]s. They are kept because %s %s would lose more than %d%% of its %[1]ss (and more than %[6]d) within a minute. "+
-		"Revert the change, or %s",
+	return fmt.Sprintf("%[1]ss are due for removal because %[2]s. "+
+		"They are kept because %s %s would lose more than %d%% of its %[1]ss (and more than %[6]d) within a minute, "+
+		"or because a removal was already waiting. Revert the change, or %s",
 		expand.KindOf(s.Family()), causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, confirm)
 }
 
@@ -177,7 +166,7 @@ func (g *guard) unconfirmedText(policy expand.Policy, s *expand.Situation, p exp
 func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
 	isListed := slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child))
 	switch {
-	case !p.Assignment.Ours && p.Assignment.Skipped == "":
+	case !p.Assignment.Ours:
 		return "the NetworkNamespace no longer uses Kea"
 	case s.IPv6 != nil && p.Assignment.Target == nil && isListed:
 		return "the NetworkNamespace has no status.ipv6Prefix"

@@ -5,7 +5,6 @@ package networkconfiguration
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -17,9 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
-	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 func TestLimitOf(t *testing.T) {
@@ -136,64 +133,6 @@ func TestGuard(t *testing.T) {
 				if diff := cmp.Diff(s.want, got); diff != "" {
 					t.Errorf("\n%s\nsplit(...): -want, +got:\n%s", s.reason, diff)
 				}
-			}
-		})
-	}
-}
-
-// TestRemovalOfUnlistedMachine plans the removal of one machine, which is below the limit, and then the removal of
-// an unrelated machine whose network no longer uses Kea.
-func TestRemovalOfUnlistedMachine(t *testing.T) {
-	const generation = 2
-	unedited := metav1.Condition{Type: vitistack.ConditionReady, ObservedGeneration: generation}
-	edited := metav1.Condition{Type: vitistack.ConditionReady, ObservedGeneration: generation - 1}
-	held := metav1.Condition{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}
-	for name, tc := range map[string]struct {
-		percent    int
-		conditions []metav1.Condition
-		confirm    string
-		wantHeld   bool
-	}{
-		"RemovedFromList":        {percent: 10, conditions: []metav1.Condition{unedited}, wantHeld: true},
-		"AlreadyHeld":            {percent: 10, conditions: []metav1.Condition{held}, wantHeld: true},
-		"Confirmed":              {percent: 10, conditions: []metav1.Condition{held}, confirm: "true"},
-		"ProviderEdited":         {percent: 10, conditions: []metav1.Condition{edited}},
-		"EditedBeforeStatus":     {percent: 10},
-		"ProtectionOff":          {percent: 100, conditions: []metav1.Condition{unedited}},
-		"ProtectionOffWhileHeld": {percent: 100, conditions: []metav1.Condition{held}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			kind := &childKind{guard: newGuard(tc.percent), count: func(connection.Ref) int { return 60 }}
-			r := &reconciler{
-				kube:     fake.NewClientBuilder().WithScheme(newScheme(t)).Build(),
-				children: map[kea.Family]*childKind{kea.DHCPv4: kind},
-				policy:   expand.Policy{AcceptedProviders: []string{"dc-west"}},
-				now:      func() time.Time { return Epoch },
-			}
-			plan := func(nc *vitistack.NetworkConfiguration, nn vitistack.NetworkNamespace) *familyPlan {
-				return r.plan(t.Context(), &expand.Situation{
-					Machine:  nc,
-					Networks: []vitistack.NetworkNamespace{nn},
-					Owned:    []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, WithAddress)},
-				})
-			}
-			nc := Machine("vm", []string{MAC1}, Provider("proxmox"))
-			nc.Generation = generation
-			nc.Status.Conditions = tc.conditions
-			nn := Network("net", "10.0.0.0/24", 0)
-			nn.Annotations = map[string]string{annotationConfirmRemovals: tc.confirm}
-
-			unlisted := plan(nc, nn)
-			unrelated := plan(Machine("other", []string{MAC1}), Network("net", "10.0.0.0/24", 0, Allocation("static", "")))
-
-			if isHeld := len(unlisted.Remove) == 0; isHeld != tc.wantHeld {
-				t.Errorf("the removal is held: %t, want %t", isHeld, tc.wantHeld)
-			}
-			if strings.Contains(unlisted.unconfirmed, `"proxmox" is not in --accepted-providers`) != tc.wantHeld {
-				t.Errorf("the message is %q", unlisted.unconfirmed)
-			}
-			if len(unrelated.Remove) != 1 {
-				t.Errorf("the unrelated removal is held: %s", unrelated.unconfirmed)
 			}
 		})
 	}

@@ -181,12 +181,8 @@ func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan 
 		return configConfirms(ctx, r.kube, ref)
 	}
 	kind := r.children[s.Family()]
-	if r.policy.RemovedFromList(s.Machine) {
-		out.Remove, out.Unconfirmed = kind.guard.splitUnlisted(out.Remove, confirmed)
-	} else {
-		out.Remove, out.Unconfirmed = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
-	}
-	out.unconfirmed = kind.guard.unconfirmedText(r.policy, s, out.AttachmentPlan)
+	out.Remove, out.Unconfirmed = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
+	out.unconfirmed = kind.guard.unconfirmedText(s, out.AttachmentPlan)
 	return out
 }
 

@@ -19,7 +19,7 @@ func providerChange(fx *fixture) {
 	fx.reserveAll(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
 	before := nc.Status.DeepCopy()
 
-	fx.change(nc, func() { nc.Spec.Provider = "other" })
+	fx.change(nc, func() { nc.Spec.Provider = vitistack.ProviderStatic })
 	fx.untilGone(fx.childKey(nc, "02:00:00:00:09:01"))
 	if err := fx.get(nc); err != nil {
 		fx.Fatal(err)

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestUnservedMachines makes and reverts each mistake after which the provider no longer serves a machine. The
+// machines are off, and have adopted reservations outside the pool, so a deletion would change their offers.
+func TestUnservedMachines(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, allCRDs...)
+	addIPAllocationToCRD(c)
+	c.kubeconfig = c.plane.Kubeconfig
+	c.startProvider()
+	for _, family := range families {
+		t.Run(family.Daemon(), func(t *testing.T) { testUnservedMachines(t, c, family) })
+	}
+}
+
+func testUnservedMachines(t *testing.T, c *cluster, family kea.Family) {
+	var other testNetwork
+	n := c.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
+		other = testNetwork{n.daemon, 3}
+		o.Subnets = []testenv.Subnet{
+			n.newFileSubnet(n.newHandMadeHost(1, 11), n.newHandMadeHost(2, 12)),
+			other.newFileSubnet(other.newHandMadeHost(2, 12)),
+		}
+	})
+	n.connectToKea(n.kea, "", "")
+	getOffers := func() [3]offer { return [...]offer{n.getOffer(1), n.getOffer(2), other.getOffer(2)} }
+	original := getOffers()
+
+	nn := n.createVLAN()
+	// Without net1, the static network is the oldest.
+	updateIPAllocation(n.fixture, testNetwork{n.daemon, 2}.createVLAN(), `{"type": "static"}`)
+	other.createVLAN()
+	oneCard := n.newNetworkConfiguration("one-card", n.mac(1))
+	twoCards := n.newNetworkConfiguration("two-cards", n.mac(2), other.mac(2))
+	twoCards.Spec.NetworkInterfaces[0].Name = "vlan1"
+	twoCards.Spec.NetworkInterfaces[1].Name = "vlan3"
+	machines := []*vitistack.NetworkConfiguration{oneCard, twoCards}
+	for _, nc := range machines {
+		nc.Spec.Provider = "proxmox"
+		n.createObject(nc)
+		n.awaitMachineCondition(nc, byFamily(family, vitistack.ConditionReady, vitistack.ConditionIPv6Reserved), "")
+	}
+	setProvider := func(value string) {
+		for _, nc := range machines {
+			updateObject(n.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = value })
+		}
+	}
+	mistypeServer := func() { updateIPAllocation(n.fixture, nn, `{"type": "dhcp", "provider": "kae"}`) }
+
+	for _, mistake := range []struct {
+		apply, revert func()
+		cause         string
+	}{
+		{
+			apply:  mistypeServer,
+			revert: func() { updateIPAllocation(n.fixture, nn, `{"provider": "kea"}`) },
+			cause:  `NetworkNamespace net1 names the unknown DHCP server "kae"`,
+		},
+		{
+			apply:  func() { setProvider("kubevirt") },
+			revert: func() { setProvider("proxmox") },
+			cause:  `spec.provider "kubevirt" is not in --accepted-providers`,
+		},
+		{
+			apply:  func() { n.deleteObjectAndWait(nn) },
+			revert: func() { nn = n.createVLAN() },
+			cause:  "has left NetworkNamespace net1",
+		},
+	} {
+		mistake.apply()
+		for _, nc := range machines {
+			n.awaitMachineCondition(nc, "RemovalsHeld", mistake.cause)
+		}
+		plan := runProgram(t, 0, "", "plan", "--fail-on=blocked",
+			newKubeconfigFlag(t, c.plane), "--provider-config=ClusterProviderConfig/"+n.namespace)
+		expectContains(t, "plan", plan.stdout, mistake.cause, "needs confirmation")
+
+		mistake.revert()
+		n.awaitHeldMachines(0)
+		expectEqual(t, "the offers after: "+mistake.cause, getOffers(), original)
+	}
+
+	mistypeServer()
+	n.awaitHeldMachines(len(machines))
+	n.deleteObject(oneCard)
+	n.awaitNoHost(n.mac(1))
+	updateObject(n.fixture, n.newConfigRef(), func(config *v1alpha1.ClusterProviderConfig) {
+		config.Annotations = map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"}
+	})
+	n.awaitNoHost(n.mac(2))
+	expectEqual(t, "the offer in the other network", other.getOffer(2), original[2])
+}
+
+// addIPAllocationToCRD patches the CRD of NetworkNamespaces as make install does.
+func addIPAllocationToCRD(c *cluster) {
+	c.t.Helper()
+	text, readErr := os.ReadFile(filepath.Join(testenv.Root(), "hack", "vitistack", "networknamespaces.patch.yaml"))
+	patch, err := yaml.YAMLToJSON(text)
+	if err := errors.Join(readErr, err); err != nil {
+		c.t.Fatal(err)
+	}
+	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: vitistack.NetworkNamespaceResource.String()}}
+	if err := c.client.Patch(c.t.Context(), crd, client.RawPatch(types.JSONPatchType, patch)); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// updateIPAllocation merges JSON into spec.ipAllocation, which the Go type lacks.
+func updateIPAllocation(fx *fixture, nn *crds.NetworkNamespace, value string) {
+	fx.t.Helper()
+	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec": {"ipAllocation": %s}}`, value))
+	// The API server takes a moment to serve the patched CRD.
+	testenv.Eventually(fx.t, "the edit of "+nn.Name, func(ctx context.Context) error {
+		return fx.client.Patch(ctx, nn, patch, client.FieldValidation(metav1.FieldValidationStrict))
+	})
+}

@@ -10,14 +10,18 @@ spec:
   groups:
   - name: provider-kea
     rules:
+    # The provider counts KeaReservations once it has listed them, even if there are none. The regular
+    # expression keeps the label gvk out of the alert, so both causes raise the same alert.
     - alert: KeaProviderAbsent
-      expr: absent(provider_kea_config_up)
+      expr: |-
+        absent(provider_kea_config_up)
+        or absent(crossplane_managed_resource_exists{gvk=~".* Kind=KeaReservation"})
       for: 10m
       labels: {severity: critical}
       annotations:
-        summary: provider-kea reports no provider configuration, so new machines may not get reservations
+        summary: provider-kea reports no provider configuration or cannot list KeaReservations, so new machines may not get reservations
         description: Nothing creates reservations, or restores them after a restart of Kea.
-        runbook: "Check that the provider's pod is running, that a provider configuration exists, and that Prometheus scrapes the pod. See docs/troubleshooting.md#the-provider-does-not-run."
+        runbook: "Check that the provider's pod is running, that a provider configuration exists, and that Prometheus scrapes the pod. Then check that the KeaReservation kind is activated, and that the provider can list KeaReservations. See docs/troubleshooting.md#the-provider-does-not-run."
         runbook_url: https://github.com/vitistack/provider-kea/blob/main/docs/troubleshooting.md#the-provider-does-not-run
 
     - alert: KeaConfigDown

@@ -5,6 +5,7 @@ evaluation_interval: 5m
 tests:
 - name: Nothing fires on a site that works, although machines wait for leases, old orphans stay, and a command failed now and then.
   input_series:
+  - &listed {series: 'crossplane_managed_resource_exists{gvk="kea.crossplane.io/v1alpha1, Kind=KeaReservation"}', values: 11x800}
   - {series: 'provider_kea_config_up{config="a"}', values: 1x600}
   - {series: 'provider_kea_server_up{config="a",server="kea1"}', values: 1x600}
   - {series: 'provider_kea_server_ha_state{config="a",server="kea1",state="hot-standby"}', values: 1x600}
@@ -42,6 +43,7 @@ tests:
 
 - name: A blocked KeaSubnet is reported after 30 minutes with its reason. KeaSubnets that are being created or deleted are not.
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="a"}', values: 1x600}
   - {series: 'provider_kea_keasubnet_conditions{config="a",condition="Ready",status="False",reason="SubnetOverlaps"}', values: 2x600}
   - {series: 'provider_kea_keasubnet_conditions{config="a",condition="Ready",status="False",reason="Creating"}', values: 1x600}
@@ -80,9 +82,33 @@ tests:
     eval_time: 15m
     exp_samples: [{labels: '{alertname="KeaProviderAbsent"}', value: 1}]
 
+- name: KeaProviderAbsent fires until the provider has listed the KeaReservations, although it has listed other kinds.
+  interval: 1m
+  input_series:
+  - {series: 'provider_kea_config_up{config="a"}', values: 1x60}
+  - {series: 'crossplane_managed_resource_exists{gvk="kea.crossplane.io/v1alpha1, Kind=KeaReservation6"}', values: 1x60}
+  - {series: 'crossplane_managed_resource_exists{gvk="kea.crossplane.io/v1alpha1, Kind=KeaReservation"}', values: _x20 1x40}
+  promql_expr_test:
+  - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m}
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 15m
+    exp_samples: [{labels: '{alertname="KeaProviderAbsent"}', value: 1}]
+  - {expr: ALERTS, eval_time: 25m}
+
+- name: Nothing fires on a site without resources, with a standby, and with a shard that has no provider configuration.
+  interval: 1m
+  input_series:
+  - {series: 'provider_kea_config_up{config="a",pod="a"}', values: 1x60}
+  - {series: 'crossplane_managed_resource_exists{gvk="kea.crossplane.io/v1alpha1, Kind=KeaReservation",pod="a"}', values: '0x60'}
+  - {series: 'crossplane_managed_resource_exists{gvk="kea.crossplane.io/v1alpha1, Kind=KeaReservation",pod="b"}', values: '0x60'}
+  - {series: 'up{pod="standby"}', values: 1x60}
+  promql_expr_test:
+  - {expr: ALERTS, eval_time: 30m}
+
 - name: One server of two is down, and commands to it fail. The other one serves alone.
   interval: 1m
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="a"}', values: 1x120}
   - {series: 'provider_kea_server_up{config="a",server="kea1"}', values: 1x120}
   - {series: 'provider_kea_server_up{config="a",server="kea2"}', values: '0x120'}
@@ -103,6 +129,7 @@ tests:
 - name: A configuration whose Secret is missing has no servers. Another one works, in another process.
   interval: 1m
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="prod/default",pod="a"}', values: '0x60'}
   - {series: 'provider_kea_config_up{config="b",pod="b"}', values: 1x60}
   promql_expr_test:
@@ -113,6 +140,7 @@ tests:
 - name: A server that answers is not read, and refuses one command.
   interval: 1m
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="a"}', values: 1x60}
   - {series: 'provider_kea_server_up{config="a",server="kea1"}', values: 1x60}
   - {series: 'provider_kea_mirror_age_seconds{config="a",server="kea1"}', values: 1900+60x60}
@@ -128,6 +156,7 @@ tests:
 
 - name: Each reason is an alert of its own. Orphans are reported while there are more than a day ago, also if the provider's pod is another one since.
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="a"}', values: 1x800}
   - {series: 'provider_kea_keareservation_conditions{config="a",condition="Ready",status="False",reason="AddressConflict"}', values: 2x800}
   - {series: 'provider_kea_keareservation_conditions{config="a",condition="Ready",status="False",reason="Refused"}', values: 1x800}
@@ -168,6 +197,7 @@ tests:
 
 - name: A subnet is reported when at most 10% of its addresses have been free for 15 minutes. A subnet without allocatable addresses is not.
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="a"}', values: 1x60}
   - {series: 'provider_kea_subnet_addresses{config="a",subnet="10.0.1.0/24",scope="pools"}', values: 100x20 200x40}
   - {series: 'provider_kea_subnet_addresses_free{config="a",subnet="10.0.1.0/24",scope="pools"}', values: 10x20 110x40}
@@ -192,6 +222,7 @@ tests:
 
 - name: A kea-dhcp4 that is up does not hide a kea-dhcp6 of the same name that is down. KeaReservation6s have their own alerts.
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="a"}', values: 1x600}
   - {series: 'provider_kea_config_up{config="a",daemon="dhcp6"}', values: 0x600}
   - {series: 'provider_kea_server_up{config="a",server="kea1"}', values: 1x600}
@@ -249,6 +280,7 @@ tests:
 
 - name: KeaNotServing fires if one load-balancing server does not take over the other half of the clients.
   input_series:
+  - *listed
   - {series: 'provider_kea_config_up{config="a"}', values: 1x10}
   - {series: 'provider_kea_server_serving{config="a",server="kea2"}', values: 1x10}
   - {series: 'provider_kea_server_ha_unserved{config="a",server="kea2"}', values: 1x10}

@@ -54,7 +54,7 @@ func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard conn
 			if _, err := mgr.GetCache().GetInformer(ctx, &v1alpha1.ClusterProviderConfig{}); err != nil {
 				return err
 			}
-			return ctrl.NewControllerManagedBy(mgr).
+			return ctrl.NewControllerManagedBy(filledCacheManager{mgr}).
 				Named("defaultconfig").
 				For(&v1alpha1.ClusterProviderConfig{}, builder.WithPredicates(isDefault, edited)).
 				WatchesRawSource(atStart).

@@ -41,7 +41,7 @@ func SetupOldUsages(mgr ctrl.Manager, g *gate.Gate) {
 			if _, err := mgr.GetCache().GetInformer(ctx, newUsage()); err != nil {
 				return fmt.Errorf("cannot fill the cache of ProviderConfigUsages: %w", err)
 			}
-			err := ctrl.NewControllerManagedBy(mgr).
+			err := ctrl.NewControllerManagedBy(filledCacheManager{mgr}).
 				Named("providerconfigusage").
 				For(newUsage(), builder.OnlyMetadata).
 				Complete(xperrors.WithSilentRequeueOnConflict(reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {

@@ -51,7 +51,7 @@ func setupOrphans(mgr ctrl.Manager, c configs, sets *connection.Sets, usage *use
 	changed := &queueSource{kind: c.kind.name, delay: orphansDelay}
 	usage.Listen(changed.add)
 	sets.Listen(changed.addServers)
-	return ctrl.NewControllerManagedBy(mgr).
+	return ctrl.NewControllerManagedBy(filledCacheManager{mgr}).
 		Named(controllerName("orphans", sets, c.kind)).
 		For(c.kind.newConfig(), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(changed).

@@ -136,9 +136,10 @@ func setupConnection(mgr ctrl.Manager, r *reconciler, secrets []toolscache.Share
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
 
-// filledCacheManager starts a controller whose kind fillCache has already synced. By default, a
-// controller waits for every kind in the manager's cache. Kea would then be read only after all
-// KeaReservations are listed, and each one would be reconciled before and after the first snapshot.
+// filledCacheManager starts a controller whose own kind is already synced. By default, a controller
+// waits for every kind in the manager's cache, so the failing list of one kind would block the controller.
+// Kea would also be read only after all KeaReservations are listed, and each KeaReservation would be
+// reconciled before and after the first snapshot.
 type filledCacheManager struct{ ctrl.Manager }
 
 // GetCache implements manager.Manager.

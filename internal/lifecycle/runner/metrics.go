@@ -12,6 +12,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
@@ -66,18 +67,11 @@ func (r *stateRecorder) observeEvents() predicate.Predicate {
 	})
 }
 
-// Start implements manager.Runnable.
+// Start implements manager.Runnable. The first count is immediate, because the alert KeaProviderAbsent
+// treats a missing count as a cache that has not filled.
 func (r *stateRecorder) Start(ctx context.Context) error {
-	tick := time.NewTicker(r.interval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-			r.record(ctx)
-		}
-	}
+	wait.NonSlidingUntilWithContext(ctx, r.record, r.interval)
+	return nil
 }
 
 // due reports whether a resource has changed since the last count, or a provider configuration has

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -89,10 +90,10 @@ type entry struct {
 	observed []kea.OptionData
 }
 
-// checks run in order of precedence. TestCheckAgainstKea confirms each with a DHCP client.
+// checks run in order of precedence. The tests confirm each check with a DHCP client.
 var checks = []func(entry) *Problem{
 	checkNeverSend, checkEmpty, checkExtraValues, checkDomains, checkSuboptionBytes, checkVendorBytes,
-	checkExtraBytes, checkContainer, checkAddresses, checkComputed, checkRepeated,
+	checkExtraBytes, checkContainer, checkOtherContainer, checkAddresses, checkComputed, checkRepeated,
 }
 
 // Codes of the options that Kea treats specially.
@@ -273,6 +274,34 @@ func checkContainer(e entry) *Problem {
 		return nil
 	}
 	return e.problem(Ignored, "is not sent without the option that contains it: add {name: vendor-encapsulated-options} to the same optionData list")
+}
+
+// enterpriseSpace matches the space of an enterprise number. Kea collects such sub-options from all levels.
+var enterpriseSpace = regexp.MustCompile(`^vendor-\d+$`)
+
+// checkOtherContainer is checkContainer for all other spaces. Its remedy is hexadecimal data, because a client
+// class may define the container, and that definition applies only to the options of the class.
+func checkOtherContainer(e entry) *Problem {
+	if isTopLevel(e.OptionData) || enterpriseSpace.MatchString(e.Space) || e.suppressed() {
+		return nil
+	}
+	if e.definitions == nil {
+		return nil // An unknown option-def may define any container.
+	}
+	mayCarry := func(o kea.OptionData) bool {
+		definition, known := o.Definition(e.definitions)
+		if known {
+			return definition.Encapsulates == e.Space
+		}
+		// The provider lacks the definitions of standard sub-options, and some are containers, such as s46-rule.
+		return !isTopLevel(o) && o.Space != e.Space
+	}
+	if slices.ContainsFunc(e.level, mayCarry) {
+		return nil
+	}
+	return e.problem(Warning, "is not sent, because no option in the same optionData list encapsulates the space %q: "+
+		"replace the entry with the containing option, with csvFormat: false and all sub-options as hexadecimal data (code, length, value); "+
+		"if only some clients need that option, also set its clientClasses", e.Space)
 }
 
 // checkAddresses lets provider plan warn about the most frequent cause of a refusal.

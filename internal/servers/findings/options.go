@@ -13,6 +13,7 @@ import (
 
 // keaNames replaces the fields of a spec with the settings of Kea's configuration.
 var keaNames = strings.NewReplacer(
+	"clientClasses", "client-classes",
 	"csvFormat", "csv-format",
 	"optionData", "option-data",
 	"alwaysSend", "always-send",

@@ -104,6 +104,9 @@ func TestAddresses(t *testing.T) {
 	lasts := func(d time.Duration) func(*kea.Lease) { return func(l *kea.Lease) { l.ValidLifetime = d } }
 	owned := func(r *kea.Reservation) { r.UserContext = marker }
 	held := func(r *kea.Reservation) { r.UserContext = ownership.WithHold(marker, ownership.Hold{Until: noon}) }
+	heldLonger := func(r *kea.Reservation) {
+		r.UserContext = ownership.WithHold(marker, ownership.Hold{Until: noon.Add(time.Minute)})
+	}
 	global := func(r *kea.Reservation) { r.SubnetID = 0 }
 	reservedBy := func(t kea.IdentifierType) func(*kea.Reservation) {
 		return func(r *kea.Reservation) { r.Identifier = kea.Identifier{Type: t, Value: "0102"} }
@@ -175,6 +178,17 @@ func TestAddresses(t *testing.T) {
 			want: []string{
 				"10.0.1.9|01|-|-|(no owner)|reservation only on kea1",
 				"10.0.1.9|01|vm1|-|(no owner)|reservation only on kea2",
+			},
+		},
+		"ReleaseTimesDiffer": {
+			servers: []content{{hosts: hosts{newHost("01", "10.0.1.9", held)}}, {hosts: hosts{newHost("01", "10.0.1.9", heldLonger)}}},
+			want:    []string{"10.0.1.9|01|-|-|dhcp/vm1 (held)"},
+		},
+		"HeldOnOneServer": {
+			servers: []content{{hosts: hosts{newHost("01", "10.0.1.9", held)}}, {hosts: hosts{newHost("01", "10.0.1.9", owned)}}},
+			want: []string{
+				"10.0.1.9|01|-|-|dhcp/vm1 (held)|reservation only on kea1",
+				"10.0.1.9|01|-|-|dhcp/vm1|reservation only on kea2",
 			},
 		},
 		"SubnetIDsDiffer": {

@@ -5,7 +5,6 @@ package list
 import (
 	"cmp"
 	"net/netip"
-	"reflect"
 	"slices"
 	"time"
 
@@ -84,7 +83,16 @@ func (from *Source) reservedOf(s *server, h *kea.Host, address netip.Addr) reser
 // looksLike compares two reservations of the same address and client.
 func (r reserved) looksLike(o reserved) bool {
 	sameScope := r.subnet == o.subnet && r.Global == o.Global
-	return sameScope && r.Hostname == o.Hostname && reflect.DeepEqual(r.Owner, o.Owner)
+	return sameScope && r.Hostname == o.Hostname && sameOwner(r.Owner, o.Owner)
+}
+
+// sameOwner ignores the time of release, which is later on a server that was down during the deletion.
+func sameOwner(a, b *explain.Owner) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	sameResource := a.Kind == b.Kind && a.Resource == b.Resource && a.Cluster == b.Cluster
+	return sameResource && a.HeldUntil.IsZero() == b.HeldUntil.IsZero()
 }
 
 // A leased is a merged lease. latest is the copy that ends last.

@@ -10,11 +10,11 @@ metadata:
 spec:
   forProvider:
     subnet: 10.64.5.0/24
-    pools: [{first: 10.64.5.100, last: 10.64.5.200}]
+    pools: [{first: "10.64.5.100", last: "10.64.5.200"}]
     matchClientId: false
     nextServer: 10.64.5.2 # the TFTP server
     optionData:
-    - {name: routers, data: 10.64.5.1}
+    - {name: routers, data: "10.64.5.1"}
     - {name: boot-file-name, data: undionly.kpxe, clientClasses: [bios]}
     - {name: boot-file-name, data: ipxe.efi, clientClasses: [uefi]}
     - {name: boot-file-name, data: "http://10.64.5.2/ipxe.efi", clientClasses: [uefi-http]}

@@ -30,7 +30,7 @@ networkPolicy:
   - from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
     ports: [{port: metrics, protocol: TCP}]
   egress:
-  - to: [{ipBlock: {cidr: 192.0.2.10/32}}] # Kea. A server with a host name also needs a rule for DNS.
+  - to: [{ipBlock: {cidr: "192.0.2.10/32"}}] # Kea. A server with a host name also needs a rule for DNS.
     ports: [{port: 8000, protocol: TCP}]
   # The Kubernetes API. To limit this rule, add the addresses of the API servers.
   - ports: [{port: 443, protocol: TCP}, {port: 6443, protocol: TCP}]

@@ -397,7 +397,7 @@ func TestLeasesThatStay(t *testing.T) {
 	nc := s.newNetworkConfiguration("machine", macOf(1033))
 	s.createObject(nc)
 	s.awaitHost(macOf(1033), leases[1033])
-	updateObject(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "other" })
+	updateObject(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = vitistack.ProviderStatic })
 	awaitHostReleased(t, s.keaClient, 1, 1033)
 
 	for n, address := range leases {

@@ -49,7 +49,8 @@ func (p Problems) Messages(severity Severity) []string {
 }
 
 // Check returns the problems of the desired options of one reservation, pool or subnet, at most one
-// per option. An option that Kea rejects with an error of its own gets at most a warning.
+// per option. An option that Kea rejects with an error of its own gets at most a warning. So does an
+// observed sub-option that is not desired.
 //
 // observed lists the options that Kea has for the same object, if it exists. Problems of severity
 // Refused do not depend on observed; the others are reliable once the desired options are written.
@@ -71,10 +72,27 @@ func Check(desired, observed []kea.OptionData, definitions []kea.OptionDefinitio
 			}
 		}
 	}
+	return append(out, checkUnmanaged(desired, observed, definitions)...)
+}
+
+// checkUnmanaged applies checkOtherContainer to the options that only Kea has, as in an adopted subnet.
+func checkUnmanaged(desired, observed []kea.OptionData, definitions []kea.OptionDefinition) Problems {
+	var out Problems
+	level := slices.Concat(desired, observed)
+	for _, h := range observed {
+		isDesired := slices.ContainsFunc(desired, func(o kea.OptionData) bool { return sameEntry(h, o) })
+		if isDesired || h.Opaque() {
+			continue
+		}
+		if p := checkOtherContainer(entry{OptionData: h, level: level, definitions: definitions}); p != nil {
+			p.Message += "; the spec does not list the entry, so remove the entry from Kea's own configuration"
+			out = append(out, *p)
+		}
+	}
 	return out
 }
 
-// entry is a desired option with the context that the checks need.
+// entry is an option with the context that the checks need.
 type entry struct {
 	kea.OptionData
 

@@ -41,16 +41,20 @@ func (s *situation) warnings() []Warning {
 // settingWarnings reports desired settings that do not reach the device as they are written.
 func settingWarnings(s *situation) []Warning {
 	var out []Warning
+	add := func(w Warning) {
+		if w.Message != "" && !slices.Contains(out, w) {
+			out = append(out, w)
+		}
+	}
 	warn := func(reason string, messages ...string) {
 		for _, message := range messages {
-			w := Warning{Reason: reason, Message: message}
-			if message != "" && !slices.Contains(out, w) {
-				out = append(out, w)
-			}
+			add(Warning{Reason: reason, Message: message})
 		}
 	}
 	warn("IdentifierProblem", clientIDAsDUID(s.desired))
-	warn("OptionProblem", optionProblems(s.servers[0], s.desired).Messages(option.Warning)...)
+	for _, message := range optionProblems(s.servers[0], s.desired).Messages(option.Warning) {
+		add(Warning{Reason: "OptionProblem", Message: message, IsFinding: true})
+	}
 	for _, server := range s.servers {
 		if v := server.primary; v.Settings.Configuration != nil {
 			var base kea.Reservation

@@ -4,13 +4,14 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
 )
 
-// optionProblems checks the options that the spec sets on the subnet and on each pool.
+// optionProblems checks the options of the subnet and of each pool.
 func (s *situation) optionProblems(v *View) option.Problems {
 	var observed kea.SubnetConfig
 	if v.Config != nil {
@@ -21,7 +22,13 @@ func (s *situation) optionProblems(v *View) option.Problems {
 		definitions = v.Configuration.Globals.OptionDefinitions
 	}
 	out := option.Check(s.desired.Want.OptionData, observed.OptionData, definitions)
-	for _, pool := range s.desired.Want.Pools {
+	pools := slices.Clone(s.desired.Want.Pools)
+	if len(pools) == 0 {
+		for _, p := range observed.Pools {
+			pools = append(pools, kea.PoolConfig{Range: p.Range})
+		}
+	}
+	for _, pool := range pools {
 		var options []kea.OptionData
 		for _, p := range observed.Pools {
 			if p.Range.Contains(pool.Range.First) { // The parts of a divided pool have the same options.

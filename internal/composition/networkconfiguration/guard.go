@@ -173,5 +173,5 @@ func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
 	case p.Assignment.Target == nil || !isListed:
 		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
 	}
-	return "the NetworkConfiguration moved to " + p.Assignment.Target.String()
+	return fmt.Sprintf("the NetworkConfiguration moved from %s to %s", expand.AddressesOf(p.Unconfirmed[0].Child).Subnet, p.Assignment.Target)
 }

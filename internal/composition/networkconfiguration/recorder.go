@@ -43,7 +43,7 @@ const (
 	reasonOtherProvider event.Reason = "OtherProvider"
 	// reasonRemovalsHeld means that a change would remove more KeaReservations within a minute than
 	// --max-removal-percent allows, or that the provider no longer serves the machine because of an unknown
-	// value or a missing network. Revert the change, or confirm it by setting the annotation
+	// provider name or a missing network. Revert the change, or confirm it by setting the annotation
 	// kea.crossplane.io/confirm-removals to "true" on the NetworkNamespace or the provider
 	// configuration.
 	reasonRemovalsHeld event.Reason = "RemovalsHeld"

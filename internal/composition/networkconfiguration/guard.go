@@ -5,7 +5,6 @@ package networkconfiguration
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -60,12 +59,8 @@ type budget struct {
 	removed map[types.UID]bool
 }
 
-// limitOf returns how many of all KeaReservations may be removed. 100 percent disables the limit,
-// so it also covers KeaReservations that are created during the window.
+// limitOf returns how many of all KeaReservations may be removed.
 func limitOf(all, percent int) int {
-	if percent >= unlimitedPercent {
-		return math.MaxInt
-	}
 	return max(minRemovals, all*percent/100)
 }
 
@@ -104,6 +99,9 @@ func newGuard(percent int) *guard {
 // status already reports unconfirmed removals, which wait until the user confirms them. count returns
 // the number of KeaReservations that use a provider configuration.
 func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, unconfirmed []expand.Removal) {
+	if g.percent >= unlimitedPercent {
+		return all, nil
+	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	admit := func(r expand.Removal) bool {
@@ -112,7 +110,7 @@ func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, con
 			return true
 		}
 		if r.PossibleMistake != nil {
-			return g.percent >= unlimitedPercent // The budget stays open, so unrelated removals continue.
+			return false // The budget stays open, so unrelated removals continue.
 		}
 		b := g.budgets[ref]
 		if b == nil || !now.Before(b.ends) {

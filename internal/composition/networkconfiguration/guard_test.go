@@ -35,8 +35,19 @@ func TestLimitOf(t *testing.T) {
 			}
 		})
 	}
-	if got := limitOf(1, 100); got < 1_000_000 {
-		t.Errorf("limitOf(1, 100): %d, want no limit", got)
+}
+
+// TestDisabledGuard checks that 100% also admits KeaReservations that were created after the count.
+func TestDisabledGuard(t *testing.T) {
+	var all []expand.Removal
+	for i := range 2 * minRemovals {
+		vm := Machine(fmt.Sprintf("m%d", i), []string{MAC1})
+		all = append(all, expand.Removal{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: true})
+	}
+	none := func(connection.Ref) bool { return false }
+	count := func(connection.Ref) int { return 1 }
+	if admitted, _ := newGuard(100).split(all, false, Epoch, none, count); len(admitted) != len(all) {
+		t.Errorf("split(...): %d admitted, want %d", len(admitted), len(all))
 	}
 }
 

@@ -97,6 +97,19 @@ func TestIntendedRemoval(t *testing.T) {
 	}
 }
 
+// TestWaitingRemovalInStaticNetwork checks that a higher limit confirms no removal, unless it disables the protection.
+func TestWaitingRemovalInStaticNetwork(t *testing.T) {
+	static := Network("net", "10.0.0.0/24", 0, Allocation("static", ""))
+	waiting := func(nc *vitistack.NetworkConfiguration) {
+		nc.Status.Conditions = []metav1.Condition{{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}}
+	}
+	for percent, want := range map[int]int{10: 0, 99: 0, 100: fleetSize, 1000: fleetSize} {
+		if removed, message := planFleet(t, newGuardedReconciler(t, percent), static, waiting); removed != want {
+			t.Errorf("%d%%: %d removals with the message %q, want %d", percent, removed, message, want)
+		}
+	}
+}
+
 func newGuardedReconciler(t *testing.T, percent int) *reconciler {
 	t.Helper()
 	kind := &childKind{guard: newGuard(percent), count: func(connection.Ref) int { return fleetSize }}

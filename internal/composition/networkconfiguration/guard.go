@@ -165,7 +165,10 @@ func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
 	isListed := slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child))
 	switch {
 	case !p.Assignment.Ours:
-		return "the NetworkNamespace no longer uses Kea"
+		if nn := s.Attachment().Network; nn != nil && p.Assignment.Skipped == "" {
+			return fmt.Sprintf("the machine is in NetworkNamespace %s, which is static or has another DHCP server", nn.Name)
+		}
+		return "the machine's spec.provider is not accepted"
 	case s.IPv6 != nil && p.Assignment.Target == nil && isListed:
 		return "the NetworkNamespace has no status.ipv6Prefix"
 	case p.Assignment.Target == nil || !isListed:

@@ -216,7 +216,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 		return nil
 	})
 	one := held()[0]
-	fx.awaitEvent(one, string(reasonRemovalsHeld), "the NetworkNamespace no longer uses Kea")
+	fx.awaitEvent(one, string(reasonRemovalsHeld), "NetworkNamespace net, which is static")
 	fx.expectEqual("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
 	w.stop()
 

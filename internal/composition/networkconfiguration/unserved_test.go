@@ -110,6 +110,15 @@ func TestWaitingRemovalInStaticNetwork(t *testing.T) {
 	}
 }
 
+// TestMessageForNamedStaticNetwork covers a change of the machine, in which no NetworkNamespace has changed.
+func TestMessageForNamedStaticNetwork(t *testing.T) {
+	static := Network("storage", "10.1.0.0/24", 0, Allocation("static", ""))
+	const want = "because the machine is in NetworkNamespace storage, which is static"
+	if _, message := planFleet(t, newGuardedReconciler(t, 10), static, InNetwork("storage")); !strings.Contains(message, want) {
+		t.Errorf("the message is %q, want it to contain %q", message, want)
+	}
+}
+
 func newGuardedReconciler(t *testing.T, percent int) *reconciler {
 	t.Helper()
 	kind := &childKind{guard: newGuard(percent), count: func(connection.Ref) int { return fleetSize }}

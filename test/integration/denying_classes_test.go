@@ -31,7 +31,7 @@ func TestDenyingClasses(t *testing.T) {
 		checked := runProgram(t, 0, "", "doctor", "--kea-url", s.kea.URL).stdout
 		expectContains(t, "doctor's output", checked, address+" in subnet-id 1: class "+class)
 
-		if class == "REJECT" && !s.keaIsAtLeast(3, 2) {
+		if class == "REJECT" && !s.keaIsAtLeast("3.2") {
 			expectContains(t, "doctor's output", checked, "rename the class before you upgrade Kea")
 			s.awaitConditions(r, isReady)
 			expectContains(t, "explain's output", explained, "Next request: "+address)

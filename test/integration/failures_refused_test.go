@@ -22,7 +22,7 @@ func fillDisk(s *failingSite) func() {
 	return refuseBoots(s, func() { s.kea.Restart(s.t) })
 }
 
-// exitOnFullDisk makes Kea 3.2 exit, at the first lease that it cannot store.
+// exitOnFullDisk makes Kea 3.0.4 and later exit, at the first lease that it cannot store.
 func exitOnFullDisk(s *failingSite) func() {
 	s.backdateLease(macOf(1), addressOf(50))
 	s.kea.FillDisk(s.t)

@@ -30,8 +30,8 @@ type failureCase struct {
 	serving string
 	// alert is empty for a machine that waits for its first lease, which is normal.
 	alert string
-	// sinceKea32 replaces the cause and the expectations if Kea 3.2 behaves differently.
-	sinceKea32 *failureCase
+	// sinceKea304 replaces the cause and the expectations if Kea 3.0.4 and later behave differently.
+	sinceKea304 *failureCase
 }
 
 var failureCases = []failureCase{
@@ -114,7 +114,7 @@ var failureCases = []failureCase{
 		want:    isUnhealthy("Kea keeps refusing the addresses that it offers"),
 		serving: "1/1",
 		alert:   "KeaRefusesClients",
-		sinceKea32: &failureCase{
+		sinceKea304: &failureCase{
 			cause:   exitOnFullDisk,
 			want:    isNotReady(v1alpha1.ReasonUnreachable, "kea-dhcp4 is not running"),
 			serving: "0/1",
@@ -128,7 +128,7 @@ var failureCases = []failureCase{
 		want:    condition{v1alpha1.TypeDHCP6Healthy, corev1.ConditionFalse, v1alpha1.ReasonServersNotServing, "Kea keeps refusing"},
 		serving: "1/1",
 		alert:   "KeaRefusesClients",
-		sinceKea32: &failureCase{
+		sinceKea304: &failureCase{
 			cause:   fillDiskOfDHCPv6,
 			want:    condition{v1alpha1.TypeDHCP6Ready, corev1.ConditionFalse, v1alpha1.ReasonUnreachable, "kea-dhcp6 is not running"},
 			serving: "1/1",
@@ -308,8 +308,8 @@ func TestFailures(t *testing.T) {
 			t.Parallel()
 			s := newFailingSite(t, c.environment, tc.setup)
 			s.awaitWorkingSite(prometheus)
-			if tc.sinceKea32 != nil && s.keaIsAtLeast(3, 2) {
-				tc = *tc.sinceKea32
+			if tc.sinceKea304 != nil && s.keaIsAtLeast("3.0.4") {
+				tc = *tc.sinceKea304
 			}
 			repair := tc.cause(s)
 			s.awaitSubjectCondition(tc.want, conditionPresent)
@@ -397,10 +397,11 @@ func withGlobal(name string, value any) func(*failingSite) func() {
 	}
 }
 
-// failReload uses a pool outside its subnet. Kea 3.2 keeps serving after that mistake, but not after a missing interface.
+// failReload uses a pool outside its subnet. Since 3.0.4, Kea keeps serving after that mistake, but not after
+// a missing interface.
 func failReload(s *failingSite) func() {
 	revert := s.reloadKea(s.kea, func(o *testenv.KeaOptions) { o.Subnets[0].Pools = []string{"10.9.0.0/24"} })
-	if !s.keaIsAtLeast(3, 2) {
+	if !s.keaIsAtLeast("3.0.4") {
 		return revert
 	}
 	s.awaitBoot()

@@ -13,7 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/vitistack/provider-kea/internal/kea"
+	"k8s.io/apimachinery/pkg/util/version"
 )
 
 // This file sends raw commands to Kea, and uses them to change Kea's configuration and leases.
@@ -50,14 +50,14 @@ func (fx *fixture) sendCommand(name string, arguments any) json.RawMessage {
 	return a.Arguments
 }
 
-// keaIsAtLeast reports whether the fixture's Kea belongs to a release series, or to a later series.
-func (fx *fixture) keaIsAtLeast(major, minor int) bool {
+// keaIsAtLeast reports whether the fixture's Kea has a version such as "3.2" or "3.0.4", or a later version.
+func (fx *fixture) keaIsAtLeast(minimum string) bool {
 	fx.t.Helper()
 	a, err := fx.trySendCommand(fx.t.Context(), "version-get", jsonObject{})
 	if err != nil {
 		fx.t.Fatal(err)
 	}
-	return kea.IsAtLeast(a.Text, major, minor)
+	return version.MustParseGeneric(a.Text).AtLeast(version.MustParseGeneric(minimum))
 }
 
 // trySendCommand sends a raw command to Kea and returns the response, regardless of its result code.

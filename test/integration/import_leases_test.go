@@ -150,7 +150,7 @@ func TestImportLeasesTemplateClass(t *testing.T) {
 	t.Parallel()
 	fx := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{})}
 	expression := "ifelse(option[77].hex == 'known', 'a', 'b')"
-	if fx.keaIsAtLeast(3, 2) {
+	if fx.keaIsAtLeast("3.2") {
 		expression = "ifelse(member('KNOWN'), 'a', 'b')"
 	}
 	fx.kea.EditConfig(t, func(o *testenv.KeaOptions) {

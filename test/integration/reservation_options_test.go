@@ -147,7 +147,7 @@ func TestOptionClassesInDatabase(t *testing.T) {
 	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "boot-file-name", Data: "ipxe.efi", ClientClasses: []string{"uefi"}}}
 	})
-	if fx.keaIsAtLeast(3, 1) {
+	if fx.keaIsAtLeast("3.1") {
 		fx.awaitConditions(r, isReady, isSynced)
 		expectEqual(t, "the number of classes", len(fx.getHostIn(kea.TargetDatabase, mac).OptionData[0].ClientClasses), 1)
 		return

@@ -98,7 +98,7 @@ spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAdd
 `
 
 // previousRelease is the version to which users can roll back.
-const previousRelease = "74071f27"
+const previousRelease = "76060d96"
 
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
@@ -114,6 +114,7 @@ func TestStoredData(t *testing.T) {
 		"a430533f":      withObserver,
 		"f2cb2971":      withObserver,
 		"607840a8":      withObserver,
+		"74071f27":      withObserver,
 		previousRelease: withObserver,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -234,7 +235,12 @@ func (n testNetwork) device6(machine int) relay6.Device {
 // bootMachine waits until a machine gets a lease, and returns the address.
 func (n testNetwork) bootMachine(machine int) string {
 	n.t.Helper()
-	link := addr(n.address(0))
+	return n.bootMachineOnLink(machine, addr(n.address(0)))
+}
+
+// bootMachineOnLink is bootMachine behind a relay that has the given address.
+func (n testNetwork) bootMachineOnLink(machine int, link netip.Addr) string {
+	n.t.Helper()
 	var leased fmt.Stringer
 	testenv.Eventually(n.t, "a lease for "+n.mac(machine), func(context.Context) (err error) {
 		if n.family == kea.DHCPv6 {

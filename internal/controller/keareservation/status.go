@@ -83,9 +83,9 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 		if past.Accepted != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}
-		if len(o.Reassigned) > 0 {
-			isReassigned := func(a netip.Addr) bool { return slices.Contains(o.Reassigned, a) }
-			out.Addresses = slices.DeleteFunc(slices.Clone(last.Addresses), isReassigned)
+		if len(o.Obsolete) > 0 {
+			isObsolete := func(a netip.Addr) bool { return slices.Contains(o.Obsolete, a) }
+			out.Addresses = slices.DeleteFunc(slices.Clone(last.Addresses), isObsolete)
 			out.LostAtGeneration = 0
 		}
 	case o.Observed != nil && showsObserved(mg, o):

@@ -24,8 +24,9 @@ type Observation struct {
 	Observed *kea.Reservation
 	// Marked means that Observed carries the ownership marker of the resource or of a predecessor.
 	Marked bool
-	// Reassigned are the published addresses that another host has taken since Kea lost the reservation.
-	Reassigned []netip.Addr
+	// Obsolete are the published addresses of a lost reservation that another host has taken, or that are
+	// outside the prefix.
+	Obsolete []netip.Addr
 	// UserContext is the part of Observed's user-context that the status may show.
 	UserContext map[string]any
 	// Subnet is the subnet on the first server that has it, or the zero value. That server need not
@@ -136,7 +137,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	}
 	s.setAddresses(o.Addresses)
 	if o.Observed == nil && len(o.Steps) == 0 {
-		o.Reassigned = reassigned(s.servers, desired)
+		o.Obsolete = obsolete(s.servers, desired)
 	}
 	o.Occupant = s.occupant()
 	o.Unattributed = s.unattributedLease()

@@ -195,16 +195,19 @@ func promisedAddresses(views []View, desired Desired) []netip.Addr {
 			return r.Addresses()
 		}
 	}
+	var remembered []*kea.Reservation
 	for _, s := range servers {
-		if r := s.primary.Former; r != nil && r.IPAddress.IsValid() {
-			return r.Addresses()
-		}
-		if r := s.primary.Tombstone; r != nil && r.IPAddress.IsValid() {
-			return r.Addresses()
-		}
+		remembered = append(remembered, s.primary.Former, s.primary.Tombstone)
 	}
-	if r := cmp.Or(desired.Past.Accepted, desired.Past.LastObserved); r != nil && r.IPAddress.IsValid() {
-		return r.Addresses()
+	remembered = append(remembered, cmp.Or(desired.Past.Accepted, desired.Past.LastObserved))
+	isOutside := func(a netip.Addr) bool { return isOutsidePrefix(a, servers, desired) }
+	for _, r := range remembered {
+		if r == nil {
+			continue
+		}
+		if addresses := slices.DeleteFunc(r.Addresses(), isOutside); len(addresses) > 0 {
+			return addresses
+		}
 	}
 	return addressesOfOther(servers, desired.Device)
 }

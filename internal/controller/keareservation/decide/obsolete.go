@@ -12,14 +12,26 @@ import (
 // An administrator can delete a reservation and give its address to another host. The resource must then forget
 // the address. Otherwise, it would restore the address after a restart of Kea, before the other host returns.
 
-// reassigned returns the published addresses that another host has for good.
-func reassigned(servers []serverViews, desired Desired) (out []netip.Addr) {
+// obsolete returns the published addresses that another host has for good, or that are outside the prefix.
+func obsolete(servers []serverViews, desired Desired) (out []netip.Addr) {
 	for _, a := range desired.Past.Published {
-		if slices.ContainsFunc(servers, func(s serverViews) bool { return s.hasLastingHolder(a, desired.Others) }) {
+		isReassigned := slices.ContainsFunc(servers, func(s serverViews) bool { return s.hasLastingHolder(a, desired.Others) })
+		if isReassigned || isOutsidePrefix(a, servers, desired) {
 			out = append(out, a)
 		}
 	}
 	return out
+}
+
+// isOutsidePrefix reports whether both the spec's prefix and a server's subnet exclude an address. If a subnet ID
+// gets a new prefix, a new resource can have seen such an address in its predecessor's reservation. The server's
+// subnet alone does not decide, because its prefix may be a mistake that is reverted.
+func isOutsidePrefix(a netip.Addr, servers []serverViews, desired Desired) bool {
+	prefix := desired.Subnet.Prefix
+	if !prefix.IsValid() || prefix.Contains(a) {
+		return false
+	}
+	return slices.ContainsFunc(servers, func(s serverViews) bool { return !s.primary.Subnet.Prefix.Contains(a) })
 }
 
 // hasLastingHolder reports whether another host has an address, and no resource is about to move that host. After

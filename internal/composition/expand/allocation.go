@@ -12,6 +12,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -56,7 +57,38 @@ func allocates(nn *vitistack.NetworkNamespace) (on bool, invalid string) {
 // after a restore from a backup, and an allocation would then give the machine a different address.
 func (s *Situation) mayAllocate(mac kea.Identifier, at *Target) bool {
 	handsOverAddress := func(r Child) bool { return len(AddressesOf(r).Pinned) > 0 }
-	return at.Allocate && !slices.ContainsFunc(s.predecessors(mac, at), handsOverAddress)
+	if !at.Allocate || slices.ContainsFunc(s.predecessors(mac, at), handsOverAddress) {
+		return false
+	}
+	return s.postponesAllocation(mac, at) == nil
+}
+
+// postponesAllocation returns the KeaReservation in another target that keeps a device from getting a free address,
+// or nil. An allocation is Ready without a lease, so it would complete a move that may be a mistake.
+func (s *Situation) postponesAllocation(mac kea.Identifier, at *Target) Child {
+	for _, r := range copiesOf(s, mac, at).Old {
+		// Without its former subnet, a device would have no service if the new pool admits only known clients.
+		lostSubnet := PastOf(r).Obstacle == decide.NoSubnet
+		if isInUse(r) && !lostSubnet && !chosenByUser(s.Machine, r, at) {
+			return r
+		}
+	}
+	return nil
+}
+
+// PostponedAllocation explains why a device in an allocating network waits for a lease, or returns "". at may be nil.
+func (s *Situation) PostponedAllocation(mac kea.Identifier, at *Target) string {
+	if at == nil || !at.Allocate {
+		return ""
+	}
+	former := s.postponesAllocation(mac, at)
+	if former == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s is waiting for a DHCP lease in %s, and no address is allocated while KeaReservation %s is in use in %s. "+
+		"If the move is a mistake, revert the change that caused it. Otherwise, boot the machine in the new network, or delete that KeaReservation. "+
+		"The allocation also starts about a minute after Kea no longer has the former subnet",
+		mac, at, former.GetName(), targetOf(former))
 }
 
 // followAllocation plans the change that makes a KeaReservation follow its network's annotation.

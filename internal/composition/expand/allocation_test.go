@@ -110,12 +110,7 @@ func TestAllocation(t *testing.T) {
 			if tc.annotation != absent {
 				nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: tc.annotation}
 			}
-			policy := expand.Policy{Config: ClusterConfig("default")}
-			s, err := policy.SituationsOf(cluster{vm, nn, tc.children}, vm)
-			if err != nil {
-				t.Fatal(err)
-			}
-			p := policy.Decide(s[0])
+			p := decideIn(t, cluster{vm, nn, tc.children})
 			if diff := cmp.Diff(tc.want, stepsOf(p)); diff != "" {
 				t.Errorf("steps: -want, +got:\n%s", diff)
 			}
@@ -124,6 +119,57 @@ func TestAllocation(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestAllocationDuringMove plans a machine that has a KeaReservation outside its allocating network.
+func TestAllocationDuringMove(t *testing.T) {
+	unnamed := Machine("vm", []string{MAC1})
+	named := Machine("vm", []string{MAC1}, InNetwork("net"))
+	otherPrefix := At("10.1.0.0/24")
+	otherNetwork := At("10.1.0.0/24")
+	otherNetwork.Network = "former"
+	otherConfig := At("10.0.0.0/24")
+	otherConfig.Config = ClusterConfig("former")
+	former := func(at *expand.Target, o ...ReservationOption) reservations {
+		return reservations{Reservation(unnamed, at, MAC1, o...)}
+	}
+	waiting := Reservation(unnamed, At("10.0.0.0/24"), MAC1, Moved, Waiting)
+	lostSubnet := Unready(v1alpha1.ReasonSubnetNotFound, "no subnet")
+	for name, tc := range map[string]struct {
+		machine  *vitistack.NetworkConfiguration
+		children reservations
+		want     []string
+	}{
+		"OtherNetwork":        {unnamed, former(otherNetwork, WithAddress), []string{"create"}},
+		"OtherPrefix":         {named, former(otherPrefix, WithAddress), []string{"create"}},
+		"OtherConfig":         {named, former(otherConfig, WithAddress), []string{"create"}},
+		"OnlyLease":           {unnamed, former(otherNetwork, Leased("10.1.0.5")), []string{"create"}},
+		"OnlyHostname":        {unnamed, former(otherNetwork, WithHostname), []string{"create"}},
+		"StillWaiting":        {unnamed, append(former(otherNetwork, WithAddress), waiting), nil},
+		"MovedByName":         {named, former(otherNetwork, WithAddress), []string{"create and allocate"}},
+		"NeverReserved":       {unnamed, former(otherNetwork, Waiting), []string{"create and allocate", "remove"}},
+		"SubnetLostBefore":    {named, former(otherPrefix, WithAddress, lostSubnet), []string{"create and allocate"}},
+		"SubnetLostMeanwhile": {named, append(former(otherPrefix, WithAddress, lostSubnet), waiting), []string{"turn on"}},
+		"DeletedByUser":       {named, append(former(otherPrefix, WithAddress, Terminating), waiting), []string{"turn on"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := decideIn(t, cluster{tc.machine, Network("net", "10.0.0.0/24", 0, Allocating), tc.children})
+			if diff := cmp.Diff(tc.want, stepsOf(p)); diff != "" {
+				t.Errorf("steps: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// decideIn returns the plan for a machine with one attachment.
+func decideIn(t *testing.T, c cluster) expand.AttachmentPlan {
+	t.Helper()
+	policy := expand.Policy{Config: ClusterConfig("default")}
+	s, err := policy.SituationsOf(c, c.machine)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return policy.Decide(s[0])
 }
 
 // stepsOf describes the writes of a plan.

@@ -218,3 +218,12 @@ func MayHaveAddress(r Child) bool {
 	a := AddressesOf(r)
 	return len(a.Pinned) > 0 || len(a.Reserved) > 0 || a.Lease != ""
 }
+
+// isInUse reports whether a KeaReservation may have an address, or has a reservation with only other settings,
+// such as a hostname.
+func isInUse(r Child) bool { return MayHaveAddress(r) || PastOf(r).Existed }
+
+// targetOf returns the subnet and the provider configuration of a KeaReservation, for messages.
+func targetOf(r Child) *Target {
+	return &Target{Subnet: AddressesOf(r).Subnet, Config: connection.RefOf(r)}
+}

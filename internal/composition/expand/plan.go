@@ -137,9 +137,7 @@ func (out *AttachmentPlan) create(mac kea.Identifier, s *Situation) {
 	}
 	name := NewName(s, mac)
 	if observed := s.Named[name]; observed != nil {
-		out.Blocked[mac] = Blocker{Message: fmt.Sprintf(
-			"%s %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
-			KindOf(at.Family), observed.GetName())}
+		out.Blocked[mac] = Blocker{Message: s.nameTakenMessage(observed, mac, at)}
 		return
 	}
 	out.Apply = append(out.Apply, Application{
@@ -152,7 +150,24 @@ func (out *AttachmentPlan) create(mac kea.Identifier, s *Situation) {
 	})
 }
 
-// leave plans the removal of a device's KeaReservations in other targets. One that has an address
+// nameTakenMessage explains that a device's KeaReservation cannot be created, because r has its name. After a restore
+// without statuses, r can be the only record of the address of a machine whose network was guessed wrongly.
+func (s *Situation) nameTakenMessage(r Child, mac kea.Identifier, at *Target) string {
+	kind := KindOf(at.Family)
+	isOwnOrphan := OrphanOf(s.Machine, r) && HWAddressOf(r) == mac
+	if !isOwnOrphan || InTarget(r, at) {
+		return fmt.Sprintf("%s %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, "+
+			"because the provider needs this name", kind, r.GetName())
+	}
+	text := fmt.Sprintf("the machine's %s %s is in %s, but the selected NetworkNamespace %s has %s: "+
+		"to keep the address, set spec.networkNamespaceName to the NetworkNamespace of that %[1]s", kind, r.GetName(), targetOf(r), at.Network, at)
+	if len(MACsOf(s.Machine)) > 1 {
+		return text + ", or, if the machine's interfaces are in different networks, name the interface vlan<id> with that network's status.vlanId"
+	}
+	return text
+}
+
+// leave plans the removal of a device's KeaReservations in other targets. One that is in use
 // is kept until the KeaReservation in the new target is ready.
 func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 	at := out.Assignment.Target
@@ -176,7 +191,7 @@ func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 		lostSubnet := PastOf(r).Obstacle == decide.NoSubnet
 		blocksMove := ownsMarker && (fits(r, at) || lostSubnet)
 		hasMoved := c.Current != nil && IsReady(c.Current)
-		if blocksMove || hasMoved || !MayHaveAddress(r) {
+		if blocksMove || hasMoved || !isInUse(r) {
 			out.drop(r, !chosenByUser(s.Machine, r, at))
 		}
 	}

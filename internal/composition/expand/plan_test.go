@@ -241,7 +241,9 @@ func TestDecide(t *testing.T) {
 			want: want{
 				ours: true,
 				blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): {
-					Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
+					Message: "the machine's KeaReservation vm-020000000001 is in 10.1.0.0/24 with ClusterProviderConfig default, " +
+						"but the selected NetworkNamespace net has 10.0.0.0/24 with ClusterProviderConfig default: " +
+						"to keep the address, set spec.networkNamespaceName to the NetworkNamespace of that KeaReservation",
 				}},
 			},
 		},

@@ -137,6 +137,11 @@ func Annotated(value string) NetworkOption {
 	}
 }
 
+// Allocating turns allocation on.
+func Allocating(nn *vitistack.NetworkNamespace) {
+	metav1.SetMetaDataAnnotation(&nn.ObjectMeta, v1alpha1.AnnotationKeyAllocate, "true")
+}
+
 // ReservationOption changes a KeaReservation.
 type ReservationOption func(*v1alpha1.KeaReservation)
 
@@ -165,6 +170,13 @@ func WithAddress(r *v1alpha1.KeaReservation) {
 	r.Spec.ForProvider.IPAddress = address
 	r.Status.AtProvider.IPAddress = address
 	r.SetConditions(xpv2.Available(), xpv2.ReconcileSuccess())
+}
+
+// WithHostname marks a reservation without an address as existing in Kea.
+func WithHostname(r *v1alpha1.KeaReservation) {
+	r.Status.AtProvider.HWAddress = r.Spec.ForProvider.HWAddress
+	r.Status.AtProvider.Hostname = "vm"
+	Waiting(r)
 }
 
 // Leased gives the device a lease that is valid for another hour.

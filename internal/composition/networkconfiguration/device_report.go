@@ -3,6 +3,7 @@
 package networkconfiguration
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -120,7 +121,11 @@ func targetReport(s *expand.Situation, p expand.AttachmentPlan, here expand.Chil
 		}
 		return r
 	}
-	return reservationReport(s, here, mac)
+	r := reservationReport(s, here, mac)
+	if expand.PastOf(here).Obstacle == decide.NoLease {
+		r.waiting = cmp.Or(s.PostponedAllocation(mac, p.Assignment.Target), r.waiting)
+	}
+	return r
 }
 
 // showsAddressOfOther reports whether the last status shows an address that Kea has reserved for

@@ -4,6 +4,7 @@ package networkconfiguration
 
 import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
@@ -46,4 +47,25 @@ func allocation(fx *fixture) {
 		return nc.Status.Message == "reserved in Kea: 1 of 1"
 	})
 	fx.expectEqual("address", "10.41.0.5", fx.awaitChild(early, earlyMAC).Spec.ForProvider.IPAddress)
+}
+
+// allocationAfterMove gives an allocating network another prefix. The machine gets no allocation until the user
+// deletes its old KeaReservation.
+func allocationAfterMove(fx *fixture) {
+	const mac = "02:00:00:00:42:01"
+	nn := fx.network("net", "10.42.0.0/24")
+	fx.change(nn, func() { nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "true"} })
+	nc := fx.machine("vm", []string{mac})
+	fx.reserveAll(nc, map[string]string{mac: "10.42.0.5"})
+	old := fx.awaitChild(nc, mac)
+
+	fx.setPrefix(nn, "10.43.0.0/24")
+	next := fx.awaitMovedChild(nc, mac, At("10.43.0.0/24"))
+	fx.setUnready(next, v1alpha1.ReasonNoLeaseToPin, "the pools admit only known clients")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "while KeaReservation "+old.Name+" is in use in 10.42.0.0/24", "revert the change")
+	fx.expectEqual("allocate during the move", (*v1alpha1.Allocation)(nil), next.Spec.ForProvider.Allocate)
+	fx.expectSameChild(nc, old, fx.reserved("eth0", mac, "10.42.0.5", "10.42.0.0/24"))
+
+	fx.delete(old)
+	until(fx, next, "allocation", func(r *v1alpha1.KeaReservation) bool { return r.Spec.ForProvider.Allocate != nil })
 }

@@ -45,6 +45,7 @@ var scenarios = map[string]func(*fixture){
 	"UnknownDHCPServer":   unknownDHCPServer,
 	"OlderAddsMAC":        olderAddsMAC,
 	"Allocation":          allocation,
+	"AllocationAfterMove": allocationAfterMove,
 	"ForgedOwner":         forgedOwner,
 }
 

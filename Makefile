@@ -108,8 +108,8 @@ CONCURRENT := $(addprefix ./internal/,composition/networkconfiguration compositi
   servers servers/mirror)
 # Together, these integration tests use every controller, both daemons, a pair, an outage and a change of credentials.
 RACE_TESTS := AllocationForFleet|DualStack|ManagedNetworks|Outage|PairReplicates|Secrets
-# These tests check sizes and counts, and are slow with the race detector. make test runs them too.
-RACE_REPETITIONS := Memory.*|ShareSize|ExpiryWrites|WaitInManySubnets|AllocationFaults
+# These tests check sizes, counts or many combinations, and are slow with the race detector. make test runs them too.
+RACE_REPETITIONS := Memory.*|ShareSize|ExpiryWrites|WaitInManySubnets|AllocationFaults|UndoneEdits
 
 # make lint runs go vet. The timeout includes builds, which are slow on a new machine with two cores.
 TEST_FLAGS := -vet=off -timeout 45m

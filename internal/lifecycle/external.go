@@ -36,6 +36,9 @@ type Composer interface {
 	Recreates(deleted Resource) bool
 	// Lists reports whether the machine of a deleted resource still exists.
 	Lists(deleted Resource) bool
+	// HasNamesake reports whether the machine of a deleted resource has the name of the resource's owner, but is
+	// another object, as after a restore from a backup.
+	HasNamesake(deleted Resource) bool
 	// GeneratesSubnet reports whether the provider generates the subnet of a resource.
 	GeneratesSubnet(Resource) bool
 }

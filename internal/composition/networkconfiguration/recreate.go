@@ -76,6 +76,19 @@ func (s *starter) Lists(deleted lifecycle.Resource) bool {
 	return slices.ContainsFunc(c.reconciler.machines.withMAC(expand.HWAddressOf(deleted)), exists)
 }
 
+// HasNamesake implements lifecycle.Composer. While the controller starts, it assumes that every owner has a namesake.
+func (s *starter) HasNamesake(deleted lifecycle.Resource) bool {
+	c, starting := s.informed()
+	if c == nil {
+		_, ofMachine := expand.ControllerOf(deleted)
+		return starting && ofMachine
+	}
+	isNamesake := func(nc *vitistack.NetworkConfiguration) bool {
+		return !meta.WasDeleted(nc) && expand.IsNamesake(nc, deleted)
+	}
+	return slices.ContainsFunc(c.reconciler.machines.withMAC(expand.HWAddressOf(deleted)), isNamesake)
+}
+
 // GeneratesSubnet implements lifecycle.Composer. It covers only IPv4, because a machine gets its KeaReservation6
 // after Kea has the subnet.
 func (s *starter) GeneratesSubnet(r lifecycle.Resource) bool {

@@ -143,13 +143,12 @@ func (e *external) Update(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 // Delete removes or holds the reservation on every server, unless a successor inherits it.
 func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.ExternalDelete, error) {
 	mg := e.mg
-	awaitsSuccessor := e.awaitsSuccessor(mg)
-	switch {
-	case e.hasSuccessor(mg):
+	switch e.successionOf(mg) {
+	case successorExists:
 		if abandoned, err := e.handOver(mg).Run(ctx); !abandoned {
 			return managed.ExternalDelete{}, err
 		}
-	case awaitsSuccessor:
+	case successorAwaited:
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor(mg)
 	}
 	err := apply.Delete(ctx, e.scope.Servers, e.desired, e.deletion(mg))
@@ -177,11 +176,10 @@ func (e *external) deletion(mg *Reservation) apply.Deletion {
 
 // remains reports whether Delete has work to do or an error to report.
 func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
-	awaitsSuccessor := e.awaitsSuccessor(mg)
-	switch {
-	case e.hasSuccessor(mg):
+	switch e.successionOf(mg) {
+	case successorExists:
 		return e.handOver(mg).Remains(ctx)
-	case awaitsSuccessor:
+	case successorAwaited:
 		return true, lifecycle.WaitQuietly(mg.Resource, e.errAwaitingSuccessor(mg))
 	default:
 		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletion(mg)), nil

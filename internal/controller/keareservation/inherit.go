@@ -15,6 +15,29 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
+// A succession states whether another resource takes over the reservation of a deleted resource.
+type succession int
+
+const (
+	noSuccessor succession = iota
+	successorAwaited
+	successorExists
+)
+
+// successionOf returns the succession of a deleted resource.
+func (e *external) successionOf(mg *Reservation) succession {
+	// In the opposite order, both reads return false if the successor or the subnet appears between them.
+	awaits := e.awaitsSuccessor(mg)
+	switch {
+	case e.hasSuccessor(mg):
+		return successorExists
+	case awaits:
+		return successorAwaited
+	default:
+		return noSuccessor
+	}
+}
+
 // hasSuccessor reports whether another KeaReservation inherits the reservation of a deleted resource.
 // The address of a machine that is powered off is recorded only in Kea, so the reservation must stay.
 func (e *external) hasSuccessor(mg *Reservation) bool {
@@ -35,9 +58,6 @@ const longestWait = 10 * time.Minute
 
 // awaitsSuccessor reports whether the deletion waits for a successor that is about to be created, or that
 // cannot inherit yet. Leaving the reservation before the successor exists could orphan it.
-//
-// Call awaitsSuccessor before hasSuccessor. In the opposite order, both return false if the successor or the
-// subnet appears between the calls.
 func (e *external) awaitsSuccessor(mg *Reservation) bool {
 	if e.Composer == nil || len(lifecycle.Abandoned(mg)) > 0 {
 		return false
@@ -48,13 +68,13 @@ func (e *external) awaitsSuccessor(mg *Reservation) bool {
 	return e.Composer.Recreates(mg.Resource) || e.awaitsSubnet(mg)
 }
 
-// awaitsSubnet reports whether a resource from a backup lacks the subnet in which it would hand over its machine's
-// address. Until then, only the resource's spec stores that address.
+// awaitsSubnet reports whether a resource from a backup, which Kubernetes has deleted for its outdated owner reference,
+// lacks the subnet in which it would hand over its machine's address. Until then, only its spec stores that address.
 func (e *external) awaitsSubnet(mg *Reservation) bool {
 	if !e.past.CreatedWithAddress || e.desired.Grant.Denies(e.desired.Subnet) {
 		return false
 	}
-	return e.subnetID(mg) == 0 && e.Composer.Lists(mg.Resource)
+	return e.subnetID(mg) == 0 && e.Composer.HasNamesake(mg.Resource)
 }
 
 // errAwaitingSuccessor explains why a deleted resource stays.

@@ -20,12 +20,14 @@ import (
 type finishedComposer struct {
 	lifecycle.Composer
 
-	lists bool
+	hasNamesake bool
 	// beforeRecreates may be nil.
 	beforeRecreates func()
 }
 
-func (c finishedComposer) Lists(lifecycle.Resource) bool { return c.lists }
+func (c finishedComposer) Lists(lifecycle.Resource) bool { return true }
+
+func (c finishedComposer) HasNamesake(lifecycle.Resource) bool { return c.hasNamesake }
 
 func (c finishedComposer) Recreates(lifecycle.Resource) bool {
 	if c.beforeRecreates != nil {
@@ -45,19 +47,19 @@ func newRestored() *v1alpha1.KeaReservation {
 // TestDeletionAwaitsSubnet checks which deleted resources stay while Kea lacks their subnet.
 func TestDeletionAwaitsSubnet(t *testing.T) {
 	for name, tc := range map[string]struct {
-		hasSubnet, unlisted, denied bool
-		edits                       int64
-		waited                      time.Duration
-		annotations                 map[string]string
-		want                        bool
+		hasSubnet, noNamesake, denied bool
+		edits                         int64
+		waited                        time.Duration
+		annotations                   map[string]string
+		want                          bool
 	}{
-		"Restored":       {want: true},
-		"SubnetExists":   {hasSubnet: true},
-		"MachineDeleted": {unlisted: true},
-		"NotAllowed":     {denied: true},
-		"PinnedLater":    {edits: 1},
-		"WaitedTooLong":  {waited: longestWait},
-		"Abandoned":      {annotations: map[string]string{v1alpha1.AnnotationKeyAbandon: "kea1"}},
+		"Restored":      {want: true},
+		"SubnetExists":  {hasSubnet: true},
+		"NoNamesake":    {noNamesake: true},
+		"NotAllowed":    {denied: true},
+		"PinnedLater":   {edits: 1},
+		"WaitedTooLong": {waited: longestWait},
+		"Abandoned":     {annotations: map[string]string{v1alpha1.AnnotationKeyAbandon: "kea1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -71,7 +73,7 @@ func TestDeletionAwaitsSubnet(t *testing.T) {
 				}
 				sets, set := setOf(t, keatest.NewOffline(t, options))
 				env := environmentOf(sets, cacheOf(t, mg))
-				env.Composer = finishedComposer{lists: !tc.unlisted}
+				env.Composer = finishedComposer{hasNamesake: !tc.noNamesake}
 				scope := lifecycle.Scope{Servers: set}
 				scope.Grant.Limited = tc.denied
 
@@ -96,7 +98,7 @@ func TestSuccessorArrivesDuringDeletion(t *testing.T) {
 		newClient := func() *external {
 			scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return true }}
 			e := connect(t, environmentOf(sets, cacheOf(t, mg)), scope, nil, mg)
-			e.Composer = finishedComposer{lists: true, beforeRecreates: func() { e.All = cacheOf(t, mg, successor) }}
+			e.Composer = finishedComposer{hasNamesake: true, beforeRecreates: func() { e.All = cacheOf(t, mg, successor) }}
 			return e
 		}
 

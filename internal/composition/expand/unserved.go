@@ -21,8 +21,11 @@ type Mistake struct {
 
 // dropUnserved plans the removal of the KeaReservations of an attachment that the provider does not serve.
 func (p Policy) dropUnserved(out *AttachmentPlan, s *Situation) {
+	a := s.Attachment()
 	for _, r := range s.Owned {
-		if ProviderOf(s.Machine) == vitistack.ProviderStatic {
+		mac := HWAddressOf(r)
+		removedByUser := !a.has(mac) && !droppedWithoutEdit(s.Machine, mac)
+		if removedByUser || ProviderOf(s.Machine) == vitistack.ProviderStatic {
 			out.drop(r, unguarded)
 			continue
 		}
@@ -50,7 +53,7 @@ func (p Policy) possibleMistake(s *Situation, assignment Assignment, r Child) *M
 	isFromOtherNetwork := former != LabelValue(a.Network.Name)
 	switch {
 	case isFromOtherNetwork && !a.has(HWAddressOf(r)):
-		return nil // The interface was removed, and only the machine's other interfaces are in this network.
+		return nil // The interface disappeared without an edit, and only the machine's other interfaces are in this network.
 	case isFromOtherNetwork && NetworkNameOf(s.Machine) == "":
 		return &Mistake{
 			Cause: fmt.Sprintf("the machine names no network, and has left NetworkNamespace %s for %s, which Kea does not serve",

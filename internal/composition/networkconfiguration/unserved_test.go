@@ -76,6 +76,16 @@ func TestIntendedRemoval(t *testing.T) {
 	otherServer := Network("lab", "10.1.0.0/24", 0, Allocation("dhcp", "other"))
 	staticOperator := Provider(vitistack.ProviderStatic)
 	removeCard := func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = Interfaces(MAC2) }
+	removeCardWhileHeld := func(nc *vitistack.NetworkConfiguration) {
+		nc.Status.Conditions = []metav1.Condition{{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}}
+		nc.Generation++
+		removeCard(nc)
+	}
+	loseCard := func(nc *vitistack.NetworkConfiguration) {
+		nc.Status.Conditions = []metav1.Condition{{Type: vitistack.ConditionReady}}
+		nc.Status.NetworkInterfaces = []vitistack.NetworkConfigurationInterface{Reported()}
+		removeCard(nc)
+	}
 	for name, tc := range map[string]struct {
 		machine MachineOption
 		network vitistack.NetworkNamespace
@@ -86,8 +96,10 @@ func TestIntendedRemoval(t *testing.T) {
 		"OwnNetworkStatic":               {Provider(""), ownStatic, fleetLimit},
 		"OwnNetworkStaticOtherProvider":  {Provider("ipam"), ownStatic, fleetLimit},
 		"NamesStaticNetwork":             {InNetwork("static"), otherStatic, fleetLimit},
-		"RemainingCardIsStatic":          {removeCard, otherStatic, fleetLimit},
-		"RemainingCardHasOtherServer":    {removeCard, otherServer, fleetLimit},
+		"RemainingCardIsStatic":          {removeCard, otherStatic, fleetSize},
+		"RemainingCardHasOtherServer":    {removeCard, otherServer, fleetSize},
+		"CardRemovedWhileHeld":           {removeCardWhileHeld, otherStatic, fleetSize},
+		"CardLostWithoutEdit":            {loseCard, otherStatic, fleetLimit},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if removed, message := planFleet(t, newGuardedReconciler(t, 10), tc.network, tc.machine); removed != tc.want {

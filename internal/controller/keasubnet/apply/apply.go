@@ -45,6 +45,7 @@ func (e *executor) plan(ctx context.Context, source listSource) ([]decide.View, 
 		}
 	}
 	e.desired.Refusals = e.refusals()
+	e.recallMarker()
 	return views, decide.Decide(views, e.desired, e.owner), nil
 }
 

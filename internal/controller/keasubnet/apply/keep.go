@@ -52,6 +52,18 @@ func (e *executor) keepObserved(s *servers.Server, observed kea.SubnetConfig, ne
 	}
 }
 
+// recallMarker gives the subnet in the resource's status the marker of the copy that a server restores. If no server
+// has the subnet, only that marker shows which fields have been removed from the spec.
+func (e *executor) recallMarker() {
+	past := &e.desired.Past
+	for _, s := range e.set.All() {
+		if kept, ok := keptSubnet(s, past.Subnet.ID); ok && e.isOwn(kept.Config) {
+			past.Config.UserContext = ownership.WithMarkOf(past.Config.UserContext, kept.Config.UserContext)
+			return
+		}
+	}
+}
+
 // Forget stops the servers from restoring the desired subnet, unless the subnet now belongs to
 // another resource. It also drops the subnet's refusals.
 func Forget(set *servers.Set, desired decide.Desired) {

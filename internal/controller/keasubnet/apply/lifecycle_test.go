@@ -42,6 +42,37 @@ func TestRefusedOnPair(t *testing.T) {
 	}
 }
 
+// TestRemovalInRefusedSpec removes a setting in a spec that Kea refuses, just after Kea has lost the subnet. The last
+// good subnet returns with its marker, so the corrected spec still removes the setting.
+func TestRemovalInRefusedSpec(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, stop := newPair(t, hotStandby)
+		defer stop()
+		p.desired.Want.BootFileName = "a"
+		p.desired.Manages = []string{"boot-file-name"}
+		p.reconcile()
+		p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+		p.desired.Past.Config.BootFileName = "a"
+		for _, s := range p.set.All() {
+			if err := s.Client().DeleteSubnet(t.Context(), id); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		p.desired.Manages = nil
+		p.desired.Want = kea.SubnetConfig{OptionData: []kea.OptionData{{Name: "router", Data: "10.64.3.1"}}}
+		p.reconcile()
+		if got := p.subnetsInKea(); got != "a a" {
+			t.Fatalf("the servers have %q, want the last good subnet", got)
+		}
+		p.desired.Want.OptionData = nil
+		p.reconcile()
+		if got := p.subnetsInKea(); got != " " {
+			t.Errorf("the servers have the boot files %q, want none", got)
+		}
+	})
+}
+
 // TestOrphans checks which subnets are orphans, and that a second count reads only the orphans.
 func TestOrphans(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -106,9 +106,11 @@ func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 				config.Pools[i].OptionData = append(config.Pools[i].OptionData, p.OptionData...)
 			}
 		}
-		// The previous marker is lost. The fields that the spec names now are the closest match.
-		managed := slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData))
-		config.UserContext = ownership.WithMark(config.UserContext, s.owner, managed)
+		if _, marked := ownership.MarkOf(config.UserContext); !marked {
+			// The previous marker is lost. The fields that the spec names now are the closest match.
+			managed := slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData))
+			config.UserContext = ownership.WithMark(config.UserContext, s.owner, managed)
+		}
 		config = withLost(config, d.Past.LostOptions...)
 	} else {
 		config = Reopened(*v.Config)

@@ -56,13 +56,14 @@ type OptionData6 struct {
 	AlwaysSend *bool `json:"alwaysSend,omitempty"`
 
 	// NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-	// or a client class. Kea's default is false.
+	// or a client class. Kea ignores this for a sub-option outside the spaces vendor-N, where N is an
+	// enterprise number. Kea's default is false.
 	// +optional
 	NeverSend *bool `json:"neverSend,omitempty"`
 
 	// ClientClasses restricts the option to clients in at least one of these classes. If the list
-	// is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-	// later.
+	// is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+	// vendor-N. A hosts database stores the list only with Kea 3.1 or later.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16

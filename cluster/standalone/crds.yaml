@@ -508,8 +508,8 @@ spec:
                             clientClasses:
                               description: |-
                                 ClientClasses restricts the option to clients in at least one of these classes. If the list
-                                is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                                later.
+                                is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                                vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                               items:
                                 maxLength: 128
                                 minLength: 1
@@ -550,7 +550,8 @@ spec:
                             neverSend:
                               description: |-
                                 NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                                or a client class. Kea's default is false.
+                                or a client class. Kea ignores this for a sub-option outside the spaces vendor-N, where N is an
+                                enterprise number. Kea's default is false.
                               type: boolean
                             space:
                               description: Space is the option space. Kea's default
@@ -951,8 +952,8 @@ spec:
                         clientClasses:
                           description: |-
                             ClientClasses restricts the option to clients in at least one of these classes. If the list
-                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                            later.
+                            is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                            vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -995,8 +996,8 @@ spec:
                         neverSend:
                           description: |-
                             NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
-                            default is false.
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name, and for
+                            a sub-option outside the spaces vendor-N, where N is an enterprise number. Kea's default is false.
                           type: boolean
                         space:
                           description: Space is the option space. Kea's default is
@@ -1742,8 +1743,8 @@ spec:
                         clientClasses:
                           description: |-
                             ClientClasses restricts the option to clients in at least one of these classes. If the list
-                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                            later.
+                            is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                            vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -1784,7 +1785,8 @@ spec:
                         neverSend:
                           description: |-
                             NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                            or a client class. Kea's default is false.
+                            or a client class. Kea ignores this for a sub-option outside the spaces vendor-N, where N is an
+                            enterprise number. Kea's default is false.
                           type: boolean
                         space:
                           description: Space is the option space. Kea's default is
@@ -2517,8 +2519,8 @@ spec:
                         clientClasses:
                           description: |-
                             ClientClasses restricts the option to clients in at least one of these classes. If the list
-                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                            later.
+                            is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                            vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -2561,8 +2563,8 @@ spec:
                         neverSend:
                           description: |-
                             NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
-                            default is false.
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name, and for
+                            a sub-option outside the spaces vendor-N, where N is an enterprise number. Kea's default is false.
                           type: boolean
                         space:
                           description: Space is the option space. Kea's default is
@@ -3165,8 +3167,8 @@ spec:
                         clientClasses:
                           description: |-
                             ClientClasses restricts the option to clients in at least one of these classes. If the list
-                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                            later.
+                            is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                            vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -3207,7 +3209,8 @@ spec:
                         neverSend:
                           description: |-
                             NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                            or a client class. Kea's default is false.
+                            or a client class. Kea ignores this for a sub-option outside the spaces vendor-N, where N is an
+                            enterprise number. Kea's default is false.
                           type: boolean
                         space:
                           description: Space is the option space. Kea's default is
@@ -3306,8 +3309,8 @@ spec:
                               clientClasses:
                                 description: |-
                                   ClientClasses restricts the option to clients in at least one of these classes. If the list
-                                  is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                                  later.
+                                  is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                                  vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                                 items:
                                   maxLength: 128
                                   minLength: 1
@@ -3348,7 +3351,8 @@ spec:
                               neverSend:
                                 description: |-
                                   NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                                  or a client class. Kea's default is false.
+                                  or a client class. Kea ignores this for a sub-option outside the spaces vendor-N, where N is an
+                                  enterprise number. Kea's default is false.
                                 type: boolean
                               space:
                                 description: Space is the option space. Kea's default
@@ -4223,8 +4227,8 @@ spec:
                         clientClasses:
                           description: |-
                             ClientClasses restricts the option to clients in at least one of these classes. If the list
-                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                            later.
+                            is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                            vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -4267,8 +4271,8 @@ spec:
                         neverSend:
                           description: |-
                             NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
-                            default is false.
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name, and for
+                            a sub-option outside the spaces vendor-N, where N is an enterprise number. Kea's default is false.
                           type: boolean
                         space:
                           description: Space is the option space. Kea's default is
@@ -4385,8 +4389,8 @@ spec:
                               clientClasses:
                                 description: |-
                                   ClientClasses restricts the option to clients in at least one of these classes. If the list
-                                  is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                                  later.
+                                  is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                                  vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                                 items:
                                   maxLength: 128
                                   minLength: 1
@@ -4429,8 +4433,8 @@ spec:
                               neverSend:
                                 description: |-
                                   NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                                  or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
-                                  default is false.
+                                  or a client class. Kea ignores this for routers, domain-name-servers and domain-name, and for
+                                  a sub-option outside the spaces vendor-N, where N is an enterprise number. Kea's default is false.
                                 type: boolean
                               space:
                                 description: Space is the option space. Kea's default
@@ -5530,8 +5534,8 @@ spec:
                             clientClasses:
                               description: |-
                                 ClientClasses restricts the option to clients in at least one of these classes. If the list
-                                is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                                later.
+                                is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                                vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                               items:
                                 maxLength: 128
                                 minLength: 1
@@ -5572,7 +5576,8 @@ spec:
                             neverSend:
                               description: |-
                                 NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                                or a client class. Kea's default is false.
+                                or a client class. Kea ignores this for a sub-option outside the spaces vendor-N, where N is an
+                                enterprise number. Kea's default is false.
                               type: boolean
                             space:
                               description: Space is the option space. Kea's default

@@ -85,6 +85,20 @@ func (o OptionData) Definition(configured []OptionDefinition) (OptionDefinition,
 	return OptionDefinition{}, false
 }
 
+// ContainerOf returns the top-level option that consists of the sub-options in a space.
+func ContainerOf(space string, configured []OptionDefinition) (OptionDefinition, bool) {
+	for _, d := range slices.Concat(configured, standardOptions, standardOptions6) {
+		isTopLevel := d.Space == DHCPv4.Space() || d.Space == DHCPv6.Space()
+		if !d.Container || d.Encapsulates != space || !isTopLevel {
+			continue
+		}
+		if inForce, _ := (OptionData{Code: d.Code, Space: d.Space}).Definition(configured); inForce == d {
+			return d, true
+		}
+	}
+	return OptionDefinition{}, false
+}
+
 // form classifies the data of an option.
 type form int
 

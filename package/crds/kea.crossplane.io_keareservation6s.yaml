@@ -222,8 +222,8 @@ spec:
                         clientClasses:
                           description: |-
                             ClientClasses restricts the option to clients in at least one of these classes. If the list
-                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
-                            later.
+                            is empty, all clients get the option. Kea ignores the list for a sub-option outside the spaces
+                            vendor-N. A hosts database stores the list only with Kea 3.1 or later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -264,7 +264,8 @@ spec:
                         neverSend:
                           description: |-
                             NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
-                            or a client class. Kea's default is false.
+                            or a client class. Kea ignores this for a sub-option outside the spaces vendor-N, where N is an
+                            enterprise number. Kea's default is false.
                           type: boolean
                         space:
                           description: Space is the option space. Kea's default is

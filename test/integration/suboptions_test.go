@@ -57,3 +57,14 @@ func TestSuboptionOfClassContainer(t *testing.T) {
 	expectNoWarning(t, adopted)
 	awaitOffer(t, s.relay, macOf(1), addressOf(11), 43, "\x01\x04\x0a\x00\x00\x01")
 }
+
+// TestSuboptionOfClass runs doctor on a Kea without option-def.
+func TestSuboptionOfClass(t *testing.T) {
+	t.Parallel()
+	k := testenv.StartKea(t, testenv.KeaOptions{Extra: jsonObject{"client-classes": []jsonObject{{
+		"name":        "modems",
+		"option-data": []jsonObject{{"code": 1, "space": "cablelabs-client-conf", "data": "10.0.0.1"}},
+	}}}})
+	doctor := strings.Join(strings.Fields(runProgram(t, 0, "", "doctor", "--kea-url", k.URL).stdout), " ")
+	expectContains(t, "doctor's output", doctor, "class modems: ", "is not sent", "add {name: cablelabs-client-conf}")
+}

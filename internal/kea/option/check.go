@@ -4,10 +4,10 @@ package option
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -75,7 +75,7 @@ func Check(desired, observed []kea.OptionData, definitions []kea.OptionDefinitio
 	return append(out, checkUnmanaged(desired, observed, definitions)...)
 }
 
-// checkUnmanaged applies checkOtherContainer to the options that only Kea has, as in an adopted subnet.
+// checkUnmanaged checks the sub-options that only Kea has, as in an adopted subnet.
 func checkUnmanaged(desired, observed []kea.OptionData, definitions []kea.OptionDefinition) Problems {
 	var out Problems
 	level := slices.Concat(desired, observed)
@@ -84,8 +84,8 @@ func checkUnmanaged(desired, observed []kea.OptionData, definitions []kea.Option
 		if isDesired || h.Opaque() {
 			continue
 		}
-		if p := checkOtherContainer(entry{OptionData: h, level: level, definitions: definitions}); p != nil {
-			p.Message += "; the spec does not list the entry, so remove the entry from Kea's own configuration"
+		e := entry{OptionData: h, level: level, definitions: definitions, onlyInKea: true}
+		if p := cmp.Or(checkSuboptionFlags(e), checkOtherContainer(e)); p != nil {
 			out = append(out, *p)
 		}
 	}
@@ -106,12 +106,14 @@ type entry struct {
 	level []kea.OptionData
 	// observed are Kea's entries for this option.
 	observed []kea.OptionData
+	// onlyInKea means that the option is observed, but not desired.
+	onlyInKea bool
 }
 
 // checks run in order of precedence. The tests confirm each check with a DHCP client.
 var checks = []func(entry) *Problem{
 	checkNeverSend, checkEmpty, checkExtraValues, checkDomains, checkSuboptionBytes, checkVendorBytes,
-	checkExtraBytes, checkContainer, checkOtherContainer, checkAddresses, checkComputed, checkRepeated,
+	checkExtraBytes, checkContainer, checkSuboptionFlags, checkOtherContainer, checkAddresses, checkComputed, checkRepeated,
 }
 
 // Codes of the options that Kea treats specially.
@@ -216,7 +218,7 @@ func checkSuboptionBytes(e entry) *Problem {
 		return nil
 	}
 	isContainer := slices.ContainsFunc(e.observed, kea.OptionData.Opaque)
-	if !isContainer || isSuboptionList(e.OptionData, raw) {
+	if !isContainer || e.isSuboptionList(raw) {
 		return nil
 	}
 	return e.problem(Ignored, "reaches clients empty or incomplete, because its data is not a sequence of sub-options (code, length, value): "+
@@ -224,18 +226,24 @@ func checkSuboptionBytes(e entry) *Problem {
 }
 
 // isSuboptionList reports whether the data of an option consists of at least one complete sub-option.
-// DHCPv4 also allows padding and an end marker (RFC 2132, section 8.4).
-func isSuboptionList(parent kea.OptionData, data []byte) bool {
+// DHCPv4 also allows padding and an end marker (RFC 2132, section 8.4), unless option-def has a sub-option with that code.
+func (e entry) isSuboptionList(data []byte) bool {
 	const pad, end = 0, 255
+	isMarker := func(code byte) bool {
+		defines := func(d kea.OptionDefinition) bool {
+			return d.Space == e.definition.Encapsulates && d.Code == uint16(code)
+		}
+		return !isDHCPv6(e.OptionData) && !slices.ContainsFunc(e.definitions, defines)
+	}
 	found := false
 	for len(data) > 0 {
 		switch {
-		case data[0] == pad && !isDHCPv6(parent):
+		case data[0] == pad && isMarker(pad):
 			data = data[1:]
-		case data[0] == end && !isDHCPv6(parent):
+		case data[0] == end && isMarker(end):
 			return found && isPadding(data[1:])
 		default:
-			_, data, found = firstSuboption(parent, data)
+			_, data, found = firstSuboption(e.OptionData, data)
 			if !found {
 				return false
 			}
@@ -275,51 +283,6 @@ func checkExtraBytes(e entry) *Problem {
 		return nil
 	}
 	return e.problem(Ignored, "has %d bytes, and Kea sends only the first %d: shorten the data", len(raw), len(kept))
-}
-
-// checkContainer finds a sub-option of option 43 without the option that would carry it.
-func checkContainer(e entry) *Problem {
-	const vendorSpace = "vendor-encapsulated-options-space"
-	mayCarry := func(o kea.OptionData) bool {
-		definition, known := o.Definition(e.definitions)
-		if known {
-			return definition.Encapsulates == vendorSpace
-		}
-		// If option-def is unknown, any custom DHCPv4 option may be the container.
-		return e.definitions == nil && space(o) == kea.DefaultSpace
-	}
-	if e.Space != vendorSpace || e.suppressed() || slices.ContainsFunc(e.level, mayCarry) {
-		return nil
-	}
-	return e.problem(Ignored, "is not sent without the option that contains it: add {name: vendor-encapsulated-options} to the same optionData list")
-}
-
-// enterpriseSpace matches the space of an enterprise number. Kea collects such sub-options from all levels.
-var enterpriseSpace = regexp.MustCompile(`^vendor-\d+$`)
-
-// checkOtherContainer is checkContainer for all other spaces. Its remedy is hexadecimal data, because a client
-// class may define the container, and that definition applies only to the options of the class.
-func checkOtherContainer(e entry) *Problem {
-	if isTopLevel(e.OptionData) || enterpriseSpace.MatchString(e.Space) || e.suppressed() {
-		return nil
-	}
-	if e.definitions == nil {
-		return nil // An unknown option-def may define any container.
-	}
-	mayCarry := func(o kea.OptionData) bool {
-		definition, known := o.Definition(e.definitions)
-		if known {
-			return definition.Encapsulates == e.Space
-		}
-		// The provider lacks the definitions of standard sub-options, and some are containers, such as s46-rule.
-		return !isTopLevel(o) && o.Space != e.Space
-	}
-	if slices.ContainsFunc(e.level, mayCarry) {
-		return nil
-	}
-	return e.problem(Warning, "is not sent, because no option in the same optionData list encapsulates the space %q: "+
-		"replace the entry with the containing option, with csvFormat: false and all sub-options as hexadecimal data (code, length, value); "+
-		"if only some clients need that option, also set its clientClasses", e.Space)
 }
 
 // checkAddresses lets provider plan warn about the most frequent cause of a refusal.

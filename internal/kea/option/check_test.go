@@ -186,6 +186,30 @@ func TestCheckRedefinedContainer(t *testing.T) {
 	}
 }
 
+// The codes of padding and of the end marker are sub-options of option 43 if its space defines them.
+func TestCheckDefinedPadding(t *testing.T) {
+	t.Parallel()
+	const first, last = `{"name": "first", "code": 0, "type": "uint8", "space": "%[1]s"}`, `{"name": "last", "code": 255, "type": "uint8", "space": "%[1]s"}`
+	const redefined = `{"name": "vendor-encapsulated-options", "code": 43, "type": "empty", "encapsulate": "aps"}`
+	const data = "000107" + "020141" + "ff0108"
+	for name, tc := range map[string]struct {
+		definitions string
+		complete    bool
+	}{
+		"StandardSpace":  {fmt.Sprintf(first+","+last, vendorSpace), true},
+		"RedefinedSpace": {fmt.Sprintf(first+","+last+","+redefined, "aps"), true},
+		"OtherSpace":     {fmt.Sprintf(first+","+last, "aps"), false},
+		"OnlyPadding":    {fmt.Sprintf(first, vendorSpace), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			received, problems := startDHCPServer(t, "["+tc.definitions+"]").send(t, 43, inBytes(43, data))
+			if (received == data) != tc.complete || (len(problems) == 0) != tc.complete {
+				t.Errorf("the client received %q, and Check() = %v; want complete data without a problem: %t", received, problems, tc.complete)
+			}
+		})
+	}
+}
+
 // For every option code, Check reports the option if it reaches the client empty or if a second
 // value is dropped, and does not refuse a list that Kea sends completely.
 func TestCheckEveryCode(t *testing.T) {

@@ -24,6 +24,12 @@ const (
 	informDef       = `{"name": "inform", "code": 1, "space": "aps", "type": "ipv4-address"}`
 	vendorOption    = `{"name": "vendor-encapsulated-options"}`
 	vendorOptionDef = `{"name": "vendor-encapsulated-options", "code": 43, "type": "empty", "encapsulate": "aps"}`
+
+	// These are parts of warnings.
+	useHex       = "replace the entry with the containing option, with csvFormat: false"
+	addOption43  = "add {name: vendor-encapsulated-options} to the same optionData list"
+	ignoresClass = "ignores clientClasses on a sub-option"
+	ignoresNever = "ignores neverSend on a sub-option"
 )
 
 // A containerCase lists the JSON entries of option-def and option-data at each level of Kea's configuration.
@@ -33,19 +39,20 @@ type containerCase struct {
 	code                  byte
 	// received is the option's data in hexadecimal.
 	received string
-	warns    bool
+	// problem is a part of a warning, or "" if there is no problem.
+	problem string
 }
 
-// TestContainersAgainstKea checks that a sub-option gets a warning only if the client does not receive it.
+// TestContainersAgainstKea checks that a sub-option has a problem only if the client does not receive it as written.
 func TestContainersAgainstKea(t *testing.T) {
 	t.Parallel()
 	type list = []string
 	const sent = "01040a000001"
 	for name, tc := range map[string]containerCase{
-		"SuboptionInSubnet": {classDefs: list{vendorOptionDef}, class: list{vendorOption}, subnet: list{inform}, code: 43, warns: true},
-		"GlobalSuboption":   {classDefs: list{vendorOptionDef}, class: list{vendorOption}, global: list{inform}, code: 43, warns: true},
-		"GlobalContainer":   {globalDefs: list{vendorOptionDef}, global: list{vendorOption}, subnet: list{inform}, code: 43, warns: true},
-		"DefinedInClass":    {classDefs: list{vendorOptionDef}, subnet: list{vendorOption, inform}, code: 43, warns: true},
+		"SuboptionInSubnet": {classDefs: list{vendorOptionDef}, class: list{vendorOption}, subnet: list{inform}, code: 43, problem: useHex},
+		"GlobalSuboption":   {classDefs: list{vendorOptionDef}, class: list{vendorOption}, global: list{inform}, code: 43, problem: useHex},
+		"GlobalContainer":   {globalDefs: list{vendorOptionDef}, global: list{vendorOption}, subnet: list{inform}, code: 43, problem: addOption43},
+		"DefinedInClass":    {classDefs: list{vendorOptionDef}, subnet: list{vendorOption, inform}, code: 43, problem: useHex},
 		"BothInClass":       {classDefs: list{vendorOptionDef}, class: list{vendorOption, inform}, code: 43, received: sent},
 		"BothInSubnet":      {globalDefs: list{vendorOptionDef}, subnet: list{vendorOption, inform}, code: 43, received: sent},
 		"BothGlobal":        {globalDefs: list{vendorOptionDef}, global: list{vendorOption, inform}, code: 43, received: sent},
@@ -55,6 +62,49 @@ func TestContainersAgainstKea(t *testing.T) {
 			subnet:    list{`{"code": 43, "csv-format": false, "data": "` + sent + `", "client-classes": ["aps"]}`},
 			code:      43,
 			received:  sent,
+		},
+		"ContainerHasData": {
+			globalDefs: list{`{"name": "outer", "code": 222, "type": "uint8", "encapsulate": "aps"}`},
+			subnet:     list{inform},
+			code:       222,
+			problem:    useHex,
+		},
+		"SuboptionPerClass": {
+			globalDefs: list{vendorOptionDef},
+			subnet: list{
+				vendorOption,
+				`{"name": "inform", "space": "aps", "data": "10.0.0.1", "client-classes": ["red"]}`,
+				`{"name": "inform", "space": "aps", "data": "10.0.0.2", "client-classes": ["aps"]}`,
+			},
+			code:     43,
+			received: sent,
+			problem:  ignoresClass,
+		},
+		"BytesPerClass": {
+			globalDefs: list{vendorOptionDef},
+			subnet: list{
+				`{"code": 43, "csv-format": false, "data": "01040a000001", "client-classes": ["red"]}`,
+				`{"code": 43, "csv-format": false, "data": "01040a000002", "client-classes": ["aps"]}`,
+			},
+			code:     43,
+			received: "01040a000002",
+		},
+		"SuboptionNeverSent": {
+			globalDefs: list{vendorOptionDef},
+			subnet:     list{vendorOption, `{"name": "inform", "space": "aps", "data": "10.0.0.1", "never-send": true}`},
+			code:       43,
+			received:   sent,
+			problem:    ignoresNever,
+		},
+		"EnterpriseSpacePerClass": {
+			class: list{`{"code": 125, "data": "4491"}`},
+			subnet: list{
+				`{"code": 2, "space": "vendor-4491", "data": "10.0.0.1", "always-send": true, "client-classes": ["red"]}`,
+				`{"code": 2, "space": "vendor-4491", "data": "10.0.0.2", "always-send": true, "client-classes": ["aps"]}`,
+				`{"code": 1, "space": "vendor-4491", "data": "1", "always-send": true, "never-send": true}`,
+			},
+			code:     125,
+			received: "0000118b0602040a000002",
 		},
 		"Nested": {
 			globalDefs: list{
@@ -97,15 +147,65 @@ func TestContainersAgainstKea6(t *testing.T) {
 	const (
 		ntpServer = `{"name": "ntp-server"}`
 		ntpName   = `{"name": "ntp-server-fqdn", "space": "v6-ntp-server-suboptions", "data": "a"}`
+
+		firstTimeServer  = "00010010" + "20010db8000000000000000000000001"
+		secondTimeServer = "00010010" + "20010db8000000000000000000000002"
 	)
 	for name, tc := range map[string]containerCase{
-		"SuboptionInSubnet": {class: list{ntpServer}, subnet: list{ntpName}, code: 56, warns: true},
+		"SuboptionInSubnet": {class: list{ntpServer}, subnet: list{ntpName}, code: 56, problem: "add {name: ntp-server}"},
 		"BothInSubnet":      {subnet: list{ntpServer, ntpName}, code: 56, received: "00030003016100"},
 		"Remedy": {
 			class:    list{ntpServer},
 			subnet:   list{`{"code": 56, "csv-format": false, "data": "00030003016100"}`},
 			code:     56,
 			received: "00030003016100",
+		},
+		"SuboptionPerClass": {
+			subnet: list{
+				ntpServer,
+				`{"name": "ntp-server-fqdn", "space": "v6-ntp-server-suboptions", "data": "a", "client-classes": ["red"]}`,
+				`{"name": "ntp-server-fqdn", "space": "v6-ntp-server-suboptions", "data": "b", "client-classes": ["aps"]}`,
+			},
+			code:     56,
+			received: "00030003016100",
+			problem:  ignoresClass,
+		},
+		"BytesPerClass": {
+			subnet: list{
+				`{"code": 56, "csv-format": false, "data": "00030003016100", "client-classes": ["red"]}`,
+				`{"code": 56, "csv-format": false, "data": "00030003016200", "client-classes": ["aps"]}`,
+			},
+			code:     56,
+			received: "00030003016200",
+		},
+		"SuboptionNeverSent": {
+			subnet:   list{ntpServer, `{"name": "ntp-server-fqdn", "space": "v6-ntp-server-suboptions", "data": "a", "never-send": true}`},
+			code:     56,
+			received: "00030003016100",
+			problem:  ignoresNever,
+		},
+		"EnterpriseSpacePerClass": {
+			class: list{`{"code": 17, "data": "4491"}`},
+			subnet: list{
+				`{"code": 33, "space": "vendor-4491", "data": "a", "always-send": true, "client-classes": ["red"]}`,
+				`{"code": 33, "space": "vendor-4491", "data": "b", "always-send": true, "client-classes": ["aps"]}`,
+			},
+			code:     17,
+			received: "0000118b0021000162",
+		},
+		"TwoTimeServers": {
+			subnet: list{
+				ntpServer,
+				`{"name": "ntp-server-address", "space": "v6-ntp-server-suboptions", "data": "2001:db8::1"}`,
+				`{"name": "ntp-server-address", "space": "v6-ntp-server-suboptions", "data": "2001:db8::2"}`,
+			},
+			code:     56,
+			received: firstTimeServer,
+		},
+		"TwoTimeServersAsBytes": {
+			subnet:   list{`{"code": 56, "csv-format": false, "data": "` + firstTimeServer + secondTimeServer + `"}`},
+			code:     56,
+			received: firstTimeServer + secondTimeServer,
 		},
 		"Nested": {
 			subnet: list{
@@ -134,15 +234,15 @@ func TestContainersAgainstKea6(t *testing.T) {
 				t.Fatal(err)
 			}
 			var received []byte
-			if container := answer.GetOneOption(code); container != nil {
-				received = container.ToBytes()
+			for _, container := range answer.GetOption(code) { // Kea sends one option 56 per time server (RFC 5908).
+				received = append(received, container.ToBytes()...)
 			}
 			tc.expectResult(t, received, kea.Config{URL: url, Family: kea.DHCPv6})
 		})
 	}
 }
 
-// keaOptions returns the case's configuration. Every client is a member of the class.
+// keaOptions returns the case's configuration. Every client is a member of the class aps, and no client of red.
 func (tc containerCase) keaOptions(prefix, pool string) testenv.KeaOptions {
 	array := func(entries []string) json.RawMessage { return fmt.Appendf(nil, "[%s]", strings.Join(entries, ",")) }
 	class := map[string]any{"name": "aps", "test": "member('ALL')", "option-data": array(tc.class)}
@@ -154,7 +254,7 @@ func (tc containerCase) keaOptions(prefix, pool string) testenv.KeaOptions {
 		Extra: map[string]any{
 			"option-def":     array(append([]string{informDef}, tc.globalDefs...)),
 			"option-data":    array(tc.global),
-			"client-classes": []map[string]any{class},
+			"client-classes": []map[string]any{class, {"name": "red"}},
 		},
 	}
 }
@@ -184,10 +284,28 @@ func (tc containerCase) expectResult(t *testing.T, received []byte, config kea.C
 		check(class.Options, class.Definitions...),
 		check(c.Document.Subnets[1].OptionData),
 	)
-	if !tc.warns && len(problems) > 0 {
+	if tc.problem == "" && len(problems) > 0 {
 		t.Errorf("Check() = %v, want no problem", problems)
 	}
-	if warnings := fmt.Sprint(problems.Messages(option.Warning)); tc.warns && !strings.Contains(warnings, "hexadecimal") {
-		t.Errorf("Check() = %v, want a warning that recommends hexadecimal data", problems)
+	if warnings := fmt.Sprint(problems.Messages(option.Warning)); !strings.Contains(warnings, tc.problem) {
+		t.Errorf("Check() = %v, want a warning with %q", problems, tc.problem)
+	}
+}
+
+// TestRemedyForUnlistedSuboption checks that a sub-option that only Kea has gets one remedy.
+func TestRemedyForUnlistedSuboption(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		observed kea.OptionData
+		want     string
+	}{
+		"ContainerIsKnown": {kea.OptionData{Code: 1, Space: vendorSpace, Data: "a"}, addOption43},
+		"ContainerInClass": {kea.OptionData{Code: 1, Space: "aps", Data: "a"}, "then remove the entry from Kea's own configuration"},
+		"NeverSend":        {kea.OptionData{Code: 1, Space: "aps", Data: "a", NeverSend: new(true)}, ignoresNever},
+	} {
+		warnings := option.Check(nil, []kea.OptionData{tc.observed}, []kea.OptionDefinition{}).Messages(option.Warning)
+		if len(warnings) != 1 || !strings.Contains(warnings[0], tc.want) || strings.Contains(warnings[0], "replace") {
+			t.Errorf("%s: Check() warns %q, want one warning with only the remedy %q", name, warnings, tc.want)
+		}
 	}
 }

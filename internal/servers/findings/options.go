@@ -42,7 +42,9 @@ func checkOptions(s *Server) []Finding {
 	definitions := globals.OptionDefinitions
 	check("the global level", d.Global.Options, definitions, nil)
 	for _, class := range d.Classes {
-		check("class "+kea.PrintableUpTo(class.Name, maxName), class.Options, slices.Concat(class.Definitions, definitions), nil)
+		// slices.Concat would return nil for two empty lists, which means unknown definitions.
+		inClass := slices.Insert(slices.Clone(definitions), 0, class.Definitions...)
+		check("class "+kea.PrintableUpTo(class.Name, maxName), class.Options, inClass, nil)
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Networks)) {
 		check("shared network "+name, d.Networks[name].Options, definitions, nil)

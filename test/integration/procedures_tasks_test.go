@@ -99,6 +99,22 @@ func moveToAnotherSubnet(s *site) {
 	s.deleteObjectAndWait(s.newPrinterReservation("printer"))
 }
 
+// renumberNetwork gives machines that are off an address in the new subnet. The hand-written printer stays.
+func renumberNetwork(s *site) {
+	const prefix = "10.71.0.0/24"
+	s.annotateNetwork(s.getNetworkNamespace(), v1alpha1.AnnotationKeyAllocate, "true")
+	s.updateNetworkStatus(s.getNetworkNamespace(), prefix)
+	s.awaitSubnetWithPrefix(prefix)
+	for name := range siteMachines {
+		nc := s.newNetworkConfiguration(name)
+		testenv.Eventually(s.t, name+" to explain why it waits", func(ctx context.Context) error {
+			err := s.client.Get(ctx, s.newObjectKey(name), nc)
+			return errors.Join(err, errorIf(!strings.Contains(nc.Status.Message, "no address is allocated while"), nc.Status.Message))
+		})
+	}
+	s.runShell(s.getManualCode("tasks.md", "OLD_PREFIX", "OLD_PREFIX", sitePrefix))
+}
+
 func retireSubnet(s *site) {
 	s.runShell(s.getManualCode("tasks.md", `"pools"`, "web", s.awaitKeaSubnet().Name))
 	s.deleteNetwork()

@@ -57,6 +57,13 @@ var procedures = []procedure{
 		steps:   moveToAnotherSubnet,
 		changes: siteState{printer: "is offered 10.123.0.10 "},
 	},
+	{
+		name:    "RenumberNetwork",
+		page:    "tasks.md",
+		heading: "Renumbering a network",
+		steps:   renumberNetwork,
+		changes: siteState{"subnet 172425344": "10.71.0.4-10.71.0.254", vm1: "is offered 10.71.0.", vm2: "is offered 10.71.0."},
+	},
 	{name: "RetireSubnet", page: "tasks.md", heading: "Retiring a subnet", steps: retireSubnet, changes: noNetwork},
 	{name: "EditKeasFile", page: "tasks.md", heading: "Editing Kea's file", steps: editKeasFile, changes: siteState{camera: "edited.0", printer: removed}},
 	{name: "ChangePassword", page: "tasks.md", heading: "Changing Kea's password", steps: changePassword},

@@ -58,7 +58,7 @@ func (e *executor) recallMarker() {
 	past := &e.desired.Past
 	for _, s := range e.set.All() {
 		if kept, ok := keptSubnet(s, past.Subnet.ID); ok && e.isOwn(kept.Config) {
-			past.Config.UserContext = ownership.WithMarkOf(past.Config.UserContext, kept.Config.UserContext)
+			past.Config.UserContext = ownership.WithMarkOf(past.Config.UserContext, decide.Reopened(kept.Config).UserContext)
 			return
 		}
 	}

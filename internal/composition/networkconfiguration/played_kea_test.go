@@ -102,11 +102,16 @@ func (s *playedSite) renewLeases() {
 	}
 }
 
-// reconcileChildren reconciles each child once, and reports whether any child has changed.
+// reconcileChildren reconciles each child once, and reports whether any child has changed. Deletions come first,
+// which is the order that loses more.
 func (s *playedSite) reconcileChildren() (changed bool) {
 	for _, child := range slices.Clone(s.children) {
+		if meta.WasDeleted(child) && s.finalize(child) {
+			changed = true
+		}
+	}
+	for _, child := range s.children {
 		if meta.WasDeleted(child) {
-			changed = s.finalize(child) || changed
 			continue
 		}
 		before := child.DeepCopyObject()

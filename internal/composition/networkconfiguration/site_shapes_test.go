@@ -105,8 +105,9 @@ func (s siteShape) isOmitted() bool {
 		return false
 	}
 	// Without an address, only its name or its VLAN keeps an interface out of an older network.
-	usesOldest := s.cards.sharesMAC() || (s.cards.names[0] == "eth0" && s.cards.network == "")
-	return s.allocates || s.dualStack || (s.neighborIsOlder && usesOldest)
+	selectsNoNetwork := s.cards.names[0] == "eth0" && s.cards.network == ""
+	startsInNeighbor := s.neighborIsOlder && (selectsNoNetwork || s.cards.sharesMAC())
+	return startsInNeighbor || s.allocates || s.dualStack
 }
 
 // newNetwork returns a network that the main server serves. A lower age is older.

@@ -72,10 +72,10 @@ func checkSuboptionFlags(e entry) *Problem {
 		return nil
 	case isSet(e.NeverSend):
 		return e.problem(Warning, "is not withheld, because Kea ignores neverSend on a sub-option: %s; "+
-			"to withhold all sub-options, set neverSend on the containing option", e.removalRemedy())
+			"if no other sub-option remains, set neverSend on the containing option", e.removalRemedy())
 	case len(e.ClientClasses) > 0:
-		return e.problem(Warning, "does not depend on the client's class, because Kea ignores clientClasses on a sub-option: %s",
-			e.hexadecimalRemedy("list the containing option once per class, with its clientClasses"))
+		return e.problem(Warning, "is not limited to the classes %q, because Kea ignores clientClasses on a sub-option: %s", e.ClientClasses,
+			e.hexadecimalRemedy("list the containing option once per class, with its clientClasses, and remove that option's entry without data"))
 	default:
 		return nil
 	}

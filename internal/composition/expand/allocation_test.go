@@ -161,6 +161,20 @@ func TestAllocationDuringMove(t *testing.T) {
 	}
 }
 
+// TestRemedyForPostponedAllocation covers a machine that has lost its network, to which a revert alone may not return it.
+func TestRemedyForPostponedAllocation(t *testing.T) {
+	vm := Machine("vm", []string{MAC1})
+	s := &expand.Situation{Machine: vm, Owned: reservations{Reservation(vm, At("10.1.0.0/24"), MAC1, WithHostname)}}
+	neighbor := At("10.0.0.0/24")
+	neighbor.Network = "neighbor"
+	neighbor.Allocate = true
+
+	const want = "Restore NetworkNamespace net with its status and name it in spec.networkNamespaceName"
+	if got := s.PostponedAllocation(kea.HWAddress(MAC1), neighbor); !strings.Contains(got, want) {
+		t.Errorf("PostponedAllocation(...): %q, want it to contain %q", got, want)
+	}
+}
+
 // decideIn returns the plan for a machine with one attachment.
 func decideIn(t *testing.T, c cluster) expand.AttachmentPlan {
 	t.Helper()

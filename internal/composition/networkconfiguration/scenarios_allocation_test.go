@@ -62,7 +62,7 @@ func allocationAfterMove(fx *fixture) {
 	fx.setPrefix(nn, "10.43.0.0/24")
 	next := fx.awaitMovedChild(nc, mac, At("10.43.0.0/24"))
 	fx.setUnready(next, v1alpha1.ReasonNoLeaseToPin, "the pools admit only known clients")
-	fx.awaitPhase(nc, vitistack.PhaseReconciling, "while KeaReservation "+old.Name+" is in use in 10.42.0.0/24", "revert the change")
+	fx.awaitPhase(nc, vitistack.PhaseReconciling, "while KeaReservation "+old.Name+" is in use in 10.42.0.0/24", "Revert the change")
 	fx.expectEqual("allocate during the move", (*v1alpha1.Allocation)(nil), next.Spec.ForProvider.Allocate)
 	fx.expectSameChild(nc, old, fx.reserved("eth0", mac, "10.42.0.5", "10.42.0.0/24"))
 

@@ -180,7 +180,7 @@ const (
 	// Kea prefers.
 	ReasonIgnoredByKea xpv2.ConditionReason = "IgnoredByKea"
 	// ReasonRefused means that Kea rejected the change, or the provider did not send it because
-	// the result would be harmful or too large. Correct the field named in the message. The last
+	// the result would be harmful or too large. Follow the remedy in the message. The last
 	// accepted configuration stays in effect.
 	ReasonRefused xpv2.ConditionReason = "Refused"
 )
@@ -241,7 +241,7 @@ const (
 const (
 	// ReasonSubnetOverlaps means that the prefix would overlap another subnet in Kea, and Kea would
 	// serve the clients of both from only one of the two subnets. Choose another prefix, or remove
-	// the other subnet if no client uses it.
+	// the other subnet if no client uses it. If you have narrowed the subnet, narrow it in Kea's file too.
 	ReasonSubnetOverlaps xpv2.ConditionReason = "SubnetOverlaps"
 	// ReasonSubnetIDsDiffer means that the subnet's ID differs between two servers, or between
 	// Kea and the spec. Give the subnet the same ID on all servers, and omit or correct
@@ -263,7 +263,8 @@ const (
 	// server, because partners need the same subnets, and that server may have leased any
 	// address. Restore the connection, or add the missing
 	// partner to the servers. The provider also proceeds once the other server is in the
-	// partner-down state, or once you remove a dead server that has no partner.
+	// partner-down state, or once you remove a dead server that has no partner. Narrowing a subnet
+	// waits for every server in the list.
 	ReasonAwaitingServer xpv2.ConditionReason = "AwaitingServer"
 )
 

@@ -6,8 +6,26 @@ import (
 	"strings"
 	"testing"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
+
+func TestKeaSubnet6Update(t *testing.T) {
+	cases := map[string]check{
+		"Wider":     {reason: "subnet may be widened.", object: "2001:db8:66::/48"},
+		"Narrower":  {reason: "subnet may be narrowed.", object: "2001:db8:66:1::/64"},
+		"Elsewhere": {reason: "subnet cannot name another network.", object: "2001:db8:66:2::/63", want: wantNestedPrefix + "6"},
+	}
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			u := fromYAML(t, v1alpha1.KeaSubnet6Kind, `forProvider: {subnet: "2001:db8:66::/63"}`)
+			create(t, u)
+			setSpec(t, u, `forProvider: {subnet: "`+c.object+`"}`)
+			checkResponse(t, kube.Update(t.Context(), u, client.DryRunAll), c)
+		})
+	}
+}
 
 func TestKeaSubnet6(t *testing.T) {
 	const (

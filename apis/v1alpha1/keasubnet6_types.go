@@ -68,10 +68,11 @@ type SubnetRelay6 struct {
 // +kubebuilder:validation:XValidation:rule="[?self.?renewTimer, ?self.?rebindTimer, ?self.?validLifetime].filter(d, type(d) == string && size(d) > 0 && d.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')).map(d, duration(d)).isSorted()",message="timers must satisfy renewTimer <= rebindTimer <= validLifetime, for example 30m, 50m and 1h"
 type KeaSubnet6Parameters struct {
 	// Subnet is the IPv6 prefix of the network, for example 2001:db8:66::/64. Host bits are ignored. The
-	// prefix can be changed only to a wider prefix that contains it.
+	// prefix can only be widened or narrowed. Narrowing waits while a reservation or an active lease is
+	// outside the new prefix.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 6 && cidr(self).masked().ip().isGlobalUnicast()",message="subnet must be a global or unique local IPv6 prefix in CIDR notation, such as 2001:db8:66::/64: for IPv4, use a KeaSubnet"
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) || cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength() <= cidr(oldSelf).prefixLength()",message="subnet can be changed only to a prefix that contains the current prefix: for a different network, create another KeaSubnet6"
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) || cidr(self).containsIP(cidr(oldSelf).ip()) || cidr(oldSelf).containsIP(cidr(self).ip())",message="subnet can be changed only to a prefix that contains the current prefix or lies inside it: for a different network, create another KeaSubnet6"
 	Subnet string `json:"subnet"`
 
 	// SubnetID is Kea's subnet ID, which is the same on all servers. If omitted, an existing

@@ -14,7 +14,7 @@ const (
 	wantSameSubnet   = "subnet can be changed only to a prefix that contains the current prefix or ipAddress: for a different network, delete this KeaReservation and create a new one"
 	wantSameSubnetID = "subnetId is immutable: for a different subnet, delete this KeaReservation and create a new one"
 	wantSameMAC      = "hwAddress is immutable: for a different client, create another KeaReservation"
-	wantWider        = "subnet can be changed only to a prefix that contains the current prefix: for a different network, create another KeaSubnet"
+	wantNestedPrefix = "subnet can be changed only to a prefix that contains the current prefix or lies inside it: for a different network, create another KeaSubnet"
 	wantSameNetID    = "subnetId is immutable: to use another ID, delete this KeaSubnet and create a new one"
 )
 
@@ -150,14 +150,13 @@ func TestKeaSubnetUpdate(t *testing.T) {
 			args:   args{plain, `{subnet: 10.64.2.0/23}`},
 		},
 		"Narrower": {
-			reason: "subnet cannot change to a narrower prefix, because clients may use the removed addresses.",
-			args:   args{plain, `{subnet: 10.64.3.0/25}`},
-			want:   wantWider,
+			reason: "subnet may change to any part of the current prefix, so that a widening can be reverted.",
+			args:   args{plain, `{subnet: 10.64.3.128/25}`},
 		},
 		"Elsewhere": {
 			reason: "Devices with reservations would get their old addresses in the new network.",
 			args:   args{plain, `{subnet: 10.64.4.0/24}`},
-			want:   wantWider,
+			want:   wantNestedPrefix,
 		},
 		"HostBits": {
 			reason: "Kea accepts host bits, so a spec can be copied from its configuration.",

@@ -34,13 +34,13 @@ spec:
             properties:
               subnet:
                 type: string
-                description: Subnet of the network, for example 10.64.4.0/24. It can only be widened.
+                description: Subnet of the network, for example 10.64.4.0/24. It can only be widened or narrowed.
                 maxLength: 18
                 x-kubernetes-validations:
                 - rule: "isCIDR(self) && cidr(self).ip().family() == 4 && string(cidr(self).masked()) == self"
                   message: "subnet must be an IPv4 network: write for example 10.64.4.0/24"
-                - rule: "self == oldSelf || cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength() <= cidr(oldSelf).prefixLength()"
-                  message: "subnet can be changed only to a prefix that contains the current prefix: for a different network, create another Network"
+                - rule: "self == oldSelf || cidr(self).containsIP(cidr(oldSelf).ip()) || cidr(oldSelf).containsIP(cidr(self).ip())"
+                  message: "subnet can be changed only to a prefix that contains the current prefix or lies inside it: for a different network, create another Network"
               gateway:
                 type: string
                 description: Gateway of the machines, for example 10.64.4.1.

@@ -185,7 +185,7 @@ func (c *Client) LeaseOfAddress(ctx context.Context, ip netip.Addr) (Lease, erro
 	switch {
 	case err != nil:
 		return Lease{}, shapeError(c.family.Name(command), err)
-	case l.isPrefix():
+	case l.IsPrefix():
 		return Lease{}, fmt.Errorf("%s: %w", c.family.Name(command), ErrNotFound)
 	}
 	l.CLTT = l.CLTT.Add(-c.clock.get())
@@ -202,7 +202,7 @@ func (c *Client) LeasesOf(ctx context.Context, id Identifier) ([]Lease, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(list.parsed, Lease.isPrefix), errors.Join(list.unreadable...)
+	return slices.DeleteFunc(list.parsed, Lease.IsPrefix), errors.Join(list.unreadable...)
 }
 
 // LeasePages returns an iterator over all leases in ascending address order (lease4-get-page). Each
@@ -236,7 +236,7 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 				return
 			}
 			page.LastStored = lastStored(list.parsed)
-			page.Leases = slices.DeleteFunc(list.parsed, Lease.isPrefix)
+			page.Leases = slices.DeleteFunc(list.parsed, Lease.IsPrefix)
 			page.Unreadable = list.unreadable
 			page.Took = cost.took
 			size = sizes.afterPage(size, cost.bytes)
@@ -314,11 +314,12 @@ func nameLease(raw []byte) string {
 	return "the lease of " + PrintableUpTo(string(lease.IPAddress), maxName)
 }
 
-func (l Lease) isPrefix() bool { return l.PrefixLength > 0 }
+// IsPrefix reports whether the lease is for a delegated prefix.
+func (l Lease) IsPrefix() bool { return l.PrefixLength > 0 }
 
 // Subject returns the leased address or prefix.
 func (l Lease) Subject() string {
-	if l.isPrefix() {
+	if l.IsPrefix() {
 		return netip.PrefixFrom(l.IPAddress, int(l.PrefixLength)).String()
 	}
 	return l.IPAddress.String()

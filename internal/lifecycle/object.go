@@ -47,7 +47,7 @@ type Object struct {
 func (o Object) IsSubnet() bool { return o.Device.IsZero() && o.Subnet.Prefix.IsValid() }
 
 // Matches reports whether a resource's object is the object that a marker is on. The prefixes of subnets
-// only have to overlap, because Kea may still have a subnet as it was before it was widened.
+// only have to overlap, because Kea may still have a subnet as it was before it was resized.
 func (o Object) Matches(marked Object) bool {
 	if marked.IsSubnet() {
 		return o.Subnet.Prefix.Overlaps(marked.Subnet.Prefix)

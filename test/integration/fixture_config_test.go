@@ -58,6 +58,17 @@ func (fx *fixture) updateDHCP6URL(url string) {
 	})
 }
 
+// enableConfigWrite makes the provider save the configuration of both daemons.
+func (fx *fixture) enableConfigWrite() {
+	fx.t.Helper()
+	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
+		if c.Spec.DHCP6 != nil {
+			c.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
+		}
+	})
+}
+
 // awaitConfigReady waits until the fixture's configuration is Ready.
 func (fx *fixture) awaitConfigReady() {
 	fx.t.Helper()

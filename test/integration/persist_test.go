@@ -55,12 +55,7 @@ func TestSaveOnFullDisk(t *testing.T) {
 			n.createHandMadeHost(machine, machine) // Kea does not notice an error in the last 8 KiB of the file.
 		}
 		config := n.newConfigRef()
-		updateObject(n.fixture, config, func(c *v1alpha1.ClusterProviderConfig) {
-			c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
-			if c.Spec.DHCP6 != nil {
-				c.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
-			}
-		})
+		n.enableConfigWrite()
 		isPersisted := condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue}
 		saved := n.createResource(n.newNetworkSubnet("saved"), isPersisted)
 

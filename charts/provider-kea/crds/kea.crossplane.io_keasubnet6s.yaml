@@ -410,7 +410,8 @@ spec:
                   subnet:
                     description: |-
                       Subnet is the IPv6 prefix of the network, for example 2001:db8:66::/64. Host bits are ignored. The
-                      prefix can be changed only to a wider prefix that contains it.
+                      prefix can only be widened or narrowed. Narrowing waits while a reservation or an active lease is
+                      outside the new prefix.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
@@ -419,11 +420,10 @@ spec:
                         a KeaSubnet'
                       rule: isCIDR(self) && cidr(self).ip().family() == 6 && cidr(self).masked().ip().isGlobalUnicast()
                     - message: 'subnet can be changed only to a prefix that contains
-                        the current prefix: for a different network, create another
-                        KeaSubnet6'
+                        the current prefix or lies inside it: for a different network,
+                        create another KeaSubnet6'
                       rule: self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) ||
-                        cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength()
-                        <= cidr(oldSelf).prefixLength()
+                        cidr(self).containsIP(cidr(oldSelf).ip()) || cidr(oldSelf).containsIP(cidr(self).ip())
                   subnetId:
                     description: |-
                       SubnetID is Kea's subnet ID, which is the same on all servers. If omitted, an existing

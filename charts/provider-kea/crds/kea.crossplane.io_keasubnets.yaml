@@ -670,7 +670,8 @@ spec:
                     description: |-
                       Subnet is the IPv4 prefix of the network, for example 10.64.3.0/24. Host bits are ignored:
                       10.64.3.7/24 names the same subnet, and an existing subnet keeps the spelling that it has in
-                      Kea. The prefix can be changed only to a wider prefix that contains it.
+                      Kea. The prefix can only be widened or narrowed. Narrowing waits while a reservation or an
+                      active lease is outside the new prefix.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
@@ -678,11 +679,10 @@ spec:
                         as 10.64.3.0/24: for IPv6, use a KeaSubnet6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                     - message: 'subnet can be changed only to a prefix that contains
-                        the current prefix: for a different network, create another
-                        KeaSubnet'
+                        the current prefix or lies inside it: for a different network,
+                        create another KeaSubnet'
                       rule: self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) ||
-                        cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength()
-                        <= cidr(oldSelf).prefixLength()
+                        cidr(self).containsIP(cidr(oldSelf).ip()) || cidr(oldSelf).containsIP(cidr(self).ip())
                   subnetId:
                     description: |-
                       SubnetID is Kea's subnet ID, which is the same on all servers. If omitted, an existing

@@ -314,6 +314,18 @@ func TestOutput(t *testing.T) {
 			status:    1,
 			manifests: inSubnet("vm", "10.0.4.0/23") + resource("KeaSubnet", "net", "subnet: 10.0.4.0/23"),
 		},
+		"narrowed-subnet": {
+			servers:   [][]kea.Reservation{{inOwnSubnet}},
+			prepare:   ownSubnet,
+			status:    1,
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.0/25, pools: [{first: 10.0.4.10, last: 10.0.4.99}]"),
+		},
+		"narrowed-past-reservation": {
+			servers:   [][]kea.Reservation{{inOwnSubnet}},
+			prepare:   ownSubnet,
+			status:    1,
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.128/25, pools: []"),
+		},
 		"widened-without-reservation": {
 			servers:   [][]kea.Reservation{{inOwnSubnet}},
 			prepare:   ownSubnet,

@@ -20,8 +20,8 @@ import (
 
 // Connect implements lifecycle.Kind.
 func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Resource) (lifecycle.ExternalClient, error) {
-	rivals := env.RivalsOf(k, mg)
 	desired, err := desiredOf(mg)
+	rivals := k.rivalsOf(env, mg, desired)
 	desired.SiblingIsGone = rivals.InheritsFrom
 	desired.ForeignOwnerIsDeleted = ownerDeleted(env.All, rivals)
 	desired.Claims = claimsOfOthers(env.All, rivals)

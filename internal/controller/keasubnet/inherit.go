@@ -8,6 +8,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
@@ -21,6 +22,18 @@ const LabelNetworkNamespace = v1alpha1.Group + "/network-namespace"
 func isGenerated(r lifecycle.Resource) bool {
 	_, labeled := r.GetLabels()[LabelNetworkNamespace]
 	return labeled
+}
+
+// rivalsOf returns the rivals of a resource. While a narrowing waits, only a rival with the last prefix names the same
+// subnet: a successor with the narrower prefix would not find it.
+func (k *kind) rivalsOf(env lifecycle.Env, r lifecycle.Resource, desired decide.Desired) lifecycle.Rivals {
+	rivals := env.RivalsOf(k, r)
+	if desired.Narrows() {
+		key := mirror.ConfigTopic(desired.Past.Subnet.Prefix)
+		rivals.All = slices.Concat(rivals.All, env.All.With(key))
+		rivals.SameObject = func(other lifecycle.Resource) bool { return k.ExternalKey(other) == key }
+	}
+	return rivals
 }
 
 // ownerDeleted returns decide.Desired.ForeignOwnerIsDeleted for a resource. A resource that is being deleted takes

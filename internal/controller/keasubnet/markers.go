@@ -60,7 +60,7 @@ func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resour
 	return stored
 }
 
-// Assume implements lifecycle.Kind. The status identifies a subnet whose prefix the manifest widens.
+// Assume implements lifecycle.Kind. The status identifies a subnet whose prefix the manifest resizes.
 func (k *kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 	if subnet, _ := k.Subnet(r); subnet.Prefix != m.Subnet.Prefix {
 		status := statusOf(r)

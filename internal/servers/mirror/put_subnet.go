@@ -89,10 +89,10 @@ type Content struct {
 
 // HostContent is a host with its ownership marker.
 type HostContent struct {
-	Device  kea.Identifier
-	Address netip.Addr
-	Owner   ownership.Owner
-	Marked  bool
+	Device    kea.Identifier
+	Addresses []netip.Addr
+	Owner     ownership.Owner
+	Marked    bool
 	// Held means that the host is a Held reservation.
 	Held bool
 }
@@ -114,7 +114,7 @@ func (m *Mirror) Content(name string, subnetID uint32, now time.Time) Content {
 		for k, e := range st.byKey {
 			if k.SubnetID == subnetID {
 				owner, marked := e.owner()
-				out.Hosts = append(out.Hosts, HostContent{e.Identifier, e.IPAddress, owner, marked, e.hold != nil})
+				out.Hosts = append(out.Hosts, HostContent{e.Identifier, e.Addresses(), owner, marked, e.hold != nil})
 			}
 		}
 	}

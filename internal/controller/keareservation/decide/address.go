@@ -13,30 +13,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
-// unusable explains why no host can use an address in a subnet, or returns "". The zero prefix
-// means that the server does not report the subnet's prefix.
-func unusable(subnet netip.Prefix, address netip.Addr) string {
-	switch {
-	case !subnet.IsValid():
-		return ""
-	case !subnet.Contains(address):
-		return fmt.Sprintf("%s is not inside %s", address, subnet)
-	case subnet.Bits() >= address.BitLen()-1:
-		// Every address of a point-to-point link is usable (RFC 3021, RFC 6164).
-		return ""
-	case address.Is6() && address == subnet.Masked().Addr():
-		// Every router on the link answers to this address (RFC 4291, section 2.6.1).
-		return fmt.Sprintf("%s is the Subnet-Router anycast address of %s", address, subnet)
-	case address.Is6():
-		return ""
-	case address == subnet.Masked().Addr():
-		return fmt.Sprintf("%s is the network address of %s", address, subnet)
-	case address == kea.LastAddress(subnet):
-		return fmt.Sprintf("%s is the broadcast address of %s", address, subnet)
-	}
-	return ""
-}
-
 // listOf returns a list of one address, or nil for the zero Addr.
 func listOf(a netip.Addr) []netip.Addr {
 	if !a.IsValid() {

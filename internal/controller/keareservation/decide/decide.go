@@ -229,7 +229,7 @@ func checkAwaitingLease(s *situation) *finding {
 func checkAddressInSubnet(s *situation) *finding {
 	for _, server := range s.servers {
 		for _, a := range s.addresses {
-			if message := unusable(server.primary.Subnet.Prefix, a); message != "" {
+			if message := kea.WhyUnusable(server.primary.Subnet.Prefix, a); message != "" {
 				return &finding{state: AddressNotInSubnet, server: server.name(), steps: s.restoreLastGood(), message: message}
 			}
 		}

@@ -86,7 +86,7 @@ func (s *situation) lastGood(v *View) *kea.Reservation {
 		return nil
 	}
 	last := s.fromStatus()
-	isUnusable := func(a netip.Addr) bool { return unusable(v.Subnet.Prefix, a) != "" }
+	isUnusable := func(a netip.Addr) bool { return kea.WhyUnusable(v.Subnet.Prefix, a) != "" }
 	if slices.ContainsFunc(last.Addresses(), isUnusable) {
 		return nil
 	}

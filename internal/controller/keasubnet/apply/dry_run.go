@@ -77,7 +77,9 @@ func (e *executor) dynamicLeases(step decide.Step) (out []netip.Addr) {
 	content := e.set.Mirror.Content(step.Server, step.Old.ID, time.Now())
 	reserved := map[netip.Addr]bool{}
 	for _, h := range content.Hosts {
-		reserved[h.Address] = true
+		for _, a := range h.Addresses {
+			reserved[a] = true
+		}
 	}
 	for _, l := range content.Leases {
 		if inPools(step.Old.Pools, l.IPAddress) && !reserved[l.IPAddress] {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -17,7 +16,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/audit"
-	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -250,8 +248,10 @@ func waitingFor(names []string, cause error) error {
 // checkEmpty returns an error if the subnet contains reservations or leases that must not be lost.
 // For a server that has lost the subnet, its last known content counts.
 func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held []mirror.Held, confirmed bool) error {
-	left := e.knownLeftovers(slices.Concat(own, lost))
-	if err := left.check(e.desired.Prefix, e.owner, confirmed); err != nil {
+	all := slices.Concat(own, lost)
+	prefix := all[0].subnet.Prefix // It differs from the spec while a resizing waits.
+	left := e.knownLeftovers(all)
+	if err := left.check(prefix, e.owner, confirmed); err != nil {
 		return err
 	}
 	// The mirror can be a minute old, so read the servers too.
@@ -270,7 +270,7 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 		left.add(contentOf(hosts, nil))
 	}
 	if !confirmed { // A confirmed deletion does not depend on the leases.
-		for _, o := range slices.Concat(own, lost) { // The mirror has no leases of delegated prefixes.
+		for _, o := range all { // The mirror has no leases of delegated prefixes.
 			leases, err := o.server.Client().LeasesIn(ctx, o.subnet.ID)
 			if err != nil {
 				return fmt.Errorf("cannot read the leases in %s from server %s: %w; to delete the subnet regardless of its leases, %s",
@@ -279,7 +279,7 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 			left.add(contentOf(nil, leases))
 		}
 	}
-	return left.check(e.desired.Prefix, e.owner, confirmed)
+	return left.check(prefix, e.owner, confirmed)
 }
 
 // knownLeftovers returns the content of the subnet according to the mirror.
@@ -290,80 +290,14 @@ func (e *executor) knownLeftovers(subnets []ownedSubnet) (left leftovers) {
 	return left
 }
 
-// leftovers are the reservations and active leases in a subnet, over all servers.
-type leftovers struct {
-	// marked and unmarked contain the devices with a reservation. leased contains the leased addresses.
-	marked           map[kea.Identifier]ownership.Owner
-	unmarked, leased map[string]bool
-}
-
-func (l *leftovers) add(c mirror.Content) {
-	if l.marked == nil {
-		l.marked = map[kea.Identifier]ownership.Owner{}
-		l.unmarked = map[string]bool{}
-		l.leased = map[string]bool{}
-	}
-	for _, h := range c.Hosts {
-		switch {
-		case h.Held:
-		case h.Marked:
-			l.marked[h.Device] = h.Owner
-		default:
-			l.unmarked[h.Device.String()] = true
-		}
-	}
-	for _, lease := range c.Leases {
-		l.leased[lease.Subject()] = true
-	}
-}
-
-// contentOf converts a server's reservations and leases to the mirror's form.
-func contentOf(hosts []kea.Reservation, leases []kea.Lease) mirror.Content {
-	var out mirror.Content
-	for i := range hosts {
-		owner, marked := ownership.OwnerOf(&hosts[i])
-		out.Hosts = append(out.Hosts, mirror.HostContent{
-			Device:  hosts[i].Identifier,
-			Address: hosts[i].IPAddress,
-			Owner:   owner,
-			Marked:  marked,
-		})
-	}
-	for _, l := range leases {
-		if l.Active(time.Now()) {
-			out.Leases = append(out.Leases, l)
-		}
-	}
-	return out
-}
-
-// check returns an error if leftovers block the deletion. It names this cluster's KeaReservations,
-// and the devices of all other reservations.
+// check returns an error if leftovers block the deletion.
 func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed bool) error {
 	needsConfirmation := !confirmed && len(l.unmarked)+len(l.leased) > 0
 	if len(l.marked) == 0 && !needsConfirmation {
 		return nil
 	}
-	names := map[string]bool{}
-	for id, owner := range l.marked {
-		if owner.Cluster == me.Cluster && owner.Resource != "" {
-			names[owner.Resource] = true
-		} else {
-			names[id.String()] = true
-		}
-	}
-	var parts []string
-	for _, p := range []struct {
-		what  string
-		names map[string]bool
-	}{{"reservation", names}, {"unowned reservation", l.unmarked}, {"active lease", l.leased}} {
-		if len(p.names) > 0 {
-			names := slices.Sorted(maps.Keys(p.names))
-			parts = append(parts, fmt.Sprintf("%s (%s)", findings.Count(len(names), p.what), findings.FirstFew(names)))
-		}
-	}
 	return &InUseError{
-		obstacle: fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(parts, ", ")),
+		obstacle: fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(l.lists(me), ", ")),
 		toDelete: l.howToFinish(prefix),
 	}
 }

@@ -40,6 +40,9 @@ func (e *executor) views(ctx context.Context, source listSource) ([]decide.View,
 		if r.Err == nil {
 			results[i].Err = e.addContext(ctx, r.Server, &views[i], network, source)
 		}
+		if results[i].Err == nil {
+			results[i].Err = e.addOutside(ctx, r.Server, &views[i], source)
+		}
 	}
 	if err := servers.Outcome(results, e.topic()); err != nil {
 		return nil, err
@@ -166,7 +169,7 @@ func describe(c mirror.Content, me ownership.Owner, desired decide.Desired) stri
 	leases := 0
 	for _, h := range c.Hosts {
 		ofThisCluster := h.Marked && desired.Grant.SameCluster(h.Owner, me)
-		outsidePrefix := h.Address.IsValid() && !desired.Prefix.Contains(h.Address)
+		outsidePrefix := len(h.Addresses) > 0 && !desired.Prefix.Contains(h.Addresses[0])
 		if !ofThisCluster || outsidePrefix {
 			hosts++
 		}

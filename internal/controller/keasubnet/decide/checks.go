@@ -34,7 +34,7 @@ type situation struct {
 // checks are listed in the order in which a user should learn about their findings.
 var checks = []func(*situation) *finding{
 	checkAllowed, checkHook, checkOwner, checkSettingsKnown, checkIDs, checkOverlaps, checkPrefixPools, checkIDInUse, checkClaims,
-	checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions,
+	checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions, checkNarrowing,
 }
 
 func (s *situation) check() *finding {
@@ -107,13 +107,23 @@ func checkOverlaps(s *situation) *finding {
 	for _, v := range s.views {
 		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
-			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) && !slices.Contains(accepted, other.Prefix) {
-				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s",
-					v.Server, s.name(other), other.ID, s.desired.Prefix)}
+			if other.ID == own.ID || !other.Prefix.Overlaps(s.desired.Prefix) || slices.Contains(accepted, other.Prefix) {
+				continue
 			}
+			problem := fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, s.name(other), other.ID, s.desired.Prefix)
+			if other.ID == s.desired.Past.Subnet.ID {
+				return &finding{Overlaps, problem + ": if Kea has loaded this subnet's wider prefix from its configuration file, " +
+					"narrow the subnet in that file too, and reload Kea; to keep the wider prefix, set it in spec.forProvider.subnet"}
+			}
+			return overlap(problem)
 		}
 	}
 	return nil
+}
+
+// overlap returns the finding for an overlap with another subnet.
+func overlap(problem string) *finding {
+	return &finding{Overlaps, problem + ": choose another prefix, or remove the other subnet if no client uses it"}
 }
 
 // checkPrefixPools refuses a new overlap with the prefixes that another subnet delegates. Kea would give the
@@ -127,8 +137,8 @@ func checkPrefixPools(s *situation) *finding {
 		isNewOverlap := func(pool netip.Prefix) bool { return pool.Overlaps(s.desired.Prefix) && !pool.Overlaps(before.Prefix) }
 		for _, other := range v.All() {
 			if other.ID != s.id && slices.ContainsFunc(v.Configuration.Subnets[other.ID].PrefixPools, isNewOverlap) {
-				return &finding{Overlaps, fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s",
-					v.Server, s.name(other), other.ID, s.desired.Prefix)}
+				return overlap(fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s",
+					v.Server, s.name(other), other.ID, s.desired.Prefix))
 			}
 		}
 	}

@@ -98,7 +98,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	template := desired.Past.Config
 	if v := s.firstWithSubnet(); v != nil {
-		p.Observed = v.Config
+		p.Observed = s.withLastPrefix(v.Config)
 		template = Reopened(*v.Config)
 		p.Inherited = s.inherited(v)
 		inMarker, _ := ownership.MarkOf(v.Config.UserContext)

@@ -119,8 +119,8 @@ func IDOf(p netip.Prefix) uint32 {
 }
 
 // Find returns the desired subnet among the subnets of a server: the subnet with the desired
-// prefix, or the subnet as it was before it was widened. A restart of Kea brings the narrower
-// subnet back if it is in its configuration file.
+// prefix, or the subnet as it was before it was resized. A restart of Kea brings a narrower
+// subnet back if it is in its configuration file. A wider subnet is found only by the last observed prefix.
 func Find(subnets []kea.Subnet, desired Desired) (kea.Subnet, bool) {
 	var former kea.Subnet
 	for _, s := range subnets {

@@ -17,7 +17,7 @@ const (
 	// Pending means that the plan has steps that lead to Served.
 	Pending State = "Pending"
 	// AwaitingServer means that a change is needed but one server of a working pair is
-	// unavailable.
+	// unavailable, or that a narrowing cannot reach every server.
 	AwaitingServer State = "AwaitingServer"
 	// HookMissing means that a server cannot change its subnets.
 	HookMissing State = "HookMissing"
@@ -39,6 +39,8 @@ const (
 	SettingsUnknown State = "SettingsUnknown"
 	// Refused means that Kea rejected the change, or that a check found it harmful.
 	Refused State = "Refused"
+	// AddressesOutside means that reservations or leases are outside the narrower prefix in the spec.
+	AddressesOutside State = "AddressesOutside"
 )
 
 // Info describes how a State appears in the resource's status.
@@ -61,12 +63,13 @@ var states = map[State]Info{
 	Refused:        {Reason: "Refused"},
 	IDsDiffer:      {Reason: "SubnetIDsDiffer"},
 	IDInUse:        {Reason: "SubnetIDInUse", Retried: true},
-	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "choose another prefix, or remove the other subnet if no client uses it"},
+	Overlaps:       {Reason: "SubnetOverlaps"},
 	NetworkNotFound: {
 		Reason:  "SharedNetworkNotFound",
 		Remedy:  "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName",
 		Retried: true,
 	},
+	AddressesOutside: {Reason: "Refused", Retried: true},
 	SettingsUnknown: {
 		Reason:  "SettingsUnknown",
 		Retried: true,

@@ -39,6 +39,8 @@ type View struct {
 	ReservedOutsideClassPools bool
 	// Left describes the reservations and leases under the ID that the subnet will get, or is "".
 	Left string
+	// Outside names the reservations and leases that a narrower prefix would exclude, or is "".
+	Outside string
 }
 
 // All returns all subnets of the server.

@@ -181,6 +181,28 @@ func widenNetwork(s *site) {
 	updateObject(s.fixture, s.awaitReservationOf(printer), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
 }
 
+// undoWidening corrects a typo in the network's prefix. A new machine must be pinned afterwards.
+func undoWidening(s *site) {
+	const wider = "10.70.0.0/23"
+	original := s.awaitKeaSubnet().Spec.ForProvider
+	s.updateNetworkStatus(s.getNetworkNamespace(), wider)
+	widened := s.awaitSubnetWithPrefix(wider)
+	s.updateNetworkStatus(s.getNetworkNamespace(), sitePrefix)
+	s.awaitEvent("net", "SubnetOverlaps", "set subnet to "+sitePrefix)
+
+	updateObject(s.fixture, widened, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = original.Pools })
+	s.awaitConditions(widened, isReady, isSynced)
+	updateObject(s.fixture, widened, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = sitePrefix })
+
+	awaitLeaseIn(s.t, s.relay, mac, "10.70.0.1")
+	nc := s.newNetworkConfiguration("vm3", mac)
+	s.createObject(nc)
+	pinned := s.awaitReservationOf(mac)
+	s.awaitConditions(pinned, isReady)
+	s.deleteObject(nc)
+	s.awaitDeletion(pinned)
+}
+
 func moveMachines(s *site) {
 	const prefix = "10.71.0.0/24"
 	old := []*v1alpha1.KeaReservation{s.awaitReservationOf(vm1), s.awaitReservationOf(vm2)}

@@ -119,6 +119,7 @@ var procedures = []procedure{
 		steps:   widenNetwork,
 		changes: siteState{siteSubnet: "10.70.0.4-10.70.1.254"},
 	},
+	{name: "UndoWidening", page: "subnets.md", heading: "Resizing the subnet", steps: undoWidening},
 	{
 		name:    "MoveMachines",
 		page:    "vitistack.md",
@@ -270,7 +271,7 @@ var crdProcedures = []procedure{
 // other tests cover.
 var mainProcedures = []string{
 	"FirstExample", "SwapAddresses", "RetireSubnet", "DeleteGeneratedSubnet", "DeleteGeneratedReservations", "MoveMachines",
-	"TakeOverAndEmptyFile", "ReplaceCard", "RestoreBackup", "Rebuild", "MigrateFromKeaOperator",
+	"UndoWidening", "TakeOverAndEmptyFile", "ReplaceCard", "RestoreBackup", "Rebuild", "MigrateFromKeaOperator",
 }
 
 // TestProcedures follows each procedure of the manual on a new site, and compares Kea's subnets,

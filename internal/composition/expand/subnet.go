@@ -190,13 +190,35 @@ func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Namespac
 	case observed != nil:
 		return SubnetPlan{Existing: observed}
 	case len(others) > 0:
-		o := others[0]
-		return SubnetPlan{Overlap: fmt.Sprintf("cannot create a %s for %s: %[1]s %[3]s has the overlapping prefix %s; "+
-			"delete that %[1]s if it is no longer needed, or correct the prefix", lifecycle.KindName(o), at.Prefix, lifecycle.Name(o), *keasubnet.PrefixField(o))}
+		return SubnetPlan{Overlap: overlapMessage(nn, at, others)}
 	case !p.isFirst(nn, at, networks, all):
 		return SubnetPlan{}
 	}
 	return SubnetPlan{Create: subnetName(nn, at, all, "")}
+}
+
+// overlapMessage explains why overlapping KeaSubnets leave a network without a KeaSubnet for its prefix. It never advises
+// deleting the network's own KeaSubnet, in which the network's machines have their reservations.
+func overlapMessage(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, others []lifecycle.Resource) string {
+	foreign := slices.IndexFunc(others, func(s lifecycle.Resource) bool { return !controlsSubnet(nn, s) })
+	s := others[max(foreign, 0)]
+	kind := lifecycle.KindName(s)
+	prefix := SubnetPrefix(s)
+	problem := fmt.Sprintf("cannot create a %s for %s: %[1]s %[3]s has the overlapping prefix %s", kind, at.Prefix, lifecycle.Name(s), prefix)
+	switch {
+	case foreign >= 0:
+		return fmt.Sprintf("%s; delete that %s if it is no longer needed, or correct the prefix", problem, kind)
+	case meta.WasDeleted(s):
+		return fmt.Sprintf("%s, and is being deleted; to keep its reservations, set the network's prefix to %s until that %s has been replaced",
+			problem, prefix, kind)
+	case prefix.Bits() > at.Prefix.Bits():
+		return fmt.Sprintf("%s, and cannot be widened while the network has another %s in that prefix; "+
+			"correct the prefix, or first move the machines into one of these subnets and retire the other", problem, kind)
+	default:
+		return fmt.Sprintf("%s %s keeps the wider prefix %s, because a narrower prefix changes the mask of every client; "+
+			"to narrow it, edit its spec.forProvider: keep pools inside %s, and set subnet to %[4]s; otherwise, correct the network's prefix",
+			kind, lifecycle.Name(s), prefix, at.Prefix)
+	}
 }
 
 // isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this

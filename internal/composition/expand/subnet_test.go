@@ -5,6 +5,7 @@ package expand
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -137,6 +138,36 @@ func subnetOf(nn *vitistack.NetworkNamespace, name, prefix string) *v1alpha1.Kea
 	return s
 }
 
+func TestOverlapMessage(t *testing.T) {
+	net := networkNamed("net", "", "")
+	deleted := subnetOf(net, "own", "10.0.0.0/23")
+	deleted.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
+	lowerHalf := subnetOf(net, "own", "10.0.0.0/25")
+	cases := map[string]struct {
+		others []lifecycle.Resource
+		want   string
+		// advisesDeletion is true only for a KeaSubnet that the network does not control.
+		advisesDeletion bool
+	}{
+		"OwnWider":   {others: []lifecycle.Resource{subnetOf(net, "own", "10.0.0.0/23")}, want: "keep pools inside 10.0.0.0/24, and set subnet to 10.0.0.0/24"},
+		"OwnDeleted": {others: []lifecycle.Resource{deleted}, want: "set the network's prefix to 10.0.0.0/23 until"},
+		"TwoOwn":     {others: []lifecycle.Resource{lowerHalf, subnetOf(net, "next", "10.0.0.128/25")}, want: "cannot be widened"},
+		"OwnAndForeign": {
+			others:          []lifecycle.Resource{lowerHalf, subnetOf(nil, "foreign", "10.0.0.128/25")},
+			want:            "/foreign has the overlapping prefix 10.0.0.128/25",
+			advisesDeletion: true,
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := overlapMessage(net, network.NamespaceTarget{Prefix: PrefixOf("10.0.0.0/24")}, tc.others)
+			if !strings.Contains(got, tc.want) || strings.Contains(got, "delete that") != tc.advisesDeletion {
+				t.Errorf("got %q, want %q, with advice to delete: %t", got, tc.want, tc.advisesDeletion)
+			}
+		})
+	}
+}
+
 func TestFind(t *testing.T) {
 	net := networkNamed("net", "", "")
 	other := networkNamed("other", "", "")
@@ -178,7 +209,7 @@ func TestFind(t *testing.T) {
 			want:   "a",
 		},
 		"Narrower": {
-			reason: "A wider KeaSubnet is reported as an overlap, because a KeaSubnet cannot be narrowed.",
+			reason: "A wider KeaSubnet is reported as an overlap, because a typo must not change the mask of every client.",
 			all:    []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/23")},
 			others: []string{"a"},
 		},

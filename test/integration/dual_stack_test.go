@@ -187,3 +187,23 @@ func TestDualStack(t *testing.T) {
 		t.Errorf("looking up the removed reservation: %v, want not found", err)
 	}
 }
+
+// TestNamedDUIDForKnownClients names the DUID of a machine that is off. The provider has written an empty reservation
+// to open the pool, and Kea would find that reservation first, by the MAC address in the DUID.
+func TestNamedDUIDForKnownClients(t *testing.T) {
+	t.Parallel()
+	const machine = 1
+	n := shared.newTestNetwork(t, kea.DHCPv6, func(_ testNetwork, o *testenv.KeaOptions) { o.Subnets[0] = forKnownClients(o.Subnets[0]) })
+	n.createVLAN()
+	n.createObject(n.newNetworkConfiguration("vm", n.mac(machine)))
+	waiting := n.awaitReservationIn(n.prefix(), machine)
+	n.getOffer(machine) // Kea has the empty reservation.
+
+	identifier := jsonObject{"type": "duid", "value": n.device6(machine).DUID}
+	named := n.newMachineReservation("duid", machine, n.addressField(10), jsonObject{"hwAddress": nil, "identifier": identifier})
+	named.SetLabels(map[string]string{expand.LabelNetworkConfiguration: "vm"})
+	named.SetAnnotations(map[string]string{expand.AnnotationMACAddress: n.mac(machine)})
+	n.createResource(named, isReady)
+	n.awaitDeletion(waiting)
+	expectEqual(t, "the leased address", n.bootMachine(machine), n.address(10))
+}

@@ -141,7 +141,13 @@ func TestDecideIPv6(t *testing.T) {
 			children: append(child("", Waiting), child(duid1, Orphaned, Moved)...),
 			want:     []string{"update duid=" + duid1, "remove"},
 		},
-		"DeletedWhileOff": {subnet: found, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
+		"UserNamesDUIDBesideEmptyHost": {
+			subnet:   found,
+			children: append(child("", WithHostname), child(duid1, Orphaned, Moved)...),
+			want:     []string{"update duid=" + duid1, "remove"},
+		},
+		"MoveKeepsEmptyHost": {network: DualStack(otherPrefix6), subnet: found, children: child("", WithHostname), want: []string{byMAC}},
+		"DeletedWhileOff":    {subnet: found, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
 		"DeletedAfterReinstall": {
 			subnet:   found,
 			leasedAs: duid2,

@@ -191,7 +191,9 @@ func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 		lostSubnet := PastOf(r).Obstacle == decide.NoSubnet
 		blocksMove := ownsMarker && (fits(r, at) || lostSubnet)
 		hasMoved := c.Current != nil && IsReady(c.Current)
-		if blocksMove || hasMoved || !isInUse(r) {
+		// In the same target, Kea can find a reservation with another identifier first, even without an address.
+		hidesSuccessor := InTarget(r, at) && !MayHaveAddress(r)
+		if blocksMove || hidesSuccessor || hasMoved || !isInUse(r) {
 			out.drop(r, !chosenByUser(s.Machine, r, at))
 		}
 	}

@@ -298,6 +298,7 @@ func Reservation6(nc *vitistack.NetworkConfiguration, p *expand.Target, mac, dui
 		spec.IPAddresses = []string{strings.TrimSuffix(p.Subnet, "/64") + "5"}
 		status.IPAddresses = spec.IPAddresses
 	}
+	status.HWAddress = r.Status.AtProvider.HWAddress
 	if lease := r.Status.AtProvider.Lease; lease != nil {
 		status.Lease = &v1alpha1.Lease6{IPAddress: lease.IPAddress}
 	}

@@ -4,6 +4,7 @@ package apply_test
 
 import (
 	"net/netip"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -71,6 +72,44 @@ func TestRemovalInRefusedSpec(t *testing.T) {
 			t.Errorf("the servers have the boot files %q, want none", got)
 		}
 	})
+}
+
+// TestOpaqueDataInRefusedSpec changes the data of option 43 in a spec that Kea refuses. A subnet that is restored
+// meanwhile gets the spec's data, so its marker must not claim the former data, or a revert would write nothing.
+func TestOpaqueDataInRefusedSpec(t *testing.T) {
+	for name, lostOn := range map[string]int{"LostOnOneServer": 1, "LostOnBothServers": 2} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				p.setBootFile("a")
+				p.reconcile()
+				original := p.desired.Want
+				p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+				p.desired.Past.Config.BootFileName = "a"
+				p.desired.Past.Opaque.OptionData = p.plan.Observed.OptionData
+				for _, s := range p.set.All()[:lostOn] {
+					if err := s.Client().DeleteSubnet(t.Context(), id); err != nil {
+						t.Fatal(err)
+					}
+				}
+
+				p.setBootFile("b")
+				p.desired.Want.OptionData = append(p.desired.Want.OptionData, kea.OptionData{Name: "router", Data: "10.64.3.1"})
+				p.reconcile()
+				if got := p.subnetsInKea(); got != "a a" {
+					t.Fatalf("the servers have %q, want the last good subnet", got)
+				}
+				p.desired.Want = original
+				p.reconcile()
+				for n, command := range p.written[:lostOn] {
+					if !strings.Contains(command, original.OptionData[0].Data) {
+						t.Errorf("the last write to server %d lacks the original data: %s", n+1, command)
+					}
+				}
+			})
+		})
+	}
 }
 
 // TestOrphans checks which subnets are orphans, and that a second count reads only the orphans.

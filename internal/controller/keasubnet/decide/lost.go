@@ -5,6 +5,7 @@ package decide
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
@@ -19,11 +20,32 @@ import (
 // options get their content from the spec, or are left out and recorded as lost.
 func Restorable(observed kea.SubnetConfig, desired Desired) kea.SubnetConfig {
 	observed = observed.Clone()
+	if len(opaque(observed, Desired{})) > 0 {
+		observed.UserContext = withoutOtherDigests(observed.UserContext, desired)
+	}
 	observed.OptionData = option.PutBack(observed.OptionData, desired.Want.OptionData)
 	for i, p := range observed.Pools {
 		observed.Pools[i].OptionData = option.PutBack(p.OptionData, desired.poolOptions(p.Range))
 	}
 	return without(observed, opaque(observed, desired))
+}
+
+// withoutOtherDigests removes the digests of other options than the spec's from a marker. Such a digest would
+// vouch for data that the spec's data has replaced, so reverting the spec would write nothing.
+func withoutOtherDigests(userContext map[string]any, desired Desired) map[string]any {
+	owner, marked := ownership.MarkOf(userContext)
+	if !marked {
+		return userContext
+	}
+	inSpec := []string{digestOf(desired.Want.OptionData)}
+	for _, p := range desired.Want.Pools {
+		inSpec = append(inSpec, digestOf(p.OptionData))
+	}
+	isOtherDigest := func(mark string) bool {
+		_, digest, found := strings.Cut(mark, digestPrefix)
+		return found && !slices.Contains(inSpec, digestPrefix+digest)
+	}
+	return ownership.WithMark(userContext, owner, slices.DeleteFunc(ownership.ManagedIn(userContext), isOtherDigest))
 }
 
 // without returns a subnet without the given options, and records them as lost.

@@ -100,9 +100,16 @@ func optionMarks(all, want []kea.OptionData) []string {
 	if !slices.ContainsFunc(want, func(o kea.OptionData) bool { return o.CSVFormat != nil && !*o.CSVFormat }) {
 		return marks
 	}
-	raw, _ := json.Marshal(want) // Options consist of strings and numbers.
+	return append(marks, digestOf(want))
+}
+
+// digestPrefix precedes the digest of a list of options in the marker.
+const digestPrefix = "option-data#"
+
+func digestOf(options []kea.OptionData) string {
+	raw, _ := json.Marshal(options) // Options consist of strings and numbers.
 	sum := sha256.Sum256(raw)
-	return append(marks, "option-data#"+hex.EncodeToString(sum[:4]))
+	return digestPrefix + hex.EncodeToString(sum[:4])
 }
 
 // Same reports whether observed is the result of writing want. It allows for the values that Kea

@@ -97,13 +97,16 @@ func (e *external) subnetID(mg *Reservation) uint32 {
 	return apply.SubnetID(e.scope.Servers, desired)
 }
 
-// handOver returns the hand-over to a successor. The reservation can be missing, because a resource that
-// was restored from a backup can be garbage-collected before it has written to Kea.
+// handOver returns the hand-over to a successor. The reservation can be missing after a reload of Kea, or because
+// a resource that was restored from a backup can be garbage-collected before it has written to Kea.
 func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
 	return lifecycle.HandOver{
 		Rivals: e.rivalsInSubnet(mg),
 		Scope:  e.scope,
 		IsMissing: func(ctx context.Context) (bool, error) {
+			if err := apply.RefreshHost(ctx, e.scope.Servers, e.desired); err != nil {
+				return false, err
+			}
 			const addsNext = false
 			o, err := e.read(ctx, addsNext)
 			if err != nil {

@@ -179,3 +179,39 @@ func TestHandOver(t *testing.T) {
 		expect(false, 1)
 	})
 }
+
+// TestHandOverAfterReload checks that a deleted resource does not leave its address to a reservation that only the
+// mirror still has. The reload has also erased the subnet, so the successor could not write the reservation.
+func TestHandOverAfterReload(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		first := wanted(address("10.123.0.50"))
+		first.DeletionTimestamp = new(metav1.Now())
+		successor := wanted(func(mg *v1alpha1.KeaReservation) {
+			mg.Name = "successor"
+			mg.Finalizers = []string{managed.FinalizerName}
+		})
+		k := keatest.NewOffline(t, keatest.Options{})
+		sets, set := setOf(t, k)
+		scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return true }}
+		e := connect(t, environmentOf(sets, cacheOf(t, first, successor)), scope, nil, first)
+		if _, err := e.Delete(t.Context(), first); err != nil {
+			t.Fatal(err)
+		}
+
+		k.SetSubnets(keatest.Subnet(2, "10.124.0.0/24"))
+		for range 2 {
+			if o, err := e.Observe(t.Context(), first); err != nil || !o.ResourceExists {
+				t.Fatalf("Observe(...): %t, %v; want the resource to stay", o.ResourceExists, err)
+			}
+			if _, err := e.Delete(t.Context(), first); err == nil {
+				t.Fatal("Delete(...) succeeded without the subnet")
+			}
+		}
+
+		k.SetSubnets(keatest.Subnet(1, "10.123.0.0/24"))
+		_, err := e.Delete(t.Context(), first)
+		if hosts := k.Reservations(kea.TargetMemory); err != nil || len(hosts) != 1 || hosts[0].IPAddress != ip("10.123.0.50") {
+			t.Errorf("Delete(...): %v, and Kea has %+v; want the address restored", err, hosts)
+		}
+	})
+}

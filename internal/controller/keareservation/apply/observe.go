@@ -133,6 +133,20 @@ func Refresh(ctx context.Context, set *servers.Set, desired decide.Desired, adds
 	return err
 }
 
+// RefreshHost reads the device's reservation from every server into the mirror, which does not notice a reload of Kea
+// at once. It sends no command for a resource that may not use its subnet.
+func RefreshHost(ctx context.Context, set *servers.Set, desired decide.Desired) error {
+	if set.DryRun != nil {
+		return nil // A dry run has just taken its snapshot.
+	}
+	e := newExecutor(set, desired)
+	v, err := e.viewsOrLastKnown()
+	if err != nil || !decide.Allowed(v.stores, desired) {
+		return err
+	}
+	return e.onEach(v, func(s server, v decide.View) error { return s.refreshHost(ctx, e.key(v)) })
+}
+
 // refresh reads the device's reservation and lease for Refresh.
 func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 	desired := e.desired

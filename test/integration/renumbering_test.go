@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"slices"
 	"testing"
+	"time"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -149,6 +150,65 @@ func (r *renumbering) expectNewAddresses(t *testing.T) {
 			t.Errorf("%s has leased %s and reserved %v, want one address in %s", successor.GetName(), leased, reserved, prefix)
 		}
 	}
+}
+
+// forKnownClients restricts the pool of a subnet to clients with a reservation.
+func forKnownClients(s testenv.Subnet) testenv.Subnet {
+	s.Extra = jsonObject{"pools": []jsonObject{{"pool": s.Pools[0], "client-classes": []string{"KNOWN"}}}}
+	return s
+}
+
+// TestRenumberingForKnownClients changes the prefix under the same ID, with hosts in memory. The new reservation must
+// be written without an address, although the old resource has lost its reservation under that ID.
+func TestRenumberingForKnownClients(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family, func(_ testNetwork, o *testenv.KeaOptions) { o.Subnets[0] = forKnownClients(o.Subnets[0]) })
+		nn := n.createVLAN()
+		n.createObject(n.newNetworkConfiguration("vm", n.mac(generatedMachine)))
+		old := n.awaitReservationIn(n.prefix(), generatedMachine)
+		n.bootMachine(generatedMachine)
+		n.awaitConditions(old, isReady)
+
+		to := testNetwork{n.daemon, 2}
+		next := testenv.Subnet{ID: n.id, Prefix: to.prefix(), Pools: []string{to.pool()}}
+		n.kea.EditConfig(t, func(o *testenv.KeaOptions) { o.Subnets[0] = forKnownClients(next) })
+		n.kea.Restart(t)
+		n.awaitReason(old, v1alpha1.ReasonSubnetNotFound)
+		nn.Status.IPv6Prefix = byFamily(family, "", next.Prefix)
+		n.updateNetworkStatus(nn, byFamily(family, next.Prefix, ""))
+
+		n.bootMachineOnLink(generatedMachine, addr(to.address(0)))
+		n.awaitConditions(n.awaitReservationIn(next.Prefix, generatedMachine), isReady)
+		n.awaitDeletion(old)
+	})
+}
+
+// TestRenumberingWithReleaseDelay covers a reservation that Kea cannot hold, and the remedy.
+func TestRenumberingWithReleaseDelay(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family, func(_ testNetwork, o *testenv.KeaOptions) { o.Postgres = createDatabase(t) })
+		setDelay := func(delay time.Duration) {
+			updateObject(n.fixture, n.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Release.Delay.Duration = delay })
+			n.awaitConfigReady()
+		}
+		setDelay(time.Hour)
+		old := n.createResource(n.newMachineReservation("old", handWrittenMachine, n.addressField(10)), isReady)
+
+		to := testNetwork{n.daemon, 2}
+		n.kea.EditConfig(t, func(o *testenv.KeaOptions) {
+			o.Subnets[0] = testenv.Subnet{ID: n.id, Prefix: to.prefix(), Pools: []string{to.pool()}}
+		})
+		n.kea.Restart(t)
+		n.awaitReason(old, v1alpha1.ReasonSubnetNotFound)
+		n.deleteObject(old)
+		n.awaitConditions(old, isNotSynced("set spec.release.delay of the provider configuration to 0s"))
+
+		setDelay(0)
+		n.awaitDeletion(old)
+		expectEqual(t, "the address in the new network", n.bootMachineOnLink(handWrittenMachine, addr(to.address(0))), to.address(100))
+	})
 }
 
 // awaitReservationIn waits for a machine's KeaReservation or KeaReservation6 in a prefix.

@@ -199,8 +199,15 @@ func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.H
 	if c.Lost {
 		return s.holdLost(ctx, c, hold)
 	}
-	err := s.take(ctx, s.releaseStep(c, hold))
+	step := s.releaseStep(c, hold)
+	err := s.take(ctx, step)
 	s.MarkUnsaved(c.Store.Place, keyOf(c.Host), &s.owner) // AfterRestart must repeat an update too.
+	sub, _ := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID})
+	if isRefusal(err) && decide.IsHeld(&step.Want) && isOutside(sub, &step.Want) {
+		// Deleting the reservation instead would lose its address if the new prefix is a mistake.
+		return fmt.Errorf("%w: Kea cannot hold an address outside its subnet; if the prefix of subnet-id %d is a mistake, correct it in Kea; "+
+			"to delete the reservation without a hold, set spec.release.delay of the provider configuration to 0s", err, sub.ID)
+	}
 	return err
 }
 

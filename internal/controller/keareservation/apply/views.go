@@ -5,6 +5,7 @@ package apply
 import (
 	"cmp"
 	"errors"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -113,9 +114,15 @@ func (e *executor) view(v mirror.View, unavailable bool) decide.View {
 	// deleted as well.
 	if o, marked := ownership.OwnerOf(v.Tombstone); marked && !e.isOwn(o) && !e.desired.Adopt {
 		out.Tombstone = nil
-		out.ForeignTombstone = true
+		// After a subnet ID has got a new prefix, Kea would refuse the other resource's restore.
+		out.ForeignTombstone = !isOutside(v.Subnet, v.Tombstone)
 	}
 	return decide.WithoutGivenUp(out, e.desired)
+}
+
+// isOutside reports whether a reservation has an address outside a subnet whose prefix is known.
+func isOutside(sub kea.Subnet, r *kea.Reservation) bool {
+	return sub.Prefix.IsValid() && slices.ContainsFunc(r.Addresses(), func(a netip.Addr) bool { return !sub.Prefix.Contains(a) })
 }
 
 // isOwn reports whether a mark names the desired reservation's resource, or a resource that it

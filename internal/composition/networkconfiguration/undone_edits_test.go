@@ -92,8 +92,8 @@ func acceptedLimit(site *playedSite, key hostKey) string {
 		return "the network becomes static"
 	case at == nil:
 		return ""
-	case isIPv6(key.subnet) && (a.Network.Status.IPv6Prefix == "" || !playedConfigs[at.Config.Name].hasDHCPv6):
-		return "the network becomes single-stack, or the edit puts the machine into a single-stack network"
+	case isIPv6(key.subnet) && hasSingleStackAddress(site, a, at, key.mac):
+		return "the machine has its IPv4 address in a network that the edit makes or selects as single-stack"
 	case !isIPv6(key.subnet) && at.Subnet != key.subnet && site.leases[keyIn(at, key.mac)] != "":
 		return "the MAC address also has a lease in the subnet that the edit selects"
 	case site.hosts[key].address == "" && keyIn(at, key.mac) == key:
@@ -101,6 +101,14 @@ func acceptedLimit(site *playedSite, key hostKey) string {
 	default:
 		return ""
 	}
+}
+
+// hasSingleStackAddress reports whether a device has a reserved IPv4 address in a network without DHCPv6.
+func hasSingleStackAddress(site *playedSite, a expand.Attachment, at *expand.Target, mac kea.Identifier) bool {
+	if a.Network.Status.IPv6Prefix != "" && playedConfigs[at.Config.Name].hasDHCPv6 {
+		return false
+	}
+	return site.hosts[keyIn(at, mac)].address != ""
 }
 
 // undoEdit restores the original networks. A network that was deleted returns as the newest.

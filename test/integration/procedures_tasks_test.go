@@ -8,12 +8,16 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"os"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -113,6 +117,67 @@ func renumberNetwork(s *site) {
 		})
 	}
 	s.runShell(s.getManualCode("tasks.md", "OLD_PREFIX", "OLD_PREFIX", sitePrefix))
+}
+
+// changePrefixInKea gives the site's subnet another prefix under its ID, and replaces its KeaSubnet.
+func (s *site) changePrefixInKea(prefix, pool, router string) {
+	old := s.awaitKeaSubnet()
+	s.runShell(s.getManualCode("tasks.md", `["Observe"]`, "web", old.Name))
+	s.awaitConditions(old, isSynced)
+
+	inKea := s.getSubnetInKea(old)
+	inKea.Prefix = netip.MustParsePrefix(prefix)
+	if err := inKea.Pools[0].Range.UnmarshalText([]byte(pool)); err != nil {
+		s.t.Fatal(err)
+	}
+	routers := slices.IndexFunc(inKea.OptionData, func(o kea.OptionData) bool { return o.Name == "routers" })
+	inKea.OptionData[routers].Data = router
+	if err := s.keaClient.UpdateSubnet(s.t.Context(), inKea); err != nil {
+		s.t.Fatal(err)
+	}
+	s.awaitSnapshots(2)
+
+	s.updateNetworkStatus(s.getNetworkNamespace(), prefix)
+	s.deleteObject(old)
+	s.awaitSubnetWithPrefix(prefix)
+}
+
+// splitNetwork splits the site into two halves, after moving the second machine to the upper half.
+func splitNetwork(s *site) {
+	const lower, upper, address = "10.70.0.0/25", "10.70.0.128/25", "10.70.0.200"
+	moved := s.awaitReservationOf(vm2)
+	updateObject(s.fixture, moved, withAddress(address))
+	s.awaitAddress(moved, address)
+	s.bootMachines(sitePrefix)
+
+	nn := s.newNetworkNamespace("upper")
+	nn.Annotations = s.getNetworkNamespace().Annotations
+	s.createObject(nn)
+	s.updateNetworkStatus(nn, upper)
+	updateObject(s.fixture, s.newNetworkConfiguration("vm2"), func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = nn.Name })
+	s.changePrefixInKea(lower, "10.70.0.4-10.70.0.126", "10.70.0.1")
+	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(lower))
+
+	s.awaitConditions(moved, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "lease4-del"))
+	s.sendCommand("lease4-del", jsonObject{"ip-address": address})
+	expectEqual(s.t, "the lease in the upper half", awaitLeaseIn(s.t, s.relay, vm2, "10.70.0.129").String(), address)
+}
+
+func renumberUnderSameID(s *site) {
+	const prefix = "10.71.0.0/24"
+	generated := []*v1alpha1.KeaReservation{s.awaitReservationOf(vm1), s.awaitReservationOf(vm2)}
+	handWritten := s.awaitReservationOf(printer)
+	s.changePrefixInKea(prefix, "10.71.0.4-10.71.0.254", "10.71.0.1")
+
+	replacement := s.newPrinterReservation("printer-renumbered")
+	replacement.Spec.ForProvider.Subnet = prefix
+	replacement.Spec.ForProvider.IPAddress = "10.71.0.2"
+	s.createObject(replacement)
+	s.deleteObjectAndWait(handWritten)
+	for _, r := range generated {
+		s.awaitDeletion(r)
+	}
+	s.bootMachines(prefix)
 }
 
 func retireSubnet(s *site) {

@@ -39,9 +39,12 @@ func (e *executor) plan(ctx context.Context, source listSource) ([]decide.View, 
 	if err != nil {
 		return nil, decide.Plan{}, err
 	}
-	for _, v := range views {
+	for i, v := range views {
 		if v.Config != nil {
 			e.set.Mirror.PutSubnetOwner(v.Server, *v.Config)
+		}
+		if views[i].Outside, err = e.readOutside(ctx, v, source); err != nil {
+			return nil, decide.Plan{}, err
 		}
 	}
 	e.desired.Refusals = e.refusals()

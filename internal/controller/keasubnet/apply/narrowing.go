@@ -11,30 +11,29 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// addOutside adds the reservations and leases that keep the subnet from being narrowed to a view.
-func (e *executor) addOutside(ctx context.Context, s *servers.Server, v *decide.View, source listSource) error {
-	if !e.desired.Narrows() {
-		return nil
+// readOutside returns decide.View.Outside for a server.
+func (e *executor) readOutside(ctx context.Context, v decide.View, source listSource) (string, error) {
+	s := e.server(v.Server)
+	if !e.desired.Narrows() || s == nil || v.Unavailable != nil {
+		return "", nil
 	}
-	v.Outside = e.describeOutside(e.set.Mirror.Content(s.Name, e.desired.Past.Subnet.ID, time.Now()))
-	if v.Outside != "" || v.Config == nil || source == fromMirror {
-		return nil
+	known := e.describeOutside(e.set.Mirror.Content(s.Name, e.desired.Past.Subnet.ID, time.Now()))
+	if known != "" || v.Config == nil || source == fromMirror {
+		return known, nil
 	}
 	// The mirror can be a minute old, so read the server before the write.
 	hosts, err := s.Client().ReservationsIn(ctx, v.Config.ID)
 	if err != nil {
-		return fmt.Errorf("cannot read the reservations in %s from server %s: %w", v.Config.Prefix, s.Name, err)
+		return "", fmt.Errorf("cannot read the reservations in %s from server %s: %w", v.Config.Prefix, s.Name, err)
 	}
 	leases, err := s.Client().LeasesIn(ctx, v.Config.ID)
 	if err != nil {
-		return fmt.Errorf("cannot read the leases in %s from server %s: %w", v.Config.Prefix, s.Name, err)
+		return "", fmt.Errorf("cannot read the leases in %s from server %s: %w", v.Config.Prefix, s.Name, err)
 	}
-	v.Outside = e.describeOutside(contentOf(hosts, leases))
-	return nil
+	return e.describeOutside(contentOf(hosts, leases)), nil
 }
 
 // describeOutside names the reservations and leases that the desired prefix excludes, or returns "".

@@ -40,9 +40,6 @@ func (e *executor) views(ctx context.Context, source listSource) ([]decide.View,
 		if r.Err == nil {
 			results[i].Err = e.addContext(ctx, r.Server, &views[i], network, source)
 		}
-		if results[i].Err == nil {
-			results[i].Err = e.addOutside(ctx, r.Server, &views[i], source)
-		}
 	}
 	if err := servers.Outcome(results, e.topic()); err != nil {
 		return nil, err

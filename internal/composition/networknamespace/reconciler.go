@@ -39,7 +39,8 @@ const (
 	// subnetTemplate that the event names.
 	reasonMisconfigured event.Reason = "Misconfigured"
 	// reasonOverlap means that the network gets no KeaSubnet because an existing KeaSubnet overlaps
-	// with it. Delete that KeaSubnet if it is no longer needed, or correct the network's prefix.
+	// with it. Correct the network's prefix, or narrow the KeaSubnet if it is the network's own. Delete
+	// another KeaSubnet only if it is no longer needed.
 	reasonOverlap event.Reason = "SubnetOverlaps"
 	// reasonCannotAct means that the API server rejected the creation or update of the KeaSubnet.
 	// Check the provider's permissions and the namespace's quotas and admission policies.

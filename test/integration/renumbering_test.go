@@ -169,6 +169,10 @@ func TestRenumberingForKnownClients(t *testing.T) {
 		old := n.awaitReservationIn(n.prefix(), generatedMachine)
 		n.bootMachine(generatedMachine)
 		n.awaitConditions(old, isReady)
+		const unpinnedMachine = 3
+		n.createObject(n.newNetworkConfiguration("unpinned", n.mac(unpinnedMachine)))
+		unpinned := n.awaitReservationIn(n.prefix(), unpinnedMachine)
+		n.getOffer(unpinnedMachine) // Kea has the empty reservation.
 
 		to := testNetwork{n.daemon, 2}
 		next := testenv.Subnet{ID: n.id, Prefix: to.prefix(), Pools: []string{to.pool()}}
@@ -181,6 +185,12 @@ func TestRenumberingForKnownClients(t *testing.T) {
 		n.bootMachineOnLink(generatedMachine, addr(to.address(0)))
 		n.awaitConditions(n.awaitReservationIn(next.Prefix, generatedMachine), isReady)
 		n.awaitDeletion(old)
+
+		t.Log("A machine without an address is served once its old resource is deleted.")
+		n.awaitReason(n.awaitReservationIn(next.Prefix, unpinnedMachine), v1alpha1.ReasonAwaitingLease)
+		n.awaitSnapshots(2)
+		n.deleteObjectAndWait(unpinned)
+		n.bootMachineOnLink(unpinnedMachine, addr(to.address(0)))
 	})
 }
 

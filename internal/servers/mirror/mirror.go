@@ -228,6 +228,7 @@ func (m *Mirror) Forget(q Query, owner ownership.Owner) {
 	for name, s := range m.servers {
 		sub, found := s.resolve(q.Subnet(name))
 		if !found {
+			s.forgetRenumbered(Key{q.Subnet(name).ID, q.Device}, owner)
 			continue
 		}
 		for _, st := range s.stores {
@@ -235,6 +236,21 @@ func (m *Mirror) Forget(q Query, owner ownership.Owner) {
 			if other, marked := st.tombstones[k].owner(); !marked || other == owner {
 				st.forget(k)
 			}
+		}
+	}
+}
+
+// forgetRenumbered drops an owner's tombstone without an address under a subnet ID that has another prefix now. It
+// would keep the device's next resource from adding a reservation. A tombstone with an address stays, because the
+// new prefix may be a mistake.
+func (s *server) forgetRenumbered(k Key, owner ownership.Owner) {
+	if _, listed := s.index.byID[k.SubnetID]; !listed {
+		return
+	}
+	for _, st := range s.stores {
+		tombstone := st.tombstones[k]
+		if other, marked := tombstone.owner(); marked && other == owner && !tombstone.IPAddress.IsValid() {
+			st.forget(k)
 		}
 	}
 }

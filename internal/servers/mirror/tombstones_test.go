@@ -3,12 +3,41 @@
 package mirror_test
 
 import (
+	"net/netip"
 	"testing"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
+
+// TestForgetAfterRenumbering deletes a resource while its subnet ID has another prefix, and then reverts the prefix.
+func TestForgetAfterRenumbering(t *testing.T) {
+	t.Parallel()
+	renumbered := []kea.Subnet{{ID: subnet1.ID, Prefix: netip.MustParsePrefix("10.99.0.0/24")}}
+	cases := map[string]struct {
+		lost    kea.Reservation
+		subnets []kea.Subnet
+		kept    bool
+	}{
+		"WithoutAddress": {lost: host(mac1, netip.Addr{}, ownedBy(me)), subnets: renumbered},
+		"WithAddress":    {lost: host(mac1, ip(1), ownedBy(me)), subnets: renumbered, kept: true},
+		"OtherOwner":     {lost: host(mac1, netip.Addr{}, ownedBy(other)), subnets: renumbered, kept: true},
+		"SubnetMissing":  {lost: host(mac1, netip.Addr{}, ownedBy(me)), kept: true},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			original := []kea.Subnet{subnet1}
+			m := withSnapshot(content{subnets: original, memory: []kea.Reservation{tc.lost}}, inMemory)
+			takeSnapshot(m, content{subnets: tc.subnets}, inMemory, noon.Add(time.Minute))
+			m.Forget(mirror.Query{Device: mac1, Subnet: subnet(kea.SubnetRef{ID: subnet1.ID, Prefix: subnet1.Prefix})}, me)
+			takeSnapshot(m, content{subnets: original}, inMemory, noon.Add(2*time.Minute))
+			if kept := viewOf(t, m, mac1, noon).Tombstone != nil; kept != tc.kept {
+				t.Errorf("the tombstone is kept: %t, want %t", kept, tc.kept)
+			}
+		})
+	}
+}
 
 // TestTombstones checks which events keep, replace or drop the tombstone of a lost reservation.
 func TestTombstones(t *testing.T) {

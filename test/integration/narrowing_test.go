@@ -186,7 +186,7 @@ func TestRenameDuringNarrowing(t *testing.T) {
 	w.subnet = n.createResource(n.newNetworkSubnet("renamed"), isNotReady(v1alpha1.ReasonSubnetOverlaps, ""))
 
 	n.deleteObject(deleted)
-	n.awaitConditions(deleted, isNotSynced("cannot delete "+n.widerPrefix()))
+	n.awaitConditions(deleted, isNotSynced("this resource's successor to "+n.widerPrefix()))
 	n.kea.RestartWithoutLeases(t)
 	w.awaitReservedAddress(outsideMachine, w.outsideAddress())
 

@@ -215,8 +215,9 @@ func overlapMessage(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, 
 		return fmt.Sprintf("%s, and cannot be widened while the network has another %s in that prefix; "+
 			"correct the prefix, or first move the machines into one of these subnets and retire the other", problem, kind)
 	default:
-		return fmt.Sprintf("%s %s keeps the wider prefix %s, because a narrower prefix changes the mask of every client; "+
-			"to narrow it, edit its spec.forProvider: keep pools inside %s, and set subnet to %[4]s; otherwise, correct the network's prefix",
+		return fmt.Sprintf("%s %s keeps the wider prefix %s, because a narrower prefix changes the mask of every client. "+
+			"To narrow it, first set its spec.forProvider.pools to ranges inside %s, and in a second edit set subnet to %[4]s. "+
+			"To keep the wider prefix, set it in the network's status again",
 			kind, lifecycle.Name(s), prefix, at.Prefix)
 	}
 }

@@ -149,7 +149,7 @@ func TestOverlapMessage(t *testing.T) {
 		// advisesDeletion is true only for a KeaSubnet that the network does not control.
 		advisesDeletion bool
 	}{
-		"OwnWider":   {others: []lifecycle.Resource{subnetOf(net, "own", "10.0.0.0/23")}, want: "keep pools inside 10.0.0.0/24, and set subnet to 10.0.0.0/24"},
+		"OwnWider":   {others: []lifecycle.Resource{subnetOf(net, "own", "10.0.0.0/23")}, want: "pools to ranges inside 10.0.0.0/24, and in a second edit set subnet to 10.0.0.0/24"},
 		"OwnDeleted": {others: []lifecycle.Resource{deleted}, want: "set the network's prefix to 10.0.0.0/23 until"},
 		"TwoOwn":     {others: []lifecycle.Resource{lowerHalf, subnetOf(net, "next", "10.0.0.128/25")}, want: "cannot be widened"},
 		"OwnAndForeign": {

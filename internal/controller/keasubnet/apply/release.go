@@ -321,6 +321,10 @@ func howToKeep(desired decide.Desired) string {
 		return `To leave the subnet in Kea, set spec.managementPolicies to ["Observe"]`
 	}
 	kind := decide.KindOf(desired.Prefix)
+	if desired.Narrows() {
+		return fmt.Sprintf("To keep the subnet, set spec.forProvider.subnet of this resource's successor to %s, "+
+			"or create a %s with that prefix in this namespace", desired.Past.Subnet.Prefix, kind)
+	}
 	if desired.Generated {
 		return fmt.Sprintf("To keep the subnet, create a %s or a NetworkNamespace for it in this namespace", kind)
 	}

@@ -33,7 +33,7 @@ type situation struct {
 
 // checks are listed in the order in which a user should learn about their findings.
 var checks = []func(*situation) *finding{
-	checkAllowed, checkHook, checkOwner, checkSettingsKnown, checkIDs, checkOverlaps, checkPrefixPools, checkIDInUse, checkClaims,
+	checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkSettingsKnown, checkPrefixPools, checkIDInUse, checkClaims,
 	checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions, checkNarrowing,
 }
 

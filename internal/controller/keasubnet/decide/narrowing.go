@@ -49,13 +49,20 @@ func checkNarrowing(s *situation) *finding {
 		if v.Config == nil && len(s.lastGoodSteps()) > 0 {
 			return &finding{AwaitingServer, fmt.Sprintf("%s until the subnet is restored on server %s", cannotNarrow, v.Server)}
 		}
+		// checkPools covers only the pools of the spec. Kea would refuse the others without naming the remedy.
+		for _, p := range s.wants[v.Server].Pools {
+			if !s.desired.Prefix.Contains(p.Range.First) || !s.desired.Prefix.Contains(p.Range.Last) {
+				return &finding{Refused, fmt.Sprintf("%s, because server %s has the pool %s: "+
+					"set spec.forProvider.pools to ranges inside the new prefix", cannotNarrow, v.Server, p.Range)}
+			}
+		}
 	}
 	return nil
 }
 
 // howToNarrow returns the remedies for the reservations and leases outside the desired prefix.
 func (s *situation) howToNarrow(v *View) string {
-	const vacate = "change the addresses of the reservations or delete them, and wait until the leases and release delays have ended"
+	const vacate = "move any reservations to addresses in the new prefix, and wait until the leases and release delays have ended"
 	last := s.desired.Past.Subnet.Prefix
 	before, _, _ := s.before(v)
 	reachesOutside := func(p kea.PoolConfig) bool {

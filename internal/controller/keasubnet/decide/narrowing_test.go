@@ -50,7 +50,7 @@ func TestNarrowing(t *testing.T) {
 		"LeaseOnSecondServer": {
 			views:    []decide.View{withPrefix("kea1", wide), occupied(withPrefix("kea2", wide, "10.64.3.4-10.64.3.254"))},
 			want:     decide.AddressesOutside,
-			message:  "server kea2 has 1 active lease (10.64.2.9) outside the new prefix: change the addresses",
+			message:  "server kea2 has 1 active lease (10.64.2.9) outside the new prefix: move any reservations",
 			observed: wide,
 		},
 		"PoolReachesOutside": {
@@ -58,6 +58,18 @@ func TestNarrowing(t *testing.T) {
 			want:     decide.AddressesOutside,
 			message:  "first set spec.forProvider.subnet back to 10.64.2.0/23, with pools inside 10.64.3.0/24",
 			observed: wide,
+		},
+		"UnmanagedPoolOutside": {
+			views:    []decide.View{withPrefix("kea1", wide, "10.64.2.4-10.64.3.254")},
+			want:     decide.Refused,
+			message:  "set spec.forProvider.pools",
+			observed: wide,
+		},
+		"SuccessorWithoutSettings": {
+			change:  func(d *decide.Desired) { d.Past = decide.PastForPlan{SettingsInKea: "subnetId 5"} },
+			views:   []decide.View{on("kea1", nil, other(id, wide))},
+			want:    decide.Overlaps,
+			message: wide,
 		},
 		"IndependentServerDown": {
 			views:    []decide.View{withPrefix("kea1", wide), down},

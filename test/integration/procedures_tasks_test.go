@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -154,7 +153,13 @@ func splitNetwork(s *site) {
 	nn.Annotations = s.getNetworkNamespace().Annotations
 	s.createObject(nn)
 	s.updateNetworkStatus(nn, upper)
-	updateObject(s.fixture, s.newNetworkConfiguration("vm2"), func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = nn.Name })
+	s.patchSpec(s.newNetworkConfiguration("vm2"), `{"networkNamespaceName": "upper"}`)
+	s.awaitEachReservation("the move to "+upper, []*v1alpha1.KeaReservation{moved}, func(r *v1alpha1.KeaReservation) error {
+		if got := r.Spec.ForProvider.Subnet; got != upper {
+			return fmt.Errorf("its subnet is %s", got)
+		}
+		return nil
+	})
 	s.changePrefixInKea(lower, "10.70.0.4-10.70.0.126", "10.70.0.1")
 	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(lower))
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -63,18 +64,6 @@ var procedures = []procedure{
 		heading: "Renumbering a network",
 		steps:   renumberNetwork,
 		changes: siteState{"subnet 172425344": "10.71.0.4-10.71.0.254", vm1: "is offered 10.71.0.", vm2: "is offered 10.71.0."},
-	},
-	{
-		name:    "SplitNetwork",
-		page:    "tasks.md",
-		heading: "Splitting a network, or keeping the subnet ID",
-		steps:   splitNetwork,
-		changes: siteState{
-			siteSubnet:         "10.70.0.0/25",
-			"subnet 172359872": "10.70.0.128/25",
-			vm2:                "is offered 10.70.0.200 ",
-			guest:              "10 70 0 129",
-		},
 	},
 	{
 		name:    "RenumberUnderSameID",
@@ -255,8 +244,21 @@ var procedures = []procedure{
 	{name: "RemoveHelmRelease", page: "upgrade.md", heading: "Removing only the Helm release", steps: removeHelmRelease, disruptive: true},
 }
 
-// crdProcedures delete the CRDs, so they cannot use borrowCluster. Only the last leaves the CRDs deleted.
+// crdProcedures delete the CRDs or need spec.networkNamespaceName in VitiStack's CRD, so they cannot use borrowCluster.
+// Only the last leaves the CRDs deleted.
 var crdProcedures = []procedure{
+	{
+		name:    "SplitNetwork",
+		page:    "tasks.md",
+		heading: "Splitting a network, or keeping the subnet ID",
+		steps:   splitNetwork,
+		changes: siteState{
+			siteSubnet:         "10.70.0.0/25",
+			"subnet 172359872": "10.70.0.128/25",
+			vm2:                "is offered 10.70.0.200 ",
+			guest:              "10 70 0 129",
+		},
+	},
 	{name: "RollBackAndInstall", page: "kea-operator.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall},
 	{name: "ProviderDeletedByMistake", page: "backup.md", heading: "The provider was deleted by mistake", steps: providerDeletedByMistake},
 	{
@@ -323,6 +325,7 @@ func TestCRDProcedures(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
 	own := newCluster(t, allCRDs...)
+	own.patchVitiStackCRD(vitistack.NetworkConfigurationResource)
 	for _, p := range crdProcedures {
 		t.Run(p.name, func(t *testing.T) {
 			own.t = t

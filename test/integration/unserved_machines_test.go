@@ -3,19 +3,10 @@
 package integration
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"testing"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -28,7 +19,7 @@ import (
 func TestUnservedMachines(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, allCRDs...)
-	addIPAllocationToCRD(c)
+	c.patchVitiStackCRD(vitistack.NetworkNamespaceResource)
 	c.kubeconfig = c.plane.Kubeconfig
 	c.startProvider()
 	for _, family := range families {
@@ -114,26 +105,8 @@ func testUnservedMachines(t *testing.T, c *cluster, family kea.Family) {
 	expectEqual(t, "the offer in the other network", other.getOffer(2), original[2])
 }
 
-// addIPAllocationToCRD patches the CRD of NetworkNamespaces as make install does.
-func addIPAllocationToCRD(c *cluster) {
-	c.t.Helper()
-	text, readErr := os.ReadFile(filepath.Join(testenv.Root(), "hack", "vitistack", "networknamespaces.patch.yaml"))
-	patch, err := yaml.YAMLToJSON(text)
-	if err := errors.Join(readErr, err); err != nil {
-		c.t.Fatal(err)
-	}
-	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: vitistack.NetworkNamespaceResource.String()}}
-	if err := c.client.Patch(c.t.Context(), crd, client.RawPatch(types.JSONPatchType, patch)); err != nil {
-		c.t.Fatal(err)
-	}
-}
-
 // updateIPAllocation merges JSON into spec.ipAllocation, which the Go type lacks.
 func updateIPAllocation(fx *fixture, nn *crds.NetworkNamespace, value string) {
 	fx.t.Helper()
-	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec": {"ipAllocation": %s}}`, value))
-	// The API server takes a moment to serve the patched CRD.
-	testenv.Eventually(fx.t, "the edit of "+nn.Name, func(ctx context.Context) error {
-		return fx.client.Patch(ctx, nn, patch, client.FieldValidation(metav1.FieldValidationStrict))
-	})
+	fx.patchSpec(nn, fmt.Sprintf(`{"ipAllocation": %s}`, value))
 }

@@ -35,6 +35,8 @@ type kindController struct {
 	statuses   *ownStatuses
 	written    *cached.Writes
 	expiries   *expiryTurns
+	// policiesEnabled is Options.ManagementPolicies.
+	policiesEnabled bool
 	// checkConfigCRDs is gate.Gate.CheckConfigCRDs.
 	checkConfigCRDs func(context.Context) error
 	// restoreLoop is nil until the controller starts.
@@ -57,6 +59,7 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k lifecy
 		statuses:        newOwnStatuses(),
 		written:         cached.NewWrites(),
 		expiries:        newExpiryTurns(o.Poll),
+		policiesEnabled: o.ManagementPolicies,
 		checkConfigCRDs: func(context.Context) error { return nil },
 	}
 }

@@ -43,10 +43,10 @@ type Outcome struct {
 // without an API server: the results stay in mg. It writes to Kea unless
 // the set has a DryRun. policiesEnabled is Options.ManagementPolicies.
 func ReconcileOnce(ctx context.Context, k lifecycle.ControllerKind, all lifecycle.Finder, mg lifecycle.Resource, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
-	policy := policyOf(mg, policiesEnabled)
-	if meta.IsPaused(mg) || policy.IsPaused() {
+	if isPaused(mg, policiesEnabled) {
 		return out, ErrPaused
 	}
+	policy := policyOf(mg, policiesEnabled)
 	if policy.Validate() != nil { // Its message lists the policies in random order.
 		return out, &SpecError{unsupportedPolicies(mg.GetManagementPolicies(), policiesEnabled)}
 	}
@@ -96,6 +96,11 @@ func policyOf(r lifecycle.Resource, enabled bool) managed.ManagementPoliciesChec
 		policy, _ = resolvers.LoadOrStore(key, managed.NewManagementPoliciesResolver(enabled, r.GetManagementPolicies()))
 	}
 	return policy.(managed.ManagementPoliciesChecker)
+}
+
+// isPaused reports whether the managed reconciler treats a resource as paused.
+func isPaused(r lifecycle.Resource, policiesEnabled bool) bool {
+	return meta.IsPaused(r) || policyOf(r, policiesEnabled).IsPaused()
 }
 
 func unsupportedPolicies(policies xpv2.ManagementPolicies, enabled bool) error {

@@ -35,10 +35,9 @@ const triedPoll = 20 * time.Millisecond
 type restoreLoop struct {
 	*kindController
 
-	env             lifecycle.Env
-	policiesEnabled bool
-	changeLogger    managed.ChangeLogger
-	log             logging.Logger
+	env          lifecycle.Env
+	changeLogger managed.ChangeLogger
+	log          logging.Logger
 
 	mu sync.Mutex // guards pending
 	// pending contains the changes that wait for a restore. A provider configuration has an entry while
@@ -48,12 +47,11 @@ type restoreLoop struct {
 
 func newRestoreLoop(c *kindController, o Options, env lifecycle.Env) *restoreLoop {
 	return &restoreLoop{
-		kindController:  c,
-		env:             env,
-		policiesEnabled: o.ManagementPolicies,
-		changeLogger:    o.ChangeLogger,
-		log:             o.Logger,
-		pending:         map[connection.Ref]mirror.Changes{},
+		kindController: c,
+		env:            env,
+		changeLogger:   o.ChangeLogger,
+		log:            o.Logger,
+		pending:        map[connection.Ref]mirror.Changes{},
 	}
 }
 
@@ -180,14 +178,14 @@ func (r *restoreLoop) restore(ctx context.Context, name types.NamespacedName) {
 // mayRestore reports whether the managed reconciler would call the external client of a cached resource
 // with the right to create and update, and without writing the resource first.
 func (r *restoreLoop) mayRestore(mg lifecycle.Resource) bool {
-	if meta.WasDeleted(mg) || meta.IsPaused(mg) {
+	if meta.WasDeleted(mg) || isPaused(mg, r.policiesEnabled) {
 		return false
 	}
 	if !meta.FinalizerExists(mg, managed.FinalizerName) {
 		return false // The reconciler would save the finalizer first.
 	}
 	policy := policyOf(mg, r.policiesEnabled)
-	if policy.IsPaused() || policy.Validate() != nil {
+	if policy.Validate() != nil {
 		return false
 	}
 	return policy.ShouldCreate() && policy.ShouldUpdate()

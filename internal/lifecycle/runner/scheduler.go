@@ -74,6 +74,7 @@ func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconc
 		s.limit.refund()
 		return reconcile.Result{RequeueAfter: delay}, nil // The request keeps its priority.
 	}
+	s.stopWorkIfPaused(stored)
 	result, err := s.run(ctx, req, stored)
 	if result.RequeueAfter >= minPoll {
 		result.Priority = new(priorityMany)
@@ -91,6 +92,18 @@ func (s *scheduler) isFinalized(r lifecycle.Resource) bool {
 	return uid == r.GetUID() || !meta.FinalizerExists(r, managed.FinalizerName)
 }
 
+// stopWorkIfPaused stops the servers' background work for a paused resource, before the reconcile reports
+// the pause. An event handler could not do this, because a running reconcile would undo it.
+func (s *scheduler) stopWorkIfPaused(r lifecycle.Resource) {
+	k, worksInBackground := s.kind.(lifecycle.Pauser)
+	if !worksInBackground || !isPaused(r, s.policiesEnabled) {
+		return
+	}
+	if set, running := s.sets.Running(connection.RefOf(r)); running {
+		k.Pause(r, set)
+	}
+}
+
 // run runs the managed reconciler once or twice. The runtime records the time to readiness and
 // removes the finalizer only in the run after a change, which would otherwise wait for a backoff or
 // a poll. There is no third run, so a change that has no effect cannot cause a busy loop.
@@ -106,12 +119,6 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored lifec
 	if state.rerun {
 		state = &reconcileState{stored: state.stored, deleted: state.deleted}
 		result, err = s.runOnce(ctx, req, state)
-	}
-	// An event handler could not do this, because a running reconcile would undo it.
-	if k, ok := s.kind.(lifecycle.Pauser); ok && lifecycle.WasPaused(state.stored) {
-		if set, ok := s.sets.Running(connection.RefOf(state.stored)); ok {
-			k.Pause(state.stored, set)
-		}
 	}
 	switch {
 	case err != nil:

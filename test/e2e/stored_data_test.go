@@ -98,7 +98,7 @@ spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAdd
 `
 
 // previousRelease is the version to which users can roll back.
-const previousRelease = "b1e2d33a"
+const previousRelease = "015a5aa2"
 
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
@@ -116,6 +116,7 @@ func TestStoredData(t *testing.T) {
 		"607840a8":      withObserver,
 		"74071f27":      withObserver,
 		"76060d96":      withObserver,
+		"b1e2d33a":      withObserver,
 		previousRelease: withObserver,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })

@@ -111,8 +111,8 @@ type SubnetRelay struct {
 type KeaSubnetParameters struct {
 	// Subnet is the IPv4 prefix of the network, for example 10.64.3.0/24. Host bits are ignored:
 	// 10.64.3.7/24 names the same subnet, and an existing subnet keeps the spelling that it has in
-	// Kea. The prefix can only be widened or narrowed. Narrowing waits while a reservation or an
-	// active lease is outside the new prefix.
+	// Kea. The prefix can only be widened or narrowed. Narrowing waits while a reservation, an
+	// active lease or the router is outside the new prefix.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix in CIDR notation, such as 10.64.3.0/24: for IPv6, use a KeaSubnet6"
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) || cidr(self).containsIP(cidr(oldSelf).ip()) || cidr(oldSelf).containsIP(cidr(self).ip())",message="subnet can be changed only to a prefix that contains the current prefix or lies inside it: for a different network, create another KeaSubnet"

@@ -4598,8 +4598,8 @@ spec:
                     description: |-
                       Subnet is the IPv4 prefix of the network, for example 10.64.3.0/24. Host bits are ignored:
                       10.64.3.7/24 names the same subnet, and an existing subnet keeps the spelling that it has in
-                      Kea. The prefix can only be widened or narrowed. Narrowing waits while a reservation or an
-                      active lease is outside the new prefix.
+                      Kea. The prefix can only be widened or narrowed. Narrowing waits while a reservation, an
+                      active lease or the router is outside the new prefix.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:

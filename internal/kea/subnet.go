@@ -242,11 +242,12 @@ const (
 	codeBootFile   = 67
 )
 
-// Routers returns the addresses in the routers options of a list, or nil if it has no such option.
+// Routers returns the addresses in the routers options of a list, or nil if it has no such option. The
+// options may come from a spec, which can omit their code and space.
 func Routers(options []OptionData) []netip.Addr {
 	var out []netip.Addr
 	for _, o := range options {
-		if o.Space == DefaultSpace && o.Code == codeRouters {
+		if d, _ := o.Definition(nil); d.Space == DefaultSpace && d.Code == codeRouters {
 			out = append([]netip.Addr{}, out...)
 			for _, a := range o.addresses() {
 				out = append(out, netip.AddrFrom4(a))

@@ -173,6 +173,43 @@ func TestNarrowingWithWiderFile(t *testing.T) {
 	w.awaitReservedAddress(insideMachine, n.address(10))
 }
 
+// TestNarrowingWithRouterOutside keeps a subnet wide while its router, which is also its relay, is in the upper half.
+func TestNarrowingWithRouterOutside(t *testing.T) {
+	t.Parallel()
+	const oldRouter, newRouter = "10.1.1.254", "10.1.0.254"
+	routers := func(address string) []jsonObject { return []jsonObject{{"name": "routers", "data": address}} }
+	for name, isInherited := range map[string]bool{"Own": false, "Inherited": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := shared.newTestNetwork(t, kea.DHCPv4, func(_ testNetwork, o *testenv.KeaOptions) {
+				o.Subnets = []testenv.Subnet{testenv.DefaultSubnet()}
+				o.Extra["option-data"] = routers(oldRouter)
+			})
+			n.connectToKea(n.kea, "", "")
+			fields := jsonObject{"subnet": n.widerPrefix(), "pools": []jsonObject{{"pool": n.pool()}}}
+			if !isInherited {
+				fields["optionData"] = routers(oldRouter)
+			}
+			w := &narrowing{testNetwork: n}
+			w.subnet = n.createResource(n.newNetworkSubnet("subnet", fields), isReady, isSynced)
+			n.awaitSnapshots(2)
+
+			w.resize(n.prefix(), isNotReady(v1alpha1.ReasonRefused, "the router "+oldRouter))
+			leased := n.bootMachineOnLink(insideMachine, addr(oldRouter))
+
+			if isInherited {
+				n.kea.EditConfig(t, func(o *testenv.KeaOptions) { o.Extra["option-data"] = routers(newRouter) })
+				n.sendCommand("config-reload", nil)
+			} else {
+				n.updateFields(w.subnet, jsonObject{"optionData": routers(newRouter)})
+			}
+			n.awaitConditions(w.subnet, isReady, isSynced)
+			expectEqual(t, "the lease through the new relay", n.bootMachineOnLink(insideMachine, addr(newRouter)), leased)
+			expectEqual(t, "the offered router", n.getOffer(insideMachine).Router, newRouter)
+		})
+	}
+}
+
 // TestRenameDuringNarrowing deletes a KeaSubnet that waits. The successor cannot find the wider subnet, so the deleted
 // resource must keep restoring it.
 func TestRenameDuringNarrowing(t *testing.T) {

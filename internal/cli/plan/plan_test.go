@@ -326,6 +326,18 @@ func TestOutput(t *testing.T) {
 			status:    1,
 			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.128/25, pools: []"),
 		},
+		"narrowed-past-router": {
+			servers:   [][]kea.Reservation{nil},
+			prepare:   ownSubnet,
+			status:    1,
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.128/25, pools: []"),
+		},
+		"narrowed-with-router": {
+			servers:   [][]kea.Reservation{nil},
+			prepare:   ownSubnet,
+			status:    1,
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.128/25, pools: [], optionData: [{name: routers, data: 10.0.4.129}]"),
+		},
 		"widened-without-reservation": {
 			servers:   [][]kea.Reservation{{inOwnSubnet}},
 			prepare:   ownSubnet,

@@ -217,9 +217,17 @@ func overlapMessage(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, 
 	default:
 		return fmt.Sprintf("%s %s keeps the wider prefix %s, because a narrower prefix changes the mask of every client. "+
 			"To narrow it, first set its spec.forProvider.pools to ranges inside %s, and in a second edit set subnet to %[4]s. "+
-			"To keep the wider prefix, set it in the network's status again",
-			kind, lifecycle.Name(s), prefix, at.Prefix)
+			"%s. To keep the wider prefix, set it in the network's status again",
+			kind, lifecycle.Name(s), prefix, at.Prefix, routerAdvice(at.Prefix))
 	}
+}
+
+// routerAdvice says what a narrowing needs besides new pools. DHCPv6 has no option for routers.
+func routerAdvice(narrower netip.Prefix) string {
+	if narrower.Addr().Is6() {
+		return "If the relay is outside that prefix, move it before the second edit"
+	}
+	return "If the router or the relay is outside that prefix, move it, and set the option routers in the first edit"
 }
 
 // isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this

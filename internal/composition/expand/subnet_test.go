@@ -150,6 +150,7 @@ func TestOverlapMessage(t *testing.T) {
 		advisesDeletion bool
 	}{
 		"OwnWider":   {others: []lifecycle.Resource{subnetOf(net, "own", "10.0.0.0/23")}, want: "pools to ranges inside 10.0.0.0/24, and in a second edit set subnet to 10.0.0.0/24"},
+		"OwnRouter":  {others: []lifecycle.Resource{subnetOf(net, "own", "10.0.0.0/23")}, want: "set the option routers in the first edit"},
 		"OwnDeleted": {others: []lifecycle.Resource{deleted}, want: "set the network's prefix to 10.0.0.0/23 until"},
 		"TwoOwn":     {others: []lifecycle.Resource{lowerHalf, subnetOf(net, "next", "10.0.0.128/25")}, want: "cannot be widened"},
 		"OwnAndForeign": {

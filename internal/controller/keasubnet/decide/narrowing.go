@@ -23,8 +23,8 @@ func (desired Desired) Narrows() bool {
 // Excludes reports whether no host can have an address in the desired prefix.
 func (desired Desired) Excludes(a netip.Addr) bool { return kea.WhyUnusable(desired.Prefix, a) != "" }
 
-// checkNarrowing keeps the subnet at its last prefix until narrowing it takes no address from a client, and every
-// server can be narrowed at once.
+// checkNarrowing keeps the subnet at its last prefix until narrowing it takes neither an address nor a router from a
+// client, and every server can be narrowed at once.
 func checkNarrowing(s *situation) *finding {
 	if !s.desired.Narrows() {
 		return nil
@@ -54,6 +54,15 @@ func checkNarrowing(s *situation) *finding {
 			if !s.desired.Prefix.Contains(p.Range.First) || !s.desired.Prefix.Contains(p.Range.Last) {
 				return &finding{Refused, fmt.Sprintf("%s, because server %s has the pool %s: "+
 					"set spec.forProvider.pools to ranges inside the new prefix", cannotNarrow, v.Server, p.Range)}
+			}
+		}
+		// This check is the last, so that a new router in the spec reaches the clients at once. The router is usually the
+		// relay too, and Kea selects the subnet by the relay's address.
+		for _, router := range s.routersOf(v, s.wants[v.Server], s.networkOn(v)) {
+			if last.Contains(router) && s.desired.Excludes(router) {
+				return &finding{AddressesOutside, fmt.Sprintf("%s, because the clients of server %s could not use the router %s: "+
+					"move the router and the relay to a host address in the new prefix, and set the option routers of the subnet or its pool "+
+					"to that address. To cancel, set spec.forProvider.subnet back to %s", cannotNarrow, v.Server, router, last)}
 			}
 		}
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 func TestNarrowing(t *testing.T) {
@@ -140,6 +142,100 @@ func TestNarrowing(t *testing.T) {
 			}
 			if !slices.Equal(steps, tc.steps) {
 				t.Errorf("the plan writes %q, want %q", steps, tc.steps)
+			}
+		})
+	}
+}
+
+// TestNarrowingWithRouter narrows 10.64.2.0/23 to 10.64.3.0/24.
+func TestNarrowingWithRouter(t *testing.T) {
+	t.Parallel()
+	const wide, inside, stranded = "10.64.2.0/23", "10.64.3.1", "10.64.2.1"
+	inKea := func(data string) []kea.OptionData {
+		return []kea.OptionData{{Name: "routers", Code: 3, Space: kea.DefaultSpace, Data: data}}
+	}
+	inSpec := func(data string) []kea.OptionData { return []kea.OptionData{{Name: "routers", Data: data}} }
+	pool := func(options []kea.OptionData) []kea.PoolConfig {
+		addresses := kea.Pool{First: netip.MustParseAddr("10.64.3.100"), Last: netip.MustParseAddr("10.64.3.200")}
+		return []kea.PoolConfig{{Range: addresses, OptionData: options}}
+	}
+	cases := map[string]struct {
+		observed, spec kea.SubnetConfig
+		// effective is the router at the last snapshot, which is the subnet's own or an inherited router.
+		effective string
+		// wasManaged means that the previous spec had the observed options.
+		wasManaged bool
+		// network is the shared network that the spec joins, and outside is decide.View.Outside.
+		network, outside string
+		// refusal is a part of the plan's message, or "" if the subnet is narrowed.
+		refusal string
+	}{
+		"Inside":            {observed: kea.SubnetConfig{OptionData: inKea(inside)}},
+		"AlreadyOutside":    {observed: kea.SubnetConfig{OptionData: inKea("10.9.0.1")}},
+		"Stranded":          {observed: kea.SubnetConfig{OptionData: inKea(stranded)}, refusal: "the router " + stranded},
+		"SecondStranded":    {observed: kea.SubnetConfig{OptionData: inKea(inside + ", " + stranded)}, refusal: stranded},
+		"NetworkAddress":    {observed: kea.SubnetConfig{OptionData: inKea("10.64.3.0")}, refusal: "the router 10.64.3.0"},
+		"StrandedInPool":    {observed: kea.SubnetConfig{Pools: pool(inKea(stranded))}, refusal: stranded},
+		"AddedByName":       {spec: kea.SubnetConfig{OptionData: inSpec(stranded)}, refusal: stranded},
+		"AddedByCode":       {spec: kea.SubnetConfig{OptionData: []kea.OptionData{{Code: 3, Data: stranded}}}, refusal: stranded},
+		"Inherited":         {effective: stranded, refusal: stranded},
+		"InheritedInside":   {effective: inside},
+		"OverriddenBySpec":  {effective: stranded, spec: kea.SubnetConfig{OptionData: inSpec(inside)}},
+		"OverriddenByPool":  {effective: stranded, observed: kea.SubnetConfig{Pools: pool(inKea(inside))}},
+		"FromFormerNetwork": {effective: stranded, network: "floor-1"},
+		"MovedInSameEdit": {
+			observed:  kea.SubnetConfig{OptionData: inKea(stranded)},
+			effective: stranded,
+			spec:      kea.SubnetConfig{OptionData: inSpec(inside)},
+		},
+		"StrandedBySameEdit": {
+			observed: kea.SubnetConfig{OptionData: inKea(inside)},
+			spec:     kea.SubnetConfig{OptionData: inSpec(stranded)},
+			refusal:  stranded,
+		},
+		"RemovedInSameEdit": {observed: kea.SubnetConfig{OptionData: inKea(stranded)}, effective: stranded, wasManaged: true},
+		// A new router in the spec would not reach the clients while the lease blocks the spec.
+		"LeaseIsReportedFirst": {
+			observed: kea.SubnetConfig{OptionData: inKea(stranded)},
+			outside:  "1 active lease (10.64.2.9)",
+			refusal:  "1 active lease",
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			var marks []string
+			if tc.wasManaged {
+				marks = option.Marks(tc.observed.OptionData, tc.observed.OptionData)
+			}
+			config := tc.observed
+			config.ID = id
+			config.Prefix = netip.MustParsePrefix(wide)
+			config.UserContext = ownership.WithMark(nil, me, marks)
+			var configured kea.ConfiguredSubnet
+			if tc.effective != "" {
+				configured.Options.Routers = [][4]byte{netip.MustParseAddr(tc.effective).As4()}
+			}
+			v := on("kea1", &config)
+			v.Configuration = &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{id: configured}}
+			v.Outside = tc.outside
+			desired := newDesired()
+			desired.Past.Subnet = other(id, wide)
+			desired.Want = tc.spec
+			if tc.network != "" {
+				v.Networks = map[string]kea.SharedNetwork{tc.network: {Name: tc.network}}
+				desired.SharedNetwork = &tc.network
+			}
+
+			p := decide.Decide([]decide.View{v}, desired, me)
+			want := decide.AddressesOutside
+			if tc.refusal == "" {
+				want = decide.Pending
+			}
+			if p.State != want || !strings.Contains(p.Message, tc.refusal) {
+				t.Errorf("got %s %q, want %s %q", p.State, p.Message, want, tc.refusal)
+			}
+			if narrows := len(p.Steps) > 0; narrows != (tc.refusal == "") {
+				t.Errorf("the plan has the steps %+v", p.Steps)
 			}
 		})
 	}

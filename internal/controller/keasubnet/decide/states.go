@@ -39,7 +39,7 @@ const (
 	SettingsUnknown State = "SettingsUnknown"
 	// Refused means that Kea rejected the change, or that a check found it harmful.
 	Refused State = "Refused"
-	// AddressesOutside means that reservations or leases are outside the narrower prefix in the spec.
+	// AddressesOutside means that reservations, leases or routers are outside the narrower prefix in the spec.
 	AddressesOutside State = "AddressesOutside"
 )
 

@@ -159,15 +159,8 @@ func (s *situation) networkWarnings(v *View) []Warning {
 
 // routerWarnings reports routers that clients cannot reach, or whose address Kea may lease.
 func (s *situation) routerWarnings(v *View) []Warning {
-	routers := kea.Routers(v.Config.OptionData)
-	if routers == nil && v.Configuration != nil && !slices.ContainsFunc(v.Config.Pools, hasRouters) {
-		routers = s.inheritedRouters(v)
-	}
-	for _, p := range v.Config.Pools {
-		routers = append(routers, kea.Routers(p.OptionData)...)
-	}
 	var out []Warning
-	for _, router := range routers {
+	for _, router := range s.routersOf(v, *v.Config, v.network(s.desired)) {
 		message := ""
 		if i := slices.IndexFunc(v.Config.Pools, func(p kea.PoolConfig) bool { return p.Range.Contains(router) }); i >= 0 {
 			message = fmt.Sprintf("router %s is inside pool %s, so Kea can lease its address to a client: exclude the address from the pool",
@@ -179,16 +172,6 @@ func (s *situation) routerWarnings(v *View) []Warning {
 		if message != "" {
 			out = append(out, Warning{Reason: reasonRouterAddress, Message: message, Router: router})
 		}
-	}
-	return out
-}
-
-func hasRouters(p kea.PoolConfig) bool { return kea.Routers(p.OptionData) != nil }
-
-// inheritedRouters returns the routers of the shared network or the global level.
-func (s *situation) inheritedRouters(v *View) (out []netip.Addr) {
-	for _, router := range v.Configuration.Subnets[v.Config.ID].Options.Routers {
-		out = append(out, netip.AddrFrom4(router))
 	}
 	return out
 }

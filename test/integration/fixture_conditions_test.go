@@ -59,6 +59,8 @@ var (
 	isHealthy = condition{Type: v1alpha1.TypeHealthy, Status: corev1.ConditionTrue}
 )
 
+var isPersisted = condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue}
+
 var isDHCP6Ready = condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue}
 
 // readyOnAllServers are the conditions of a resource that every server has.

@@ -4,6 +4,7 @@ package integration
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -143,6 +145,22 @@ func (i *interceptor) runBefore(command, hw string, hook func() (forward bool)) 
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.hooks[command+" "+hw] = hook
+}
+
+// holdCommand calls cause, and waits for the next command that contains a text. Kea receives that command only after
+// the call of release.
+func (i *interceptor) holdCommand(t *testing.T, command, text string, cause func()) (release func()) {
+	t.Helper()
+	var arrived atomic.Bool
+	held, release := context.WithCancel(t.Context())
+	i.runBefore(command, text, func() (forward bool) {
+		arrived.Store(true)
+		<-held.Done()
+		return true
+	})
+	cause()
+	testenv.Eventually(t, command+" with "+text, func(context.Context) error { return errorIf(!arrived.Load(), "it has not been sent") })
+	return release
 }
 
 func (i *interceptor) takeHook(body []byte) func() bool {

@@ -8,8 +8,7 @@ import (
 	"net/netip"
 	"slices"
 	"testing"
-
-	corev1 "k8s.io/api/core/v1"
+	"time"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -39,12 +38,18 @@ func newNarrowing(n testNetwork) *narrowing {
 	w.inside = n.createResource(n.newMachineReservation("inside", insideMachine, n.addressField(10)), isReady)
 
 	w.resize(n.widerPrefix(), isReady, isSynced)
-	outside := byFamily(n.family, jsonObject{"ipAddress": w.outsideAddress()}, jsonObject{"ipAddresses": []string{w.outsideAddress()}})
-	outside["subnet"] = n.widerPrefix()
-	w.outside = n.createResource(n.newMachineReservation("outside", outsideMachine, outside), isReady)
+	w.createOutsideReservation()
 	expectEqual(n.t, "the lease in the lower half", n.bootMachine(insideMachine), n.address(10))
 	expectEqual(n.t, "the lease in the upper half", n.bootMachine(outsideMachine), w.outsideAddress())
 	return w
+}
+
+// createOutsideReservation reserves an address in the upper half, and waits until the resource is Ready.
+func (w *narrowing) createOutsideReservation() {
+	w.t.Helper()
+	fields := byFamily(w.family, jsonObject{"ipAddress": w.outsideAddress()}, jsonObject{"ipAddresses": []string{w.outsideAddress()}})
+	fields["subnet"] = w.widerPrefix()
+	w.outside = w.createResource(w.newMachineReservation("outside", outsideMachine, fields), isReady)
 }
 
 func (w *narrowing) outsideAddress() string {
@@ -118,9 +123,7 @@ func testNarrowing(t *testing.T, family kea.Family, storage string) {
 	awaitSave := func() {}
 	if storage == "Saved" {
 		n.enableConfigWrite()
-		awaitSave = func() {
-			n.awaitConditions(w.subnet, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
-		}
+		awaitSave = func() { n.awaitConditions(w.subnet, isPersisted) }
 	}
 	awaitSave()
 
@@ -210,6 +213,78 @@ func TestNarrowingWithRouterOutside(t *testing.T) {
 	}
 }
 
+// TestReservationDuringNarrowing creates a KeaReservation between the provider's check and its write. Kea keeps such a
+// reservation outside the subnet, and cannot start from a file that contains it.
+func TestReservationDuringNarrowing(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family)
+		n.connectToKea(n.kea, "", "")
+		n.id++ // Kea's file lacks this network.
+		proxy := newInterceptor(t, n.kea)
+		updateObject(n.fixture, n.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+			c.Spec.Timeout.Duration = time.Minute // The test holds a command back.
+			if family == kea.DHCPv6 {
+				c.Spec.DHCP6.Servers[0].URL = proxy.URL
+			} else {
+				c.Spec.Servers[0].URL = proxy.URL
+			}
+		})
+		n.enableConfigWrite()
+		n.awaitConfigReady()
+		w := newNarrowing(n)
+		n.deleteObjectAndWait(w.outside)
+		w.deleteOutsideLease()
+
+		release := proxy.holdCommand(t, family.Name("subnet4-update"), n.prefix(), func() {
+			n.updateFields(w.subnet, jsonObject{"subnet": n.prefix()})
+		})
+		w.createOutsideReservation()
+		release()
+
+		n.awaitConditions(w.subnet, isNotReady(v1alpha1.ReasonRefused, lifecycle.Name(w.outside)), isPersisted)
+		w.awaitPrefixInKea(n.widerPrefix())
+		n.kea.Restart(t)
+		w.awaitReservedAddress(outsideMachine, w.outsideAddress())
+	})
+}
+
+// TestReservationDuringNarrowingOnPair adds a host to the primary after the standby has been narrowed.
+func TestReservationDuringNarrowingOnPair(t *testing.T) {
+	t.Parallel()
+	const wider, narrower, outside = "10.64.2.0/23", "10.64.2.0/24", "10.64.3.10"
+	p, relay := newRelayedPair(t, testenv.HotStandby)
+	proxy := newInterceptor(t, p.kea1.Kea)
+	updateObject(p.fixture, p.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Timeout.Duration = time.Minute // The test holds a command back.
+		c.Spec.Servers[0].URL = proxy.URL
+	})
+	p.awaitBothServers()
+	s := p.createSubnet("web", subnetParams{Subnet: wider, Pools: poolIn("10.64.2")})
+	p.awaitConditions(s, readyOnAllServers...)
+	id := uint32(*s.Status.AtProvider.SubnetID)
+
+	release := proxy.holdCommand(t, "subnet4-update", narrower, func() {
+		updateObject(p.fixture, s, func(s *v1alpha1.KeaSubnet) { s.Spec.ForProvider.Subnet = narrower })
+	})
+	p.kea2.expectPrefix(id, narrower)
+	host := jsonObject{"subnet-id": id, "hw-address": mac, "ip-address": outside}
+	p.sendCommand("reservation-add", jsonObject{"reservation": host, "operation-target": inMemory})
+	release()
+
+	p.awaitConditions(s, isNotReady(v1alpha1.ReasonRefused, mac))
+	p.kea1.expectPrefix(id, wider)
+	p.kea2.expectPrefix(id, wider)
+	expectEqual(t, "the lease in the upper half", awaitLeaseIn(t, relay, mac, "10.64.2.1").String(), outside)
+}
+
+// expectPrefix checks the prefix that the server has under a subnet ID.
+func (m *member) expectPrefix(id uint32, want string) {
+	m.t.Helper()
+	c, err := m.keaClient.SubnetConfig(m.t.Context(), id)
+	expectEqual(m.t, "the prefix on "+m.name, fmt.Sprint(c.Prefix, err), want+" <nil>")
+}
+
 // TestRenameDuringNarrowing deletes a KeaSubnet that waits. The successor cannot find the wider subnet, so the deleted
 // resource must keep restoring it.
 func TestRenameDuringNarrowing(t *testing.T) {
@@ -249,7 +324,6 @@ func TestNarrowingOnPair(t *testing.T) {
 	p.kea2.Start(t)
 	p.awaitConditions(s, readyOnAllServers...)
 	for _, m := range p.getMembers() {
-		c, err := m.keaClient.SubnetConfig(t.Context(), uint32(*s.Status.AtProvider.SubnetID))
-		expectEqual(t, "the prefix on "+m.name, fmt.Sprint(c.Prefix, err), narrower+" <nil>")
+		m.expectPrefix(uint32(*s.Status.AtProvider.SubnetID), narrower)
 	}
 }

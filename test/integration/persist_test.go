@@ -30,7 +30,7 @@ func TestPersistSetLater(t *testing.T) {
 	c.provider.stop()
 	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
 	c.startProvider()
-	fx.awaitConditions(n, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	fx.awaitConditions(n, isPersisted)
 	file, err := os.ReadFile(fx.kea.Config)
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +41,7 @@ func TestPersistSetLater(t *testing.T) {
 	version := n.ResourceVersion
 	c.startProvider()
 	fx.awaitMoreCommands("subnet4-list", 3)
-	fx.awaitConditions(n, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	fx.awaitConditions(n, isPersisted)
 	expectEqual(t, "the KeaSubnet's resourceVersion after a restart", n.ResourceVersion, version)
 	expectEqual(t, "the saves after a restart", fx.countCommands("config-write"), 1)
 }
@@ -56,7 +56,6 @@ func TestSaveOnFullDisk(t *testing.T) {
 		}
 		config := n.newConfigRef()
 		n.enableConfigWrite()
-		isPersisted := condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue}
 		saved := n.createResource(n.newNetworkSubnet("saved"), isPersisted)
 
 		n.kea.FillDisk(t)

@@ -264,7 +264,7 @@ func enableConfigWrite(s *site) {
 	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
 		spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
 	})
-	s.awaitConditions(s.awaitKeaSubnet(), condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	s.awaitConditions(s.awaitKeaSubnet(), isPersisted)
 	s.kea.Restart(s.t)
 	s.awaitSnapshots(2)
 }

@@ -49,7 +49,7 @@ func takeOverAndSaveFile(s *site) {
 	s.takeOver()
 	s.deleteObjectAndWait(s.awaitReservationOf(camera))
 	s.runShell(s.getManualCode("takeover.md", "ConfigWrite", "default", s.namespace))
-	s.awaitConditions(s.awaitKeaSubnet(), condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	s.awaitConditions(s.awaitKeaSubnet(), isPersisted)
 	s.kea.Restart(s.t)
 	s.awaitSnapshots(2)
 }

@@ -206,7 +206,7 @@ func TestLeasesLostAtRestart(t *testing.T) {
 	expectEqual(t, "the second device's address", awaitLeaseIn(t, relay, macOf(2), "10.64.3.1"), leased)
 
 	updateObject(fx, fx.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
-	fx.awaitConditions(n, isReady, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	fx.awaitConditions(n, isReady, isPersisted)
 	fx.awaitSubnetIdle(n)
 	expectNoWarning(t, n)
 	fx.kea.Restart(t)

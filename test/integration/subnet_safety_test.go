@@ -13,8 +13,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -93,7 +91,7 @@ func TestStartUpChecks(t *testing.T) {
 	refused := fx.createSubnet("refused", subnetParams{Subnet: "10.5.0.0/24", SharedNetworkName: new("floor")})
 	joined := fx.createSubnet("joined", subnetParams{Subnet: "10.7.0.0/24", SharedNetworkName: new("floor")})
 	fx.awaitConditions(refused, isNotReady(v1alpha1.ReasonRefused, `authoritative is true in the subnet but false in shared network "floor"`))
-	fx.awaitConditions(joined, isReady, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	fx.awaitConditions(joined, isReady, isPersisted)
 	fx.kea.Restart(t)
 
 	// Kea accepts the same change as a command, and then cannot start.

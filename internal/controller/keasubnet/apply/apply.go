@@ -203,10 +203,14 @@ func (e *executor) executeStep(ctx context.Context, s *servers.Server, step deci
 	} else {
 		err = e.writeStep(ctx, s, step, step.Want)
 	}
-	if err == nil {
-		e.record(s, step.Want, step.To)
+	if err != nil {
+		return err
 	}
-	return err
+	if err := e.verifyNarrowing(ctx, s, step); err != nil {
+		return err
+	}
+	e.record(s, step.Want, step.To)
+	return nil
 }
 
 // writeStep writes a form of the step's subnet, and moves the subnet to the step's shared network.

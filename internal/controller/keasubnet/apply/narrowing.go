@@ -11,6 +11,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -25,13 +26,33 @@ func (e *executor) readOutside(ctx context.Context, v decide.View, source listSo
 		return known, nil
 	}
 	// The mirror can be a minute old, so read the server before the write.
-	hosts, err := s.Client().ReservationsIn(ctx, v.Config.ID)
-	if err != nil {
-		return "", fmt.Errorf("cannot read the reservations in %s from server %s: %w", v.Config.Prefix, s.Name, err)
+	return e.readOutsideFromKea(ctx, s, *v.Config)
+}
+
+// verifyNarrowing fails a step that has narrowed the subnet although something is outside the new prefix now. Kea
+// accepts reservations until the write, keeps them, and cannot start from a file that contains them (integration
+// test, TestReservationDuringNarrowing).
+func (e *executor) verifyNarrowing(ctx context.Context, s *servers.Server, step decide.Step) error {
+	stepNarrows := step.Old != nil && step.Old.Prefix.Bits() < step.Want.Prefix.Bits()
+	if !e.desired.Narrows() || !stepNarrows {
+		return nil
 	}
-	leases, err := s.Client().LeasesIn(ctx, v.Config.ID)
+	outside, err := e.readOutsideFromKea(ctx, s, step.Want)
+	if err != nil || outside == "" {
+		return err
+	}
+	return fmt.Errorf("%s appeared outside %s during the write, so the subnet is reverted to %s", outside, e.desired.Prefix, step.Old.Prefix)
+}
+
+// readOutsideFromKea is describeOutside for the current content of a subnet on a server.
+func (e *executor) readOutsideFromKea(ctx context.Context, s *servers.Server, subnet kea.SubnetConfig) (string, error) {
+	hosts, err := s.Client().ReservationsIn(ctx, subnet.ID)
 	if err != nil {
-		return "", fmt.Errorf("cannot read the leases in %s from server %s: %w", v.Config.Prefix, s.Name, err)
+		return "", fmt.Errorf("cannot read the reservations in %s from server %s: %w", subnet.Prefix, s.Name, err)
+	}
+	leases, err := s.Client().LeasesIn(ctx, subnet.ID)
+	if err != nil {
+		return "", fmt.Errorf("cannot read the leases in %s from server %s: %w", subnet.Prefix, s.Name, err)
 	}
 	return e.describeOutside(contentOf(hosts, leases)), nil
 }

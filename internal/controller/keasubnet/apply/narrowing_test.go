@@ -110,3 +110,81 @@ func TestContentOutsideNarrowerPrefix(t *testing.T) {
 		})
 	}
 }
+
+// TestNarrowingIsRolledBack changes one server of a pair after the provider has checked it, just before the write.
+func TestNarrowingIsRolledBack(t *testing.T) {
+	narrow := netip.PrefixFrom(prefix.Addr(), prefix.Bits()+1)
+	device := kea.HWAddress("00:02:12:34:56:7d")
+	addHost := func(address string) func(*keatest.Server) {
+		return func(k *keatest.Server) {
+			k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: id, Identifier: device, IPAddress: netip.MustParseAddr(address)})
+		}
+	}
+	cases := map[string]struct {
+		change func(*keatest.Server)
+		// want is a part of the error, or "" if the subnet stays narrow.
+		want string
+	}{
+		"HostInside":  {change: addHost("10.64.3.10")},
+		"HostOutside": {change: addHost("10.64.3.200"), want: "1 unowned reservation (00:02:12:34:56:7d)"},
+		"LeaseOutside": {
+			change: func(k *keatest.Server) {
+				k.AddLease(kea.Lease{
+					SubnetID:      id,
+					IPAddress:     netip.MustParseAddr("10.64.3.200"),
+					HWAddress:     device,
+					CLTT:          time.Now(),
+					ValidLifetime: time.Hour,
+				})
+			},
+			want: "1 active lease (10.64.3.200)",
+		},
+		"UnreadableHosts": {
+			change: func(k *keatest.Server) { k.Fail(keatest.Fault{Command: "reservation-get-all", Kind: keatest.Reject}) },
+			want:   "cannot read the reservations",
+		},
+	}
+	for name, tc := range cases {
+		for _, mode := range []string{hotStandby, loadBalancing} {
+			for server := range 2 {
+				t.Run(fmt.Sprintf("%s/%s/kea%d", name, mode, server+1), func(t *testing.T) {
+					synctest.Test(t, func(t *testing.T) {
+						p, stop := newPair(t, mode)
+						defer stop()
+						p.reconcile()
+						p.desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+						p.desired.Prefix = narrow
+						p.before = func(n int, _ string) {
+							if n == server {
+								p.before = nil
+								tc.change(p.keas[n])
+							}
+						}
+
+						p.reconcile()
+						if (p.err == nil) != (tc.want == "") || !strings.Contains(fmt.Sprint(p.err), tc.want) {
+							t.Errorf("Apply returned %v, want %q", p.err, tc.want)
+						}
+						if tc.want == "" {
+							p.expectPrefix(narrow)
+						} else {
+							p.expectPrefix(prefix)
+						}
+					})
+				})
+			}
+		}
+	}
+}
+
+// expectPrefix checks the prefix that both servers have, and would get back after a restart.
+func (p *pair) expectPrefix(want netip.Prefix) {
+	p.t.Helper()
+	for _, s := range p.set.All() {
+		inKea, err := s.Client().SubnetConfig(p.t.Context(), id)
+		kept, _ := apply.KeptSubnet(s, id)
+		if err != nil || inKea.Prefix != want || kept.Config.Prefix != want {
+			p.t.Errorf("%s has %s and would restore %s, want %s: %v", s.Name, inKea.Prefix, kept.Config.Prefix, want, err)
+		}
+	}
+}

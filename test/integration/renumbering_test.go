@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -218,6 +220,41 @@ func TestRenumberingWithReleaseDelay(t *testing.T) {
 		setDelay(0)
 		n.awaitDeletion(old)
 		expectEqual(t, "the address in the new network", n.bootMachineOnLink(handWrittenMachine, addr(to.address(0))), to.address(100))
+	})
+}
+
+// TestSuccessorOfObserver narrows an observed subnet by hand, as a split does. Like a GitOps tool, the test applies the
+// successor before it deletes the observer.
+func TestSuccessorOfObserver(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family)
+		n.connectToKea(n.kea, "", "")
+		n.id++ // Kea's file lacks this network.
+		fields := jsonObject{"subnet": n.widerPrefix(), "subnetId": n.id, "pools": []jsonObject{{"pool": n.pool()}}}
+		observer := n.createResource(n.newNetworkSubnet("observer", fields), isReady, isSynced)
+		leased := n.bootMachine(handWrittenMachine)
+		n.patchSpec(observer, `{"managementPolicies": ["Observe"]}`)
+		n.awaitConditions(observer, isReady, isSynced)
+
+		inKea, err := n.keaClient.SubnetConfig(t.Context(), uint32(n.id))
+		if err != nil {
+			t.Fatal(err)
+		}
+		inKea.Prefix = netip.MustParsePrefix(n.prefix())
+		if err := n.keaClient.UpdateSubnet(t.Context(), inKea); err != nil {
+			t.Fatal(err)
+		}
+		n.awaitConditions(observer, condition{Type: xpv2.TypeReady, Status: corev1.ConditionTrue, Message: "Kea differs"})
+		successor := n.createResource(n.newNetworkSubnet("successor"), isNotReady(v1alpha1.ReasonOwnedByAnother, observer.GetName()))
+		n.awaitSnapshots(2) // No other cause may enqueue the successor.
+
+		n.deleteObjectAndWait(observer)
+		n.awaitConditions(successor, isReady, isSynced)
+		n.kea.Restart(t)
+		expectEqual(t, "the lease after a restart", n.bootMachine(handWrittenMachine), leased)
+		restored, err := n.keaClient.SubnetConfig(t.Context(), uint32(n.id))
+		expectEqual(t, "the prefix under the former ID", fmt.Sprint(restored.Prefix, err), n.prefix()+" <nil>")
 	})
 }
 

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -55,10 +57,19 @@ func claimsOfOthers(all lifecycle.Finder, rivals lifecycle.Rivals) func(kea.Subn
 }
 
 // Published implements lifecycle.Publisher.
-func (*kind) Published(r lifecycle.Resource) []mirror.Topic {
+func (k *kind) Published(r lifecycle.Resource) []mirror.Topic {
 	past := pastOf(r)
-	if !past.HasClaim || !lifecycle.MayRestore(r) {
+	observed := mirror.ConfigTopic(past.Subnet.Prefix)
+	switch {
+	case !past.HadSubnet(), meta.WasDeleted(r):
+		return nil
+	case past.HasClaim && lifecycle.MayRestore(r):
+		return []mirror.Topic{observed, mirror.AnySubnet}
+	case observed != k.ExternalKey(r):
+		// The subnet got another prefix in Kea, as in a split. A successor with that prefix waits for this resource's
+		// deletion, which otherwise enqueues only the resources with the spec's prefix.
+		return []mirror.Topic{observed}
+	default:
 		return nil
 	}
-	return []mirror.Topic{mirror.ConfigTopic(past.Subnet.Prefix), mirror.AnySubnet}
 }

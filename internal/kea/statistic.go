@@ -99,13 +99,13 @@ func (s sample) time() (string, error) {
 // Dhcpv6Srv). It counts received messages that only servers send, so it almost never changes.
 var instanceStatistic = [...]string{DHCPv4: "pkt4-nak-received", DHCPv6: "pkt6-advertise-received"}
 
-// Instance identifies the running Kea process by the microsecond timestamp at which it
-// initialized its statistics (statistic-get). Compare it only for equality. Status cannot tell
-// processes apart, because the PID is 1 in every container and its times are in whole seconds.
+// Instance returns the microsecond timestamp at which the running Kea process initialized its
+// statistics (statistic-get). Compare it only for equality. Status alone cannot tell processes
+// apart, because the PID is 1 in every container and its times are in whole seconds.
 //
-// The value differs between processes and changes on restart. It survives config-reload,
-// config-set, DHCP traffic and changes to reservations and leases. statistic-reset-all makes it
-// look like a restart.
+// Processes that start together on one host can have the same value, so compare their PIDs too.
+// The value changes on restart. It survives config-reload, config-set, DHCP traffic and changes to
+// reservations and leases. statistic-reset-all makes it look like a restart.
 //
 // It returns "" and no error if the statistic is unavailable: the server refuses or lacks the
 // command, the account may not run it, or the statistic was removed (statistic-remove).

@@ -28,11 +28,8 @@ func (e *sameServerError) Error() string {
 // Only the earlier server is used. A Kea that does not report its instance passes the check.
 func (s *Server) checkDistinct() error {
 	own := s.identity.currentInstance()
-	if own == "" {
-		return nil
-	}
 	for _, other := range s.set.before(s) {
-		if other.identity.currentInstance() == own {
+		if own.isSame(other.identity.currentInstance()) {
 			return &sameServerError{first: other.Name, family: s.set.family}
 		}
 	}
@@ -74,8 +71,7 @@ func (s *Server) isSame(o *Server) bool {
 	if s.current.Load().endpoint == o.current.Load().endpoint {
 		return true
 	}
-	own := s.identity.currentInstance()
-	return own != "" && own == o.identity.currentInstance()
+	return s.identity.currentInstance().isSame(o.identity.currentInstance())
 }
 
 // endpointOf returns the host, port and path of a URL. URLs that differ only in the scheme name the

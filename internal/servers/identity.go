@@ -28,8 +28,8 @@ const (
 // concurrent use; everything else belongs to the loop.
 type identity struct {
 	settings func() *settings
-	// instance is the result of the latest probe. It is "" if Kea does not report it.
-	instance atomic.Pointer[string]
+	// instance is the result of the latest probe.
+	instance atomic.Pointer[instance]
 
 	// process answered the latest heartbeat.
 	process process
@@ -39,18 +39,29 @@ type identity struct {
 	connectErr error
 }
 
-func (id *identity) currentInstance() string {
-	if instance := id.instance.Load(); instance != nil {
-		return *instance
-	}
-	return ""
+// An instance distinguishes a Kea process from others. Neither field suffices: processes that start together on one
+// host can have the same start time, and processes in containers have the same PID.
+type instance struct {
+	// started is the result of kea.Client.Instance. It is "" if Kea does not report it.
+	started string
+	pid     int
 }
 
-// readInstance asks Kea for the value that distinguishes its process from all others.
+// isSame reports whether two instances are known to be one process.
+func (i instance) isSame(o instance) bool { return i.started != "" && i == o }
+
+func (id *identity) currentInstance() instance {
+	if known := id.instance.Load(); known != nil {
+		return *known
+	}
+	return instance{}
+}
+
+// readInstance asks Kea for its start time, and stores it with the PID of the preceding heartbeat.
 func (id *identity) readInstance(ctx context.Context) error {
-	instance, err := id.settings().client.Instance(ctx)
+	started, err := id.settings().client.Instance(ctx)
 	if err == nil {
-		id.instance.Store(&instance)
+		id.instance.Store(&instance{started: started, pid: id.process.pid})
 	}
 	return err
 }
@@ -70,12 +81,12 @@ func (id *identity) observe(ctx context.Context, st kea.Status, asked, answered 
 // time seems to differ. That happens when Kea's clock is set, because Kea derives its uptime from
 // it.
 func (id *identity) isSameProcess(ctx context.Context, pid int) bool {
-	known := id.currentInstance()
+	known := id.currentInstance().started
 	if pid != id.process.pid || known == "" {
 		return false
 	}
-	instance, err := id.settings().client.Instance(ctx)
-	return err == nil && instance == known
+	started, err := id.settings().client.Instance(ctx)
+	return err == nil && started == known
 }
 
 // checkSingleProcess returns a severalProcessesError if new connections to the server's URL reach
@@ -118,7 +129,7 @@ func connectError(newConnections []error, openConnection error) error {
 // that get no answer are ignored: detecting an outage is the heartbeat's job. errs has an entry for each client.
 func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) (several bool, errs []error) {
 	errs = make([]error, len(clients))
-	hasInstance := id.currentInstance() != ""
+	hasInstance := id.currentInstance().started != ""
 	instances := make([]string, len(clients))
 	processes := make([]process, len(clients))
 	var wg sync.WaitGroup
@@ -137,7 +148,7 @@ func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) (
 		})
 	}
 	wg.Wait()
-	instances = slices.DeleteFunc(instances, func(instance string) bool { return instance == "" })
+	instances = slices.DeleteFunc(instances, func(started string) bool { return started == "" })
 	processes = slices.DeleteFunc(processes, func(p process) bool { return p.asked.IsZero() })
 	if len(slices.Compact(instances)) > 1 {
 		return true, errs

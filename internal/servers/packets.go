@@ -14,7 +14,7 @@ import (
 
 // readPackets reads the packet counters after a snapshot. After an error, the status keeps the previous values.
 func (s *Server) readPackets(ctx context.Context) {
-	instance := s.identity.currentInstance()
+	instance := s.identity.currentInstance().started
 	if instance == "" {
 		return // Kea does not provide statistics.
 	}

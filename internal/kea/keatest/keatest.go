@@ -41,7 +41,7 @@ type Server struct {
 	options   Options
 	pid       int
 	started   time.Time
-	instance  string // the start time, unique across all servers and restarts
+	instance  string // the start time, which is unique unless StartTogetherWith has set it
 	loaded    time.Time
 	subnets   []subnet        // by id
 	networks  map[string]bool // the names of the shared networks
@@ -185,6 +185,20 @@ func (s *Server) Restart() {
 	if s.http != nil {
 		s.http.CloseClientConnections()
 	}
+}
+
+// StartTogetherWith simulates a process that started together with another server on the same host: the statistics
+// of both have the same start time, and their PIDs differ.
+func (s *Server) StartTogetherWith(other *Server) {
+	other.mu.Lock()
+	instance := other.instance
+	pid := other.pid + 1
+	other.mu.Unlock()
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.instance = instance
+	s.pid = pid
 }
 
 // MoveClock moves the server's clock forward, or back if by is negative.

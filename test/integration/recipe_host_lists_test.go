@@ -66,15 +66,19 @@ dnsmasq.conf:3: skipped: the host is blocked
 dnsmasq.conf:4: skipped: several MAC addresses
 Hosts: 6 converted, 8 skipped.
 `
-	const wantExport = `"nas01","02:00:00:00:00:aa","10.123.0.11"
+	const wantExport = `"nameonly","02:00:00:00:00:31",""
+"nas01","02:00:00:00:00:aa","10.123.0.11"
 "","02:00:00:00:00:02","10.123.0.12"
 "123","02:00:00:00:00:05","10.123.0.15"
 "nas01","02:00:00:00:00:06","10.123.0.16"
 "node7","02:00:00:00:00:07","10.123.0.17"
 "lab_cam","02:00:00:00:00:08","10.123.0.18"
 "'=1+1","02:00:00:00:00:30","10.123.0.30"
+"nas01","duid=00:03:00:01:02:00:00:00:00:32","2001:db8:123::32"
 `
 	r := newRecipe(t, nil)
+	dhcp6 := r.newSubtestFixture(t)
+	dhcp6.kea = testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})
 	dir := t.TempDir()
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
@@ -85,7 +89,7 @@ Hosts: 6 converted, 8 skipped.
 	run := func(command string) string {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", names.Replace(command))
 		cmd.Dir = dir
-		cmd.Env = append(testenv.ProviderEnviron(), "KEA_URL="+r.kea.URL)
+		cmd.Env = append(testenv.ProviderEnviron(), "KEA_URL="+r.kea.URL, "KEA_DHCP6_URL="+dhcp6.kea.URL)
 		out, _ := cmd.CombinedOutput() // plan exits with 1 if changes are pending.
 		return string(out)
 	}
@@ -95,5 +99,9 @@ Hosts: 6 converted, 8 skipped.
 	}
 	formula := jsonObject{"subnet-id": 1, "hw-address": "02:00:00:00:00:30", "ip-address": "10.123.0.30", "hostname": "=1+1"}
 	r.sendCommand("reservation-add", jsonObject{"reservation": formula, "operation-target": inMemory})
+	withoutAddress := jsonObject{"subnet-id": 1, "hw-address": "02:00:00:00:00:31", "hostname": "nameonly"}
+	r.sendCommand("reservation-add", jsonObject{"reservation": withoutAddress, "operation-target": inMemory})
+	ipv6 := jsonObject{"subnet-id": 1, "duid": "00:03:00:01:02:00:00:00:00:32", "ip-addresses": []string{"2001:db8:123::32"}, "hostname": "nas01"}
+	dhcp6.sendCommand("reservation-add", jsonObject{"reservation": ipv6, "operation-target": inMemory})
 	expectEqual(t, "the export", run(manualCode(t, "integrations.md", "@csv")), wantExport)
 }

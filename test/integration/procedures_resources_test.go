@@ -4,14 +4,17 @@ package integration
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -258,6 +261,33 @@ func undoConfigDeletion(s *site) {
 	s.runShell(s.getManualCode("configuration.md", "default.yaml", "default", s.namespace))
 	s.awaitConditions(config, isReady)
 	s.awaitSnapshots(2)
+}
+
+// enableTLS changes the provider configuration before Kea, so that the provider restores the site after the restart.
+func enableTLS(s *site) {
+	ca := testenv.NewCA(s.t, "ca")
+	files := ca.IssueFiles(s.t, s.t.TempDir())
+	files.RequireClientCertificate = false
+	secret := v1alpha1.SecretReference{Namespace: s.namespace, Name: s.createSecret("kea-ca", ca.IssueSecret(s.t)).Name}
+	url := strings.Replace(s.kea.URL, "http:", "https:", 1)
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+		spec.Servers[0].URL = url
+		spec.TLS = &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: secret, Key: "ca.crt"}}
+	})
+	s.awaitConditions(s.newConfigRef(), isNotReady("", ""))
+
+	s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) { o.TLS = files })
+	s.kea.Restart(s.t)
+	s.awaitConfigReady()
+
+	s.kea.URL = url
+	unverified := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}
+	s.httpClient = &http.Client{Transport: unverified}
+	keaClient, err := kea.NewClient(kea.Config{URL: url, Transport: unverified})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.keaClient = keaClient
 }
 
 func enableConfigWrite(s *site) {

@@ -185,6 +185,32 @@ func renumberUnderSameID(s *site) {
 	s.bootMachines(prefix)
 }
 
+// joinSubnets widens the site's subnet over a hand-written KeaSubnet that has a running machine.
+func joinSubnets(s *site) {
+	const upper, joined, address = "10.70.1.0/24", "10.70.0.0/23", "10.70.1.10"
+	other := s.createSubnet("upper", subnetParams{Subnet: upper, Pools: poolIn("10.70.1")})
+	s.awaitConditions(other, isReady, isSynced)
+	neighbor := s.createReadyReservation(s.newReservation("neighbor", reservationParams{Subnet: upper, HWAddress: mac, IPAddress: address}))
+	expectEqual(s.t, "the lease in the other subnet", awaitLeaseIn(s.t, s.relay, mac, "10.70.1.1").String(), address)
+
+	s.patchSpec(other, `{"managementPolicies": ["Observe"]}`)
+	s.awaitConditions(other, isSynced)
+	s.updateNetworkStatus(s.getNetworkNamespace(), joined)
+	s.sendCommand("subnet4-del", jsonObject{"id": *other.Status.AtProvider.SubnetID})
+	s.awaitSnapshots(2) // A widening before the next snapshot would wait for mirror.SubnetGrace.
+	s.deleteObjectAndWait(other)
+
+	s.awaitSubnetWithPrefix(joined)
+	updateObject(s.fixture, neighbor, inSubnet(joined))
+	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(joined))
+
+	s.awaitConditions(neighbor, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "lease4-del"))
+	s.sendCommand("lease4-del", jsonObject{"ip-address": address})
+	if err := s.relay.Renew(mac, addr(address), testenv.Patience); err != nil {
+		s.t.Errorf("the machine of the other subnet cannot renew its lease: %v", err)
+	}
+}
+
 func retireSubnet(s *site) {
 	s.runShell(s.getManualCode("tasks.md", `"pools"`, "web", s.awaitKeaSubnet().Name))
 	s.deleteNetwork()

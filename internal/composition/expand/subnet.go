@@ -227,7 +227,8 @@ func routerAdvice(narrower netip.Prefix) string {
 	if narrower.Addr().Is6() {
 		return "If the relay is outside that prefix, move it before the second edit"
 	}
-	return "If the router or the relay is outside that prefix, move it, and set the option routers in the first edit"
+	return "If the router or the relay is outside that prefix, move it, set the option routers in the first edit, " +
+		"and keep the old address until the clients have renewed their leases"
 }
 
 // isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this

@@ -61,8 +61,9 @@ func checkNarrowing(s *situation) *finding {
 		for _, router := range s.routersOf(v, s.wants[v.Server], s.networkOn(v)) {
 			if last.Contains(router) && s.desired.Excludes(router) {
 				return &finding{AddressesOutside, fmt.Sprintf("%s, because the clients of server %s could not use the router %s: "+
-					"move the router and the relay to a host address in the new prefix, and set the option routers of the subnet or its pool "+
-					"to that address. To cancel, set spec.forProvider.subnet back to %s", cannotNarrow, v.Server, router, last)}
+					"move the router and the relay into the new prefix, and set the option routers in the subnet and in any pool that has it. "+
+					"Keep the old address until the clients have renewed their leases. "+
+					"To cancel, set spec.forProvider.subnet back to %s", cannotNarrow, v.Server, router, last)}
 			}
 		}
 	}

@@ -282,10 +282,12 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 	return left.check(prefix, e.owner, confirmed)
 }
 
-// knownLeftovers returns the content of the subnet according to the mirror.
+// knownLeftovers returns the content of the subnet according to the mirror. After a restart of Kea, the subnet
+// returns before its reservations, and must not seem empty meanwhile.
 func (e *executor) knownLeftovers(subnets []ownedSubnet) (left leftovers) {
 	for _, o := range subnets {
 		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
+		left.add(e.set.Mirror.LostContent(o.server.Name, o.subnet))
 	}
 	return left
 }

@@ -3,6 +3,7 @@
 package apply_test
 
 import (
+	"net/netip"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // TestReleaseAfterRestart deletes a resource after a restart of Kea that the provider has not detected
@@ -62,6 +65,60 @@ func TestReleaseAfterRestart(t *testing.T) {
 				p.advance(2 * interval)
 				if got := p.subnetsInKea(); got != tc.want {
 					t.Errorf("%s\nthe servers have %q, want %q", tc.reason, got, tc.want)
+				}
+			})
+		})
+	}
+}
+
+// TestReleaseBeforeReservationIsRestored deletes a subnet without leases while Kea lacks its only reservation.
+func TestReleaseBeforeReservationIsRestored(t *testing.T) {
+	owner := ownership.Owner{Cluster: "c1", Resource: "web/vm"}
+	restart := func(fx *standalone, _ kea.Reservation) { fx.kea.Restart() }
+	cases := map[string]struct {
+		change func(*kea.Reservation)
+		lose   func(*standalone, kea.Reservation)
+		blocks bool
+	}{
+		"Restart": {lose: restart, blocks: true},
+		"Reload":  {lose: func(fx *standalone, _ kea.Reservation) { fx.kea.Reload() }, blocks: true},
+		"ResourceDeleted": {lose: func(fx *standalone, r kea.Reservation) {
+			fx.kea.Restart()
+			fx.advance(2 * interval)
+			subnet := func(string) kea.SubnetRef { return kea.SubnetRef{ID: r.SubnetID} }
+			fx.set.Mirror.Forget(mirror.Query{Device: r.Identifier, Subnet: subnet}, owner)
+		}},
+		"DeletedByHand": {lose: func(fx *standalone, r kea.Reservation) { fx.kea.DropReservation(kea.TargetMemory, r) }},
+		"HandMade":      {lose: restart, change: func(r *kea.Reservation) { r.UserContext = nil }},
+		"FormerPrefix":  {lose: restart, change: func(r *kea.Reservation) { r.IPAddress = netip.MustParseAddr("10.5.1.10") }},
+		"Held": {lose: restart, change: func(r *kea.Reservation) {
+			r.UserContext = ownership.WithHold(r.UserContext, ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)})
+		}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newStandalone(t, keatest.Options{}, false)
+				desired, id := numbered(5)
+				fx.create(5)
+				r := kea.Reservation{
+					SubnetID:    id,
+					Identifier:  kea.HWAddress("00:02:12:34:56:7d"),
+					IPAddress:   netip.MustParseAddr("10.5.0.10"),
+					UserContext: ownership.WithMark(nil, owner, nil),
+				}
+				if tc.change != nil {
+					tc.change(&r)
+				}
+				fx.kea.PutReservation(kea.TargetMemory, r)
+				fx.advance(2 * interval)
+				tc.lose(fx, r)
+				fx.advance(2 * interval)
+
+				err := apply.Delete(t.Context(), fx.set, desired, false)
+				namesResource := err != nil && strings.Contains(err.Error(), "1 reservation (web/vm)")
+				if namesResource != tc.blocks || fx.has(id) != tc.blocks {
+					t.Errorf("Delete returned %v, and Kea has the subnet: %t; want a blocked deletion: %t", err, fx.has(id), tc.blocks)
 				}
 			})
 		})

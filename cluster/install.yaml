@@ -140,7 +140,7 @@ kind: Provider
 metadata:
   name: provider-kea
 spec:
-  package: registry.example.com/vitistack/provider-kea:v0.9.5
+  package: registry.example.com/vitistack/provider-kea:v0.10.0
   packagePullPolicy: IfNotPresent # version tags are never overwritten
   revisionActivationPolicy: Automatic
   revisionHistoryLimit: 1 # keep the previous revision for rollback

@@ -98,7 +98,7 @@ spec: {managementPolicies: [Observe], forProvider: {subnet: 10.123.0.0/24, hwAdd
 `
 
 // previousRelease is the version to which users can roll back.
-const previousRelease = "015a5aa2"
+const previousRelease = "2ea170df"
 
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.

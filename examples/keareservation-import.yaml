@@ -7,7 +7,7 @@ metadata:
   namespace: default
   name: printer
   annotations:
-    crossplane.io/external-name: "00:02:12:34:56:7a" # the MAC address, in lower case with colons
+    crossplane.io/external-name: "00:02:12:34:56:7a" # the MAC address; permits the adoption
 spec:
   managementPolicies: ["Observe"]
   forProvider:

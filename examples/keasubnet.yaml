@@ -1,7 +1,5 @@
 # A subnet and a reservation in it. The provider creates the reservation as soon as the subnet
 # exists on every server. See docs/subnets.md.
-#
-# Warning: if Kea already has this prefix, these values replace the pools and settings of that subnet.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet
 metadata:

@@ -1,7 +1,5 @@
 # An IPv6 subnet for relayed clients. The provider configuration needs spec.dhcp6; see
 # clusterproviderconfig-dual-stack.yaml and docs/ipv6.md.
-#
-# Warning: if Kea already has this prefix, these values replace the pools and settings of that subnet.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet6
 metadata:

@@ -1,7 +1,5 @@
 # A subnet that gives each firmware its own boot file. Kea must define the four client classes in
 # docs/network-boot.md.
-#
-# Warning: if Kea already has this prefix, these values replace the pools and settings of that subnet.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet
 metadata:

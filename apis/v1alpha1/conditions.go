@@ -154,6 +154,10 @@ const (
 	// interface, shared network or type of identifier. Ask the administrator to extend spec.access, or
 	// change the resource.
 	ReasonNotAllowed xpv2.ConditionReason = "NotAllowed"
+	// ReasonAlreadyExists means that Kea already has the reservation or subnet, and that no resource
+	// owns it. To adopt it, set the annotation crossplane.io/external-name to the value in the
+	// message. Otherwise, delete the resource, which leaves the object in Kea.
+	ReasonAlreadyExists xpv2.ConditionReason = "AlreadyExists"
 	// ReasonAddressDiffers means that Kea has an unowned reservation for the client with a
 	// different address. Set spec.forProvider.ipAddress to that address, or set the annotation
 	// kea.crossplane.io/adopt to "true" to change the reservation.
@@ -236,7 +240,7 @@ const (
 	ReasonNotReserved xpv2.ConditionReason = "NotReserved"
 )
 
-// Reasons of a KeaSubnet's Ready condition, in addition to OwnedByAnother, NotAllowed,
+// Reasons of a KeaSubnet's Ready condition, in addition to OwnedByAnother, NotAllowed, AlreadyExists,
 // HookMissing, OpaqueOption, IgnoredByKea and Refused, which it shares with KeaReservation.
 const (
 	// ReasonSubnetOverlaps means that the prefix would overlap another subnet in Kea, and Kea would

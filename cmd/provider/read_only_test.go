@@ -85,7 +85,7 @@ var readCommand = regexp.MustCompile(`^list-commands$|-list$|-get($|-)`)
 const readOnlyManifests = `
 {apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet, metadata: {name: new}, spec: {forProvider: {subnet: 10.9.0.0/24}}}
 ---
-{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet, metadata: {name: old}, spec: {forProvider: {subnet: 10.123.0.0/24, validLifetime: 2h}}}
+{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet, metadata: {name: old, annotations: {crossplane.io/external-name: 10.123.0.0/24}}, spec: {forProvider: {subnet: 10.123.0.0/24, validLifetime: 2h}}}
 ---
 {apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation, metadata: {name: vm}, spec: {forProvider: {subnet: 10.123.0.0/24, hwAddress: "02:00:00:00:00:02", ipAddress: 10.123.0.12}}}
 ---

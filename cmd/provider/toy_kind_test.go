@@ -61,7 +61,7 @@ var toyInfo = lifecycle.Info{
 type toyKind struct{}
 
 func (toyKind) Info() *lifecycle.Info                                    { return &toyInfo }
-func (toyKind) SetExternalName(lifecycle.Resource) error                 { return nil }
+func (toyKind) ExternalName(r lifecycle.Resource) (string, error)        { return r.GetName(), nil }
 func (toyKind) Subnet(lifecycle.Resource) (kea.SubnetRef, error)         { return kea.SubnetRef{ID: 1}, nil }
 func (toyKind) NewRestartHandler(*servers.Server) servers.RestartHandler { return toyRestartHandler{} }
 func (toyKind) Forget(lifecycle.Resource, *servers.Set)                  {}

@@ -1,4 +1,3 @@
-# Warning: if Kea already has this prefix, these values replace the pools and settings of that subnet.
 apiVersion: platform.example.org/v1alpha1
 kind: Network
 metadata:

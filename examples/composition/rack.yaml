@@ -1,4 +1,3 @@
-# Warning: if Kea already has this prefix, the Rack adopts that subnet, replaces its router, and later deletes it.
 apiVersion: platform.example.org/v1alpha1
 kind: Rack
 metadata:

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -31,8 +30,8 @@ const (
 
 // Adopted returns the event for a resource that took over an existing object, and made changes to it. If a
 // change replaced a value, the event is a warning, because nothing else records that value.
-func Adopted(r Resource, object ObjectType, changes ...kea.Difference) event.Event {
-	e := event.Normal(ReasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r)))
+func Adopted(r Resource, object ObjectType, name string, changes ...kea.Difference) event.Event {
+	e := event.Normal(ReasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, name))
 	var replaced []string
 	for _, d := range changes {
 		if strings.HasSuffix(d.Field, "user-context") {

@@ -12,7 +12,7 @@ import (
 
 func TestAdoptedOmitsUserContext(t *testing.T) {
 	change := kea.Difference{Field: "pool 10.0.0.1-10.0.0.9 user-context", Observed: `{"token":"secret"}`}
-	if diff := cmp.Diff(Adopted(newResource(), "subnet"), Adopted(newResource(), "subnet", change)); diff != "" {
+	if diff := cmp.Diff(Adopted(newResource(), "subnet", "10.0.0.0/24"), Adopted(newResource(), "subnet", "10.0.0.0/24", change)); diff != "" {
 		t.Errorf("the event: -want, +got:\n%s", diff)
 	}
 }

@@ -30,8 +30,9 @@ type Kind interface {
 type ControllerKind interface {
 	Info() *Info
 
-	// SetExternalName modifies a resource: it derives the external name from the spec.
-	SetExternalName(Resource) error
+	// ExternalName returns the external name of a resource's object. It returns an error if the resource's
+	// annotation names another object. See [SetExternalName].
+	ExternalName(Resource) (string, error)
 	// ExternalKey identifies the resource's object in Kea, or is empty if the spec is invalid. When a
 	// resource is deleted, the other resources with the same key are enqueued.
 	ExternalKey(Resource) mirror.Topic

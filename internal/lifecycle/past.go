@@ -30,6 +30,8 @@ type CommonPast struct {
 	Blocked, Denied bool
 	// Waiting means that the obstacle is only a lease, a subnet or a server that is still missing.
 	Waiting bool
+	// AlreadyExists means that the obstacle is an unmarked object that the resource has not asked to adopt.
+	AlreadyExists bool
 }
 
 // IsNew reports whether the resource is not known to have observed or written an object.

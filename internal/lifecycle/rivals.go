@@ -145,7 +145,12 @@ func MayRestore(r Resource) bool {
 
 // isOtherManager reports whether another resource stays, and manages an object on Self's servers.
 func (r Rivals) isOtherManager(other Resource) bool {
-	if Name(other) == Name(r.Self) || meta.WasDeleted(other) {
+	return !meta.WasDeleted(other) && r.managesOnSameServers(other)
+}
+
+// managesOnSameServers reports whether another resource manages an object on Self's servers.
+func (r Rivals) managesOnSameServers(other Resource) bool {
+	if Name(other) == Name(r.Self) {
 		return false
 	}
 	if !Manages(other, r.Kind.Past(other).Management) {

@@ -2,7 +2,10 @@
 
 package ownership
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // A Claimant is a resource that wants to manage an object in Kea.
 type Claimant struct {
@@ -18,6 +21,8 @@ type Claimant struct {
 	// Managed is true if the resource managed the object at its last observation. A missing marker is
 	// then drift, and needs no permission to adopt.
 	Managed bool
+	// CreateOnly is true if the resource has not asked for an existing object, and so adopts none.
+	CreateOnly bool
 }
 
 // A Verdict states whether a claimant may manage an object, and why.
@@ -45,7 +50,16 @@ const (
 	// OwnedByOtherKind means that the object is a database row that a resource of the other DHCP
 	// family owns. A takeover would erase that family's half of the row.
 	OwnedByOtherKind
+	// AlreadyExists means that the object has no marker, and that the claimant could adopt it but has not asked to.
+	AlreadyExists
 )
+
+// AdoptionRemedy returns the remedy for AlreadyExists. object is "reservation" or "subnet".
+func AdoptionRemedy(object, externalName string) string {
+	return fmt.Sprintf("to adopt the %[1]s, set the annotation crossplane.io/external-name: %[2]q on this resource, "+
+		"which then applies its spec to the %[1]s, and whose deletion deletes the %[1]s; to leave the %[1]s unchanged, delete this resource",
+		object, externalName)
+}
 
 // Allowed reports whether the claimant may manage the object.
 func (v Verdict) Allowed() bool { return v <= TakenOver }
@@ -54,10 +68,7 @@ func (v Verdict) Allowed() bool { return v <= TakenOver }
 func (c Claimant) Decide(userContext map[string]any) Verdict {
 	owner, marked := MarkOf(userContext)
 	if !marked {
-		if c.Managed || c.Takeover >= TakeUnmarked {
-			return Unowned
-		}
-		return AdoptionDenied
+		return c.decideUnmarked()
 	}
 	protected := owner.Cluster == c.Owner.Cluster && slices.Contains(c.Protected, owner.Resource)
 	switch {
@@ -75,5 +86,19 @@ func (c Claimant) Decide(userContext map[string]any) Verdict {
 		return TakeoverDenied
 	default:
 		return AdoptionDenied
+	}
+}
+
+// decideUnmarked returns the verdict on an object without a marker.
+func (c Claimant) decideUnmarked() Verdict {
+	switch {
+	case c.Managed:
+		return Unowned
+	case c.Takeover == TakeNothing:
+		return AdoptionDenied
+	case c.CreateOnly:
+		return AlreadyExists
+	default:
+		return Unowned
 	}
 }

@@ -73,10 +73,10 @@ var eventKinds = []struct {
 	// opaqueCode is the code of an option whose content Kea does not return.
 	opaqueCode uint16
 }{
-	{&reservations, reserve("a", address("10.123.0.60")), reserveWithOptions, 43},
-	{&reservations6, reserve("a", address("10.123.0.60")), reserveWithOptions, 94},
-	{&subnets, createSubnet("a", onlyPrefix), addSubnetWithOptions, 43},
-	{&subnets6, createSubnet("a", onlyPrefix), addSubnetWithOptions, 94},
+	{&reservations, reserve("a", address("10.123.0.60"), withExternalName), reserveWithOptions, 43},
+	{&reservations6, reserve("a", address("10.123.0.60"), withExternalName), reserveWithOptions, 94},
+	{&subnets, createSubnet("a", onlyPrefix, withExternalName), addSubnetWithOptions, 43},
+	{&subnets6, createSubnet("a", onlyPrefix, withExternalName), addSubnetWithOptions, 94},
 }
 
 func opaqueOption(code uint16) kea.OptionData {

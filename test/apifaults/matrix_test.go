@@ -13,6 +13,8 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
 var kinds = []*kind{&reservations, &reservations6, &subnets, &subnets6}
@@ -106,6 +108,9 @@ func (s script) check(fx *fixture) (problems []string) {
 		reasons = append(reasons, mg.GetName()+" "+string(mg.GetCondition(xpv2.TypeReady).Reason))
 	}
 	owner, _, _ := strings.Cut(strings.TrimPrefix(s.want, namespace+"/"), " ")
+	if s.ready == v1alpha1.ReasonAlreadyExists {
+		owner = "a" // The remaining resource owns nothing.
+	}
 	got := strings.Join(reasons, ", ")
 	want := strings.TrimSpace(owner + " " + string(s.ready))
 	if got != want {

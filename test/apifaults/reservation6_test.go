@@ -24,7 +24,7 @@ var reservations6 = kind{
 	scripts: append(reservationScripts(), script{
 		name:   "RestorePrefix",
 		what:   "Kea loses an adopted reservation with two addresses and a delegated prefix while the spec changes.",
-		before: steps(reserveWithPrefix, reserve("a")),
+		before: steps(reserveWithPrefix, reserve("a", withExternalName)),
 		act:    steps(stopProvider, restartKeas, update(hostname(new("b")))),
 		want:   "ns/a 10.123.0.61 10.123.0.60 2001:db8:9000::/56 without 2001:db8:9000::/64 b",
 		ready:  v1alpha1.ReasonReserved,

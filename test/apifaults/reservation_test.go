@@ -61,9 +61,15 @@ func reservationScripts() []script {
 		name:   "Adopt",
 		what:   "An unowned reservation is adopted.",
 		before: reserveByHand,
-		act:    reserve("a"),
+		act:    reserve("a", withExternalName),
 		want:   "ns/a 10.123.0.60 by-hand",
 		ready:  v1alpha1.ReasonReserved,
+	}, {
+		name:  "AlreadyExists",
+		what:  "The first write of a resource without an external name finds an unowned reservation.",
+		act:   steps(reserveByHand, reserve("a", address("10.123.0.60"))),
+		ready: v1alpha1.ReasonAlreadyExists,
+		never: "reservation-update",
 	}, {
 		name:   "AdoptAnnotated",
 		what:   "The adopt annotation changes the address of an unowned reservation.",

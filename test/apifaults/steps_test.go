@@ -9,7 +9,9 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	controllers "github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // The functions in this file build the steps of scripts for any kind.
@@ -37,6 +39,12 @@ func deleteB(fx *fixture) { fx.delete("b") }
 
 func withAdoptAnnotation[T resource.Managed](mg T) {
 	meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
+}
+
+func withExternalName(mg resource.Managed) {
+	r := mg.(lifecycle.Resource)
+	name, _ := controllers.Kinds.Of(r).ExternalName(r) // The scripts have valid specs.
+	meta.SetExternalName(r, name)
 }
 
 // whileKea2IsDown returns a step that makes the second server unavailable and then runs another step.

@@ -34,10 +34,16 @@ var subnets = kind{
 		name:   "Adopt",
 		what:   "An unowned subnet is adopted with its ID and settings.",
 		before: addSubnetByHand(nil),
-		act:    createSubnet("a"),
+		act:    createSubnet("a", withExternalName),
 		want:   "ns/a 7 routers=10.20.0.1 by-hand.efi",
 		ready:  xpv2.ReasonAvailable,
 		never:  "subnet4-del",
+	}, {
+		name:  "AlreadyExists",
+		what:  "The first write of a resource without an external name finds an unowned subnet.",
+		act:   steps(addSubnetByHand(nil), createSubnet("a")),
+		ready: v1alpha1.ReasonAlreadyExists,
+		never: "subnet4-update",
 	}, {
 		name:   "AdoptAnnotated",
 		what:   "The adopt annotation takes over another cluster's subnet.",
@@ -65,7 +71,7 @@ var subnets = kind{
 	}, {
 		name:   "Rename",
 		what:   "The resource is deleted, and a new resource inherits the subnet.",
-		before: steps(addSubnetByHand(nil), createSubnet("a")),
+		before: steps(addSubnetByHand(nil), createSubnet("a", withExternalName)),
 		act:    steps(deleteA, createSubnet("b")),
 		want:   "ns/b 7 routers=10.20.0.1 by-hand.efi",
 		ready:  xpv2.ReasonAvailable,
@@ -73,7 +79,7 @@ var subnets = kind{
 	}, {
 		name:   "RenameSlowly",
 		what:   "The new resource waits for 10 s until the old resource is deleted.",
-		before: steps(addSubnetByHand(nil), createSubnet("a")),
+		before: steps(addSubnetByHand(nil), createSubnet("a", withExternalName)),
 		act:    steps(createSubnet("b"), settle, deleteA),
 		want:   "ns/b 7 routers=10.20.0.1 by-hand.efi",
 		ready:  xpv2.ReasonAvailable,

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	xpmeta "github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
@@ -169,6 +170,7 @@ func (s *managedSubnet) resource() resource.ModernManaged {
 	s.setParameters(mg)
 	mg.SetProviderConfigReference(referenceTo(s.config))
 	if s.network.isHandMade() {
+		xpmeta.SetExternalName(mg, s.network.prefix().String())
 		// A deleted subnet would return from Kea's file at the next restart.
 		mg.SetManagementPolicies(xpv2.ManagementPolicies{
 			xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,

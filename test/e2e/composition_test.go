@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -15,6 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -25,6 +28,9 @@ const (
 	givenHost  = "given"
 	givenMAC   = "00:02:12:34:5a:02"
 	givenIP    = "10.123.0.70"
+	// The Host with handMadeMAC finds a hand-made reservation.
+	mistakenHost = "mistaken"
+	handMadeMAC  = "00:02:12:34:5a:03"
 )
 
 // functions lists the composition functions that examples/composition uses.
@@ -59,6 +65,32 @@ func composition(t *testing.T, w *world) {
 	kubectl(t, "-n", hosts, "delete", "host", givenHost, "--cascade=foreground", "--timeout=60s")
 	w.awaitNotReservedInKea(t, givenMAC)
 	w.awaitNoKeaReservations(t, hosts)
+	w.expectHostLeavesHandMadeReservation(t)
+}
+
+// expectHostLeavesHandMadeReservation checks that a Host neither changes nor deletes an existing reservation.
+func (w *world) expectHostLeavesHandMadeReservation(t *testing.T) {
+	handMade := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(handMadeMAC), IPAddress: netip.MustParseAddr("10.123.0.71")}
+	if err := w.keaClient.AddReservation(t.Context(), kea.TargetMemory, handMade); err != nil {
+		t.Fatal(err)
+	}
+	applyHost(t, mistakenHost, handMadeMAC, "")
+	testenv.Eventually(t, "the Host's KeaReservation to report AlreadyExists", func(context.Context) error {
+		reason := kubectl(t, "get", "keareservations", "-n", hosts, "-o", `jsonpath={.items[*].status.conditions[?(@.type=="Ready")].reason}`)
+		if reason != string(v1alpha1.ReasonAlreadyExists) {
+			return fmt.Errorf("the reason is %q", reason)
+		}
+		return nil
+	})
+	kubectl(t, "-n", hosts, "delete", "host", mistakenHost, "--cascade=foreground", "--timeout=60s")
+	w.awaitNoKeaReservations(t, hosts)
+	got, err := w.keaClient.Reservation(t.Context(), kea.TargetMemory, handMade.SubnetID, handMade.Identifier)
+	if err != nil || got.Hostname != "" || got.UserContext != nil {
+		t.Fatalf("Kea has %+v, want the unchanged reservation (%v)", got, err)
+	}
+	if err := w.keaClient.DeleteReservation(t.Context(), kea.TargetMemory, handMade.SubnetID, handMade.Identifier); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // networkComposition runs the unmodified example of a subnet with its machines. Crossplane deletes all

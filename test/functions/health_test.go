@@ -156,7 +156,7 @@ func TestHealthOfReasons(t *testing.T) {
 		"Progressing": "Creating Deleting AwaitingLease AwaitingServer SubnetNotFound NoSubnets",
 		"Degraded": `Unavailable NoFreeAddress AddressConflict AddressNotInSubnet OwnedByAnother NotAllowed AddressDiffers
 			MayServeDHCPv6 MayServeDHCPv4 HookMissing OpaqueOption IgnoredByKea Refused
-			NoLeaseToPin OtherReservation WouldLoseAddress
+			AlreadyExists NoLeaseToPin OtherReservation WouldLoseAddress
 			SubnetOverlaps SubnetIDsDiffer SubnetIDInUse SharedNetworkNotFound SettingsUnknown
 			SecretUnusable Unreachable Unauthorized NoHostDatabase DatabaseReadOnly MemoryHostsNotSaved LimitExceeded
 			UnexpectedAnswer PermissionMissing HostNotAllowed Invalid`,

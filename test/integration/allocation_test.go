@@ -101,8 +101,8 @@ func TestAllocationPrecedence(t *testing.T) {
 	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(macOf(11)), IPAddress: addr(addressOf(11))})
 
 	fx.awaitAddress(fx.createAllocatingReservation(1, allocateBetween(10, 12), withAddress(addressOf(50))), addressOf(50))
-	fx.awaitAddress(fx.createAllocatingReservation(3, allocateBetween(20, 29)), addressOf(33))
-	fx.awaitAddress(fx.createAllocatingReservation(5, allocateBetween(20, 29)), addressOf(35))
+	fx.awaitAddress(fx.createAllocatingReservation(3, allocateBetween(20, 29), setExternalName), addressOf(33))
+	fx.awaitAddress(fx.createAllocatingReservation(5, allocateBetween(20, 29), setExternalName), addressOf(35))
 	fx.awaitAddress(fx.createAllocatingReservation(2, allocateBetween(10, 12)), addressOf(102))
 	fx.awaitAddress(fx.createAllocatingReservation(4, allocateBetween(10, 12)), addressOf(12))
 }

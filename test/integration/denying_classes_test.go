@@ -84,7 +84,7 @@ func TestHandMadeDenyingClass(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	fx.createHost(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr(addressOf(50)), ClientClasses: []string{"DROP"}})
-	r := fx.newStaticReservation("adopted", addressOf(50))
+	r := named(fx.newStaticReservation("adopted", addressOf(50)))
 	fx.createObject(r)
 	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonIgnoredByKea, "the class DROP")...)
 }

@@ -424,7 +424,7 @@ func ignoreReservations(s *failingSite) func() {
 }
 
 func listOtherInterface(s *failingSite) func() {
-	n := s.newSubnet("web", v1alpha1.KeaSubnetParameters{Subnet: subnet, Interface: new("lo")})
+	n := named(s.newSubnet("web", v1alpha1.KeaSubnetParameters{Subnet: subnet, Interface: new("lo")}))
 	s.createObject(n)
 	s.awaitConditions(n, isReady)
 	s.subject = n

@@ -26,7 +26,7 @@ func TestFields(t *testing.T) {
 		IPAddress:  addr("10.123.0.60"),
 		OptionData: []kea.OptionData{{Code: 222, Data: "cafe", CSVFormat: new(false)}},
 	})
-	r := fx.createReadyReservation(fx.newReservation("vm01", reservationParams{
+	r := fx.createReadyReservation(named(fx.newReservation("vm01", reservationParams{
 		HWAddress:      "00-02-12-34-56-78",
 		Hostname:       new("vm01.example.com"),
 		NextServer:     new("10.0.0.5"),
@@ -37,7 +37,7 @@ func TestFields(t *testing.T) {
 			{Name: "domain-name-servers", Data: "10.0.0.2"},
 			{Code: new(int32(43)), Data: "010107", CSVFormat: new(false)}, // Kea does not return its content.
 		},
-	}))
+	})))
 	expectEqual(t, "what Kea has", fieldsOf(fx.getHost(mac)), "vm01.example.com|10.0.0.5|boot|aéb.pxe|two,one|222=CAFE,6=10.0.0.2,43=")
 	expectEqual(t, "how Kea differs", r.GetCondition(xpv2.TypeReady).Message, "")
 	fx.awaitReservationsIdle(r)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/testenv/relay6"
 )
@@ -30,7 +31,7 @@ type fileSite struct {
 	address string
 	// entry is the reservation of the address for the machine macOf(1), as Kea's file contains it.
 	entry jsonObject
-	// createReservation creates a resource that reserves the address for a machine.
+	// createReservation creates a resource that reserves or adopts the address for a machine.
 	createReservation func(name, hw string) resource.Managed
 	// leasedAddress returns the address that a machine gets in a DHCP exchange.
 	leasedAddress func(hw string) string
@@ -40,13 +41,13 @@ func newFileSite(t *testing.T, family kea.Family) *fileSite {
 	t.Helper()
 	fx := newDualStack(t)
 	s := &fileSite{dualStack: fx}
-	var build func(name, hw string) resource.Managed
+	var build func(name, hw string) lifecycle.Resource
 	if family == kea.DHCPv4 {
 		s.daemon = fx.fixture
 		s.address = addressOf(50)
 		s.entry = jsonObject{"hw-address": macOf(1), "ip-address": s.address}
 		s.leasedAddress = func(hw string) string { return fx.requestLease(fx.relay, hw) }
-		build = func(name, hw string) resource.Managed {
+		build = func(name, hw string) lifecycle.Resource {
 			return fx.newReservation(name, reservationParams{HWAddress: hw, IPAddress: s.address})
 		}
 	} else {
@@ -56,10 +57,10 @@ func newFileSite(t *testing.T, family kea.Family) *fileSite {
 		s.leasedAddress = func(hw string) string {
 			return fx.requestLease6(&dualStackMachine{mac: hw, duid: relay6.LinkLayerDUID(hw)}).String()
 		}
-		build = func(name, hw string) resource.Managed { return fx.newReservation6(name, hw, s.address) }
+		build = func(name, hw string) lifecycle.Resource { return fx.newReservation6(name, hw, s.address) }
 	}
 	s.createReservation = func(name, hw string) resource.Managed {
-		r := build(name, hw)
+		r := named(build(name, hw))
 		fx.createObject(r)
 		return r
 	}
@@ -160,7 +161,7 @@ func TestFileWarningOutlivesProvider(t *testing.T) {
 	withEntry.Reservations = []jsonObject{{"hw-address": mac, "ip-address": addressOf(50)}}
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{withEntry}}))
 	fx.createObject(fx.newConfig())
-	fx.createReadyReservation(fx.newStaticReservation("vm01", addressOf(50)))
+	fx.createReadyReservation(named(fx.newStaticReservation("vm01", addressOf(50))))
 	awaitFileWarnings(fx, 1)
 
 	c.provider.stop()

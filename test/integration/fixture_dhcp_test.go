@@ -113,6 +113,14 @@ func (s relayedSite) createReservation(n int, p reservationParams) *v1alpha1.Kea
 	return r
 }
 
+// adoptReservation is like createReservation, but gives the resource its external name.
+func (s relayedSite) adoptReservation(n int, p reservationParams) *v1alpha1.KeaReservation {
+	p.HWAddress = macOf(n)
+	r := named(s.newReservation(fmt.Sprintf("vm%d", n), p))
+	s.createObject(r)
+	return r
+}
+
 // awaitOffer waits until Kea offers a machine an address and a boot file. An empty address matches any.
 func (s relayedSite) awaitOffer(hw, address, bootFile string, sends ...testenv.DHCPOption) {
 	s.t.Helper()

@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -220,4 +221,11 @@ func watchViolations[O client.Object](fx *fixture, list client.ObjectList, check
 		done.Wait()
 		return found
 	}
+}
+
+// named gives a resource its external name, so that the resource adopts a hand-made object.
+func named[T lifecycle.Resource](r T) T {
+	name, _ := controller.Kinds.Of(r).ExternalName(r) // The API server refuses an invalid spec.
+	meta.SetExternalName(r, name)
+	return r
 }

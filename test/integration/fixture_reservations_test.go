@@ -63,6 +63,8 @@ func (fx *fixture) createReservationByIdentifier(name string, kind v1alpha1.Iden
 	return r
 }
 
+func setExternalName(r *v1alpha1.KeaReservation) { named(r) }
+
 // createAllocatingReservation creates the n-th KeaReservation with spec.forProvider.allocate.
 func (fx *fixture) createAllocatingReservation(n int, from v1alpha1.Allocation, changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	fx.t.Helper()

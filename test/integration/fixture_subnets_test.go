@@ -60,6 +60,14 @@ func (fx *fixture) createSubnet(name string, p subnetParams) *v1alpha1.KeaSubnet
 	return n
 }
 
+// adoptSubnet is like createSubnet, but gives the resource its external name.
+func (fx *fixture) adoptSubnet(name string, p subnetParams) *v1alpha1.KeaSubnet {
+	fx.t.Helper()
+	n := named(fx.newSubnet(name, p))
+	fx.createObject(n)
+	return n
+}
+
 // awaitSubnetWithPrefix waits for a Ready KeaSubnet with a prefix, and returns it.
 func (fx *fixture) awaitSubnetWithPrefix(prefix string) *v1alpha1.KeaSubnet {
 	fx.t.Helper()

@@ -105,6 +105,9 @@ func withAnnotation(key, value string) resourceChange {
 func withAdopt(value string) resourceChange {
 	return withAnnotation(v1alpha1.AnnotationKeyAdopt, value)
 }
+
+func withExternalName(_ *lifecycleFixture, r lifecycle.Resource) { named(r) }
+
 func withPaused(value string) resourceChange {
 	return withAnnotation(meta.AnnotationKeyReconciliationPaused, value)
 }
@@ -183,6 +186,17 @@ func (s *lifecycleFixture) updateConfig(change func(*v1alpha1.ClusterProviderCon
 	if s.family == kea.DHCPv6 {
 		s.awaitConditions(pc, condition{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue})
 	}
+}
+
+// addSecondServer starts an empty Kea, and appends it to the provider configuration as kea2.
+func (s *lifecycleFixture) addSecondServer() *testenv.Kea {
+	s.t.Helper()
+	second := testenv.StartKea(s.t, testenv.KeaOptions{DHCPv6: s.family == kea.DHCPv6})
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+		servers, _ := s.getServerSettings(spec)
+		*servers = append(*servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
+	})
+	return second
 }
 
 // setKeaObject adds or replaces the object without the provider.

@@ -27,7 +27,7 @@ func TestLifecyclePoliciesDisabled(t *testing.T) {
 			kind.skipRepetition(t)
 			s := newLifecycleFixture(t, c.environment, kind)
 			s.setKeaObject(newHandMadeObject(handMadeFile))
-			before := s.createReadyResource("before")
+			before := s.createReadyResource("before", withExternalName)
 			after := s.createResource("after")
 			s.patchSpec(after, `{"managementPolicies":[]}`)
 			s.awaitConditions(after, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(before))...)
@@ -92,7 +92,7 @@ func TestLifecycleProviderRestart(t *testing.T) {
 // with everything in it, and the resource still reports the refusal.
 func prepareLastGoodState(s *lifecycleFixture) (whileStopped, afterStart func()) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	r := s.createReadyResource("web")
+	r := s.createReadyResource("web", withExternalName)
 	awaitDependent := s.createDependent()
 	s.updateResource(r, withOptions(s.refusedOption), withBootFile(secondFile))
 	s.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonRefused, refusalText)...)
@@ -145,7 +145,7 @@ func prepareDeletedMeanwhile(s *lifecycleFixture) (whileStopped, afterStart func
 // The provider sees both halves of a rename at once.
 func prepareRenamedMeanwhile(s *lifecycleFixture) (whileStopped, afterStart func()) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	before := s.createReadyResource("before")
+	before := s.createReadyResource("before", withExternalName)
 	var after lifecycle.Resource
 	return func() {
 			s.deleteObject(before)

@@ -15,7 +15,6 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // TestLifecycle checks the rules that every kind of managed resource follows. The provider does not
@@ -23,36 +22,41 @@ import (
 func TestLifecycle(t *testing.T) {
 	t.Parallel()
 	cases := map[string]func(*lifecycleFixture){
-		"OtherCluster":        testOtherCluster,
-		"RebuiltCluster":      testRebuiltCluster,
-		"OtherNamespace":      testOtherNamespace,
-		"Adoption":            testAdoption,
-		"AdoptionDenied":      testAdoptionDenied,
-		"ForgedStatus":        testForgedStatus,
-		"DeletedWhileBlocked": testDeletedWhileBlocked,
-		"ForeignUserContext":  testForeignUserContext,
-		"OldestAdopter":       testOldestAdopter,
-		"OpaqueOption":        testOpaqueOption,
-		"OpaqueOptionLost":    testOpaqueOptionLost,
-		"RenameCreateFirst":   testRenameCreateFirst,
-		"RenameDeleteFirst":   testRenameDeleteFirst,
-		"Recreated":           testRecreated,
-		"Drift":               testDrift,
-		"RestartBeforeSave":   testRestartBeforeSave,
-		"Refusal":             testRefusal,
-		"Observe":             testObserve,
-		"WithoutCreate":       testWithoutCreate,
-		"WithoutUpdate":       testWithoutUpdate,
-		"WithoutDelete":       testWithoutDelete,
-		"Pause":               testPause,
-		"PausedSuccessor":     testPausedSuccessor,
-		"ConnectionSecret":    testConnectionSecret,
-		"AbandonOneServer":    testAbandonOneServer,
-		"AbandonAllServers":   testAbandonAllServers,
-		"Metrics":             testMetrics,
+		"OtherCluster":             testOtherCluster,
+		"RebuiltCluster":           testRebuiltCluster,
+		"OtherNamespace":           testOtherNamespace,
+		"Adoption":                 testAdoption,
+		"AlreadyExists":            testAlreadyExists,
+		"AlreadyExistsUnseen":      testAlreadyExistsUnseen,
+		"AlreadyExistsOnOneServer": testAlreadyExistsOnOneServer,
+		"MarkerOnOneServer":        testMarkerOnOneServer,
+		"RenameWithoutMarker":      testRenameWithoutMarker,
+		"AdoptionDenied":           testAdoptionDenied,
+		"ForgedStatus":             testForgedStatus,
+		"DeletedWhileBlocked":      testDeletedWhileBlocked,
+		"ForeignUserContext":       testForeignUserContext,
+		"OldestAdopter":            testOldestAdopter,
+		"OpaqueOption":             testOpaqueOption,
+		"OpaqueOptionLost":         testOpaqueOptionLost,
+		"RenameCreateFirst":        testRenameCreateFirst,
+		"RenameDeleteFirst":        testRenameDeleteFirst,
+		"Recreated":                testRecreated,
+		"Drift":                    testDrift,
+		"RestartBeforeSave":        testRestartBeforeSave,
+		"Refusal":                  testRefusal,
+		"Observe":                  testObserve,
+		"WithoutCreate":            testWithoutCreate,
+		"WithoutUpdate":            testWithoutUpdate,
+		"WithoutDelete":            testWithoutDelete,
+		"Pause":                    testPause,
+		"PausedSuccessor":          testPausedSuccessor,
+		"ConnectionSecret":         testConnectionSecret,
+		"AbandonOneServer":         testAbandonOneServer,
+		"AbandonAllServers":        testAbandonAllServers,
+		"Metrics":                  testMetrics,
 	}
 	// These cases create, adopt, update, restore, report and delete an object.
-	forEveryKind := []string{"Adoption", "Drift", "WithoutDelete", "Metrics"}
+	forEveryKind := []string{"AlreadyExists", "Adoption", "Drift", "WithoutDelete", "Metrics"}
 	for _, kind := range lifecycleKinds {
 		for name, run := range cases {
 			t.Run(kind.name+kind.variant+"/"+name, func(t *testing.T) {
@@ -69,7 +73,7 @@ func TestLifecycle(t *testing.T) {
 }
 
 // Another cluster's object can be observed. It is neither changed nor deleted without the adopt
-// annotation.
+// annotation, even by a resource with an external name.
 func testOtherCluster(s *lifecycleFixture) {
 	theirs := newHandMadeObject(handMadeFile)
 	theirs.userContext = s.newForeignMarker("prod/web")
@@ -82,7 +86,7 @@ func testOtherCluster(s *lifecycleFixture) {
 	s.deleteObjectAndWait(r)
 	s.expectKeaState(keaState{"prod/web", handMadeFile, handMadeServer})
 
-	r = s.createResource("second")
+	r = s.createResource("second", withExternalName)
 	s.awaitConditions(r, blocked...)
 	s.updateResource(r, withAdopt("True"))
 	s.awaitKeaState(adoptedBy(r, firstFile))
@@ -94,7 +98,7 @@ func testOtherCluster(s *lifecycleFixture) {
 // the owner is deleted.
 func testOtherNamespace(s *lifecycleFixture) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	first := s.createReadyResource("first")
+	first := s.createReadyResource("first", withExternalName)
 	second := s.createResource("second", inOtherNamespace, withBootFile(secondFile))
 	s.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, s.kind.name+" "+lifecycle.Name(first))...)
 	s.expectKeaState(adoptedBy(first, firstFile))
@@ -106,7 +110,7 @@ func testOtherNamespace(s *lifecycleFixture) {
 // An unowned object is adopted with its unmanaged settings, and is then deleted with its resource.
 func testAdoption(s *lifecycleFixture) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	r := s.createReadyResource("web")
+	r := s.createReadyResource("web", withExternalName)
 	s.awaitKeaState(adoptedBy(r, firstFile))
 	value := func(bootFile string) string { return strings.TrimPrefix(s.inFile(bootFile), `"`+s.bootFileField+`": `) }
 	replaced := fmt.Sprintf("in Kea: %s %s (now %s).", s.bootFileField, value(handMadeFile), value(firstFile))
@@ -160,7 +164,7 @@ func (s *lifecycleFixture) createResourceWithOpaqueOption() lifecycle.Resource {
 	o.options = []kea.OptionData{s.opaqueOption}
 	s.setKeaObject(o)
 	s.awaitSnapshots(2)
-	return s.createReadyResource("web")
+	return s.createReadyResource("web", withExternalName)
 }
 
 // An object with an opaque option is never written, not even to mark it, but is deleted with its
@@ -176,7 +180,7 @@ func testOpaqueOption(s *lifecycleFixture) {
 	expectEqual(s.t, "the number of writes", s.countWrites(), 0)
 
 	// Without a marker, a resource in another namespace holds the object too. The last one deletes it.
-	duplicate := s.createReadyResource("duplicate", inOtherNamespace)
+	duplicate := s.createReadyResource("duplicate", inOtherNamespace, withExternalName)
 	s.deleteObjectAndWait(duplicate)
 	s.expectKeaState(keaState{"", firstFile, handMadeServer})
 	expectEqual(s.t, "the number of writes", s.countWrites(), 0)
@@ -197,7 +201,7 @@ func testOpaqueOptionLost(s *lifecycleFixture) {
 // A renamed resource inherits the object, with its unmanaged settings and everything in it.
 func testRenameCreateFirst(s *lifecycleFixture) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	before := s.createReadyResource("before")
+	before := s.createReadyResource("before", withExternalName)
 	awaitDependent := s.createDependent()
 	after := s.createResource("after", withBootFile(secondFile))
 	s.awaitConditions(after, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(before))...)
@@ -210,7 +214,7 @@ func testRenameCreateFirst(s *lifecycleFixture) {
 // The successor also inherits from a resource whose deletion is waiting.
 func testRenameDeleteFirst(s *lifecycleFixture) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	before := s.createReadyResource("before")
+	before := s.createReadyResource("before", withExternalName)
 	awaitDependent := s.createDependent()
 	if s.kind.newDependent == nil {
 		s.updateResource(before, withPaused("true")) // Nothing else would delay the deletion.
@@ -362,7 +366,7 @@ func testWithoutUpdate(s *lifecycleFixture) {
 // and a new resource in the same namespace gets it back.
 func testWithoutDelete(s *lifecycleFixture) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	r := s.createReadyResource("web", withPolicies(withoutDelete...))
+	r := s.createReadyResource("web", withExternalName, withPolicies(withoutDelete...))
 	awaitDependent := s.createDependent()
 	s.awaitKeaState(adoptedBy(r, firstFile))
 	s.deleteObjectAndWait(r)
@@ -442,11 +446,7 @@ func (s *lifecycleFixture) deleteResourceAndAbandonServer(r lifecycle.Resource, 
 // A deletion waits for a server that is down until the server is abandoned. The other server is
 // cleaned up, and the abandoned server does not get the object back.
 func testAbandonOneServer(s *lifecycleFixture) {
-	second := testenv.StartKea(s.t, testenv.KeaOptions{DHCPv6: s.family == kea.DHCPv6})
-	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
-		servers, _ := s.getServerSettings(spec)
-		*servers = append(*servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
-	})
+	second := s.addSecondServer()
 	r := s.createResource("web")
 	s.awaitConditions(r, readyOnAllServers...)
 	second.Kill()

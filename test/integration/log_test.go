@@ -23,11 +23,11 @@ func TestLog(t *testing.T) {
 	fx.awaitLogLine("Kea server is healthy")
 
 	fx.createHost(kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.50")})
-	adopter := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
+	adopter := fx.createReadyReservation(named(fx.newStaticReservation("vm01", "10.123.0.50")))
 	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.50"`, `"providerConfig":"ClusterProviderConfig/`)
 	expectEqual(t, "the type of the event", fx.awaitAdoptionEvent("vm01").Type, corev1.EventTypeNormal)
 
-	fx.createObject(fx.newSubnet("net", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/24"}))
+	fx.createObject(named(fx.newSubnet("net", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/24"})))
 	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.0/24"`)
 	expectEqual(t, "the type of the event", fx.awaitAdoptionEvent("net").Type, corev1.EventTypeNormal)
 

@@ -40,7 +40,7 @@ func prepareHookMissingOnce(s *lifecycleFixture) (whileStopped, afterStart func(
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	r := s.createReadyResource("web")
+	r := s.createReadyResource("web", withExternalName)
 	s.updateConfig(forbidAdoption)
 	whileStopped = func() {
 		s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) { o.Hooks = []string{testenv.HookHostCmds, testenv.HookLeaseCmds} })
@@ -101,7 +101,7 @@ func prepareEditedMeanwhile(s *lifecycleFixture) (whileStopped, afterStart func(
 	object := newHandMadeObject(handMadeFile)
 	object.userContext = jsonObject{"comment": handMadeComment}
 	s.setKeaObject(object)
-	r := s.createReadyResource("web")
+	r := s.createReadyResource("web", withExternalName)
 	whileStopped = func() {
 		s.updateResource(r, withBootFile(secondFile))
 		s.kea.Restart(s.t)
@@ -115,7 +115,7 @@ func prepareEditedMeanwhile(s *lifecycleFixture) (whileStopped, afterStart func(
 // Under spec.access, a tool adds a condition while the status is the only record of the object.
 func prepareForeignCondition(s *lifecycleFixture) (whileStopped, afterStart func()) {
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	r := s.createReadyResource("web")
+	r := s.createReadyResource("web", withExternalName)
 	s.updateConfig(forbidAdoption)
 	return s.kea.Stop, func() {
 		s.awaitConditions(r, isNotSynced(""))
@@ -143,7 +143,7 @@ func TestEditsAroundCrash(t *testing.T) {
 	config := fx.newConfig()
 	config.Spec.Servers[0].URL = proxy.URL
 	fx.createObject(config)
-	r := fx.createReadyReservation(fx.newStaticReservation("vm", addressOf(40)))
+	r := fx.createReadyReservation(named(fx.newStaticReservation("vm", addressOf(40))))
 	updateObject(fx, r, withAddress(addressOf(50)))
 	fx.awaitAddress(r, addressOf(50))
 
@@ -167,7 +167,7 @@ func TestFieldRemovedDuringRestart(t *testing.T) {
 	c.startProvider()
 	s := newLifecycleFixture(t, c.environment, lifecycleKinds[0])
 	s.setKeaObject(newHandMadeObject(handMadeFile))
-	r := s.createReadyResource("web")
+	r := s.createReadyResource("web", withExternalName)
 	c.provider.stop()
 	s.patchSpec(r, `{"forProvider": {"bootFileName": null}}`)
 	s.kea.Restart(t)

@@ -34,7 +34,7 @@ func newNarrowing(n testNetwork) *narrowing {
 	n.t.Helper()
 	w := &narrowing{testNetwork: n}
 	fields := jsonObject{"subnetId": n.id, "pools": []jsonObject{{"pool": n.pool()}}}
-	w.subnet = n.createResource(n.newNetworkSubnet("subnet", fields), isReady, isSynced)
+	w.subnet = n.createResource(named(n.newNetworkSubnet("subnet", fields)), isReady, isSynced)
 	w.inside = n.createResource(n.newMachineReservation("inside", insideMachine, n.addressField(10)), isReady)
 
 	w.resize(n.widerPrefix(), isReady, isSynced)
@@ -162,7 +162,7 @@ func TestNarrowingWithWiderFile(t *testing.T) {
 	n := shared.newTestNetwork(t, kea.DHCPv4, func(n testNetwork, o *testenv.KeaOptions) { o.Subnets[0].Prefix = n.widerPrefix() })
 	n.connectToKea(n.kea, "", "")
 	w := &narrowing{testNetwork: n}
-	w.subnet = n.createResource(n.newNetworkSubnet("subnet", jsonObject{"subnet": n.widerPrefix()}), isReady, isSynced)
+	w.subnet = n.createResource(named(n.newNetworkSubnet("subnet", jsonObject{"subnet": n.widerPrefix()})), isReady, isSynced)
 	w.resize(n.prefix(), isReady, isSynced)
 	n.createResource(n.newMachineReservation("inside", insideMachine, n.addressField(10)), isReady)
 

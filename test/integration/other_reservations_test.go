@@ -6,6 +6,8 @@ import (
 	"net"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -57,7 +59,9 @@ func TestGlobalReservations(t *testing.T) {
 	moved := s.createReservation(3, reservationParams{IPAddress: addressOf(23)})
 	s.awaitConditions(moved, syncedButNotReady(v1alpha1.ReasonAddressDiffers, addressOf(13))...)
 	s.awaitOffer(macOf(3), addressOf(13), "global.efi")
-	updateObject(s.fixture, moved, func(r *v1alpha1.KeaReservation) { r.Annotations[v1alpha1.AnnotationKeyAdopt] = "true" })
+	updateObject(s.fixture, moved, func(r *v1alpha1.KeaReservation) {
+		metav1.SetMetaDataAnnotation(&r.ObjectMeta, v1alpha1.AnnotationKeyAdopt, "true")
+	})
 	s.awaitConditions(moved, isReady, hides)
 	s.awaitOffer(macOf(3), addressOf(23), "global.efi")
 

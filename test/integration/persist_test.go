@@ -56,7 +56,7 @@ func TestSaveOnFullDisk(t *testing.T) {
 		}
 		config := n.newConfigRef()
 		n.enableConfigWrite()
-		saved := n.createResource(n.newNetworkSubnet("saved"), isPersisted)
+		saved := n.createResource(named(n.newNetworkSubnet("saved")), isPersisted)
 
 		n.kea.FillDisk(t)
 		createOwner(n)

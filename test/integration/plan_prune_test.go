@@ -54,7 +54,7 @@ func (tc pruneCase) run(t *testing.T, s *lifecycleFixture) {
 	}
 	s.setKeaObject(object)
 	s.awaitSnapshots(2)
-	old := s.createReadyResource("old", tc.changeOld...)
+	old := s.createReadyResource("old", append(tc.changeOld, withExternalName)...)
 
 	next := s.kind.newUnrelatedResource(s.fixture, "next")
 	if tc.renamed {
@@ -74,12 +74,18 @@ func (tc pruneCase) run(t *testing.T, s *lifecycleFixture) {
 	expectEqual(t, "the planned action", pruned.Action, plan.Delete)
 	expectEqual(t, "the planned deletion", len(pruned.Servers) > 0, tc.deletes)
 	expectEqual(t, "the planned rename", pruned.RenamedTo != nil, tc.renamed && !tc.deletes)
+	for _, e := range entries {
+		if e.Action == plan.Blocked {
+			t.Errorf("%s is blocked: %s", e.Name, e.Message)
+		}
+	}
 
 	s.createObject(next)
 	s.deleteObjectAndWait(old)
 	if tc.deletes {
 		s.expectKeaState(keaState{})
 	} else {
+		s.awaitConditions(next, isReady, isSynced)
 		expectEqual(t, "the hand-made setting", s.getKeaObject().nextServer, handMadeServer)
 	}
 }

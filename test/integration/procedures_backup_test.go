@@ -16,12 +16,12 @@ func (s *site) adoptFromGit(flags string) {
 	s.runShell(fmt.Sprintf(`kubectl apply %s -f - <<EOF
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet
-metadata: {name: hand-made}
+metadata: {name: hand-made, annotations: {crossplane.io/external-name: %[3]s}}
 spec: {providerConfigRef: {kind: ClusterProviderConfig, name: %[2]s}, forProvider: {subnet: %[3]s}}
 ---
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
-metadata: {name: camera}
+metadata: {name: camera, annotations: {crossplane.io/external-name: "%[4]s"}}
 spec: {providerConfigRef: {kind: ClusterProviderConfig, name: %[2]s}, forProvider: {subnet: %[3]s, hwAddress: "%[4]s"}}
 EOF`, flags, s.namespace, subnet, camera))
 	s.awaitManagedSite()

@@ -267,6 +267,10 @@ func migrateFromKeaOperator(s *site) {
 	plan := "provider plan --provider-config=ClusterProviderConfig/" + s.namespace
 	s.runShell(fmt.Sprintf("KEA_URL=%s provider doctor\n%s || [ $? = 1 ]", s.kea.URL, plan)) // Status 1 means pending changes.
 	s.startProvider()
+	// Unlike the generated resources, the printer's resource must name its reservation.
+	printerReservation := s.newPrinterReservation("printer")
+	s.awaitConditions(printerReservation, alreadyExists...)
+	s.runShell("kubectl annotate keareservations printer crossplane.io/external-name=" + printer)
 	s.awaitManagedSite()
 	s.runShell(plan + " | grep 'No changes'")
 }

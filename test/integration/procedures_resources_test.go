@@ -31,7 +31,7 @@ var (
 )
 
 func adoptCamera(s *site) {
-	s.createObject(s.newReservation("camera", reservationParams{HWAddress: camera}))
+	s.createObject(named(s.newReservation("camera", reservationParams{HWAddress: camera})))
 }
 
 // runFirstExample runs the README's example for the hand-made subnet.
@@ -47,13 +47,10 @@ const compositionPage = "../examples/composition/README.md"
 
 // preventAdoption creates and deletes the KeaSubnet that a Network would compose for the hand-made subnet.
 func preventAdoption(s *site) {
-	s.runShell(fmt.Sprintf("kubectl patch clusterproviderconfig %s --type=merge --patch='%s'",
-		s.namespace, s.getManualCode(compositionPage, "access:", "default", s.namespace)))
-	s.awaitConfigReady()
 	n := s.newSubnet("shop", subnetParams{Subnet: subnet, Pools: poolIn("10.123.0")})
 	n.Labels = map[string]string{"crossplane.io/composite": "shop"}
 	s.createObject(n)
-	s.awaitConditions(n, syncedButNotReady(v1alpha1.ReasonNotAllowed, "")...)
+	s.awaitConditions(n, alreadyExists...)
 	s.runShell(s.getManualCode(compositionPage, "confirm-removals"))
 	s.deleteObjectAndWait(n)
 }

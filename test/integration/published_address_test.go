@@ -121,7 +121,7 @@ func TestReloadWhileBlocked(t *testing.T) {
 			}
 			relay.Configure(0, &o)
 			fx := newFixture(t, o)
-			r := fx.createReadyReservation(fx.newStaticReservation("vm01", addressOf(40)))
+			r := fx.createReadyReservation(named(fx.newStaticReservation("vm01", addressOf(40))))
 			updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
 				r.Spec.ForProvider.IPAddress = addressOf(50)
 				r.Spec.ForProvider.Hostname = new("vm01")

@@ -133,7 +133,7 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	o := subnetWithID(1)
 	o.Subnets[0].Reservations = []map[string]any{{"hw-address": macOf(1), "ip-address": addressOf(40), "boot-file-name": "file.pxe"}}
 	s := newRelayedSite(t, o, withRelease(time.Hour, keepLeases))
-	r := s.createReservation(1, reservationParams{})
+	r := s.adoptReservation(1, reservationParams{})
 	s.awaitAddress(r, addressOf(40))
 	updateObject(s.fixture, r, withAddress(addressOf(50)))
 	s.awaitAddress(r, addressOf(50))

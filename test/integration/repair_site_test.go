@@ -171,7 +171,7 @@ func (s *repairSite) createResources() {
 		s.resources = append(s.resources, r)
 	}
 	reserve := func(n testNetwork, machine int, fields ...jsonObject) {
-		create(n.newMachineReservation(fmt.Sprint("vm", machine), machine, fields...))
+		create(named(n.newMachineReservation(fmt.Sprint("vm", machine), machine, fields...)))
 		s.machines[n] = append(s.machines[n], machine)
 	}
 	for id := handMadeNetworkID; id <= newNetworkID; id++ {

@@ -47,9 +47,9 @@ func fileWithHost(members jsonObject) func(testNetwork) []testenv.Subnet {
 	}
 }
 
-// createOwner creates the Ready reservation of machine 1 with the address 11.
+// createOwner creates or adopts the Ready reservation of machine 1 with the address 11.
 func createOwner(n testNetwork) lifecycle.Resource {
-	return n.createResource(n.newMachineReservation("owner", 1, n.addressField(11)), isReady)
+	return n.createResource(named(n.newMachineReservation("owner", 1, n.addressField(11))), isReady)
 }
 
 // identifierField returns the fields that name machine 1 by its client ID or DUID.
@@ -66,7 +66,7 @@ func identifierField(n testNetwork) jsonObject {
 // result. It returns the resource of machine 2.
 func giveAddressAway(n testNetwork) lifecycle.Resource {
 	n.createHandMadeHost(2, 11)
-	former := n.createResource(n.newMachineReservation("former", 2, n.addressField(11)), readyOnAllServers...)
+	former := n.createResource(named(n.newMachineReservation("former", 2, n.addressField(11))), readyOnAllServers...)
 	n.pauseResources(former) // The provider would restore the host between the two commands.
 	n.sendCommand("reservation-del", jsonObject{"subnet-id": n.id, "ip-address": n.address(11), "operation-target": inMemory})
 	n.createHandMadeHost(1, 11)
@@ -85,8 +85,8 @@ var reservationRestartCases = []reasonCase{
 		create: func(n testNetwork) lifecycle.Resource {
 			n.createHandMadeHost(2, 12)
 			n.bootMachine(3)
-			n.createResource(n.newMachineReservation("from-file", 1), isReady)
-			n.createResource(n.newMachineReservation("from-memory", 2), isReady)
+			n.createResource(named(n.newMachineReservation("from-file", 1)), isReady)
+			n.createResource(named(n.newMachineReservation("from-memory", 2)), isReady)
 			n.createResource(n.newMachineReservation("pinned", 3), isReady)
 			return n.createResource(n.newMachineReservation("static", 4, n.addressField(14)))
 		},
@@ -114,7 +114,7 @@ var reservationRestartCases = []reasonCase{
 		create: func(n testNetwork) lifecycle.Resource {
 			n.awaitConditions(n.updateFields(createOwner(n), n.addressField(12)), isReady)
 			n.createHandMadeHost(2, 11)
-			r := n.newMachineReservation("only-in-status", 2)
+			r := named(n.newMachineReservation("only-in-status", 2))
 			r.SetManagementPolicies(xpv2.ManagementPolicies{
 				xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionDelete,
 			})
@@ -134,7 +134,7 @@ var reservationRestartCases = []reasonCase{
 		reason: v1alpha1.ReasonIgnoredByKea,
 		file:   fileWithHost(jsonObject{"client-classes": []string{"DROP"}}),
 		create: func(n testNetwork) lifecycle.Resource {
-			return n.createResource(n.newMachineReservation("dropped", 1))
+			return n.createResource(named(n.newMachineReservation("dropped", 1)))
 		},
 	},
 	{
@@ -217,6 +217,14 @@ var reservationRestartCases = []reasonCase{
 		file:     fileWithSubnet,
 		machines: []int{1},
 		create:   giveAddressAway,
+	},
+	{
+		reason:   v1alpha1.ReasonAlreadyExists,
+		file:     fileWithHost(nil),
+		machines: []int{1},
+		create: func(n testNetwork) lifecycle.Resource {
+			return n.createResource(n.newMachineReservation("unnamed", 1, n.addressField(11)))
+		},
 	},
 	{
 		reason:   v1alpha1.ReasonAddressDiffers,

@@ -24,9 +24,9 @@ func dnsField(n testNetwork, host int) jsonObject {
 	return jsonObject{"optionData": []jsonObject{n.dnsOption(host)}}
 }
 
-// createServedSubnet creates a Ready subnet with the reservation of machine 1, and returns the subnet.
+// createServedSubnet creates or adopts a Ready subnet with the reservation of machine 1, and returns the subnet.
 func createServedSubnet(n testNetwork) lifecycle.Resource {
-	s := n.createResource(n.newNetworkSubnet("owner", jsonObject{"subnetId": n.id}, dnsField(n, 56)), isReady)
+	s := n.createResource(named(n.newNetworkSubnet("owner", jsonObject{"subnetId": n.id}, dnsField(n, 56))), isReady)
 	createOwner(n)
 	return s
 }
@@ -97,7 +97,7 @@ var subnetRestartCases = []reasonCase{
 			return []testenv.Subnet{closed}
 		},
 		create: func(n testNetwork) lifecycle.Resource {
-			return n.createResource(n.newNetworkSubnet("closed"))
+			return n.createResource(named(n.newNetworkSubnet("closed")))
 		},
 	},
 	{
@@ -124,6 +124,15 @@ var subnetRestartCases = []reasonCase{
 		machines: []int{1},
 		create: func(n testNetwork) lifecycle.Resource {
 			return replaceSubnetByHand(n, secondNetwork(n).prefix(), n.id)
+		},
+	},
+	{
+		reason:   v1alpha1.ReasonAlreadyExists,
+		file:     fileWithSubnet,
+		machines: []int{1},
+		create: func(n testNetwork) lifecycle.Resource {
+			createOwner(n)
+			return n.createResource(n.newNetworkSubnet("unnamed", dnsField(n, 55)))
 		},
 	},
 	{
@@ -162,7 +171,7 @@ var subnetRestartCases = []reasonCase{
 		machines: []int{1},
 		create: func(n testNetwork) lifecycle.Resource {
 			createOwner(n)
-			return n.createResource(n.newNetworkSubnet("phones", dnsField(n, 55)))
+			return n.createResource(named(n.newNetworkSubnet("phones", dnsField(n, 55))))
 		},
 	},
 	{

@@ -91,7 +91,7 @@ func TestOversizedObjectInKea(t *testing.T) {
 		options := newLargeOptions(64)
 		s.setKeaObject(keaObject{bootFile: firstFile, options: convert.Each(options, convert.OptionOf)})
 		s.awaitSnapshots(2)
-		r := s.createReadyResource("large", withOptions(options...))
+		r := s.createReadyResource("large", withOptions(options...), withExternalName)
 		s.expectKeaState(ownedBy(r, firstFile))
 
 		s.kea.Restart(t)
@@ -127,7 +127,7 @@ func TestOversizedObjectInStatus(t *testing.T) {
 		s := newLifecycleFixture(t, c.environment, kind)
 		s.setKeaObject(keaObject{bootFile: firstFile, options: convert.Each(options, convert.OptionOf)})
 		s.awaitSnapshots(2)
-		all = append(all, restored{s, s.createReadyResource("large", withOptions(options...)), len(options)})
+		all = append(all, restored{s, s.createReadyResource("large", withExternalName, withOptions(options...)), len(options)})
 	}
 	c.provider.stop()
 	for _, one := range all {

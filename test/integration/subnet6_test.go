@@ -168,7 +168,7 @@ func TestSubnet6Adoption(t *testing.T) {
 		return c.Members()
 	}
 	before := read()
-	s := fx.newSubnet6("lab", labPrefix6)
+	s := named(fx.newSubnet6("lab", labPrefix6))
 	fx.createObject(s)
 	fx.awaitConditions(s, readyOnAllServers...)
 	expectEqual(t, "marked", s.Status.AtProvider.Marked, true)
@@ -189,7 +189,7 @@ func TestSubnet6Adoption(t *testing.T) {
 	}
 
 	t.Log("A member of a shared network keeps the inherited rapid-commit, without which Kea would not start again.")
-	member := fx.newSubnet6("member", "2001:db8:68::/64")
+	member := named(fx.newSubnet6("member", "2001:db8:68::/64"))
 	fx.createObject(member)
 	fx.awaitConditions(member, readyOnAllServers...)
 	fx.sendCommand("config-write", jsonObject{})

@@ -26,7 +26,7 @@ func TestHandWrittenSubnet(t *testing.T) {
 			"pools":   []jsonObject{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "client-classes": []string{"KNOWN"}}},
 		},
 	}}})
-	n := fx.createSubnet("office", subnetParams{
+	n := fx.adoptSubnet("office", subnetParams{
 		Subnet:               prefix,
 		DDNSTTLPercent:       new(0.3333333333),
 		DDNSQualifyingSuffix: new("büro.example"),
@@ -75,7 +75,7 @@ func TestAdoptionNamesReplacedPools(t *testing.T) {
 		Pools:  []string{"10.64.3.50-10.64.3.99", "10.64.3.150-10.64.3.250"},
 		Extra:  jsonObject{"option-data": []jsonObject{{"name": "routers", "data": "10.64.3.254"}}},
 	}}})
-	fx.createSubnet("web", subnetParams{
+	fx.adoptSubnet("web", subnetParams{
 		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}},
 		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
 	})

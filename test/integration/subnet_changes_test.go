@@ -170,7 +170,7 @@ func TestSubnetObstacles(t *testing.T) {
 	}
 	all := make([]*v1alpha1.KeaSubnet, len(cases))
 	for i, tc := range cases {
-		all[i] = fx.newSubnet(tc.name, tc.p)
+		all[i] = named(fx.newSubnet(tc.name, tc.p))
 		fx.createObject(all[i])
 	}
 	for i, tc := range cases {

@@ -275,7 +275,7 @@ func TestSubnetAdoptedByPair(t *testing.T) {
 		"subnet": "10.64.3.0/24",
 		"pools":  []jsonObject{{"pool": "10.64.3.4 - 10.64.3.254", "pool-id": 1}},
 	}}})
-	n := p.newSubnet("web", v1alpha1.KeaSubnetParameters{})
+	n := named(p.newSubnet("web", v1alpha1.KeaSubnetParameters{}))
 	p.createObject(n)
 	p.awaitConditions(n, readyOnAllServers...)
 	for _, m := range p.getMembers() {

@@ -230,7 +230,7 @@ func TestRestoreOutsideNetwork(t *testing.T) {
 		}
 		relay.Configure(0, &o)
 		fx := newFixture(t, o)
-		n := fx.createSubnet("web", subnetParams{Subnet: "10.5.0.0/24"})
+		n := fx.adoptSubnet("web", subnetParams{Subnet: "10.5.0.0/24"})
 		fx.awaitConditions(n, readyOnAllServers...)
 		expectEqual(t, "the number of relays that Kea copied", len(fx.getSubnetInKea(n).RelayAddresses), 1)
 

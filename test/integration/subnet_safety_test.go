@@ -42,7 +42,7 @@ func TestInheritedValues(t *testing.T) {
 			return err
 		})
 	}
-	adopted := fx.createSubnet("adopted", subnetParams{Subnet: own.Prefix})
+	adopted := fx.adoptSubnet("adopted", subnetParams{Subnet: own.Prefix})
 	plain := fx.createSubnet("plain", subnetParams{Subnet: "10.7.0.0/24", Pools: poolIn("10.7.0")})
 	joined := fx.createSubnet("joined", subnetParams{Subnet: "10.8.0.0/24", Pools: poolIn("10.8.0"), SharedNetworkName: new("floor")})
 	for _, n := range []*v1alpha1.KeaSubnet{adopted, plain, joined} {
@@ -88,8 +88,8 @@ func TestStartUpChecks(t *testing.T) {
 		{ID: 6, Prefix: "10.6.0.0/24", SharedNetwork: "floor"},
 		{ID: 7, Prefix: "10.7.0.0/24", Extra: jsonObject{"authoritative": false}},
 	}}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
-	refused := fx.createSubnet("refused", subnetParams{Subnet: "10.5.0.0/24", SharedNetworkName: new("floor")})
-	joined := fx.createSubnet("joined", subnetParams{Subnet: "10.7.0.0/24", SharedNetworkName: new("floor")})
+	refused := fx.adoptSubnet("refused", subnetParams{Subnet: "10.5.0.0/24", SharedNetworkName: new("floor")})
+	joined := fx.adoptSubnet("joined", subnetParams{Subnet: "10.7.0.0/24", SharedNetworkName: new("floor")})
 	fx.awaitConditions(refused, isNotReady(v1alpha1.ReasonRefused, `authoritative is true in the subnet but false in shared network "floor"`))
 	fx.awaitConditions(joined, isReady, isPersisted)
 	fx.kea.Restart(t)
@@ -208,7 +208,7 @@ func TestSubnetWarnings(t *testing.T) {
 	pooled := fx.createSubnet("pooled", subnetParams{Subnet: "10.6.0.0/24", Pools: poolIn("10.6.0"), OptionData: routers("10.6.0.100")})
 	outside := fx.createSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
 	boot := fx.createSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
-	nested := fx.createSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
+	nested := fx.adoptSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
 	cut := fx.createSubnet("cut", subnetParams{
 		Subnet:     "10.9.0.0/24",
 		OptionData: []v1alpha1.OptionData{{Name: "domain-name", Data: "a.example,b.example"}},
@@ -253,7 +253,7 @@ func TestRefusedAdoptedSubnet(t *testing.T) {
 	pools := []jsonObject{{"pool": "10.5.0.100 - 10.5.0.150", "client-classes": []string{"KNOWN"}}}
 	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 5, Prefix: "10.5.0.0/24", Extra: jsonObject{"pools": pools}}}})
 	router := v1alpha1.OptionData{Name: "routers", Data: "10.5.0.1"}
-	n := fx.createSubnet("web", subnetParams{
+	n := fx.adoptSubnet("web", subnetParams{
 		Subnet:       "10.5.0.0/24",
 		Pools:        poolIn("10.5.0"),
 		BootFileName: new("a"),

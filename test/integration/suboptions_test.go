@@ -40,9 +40,9 @@ func TestSuboptionOfClassContainer(t *testing.T) {
 	doctor := strings.Join(strings.Fields(runProgram(t, 0, "", "doctor", "--kea-url", s.kea.URL).stdout), " ")
 	expectEqual(t, "the number of warnings in "+doctor, strings.Count(doctor, problem), 3)
 
-	adopted := s.createSubnet("adopted", subnetParams{Subnet: subnet})
-	withPool := s.createSubnet("with-pool", subnetParams{Subnet: "10.124.0.0/24"})
-	for _, r := range []conditionedObject{adopted, withPool, s.createReservation(1, reservationParams{})} {
+	adopted := s.adoptSubnet("adopted", subnetParams{Subnet: subnet})
+	withPool := s.adoptSubnet("with-pool", subnetParams{Subnet: "10.124.0.0/24"})
+	for _, r := range []conditionedObject{adopted, withPool, s.adoptReservation(1, reservationParams{})} {
 		s.awaitConditions(r, isReady, hasWarning(v1alpha1.ReasonOptionProblem, problem))
 	}
 

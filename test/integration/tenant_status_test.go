@@ -90,7 +90,7 @@ func TestRestoreKeepsRights(t *testing.T) {
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Extra: inFile}}}))
 	fx.connectToKea(fx.kea, "", "")
 	fx.createObject(fx.newConfig())
-	r := fx.createReadyReservation(fx.newStaticReservation("adopted", addressOf(40)))
+	r := fx.createReadyReservation(named(fx.newStaticReservation("adopted", addressOf(40))))
 	updateObject(fx, r, withAddress(addressOf(50)))
 	fx.awaitAddress(r, addressOf(50))
 	s := fx.createSubnet("relayed", subnetParams{Subnet: "10.20.1.0/24", Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{"192.0.2.1"}}})

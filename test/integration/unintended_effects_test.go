@@ -124,7 +124,7 @@ func TestDeletionKeepsPrefixes(t *testing.T) {
 	router.Hostname = "router"
 	router.SetDelegatedPrefixes(delegatedPrefixes)
 	fx.createHost(router)
-	r := fx.createReadyReservation6(fx.newReservation6("router", mac, ip6("50")))
+	r := fx.createReadyReservation6(named(fx.newReservation6("router", mac, ip6("50"))))
 	fx.deleteObjectAndWait(r)
 
 	got := fx.getHost(mac)

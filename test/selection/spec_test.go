@@ -115,6 +115,7 @@ func (s spec) copyTo(r lifecycle.Resource) {
 	if s.address.IsValid() {
 		keareservation.Parse(r).SetAddresses([]netip.Addr{s.address})
 	}
+	meta.SetExternalName(r, s.device.ExternalName()) // Otherwise, the resource would leave most hosts of a site alone.
 	if s.adopts {
 		meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	}

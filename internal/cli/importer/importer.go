@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -90,9 +91,10 @@ type Manifest struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	Metadata   struct {
-		Name      string            `json:"name"`
-		Namespace string            `json:"namespace,omitempty"`
-		Labels    map[string]string `json:"labels,omitempty"`
+		Name        string            `json:"name"`
+		Namespace   string            `json:"namespace,omitempty"`
+		Labels      map[string]string `json:"labels,omitempty"`
+		Annotations map[string]string `json:"annotations,omitempty"`
 	} `json:"metadata"`
 	Spec struct {
 		ManagementPolicies xpv2.ManagementPolicies      `json:"managementPolicies,omitempty"`
@@ -266,6 +268,9 @@ func newManifest(o Options, kind string, spec imports.Spec) *Manifest {
 	m := &Manifest{APIVersion: v1alpha1.SchemeGroupVersion.String(), Kind: kind}
 	m.Metadata.Name = spec.Name
 	m.Metadata.Namespace = o.Namespace
+	if spec.ExternalName != "" && !o.SelfContained { // Self-contained manifests are meant for another Kea.
+		m.Metadata.Annotations = map[string]string{meta.AnnotationKeyExternalName: spec.ExternalName}
+	}
 	m.Spec.ProviderConfigRef = o.ProviderConfig
 	m.Spec.ForProvider = spec.ForProvider
 	if !o.Manage {
@@ -325,7 +330,10 @@ func managersOf(k lifecycle.Kind, existing []lifecycle.Resource) map[imports.Key
 	oldest := map[imports.Key]lifecycle.Resource{}
 	names := map[imports.Key]string{}
 	for _, r := range existing {
-		if lifecycle.KindName(r) != k.Info().Name || lifecycle.ObserveOnly(r) {
+		if lifecycle.KindName(r) != k.Info().Name {
+			continue
+		}
+		if lifecycle.ObserveOnly(r) || k.Past(r).AlreadyExists {
 			continue
 		}
 		// A subnet can be known by both its prefix and its ID.

@@ -71,17 +71,20 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 		return r
 	}
 	const all = xpv2.ManagementActionAll
+	unnamed := vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, all)
+	unnamed.SetConditions(lifecycle.Unavailable(string(v1alpha1.ReasonAlreadyExists), ""))
 	const count = "skipped: 1 managed object: keep your existing manifests of the objects that already belong to resources, or add --include-managed to export them\n"
 	const skipped = count + "KeaSubnets: 1, KeaReservations: 0, skipped: 1"
 	for name, tc := range map[string]struct {
 		existing lifecycle.Resource
 		want     string
 	}{
-		"Subnet":      {network, count + "KeaSubnets: 0, KeaReservations: 1, skipped: 1"},
-		"ByPrefix":    {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, all), skipped},
-		"ByID":        {vm(v1alpha1.KeaReservationParameters{SubnetID: new(int64(1))}, all), skipped},
-		"OtherSubnet": {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.1.0/24"}, all), "skipped: 0"},
-		"Observer":    {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, xpv2.ManagementActionObserve), "skipped: 0"},
+		"Subnet":        {network, count + "KeaSubnets: 0, KeaReservations: 1, skipped: 1"},
+		"ByPrefix":      {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, all), skipped},
+		"ByID":          {vm(v1alpha1.KeaReservationParameters{SubnetID: new(int64(1))}, all), skipped},
+		"OtherSubnet":   {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.1.0/24"}, all), "skipped: 0"},
+		"AlreadyExists": {unnamed, "skipped: 0"},
+		"Observer":      {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, xpv2.ManagementActionObserve), "skipped: 0"},
 	} {
 		if got := notesOf(t, Options{Existing: []lifecycle.Resource{tc.existing}}, kea.Reservation{}); !strings.Contains(got, tc.want) {
 			t.Errorf("%s: want %q in:\n%s", name, tc.want, got)

@@ -175,7 +175,7 @@ func (w *yamlWriter) entries(first, indent string, end jsontext.Kind, empty stri
 	return err
 }
 
-// member writes a member of an object. Its name is that of an API field or of the provider's label, and needs no quotes.
+// member writes a member of an object. Its name is that of an API field, a label or an annotation, and needs no quotes.
 func (w *yamlWriter) member(indent string) error {
 	name, err := w.in.ReadToken()
 	if err != nil {

@@ -45,7 +45,7 @@ func newKea6(t *testing.T, owners ...string) *keatest.Server {
 
 // TestDualStack plans without a cluster. The resources of both kinds share names and devices.
 func TestDualStack(t *testing.T) {
-	manifests := host("same", 1, "") + host6("same", 1, "ipAddresses: ['2001:DB8:0::01']") + host6("adopts", 2, "hostname: vm2") +
+	manifests := host("same", 1, "") + host6("same", 1, "ipAddresses: ['2001:DB8:0::01']") + host6(named("adopts", device(2)), 2, "hostname: vm2") +
 		host6("renamed", 3, "") + host6("new", 4, "ipAddresses: ['2001:db8::40', '2001:db8::41']") +
 		host6("second-address-taken", 5, "ipAddresses: ['2001:db8::50', '2001:db8::41']") + host6("no-lease", 6, "") +
 		host6("options", 7, "ipAddresses: ['2001:db8::70'], optionData: [{name: dns-servers, data: '2001:db8::53'}, {name: routers, data: x}]")

@@ -92,6 +92,11 @@ func host(meta string, n int, fields string, spec ...string) string {
 	return resource("KeaReservation", meta, fmt.Sprintf("subnet: 10.0.0.0/24, hwAddress: '%s', %s", device(n), fields), spec...)
 }
 
+// named returns the metadata of a resource with an external name.
+func named(meta, externalName string) string {
+	return fmt.Sprintf("%s, annotations: {crossplane.io/external-name: '%s'}", meta, externalName)
+}
+
 // allocate returns the field that allocates from a range in 10.0.0.0/24.
 func allocate(first, last int) string {
 	return fmt.Sprintf("allocate: {first: 10.0.0.%d, last: 10.0.0.%d}", first, last)
@@ -198,9 +203,14 @@ func TestOutput(t *testing.T) {
 					ValidLifetime: time.Hour,
 				})
 			},
-			manifests: host("new", 1, "ipAddress: 10.0.0.1, hostname: vm1") + host("adopts", 2, "hostname: vm2") + host("moves", 3, "ipAddress: 10.0.0.108") +
+			manifests: host("new", 1, "ipAddress: 10.0.0.1, hostname: vm1") + host(named("adopts", device(2)), 2, "hostname: vm2") + host("moves", 3, "ipAddress: 10.0.0.108") +
 				host("same", 4, "") + host("taken", 6, "ipAddress: 10.0.0.5") + host("no-lease", 7, "") + "{apiVersion: v1, kind: Secret}",
 			status: 1,
+		},
+		"already-exists": {
+			servers:   [][]kea.Reservation{{existing(1, "by-hand", "")}},
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.0.0/24, pools: []") + host("vm", 1, "hostname: vm1"),
+			status:    1,
 		},
 		"new-subnet": {
 			servers: [][]kea.Reservation{nil},
@@ -237,7 +247,7 @@ func TestOutput(t *testing.T) {
 			servers: [][]kea.Reservation{{existing(10, "", "")}},
 			prepare: func(_ *testing.T, keas []*keatest.Server) { keas[0].SetSubnets(keatest.Subnet(1, "10.0.0.0/24")) },
 			manifests: host("first", 1, allocate(10, 13)) + host("second", 2, allocate(10, 13)) + host("no-pool", 3, "allocate: {}") +
-				host("later", 4, "ipAddress: 10.0.0.11") + host("paused", 5, "ipAddress: 10.0.0.12", "managementPolicies: []") + host("existing", 10, allocate(10, 13)),
+				host("later", 4, "ipAddress: 10.0.0.11") + host("paused", 5, "ipAddress: 10.0.0.12", "managementPolicies: []") + host(named("existing", device(10)), 10, allocate(10, 13)),
 			status: 1,
 		},
 		// The pool of the planned subnet has two addresses besides that of the router.

@@ -52,6 +52,7 @@ func TestProviderFollowsPlan(t *testing.T) {
 	}
 	for _, want := range []string{
 		"KeaSubnet create", "KeaSubnet adopt", "KeaSubnet change", "KeaSubnet unchanged", "KeaSubnet blocked SubnetOverlaps", "KeaSubnet blocked OwnedByAnother",
+		"KeaSubnet blocked AlreadyExists", "KeaReservation blocked AlreadyExists",
 		"KeaReservation create", "KeaReservation adopt", "KeaReservation change", "KeaReservation unchanged", "KeaReservation waiting AwaitingLease",
 		"KeaReservation blocked AddressConflict", "KeaReservation blocked AddressDiffers", "KeaReservation blocked SubnetNotFound",
 		"KeaReservation blocked NoFreeAddress", "ip-address " + dryrun.Allocated, "client-id create", "duid adopt", "circuit-id change",

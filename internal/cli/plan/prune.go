@@ -73,23 +73,23 @@ func (p *planner) deleteAll(ctx context.Context, pruned, remaining []lifecycle.R
 	for _, r := range remaining {
 		staying = append(staying, p.newItem(r, nil))
 	}
-	references := map[string]*Reference{}
+	successors := map[string]*item{}
 	for _, it := range staying {
 		if it.kind == p.kind {
 			p.index(it.resource)
-			references[lifecycle.Name(it.resource)] = &it.entry.Reference
+			successors[lifecycle.Name(it.resource)] = it
 		}
 	}
 	for _, r := range pruned {
 		if p.isOwnKind(r) {
-			entries = append(entries, p.delete(ctx, r, references))
+			entries = append(entries, p.delete(ctx, r, successors))
 		}
 	}
 	return entries
 }
 
-// delete runs the deletion of a resource in the dry run. references contains its possible successors by name.
-func (p *planner) delete(ctx context.Context, r lifecycle.Resource, references map[string]*Reference) *Entry {
+// delete runs the deletion of a resource in the dry run. successors contains its possible successors by name.
+func (p *planner) delete(ctx context.Context, r lifecycle.Resource, successors map[string]*item) *Entry {
 	e := p.newItem(r, nil).entry
 	e.Action = Delete
 	e.Object = kea.Printable(p.kind.Describe(r).String())
@@ -113,7 +113,9 @@ func (p *planner) delete(ctx context.Context, r lifecycle.Resource, references m
 		e.Action = Unknown
 		e.Message = kea.Printable("the resource would be pruned: " + err.Error())
 	case write.Successor != "":
-		e.RenamedTo = references[write.Successor]
+		successor := successors[write.Successor]
+		p.inheritExternalName(successor.resource, r)
+		e.RenamedTo = &successor.entry.Reference
 		e.Message = "renamed to " + write.Successor + ", which inherits the object in Kea"
 	case !lifecycle.Allows(r, xpv2.ManagementActionDelete):
 		e.Message = "the object stays in Kea, because spec.managementPolicies does not allow Delete"
@@ -127,6 +129,17 @@ func (p *planner) delete(ctx context.Context, r lifecycle.Resource, references m
 		}
 	}
 	return e
+}
+
+// inheritExternalName lets a successor adopt an object without an ownership marker. In a cluster, the successor
+// is reconciled while its predecessor still exists; see lifecycle.Rivals.CreateOnly.
+func (p *planner) inheritExternalName(successor, predecessor lifecycle.Resource) {
+	if !lifecycle.Manages(predecessor, p.kind.Past(predecessor).Management) {
+		return
+	}
+	if name, err := p.kind.ExternalName(successor); err == nil {
+		meta.SetExternalName(successor, name)
+	}
 }
 
 func (e *Entry) block(reason xpv2.ConditionReason, message string) {

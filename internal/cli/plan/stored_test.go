@@ -53,7 +53,7 @@ func TestDuplicateOfUnmarkedObject(t *testing.T) {
 	opaque := existing(1, "", "")
 	opaque.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false)}}
 	first := host("a", 1, "")
-	second := host("b, namespace: other", 1, "")
+	second := host(named("b, namespace: other", device(1)), 1, "")
 	for name, tc := range map[string]struct {
 		stored, planned string
 		warnings        int

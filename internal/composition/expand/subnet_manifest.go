@@ -19,7 +19,8 @@ import (
 )
 
 // NewSubnet returns the KeaSubnet of a network that Kea does not have yet. It returns an error if
-// the template or the gateway does not fit the network.
+// the template or the gateway does not fit the network. The KeaSubnet has no external name, so that the
+// template never replaces the settings of a subnet that someone adds meanwhile.
 func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, t SubnetTemplates) (s lifecycle.Resource, err error) {
 	s = emptySubnet(nn, name, at)
 	switch s := s.(type) {
@@ -41,6 +42,7 @@ func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.Namespace
 func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) lifecycle.Resource {
 	s := emptySubnet(nn, name, at)
 	s.SetAnnotations(map[string]string{v1alpha1.AnnotationKeySettingsInKea: "all settings"})
+	meta.SetExternalName(s, at.Prefix.String())
 	*keasubnet.PrefixField(s) = at.Prefix.String()
 	s.SetManagementPolicies(xpv2.ManagementPolicies{
 		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
@@ -53,8 +55,10 @@ func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Name
 func replacementOf(deleted lifecycle.Resource, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) lifecycle.Resource {
 	s := emptySubnet(nn, name, at)
 	copySubnetSpec(s, deleted)
-	if value, ok := deleted.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea]; ok {
-		s.SetAnnotations(map[string]string{v1alpha1.AnnotationKeySettingsInKea: value})
+	for _, key := range []string{v1alpha1.AnnotationKeySettingsInKea, meta.AnnotationKeyExternalName} {
+		if value, ok := deleted.GetAnnotations()[key]; ok {
+			meta.AddAnnotations(s, map[string]string{key: value})
+		}
 	}
 	return s
 }

@@ -22,7 +22,10 @@ import (
 // mayReplace reports whether a NetworkNamespace replaces a KeaSubnet with a copy of its spec. That
 // happens only within a namespace, because any tenant can create a KeaSubnet and delete it.
 func mayReplace(nn *vitistack.NetworkNamespace, s lifecycle.Resource) bool {
-	return needsSuccessor(s) && s.GetNamespace() == nn.Namespace
+	if !needsSuccessor(s) || s.GetNamespace() != nn.Namespace {
+		return false
+	}
+	return !subnetPast(s).AlreadyExists // A copy would report the same. See planSuccessor.
 }
 
 // needsSuccessor reports whether a KeaSubnet was generated and is being deleted.
@@ -34,7 +37,7 @@ func needsSuccessor(s lifecycle.Resource) bool {
 	return generated && meta.WasDeleted(s)
 }
 
-// planSuccessor returns the plan for a network whose KeaSubnet is being deleted in another namespace. The
+// planSuccessor returns the plan for a network whose KeaSubnet is being deleted, and cannot be copied. The
 // successor adopts the subnet as Kea has it, and reports if spec.access forbids that. A NetworkNamespace
 // in the deleted KeaSubnet's own namespace takes precedence.
 func (p SubnetPolicy) planSuccessor(deleted lifecycle.Resource, nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) SubnetPlan {
@@ -77,7 +80,7 @@ func FromTemplate(nn *vitistack.NetworkNamespace, s lifecycle.Resource, at netwo
 	out := s.DeepCopyObject().(lifecycle.Resource)
 	copySubnetSpec(out, fresh)
 	out.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
-	meta.RemoveAnnotations(out, v1alpha1.AnnotationKeySettingsInKea)
+	meta.RemoveAnnotations(out, v1alpha1.AnnotationKeySettingsInKea, meta.AnnotationKeyExternalName)
 	return out, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -43,6 +44,37 @@ func editSpec(s *v1alpha1.KeaSubnet)     { s.Spec.ForProvider.BootFileName = new
 
 func markBlocked(s *v1alpha1.KeaSubnet) {
 	s.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonOwnedByAnother})
+}
+
+func markAlreadyExists(s *v1alpha1.KeaSubnet) {
+	s.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonAlreadyExists})
+}
+
+// TestExternalNameOfGeneratedSubnet checks that only a KeaSubnet without the template's settings adopts a subnet.
+func TestExternalNameOfGeneratedSubnet(t *testing.T) {
+	nn := networkIn("web", 1)
+	adopter := adopterOf(nn)
+	created, err := NewSubnet(nn, nn.Name, target(reused), SubnetTemplates{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	converted, err := FromTemplate(nn, adopter, target(reused), SubnetTemplates{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, tc := range map[string]struct {
+		s    lifecycle.Resource
+		want string
+	}{
+		"Adopting":    {adopter, reused},
+		"Replacement": {replacementOf(adopter, nn, "next", target(reused)), reused},
+		"New":         {created, ""},
+		"Converted":   {converted, ""},
+	} {
+		if got := meta.GetExternalName(tc.s); got != tc.want {
+			t.Errorf("%s: got the external name %q, want %q", name, got, tc.want)
+		}
+	}
 }
 
 func TestSuccessorInOtherNamespace(t *testing.T) {
@@ -90,6 +122,12 @@ func TestSuccessorInOtherNamespace(t *testing.T) {
 			nn:     old,
 			all:    subnets{deleted, adopterOf(next, markBlocked)},
 			want:   deleted,
+		},
+		"AlreadyExists": {
+			reason: "The successor of a KeaSubnet that has found a hand-made subnet keeps the settings of that subnet.",
+			nn:     old,
+			all:    subnets{adopterOf(old, editSpec, markAlreadyExists, markDeleted)},
+			want:   adopterOf(old),
 		},
 		"UndoneTooLate": {reason: "A subnet that was taken over is shared.", nn: old, all: subnets{deleted, adopterOf(next, markObserved)}},
 	}

@@ -24,10 +24,12 @@ func (s environment) desiredWithPrecedence(mg *Reservation, scope lifecycle.Scop
 	if err != nil {
 		return desired, err
 	}
-	if desired.Adopt && !desired.Grant.Denies(desired.Subnet) {
-		rivals := s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) })
-		desired.Adopt, desired.Others.Protected = rivals.Adoption()
+	if desired.Grant.Denies(desired.Subnet) {
+		return desired, nil
 	}
+	rivals := s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) })
+	desired.Adopt, desired.Others.Protected = rivals.Adoption()
+	desired.CreateOnly = rivals.CreateOnly()
 	return desired, nil
 }
 
@@ -62,6 +64,6 @@ func (e *external) reportUnmarkedAdoption(mg *Reservation, o apply.Observation) 
 		return
 	}
 	if apply.LogUnmarkedAdoption(e.scope.Servers, e.desired) {
-		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation))
+		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation, mg.Device.ExternalName()))
 	}
 }

@@ -221,7 +221,7 @@ func (e *external) applySpec(ctx context.Context, action xpv2.ManagementAction) 
 	desired.Past.MayWithdraw = true
 	result, err := apply.Apply(ctx, e.scope.Servers, desired)
 	if result.Adopted {
-		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation, result.Changes...))
+		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation, mg.Device.ExternalName(), result.Changes...))
 	}
 	for _, text := range result.Warnings {
 		e.Recorder.Event(mg.Resource, lifecycle.ContentLost(text))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -74,6 +75,8 @@ func observeAndUpdate(t *testing.T, e *external, mg *v1alpha1.KeaReservation) {
 	}
 }
 
+func withExternalName(mg *v1alpha1.KeaReservation) { meta.SetExternalName(mg, apiMAC) }
+
 // TestAdoptionEvent checks that there is one event whenever deleting the resource would delete a
 // hand-made reservation.
 func TestAdoptionEvent(t *testing.T) {
@@ -100,7 +103,7 @@ func TestAdoptionEvent(t *testing.T) {
 					OptionData: tc.options,
 				})
 				sets, set := setOf(t, k)
-				mg := wanted(tc.change)
+				mg := wanted(tc.change, withExternalName)
 				var events eventLog
 				for range 2 {
 					observeAndUpdate(t, connect(t, environmentOf(sets, cacheOf(t, mg)), lifecycle.Scope{Servers: set}, &events, mg), mg)
@@ -125,7 +128,7 @@ func TestContentLost(t *testing.T) {
 			OptionData: []kea.OptionData{{Code: 43, Data: "0104", CSVFormat: new(false)}},
 		})
 		sets, set := setOf(t, k)
-		mg := wanted(address(ip50.String()))
+		mg := wanted(address(ip50.String()), withExternalName)
 		var events eventLog
 		all := environmentOf(sets, cacheOf(t, mg))
 		observeAndUpdate(t, connect(t, all, lifecycle.Scope{Servers: set}, &events, mg), mg)

@@ -56,7 +56,7 @@ func FuzzDesired(f *testing.F) {
 			t.Errorf("servers are called %q", lifecycle.Abandoned(mg))
 		}
 		meta.SetExternalName(mg, external)
-		if err := V4.SetExternalName(mg); err == nil && meta.GetExternalName(mg) != desired.Device.Value {
+		if name, err := V4.ExternalName(mg); err == nil && name != desired.Device.Value {
 			t.Errorf("the external name %q is taken for %s", external, desired.Device)
 		}
 	})

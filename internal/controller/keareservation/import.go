@@ -193,10 +193,11 @@ func (im *importer) importReservation(h *host) error {
 	im.DependOnContext("reservations", r.UserContext)
 	inMemory := slices.ContainsFunc(h.copies, func(c hostCopy) bool { return c.place == kea.TargetMemory })
 	im.Specs = append(im.Specs, imports.Spec{
-		Name:        reservationName(h.hostKey, r.Hostname),
-		ForProvider: spec,
-		Owner:       owner,
-		InMemory:    inMemory,
+		Name:         reservationName(h.hostKey, r.Hostname),
+		ExternalName: h.device.ExternalName(),
+		ForProvider:  spec,
+		Owner:        owner,
+		InMemory:     inMemory,
 	})
 	return nil
 }

@@ -3,7 +3,6 @@
 package keareservation
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -69,20 +68,17 @@ func (*kind) Subnet(r lifecycle.Resource) (kea.SubnetRef, error) {
 	return mg.Subnet, mg.subnetErr
 }
 
-// SetExternalName implements lifecycle.Kind. The external name is the device's identifier in its canonical
-// form. Another external name is an error.
-func (*kind) SetExternalName(r lifecycle.Resource) error {
+// ExternalName implements lifecycle.Kind. The external name is the device's identifier in its canonical form.
+func (*kind) ExternalName(r lifecycle.Resource) (string, error) {
 	mg := Parse(r)
-	name := meta.GetExternalName(r)
 	if mg.deviceErr != nil {
-		return mg.deviceErr
+		return "", mg.deviceErr
 	}
+	name := meta.GetExternalName(r)
 	if parsed, _ := kea.ParseExternalName(name); name != "" && parsed != mg.Device {
-		return fmt.Errorf("cannot use the external name %q: it must be %s, which identifies the device; correct the annotation %s or leave it out",
-			name, mg.Device.ExternalName(), meta.AnnotationKeyExternalName)
+		return "", lifecycle.WrongExternalName(r, mg.Device.ExternalName())
 	}
-	meta.SetExternalName(r, mg.Device.ExternalName())
-	return nil
+	return mg.Device.ExternalName(), nil
 }
 
 // ExternalKey implements lifecycle.Kind. The key is the topic of the device.

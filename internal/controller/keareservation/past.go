@@ -100,12 +100,13 @@ func (r *Reservation) Past() Past {
 // common returns the part of the past that all kinds have.
 func (p Past) common() lifecycle.CommonPast {
 	return lifecycle.CommonPast{
-		Management:   p.Management,
-		Existed:      p.Existed,
-		WriteStarted: p.WriteStarted,
-		Denied:       p.Obstacle == decide.NoAccess,
-		Blocked:      p.Obstacle != decide.NoObstacle,
-		Waiting:      p.Obstacle == decide.NoLease || p.Obstacle == decide.NoSubnet || p.Obstacle == decide.NoServer,
+		Management:    p.Management,
+		Existed:       p.Existed,
+		WriteStarted:  p.WriteStarted,
+		Denied:        p.Obstacle == decide.NoAccess,
+		Blocked:       p.Obstacle != decide.NoObstacle,
+		Waiting:       p.Obstacle == decide.NoLease || p.Obstacle == decide.NoSubnet || p.Obstacle == decide.NoServer,
+		AlreadyExists: p.Obstacle == decide.Unadopted,
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -27,11 +26,13 @@ var (
 )
 
 // wanted returns a fully managed KeaReservation, and applies the change to it.
-func wanted(change func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
+func wanted(changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	mg := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", Generation: 3}}
 	mg.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
 	mg.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: "10.123.0.0/24", HWAddress: "00:02:12:34:56:78"}
-	change(mg)
+	for _, change := range changes {
+		change(mg)
+	}
 	return mg
 }
 
@@ -582,38 +583,6 @@ func TestExists(t *testing.T) {
 			got := want{exists(Parse(tc.mg), tc.o, Parse(tc.mg).Past()), upToDate(Parse(tc.mg), tc.o)}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
-			}
-		})
-	}
-}
-
-func TestSetExternalName(t *testing.T) {
-	cases := map[string]struct {
-		reason  string
-		name    string
-		missing bool
-		failed  bool
-	}{
-		"None":    {reason: "A missing external name is set to the hardware address.", missing: true},
-		"Right":   {reason: "An external name in Kea's hardware address format is left unchanged.", name: "00:02:12:34:56:78"},
-		"Spelled": {reason: "An external name in another hardware address format is normalized.", name: "00-02-12-34-56-78", missing: true},
-		"Wrong": {
-			reason: "An external name with another device's hardware address is an error.",
-			name:   "00:02:12:34:56:79",
-			failed: true,
-		},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			mg := wanted(func(mg *v1alpha1.KeaReservation) {
-				if tc.name != "" {
-					mg.SetAnnotations(map[string]string{"crossplane.io/external-name": tc.name})
-				}
-			})
-			err := V4.SetExternalName(mg)
-			missing := tc.name != apiMAC && meta.GetExternalName(mg) == apiMAC
-			if missing != tc.missing || (err != nil) != tc.failed {
-				t.Errorf("%s\nsetExternalName(...): %t, %v", tc.reason, missing, err)
 			}
 		})
 	}

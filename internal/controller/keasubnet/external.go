@@ -44,6 +44,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	desired.NamespaceDeleted = scope.NamespaceDeleted
 	desired.Abandon = lifecycle.Abandoned(mg)
 	desired.Adopt, desired.Protected = rivals.Adoption()
+	desired.CreateOnly = rivals.CreateOnly()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
 	e := &external{scope: scope, desired: desired, rivals: rivals, recorder: env.Recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}
@@ -107,7 +108,7 @@ func (e *external) announceUnmarkedAdoption(mg lifecycle.Resource, p decide.Plan
 	}
 	isUnmarked := apply.LogUnmarkedAdoption(e.scope.Servers, e.desired, p)
 	if isUnmarked {
-		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
+		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet, e.desired.Prefix.String()))
 	}
 }
 
@@ -221,7 +222,7 @@ func (e *external) plan(ctx context.Context) (decide.Plan, error) {
 func (e *external) applySpec(ctx context.Context, mg lifecycle.Resource) error {
 	result, err := apply.Apply(ctx, e.scope.Servers, e.desired)
 	if result.Adopted {
-		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet, result.Changes...))
+		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet, e.desired.Prefix.String(), result.Changes...))
 	}
 	if p, readErr := apply.Observe(ctx, e.scope.Servers, e.desired); readErr == nil {
 		e.setStatus(mg, p)

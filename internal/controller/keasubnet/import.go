@@ -165,10 +165,11 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	parents.addDependencies(out, spec)
 	_, forProvider := newResource(from.Set.Family(), spec)
 	out.Specs = append(out.Specs, imports.Spec{
-		Name:        "subnet-" + imports.PrefixInName(prefix),
-		ForProvider: forProvider,
-		Owner:       owner,
-		InMemory:    true,
+		Name:         "subnet-" + imports.PrefixInName(prefix),
+		ExternalName: prefix.String(),
+		ForProvider:  forProvider,
+		Owner:        owner,
+		InMemory:     true,
 	})
 	return nil
 }

@@ -4,6 +4,7 @@ package keasubnet
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -71,13 +72,25 @@ func (*kind) Subnet(r lifecycle.Resource) (kea.SubnetRef, error) {
 	return kea.SubnetRef{Prefix: prefix}, err
 }
 
-// SetExternalName implements lifecycle.Kind. The external name is the prefix.
-func (k *kind) SetExternalName(r lifecycle.Resource) error {
-	subnet, err := k.Subnet(r)
-	if err == nil {
-		meta.SetExternalName(r, subnet.Prefix.String())
+// ExternalName implements lifecycle.Kind. The external name is the prefix. A name that overlaps the prefix stays,
+// because the manifest of a resized subnet may still contain it.
+func (k *kind) ExternalName(r lifecycle.Resource) (string, error) {
+	prefix, err := prefixOf(r)
+	if err != nil {
+		return "", err
 	}
-	return err
+	name := meta.GetExternalName(r)
+	named, _ := netip.ParsePrefix(name)
+	switch {
+	case named.Overlaps(prefix):
+		return name, nil
+	case name == "":
+		return prefix.String(), nil
+	case lifecycle.NeedsExternalName(r, k.Past(r)):
+		return prefix.String(), nil // A widening and a narrowing can move the prefix away from the name.
+	default:
+		return "", lifecycle.WrongExternalName(r, prefix.String())
+	}
 }
 
 // ExternalKey implements lifecycle.Kind. The key is the topic of the subnet's configuration.

@@ -29,11 +29,12 @@ func pastOf(mg lifecycle.Resource) (out past) {
 	last := statusOf(mg)
 	out.obstacle, _ = decide.ObstacleOf(string(lifecycle.ObservedReady(mg).Reason))
 	out.common = lifecycle.CommonPast{
-		Management:   last.Management,
-		Existed:      last.SubnetID != nil,
-		WriteStarted: !meta.GetExternalCreatePending(mg).IsZero(),
-		Blocked:      out.obstacle != decide.NoObstacle,
-		Denied:       out.obstacle == decide.NoAccess,
+		Management:    last.Management,
+		Existed:       last.SubnetID != nil,
+		WriteStarted:  !meta.GetExternalCreatePending(mg).IsZero(),
+		Blocked:       out.obstacle != decide.NoObstacle,
+		Denied:        out.obstacle == decide.NoAccess,
+		AlreadyExists: out.obstacle == decide.Unadopted,
 	}
 	if last.Management == "" && out.common.Existed && legacyManaged(mg, last) {
 		out.common.Management = v1alpha1.ManagementManaged

@@ -26,7 +26,7 @@ func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
 	status.Management = lifecycle.NextManagement(mg, pastOf(mg).common, objectState(mg, p))
 	storeStatus(mg, status)
 	lifecycle.SetConditions(mg, ready(p), replicated(p))
-	if p.Observed != nil {
+	if p.Observed != nil && p.State != decide.AlreadyExists {
 		lifecycle.SetConditions(mg, persisted(saved))
 	}
 	p.Warnings = withLossWarning(p)
@@ -49,10 +49,11 @@ func objectState(mg lifecycle.Resource, p decide.Plan) lifecycle.ObjectState {
 }
 
 // atProvider returns the subnet as Kea has it. The last observation is kept if Kea has lost the subnet
-// or the subnet belongs to another resource.
+// or the subnet belongs to someone else.
 func atProvider(last Status, p decide.Plan) Status {
 	out := last
-	if p.Observed != nil && p.State != decide.OwnedByAnother && p.State != decide.IDsDiffer {
+	belongsToAnother := p.State == decide.OwnedByAnother || p.State == decide.AlreadyExists
+	if p.Observed != nil && !belongsToAnother && p.State != decide.IDsDiffer {
 		out = SubnetStatus(decide.Reopened(*p.Observed))
 		out.InheritedFields = p.Inherited
 		out.Marked = p.Marked

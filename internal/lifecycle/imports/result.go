@@ -94,6 +94,8 @@ type Problem struct {
 type Spec struct {
 	Name        string
 	ForProvider any
+	// ExternalName names the existing object. It is empty for an object that Kea does not have yet.
+	ExternalName string
 	// Owner is the resource that manages the object, or the zero value. Its name replaces Name.
 	Owner ownership.Owner
 	// InMemory means that a server has the object in its memory, and so perhaps in its configuration file.

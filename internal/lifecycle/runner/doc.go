@@ -17,9 +17,9 @@
 //   - finalizer saves the finalizer, the annotations and the late-initialized address in one patch,
 //     because the API server must have all three before Kea changes.
 //   - trackedClient records the external client's errors, which the scheduler needs and the runtime
-//     does not return. It saves the changes that Create and Update make to the spec, which the
-//     runtime discards. It sets crossplane.io/external-create-pending before an Update too, because
-//     adoption starts with Update.
+//     does not return. After Create and Update, it saves the external name and the changes to the
+//     spec, which the runtime discards. It sets crossplane.io/external-create-pending before an Update
+//     too, because adoption starts with Update.
 //   - scheduler suspends retries while Kea is down, because the resources are enqueued when a server
 //     returns. It runs the reconciler a second time after a resource is created, becomes Ready or is
 //     deleted, to record the time to readiness or to remove the finalizer without a backoff.

@@ -156,7 +156,7 @@ func newFakeKind(l *fakeExternal) *fakeKind {
 }
 
 func (k *fakeKind) Info() *lifecycle.Info                          { return &k.info }
-func (*fakeKind) SetExternalName(lifecycle.Resource) error         { return nil }
+func (*fakeKind) ExternalName(lifecycle.Resource) (string, error)  { return "", nil }
 func (*fakeKind) Subnet(lifecycle.Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
 func (*fakeKind) ExternalKey(r lifecycle.Resource) mirror.Topic {
 	return externalKeyOf(r.(*testResource))

@@ -24,16 +24,16 @@ func TestEventLimits(t *testing.T) {
 		recorder := newQuietRecorder(p)
 		for _, e := range []event.Event{
 			event.Normal("UpdatedExternalResource", ""),
-			lifecycle.Adopted(r, "subnet"),
+			lifecycle.Adopted(r, "subnet", "10.0.0.0/24"),
 			event.Warning("Failed", errors.New("boom")),
 		} {
 			for range 100 {
 				recorder.WithAnnotations().Event(r, e)
 			}
 		}
-		recorder.Event(r, lifecycle.Adopted(r, "subnet", kea.Difference{Field: "pool", Observed: "10.0.0.0/25"})) // This event is a warning.
+		recorder.Event(r, lifecycle.Adopted(r, "subnet", "10.0.0.0/24", kea.Difference{Field: "pool", Observed: "10.0.0.0/25"})) // This event is a warning.
 		r.SetProviderConfigReference(&xpv2.ProviderConfigReference{Name: "another"})
-		recorder.Event(r, lifecycle.Adopted(r, "subnet"))
+		recorder.Event(r, lifecycle.Adopted(r, "subnet", "10.0.0.0/24"))
 		got := map[event.Reason]int{}
 		for _, reason := range p.events {
 			got[reason]++

@@ -50,7 +50,7 @@ func ReconcileOnce(ctx context.Context, k lifecycle.ControllerKind, all lifecycl
 	if policy.Validate() != nil { // Its message lists the policies in random order.
 		return out, &SpecError{unsupportedPolicies(mg.GetManagementPolicies(), policiesEnabled)}
 	}
-	if err := k.SetExternalName(mg); err != nil && !meta.WasDeleted(mg) {
+	if err := lifecycle.SetExternalName(k, mg); err != nil && !meta.WasDeleted(mg) {
 		return out, &SpecError{err}
 	}
 	scope := lifecycle.Scope{

@@ -54,7 +54,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		managed.WithMinPollInterval(minPoll),
 		managed.WithPollIntervalHook(withJitter),
 
-		// The external name follows from the spec, and Kea shows a write immediately. Observe therefore
+		// The spec identifies the object, and Kea shows a write immediately. Observe therefore
 		// finds the result of any Create, and no annotation has to record it.
 		managed.WithDeterministicExternalName(true),
 		managed.WithCreationGracePeriod(0),
@@ -67,7 +67,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		options = append(options, managed.WithManagementPolicies())
 	}
 	if o.ChangeLogger != nil {
-		options = append(options, managed.WithChangeLogger(o.ChangeLogger))
+		options = append(options, managed.WithChangeLogger(namingChangeLogger{o.ChangeLogger, c.kind}))
 	}
 	kind := resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name))
 	return &scheduler{
@@ -79,13 +79,13 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 	}
 }
 
-// externalNameInitializer sets the external name in memory. The finalizer's patch saves the name.
+// externalNameInitializer runs lifecycle.SetExternalName in memory. The finalizer's patch saves the name.
 func externalNameInitializer(k lifecycle.ControllerKind) managed.InitializerFn {
 	return func(ctx context.Context, mg resource.Managed) error {
 		if meta.WasDeleted(mg) {
 			return nil // A wrong external name must not block the deletion.
 		}
-		return stateFrom(ctx).track(k.SetExternalName(mg.(lifecycle.Resource)))
+		return stateFrom(ctx).track(lifecycle.SetExternalName(k, mg.(lifecycle.Resource)))
 	}
 }
 

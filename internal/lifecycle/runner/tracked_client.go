@@ -70,6 +70,10 @@ func (c *trackedClient) Observe(ctx context.Context, mg lifecycle.Resource) (man
 	if err != nil || meta.WasDeleted(mg) {
 		return o, c.state.track(err)
 	}
+	// The resource may have found its ownership marker, and manage the object from now on.
+	if err := lifecycle.SetExternalName(c.kind, mg); err != nil {
+		return o, c.state.track(err)
+	}
 	if creates, updates := nextWrite(o, policyOf(mg, c.policiesEnabled)); creates || updates {
 		c.prepareWrite(mg)
 	} else {
@@ -101,7 +105,7 @@ func (c *trackedClient) prepareWrite(mg lifecycle.Resource) {
 // Create implements managed.TypedExternalClient.
 func (c *trackedClient) Create(ctx context.Context, mg lifecycle.Resource) (managed.ExternalCreation, error) {
 	creation, err := locked(ctx, c.locks, mg, c.external.Create)
-	err = errors.Join(err, c.saveSpec(ctx, mg))
+	err = errors.Join(err, c.saveAfterWrite(ctx, mg))
 	ready := mg.GetCondition(xpv2.TypeReady)
 	inconclusive := ready.Reason == xpv2.ReasonUnavailable || ready.Reason == xpv2.ReasonCreating
 	if ready.ObservedGeneration == mg.GetGeneration() && !inconclusive {
@@ -114,18 +118,19 @@ func (c *trackedClient) Create(ctx context.Context, mg lifecycle.Resource) (mana
 // Update implements managed.TypedExternalClient.
 func (c *trackedClient) Update(ctx context.Context, mg lifecycle.Resource) (managed.ExternalUpdate, error) {
 	update, err := locked(ctx, c.locks, mg, c.external.Update)
-	err = errors.Join(err, c.saveSpec(ctx, mg))
+	err = errors.Join(err, c.saveAfterWrite(ctx, mg))
 	becameReady := isReady(mg) && !isReady(c.state.stored)
 	c.state.rerun = err == nil && becameReady
 	return update, c.state.track(err)
 }
 
-// saveSpec saves what Create or Update changed in the spec, which the runtime would drop. It does so
-// even during shutdown: a late-initialized value that stayed behind would look like user input.
-func (c *trackedClient) saveSpec(ctx context.Context, mg lifecycle.Resource) error {
+// saveAfterWrite saves the external name, and what Create or Update changed in the spec, which the runtime would
+// drop. It does so even during shutdown: a late-initialized value that stayed behind would look like user input.
+func (c *trackedClient) saveAfterWrite(ctx context.Context, mg lifecycle.Resource) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveTimeout)
 	defer cancel()
-	return c.kube.save(ctx, mg)
+	nameErr := lifecycle.SetExternalName(c.kind, mg)
+	return errors.Join(nameErr, c.kube.save(ctx, mg))
 }
 
 // Delete implements managed.TypedExternalClient.

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -85,7 +86,7 @@ func (s *Scenario) marker(name string, manages ...string) map[string]any {
 	return ownership.WithMark(nil, owner, manages[:s.random.IntN(len(manages)+1)])
 }
 
-func (s *Scenario) addResource(r lifecycle.Resource, name string) {
+func (s *Scenario) addResource(r lifecycle.Resource, name, externalName string) {
 	const (
 		observe = xpv2.ManagementActionObserve
 		create  = xpv2.ManagementActionCreate
@@ -102,6 +103,9 @@ func (s *Scenario) addResource(r lifecycle.Resource, name string) {
 		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	case s.chance(5):
 		r.SetAnnotations(map[string]string{"crossplane.io/paused": "true"})
+	}
+	if s.chance(50) {
+		meta.SetExternalName(r, externalName)
 	}
 	s.Resources = append(s.Resources, r)
 }
@@ -134,11 +138,11 @@ func (s *Scenario) addSubnet(i int, exists bool) {
 	if s.chance(50) {
 		p.RenewTimer = &metav1.Duration{Duration: oneOf(s, 10*time.Minute, 15*time.Minute)}
 	}
-	s.addResource(r, name)
+	s.addResource(r, name, p.Subnet)
 	if s.options.Contested && s.chance(25) {
 		rival := &v1alpha1.KeaSubnet{TypeMeta: r.TypeMeta}
 		rival.Spec.ForProvider.Subnet = netip.PrefixFrom(prefix.Addr(), oneOf(s, 24, 25)).String()
-		s.addResource(rival, name+"-rival")
+		s.addResource(rival, name+"-rival", p.Subnet)
 	}
 }
 
@@ -214,9 +218,9 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 		p.OptionData = []v1alpha1.OptionData{{Name: "domain-name", Data: "example.com"}}
 	}
 	rival := r.DeepCopy()
-	s.addResource(r, name)
+	s.addResource(r, name, device.ExternalName())
 	if s.options.Contested && s.chance(10) {
-		s.addResource(rival, name+"-rival")
+		s.addResource(rival, name+"-rival", device.ExternalName())
 	}
 }
 

@@ -124,11 +124,18 @@ var scripts = append([]script{
 		name:      "Adopt",
 		what:      "An unowned reservation is adopted with all its settings.",
 		file:      []string{mac + " 10.64.0.60 hostname=by-hand option=6:10.0.0.2 site=oslo"},
-		act:       []string{"want vm01 " + mac},
+		act:       []string{"want vm01 " + mac + " import"},
 		hosts:     []string{mac + " 10.64.0.60 by-hand option 6=10.0.0.2 owner ns/vm01 site oslo"},
 		resources: []string{"vm01 Reserved 10.64.0.60"},
 		// kea-dhcp6 never marks a database row without the adopt annotation.
 		on: func(s setup) bool { return !s.dhcpv6 || s.store == kea.TargetMemory },
+	},
+	{
+		name:  "AlreadyExists",
+		what:  "A resource without an external name neither changes nor deletes a hand-made reservation.",
+		file:  []string{mac + " 10.64.0.60 hostname=by-hand"},
+		act:   []string{"want vm01 " + mac + " 10.64.0.60 hostname=vm01", "delete vm01"},
+		hosts: []string{mac + " 10.64.0.60 by-hand"},
 	},
 	{
 		name:      "AdoptAnnotated",

@@ -195,7 +195,7 @@ func TestLogAdoption(t *testing.T) {
 					IPAddress:  netip.MustParseAddr("10.64.0.10"),
 				})
 				fx.kea.KeepInFile()
-				for _, step := range []string{"start", "want a " + loggedMAC + " 10.64.0.10", "tick 1m", "kea restart", "tick 1m"} {
+				for _, step := range []string{"start", "want a " + loggedMAC + " 10.64.0.10 import", "tick 1m", "kea restart", "tick 1m"} {
 					fx.step(step)
 				}
 				var adopted, restored []string

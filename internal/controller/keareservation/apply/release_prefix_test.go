@@ -15,7 +15,7 @@ import (
 func TestReleaseKeepsPrefix(t *testing.T) {
 	const (
 		router = mac + " 10.64.0.50 prefix=2001:db8:9000::/56"
-		want   = "want vm01 " + mac + " 10.64.0.50"
+		want   = "want vm01 " + mac + " 10.64.0.50 import"
 		kept   = mac + " 2001:db8:9000::/56"
 	)
 	memory := setup{store: kea.TargetMemory, dhcpv6: true}

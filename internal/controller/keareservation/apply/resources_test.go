@@ -22,8 +22,9 @@ import (
 )
 
 // stepWant: `want NAME MAC [IP] [hostname=…] [boot=…] [class=…] [option=CODE:DATA[,always][,never][,hex]]
-// [subnet=PREFIX|subnet-id=ID] [allocate] [adopt] [finalizer] [may=PREFIX|all|none[:never|unmarked|any]]`
-// creates or edits a resource. Like kubectl apply, an edit keeps a late-initialized address.
+// [subnet=PREFIX|subnet-id=ID] [allocate] [import] [adopt] [finalizer] [may=PREFIX|all|none[:never|unmarked|any]]`
+// creates or edits a resource. Like kubectl apply, an edit keeps a late-initialized address. import sets the
+// external name.
 func (fx *fixture) stepWant(words []string) {
 	name := words[0]
 	r := fx.storedOrNew(name)
@@ -46,6 +47,8 @@ func (fx *fixture) stepWant(words []string) {
 			p.SubnetID = new(int64(number(value)))
 		case "allocate":
 			p.Allocate = &v1alpha1.Allocation{}
+		case "import":
+			meta.SetExternalName(r, p.HWAddress)
 		case "adopt":
 			meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 		case "finalizer": // The composition controller creates its resources with the finalizer.

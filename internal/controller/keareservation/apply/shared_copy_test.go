@@ -57,7 +57,7 @@ func TestSharedCopy(t *testing.T) {
 		fx.step("kea2 put memory 02:00:00:01:00:01 10.64.0.50 hostname=old")
 		fx.step("tick 31s")
 		fx.step("kea fail reservation-add Refuse 2")
-		fx.step("want vm01 02:00:00:01:00:01 10.64.0.50")
+		fx.step("want vm01 02:00:00:01:00:01 10.64.0.50 import")
 		fx.step("tick 31s")
 		fx.step("tick 31s")
 		time.Sleep(time.Second)

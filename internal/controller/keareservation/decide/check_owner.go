@@ -14,12 +14,13 @@ import (
 func (s *situation) verdict(r *kea.Reservation) ownership.Verdict {
 	d := &s.desired
 	return ownership.Claimant{
-		Owner:     s.owner,
-		Grant:     d.Grant,
-		Takeover:  s.takeover,
-		Adopt:     d.Adopt,
-		Protected: d.Others.Protected,
-		Managed:   d.Past.Managed,
+		Owner:      s.owner,
+		Grant:      d.Grant,
+		Takeover:   s.takeover,
+		Adopt:      d.Adopt,
+		Protected:  d.Others.Protected,
+		Managed:    d.Past.Managed,
+		CreateOnly: d.CreateOnly,
 	}.Decide(r.UserContext)
 }
 
@@ -86,7 +87,7 @@ func checkUnmarked(s *situation) *finding {
 	if s.desired.Past.Managed || s.ownsOne() {
 		return nil
 	}
-	denied := func(r *kea.Reservation) bool { return unmarked(r) && !s.verdict(r).Allowed() }
+	denied := func(r *kea.Reservation) bool { return unmarked(r) && s.verdict(r) == ownership.AdoptionDenied }
 	for _, server := range s.servers {
 		what := s.on(server) + fmt.Sprintf("Kea has a reservation of %s in %s", s.desired.Device, s.desired.Subnet)
 		if slices.ContainsFunc(server.hosts(), denied) {
@@ -106,6 +107,24 @@ func checkUnmarked(s *situation) *finding {
 					kea.Join(r.Addresses()), kea.Join(s.addresses)),
 			}
 		}
+	}
+	return s.alreadyExists()
+}
+
+// alreadyExists finds an unmarked reservation that the resource has not asked to adopt. Unreachable servers count too,
+// because a marker on another server would make their reservation the resource's own.
+func (s *situation) alreadyExists() *finding {
+	if !s.desired.CreateOnly {
+		return nil
+	}
+	exists := func(r *kea.Reservation) bool { return s.verdict(r) == ownership.AlreadyExists }
+	for _, server := range slices.Concat(s.servers, s.unavailable) {
+		if !slices.ContainsFunc(server.hosts(), exists) {
+			continue
+		}
+		problem := fmt.Sprintf("Kea already has a reservation of %s in %s that belongs to no resource", s.desired.Device, s.desired.Subnet)
+		remedy := ownership.AdoptionRemedy("reservation", s.desired.Device.ExternalName())
+		return &finding{state: AlreadyExists, server: server.name(), message: s.on(server) + problem + ": " + remedy}
 	}
 	return nil
 }

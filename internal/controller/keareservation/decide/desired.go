@@ -55,6 +55,8 @@ type Rights struct {
 	// Adopt permits taking over a reservation that another resource owns, and changing the address
 	// of an unmarked reservation, as far as Grant allows.
 	Adopt bool
+	// CreateOnly is described in [ownership.Claimant].
+	CreateOnly bool
 }
 
 // PastForPlan contains the part of a resource's past that a plan depends on.

@@ -294,7 +294,7 @@ func (s *situation) remedyFor(server serverViews, h *kea.Reservation) string {
 	case !unmarked(h):
 		return "keep only one of the two resources"
 	case h.SubnetID == server.primary.Subnet.ID:
-		return "in Kea, change the identifier of that reservation to " + s.desired.Device.String() + ", so that this resource adopts it with its settings"
+		return "in Kea, change the identifier of that reservation to " + s.desired.Device.String() + ", so that this resource can adopt it with its settings"
 	default:
 		return "to keep its address, reserve the device in the subnet of that address; otherwise change or delete that reservation in Kea"
 	}

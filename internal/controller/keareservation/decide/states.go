@@ -78,6 +78,8 @@ const (
 	OwnedByOtherKind State = "OwnedByOtherKind"
 	// AddressDiffers means that Kea has an unmarked reservation with a different address.
 	AddressDiffers State = "AddressDiffers"
+	// AlreadyExists means that Kea has an unmarked reservation that the resource has not asked to adopt.
+	AlreadyExists State = "AlreadyExists"
 )
 
 // LacksLease reports whether the reservation is made as soon as the device has a lease.
@@ -244,6 +246,7 @@ func statesOf(f kea.Family) map[State]Info {
 			Server:  serverBlocked,
 			Remedy:  "set " + n.AddressField + " to the address in Kea, or set the annotation kea.crossplane.io/adopt: \"true\" to change the address in Kea",
 		},
+		AlreadyExists: {Blocked: true, Foreign: true, Reason: string(AlreadyExists), Server: serverBlocked},
 	}
 }
 
@@ -291,6 +294,7 @@ const (
 	NoAddress
 	NoServer
 	OtherOwner
+	Unadopted
 	AddressTaken
 	OtherObstacle
 )
@@ -319,6 +323,7 @@ var reasons = map[string]Evidence{
 	"NoLeaseToPin":       {NoLease, NotServed, beforeWrite, notInDoctor},
 	"SubnetNotFound":     {NoSubnet, MayBeServed, anyTime, notInDoctor},
 	"OwnedByAnother":     {OtherOwner, MayBeServed, anyTime, notInDoctor},
+	"AlreadyExists":      {Unadopted, MayBeServed, anyTime, notInDoctor},
 	"AddressConflict":    {AddressTaken, NotServed, anyTime, notInDoctor},
 	"AddressDiffers":     {OtherObstacle, MayBeServed, anyTime, notInDoctor},
 	"AddressNotInSubnet": {OtherObstacle, NotServed, anyTime, inDoctor},

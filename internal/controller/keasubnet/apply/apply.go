@@ -97,9 +97,12 @@ func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (resul
 
 // ensure makes one plan and executes it.
 func (e *executor) ensure(ctx context.Context) (result Result, _ error) {
-	_, p, err := e.plan(ctx, fromKea)
+	views, p, err := e.plan(ctx, fromKea)
 	if err != nil {
 		return result, err
+	}
+	if p.Foreign {
+		e.recordForeign(views)
 	}
 	op := e.operation(p.Steps)
 	changed, reverted, err := e.execute(ctx, p.Steps)
@@ -281,6 +284,16 @@ func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network strin
 		Prefix:        has.Prefix.Masked(),
 		SharedNetwork: network,
 	}, e.desired.Cause()))
+}
+
+// recordForeign adds someone else's subnet to the mirror. Otherwise, the resource would retry the write until the
+// next snapshot.
+func (e *executor) recordForeign(views []decide.View) {
+	for _, v := range views {
+		if sub, found := decide.Find(v.Subnets, e.desired); found && v.Unavailable == nil {
+			e.changes.Merge(e.set.Mirror.PutSubnet(v.Server, sub, e.desired.Cause()))
+		}
+	}
 }
 
 // undo reverts a step, which may have failed halfway or before it changed anything.

@@ -34,7 +34,7 @@ type situation struct {
 // checks are listed in the order in which a user should learn about their findings.
 var checks = []func(*situation) *finding{
 	checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkSettingsKnown, checkPrefixPools, checkIDInUse, checkClaims,
-	checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions, checkNarrowing,
+	checkExisting, checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions, checkNarrowing,
 }
 
 func (s *situation) check() *finding {

@@ -86,6 +86,9 @@ type Step struct {
 
 // Decide returns the plan for a desired subnet.
 func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
+	if desired.ownsOne(views, owner) {
+		desired.CreateOnly = false // A missing marker on another server is drift.
+	}
 	s := &situation{desired: desired, owner: owner, views: views, id: ID(views, desired), network: SharedNetwork(views, desired)}
 	for i := range views {
 		if views[i].Unavailable == nil {
@@ -104,7 +107,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		inMarker, _ := ownership.MarkOf(v.Config.UserContext)
 		p.Marked = desired.Grant.IsOwn(inMarker, owner)
 	}
-	p.Foreign = s.foreign() != nil
+	p.Foreign = slices.ContainsFunc(s.available, s.hasForeignSubnet)
 	p.LostOptions = s.lostOptions()
 	p.Retained = s.retained(template)
 	if p.Observed == nil && desired.SharedNetwork == nil && checkNetwork(s) != nil {

@@ -78,6 +78,7 @@ func TestDecide(t *testing.T) {
 	t.Parallel()
 	theirs := ownership.Owner{Cluster: "c1", Resource: "db/web"}
 	network := "floor-1"
+	createOnly := func(d *decide.Desired) { d.CreateOnly = true }
 	settingsInKea := func(d *decide.Desired) { d.Past.SettingsInKea = "pools, relay" }
 	cases := map[string]struct {
 		reason  string
@@ -94,6 +95,33 @@ func TestDecide(t *testing.T) {
 			views:   []decide.View{on("kea1", nil), on("kea2", nil)},
 			want:    decide.Pending,
 			steps:   []string{"kea1", "kea2"},
+		},
+		"AlreadyExists": {
+			reason:  "A hand-made subnet on one server prevents the write to every server.",
+			desired: newDesired(createOnly),
+			views:   []decide.View{on("kea1", nil), on("kea2", has(id, nil))},
+			want:    decide.AlreadyExists,
+			message: `crossplane.io/external-name: "10.64.3.0/24"`,
+		},
+		"ExistsOnUnreachableServer": {
+			reason:  "The subnet of an unreachable server may be hand-made, or the resource's own.",
+			desired: newDesired(createOnly),
+			views:   []decide.View{on("kea1", nil), unavailable(on("kea2", nil, other(id, prefix.String())))},
+			want:    decide.AwaitingServer,
+			message: "server kea2 already has 10.64.3.0/24",
+		},
+		"UnnamedWithOwnMarker": {
+			reason:  "The marker on one server shows that the missing marker on another server is drift.",
+			desired: newDesired(createOnly),
+			views:   []decide.View{on("kea1", has(id, nil)), on("kea2", has(id, &me))},
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
+		},
+		"UnnamedWithOtherMarker": {
+			reason:  "The external name would not help, so the owner is reported first.",
+			desired: newDesired(createOnly),
+			views:   []decide.View{on("kea1", has(id, nil)), on("kea2", has(id, &theirs))},
+			want:    decide.OwnedByAnother,
 		},
 		"SettingsUnknown": {
 			reason:  "A lost subnet is not created empty if its settings were only in Kea and in a status that is gone.",

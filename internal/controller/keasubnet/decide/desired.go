@@ -36,10 +36,11 @@ type Desired struct {
 	Resource string
 	// Generation is only logged.
 	Generation audit.Generation
-	// Grant, Adopt and Protected are described in [ownership.Claimant].
-	Grant     ownership.Grant
-	Adopt     bool
-	Protected []string
+	// Grant, Adopt, Protected and CreateOnly are described in [ownership.Claimant].
+	Grant      ownership.Grant
+	Adopt      bool
+	Protected  []string
+	CreateOnly bool
 	// SiblingIsGone reports whether another resource of the namespace, given as "namespace/name", has given up
 	// the subnet, so that this resource inherits it. nil means that none has.
 	SiblingIsGone func(resource string) bool

@@ -8,16 +8,18 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // Verdict decides whether the resource, whose marker is owner, may manage an existing subnet.
 func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig) ownership.Verdict {
 	c := ownership.Claimant{
-		Owner:     owner,
-		Grant:     desired.Grant,
-		Adopt:     desired.Adopt,
-		Protected: desired.Protected,
-		Managed:   desired.Past.Managed,
+		Owner:      owner,
+		Grant:      desired.Grant,
+		Adopt:      desired.Adopt,
+		Protected:  desired.Protected,
+		Managed:    desired.Past.Managed,
+		CreateOnly: desired.CreateOnly,
 	}
 	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
 	inMarker, _ := ownership.MarkOf(existing.UserContext)
@@ -42,27 +44,55 @@ func (desired Desired) inherits(c ownership.Claimant, inMarker ownership.Owner, 
 	return desired.ForeignOwnerIsDeleted != nil && desired.ForeignOwnerIsDeleted(inMarker.Resource, subnetID)
 }
 
-// foreign returns the first available server whose subnet the resource may not manage, or nil.
-func (s *situation) foreign() *View {
-	i := slices.IndexFunc(s.available, func(v *View) bool {
-		return v.Config != nil && !s.desired.Verdict(s.owner, *v.Config).Allowed()
+// ownsOne reports whether the subnet on any available server has the resource's own marker.
+func (desired Desired) ownsOne(views []View, owner ownership.Owner) bool {
+	return slices.ContainsFunc(views, func(v View) bool {
+		return v.Config != nil && desired.Verdict(owner, *v.Config) == ownership.Own
 	})
-	if i < 0 {
-		return nil
-	}
-	return s.available[i]
+}
+
+// hasForeignSubnet reports whether a server has a subnet that the resource may not manage.
+func (s *situation) hasForeignSubnet(v *View) bool {
+	return v.Config != nil && !s.desired.Verdict(s.owner, *v.Config).Allowed()
 }
 
 // checkOwner finds an existing subnet that the resource may not manage. Observing it is allowed.
 func checkOwner(s *situation) *finding {
-	v := s.foreign()
-	if v == nil || s.desired.ObserveOnly {
+	if s.desired.ObserveOnly {
 		return nil
 	}
-	if _, marked := ownership.MarkOf(v.Config.UserContext); !marked {
-		return &finding{NotAllowed, fmt.Sprintf("the subnet already exists on server %s, and this namespace may not adopt it", v.Server)}
+	for _, v := range s.available {
+		if !s.hasForeignSubnet(v) {
+			continue
+		}
+		if _, marked := ownership.MarkOf(v.Config.UserContext); marked {
+			return s.ownedBy(v.Server, *v.Config)
+		}
+		if s.desired.Verdict(s.owner, *v.Config) == ownership.AdoptionDenied {
+			return &finding{NotAllowed, fmt.Sprintf("the subnet already exists on server %s, and this namespace may not adopt it", v.Server)}
+		}
 	}
-	return s.ownedBy(v.Server, *v.Config)
+	return nil
+}
+
+// checkExisting finds an unmarked subnet that the resource has not asked to adopt. Unreachable servers count too,
+// because a marker on another server would make their subnet the resource's own.
+func checkExisting(s *situation) *finding {
+	if !s.desired.CreateOnly || s.desired.Past.Managed {
+		return nil
+	}
+	prefix := s.desired.Prefix
+	if v := s.firstWithSubnet(); v != nil {
+		problem := fmt.Sprintf("server %s already has %s, which belongs to no resource", v.Server, v.Config.Prefix)
+		return &finding{AlreadyExists, problem + ": " + ownership.AdoptionRemedy("subnet", prefix.String())}
+	}
+	for _, v := range s.views {
+		if !s.lacksSubnet(v) {
+			return &finding{AwaitingServer, fmt.Sprintf("server %s already has %s, and cannot be reached to read the subnet's owner: "+
+				"make the server reachable, or remove it from %s", v.Server, prefix, findings.ServersSetting(kea.FamilyOf(prefix.Addr())))}
+		}
+	}
+	return nil
 }
 
 // ownedBy returns the finding for a subnet with the ownership marker of another resource.

@@ -17,7 +17,7 @@ const (
 	// Pending means that the plan has steps that lead to Served.
 	Pending State = "Pending"
 	// AwaitingServer means that a change is needed but one server of a working pair is
-	// unavailable, or that a narrowing cannot reach every server.
+	// unavailable, that a narrowing cannot reach every server, or that only an unavailable server has the subnet.
 	AwaitingServer State = "AwaitingServer"
 	// HookMissing means that a server cannot change its subnets.
 	HookMissing State = "HookMissing"
@@ -25,6 +25,8 @@ const (
 	NotAllowed State = "NotAllowed"
 	// OwnedByAnother means that the ownership marker names another resource.
 	OwnedByAnother State = "OwnedByAnother"
+	// AlreadyExists means that Kea has an unmarked subnet that the resource has not asked to adopt.
+	AlreadyExists State = "AlreadyExists"
 	// IDsDiffer means that the subnet's ID differs between servers, or from the spec.
 	IDsDiffer State = "IDsDiffer"
 	// IDInUse means that the ID belongs to another subnet, or to the leftovers of a deleted one.
@@ -60,6 +62,7 @@ var states = map[State]Info{
 	HookMissing:    {Reason: "HookMissing"},
 	NotAllowed:     {Reason: "NotAllowed", Remedy: "ask the administrator of the provider configuration to allow it in spec.access"},
 	OwnedByAnother: {Reason: "OwnedByAnother"},
+	AlreadyExists:  {Reason: "AlreadyExists"},
 	Refused:        {Reason: "Refused"},
 	IDsDiffer:      {Reason: "SubnetIDsDiffer"},
 	IDInUse:        {Reason: "SubnetIDInUse", Retried: true},
@@ -100,6 +103,7 @@ type Obstacle int
 const (
 	NoObstacle Obstacle = iota
 	NoAccess
+	Unadopted
 	OtherSubnet
 	OtherObstacle
 )
@@ -115,6 +119,7 @@ var reasons = map[string]Obstacle{
 	"AwaitingServer":        NoObstacle,
 	"IgnoredByKea":          NoObstacle,
 	"NotAllowed":            NoAccess,
+	"AlreadyExists":         Unadopted,
 	"SubnetIDInUse":         OtherSubnet,
 	"SubnetIDsDiffer":       OtherSubnet,
 	"SubnetOverlaps":        OtherSubnet,

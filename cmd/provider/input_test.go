@@ -46,7 +46,7 @@ plan() { ./provider plan --kea-url "$URL" -f "${1:--}"; }
 		"EndlessPassword":    {`./provider doctor --kea-url "$URL" --username u --password-file /dev/zero`, tooLarge},
 		"HugeCA":             {`./provider doctor --kea-url "${URL/http/https}" --ca-file huge`, tooLarge},
 		"HugeKey":            {`./provider doctor --kea-url "${URL/http/https}" --cert-file /dev/null --key-file huge`, tooLarge},
-		"HugeDotEnv":         {`mv huge .env; ./provider doctor`, tooLarge},
+		"HugeDotEnv":         {`mv huge .env; ./provider start`, tooLarge},
 		"HugeKubeconfig":     {`./provider doctor --kubeconfig huge`, tooLarge},
 		"Completion":         {`eval "$(./provider completion bash | grep source)"; complete -p provider`, "complete -o"},
 		"PluginCompletion":   {`./kubectl-kea completion -c bash`, " kubectl-kea\n"},

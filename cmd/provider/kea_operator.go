@@ -22,26 +22,15 @@ import (
 // dotEnvFile is read from the working directory, as in kea-operator.
 const dotEnvFile = ".env"
 
-// prepareEnvironment adds the variables of a .env file that are not set yet, and returns their names. It must
-// run before the flags are parsed.
-func prepareEnvironment() (fromFile []string, _ error) {
-	if hasDotEnv() {
-		text, err := connection.ReadFile(dotEnvFile)
-		if err != nil {
-			return nil, fmt.Errorf("cannot read the file %s: %w", dotEnvFile, err)
-		}
-		values, err := godotenv.UnmarshalBytes(bytes.TrimPrefix(text, []byte("\uFEFF")))
-		if err != nil { // The parser's error quotes the file, which may contain a password.
-			return nil, errors.New("cannot parse the file " + dotEnvFile + ": every line must have the form NAME=value, with matching quotes")
-		}
-		for _, name := range slices.Sorted(maps.Keys(values)) {
-			if _, set := os.LookupEnv(name); set {
-				continue
-			}
-			if err := os.Setenv(name, values[name]); err != nil {
-				return nil, fmt.Errorf("cannot use the file %s: %w", dotEnvFile, err)
-			}
-			fromFile = append(fromFile, name)
+// prepareEnvironment must run before the flags are parsed. It returns the names of the variables that
+// come from a .env file.
+//
+// Only start reads that file. The other commands run in directories that other people write to, such as the
+// checkout of a pull request, where the file could name a server or a proxy that receives Kea's password.
+func prepareEnvironment(args []string) (fromFile []string, err error) {
+	if hasDotEnv() && selectsStart(args) {
+		if fromFile, err = loadDotEnv(); err != nil {
+			return nil, err
 		}
 	}
 	// kea-operator treats an empty variable as unset, but kong would reject it as a number.
@@ -49,6 +38,38 @@ func prepareEnvironment() (fromFile []string, _ error) {
 		return fromFile, os.Unsetenv("MAX_CONCURRENT_RECONCILES")
 	}
 	return fromFile, nil
+}
+
+// selectsStart reports whether a command line selects start, by name or as the default command.
+func selectsStart(args []string) bool {
+	traced, err := kong.Trace(newParser(), args)
+	if err != nil || traced.Error != nil {
+		return false
+	}
+	command := traced.Selected()
+	return command != nil && command.Name == "start"
+}
+
+// loadDotEnv sets the variables of the .env file that are not set yet, and returns their names.
+func loadDotEnv() (names []string, _ error) {
+	text, err := connection.ReadFile(dotEnvFile)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the file %s: %w", dotEnvFile, err)
+	}
+	values, err := godotenv.UnmarshalBytes(bytes.TrimPrefix(text, []byte("\uFEFF")))
+	if err != nil { // The parser's error quotes the file, which may contain a password.
+		return nil, errors.New("cannot parse the file " + dotEnvFile + ": every line must have the form NAME=value, with matching quotes")
+	}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if _, set := os.LookupEnv(name); set {
+			continue
+		}
+		if err := os.Setenv(name, values[name]); err != nil {
+			return nil, fmt.Errorf("cannot use the file %s: %w", dotEnvFile, err)
+		}
+		names = append(names, name)
+	}
+	return names, nil
 }
 
 // withDotEnvHint names the .env file in an error that mentions one of its variables.

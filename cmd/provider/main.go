@@ -85,8 +85,10 @@ func commandContext(parsed *kong.Context) context.Context {
 func main() {
 	parser := newParser()
 	kongcompletion.Register(parser) // It exits if a shell has asked for completions.
-	fromFile, environmentErr := prepareEnvironment()
-	ctx, err := parse(parser, arguments())
+	cli.IgnoreKubeconfigInWorkingDirectory()
+	args := arguments()
+	fromFile, environmentErr := prepareEnvironment(args)
+	ctx, err := parse(parser, args)
 	if parseErr, ok := errors.AsType[*kong.ParseError](err); ok {
 		ctx = parseErr.Context
 		err = withArgumentHint(ctx, err)

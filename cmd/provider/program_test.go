@@ -73,7 +73,11 @@ func TestProgramOutput(t *testing.T) {
 		"DoctorFormat":      {args: "doctor -o xml", want: "--output must be one of", status: 2},
 		"DoctorNoServer":    {args: "doctor", want: "no Kea server is selected", status: 2},
 		"DoctorNoCluster":   {args: "doctor --provider-config ClusterProviderConfig/default", want: noCluster, status: 2},
-		"DoctorDotEnv":      {args: "doctor", dotEnv: `KEA_BASIC_AUTH_PASSWORD="s3cret`, want: "cannot parse the file .env", status: 2},
+		"DoctorDotEnv":      {args: "doctor", dotEnv: `KEA_BASIC_AUTH_PASSWORD="s3cret`, want: "no Kea server is selected", status: 2},
+		"OrphansDotEnv":     {args: "orphans", dotEnv: `KEA_BASIC_AUTH_PASSWORD="s3cret`, want: noCluster},
+		"HookDotEnv":        {args: "apply-crds", dotEnv: `KEA_BASIC_AUTH_PASSWORD="s3cret`, want: noCluster},
+		"StartDotEnv":       {args: "start", dotEnv: "LOG_LEVEL=loud", want: "(the file .env in the current directory sets LOG_LEVEL)"},
+		"FlagsDotEnv":       {args: "--leader-elect", dotEnv: "LOG_LEVEL=loud", want: "(the file .env in the current directory sets LOG_LEVEL)"},
 		"DotEnvInvalid":     {dotEnv: `KEA_BASIC_AUTH_PASSWORD="s3cret`, want: "cannot parse the file .env"},
 	}
 	for name, tc := range cases {

@@ -72,6 +72,7 @@ func TestHelpInTerminal(t *testing.T) {
 	}{
 		"Typed":          {"provider", "Usage: provider <command>", 0},
 		"TypedWithPager": {"provider | cat", "Usage: provider <command>", 0},
+		"TypedInProject": {"cd $(mktemp -d -p .); echo KEA_URL=http://kea.invalid >.env; provider", "Usage: provider <command>", 0},
 		"Start":          {"provider start", starts, 1},
 		"Flag":           {"provider --debug", starts, 1},
 		"Variable":       {"KEA_URL=http://kea.invalid provider", starts, 1},

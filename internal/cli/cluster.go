@@ -6,11 +6,13 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/util/homedir"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -38,6 +40,16 @@ var kubeContext ContextFlag
 func (c ContextFlag) AfterApply() error {
 	kubeContext = c
 	return nil
+}
+
+// IgnoreKubeconfigInWorkingDirectory must run before a kubeconfig is loaded. Without a home directory,
+// client-go reads .kube/config in the working directory. That file could run a program, or name a cluster
+// whose provider configuration sends Kea's password elsewhere.
+func IgnoreKubeconfigInWorkingDirectory() {
+	if homedir.HomeDir() == "" {
+		// If the file did not exist, client-go would create it from .kube/.kubeconfig.
+		clientcmd.RecommendedHomeFile = os.DevNull
+	}
 }
 
 // kubeconfig returns the configuration that kubectl would use.

@@ -37,7 +37,7 @@ kea:
     # insecure: false
     secretName: "" # a Secret with the optional keys ca.crt, tls.crt and tls.key
     secretNamespace: "" # defaults to the release's namespace
-    # enabled: false # must be true for serverName, caFile, certFile and keyFile to apply
+    # enabled: false # true uses HTTPS for URLs without a scheme, and enables serverName, caFile, certFile and keyFile
     serverName: ""
     caFile: "" # mount files with volumes and volumeMounts
     certFile: ""

@@ -45,6 +45,7 @@ plan() { ./provider plan --kea-url "$URL" -f "${1:--}"; }
 		"HugePassword":       {`./provider doctor --kea-url "$URL" --username u --password-file huge`, tooLarge},
 		"EndlessPassword":    {`./provider doctor --kea-url "$URL" --username u --password-file /dev/zero`, tooLarge},
 		"HugeCA":             {`./provider doctor --kea-url "${URL/http/https}" --ca-file huge`, tooLarge},
+		"TLSWithoutScheme":   {`KEA_TLS_ENABLED=true ./provider doctor --kea-url "${URL#http://}"`, "plain HTTP on a URL with https"},
 		"HugeKey":            {`./provider doctor --kea-url "${URL/http/https}" --cert-file /dev/null --key-file huge`, tooLarge},
 		"HugeDotEnv":         {`mv huge .env; ./provider start`, tooLarge},
 		"HugeKubeconfig":     {`./provider doctor --kubeconfig huge`, tooLarge},

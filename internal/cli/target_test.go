@@ -105,6 +105,7 @@ func TestTargetErrors(t *testing.T) {
 		"NoPasswordFile": {targetFlags{KeaURL: plain, Login: loginFlags{Username: "u", PasswordFile: "none"}}, "", "cannot read --password-file"},
 		"CAWithoutTLS":   {targetFlags{KeaURL: plain, Login: loginFlags{CAFile: "ca.crt"}}, "", "--ca-file has no effect because no server URL starts with https://"},
 		"InsecureNoTLS":  {targetFlags{KeaURL: plain, Login: loginFlags{InsecureSkipTLSVerify: true}}, "", "--insecure-skip-tls-verify has no effect"},
+		"EnabledNoTLS":   {targetFlags{KeaURL: plain}, "KEA_TLS_ENABLED=true", "KEA_TLS_ENABLED has no effect because no server URL starts with https://"},
 		"InsecureWithCA": {targetFlags{
 			KeaURL: secure,
 			Login:  loginFlags{InsecureSkipTLSVerify: true, CAFile: "ca.crt"},

@@ -155,6 +155,28 @@ kea: {url: "https://[2001:db8::1]", port: 8001, secondaryUrls: "b:8002/kea, c:80
 				"NetworkPolicy/provider-kea spec egress 0 ports 9 port": `80`,
 			},
 		},
+		"TLSWithoutScheme": {
+			reason: "With kea.tls.enabled, a URL without a scheme should need the port of HTTPS, and not that of HTTP.",
+			values: `
+networkPolicy: {enabled: true}
+kea: {url: a, port: "", secondaryUrls: "b, c", dhcp6: {url: d}, tls: {enabled: true, insecure: true, serverName: kea}}`,
+			want: map[string]string{
+				env + "KEA_TLS_ENABLED value":                           `"true"`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 2 port": `443`,
+				"NetworkPolicy/provider-kea spec egress 0 ports 7":      `null`,
+			},
+		},
+		"TLSWithHTTP": {
+			reason:  "The install notes should list kea.tls.enabled if no connection uses TLS.",
+			values:  `kea: {url: "http://a", tls: {enabled: true, insecure: false}}`,
+			ignored: []string{"kea.tls.enabled"},
+		},
+		"NoTLSWithoutScheme": {
+			reason:  "Without kea.tls.enabled, a URL without a scheme should use HTTP.",
+			values:  `{networkPolicy: {enabled: true}, kea: {url: a, port: "", tls: {enabled: false, insecure: true}}}`,
+			want:    map[string]string{"NetworkPolicy/provider-kea spec egress 0 ports 7 port": `80`},
+			ignored: []string{"kea.tls.insecure"},
+		},
 		"PolicyWithServers": {
 			reason: "The policy should allow the port of every server.",
 			values: `{networkPolicy: {enabled: true}, kea: {servers: [{name: a, url: "https://a:8443"}]}}`,

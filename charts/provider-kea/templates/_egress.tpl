@@ -18,10 +18,12 @@
 {{- range include "provider-kea.env" . | fromJsonArray }}
 {{- $_ := set $env .name (.value | default "") }}
 {{- end }}
+{{- $scheme := include "provider-kea.defaultScheme" . }}
 {{- range list "KEA_URL" "KEA_BASE_URL" "KEA_HOST" "KEA_SECONDARY_URL" "KEA_SECONDARY_URLS" "KEA_DHCP6_URL" "KEA_DHCP6_SECONDARY_URLS" }}
 {{- $default := ternary "" (get $env "KEA_PORT") (contains "DHCP6" .) }}
 {{- range get $env . | nospace | splitList "," | compact }}
-{{- $ports = append $ports (include "provider-kea.portOf" (dict "url" . "default" $default)) }}
+{{- $url := ternary . (print $scheme .) (contains "://" .) }}
+{{- $ports = append $ports (include "provider-kea.portOf" (dict "url" $url "default" $default)) }}
 {{- end }}
 {{- end }}
 {{- range concat (.Values.kea.servers | default list) ((.Values.kea.dhcp6).servers | default list) }}

@@ -2,9 +2,11 @@
 {{- define "provider-kea.ignored" -}}
 {{- $settings := include "provider-kea.settings" . | fromJson }}
 {{- $kea := .Values.kea }}
+{{- $scheme := include "provider-kea.defaultScheme" . }}
 {{- $plainHTTP := true }}
 {{- range list $kea.url $kea.secondaryUrl $kea.secondaryUrls ($kea.dhcp6).url ($kea.dhcp6).secondaryUrls | compact | join "," | splitList "," | compact }}
-{{- $plainHTTP = and $plainHTTP (hasPrefix "http://" (trim .)) }}
+{{- $url := ternary (trim .) (print $scheme (trim .)) (contains "://" .) }}
+{{- $plainHTTP = and $plainHTTP (hasPrefix "http://" $url) }}
 {{- end }}
 
 {{- /* Each rule is a condition, a pattern of paths, and a reason. The first rule that matches applies. */}}
@@ -34,6 +36,8 @@
   (list (not (include "provider-kea.on" ($kea.tls).enabled)) `kea\.tls\.(serverName|caFile|certFile|keyFile)` "requires kea.tls.enabled")
   (list (and (include "provider-kea.on" ($kea.tls).enabled) $kea.tls.certFile) `kea\.auth\..*` "the client certificate in kea.tls.certFile replaces basic authentication")
   (list $plainHTTP `kea\.tls\.(serverName|caFile|certFile|keyFile|secretName|secretNamespace)` "every URL starts with http://")
+  (list (and $plainHTTP (include "provider-kea.on" ($kea.tls).enabled)) `kea\.tls\.enabled` "every URL starts with http://")
+  (list (and $plainHTTP (include "provider-kea.on" ($kea.tls).insecure)) `kea\.tls\.insecure` "no URL uses HTTPS")
   (list (regexMatch "--manage-subnets" (print .Values.args .Values.extraArgs)) `manageSubnets` "the flag in extraArgs or args takes precedence")
   (list (regexMatch "--accepted-providers" (print .Values.args .Values.extraArgs)) `acceptedProviders` "the flag in extraArgs or args takes precedence")
   (list (include "provider-kea.on" $kea.strictDefaults) `acceptedProviders` "kea.strictDefaults requires spec.provider to be kea")

@@ -159,6 +159,19 @@ kea.dhcp6.hosts.persist: KEA_DHCP6_HOSTS_PERSIST
 {{- toJson $env }}
 {{- end }}
 
+{{- /* The scheme that the provider adds to a URL without one: "https://" or "http://". */ -}}
+{{- define "provider-kea.defaultScheme" -}}
+{{- $scheme := "http://" }}
+{{- range include "provider-kea.env" . | fromJsonArray }}
+{{- $enablesTLS := and (eq .name "KEA_TLS_ENABLED") (include "provider-kea.on" .value) }}
+{{- $namesSecret := and (eq .name "KEA_TLS_SECRET_NAME") (or .value .valueFrom) }}
+{{- if or $enablesTLS $namesSecret }}
+{{- $scheme = "https://" }}
+{{- end }}
+{{- end }}
+{{- $scheme }}
+{{- end }}
+
 {{- /* The provider's arguments as a JSON list. If a flag is repeated, the last one applies. */ -}}
 {{- define "provider-kea.args" -}}
 {{- $args := list "--leader-election" }}

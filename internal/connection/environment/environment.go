@@ -98,10 +98,11 @@ func (v *variables) settings() (Settings, error) {
 		return s, v.err()
 	}
 	c := &s.Connection
-	v.readTLS(c)
+	tlsEnabled := v.isTrue("KEA_TLS_ENABLED")
+	v.readTLS(c, tlsEnabled || v.alwaysReadsTLSFiles)
 	v.readLogin(c)
 	scheme := "http" // for values without a scheme
-	if c.HasFiles() || c.TLSSecret.Name != "" {
+	if tlsEnabled || c.HasFiles() || c.TLSSecret.Name != "" {
 		scheme = "https"
 	}
 	c.URLs = v.serverURLs(primary, scheme)
@@ -113,7 +114,9 @@ func (v *variables) settings() (Settings, error) {
 		v.ignore("KEA_DHCP6_URL is not set", dhcp6Variables...)
 	}
 	if !s.usesTLS() {
-		v.ignore("no server URL starts with https://", tlsVariables...)
+		const reason = "no server URL starts with https://"
+		v.ignore(reason, tlsVariables...)
+		v.ignoreIfTrue(reason, "KEA_TLS_ENABLED", "KEA_TLS_INSECURE")
 	}
 	if !s.usesHTTP() && v.err() == nil {
 		v.ignore("a Unix socket has no login", usernameVariable, passwordVariable)
@@ -137,9 +140,9 @@ var tlsVariables = []string{
 	"KEA_TLS_CA_FILE", "KEA_TLS_CERT_FILE", "KEA_TLS_KEY_FILE", "KEA_TLS_SERVER_NAME", "KEA_TLS_SECRET_NAME", "KEA_TLS_SECRET_NAMESPACE",
 }
 
-func (v *variables) readTLS(c *connection.Environment) {
+func (v *variables) readTLS(c *connection.Environment, readsFiles bool) {
 	settings := v1alpha1.TLS{InsecureSkipVerify: v.isTrue("KEA_TLS_INSECURE")}
-	if v.isTrue("KEA_TLS_ENABLED") {
+	if readsFiles {
 		c.CAFile = v.text("KEA_TLS_CA_FILE")
 		c.CertFile = v.text("KEA_TLS_CERT_FILE")
 		c.KeyFile = v.text("KEA_TLS_KEY_FILE")

@@ -3,6 +3,7 @@
 package environment
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,13 +17,15 @@ import (
 )
 
 // parse parses assignments that are separated by semicolons.
-func parse(assignments string) (Settings, error) {
+func parse(assignments string) (Settings, error) { return Parse(getenvOf(assignments)) }
+
+func getenvOf(assignments string) func(string) string {
 	values := map[string]string{}
 	for a := range strings.SplitSeq(assignments, ";") {
 		name, value, _ := strings.Cut(a, "=")
 		values[name] = value
 	}
-	return Parse(func(name string) string { return values[name] })
+	return func(name string) string { return values[name] }
 }
 
 func mustParse(t *testing.T, assignments string) Settings {
@@ -49,7 +52,10 @@ func TestServerURLs(t *testing.T) {
 		"KEA_HOST=2001:db8::1;KEA_PORT=81":                            "http://[2001:db8::1]:81",
 		"KEA_URL=http://[2001:db8::1];KEA_PORT=81":                    "http://[2001:db8::1]:81",
 		"KEA_HOST=kea;KEA_PORT=tcp://10.96.0.5:67":                    "http://kea:8000",
-		"KEA_HOST=c;KEA_TLS_ENABLED=true":                             "http://c:8000",
+		"KEA_HOST=c;KEA_TLS_ENABLED=true":                             "https://c:8000",
+		"KEA_HOST=c;KEA_TLS_ENABLED=false":                            "http://c:8000",
+		"KEA_BASE_URL=b;KEA_TLS_ENABLED=true":                         "https://b:8000",
+		"KEA_HOST=c;KEA_TLS_SECRET_NAME=tls;POD_NAMESPACE=pod":        "https://c:8000",
 		"KEA_HOST=c;KEA_TLS_CA_FILE=ca":                               "http://c:8000",
 		"KEA_HOST=c;KEA_TLS_ENABLED=true;KEA_TLS_CA_FILE=ca":          "https://c:8000",
 		"KEA_URL=http://c;KEA_TLS_ENABLED=1;KEA_TLS_CA_FILE=ca":       "http://c",
@@ -59,6 +65,36 @@ func TestServerURLs(t *testing.T) {
 		if got := strings.Join(mustParse(t, env).Connection.URLs, " "); got != want {
 			t.Errorf("%s: got %q, want %q", env, got, want)
 		}
+	}
+}
+
+// TestTLSEnabled checks the scheme of every variable and flag that contains a URL.
+func TestTLSEnabled(t *testing.T) {
+	const variables = "KEA_URL=a;KEA_SECONDARY_URL=b;KEA_SECONDARY_URLS=c,http://d;KEA_DHCP6_URL=e;KEA_DHCP6_SECONDARY_URLS=f"
+	flags := Flags{URLs: []string{"a", "b", "c", "http://d"}, DHCP6URLs: []string{"e", "f"}}
+	const secure = "https://a https://b https://c http://d https://e https://f"
+	const plain = "http://a http://b http://c http://d http://e http://f"
+	for name, tc := range map[string]struct {
+		flags     Flags
+		env, want string
+	}{
+		"Variables":           {Flags{}, variables + ";KEA_TLS_ENABLED=true", secure},
+		"VariablesWithoutTLS": {Flags{}, variables, plain},
+		"VariablesWithCAFlag": {Flags{CAFile: "ca"}, variables, secure},
+		"Flags":               {flags, "KEA_TLS_ENABLED=true", secure},
+		"FlagsWithoutTLS":     {flags, "", plain},
+		"FlagsWithCAVariable": {flags, "KEA_TLS_CA_FILE=ca", secure},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, err := ParseWithFlags(getenvOf(tc.env), nil, tc.flags)
+			if err != nil {
+				t.Fatal(err)
+			}
+			urls := slices.Concat(s.Connection.URLs, s.Connection.DHCP6URLs)
+			if got := strings.Join(urls, " "); got != tc.want {
+				t.Errorf("got %q, want %q", got, tc.want)
+			}
+		})
 	}
 }
 
@@ -144,7 +180,10 @@ func TestIgnored(t *testing.T) {
 		server + "KEA_BASIC_AUTH_PASSWORD=s3cret":                                                        "KEA_BASIC_AUTH_PASSWORD",
 		server + "KEA_TLS_SECRET_NAMESPACE=ns":                                                           "KEA_TLS_SECRET_NAMESPACE",
 		"KEA_URL=http://kea;KEA_TLS_CA_FILE=ca;KEA_TLS_SERVER_NAME=n":                                    "KEA_TLS_CA_FILE KEA_TLS_SERVER_NAME",
-		"KEA_URL=http://kea;KEA_TLS_ENABLED=true;KEA_TLS_CA_FILE=ca":                                     "KEA_TLS_CA_FILE",
+		"KEA_URL=http://kea;KEA_TLS_ENABLED=true;KEA_TLS_CA_FILE=ca":                                     "KEA_TLS_CA_FILE KEA_TLS_ENABLED",
+		"KEA_URL=http://kea;KEA_TLS_ENABLED=false;KEA_TLS_INSECURE=false":                                "",
+		"KEA_URL=kea;KEA_TLS_INSECURE=true":                                                              "KEA_TLS_INSECURE",
+		"KEA_URL=kea;KEA_TLS_ENABLED=true;KEA_TLS_INSECURE=true;KEA_TLS_SERVER_NAME=n":                   "",
 		server + "KEA_TLS_ENABLED=true;KEA_TLS_CERT_FILE=c;KEA_TLS_KEY_FILE=k;KEA_BASIC_AUTH_USERNAME=u": "KEA_BASIC_AUTH_USERNAME",
 	} {
 		var names []string

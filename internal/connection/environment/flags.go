@@ -83,7 +83,8 @@ func (f Flags) Rename(getenv func(string) string, err error) error {
 
 // ParseWithFlags is Parse with flags in place of some variables. A flag whose variable is set too is
 // an error, and so is a flag without effect. With --kea-url, a login or TLS variable without effect
-// is an error as well, KEA_TLS_ENABLED is implied, and a login may accompany a client certificate.
+// is an error as well, the certificate files need no KEA_TLS_ENABLED, and a login may accompany a
+// client certificate.
 func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, error), f Flags) (Settings, error) {
 	values, err := f.values(getenv, readFile)
 	if err != nil {
@@ -92,6 +93,7 @@ func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, e
 	v := &variables{
 		getenv:               func(name string) string { return cmp.Or(values[name], getenv(name)) },
 		loginWithCertificate: len(f.URLs) > 0 || f.Username != "",
+		alwaysReadsTLSFiles:  len(f.URLs) > 0 || cmp.Or(f.CAFile, f.CertFile, f.KeyFile, f.ServerName) != "",
 		allowsSockets:        true,
 	}
 	s, err := v.settings()
@@ -100,9 +102,6 @@ func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, e
 		if _, isFlag := values[ignored.Name]; isFlag || len(f.URLs) > 0 {
 			errs = append(errs, fmt.Errorf("%s has no effect because %s", ignored.Name, ignored.Reason))
 		}
-	}
-	if f.Insecure && !s.usesTLS() {
-		errs = append(errs, errors.New("--insecure-skip-tls-verify has no effect because no server URL starts with https://"))
 	}
 	if f.Insecure && s.Connection.CAFile != "" {
 		errs = append(errs, errors.New("KEA_TLS_CA_FILE has no effect with --insecure-skip-tls-verify: remove one of them"))
@@ -130,9 +129,6 @@ func (f Flags) values(getenv func(string) string, readFile func(string) ([]byte,
 			return nil, fmt.Errorf("%s and %s are both set: remove the flag, or unset the variable", r.flag, r.variable)
 		}
 		values[r.variable] = r.value
-	}
-	if len(f.URLs) > 0 || cmp.Or(f.CAFile, f.CertFile, f.KeyFile, f.ServerName) != "" {
-		values["KEA_TLS_ENABLED"] = "true"
 	}
 	if f.PasswordFile != "" {
 		password, err := readFile(f.PasswordFile)

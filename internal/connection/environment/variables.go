@@ -15,6 +15,8 @@ type variables struct {
 	getenv func(string) string
 	// loginWithCertificate keeps the login although there is a client certificate.
 	loginWithCertificate bool
+	// alwaysReadsTLSFiles uses the certificate files and the server name even without KEA_TLS_ENABLED.
+	alwaysReadsTLSFiles bool
 	// allowsSockets accepts the URLs of Unix control sockets.
 	allowsSockets bool
 
@@ -38,6 +40,15 @@ func (v *variables) ignore(reason string, names ...string) {
 	for _, name := range names {
 		if v.text(name) != "" && !slices.ContainsFunc(v.ignored, func(i Ignored) bool { return i.Name == name }) {
 			v.ignored = append(v.ignored, Ignored{Name: name, Reason: reason})
+		}
+	}
+}
+
+// ignoreIfTrue is ignore for switches, which request nothing if they are false.
+func (v *variables) ignoreIfTrue(reason string, names ...string) {
+	for _, name := range names {
+		if on, _ := strconv.ParseBool(v.text(name)); on { // boolean reports an invalid value.
+			v.ignore(reason, name)
 		}
 	}
 }

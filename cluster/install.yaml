@@ -15,6 +15,11 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keareservation6s]
   verbs: [delete]
+# Restore the owner reference of a generated KeaSubnet or KeaSubnet6. The admission plugin
+# OwnerReferencesPermissionEnforcement, which OpenShift enables, requires delete for that change.
+- apiGroups: [kea.crossplane.io]
+  resources: [keasubnets, keasubnet6s]
+  verbs: [delete]
 # Remove the finalizer from the ProviderConfigUsages that older versions created, because it blocks
 # namespace deletion. Crossplane grants no access to a kind that is no longer in the package.
 - apiGroups: [kea.crossplane.io]

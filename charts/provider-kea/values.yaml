@@ -61,7 +61,7 @@ kea:
     # expireLease: false
 
   # Which namespaces may use which subnets. Applies to both kea.url and kea.servers.
-  # Without an entry, the editor of any namespace can adopt and change any subnet.
+  # Without an entry, anyone who may create a KeaSubnet can adopt and change any subnet.
   access: [] # for example [{namespaces: {matchLabels: {team: web}}, subnets: [10.64.0.0/16]}]
 
   # The kea-dhcp6 servers. They use the same credentials and TLS settings as the servers above.
@@ -82,7 +82,7 @@ kea:
 secretNamespaces: [] # for example [provider-kea]
 # global:
 #   rbac:
-#     aggregateClusterRoles: true # extends the built-in roles view, edit and admin
+#     aggregateClusterRoles: false # true extends the built-in roles view, edit and admin in every namespace
 
 # manageSubnets: true # the default with kea.url; otherwise the default is false
 # acceptedProviders: [example, proxmox] # values of spec.provider that are treated like an empty field

@@ -564,7 +564,7 @@ func testDoctorCluster(t *testing.T, plane *testenv.ControlPlane) {
 		}
 	}
 	patchLab(`[{"op": "remove", "path": "/spec/servers/1"}, {"op": "remove", "path": "/spec/hosts"}]`)
-	expectFinding(t, expectDoctorErrors(t, 0, "", lab...)["access"], findings.Info, "the editor of any namespace")
+	expectFinding(t, expectDoctorErrors(t, 0, "", lab...)["access"], findings.Info, "anyone who may create a KeaSubnet or KeaReservation")
 	patchLab(`[{"op": "add", "path": "/spec/access", "value": [{"subnets": ["10.64.0.0/16"]}]}]`)
 	expectFinding(t, expectDoctorErrors(t, 0, "", lab...)["access"], findings.OK)
 }

@@ -15,9 +15,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// testStandaloneRoles checks the permissions that cluster/standalone grants to the provider and to
-// namespace users, even after cluster/rbac has been applied on top.
-func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
+// A kubectlFunc runs kubectl as an administrator, and returns its output.
+type kubectlFunc func(args ...string) (string, error)
+
+func newKubectl(t *testing.T, plane *testenv.ControlPlane) kubectlFunc {
+	t.Helper()
 	admin, err := plane.Env.AddUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -26,23 +28,29 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kubectl := func(args ...string) (string, error) {
+	return func(args ...string) (string, error) {
 		stdout, stderr, err := commandLine.Run(args...)
 		output, _ := io.ReadAll(io.MultiReader(stderr, stdout)) // Warnings go to stderr.
 		return strings.TrimSpace(string(output)), err
 	}
-	for _, args := range [][]string{
-		{"apply", "--server-side", "-k", filepath.Join(testenv.Root(), "cluster", "standalone")},
-		{"apply", "-k", filepath.Join(testenv.Root(), "cluster", "rbac")},
-		{"create", "namespace", "team"},
-		{"-n", "team", "create", "rolebinding", "viewer", "--clusterrole=view", "--user=viewer"},
-		{"-n", "team", "create", "rolebinding", "editor", "--clusterrole=edit", "--user=editor"},
-		{"-n", "team", "create", "rolebinding", "owner", "--clusterrole=admin", "--user=owner"},
-	} {
-		if output, err := kubectl(args...); err != nil {
-			t.Fatalf("kubectl %q: %v\n%s", args, err, output)
-		}
+}
+
+func (kubectl kubectlFunc) mustRun(t *testing.T, args ...string) {
+	t.Helper()
+	if output, err := kubectl(args...); err != nil {
+		t.Fatalf("kubectl %q: %v\n%s", args, err, output)
 	}
+}
+
+// testStandaloneRoles checks the permissions that cluster/standalone grants to the provider and to
+// the users of its roles, even after cluster/rbac has been applied on top.
+func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
+	kubectl := newKubectl(t, plane)
+	kubectl.mustRun(t, "apply", "--server-side", "-k", filepath.Join(testenv.Root(), "cluster", "standalone"))
+	kubectl.mustRun(t, "apply", "-k", filepath.Join(testenv.Root(), "cluster", "rbac"))
+	kubectl.mustRun(t, "create", "namespace", "team")
+	kubectl.mustRun(t, "-n", "team", "create", "rolebinding", "viewer", "--clusterrole=provider-kea-view", "--user=viewer")
+	kubectl.mustRun(t, "-n", "team", "create", "rolebinding", "editor", "--clusterrole=provider-kea-edit", "--user=editor")
 
 	const provider = "system:serviceaccount:provider-kea:provider-kea"
 	cases := map[string]struct {
@@ -72,6 +80,12 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 			reason: "The provider can update the status of KeaSubnets.",
 			as:     provider,
 			do:     "update keasubnets --subresource=status --all-namespaces",
+			want:   "yes",
+		},
+		"ProviderSubnet6Owners": {
+			reason: "The provider may delete KeaSubnet6s, which OpenShift requires for a change of their owner references.",
+			as:     provider,
+			do:     "delete keasubnet6s --all-namespaces",
 			want:   "yes",
 		},
 		"ProviderDHCPv6": {
@@ -164,9 +178,9 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 			do:     "update clusterproviderconfigs",
 			want:   "no",
 		},
-		"Admin": {
-			reason: "An admin has the permissions of an editor.",
-			as:     "owner",
+		"EditDeletes": {
+			reason: "An editor can delete the KeaReservations in the namespace.",
+			as:     "editor",
 			do:     "delete keareservations -n team",
 			want:   "yes",
 		},
@@ -174,7 +188,7 @@ func testStandaloneRoles(t *testing.T, plane *testenv.ControlPlane) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			args := append([]string{"auth", "can-i", "--as=" + tc.as}, strings.Fields(tc.do)...)
-			testenv.Eventually(t, tc.reason, func(context.Context) error { // Role aggregation is asynchronous.
+			testenv.Eventually(t, tc.reason, func(context.Context) error { // A new RoleBinding takes a moment to apply.
 				output, _ := kubectl(args...) // kubectl exits with an error when the answer is no.
 				if answer := output[strings.LastIndex(output, "\n")+1:]; answer != tc.want {
 					return fmt.Errorf("kubectl %q: want %s, got:\n%s", args, tc.want, output)

@@ -17,9 +17,9 @@ import (
 // with one team, so the finding is not a warning.
 var UnrestrictedAccess = findings.Finding{
 	Severity: findings.Info,
-	Message: "spec.access is not set, so the editor of any namespace can adopt and change any subnet or reservation, " +
-		"such as the DNS servers of a hand-made subnet",
-	Remedy: "in a shared cluster, set spec.access as described in docs/tenants.md",
+	Message: "spec.access is not set, so anyone who may create a KeaSubnet or KeaReservation can adopt and change " +
+		"any subnet or reservation, such as the DNS servers of a hand-made subnet",
+	Remedy: "before you grant a team access, set spec.access as described in docs/tenants.md",
 }
 
 // GrantOf returns the rights that spec.access gives a namespace with the given labels. If counts is

@@ -29,13 +29,27 @@ type ControlPlane struct {
 // with the CRDs in the given files and folders.
 func StartControlPlane(tb testing.TB, crdPaths ...string) *ControlPlane {
 	tb.Helper()
-	NeedsServer(tb)
-	var featureGates []string
+	flags := apiServerFlags{}
 	if _, isBenchmark := tb.(*testing.B); isBenchmark {
 		// The API server would reread all objects every few minutes, and slow down whichever step is running.
-		featureGates = []string{"DetectCacheInconsistency=false"}
+		flags["feature-gates"] = "DetectCacheInconsistency=false"
 	}
-	c, stop, err := newControlPlane(crdPaths, featureGates)
+	return startControlPlane(tb, crdPaths, flags)
+}
+
+// StartControlPlaneWithPlugin is StartControlPlane with an additional admission plugin.
+func StartControlPlaneWithPlugin(tb testing.TB, plugin string, crdPaths ...string) *ControlPlane {
+	tb.Helper()
+	return startControlPlane(tb, crdPaths, apiServerFlags{"enable-admission-plugins": plugin})
+}
+
+// apiServerFlags contains the values of additional flags, by name.
+type apiServerFlags map[string]string
+
+func startControlPlane(tb testing.TB, crdPaths []string, flags apiServerFlags) *ControlPlane {
+	tb.Helper()
+	NeedsServer(tb)
+	c, stop, err := newControlPlane(crdPaths, flags)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -49,7 +63,7 @@ func NewControlPlane(crdPaths ...string) (*ControlPlane, func(), error) {
 	return newControlPlane(crdPaths, nil)
 }
 
-func newControlPlane(crdPaths, featureGates []string) (*ControlPlane, func(), error) {
+func newControlPlane(crdPaths []string, flags apiServerFlags) (*ControlPlane, func(), error) {
 	bin, err := hackBin("kubernetes")
 	if err != nil {
 		return nil, nil, err
@@ -59,7 +73,7 @@ func newControlPlane(crdPaths, featureGates []string) (*ControlPlane, func(), er
 		return nil, nil, fmt.Errorf("cannot create a directory for the control plane: %w", err)
 	}
 	removeDir := func() { _ = os.RemoveAll(dir) }
-	env, err := startAPIServer(bin, dir, crdPaths, featureGates)
+	env, err := startAPIServer(bin, dir, crdPaths, flags)
 	if err != nil {
 		removeDir()
 		return nil, nil, err
@@ -79,7 +93,7 @@ func newControlPlane(crdPaths, featureGates []string) (*ControlPlane, func(), er
 	}, nil
 }
 
-func startAPIServer(bin, dir string, crdPaths, featureGates []string) (*envtest.Environment, error) {
+func startAPIServer(bin, dir string, crdPaths []string, additional apiServerFlags) (*envtest.Environment, error) {
 	assets, err := wrapWithDeathSignal(bin, dir)
 	if err != nil {
 		return nil, err
@@ -95,8 +109,8 @@ func startAPIServer(bin, dir string, crdPaths, featureGates []string) (*envtest.
 	// Without this address, the API server needs a default route.
 	flags := env.ControlPlane.GetAPIServer().Configure().Set("advertise-address", "127.0.0.1")
 	flags.Set("endpoint-reconciler-type", "none") // With a reconciler, Kubernetes 1.37 refuses a loopback address.
-	for _, gate := range featureGates {
-		flags.Append("feature-gates", gate)
+	for name, value := range additional {
+		flags.Append(name, value)
 	}
 	if _, err := env.Start(); err != nil {
 		// A failed Start leaves the processes that it had already started running.

@@ -92,10 +92,10 @@ func expectSecretsConfined(t *testing.T, tenant string) {
 	}
 }
 
-// expectProviderConfigRefused creates a ProviderConfig as the editor of a namespace.
+// expectProviderConfigRefused creates a ProviderConfig as a tenant with the role provider-kea-edit.
 func (w *world) expectProviderConfigRefused(t *testing.T, namespace string) {
 	t.Helper()
-	kubectl(t, "-n", namespace, "create", "rolebinding", "editor", "--clusterrole=edit", "--user=editor")
+	kubectl(t, "-n", namespace, "create", "rolebinding", "editor", "--clusterrole=provider-kea-edit", "--user=editor")
 	manifest := fmt.Sprintf(`
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ProviderConfig

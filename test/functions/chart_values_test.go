@@ -113,11 +113,26 @@ func TestChartSettings(t *testing.T) {
 			},
 		},
 		"NoAggregation": {
-			reason: "The tenants' roles should remain without their labels, so that an administrator can bind them.",
+			reason:   "The tenants' roles should not extend the built-in roles, even with --reuse-values.",
+			defaults: releasedDefaults,
+			want: map[string]string{
+				"ClusterRole/provider-kea-view metadata labels": `{rbac.authorization.k8s.io/aggregate-to-view: "false"}`,
+				"ClusterRole/provider-kea-edit metadata labels": `{rbac.authorization.k8s.io/aggregate-to-edit: "false"}`,
+			},
+		},
+		"NoAggregationAsText": {
+			reason: "The string false should not count as true.",
 			values: `global: {rbac: {aggregateClusterRoles: "false"}}`,
 			want: map[string]string{
-				"ClusterRole/provider-kea-view metadata": `{name: provider-kea-view}`,
-				"ClusterRole/provider-kea-edit metadata": `{name: provider-kea-edit}`,
+				"ClusterRole/provider-kea-edit metadata labels": `{rbac.authorization.k8s.io/aggregate-to-edit: "false"}`,
+			},
+		},
+		"Aggregation": {
+			reason: "The tenants' roles should extend the built-in roles on request.",
+			values: `global: {rbac: {aggregateClusterRoles: true}}`,
+			want: map[string]string{
+				"ClusterRole/provider-kea-view metadata labels": `{rbac.authorization.k8s.io/aggregate-to-view: "true"}`,
+				"ClusterRole/provider-kea-edit metadata labels": `{rbac.authorization.k8s.io/aggregate-to-edit: "true"}`,
 			},
 		},
 		"DefaultBudgetAndPolicy": {
@@ -561,17 +576,28 @@ func TestChartReusedDefaults(t *testing.T) {
 	}
 }
 
-// TestChartAccessNote checks that the install notes describe the default access unless the release sets rules.
+// TestChartAccessNote checks that the install notes say who has access, and what that access includes
+// unless the release sets rules.
 func TestChartAccessNote(t *testing.T) {
+	const (
+		bind       = "bind the ClusterRole provider-kea-edit"
+		anyCreator = "anyone who may create a KeaSubnet"
+		anyEditor  = "the editor of any namespace"
+		aggregated = "global: {rbac: {aggregateClusterRoles: true}}\n"
+	)
 	dir := withNotes(t, "")
-	for values, want := range map[string]bool{
-		`kea: {url: kea1}`:               true,
-		`kea: {access: [{}]}`:            true,
-		`kea: {url: kea1, access: [{}]}`: false,
+	for values, want := range map[string][]string{
+		`kea: {url: kea1}`:                            {bind, anyCreator},
+		`kea: {access: [{}]}`:                         {bind, anyCreator},
+		`kea: {url: kea1, access: [{}]}`:              {bind},
+		aggregated + `kea: {url: kea1}`:               {anyEditor},
+		aggregated + `kea: {url: kea1, access: [{}]}`: nil,
 	} {
 		notes, _ := lookUp(template(t, values, dir), "Notes/notes text").(string)
-		if got := strings.Contains(notes, "the editor of any namespace"); got != want {
-			t.Errorf("%s: want the note %t, got:\n%s", values, want, notes)
+		for _, text := range []string{bind, anyCreator, anyEditor} {
+			if strings.Contains(notes, text) != slices.Contains(want, text) {
+				t.Errorf("%s: want only the notes %q, got:\n%s", values, want, notes)
+			}
 		}
 	}
 }

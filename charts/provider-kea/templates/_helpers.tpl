@@ -37,10 +37,10 @@ Any value can therefore be missing. The templates contain the defaults, and read
 {{ if has (toString . | lower) (list "false" "f" "0") }}true{{ end }}
 {{- end }}
 
-{{- /* "true" unless global.rbac.aggregateClusterRoles is false. */ -}}
+{{- /* "true" if global.rbac.aggregateClusterRoles is true. */ -}}
 {{- define "provider-kea.aggregatesRoles" -}}
 {{- $settings := include "provider-kea.settings" . | fromJson }}
-{{- if not (include "provider-kea.off" (get $settings "global.rbac.aggregateClusterRoles")) }}true{{ end }}
+{{- include "provider-kea.on" (get $settings "global.rbac.aggregateClusterRoles") }}
 {{- end }}
 
 {{- /* Overrides the map .defaults with the fields of .value, as JSON. A null field removes the default. */ -}}

@@ -15,6 +15,11 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keareservation6s]
   verbs: [delete]
+# Restore the owner reference of a generated KeaSubnet or KeaSubnet6. The admission plugin
+# OwnerReferencesPermissionEnforcement, which OpenShift enables, requires delete for that change.
+- apiGroups: [kea.crossplane.io]
+  resources: [keasubnets, keasubnet6s]
+  verbs: [delete]
 # Remove the finalizer from the ProviderConfigUsages that older versions created, because it blocks
 # namespace deletion. Crossplane grants no access to a kind that is no longer in the package.
 - apiGroups: [kea.crossplane.io]
@@ -148,15 +153,16 @@ subjects:
   namespace: {{ .Release.Namespace | toJson }}
   name: {{ include "provider-kea.serviceAccountName" . | toJson }}
 ---
-# Extends the built-in view, edit and admin roles to the provider's namespaced kinds. With
-# Crossplane, the roles crossplane-view and crossplane-edit serve this purpose.
+# Roles for the provider's namespaced kinds, which an administrator binds as described in
+# docs/tenants.md. With Crossplane, the roles crossplane-view and crossplane-edit serve this purpose.
+#
+# With the value "true", the labels extend the built-in roles view, edit and admin in every namespace.
+# They are "false" instead of absent, so that applying the roles replaces a stored "true".
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea-view
-  {{- if include "provider-kea.aggregatesRoles" . }}
-  labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"} # edit includes view, and admin includes edit
-  {{- end }}
+  labels: {rbac.authorization.k8s.io/aggregate-to-view: {{ include "provider-kea.aggregatesRoles" . | default "false" | quote }}} # edit includes view, and admin includes edit
 rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, providerconfigs]
@@ -166,13 +172,11 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea-edit
-  {{- if include "provider-kea.aggregatesRoles" . }}
-  labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
-  {{- end }}
+  labels: {rbac.authorization.k8s.io/aggregate-to-edit: {{ include "provider-kea.aggregatesRoles" . | default "false" | quote }}}
 rules:
 # The status subresource is excluded because the provider trusts it as a record of Kea's state. Like
 # Crossplane's role, this role covers reservations as well as KeaSubnets. To control who may create
 # subnets, use spec.access of the ClusterProviderConfig.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, providerconfigs]
-  verbs: [create, update, patch, delete, deletecollection]
+  verbs: [get, list, watch, create, update, patch, delete, deletecollection]

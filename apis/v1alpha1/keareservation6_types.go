@@ -182,6 +182,7 @@ type KeaReservation6Parameters struct {
 // A KeaReservation6Spec defines the desired state of a KeaReservation6.
 type KeaReservation6Spec struct {
 	xpv2.ManagedResourceSpec `json:",inline"`
+	RefusedFields            `json:",inline"`
 
 	// ForProvider is the desired host reservation.
 	ForProvider KeaReservation6Parameters `json:"forProvider"`

@@ -206,6 +206,7 @@ type KeaReservationParameters struct {
 // A KeaReservationSpec defines the desired state of a KeaReservation.
 type KeaReservationSpec struct {
 	xpv2.ManagedResourceSpec `json:",inline"`
+	RefusedFields            `json:",inline"`
 
 	// ForProvider is the desired host reservation.
 	ForProvider KeaReservationParameters `json:"forProvider"`

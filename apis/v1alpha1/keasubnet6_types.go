@@ -160,6 +160,7 @@ type KeaSubnet6Parameters struct {
 // A KeaSubnet6Spec defines the desired state of a KeaSubnet6.
 type KeaSubnet6Spec struct {
 	xpv2.ManagedResourceSpec `json:",inline"`
+	RefusedFields            `json:",inline"`
 
 	// ForProvider is the desired subnet.
 	ForProvider KeaSubnet6Parameters `json:"forProvider"`

@@ -373,6 +373,7 @@ type KeaSubnetParameters struct {
 // A KeaSubnetSpec defines the desired state of a KeaSubnet.
 type KeaSubnetSpec struct {
 	xpv2.ManagedResourceSpec `json:",inline"`
+	RefusedFields            `json:",inline"`
 
 	// ForProvider is the desired subnet.
 	ForProvider KeaSubnetParameters `json:"forProvider"`

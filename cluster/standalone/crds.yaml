@@ -1600,6 +1600,16 @@ spec:
           spec:
             description: A KeaReservation6Spec defines the desired state of a KeaReservation6.
             properties:
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy is a field of Crossplane v1, and must not be set. To keep the object in Kea when
+                  the resource is deleted, set managementPolicies to [Observe, Create, Update, LateInitialize].
+                type: string
+                x-kubernetes-validations:
+                - message: 'deletionPolicy is not supported: remove it; to keep the
+                    object in Kea when the resource is deleted, set managementPolicies
+                    to [Observe, Create, Update, LateInitialize]'
+                  rule: "false"
               forProvider:
                 description: ForProvider is the desired host reservation.
                 properties:
@@ -2323,6 +2333,16 @@ spec:
           spec:
             description: A KeaReservationSpec defines the desired state of a KeaReservation.
             properties:
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy is a field of Crossplane v1, and must not be set. To keep the object in Kea when
+                  the resource is deleted, set managementPolicies to [Observe, Create, Update, LateInitialize].
+                type: string
+                x-kubernetes-validations:
+                - message: 'deletionPolicy is not supported: remove it; to keep the
+                    object in Kea when the resource is deleted, set managementPolicies
+                    to [Observe, Create, Update, LateInitialize]'
+                  rule: "false"
               forProvider:
                 description: ForProvider is the desired host reservation.
                 properties:
@@ -3128,6 +3148,16 @@ spec:
           spec:
             description: A KeaSubnet6Spec defines the desired state of a KeaSubnet6.
             properties:
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy is a field of Crossplane v1, and must not be set. To keep the object in Kea when
+                  the resource is deleted, set managementPolicies to [Observe, Create, Update, LateInitialize].
+                type: string
+                x-kubernetes-validations:
+                - message: 'deletionPolicy is not supported: remove it; to keep the
+                    object in Kea when the resource is deleted, set managementPolicies
+                    to [Observe, Create, Update, LateInitialize]'
+                  rule: "false"
               forProvider:
                 description: ForProvider is the desired subnet.
                 properties:
@@ -3996,6 +4026,16 @@ spec:
           spec:
             description: A KeaSubnetSpec defines the desired state of a KeaSubnet.
             properties:
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy is a field of Crossplane v1, and must not be set. To keep the object in Kea when
+                  the resource is deleted, set managementPolicies to [Observe, Create, Update, LateInitialize].
+                type: string
+                x-kubernetes-validations:
+                - message: 'deletionPolicy is not supported: remove it; to keep the
+                    object in Kea when the resource is deleted, set managementPolicies
+                    to [Observe, Create, Update, LateInitialize]'
+                  rule: "false"
               forProvider:
                 description: ForProvider is the desired subnet.
                 properties:

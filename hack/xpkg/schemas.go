@@ -45,6 +45,10 @@ func writeSchemas(tree, folder string) error {
 // strict makes a schema reject unknown fields and accept missing fields with a default, as kubectl apply does.
 func strict(s extv1.JSONSchemaProps) extv1.JSONSchemaProps {
 	for name, property := range s.Properties {
+		if isRefused(property) {
+			delete(s.Properties, name) // JSON schemas have no CEL rules, so only an unknown field is rejected.
+			continue
+		}
 		s.Properties[name] = strict(property)
 		s.AdditionalProperties = &extv1.JSONSchemaPropsOrBool{}
 	}
@@ -53,4 +57,9 @@ func strict(s extv1.JSONSchemaProps) extv1.JSONSchemaProps {
 		*s.Items.Schema = strict(*s.Items.Schema)
 	}
 	return s
+}
+
+// isRefused reports whether a field has a rule that no value satisfies.
+func isRefused(field extv1.JSONSchemaProps) bool {
+	return slices.ContainsFunc(field.XValidations, func(r extv1.ValidationRule) bool { return r.Rule == "false" })
 }

@@ -68,6 +68,16 @@ spec:
           spec:
             description: A KeaSubnetSpec defines the desired state of a KeaSubnet.
             properties:
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy is a field of Crossplane v1, and must not be set. To keep the object in Kea when
+                  the resource is deleted, set managementPolicies to [Observe, Create, Update, LateInitialize].
+                type: string
+                x-kubernetes-validations:
+                - message: 'deletionPolicy is not supported: remove it; to keep the
+                    object in Kea when the resource is deleted, set managementPolicies
+                    to [Observe, Create, Update, LateInitialize]'
+                  rule: "false"
               forProvider:
                 description: ForProvider is the desired subnet.
                 properties:

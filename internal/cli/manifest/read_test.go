@@ -170,7 +170,12 @@ func TestRead(t *testing.T) {
 		},
 		"DeletionPolicy": {
 			input: host("a") + "  deletionPolicy: Orphan\n",
-			want: []string{strings.TrimSuffix(field, "forProvider.") + "deletionPolicy: unknown field: use managementPolicies; " +
+			want: []string{strings.TrimSuffix(field, "forProvider.") + "deletionPolicy is not supported: remove it; to keep the object in Kea " +
+				"when the resource is deleted, set managementPolicies to [Observe, Create, Update, LateInitialize]"},
+		},
+		"MisspelledDeletionPolicy": {
+			input: host("a") + "  deletion-policy: Orphan\n",
+			want: []string{strings.TrimSuffix(field, "forProvider.") + "deletion-policy: unknown field: use managementPolicies; " +
 				"the equivalent of Orphan is [Observe, Create, Update, LateInitialize]"},
 		},
 		"NestedUnknownFields": {

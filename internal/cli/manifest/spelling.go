@@ -51,13 +51,13 @@ var synonyms = map[string][]string{
 // configuration, such as hw-address, a synonym, and a single wrong, missing or extra letter.
 func suggest(properties map[string]structuralschema.Structural, unknown string) string {
 	unknown = strings.NewReplacer("-", "", "_", "").Replace(unknown)
+	if strings.EqualFold(unknown, "deletionPolicy") { // The correct spelling is refused too.
+		return "use managementPolicies; the equivalent of Orphan is [Observe, Create, Update, LateInitialize]"
+	}
 	for name := range properties {
 		if strings.EqualFold(name, unknown) {
 			return "use " + name
 		}
-	}
-	if unknown == "deletionPolicy" { // a field of Crossplane v1
-		return "use managementPolicies; the equivalent of Orphan is [Observe, Create, Update, LateInitialize]"
 	}
 	for _, name := range synonyms[strings.ToLower(unknown)] {
 		if _, found := properties[name]; found {

@@ -74,7 +74,7 @@ type startCommand struct {
 
 	Composition cli.CompositionFlags `embed:""`
 
-	MaxRemovalPercent int `group:"vitistack" default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. The limit is at least 5 removals. A removal waits even below the limit if the provider no longer serves the machine because of an unknown provider name or a missing network. 100 disables the protection."`
+	MaxRemovalPercent int `group:"vitistack" default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that may be removed within one minute because their machines have moved to another network or provider configuration. Further removals wait for confirmation. The limit is at least 5 removals, and 100 disables it. A change that would leave a machine without a reservation needs confirmation regardless of this flag."`
 
 	KeaOperator keaOperatorFlags `embed:""`
 

@@ -282,9 +282,13 @@ func nameOf(o client.Object) string {
 	return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}.String()
 }
 
-// providerConfigAnnotations returns the annotations that assign a provider configuration to a NetworkNamespace.
+// providerConfigAnnotations returns the annotations that assign a provider configuration to a NetworkNamespace. They
+// confirm the removals, because every move is intended, also to servers without DHCPv6.
 func providerConfigAnnotations(config string) map[string]string {
-	return map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + config}
+	return map[string]string{
+		v1alpha1.Group + "/provider-config":   v1alpha1.ClusterProviderConfigKind + "/" + config,
+		v1alpha1.AnnotationKeyConfirmRemovals: "true",
+	}
 }
 
 func interfaces(devices []int) []crds.NetworkConfigurationInterface {

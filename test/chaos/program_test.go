@@ -144,7 +144,7 @@ func newReplica(t testing.TB, name, binary, address string, kubeconfig []byte) *
 		down:    true,
 		metrics: metrics,
 		args: append([]string{
-			binary, "--debug", "--allowed-kea-hosts=*,127.0.0.1", "--max-removal-percent=100",
+			binary, "--debug", "--allowed-kea-hosts=*,127.0.0.1",
 			"--metrics-bind-address=" + metrics, "--health-probe-bind-address=0",
 		}, testenv.ShippedFlags()...),
 		env: []string{"KUBECONFIG=" + file},

@@ -76,7 +76,7 @@ func TestAcceptedProviders(t *testing.T) {
 	expectContains(t, "plan", run("plan").stdout, "No changes")
 	expectContains(t, "explain", run("explain", s.namespace+"/vm1").stderr, "with its MAC address", "/vm1 has the MAC address "+macOf(1))
 	expectContains(t, "plan", run("plan", "--fail-on=blocked", "--accepted-providers=proxmox").stdout,
-		"7 to delete", "needs confirmation, unless --max-removal-percent is 100")
+		"7 to delete", "the deletion needs confirmation")
 
 	// This machine is off, and its hand-made reservation has only a hostname.
 	s.createHost(kea.Reservation{Identifier: kea.HWAddress(mac), Hostname: "off"})

@@ -169,9 +169,11 @@ func TestDualStack(t *testing.T) {
 	fx.awaitIPv6Reason(networkd, vitistack.ReasonIPv6AwaitingLease)
 	expectEqual(t, "ipv6Addresses during the move", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
 
-	t.Log("Removing the prefix removes the reservations and the condition.")
+	t.Log("After a confirmation, removing the prefix removes the reservations and the condition.")
 	nn.Status.IPv6Prefix = ""
 	fx.updateNetworkStatus(nn, subnet)
+	fx.awaitMachineCondition(networkd.nc, expand.ConditionRemovalsHeld, "has no status.ipv6Prefix")
+	confirmRemovals(fx.fixture)
 	testenv.Eventually(t, "IPv6 to disappear", func(ctx context.Context) error {
 		left := &v1alpha1.KeaReservation6List{}
 		if err := fx.client.List(ctx, left, client.InNamespace(fx.namespace)); err != nil || len(left.Items) > 0 {

@@ -7,6 +7,9 @@ import (
 	"testing"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -19,11 +22,27 @@ import (
 func TestUnservedMachines(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, allCRDs...)
+	c.addNetworkProvisioning()
 	c.patchVitiStackCRD(vitistack.NetworkNamespaceResource)
 	c.kubeconfig = c.plane.Kubeconfig
 	c.startProvider()
 	for _, family := range families {
 		t.Run(family.Daemon(), func(t *testing.T) { testUnservedMachines(t, c, family) })
+	}
+}
+
+// addNetworkProvisioning adds spec.networkProvisioning to the NetworkNamespace CRD.
+func (c *cluster) addNetworkProvisioning() {
+	c.t.Helper()
+	const patch = `[{
+		"op": "add",
+		"path": "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/networkProvisioning",
+		"value": {"type": "object", "properties": {"provider": {"type": "string"}}}
+	}]`
+	crd := &extv1.CustomResourceDefinition{}
+	crd.Name = vitistack.NetworkNamespaceResource.String()
+	if err := c.client.Patch(c.t.Context(), crd, client.RawPatch(types.JSONPatchType, []byte(patch))); err != nil {
+		c.t.Fatal(err)
 	}
 }
 
@@ -71,6 +90,16 @@ func testUnservedMachines(t *testing.T, c *cluster, family kea.Family) {
 			cause:  `NetworkNamespace net1 names the unknown DHCP server "kae"`,
 		},
 		{
+			apply:  func() { updateIPAllocation(n.fixture, nn, `{"type": "static"}`) },
+			revert: func() { updateIPAllocation(n.fixture, nn, `{"type": "dhcp"}`) },
+			cause:  "NetworkNamespace net1 has become static",
+		},
+		{
+			apply:  func() { n.patchSpec(nn, `{"networkProvisioning": {"provider": "manual"}, "ipAllocation": null}`) },
+			revert: func() { updateIPAllocation(n.fixture, nn, `{"type": "dhcp"}`) },
+			cause:  "NetworkNamespace net1 has become static",
+		},
+		{
 			apply:  func() { setProvider("kubevirt") },
 			revert: func() { setProvider("proxmox") },
 			cause:  `spec.provider "kubevirt" is not in --accepted-providers`,
@@ -98,11 +127,17 @@ func testUnservedMachines(t *testing.T, c *cluster, family kea.Family) {
 	n.awaitHeldMachines(len(machines))
 	n.deleteObject(oneCard)
 	n.awaitNoHost(n.mac(1))
-	updateObject(n.fixture, n.newConfigRef(), func(config *v1alpha1.ClusterProviderConfig) {
-		config.Annotations = map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"}
-	})
+	confirmRemovals(n.fixture)
 	n.awaitNoHost(n.mac(2))
 	expectEqual(t, "the offer in the other network", other.getOffer(2), original[2])
+}
+
+// confirmRemovals confirms all removals on the fixture's provider configuration.
+func confirmRemovals(fx *fixture) {
+	fx.t.Helper()
+	updateObject(fx, fx.newConfigRef(), func(config *v1alpha1.ClusterProviderConfig) {
+		config.Annotations = map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"}
+	})
 }
 
 // updateIPAllocation merges JSON into spec.ipAllocation, which the Go type lacks.

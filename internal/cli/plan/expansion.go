@@ -261,8 +261,8 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.A
 		entry.Message = "the NetworkConfiguration no longer needs this " + entry.Kind
 		switch {
 		case removal.PossibleMistake != nil:
-			entry.Message = removal.PossibleMistake.Cause + "; the deletion needs confirmation, unless --max-removal-percent is 100"
-		case removal.Indirect:
+			entry.Message = removal.PossibleMistake.Cause + "; the deletion needs confirmation"
+		case removal.Limited:
 			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
 		}
 	}

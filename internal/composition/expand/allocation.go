@@ -69,7 +69,7 @@ func (s *Situation) postponesAllocation(mac kea.Identifier, at *Target) Child {
 	for _, r := range copiesOf(s, mac, at).Old {
 		// Without the former subnet, the old reservation serves no device, and the new pool may refuse the device.
 		lostSubnet := PastOf(r).Obstacle == decide.NoSubnet
-		if isInUse(r) && !lostSubnet && !chosenByUser(s.Machine, r, at) {
+		if isInUse(r) && !lostSubnet && !chosenByUser(s.Machine, r) {
 			return r
 		}
 	}
@@ -85,14 +85,10 @@ func (s *Situation) PostponedAllocation(mac kea.Identifier, at *Target) string {
 	if former == nil {
 		return ""
 	}
-	revert := "Revert the change that caused the move"
-	if network := former.GetLabels()[LabelNetworkNamespace]; network != LabelValue(at.Network) {
-		revert = remedyForFormerNetwork(s.Machine, network)
-	}
 	return fmt.Sprintf("%s is waiting for a DHCP lease in %s, and no address is allocated while KeaReservation %s is in use in %s. "+
 		"%s, unless the move is intended. To complete the move, boot the machine in the new network, or delete that KeaReservation. "+
 		"The allocation also starts about a minute after Kea no longer has the former subnet",
-		mac, at, former.GetName(), targetOf(former), revert)
+		mac, at, former.GetName(), targetOf(former), remedyForMove(s.Machine, former, at))
 }
 
 // followAllocation plans the change that makes a KeaReservation follow its network's annotation.

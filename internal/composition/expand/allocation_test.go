@@ -202,7 +202,26 @@ func stepsOf(p expand.AttachmentPlan) (out []string) {
 		out = append(out, map[bool]string{true: "turn on", false: "turn off"}[c.Allocate])
 	}
 	for _, r := range p.Remove {
-		out = append(out, map[bool]string{true: "remove under guard", false: "remove"}[r.Indirect])
+		out = append(out, stepOf(r))
 	}
 	return out
+}
+
+// The results of stepOf.
+const (
+	atOnce      = "remove"
+	withinLimit = "remove within the limit"
+	ifConfirmed = "remove if confirmed"
+)
+
+// stepOf describes when a removal happens.
+func stepOf(r expand.Removal) string {
+	switch {
+	case r.PossibleMistake != nil:
+		return ifConfirmed
+	case r.Limited:
+		return withinLimit
+	default:
+		return atOnce
+	}
 }

@@ -3,6 +3,7 @@
 package expand
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -247,8 +248,8 @@ func ownsAddress(r Child) bool {
 }
 
 // dropWithoutSuccessor plans the removal of the KeaReservation6s of a machine that is now in a
-// network without DHCPv6. No new KeaReservation6 will become ready there, so a KeaReservation6 with
-// an address is kept until the device has its IPv4 address in that network.
+// network without DHCPv6. No new KeaReservation6 will become ready there, so a KeaReservation6 that is
+// in use is kept at least until the device has its IPv4 address in that network.
 func (out *AttachmentPlan) dropWithoutSuccessor(s *Situation) {
 	at := out.Assignment.Target
 	ipv4 := s.IPv6.ipv4Target
@@ -259,17 +260,45 @@ func (out *AttachmentPlan) dropWithoutSuccessor(s *Situation) {
 	if mayHaveSubnet {
 		return
 	}
+	a := s.Attachment()
 	for _, r := range s.Owned {
+		if !a.has(HWAddressOf(r)) {
+			continue // prune decides.
+		}
 		// A subnet that is missing in the same network may be a typing error or a restart of Kea.
 		if at != nil && (InTarget(r, at) || isFromNetwork(r, at)) {
 			continue
 		}
 		current := copiesOf(s.IPv6.IPv4, HWAddressOf(r), ipv4).Current
 		hasMoved := current != nil && IsReady(current)
-		if hasMoved || !MayHaveAddress(r) {
-			out.drop(r, !chosenByUser(s.Machine, r, ipv4))
+		switch {
+		case !isInUse(r):
+			out.drop(r)
+		case hasMoved && chosenByUser(s.Machine, r):
+			out.drop(r)
+		case hasMoved:
+			out.dropIfConfirmed(r, s.lossOfDHCPv6(r, at))
 		}
 	}
+}
+
+// lossOfDHCPv6 explains why a KeaReservation6 gets no successor. at is nil in a single-stack network.
+func (s *Situation) lossOfDHCPv6(r Child, at *Target) Mistake {
+	ipv4 := s.IPv6.ipv4Target
+	out := Mistake{Remedy: remedyForMove(s.Machine, r, ipv4)}
+	config := ipv4.Config.Kind + " " + ipv4.Config.Name
+	switch {
+	case at == nil:
+		out.Cause = fmt.Sprintf("NetworkNamespace %s has no status.ipv6Prefix", ipv4.Network)
+		if isFromNetwork(r, ipv4) {
+			out.Remedy = "Restore the prefix " + AddressesOf(r).Subnet
+		}
+	case s.IPv6.Subnet == NoDHCPv6:
+		out.Cause = fmt.Sprintf("NetworkNamespace %s uses %s, which has no spec.dhcp6", at.Network, config)
+	default:
+		out.Cause = fmt.Sprintf("NetworkNamespace %s uses %s, whose kea-dhcp6 has no subnet %s", at.Network, config, at.Subnet)
+	}
+	return out
 }
 
 // ipv4Precedence returns the outcome of OtherUser for a device's IPv4 address, and whether there is

@@ -157,17 +157,19 @@ func TestDecideIPv6(t *testing.T) {
 		"DeletedDuringOutage": {subnet: unknown, children: child(duid1, WithAddress, Terminating), want: []string{byDUID1}},
 		"RestoredFromBackup":  {subnet: found, leasedAs: MAC1, children: child(duid1, WithAddress, namesake), want: []string{byDUID1}},
 
-		"OutageRemovesNothing":   {subnet: unknown, children: child(duid1, WithAddress)},
-		"EmptyKeaRemovesNothing": {subnet: missing, children: child(duid1, WithAddress)},
-		"DHCP6Removed":           {subnet: none, children: child("", WithAddress)},
-		"NetworkNotReady":        {network: Provisioning("Pending"), children: child("", WithAddress)},
-		"InvalidPrefix":          {network: DualStack("10.0.0.0/24"), subnet: found, children: child("", WithAddress)},
-		"PrefixThatKeaLacks":     {network: DualStack(otherPrefix6), subnet: missing, children: child("", WithAddress)},
-		"PrefixRemoved":          {network: singleStack, children: child("", WithAddress), want: []string{"remove under guard"}},
+		"OutageRemovesNothing":       {subnet: unknown, children: child(duid1, WithAddress)},
+		"EmptyKeaRemovesNothing":     {subnet: missing, children: child(duid1, WithAddress)},
+		"DHCP6Removed":               {subnet: none, children: child("", WithAddress)},
+		"NetworkNotReady":            {network: Provisioning("Pending"), children: child("", WithAddress)},
+		"InvalidPrefix":              {network: DualStack("10.0.0.0/24"), subnet: found, children: child("", WithAddress)},
+		"PrefixThatKeaLacks":         {network: DualStack(otherPrefix6), subnet: missing, children: child("", WithAddress)},
+		"PrefixRemoved":              {network: singleStack, children: child("", WithAddress), want: []string{ifConfirmed}},
+		"PrefixRemovedFromEmptyHost": {network: singleStack, children: child("", WithHostname), want: []string{ifConfirmed}},
+		"PrefixRemovedWithoutHost":   {network: singleStack, children: child("", Waiting), want: []string{atOnce}},
 		"NetworkBecomesStatic": {
 			network:  Allocation("static", ""),
 			children: child(duid1, WithAddress),
-			want:     []string{"remove under guard"},
+			want:     []string{ifConfirmed},
 		},
 		"MACRemoved": {
 			subnet:   found,
@@ -190,7 +192,7 @@ func TestDecideIPv6(t *testing.T) {
 		"MoveIsDone": {
 			network:  DualStack(otherPrefix6),
 			subnet:   found,
-			want:     []string{"remove under guard"},
+			want:     []string{withinLimit},
 			children: append(child("", WithAddress), Reservation6(vm, At(otherPrefix6), MAC1, "", WithAddress, Moved)),
 		},
 		"MoveToAliasKeepsDUID": {
@@ -206,7 +208,7 @@ func TestDecideIPv6(t *testing.T) {
 		"MoveAwayFromDHCP6IsDone": {
 			subnet:   none,
 			children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)},
-			want:     []string{"remove under guard"},
+			want:     []string{ifConfirmed},
 		},
 		"MoveDuringOutageIsNotRun": {subnet: unknown, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", WithAddress)}},
 	} {
@@ -229,6 +231,54 @@ func TestDecideIPv6(t *testing.T) {
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("steps: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// TestLossOfDHCPv6 checks which removals wait if a machine has its IPv4 address in a network without DHCPv6.
+func TestLossOfDHCPv6(t *testing.T) {
+	singleStack := Network("net", "10.0.0.0/24", 0)
+	dualStack := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
+	otherConfig := At(prefix6)
+	otherConfig.Config = ClusterConfig("former")
+	otherNetwork := At(otherPrefix6)
+	otherNetwork.Network = "former"
+	unedited := Machine("vm", []string{MAC1})
+
+	for name, tc := range map[string]struct {
+		machine *vitistack.NetworkConfiguration
+		network vitistack.NetworkNamespace
+		subnet  expand.SubnetState
+		from    *expand.Target
+		want    *expand.Mistake
+	}{
+		"PrefixRemoved": {machine: unedited, network: singleStack, from: At(prefix6), want: &expand.Mistake{
+			Cause:  "NetworkNamespace net has no status.ipv6Prefix",
+			Remedy: "Restore the prefix " + prefix6,
+		}},
+		"FellIntoSingleStack": {machine: unedited, network: singleStack, from: otherNetwork, want: &expand.Mistake{
+			Cause:  "NetworkNamespace net has no status.ipv6Prefix",
+			Remedy: "Restore NetworkNamespace former with its status and name it in spec.networkNamespaceName",
+		}},
+		"ConfigWithoutDHCPv6": {machine: unedited, network: dualStack, subnet: expand.NoDHCPv6, from: otherConfig, want: &expand.Mistake{
+			Cause:  "NetworkNamespace net uses ClusterProviderConfig default, which has no spec.dhcp6",
+			Remedy: "Revert the change that caused the move",
+		}},
+		"ConfigWithoutSubnet": {machine: unedited, network: dualStack, subnet: expand.SubnetMissing, from: otherConfig, want: &expand.Mistake{
+			Cause:  "NetworkNamespace net uses ClusterProviderConfig default, whose kea-dhcp6 has no subnet " + prefix6,
+			Remedy: "Revert the change that caused the move",
+		}},
+		"NamesSingleStack": {machine: Machine("vm", []string{MAC1}, InNetwork("net")), network: singleStack, from: otherNetwork},
+		"InterfaceRemoved": {machine: Machine("vm", nil), network: singleStack, from: At(prefix6)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ipv4 := Reservation(tc.machine, At("10.0.0.0/24"), MAC1, WithAddress)
+			ipv6 := Reservation6(tc.machine, tc.from, MAC1, "", WithAddress)
+			policy, s := situation6(t, cluster6{cluster{tc.machine, tc.network, reservations{ipv6}}, tc.subnet, nil}, ipv4)
+			want := []expand.Removal{{Child: ipv6, PossibleMistake: tc.want}}
+			if diff := cmp.Diff(want, policy.Decide(s).Remove); diff != "" {
+				t.Errorf("removals: -want, +got:\n%s", diff)
 			}
 		})
 	}

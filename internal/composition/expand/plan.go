@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -48,18 +46,6 @@ type Application struct {
 	Allocate bool
 	// Addresses are the addresses of a new KeaReservation6 that could not find them itself.
 	Addresses []string
-}
-
-// A Removal is a KeaReservation to delete.
-type Removal struct {
-	Child
-
-	// Indirect means that the removal is a side effect of a change that the provider observed, not a
-	// direct request by a user. The guard limits only these removals.
-	Indirect bool
-
-	// PossibleMistake is set if an indirect removal waits for confirmation even below the guard's limit.
-	PossibleMistake *Mistake
 }
 
 // A Blocker is the reason why a device cannot have a KeaReservation.
@@ -109,12 +95,12 @@ func (out *AttachmentPlan) decideFor(mac kea.Identifier, s *Situation) {
 	if text, yield := OtherUser(s, mac, at, c.Current); text != "" {
 		out.Blocked[mac] = Blocker{Duplicate: true, Message: text}
 		if yield && Controls(s.Machine, c.Current) {
-			out.drop(c.Current, unguarded)
+			out.drop(c.Current)
 		}
 		return
 	}
 	for _, r := range c.Duplicates {
-		out.drop(r, unguarded)
+		out.drop(r)
 	}
 	switch {
 	case c.Current == nil:
@@ -180,7 +166,7 @@ func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 	}
 	for _, r := range c.Old {
 		if s.IPv6 != nil && s.movesNow(r) && awaitsAddressesOf(c.Current, r) {
-			out.drop(r, unguarded)
+			out.drop(r)
 			continue
 		}
 		// The old and the new KeaReservation can refer to the same reservation in Kea: two provider
@@ -194,37 +180,29 @@ func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 		// In the same target, Kea can find a reservation with another identifier first, even without an address.
 		hidesSuccessor := InTarget(r, at) && !MayHaveAddress(r)
 		if blocksMove || hidesSuccessor || hasMoved || !isInUse(r) {
-			out.drop(r, !chosenByUser(s.Machine, r, at))
+			if chosenByUser(s.Machine, r) {
+				out.drop(r)
+			} else {
+				out.dropWithinLimit(r)
+			}
 		}
 	}
 }
 
-// prune removes the KeaReservations of devices that are not in macs.
+// prune plans the removal of the KeaReservations of devices that are not in macs.
 func (out *AttachmentPlan) prune(s *Situation, macs []kea.Identifier) {
 	for _, r := range s.Owned {
-		if mac := HWAddressOf(r); !slices.Contains(macs, mac) {
-			out.drop(r, droppedWithoutEdit(s.Machine, mac))
+		mac := HWAddressOf(r)
+		if slices.Contains(macs, mac) {
+			continue
 		}
+		if !droppedWithoutEdit(s.Machine, mac) {
+			out.drop(r)
+			continue
+		}
+		out.dropIfConfirmed(r, Mistake{
+			Cause:  fmt.Sprintf("%s has disappeared from spec.networkInterfaces without an edit of the NetworkConfiguration", mac),
+			Remedy: "Check that VitiStack's CRD has the field macAddress, and restore the value",
+		})
 	}
-}
-
-// These arguments of drop select whether the guard limits a removal. See Removal.Indirect.
-const (
-	guarded   = true
-	unguarded = false
-)
-
-// drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that has
-// no address.
-func (out *AttachmentPlan) drop(r Child, indirect bool) {
-	out.addRemoval(Removal{Child: r, Indirect: indirect && PastOf(r).HasAddress})
-}
-
-// addRemoval adds a removal, unless it is planned or has begun.
-func (out *AttachmentPlan) addRemoval(r Removal) {
-	isPlanned := slices.ContainsFunc(out.Remove, func(planned Removal) bool { return planned.Child == r.Child })
-	if isPlanned || meta.WasDeleted(r.Child) {
-		return
-	}
-	out.Remove = append(out.Remove, r)
 }

@@ -17,10 +17,7 @@ import (
 )
 
 func TestDecide(t *testing.T) {
-	type removal struct {
-		name     string
-		indirect bool
-	}
+	type removal struct{ name, step string }
 	type want struct {
 		ours    bool
 		apply   []string
@@ -103,10 +100,10 @@ func TestDecide(t *testing.T) {
 				Named:    Named(first, second),
 				Owned:    []expand.Child{first, second, leftover},
 			},
-			want: want{ours: true, remove: []removal{{leftover.Name, false}}},
+			want: want{ours: true, remove: []removal{{leftover.Name, atOnce}}},
 		},
 		"LostByCRD": {
-			reason: "The removal of a device that disappears without a spec edit is indirect",
+			reason: "The removal of a device that disappears without a spec edit needs confirmation",
 			s: expand.Situation{
 				Machine: Machine("vm", nil, WithStatus(Reported(Addressed("10.0.0.5"))), func(nc *vitistack.NetworkConfiguration) {
 					nc.Status.Conditions = []metav1.Condition{{Type: "Ready"}}
@@ -114,7 +111,7 @@ func TestDecide(t *testing.T) {
 				Networks: networks,
 				Owned:    []expand.Child{Reservation(one, here, MAC1, WithAddress)},
 			},
-			want: want{ours: true, remove: []removal{{first.Name, true}}},
+			want: want{ours: true, remove: []removal{{first.Name, ifConfirmed}}},
 		},
 		"Wider": {
 			reason: "A network that has become wider keeps its reservations",
@@ -142,7 +139,7 @@ func TestDecide(t *testing.T) {
 		"MoveReserved": {
 			reason: "The old KeaReservation is removed once the new KeaReservation has an address",
 			s:      alone(old, next(WithAddress)),
-			want:   want{ours: true, remove: []removal{{old.Name, true}}},
+			want:   want{ours: true, remove: []removal{{old.Name, withinLimit}}},
 		},
 		"MoveInUse": {
 			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use",
@@ -152,16 +149,16 @@ func TestDecide(t *testing.T) {
 		"MoveNothing": {
 			reason: "An old KeaReservation without an address is removed immediately during a move",
 			s:      alone(Reservation(one, there, MAC1, Waiting), next(Waiting)),
-			want:   want{ours: true, remove: []removal{{old.Name, false}}},
+			want:   want{ours: true, remove: []removal{{old.Name, atOnce}}},
 		},
 		"MoveBack": {
 			reason: "A move back keeps the original KeaReservation and removes the other KeaReservations",
 			s:      alone(next(), Reservation(one, here, MAC1, WithAddress), Reservation(one, there, MAC1, Moved)),
-			want:   want{ours: true, remove: []removal{{next().Name, false}, {Reservation(one, there, MAC1, Moved).Name, false}}},
+			want:   want{ours: true, remove: []removal{{next().Name, atOnce}, {Reservation(one, there, MAC1, Moved).Name, atOnce}}},
 		},
 		"MoveByEdit": {
-			reason: "The removal after a user names another network is not indirect",
-			want:   want{ours: true, remove: []removal{{old.Name, false}}},
+			reason: "The removal after a user names another network is not limited",
+			want:   want{ours: true, remove: []removal{{old.Name, atOnce}}},
 			s: expand.Situation{
 				Machine:  Machine("vm", []string{MAC1}, InNetwork("net")),
 				Networks: networks,
@@ -172,7 +169,7 @@ func TestDecide(t *testing.T) {
 			reason: "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation",
 			s:      alone(aliased, next(refused)),
 			owner:  "ns/" + aliased.Name,
-			want:   want{ours: true, remove: []removal{{aliased.Name, true}}},
+			want:   want{ours: true, remove: []removal{{aliased.Name, withinLimit}}},
 		},
 		"AliasUnknown": {
 			reason: "The plan removes nothing and is marked as unsure while the reservation's owner is unknown",
@@ -271,7 +268,7 @@ func TestDecide(t *testing.T) {
 			want: want{
 				ours:    true,
 				apply:   []string{second.Name},
-				remove:  []removal{{first.Name, false}},
+				remove:  []removal{{first.Name, atOnce}},
 				blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate},
 			},
 		},
@@ -290,7 +287,7 @@ func TestDecide(t *testing.T) {
 		"Homeless": {
 			reason: "While the network is unknown, devices that are still in the spec keep their KeaReservations",
 			s:      expand.Situation{Machine: both, Named: Named(first, second), Owned: []expand.Child{first, leftover}},
-			want:   want{ours: true, remove: []removal{{leftover.Name, false}}},
+			want:   want{ours: true, remove: []removal{{leftover.Name, atOnce}}},
 		},
 		"NotOurs": {
 			reason: "A KeaReservation without a reservation is removed at once when the machine gets another provider",
@@ -300,16 +297,16 @@ func TestDecide(t *testing.T) {
 				Named:    Named(first),
 				Owned:    []expand.Child{first, leaving},
 			},
-			want: want{remove: []removal{{first.Name, false}}},
+			want: want{remove: []removal{{first.Name, atOnce}}},
 		},
 		"NotOursByNetwork": {
-			reason: "When the network becomes static, all KeaReservations are removed, and only removals of reserved addresses are indirect",
+			reason: "When the network becomes static, only a KeaReservation without a reservation is removed without confirmation",
 			s: expand.Situation{
-				Machine:  one,
+				Machine:  both,
 				Networks: static,
 				Owned:    []expand.Child{Reservation(one, here, MAC1, WithAddress), Reservation(one, here, MAC2)},
 			},
-			want: want{remove: []removal{{first.Name, true}, {second.Name, false}}},
+			want: want{remove: []removal{{first.Name, ifConfirmed}, {second.Name, atOnce}}},
 		},
 	}
 	for name, tc := range cases {
@@ -321,7 +318,7 @@ func TestDecide(t *testing.T) {
 				got.apply = append(got.apply, a.Name)
 			}
 			for _, r := range p.Remove {
-				got.remove = append(got.remove, removal{r.GetName(), r.Indirect})
+				got.remove = append(got.remove, removal{r.GetName(), stepOf(r)})
 			}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{}, expand.Blocker{}, removal{}), cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("\n%s\ndecide(...): -want, +got:\n%s", tc.reason, diff)

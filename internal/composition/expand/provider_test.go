@@ -3,6 +3,7 @@
 package expand_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -89,7 +90,7 @@ func TestRemovalByProvider(t *testing.T) {
 			got := "removed"
 			if len(p.Remove) == 0 {
 				got = "kept"
-			} else if p.Remove[0].Indirect {
+			} else if p.Remove[0].PossibleMistake != nil {
 				got = "guarded"
 			}
 			if got != tc.want {
@@ -106,12 +107,12 @@ func TestMistakeWithoutAddress(t *testing.T) {
 		r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSubnetNotFound})
 	}
 	for name, tc := range map[string]struct {
-		state       []ReservationOption
-		wantGuarded bool
+		state []ReservationOption
+		want  string
 	}{
-		"NothingInKea":  {state: []ReservationOption{Waiting}},
-		"Adopted":       {state: []ReservationOption{Waiting, adopted}, wantGuarded: true},
-		"AwaitsRestore": {state: []ReservationOption{WithAddress, subnetLost}, wantGuarded: true},
+		"NothingInKea":  {state: []ReservationOption{Waiting}, want: atOnce},
+		"Adopted":       {state: []ReservationOption{Waiting, adopted}, want: ifConfirmed},
+		"AwaitsRestore": {state: []ReservationOption{WithAddress, subnetLost}, want: ifConfirmed},
 	} {
 		for mistake, change := range map[string]struct {
 			provider string
@@ -119,6 +120,7 @@ func TestMistakeWithoutAddress(t *testing.T) {
 		}{
 			"UnknownProvider": {"proxmox", Network("net", "10.0.0.0/24", 0)},
 			"UnknownServer":   {"", Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "kae"))},
+			"BecameStatic":    {"", Network("net", "10.0.0.0/24", 0, Allocation("static", ""))},
 			"FellIntoStatic":  {"", Network("static", "10.1.0.0/24", 0, Allocation("static", ""))},
 		} {
 			t.Run(name+"/"+mistake, func(t *testing.T) {
@@ -128,8 +130,8 @@ func TestMistakeWithoutAddress(t *testing.T) {
 					Networks: []vitistack.NetworkNamespace{change.network},
 					Owned:    []expand.Child{Reservation(nc, At("10.0.0.0/24"), MAC1, tc.state...)},
 				})
-				if len(p.Remove) != 1 || p.Remove[0].Indirect != tc.wantGuarded {
-					t.Errorf("the removals are %+v, want one with Indirect %t", p.Remove, tc.wantGuarded)
+				if got := stepsOf(p); !slices.Equal(got, []string{tc.want}) {
+					t.Errorf("the steps are %q, want %q", got, tc.want)
 				}
 			})
 		}

@@ -3,6 +3,9 @@
 package expand
 
 import (
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -14,11 +17,69 @@ import (
 // are kept from being removed. The condition also preserves the hold across restarts of the provider.
 const ConditionRemovalsHeld = "RemovalsHeld"
 
+// A Removal is a KeaReservation to delete.
+type Removal struct {
+	Child
+
+	// Limited means that the removal counts towards --max-removal-percent.
+	Limited bool
+
+	// PossibleMistake is set if the removal waits for confirmation, whatever that limit is.
+	PossibleMistake *Mistake
+}
+
+// A Mistake is a change that would cost a machine its reservation, and that nobody may have intended.
+type Mistake struct {
+	// Cause is a clause that names the value or the network.
+	Cause string
+	// Remedy is a sentence without its period.
+	Remedy string
+}
+
+// drop plans a removal that never waits, because an edit of the machine asks for the removal, or because the
+// machine loses nothing.
+func (out *AttachmentPlan) drop(r Child) {
+	out.addRemoval(Removal{Child: r})
+}
+
+// dropWithinLimit plans the removal that completes a move. A KeaReservation without an address is not counted.
+func (out *AttachmentPlan) dropWithinLimit(r Child) {
+	out.addRemoval(Removal{Child: r, Limited: PastOf(r).HasAddress})
+}
+
+// dropIfConfirmed plans a removal that waits for confirmation, unless Kea cannot have the reservation. A reservation
+// that has only a hostname, or that awaits a restore, waits too.
+func (out *AttachmentPlan) dropIfConfirmed(r Child, mistake Mistake) {
+	if !PastOf(r).MayExist {
+		out.drop(r)
+		return
+	}
+	out.addRemoval(Removal{Child: r, PossibleMistake: &mistake})
+}
+
+// addRemoval adds a removal, unless it is planned or has begun.
+func (out *AttachmentPlan) addRemoval(r Removal) {
+	isPlanned := slices.ContainsFunc(out.Remove, func(planned Removal) bool { return planned.Child == r.Child })
+	if isPlanned || meta.WasDeleted(r.Child) {
+		return
+	}
+	out.Remove = append(out.Remove, r)
+}
+
+// remedyForMove returns the remedy that cancels the move of a KeaReservation's device to a target.
+func remedyForMove(nc *vitistack.NetworkConfiguration, r Child, at *Target) string {
+	if former := r.GetLabels()[LabelNetworkNamespace]; former != LabelValue(at.Network) {
+		return remedyForFormerNetwork(nc, former)
+	}
+	return "Revert the change that caused the move"
+}
+
 // chosenByUser reports whether the user moved a NetworkConfiguration out of a KeaReservation's
 // network by changing spec.networkNamespaceName. All other moves are side effects of changes to
 // other objects.
-func chosenByUser(nc *vitistack.NetworkConfiguration, r Child, at *Target) bool {
-	return NetworkNameOf(nc) != "" && r.GetLabels()[LabelNetworkNamespace] != LabelValue(at.Network)
+func chosenByUser(nc *vitistack.NetworkConfiguration, r Child) bool {
+	name := NetworkNameOf(nc)
+	return name != "" && r.GetLabels()[LabelNetworkNamespace] != LabelValue(name)
 }
 
 // isFromNetwork reports whether a KeaReservation was created for a target's NetworkNamespace and

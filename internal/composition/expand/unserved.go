@@ -10,35 +10,30 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
-// A Mistake is a change after which the provider no longer serves a machine, although nobody has made the
-// machine's addresses static.
-type Mistake struct {
-	// Cause is a clause that names the value or the network.
-	Cause string
-	// Remedy is a sentence without its period.
-	Remedy string
-}
-
 // dropUnserved plans the removal of the KeaReservations of an attachment that the provider does not serve.
 func (p Policy) dropUnserved(out *AttachmentPlan, s *Situation) {
+	if ProviderOf(s.Machine) == vitistack.ProviderStatic {
+		for _, r := range s.Owned {
+			out.drop(r)
+		}
+		return
+	}
 	a := s.Attachment()
+	out.prune(s, a.MACs())
 	for _, r := range s.Owned {
-		mac := HWAddressOf(r)
-		removedByUser := !a.has(mac) && !droppedWithoutEdit(s.Machine, mac)
-		if removedByUser || ProviderOf(s.Machine) == vitistack.ProviderStatic {
-			out.drop(r, unguarded)
+		if !a.has(HWAddressOf(r)) {
 			continue
 		}
-		// Unlike drop, this also guards a reservation that has only a hostname, or that awaits a restore.
-		if mistake := p.possibleMistake(s, out.Assignment, r); mistake != nil && PastOf(r).MayExist {
-			out.addRemoval(Removal{Child: r, Indirect: true, PossibleMistake: mistake})
-			continue
+		if mistake := p.possibleMistake(s, out.Assignment, r); mistake != nil {
+			out.dropIfConfirmed(r, *mistake)
+		} else {
+			out.dropWithinLimit(r)
 		}
-		out.drop(r, guarded)
 	}
 }
 
-// possibleMistake explains why a KeaReservation is no longer needed, or returns nil if the change is deliberate.
+// possibleMistake explains why a KeaReservation is no longer needed. It returns nil if the user has moved the
+// machine to a static network.
 func (p Policy) possibleMistake(s *Situation, assignment Assignment, r Child) *Mistake {
 	if assignment.Skipped != "" {
 		return &Mistake{
@@ -48,26 +43,29 @@ func (p Policy) possibleMistake(s *Situation, assignment Assignment, r Child) *M
 		}
 	}
 
-	a := s.Attachment() // Without a network, the attachment would be served or skipped.
+	nn := s.Attachment().Network // Without a network, the attachment would be served or skipped.
 	former := r.GetLabels()[LabelNetworkNamespace]
-	isFromOtherNetwork := former != LabelValue(a.Network.Name)
 	switch {
-	case isFromOtherNetwork && !a.has(HWAddressOf(r)):
-		return nil // The interface disappeared without an edit, and only the machine's other interfaces are in this network.
-	case isFromOtherNetwork && NetworkNameOf(s.Machine) == "":
+	case former != LabelValue(nn.Name) && NetworkNameOf(s.Machine) == "":
 		return &Mistake{
 			Cause: fmt.Sprintf("the machine names no network, and has left NetworkNamespace %s for %s, which Kea does not serve",
-				former, a.Network.Name),
+				former, nn.Name),
 			Remedy: remedyForFormerNetwork(s.Machine, former),
 		}
 	case assignment.Unserved != "":
-		_, server := network.ServedByKea(a.Network, ProviderOf(s.Machine))
+		_, server := network.ServedByKea(nn, ProviderOf(s.Machine))
 		return &Mistake{
-			Cause:  fmt.Sprintf("NetworkNamespace %s names the unknown DHCP server %q in spec.ipAllocation.provider", a.Network.Name, server),
+			Cause:  fmt.Sprintf("NetworkNamespace %s names the unknown DHCP server %q in spec.ipAllocation.provider", nn.Name, server),
 			Remedy: "Set that field to kea if Kea serves the network",
 		}
+	case chosenByUser(s.Machine, r):
+		return nil
+	default:
+		return &Mistake{
+			Cause:  fmt.Sprintf("NetworkNamespace %s has become static", nn.Name),
+			Remedy: "Set its spec.ipAllocation.type to dhcp if Kea serves the network",
+		}
 	}
-	return nil
 }
 
 // remedyForFormerNetwork returns the remedy that brings a machine back to a network. A recreated network is

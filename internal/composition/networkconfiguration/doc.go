@@ -28,9 +28,9 @@
 // KeaReservation and the final status (see untilWorthReporting). A reconcile never starts from a
 // cached NetworkConfiguration that is older than the controller's own last write.
 //
-// The plan and the status are computed by pure functions, and the guard limits the rate of
-// removals. setup.go registers the controller with the gate. run.go runs it while VitiStack's CRDs
-// and the required permissions exist.
+// The plan and the status are computed by pure functions, and the guard holds back the removals
+// that need confirmation. setup.go registers the controller with the gate. run.go runs it while
+// VitiStack's CRDs and the required permissions exist.
 //
 // # Concurrency
 //

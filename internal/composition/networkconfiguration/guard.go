@@ -5,7 +5,6 @@ package networkconfiguration
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -35,7 +34,7 @@ const (
 	minRemovals = 5
 	// removalWindow is the period over which removals are counted.
 	removalWindow = time.Minute
-	// unlimitedPercent disables the guard.
+	// unlimitedPercent disables the limit. A possible mistake still needs confirmation.
 	unlimitedPercent = 100
 )
 
@@ -51,8 +50,7 @@ func configConfirms(ctx context.Context, cache client.Reader, ref connection.Ref
 	return pc != nil && confirmsRemovals(pc)
 }
 
-// A budget counts one provider configuration's removals within removalWindow. Only removals that a
-// user did not request directly are counted (see Removal.Indirect).
+// A budget counts one provider configuration's removals within removalWindow. See Removal.Limited.
 type budget struct {
 	ends    time.Time
 	limit   int
@@ -82,8 +80,8 @@ func (b *budget) close(now time.Time) {
 	b.limit = 0
 }
 
-// A guard limits mass removals of one kind, with one budget per provider configuration. It is safe
-// for concurrent use.
+// A guard holds back the removals of one kind that need confirmation: possible mistakes, and moves that exceed
+// the budget of their provider configuration. It is safe for concurrent use.
 type guard struct {
 	percent int
 
@@ -99,18 +97,15 @@ func newGuard(percent int) *guard {
 // status already reports unconfirmed removals, which wait until the user confirms them. count returns
 // the number of KeaReservations that use a provider configuration.
 func (g *guard) split(all []expand.Removal, alreadyHeld bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, unconfirmed []expand.Removal) {
-	if g.percent >= unlimitedPercent {
-		return all, nil
-	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	admit := func(r expand.Removal) bool {
 		ref := connection.RefOf(r.Child)
-		if !r.Indirect || confirmed(ref) {
-			return true
-		}
 		if r.PossibleMistake != nil {
-			return false // The budget stays open, so unrelated removals continue.
+			return confirmed(ref) // The budget stays open, so unrelated removals continue.
+		}
+		if !r.Limited || g.percent >= unlimitedPercent || confirmed(ref) {
+			return true
 		}
 		b := g.budgets[ref]
 		if b == nil || !now.Before(b.ends) {
@@ -160,19 +155,10 @@ func (g *guard) unconfirmedText(s *expand.Situation, p expand.AttachmentPlan) st
 		expand.KindOf(s.Family()), causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, confirm)
 }
 
-// causeOf describes the change that caused the unconfirmed removals.
+// causeOf describes the move whose removals exceed the limit.
 func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
-	isListed := slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Unconfirmed[0].Child))
-	switch {
-	case !p.Assignment.Ours:
-		if nn := s.Attachment().Network; nn != nil && p.Assignment.Skipped == "" {
-			return fmt.Sprintf("the machine is in NetworkNamespace %s, which is static or has another DHCP server", nn.Name)
-		}
-		return "the machine's spec.provider is not accepted"
-	case s.IPv6 != nil && p.Assignment.Target == nil && isListed:
-		return "the NetworkNamespace has no status.ipv6Prefix"
-	case p.Assignment.Target == nil || !isListed:
-		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
+	if !p.Assignment.Ours {
+		return fmt.Sprintf("the machine is in NetworkNamespace %s, which is static", s.Attachment().Network.Name)
 	}
 	return fmt.Sprintf("the NetworkConfiguration moved from %s to %s", expand.AddressesOf(p.Unconfirmed[0].Child).Subnet, p.Assignment.Target)
 }

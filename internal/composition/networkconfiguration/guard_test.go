@@ -42,7 +42,7 @@ func TestDisabledGuard(t *testing.T) {
 	var all []expand.Removal
 	for i := range 2 * minRemovals {
 		vm := Machine(fmt.Sprintf("m%d", i), []string{MAC1})
-		all = append(all, expand.Removal{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: true})
+		all = append(all, expand.Removal{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Limited: true})
 	}
 	none := func(connection.Ref) bool { return false }
 	count := func(connection.Ref) int { return 1 }
@@ -108,7 +108,7 @@ func TestGuard(t *testing.T) {
 		"User": {
 			{reason: "Removals that a user requests are never held", machines: 60, byUser: true, want: machines(1, 60)},
 			{reason: "Removals that a user requests do not count toward the limit", from: 61, machines: 66, want: machines(61, 66)},
-			{reason: "Indirect removals above the limit are held", from: 67, machines: 70},
+			{reason: "Moves above the limit are held", from: 67, machines: 70},
 			{
 				reason:   "Removals that a user requests are admitted while other removals are held",
 				from:     71,
@@ -132,7 +132,7 @@ func TestGuard(t *testing.T) {
 				var got []string
 				for i := max(1, s.from); i <= s.machines; i++ {
 					vm := Machine(fmt.Sprintf("m%d", i), []string{MAC1})
-					all := []expand.Removal{{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: !s.byUser}}
+					all := []expand.Removal{{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Limited: !s.byUser}}
 					admitted, unconfirmed := g.split(all, s.before, now, func(connection.Ref) bool { return s.confirmed }, count)
 					if len(admitted)+len(unconfirmed) != len(all) {
 						t.Fatalf("split(...): %d admitted, %d held", len(admitted), len(unconfirmed))
@@ -156,9 +156,9 @@ func TestGuardCounts(t *testing.T) {
 	other := At("10.0.0.0/24")
 	other.Config = connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "own"}
 	all := []expand.Removal{
-		{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: true},
-		{Child: Reservation(vm, other, MAC2), Indirect: true},
-		{Child: Reservation(vm, other, MAC1), Indirect: false},
+		{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Limited: true},
+		{Child: Reservation(vm, other, MAC2), Limited: true},
+		{Child: Reservation(vm, other, MAC1), Limited: false},
 	}
 	var counted []string
 	count := func(ref connection.Ref) int {

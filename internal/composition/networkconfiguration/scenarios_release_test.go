@@ -32,6 +32,8 @@ func providerChange(fx *fixture) {
 		return // an old CRD has no ipAllocation
 	}
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
+	until(fx, nc, "the removal to wait", removalsHeld)
+	fx.change(nn, func() { nn.Annotations = map[string]string{annotationConfirmRemovals: "true"} })
 	fx.untilGone(fx.childKey(nc, "02:00:00:00:09:01"))
 }
 

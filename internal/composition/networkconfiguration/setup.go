@@ -63,10 +63,9 @@ type Options struct {
 	// shard.
 	Shard connection.Shard
 
-	// MaxRemovalPercent is the percentage of a provider configuration's KeaReservations that may be
-	// removed within a minute as a side effect of other changes. Up to 5 removals are always
-	// allowed. Further removals, and all removals that AcceptedProviders causes, are held until the user
-	// confirms them.
+	// MaxRemovalPercent is the percentage of a provider configuration's KeaReservations that moves may
+	// remove within a minute. Up to 5 removals are always allowed. Further removals are held until the
+	// user confirms them.
 	MaxRemovalPercent int
 
 	// MaxConcurrentReconciles is the number of workers. Zero means the manager's default.

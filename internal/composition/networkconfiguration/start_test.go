@@ -188,12 +188,11 @@ func repair(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx.expectEqual("writes", int64(passes), w.in(fx.namespace).Load()-writes)
 }
 
-// removalsAreHeld reassigns the NetworkNamespace of eight machines to another provider, which would
-// remove all of their reservations.
+// removalsAreHeld moves eight machines to a static network, which would remove all of their reservations.
 func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx := newFixture(t, kube)
 	fx.allocation = true
-	nn := fx.network("net", "10.52.0.0/24")
+	fx.network("net", "10.52.0.0/24")
 	o := Options{MaxRemovalPercent: 10, DefaultProviderConfig: connection.Ref{Kind: "ProviderConfig", Name: "guarded"}}
 	w := startManager(t, cfg, o)
 	var all []*vitistack.NetworkConfiguration
@@ -204,7 +203,11 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 		fx.reserveAll(nc, map[string]string{mac: fmt.Sprintf("10.52.0.%d", 5+i)})
 		all = append(all, nc)
 	}
+	nn := fx.network("static", "10.152.0.0/24")
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
+	for _, nc := range all {
+		fx.change(nc, func() { nc.Spec.NetworkNamespaceName = nn.Name })
+	}
 	fx.awaitChildCount(machines - minRemovals)
 	held := func() []*vitistack.NetworkConfiguration {
 		return slices.DeleteFunc(slices.Clone(all), func(nc *vitistack.NetworkConfiguration) bool { return fx.get(nc) != nil || !removalsHeld(nc) })
@@ -216,7 +219,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 		return nil
 	})
 	one := held()[0]
-	fx.awaitEvent(one, string(reasonRemovalsHeld), "NetworkNamespace net, which is static")
+	fx.awaitEvent(one, string(reasonRemovalsHeld), "NetworkNamespace static, which is static")
 	fx.expectEqual("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
 	w.stop()
 

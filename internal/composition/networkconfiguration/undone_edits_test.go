@@ -26,8 +26,8 @@ import (
 const shapesPerEdit = 30
 
 // TestUndoneEdits checks that a machine has its addresses and its hostname after any single edit of a
-// NetworkNamespace is undone, except within the limits of acceptedLimit. It runs a sample of the shapes, or all shapes
-// with ALL_TESTS=1 and without SKIP_REPETITIONS.
+// NetworkNamespace is undone, except within the limits of acceptedLimit, and that no removal still waits. It runs a
+// sample of the shapes, or all shapes with ALL_TESTS=1 and without SKIP_REPETITIONS.
 func TestUndoneEdits(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, name := range slices.Sorted(maps.Keys(networkEdits)) {
@@ -69,6 +69,10 @@ func expectNoLoss(t *testing.T, shape siteShape, edit networkEdit) {
 	site.settle()
 	site.renewLeases()
 
+	// A machine that names no network can stay in the neighbor. The message then asks to name the network.
+	if removalsHeld(site.machine) && attachmentOf(site, kea.HWAddress(MAC1)).Network.Name == "net" {
+		t.Errorf("%s: a removal still waits: %s", site.name, site.machine.Status.Message)
+	}
 	for key, want := range before {
 		got := site.hosts[key]
 		keptAddress := got.address == want.address || want.address == ""
@@ -83,17 +87,10 @@ func expectNoLoss(t *testing.T, shape siteShape, edit networkEdit) {
 
 // acceptedLimit names the documented limit that allows the deletion of a host now, or returns "".
 func acceptedLimit(site *playedSite, key hostKey) string {
-	attachments := expand.AttachmentsOf(site.machine, site.networks)
-	a := attachments[slices.IndexFunc(attachments, func(a expand.Attachment) bool { return slices.Contains(a.MACs(), key.mac) })]
-	assignment := site.reconciler.policy.AssignmentOf(kea.DHCPv4, site.machine, a)
-	at := assignment.Target
+	at := site.reconciler.policy.AssignmentOf(kea.DHCPv4, site.machine, attachmentOf(site, key.mac)).Target
 	switch {
-	case !assignment.Ours && assignment.Unserved == "" && a.Network.Name == "net":
-		return "the network becomes static"
 	case at == nil:
 		return ""
-	case isIPv6(key.subnet) && hasSingleStackAddress(site, a, at, key.mac):
-		return "the machine has its IPv4 address in a network that the edit makes or selects as single-stack"
 	case !isIPv6(key.subnet) && at.Subnet != key.subnet && site.leases[keyIn(at, key.mac)] != "":
 		return "the MAC address also has a lease in the subnet that the edit selects"
 	case site.hosts[key].address == "" && keyIn(at, key.mac) == key:
@@ -103,12 +100,10 @@ func acceptedLimit(site *playedSite, key hostKey) string {
 	}
 }
 
-// hasSingleStackAddress reports whether a device has a reserved IPv4 address in a network without DHCPv6.
-func hasSingleStackAddress(site *playedSite, a expand.Attachment, at *expand.Target, mac kea.Identifier) bool {
-	if a.Network.Status.IPv6Prefix != "" && playedConfigs[at.Config.Name].hasDHCPv6 {
-		return false
-	}
-	return site.hosts[keyIn(at, mac)].address != ""
+// attachmentOf returns the attachment that contains a device of the site's machine.
+func attachmentOf(site *playedSite, mac kea.Identifier) expand.Attachment {
+	attachments := expand.AttachmentsOf(site.machine, site.networks)
+	return attachments[slices.IndexFunc(attachments, func(a expand.Attachment) bool { return slices.Contains(a.MACs(), mac) })]
 }
 
 // undoEdit restores the original networks. A network that was deleted returns as the newest.

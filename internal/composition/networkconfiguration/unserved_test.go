@@ -30,11 +30,14 @@ func TestRemovalAfterMistake(t *testing.T) {
 		network  vitistack.NetworkNamespace
 		cause    string
 	}{
-		"UnknownProvider":        {"kubevirt", Network("net", "10.0.0.0/24", 0), `"kubevirt" is not in --accepted-providers`},
-		"UnknownServer":          {"", Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "kae")), `unknown DHCP server "kae"`},
-		"FellIntoStatic":         {"kea", static, "has left NetworkNamespace net"},
-		"FellIntoOtherServer":    {"", Network("lab", "10.1.0.0/24", 0, Allocation("dhcp", "other")), "has left NetworkNamespace net"},
-		"UnknownProviderAndFell": {"kubevirt", static, "has left NetworkNamespace net"},
+		"UnknownProvider":           {"kubevirt", Network("net", "10.0.0.0/24", 0), `"kubevirt" is not in --accepted-providers`},
+		"UnknownServer":             {"", Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "kae")), `unknown DHCP server "kae"`},
+		"BecameStatic":              {"", Network("net", "10.0.0.0/24", 0, Allocation("static", "")), "net has become static"},
+		"BecameStaticOtherProvider": {"ipam", Network("net", "10.0.0.0/24", 0, Allocation("static", "")), "net has become static"},
+		"ManualWithoutAllocation":   {"kea", Network("net", "10.0.0.0/24", 0, ProvisionedBy("manual")), "net has become static"},
+		"FellIntoStatic":            {"kea", static, "has left NetworkNamespace net"},
+		"FellIntoOtherServer":       {"", Network("lab", "10.1.0.0/24", 0, Allocation("dhcp", "other")), "has left NetworkNamespace net"},
+		"UnknownProviderAndFell":    {"kubevirt", static, "has left NetworkNamespace net"},
 	} {
 		for state, conditions := range map[string][]metav1.Condition{
 			"WithoutStatus": nil,
@@ -61,17 +64,34 @@ func TestRemovalAfterMistake(t *testing.T) {
 				if removed, _ := planFleet(t, r, confirmed, machine); removed != fleetSize {
 					t.Errorf("%d removals with the annotation, want %d", removed, fleetSize)
 				}
-				if removed, _ := planFleet(t, newGuardedReconciler(t, 100), tc.network, machine); removed != fleetSize {
-					t.Errorf("%d removals without the protection, want %d", removed, fleetSize)
+				if removed, _ := planFleet(t, newGuardedReconciler(t, 100), tc.network, machine); removed != 0 {
+					t.Errorf("%d removals without a limit, want none", removed)
 				}
 			})
 		}
 	}
 }
 
+// TestInterfaceLostWithoutEdit drops a MAC address without a new generation, as a CRD without that field does.
+func TestInterfaceLostWithoutEdit(t *testing.T) {
+	loseCard := func(nc *vitistack.NetworkConfiguration) {
+		nc.Status.Conditions = []metav1.Condition{{Type: vitistack.ConditionReady}}
+		nc.Status.NetworkInterfaces = []vitistack.NetworkConfigurationInterface{Reported()}
+		nc.Spec.NetworkInterfaces = Interfaces(MAC2)
+	}
+	for _, nn := range []vitistack.NetworkNamespace{
+		Network("net", "10.0.0.0/24", 0),
+		Network("static", "10.1.0.0/24", 0, Allocation("static", "")),
+	} {
+		const cause = MAC1 + " has disappeared"
+		if removed, message := planFleet(t, newGuardedReconciler(t, 10), nn, loseCard); removed != 0 || !strings.Contains(message, cause) {
+			t.Errorf("%s: %d removals with the message %q, want none with %q", nn.Name, removed, message, cause)
+		}
+	}
+}
+
 // TestIntendedRemoval checks how many machines leave Kea without a confirmation after a deliberate change.
 func TestIntendedRemoval(t *testing.T) {
-	ownStatic := Network("net", "10.0.0.0/24", 0, Allocation("static", ""))
 	otherStatic := Network("static", "10.1.0.0/24", 0, Allocation("static", ""))
 	otherServer := Network("lab", "10.1.0.0/24", 0, Allocation("dhcp", "other"))
 	staticOperator := Provider(vitistack.ProviderStatic)
@@ -81,11 +101,6 @@ func TestIntendedRemoval(t *testing.T) {
 		nc.Generation++
 		removeCard(nc)
 	}
-	loseCard := func(nc *vitistack.NetworkConfiguration) {
-		nc.Status.Conditions = []metav1.Condition{{Type: vitistack.ConditionReady}}
-		nc.Status.NetworkInterfaces = []vitistack.NetworkConfigurationInterface{Reported()}
-		removeCard(nc)
-	}
 	for name, tc := range map[string]struct {
 		machine MachineOption
 		network vitistack.NetworkNamespace
@@ -93,13 +108,10 @@ func TestIntendedRemoval(t *testing.T) {
 	}{
 		"StaticIPOperator":               {staticOperator, Network("net", "10.0.0.0/24", 0), fleetSize},
 		"StaticIPOperatorInOtherNetwork": {staticOperator, otherStatic, fleetSize},
-		"OwnNetworkStatic":               {Provider(""), ownStatic, fleetLimit},
-		"OwnNetworkStaticOtherProvider":  {Provider("ipam"), ownStatic, fleetLimit},
 		"NamesStaticNetwork":             {InNetwork("static"), otherStatic, fleetLimit},
 		"RemainingCardIsStatic":          {removeCard, otherStatic, fleetSize},
 		"RemainingCardHasOtherServer":    {removeCard, otherServer, fleetSize},
 		"CardRemovedWhileHeld":           {removeCardWhileHeld, otherStatic, fleetSize},
-		"CardLostWithoutEdit":            {loseCard, otherStatic, fleetLimit},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if removed, message := planFleet(t, newGuardedReconciler(t, 10), tc.network, tc.machine); removed != tc.want {
@@ -109,14 +121,14 @@ func TestIntendedRemoval(t *testing.T) {
 	}
 }
 
-// TestWaitingRemovalInStaticNetwork checks that a higher limit confirms no removal, unless it disables the protection.
+// TestWaitingRemovalInStaticNetwork checks that a higher limit confirms no removal, unless it disables the limit.
 func TestWaitingRemovalInStaticNetwork(t *testing.T) {
-	static := Network("net", "10.0.0.0/24", 0, Allocation("static", ""))
+	static := Network("static", "10.1.0.0/24", 0, Allocation("static", ""))
 	waiting := func(nc *vitistack.NetworkConfiguration) {
 		nc.Status.Conditions = []metav1.Condition{{Type: expand.ConditionRemovalsHeld, Status: metav1.ConditionTrue}}
 	}
 	for percent, want := range map[int]int{10: 0, 99: 0, 100: fleetSize, 1000: fleetSize} {
-		if removed, message := planFleet(t, newGuardedReconciler(t, percent), static, waiting); removed != want {
+		if removed, message := planFleet(t, newGuardedReconciler(t, percent), static, InNetwork("static"), waiting); removed != want {
 			t.Errorf("%d%%: %d removals with the message %q, want %d", percent, removed, message, want)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -169,6 +170,9 @@ func (s *source) MarkedBy(at *expand.Target, mac kea.Identifier) string {
 	}
 	return expand.MarkedBy(s.serversOf(s.family), at, mac)
 }
+
+// Covers knows only the servers of the plan's provider configuration.
+func (s *source) Covers(at *expand.Target, config connection.Ref) bool { return at.Config == config }
 
 func (s *source) SubnetState(at *expand.Target) expand.SubnetState {
 	switch {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -68,8 +67,7 @@ func (s *Situation) mayAllocate(mac kea.Identifier, at *Target) bool {
 func (s *Situation) postponesAllocation(mac kea.Identifier, at *Target) Child {
 	for _, r := range copiesOf(s, mac, at).Old {
 		// Without the former subnet, the old reservation serves no device, and the new pool may refuse the device.
-		lostSubnet := PastOf(r).Obstacle == decide.NoSubnet
-		if isInUse(r) && !lostSubnet && !chosenByUser(s.Machine, r) {
+		if isInUse(r) && !lostSubnet(r) && !chosenByUser(s.Machine, r) {
 			return r
 		}
 	}

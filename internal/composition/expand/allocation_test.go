@@ -12,6 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -57,6 +58,8 @@ func (c cluster) ControlledBy(nc *vitistack.NetworkConfiguration) (out reservati
 }
 
 func (c cluster) MarkedBy(*expand.Target, kea.Identifier) string { return "" }
+
+func (c cluster) Covers(*expand.Target, connection.Ref) bool { return false }
 
 // namesake gives a KeaReservation the owner reference that it has after a restore from a backup.
 func namesake(r *v1alpha1.KeaReservation) { r.OwnerReferences[0].UID = "earlier" }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -29,8 +28,8 @@ type AttachmentPlan struct {
 	// Blocked contains the devices that another object prevents from getting a reservation.
 	Blocked map[kea.Identifier]Blocker
 
-	// Unsure means that a move is blocked by a reservation in Kea whose owner is not known yet. No
-	// watch event fires when the owner becomes known, so the reconcile must be retried.
+	// Unsure means that a move is blocked by a reservation in Kea whose owner or servers may not be
+	// known yet. No watch event fires when they become known, so the reconcile must be retried.
 	Unsure bool
 }
 
@@ -151,42 +150,6 @@ func (s *Situation) nameTakenMessage(r Child, mac kea.Identifier, at *Target) st
 		return text + ", or, if the machine's interfaces are in different networks, name the interface vlan<id> with that network's status.vlanId"
 	}
 	return text
-}
-
-// leave plans the removal of a device's KeaReservations in other targets. One that is in use
-// is kept until the KeaReservation in the new target is ready.
-func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
-	at := out.Assignment.Target
-	owner := ""
-	if c.Current != nil && len(c.Old) > 0 && PastOf(c.Current).Obstacle == decide.OtherOwner {
-		owner = s.MarkedBy[mac]
-		if owner == "" {
-			out.Unsure = true
-		}
-	}
-	for _, r := range c.Old {
-		if s.IPv6 != nil && s.movesNow(r) && awaitsAddressesOf(c.Current, r) {
-			out.drop(r)
-			continue
-		}
-		// The old and the new KeaReservation can refer to the same reservation in Kea: two provider
-		// configurations may point to one server, or a subnet may have a new prefix under the same
-		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so
-		// waiting for it would never end.
-		ownsMarker := owner == r.GetNamespace()+"/"+r.GetName()
-		lostSubnet := PastOf(r).Obstacle == decide.NoSubnet
-		blocksMove := ownsMarker && (fits(r, at) || lostSubnet)
-		hasMoved := c.Current != nil && IsReady(c.Current)
-		// In the same target, Kea can find a reservation with another identifier first, even without an address.
-		hidesSuccessor := InTarget(r, at) && !MayHaveAddress(r)
-		if blocksMove || hidesSuccessor || hasMoved || !isInUse(r) {
-			if chosenByUser(s.Machine, r) {
-				out.drop(r)
-			} else {
-				out.dropWithinLimit(r)
-			}
-		}
-	}
 }
 
 // prune plans the removal of the KeaReservations of devices that are not in macs.

@@ -13,6 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -56,6 +57,9 @@ func TestDecide(t *testing.T) {
 		return Reservation(one, here, MAC1, append(o, Moved)...)
 	}
 	refused := Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as another's")
+	hadLease := func(r *v1alpha1.KeaReservation) {
+		r.Annotations[v1alpha1.AnnotationKeyExpectedAddress] = r.Spec.ForProvider.IPAddress
+	}
 	aliased := Reservation(one, alias, MAC1, WithAddress)
 	alone := func(rs ...*v1alpha1.KeaReservation) expand.Situation {
 		return expand.Situation{Machine: one, Networks: networks, Named: Named(rs...), Owned: expand.Children(rs)}
@@ -65,7 +69,9 @@ func TestDecide(t *testing.T) {
 		reason string
 		s      expand.Situation
 		owner  string
-		want   want
+		// covered means that the target has all servers of the configuration alias.
+		covered bool
+		want    want
 	}{
 		"New": {
 			reason: "Each device gets exactly one KeaReservation",
@@ -141,6 +147,26 @@ func TestDecide(t *testing.T) {
 			s:      alone(old, next(WithAddress)),
 			want:   want{ours: true, remove: []removal{{old.Name, withinLimit}}},
 		},
+		"MoveToEarlierLease": {
+			reason: "A lease that is older than the change does not prove a move",
+			s:      alone(old, next(WithAddress, hadLease)),
+			want:   want{ours: true, remove: []removal{{old.Name, ifConfirmed}}},
+		},
+		"MoveToEarlierLeaseReverted": {
+			reason: "Reverting such a move needs no confirmation",
+			s:      alone(Reservation(one, here, MAC1, WithAddress, hadLease), Reservation(one, there, MAC1, WithAddress, hadLease, Moved)),
+			want:   want{ours: true, remove: []removal{{next().Name, atOnce}}},
+		},
+		"MoveWithNewLeaseReverted": {
+			reason: "A return from a subnet in which the machine has since got a lease is a move like any other",
+			s:      alone(Reservation(one, here, MAC1, WithAddress, hadLease), Reservation(one, there, MAC1, WithAddress, Moved)),
+			want:   want{ours: true, remove: []removal{{next().Name, withinLimit}}},
+		},
+		"MoveFromLostSubnet": {
+			reason: "Any lease completes a move if Kea no longer has the former subnet",
+			s:      alone(Reservation(one, there, MAC1, WithAddress, Unready(v1alpha1.ReasonSubnetNotFound, "")), next(WithAddress, hadLease)),
+			want:   want{ours: true, remove: []removal{{old.Name, atOnce}}},
+		},
 		"MoveInUse": {
 			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use",
 			want:   want{ours: true},
@@ -162,14 +188,21 @@ func TestDecide(t *testing.T) {
 			s: expand.Situation{
 				Machine:  Machine("vm", []string{MAC1}, InNetwork("net")),
 				Networks: networks,
-				Owned:    []expand.Child{Reservation(one, there, MAC1, WithAddress, Unlabelled), next(WithAddress)},
+				Owned:    []expand.Child{Reservation(one, there, MAC1, WithAddress, Unlabelled), next(WithAddress, hadLease)},
 			},
 		},
 		"Alias": {
-			reason: "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation",
+			reason:  "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation",
+			s:       alone(aliased, next(refused)),
+			owner:   "ns/" + aliased.Name,
+			covered: true,
+			want:    want{ours: true, remove: []removal{{aliased.Name, atOnce}}},
+		},
+		"AliasWithFewerServers": {
+			reason: "A removal needs confirmation if the new KeaReservation cannot inherit the reservation",
 			s:      alone(aliased, next(refused)),
 			owner:  "ns/" + aliased.Name,
-			want:   want{ours: true, remove: []removal{{aliased.Name, withinLimit}}},
+			want:   want{ours: true, remove: []removal{{aliased.Name, ifConfirmed}}, unsure: true},
 		},
 		"AliasUnknown": {
 			reason: "The plan removes nothing and is marked as unsure while the reservation's owner is unknown",
@@ -312,6 +345,7 @@ func TestDecide(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			tc.s.MarkedBy = map[kea.Identifier]string{kea.HWAddress(MAC1): tc.owner}
+			tc.s.Covered = map[connection.Ref]bool{alias.Config: tc.covered}
 			p := expand.Policy{Config: ClusterConfig("default")}.Decide(&tc.s)
 			got := want{ours: p.Assignment.Ours, blocked: p.Blocked, unsure: p.Unsure}
 			for _, a := range p.Apply {

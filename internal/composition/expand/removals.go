@@ -66,14 +66,6 @@ func (out *AttachmentPlan) addRemoval(r Removal) {
 	out.Remove = append(out.Remove, r)
 }
 
-// remedyForMove returns the remedy that cancels the move of a KeaReservation's device to a target.
-func remedyForMove(nc *vitistack.NetworkConfiguration, r Child, at *Target) string {
-	if former := r.GetLabels()[LabelNetworkNamespace]; former != LabelValue(at.Network) {
-		return remedyForFormerNetwork(nc, former)
-	}
-	return "Revert the change that caused the move"
-}
-
 // chosenByUser reports whether the user moved a NetworkConfiguration out of a KeaReservation's
 // network by changing spec.networkNamespaceName. All other moves are side effects of changes to
 // other objects.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -47,6 +48,9 @@ type Situation struct {
 	// targets.
 	MarkedBy map[kea.Identifier]string
 
+	// Covered contains Source.Covers for the provider configurations of Machine's KeaReservations in other targets.
+	Covered map[connection.Ref]bool
+
 	// IPv6 is set if the situation concerns KeaReservation6s, and is nil otherwise.
 	IPv6 *IPv6Situation
 }
@@ -78,6 +82,8 @@ type Source interface {
 	// MarkedBy returns the owner (namespace/name) in the ownership marker of a device's reservation
 	// in a target, or "" if the owner is unknown.
 	MarkedBy(at *Target, device kea.Identifier) string
+	// Covers reports whether a target is known to have all servers of a provider configuration.
+	Covers(at *Target, config connection.Ref) bool
 }
 
 // SituationsOf collects the situation of the KeaReservations of each of a NetworkConfiguration's
@@ -117,7 +123,15 @@ func (s *Situation) addOwned(from Source, a Attachment) {
 func (s *Situation) collect(from Source, p Policy, a Attachment, at *Target) error {
 	s.Named = map[string]Child{}
 	s.MarkedBy = map[kea.Identifier]string{}
-	moves := at != nil && slices.ContainsFunc(s.Owned, func(observed Child) bool { return !InTarget(observed, at) })
+	s.Covered = map[connection.Ref]bool{}
+	moves := false
+	for _, r := range s.Owned {
+		if at != nil && !InTarget(r, at) {
+			moves = true
+			former := connection.RefOf(r)
+			s.Covered[former] = from.Covers(at, former)
+		}
+	}
 	for _, mac := range a.MACs() {
 		if err := s.addNamed(from, ReservationName(s.Machine.Name, mac)); err != nil {
 			return err

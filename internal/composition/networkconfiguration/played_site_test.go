@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -131,11 +132,20 @@ func (s *playedSite) applyPlan(p expand.AttachmentPlan) {
 			s.serial++
 			child.SetUID(types.UID(fmt.Sprint(s.serial)))
 			child.SetCreationTimestamp(metav1.NewTime(Epoch.Add(time.Duration(s.serial) * time.Second)))
+			s.addExpectedAddress(child)
 		}
 		s.putChild(child)
 	}
 	for _, change := range p.Allocations {
 		s.putChild(change.Changed())
+	}
+}
+
+// addExpectedAddress annotates a new child that is about to reserve the address of a lease.
+func (s *playedSite) addExpectedAddress(child expand.Child) {
+	key := keyOf(child)
+	if lease := s.leases[key]; lease != "" && s.hosts[key].address == "" {
+		meta.AddAnnotations(child, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: lease})
 	}
 }
 
@@ -208,6 +218,10 @@ func (s playedSource) MarkedBy(at *expand.Target, mac kea.Identifier) string {
 		return s.machine.Namespace + "/" + owner
 	}
 	return ""
+}
+
+func (playedSource) Covers(at *expand.Target, config connection.Ref) bool {
+	return playedConfigs[at.Config.Name].server == playedConfigs[config.Name].server
 }
 
 func (playedSource) SubnetState(at *expand.Target) expand.SubnetState {

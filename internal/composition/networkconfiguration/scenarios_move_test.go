@@ -106,7 +106,8 @@ func configChange(fx *fixture) {
 	fx.expectEqual("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.6.0.9", "10.6.0.0/24")}, nc.Status.NetworkInterfaces)
 }
 
-// alias moves a machine to another provider configuration for the same Kea.
+// alias moves a machine to another provider configuration for the same Kea. Without running servers, the controller
+// cannot tell that the new KeaReservation inherits the reservation.
 func alias(fx *fixture) {
 	const mac = "02:00:00:00:1b:01"
 	nn := fx.network("net", "10.28.0.0/24")
@@ -120,6 +121,8 @@ func alias(fx *fixture) {
 	there.Config = ClusterConfig("alias")
 	again := fx.awaitMovedChild(nc, mac, there)
 	fx.setUnready(again, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+old.Name)
+	until(fx, nc, "the removal to wait", removalsHeld)
+	fx.change(nn, func() { nn.Annotations[annotationConfirmRemovals] = "true" })
 	fx.untilGone(old)
 	fx.reserve(again, "10.28.0.5")
 	fx.awaitPhase(nc, vitistack.PhaseReady)

@@ -88,6 +88,13 @@ func (c caches) MarkedBy(at *expand.Target, device kea.Identifier) string {
 	return c.r.markedBy(at, device)
 }
 
+func (c caches) Covers(at *expand.Target, config connection.Ref) bool {
+	kind := c.r.children[c.family]
+	next := kind.servers(at.Config)
+	former := kind.servers(config)
+	return next != nil && former != nil && next.Covers(former)
+}
+
 // SubnetState reads spec.dhcp6 from the provider configuration. The servers cannot show it, because
 // they are also absent while the provider starts.
 func (c caches) SubnetState(at *expand.Target) expand.SubnetState {

@@ -91,8 +91,6 @@ func acceptedLimit(site *playedSite, key hostKey) string {
 	switch {
 	case at == nil:
 		return ""
-	case !isIPv6(key.subnet) && at.Subnet != key.subnet && site.leases[keyIn(at, key.mac)] != "":
-		return "the MAC address also has a lease in the subnet that the edit selects"
 	case site.hosts[key].address == "" && keyIn(at, key.mac) == key:
 		return "a reservation with only a hostname is in a prefix that is widened and narrowed again"
 	default:

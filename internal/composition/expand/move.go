@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package expand
+
+import (
+	"fmt"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// leave plans the removal of a device's KeaReservations in other targets. One that is in use
+// is kept until the KeaReservation in the new target is ready.
+func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
+	at := out.Assignment.Target
+	owner := ""
+	if c.Current != nil && len(c.Old) > 0 && PastOf(c.Current).Obstacle == decide.OtherOwner {
+		owner = s.MarkedBy[mac]
+		if owner == "" {
+			out.Unsure = true
+		}
+	}
+	for _, r := range c.Old {
+		// The old and the new KeaReservation can refer to the same reservation in Kea: two provider
+		// configurations may point to one server, or a subnet may have a new prefix under the same
+		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so
+		// waiting for it would never end.
+		ownsMarker := owner == r.GetNamespace()+"/"+r.GetName()
+		switch {
+		case !isInUse(r):
+			out.drop(r)
+		case s.IPv6 != nil && s.movesNow(r) && awaitsAddressesOf(c.Current, r):
+			out.drop(r)
+		case InTarget(r, at) && !MayHaveAddress(r):
+			out.drop(r) // Kea can find a reservation with another identifier first, even without an address.
+		case ownsMarker && lostSubnet(r):
+			out.drop(r)
+		case ownsMarker && fits(r, at):
+			out.handOver(s, r)
+		case c.Current != nil && IsReady(c.Current):
+			out.completeMove(s, r, c.Current)
+		}
+	}
+}
+
+// handOver plans the removal of a KeaReservation whose reservation is also in the new target. The reservation
+// stays in Kea only if the new provider configuration has all of its servers; see lifecycle.Rivals.HasSuccessor.
+func (out *AttachmentPlan) handOver(s *Situation, old Child) {
+	at := out.Assignment.Target
+	former := connection.RefOf(old)
+	if s.Covered[former] || chosenByUser(s.Machine, old) {
+		out.drop(old)
+		return
+	}
+	out.Unsure = true
+	out.dropIfConfirmed(old, Mistake{
+		Cause: fmt.Sprintf("NetworkNamespace %s uses %s %s, which cannot inherit the reservation without all servers of %s %s",
+			at.Network, at.Config.Kind, at.Config.Name, former.Kind, former.Name),
+		Remedy: remedyForMove(s.Machine, old, at),
+	})
+}
+
+// completeMove plans the removal of a KeaReservation whose device has its address in the new target.
+func (out *AttachmentPlan) completeMove(s *Situation, old, current Child) {
+	at := out.Assignment.Target
+	isReturn := lifecycle.Older(current, old)
+	switch {
+	case chosenByUser(s.Machine, old), lostSubnet(old):
+		out.drop(old)
+	case isReturn && hadLeaseAtCreation(old):
+		out.drop(old) // The user has reverted a move that was waiting for confirmation.
+	case !isReturn && hadLeaseAtCreation(current):
+		// The lease is older than the change, so it may be stale, or belong to another VLAN of the same card.
+		out.dropIfConfirmed(old, Mistake{
+			Cause: fmt.Sprintf("the machine has moved from %s to %s, where %s already had a lease before the change",
+				targetOf(old), at, HWAddressOf(old)),
+			Remedy: remedyForMove(s.Machine, old, at),
+		})
+	default:
+		out.dropWithinLimit(old)
+	}
+}
+
+// hadLeaseAtCreation reports whether the controller created a KeaReservation with the address of an existing lease.
+func hadLeaseAtCreation(r Child) bool {
+	return r.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != ""
+}
+
+// lostSubnet reports whether Kea no longer has the subnet of a KeaReservation, whose reservation then serves no device.
+func lostSubnet(r Child) bool { return PastOf(r).Obstacle == decide.NoSubnet }
+
+// remedyForMove returns the remedy that cancels the move of a KeaReservation's device to a target.
+func remedyForMove(nc *vitistack.NetworkConfiguration, r Child, at *Target) string {
+	if former := r.GetLabels()[LabelNetworkNamespace]; former != LabelValue(at.Network) {
+		return remedyForFormerNetwork(nc, former)
+	}
+	return "Revert the change that caused the move"
+}

@@ -183,6 +183,13 @@ func TestSwitchToFewerServers(t *testing.T) {
 	expectEqual(t, "the offer after the switch was reverted", n.getOffer(machine), original)
 }
 
+// setNetworkPrefix gives a NetworkNamespace a prefix in the network's family.
+func (n testNetwork) setNetworkPrefix(nn *crds.NetworkNamespace, prefix string) {
+	n.t.Helper()
+	nn.Status.IPv6Prefix = byFamily(n.family, "", prefix)
+	n.updateNetworkStatus(nn, byFamily(n.family, prefix, ""))
+}
+
 // TestLeaseInSelectedSubnet gives a network the prefix of another subnet, in which its machine has a lease too.
 func TestLeaseInSelectedSubnet(t *testing.T) {
 	t.Parallel()
@@ -200,20 +207,16 @@ func TestLeaseInSelectedSubnet(t *testing.T) {
 		n.createObject(nc)
 		reserved := n.awaitReservationIn(n.prefix(), machine)
 		n.awaitConditions(reserved, isReady)
-		setPrefix := func(prefix string) {
-			nn.Status.IPv6Prefix = byFamily(family, "", prefix)
-			n.updateNetworkStatus(nn, byFamily(family, prefix, ""))
-		}
 
-		setPrefix(other.prefix())
+		n.setNetworkPrefix(nn, other.prefix())
 		n.awaitMachineCondition(nc, expand.ConditionRemovalsHeld, "already had a lease")
 		mistaken := n.awaitReservationIn(other.prefix(), machine)
-		setPrefix(n.prefix())
+		n.setNetworkPrefix(nn, n.prefix())
 		n.awaitDeletion(mistaken)
 		n.awaitHeldMachines(0)
 		expectEqual(t, "the offer after the prefix was restored", n.getOffer(machine), original)
 
-		setPrefix(other.prefix())
+		n.setNetworkPrefix(nn, other.prefix())
 		n.awaitHeldMachines(1)
 		confirmRemovals(n.fixture)
 		n.awaitDeletion(reserved)

@@ -219,9 +219,9 @@ func MayHaveAddress(r Child) bool {
 	return len(a.Pinned) > 0 || len(a.Reserved) > 0 || a.Lease != ""
 }
 
-// isInUse reports whether a KeaReservation may have an address, or has a reservation with only other settings,
-// such as a hostname.
-func isInUse(r Child) bool { return MayHaveAddress(r) || PastOf(r).Existed }
+// isInUse reports whether a KeaReservation may have an address, or a reservation with only other settings, such as
+// a hostname. The status may not show such a reservation while Kea lacks the prefix in the spec.
+func isInUse(r Child) bool { return MayHaveAddress(r) || PastOf(r).MayExist }
 
 // targetOf returns the subnet and the provider configuration of a KeaReservation, for messages.
 func targetOf(r Child) *Target {

@@ -5,6 +5,7 @@ package expand_test
 import (
 	"testing"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -60,6 +61,7 @@ func TestDecide(t *testing.T) {
 	hadLease := func(r *v1alpha1.KeaReservation) {
 		r.Annotations[v1alpha1.AnnotationKeyExpectedAddress] = r.Spec.ForProvider.IPAddress
 	}
+	wrote := func(r *v1alpha1.KeaReservation) { meta.SetExternalCreatePending(r, Epoch) }
 	aliased := Reservation(one, alias, MAC1, WithAddress)
 	alone := func(rs ...*v1alpha1.KeaReservation) expand.Situation {
 		return expand.Situation{Machine: one, Networks: networks, Named: Named(rs...), Owned: expand.Children(rs)}
@@ -171,6 +173,11 @@ func TestDecide(t *testing.T) {
 			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use",
 			want:   want{ours: true},
 			s:      alone(Reservation(one, there, MAC1, Unready(v1alpha1.ReasonAddressConflict, ""), Leased("10.1.0.5")), next(Waiting)),
+		},
+		"MoveAfterWrite": {
+			reason: "An old KeaReservation that has written to Kea is kept during a move, although its status shows no reservation",
+			s:      alone(Reservation(one, there, MAC1, Unready(v1alpha1.ReasonSubnetNotFound, ""), wrote), next(Waiting)),
+			want:   want{ours: true},
 		},
 		"MoveNothing": {
 			reason: "An old KeaReservation without an address is removed immediately during a move",

@@ -222,3 +222,29 @@ func TestLeaseInSelectedSubnet(t *testing.T) {
 		n.awaitDeletion(reserved)
 	})
 }
+
+// TestHostnameInResizedPrefix widens a network's prefix by mistake, and narrows it again. Validation does not let a
+// KeaReservation without an address follow the second change, so its successor must inherit the reservation.
+func TestHostnameInResizedPrefix(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		const machine = 1
+		n := shared.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
+			o.Subnets = []testenv.Subnet{n.newFileSubnet(jsonObject{"hw-address": n.mac(machine), "hostname": "vm"})}
+		})
+		n.connectToKea(n.kea, "", "")
+		nn := n.createVLAN()
+		n.createObject(n.newNetworkConfiguration("vm", n.mac(machine)))
+		first := n.awaitReservationIn(n.prefix(), machine)
+		n.awaitAdoptionEvent(first.GetName())
+		n.awaitReason(first, v1alpha1.ReasonAwaitingLease)
+
+		n.setNetworkPrefix(nn, n.widerPrefix())
+		n.awaitReason(first, v1alpha1.ReasonSubnetNotFound)
+		n.setNetworkPrefix(nn, n.prefix())
+		n.awaitDeletion(first)
+		n.bootMachine(machine)
+		n.awaitConditions(n.awaitReservationIn(n.prefix(), machine), isReady)
+		expectEqual(t, "the hostname", n.getHost(n.mac(machine)).Hostname, "vm")
+	})
+}

@@ -124,6 +124,12 @@ func (s *playedSite) reconcileChildren() (changed bool) {
 // finalize deletes a child's host unless a successor inherits it. It returns false while the child awaits a successor.
 func (s *playedSite) finalize(child expand.Child) bool {
 	key := keyOf(child)
+	for marked, host := range s.hosts {
+		// The last subnet ID identifies a host without an address, even after the prefix in the spec has changed.
+		if host.owner == child.GetName() && host.address == "" && isIPv6(marked.subnet) == isIPv6(key.subnet) {
+			key = marked
+		}
+	}
 	inherits := func(other expand.Child) bool { return !meta.WasDeleted(other) && keyOf(other) == key }
 	if slices.ContainsFunc(s.children, inherits) {
 		s.removeChild(child)
@@ -138,9 +144,6 @@ func (s *playedSite) finalize(child expand.Child) bool {
 	// The real controller finds its host by the subnet ID, even after the prefix in the spec has changed.
 	for marked, host := range s.hosts {
 		if host.owner == child.GetName() && isIPv6(marked.subnet) == isIPv6(key.subnet) {
-			if s.onDelete != nil {
-				s.onDelete(marked)
-			}
 			delete(s.hosts, marked)
 		}
 	}

@@ -37,8 +37,6 @@ type playedSite struct {
 	children   []expand.Child
 	hosts      map[hostKey]playedHost
 	leases     map[hostKey]string
-	// onDelete, if set, is called before Kea deletes a host.
-	onDelete func(hostKey)
 	// serial makes UIDs and addresses unique.
 	serial int
 }

@@ -26,8 +26,8 @@ import (
 const shapesPerEdit = 30
 
 // TestUndoneEdits checks that a machine has its addresses and its hostname after any single edit of a
-// NetworkNamespace is undone, except within the limits of acceptedLimit, and that no removal still waits. It runs a
-// sample of the shapes, or all shapes with ALL_TESTS=1 and without SKIP_REPETITIONS.
+// NetworkNamespace is undone, and that no removal still waits. It runs a sample of the shapes, or all shapes
+// with ALL_TESTS=1 and without SKIP_REPETITIONS.
 func TestUndoneEdits(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, name := range slices.Sorted(maps.Keys(networkEdits)) {
@@ -54,8 +54,6 @@ func expectNoLoss(t *testing.T, shape siteShape, edit networkEdit) {
 	if len(before) == 0 {
 		t.Fatalf("%s: the machine has no reservation before the edit", site.name)
 	}
-	limits := map[hostKey]string{}
-	site.onDelete = func(key hostKey) { limits[key] = acceptedLimit(site, key) }
 	original := shape.newNetworks()
 
 	edit(site)
@@ -76,25 +74,9 @@ func expectNoLoss(t *testing.T, shape siteShape, edit networkEdit) {
 	for key, want := range before {
 		got := site.hosts[key]
 		keptAddress := got.address == want.address || want.address == ""
-		if keptAddress && got.hostname == want.hostname {
-			continue
-		}
-		if limits[key] == "" {
+		if !keptAddress || got.hostname != want.hostname {
 			t.Errorf("%s: the host of %s in %s is %+v, want %+v", site.name, key.mac, key.subnet, got, want)
 		}
-	}
-}
-
-// acceptedLimit names the documented limit that allows the deletion of a host now, or returns "".
-func acceptedLimit(site *playedSite, key hostKey) string {
-	at := site.reconciler.policy.AssignmentOf(kea.DHCPv4, site.machine, attachmentOf(site, key.mac)).Target
-	switch {
-	case at == nil:
-		return ""
-	case site.hosts[key].address == "" && keyIn(at, key.mac) == key:
-		return "a reservation with only a hostname is in a prefix that is widened and narrowed again"
-	default:
-		return ""
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -44,12 +45,12 @@ func (e *external) hasSuccessor(mg *Reservation) bool {
 	if e.desired.Grant.Denies(e.desired.Subnet) {
 		return false
 	}
-	return e.subnetID(mg) != 0 && e.rivalsInSubnet(mg).HasSuccessor(e.scope)
+	return e.reservedSubnetID(mg) != 0 && e.rivalsInSubnet(mg).HasSuccessor(e.scope)
 }
 
 // rivalsInSubnet returns the rivals whose subnet the servers resolve to the subnet of mg.
 func (e *external) rivalsInSubnet(mg *Reservation) lifecycle.Rivals {
-	subnet := e.subnetID(mg)
+	subnet := e.reservedSubnetID(mg)
 	return e.rivals(mg, func(other *Reservation) bool { return e.subnetID(other) == subnet })
 }
 
@@ -95,6 +96,17 @@ func (e *external) subnetID(mg *Reservation) uint32 {
 		return 0
 	}
 	return apply.SubnetID(e.scope.Servers, desired)
+}
+
+// reservedSubnetID is subnetID for the resource that is being reconciled. A reservation without an address is valid
+// in any prefix, so it stays under its last ID after the prefix in the spec has stopped matching Kea's.
+func (e *external) reservedSubnetID(mg *Reservation) uint32 {
+	id := e.subnetID(mg)
+	hasAddress := len(e.desired.Addresses) > 0 || len(e.past.Published) > 0
+	if id != 0 || hasAddress {
+		return id
+	}
+	return convert.SubnetID(mg.Status.SubnetID)
 }
 
 // handOver returns the hand-over to a successor. The reservation can be missing after a reload of Kea, or because

@@ -299,7 +299,7 @@ const (
 const (
 	// ReasonProbeSucceeded means that a server responds, accepts the credentials and has the
 	// required hook libraries. If a ClusterProviderConfig has no spec.access, the message reports that
-	// every namespace can change any subnet.
+	// anyone who may create a KeaSubnet can change any subnet.
 	ReasonProbeSucceeded xpv2.ConditionReason = "ProbeSucceeded"
 	// ReasonSecretUnusable means that the credentials or certificates are missing or invalid.
 	// Correct the Secret or the environment variable named in the message.

@@ -19,6 +19,9 @@ type Scope struct {
 	Grant ownership.Grant
 	// NamespaceDeleted means that the resource is deleted together with its namespace.
 	NamespaceDeleted bool
+	// Unconfirmed is set if the resource was deleted because its owner's CRD was. Unless a successor inherits the
+	// object, Delete must keep the object in Kea, restore it on the servers that lose it, and return this error.
+	Unconfirmed error
 	// CheckNew returns an error if the resource is new and the ProviderConfig accepts no new objects.
 	// The resource is enqueued when the error changes.
 	CheckNew func() error

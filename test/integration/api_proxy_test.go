@@ -29,6 +29,8 @@ type apiProxy struct {
 	stalled sync.RWMutex
 	// delayed is locked while the proxy holds back the watch events of VitiStack's kinds.
 	delayed sync.RWMutex
+	// requests counts all requests except those for leader election.
+	requests atomic.Int64
 	// creations counts the requests that create a resource of the provider.
 	creations atomic.Int64
 	// lists maps a plural name, such as keareservations, to its *heldList.
@@ -103,6 +105,7 @@ func (c *cluster) startAPIProxy() *apiProxy {
 	}
 	p.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !strings.HasPrefix(r.URL.Path, "/apis/coordination.k8s.io/") {
+			p.requests.Add(1)
 			p.stalled.RLock()
 			p.stalled.RUnlock() //nolint:staticcheck // Taking the lock is the wait.
 		}

@@ -173,7 +173,7 @@ func TestDualStack(t *testing.T) {
 	nn.Status.IPv6Prefix = ""
 	fx.updateNetworkStatus(nn, subnet)
 	fx.awaitMachineCondition(networkd.nc, expand.ConditionRemovalsHeld, "has no status.ipv6Prefix")
-	confirmRemovals(fx.fixture)
+	updateObject(fx.fixture, fx.newConfigRef(), confirmRemovals)
 	testenv.Eventually(t, "IPv6 to disappear", func(ctx context.Context) error {
 		left := &v1alpha1.KeaReservation6List{}
 		if err := fx.client.List(ctx, left, client.InNamespace(fx.namespace)); err != nil || len(left.Items) > 0 {

@@ -218,7 +218,7 @@ func TestLeaseInSelectedSubnet(t *testing.T) {
 
 		n.setNetworkPrefix(nn, other.prefix())
 		n.awaitHeldMachines(1)
-		confirmRemovals(n.fixture)
+		updateObject(n.fixture, n.newConfigRef(), confirmRemovals)
 		n.awaitDeletion(reserved)
 	})
 }

@@ -145,7 +145,7 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	s.awaitAddress(s.createReservation(1, reservationParams{}), addressOf(50))
 }
 
-// Deleting the CRD deletes every KeaReservation. That can be undone like a prune.
+// With confirm-removals, deleting the CRD deletes every reservation. That can be undone like a prune.
 func TestUndoCRDDeletion(t *testing.T) {
 	testenv.SkipUnlessAllTests(t)
 	t.Parallel()
@@ -155,6 +155,7 @@ func TestUndoCRDDeletion(t *testing.T) {
 	s := c.newRelayedSite(testenv.KeaOptions{})
 	config := s.newConfig()
 	withRelease(time.Hour, expireLeases)(config)
+	confirmRemovals(config)
 	s.createObject(config)
 	address := awaitLease(t, s.relay, macOf(1))
 	s.awaitAddress(s.createReservation(1, reservationParams{}), address)

@@ -61,9 +61,9 @@ func TestStart(t *testing.T) {
 	c.testDHCP6AfterUpgrade(fx)
 	c.testOldUsages()
 
-	// Deleting the CRD deletes all KeaReservations.
+	// Deleting the CRD deletes all KeaReservations, and leaves their reservations in Kea.
 	c.uninstallCRD(reservationCRD)
-	fx.awaitNoHosts()
+	awaitKeaContent(t, fx.keaClient, subnet, "10.123.0.50", "10.123.0.110")
 	c.installCRDs(reservationCRD)
 	fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
 	fx.awaitHost(otherMAC, "10.123.0.110")
@@ -74,7 +74,7 @@ func TestStart(t *testing.T) {
 	fx.deleteObject(crd)
 	c.startProvider()
 	fx.awaitDeletion(crd)
-	fx.awaitNoHosts()
+	awaitKeaContent(t, fx.keaClient, subnet, "10.123.0.50", "10.123.0.110")
 }
 
 // awaitRevisionEvent waits for a warning about the provider's revision.

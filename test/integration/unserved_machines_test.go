@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -127,17 +126,9 @@ func testUnservedMachines(t *testing.T, c *cluster, family kea.Family) {
 	n.awaitHeldMachines(len(machines))
 	n.deleteObject(oneCard)
 	n.awaitNoHost(n.mac(1))
-	confirmRemovals(n.fixture)
+	updateObject(n.fixture, n.newConfigRef(), confirmRemovals)
 	n.awaitNoHost(n.mac(2))
 	expectEqual(t, "the offer in the other network", other.getOffer(2), original[2])
-}
-
-// confirmRemovals confirms all removals on the fixture's provider configuration.
-func confirmRemovals(fx *fixture) {
-	fx.t.Helper()
-	updateObject(fx, fx.newConfigRef(), func(config *v1alpha1.ClusterProviderConfig) {
-		config.Annotations = map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"}
-	})
 }
 
 // updateIPAllocation merges JSON into spec.ipAllocation, which the Go type lacks.

@@ -151,6 +151,9 @@ func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 	case successorAwaited:
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor(mg)
 	}
+	if e.scope.Unconfirmed != nil {
+		return managed.ExternalDelete{}, e.keep(ctx, mg)
+	}
 	err := apply.Delete(ctx, e.scope.Servers, e.desired, e.deletion(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
 		err = &lifecycle.WaitError{Err: err}
@@ -181,6 +184,8 @@ func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
 		return e.handOver(mg).Remains(ctx)
 	case successorAwaited:
 		return true, lifecycle.WaitQuietly(mg.Resource, e.errAwaitingSuccessor(mg))
+	case ownerAwaited:
+		return true, nil
 	default:
 		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletion(mg)), nil
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
@@ -23,6 +25,8 @@ const (
 	noSuccessor succession = iota
 	successorAwaited
 	successorExists
+	// ownerAwaited means that no successor exists while lifecycle.Scope.Unconfirmed is set.
+	ownerAwaited
 )
 
 // successionOf returns the succession of a deleted resource.
@@ -32,6 +36,8 @@ func (e *external) successionOf(mg *Reservation) succession {
 	switch {
 	case e.hasSuccessor(mg):
 		return successorExists
+	case e.scope.Unconfirmed != nil:
+		return ownerAwaited
 	case awaits:
 		return successorAwaited
 	default:
@@ -132,6 +138,27 @@ func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
 			return err
 		},
 	}
+}
+
+// keep restores the reservation of a resource that waits for its owner, and returns why the resource stays. It
+// writes only if a server lacks the reservation. Otherwise, two deleted resources would take it from each other.
+func (e *external) keep(ctx context.Context, mg *Reservation) error {
+	mayWrite := lifecycle.Allows(mg, xpv2.ManagementActionCreate) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
+	if !mayWrite || e.past.LastObserved == nil {
+		return e.scope.Unconfirmed
+	}
+	const addsNext = true
+	o, err := e.read(ctx, addsNext)
+	if err != nil {
+		return fmt.Errorf("cannot check that Kea still has the reservation: %w", err)
+	}
+	adds := func(step decide.Step) bool { return step.Action == decide.Add }
+	if slices.ContainsFunc(o.Steps, adds) {
+		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
+			return fmt.Errorf("cannot restore the reservation: %w", err)
+		}
+	}
+	return e.scope.Unconfirmed
 }
 
 // inherits reports whether a predecessor left a reservation to the resource.

@@ -131,6 +131,9 @@ func (e *external) Delete(ctx context.Context, mg lifecycle.Resource) (managed.E
 			return managed.ExternalDelete{}, err
 		}
 	}
+	if e.scope.Unconfirmed != nil {
+		return managed.ExternalDelete{}, e.keep(ctx, mg)
+	}
 	if e.missingForClients(ctx, mg) {
 		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
 			return managed.ExternalDelete{}, fmt.Errorf("cannot restore the subnet, which is still in use: %w", err)
@@ -149,6 +152,9 @@ func (e *external) Disconnect(context.Context) error {
 func (e *external) remains(ctx context.Context, mg lifecycle.Resource) (bool, error) {
 	if e.hasSuccessor() {
 		return e.handOver().Remains(ctx)
+	}
+	if e.scope.Unconfirmed != nil {
+		return true, nil
 	}
 	return apply.Remains(ctx, e.scope.Servers, e.toRelease()) || e.missingForClients(ctx, mg), nil
 }

@@ -3,11 +3,15 @@
 package keasubnet
 
 import (
+	"context"
+	"fmt"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -56,4 +60,25 @@ func ownerDeleted(all lifecycle.Finder, rivals lifecycle.Rivals) func(owner stri
 // subnet with an opaque option keeps its marker.
 func (e *external) hasTakenOver(other lifecycle.Resource) bool {
 	return isGenerated(other) && pastOf(other).Managed && e.scope.MayTakeOver(other, e.desired.Prefix)
+}
+
+// keep restores the subnet of a resource that waits for its owner, and returns why the resource stays. It writes
+// only if a server does not serve the subnet. Otherwise, two deleted resources would take it from each other.
+func (e *external) keep(ctx context.Context, mg lifecycle.Resource) error {
+	unconfirmed := fmt.Errorf("%w, where it also deletes hand-made reservations in the subnet", e.scope.Unconfirmed)
+	mayWrite := lifecycle.Allows(mg, xpv2.ManagementActionCreate) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
+	if !mayWrite || !e.desired.Past.Managed {
+		return unconfirmed
+	}
+	p, err := e.plan(ctx)
+	if err != nil {
+		return fmt.Errorf("cannot check that Kea still has the subnet: %w", err)
+	}
+	restores := func(step decide.Step) bool { return step.Old == nil || decide.IsClosed(*step.Old) }
+	if slices.ContainsFunc(p.Steps, restores) {
+		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
+			return fmt.Errorf("cannot restore the subnet: %w", err)
+		}
+	}
+	return unconfirmed
 }

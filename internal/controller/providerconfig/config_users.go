@@ -15,6 +15,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -48,8 +49,8 @@ type usageReconciler struct {
 	usage    *users.Tracker
 	shard    connection.Shard
 	recorder event.Recorder
-	// checkConfigCRDs is gate.Gate.CheckConfigCRDs.
-	checkConfigCRDs func(context.Context) error
+	// installationOf is gate.Gate.InstallationOf.
+	installationOf func(context.Context, schema.GroupResource) (gate.Installation, error)
 }
 
 // Reconcile updates status.users and the finalizer of one provider configuration.
@@ -115,9 +116,14 @@ func terminating(pc config, message string) xpv2.Condition {
 
 // inUse returns the condition of a deleted provider configuration with users.
 func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc config, by []users.KindCount) xpv2.Condition {
-	if err := r.checkConfigCRDs(ctx); err != nil {
-		// The terminating CRD keeps deleted resources from changing Kea. undoCommand would end that protection.
+	crd := r.configs.kind.crd.GroupResource()
+	installed, err := r.installationOf(ctx, crd)
+	if err != nil {
 		return terminating(pc, "resources use this configuration: "+err.Error())
+	}
+	if installed.Deleted { // undoCommand could not create the configuration again.
+		return terminating(pc, fmt.Sprintf("resources use this configuration, and CustomResourceDefinition %s was deleted: "+
+			`unless you are uninstalling the provider, follow "The provider was deleted by mistake" in docs/backup.md`, crd))
 	}
 	message := inUseMessage(ref, by)
 	if !namespaceTerminating(ctx, r.reader, pc) { // A terminating namespace does not allow recreating the object.

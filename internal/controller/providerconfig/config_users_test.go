@@ -91,7 +91,9 @@ func usageReconcilerOf(t *testing.T, u *users.Tracker, deleted bool, faults inte
 		usage:    u,
 		recorder: event.NewNopRecorder(),
 
-		checkConfigCRDs: func(context.Context) error { return nil },
+		installationOf: func(context.Context, schema.GroupResource) (gate.Installation, error) {
+			return gate.Installation{}, nil
+		},
 	}, c
 }
 

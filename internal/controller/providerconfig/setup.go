@@ -160,7 +160,7 @@ func setupUsage(mgr ctrl.Manager, g *gate.Gate, c configs, shard connection.Shar
 		shard:    shard,
 		recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
 
-		checkConfigCRDs: g.CheckConfigCRDs,
+		installationOf: g.InstallationOf,
 	}
 	// The cache of a kind never fills if its CRD is deleted during the start, which must not block an uninstallation.
 	return ctrl.NewControllerManagedBy(filledCacheManager{mgr}).

@@ -63,9 +63,12 @@ func formerClusters(o client.Object) []string {
 }
 
 // namespaceChanged enqueues the resources of a namespace whose provider configuration has
-// spec.access: their rights may have changed.
+// spec.access: their rights may have changed. In a terminating namespace, it also enqueues the deleted resources.
 func (c *kindController) namespaceChanged(namespace string) {
 	ctx := context.Background() // It reads from caches.
+	if c.namespaces.isDeleted(ctx, namespace) {
+		c.enqueueDeleted(c.lister.in(namespace))
+	}
 	externalKeys := map[connection.Ref][]mirror.Topic{}
 	for _, r := range c.lister.in(namespace) {
 		if externalKey := c.kind.ExternalKey(r); externalKey != "" {

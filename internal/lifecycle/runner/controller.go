@@ -4,6 +4,7 @@ package runner
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -37,8 +39,13 @@ type kindController struct {
 	expiries   *expiryTurns
 	// policiesEnabled is Options.ManagementPolicies.
 	policiesEnabled bool
-	// checkConfigCRDs is gate.Gate.CheckConfigCRDs.
-	checkConfigCRDs func(context.Context) error
+	crds            crdSource
+	// apiServer reads without a cache.
+	apiServer client.Reader
+	// lostOwners maps the name of a deleted resource to its UID, if the CRD of its owner was deleted.
+	lostOwners sync.Map
+	// deletions enqueues deleted resources.
+	deletions kube.QueueSource
 	// restoreLoop is nil until the controller starts.
 	restoreLoop atomic.Pointer[restoreLoop]
 }
@@ -60,7 +67,8 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k lifecy
 		written:         cached.NewWrites(),
 		expiries:        newExpiryTurns(o.Poll),
 		policiesEnabled: o.ManagementPolicies,
-		checkConfigCRDs: func(context.Context) error { return nil },
+		crds:            permanentCRDs{},
+		apiServer:       reader,
 	}
 }
 

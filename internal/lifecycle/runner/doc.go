@@ -29,6 +29,7 @@
 // the expiries of leases; see expiry.go.
 // After a restart of Kea, the restoreLoop first restores the lost objects from the caches.
 // Under spec.access, a status that somebody else has written is ignored; see own_status.go.
+// The deletion of a CRD deletes nothing from Kea; see deleted_crds.go.
 // [Usage] keeps a ProviderConfig from being deleted while resources use it.
 // [ReconcileOnce] runs an external client without an API server, for the command plan.
 package runner

@@ -148,6 +148,7 @@ func newFakeKind(l *fakeExternal) *fakeKind {
 		external: l,
 		info: lifecycle.Info{
 			Name:    v1alpha1.KeaReservationKind,
+			Object:  lifecycle.Reservation,
 			CRD:     gate.Managed(v1alpha1.KeaReservationGroupResource),
 			New:     func() lifecycle.Resource { return &testResource{} },
 			NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },

@@ -45,7 +45,7 @@ func (h *eventHandler) concerns() predicate.Predicate {
 		if !ok {
 			return false
 		}
-		affectsRivals := lifecycle.Yields(h.kind, before, now) || len(released(h.kind, before, now)) > 0
+		affectsRivals := lifecycle.Yields(h.kind, before, now) || becomesSuccessor(h.kind, before, now) || len(released(h.kind, before, now)) > 0
 		return affectsRivals || h.gotForeignStatus(context.Background(), before, now) // It reads from caches.
 	}})
 }
@@ -73,6 +73,7 @@ func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqu
 		return
 	}
 	q.AddAfter(req, h.untilFirstReconcile(ctx, r))
+	h.enqueuePredecessors(r)
 }
 
 // Delete implements handler.EventHandler. If the management policies lack Delete, the external
@@ -100,6 +101,9 @@ func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqu
 	}
 	if lifecycle.Yields(h.kind, before, now) {
 		h.enqueueRivals(before)
+	}
+	if becomesSuccessor(h.kind, before, now) {
+		h.enqueuePredecessors(now)
 	}
 	h.enqueueSharing(before, released(h.kind, before, now)...)
 	if enqueues.Update(e) || h.gotForeignStatus(ctx, before, now) {

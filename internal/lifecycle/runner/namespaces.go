@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -35,7 +36,7 @@ type Namespaces struct {
 	filled  atomic.Bool
 
 	mu sync.Mutex // guards listeners
-	// listeners are called with each namespace whose labels change. They must not block.
+	// listeners are called with each namespace whose labels change, or whose deletion starts. They must not block.
 	listeners []func(namespace string)
 }
 
@@ -87,7 +88,12 @@ func (n *Namespaces) fill(ctx context.Context) error {
 		UpdateFunc: func(before, now any) {
 			oldNamespace, oldOK := before.(client.Object)
 			newNamespace, newOK := now.(client.Object)
-			if oldOK && newOK && !maps.Equal(newNamespace.GetLabels(), oldNamespace.GetLabels()) {
+			if !oldOK || !newOK {
+				return
+			}
+			labelsChanged := !maps.Equal(newNamespace.GetLabels(), oldNamespace.GetLabels())
+			deletionStarted := meta.WasDeleted(newNamespace) && !meta.WasDeleted(oldNamespace)
+			if labelsChanged || deletionStarted {
 				n.announce(now)
 			}
 		},

@@ -4,10 +4,12 @@ package runner
 
 import (
 	"maps"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"golang.org/x/time/rate"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -23,7 +25,7 @@ const (
 )
 
 // quietRecorder drops or rate-limits routine events, because every event is an API write. Warnings
-// always pass.
+// pass, unless they only repeat why a deletion waits.
 type quietRecorder struct {
 	recorder           event.Recorder
 	updates, adoptions *eventLimits
@@ -58,9 +60,22 @@ func (l *eventLimits) allow(mg lifecycle.Resource) bool {
 
 // Event implements event.Recorder.
 func (r quietRecorder) Event(o runtime.Object, e event.Event) {
+	if repeatsBlockedDeletion(o, e) {
+		return
+	}
 	if e.Type == event.TypeWarning || r.allows(o.(lifecycle.Resource), e.Reason) {
 		r.recorder.Event(o, e)
 	}
+}
+
+// repeatsBlockedDeletion reports whether the Synced condition already reports the failed deletion of an event. The
+// runtime records the event before it sets the condition.
+func repeatsBlockedDeletion(o runtime.Object, e event.Event) bool {
+	if e.Reason != "CannotDeleteExternalResource" {
+		return false
+	}
+	synced := o.(lifecycle.Resource).GetCondition(xpv2.TypeSynced)
+	return strings.HasSuffix(synced.Message, e.Message)
 }
 
 // allows matches the runtime's reasons by value, because the runtime does not export them.

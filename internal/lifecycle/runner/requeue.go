@@ -43,7 +43,8 @@ func withJitter(_ resource.Managed, interval time.Duration) time.Duration {
 
 // retry decides when a failed resource is reconciled again. While all servers are unavailable, the
 // resource waits until a server returns or the next poll is due. After a *WaitError, it also waits
-// while only some servers are unavailable. All other errors are retried with backoff.
+// while only some servers are unavailable. A resource that waits for its owner is never retried.
+// All other errors are retried with backoff.
 func (s *scheduler) retry(r lifecycle.Resource, err error) reconcile.Result {
 	ref := connection.RefOf(r)
 	set, running := s.sets.Running(ref)
@@ -60,7 +61,7 @@ func (s *scheduler) retry(r lifecycle.Resource, err error) reconcile.Result {
 	if !someUnavailable && !meta.WasDeleted(r) {
 		willBeEnqueued = s.sets.CheckNew(ref, key) != nil
 	}
-	if allUnavailable {
+	if _, awaitsOwner := errors.AsType[ownerAwaitedError](err); awaitsOwner || allUnavailable {
 		return s.atNextPoll(r)
 	}
 	if _, waits := errors.AsType[*lifecycle.WaitError](err); waits && willBeEnqueued {

@@ -92,7 +92,7 @@ func (r *restoreLoop) notify(ctx context.Context, ref connection.Ref, c mirror.C
 // CPU. The resource is then enqueued after the restore.
 func (c *kindController) postpones(mg lifecycle.Resource) bool {
 	r := c.restoreLoop.Load()
-	if r == nil {
+	if r == nil || meta.WasDeleted(mg) {
 		return false
 	}
 	ready := mg.GetCondition(xpv2.TypeReady)
@@ -162,6 +162,9 @@ func (r *restoreLoop) restore(ctx context.Context, name types.NamespacedName) {
 	if err := r.reader.Get(ctx, name, mg, client.UnsafeDisableDeepCopy); err != nil || !r.mayRestore(mg) {
 		return
 	}
+	if meta.WasDeleted(mg) && !r.stillAwaitsOwner(ctx, mg) {
+		return
+	}
 	if r.hasForeignStatus(ctx, mg) {
 		return
 	}
@@ -178,7 +181,7 @@ func (r *restoreLoop) restore(ctx context.Context, name types.NamespacedName) {
 // mayRestore reports whether the managed reconciler would call the external client of a cached resource
 // with the right to create and update, and without writing the resource first.
 func (r *restoreLoop) mayRestore(mg lifecycle.Resource) bool {
-	if meta.WasDeleted(mg) || isPaused(mg, r.policiesEnabled) {
+	if isPaused(mg, r.policiesEnabled) {
 		return false
 	}
 	if !meta.FinalizerExists(mg, managed.FinalizerName) {

@@ -53,6 +53,7 @@ func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconc
 	err := s.written.Get(ctx, s.reader, req.NamespacedName, stored, client.UnsafeDisableDeepCopy)
 	if kerrors.IsNotFound(err) {
 		s.finalized.Delete(req.NamespacedName)
+		s.lostOwners.Delete(req.NamespacedName)
 		return reconcile.Result{}, nil
 	}
 	if err != nil {

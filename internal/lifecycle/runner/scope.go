@@ -12,6 +12,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,9 +32,15 @@ const readWait = 2 * time.Second
 func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (lifecycle.Scope, error) {
 	ref := connection.RefOf(r)
 	deleted := meta.WasDeleted(r)
+	var unconfirmed error
 	if deleted {
-		if err := c.checkConfigCRDs(ctx); err != nil {
+		switch effect, err := c.effectOf(ctx, r); {
+		case err != nil:
 			return lifecycle.Scope{}, fmt.Errorf("nothing is deleted from Kea: %w", err)
+		case effect == leavesOrphan:
+			return lifecycle.Scope{}, errLeavesOrphan
+		case effect == awaitsOwner:
+			unconfirmed = ownerAwaitedError{object: c.kind.Info().Object, owner: metav1.GetControllerOf(r)}
 		}
 	}
 	pc, err := configOf(ctx, c.reader, ref)
@@ -57,6 +64,7 @@ func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (l
 	}
 	s := c.scope(ctx, r, nil, grant)
 	s.NamespaceDeleted = deleted && c.namespaces.isDeleted(ctx, r.GetNamespace())
+	s.Unconfirmed = unconfirmed
 	subnet, _ := c.kind.Subnet(r) // The connector reports an invalid subnet.
 	if grant.Denies(subnet) && !deleted {
 		s.Servers, _ = c.sets.Running(ref)

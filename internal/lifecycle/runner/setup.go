@@ -95,7 +95,8 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k lifecycle.Kind) *Control
 			}
 			c := newKindController(mgr.GetClient(), o, out.Lister, k)
 			c.composer = out.Composer
-			c.checkConfigCRDs = g.CheckConfigCRDs
+			c.crds = g
+			c.apiServer = mgr.GetAPIReader()
 			out.running.Store(c)
 			return add(mgr, o, c) // The queue outlives this context, and its cache does not block.
 		},
@@ -142,6 +143,9 @@ func (c *kindController) addController(mgr ctrl.Manager, workers int, r reconcil
 	runnable, err := kube.NewController(mgr, managed.ControllerName(c.kind.Info().Name), o,
 		source.Kind[client.Object](shared, c.kind.Info().New(), events, states.observeEvents(), events.concerns()),
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)),
+		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, c.enqueueOnConfirmation(v1alpha1.ClusterProviderConfigKind)),
+		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, c.enqueueOnConfirmation(v1alpha1.ProviderConfigKind)),
+		source.Func(c.startDeletions),
 		source.Func(c.enqueuer.start),
 		source.Func(restores.start),
 	)

@@ -39,6 +39,9 @@ func (c *trackedConnector) Connect(ctx context.Context, mg lifecycle.Resource) (
 		lifecycle.RemoveCondition(mg, xpv2.TypeReady) // The statusWriter sets it again if the error remains.
 	}
 	external, err := c.kind.Connect(ctx, c.env, mg)
+	if errors.Is(err, errLeavesOrphan) {
+		return lifecycle.NothingToDelete(), nil
+	}
 	if isConfigMissing(err) && meta.WasDeleted(mg) && !lifecycle.IsUser(c.kind, mg) {
 		return lifecycle.NothingToDelete(), nil // The ProviderConfig did not have to wait for this resource.
 	}

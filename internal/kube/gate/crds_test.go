@@ -134,6 +134,8 @@ func TestSame(t *testing.T) {
 		racks  CRD
 		now    []*extv1.CustomResourceDefinition
 		want   bool
+
+		foreignMachines bool
 	}{
 		"Same": {
 			reason: "A part continues if its CRDs are unchanged.",
@@ -177,10 +179,23 @@ func TestSame(t *testing.T) {
 			racks:  created,
 			now:    []*extv1.CustomResourceDefinition{crdOf(machines), crdOf(racks, terminating)},
 		},
+		"CreatedAndOwn": {
+			reason: "Such a part also stops if another of the provider's CRDs is terminating.",
+			racks:  created,
+			now:    []*extv1.CustomResourceDefinition{crdOf(machines, terminating), crdOf(racks, terminating)},
+		},
+		"CreatedAndForeign": {
+			reason:          "Such a part continues while a foreign CRD is terminating.",
+			racks:           created,
+			foreignMachines: true,
+			now:             []*extv1.CustomResourceDefinition{crdOf(machines, terminating), crdOf(racks, terminating)},
+			want:            true,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			p := Part{Need: Need{CRDs: []CRD{machines, tc.racks}}}
+			p.CRDs[0].Foreign = tc.foreignMachines
 			opened, _ := watched(t, p.CRDs, crdOf(machines), crdOf(racks)).split(p.CRDs)
 			g := &Gate{crds: watched(t, p.CRDs, tc.now...)}
 			if got := g.same(p, opened); got != tc.want {

@@ -5,6 +5,7 @@ package gate
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -123,11 +124,17 @@ func (g *Gate) whileSame(ctx context.Context, p Part, crds CRDs) {
 	}
 }
 
-// same reports whether a part can continue with the CRDs that it was started with. A part always
-// continues while one of its CRDs is being deleted, even if another CRD is already gone, because
-// nothing else would remove the finalizers of the remaining objects.
+// same reports whether a part can continue with the CRDs that it was started with. A part continues while one of
+// its CRDs is being deleted, even if another CRD is already gone, because nothing else would remove the finalizers
+// of the remaining objects.
+//
+// A part that has lost a CRD with CRD.Created continues only for a foreign CRD. It removes no finalizers from the
+// provider's own kinds, and their deletions would wait for the objects that the part can no longer create.
 func (g *Gate) same(p Part, crds CRDs) bool {
-	now, _ := g.crds.split(p.CRDs)
+	now, missing := g.crds.split(p.CRDs)
+	if slices.ContainsFunc(missing, func(crd CRD) bool { return crd.Created }) {
+		return slices.ContainsFunc(p.CRDs, func(crd CRD) bool { return crd.Foreign && g.IsTerminating(crd) })
+	}
 	return crds.same(now) || now.terminating()
 }
 

@@ -16,6 +16,9 @@ import (
 
 // The steps in this file delete an installation without Crossplane while its pod runs.
 
+// deleteCRDs is the command of the documented uninstallation that deletes the resources.
+const deleteCRDs = "kubectl delete -f package/crds --ignore-not-found\n"
+
 // kustomizationDeleted runs the inverse of the installation command. It ends with the documented uninstallation.
 func kustomizationDeleted(t *testing.T, w *world) {
 	// The machines of earlier steps would write to Kea at unknown times.
@@ -31,19 +34,20 @@ func kustomizationDeleted(t *testing.T, w *world) {
 
 	kubectl(t, "delete", "-k", dir, "--wait=false")
 	kubectl(t, "wait", "--for=delete", "namespace/"+providerName, "--timeout=2m")
-	removeFinalizersWithoutCrossplane(t)
+	runCommands(t, strings.Replace(block(t, "sh repair"), crossplaneNamespace, providerName, 1))
+	awaitNoTerminatingCRDs(t)
 	w.expectNoWrites(t, from)
 
 	install()
 	applyFleet(t)
 
-	runUninstallLine(t, "kubectl delete crds")
+	runDocumented(t, "empty")
+	runCommands(t, deleteCRDs)
 	w.awaitNotReservedInKea(t, fleetMAC(0))
-	runUninstallLine(t, "kubectl delete clusterproviderconfigs")
 	kubectl(t, "delete", "-k", dir, "--ignore-not-found", "--timeout=2m")
 }
 
-// chartCRDsDeleted deletes the CRDs of a release, whose pod keeps its permissions. It then resumes an abandoned
+// chartCRDsDeleted deletes the CRDs of a release, whose pod keeps its permissions. It ends with the documented
 // uninstallation.
 func (h helm) chartCRDsDeleted(t *testing.T, w *world) {
 	install := w.installCommand(t, h)
@@ -52,24 +56,17 @@ func (h helm) chartCRDsDeleted(t *testing.T, w *world) {
 	applyFleet(t)
 	from := len(w.kea.Log())
 
-	runCommands(t, "kubectl delete -f package/crds --wait=false")
-	kubectl(t, "wait", "keareservations,keasubnets", "--selector=fleet", "--for=condition=Synced=False", "--timeout=2m")
-	removeFinalizersWithoutCrossplane(t)
+	runCommands(t, deleteCRDs)
 	w.expectNoWrites(t, from)
 
 	runCommands(t, "kubectl apply -f package/crds --server-side --force-conflicts")
 	h.run(t, upgrade...)
 	applyFleet(t)
 
-	runUninstallLine(t, "kubectl delete crds")
+	runDocumented(t, "empty")
+	runCommands(t, deleteCRDs)
 	w.awaitNotReservedInKea(t, fleetMAC(0))
-	h.run(t, upgrade...)
-	applyFleet(t)
-
-	runUninstallLine(t, "kubectl delete crds")
-	runUninstallLine(t, "kubectl delete clusterproviderconfigs")
 	h.run(t, "uninstall", providerName, "--namespace="+providerName)
-	runCommands(t, "kubectl delete -f package/crds --ignore-not-found")
 	kubectl(t, "delete", "namespace", providerName, "--timeout=2m")
 }
 
@@ -109,14 +106,6 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.%d}}
 	kubectl(t, "wait", "keareservations,keasubnets", "--selector=fleet", "--for=condition=Ready", "--timeout=5m")
 }
 
-// removeFinalizersWithoutCrossplane follows the first two steps of the recovery in docs/backup.md.
-func removeFinalizersWithoutCrossplane(t *testing.T) {
-	t.Helper()
-	runDocumented(t, "stop")
-	runCommands(t, strings.Replace(block(t, "sh repair"), crossplaneNamespace, providerName, 1))
-	awaitNoTerminatingCRDs(t)
-}
-
 func awaitNoTerminatingCRDs(t *testing.T) {
 	t.Helper()
 	testenv.Eventually(t, "Kubernetes to delete the CRDs", func(context.Context) error {
@@ -133,16 +122,4 @@ func (w *world) expectNoWrites(t *testing.T, from int) {
 	if writes := w.writes(from); len(writes) > 0 {
 		t.Fatalf("the provider changed Kea:\n%s", strings.Join(writes, "\n"))
 	}
-}
-
-// runUninstallLine runs one command of the documented uninstallation.
-func runUninstallLine(t *testing.T, prefix string) {
-	t.Helper()
-	for line := range strings.Lines(block(t, "sh uninstall")) {
-		if strings.HasPrefix(line, prefix) {
-			runCommands(t, line)
-			return
-		}
-	}
-	t.Fatalf("the uninstallation has no command %q: update this test", prefix)
 }

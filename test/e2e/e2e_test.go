@@ -63,7 +63,7 @@ func TestProvider(t *testing.T) {
 		{"ChartRefuses", "The Helm chart refuses to install while Crossplane runs the provider.", chartRefuses},
 		{"Reinstall", "A Provider that is deleted with --cascade=orphan and reinstalled loses nothing and writes nothing.", reinstall},
 		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", deletedByMistake},
-		{"Uninstall", "The documented uninstall procedure leaves nothing behind.", uninstall},
+		{"Uninstall", "The documented uninstallation keeps Kea as it is, or empties Kea after a confirmation, and leaves nothing in the cluster.", uninstall},
 		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which deletes nothing from Kea.", repetition(helm3.chart)},
 		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},
 		{"FromKeaOperatorHelm3", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", helm3.fromKeaOperator},

@@ -98,20 +98,23 @@ func deletedByMistake(t *testing.T, w *world) {
 	}
 	setFinalizers(`["example.com/keep"]`)
 	kubectl(t, "delete", providers, providerName)
-	kubectl(t, "wait", "keareservations,keasubnets", "--all", "--all-namespaces", "--for=jsonpath={.metadata.deletionTimestamp}", "--timeout=2m")
+	testenv.Eventually(t, "Kubernetes to delete the resources", func(ctx context.Context) error {
+		items, err := w.list(ctx, keaReservation)
+		if meta.IsNoMatchError(err) || kerrors.IsNotFound(err) {
+			return nil // The pod has removed the finalizers before it lost its permissions.
+		}
+		for _, r := range items {
+			if r.DeletionTimestamp == nil {
+				return errors.New(r.Name + " is not terminating")
+			}
+		}
+		return err
+	})
 	setFinalizers("null")
 	w.awaitDeleted(t, pod, client.ObjectKeyFromObject(last))
-	apply(t, file(t, "_output", "install.yaml"))
-	testenv.Eventually(t, "the Provider to say why it is not healthy", func(context.Context) error {
-		status := kubectl(t, "get", providers, providerName, "-o", "jsonpath={.status.conditions}")
-		if !strings.Contains(status, "is already controlled by ProviderRevision") {
-			return errors.New(status)
-		}
-		return nil
-	})
 	runDocumented(t, "repair")
 	awaitNoTerminatingCRDs(t)
-	kubectl(t, "annotate", "providerrevisions.pkg.crossplane.io", "--all", "e2e=now") // This avoids a minute's wait for Crossplane's next reconcile.
+	apply(t, file(t, "_output", "install.yaml"))
 	w.awaitHealthy(t)
 	w.configure(t)
 	w.reservePlain(t)
@@ -169,21 +172,44 @@ func (w *world) uids(t *testing.T) map[types.UID]bool {
 }
 
 // uninstall runs the documented procedure while machines and a Host exist, whose controllers would
-// recreate deleted KeaReservations. It first abandons the procedure before the deletion, and resumes.
+// recreate deleted KeaReservations. It first abandons the procedure after the deletion of the CRDs, which must
+// not change Kea. It then repeats the procedure with the annotation that empties Kea.
 func uninstall(t *testing.T, w *world) {
 	// Crossplane can reconcile the ProviderRevision at any time. Unless the revision is paused, that removes the pause
 	// annotation from its ManagedResourceDefinitions.
 	const reconcile = "kubectl annotate providerrevisions --all --overwrite e2e=uninstall\n"
-	commands := block(t, "sh uninstall")
-	deletion := strings.Index(commands, "kubectl delete crds")
-	if deletion < 0 {
+	pause, rest, found := strings.Cut(block(t, "sh uninstall"), deleteCRDs)
+	if !found {
 		t.Fatal("the procedure no longer deletes the CRDs: update this test")
 	}
-	runCommands(t, commands[:deletion])
-	runDocumented(t, "resume")
-	w.awaitResumed(t)
+	before := w.awaitStableState(t)
+	resources := len(w.uids(t))
+	from := len(w.kea.Log())
+	runCommands(t, pause+deleteCRDs)
+	w.expectNoWrites(t, from)
 
-	runCommands(t, commands[:deletion]+reconcile+commands[deletion:])
+	for line := range strings.Lines(pause) {
+		if strings.HasPrefix(line, "kubectl annotate") {
+			runCommands(t, strings.Replace(line, "paused=true", "paused-", 1))
+		}
+	}
+	w.awaitResumed(t)
+	awaitRecreatedCRDs(t)
+	w.configure(t)
+	w.reservePlain(t)
+	testenv.Eventually(t, "the KeaReservations to be created again", func(context.Context) error {
+		if n := len(w.uids(t)); n != resources {
+			return fmt.Errorf("there are %d, want %d", n, resources)
+		}
+		return nil
+	})
+	kubectl(t, "wait", "keareservations", "--all", "--all-namespaces", "--for=condition=Ready", "--timeout=2m")
+	if diff := cmp.Diff(before.Reservations, w.awaitStableState(t).Reservations); diff != "" {
+		t.Errorf("Kea's reservations: -before, +after:\n%s", diff)
+	}
+
+	runDocumented(t, "empty")
+	runCommands(t, pause+reconcile+deleteCRDs+rest)
 	for _, mac := range []string{eth0, eth1, plainMAC} {
 		w.awaitNotReservedInKea(t, mac)
 	}
@@ -197,6 +223,15 @@ func uninstall(t *testing.T, w *world) {
 			}
 		}
 		return nil
+	})
+}
+
+// awaitRecreatedCRDs waits until the API server serves the provider's CRDs again.
+func awaitRecreatedCRDs(t *testing.T) {
+	t.Helper()
+	testenv.Eventually(t, "Crossplane to recreate the CRDs", func(context.Context) error {
+		_, err := tryKubectl("", "wait", "--for=condition=Established", "--filename", filepath.Join(testenv.Root(), "package", "crds"))
+		return err
 	})
 }
 

@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
-	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -311,80 +309,90 @@ func rollBackAndInstall(s *site) {
 	s.reinstallProvider()
 }
 
-// providerDeletedByMistake deletes the CRDs while the provider runs, and then repeats the installation too early.
+// providerDeletedByMistake deletes the CRDs while the provider runs. The CRDs of provider configurations come last.
 func providerDeletedByMistake(s *site) {
-	const cause = "CustomResourceDefinition clusterproviderconfigs.kea.crossplane.io was deleted"
-	resources := []conditionedObject{s.newPrinterReservation("printer"), s.awaitReservationOf(vm1), s.awaitKeaSubnet()}
-	observer := s.newReservation("camera", reservationParams{Subnet: subnet, HWAddress: camera})
-	observer.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
-	s.createReadyReservation(observer)
-
 	// A provider that is short of CPU time receives the events of all its watches at once.
 	s.runShell(fmt.Sprint("kill -STOP ", s.provider.cmd.Process.Pid))
-	s.runShell("kubectl delete -f package/crds --wait=false")
+	s.runShell("kubectl delete crds keareservations.kea.crossplane.io keasubnets.kea.crossplane.io --wait=false")
 	s.runShell("kubectl wait keareservations/printer keasubnets/net --for=jsonpath={.metadata.deletionTimestamp}")
 	s.runShell(fmt.Sprint("kill -CONT ", s.provider.cmd.Process.Pid))
-	for _, r := range resources {
-		s.awaitBlockedDeletion(r, cause)
-	}
-	s.awaitDeletion(observer)
-	s.awaitConditions(s.newConfigRef(), condition{Type: "Terminating", Status: corev1.ConditionTrue, Message: cause})
-	s.provider.stop()
-
-	s.runShell("kubectl apply --server-side --force-conflicts -f package/crds")
-	s.runShell(`kubectl patch keareservations/printer --subresource=status --type=merge --patch='{"status": {"conditions": null}}'`)
-	s.startProvider()
-	s.awaitBlockedDeletion(s.newPrinterReservation("printer"), cause)
-	s.provider.stop()
-
-	listTerminating := s.getManualCode("backup.md", "deletionTimestamp")
-	s.runShell(`[[ "$(` + listTerminating + `)" = *keareservations* ]]`)
-	s.runShell(s.getManualCode("backup.md", "provider remove-finalizers"))
+	s.runShell("kubectl wait --for=delete --timeout=5m crds/keareservations.kea.crossplane.io")
 	s.runShell("kubectl delete -f package/crds --ignore-not-found")
+	s.runShell(`[ -z "$(` + s.getManualCode("backup.md", "deletionTimestamp") + `)" ]`)
+
+	s.runShell(s.getManualCode("backup.md", "-f package/crds --server-side"))
+	s.runShell("kubectl wait --for=condition=Established --timeout=5m -f package/crds")
+	s.applyOwnKinds()
+}
+
+// providerReinstalledEarly deletes the CRDs while no provider runs, and repeats the installation while they are
+// terminating. The new provider must complete their deletion.
+func providerReinstalledEarly(s *site) {
+	s.provider.stop()
+	s.runShell("kubectl delete -f package/crds --wait=false")
+	s.runShell("kubectl wait --for=delete --timeout=5m crds/providerconfigs.kea.crossplane.io")
+	s.runShell(s.getManualCode("backup.md", "-f package/crds --server-side"))
+	s.startProvider()
+	s.runShell("kubectl wait --for=delete --timeout=5m crds/clusterproviderconfigs.kea.crossplane.io")
+	s.runShell("kubectl delete -f package/crds --ignore-not-found")
+	s.provider.stop()
 	s.reinstallProvider()
+}
+
+// configCRDDeletedByMistake deletes only the CRD of the site's provider configuration, which the resources keep.
+func configCRDDeletedByMistake(s *site) {
+	const crd = "clusterproviderconfigs.kea.crossplane.io"
+	s.runShell("kubectl delete crds " + crd + " --wait=false")
+	s.awaitConditions(s.newConfigRef(), condition{Type: "Terminating", Status: corev1.ConditionTrue, Message: crd + " was deleted"})
+	s.runShell(`[ "$(` + s.getManualCode("backup.md", "deletionTimestamp") + `)" = ` + crd + ` ]`)
+
+	s.provider.stop()
+	s.runShell(s.getManualCode("backup.md", "provider remove-finalizers"))
+	s.runShell("kubectl wait --for=delete --timeout=5m crds/" + crd)
+	s.ownCluster.installCRDs(allCRDs...)
+	s.startProvider()
+	s.createObject(s.newConfig())
 }
 
 // unusedCRDDeletedByMistake deletes the CRD of ProviderConfigs, which the site does not use, and then a resource.
 func unusedCRDDeletedByMistake(s *site) {
 	s.runShell("kubectl delete crds providerconfigs.kea.crossplane.io")
-	r := s.awaitReservationOf(printer)
-	s.deleteObject(r)
-	s.awaitBlockedDeletion(r, "CustomResourceDefinition providerconfigs.kea.crossplane.io was deleted")
-	s.runShell(`[ -z "$(` + s.getManualCode("backup.md", "deletionTimestamp") + `)" ]`)
+	s.deleteObjectAndWait(s.awaitReservationOf(printer))
 	s.runShell(s.getManualCode("backup.md", "-f package/crds --server-side"))
-	s.awaitDeletion(r)
 }
 
-// rescueAfterCRDDeletion keeps the subnet, whose leases block its deletion, after the other kinds are gone.
-func rescueAfterCRDDeletion(s *site) {
-	s.runShell("kubectl delete crds keasubnets.kea.crossplane.io --wait=false")
-	s.runShell("kubectl delete crds keareservations.kea.crossplane.io keareservation6s.kea.crossplane.io keasubnet6s.kea.crossplane.io")
-	s.provider.stop()
-	s.runShell(s.getManualCode("upgrade.md", `["Observe"]`))
-	s.startProvider()
-	s.runShell("kubectl wait --for=delete --timeout=5m crds/keasubnets.kea.crossplane.io")
-	s.provider.stop()
-	s.ownCluster.installCRDs(allCRDs...)
+// vitiStackDeletedByMistake deletes VitiStack's CRDs, and applies them and their objects again.
+func vitiStackDeletedByMistake(s *site) {
+	subnet := s.awaitKeaSubnet()
+	reservation := s.awaitReservationOf(vm1)
+	s.ownCluster.deleteCRDs(vitistack.NetworkConfigurationResource, vitistack.NetworkNamespaceResource)()
+	s.awaitConditions(subnet, awaitsNetwork)
+	s.awaitConditions(reservation, awaitsMachine)
+	s.restartEverything()
+
+	s.ownCluster.installVitiStackCRDs()
+	s.applyNetwork()
+	for name, hw := range siteMachines {
+		s.createObject(s.newNetworkConfiguration(name, hw))
+	}
 }
 
+// uninstall runs the commands that apply without Crossplane.
 func uninstall(s *site) {
-	s.expireLeases()
-	s.runUninstallCommands()
-}
-
-func uninstallAndKeepEverything(s *site) {
-	s.runShell(s.getManualCode("upgrade.md", `["Observe"]`))
-	s.awaitSnapshots(2) // The composition controller has time to revert the patch.
-	s.runUninstallCommands()
+	s.runShell(s.getManualCode("upgrade.md", "kubectl delete -f package/crds"))
 	s.provider.stop()
 	s.ownCluster.installCRDs(allCRDs...)
+}
+
+func uninstallAndEmptyKea(s *site) {
+	s.expireLeases()
+	s.runShell(s.getManualCode("upgrade.md", "confirm-removals"))
+	uninstall(s)
 }
 
 // startCleanAfterTrial moves on to a Kea in which the network is hand-made, and its machines have other addresses.
 func startCleanAfterTrial(s *site) {
 	uninstall(s)
-	s.provider.stop()
-	s.runShell("kubectl delete -f package/crds --ignore-not-found")
 	s.startKea(testenv.KeaOptions{})
 	s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) {
 		o.Subnets = append(o.Subnets, testenv.Subnet{ID: 70, Prefix: sitePrefix, Pools: []string{"10.70.0.100-10.70.0.200"}})
@@ -392,16 +400,8 @@ func startCleanAfterTrial(s *site) {
 	s.kea.Restart(s.t)
 	s.rebootMachine(vm1)
 	s.rebootMachine(vm2)
-	s.reinstallProvider()
-}
-
-// runUninstallCommands runs the commands that apply without Crossplane.
-func (s *site) runUninstallCommands() {
-	s.t.Helper()
-	lines := strings.Split(s.getManualCode("upgrade.md", "kubectl annotate mrds"), "\n")
-	s.runShell(strings.Join(slices.DeleteFunc(lines, func(line string) bool {
-		return !strings.HasPrefix(line, "kubectl delete crds") && !strings.HasPrefix(line, "kubectl delete clusterproviderconfigs")
-	}), "\n"))
+	s.startProvider()
+	s.applyOwnKinds()
 }
 
 // restartEverything restarts Kea while the provider is stopped, so that only the resources can restore Kea's content.

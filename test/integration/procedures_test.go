@@ -253,7 +253,6 @@ var procedures = []procedure{
 }
 
 // crdProcedures delete the CRDs or need spec.networkNamespaceName in VitiStack's CRD, so they cannot use borrowCluster.
-// Only the last leaves the CRDs deleted.
 var crdProcedures = []procedure{
 	{
 		name:    "SplitNetwork",
@@ -269,6 +268,8 @@ var crdProcedures = []procedure{
 	},
 	{name: "RollBackAndInstall", page: "kea-operator.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall},
 	{name: "ProviderDeletedByMistake", page: "backup.md", heading: "The provider was deleted by mistake", steps: providerDeletedByMistake},
+	{name: "ProviderReinstalledEarly", page: "backup.md", heading: "The provider was deleted by mistake", steps: providerReinstalledEarly},
+	{name: "ConfigCRDDeletedByMistake", page: "backup.md", heading: "The provider was deleted by mistake", steps: configCRDDeletedByMistake},
 	{
 		name:    "UnusedCRDDeletedByMistake",
 		page:    "backup.md",
@@ -276,15 +277,8 @@ var crdProcedures = []procedure{
 		steps:   unusedCRDDeletedByMistake,
 		changes: siteState{printer: removed},
 	},
-	{
-		name:      "RescueAfterCRDDeletion",
-		page:      "upgrade.md",
-		heading:   "Resuming after an abandoned uninstallation",
-		steps:     rescueAfterCRDDeletion,
-		changes:   siteState{vm1: removed, vm2: removed, printer: removed},
-		unmanaged: true,
-	},
-	{name: "UninstallAndKeepEverything", page: "upgrade.md", heading: "Uninstalling", steps: uninstallAndKeepEverything, unmanaged: true},
+	{name: "Uninstall", page: "upgrade.md", heading: "Uninstalling", steps: uninstall, unmanaged: true},
+	{name: "UninstallAndEmptyKea", page: "upgrade.md", heading: "Uninstalling", steps: uninstallAndEmptyKea, changes: noNetwork, unmanaged: true},
 	{
 		name:    "StartCleanAfterTrial",
 		page:    "configuration.md",
@@ -299,7 +293,8 @@ var crdProcedures = []procedure{
 			guest:       "[] []",
 		},
 	},
-	{name: "Uninstall", page: "upgrade.md", heading: "Uninstalling", steps: uninstall, changes: noNetwork, unmanaged: true},
+	// This procedure is the last, because it installs VitiStack's CRD without the patch.
+	{name: "VitiStackDeletedByMistake", page: "backup.md", heading: "VitiStack's CRDs were deleted by mistake", steps: vitiStackDeletedByMistake},
 }
 
 // mainProcedures run without ALL_TESTS. The other procedures are variants of these, or use features that

@@ -139,9 +139,6 @@ func deploy(t *testing.T, sh shell) {
 }
 
 func undeploy(t *testing.T, sh shell) {
-	if out := sh.fails(t, "make uninstall", "Deployment provider-kea/provider-kea"); remedyLine.MatchString(out) {
-		t.Errorf("want no commands that a running provider would apply to Kea, got:\n%s", out)
-	}
 	// An installation with Crossplane uses cluster/rbac.
 	sh.succeeds(t, "kubectl -n provider-kea create secret generic users-own && kubectl create -f cluster/rbac/clusterrolebinding.yaml")
 

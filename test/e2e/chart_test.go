@@ -140,6 +140,7 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 	})
 	// Delete the CRD, because the provider would recreate the machines' KeaReservations if they were
 	// deleted individually.
+	runDocumented(t, "empty")
 	kubectl(t, "delete", crd, "--timeout=60s")
 	w.awaitNotReservedInKea(t, keptMAC)
 	kubectl(t, "delete", "clusterproviderconfigs", "default", "--timeout=60s")

@@ -361,13 +361,12 @@ func unusedCRDDeletedByMistake(s *site) {
 	s.runShell(s.getManualCode("backup.md", "-f package/crds --server-side"))
 }
 
-// vitiStackDeletedByMistake deletes VitiStack's CRDs, and applies them and their objects again.
+// vitiStackDeletedByMistake deletes VitiStack's CRDs, and applies them and their objects again. The garbage
+// collector may delete the generated resources before or after the CRDs return.
 func vitiStackDeletedByMistake(s *site) {
 	subnet := s.awaitKeaSubnet()
 	reservation := s.awaitReservationOf(vm1)
 	s.ownCluster.deleteCRDs(vitistack.NetworkConfigurationResource, vitistack.NetworkNamespaceResource)()
-	s.awaitConditions(subnet, awaitsNetwork)
-	s.awaitConditions(reservation, awaitsMachine)
 	s.restartEverything()
 
 	s.ownCluster.installVitiStackCRDs()
@@ -375,6 +374,8 @@ func vitiStackDeletedByMistake(s *site) {
 	for name, hw := range siteMachines {
 		s.createObject(s.newNetworkConfiguration(name, hw))
 	}
+	s.awaitDeletion(subnet)
+	s.awaitDeletion(reservation)
 }
 
 // uninstall runs the commands that apply without Crossplane.

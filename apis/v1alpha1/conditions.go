@@ -354,6 +354,8 @@ const AnnotationKeyAbandon = Group + "/abandon"
 
 // AnnotationKeyConfirmRemovals set to "true" allows a KeaSubnet to be deleted while it has
 // active leases or unowned reservations. Those reservations are deleted with the subnet.
+// On a resource or its provider configuration, it also lets the deletion of a CRD delete the
+// resource's object from Kea.
 const AnnotationKeyConfirmRemovals = Group + "/confirm-removals"
 
 // AnnotationKeyExpectedAddress is set by the provider on a KeaReservation that it creates

@@ -102,8 +102,8 @@ func forEachCRD(f func(*unstructured.Unstructured) error) error {
 
 // removeFinalizersCommand is the chart's post-delete hook. Uninstalling the chart leaves
 // KeaReservations, KeaSubnets and provider configurations in place, and their finalizers would
-// block deletion once the provider is gone. After the CRDs were deleted by mistake, it keeps the next
-// provider from deleting their objects from Kea.
+// block deletion once the provider is gone. It also completes the deletion of CRDs that were deleted
+// while no provider was running.
 type removeFinalizersCommand struct {
 	Namespace string `required:"" env:"POD_NAMESPACE" help:"Namespace in which the provider was installed."`
 }

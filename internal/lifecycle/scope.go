@@ -17,8 +17,8 @@ type Scope struct {
 	Servers *servers.Set
 	// Grant contains the rights of the resource's namespace.
 	Grant ownership.Grant
-	// NamespaceDeleted means that the resource is deleted together with its namespace.
-	NamespaceDeleted bool
+	// NoSuccessorPossible means that the resource is deleted together with its namespace or its CRD.
+	NoSuccessorPossible bool
 	// Unconfirmed is set if the resource was deleted because its owner's CRD was. Unless a successor inherits the
 	// object, Delete must keep the object in Kea, restore it on the servers that lose it, and return this error.
 	Unconfirmed error

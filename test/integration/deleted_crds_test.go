@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -162,6 +163,26 @@ func TestOwnCRDsDeleted(t *testing.T) {
 	c.deleteCRDs(managedCRDs...)()
 	for _, n := range networks {
 		awaitNetworkContent(n)
+	}
+
+	t.Log("A confirmed deletion waits for a lease, and its remedy needs no new resource.")
+	c.installCRDs(allCRDs...)
+	applyManifests()
+	for _, n := range networks {
+		n.bootMachine(1)
+	}
+	awaitCRDs := c.deleteCRDs(managedCRDs...)
+	for _, n := range networks {
+		subnet := n.newNetworkSubnet("subnet")
+		n.awaitConditions(subnet, isNotSynced(`To leave the subnet in Kea, set spec.managementPolicies to ["Observe"]`))
+		awaitNetworkContent(n, n.prefix())
+		updateObject(n.fixture, subnet, func(r lifecycle.Resource) {
+			r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve})
+		})
+	}
+	awaitCRDs()
+	for _, n := range networks {
+		awaitNetworkContent(n, n.prefix())
 	}
 }
 

@@ -41,7 +41,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 		return nil, err
 	}
 	desired.Grant = scope.Grant
-	desired.NamespaceDeleted = scope.NamespaceDeleted
+	desired.NoSuccessorPossible = scope.NoSuccessorPossible
 	desired.Abandon = lifecycle.Abandoned(mg)
 	desired.Adopt, desired.Protected = rivals.Adoption()
 	desired.CreateOnly = rivals.CreateOnly()

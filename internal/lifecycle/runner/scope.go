@@ -63,7 +63,9 @@ func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (l
 		grant = ownership.Grant{Limited: true} // A resource needs no rights to delete its own object.
 	}
 	s := c.scope(ctx, r, nil, grant)
-	s.NamespaceDeleted = deleted && c.namespaces.isDeleted(ctx, r.GetNamespace())
+	if deleted {
+		s.NoSuccessorPossible = c.namespaces.isDeleted(ctx, r.GetNamespace()) || c.crds.IsTerminating(c.kind.Info().CRD)
+	}
 	s.Unconfirmed = unconfirmed
 	subnet, _ := c.kind.Subnet(r) // The connector reports an invalid subnet.
 	if grant.Denies(subnet) && !deleted {

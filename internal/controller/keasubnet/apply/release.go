@@ -319,7 +319,7 @@ func (l *leftovers) howToFinish(prefix netip.Prefix) string {
 // howToKeep tells the user how to keep the subnet of a deleted resource. A generated resource gets a successor
 // under another name, so its finalizer can stay until that successor can restore the subnet.
 func howToKeep(desired decide.Desired) string {
-	if desired.NamespaceDeleted {
+	if desired.NoSuccessorPossible {
 		return `To leave the subnet in Kea, set spec.managementPolicies to ["Observe"]`
 	}
 	kind := decide.KindOf(desired.Prefix)

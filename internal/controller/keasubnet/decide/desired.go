@@ -51,8 +51,8 @@ type Desired struct {
 	Claims func(kea.Subnet) []Claim
 	// Generated means that the resource was generated for a NetworkNamespace.
 	Generated bool
-	// NamespaceDeleted means that no successor can be created in the resource's namespace.
-	NamespaceDeleted bool
+	// NoSuccessorPossible is lifecycle.Scope.NoSuccessorPossible.
+	NoSuccessorPossible bool
 	// Abandon lists the servers that a deletion does not wait for.
 	Abandon []string
 	// ObserveOnly means that the management policies allow no change in Kea.

@@ -154,8 +154,8 @@ const (
 	// interface, shared network or type of identifier. Ask the administrator to extend spec.access, or
 	// change the resource.
 	ReasonNotAllowed xpv2.ConditionReason = "NotAllowed"
-	// ReasonAlreadyExists means that Kea already has the reservation or subnet, and that no resource
-	// owns it. To adopt it, set the annotation crossplane.io/external-name to the value in the
+	// ReasonAlreadyExists means that Kea already has the reservation or subnet without an ownership
+	// marker. To adopt it, set the annotation crossplane.io/external-name to the value in the
 	// message. Otherwise, delete the resource, which leaves the object in Kea.
 	ReasonAlreadyExists xpv2.ConditionReason = "AlreadyExists"
 	// ReasonAddressDiffers means that Kea has an unowned reservation for the client with a

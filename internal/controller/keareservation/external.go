@@ -151,6 +151,7 @@ func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 	case successorAwaited:
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor(mg)
 	}
+	// An abandoned hand-over must not lead to an unconfirmed deletion either.
 	if e.scope.Unconfirmed != nil {
 		return managed.ExternalDelete{}, e.keep(ctx, mg)
 	}

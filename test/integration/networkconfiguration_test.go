@@ -49,8 +49,17 @@ func TestMachine(t *testing.T) {
 	updateObject(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[:1] })
 	fx.awaitNoHost(second)
 
-	fx.sendCommand("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
+	// Only a lease that follows the change completes a move without confirmation.
 	fx.updateNetworkStatus(nn, "10.124.0.0/24")
+	testenv.Eventually(t, "a KeaReservation in the new subnet", func(ctx context.Context) error {
+		all := &v1alpha1.KeaReservationList{}
+		if err := fx.client.List(ctx, all, client.InNamespace(fx.namespace)); err != nil {
+			return err
+		}
+		isInNewSubnet := func(r v1alpha1.KeaReservation) bool { return r.Spec.ForProvider.Subnet == "10.124.0.0/24" }
+		return errorIf(!slices.ContainsFunc(all.Items, isInNewSubnet), "there is none")
+	})
+	fx.sendCommand("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
 	testenv.Eventually(t, "the move", func(ctx context.Context) error {
 		before, err := fx.getHostAddress(ctx, 1, first)
 		if err != nil {

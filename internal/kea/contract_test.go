@@ -103,7 +103,7 @@ func TestContract(t *testing.T) {
 	// These cases do not depend on where hosts are stored.
 	storeIndependent := []string{
 		"Server", "Instance", "LeasesChanged", "MissingHooks", "BasicAuth", "LoginInUTF8", "TLS", "Expired", "ClientCertificate",
-		"Subnets", "SubnetsChanged", "SubnetOptions", "Leases", "EndLease", "LeasePages",
+		"Subnets", "SubnetsChanged", "SubnetOptions", "OptionBytes", "Leases", "EndLease", "LeasePages",
 		"SubnetConfig", "AddSubnet", "OverlappingSubnets", "ClosedSubnet", "UpdateSubnet", "SharedNetwork", "AddSubnets", "SubnetsLost",
 	}
 	parts := []struct {
@@ -152,6 +152,7 @@ func TestContract(t *testing.T) {
 		{"NotUnique", contractNotUnique},
 		{"RoundTrip", contractRoundTrip},
 		{"Options", contractOptions},
+		{"OptionBytes", contractOptionBytes},
 		{"SentOptions", contractSentOptions},
 		{"OpaqueOptions", contractOpaqueOptions},
 		{"Text", contractText},

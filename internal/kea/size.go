@@ -5,7 +5,6 @@ package kea
 import (
 	"cmp"
 	stdjson "encoding/json"
-	"strings"
 )
 
 // Estimates of the parts of Kea's JSON that have a limited size, in bytes.
@@ -59,13 +58,16 @@ func optionsSize(options []OptionData) (n int) {
 	return n
 }
 
-// dataSize returns the size of the data that Kea returns. Kea returns quoted text as hexadecimal digits.
+// dataSize returns the size of the data that Kea returns. Kea returns bytes as two hexadecimal digits each.
 func (o OptionData) dataSize() int {
-	text, quoted := strings.CutPrefix(strings.TrimSpace(o.Data), "'")
-	if !quoted || !o.inBytes() {
+	if !o.inBytes() {
 		return textSize(o.Data)
 	}
-	return textFrame + 2*len(strings.TrimSuffix(text, "'"))
+	raw, err := DecodeOptionBytes(o.Data)
+	if err != nil {
+		return textSize(o.Data)
+	}
+	return textFrame + 2*len(raw)
 }
 
 // valueSize returns the size of a decoded JSON value.

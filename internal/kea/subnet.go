@@ -5,7 +5,6 @@ package kea
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"math/big"
@@ -351,7 +350,7 @@ const maxAddresses = 63
 func (o OptionData) addresses() [][4]byte {
 	out := [][4]byte{}
 	if o.inBytes() {
-		raw, _ := hex.DecodeString(o.Data) // Kea always returns valid hexadecimal digits.
+		raw, _ := DecodeOptionBytes(o.Data) // Kea rejects invalid digits itself.
 		for len(raw) >= 4 && len(out) < maxAddresses {
 			out = append(out, [4]byte(raw))
 			raw = raw[4:]

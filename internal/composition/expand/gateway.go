@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"k8s.io/utils/ptr"
@@ -92,16 +91,6 @@ func isRouters(o v1alpha1.OptionData) bool {
 }
 
 // routersIn returns the addresses in the routers options of a spec.
-func routersIn(options []v1alpha1.OptionData) (out []netip.Addr) {
-	for _, o := range options {
-		if !isRouters(o) {
-			continue
-		}
-		for text := range strings.SplitSeq(o.Data, ",") {
-			if router, err := netip.ParseAddr(strings.TrimSpace(text)); err == nil {
-				out = append(out, router)
-			}
-		}
-	}
-	return out
+func routersIn(options []v1alpha1.OptionData) []netip.Addr {
+	return kea.Routers(convert.Each(options, convert.OptionOf))
 }

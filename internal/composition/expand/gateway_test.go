@@ -79,6 +79,11 @@ func TestNewSubnetWithGateway(t *testing.T) {
 		},
 		"TemplateOptionInPool": {nn: withGateway(""), template: routersByCode, want: "=0.9 domain-name=lab 0.4-0.8 0.10-0.254"},
 		"TemplateOptionUnused": {nn: withGateway("10.20.0.2"), template: routersByCode, want: "routers=0.2 domain-name=lab 0.4-0.254"},
+		"TemplateOptionInBytes": {
+			nn:       withGateway(""),
+			template: v1alpha1.SubnetTemplate{Router: new(int32(0)), OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "a:14:0:9", CSVFormat: new(false)}}},
+			want:     "routers=a:14:0:9 0.4-0.8 0.10-0.254",
+		},
 
 		"WholePool": {
 			nn:       withGateway("10.20.0.9"),

@@ -4,7 +4,6 @@ package keatest
 
 import (
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -108,7 +107,7 @@ func canonicalData(d *kea.OptionData, def OptionDef, csv bool) error {
 	}
 	d.CSVFormat = &csv
 	if !csv {
-		raw, err := optionBytes(d.Data)
+		raw, err := kea.DecodeOptionBytes(d.Data)
 		if err != nil {
 			return fmt.Errorf("option data is not a valid string of hexadecimal digits: %s", d.Data)
 		}
@@ -118,20 +117,6 @@ func canonicalData(d *kea.OptionData, def OptionDef, csv bool) error {
 		d.CSVFormat = nil
 	}
 	return nil
-}
-
-// optionBytes parses 'quoted text' or hexadecimal digits. The digits may start with 0x, and may be
-// separated by colons or spaces.
-func optionBytes(s string) ([]byte, error) {
-	if len(s) >= 2 && s[0] == '\'' && s[len(s)-1] == '\'' {
-		return []byte(s[1 : len(s)-1]), nil
-	}
-	digits := strings.NewReplacer(":", "", " ", "").Replace(strings.TrimPrefix(s, "0x"))
-	raw, err := hex.DecodeString(digits)
-	if err != nil {
-		return nil, errors.New("no hexadecimal digits")
-	}
-	return raw, nil
 }
 
 // optionObject returns an option as Kea reports it. Kea omits the content of an option of type empty.

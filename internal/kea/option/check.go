@@ -5,7 +5,6 @@ package option
 import (
 	"bytes"
 	"cmp"
-	"encoding/hex"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -149,7 +148,7 @@ func (e entry) bytes() []byte {
 	if !inBytes(e.OptionData) {
 		return nil
 	}
-	raw, _ := hex.DecodeString(normalData(e.OptionData)) // Kea rejects invalid digits itself.
+	raw, _ := kea.DecodeOptionBytes(e.Data) // Kea rejects invalid digits itself.
 	return raw
 }
 

@@ -14,6 +14,9 @@ import (
 // satisfies reports whether an observed option matches the desired option in data, flags and client
 // classes. A field that the desired option omits has Kea's default.
 func satisfies(observed, want kea.OptionData) bool {
+	if observed.Name == "" && want.CSVFormat == nil {
+		want.CSVFormat = observed.CSVFormat // Kea reads the data of an option without a definition as bytes.
+	}
 	sameData := normalData(observed) == normalData(want) || normalData(observed.AsSent()) == normalData(want)
 	return sameData && sameFlags(observed, want) && sameFormat(observed, want)
 }
@@ -118,8 +121,8 @@ func space(o kea.OptionData) string {
 // DHCPv4 Options").
 func normalData(o kea.OptionData) string {
 	if inBytes(o) {
-		if digits, ok := hexDigits(o.Data); ok {
-			return digits
+		if raw, err := kea.DecodeOptionBytes(o.Data); err == nil {
+			return hex.EncodeToString(raw)
 		}
 	}
 	parts := strings.Split(o.Data, ",")
@@ -127,18 +130,6 @@ func normalData(o kea.OptionData) string {
 		parts[i] = strings.TrimSpace(parts[i])
 	}
 	return strings.Join(parts, ",")
-}
-
-func hexDigits(data string) (string, bool) {
-	text := strings.TrimSpace(data)
-	isSingleQuoted := len(text) > 1 && strings.HasPrefix(text, "'") && strings.HasSuffix(text, "'")
-	if isSingleQuoted {
-		return hex.EncodeToString([]byte(text[1 : len(text)-1])), true
-	}
-	s := strings.NewReplacer(":", "", " ", "").Replace(strings.ToLower(data))
-	s = strings.TrimPrefix(s, "0x")
-	raw, err := hex.DecodeString(s)
-	return hex.EncodeToString(raw), err == nil
 }
 
 // Unnamed returns the observed entries for which want has no entry.

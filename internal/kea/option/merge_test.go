@@ -267,6 +267,22 @@ func TestTextInQuotes(t *testing.T) {
 	}
 }
 
+// TestSpellingOfBytes checks that no spelling of bytes differs from the digits that Kea returns for it.
+func TestSpellingOfBytes(t *testing.T) {
+	t.Parallel()
+	for _, space := range []string{"dhcp4", "dhcp6"} {
+		observed := []kea.OptionData{{Code: 230, Space: space, Data: "0104AC", CSVFormat: new(false)}}
+		for data, differences := range map[string]int{"0104AC": 0, "1:4:ac": 0, "1 4 ac": 0, "104ac": 0, "0x104ac": 0, "10:4:ac": 1} {
+			for _, csvFormat := range []*bool{new(false), nil} {
+				want := []kea.OptionData{{Code: 230, Space: space, Data: data, CSVFormat: csvFormat}}
+				if all := option.Differences(observed, option.Merge(observed, want, nil)); len(all) != differences {
+					t.Errorf("%s in %s: got the differences %v, want %d", data, space, all, differences)
+				}
+			}
+		}
+	}
+}
+
 // TestCutText checks that an option that Kea would truncate is rewritten, even if its spelling is among the accepted
 // options.
 func TestCutText(t *testing.T) {

@@ -3,7 +3,6 @@
 package option
 
 import (
-	"encoding/hex"
 	"slices"
 	"strings"
 
@@ -41,7 +40,7 @@ func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 // areSuboptions reports whether hexadecimal data of an option consists only of sub-options that the
 // reservation has.
 func areSuboptions(parent kea.OptionData, data string, all []kea.OptionData) bool {
-	raw, err := hex.DecodeString(data)
+	raw, err := kea.DecodeOptionBytes(data)
 	if err != nil {
 		return false
 	}

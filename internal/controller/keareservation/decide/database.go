@@ -70,15 +70,9 @@ func unfitForDatabase(r kea.Reservation, f kea.Family, settings mirror.Settings)
 // rawBytes returns the size of an option that is written as quoted text or hexadecimal digits. It
 // returns 0 if Kea may parse the data as values.
 func rawBytes(o kea.OptionData) int {
-	data := strings.TrimSpace(o.Data)
-	switch {
-	case o.CSVFormat == nil || *o.CSVFormat:
+	if o.CSVFormat == nil || *o.CSVFormat {
 		return 0
-	case strings.HasPrefix(data, "'"):
-		return len(strings.Trim(data, "'"))
-	case strings.ContainsAny(data, ": "):
-		return len(strings.FieldsFunc(data, func(r rune) bool { return r == ':' || r == ' ' }))
-	default:
-		return (len(strings.TrimPrefix(data, "0x")) + 1) / 2
 	}
+	raw, _ := kea.DecodeOptionBytes(o.Data) // Kea rejects invalid digits itself.
+	return len(raw)
 }

@@ -38,6 +38,8 @@ type Configuration struct {
 	// servers that the global level, the shared networks and the client classes name. It is sorted.
 	ServerAddresses []netip.Addr
 	Globals         Globals
+	// Parents contains every shared network by name, and the global level under "".
+	Parents map[string]Parent
 	// Subnets contains every subnet by ID, with the settings that it inherits.
 	Subnets map[uint32]ConfiguredSubnet
 	// SameHAServerNames is true if there are several subnets, and all have the same HAServerName.
@@ -68,6 +70,14 @@ func (c *Configuration) MixesHAServerNames() bool {
 		}
 	}
 	return named && unnamed
+}
+
+// A Parent contains settings that a subnet inherits from a shared network or from the global level.
+type Parent struct {
+	// Routing of the global level includes the options of the client classes. See Configuration.InheritedRouting.
+	Routing Routing
+	// ReservationsOutOfPool of a shared network is the global value unless the network sets its own.
+	ReservationsOutOfPool bool
 }
 
 // Globals are the global settings that affect every subnet.

@@ -215,6 +215,7 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 			out.SocketPorts = append(out.SocketPorts, s.Port)
 		}
 	}
+	out.Parents = map[string]Parent{}
 	out.NetworkClasses = map[string]ClassLists{}
 	out.NetworkMembers = map[string][]uint32{}
 	out.Globals = Globals{
@@ -257,11 +258,14 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 	if err := out.addSubnets(w.Subnets, global, lists); err != nil {
 		return Configuration{}, err
 	}
+	var classRouting Routing
 	for i := range w.Classes {
 		c := &w.Classes[i]
+		classRouting = append(classRouting, routingOfClass(c)...)
 		out.Globals.Classes[c.Name] = c.class()
 		out.addOpaque("class "+c.Name, c.Options)
 	}
+	out.Parents[""] = Parent{Routing: append(classRouting, w.Options.routing...), ReservationsOutOfPool: global.ReservationsOutOfPool}
 	haServerNames := map[string]bool{}
 	for _, p := range out.Subnets {
 		haServerNames[p.HAServerName] = true
@@ -281,6 +285,7 @@ func (c *Configuration) addNetwork(n *wireNetwork, global ConfiguredSubnet, list
 		return err
 	}
 	c.addOpaque("shared network "+n.Name, n.Options)
+	c.Parents[name] = Parent{Routing: n.Options.routing, ReservationsOutOfPool: inherited.ReservationsOutOfPool}
 	c.NetworkClasses[name] = n.lists()
 	for i := range n.Subnets {
 		c.NetworkMembers[name] = append(c.NetworkMembers[name], n.Subnets[i].ID)

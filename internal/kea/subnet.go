@@ -233,33 +233,30 @@ func (s SubnetConfig) Options() SubnetOptions {
 	return options.forAll(addressLists{})
 }
 
-// Option codes (RFC 2132).
+// Option codes (RFC 2132 and RFC 3442).
 const (
-	codeRouters    = 3
-	codeDNSServers = 6
-	codeBootServer = 66
-	codeBootFile   = 67
+	codeRouters          = 3
+	codeDNSServers       = 6
+	codeBroadcastAddress = 28
+	codeBootServer       = 66
+	codeBootFile         = 67
+	codeClasslessRoutes  = 121
 )
 
-// Routers returns the addresses in the routers options of a list, or nil if it has no such option. The
-// options may come from a spec, which can omit their code and space.
-func Routers(options []OptionData) []netip.Addr {
-	var out []netip.Addr
-	for _, o := range options {
-		if d, _ := o.Definition(nil); d.Space == DefaultSpace && d.Code == codeRouters {
-			out = append([]netip.Addr{}, out...)
-			for _, a := range o.addresses() {
-				out = append(out, netip.AddrFrom4(a))
-			}
-		}
+// BroadcastAddress returns the value of the option broadcast-address, or the zero Addr for any other option.
+func (o OptionData) BroadcastAddress() netip.Addr {
+	addresses := o.addresses()
+	if o.Space != DefaultSpace || o.Code != codeBroadcastAddress || len(addresses) == 0 {
+		return netip.Addr{}
 	}
-	return out
+	return netip.AddrFrom4(addresses[0])
 }
 
 // levelOptions holds the options that this package needs from one level of the configuration, such
 // as a subnet or a shared network.
 type levelOptions struct {
 	routers, dnsServers *OptionData
+	routing             Routing
 	// servers contains the addresses in the options that name routers and servers.
 	servers []netip.Addr
 	// boots is whether an option names a boot server or a boot file.
@@ -291,6 +288,9 @@ func (l *levelOptions) add(o OptionData) {
 	}
 	if len(l.servers) < maxAddresses {
 		l.servers = append(l.servers, o.infrastructure()...)
+	}
+	if o.isRouting() && len(l.routing) < maxAddresses {
+		l.routing = append(l.routing, o)
 	}
 	if o.Space != DefaultSpace {
 		return

@@ -60,6 +60,38 @@ func TestIndependentServersSharePool(t *testing.T) {
 	})
 }
 
+// TestFirstSharedPool has two servers without the high-availability hook. Only the first has a hand-made subnet.
+func TestFirstSharedPool(t *testing.T) {
+	t.Parallel()
+	refused := isNotReady(v1alpha1.ReasonRefused, "do not share their leases")
+	o := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 9, Prefix: "10.9.0.0/24"}}}
+	second := newMember(t, "kea2", testenv.StartKea(t, o), o)
+	fx := newRelayedSite(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
+	})
+
+	web := fx.createSubnet("web", subnetParams{})
+	fx.awaitConditions(web, readyOnAllServers...)
+	updateObject(fx.fixture, web, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolIn("10.64.3") })
+	fx.awaitConditions(web, refused)
+	expectEqual(t, "the number of pools", len(fx.getSubnetInKea(web).Pools), 0)
+	updateObject(fx.fixture, web, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = nil })
+	fx.awaitConditions(web, readyOnAllServers...)
+
+	adopted := fx.adoptSubnet("adopted", subnetParams{Subnet: subnet})
+	fx.awaitConditions(adopted, refused)
+	fx.awaitRequestedReconcile(adopted)
+	fx.awaitConditions(adopted, refused)
+	awaitNoSubnetInKea(t, second.keaClient, 1)
+	leased := awaitLease(t, fx.relay, macOf(1))
+	pinned := fx.createReservation(1, reservationParams{})
+	fx.awaitConditions(pinned, isReady)
+	expectEqual(t, "the pinned address", fx.getHost(macOf(1)).IPAddress.String(), leased)
+
+	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	fx.awaitConditions(adopted, readyOnAllServers...)
+}
+
 // TestServersShareLeaseDatabase covers two servers without the high-availability hook.
 func TestServersShareLeaseDatabase(t *testing.T) {
 	t.Parallel()

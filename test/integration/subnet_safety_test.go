@@ -189,8 +189,12 @@ func TestSubnetWarnings(t *testing.T) {
 	t.Parallel()
 	relay := testenv.NewRelay(t, 1)
 	o := testenv.KeaOptions{
-		Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.70.0.0/16"}, {ID: 2, Prefix: "10.70.3.0/24"}},
-		Extra:   jsonObject{"client-classes": []jsonObject{{"name": "pxe", "only-in-additional-list": true, "boot-file-name": "pxelinux.0"}}},
+		Subnets: []testenv.Subnet{
+			{ID: 1, Prefix: "10.70.0.0/16"},
+			{ID: 2, Prefix: "10.70.3.0/24"},
+			{ID: 4, Prefix: "10.4.0.0/24", Extra: jsonObject{"client-classes": []string{"KNOWN", "UNKNOWN"}}},
+		},
+		Extra: jsonObject{"client-classes": []jsonObject{{"name": "pxe", "only-in-additional-list": true, "boot-file-name": "pxelinux.0"}}},
 	}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
@@ -200,12 +204,7 @@ func TestSubnetWarnings(t *testing.T) {
 	bootPool := poolIn("10.8.0")
 	bootPool[0].EvaluateAdditionalClasses = []string{"pxe"}
 	nobody := fx.createSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})
-	known := fx.createSubnet("known", subnetParams{
-		Subnet:        "10.4.0.0/24",
-		Pools:         poolIn("10.4.0"),
-		ClientClasses: []string{"KNOWN", "UNKNOWN"},
-	})
-	pooled := fx.createSubnet("pooled", subnetParams{Subnet: "10.6.0.0/24", Pools: poolIn("10.6.0"), OptionData: routers("10.6.0.100")})
+	known := fx.adoptSubnet("known", subnetParams{Subnet: "10.4.0.0/24", Pools: poolIn("10.4.0")})
 	outside := fx.createSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
 	boot := fx.createSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
 	nested := fx.adoptSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
@@ -223,7 +222,6 @@ func TestSubnetWarnings(t *testing.T) {
 		hasWarning(v1alpha1.ReasonUndefinedClass, "typo"),
 	)
 	fx.awaitConditions(known, isNotReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools"))
-	fx.awaitConditions(pooled, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "inside pool"))
 	fx.awaitConditions(outside, isReady, hasWarning(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
 	fx.awaitConditions(nested, isReady, isSynced, hasWarning(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
 	fx.awaitConditions(cut, isNotReady(v1alpha1.ReasonRefused, "domain-search"))

@@ -250,11 +250,11 @@ func TestOutput(t *testing.T) {
 				host("later", 4, "ipAddress: 10.0.0.11") + host("paused", 5, "ipAddress: 10.0.0.12", "managementPolicies: []") + host(named("existing", device(10)), 10, allocate(10, 13)),
 			status: 1,
 		},
-		// The pool of the planned subnet has two addresses besides that of the router.
+		// The pool of the planned subnet has two addresses.
 		"allocation-in-new-subnet": {
 			servers: [][]kea.Reservation{nil},
 			manifests: inNewSubnet("a", 1) + inNewSubnet("b", 2) + inNewSubnet("c", 3) +
-				resource("KeaSubnet", "net", "subnet: 10.0.1.0/24, pools: [{first: 10.0.1.1, last: 10.0.1.3}], optionData: [{name: routers, data: 10.0.1.1}]"),
+				resource("KeaSubnet", "net", "subnet: 10.0.1.0/24, pools: [{first: 10.0.1.2, last: 10.0.1.3}], optionData: [{name: routers, data: 10.0.1.1}]"),
 			status: 1,
 		},
 		"identifiers": {
@@ -335,6 +335,12 @@ func TestOutput(t *testing.T) {
 			prepare:   ownSubnet,
 			status:    1,
 			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.128/25, pools: []"),
+		},
+		"pool-with-router": {
+			servers:   [][]kea.Reservation{nil},
+			prepare:   ownSubnet,
+			status:    1,
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.0/24, pools: [{pool: 10.0.4.0/24}]"),
 		},
 		"narrowed-past-router": {
 			servers:   [][]kea.Reservation{nil},

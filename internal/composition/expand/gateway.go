@@ -62,7 +62,7 @@ func GatewayWarning(nn *vitistack.NetworkNamespace, existing lifecycle.Resource,
 	}
 	routers := routersIn(s.Spec.ForProvider.OptionData)
 	if len(routers) == 0 {
-		routers = kea.Routers(convert.Each(s.Status.AtProvider.OptionData, convert.OptionFromStatus))
+		routers = kea.RoutingOf(convert.Each(s.Status.AtProvider.OptionData, convert.OptionFromStatus)).Routers()
 	}
 	// A subnet without the option may inherit the right router from Kea's configuration.
 	if len(routers) == 0 || slices.Contains(routers, gateway) {
@@ -92,5 +92,5 @@ func isRouters(o v1alpha1.OptionData) bool {
 
 // routersIn returns the addresses in the routers options of a spec.
 func routersIn(options []v1alpha1.OptionData) []netip.Addr {
-	return kea.Routers(convert.Each(options, convert.OptionOf))
+	return kea.RoutingOf(convert.Each(options, convert.OptionOf)).Routers()
 }

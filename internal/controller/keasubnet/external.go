@@ -86,7 +86,7 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 	if p.Observed == nil {
 		mayWrite = !e.desired.NoCreate
 	}
-	needsWrite := len(p.Steps) > 0 || decide.InfoOf(p.State).Retried
+	needsWrite := len(p.Steps) > 0 || p.IsRetried()
 	if needsWrite && mayWrite {
 		// Restoring a lost subnet is an update, so that the resource does not report Creating again.
 		// Create or Update sets the status.

@@ -32,6 +32,27 @@ func (m *Mirror) AllHosts(name string) map[kea.OperationTarget][]kea.Host {
 	return out
 }
 
+// ReservationsIn returns the reservations that a server stores under a subnet ID, sorted by address.
+func (m *Mirror) ReservationsIn(name string, subnetID uint32) (out []kea.Reservation) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	if !ok {
+		return nil
+	}
+	for _, st := range s.stores {
+		for k, e := range st.byKey {
+			if k.SubnetID == subnetID {
+				out = append(out, e.Reservation())
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b kea.Reservation) int {
+		return cmp.Or(a.IPAddress.Compare(b.IPAddress), a.Identifier.Compare(b.Identifier))
+	})
+	return out
+}
+
 // AllLeases returns the active and the declined leases of a server, in no particular order.
 func (m *Mirror) AllLeases(name string) []kea.Lease {
 	m.mu.RLock()

@@ -49,6 +49,15 @@ func (e *executor) plan(ctx context.Context, source listSource) ([]decide.View, 
 	}
 	e.desired.Refusals = e.refusals()
 	e.recallMarker()
+	p := decide.Decide(views, e.desired, e.owner)
+	if !p.NeedsReservations {
+		return views, p, nil
+	}
+	for i := range views {
+		if views[i].Reservations, err = e.readReservations(ctx, views[i], p.ID, source); err != nil {
+			return nil, decide.Plan{}, err
+		}
+	}
 	return views, decide.Decide(views, e.desired, e.owner), nil
 }
 

@@ -105,6 +105,21 @@ func (e *executor) readView(ctx context.Context, s *servers.Server, v *decide.Vi
 	return nil
 }
 
+// readReservations returns decide.View.Reservations for a server.
+func (e *executor) readReservations(ctx context.Context, v decide.View, id uint32, source listSource) ([]kea.Reservation, error) {
+	known := e.set.Mirror.ReservationsIn(v.Server, id)
+	s := e.server(v.Server)
+	if s == nil || v.Config == nil || source == fromMirror {
+		return known, nil
+	}
+	// The mirror can be a minute old, so read the server before the write.
+	current, err := s.Client().ReservationsIn(ctx, id)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the reservations in %s from server %s: %w", v.Config.Prefix, s.Name, err)
+	}
+	return append(known, current...), nil
+}
+
 // addContext adds the subnet's current and desired shared network to a view, and a sample of the
 // other subnets if the server's configuration in the mirror is missing or may be out of date.
 func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.View, network string, source listSource) error {

@@ -35,6 +35,7 @@ type situation struct {
 var checks = []func(*situation) *finding{
 	checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkSettingsKnown, checkPrefixPools, checkIDInUse, checkClaims,
 	checkExisting, checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions, checkNarrowing,
+	checkHarms,
 }
 
 func (s *situation) check() *finding {
@@ -114,6 +115,9 @@ func checkOverlaps(s *situation) *finding {
 			if other.ID == s.desired.Past.Subnet.ID {
 				return &finding{Overlaps, problem + ": if Kea has loaded this subnet's wider prefix from its configuration file, " +
 					"narrow the subnet in that file too, and reload Kea; to keep the wider prefix, set it in spec.forProvider.subnet"}
+			}
+			if own.ID != 0 {
+				return &finding{Overlaps, problem + `: choose another prefix, or follow "Joining two subnets" in the manual`}
 			}
 			return overlap(problem)
 		}

@@ -43,6 +43,9 @@ type Plan struct {
 	SharedNetwork string
 	// LostOptions names the opaque options that the subnet was restored without.
 	LostOptions []string
+	// NeedsReservations means that the steps can harm a reservation. The plan is valid only if the views contain
+	// the reservations.
+	NeedsReservations bool
 	// Servers contains the state on each server, in the order of the views.
 	Servers []ServerPlan
 	// Steps must be executed in order. In any state other than Pending, they restore the last observed
@@ -182,6 +185,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		f = s.unwritable(p.Steps)
 		if f == nil {
 			p.State = Pending
+			p.NeedsReservations = s.desired.Narrows() || slices.ContainsFunc(s.available, s.changesIgnoredPools)
 			return p
 		}
 	}
@@ -192,6 +196,13 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	p.Message = f.message
 	p.Steps = s.lastGoodSteps()
 	return p
+}
+
+// IsRetried reports whether the plan's obstacle can end without a notification. That includes the neighbor that blocks
+// a widening: the mirror announces a deleted subnet only after a grace period, and clients have no subnet meanwhile.
+func (p Plan) IsRetried() bool {
+	blocksWidening := p.State == Overlaps && p.Observed != nil
+	return InfoOf(p.State).Retried || blocksWidening
 }
 
 // firstWithSubnet returns the first available server that has the subnet, or nil.

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -51,8 +52,30 @@ func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.O
 	case !slices.Contains(before, fieldPools):
 		out.Pools = base.Clone().Pools
 	}
+	followBroadcastAddress(&out, base.Prefix, desired)
 	out.UserContext = ownership.WithMark(out.UserContext, owner, marks)
 	return out
+}
+
+// followBroadcastAddress updates the options broadcast-address of a resized subnet that matched its former prefix,
+// unless the spec sets them.
+func followBroadcastAddress(config *kea.SubnetConfig, former netip.Prefix, desired Desired) {
+	if !former.Addr().Is4() || former.Masked() == desired.Prefix {
+		return
+	}
+	follow := func(options, want []kea.OptionData) {
+		for i, o := range options {
+			isManaged := slices.ContainsFunc(want, func(w kea.OptionData) bool { return option.Same(o, w) })
+			if !isManaged && o.BroadcastAddress() == kea.LastAddress(former.Masked()) {
+				options[i].Data = kea.LastAddress(desired.Prefix).String()
+				options[i].CSVFormat = new(true)
+			}
+		}
+	}
+	follow(config.OptionData, desired.Want.OptionData)
+	for _, p := range config.Pools {
+		follow(p.OptionData, desired.poolOptions(p.Range))
+	}
 }
 
 // withMembers returns base without its pools and options. The members in manages are copied from

@@ -33,7 +33,7 @@ func checkNarrowing(s *situation) *finding {
 	cannotNarrow := fmt.Sprintf("cannot narrow %s to %s", last, s.desired.Prefix)
 	for _, v := range s.available {
 		if v.Outside != "" {
-			return &finding{AddressesOutside, fmt.Sprintf("%s, because server %s has %s outside the new prefix: %s",
+			return &finding{Harmful, fmt.Sprintf("%s, because server %s has %s outside the new prefix: %s",
 				cannotNarrow, v.Server, v.Outside, s.howToNarrow(v))}
 		}
 	}
@@ -58,10 +58,11 @@ func checkNarrowing(s *situation) *finding {
 		}
 		// This check is the last, so that a new router in the spec reaches the clients at once. The router is usually the
 		// relay too, and Kea selects the subnet by the relay's address.
-		for _, router := range s.routersOf(v, s.wants[v.Server], s.networkOn(v)) {
+		for _, router := range s.formAfter(v).nextHops() {
 			if last.Contains(router) && s.desired.Excludes(router) {
-				return &finding{AddressesOutside, fmt.Sprintf("%s, because the clients of server %s could not use the router %s: "+
-					"move the router and the relay into the new prefix, and set the option routers in the subnet and in any pool that has it. "+
+				return &finding{Harmful, fmt.Sprintf("%s, because the clients of server %s could not use the router %s: "+
+					"move the router and the relay into the new prefix, and set the option routers in the subnet. "+
+					"Correct the router in any pool, reservation or option classless-static-route that has it. "+
 					"Keep the old address until the clients have renewed their leases. "+
 					"To cancel, set spec.forProvider.subnet back to %s", cannotNarrow, v.Server, router, last)}
 			}

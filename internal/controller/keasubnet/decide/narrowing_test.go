@@ -51,13 +51,13 @@ func TestNarrowing(t *testing.T) {
 		"Done": {views: []decide.View{withPrefix("kea1", narrow)}, want: decide.Served, observed: narrow},
 		"LeaseOnSecondServer": {
 			views:    []decide.View{withPrefix("kea1", wide), occupied(withPrefix("kea2", wide, "10.64.3.4-10.64.3.254"))},
-			want:     decide.AddressesOutside,
+			want:     decide.Harmful,
 			message:  "server kea2 has 1 active lease (10.64.2.9) outside the new prefix: move any reservations",
 			observed: wide,
 		},
 		"PoolReachesOutside": {
 			views:    []decide.View{occupied(withPrefix("kea1", wide, "10.64.2.4-10.64.3.254"))},
-			want:     decide.AddressesOutside,
+			want:     decide.Harmful,
 			message:  "first set spec.forProvider.subnet back to 10.64.2.0/23, with pools inside 10.64.3.0/24",
 			observed: wide,
 		},
@@ -92,7 +92,7 @@ func TestNarrowing(t *testing.T) {
 			steps:    []string{narrow},
 		},
 		"Lost":         {views: []decide.View{on("kea1", nil)}, want: decide.AwaitingServer, steps: []string{wide}},
-		"LostAndInUse": {views: []decide.View{occupied(on("kea1", nil))}, want: decide.AddressesOutside, steps: []string{wide}},
+		"LostAndInUse": {views: []decide.View{occupied(on("kea1", nil))}, want: decide.Harmful, steps: []string{wide}},
 		"LostOnOneServer": {
 			views:    []decide.View{withPrefix("kea1", wide), on("kea2", nil)},
 			want:     decide.AwaitingServer,
@@ -155,14 +155,21 @@ func TestNarrowingWithRouter(t *testing.T) {
 		return []kea.OptionData{{Name: "routers", Code: 3, Space: kea.DefaultSpace, Data: data}}
 	}
 	inSpec := func(data string) []kea.OptionData { return []kea.OptionData{{Name: "routers", Data: data}} }
+	ofClass := func(data string) []kea.OptionData {
+		options := inKea(data)
+		options[0].ClientClasses = []string{"gold"}
+		return options
+	}
 	pool := func(options []kea.OptionData) []kea.PoolConfig {
 		addresses := kea.Pool{First: netip.MustParseAddr("10.64.3.100"), Last: netip.MustParseAddr("10.64.3.200")}
 		return []kea.PoolConfig{{Range: addresses, OptionData: options}}
 	}
 	cases := map[string]struct {
 		observed, spec kea.SubnetConfig
-		// effective is the router at the last snapshot, which is the subnet's own or an inherited router.
-		effective string
+		// global and ofNetwork are the options that the global level and the shared network floor-1 have.
+		global, ofNetwork []kea.OptionData
+		// reserved are the options of a reservation inside the new prefix.
+		reserved []kea.OptionData
 		// wasManaged means that the previous spec had the observed options.
 		wasManaged bool
 		// network is the shared network that the spec joins, and outside is decide.View.Outside.
@@ -170,30 +177,43 @@ func TestNarrowingWithRouter(t *testing.T) {
 		// refusal is a part of the plan's message, or "" if the subnet is narrowed.
 		refusal string
 	}{
-		"Inside":            {observed: kea.SubnetConfig{OptionData: inKea(inside)}},
-		"AlreadyOutside":    {observed: kea.SubnetConfig{OptionData: inKea("10.9.0.1")}},
-		"Stranded":          {observed: kea.SubnetConfig{OptionData: inKea(stranded)}, refusal: "the router " + stranded},
-		"SecondStranded":    {observed: kea.SubnetConfig{OptionData: inKea(inside + ", " + stranded)}, refusal: stranded},
-		"NetworkAddress":    {observed: kea.SubnetConfig{OptionData: inKea("10.64.3.0")}, refusal: "the router 10.64.3.0"},
-		"StrandedInPool":    {observed: kea.SubnetConfig{Pools: pool(inKea(stranded))}, refusal: stranded},
-		"AddedByName":       {spec: kea.SubnetConfig{OptionData: inSpec(stranded)}, refusal: stranded},
-		"AddedByCode":       {spec: kea.SubnetConfig{OptionData: []kea.OptionData{{Code: 3, Data: stranded}}}, refusal: stranded},
-		"Inherited":         {effective: stranded, refusal: stranded},
-		"InheritedInside":   {effective: inside},
-		"OverriddenBySpec":  {effective: stranded, spec: kea.SubnetConfig{OptionData: inSpec(inside)}},
-		"OverriddenByPool":  {effective: stranded, observed: kea.SubnetConfig{Pools: pool(inKea(inside))}},
-		"FromFormerNetwork": {effective: stranded, network: "floor-1"},
+		"Inside":               {observed: kea.SubnetConfig{OptionData: inKea(inside)}},
+		"AlreadyOutside":       {observed: kea.SubnetConfig{OptionData: inKea("10.9.0.1")}},
+		"Stranded":             {observed: kea.SubnetConfig{OptionData: inKea(stranded)}, refusal: "the router " + stranded},
+		"SecondStranded":       {observed: kea.SubnetConfig{OptionData: inKea(inside + ", " + stranded)}, refusal: stranded},
+		"NetworkAddress":       {observed: kea.SubnetConfig{OptionData: inKea("10.64.3.0")}, refusal: "the router 10.64.3.0"},
+		"StrandedInPool":       {observed: kea.SubnetConfig{Pools: pool(inKea(stranded))}, refusal: stranded},
+		"AddedByName":          {spec: kea.SubnetConfig{OptionData: inSpec(stranded)}, refusal: stranded},
+		"AddedByCode":          {spec: kea.SubnetConfig{OptionData: []kea.OptionData{{Code: 3, Data: stranded}}}, refusal: stranded},
+		"Inherited":            {global: inKea(stranded), refusal: stranded},
+		"InheritedInside":      {global: inKea(inside)},
+		"OverriddenBySpec":     {global: inKea(stranded), spec: kea.SubnetConfig{OptionData: inSpec(inside)}},
+		"OverriddenByNetwork":  {global: inKea(stranded), ofNetwork: inKea(inside), network: "floor-1"},
+		"FromNewNetwork":       {ofNetwork: inKea(stranded), network: "floor-1", refusal: stranded},
+		"FromOtherNetwork":     {ofNetwork: inKea(stranded)},
+		"InheritedBesidePool":  {global: inKea(stranded), observed: kea.SubnetConfig{Pools: pool(inKea(inside))}, refusal: stranded},
+		"InheritedBesideClass": {global: inKea(stranded), observed: kea.SubnetConfig{OptionData: ofClass(inside)}, refusal: stranded},
+		"OfClass":              {global: ofClass(stranded), refusal: stranded},
+		"OfOverriddenClass":    {global: ofClass(stranded), observed: kea.SubnetConfig{OptionData: inKea(inside)}},
+		"OfReservation":        {reserved: inKea(stranded), refusal: stranded},
+		"OfRoute":              {observed: kea.SubnetConfig{OptionData: routes("0.0.0.0/0 - " + stranded)}, refusal: stranded},
+		"OfRouteInside":        {observed: kea.SubnetConfig{OptionData: routes("0.0.0.0/0 - " + inside)}},
 		"MovedInSameEdit": {
-			observed:  kea.SubnetConfig{OptionData: inKea(stranded)},
-			effective: stranded,
-			spec:      kea.SubnetConfig{OptionData: inSpec(inside)},
+			observed: kea.SubnetConfig{OptionData: inKea(stranded)},
+			spec:     kea.SubnetConfig{OptionData: inSpec(inside)},
 		},
 		"StrandedBySameEdit": {
 			observed: kea.SubnetConfig{OptionData: inKea(inside)},
 			spec:     kea.SubnetConfig{OptionData: inSpec(stranded)},
 			refusal:  stranded,
 		},
-		"RemovedInSameEdit": {observed: kea.SubnetConfig{OptionData: inKea(stranded)}, effective: stranded, wasManaged: true},
+		"RemovedInSameEdit": {observed: kea.SubnetConfig{OptionData: inKea(stranded)}, wasManaged: true},
+		"UncoveredBySameEdit": {
+			observed:   kea.SubnetConfig{OptionData: inKea(inside)},
+			global:     inKea(stranded),
+			wasManaged: true,
+			refusal:    stranded,
+		},
 		// A new router in the spec would not reach the clients while the lease blocks the spec.
 		"LeaseIsReportedFirst": {
 			observed: kea.SubnetConfig{OptionData: inKea(stranded)},
@@ -211,12 +231,9 @@ func TestNarrowingWithRouter(t *testing.T) {
 			config.ID = id
 			config.Prefix = netip.MustParsePrefix(wide)
 			config.UserContext = ownership.WithMark(nil, me, marks)
-			var configured kea.ConfiguredSubnet
-			if tc.effective != "" {
-				configured.Options.Routers = [][4]byte{netip.MustParseAddr(tc.effective).As4()}
-			}
 			v := on("kea1", &config)
-			v.Configuration = &kea.Configuration{Subnets: map[uint32]kea.ConfiguredSubnet{id: configured}}
+			v.Configuration = &kea.Configuration{Parents: map[string]kea.Parent{"": {Routing: tc.global}, "floor-1": {Routing: tc.ofNetwork}}}
+			v.Reservations = []kea.Reservation{{IPAddress: netip.MustParseAddr("10.64.3.10"), OptionData: tc.reserved}}
 			v.Outside = tc.outside
 			desired := newDesired()
 			desired.Past.Subnet = other(id, wide)
@@ -227,7 +244,7 @@ func TestNarrowingWithRouter(t *testing.T) {
 			}
 
 			p := decide.Decide([]decide.View{v}, desired, me)
-			want := decide.AddressesOutside
+			want := decide.Harmful
 			if tc.refusal == "" {
 				want = decide.Pending
 			}

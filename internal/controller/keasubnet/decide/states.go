@@ -39,10 +39,10 @@ const (
 	OpaqueOption State = "OpaqueOption"
 	// SettingsUnknown means that neither a server nor the status has the settings that the spec omits.
 	SettingsUnknown State = "SettingsUnknown"
-	// Refused means that Kea rejected the change, or that a check found it harmful.
+	// Refused means that Kea rejected the change, or that a check found it invalid.
 	Refused State = "Refused"
-	// AddressesOutside means that reservations, leases or routers are outside the narrower prefix in the spec.
-	AddressesOutside State = "AddressesOutside"
+	// Harmful means that the change would cost clients their service, given the current content of Kea.
+	Harmful State = "Harmful"
 )
 
 // Info describes how a State appears in the resource's status.
@@ -72,7 +72,7 @@ var states = map[State]Info{
 		Remedy:  "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName",
 		Retried: true,
 	},
-	AddressesOutside: {Reason: "Refused", Retried: true},
+	Harmful: {Reason: "Refused", Retried: true},
 	SettingsUnknown: {
 		Reason:  "SettingsUnknown",
 		Retried: true,

@@ -41,6 +41,8 @@ type View struct {
 	Left string
 	// Outside names the reservations and leases that a narrower prefix would exclude, or is "".
 	Outside string
+	// Reservations contains the subnet's reservations. It is filled only for a plan with NeedsReservations.
+	Reservations []kea.Reservation
 }
 
 // All returns all subnets of the server.

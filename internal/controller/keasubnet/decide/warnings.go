@@ -22,8 +22,11 @@ type Warning struct {
 	Ineffective bool
 	// IsFinding means that package findings has a check for the same problem.
 	IsFinding bool
-	// Router is set for the reason RouterAddress.
+	// Router is set if the warning is about the address of a router.
 	Router netip.Addr
+
+	// harm is set if a plan may not introduce the problem. See checkHarms.
+	harm harm
 }
 
 const (
@@ -50,8 +53,9 @@ func (s *situation) warnings() []Warning {
 			continue
 		}
 		for _, w := range slices.Concat(
-			s.selectorWarnings(v), leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
-			s.routerWarnings(v), s.poolWarnings(v), s.imbalanceWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), s.lifetimeWarnings(v),
+			s.selectorWarnings(v), leaseWarnings(v), s.formWarnings(s.formBefore(v)), s.optionClassWarnings(v),
+			s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
+			s.balancingWarnings(v), s.imbalanceWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), s.lifetimeWarnings(v),
 		) {
 			switch {
 			case slices.Contains(severe, w) || slices.Contains(others, w):
@@ -112,24 +116,37 @@ func leaseWarnings(v *View) []Warning {
 }
 
 // classWarnings reports client classes that no client can be a member of.
-func (s *situation) classWarnings(v *View) []Warning {
-	if v.Configuration == nil || IsClosed(*v.Config) {
+func (s *situation) classWarnings(f form) (out []Warning) {
+	if f.on.Configuration == nil {
 		return nil
 	}
-	rules := v.Config.LeaseRules()
-	rules.SharedNetwork = v.network(s.desired)
+	rules := f.LeaseRules()
+	rules.SharedNetwork = f.network
 	if s.desired.Generated {
 		rules = findings.WithoutDefaultBootClasses(rules)
 	}
-	var out []Warning
-	for _, c := range findings.UnusableClasses(v.Configuration.Globals, rules, v.Networks[rules.SharedNetwork].ClientClasses) {
-		message := fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea",
-			c.Class, c.Problem, v.Server, c.Effect)
+	for _, c := range findings.UnusableClasses(f.on.Configuration.Globals, rules, f.on.Networks[f.network].ClientClasses) {
+		w := Warning{Reason: reasonUndefinedClass, IsFinding: true, Ineffective: c.ServesNobody}
+		w.Message = fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea",
+			c.Class, c.Problem, f.on.Server, c.Effect)
 		if c.Late {
-			message = fmt.Sprintf("Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: "+
+			w.Message = fmt.Sprintf("Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: "+
 				"set the class on the pools instead", c.Class)
 		}
-		out = append(out, Warning{Reason: reasonUndefinedClass, IsFinding: true, Message: message, Ineffective: c.ServesNobody})
+		// A new subnet has no clients to lose, and may be created before its class.
+		awaitsClass := !c.Late && !f.existed
+		if c.ServesNobody && !awaitsClass {
+			w.harm = harm{kind: admitsNoClient}
+		}
+		out = append(out, w)
+	}
+	return out
+}
+
+// optionClassWarnings reports desired options for client classes that Kea does not define.
+func (s *situation) optionClassWarnings(v *View) (out []Warning) {
+	if v.Configuration == nil {
+		return nil
 	}
 	options := s.desired.Want.OptionData
 	for _, p := range s.desired.Want.Pools {
@@ -157,89 +174,46 @@ func (s *situation) networkWarnings(v *View) []Warning {
 	return out
 }
 
-// routerWarnings reports routers that clients cannot reach, or whose address Kea may lease.
-func (s *situation) routerWarnings(v *View) []Warning {
-	var out []Warning
-	for _, router := range s.routersOf(v, *v.Config, v.network(s.desired)) {
-		message := ""
-		if i := slices.IndexFunc(v.Config.Pools, func(p kea.PoolConfig) bool { return p.Range.Contains(router) }); i >= 0 {
-			message = fmt.Sprintf("router %s is inside pool %s, so Kea can lease its address to a client: exclude the address from the pool",
-				router, v.Config.Pools[i].Range)
-		} else if !v.Config.Prefix.Contains(router) {
-			message = fmt.Sprintf("router %s is outside %s, so clients cannot reach it: set the routers option to an address in the subnet",
-				router, v.Config.Prefix.Masked())
-		}
-		if message != "" {
-			out = append(out, Warning{Reason: reasonRouterAddress, Message: message, Router: router})
+// specialAddressWarnings reports pools from which Kea can lease an address that no client can use.
+func specialAddressWarnings(f form) (out []Warning) {
+	for _, p := range f.Pools {
+		for _, a := range []netip.Addr{p.Range.First, p.Range.Last} {
+			if kea.WhyUnusable(f.Prefix, a) == "" {
+				continue
+			}
+			w := Warning{Reason: reasonPoolAddresses}
+			if a.Is6() {
+				// The examples in Kea's manual have such pools, so they are not refused.
+				w.Message = fmt.Sprintf("pool %s contains %s, the anycast address of the subnet's routers, which Kea leases first: "+
+					"exclude the address from the pool", p.Range, a)
+			} else {
+				w.Message = fmt.Sprintf("pool %s contains the network or broadcast address %s, which clients cannot use: "+
+					"exclude the address from the pool", p.Range, a)
+				w.harm = harm{kind: leasesUnusableAddress, address: a}
+			}
+			out = append(out, w)
 		}
 	}
 	return out
 }
 
-// poolWarnings reports pools from which Kea can lease an unusable address, or one address twice.
-func (s *situation) poolWarnings(v *View) []Warning {
-	var out []Warning
-	warn := func(format string, args ...any) {
-		out = append(out, Warning{Reason: reasonPoolAddresses, Message: fmt.Sprintf(format, args...)})
+// balancingWarnings reports pools from which both load-balancing servers lease.
+func (s *situation) balancingWarnings(v *View) (out []Warning) {
+	if len(loadBalancingPeers(s.available, v.HAName(*v.Config, v.network(s.desired)))) == 0 {
+		return nil
 	}
-	prefix := v.Config.Prefix.Masked()
-	peers := loadBalancingPeers(s.available, v.HAName(*v.Config, v.network(s.desired)))
+	// A class that the administrator defines may test for an HA_ class, so it gets no warning.
+	unscoped := func(class string) bool {
+		return slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN"}, class) || strings.HasPrefix(class, "VENDOR_CLASS_")
+	}
 	for _, p := range v.Config.Pools {
-		hasNetworkAddress := p.Range.Contains(prefix.Addr())
-		hasBroadcastAddress := prefix.Addr().Is4() && p.Range.Contains(kea.LastAddress(prefix))
-		switch {
-		case prefix.Bits() >= prefix.Addr().BitLen()-1: // A /31 or /127 has no special address (RFC 3021, RFC 6164).
-		case prefix.Addr().Is6() && hasNetworkAddress:
-			warn("pool %s contains %s, the anycast address of the subnet's routers, which Kea leases first: exclude the address from the pool", p.Range, prefix.Addr())
-		case hasNetworkAddress || hasBroadcastAddress:
-			warn("pool %s contains the network or broadcast address, which clients cannot use: exclude the address from the pool", p.Range)
+		if len(p.ClientClasses) == 0 || slices.ContainsFunc(p.ClientClasses, unscoped) {
+			out = append(out, Warning{
+				Reason: reasonPoolAddresses,
+				Message: fmt.Sprintf("both load-balancing servers lease from pool %s and can give one address to two clients: "+
+					"list the pool in spec.forProvider.pools without client classes, or use one pool and class per server", p.Range),
+			})
 		}
-		// A class that the administrator defines may test for an HA_ class, so it gets no warning.
-		unscoped := func(class string) bool {
-			return slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN"}, class) || strings.HasPrefix(class, "VENDOR_CLASS_")
-		}
-		openToBothPeers := len(p.ClientClasses) == 0 || slices.ContainsFunc(p.ClientClasses, unscoped)
-		if len(peers) > 0 && openToBothPeers {
-			warn("both load-balancing servers lease from pool %s and can give one address to two clients: "+
-				"list the pool in spec.forProvider.pools without client classes, or use one pool and class per server", p.Range)
-		}
-	}
-	return out
-}
-
-// sharedPoolWarnings reports two servers that lease from one pool without sharing their leases.
-func (s *situation) sharedPoolWarnings() []Warning {
-	if s.firstWithSubnet() == nil {
-		return nil
-	}
-	all := make([]findings.ServerPools, len(s.views))
-	for i := range s.views {
-		all[i] = s.poolsOn(&s.views[i])
-	}
-	shared, found := findings.FindSharedPool(all)
-	if !found {
-		return nil
-	}
-	return []Warning{{Reason: reasonPoolAddresses, Message: shared.Describe("pool " + shared.Range.String())}}
-}
-
-// poolsOn returns the pools that a server has, or will have when it returns. An outage therefore does not
-// change a warning.
-func (s *situation) poolsOn(v *View) findings.ServerPools {
-	out := findings.ServerPools{Server: v.Server, HA: v.HA, Configuration: v.Configuration, Unavailable: v.Unavailable != nil}
-	config := v.Config
-	if config == nil {
-		own, found := Find(v.Subnets, s.desired)
-		mayHaveSubnet := found || out.IsUnread()
-		keepsOwnPools := mayHaveSubnet && !slices.Contains(s.desired.Manages, fieldPools)
-		if s.desired.NoCreate || keepsOwnPools {
-			return out.WithSubnet(own.ID)
-		}
-		config = new(s.wants[v.Server])
-	}
-	out.Pools = config.LeaseRules().Pools
-	for _, p := range config.PrefixPools() {
-		out.PrefixPools = append(out.PrefixPools, p.Prefix())
 	}
 	return out
 }

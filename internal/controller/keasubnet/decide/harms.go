@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A harm identifies a problem that costs clients their service. It omits the details that an edit can change without
+// making the problem worse, such as the range of a pool. The zero value is no harm.
+type harm struct {
+	kind    harmKind
+	address netip.Addr
+}
+
+type harmKind int
+
+const (
+	leasesUnusableAddress harmKind = iota + 1
+	admitsNoClient
+	ignoresReservation
+	leasesAddressTwice
+	dropsDefaultRoute
+	dropsDefaultRouteInPool
+)
+
+// A form is the subnet on one server, before or after a plan.
+type form struct {
+	kea.SubnetConfig
+
+	on *View
+	// network is the subnet's shared network, or "".
+	network string
+	// existed means that the subnet existed before the plan.
+	existed bool
+}
+
+func (s *situation) formBefore(v *View) form {
+	config, network, existed := s.before(v)
+	return form{SubnetConfig: Reopened(config), on: v, network: network, existed: existed}
+}
+
+func (s *situation) formAfter(v *View) form {
+	after := s.formBefore(v)
+	after.SubnetConfig = s.wants[v.Server]
+	after.network = s.networkOn(v)
+	return after
+}
+
+// formWarnings returns the warnings that can be predicted for a form that Kea does not have yet.
+func (s *situation) formWarnings(f form) []Warning {
+	return slices.Concat(s.classWarnings(f), routerWarnings(f), specialAddressWarnings(f), ignoredReservations(f))
+}
+
+// checkHarms refuses a plan that introduces a harm. A harm that the subnet already has is only a warning, so that it
+// blocks neither other changes nor a restore.
+func checkHarms(s *situation) *finding {
+	if s.desired.ObserveOnly {
+		return nil
+	}
+	for _, v := range s.available {
+		if f := newHarm(s.formWarnings(s.formBefore(v)), s.formWarnings(s.formAfter(v))); f != nil {
+			return f
+		}
+	}
+	return newHarm(s.sharedPoolHarms(s.poolsBefore), s.sharedPoolHarms(s.poolsAfter))
+}
+
+// newHarm returns the finding for the first harm that only the warnings after a plan contain, or nil.
+func newHarm(before, after []Warning) *finding {
+	existed := map[harm]bool{}
+	for _, w := range before {
+		existed[w.harm] = true
+	}
+	for _, w := range after {
+		if w.harm != (harm{}) && !existed[w.harm] {
+			return &finding{Harmful, "with this spec, " + w.Message}
+		}
+	}
+	return nil
+}

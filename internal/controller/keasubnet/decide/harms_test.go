@@ -1,0 +1,353 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+func routers(data string) []kea.OptionData {
+	return []kea.OptionData{{Name: "routers", Code: 3, Space: kea.DefaultSpace, Data: data}}
+}
+
+func routes(data string) []kea.OptionData {
+	return []kea.OptionData{{Name: "classless-static-route", Code: 121, Space: kea.DefaultSpace, Data: data}}
+}
+
+func inBytes(options []kea.OptionData) []kea.OptionData {
+	options[0].CSVFormat = new(false)
+	return options
+}
+
+// poolBetween returns one pool in 10.64.3.0/24.
+func poolBetween(first, last byte, options ...kea.OptionData) []kea.PoolConfig {
+	address := func(n byte) netip.Addr { return netip.AddrFrom4([4]byte{10, 64, 3, n}) }
+	return []kea.PoolConfig{{Range: kea.Pool{First: address(first), Last: address(last)}, OptionData: options}}
+}
+
+// A harmCase is a spec, and the parts of Kea that can make the spec harmful.
+type harmCase struct {
+	spec   kea.SubnetConfig
+	global kea.Parent
+	// refusal is a part of the refusal, or "" for a harmless spec. warning is a part of the warnings that the subnet
+	// has once Kea matches the spec, or "" for none.
+	refusal, warning string
+}
+
+const withoutDefault = "10.9.0.0/16 - 10.64.3.2"
+
+var harmCases = map[string]harmCase{
+	"Harmless": {spec: kea.SubnetConfig{Pools: poolBetween(2, 254), OptionData: routers("10.64.3.1")}},
+	"NetworkAddress": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(0, 9)},
+		refusal: "address 10.64.3.0",
+		warning: "address 10.64.3.0",
+	},
+	"BroadcastAddress": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(200, 255)},
+		refusal: "address 10.64.3.255",
+		warning: "address 10.64.3.255",
+	},
+	"Router": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(1, 9), OptionData: routers("10.64.3.1")},
+		refusal: "router 10.64.3.1 is inside",
+		warning: "router 10.64.3.1 is inside",
+	},
+	"InheritedRouter": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(1, 9)},
+		global:  kea.Parent{Routing: routers("10.64.3.1")},
+		refusal: "router 10.64.3.1 is inside",
+		warning: "router 10.64.3.1 is inside",
+	},
+	"OverriddenRouter": {
+		spec:   kea.SubnetConfig{Pools: poolBetween(1, 9), OptionData: routers("10.64.3.254")},
+		global: kea.Parent{Routing: routers("10.64.3.1")},
+	},
+	"RouterOfRoute": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(2, 9), OptionData: routes(withoutDefault)},
+		refusal: "router 10.64.3.2 is inside",
+		warning: "router 10.64.3.2 is inside",
+	},
+	"RouterOnlyInPool": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(100, 109, routers("10.64.3.1")...)},
+		warning: "only pools have a router",
+	},
+	"RouterInPoolAndInherited": {
+		spec:   kea.SubnetConfig{Pools: poolBetween(100, 109, routers("10.64.3.2")...)},
+		global: kea.Parent{Routing: routers("10.64.3.1")},
+	},
+	"ClassRouterOfAnotherSubnet": {
+		global: kea.Parent{Routing: kea.Routing{{Code: 3, Space: kea.DefaultSpace, Data: "10.9.0.1", ClientClasses: []string{"gold"}}}},
+	},
+	"Known": {
+		spec:    kea.SubnetConfig{ClientClasses: []string{"KNOWN"}},
+		refusal: "set the class on the pools",
+		warning: "set the class on the pools",
+	},
+	"KnownBesideUsableClass": {
+		spec:    kea.SubnetConfig{ClientClasses: []string{"KNOWN", "ALL"}},
+		warning: "set the class on the pools",
+	},
+	"NoDefaultRoute": {
+		spec:    kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), routes(withoutDefault))},
+		refusal: "add the route 0.0.0.0/0 - 10.64.3.1",
+		warning: "add the route 0.0.0.0/0 - 10.64.3.1",
+	},
+	"NoDefaultRouteInBytes": {
+		spec:    kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), inBytes(routes("10:a:9:a:40:3:2")))},
+		refusal: "has no default route",
+		warning: "has no default route",
+	},
+	"NoDefaultRouteInPool": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(100, 109, routes(withoutDefault)...), OptionData: routers("10.64.3.1")},
+		refusal: "in pool 10.64.3.100-10.64.3.109, option 121",
+		warning: "in pool 10.64.3.100-10.64.3.109, option 121",
+	},
+	"NoDefaultRouteForInheritedRouter": {
+		spec:    kea.SubnetConfig{OptionData: routes(withoutDefault)},
+		global:  kea.Parent{Routing: routers("10.64.3.1")},
+		warning: "has no default route",
+	},
+	"DefaultRoute": {
+		spec: kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), routes(withoutDefault+",0.0.0.0/0-10.64.3.1"))},
+	},
+	"DefaultRouteInBytes": {
+		spec: kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), inBytes(routes("100A090A400302000A400301")))},
+	},
+	"RoutesWithoutRouter": {spec: kea.SubnetConfig{OptionData: routes(withoutDefault)}},
+}
+
+// desired returns a resource that manages every setting of the case.
+func (c harmCase) desired() decide.Desired {
+	return newDesired(func(d *decide.Desired) {
+		d.Want = c.spec
+		d.Manages = []string{"pools", "client-classes", "reservations-out-of-pool"}
+	})
+}
+
+// view returns a server with a configuration of the subnet, which may be nil.
+func (c harmCase) view(config *kea.SubnetConfig) decide.View {
+	v := on("kea1", config)
+	v.Configuration = &kea.Configuration{Parents: map[string]kea.Parent{"": c.global}}
+	return v
+}
+
+// inKea returns the spec as a hand-made subnet.
+func (c harmCase) inKea() *kea.SubnetConfig {
+	config := c.spec.Clone()
+	config.ID = id
+	config.Prefix = prefix
+	return &config
+}
+
+// expectRefusal checks that a plan is refused with a message, or has steps if refusal is "".
+func expectRefusal(t *testing.T, p decide.Plan, refusal string) {
+	t.Helper()
+	want := decide.Harmful
+	if refusal == "" {
+		want = decide.Pending
+	}
+	if p.State != want || !strings.Contains(p.Message, refusal) {
+		t.Errorf("got %s %q, want %s %q", p.State, p.Message, want, refusal)
+	}
+	if writes := len(p.Steps) > 0; writes != (refusal == "") {
+		t.Errorf("the plan has the steps %+v", p.Steps)
+	}
+}
+
+func TestNewHarm(t *testing.T) {
+	t.Parallel()
+	for name, tc := range harmCases {
+		t.Run(name, func(t *testing.T) {
+			for _, before := range []*kea.SubnetConfig{nil, has(id, nil), has(id, &me)} {
+				expectRefusal(t, decide.Decide([]decide.View{tc.view(before)}, tc.desired(), me), tc.refusal)
+			}
+		})
+	}
+}
+
+func TestExistingHarm(t *testing.T) {
+	t.Parallel()
+	for name, tc := range harmCases {
+		t.Run(name, func(t *testing.T) {
+			adoption := decide.Decide([]decide.View{tc.view(tc.inKea())}, tc.desired(), me)
+			expectRefusal(t, adoption, "")
+			warnings := fmt.Sprint(adoption.Warnings)
+			if !strings.Contains(warnings, tc.warning) || (tc.warning == "") != (len(adoption.Warnings) == 0) {
+				t.Errorf("got the warnings %s, want %q", warnings, tc.warning)
+			}
+
+			lost := tc.desired()
+			lost.Past.Subnet = other(id, prefix.String())
+			lost.Past.Config = *tc.inKea()
+			expectRefusal(t, decide.Decide([]decide.View{tc.view(nil)}, lost, me), "")
+
+			observer := tc.desired()
+			observer.ObserveOnly = true
+			if p := decide.Decide([]decide.View{tc.view(has(id, nil))}, observer, me); p.State == decide.Harmful {
+				t.Errorf("a resource that writes nothing is refused: %s", p.Message)
+			}
+		})
+	}
+}
+
+// TestEditBesideHarm changes a pool that already contains the router.
+func TestEditBesideHarm(t *testing.T) {
+	t.Parallel()
+	before := harmCases["Router"]
+	for refusal, pools := range map[string][]kea.PoolConfig{
+		"":                    poolBetween(1, 200),
+		"address 10.64.3.255": poolBetween(1, 255),
+	} {
+		after := before
+		after.spec.Pools = pools
+		expectRefusal(t, decide.Decide([]decide.View{before.view(before.inKea())}, after.desired(), me), refusal)
+	}
+}
+
+func TestUndefinedClassHarmsExistingSubnet(t *testing.T) {
+	t.Parallel()
+	tc := harmCase{spec: kea.SubnetConfig{ClientClasses: []string{"typo"}}}
+	expectRefusal(t, decide.Decide([]decide.View{tc.view(nil)}, tc.desired(), me), "")
+	expectRefusal(t, decide.Decide([]decide.View{tc.view(has(id, &me))}, tc.desired(), me), `"typo" is not defined`)
+}
+
+func TestKnownInSharedNetwork(t *testing.T) {
+	t.Parallel()
+	tc := harmCases["Known"]
+	v := tc.view(nil)
+	v.Networks = map[string]kea.SharedNetwork{"floor-1": {Name: "floor-1"}}
+	desired := tc.desired()
+	desired.SharedNetwork = new("floor-1")
+	expectRefusal(t, decide.Decide([]decide.View{v}, desired, me), "")
+}
+
+// TestOutOfPool has a reservation of 10.64.3.50.
+func TestOutOfPool(t *testing.T) {
+	t.Parallel()
+	const refusal = "the reserved address 10.64.3.50"
+	subnet := func(first byte, outOfPool *bool) kea.SubnetConfig {
+		return kea.SubnetConfig{Pools: poolBetween(first, 200), ReservationsOutOfPool: outOfPool}
+	}
+	for name, tc := range map[string]struct {
+		before, after kea.SubnetConfig
+		inherited     bool
+		refusal       string
+	}{
+		"PoolGrows":       {before: subnet(100, new(true)), after: subnet(10, new(true)), refusal: refusal},
+		"PoolStopsShort":  {before: subnet(100, new(true)), after: subnet(51, new(true))},
+		"FlagIsSet":       {before: subnet(10, nil), after: subnet(10, new(true)), refusal: refusal},
+		"FlagIsInherited": {before: subnet(100, nil), after: subnet(10, nil), inherited: true, refusal: refusal},
+		"OverrideRemoved": {before: subnet(10, new(false)), after: subnet(10, nil), inherited: true, refusal: refusal},
+		"OverrideAdded":   {before: subnet(100, nil), after: subnet(10, new(false)), inherited: true},
+		"WithoutFlag":     {before: subnet(100, nil), after: subnet(10, nil)},
+		"IgnoredAlready":  {before: subnet(20, new(true)), after: subnet(10, new(true))},
+	} {
+		t.Run(name, func(t *testing.T) {
+			before := harmCase{spec: tc.before, global: kea.Parent{ReservationsOutOfPool: tc.inherited}}
+			views := []decide.View{before.view(before.inKea())}
+			desired := harmCase{spec: tc.after}.desired()
+			if decide.Decide(views, desired, me).NeedsReservations {
+				views[0].Reservations = []kea.Reservation{{IPAddress: netip.MustParseAddr("10.64.3.50")}}
+			}
+			expectRefusal(t, decide.Decide(views, desired, me), tc.refusal)
+		})
+	}
+}
+
+func TestFirstSharedPool(t *testing.T) {
+	t.Parallel()
+	const refusal = "servers kea1 and kea2 can give one address"
+	tc := harmCase{spec: kea.SubnetConfig{Pools: poolBetween(100, 119)}}
+	server := func(name string, owner *ownership.Owner, pools []kea.PoolConfig) decide.View {
+		config := has(id, owner)
+		config.Pools = pools
+		v := tc.view(config)
+		v.Server = name
+		return v
+	}
+	empty := func(name string) decide.View {
+		v := tc.view(nil)
+		v.Server = name
+		return v
+	}
+	observed := func(onlyObserved bool) decide.Desired {
+		desired := tc.desired()
+		desired.Past = decide.PastForPlan{Subnet: other(id, prefix.String()), Config: *tc.inKea(), OnlyObserved: onlyObserved}
+		return desired
+	}
+	for name, c := range map[string]struct {
+		first, second decide.View
+		desired       decide.Desired
+		refusal       string
+	}{
+		"New":            {empty("kea1"), empty("kea2"), tc.desired(), refusal},
+		"NewWithoutPool": {empty("kea1"), empty("kea2"), newDesired(), ""},
+		"NewOnPair": {
+			paired(empty("kea1"), "a", "primary", "hot-standby", "b"),
+			paired(empty("kea2"), "b", "standby", "hot-standby", "a"),
+			tc.desired(), "",
+		},
+		"PoolAdded":      {server("kea1", &me, nil), server("kea2", &me, nil), tc.desired(), refusal},
+		"PoolsReplaced":  {server("kea1", &me, poolBetween(100, 109)), server("kea2", &me, poolBetween(110, 119)), tc.desired(), refusal},
+		"SharedAlready":  {server("kea1", &me, poolBetween(100, 109)), server("kea2", &me, poolBetween(100, 109)), tc.desired(), ""},
+		"Adopted":        {server("kea1", nil, tc.spec.Pools), empty("kea2"), newDesired(), refusal},
+		"AdoptedAgain":   {server("kea1", nil, tc.spec.Pools), empty("kea2"), observed(true), refusal},
+		"ServerAppended": {server("kea1", &me, tc.spec.Pools), empty("kea2"), observed(false), ""},
+		"StatusLost":     {server("kea1", &me, tc.spec.Pools), empty("kea2"), tc.desired(), ""},
+		"BothRestarted":  {empty("kea1"), empty("kea2"), observed(false), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			expectRefusal(t, decide.Decide([]decide.View{c.first, c.second}, c.desired, me), c.refusal)
+		})
+	}
+}
+
+// TestBroadcastAddressFollowsPrefix widens 10.64.3.0/25 to 10.64.3.0/24.
+func TestBroadcastAddressFollowsPrefix(t *testing.T) {
+	t.Parallel()
+	broadcast := func(data string) []kea.OptionData {
+		return []kea.OptionData{{Name: "broadcast-address", Code: 28, Space: kea.DefaultSpace, Data: data}}
+	}
+	for name, tc := range map[string]struct {
+		observed, spec []kea.OptionData
+		want           string
+	}{
+		"Matches":        {observed: broadcast("10.64.3.127"), want: "10.64.3.255"},
+		"MatchesInBytes": {observed: inBytes(broadcast("0A40037F")), want: "10.64.3.255"},
+		"Limited":        {observed: broadcast("255.255.255.255"), want: "255.255.255.255"},
+		"InSpec":         {observed: broadcast("10.64.3.127"), spec: broadcast("10.64.3.127"), want: "10.64.3.127"},
+		"OtherOption":    {observed: routers("10.64.3.127"), want: "10.64.3.127"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			config := has(id, &me)
+			config.Prefix = netip.MustParsePrefix("10.64.3.0/25")
+			config.OptionData = tc.observed
+			config.Pools = poolBetween(10, 19, tc.observed...)
+			desired := newDesired()
+			desired.Past.Subnet = other(id, "10.64.3.0/25")
+			desired.Manages = []string{"pools"}
+			desired.Want = kea.SubnetConfig{OptionData: tc.spec, Pools: poolBetween(10, 19, tc.spec...)}
+			before := config.Clone()
+
+			written := decide.Decide([]decide.View{on("kea1", config)}, desired, me).Steps[0].Want
+			got := []string{written.OptionData[0].Data, written.Pools[0].OptionData[0].Data}
+			if diff := cmp.Diff([]string{tc.want, tc.want}, got); diff != "" {
+				t.Errorf("the data in the subnet and in its pool (-want +got):\n%s", diff)
+			}
+			if diff := cmp.Diff(before.Members(), config.Members()); diff != "" {
+				t.Errorf("the plan changed the observed subnet:\n%s", diff)
+			}
+		})
+	}
+}

@@ -3,6 +3,8 @@
 package servers
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -29,11 +31,26 @@ func (e *sameServerError) Error() string {
 func (s *Server) checkDistinct() error {
 	own := s.identity.currentInstance()
 	for _, other := range s.set.before(s) {
+		if _, unreachable := errors.AsType[*kea.UnreachableError](other.currentStatus().Err); unreachable {
+			continue // Its URL no longer reaches the instance of its latest probe.
+		}
 		if own.isSame(other.identity.currentInstance()) {
 			return &sameServerError{first: other.Name, family: s.set.family}
 		}
 	}
 	return nil
+}
+
+// checkStillDistinct is checkDistinct between two probes. It reads the instance again before it reports a duplicate,
+// because the URL may reach another process by now, and a duplicate gets no probe.
+func (s *Server) checkStillDistinct(ctx context.Context) error {
+	if s.checkDistinct() == nil {
+		return nil
+	}
+	if err := s.identity.readInstance(ctx); err != nil {
+		return err
+	}
+	return s.checkDistinct()
 }
 
 // before returns the servers that precede s in the configuration.

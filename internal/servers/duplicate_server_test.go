@@ -4,6 +4,9 @@ package servers
 
 import (
 	"errors"
+	"net/http"
+	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 )
@@ -56,6 +59,69 @@ func TestDuplicateServer(t *testing.T) {
 			fx.expectDuplicate(tc.same)
 		})
 	}
+}
+
+// TestCorrectedURL lets the URL of one server reach the other server for a while, as a wrong DNS record does.
+func TestCorrectedURL(t *testing.T) {
+	cases := map[string]struct {
+		misdirected int
+		// corrected returns what the URL reaches after the correction.
+		corrected func(*fixture) http.RoundTripper
+	}{
+		"SecondServer": {1, func(fx *fixture) http.RoundTripper { return fx.keas[1] }},
+		"SecondServerRestarted": {1, func(fx *fixture) http.RoundTripper {
+			fx.keas[1].Restart()
+			return fx.keas[1]
+		}},
+		"FirstServer":        {0, func(fx *fixture) http.RoundTripper { return fx.keas[0] }},
+		"FirstServerStopped": {0, func(*fixture) http.RoundTripper { return stoppedServer{} }},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newFixture(t, 2)
+				fx.keas[1].StartTogetherWith(fx.keas[0])
+				route := &changingRoute{to: fx.keas[tc.misdirected]}
+				fx.config.Servers[tc.misdirected].Kea.Transport = route
+				fx.start()
+				fx.advance(fx.config.Interval)
+				fx.expectDuplicate(false)
+
+				route.change(fx.keas[1-tc.misdirected])
+				fx.advance(2 * fx.config.Interval)
+				fx.expectDuplicate(true)
+
+				route.change(tc.corrected(fx))
+				fx.advance(2 * fx.config.Interval)
+				fx.expectDuplicate(false)
+			})
+		})
+	}
+}
+
+// A changingRoute forwards requests to a server that the test can replace.
+type changingRoute struct {
+	mu sync.Mutex // guards to
+	to http.RoundTripper
+}
+
+func (r *changingRoute) change(to http.RoundTripper) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.to = to
+}
+
+func (r *changingRoute) RoundTrip(request *http.Request) (*http.Response, error) {
+	r.mu.Lock()
+	to := r.to
+	r.mu.Unlock()
+	return to.RoundTrip(request)
+}
+
+type stoppedServer struct{}
+
+func (stoppedServer) RoundTrip(*http.Request) (*http.Response, error) {
+	return nil, syscall.ECONNREFUSED
 }
 
 // expectDuplicate checks that the second server is reported as the same process as the first, or else is used.

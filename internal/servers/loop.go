@@ -262,7 +262,7 @@ func (l *loop) ask(ctx context.Context) error {
 	if flapping && !restarted { // A restarted Kea refuses machines until it is restored.
 		return errFlapping
 	}
-	if err := s.checkDistinct(); err != nil {
+	if err := s.checkStillDistinct(ctx); err != nil {
 		return err
 	}
 	rereads := l.rereads.Swap(false)

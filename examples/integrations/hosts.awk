@@ -82,9 +82,15 @@ function read_dhcpd(line,    statements, count, i, statement) {
       if (depth == 2) print_host()
       depth = depth > 2 ? depth - 1 : 0
     } else if (statement != "") {
-      if (depth != 2 || !add_statement(statement)) report(place, "omitted", statement)
+      if (depth != 2 || !add_statement(without_equals_sign(statements[i]))) report(place, "omitted", statement)
     }
   }
+}
+
+# without_equals_sign turns host-name = "x" into host-name x. Without quotes, the value is an expression.
+function without_equals_sign(statement) {
+  sub(/host-name[ \t]*=[ \t]*"/, "host-name ", statement)
+  return trim(statement)
 }
 
 # add_statement returns 0 if a manifest has no field for the statement of a host block.

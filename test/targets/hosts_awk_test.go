@@ -31,6 +31,7 @@ func TestHostsAwk(t *testing.T) {
 		header     = "Name,MAC,IP\n"
 		afterName  = ",02:00:00:00:00:01,10.1.0.5\n"
 		powerShell = `"IPAddress","ScopeId","ClientId","Name"` + "\r\n" + `"10.1.0.5","10.1.0.0","02-00-00-00-00-01","PC1"` + "\r\n"
+		dhcpdHost  = "host entry1 { hardware ethernet 2:0:0:0:0:1; fixed-address 10.1.0.5; "
 		noDNSName  = ", which is not a DNS name in ASCII"
 		isUTF16    = "1: skipped: the file is in UTF-16: save it as UTF-8, or convert it with iconv -f UTF-16 -t UTF-8"
 	)
@@ -71,8 +72,12 @@ func TestHostsAwk(t *testing.T) {
 			"Ger\xe4t," + header + "1,B\xfcro" + afterName,
 			conversion{"b-ro" + addresses, "1: omitted: column Ger\xe4t\n2: omitted: hostname B\xfcro" + noDNSName},
 		},
-		"Dhcpd.conf":   {"host pc1 { # B\xfcro\r hardware ethernet 2:0:0:0:0:1;\r fixed-address 10.1.0.5; }\r", conversion{Hosts: pc1}},
-		"Dnsmasq.conf": {"dhcp-host=02:00:00:00:00:01,pc1,10.1.0.5 # B\xfcro, room\n", conversion{Hosts: pc1}},
+		"Dhcpd.conf":      {"host pc1 { # B\xfcro\r hardware ethernet 2:0:0:0:0:1;\r fixed-address 10.1.0.5; }\r", conversion{Hosts: pc1}},
+		"Option.conf":     {dhcpdHost + `option host-name "pc1"; }`, conversion{Hosts: pc1}},
+		"Supersede.conf":  {dhcpdHost + `supersede host-name = "pc1"; }`, conversion{Hosts: pc1}},
+		"NoSpaces.conf":   {dhcpdHost + `option host-name="pc1"; }`, conversion{Hosts: pc1}},
+		"Expression.conf": {dhcpdHost + `option host-name = hardware; }`, conversion{"hardware" + addresses, "1: omitted: hostname = hardware" + noDNSName}},
+		"Dnsmasq.conf":    {"dhcp-host=02:00:00:00:00:01,pc1,10.1.0.5 # B\xfcro, room\n", conversion{Hosts: pc1}},
 	}
 	install := exec.Command(filepath.Join(testenv.Root(), "hack", "awk"), "bin")
 	install.Stderr = os.Stderr

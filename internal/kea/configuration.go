@@ -55,8 +55,17 @@ type Configuration struct {
 	// OpaqueOptions lists the first thousand options, including those of reservations in memory,
 	// whose content Kea does not return (see OptionData.Opaque). config-write would empty them.
 	OpaqueOptions []ConfiguredOption
+	// StrayReservation is one of the reservations in memory whose address is outside their subnet, or nil.
+	StrayReservation *StrayReservation
 	// Document is nil unless DetailedConfiguration has read the configuration.
 	Document *Document
+}
+
+// A StrayReservation is a reserved address outside its subnet, as subnet4-update and subnet6-update can leave it.
+// config-write saves the reservation, and Kea then cannot load its file (TestStrayReservation).
+type StrayReservation struct {
+	Address netip.Addr
+	Subnet  netip.Prefix
 }
 
 // MixesHAServerNames reports whether some subnets have an ha-server-name and others do not.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 )
 
@@ -159,28 +158,6 @@ func (c *wireClass) class() Class {
 	}
 }
 
-// wireHost contains the options of a reservation, and the identifier to name them by.
-type wireHost struct {
-	identifiers
-
-	Options levelOptions `json:"option-data"`
-}
-
-// wireHosts keeps only the reservations that have opaque options; there may be 50,000 others.
-type wireHosts []wireHost
-
-// UnmarshalJSONFrom reads a list of hosts.
-func (h *wireHosts) UnmarshalJSONFrom(d *jsontext.Decoder) error {
-	return eachEntry(d, func() error {
-		var host wireHost
-		err := json.UnmarshalDecode(d, &host)
-		if len(host.Options.opaque) > 0 && len(*h) < maxOpaque {
-			*h = append(*h, host)
-		}
-		return err
-	})
-}
-
 // defaultIdentifiers is Kea's default (Kea ARM, "Host Reservations in DHCPv4" and "in DHCPv6").
 var defaultIdentifiers = [...][]string{
 	DHCPv4: {memberHWAddress, memberDUID, memberCircuitID, memberClientID},
@@ -330,6 +307,9 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited ConfiguredSub
 				c.addOpaque(name+", pd-pool "+p.Prefix().String(), options)
 			}
 		}
+		if address := w.Hosts.addressOutside(w.Prefix); address.IsValid() {
+			c.StrayReservation = &StrayReservation{Address: address, Subnet: w.Prefix}
+		}
 		c.Subnets[w.ID] = sub
 		if !sub.Selector.IsZero() {
 			c.Selectors = append(c.Selectors, SubnetSelector{sub.Selector, w.ID})
@@ -364,8 +344,9 @@ func (w *wireLevel) override(p ConfiguredSubnet, lists addressLists) ConfiguredS
 // addLevel lists the opaque options of a level and of its hosts.
 func (c *Configuration) addLevel(name string, w *wireLevel) {
 	c.addOpaque(name, w.Options)
-	for i := range w.Hosts {
-		c.addOpaque(name+", host "+w.Hosts[i].identifier().String(), w.Hosts[i].Options)
+	for i := range w.Hosts.opaque {
+		host := &w.Hosts.opaque[i]
+		c.addOpaque(name+", host "+host.identifier().String(), host.Options)
 	}
 }
 

@@ -131,7 +131,7 @@ func (s *saver) save(ctx context.Context) {
 		err = fmt.Errorf("cannot check whether saving would lose options: %w", err)
 	} else if err = checkSaveable(&c); err != nil {
 		delay = unsaveableDelay
-	} else {
+	} else if err = checkLoadable(&c); err == nil {
 		err = s.settings().client.WriteConfig(ctx)
 	}
 	s.pacer.Record(time.Since(began))
@@ -182,6 +182,18 @@ func checkSaveable(c *kea.Configuration) error {
 	}
 	return &unsaveableError{"it would erase the content of " + findings.FirstFew(findings.OpaqueOptions(c)) +
 		", which Kea does not return: " + option.DefineAsBinary}
+}
+
+// checkLoadable returns an error if Kea could not start from the saved file. The error is no *unsaveableError,
+// because a snapshot does not read the configuration again after a change of reservations. Only the next attempt to
+// save detects the correction.
+func checkLoadable(c *kea.Configuration) error {
+	stray := c.StrayReservation
+	if stray == nil {
+		return nil
+	}
+	return fmt.Errorf("config-write is skipped because the reserved address %s is outside its subnet %s, "+
+		"and Kea could not start from such a file: change or delete that reservation, or restore the subnet's prefix", stray.Address, stray.Subnet)
 }
 
 // reportUnsaveable reports that the configuration cannot be saved, or can be saved again, without

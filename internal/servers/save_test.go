@@ -4,6 +4,8 @@ package servers
 
 import (
 	"context"
+	"net/netip"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -85,6 +87,40 @@ func TestSaveAfterRestart(t *testing.T) {
 		fx.advance(30 * time.Second)
 		if err := fx.set.Servers()[0].SaveErr; err != nil {
 			t.Errorf("after the restart, the status still reports: %v", err)
+		}
+	})
+}
+
+// TestSaveWithReservationOutsideSubnet checks that Kea's file is saved only after the correction, although deleting a
+// reservation does not make a snapshot read the configuration again.
+func TestSaveWithReservationOutsideSubnet(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx, transport := startScripted(t, persist, func(string, int) string { return "" })
+		outside := machine(1)
+		outside.IPAddress = netip.MustParseAddr("10.65.0.1")
+		fx.keas[0].PutReservation(kea.TargetMemory, outside)
+		fx.keas[0].KeepInFile()
+		fx.keas[0].Reload() // The next snapshot reads the configuration with the reservation.
+		fx.advance(fx.config.Interval)
+		fx.set.All()[0].MarkUnsaved(kea.TargetMemory, mirror.Key{SubnetID: 1, ID: machine(0).Identifier}, nil)
+		for range 10 {
+			fx.advance(fx.config.Interval)
+			const want = "the reserved address 10.65.0.1 is outside its subnet 10.64.0.0/16"
+			if err := fx.set.Servers()[0].SaveErr; err == nil || !strings.Contains(err.Error(), want) {
+				t.Fatalf("got the error %v, want %q", err, want)
+			}
+		}
+		if saves := transport.commands("config-write"); saves != 0 {
+			t.Fatalf("got %d saves before the correction, want none", saves)
+		}
+
+		fx.keas[0].DropReservation(kea.TargetMemory, outside)
+		for range 10 {
+			fx.advance(fx.config.Interval)
+			err := fx.set.Servers()[0].SaveErr
+			if saves := transport.commands("config-write"); saves != 1 || err != nil {
+				t.Fatalf("after the correction: got %d saves and the error %v, want one save", saves, err)
+			}
 		}
 	})
 }

@@ -4,10 +4,12 @@ package v1alpha1_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -182,5 +184,61 @@ func forProvider(t *testing.T) func(map[string]any) any {
 			t.Fatal(err)
 		}
 		return fields
+	}
+}
+
+// TestApplyEmptyStruct removes all fields from the structs for which {} differs from omission.
+func TestApplyEmptyStruct(t *testing.T) {
+	const config = `{servers: [{name: kea1, url: "http://kea1:8000"}], dhcp6: {servers: [{name: kea1, url: "http://kea1:8006"}], subnetTemplate: %s}}`
+	for kind, tc := range map[string]struct {
+		spec, filled string
+		path         []string
+	}{
+		v1alpha1.KeaReservationKind:        {allocatingSpec, allocatedRange, []string{"spec", "forProvider", "allocate"}},
+		v1alpha1.ProviderConfigKind:        {config, `{validLifetime: 1h}`, []string{"spec", "dhcp6", "subnetTemplate"}},
+		v1alpha1.ClusterProviderConfigKind: {config, `{validLifetime: 1h}`, []string{"spec", "dhcp6", "subnetTemplate"}},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			steps := []step{
+				{reason: "The struct has fields.", manager: "one", object: fmt.Sprintf(tc.spec, tc.filled), want: false},
+				{reason: "The struct becomes empty.", manager: "one", object: fmt.Sprintf(tc.spec, "{}"), want: true},
+			}
+			applySteps(t, kind, "emptied", steps, func(o map[string]any) any {
+				fields, found, _ := unstructured.NestedMap(o, tc.path...)
+				return found && len(fields) == 0
+			})
+		})
+	}
+}
+
+const (
+	allocatingSpec = `forProvider: {subnetId: 1, hwAddress: "00:02:12:34:56:78", allocate: %s}`
+	allocatedRange = `{first: 10.123.0.10, last: 10.123.0.20}`
+)
+
+// TestApplyAfterUpgrade updates an object whose manager owns first and last separately, as it does after an apply
+// under a CRD in which allocate was not atomic.
+func TestApplyAfterUpgrade(t *testing.T) {
+	const granular = `{"f:spec":{"f:forProvider":{"f:allocate":{"f:first":{},"f:last":{}},"f:hwAddress":{},"f:subnetId":{}}}}`
+	for name, allocate := range map[string]string{"emptied": `{}`, "moved": `{first: 10.123.0.30, last: 10.123.0.40}`} {
+		t.Run(name, func(t *testing.T) {
+			name := "upgraded-" + name
+			u, err := apply(t, "one", v1alpha1.KeaReservationKind, name, fmt.Sprintf(allocatingSpec, allocatedRange))
+			if err != nil {
+				t.Fatal(err)
+			}
+			managers := u.GetManagedFields()
+			managers[0].FieldsV1 = metav1.NewFieldsV1(granular)
+			u.SetManagedFields(managers)
+			if err := kube.Update(t.Context(), u); err != nil {
+				t.Fatal(err)
+			}
+			spec := fmt.Sprintf(allocatingSpec, allocate)
+			want := forProvider(t)(fromYAML(t, v1alpha1.KeaReservationKind, spec).Object).(map[string]any)["allocate"]
+			steps := []step{{reason: "The manager replaces its range.", manager: "one", object: spec, want: want}}
+			applySteps(t, v1alpha1.KeaReservationKind, name, steps, func(o map[string]any) any {
+				return forProvider(t)(o).(map[string]any)["allocate"]
+			})
+		})
 	}
 }

@@ -60,6 +60,7 @@ type DHCP6 struct {
 // NetworkNamespaces.
 //
 // +kubebuilder:validation:XValidation:rule="[?self.?preferredLifetime, ?self.?validLifetime].filter(d, type(d) == string && size(d) > 0 && d.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')).map(d, duration(d)).isSorted()",message="preferredLifetime must not exceed validLifetime, for example 45m and 1h"
+// +structType=atomic
 type SubnetTemplate6 struct {
 	// ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
 	// 4294967295s never expires. By default, the subnet inherits Kea's setting.

@@ -640,6 +640,7 @@ spec:
                             && duration(self) >= duration('1s') && duration(self)
                             <= duration('4294967295s')
                     type: object
+                    x-kubernetes-map-type: atomic
                     x-kubernetes-validations:
                     - message: preferredLifetime must not exceed validLifetime, for
                         example 45m and 1h
@@ -2369,6 +2370,7 @@ spec:
                         - message: last must be an IPv4 address, such as 10.123.0.99
                           rule: isIP(self) && ip(self).family() == 4
                     type: object
+                    x-kubernetes-map-type: atomic
                     x-kubernetes-validations:
                     - message: set both first and last, or omit both to allocate from
                         the pools
@@ -5706,6 +5708,7 @@ spec:
                             && duration(self) >= duration('1s') && duration(self)
                             <= duration('4294967295s')
                     type: object
+                    x-kubernetes-map-type: atomic
                     x-kubernetes-validations:
                     - message: preferredLifetime must not exceed validLifetime, for
                         example 45m and 1h

@@ -115,6 +115,7 @@ spec:
                         - message: last must be an IPv4 address, such as 10.123.0.99
                           rule: isIP(self) && ip(self).family() == 4
                     type: object
+                    x-kubernetes-map-type: atomic
                     x-kubernetes-validations:
                     - message: set both first and last, or omit both to allocate from
                         the pools

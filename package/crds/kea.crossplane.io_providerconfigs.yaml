@@ -481,6 +481,7 @@ spec:
                             && duration(self) >= duration('1s') && duration(self)
                             <= duration('4294967295s')
                     type: object
+                    x-kubernetes-map-type: atomic
                     x-kubernetes-validations:
                     - message: preferredLifetime must not exceed validLifetime, for
                         example 45m and 1h

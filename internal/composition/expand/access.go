@@ -101,11 +101,12 @@ func (p SubnetPolicy) SurroundingsOf(nn *vitistack.NetworkNamespace, at network.
 		return !otherIsRefused, err
 	}
 	for _, other := range networks {
-		target, _ := p.TargetOf(other)
-		if target == nil {
+		// A network that needs no KeaSubnet still has a router; see occupiedPrefixes.
+		target, waiting, wrong := p.TargetIn(p.Family, other)
+		if waiting != "" || wrong != "" {
 			continue
 		}
-		include, err := counts(other.Namespace, *target)
+		include, err := counts(other.Namespace, target)
 		if err != nil {
 			return Surroundings{}, err
 		}

@@ -139,7 +139,7 @@ func TestUpdatedSubnetWithGateway(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if updated := UpdatedSubnet(withGateway(tc.after), s, target(tc.to), SubnetTemplates{}); updated != nil {
+			if updated := UpdatedSubnet(withGateway(tc.after), s, target(tc.to), SubnetTemplates{}, nil); updated != nil {
 				s = updated
 			}
 			if got := layoutOf(s); got != tc.want {

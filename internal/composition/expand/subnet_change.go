@@ -3,6 +3,8 @@
 package expand
 
 import (
+	"net/netip"
+
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -30,7 +32,7 @@ func (p SubnetPolicy) ChangeOf(nn *vitistack.NetworkNamespace, at network.Namesp
 	case plan.Existing != nil && FailedToAdopt(nn, plan.Existing, at, around.Subnets) && isMissing():
 		change.Want, err = FromTemplate(nn, plan.Existing, at, t)
 	case plan.Existing != nil:
-		change.Want = UpdatedSubnet(nn, plan.Existing, at, t)
+		change.Want = UpdatedSubnet(nn, plan.Existing, at, t, p.occupiedPrefixes(nn, at, around.Networks))
 		change.Warning = GatewayWarning(nn, plan.Existing, at.Prefix)
 	case plan.Replacement != nil:
 		change.Want = plan.Replacement
@@ -43,4 +45,18 @@ func (p SubnetPolicy) ChangeOf(nn *vitistack.NetworkNamespace, at network.Namesp
 		return SubnetChange{Wrong: err.Error()}
 	}
 	return change
+}
+
+// occupiedPrefixes returns the prefixes of the other networks that overlap a NetworkNamespace's target.
+func (p SubnetPolicy) occupiedPrefixes(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace) (out []netip.Prefix) {
+	for _, other := range networks {
+		if other.Namespace == nn.Namespace && other.Name == nn.Name {
+			continue
+		}
+		target, _, _ := p.TargetIn(p.Family, other)
+		if target.Config == at.Config && target.Prefix.Overlaps(at.Prefix) {
+			out = append(out, target.Prefix)
+		}
+	}
+	return out
 }

@@ -73,8 +73,9 @@ func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.Namespa
 }
 
 // UpdatedSubnet returns a copy of a network's KeaSubnet with the changes that the NetworkNamespace
-// makes, or nil if it makes none. The template is used only to widen the KeaSubnet.
-func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget, t SubnetTemplates) lifecycle.Resource {
+// makes, or nil if it makes none. The template and the prefixes that other networks occupy are used only to widen
+// the KeaSubnet.
+func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget, t SubnetTemplates, occupied []netip.Prefix) lifecycle.Resource {
 	if !controlsSubnet(nn, observed) || meta.WasDeleted(observed) {
 		return nil
 	}
@@ -84,7 +85,7 @@ func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, 
 		switch s := with.(type) {
 		case *v1alpha1.KeaSubnet:
 			gateway, _ := gatewayOf(nn, at.Prefix) // GatewayWarning reports an invalid gateway.
-			widen(&s.Spec.ForProvider, at.Prefix, t.IPv4, gateway)
+			widen(&s.Spec.ForProvider, at.Prefix, t.IPv4, gateway, occupied)
 		case *v1alpha1.KeaSubnet6:
 			s.Spec.ForProvider.Subnet = at.Prefix.String() // The pool does not depend on the network's size.
 		}

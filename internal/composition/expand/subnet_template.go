@@ -159,7 +159,8 @@ func addressIn(prefix netip.Prefix, n int32) netip.Addr {
 
 // widen sets a wider prefix in a KeaSubnet. The pools grow with the prefix only if they still are the
 // template's pools. They exclude the KeaSubnet's routers and gateway, which may be the zero Addr.
-func widen(s *v1alpha1.KeaSubnetParameters, to netip.Prefix, t v1alpha1.SubnetTemplate, gateway netip.Addr) {
+// occupied contains the prefixes of the other networks that overlap the wider prefix.
+func widen(s *v1alpha1.KeaSubnetParameters, to netip.Prefix, t v1alpha1.SubnetTemplate, gateway netip.Addr, occupied []netip.Prefix) {
 	from := PrefixOf(s.Subnet)
 	s.Subnet = to.String()
 	if len(s.Pools) == 0 {
@@ -167,6 +168,10 @@ func widen(s *v1alpha1.KeaSubnetParameters, to netip.Prefix, t v1alpha1.SubnetTe
 	}
 	if !gateway.IsValid() && movesRouter(t, from, to) {
 		return // The router's address in the wider network is uncertain.
+	}
+	hasAddedAddresses := func(other netip.Prefix) bool { return other.Bits() < from.Bits() || !other.Overlaps(from) }
+	if slices.ContainsFunc(occupied, hasAddedAddresses) {
+		return // In a join, the added addresses contain the other network's router.
 	}
 	routers := routersIn(s.OptionData)
 	before, err := poolsOf(t, from, routers)

@@ -157,7 +157,7 @@ func TestWiden(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := *tc.observed.DeepCopy()
-			widen(&got, netip.MustParsePrefix("10.64.2.0/23"), v1alpha1.SubnetTemplate{}, netip.Addr{})
+			widen(&got, netip.MustParsePrefix("10.64.2.0/23"), v1alpha1.SubnetTemplate{}, netip.Addr{}, nil)
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}

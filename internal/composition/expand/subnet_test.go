@@ -378,7 +378,7 @@ func TestOwnerRestored(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, UpdatedSubnet(net, tc.observed, target(prefix), SubnetTemplates{})); diff != "" {
+			if diff := cmp.Diff(tc.want, UpdatedSubnet(net, tc.observed, target(prefix), SubnetTemplates{}, nil)); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})

@@ -28,6 +28,9 @@ type Configuration struct {
 	// DropsLeases is whether Kea deletes the leases of unknown subnets when it loads its lease file
 	// (memfile with lease-checks: fix-del or del).
 	DropsLeases bool
+	// ExcludesFirstLast is exclude-first-last-24: Kea leases no address that ends in .0 or .255 from a pool. It still
+	// serves a reservation of such an address (TestExcludesFirstLast).
+	ExcludesFirstLast bool
 	// ClearTextLogin is whether a control socket has a user or password in the configuration itself.
 	ClearTextLogin bool
 	// UnprotectedSocket is whether an HTTP control socket has neither authentication nor TLS.

@@ -38,6 +38,9 @@ type wireConfiguration struct {
 	Sanity struct {
 		LeaseChecks string `json:"lease-checks"`
 	} `json:"sanity-checks"`
+	Compatibility struct {
+		ExcludesFirstLast bool `json:"exclude-first-last-24"`
+	} `json:"compatibility"`
 }
 
 type wireSocket struct {
@@ -181,6 +184,7 @@ func (w *wireConfiguration) configuration(f Family, machine string) (Configurati
 	}
 	out.Backend = len(w.Control.Databases) > 0
 	out.ServerAddresses = w.serverAddresses()
+	out.ExcludesFirstLast = w.Compatibility.ExcludesFirstLast
 	if w.Leases.Type == "memfile" {
 		out.VolatileLeases = w.Leases.Persist != nil && !*w.Leases.Persist
 		out.DropsLeases = w.Sanity.LeaseChecks == "fix-del" || w.Sanity.LeaseChecks == "del"

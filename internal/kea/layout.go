@@ -16,6 +16,17 @@ type Layout struct {
 	Infrastructure []netip.Addr
 	// OutOfPool is reservations-out-of-pool, or nil if the subnet inherits the value.
 	OutOfPool *bool
+	// ExcludesFirstLast is Configuration.ExcludesFirstLast.
+	ExcludesFirstLast bool
+}
+
+// IsFirstOrLast reports whether an address ends in .0 or .255, so that exclude-first-last-24 applies to it.
+func IsFirstOrLast(a netip.Addr) bool {
+	if !a.Is4() {
+		return false
+	}
+	lastByte := a.As4()[3]
+	return lastByte == 0 || lastByte == 255
 }
 
 // infrastructureCodes are the options that name routers and servers: routers, domain-name-servers,
@@ -56,11 +67,13 @@ func (l *Layout) add(addresses [][4]byte) {
 // Layout returns the layout of a subnet with the values that it inherits, and whether the
 // configuration contains the subnet.
 func (c *Configuration) Layout(subnetID uint32) (Layout, bool) {
+	out := Layout{ExcludesFirstLast: c.ExcludesFirstLast}
 	sub, ok := c.Subnets[subnetID]
 	if !ok {
-		return Layout{Infrastructure: slices.Clone(c.ServerAddresses)}, false
+		out.Infrastructure = slices.Clone(c.ServerAddresses)
+		return out, false
 	}
-	out := Layout{Infrastructure: slices.Clone(Within(sub.Prefix, c.ServerAddresses))}
+	out.Infrastructure = slices.Clone(Within(sub.Prefix, c.ServerAddresses))
 	out.Pools = sub.Pools
 	out.OutOfPool = new(sub.ReservationsOutOfPool)
 	out.Infrastructure = append(out.Infrastructure, sub.Selector.Relays...)

@@ -3,6 +3,7 @@
 package servers
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 
@@ -25,9 +26,15 @@ func (p *leasePoller) FullPools(subnetID uint32) []kea.Pool {
 func (p *leasePoller) findFullPools(subnetID uint32) (full []kea.Pool) {
 	layout, _ := p.mirror.Layout(p.name, subnetID)
 	use := p.mirror.Use(p.name, subnetID, time.Now())
+	isUnavailable := func(a netip.Addr) bool {
+		if layout.ExcludesFirstLast && kea.IsFirstOrLast(a) {
+			return true
+		}
+		return use(a) >= allocation.Leased
+	}
 	for _, pool := range layout.Pools {
 		a := pool.Range.First
-		for pool.Range.Contains(a) && use(a) >= allocation.Leased {
+		for pool.Range.Contains(a) && isUnavailable(a) {
 			a = a.Next()
 		}
 		if !pool.Range.Contains(a) {

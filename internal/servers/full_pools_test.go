@@ -63,3 +63,22 @@ func TestFullPools(t *testing.T) {
 		}
 	})
 }
+
+// TestFullPoolWithoutFirstAndLast checks that an address that Kea never leases does not count as free.
+func TestFullPoolWithoutFirstAndLast(t *testing.T) {
+	for _, excludes := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			pool := kea.Pool{First: machine(254).IPAddress, Last: machine(256).IPAddress}
+			fx := newFixture(t, 1)
+			fx.keas[0].Configure(func(o *keatest.Options) {
+				o.Subnets[0].Pools = []kea.Pool{pool}
+				o.ExcludesFirstLast = excludes
+			})
+			fx.addLease(254)
+			fx.start()
+			if full := fx.set.All()[0].FullPools(1); slices.Contains(full, pool) != excludes {
+				t.Errorf("with exclude-first-last-24 %t: got the full pools %v", excludes, full)
+			}
+		})
+	}
+}

@@ -39,6 +39,9 @@ func (s *Server) configGet(json.RawMessage) answer {
 		memberNetworks:                 s.networkObjects(),
 		o.family().Name(memberSubnets): s.subnetObjects(""),
 	})
+	if o.ExcludesFirstLast {
+		daemon["compatibility"] = object{"exclude-first-last-24": true}
+	}
 	if o.LeaseDatabaseHost != "" {
 		daemon["lease-database"] = object{"type": "postgresql", memberName: "kea", "host": o.LeaseDatabaseHost, "password": "secret"}
 	}

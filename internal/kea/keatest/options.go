@@ -30,6 +30,8 @@ type Options struct {
 	Identifiers []string
 	// MACSources is mac-sources of kea-dhcp6; nil is Kea's default.
 	MACSources []string
+	// ExcludesFirstLast sets exclude-first-last-24.
+	ExcludesFirstLast bool
 	// AddressesNotUnique sets ip-reservations-unique to false.
 	AddressesNotUnique bool
 

@@ -44,7 +44,9 @@ func Count(subnet netip.Prefix, layouts []kea.Layout, reserved, leased []netip.A
 	inUse := space.addDistinct(nil, reserved)
 	usage := Usage{Total: space.Size(), Reserved: uint64(len(inUse))}
 	usage.Leased = uint64(len(space.addDistinct(inUse, leased))) - usage.Reserved
-	allReserved := subtract([]span{spanOf(whole)}, nil).addDistinct(nil, reserved)
+	var all Space
+	all.fill([]span{spanOf(whole)}, nil)
+	allReserved := all.addDistinct(nil, reserved)
 	return SubnetUsage{subnet, scope, usage, uint64(len(allReserved)) - usage.Reserved}
 }
 

@@ -22,6 +22,9 @@ type Space struct {
 	spans []span
 	// ends contains, for each span, the number of addresses up to the end of that span.
 	ends []uint64
+	// excludesFirstLast omits the addresses that end in .0 or .255. The spans include them, because a /8 would
+	// otherwise need 65,536 spans.
+	excludesFirstLast bool
 }
 
 // span is a range of addresses as numbers. It includes from and excludes to.
@@ -48,6 +51,7 @@ func address(n uint64) netip.Addr {
 // The space lacks the network and broadcast addresses and the addresses of routers, relays and
 // servers, all of which Kea would reserve and offer. It also lacks the pools that are meant for
 // certain clients, and all pools if reservations-out-of-pool makes Kea ignore reservations in them.
+// With exclude-first-last-24, it lacks the addresses that the site's clients may take for invalid.
 func SpaceOf(subnet netip.Prefix, wanted kea.Pool, layouts ...kea.Layout) Space {
 	var included []span
 	if wanted != (kea.Pool{}) {
@@ -62,7 +66,11 @@ func SpaceOf(subnet netip.Prefix, wanted kea.Pool, layouts ...kea.Layout) Space 
 		hosts = span{hosts.from + 1, hosts.to - 1}
 	}
 	gaps := []span{{0, hosts.from}, {hosts.to, 1 << 32}}
+	var space Space
 	for _, l := range layouts {
+		if l.ExcludesFirstLast {
+			space.excludesFirstLast = true
+		}
 		for _, p := range l.Pools {
 			if OutOfPool(l) || isGuarded(p) {
 				gaps = append(gaps, spanOf(p.Range))
@@ -72,7 +80,8 @@ func SpaceOf(subnet netip.Prefix, wanted kea.Pool, layouts ...kea.Layout) Space 
 			gaps = append(gaps, spanOf(kea.Pool{First: a, Last: a}))
 		}
 	}
-	return subtract(included, gaps)
+	space.fill(included, gaps)
+	return space
 }
 
 // OutOfPool reports whether reservations-out-of-pool is known to be true.
@@ -88,14 +97,13 @@ func isGuarded(p kea.PoolWithClasses) bool {
 	return slices.ContainsFunc(p.Admitted, func(class string) bool { return !strings.HasPrefix(class, "HA_") })
 }
 
-// subtract returns the addresses that are in an included span and in no gap. Both lists may contain
+// fill adds the addresses that are in an included span and in no gap to an empty space. Both lists may contain
 // overlapping spans in any order. A server can have very many pools, so the lists are sorted and
 // then read once.
-func subtract(included, gaps []span) Space {
+func (s *Space) fill(included, gaps []span) {
 	byStart := func(a, b span) int { return cmp.Compare(a.from, b.from) }
 	slices.SortFunc(included, byStart)
 	slices.SortFunc(gaps, byStart)
-	var s Space
 	var next uint64 // Every lower address has been added or skipped.
 	for _, in := range included {
 		for next = max(next, in.from); next < in.to; {
@@ -109,11 +117,31 @@ func subtract(included, gaps []span) Space {
 				end = min(end, gaps[0].from)
 			}
 			s.spans = append(s.spans, span{next, end})
-			s.ends = append(s.ends, s.Size()+end-next)
+			s.ends = append(s.ends, s.Size()+s.rank(end)-s.rank(next))
 			next = end
 		}
 	}
-	return s
+}
+
+// usablePer24 is the number of addresses from .1 to .254.
+const usablePer24 = 254
+
+// rank returns the number of IPv4 addresses below n, without those that excludesFirstLast omits.
+func (s Space) rank(n uint64) uint64 {
+	if !s.excludesFirstLast {
+		return n
+	}
+	inOwn24 := max(n%256, 1) - 1
+	return n/256*usablePer24 + inOwn24
+}
+
+// withRank is the inverse of rank.
+func (s Space) withRank(rank uint64) uint64 {
+	if !s.excludesFirstLast {
+		return rank
+	}
+	lastByte := rank%usablePer24 + 1
+	return rank/usablePer24*256 + lastByte
 }
 
 // Size returns the number of addresses.
@@ -129,6 +157,9 @@ func (s Space) Contains(a netip.Addr) bool {
 	if !a.Is4() {
 		return false
 	}
+	if s.excludesFirstLast && kea.IsFirstOrLast(a) {
+		return false
+	}
 	n := number(a)
 	i := sort.Search(len(s.spans), func(i int) bool { return n < s.spans[i].to })
 	return i < len(s.spans) && s.spans[i].from <= n
@@ -137,5 +168,6 @@ func (s Space) Contains(a netip.Addr) bool {
 // at returns the address with an index below Size.
 func (s Space) at(index uint64) netip.Addr {
 	i, _ := slices.BinarySearch(s.ends, index+1)
-	return address(s.spans[i].to - (s.ends[i] - index))
+	beforeEnd := s.ends[i] - index
+	return address(s.withRank(s.rank(s.spans[i].to) - beforeEnd))
 }

@@ -77,3 +77,42 @@ func TestSpaceOf(t *testing.T) {
 		})
 	}
 }
+
+// TestSpaceWithoutFirstAndLast compares a space with the addresses of its range, one by one.
+func TestSpaceWithoutFirstAndLast(t *testing.T) {
+	const router = 257
+	layouts := []kea.Layout{{Infrastructure: []netip.Addr{nth(router)}}, {ExcludesFirstLast: true}}
+	bounds := []int{1, 254, 255, 256, 257, 258, 511, 512, 513, 1022}
+	for i, first := range bounds {
+		for _, last := range bounds[i:] {
+			space := allocation.SpaceOf(netip.PrefixFrom(nth(0), 22), between(first, last), layouts...)
+			var want, contained, visited []netip.Addr
+			for n := first; n <= last; n++ {
+				if !slices.Contains([]int{255, 256, 511, 512, 767, 768, router}, n) {
+					want = append(want, nth(n))
+				}
+				if space.Contains(nth(n)) {
+					contained = append(contained, nth(n))
+				}
+			}
+			space.Pick(deviceNumber(1), func(a netip.Addr) allocation.Use {
+				visited = append(visited, a)
+				return allocation.Reserved
+			})
+			slices.SortFunc(visited, netip.Addr.Compare)
+			if !slices.Equal(contained, want) || !slices.Equal(visited, want) {
+				t.Errorf("%s: the space contains %d addresses and Pick visits %d, want %d", between(first, last), len(contained), len(visited), len(want))
+			}
+		}
+	}
+}
+
+func TestCountWithoutFirstAndLast(t *testing.T) {
+	everything := netip.MustParsePrefix("0.0.0.0/0")
+	reserved := []netip.Addr{nth(1), nth(255)}
+	got := allocation.Count(everything, []kea.Layout{{ExcludesFirstLast: true}}, reserved, []netip.Addr{nth(256)})
+	want := allocation.Usage{Total: 254 << 24, Reserved: 1}
+	if got.Usage != want || got.ReservedOutsideScope != 1 {
+		t.Errorf("got %+v, want %+v and one reservation outside the scope", got, want)
+	}
+}

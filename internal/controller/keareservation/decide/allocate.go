@@ -90,6 +90,8 @@ func whyEmpty(subnet netip.Prefix, where string, layouts []kea.Layout, wanted ke
 		return fmt.Sprintf("%s has no pool to allocate from", subnet) + remedy + " in the subnet"
 	case allocation.SpaceOf(subnet, wanted, unrestricted(layouts)...).Size() == 0:
 		return "every address in " + where + " is the network or broadcast address, or belongs to a router, relay or server" + remedy + " of other addresses"
+	case allocation.SpaceOf(subnet, wanted, withFirstAndLast(layouts)...).Size() > 0:
+		return "every usable address in " + where + " ends in .0 or .255, and Kea has exclude-first-last-24" + remedy + " of other addresses"
 	case slices.ContainsFunc(layouts, allocation.OutOfPool):
 		return fmt.Sprintf("reservations-out-of-pool is true for %s, so Kea ignores reservations inside its pools", subnet) + remedy + " outside the pools"
 	default:
@@ -106,6 +108,15 @@ func unrestricted(layouts []kea.Layout) []kea.Layout {
 		for _, p := range l.Pools {
 			out[i].Pools = append(out[i].Pools, kea.PoolWithClasses{Range: p.Range})
 		}
+	}
+	return out
+}
+
+// withFirstAndLast returns the layouts without exclude-first-last-24.
+func withFirstAndLast(layouts []kea.Layout) []kea.Layout {
+	out := slices.Clone(layouts)
+	for i := range out {
+		out[i].ExcludesFirstLast = false
 	}
 	return out
 }

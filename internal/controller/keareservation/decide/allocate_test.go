@@ -75,6 +75,16 @@ func TestOfferFrom(t *testing.T) {
 	}
 }
 
+func TestOfferFromExcludedRange(t *testing.T) {
+	t.Parallel()
+	desired := desiredAt(none)
+	desired.Allocation = &decide.Allocation{Range: kea.Pool{First: ip(255), Last: ip(255).Next()}}
+	got := decide.OfferFrom(netip.PrefixFrom(ip(0), 23), ip(255), []kea.Layout{{ExcludesFirstLast: true}}, nil, desired)
+	if got.State != decide.NoFreeAddress || !strings.Contains(got.Message, "exclude-first-last-24") {
+		t.Errorf("OfferFrom(...) = %+v, want no address, and a message that names the setting", got)
+	}
+}
+
 func TestDecideAllocation(t *testing.T) {
 	t.Parallel()
 	const store = "memory@kea1"

@@ -104,6 +104,8 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 			len(result.Unread), serverCount, ProgramName())
 	case result.Partial:
 		return errors.New("the import is incomplete, because the hosts-database could not be read: load " + kea.HookHostCmds + " in Kea")
+	case result.Unparsable > 0:
+		return errors.New("the import is incomplete, because some reservations or leases could not be read: see the lines that begin with skipped")
 	default:
 		return nil
 	}

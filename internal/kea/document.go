@@ -27,6 +27,8 @@ type Document struct {
 	// Hosts contains the reservations in memory, if they were requested. Unparsable counts those that it lacks.
 	Hosts      []Host
 	Unparsable int
+	// Oversized counts the unparsable reservations that exceed the limit of ErrHostTooLarge.
+	Oversized int
 
 	// UpdatesDNS is enable-updates in dhcp-ddns.
 	UpdatesDNS bool
@@ -310,9 +312,13 @@ func (d *Document) addHosts(subnetID uint32, list jsontext.Value) {
 	in := jsontext.NewDecoder(bytes.NewBuffer(list), answerOptions)
 	_ = eachEntry(in, func() error { // The list is absent or has been decoded before.
 		raw, err := in.ReadValue()
+		if isOversizedHost(raw) {
+			d.Oversized++
+			d.Unparsable++
+			return err
+		}
 		r := new(Reservation)
-		parseErr := r.UnmarshalJSON(raw)
-		if parseErr != nil || isOversizedHost(raw) {
+		if parseErr := r.UnmarshalJSON(raw); parseErr != nil {
 			d.Unparsable++
 			return err
 		}

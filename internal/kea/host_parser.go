@@ -4,7 +4,6 @@ package kea
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -151,7 +150,7 @@ func newHostList(command string, limit int, kind string) hostList {
 		name:    nameHost,
 		parse: func(raw []byte) (Host, error) {
 			if isOversizedHost(raw) {
-				return Host{}, errors.New("it exceeds the provider's limits")
+				return Host{}, ErrHostTooLarge
 			}
 			if h, ok := p.parse(raw); ok {
 				return h, nil
@@ -164,6 +163,10 @@ func newHostList(command string, limit int, kind string) hostList {
 		},
 	}
 }
+
+// ErrHostTooLarge is the cause of the *MalformedError for a host that exceeds the provider's limit.
+var ErrHostTooLarge = fmt.Errorf("the provider cannot read a reservation with more than %s or %d values: shorten its user-context or its options",
+	size(objectAnswer), maxHostValues)
 
 // isOversizedHost reports whether a host is too large to be parsed.
 func isOversizedHost(raw []byte) bool {

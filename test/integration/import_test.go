@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -211,6 +212,27 @@ func TestImportWithServerDown(t *testing.T) {
 	nothing := runProgram(t, 2, "", "import", "--kea-url", down.URL, "-o", "json")
 	expectEqual(t, "the output", nothing.stdout, "")
 	expectContains(t, "the notes", nothing.stderr, "cannot read server kea1", "(URL http://", "nothing was imported")
+}
+
+// TestImportOversizedReservation reads the reservations from pages, and from the configuration.
+func TestImportOversizedReservation(t *testing.T) {
+	t.Parallel()
+	// Kea takes minutes to load a single string of 11 MiB.
+	inventory := slices.Repeat([]string{strings.Repeat("x", 1<<10)}, 11<<10)
+	for name, hooks := range map[string][]string{"Pages": nil, "Configuration": {testenv.HookLeaseCmds}} {
+		t.Run(name, func(t *testing.T) {
+			s := testenv.DefaultSubnet()
+			s.Reservations = []jsonObject{
+				{"hw-address": mac, "ip-address": "10.123.0.10"},
+				{"hw-address": "02:00:00:00:00:02", "user-context": jsonObject{"inventory": inventory}},
+			}
+			k := testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{s}, Hooks: hooks})
+			partial := runProgram(t, 2, "", "import", "--kea-url", k.URL)
+			expectEqual(t, "the number of manifests", len(parseObjects(t, partial.stdout)), 2)
+			expectContains(t, "the notes", partial.stderr, "skipped: 1 reservation on server kea1", "more than 10 MiB", "the import is incomplete")
+			expectEqual(t, "whether the notes blame Kea's version", strings.Contains(partial.stderr, "supported version"), false)
+		})
+	}
 }
 
 // TestImportWithoutConfigGet checks that an account that may not read the global values does not

@@ -74,6 +74,8 @@ type Result struct {
 	Unread []error
 	// Partial means that a server was read without its hosts-database.
 	Partial bool
+	// Unparsable counts the reservations and leases that the servers returned, but the provider could not read.
+	Unparsable int
 	// Dependencies counts the names in the notes of the kind imports.Depends.
 	Dependencies int
 
@@ -134,8 +136,11 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 	}
 	for _, from := range sources {
 		all := unreadContent(from)
-		if slices.ContainsFunc(from.Servers, func(s *imports.Server) bool { return s.Result().DatabaseErr != nil }) {
-			result.Partial = true
+		for _, s := range from.Servers {
+			result.Unparsable += s.Result().Unparsable
+			if s.Result().DatabaseErr != nil {
+				result.Partial = true
+			}
 		}
 		before := len(result.Manifests)
 		for _, k := range o.Kinds.In(from.Set.Family()) {
@@ -303,8 +308,11 @@ func unreadContent(from imports.Source) (out imports.Result) {
 		for _, row := range read.UnreadableRows {
 			out.Note(imports.Skipped, "host_id "+row.Rows()+" of the hosts-database"+on, "Kea cannot read the row: "+row.Remedy)
 		}
-		if read.Unparsable > 0 {
-			out.Note(imports.Skipped, fmt.Sprintf("%d reservations or leases%s", read.Unparsable, on),
+		if read.Oversized > 0 {
+			out.Note(imports.Skipped, findings.Count(read.Oversized, "reservation")+on, kea.ErrHostTooLarge.Error())
+		}
+		if malformed := read.Unparsable - read.Oversized; malformed > 0 {
+			out.Note(imports.Skipped, fmt.Sprintf("%d reservations or leases%s", malformed, on),
 				"they cannot be parsed: check that the server is a supported version of "+from.Set.Family().Daemon())
 		}
 		if read.DatabaseErr != nil {

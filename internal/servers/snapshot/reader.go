@@ -80,6 +80,7 @@ type Reader struct {
 	// The remaining fields describe the latest snapshot. See Result.
 	databaseUnknown bool
 	unparsable      int
+	oversized       int
 	unreadableRows  []*kea.UnreadableError
 	leaseActivity   LeaseActivity
 }
@@ -262,9 +263,11 @@ func (r *Reader) waitsForSubnets(uptime time.Duration) bool {
 func (r *Reader) readHosts(ctx context.Context, draft *mirror.Snapshot, elsewhere bool) error {
 	pages := r.client().ReservationPages
 	r.unparsable = 0
+	r.oversized = 0
 	r.unreadableRows = nil
 	if r.Lacks(kea.HookHostCmds) {
 		r.unparsable = r.substitute.Document.Unparsable
+		r.oversized = r.substitute.Document.Oversized
 		draft.AddHosts(kea.TargetMemory, r.substitute.Document.Hosts)
 		return nil
 	}
@@ -311,6 +314,9 @@ func (r *Reader) noteUnreadable(errs []error) {
 			r.unreadableRows = append(r.unreadableRows, row)
 		} else {
 			r.unparsable++
+		}
+		if errors.Is(err, kea.ErrHostTooLarge) {
+			r.oversized++
 		}
 	}
 }
@@ -359,6 +365,8 @@ type Result struct {
 	// rows of the hosts-database that Kea refused to read.
 	Unparsable     int
 	UnreadableRows []*kea.UnreadableError
+	// Oversized counts the unparsable reservations that exceed the limit of kea.ErrHostTooLarge.
+	Oversized int
 	// ClockAhead is how far Kea's clock is ahead of the local clock.
 	ClockAhead    time.Duration
 	LeaseActivity LeaseActivity
@@ -376,6 +384,7 @@ func (r *Reader) Result() Result {
 		ConfigurationErr: r.inspection.err,
 		DatabaseUnknown:  r.databaseUnknown,
 		Unparsable:       r.unparsable,
+		Oversized:        r.oversized,
 		UnreadableRows:   r.unreadableRows,
 		ClockAhead:       r.client().ClockAhead(),
 		DatabaseErr:      databaseErr,

@@ -49,6 +49,10 @@ type Desired struct {
 	ForeignOwnerIsDeleted func(resource string, subnetID uint32) bool
 	// Claims returns the claims of other resources that may conflict with a subnet's prefix or ID. It may be nil.
 	Claims func(kea.Subnet) []Claim
+	// Reservations are the reservations that resources restore in the subnet. They are set only while the subnet is being
+	// deleted or narrowed. ReservationsUnknown explains why they cannot be listed, or is nil.
+	Reservations        []Reservation
+	ReservationsUnknown error
 	// Generated means that the resource was generated for a NetworkNamespace.
 	Generated bool
 	// NoSuccessorPossible is lifecycle.Scope.NoSuccessorPossible.
@@ -59,6 +63,14 @@ type Desired struct {
 	ObserveOnly bool
 	// NoCreate means that the management policies do not allow creating or restoring the subnet.
 	NoCreate bool
+}
+
+// A Reservation belongs to a resource. Kea may lack it after a restart or a reload.
+type Reservation struct {
+	// Resource is the resource's "namespace/name".
+	Resource  string
+	Device    kea.Identifier
+	Addresses []netip.Addr
 }
 
 // PastForPlan contains the part of a resource's past that a plan depends on.

@@ -239,6 +239,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	for _, k := range kinds {
 		controllers[k] = runner.Setup(mgr, g, o, k)
 	}
+	runner.LinkSubnets(g, controllers)
 	return composition.Setup(mgr, g, composition.Options{
 		Logger:                  log,
 		Policy:                  policy,

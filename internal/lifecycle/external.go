@@ -26,6 +26,8 @@ type Env struct {
 	Recorder  event.Recorder
 	// Composer is nil if no controller of this provider creates resources of the kind.
 	Composer Composer
+	// Reservations is nil in a dry run, which judges a subnet by its content in Kea.
+	Reservations ReservationFinder
 }
 
 // A Composer is a controller that creates resources. Its methods read only caches.

@@ -26,7 +26,7 @@ type Kind interface {
 }
 
 // ControllerKind contains the methods of a kind that the controllers call. A kind may also implement
-// [Publisher], [Expecter], [Pauser], [Restorer] and [Maintainer].
+// [Publisher], [Expecter], [Pauser], [Restorer], [Reserver] and [Maintainer].
 type ControllerKind interface {
 	Info() *Info
 

@@ -48,6 +48,13 @@ type Restorer interface {
 	Restore(context.Context, Env, Resource) (bool, error)
 }
 
+// A Reserver is a kind whose resources keep their subnet from being deleted or narrowed. Its topics include the
+// mirror.SubnetIDTopic of the recorded reservation.
+type Reserver interface {
+	// RecordedReservation returns false if the resource would not restore a lost reservation.
+	RecordedReservation(Resource) (RecordedReservation, bool)
+}
+
 // A Maintainer is a kind with work that belongs to no resource.
 type Maintainer interface {
 	// Maintain runs until the context ends. The leader calls it once the cache is filled.

@@ -34,6 +34,7 @@ var _ interface {
 	lifecycle.Publisher
 	lifecycle.Expecter
 	lifecycle.Restorer
+	lifecycle.Reserver
 	lifecycle.Maintainer
 } = (*kind)(nil)
 

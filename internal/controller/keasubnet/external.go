@@ -5,6 +5,7 @@ package keasubnet
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -47,6 +48,7 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Reso
 	desired.CreateOnly = rivals.CreateOnly()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
+	desired.Reservations, desired.ReservationsUnknown = reservationsOf(ctx, env, mg, desired, scope.Servers)
 	e := &external{scope: scope, desired: desired, rivals: rivals, recorder: env.Recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}
 	e.rivals.HasTakenOver = e.hasTakenOver
 	return e, nil
@@ -134,7 +136,11 @@ func (e *external) Delete(ctx context.Context, mg lifecycle.Resource) (managed.E
 	if e.scope.Unconfirmed != nil {
 		return managed.ExternalDelete{}, e.keep(ctx, mg)
 	}
-	if e.missingForClients(ctx, mg) {
+	missing, err := e.missingForClients(ctx, mg)
+	if err != nil {
+		return managed.ExternalDelete{}, err
+	}
+	if missing {
 		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
 			return managed.ExternalDelete{}, fmt.Errorf("cannot restore the subnet, which is still in use: %w", err)
 		}
@@ -156,7 +162,11 @@ func (e *external) remains(ctx context.Context, mg lifecycle.Resource) (bool, er
 	if e.scope.Unconfirmed != nil {
 		return true, nil
 	}
-	return apply.Remains(ctx, e.scope.Servers, e.toRelease()) || e.missingForClients(ctx, mg), nil
+	if apply.Remains(ctx, e.scope.Servers, e.toRelease()) {
+		return true, nil
+	}
+	missing, err := e.missingForClients(ctx, mg)
+	return missing || err != nil, nil
 }
 
 // toRelease returns the desired state for a deletion. It gives up an unmarked subnet that another
@@ -192,20 +202,36 @@ func (e *external) handOver() lifecycle.HandOver {
 	}
 }
 
-// missingForClients reports whether Kea has lost the subnet of a deleted resource while reservations or
+// missingForClients reports whether a server has lost the subnet of a deleted resource while reservations or
 // leases block the deletion. The servers restore such a subnet by themselves, unless the provider has
-// restarted too.
-func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource) bool {
-	if !e.desired.Past.Managed {
-		return false
+// restarted too. It returns an error if the subnet is lost, and its reservations are unknown.
+func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource) (bool, error) {
+	if !e.toRelease().Past.Managed {
+		return false, nil
 	}
-	deletionIsBlocked := !lifecycle.ConfirmsRemovals(mg) && apply.InUse(e.scope.Servers, e.desired.Past.Subnet.ID)
-	if !deletionIsBlocked {
-		return false
+	if apply.InUse(e.scope.Servers, e.desired, lifecycle.ConfirmsRemovals(mg)) {
+		return e.canRestore(ctx, mg), nil
 	}
-	p, err := e.plan(ctx)
-	return err == nil && e.restores(p) // Delete reports unavailable servers.
+	if err := apply.CheckReservationsKnown(e.desired); err != nil && e.canRestore(ctx, mg) {
+		return false, err
+	}
+	return false, nil
 }
+
+// canRestore reports whether a server does not serve the subnet, and the resource may restore it there.
+func (e *external) canRestore(ctx context.Context, mg lifecycle.Resource) bool {
+	p, err := e.plan(ctx)
+	if err != nil || e.desired.NoCreate {
+		return false // Delete reports unavailable servers.
+	}
+	if p.Observed != nil && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
+		return false // The plan can also change the servers that have the subnet.
+	}
+	return slices.ContainsFunc(p.Steps, resumesService)
+}
+
+// resumesService reports whether a step concerns a server that lacks the subnet, or that has it closed.
+func resumesService(step decide.Step) bool { return step.Old == nil || decide.IsClosed(*step.Old) }
 
 // restores reports whether a plan restores the subnet from the status.
 func (e *external) restores(p decide.Plan) bool {

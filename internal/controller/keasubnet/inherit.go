@@ -74,8 +74,7 @@ func (e *external) keep(ctx context.Context, mg lifecycle.Resource) error {
 	if err != nil {
 		return fmt.Errorf("cannot check that Kea still has the subnet: %w", err)
 	}
-	restores := func(step decide.Step) bool { return step.Old == nil || decide.IsClosed(*step.Old) }
-	if slices.ContainsFunc(p.Steps, restores) {
+	if slices.ContainsFunc(p.Steps, resumesService) {
 		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
 			return fmt.Errorf("cannot restore the subnet: %w", err)
 		}

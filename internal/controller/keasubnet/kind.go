@@ -113,6 +113,9 @@ func (*kind) Topics(mg lifecycle.Resource) []mirror.Topic {
 	if past.HadSubnet() {
 		out = append(out, mirror.SubnetIDTopic(past.Subnet.ID))
 	}
+	if waitsForReservations(mg, decide.Desired{Prefix: prefix, Past: past.PastForPlan}) {
+		out = append(out, lifecycle.RecordedReservationsTopic(past.Subnet.ID))
+	}
 	if former := past.Subnet.Prefix; former.IsValid() && former != prefix {
 		out = append(out, mirror.ConfigTopic(former), mirror.PrefixTopic(former))
 	}

@@ -44,8 +44,11 @@ type kindController struct {
 	apiServer client.Reader
 	// lostOwners maps the name of a deleted resource to its UID, if the CRD of its owner was deleted.
 	lostOwners sync.Map
-	// deletions enqueues deleted resources.
-	deletions kube.QueueSource
+	// waiting enqueues the resources whose deletion or narrowing waits.
+	waiting kube.QueueSource
+	// findReservations and subnets are described in Controller.
+	findReservations lifecycle.ReservationFinder
+	subnets          *Controller
 	// restoreLoop is nil until the controller starts.
 	restoreLoop atomic.Pointer[restoreLoop]
 }
@@ -75,12 +78,13 @@ func newKindController(reader client.Reader, o Options, lister *Lister, k lifecy
 // env returns the environment of the kind's external clients.
 func (c *kindController) env(recorder event.Recorder) lifecycle.Env {
 	return lifecycle.Env{
-		Sets:      c.sets,
-		All:       c.lister,
-		OpenScope: c.openScope,
-		Access:    accessCheck(c.reader, c.labels),
-		Recorder:  recorder,
-		Composer:  c.composer,
+		Sets:         c.sets,
+		All:          c.lister,
+		OpenScope:    c.openScope,
+		Access:       accessCheck(c.reader, c.labels),
+		Recorder:     recorder,
+		Composer:     c.composer,
+		Reservations: c.findReservations,
 	}
 }
 

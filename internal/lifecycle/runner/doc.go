@@ -30,6 +30,7 @@
 // After a restart of Kea, the restoreLoop first restores the lost objects from the caches.
 // Under spec.access, a status that somebody else has written is ignored; see own_status.go.
 // The deletion of a CRD deletes nothing from Kea; see deleted_crds.go.
+// A subnet waits for the reservations that resources restore in it; see reservations.go.
 // [Usage] keeps a ProviderConfig from being deleted while resources use it.
 // [ReconcileOnce] runs an external client without an API server, for the command plan.
 package runner

@@ -23,7 +23,7 @@ import (
 func (c *kindController) enqueueDeleted(all []lifecycle.Resource) {
 	for _, r := range all {
 		if meta.WasDeleted(r) {
-			c.deletions.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, 0)
+			c.waiting.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, 0)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func (c *kindController) enqueueOnConfirmation(configKind string) handler.EventH
 
 // startDeletions implements source.Func. It also enqueues the deleted resources when the kind's CRD is deleted.
 func (c *kindController) startDeletions(ctx context.Context, q kube.Queue) error {
-	if err := c.deletions.Start(ctx, q); err != nil {
+	if err := c.waiting.Start(ctx, q); err != nil {
 		return err
 	}
 	go c.crds.OnTerminating(ctx, c.kind.Info().CRD, func() { c.enqueueDeleted(c.lister.All()) })

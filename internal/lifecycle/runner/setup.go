@@ -60,6 +60,10 @@ type Controller struct {
 	// Composer may be set until the manager starts.
 	Composer lifecycle.Composer
 
+	// LinkSubnets sets findReservations for a kind of subnets, and subnets for a kind of reservations.
+	findReservations lifecycle.ReservationFinder
+	subnets          *Controller
+
 	running atomic.Pointer[kindController]
 }
 
@@ -95,6 +99,8 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k lifecycle.Kind) *Control
 			}
 			c := newKindController(mgr.GetClient(), o, out.Lister, k)
 			c.composer = out.Composer
+			c.findReservations = out.findReservations
+			c.subnets = out.subnets
 			c.crds = g
 			c.apiServer = mgr.GetAPIReader()
 			out.running.Store(c)
@@ -141,7 +147,7 @@ func (c *kindController) addController(mgr ctrl.Manager, workers int, r reconcil
 	shared := cached.SharedCache{Cache: mgr.GetCache()}
 	events := &eventHandler{kindController: c}
 	runnable, err := kube.NewController(mgr, managed.ControllerName(c.kind.Info().Name), o,
-		source.Kind[client.Object](shared, c.kind.Info().New(), events, states.observeEvents(), events.concerns()),
+		source.Kind[client.Object](shared, c.kind.Info().New(), events, states.observeEvents(), c.observeDepartures(), events.concerns()),
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)),
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, c.enqueueOnConfirmation(v1alpha1.ClusterProviderConfigKind)),
 		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, c.enqueueOnConfirmation(v1alpha1.ProviderConfigKind)),

@@ -128,26 +128,6 @@ func (m *Mirror) Content(name string, subnetID uint32, now time.Time) Content {
 	return out
 }
 
-// LostContent returns the reservations that a server has lost in a restart or reload, and that their resources have
-// not restored yet. It omits the reservations without an address in the subnet's prefix, whose resources may have
-// moved to another subnet.
-func (m *Mirror) LostContent(name string, sub kea.Subnet) Content {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	var out Content
-	st := m.store(kea.Store{Server: name, Place: kea.TargetMemory})
-	if st == nil {
-		return out
-	}
-	for k, e := range st.withMemory {
-		isStillLost := st.tombstones[k] == e
-		if isStillLost && k.SubnetID == sub.ID && sub.Prefix.Contains(e.IPAddress) {
-			out.Hosts = append(out.Hosts, e.content())
-		}
-	}
-	return out
-}
-
 func (e *entry) content() HostContent {
 	owner, marked := e.owner()
 	return HostContent{Device: e.Identifier, Addresses: e.Addresses(), Owner: owner, Marked: marked, Held: e.hold != nil}

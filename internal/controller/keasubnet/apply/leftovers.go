@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
@@ -41,6 +42,24 @@ func (l *leftovers) add(c mirror.Content) {
 	for _, lease := range c.Leases {
 		l.leased[lease.Subject()] = true
 	}
+}
+
+// addRecorded adds the reservations of this cluster's resources. Call it after add: such a reservation is not
+// unowned, even if Kea has it without an ownership marker.
+func (l *leftovers) addRecorded(all []decide.Reservation, cluster string) {
+	for _, r := range all {
+		owner := ownership.Owner{Cluster: cluster, Resource: r.Resource}
+		l.add(mirror.Content{Hosts: []mirror.HostContent{{Device: r.Device, Owner: owner, Marked: true}}})
+		delete(l.unmarked, r.Device.String())
+	}
+}
+
+// blockDeletion reports whether the leftovers keep a subnet from being deleted.
+func (l *leftovers) blockDeletion(confirmed bool) bool {
+	if len(l.marked) > 0 {
+		return true
+	}
+	return !confirmed && len(l.unmarked)+len(l.leased) > 0
 }
 
 // contentOf converts a server's reservations and leases to the mirror's form.

@@ -57,7 +57,8 @@ func (e *executor) readOutsideFromKea(ctx context.Context, s *servers.Server, su
 	return e.describeOutside(contentOf(hosts, leases)), nil
 }
 
-// describeOutside names the reservations and leases that the desired prefix excludes, or returns "".
+// describeOutside names the reservations and leases that the desired prefix excludes, or returns "". The
+// reservations of resources count even while the server lacks them.
 func (e *executor) describeOutside(c mirror.Content) string {
 	c.Hosts = slices.DeleteFunc(c.Hosts, func(h mirror.HostContent) bool {
 		return !slices.ContainsFunc(h.Addresses, e.desired.Excludes)
@@ -67,6 +68,10 @@ func (e *executor) describeOutside(c mirror.Content) string {
 	})
 	var left leftovers
 	left.add(c)
+	recorded := slices.DeleteFunc(slices.Clone(e.desired.Reservations), func(r decide.Reservation) bool {
+		return !slices.ContainsFunc(r.Addresses, e.desired.Excludes)
+	})
+	left.addRecorded(recorded, e.owner.Cluster)
 	// Unlike a deletion, a narrowing releases no hold: a hold lets the user undo the deletion of a resource.
 	held := listOf("held reservation", left.held)
 	return strings.Join(slices.Concat(left.lists(e.owner), held), ", ")

@@ -48,9 +48,13 @@ func TestContentOutsideNarrowerPrefix(t *testing.T) {
 		prepare func(*standalone)
 		// unseen means that no snapshot follows prepare.
 		unseen bool
+		// recorded is the address that a resource restores, or "".
+		recorded string
 		// want is a part of the error, or "" if the subnet is narrowed.
 		want string
 	}{
+		"LostHostInside":     {prepare: func(*standalone) {}, recorded: "10.5.0.10"},
+		"LostHostOutside":    {prepare: func(*standalone) {}, recorded: "10.5.1.10", want: "has 1 reservation (web/vm) outside"},
 		"HostInside":         {prepare: addHost(marker, "10.5.0.10")},
 		"HostWithoutAddress": {prepare: addHost(marker)},
 		"HostOutside":        {prepare: addHost(marker, "10.5.1.10"), want: "has 1 reservation (web/vm) outside"},
@@ -97,6 +101,10 @@ func TestContentOutsideNarrowerPrefix(t *testing.T) {
 
 				desired.Prefix = narrow
 				desired.Past.Subnet = kea.Subnet{ID: subnetID, Prefix: wide}
+				if tc.recorded != "" {
+					addresses := []netip.Addr{netip.MustParseAddr(tc.recorded)}
+					desired.Reservations = []decide.Reservation{{Resource: "web/vm", Device: device, Addresses: addresses}}
+				}
 				_, err = apply.Apply(t.Context(), fx.set, desired)
 				if (err == nil) != (tc.want == "") || !strings.Contains(fmt.Sprint(err), tc.want) {
 					t.Errorf("Apply returned %v, want %q", err, tc.want)

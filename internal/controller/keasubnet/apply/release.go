@@ -39,13 +39,23 @@ func Remains(ctx context.Context, set *servers.Set, desired decide.Desired) bool
 	return err != nil || len(own)+len(lost) > 0
 }
 
-// InUse reports whether a server had reservations or active leases under a subnet ID when it was last read.
-// Held reservations do not count.
-func InUse(set *servers.Set, id uint32) bool {
-	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
-		c := set.Mirror.Content(s.Name, id, time.Now())
-		return len(c.Leases) > 0 || slices.ContainsFunc(c.Hosts, func(h mirror.HostContent) bool { return !h.Held })
-	})
+// InUse reports whether the last known reservations and leases block the deletion of the resource's last subnet,
+// even if no server has that subnet. confirmed is described in Delete.
+func InUse(set *servers.Set, desired decide.Desired, confirmed bool) bool {
+	var left leftovers
+	for _, s := range set.All() {
+		left.add(set.Mirror.Content(s.Name, desired.Past.Subnet.ID, time.Now()))
+	}
+	left.addRecorded(desired.Reservations, set.Cluster)
+	return left.blockDeletion(confirmed)
+}
+
+// CheckReservationsKnown returns an error while a deletion must wait for the list of desired.Reservations.
+func CheckReservationsKnown(desired decide.Desired) error {
+	if desired.ReservationsUnknown == nil {
+		return nil
+	}
+	return fmt.Errorf("cannot delete the subnet, because %w: the provider tries again", desired.ReservationsUnknown)
 }
 
 // Delete deletes the subnet from all servers on which it belongs to the resource.
@@ -254,6 +264,9 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 	if err := left.check(prefix, e.owner, confirmed); err != nil {
 		return err
 	}
+	if err := CheckReservationsKnown(e.desired); err != nil {
+		return err
+	}
 	// The mirror can be a minute old, so read the servers too.
 	for _, o := range own {
 		hosts, err := o.server.Client().ReservationsIn(ctx, o.subnet.ID)
@@ -282,20 +295,19 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 	return left.check(prefix, e.owner, confirmed)
 }
 
-// knownLeftovers returns the content of the subnet according to the mirror. After a restart of Kea, the subnet
-// returns before its reservations, and must not seem empty meanwhile.
+// knownLeftovers returns the content of the subnet according to the mirror and the resources. After a restart of Kea,
+// the subnet returns before its reservations, and must not seem empty meanwhile.
 func (e *executor) knownLeftovers(subnets []ownedSubnet) (left leftovers) {
 	for _, o := range subnets {
 		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
-		left.add(e.set.Mirror.LostContent(o.server.Name, o.subnet))
 	}
+	left.addRecorded(e.desired.Reservations, e.owner.Cluster)
 	return left
 }
 
 // check returns an error if leftovers block the deletion.
 func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed bool) error {
-	needsConfirmation := !confirmed && len(l.unmarked)+len(l.leased) > 0
-	if len(l.marked) == 0 && !needsConfirmation {
+	if !l.blockDeletion(confirmed) {
 		return nil
 	}
 	return &InUseError{

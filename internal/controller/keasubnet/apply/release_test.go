@@ -3,6 +3,7 @@
 package apply_test
 
 import (
+	"errors"
 	"net/netip"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -71,26 +73,33 @@ func TestReleaseAfterRestart(t *testing.T) {
 	}
 }
 
-// TestReleaseBeforeReservationIsRestored deletes a subnet without leases while Kea lacks its only reservation.
+// TestReleaseBeforeReservationIsRestored deletes a subnet without leases while Kea lacks its only reservation. Only a
+// resource that restores the reservation blocks the deletion, whatever the mirror remembers.
 func TestReleaseBeforeReservationIsRestored(t *testing.T) {
 	owner := ownership.Owner{Cluster: "c1", Resource: "web/vm"}
 	restart := func(fx *standalone, _ kea.Reservation) { fx.kea.Restart() }
+	deleteByHand := func(fx *standalone, r kea.Reservation) { fx.kea.DropReservation(kea.TargetMemory, r) }
+	removeMarker := func(r *kea.Reservation) { r.UserContext = nil }
 	cases := map[string]struct {
 		change func(*kea.Reservation)
 		lose   func(*standalone, kea.Reservation)
-		blocks bool
+		// recorded means that a resource restores the reservation.
+		recorded bool
 	}{
-		"Restart": {lose: restart, blocks: true},
-		"Reload":  {lose: func(fx *standalone, _ kea.Reservation) { fx.kea.Reload() }, blocks: true},
+		"Restart": {lose: restart, recorded: true},
+		"Reload":  {lose: func(fx *standalone, _ kea.Reservation) { fx.kea.Reload() }, recorded: true},
 		"ResourceDeleted": {lose: func(fx *standalone, r kea.Reservation) {
 			fx.kea.Restart()
 			fx.advance(2 * interval)
 			subnet := func(string) kea.SubnetRef { return kea.SubnetRef{ID: r.SubnetID} }
 			fx.set.Mirror.Forget(mirror.Query{Device: r.Identifier, Subnet: subnet}, owner)
 		}},
-		"DeletedByHand": {lose: func(fx *standalone, r kea.Reservation) { fx.kea.DropReservation(kea.TargetMemory, r) }},
-		"HandMade":      {lose: restart, change: func(r *kea.Reservation) { r.UserContext = nil }},
-		"FormerPrefix":  {lose: restart, change: func(r *kea.Reservation) { r.IPAddress = netip.MustParseAddr("10.5.1.10") }},
+		"ResourceInAnotherSubnet":   {lose: restart},
+		"DeletedByHand":             {lose: deleteByHand},
+		"DeletedByHandWithResource": {lose: deleteByHand, recorded: true},
+		"HandMade":                  {lose: restart, change: removeMarker},
+		"AdoptedWithoutMarker":      {lose: func(*standalone, kea.Reservation) {}, change: removeMarker, recorded: true},
+		"FormerPrefix":              {lose: restart, change: func(r *kea.Reservation) { r.IPAddress = netip.MustParseAddr("10.5.1.10") }},
 		"Held": {lose: restart, change: func(r *kea.Reservation) {
 			r.UserContext = ownership.WithHold(r.UserContext, ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)})
 		}},
@@ -114,11 +123,62 @@ func TestReleaseBeforeReservationIsRestored(t *testing.T) {
 				fx.advance(2 * interval)
 				tc.lose(fx, r)
 				fx.advance(2 * interval)
+				if tc.recorded {
+					desired.Reservations = []decide.Reservation{{Resource: owner.Resource, Device: r.Identifier, Addresses: r.Addresses()}}
+				}
 
 				err := apply.Delete(t.Context(), fx.set, desired, false)
-				namesResource := err != nil && strings.Contains(err.Error(), "1 reservation (web/vm)")
-				if namesResource != tc.blocks || fx.has(id) != tc.blocks {
-					t.Errorf("Delete returned %v, and Kea has the subnet: %t; want a blocked deletion: %t", err, fx.has(id), tc.blocks)
+				namesResource := err != nil && strings.Contains(err.Error(), "which has 1 reservation (web/vm):")
+				if namesResource != tc.recorded || fx.has(id) != tc.recorded {
+					t.Errorf("Delete returned %v, and Kea has the subnet: %t; want a blocked deletion: %t", err, fx.has(id), tc.recorded)
+				}
+			})
+		})
+	}
+}
+
+// TestReleaseReservationsUnknown checks that not even a confirmation deletes a subnet whose resources cannot be listed.
+func TestReleaseReservationsUnknown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := newStandalone(t, keatest.Options{}, false)
+		desired, id := numbered(5)
+		fx.create(5)
+		desired.ReservationsUnknown = errors.New("the cache is not filled")
+
+		err := apply.Delete(t.Context(), fx.set, desired, true)
+		if !errors.Is(err, desired.ReservationsUnknown) || !fx.has(id) {
+			t.Errorf("Delete returned %v, and Kea has the subnet: %t; want a blocked deletion", err, fx.has(id))
+		}
+	})
+}
+
+// TestInUseWithConfirmation checks that a lost subnet is in use whenever its content would block the deletion.
+func TestInUseWithConfirmation(t *testing.T) {
+	marker := ownership.WithMark(nil, ownership.Owner{Cluster: "c2", Resource: "web/vm"}, nil)
+	for name, tc := range map[string]struct {
+		userContext     map[string]any
+		confirmed, want bool
+	}{
+		"HandMade":          {want: true},
+		"HandMadeConfirmed": {confirmed: true},
+		"MarkedConfirmed":   {userContext: marker, confirmed: true, want: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newStandalone(t, keatest.Options{}, false)
+				desired, id := numbered(5)
+				desired.Past.Subnet.ID = id
+				fx.create(5)
+				fx.kea.PutReservation(kea.TargetMemory, kea.Reservation{
+					SubnetID:    id,
+					Identifier:  kea.HWAddress("00:02:12:34:56:7d"),
+					IPAddress:   netip.MustParseAddr("10.5.0.10"),
+					UserContext: tc.userContext,
+				})
+				fx.advance(2 * interval)
+
+				if got := apply.InUse(fx.set, desired, tc.confirmed); got != tc.want {
+					t.Errorf("InUse(...): %t, want %t", got, tc.want)
 				}
 			})
 		})

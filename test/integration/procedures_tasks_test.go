@@ -185,18 +185,22 @@ func renumberUnderSameID(s *site) {
 	s.bootMachines(prefix)
 }
 
-// joinSubnets widens the site's subnet over a hand-written KeaSubnet that has a running machine.
+// joinSubnets widens the site's generated subnet over a hand-written KeaSubnet that has running machines.
 func joinSubnets(s *site) {
 	const upper, joined, address = "10.70.1.0/24", "10.70.0.0/23", "10.70.1.10"
 	other := s.createSubnet("upper", subnetParams{Subnet: upper, Pools: poolIn("10.70.1")})
 	s.awaitConditions(other, isReady, isSynced)
 	neighbor := s.createReadyReservation(s.newReservation("neighbor", reservationParams{Subnet: upper, HWAddress: mac, IPAddress: address}))
-	expectEqual(s.t, "the lease in the other subnet", awaitLeaseIn(s.t, s.relay, mac, "10.70.1.1").String(), address)
+	clients := newRunningClients(s.t, s.relay)
+	expectEqual(s.t, "the lease in the other subnet", clients.boot(mac, "10.70.1.1"), address)
+	clients.bootUnreserved(2, "10.70.0.1")
+	clients.bootUnreserved(2, "10.70.1.1")
+	oldID := *other.Status.AtProvider.SubnetID
 
 	s.patchSpec(other, `{"managementPolicies": ["Observe"]}`)
 	s.awaitConditions(other, isSynced)
 	s.updateNetworkStatus(s.getNetworkNamespace(), joined)
-	s.sendCommand("subnet4-del", jsonObject{"id": *other.Status.AtProvider.SubnetID})
+	s.deleteSubnetByHand(s.kea.URL, oldID)
 	s.awaitSnapshots(2) // A widening before the next snapshot would wait for mirror.SubnetGrace.
 	s.deleteObjectAndWait(other)
 
@@ -204,11 +208,9 @@ func joinSubnets(s *site) {
 	updateObject(s.fixture, neighbor, inSubnet(joined))
 	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(joined))
 
-	s.awaitConditions(neighbor, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "lease4-del"))
-	s.sendCommand("lease4-del", jsonObject{"ip-address": address})
-	if err := s.relay.Renew(mac, addr(address), testenv.Patience); err != nil {
-		s.t.Errorf("the machine of the other subnet cannot renew its lease: %v", err)
-	}
+	s.moveLeases(s.kea.URL, oldID, joined)
+	s.awaitConditions(neighbor, isReady, isSynced, leaseConfirmed(corev1.ConditionTrue, "", ""))
+	clients.expectRenewals("after the join")
 }
 
 func retireSubnet(s *site) {

@@ -69,6 +69,7 @@
 //	relayedSite       one Kea with a relay (fixture_dhcp_test.go)
 //	lifecycleFixture  a case that runs for every kind of resource (lifecycle_fixture_test.go)
 //	site              a running network for the procedures in docs (procedures_site_test.go)
+//	pairSite          a pair with renewing clients, for the same purpose (procedures_pair_fixture_test.go)
 //	failingSite       a running network that a test breaks, or that must raise no alarm (failures_site_test.go)
 //
 // A test that stops the provider or needs other flags gets its own cluster from borrowCluster. A test

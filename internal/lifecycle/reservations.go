@@ -22,6 +22,9 @@ type RecordedReservation struct {
 	Subnet    kea.Subnet
 	Device    kea.Identifier
 	Addresses []netip.Addr
+	Options   []kea.OptionData
+	// Deleted means that the resource is being deleted.
+	Deleted bool
 }
 
 // IsIn reports whether the reservation can be restored in a subnet. The ID does not suffice, because an ID outlives

@@ -99,6 +99,7 @@ func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 		ConfigurationErr: r.ConfigurationErr,
 		UnreadableRows:   r.UnreadableRows,
 		Unparsable:       r.Unparsable,
+		Oversized:        r.Oversized,
 		Disabled:         s.loop.lastStatus.Disabled,
 		SocketErrors:     s.loop.lastStatus.SocketErrors,
 		Packets:          s.currentStatus().Packets,

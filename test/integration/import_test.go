@@ -231,6 +231,9 @@ func TestImportOversizedReservation(t *testing.T) {
 			expectEqual(t, "the number of manifests", len(parseObjects(t, partial.stdout)), 2)
 			expectContains(t, "the notes", partial.stderr, "skipped: 1 reservation on server kea1", "more than 10 MiB", "the import is incomplete")
 			expectEqual(t, "whether the notes blame Kea's version", strings.Contains(partial.stderr, "supported version"), false)
+			if hooks == nil {
+				expectContains(t, "the report of doctor", runProgram(t, 0, "", "doctor", "--kea-url", k.URL, "-o", "json").stdout, "more than 10 MiB")
+			}
 		})
 	}
 }

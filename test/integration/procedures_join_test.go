@@ -100,7 +100,6 @@ func TestJoinProcedure(t *testing.T) {
 		n.patchSpec(upper, `{"managementPolicies": ["Observe"]}`)
 		n.awaitConditions(upper, isSynced)
 		s.deleteSubnetByHand(n.kea.URL, oldID)
-		n.awaitSnapshots(2)
 		n.deleteObjectAndWait(upper)
 
 		n.updateFields(lower, jsonObject{"subnet": nets.joined, "pools": []jsonObject{lowerPool, upperPool}})

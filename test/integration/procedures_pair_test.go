@@ -152,7 +152,6 @@ func joinSubnetsOnPair(s *pairSite) {
 	for _, server := range s.servers {
 		s.deleteSubnetByHand(server.URL, oldID)
 	}
-	s.awaitSnapshots(2 * len(s.servers))
 	s.deleteObjectAndWait(other)
 
 	updateObject(s.fixture, s.subnet, func(n *v1alpha1.KeaSubnet) {

@@ -201,7 +201,6 @@ func joinSubnets(s *site) {
 	s.awaitConditions(other, isSynced)
 	s.updateNetworkStatus(s.getNetworkNamespace(), joined)
 	s.deleteSubnetByHand(s.kea.URL, oldID)
-	s.awaitSnapshots(2) // A widening before the next snapshot would wait for mirror.SubnetGrace.
 	s.deleteObjectAndWait(other)
 
 	s.awaitSubnetWithPrefix(joined)

@@ -59,5 +59,7 @@ func (*kind) RecordedReservation(r lifecycle.Resource) (lifecycle.RecordedReserv
 		Subnet:    kea.Subnet{ID: convert.SubnetID(mg.Status.SubnetID), Prefix: prefix},
 		Device:    mg.Device,
 		Addresses: mg.Status.Addresses,
+		Options:   past.LastObserved.OptionData,
+		Deleted:   meta.WasDeleted(r),
 	}, true
 }

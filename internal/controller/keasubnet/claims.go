@@ -56,6 +56,17 @@ func claimsOfOthers(all lifecycle.Finder, rivals lifecycle.Rivals) func(kea.Subn
 	}
 }
 
+// hasWideningNeighbor reports whether another resource waits to widen its subnet over a prefix.
+func hasWideningNeighbor(all lifecycle.Finder, rivals lifecycle.Rivals, prefix netip.Prefix) bool {
+	isNeighbor := func(other lifecycle.Resource) bool {
+		past := pastOf(other)
+		return past.HasClaim && !past.Subnet.Prefix.Overlaps(prefix) && rivals.HasClaim(other)
+	}
+	return slices.ContainsFunc(widerPrefixes(prefix), func(wider netip.Prefix) bool {
+		return slices.ContainsFunc(all.With(mirror.ConfigTopic(wider)), isNeighbor)
+	})
+}
+
 // Published implements lifecycle.Publisher.
 func (k *kind) Published(r lifecycle.Resource) []mirror.Topic {
 	past := pastOf(r)

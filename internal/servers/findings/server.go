@@ -59,9 +59,10 @@ type Server struct {
 	// Hosts contains the reservations of each store.
 	Hosts map[kea.OperationTarget][]kea.Host
 	// UnreadableRows lists the rows that Kea cannot read. Unparsable is the number of reservations
-	// and leases that the provider cannot parse.
+	// and leases that the provider cannot parse, which includes the Oversized reservations.
 	UnreadableRows []*kea.UnreadableError
 	Unparsable     int
+	Oversized      int
 	HostsErr       error
 	// DatabaseErr is why Hosts lacks the hosts-database, although HostsErr is nil.
 	DatabaseErr error

@@ -158,11 +158,19 @@ func isOwned(h *kea.Host) bool {
 // changes with the leases.
 func checkUnreadable(s *Server) []Finding {
 	var out []Finding
-	if s.Unparsable > 0 {
+	if s.Oversized > 0 {
+		out = append(out, Finding{
+			Severity: Warning,
+			Message:  "some host reservations are too large and are ignored",
+			Items:    []string{Count(s.Oversized, "reservation")},
+			Remedy:   kea.ErrHostTooLarge.Error(),
+		})
+	}
+	if malformed := s.Unparsable - s.Oversized; malformed > 0 {
 		out = append(out, Finding{
 			Severity: Warning,
 			Message:  "some host reservations or leases cannot be parsed and are ignored",
-			Items:    []string{Count(s.Unparsable, "item")},
+			Items:    []string{Count(malformed, "item")},
 			Remedy:   "check that the URL points to a supported version of " + s.Family.Daemon(),
 		})
 	}

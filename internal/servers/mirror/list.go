@@ -32,7 +32,7 @@ func (m *Mirror) AllHosts(name string) map[kea.OperationTarget][]kea.Host {
 	return out
 }
 
-// ReservationsIn returns the reservations that a server stores under a subnet ID, sorted by address.
+// ReservationsIn returns the reservations that a server stores under a subnet ID, in no particular order.
 func (m *Mirror) ReservationsIn(name string, subnetID uint32) (out []kea.Reservation) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -47,9 +47,6 @@ func (m *Mirror) ReservationsIn(name string, subnetID uint32) (out []kea.Reserva
 			}
 		}
 	}
-	slices.SortFunc(out, func(a, b kea.Reservation) int {
-		return cmp.Or(a.IPAddress.Compare(b.IPAddress), a.Identifier.Compare(b.Identifier))
-	})
 	return out
 }
 

@@ -32,6 +32,15 @@ type InUseError struct {
 // Error names the reservations and leases, and the remedies.
 func (e *InUseError) Error() string { return e.obstacle + ": " + e.toDelete + ". " + e.toKeep }
 
+// advise completes the remedies for a deleted resource.
+func (e *InUseError) advise(desired decide.Desired) {
+	e.toKeep = howToKeep(desired)
+	if desired.IsJoined {
+		e.toDelete = fmt.Sprintf(`another %s waits to be widened over this subnet, so follow "Joining two subnets" in the manual, `+
+			"and the machines keep their addresses", decide.KindOf(desired.Prefix))
+	}
+}
+
 // Remains reports whether Delete has work to do. It is true until every server has confirmed that
 // the subnet is gone, so it is also true after an error, which Delete then reports.
 func Remains(ctx context.Context, set *servers.Set, desired decide.Desired) bool {
@@ -81,7 +90,7 @@ func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confi
 				}
 			}
 			if inUse, ok := errors.AsType[*InUseError](err); ok {
-				inUse.toKeep = howToKeep(desired)
+				inUse.advise(desired)
 			}
 			return err
 		}

@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,16 +109,24 @@ func (e *executor) readView(ctx context.Context, s *servers.Server, v *decide.Vi
 // readReservations returns decide.View.Reservations for a server.
 func (e *executor) readReservations(ctx context.Context, v decide.View, id uint32, source listSource) ([]kea.Reservation, error) {
 	known := e.set.Mirror.ReservationsIn(v.Server, id)
-	s := e.server(v.Server)
-	if s == nil || v.Config == nil || source == fromMirror {
-		return known, nil
+	for _, recorded := range e.desired.Reservations {
+		r := kea.Reservation{Identifier: recorded.Device, OptionData: recorded.Options}
+		r.SetAddresses(recorded.Addresses...)
+		known = append(known, r)
 	}
-	// The mirror can be a minute old, so read the server before the write.
-	current, err := s.Client().ReservationsIn(ctx, id)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the reservations in %s from server %s: %w", v.Config.Prefix, s.Name, err)
+	if s := e.server(v.Server); s != nil && v.Config != nil && source == fromKea {
+		// The mirror can be a minute old, so read the server before the write.
+		current, err := s.Client().ReservationsIn(ctx, id)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the reservations in %s from server %s: %w", v.Config.Prefix, s.Name, err)
+		}
+		known = append(known, current...)
 	}
-	return append(known, current...), nil
+	// A refusal names the first reservation, and its message must not vary.
+	slices.SortFunc(known, func(a, b kea.Reservation) int {
+		return cmp.Or(a.IPAddress.Compare(b.IPAddress), a.Identifier.Compare(b.Identifier))
+	})
+	return known, nil
 }
 
 // addContext adds the subnet's current and desired shared network to a view, and a sample of the

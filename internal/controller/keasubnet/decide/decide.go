@@ -185,7 +185,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		f = s.unwritable(p.Steps)
 		if f == nil {
 			p.State = Pending
-			p.NeedsReservations = s.desired.Narrows() || slices.ContainsFunc(s.available, s.changesIgnoredPools)
+			p.NeedsReservations = s.needsReservations()
 			return p
 		}
 	}

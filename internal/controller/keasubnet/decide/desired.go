@@ -49,10 +49,12 @@ type Desired struct {
 	ForeignOwnerIsDeleted func(resource string, subnetID uint32) bool
 	// Claims returns the claims of other resources that may conflict with a subnet's prefix or ID. It may be nil.
 	Claims func(kea.Subnet) []Claim
-	// Reservations are the reservations that resources restore in the subnet. They are set only while the subnet is being
-	// deleted or narrowed. ReservationsUnknown explains why they cannot be listed, or is nil.
+	// Reservations are the reservations that resources restore in the subnet. ReservationsUnknown explains why they
+	// cannot be listed, or is nil.
 	Reservations        []Reservation
 	ReservationsUnknown error
+	// IsJoined means that the resource is being deleted, and that another resource waits to widen its subnet over this one.
+	IsJoined bool
 	// Generated means that the resource was generated for a NetworkNamespace.
 	Generated bool
 	// NoSuccessorPossible is lifecycle.Scope.NoSuccessorPossible.
@@ -71,6 +73,7 @@ type Reservation struct {
 	Resource  string
 	Device    kea.Identifier
 	Addresses []netip.Addr
+	Options   []kea.OptionData
 }
 
 // PastForPlan contains the part of a resource's past that a plan depends on.

@@ -3,6 +3,7 @@
 package decide
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 
@@ -67,6 +68,23 @@ func checkHarms(s *situation) *finding {
 		}
 	}
 	return newHarm(s.sharedPoolHarms(s.poolsBefore), s.sharedPoolHarms(s.poolsAfter))
+}
+
+// needsReservations reports whether a plan can harm the subnet's reservations.
+func (s *situation) needsReservations() bool {
+	if s.desired.ObserveOnly {
+		return false
+	}
+	return s.desired.Narrows() || slices.ContainsFunc(s.available, s.changesIgnoredPools)
+}
+
+// checkReservationsKnown delays a plan that can harm reservations until the resources are loaded.
+func checkReservationsKnown(s *situation) *finding {
+	unknown := s.desired.ReservationsUnknown
+	if unknown == nil || !s.needsReservations() {
+		return nil
+	}
+	return &finding{AwaitingServer, fmt.Sprintf("cannot check the subnet's reservations, because %v: the provider tries again", unknown)}
 }
 
 // newHarm returns the finding for the first harm that only the warnings after a plan contain, or nil.

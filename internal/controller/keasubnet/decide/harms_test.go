@@ -215,6 +215,14 @@ func TestEditBesideHarm(t *testing.T) {
 	}
 }
 
+func TestSpecialAddressThatKeaSkips(t *testing.T) {
+	t.Parallel()
+	tc := harmCase{spec: kea.SubnetConfig{Pools: poolBetween(0, 255)}}
+	v := tc.view(nil)
+	v.Configuration.ExcludesFirstLast = true
+	expectRefusal(t, decide.Decide([]decide.View{v}, tc.desired(), me), "")
+}
+
 func TestUndefinedClassHarmsExistingSubnet(t *testing.T) {
 	t.Parallel()
 	tc := harmCase{spec: kea.SubnetConfig{ClientClasses: []string{"typo"}}}

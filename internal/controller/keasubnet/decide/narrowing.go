@@ -68,9 +68,6 @@ func checkNarrowing(s *situation) *finding {
 			}
 		}
 	}
-	if unknown := s.desired.ReservationsUnknown; unknown != nil {
-		return &finding{AwaitingServer, fmt.Sprintf("%s, because %v: the provider tries again", cannotNarrow, unknown)}
-	}
 	return nil
 }
 

@@ -4,6 +4,7 @@ package decide
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -41,7 +42,8 @@ type View struct {
 	Left string
 	// Outside names the reservations and leases that a narrower prefix would exclude, or is "".
 	Outside string
-	// Reservations contains the subnet's reservations. It is filled only for a plan with NeedsReservations.
+	// Reservations contains the subnet's reservations, including Desired.Reservations. It is filled only for a plan with
+	// NeedsReservations.
 	Reservations []kea.Reservation
 }
 
@@ -51,6 +53,11 @@ func (v *View) All() []kea.Subnet {
 		return v.Subnets
 	}
 	return v.AllSubnets
+}
+
+// neverLeases reports whether exclude-first-last-24 keeps the server from leasing an address of a pool.
+func (v *View) neverLeases(a netip.Addr) bool {
+	return v.Configuration != nil && v.Configuration.ExcludesFirstLast && kea.IsFirstOrLast(a)
 }
 
 // A Sample is the ha-server-name of a subnet. The zero value is no sample.

@@ -178,7 +178,7 @@ func (s *situation) networkWarnings(v *View) []Warning {
 func specialAddressWarnings(f form) (out []Warning) {
 	for _, p := range f.Pools {
 		for _, a := range []netip.Addr{p.Range.First, p.Range.Last} {
-			if kea.WhyUnusable(f.Prefix, a) == "" {
+			if kea.WhyUnusable(f.Prefix, a) == "" || f.on.neverLeases(a) {
 				continue
 			}
 			w := Warning{Reason: reasonPoolAddresses}

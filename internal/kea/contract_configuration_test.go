@@ -88,6 +88,7 @@ func contractConfiguration(t *testing.T, st stand) {
 		Identifiers:       []string{"hw-address", "duid", "circuit-id", "client-id"},
 		AddressesUnique:   true,
 		NetworkMembers:    members,
+		Parents:           map[string]kea.Parent{"": {}, "shared": {}},
 		SameHAServerNames: true,
 		Subnets: map[uint32]kea.ConfiguredSubnet{
 			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsInSubnet: true},
@@ -109,6 +110,7 @@ func contractConfiguration(t *testing.T, st stand) {
 		HostDatabases:     databases,
 		Identifiers:       []string{"hw-address", "flex-id"},
 		NetworkMembers:    members,
+		Parents:           map[string]kea.Parent{"": {}, "shared": {ReservationsOutOfPool: true}},
 		SameHAServerNames: true,
 		Subnets: map[uint32]kea.ConfiguredSubnet{
 			subnetA: {

@@ -141,7 +141,7 @@ func FuzzSubnets(f *testing.F) {
 			t.Errorf("got %v and %v", err1, err2)
 		}
 		membership := cmp.Options{
-			cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses", "NetworkMembers"),
+			cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses", "NetworkMembers", "Parents"),
 			cmpopts.IgnoreFields(kea.LeaseRules{}, "SharedNetwork"),
 		}
 		if diff := cmp.Diff(alone, shared, compare, membership); err1 == nil && diff != "" {

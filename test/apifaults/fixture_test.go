@@ -73,7 +73,8 @@ func newFixture(t *testing.T, of *kind, servers int) *fixture {
 		WithObjects(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: "pc"}}).
 		Build()
 	for range servers {
-		k := keatest.NewOffline(t, keatest.Options{DHCPv6: of.family == kea.DHCPv6})
+		// Only servers that share their leases may have a common pool.
+		k := keatest.NewOffline(t, keatest.Options{DHCPv6: of.family == kea.DHCPv6, LeaseDatabaseHost: "leases.example.com"})
 		for _, r := range fx.foreignReservations() {
 			k.PutReservation(kea.TargetMemory, r)
 		}

@@ -30,8 +30,8 @@ const (
 	// or the subnet is restricted to a class that Kea assigns only after it has selected a subnet.
 	// Define the class in Kea, correct its name, or move it from the subnet to the pools.
 	ReasonUndefinedClass xpv2.ConditionReason = "UndefinedClass"
-	// ReasonRouterAddress means that a router lies inside a pool or outside the subnet, that only
-	// pools have a router, or that a reservation uses a router's address. Change the router, the
+	// ReasonRouterAddress means that a router lies inside a pool, lies outside the subnet or is
+	// set only in pools, or that a reservation uses a router's address. Change the router, the
 	// pool or the reserved address.
 	ReasonRouterAddress xpv2.ConditionReason = "RouterAddress"
 	// ReasonOptionProblem means that clients do not receive a DHCP option as it is written,

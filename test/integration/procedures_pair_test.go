@@ -136,6 +136,7 @@ func (s *pairSite) stopForMaintenance(n int) {
 
 	server.Stop()
 	s.awaitServerDown(n)
+	s.runShell(s.getManualCode("several-servers.md", "haState", "/default", "/"+s.namespace, "kea1", partner.name, "=hot-standby", "=partner-down"))
 	s.clients.expectRenewals("while " + server.name + " is stopped")
 }
 

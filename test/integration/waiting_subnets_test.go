@@ -157,6 +157,23 @@ func TestWaitingSubnetAfterReload(t *testing.T) {
 	})
 }
 
+// TestWaitingSubnetFromFile restarts a Kea whose file has the adopted subnet with its earlier, narrower prefix.
+func TestWaitingSubnetFromFile(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family)
+		n.connectToKea(n.kea, "", "")
+		w := newNarrowing(n)
+		w.startWaitingChange(waitingDeletion)
+
+		w.kea.Restart(t)
+
+		w.awaitPrefixInKea(w.widerPrefix())
+		w.awaitReservedAddress(outsideMachine, w.outsideAddress())
+		w.awaitConditions(w.subnet, waitingDeletion.isBlocked(lifecycle.Name(w.outside)))
+	})
+}
+
 // TestDeleteSubnetAfterOrphanIsLost deletes a subnet that has lost an orphaned reservation in a restart of Kea. The
 // orphan's marker names a resource that now reserves an address for the same device in another subnet.
 func TestDeleteSubnetAfterOrphanIsLost(t *testing.T) {

@@ -203,9 +203,8 @@ func (e *external) handOver() lifecycle.HandOver {
 	}
 }
 
-// missingForClients reports whether a server has lost the subnet of a deleted resource while reservations or
-// leases block the deletion. The servers restore such a subnet by themselves, unless the provider has
-// restarted too. It returns an error if the subnet is lost, and its reservations are unknown.
+// missingForClients reports whether a server has lost the subnet of a deleted resource, or its settings, while
+// reservations or leases block the deletion. It returns an error if the subnet is lost, and its reservations are unknown.
 func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource) (bool, error) {
 	if !e.toRelease().Past.Managed {
 		return false, nil
@@ -219,7 +218,7 @@ func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource)
 	return false, nil
 }
 
-// canRestore reports whether a server does not serve the subnet, and the resource may restore it there.
+// canRestore reports whether a server lacks the subnet or its settings, and the resource may restore them there.
 func (e *external) canRestore(ctx context.Context, mg lifecycle.Resource) bool {
 	p, err := e.plan(ctx)
 	if err != nil || e.desired.NoCreate {
@@ -228,11 +227,18 @@ func (e *external) canRestore(ctx context.Context, mg lifecycle.Resource) bool {
 	if p.Observed != nil && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
 		return false // The plan can also change the servers that have the subnet.
 	}
-	return slices.ContainsFunc(p.Steps, resumesService)
+	return slices.ContainsFunc(p.Steps, e.isRestoreStep)
 }
 
-// resumesService reports whether a step concerns a server that lacks the subnet, or that has it closed.
-func resumesService(step decide.Step) bool { return step.Old == nil || decide.IsClosed(*step.Old) }
+// isRestoreStep reports whether a deleted resource needs a step, for example because Kea has loaded older settings from
+// its file. A subnet with another marker does not count, or two deleted resources would take it from each other.
+func (e *external) isRestoreStep(step decide.Step) bool {
+	if step.Old == nil || decide.IsClosed(*step.Old) {
+		return true
+	}
+	owner, marked := ownership.MarkOf(step.Old.UserContext)
+	return !marked || owner == ownership.Owner{Cluster: e.scope.Servers.Cluster, Resource: e.desired.Resource}
+}
 
 // restores reports whether a plan restores the subnet from the status.
 func (e *external) restores(p decide.Plan) bool {

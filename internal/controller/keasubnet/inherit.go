@@ -62,8 +62,7 @@ func (e *external) hasTakenOver(other lifecycle.Resource) bool {
 	return isGenerated(other) && pastOf(other).Managed && e.scope.MayTakeOver(other, e.desired.Prefix)
 }
 
-// keep restores the subnet of a resource that waits for its owner, and returns why the resource stays. It writes
-// only if a server does not serve the subnet. Otherwise, two deleted resources would take it from each other.
+// keep restores the subnet of a resource that waits for its owner, and returns why the resource stays.
 func (e *external) keep(ctx context.Context, mg lifecycle.Resource) error {
 	unconfirmed := fmt.Errorf("%w, where it also deletes hand-made reservations in the subnet", e.scope.Unconfirmed)
 	mayWrite := lifecycle.Allows(mg, xpv2.ManagementActionCreate) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
@@ -74,7 +73,7 @@ func (e *external) keep(ctx context.Context, mg lifecycle.Resource) error {
 	if err != nil {
 		return fmt.Errorf("cannot check that Kea still has the subnet: %w", err)
 	}
-	if slices.ContainsFunc(p.Steps, resumesService) {
+	if slices.ContainsFunc(p.Steps, e.isRestoreStep) {
 		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
 			return fmt.Errorf("cannot restore the subnet: %w", err)
 		}

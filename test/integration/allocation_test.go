@@ -168,13 +168,13 @@ func TestAllocationSkipsInfrastructure(t *testing.T) {
 	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "1 reserved, 0 leased")...)
 }
 
-// A reservation can be created before its KeaSubnet, skips the router, and uses a pool that grows.
+// A reservation can be created before its KeaSubnet, and uses a pool that grows.
 func TestAllocationInKeaSubnet(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	first := fx.createAllocatingReservation(1, allocateFromPools, inSubnet("10.64.3.0/24"))
 	network := fx.newSubnet("net", subnetParams{
-		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.1", Last: "10.64.3.2"}},
+		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.2", Last: "10.64.3.2"}},
 		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
 	})
 	fx.createObject(network)

@@ -17,7 +17,7 @@ var postgresOnce struct {
 }
 
 // createDatabase creates an empty hosts-database on the PostgreSQL server that all tests share.
-func createDatabase(t *testing.T) *testenv.Postgres {
+func createDatabase(t testing.TB) *testenv.Postgres {
 	t.Helper()
 	postgresOnce.Lock()
 	defer postgresOnce.Unlock()

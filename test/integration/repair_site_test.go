@@ -93,7 +93,12 @@ func (s *repairSite) startServers(family kea.Family, setup repairSetup) (entries
 	case pairWithBackup:
 		started = testenv.StartKeaPairWithBackup(s.t, first, s.addServer(family), s.addServer(family))
 	case twoWithoutHA:
-		started = append(started, testenv.StartKea(s.t, first), testenv.StartKea(s.t, s.addServer(family)))
+		leases := createDatabase(s.t) // Servers without common leases get no generated subnet, because it has a pool.
+		for _, o := range []testenv.KeaOptions{first, s.addServer(family)} {
+			o.Hooks = append(o.Hooks, testenv.HookPgSQL)
+			o.Extra["lease-database"] = leases.HostsDatabase(nil)
+			started = append(started, testenv.StartKea(s.t, o))
+		}
 	case singleServer, withHostsDatabase:
 		started = append(started, testenv.StartKea(s.t, first))
 	}

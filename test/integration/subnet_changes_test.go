@@ -104,8 +104,12 @@ func TestSubnetObstacles(t *testing.T) {
 	phones.Extra = jsonObject{"option-data": []jsonObject{{"code": optionVendor, "csv-format": false, "data": vendorData}}}
 	floor.SharedNetwork = "floor-1"
 	o1 := testenv.KeaOptions{Subnets: []testenv.Subnet{of(70, "10.70.0.0/16"), of(5, "10.71.0.0/24"), phones, floor}}
-	relay.Configure(0, &o1)
 	o2 := testenv.KeaOptions{Subnets: []testenv.Subnet{of(7, "10.71.0.0/24"), of(99, "10.99.0.0/24")}, Postgres: createDatabase(t)}
+	// The servers share their leases, so that kea2 may get the pool of phones.
+	o1.Hooks = []string{testenv.HookPgSQL, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds}
+	o1.Extra = jsonObject{"lease-database": o2.Postgres.HostsDatabase(nil)}
+	o2.Extra = jsonObject{"lease-database": o2.Postgres.HostsDatabase(nil)}
+	relay.Configure(0, &o1)
 	second := newMember(t, "kea2", testenv.StartKea(t, o2), o2)
 	left := kea.Reservation{SubnetID: 99, Identifier: kea.HWAddress(mac), IPAddress: addr("10.99.0.10")}
 	if err := errors.Join(second.keaClient.AddReservation(t.Context(), kea.TargetDatabase, left), second.keaClient.DeleteSubnet(t.Context(), 99)); err != nil {

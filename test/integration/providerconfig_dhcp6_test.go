@@ -154,8 +154,8 @@ func TestDHCP6Servers(t *testing.T) {
 	fx.awaitDeletion(config)
 }
 
-// rulesBeforeDHCP6 returns the rules of the ClusterRole provider-kea without KeaReservation6s.
-func rulesBeforeDHCP6(t *testing.T) []rbacv1.PolicyRule {
+// rulesWithoutDHCP6 returns the rules of the ClusterRole provider-kea without KeaReservation6s.
+func rulesWithoutDHCP6(t *testing.T) []rbacv1.PolicyRule {
 	t.Helper()
 	rules := clusterRole(t).Rules
 	for i := range rules {
@@ -166,10 +166,10 @@ func rulesBeforeDHCP6(t *testing.T) []rbacv1.PolicyRule {
 	return rules
 }
 
-// testDHCP6AfterUpgrade starts with a provider that has neither the CRD of KeaReservation6 nor any
+// testDHCP6EnabledLater starts with a provider that has neither the CRD of KeaReservation6 nor any
 // permission for it. The provider must ignore DHCPv6 until spec.dhcp6 is set, and then serve the
 // kind without a restart.
-func (c *cluster) testDHCP6AfterUpgrade(fx *fixture) {
+func (c *cluster) testDHCP6EnabledLater(fx *fixture) {
 	c.t.Helper()
 	// Deleting a configuration lists every kind, first without the CRD and then without permission.
 	deleteUnusedConfig := func() {

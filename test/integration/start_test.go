@@ -51,15 +51,14 @@ func TestStart(t *testing.T) {
 	nc := fx.newNetworkConfiguration("vm02", otherMAC)
 	fx.createObject(nc)
 
-	c.grantPermissions("provider-kea", rulesBeforeDHCP6(t)...)
+	c.grantPermissions("provider-kea", rulesWithoutDHCP6(t)...)
 	fx.awaitConditions(config, isReady)
 	fx.awaitConditions(r, isReady, isSynced)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.awaitHost(mac, "10.123.0.50")
 	fx.awaitHost(otherMAC, "10.123.0.110")
 
-	c.testDHCP6AfterUpgrade(fx)
-	c.testOldUsages()
+	c.testDHCP6EnabledLater(fx)
 
 	// Deleting the CRD deletes all KeaReservations, and leaves their reservations in Kea.
 	c.uninstallCRD(reservationCRD)
@@ -75,6 +74,8 @@ func TestStart(t *testing.T) {
 	c.startProvider()
 	fx.awaitDeletion(crd)
 	awaitKeaContent(t, fx.keaClient, subnet, "10.123.0.50", "10.123.0.110")
+
+	c.testOldUsages()
 }
 
 // awaitRevisionEvent waits for a warning about the provider's revision.

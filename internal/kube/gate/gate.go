@@ -131,8 +131,8 @@ func (g *Gate) AddWhileServed(p Part) {
 	g.AlsoReport(p.Need)
 }
 
-// AddOnce adds a part whose Run only starts something that outlives the CRDs, such as a controller
-// in the manager. Run is retried until it succeeds once. Call AddOnce before the manager starts.
+// AddOnce adds a part whose Run is retried until it succeeds once. Run may start something that outlives
+// the CRDs, such as a controller in the manager. Call AddOnce before the manager starts.
 func (g *Gate) AddOnce(p Part) {
 	p.once = true
 	g.AddWhileServed(p)

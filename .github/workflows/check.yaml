@@ -21,7 +21,7 @@ jobs:
     container: {image: "golang:1.26-trixie", options: --init --privileged --cgroupns=host}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {fetch-depth: 0, persist-credentials: false} # the end-to-end test builds the released version
+        with: {fetch-depth: 0, persist-credentials: false} # the end-to-end test builds earlier versions
       - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 zstd
       - id: go
         run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"

@@ -52,7 +52,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 
 // parseSettings combines the variables with the flags.
 func (f *targetFlags) parseSettings(flags environment.Flags) (environment.Settings, connection.DialSettings, error) {
-	settings, err := environment.ParseWithFlags(os.Getenv, connection.ReadFile, flags)
+	settings, err := environment.ParseWithFlags(os.Getenv, connection.ReadSecretFile, flags)
 	if err != nil {
 		return settings, connection.DialSettings{}, err
 	}

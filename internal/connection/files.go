@@ -3,8 +3,10 @@
 package connection
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 )
 
@@ -25,6 +27,16 @@ func ReadFile(name string) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
 	if len(data) > maxFileSize {
 		return nil, tooLarge(name)
+	}
+	return data, err
+}
+
+// ReadSecretFile is ReadFile for a password or a key. The error omits the file's name, because a user may have given
+// the secret instead.
+func ReadSecretFile(name string) ([]byte, error) {
+	data, err := ReadFile(name)
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		return nil, fmt.Errorf("%w: give the path of a readable file, not its content", failed.Err)
 	}
 	return data, err
 }

@@ -33,7 +33,7 @@ func providerChange(fx *fixture) {
 	}
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
 	until(fx, nc, "the removal to wait", removalsHeld)
-	fx.change(nn, func() { nn.Annotations = map[string]string{annotationConfirmRemovals: "true"} })
+	fx.change(nn, func() { nn.Annotations = map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"} })
 	fx.untilGone(fx.childKey(nc, "02:00:00:00:09:01"))
 }
 

@@ -148,7 +148,7 @@ var networkEdits = map[string]networkEdit{
 	"ConfigWithoutDHCPv6":  setAnnotation(network.AnnotationProviderConfig, "ClusterProviderConfig/alias-ipv4"),
 	"AllocateRemoved":      removeAnnotation(v1alpha1.AnnotationKeyAllocate),
 	"AllocateAdded":        editNetwork(Allocating),
-	"RemovalsConfirmed":    setAnnotation(annotationConfirmRemovals, "true"),
+	"RemovalsConfirmed":    setAnnotation(v1alpha1.AnnotationKeyConfirmRemovals, "true"),
 
 	"AddedOther":          addNetwork(sparePrefix, 40, Allocating),
 	"AddedWithSameVLAN":   addNetwork(sparePrefix, 20, Allocating),

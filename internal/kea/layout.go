@@ -16,8 +16,14 @@ type Layout struct {
 	Infrastructure []netip.Addr
 	// OutOfPool is reservations-out-of-pool, or nil if the subnet inherits the value.
 	OutOfPool *bool
-	// ExcludesFirstLast is Configuration.ExcludesFirstLast.
+	// ExcludesFirstLast is the result of [Configuration.ExcludesFirstLastIn]. Only the mirror sets it.
 	ExcludesFirstLast bool
+}
+
+// ExcludesFirstLastIn reports whether exclude-first-last-24 applies to a subnet. Kea ignores the flag in a subnet that is
+// narrower than a /24 (TestExcludesFirstLast).
+func (c *Configuration) ExcludesFirstLastIn(subnet netip.Prefix) bool {
+	return c.ExcludesFirstLast && subnet.Bits() <= 24
 }
 
 // IsFirstOrLast reports whether an address ends in .0 or .255, so that exclude-first-last-24 applies to it.
@@ -67,7 +73,7 @@ func (l *Layout) add(addresses [][4]byte) {
 // Layout returns the layout of a subnet with the values that it inherits, and whether the
 // configuration contains the subnet.
 func (c *Configuration) Layout(subnetID uint32) (Layout, bool) {
-	out := Layout{ExcludesFirstLast: c.ExcludesFirstLast}
+	var out Layout
 	sub, ok := c.Subnets[subnetID]
 	if !ok {
 		out.Infrastructure = slices.Clone(c.ServerAddresses)

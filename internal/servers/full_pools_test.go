@@ -9,6 +9,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/servers/allocation"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -60,6 +61,29 @@ func TestFullPools(t *testing.T) {
 			if notified != step.notified {
 				t.Errorf("%s\nthe waiting device was notified: %t, want %t", step.reason, notified, step.notified)
 			}
+		}
+	})
+}
+
+// TestFirstAddressOfNarrowSubnet checks that exclude-first-last-24 takes no address from a /31.
+func TestFirstAddressOfNarrowSubnet(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		narrow := keatest.Subnet(2, "10.200.0.0/31")
+		first := narrow.Prefix.Addr()
+		narrow.Pools = []kea.Pool{{First: first, Last: first}}
+		fx := newFixture(t, 1)
+		fx.keas[0].Configure(func(o *keatest.Options) {
+			o.Subnets = append(o.Subnets, narrow)
+			o.ExcludesFirstLast = true
+		})
+		fx.start()
+		server := fx.set.All()[0]
+		if full := server.FullPools(narrow.ID); len(full) > 0 {
+			t.Errorf("got the full pools %v, want none", full)
+		}
+		layout, _ := fx.set.Mirror.Layout(server.Name, narrow.ID)
+		if !allocation.SpaceOf(narrow.Prefix, kea.Pool{}, layout).Contains(first) {
+			t.Errorf("%s cannot be allocated", first)
 		}
 	})
 }

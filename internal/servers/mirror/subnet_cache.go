@@ -36,6 +36,8 @@ func (m *Mirror) Layout(name string, subnetID uint32) (kea.Layout, bool) {
 	configured := false
 	if c := s.settings.Configuration; c != nil {
 		out, configured = c.Layout(subnetID)
+		listed, _ := s.resolve(kea.SubnetRef{ID: subnetID}) // The configuration lacks a subnet that was just added.
+		out.ExcludesFirstLast = c.ExcludesFirstLastIn(listed.Prefix)
 	}
 	own := s.cached[subnetID].layout
 	if own != nil {

@@ -221,6 +221,10 @@ func TestSpecialAddressThatKeaSkips(t *testing.T) {
 	v := tc.view(nil)
 	v.Configuration.ExcludesFirstLast = true
 	expectRefusal(t, decide.Decide([]decide.View{v}, tc.desired(), me), "")
+
+	narrower := harmCase{spec: kea.SubnetConfig{Pools: poolBetween(0, 9)}}.desired()
+	narrower.Prefix = netip.MustParsePrefix("10.64.3.0/25")
+	expectRefusal(t, decide.Decide([]decide.View{v}, narrower, me), "address 10.64.3.0")
 }
 
 func TestUndefinedClassHarmsExistingSubnet(t *testing.T) {

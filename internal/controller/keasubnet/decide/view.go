@@ -4,7 +4,6 @@ package decide
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -53,11 +52,6 @@ func (v *View) All() []kea.Subnet {
 		return v.Subnets
 	}
 	return v.AllSubnets
-}
-
-// neverLeases reports whether exclude-first-last-24 keeps the server from leasing an address of a pool.
-func (v *View) neverLeases(a netip.Addr) bool {
-	return v.Configuration != nil && v.Configuration.ExcludesFirstLast && kea.IsFirstOrLast(a)
 }
 
 // A Sample is the ha-server-name of a subnet. The zero value is no sample.

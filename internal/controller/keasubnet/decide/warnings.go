@@ -178,7 +178,7 @@ func (s *situation) networkWarnings(v *View) []Warning {
 func specialAddressWarnings(f form) (out []Warning) {
 	for _, p := range f.Pools {
 		for _, a := range []netip.Addr{p.Range.First, p.Range.Last} {
-			if kea.WhyUnusable(f.Prefix, a) == "" || f.on.neverLeases(a) {
+			if kea.WhyUnusable(f.Prefix, a) == "" || f.neverLeases(a) {
 				continue
 			}
 			w := Warning{Reason: reasonPoolAddresses}
@@ -195,6 +195,12 @@ func specialAddressWarnings(f form) (out []Warning) {
 		}
 	}
 	return out
+}
+
+// neverLeases reports whether exclude-first-last-24 keeps the server from leasing an address of a pool.
+func (f form) neverLeases(a netip.Addr) bool {
+	c := f.on.Configuration
+	return c != nil && c.ExcludesFirstLastIn(f.Prefix) && kea.IsFirstOrLast(a)
 }
 
 // balancingWarnings reports pools from which both load-balancing servers lease.

@@ -44,6 +44,8 @@ type kindController struct {
 	apiServer client.Reader
 	// lostOwners maps the name of a deleted resource to its UID, if the CRD of its owner was deleted.
 	lostOwners sync.Map
+	// subnetSizes maps a subnetKey to the last number of recorded reservations, unless that number is 0.
+	subnetSizes sync.Map
 	// waiting enqueues the resources whose deletion or narrowing waits.
 	waiting kube.QueueSource
 	// findReservations and subnets are described in Controller.

@@ -23,8 +23,18 @@ import (
 // The deletion or narrowing of a subnet waits for the reservations that resources restore in it. This file finds
 // these reservations, and enqueues the subnet's resource when one of them leaves.
 
-// subnetDelay collects the departures of many reservations into one reconcile of their subnet.
-const subnetDelay = time.Second
+// A delay collects the departures of many reservations into one reconcile of their subnet. That reconcile reads every
+// remaining reservation, so the delay grows with their number.
+const (
+	subnetDelay         = time.Second
+	delayPerReservation = time.Millisecond
+)
+
+// A subnetKey identifies a subnet on the servers of a provider configuration.
+type subnetKey struct {
+	config connection.Ref
+	id     uint32
+}
 
 // LinkSubnets connects each controller of subnets with the controller of its family's reservations. Call it before
 // the manager starts.
@@ -81,6 +91,11 @@ func (c *kindController) reservationsIn(ctx context.Context, ref connection.Ref,
 			out = append(out, recorded)
 		}
 	}
+	if key := (subnetKey{ref, subnet.ID}); len(out) > 0 {
+		c.subnetSizes.Store(key, len(out))
+	} else {
+		c.subnetSizes.Delete(key)
+	}
 	return out, nil
 }
 
@@ -101,7 +116,7 @@ func (c *kindController) observeDepartures() predicate.Predicate {
 		DeleteFunc: func(e event.DeleteEvent) bool {
 			// The last version of a resource can lack its finalizer, and then records no reservation.
 			if r, ok := e.Object.(lifecycle.Resource); ok && c.subnets != nil {
-				c.subnets.enqueueWaiting(c.kind.Describe(r).SubnetID)
+				c.enqueueSubnets(c.kind.Describe(r).SubnetID)
 			}
 			return true
 		},
@@ -112,20 +127,23 @@ func (c *kindController) observeDepartures() predicate.Predicate {
 			}
 			now, _ := c.recordedReservation(e.ObjectNew)
 			if now.Subnet != before.Subnet || !slices.Equal(now.Addresses, before.Addresses) {
-				c.subnets.enqueueWaiting(before.Subnet.ID)
+				c.enqueueSubnets(before.Subnet.ID)
 			}
 			return true
 		},
 	}
 }
 
-// enqueueWaiting enqueues the resources that wait for the recorded reservations under a subnet ID.
-func (c *Controller) enqueueWaiting(subnetID uint32) {
-	running := c.running.Load()
-	if running == nil {
+// enqueueSubnets enqueues the resources that wait for the recorded reservations under a subnet ID.
+func (c *kindController) enqueueSubnets(subnetID uint32) {
+	subnets := c.subnets.running.Load()
+	if subnets == nil {
 		return // A controller reconciles every resource when it starts.
 	}
-	for _, r := range running.lister.With(lifecycle.RecordedReservationsTopic(subnetID)) {
-		running.waiting.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, subnetDelay)
+	for _, r := range subnets.lister.With(lifecycle.RecordedReservationsTopic(subnetID)) {
+		stored, _ := c.subnetSizes.Load(subnetKey{connection.RefOf(r), subnetID})
+		size, _ := stored.(int)
+		delay := subnetDelay + time.Duration(size)*delayPerReservation
+		subnets.waiting.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, delay)
 	}
 }

@@ -4,6 +4,7 @@ package runner
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 	"testing"
 	"testing/synctest"
@@ -58,11 +59,11 @@ func withPrefixInStatus(prefix string) func(*testResource) {
 	return func(r *testResource) { r.Status.AtProvider.Subnet = prefix }
 }
 
-// useKind makes a controller serve a real kind, with one resource in its cache.
-func useKind(t *testing.T, c *kindController, k lifecycle.Kind, r client.Object) {
+// useKind makes a controller serve a real kind, with some resources in its cache.
+func useKind(t *testing.T, c *kindController, k lifecycle.Kind, all ...client.Object) {
 	t.Helper()
 	c.kind = k
-	c.lister = NewLister(testenv.Informers(r), k)
+	c.lister = NewLister(testenv.Informers(all...), k)
 	if err := c.lister.Fill(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -184,9 +185,55 @@ func TestReservationsBeforeControllerRuns(t *testing.T) {
 	}
 }
 
+func deleteSubnet(s *v1alpha1.KeaSubnet) { s.DeletionTimestamp = new(metav1.Now()) }
+
+// linkSubnet gives a controller of reservations a running controller of subnets, whose only resource is the changed
+// KeaSubnet of waitingSubnet. It returns the queue of the subnets.
+func linkSubnet(t *testing.T, reservations *kindController, change func(*v1alpha1.KeaSubnet)) workqueue.TypedInterface[reconcile.Request] {
+	t.Helper()
+	s := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: "network", Name: "net"}}
+	s.Spec.ForProvider.Subnet = waitingSubnet.Prefix.String()
+	s.Status.AtProvider.Subnet = waitingSubnet.Prefix.String()
+	s.Status.AtProvider.SubnetID = new(int64(waitingSubnet.ID))
+	change(s)
+	subnets := &kindController{}
+	useKind(t, subnets, keasubnet.V4, s)
+	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
+	t.Cleanup(q.ShutDown)
+	if err := subnets.waiting.Start(t.Context(), q); err != nil {
+		t.Fatal(err)
+	}
+	reservations.subnets = &Controller{}
+	reservations.subnets.running.Store(subnets)
+	return q
+}
+
+// TestDelayGrowsWithSubnet checks that the departures from a large subnet share fewer reconciles.
+func TestDelayGrowsWithSubnet(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var all []client.Object
+		for i := range 3000 {
+			all = append(all, newRecordingResource(func(r *testResource) { r.Name = fmt.Sprint("vm", i) }))
+		}
+		c := newFixture(t, &fakeExternal{}, config()).r.kindController
+		useKind(t, c, keareservation.V4, all...)
+		q := linkSubnet(t, c, deleteSubnet)
+		if _, err := c.reservationsIn(t.Context(), connection.DefaultRef, waitingSubnet); err != nil {
+			t.Fatal(err)
+		}
+
+		start := time.Now()
+		c.observeDepartures().Delete(event.DeleteEvent{Object: all[0]})
+		q.Get()
+
+		if got, want := time.Since(start), 4*time.Second; got != want {
+			t.Errorf("the subnet was enqueued after %s, want %s", got, want)
+		}
+	})
+}
+
 // TestDepartureEnqueuesSubnet checks which events of a KeaReservation enqueue its KeaSubnet.
 func TestDepartureEnqueuesSubnet(t *testing.T) {
-	deleteSubnet := func(s *v1alpha1.KeaSubnet) { s.DeletionTimestamp = new(metav1.Now()) }
 	narrowSubnet := func(s *v1alpha1.KeaSubnet) { s.Spec.ForProvider.Subnet = "10.123.0.0/27" }
 	remove := func(c *kindController) {
 		c.observeDepartures().Delete(event.DeleteEvent{Object: newRecordingResource(deleted, withoutFinalizer)})
@@ -212,20 +259,8 @@ func TestDepartureEnqueuesSubnet(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: "network", Name: "net"}}
-				s.Spec.ForProvider.Subnet = waitingSubnet.Prefix.String()
-				s.Status.AtProvider.Subnet = waitingSubnet.Prefix.String()
-				s.Status.AtProvider.SubnetID = new(int64(waitingSubnet.ID))
-				tc.change(s)
-				subnets := &kindController{}
-				useKind(t, subnets, keasubnet.V4, s)
-				q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
-				defer q.ShutDown()
-				if err := subnets.waiting.Start(t.Context(), q); err != nil {
-					t.Fatal(err)
-				}
-				reservations := &kindController{kind: keareservation.V4, subnets: &Controller{}}
-				reservations.subnets.running.Store(subnets)
+				reservations := &kindController{kind: keareservation.V4}
+				q := linkSubnet(t, reservations, tc.change)
 
 				tc.cause(reservations)
 				<-time.After(subnetDelay)

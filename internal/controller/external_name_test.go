@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"maps"
 	"testing"
+	"testing/synctest"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -86,7 +89,7 @@ func TestGivenExternalName(t *testing.T) {
 		given, want string
 	}{
 		"Device":            {kind: v1alpha1.KeaReservationKind, given: mac, want: mac},
-		"OtherSpelling":     {kind: v1alpha1.KeaReservationKind, given: "02-00-00-00-00-0A", want: mac},
+		"OtherSpelling":     {kind: v1alpha1.KeaReservationKind, given: "02-00-00-00-00-0A", want: "02-00-00-00-00-0A"},
 		"OtherDevice":       {kind: v1alpha1.KeaReservation6Kind, given: "02:00:00:00:00:0b"},
 		"Prefix":            {kind: v1alpha1.KeaSubnetKind, given: "10.0.0.0/24", want: "10.0.0.0/24"},
 		"PrefixWasWidened":  {kind: v1alpha1.KeaSubnetKind, given: "10.0.0.128/25", want: "10.0.0.128/25"},
@@ -118,6 +121,29 @@ func TestGivenExternalName(t *testing.T) {
 			if got != tc.want {
 				t.Errorf("got the name %q and the error %v, want %q", got, err, tc.want)
 			}
+		})
+	}
+}
+
+// TestAdoptionFromPredecessor checks that only a predecessor in the same namespace replaces the external name.
+func TestAdoptionFromPredecessor(t *testing.T) {
+	for namespace, want := range map[string]xpv2.ConditionReason{"ns": xpv2.ReasonAvailable, "other": v1alpha1.ReasonAlreadyExists} {
+		t.Run(namespace, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newFixture(t)
+				predecessor := newSample(t, keasubnet.V4, v1alpha1.ManagementManaged)
+				predecessor.SetNamespace(namespace)
+				predecessor.SetName("predecessor")
+				predecessor.SetDeletionTimestamp(new(metav1.Now()))
+				fx.rivals = rivals{predecessor}
+				r := fx.newResource(keasubnet.V4, samples[v1alpha1.KeaSubnetKind].spec)
+
+				_, err := fx.connect(r).Update(t.Context(), r)
+
+				if got := r.GetCondition(xpv2.TypeReady).Reason; got != want {
+					t.Errorf("Ready has the reason %s after the error %v, want %s", got, err, want)
+				}
+			})
 		})
 	}
 }

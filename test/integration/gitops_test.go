@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -66,4 +67,28 @@ spec:
 	if err := fx.client.Get(t.Context(), fx.newObjectKey("nothing"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
 		t.Errorf("the Secret that writeConnectionSecretToRef names: %v, want none", err)
 	}
+}
+
+// TestAppliedExternalName checks that the provider keeps the user's spelling of an external name, and restores the
+// reservation under that name.
+func TestAppliedExternalName(t *testing.T) {
+	t.Parallel()
+	const dashed = "00-02-12-34-56-AB"
+	fx := newFixture(t, testenv.KeaOptions{})
+	manifest := fmt.Sprintf(`
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation
+metadata: {name: vm01, namespace: %[1]s, annotations: {crossplane.io/external-name: %[3]s}}
+spec:
+  providerConfigRef: {kind: ClusterProviderConfig, name: %[1]s}
+  forProvider: {subnet: %[2]s, hwAddress: %[3]s, ipAddress: 10.123.0.50}
+`, fx.namespace, subnet, dashed)
+	fx.applyManifest(manifest)
+	r := fx.newReservation("vm01", reservationParams{})
+	fx.awaitConditions(r, isReady, isSynced)
+	expectEqual(t, "the external name", meta.GetExternalName(r), dashed)
+	fx.applyManifest(manifest)
+
+	fx.kea.Restart(t)
+	fx.awaitHost("00:02:12:34:56:ab", "10.123.0.50")
 }

@@ -73,7 +73,7 @@ func upToDate(r Child, nc *vitistack.NetworkConfiguration, at *Target) bool {
 	if ptr.Deref(c.BlockOwnerDeletion, true) {
 		return false // See ControllerRef.
 	}
-	return meta.GetExternalName(r) == IdentifierOf(r).ExternalName() && AddressesOf(r).Subnet == at.Subnet
+	return keareservation.Parse(r).HasExternalName() && AddressesOf(r).Subnet == at.Subnet
 }
 
 // Copies are a NetworkConfiguration's KeaReservations for one device. There is normally one. While

@@ -3,6 +3,7 @@
 package expand
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -38,7 +39,7 @@ func LabelsOf(nc *vitistack.NetworkConfiguration, at *Target) map[string]string 
 // through an AllocationChange, the immutable identifier, and any initial addresses.
 func (a Application) Manifest(nc *vitistack.NetworkConfiguration, at *Target) *unstructured.Unstructured {
 	// Setting the external name here saves crossplane-runtime a separate write.
-	annotations := map[string]string{meta.AnnotationKeyExternalName: a.Identifier.ExternalName()}
+	annotations := map[string]string{meta.AnnotationKeyExternalName: cmp.Or(a.ExternalName, a.Identifier.ExternalName())}
 	forProvider := map[string]any{"subnet": at.Subnet}
 	if a.Identifier.Type == kea.TypeHWAddress {
 		forProvider["hwAddress"] = a.MAC.String()

@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -39,6 +42,8 @@ type Application struct {
 	Name string
 	// Identifier is the identifier of the reservation: MAC, or a DUID in DHCPv6.
 	Identifier kea.Identifier
+	// ExternalName is the existing spelling of Identifier, or "" if there is none.
+	ExternalName string
 	// IsNew means that the KeaReservation does not exist yet.
 	IsNew bool
 	// Allocate means that the new KeaReservation asks for a free address.
@@ -105,12 +110,21 @@ func (out *AttachmentPlan) decideFor(mac kea.Identifier, s *Situation) {
 	case c.Current == nil:
 		out.create(mac, s)
 	case !upToDate(c.Current, s.Machine, at):
-		out.Apply = append(out.Apply, Application{MAC: mac, Name: c.Current.GetName(), Identifier: IdentifierOf(c.Current)})
+		out.update(mac, c.Current)
 	default:
 		// The watch event of an applied KeaReservation causes another reconcile, which gets here.
 		out.followAllocation(c.Current, s.mayAllocate(mac, at))
 	}
 	out.leave(mac, s, c)
+}
+
+// update plans the changes of a device's KeaReservation in its target.
+func (out *AttachmentPlan) update(mac kea.Identifier, r Child) {
+	a := Application{MAC: mac, Name: r.GetName(), Identifier: IdentifierOf(r)}
+	if keareservation.Parse(r).HasExternalName() {
+		a.ExternalName = meta.GetExternalName(r)
+	}
+	out.Apply = append(out.Apply, a)
 }
 
 // create plans a new KeaReservation for a device that has none in its target. If a predecessor is

@@ -3,6 +3,7 @@
 package keareservation
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -69,17 +70,24 @@ func (*kind) Subnet(r lifecycle.Resource) (kea.SubnetRef, error) {
 	return mg.Subnet, mg.subnetErr
 }
 
-// ExternalName implements lifecycle.Kind. The external name is the device's identifier in its canonical form.
+// ExternalName implements lifecycle.Kind. The external name is the device's identifier. Any spelling stays,
+// because rewriting the annotation would make the user's next server-side apply conflict.
 func (*kind) ExternalName(r lifecycle.Resource) (string, error) {
 	mg := Parse(r)
 	if mg.deviceErr != nil {
 		return "", mg.deviceErr
 	}
 	name := meta.GetExternalName(r)
-	if parsed, _ := kea.ParseExternalName(name); name != "" && parsed != mg.Device {
+	if name != "" && !mg.HasExternalName() {
 		return "", lifecycle.WrongExternalName(r, mg.Device.ExternalName())
 	}
-	return mg.Device.ExternalName(), nil
+	return cmp.Or(name, mg.Device.ExternalName()), nil
+}
+
+// HasExternalName reports whether the resource's external name is any spelling of its device.
+func (r *Reservation) HasExternalName() bool {
+	named, err := kea.ParseExternalName(meta.GetExternalName(r))
+	return err == nil && named == r.Device
 }
 
 // ExternalKey implements lifecycle.Kind. The key is the topic of the device.

@@ -26,7 +26,7 @@ func (k *kind) Restore(ctx context.Context, env lifecycle.Env, r lifecycle.Resou
 	if !running || !apply.MayBeLost(set, mirror.Key{SubnetID: convert.SubnetID(mg.Status.SubnetID), ID: mg.Device}) {
 		return false, nil
 	}
-	if mg.Past().LastObserved == nil || meta.GetExternalName(r) != mg.Device.ExternalName() {
+	if mg.Past().LastObserved == nil || !mg.HasExternalName() {
 		return false, nil
 	}
 	scope, err := env.OpenScope(ctx, r)

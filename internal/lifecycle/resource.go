@@ -40,6 +40,11 @@ func Allows(r resource.Manageable, a xpv2.ManagementAction) bool {
 	return len(p) == 0 || slices.Contains(p, xpv2.ManagementActionAll) || slices.Contains(p, a)
 }
 
+// AllowsRestore reports whether the management policies of a resource let it restore a lost object.
+func AllowsRestore(r resource.Manageable) bool {
+	return Allows(r, xpv2.ManagementActionCreate) && Allows(r, xpv2.ManagementActionUpdate)
+}
+
 // isPaused reports whether a resource is paused. An empty list of management policies pauses a
 // resource only if management policies are enabled, which the Synced condition then shows.
 func isPaused(r Resource) bool {

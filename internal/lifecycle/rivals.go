@@ -136,12 +136,7 @@ func (r Rivals) HasClaim(other Resource) bool {
 }
 
 // MayRestore reports whether a resource stays, and its management policies let it restore a lost object.
-func MayRestore(r Resource) bool {
-	if meta.WasDeleted(r) {
-		return false
-	}
-	return Allows(r, xpv2.ManagementActionCreate) && Allows(r, xpv2.ManagementActionUpdate)
-}
+func MayRestore(r Resource) bool { return !meta.WasDeleted(r) && AllowsRestore(r) }
 
 // isOtherManager reports whether another resource stays, and manages an object on Self's servers.
 func (r Rivals) isOtherManager(other Resource) bool {

@@ -19,8 +19,8 @@ type Scope struct {
 	Grant ownership.Grant
 	// NoSuccessorPossible means that the resource is deleted together with its namespace or its CRD.
 	NoSuccessorPossible bool
-	// Unconfirmed is set if the resource was deleted because its owner's CRD was. Unless a successor inherits the
-	// object, Delete must keep the object in Kea, restore it on the servers that lose it, and return this error.
+	// Unconfirmed is set if the resource was deleted because its owner's CRD was. Delete must then do nothing but
+	// run a [Keep], which returns this error.
 	Unconfirmed error
 	// CheckNew returns an error if the resource is new and the ProviderConfig accepts no new objects.
 	// The resource is enqueued when the error changes.

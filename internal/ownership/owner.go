@@ -81,6 +81,12 @@ func MarkOf(userContext map[string]any) (Owner, bool) {
 	return o, true
 }
 
+// IsOtherIn reports whether a user-context has the marker of another owner.
+func (o Owner) IsOtherIn(userContext map[string]any) bool {
+	inMarker, marked := MarkOf(userContext)
+	return marked && inMarker != o
+}
+
 // ManagedFields returns ManagedIn for the user-context of a reservation.
 func ManagedFields(r *kea.Reservation) []string { return ManagedIn(r.UserContext) }
 

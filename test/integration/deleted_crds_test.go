@@ -197,8 +197,23 @@ type generatedNetwork struct {
 
 func (c *cluster) newGeneratedNetwork(family kea.Family) *generatedNetwork {
 	c.t.Helper()
-	n := &generatedNetwork{testNetwork: c.newMissingNetwork(family)}
-	if family == kea.DHCPv6 {
+	return generateResources(c.newMissingNetwork(family))
+}
+
+// newAdoptedNetwork is newGeneratedNetwork for a subnet that is already in Kea's memory.
+func (c *cluster) newAdoptedNetwork(family kea.Family) *generatedNetwork {
+	c.t.Helper()
+	n := c.newMissingNetwork(family)
+	n.createHandMadeSubnet()
+	n.awaitSnapshots(2)
+	return generateResources(n)
+}
+
+// generateResources creates the owners of a network, and waits for their resources.
+func generateResources(network testNetwork) *generatedNetwork {
+	network.t.Helper()
+	n := &generatedNetwork{testNetwork: network}
+	if n.family == kea.DHCPv6 {
 		updateObject(n.fixture, n.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{}
 		})
@@ -299,6 +314,53 @@ func TestOwnerCRDsDeleted(t *testing.T) {
 	c.deleteCRDs(v1alpha1.KeaSubnetGroupResource)
 	uninstalled.awaitDeletion(uninstalled.subnet)
 	uninstalled.awaitBothInKea()
+}
+
+// TestOwnerCRDsDeletedWithAdoptedSubnet covers a subnet that another tool has added to Kea's memory. Its generated
+// KeaSubnet may not delete the subnet.
+func TestOwnerCRDsDeletedWithAdoptedSubnet(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	c := newClusterWithAllCRDs(t)
+	c.startProvider()
+	returning4 := c.newAdoptedNetwork(kea.DHCPv4)
+	returning6 := c.newAdoptedNetwork(kea.DHCPv6)
+	confirmed := c.newAdoptedNetwork(kea.DHCPv4)
+	all := []*generatedNetwork{returning4, returning6, confirmed}
+	offers := map[*generatedNetwork]offer{}
+	for _, n := range all {
+		offers[n] = n.getOffer(1)
+	}
+
+	c.deleteCRDs(vitistack.NetworkNamespaceResource, vitistack.NetworkConfigurationResource)()
+	for _, n := range all {
+		n.awaitConditions(n.subnet, awaitsNetwork)
+		n.awaitConditions(n.reservation, awaitsMachine)
+	}
+	c.provider.stop()
+	for _, n := range all {
+		n.kea.Restart(t)
+	}
+	c.startProvider()
+	for _, n := range all {
+		n.awaitBothInKea()
+		expectEqual(t, "the offer after a restart", n.getOffer(1), offers[n])
+	}
+
+	updateObject(confirmed.fixture, confirmed.newConfigRef(), confirmRemovals)
+	confirmed.awaitDeletion(confirmed.reservation)
+	confirmed.awaitDeletion(confirmed.subnet)
+	awaitNetworkContent(confirmed.testNetwork, confirmed.prefix())
+
+	c.installVitiStackCRDs()
+	for _, n := range []*generatedNetwork{returning4, returning6} {
+		n.createOwners()
+		n.awaitDeletion(n.subnet)
+		n.awaitDeletion(n.reservation)
+		n.kea.Restart(t)
+		n.awaitBothInKea()
+		expectEqual(t, "the offer after the owners have returned", n.getOffer(1), offers[n])
+	}
 }
 
 // TestAdoptedAfterCRD installs VitiStack's CRDs after the resources, as a restore from a backup can. The owners

@@ -156,6 +156,16 @@ func (n testNetwork) createHandMadeHost(machine, host int) {
 	n.sendCommand("reservation-add", jsonObject{"reservation": h, "operation-target": inMemory})
 }
 
+// createHandMadeSubnet adds the result of newFileSubnet to Kea's memory.
+func (n testNetwork) createHandMadeSubnet() {
+	n.t.Helper()
+	s := n.newFileSubnet().Extra
+	s["id"] = n.id
+	s["subnet"] = n.prefix()
+	s["pools"] = []jsonObject{{"pool": n.pool()}}
+	n.sendCommand(n.family.Name("subnet4-add"), jsonObject{n.family.Name("subnet4"): []jsonObject{s}})
+}
+
 // createVLAN creates the network's NetworkNamespace, whose name and VLAN contain the network's number.
 func (n testNetwork) createVLAN() *crds.NetworkNamespace {
 	n.t.Helper()

@@ -142,6 +142,9 @@ func (e *external) Update(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 
 // Delete removes or holds the reservation on every server, unless a successor inherits it.
 func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.ExternalDelete, error) {
+	if e.scope.Unconfirmed != nil {
+		return managed.ExternalDelete{}, e.Keep(ctx)
+	}
 	mg := e.mg
 	switch e.successionOf(mg) {
 	case successorExists:
@@ -150,10 +153,6 @@ func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 		}
 	case successorAwaited:
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor(mg)
-	}
-	// An abandoned hand-over must not lead to an unconfirmed deletion either.
-	if e.scope.Unconfirmed != nil {
-		return managed.ExternalDelete{}, e.keep(ctx, mg)
 	}
 	err := apply.Delete(ctx, e.scope.Servers, e.desired, e.deletion(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {

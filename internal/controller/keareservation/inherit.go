@@ -8,13 +8,12 @@ import (
 	"slices"
 	"time"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -140,25 +139,27 @@ func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
 	}
 }
 
-// keep restores the reservation of a resource that waits for its owner, and returns why the resource stays. It
-// writes only if a server lacks the reservation. Otherwise, two deleted resources would take it from each other.
-func (e *external) keep(ctx context.Context, mg *Reservation) error {
-	mayWrite := lifecycle.Allows(mg, xpv2.ManagementActionCreate) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
-	if !mayWrite || e.past.LastObserved == nil {
-		return e.scope.Unconfirmed
+// Keep implements lifecycle.Keeper.
+func (e *external) Keep(ctx context.Context) error {
+	return lifecycle.Keep{
+		HandOver:     e.handOver(e.mg),
+		HasSuccessor: e.hasSuccessor(e.mg),
+		Managed:      e.past.LastObserved != nil,
+		NeedsRestore: func(ctx context.Context) (bool, error) {
+			const addsNext = true
+			o, err := e.read(ctx, addsNext)
+			return slices.ContainsFunc(o.Steps, e.isRestoreStep), err
+		},
+	}.Run(ctx)
+}
+
+// isRestoreStep reports whether a deleted resource needs a step. See lifecycle.Keep.NeedsRestore.
+func (e *external) isRestoreStep(step decide.Step) bool {
+	if step.Old == nil {
+		return step.Action == decide.Add
 	}
-	const addsNext = true
-	o, err := e.read(ctx, addsNext)
-	if err != nil {
-		return fmt.Errorf("cannot check that Kea still has the reservation: %w", err)
-	}
-	adds := func(step decide.Step) bool { return step.Action == decide.Add }
-	if slices.ContainsFunc(o.Steps, adds) {
-		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
-			return fmt.Errorf("cannot restore the reservation: %w", err)
-		}
-	}
-	return e.scope.Unconfirmed
+	owner := ownership.Owner{Cluster: e.scope.Servers.Cluster, Resource: e.desired.Resource, Kind: ownership.KindOf(e.mg.Family)}
+	return !owner.IsOtherIn(step.Old.UserContext)
 }
 
 // inherits reports whether a predecessor left a reservation to the resource.

@@ -128,14 +128,14 @@ func (e *external) Update(ctx context.Context, mg lifecycle.Resource) (managed.E
 // Delete removes the subnet from every server, unless a successor inherits it. It fails while the
 // subnet is in use.
 func (e *external) Delete(ctx context.Context, mg lifecycle.Resource) (managed.ExternalDelete, error) {
+	if e.scope.Unconfirmed != nil {
+		return managed.ExternalDelete{}, e.Keep(ctx)
+	}
 	if e.hasSuccessor() {
 		abandoned, err := e.handOver().Run(ctx)
 		if !abandoned {
 			return managed.ExternalDelete{}, err
 		}
-	}
-	if e.scope.Unconfirmed != nil {
-		return managed.ExternalDelete{}, e.keep(ctx, mg)
 	}
 	missing, err := e.missingForClients(ctx, mg)
 	if err != nil {
@@ -230,14 +230,13 @@ func (e *external) canRestore(ctx context.Context, mg lifecycle.Resource) bool {
 	return slices.ContainsFunc(p.Steps, e.isRestoreStep)
 }
 
-// isRestoreStep reports whether a deleted resource needs a step, for example because Kea has loaded older settings from
-// its file. A subnet with another marker does not count, or two deleted resources would take it from each other.
+// isRestoreStep reports whether a deleted resource needs a step. See lifecycle.Keep.NeedsRestore.
 func (e *external) isRestoreStep(step decide.Step) bool {
 	if step.Old == nil || decide.IsClosed(*step.Old) {
 		return true
 	}
-	owner, marked := ownership.MarkOf(step.Old.UserContext)
-	return !marked || owner == ownership.Owner{Cluster: e.scope.Servers.Cluster, Resource: e.desired.Resource}
+	owner := ownership.Owner{Cluster: e.scope.Servers.Cluster, Resource: e.desired.Resource}
+	return !owner.IsOtherIn(step.Old.UserContext)
 }
 
 // restores reports whether a plan restores the subnet from the status.

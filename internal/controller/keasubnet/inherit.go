@@ -4,14 +4,11 @@ package keasubnet
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -62,21 +59,15 @@ func (e *external) hasTakenOver(other lifecycle.Resource) bool {
 	return isGenerated(other) && pastOf(other).Managed && e.scope.MayTakeOver(other, e.desired.Prefix)
 }
 
-// keep restores the subnet of a resource that waits for its owner, and returns why the resource stays.
-func (e *external) keep(ctx context.Context, mg lifecycle.Resource) error {
-	unconfirmed := fmt.Errorf("%w, where it also deletes hand-made reservations in the subnet", e.scope.Unconfirmed)
-	mayWrite := lifecycle.Allows(mg, xpv2.ManagementActionCreate) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
-	if !mayWrite || !e.desired.Past.Managed {
-		return unconfirmed
-	}
-	p, err := e.plan(ctx)
-	if err != nil {
-		return fmt.Errorf("cannot check that Kea still has the subnet: %w", err)
-	}
-	if slices.ContainsFunc(p.Steps, e.isRestoreStep) {
-		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
-			return fmt.Errorf("cannot restore the subnet: %w", err)
-		}
-	}
-	return unconfirmed
+// Keep implements lifecycle.Keeper.
+func (e *external) Keep(ctx context.Context) error {
+	return lifecycle.Keep{
+		HandOver:     e.handOver(),
+		HasSuccessor: e.hasSuccessor(),
+		Managed:      e.desired.Past.Managed,
+		NeedsRestore: func(ctx context.Context) (bool, error) {
+			p, err := e.plan(ctx)
+			return slices.ContainsFunc(p.Steps, e.isRestoreStep), err
+		},
+	}.Run(ctx)
 }

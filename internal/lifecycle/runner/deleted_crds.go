@@ -26,7 +26,8 @@ import (
 // deletions, so they delete nothing from Kea unless the user confirms them:
 //
 //   - A resource whose own CRD was deleted disappears, and leaves its object as an orphan.
-//   - A resource whose owner's CRD was deleted stays, because nothing would restore an orphan.
+//   - A resource whose owner's CRD was deleted stays, because nothing would restore an orphan. That includes a
+//     resource that may not delete its object, such as the generated KeaSubnet of an adopted subnet.
 
 // crdSource is the part of gate.Gate that reports deleted CRDs.
 type crdSource interface {
@@ -62,14 +63,44 @@ var errLeavesOrphan = errors.New("the resource was deleted together with its Cus
 type ownerAwaitedError struct {
 	object lifecycle.ObjectType
 	owner  *metav1.OwnerReference
+	// mayDelete means that the resource's management policies allow a deletion.
+	mayDelete bool
 }
 
 // Error names the CRD, and the remedies.
 func (e ownerAwaitedError) Error() string {
 	crd, _ := gate.CRDOfOwner(e.owner)
-	return fmt.Sprintf("the %[1]s stays in Kea, because CustomResourceDefinition %[2]s was deleted: to keep the %[1]s, create %[3]s %[4]s again as it was; "+
-		`to delete the %[1]s, set the annotation %[5]s: "true" on the provider configuration or on this resource`,
-		e.object, crd, e.owner.Kind, e.owner.Name, v1alpha1.AnnotationKeyConfirmRemovals)
+	problem := fmt.Sprintf("the %[1]s stays in Kea, because CustomResourceDefinition %[2]s was deleted: to keep the %[1]s, create %[3]s %[4]s again as it was",
+		e.object, crd, e.owner.Kind, e.owner.Name)
+	confirm := fmt.Sprintf(`set the annotation %s: "true" on the provider configuration or on this resource`, v1alpha1.AnnotationKeyConfirmRemovals)
+	switch {
+	case !e.mayDelete:
+		return fmt.Sprintf(`%s; to stop restoring the %s, set spec.managementPolicies to ["Observe"]`, problem, e.object)
+	case e.object == lifecycle.Subnet:
+		return fmt.Sprintf("%s; to delete the subnet, %s, where it also deletes hand-made reservations in the subnet", problem, confirm)
+	default:
+		return fmt.Sprintf("%s; to delete the %s, %s", problem, e.object, confirm)
+	}
+}
+
+// awaitOwner runs lifecycle.Keeper for a deleted resource that may restore its object, but may not delete it. The
+// managed reconciler calls no external client for such a resource. awaitOwner returns why the resource stays, or nil.
+func (c *kindController) awaitOwner(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) error {
+	if policyOf(r, c.policiesEnabled).ShouldDelete() || !lifecycle.AllowsRestore(r) || c.needsNoOwner(ctx, r) {
+		return nil
+	}
+	if effect, err := c.effectOf(ctx, r); effect != awaitsOwner {
+		return err
+	}
+	external, err := c.kind.Connect(ctx, env, r)
+	if err != nil {
+		return err
+	}
+	if keeper, keeps := external.(lifecycle.Keeper); keeps {
+		defer c.locks.lock(client.ObjectKeyFromObject(r))()
+		err = keeper.Keep(ctx)
+	}
+	return errors.Join(err, external.Disconnect(ctx))
 }
 
 // effectOf returns the effect of a resource's deletion.

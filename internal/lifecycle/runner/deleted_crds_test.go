@@ -16,6 +16,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -268,4 +269,84 @@ func TestAwaitingOwnerIsFree(t *testing.T) {
 			t.Errorf("Synced has the message %q, want %q", message, want)
 		}
 	})
+}
+
+// deletedNamespaces is a cache in which every namespace is terminating.
+type deletedNamespaces struct{ cache.Cache }
+
+func (deletedNamespaces) Get(_ context.Context, _ client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	into.SetDeletionTimestamp(new(metav1.Now()))
+	return nil
+}
+
+func (p *fixture) deleteNamespace() {
+	p.r.namespaces = &Namespaces{cache: deletedNamespaces{}}
+	p.r.namespaces.filled.Store(true)
+}
+
+// TestDeletedNamespaceEndsWait checks that a namespace does not stay Terminating for an owner that cannot return.
+func TestDeletedNamespaceEndsWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newResource(withFinalizer, seenInKea, deleted, ownedByMachine)
+		fx := newFixture(t, &fakeExternal{}, r, config())
+		fx.useAPIServer(&fakeAPIServer{crds: deletedCRDs(machineCRD)})
+		if got, err := fx.r.effectOf(t.Context(), r); got != awaitsOwner {
+			t.Fatalf("effectOf() = %d, %v, want %d", got, err, awaitsOwner)
+		}
+
+		fx.deleteNamespace()
+
+		if got, err := fx.r.effectOf(t.Context(), r); got != deletesObject {
+			t.Errorf("effectOf() = %d, %v in a deleted namespace, want %d", got, err, deletesObject)
+		}
+	})
+}
+
+// TestAwaitingOwnerWithoutDelete checks when a resource waits that may restore its object, but may not delete it.
+func TestAwaitingOwnerWithoutDelete(t *testing.T) {
+	const observe = xpv2.ManagementActionObserve
+	restores := withPolicies(observe, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize)
+	type changes = []func(*testResource)
+	for name, tc := range map[string]struct {
+		changes          changes
+		deletedCRDs      []string
+		deletesNamespace bool
+		waits            bool
+	}{
+		"OwnerCRDDeleted":  {deletedCRDs: []string{machineCRD}, waits: true},
+		"OwnerDeleted":     {},
+		"BothCRDsDeleted":  {deletedCRDs: []string{machineCRD, ownCRD}},
+		"Confirmed":        {deletedCRDs: []string{machineCRD}, changes: changes{withConfirmation[*testResource]}},
+		"OnlyObserves":     {deletedCRDs: []string{machineCRD}, changes: changes{withPolicies(observe)}},
+		"NamespaceDeleted": {deletedCRDs: []string{machineCRD}, deletesNamespace: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newResource(slices.Concat(changes{withFinalizer, seenInKea, deleted, ownedByMachine, restores}, tc.changes)...)
+				external := &fakeExternal{}
+				fx := newFixture(t, external, r, config())
+				fx.useAPIServer(&fakeAPIServer{crds: deletedCRDs(tc.deletedCRDs...)})
+				if tc.deletesNamespace {
+					fx.deleteNamespace()
+				}
+
+				next := nextReconcile(fx.mustReconcile(t))
+
+				stored := fx.get(t)
+				if !tc.waits {
+					if stored != nil || len(external.calls) > 0 {
+						t.Errorf("the resource stays: %t, after the calls %q; want it to disappear without a call", stored != nil, external.calls)
+					}
+					return
+				}
+				if stored == nil || next != "polled" || !slices.Equal(external.calls, []string{"keep"}) {
+					t.Fatalf("the resource stays: %t, after the calls %q, and the next reconcile is %q", stored != nil, external.calls, next)
+				}
+				const want = `to stop restoring the reservation, set spec.managementPolicies to ["Observe"]`
+				if message := stored.GetCondition(xpv2.TypeSynced).Message; !strings.Contains(message, want) {
+					t.Errorf("Synced has the message %q, want %q", message, want)
+				}
+			})
+		})
+	}
 }

@@ -15,7 +15,8 @@
 //   - patchingClient writes only what changed, because most reconciles change nothing. A full
 //     update would also conflict with the user's server-side apply.
 //   - finalizer saves the finalizer, the annotations and the late-initialized address in one patch,
-//     because the API server must have all three before Kea changes.
+//     because the API server must have all three before Kea changes. It also stays on a resource that
+//     waits for its owner and may not delete its object.
 //   - trackedClient records the external client's errors, which the scheduler needs and the runtime
 //     does not return. After Create and Update, it saves the external name and the changes to the
 //     spec, which the runtime discards. It sets crossplane.io/external-create-pending before an Update

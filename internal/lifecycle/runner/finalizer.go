@@ -15,7 +15,11 @@ import (
 
 // finalizer saves the finalizer, the annotations and late-initialized fields in one patch. The
 // runtime calls AddFinalizer after Observe and before any change in Kea.
-type finalizer struct{ kube *patchingClient }
+type finalizer struct {
+	kube *patchingClient
+	// awaitOwner calls kindController.awaitOwner.
+	awaitOwner func(context.Context, lifecycle.Resource) error
+}
 
 // AddFinalizer implements resource.Finalizer. A resource that may not use its subnet gets no
 // finalizer, so that it cannot block the deletion of the ProviderConfig.
@@ -29,8 +33,12 @@ func (f finalizer) AddFinalizer(ctx context.Context, o resource.Object) error {
 
 // RemoveFinalizer implements resource.Finalizer.
 func (f finalizer) RemoveFinalizer(ctx context.Context, o resource.Object) error {
-	meta.RemoveFinalizer(o, managed.FinalizerName)
-	err := client.IgnoreNotFound(f.kube.save(ctx, o.(lifecycle.Resource)))
+	mg := o.(lifecycle.Resource)
+	if err := f.awaitOwner(ctx, mg); err != nil {
+		return stateFrom(ctx).track(err)
+	}
+	meta.RemoveFinalizer(mg, managed.FinalizerName)
+	err := client.IgnoreNotFound(f.kube.save(ctx, mg))
 	stateFrom(ctx).finalized = err == nil
 	return err
 }

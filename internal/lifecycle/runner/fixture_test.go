@@ -126,6 +126,11 @@ func (e *fakeExternal) Delete(context.Context, lifecycle.Resource) (managed.Exte
 	return managed.ExternalDelete{}, e.err
 }
 
+func (e *fakeExternal) Keep(context.Context) error {
+	e.calls = append(e.calls, "keep")
+	return e.scope.Unconfirmed
+}
+
 func (e *fakeExternal) Disconnect(context.Context) error {
 	e.scope.Close()
 	return nil

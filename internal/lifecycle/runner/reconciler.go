@@ -41,11 +41,12 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		policiesEnabled: o.ManagementPolicies,
 		refreshExpiry:   c.refreshExpiry,
 	}
+	awaitOwner := func(ctx context.Context, r lifecycle.Resource) error { return c.awaitOwner(ctx, connector.env, r) }
 
 	options := []managed.ReconcilerOption{
 		managed.WithTypedExternalConnector[lifecycle.Resource](connector),
 		managed.WithInitializers(externalNameInitializer(c.kind)),
-		managed.WithFinalizer(finalizer{patching}),
+		managed.WithFinalizer(finalizer{kube: patching, awaitOwner: awaitOwner}),
 		managed.WithRecorder(newQuietRecorder(recorder)),
 		managed.WithLogger(log),
 		managed.WithMetricRecorder(o.Metrics.recorder),

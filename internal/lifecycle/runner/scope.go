@@ -11,6 +11,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -40,7 +41,11 @@ func (c *kindController) openScope(ctx context.Context, r lifecycle.Resource) (l
 		case effect == leavesOrphan:
 			return lifecycle.Scope{}, errLeavesOrphan
 		case effect == awaitsOwner:
-			unconfirmed = ownerAwaitedError{object: c.kind.Info().Object, owner: metav1.GetControllerOf(r)}
+			unconfirmed = ownerAwaitedError{
+				object:    c.kind.Info().Object,
+				owner:     metav1.GetControllerOf(r),
+				mayDelete: lifecycle.Allows(r, xpv2.ManagementActionDelete),
+			}
 		}
 	}
 	pc, err := configOf(ctx, c.reader, ref)

@@ -20,10 +20,16 @@ type LeaseDatabase struct {
 	Port    int
 }
 
+// MayReplicate reports whether another server's database can be a node or a proxy of the same database. Kea's
+// configuration does not show that.
+func (d LeaseDatabase) MayReplicate(other LeaseDatabase) bool {
+	return d.Type != "" && d.Type == other.Type && d.Name == other.Name
+}
+
 // IsSharedWith reports whether another server's database is likely to be the same database.
 func (d LeaseDatabase) IsSharedWith(other LeaseDatabase) bool {
 	switch {
-	case d.Type == "" || d.Type != other.Type || d.Name != other.Name:
+	case !d.MayReplicate(other):
 		return false
 	case d.IsLocal != other.IsLocal:
 		return true // One server probably names the machine on which the other server runs.

@@ -33,29 +33,52 @@ func (s ServerPools) IsUnread() bool {
 type SharedPool struct {
 	Servers [2]string
 	Range   kea.Pool
+	// MayBeReplicated means that the servers' lease databases may be nodes or proxies of one database.
+	MayBeReplicated bool
 }
 
 // Describe returns the problem and its remedy. pools names the pools concerned.
 func (p SharedPool) Describe(pools string) string {
+	if p.MayBeReplicated {
+		return fmt.Sprintf("servers %s and %s reach their lease database at different hosts or ports: unless these are nodes or proxies of one database, "+
+			"the servers can give one address of %s to two clients, and need one database or high availability", p.Servers[0], p.Servers[1], pools)
+	}
 	return fmt.Sprintf("servers %s and %s do not share their leases, so they can give one address of %s to two clients: "+
 		"configure the servers as high-availability partners, and until then let only one of them answer these clients",
 		p.Servers[0], p.Servers[1], pools)
 }
 
-// FindSharedPool returns the first shared pool of a subnet. all contains every server of the provider
-// configuration, even if a server lacks the subnet.
-func FindSharedPool(all []ServerPools) (SharedPool, bool) {
+// FindSharedPool returns the first shared pool of a subnet, and prefers a pool whose leases cannot be replicated. all
+// contains every server of the provider configuration, even if a server lacks the subnet.
+func FindSharedPool(all []ServerPools) (first SharedPool, found bool) {
 	for i, a := range all {
 		for _, b := range all[i+1:] {
 			if !areIndependent(a, b, all) {
 				continue
 			}
-			if both, found := commonRange(a, b); found {
-				return SharedPool{Servers: [2]string{a.Server, b.Server}, Range: both}, true
+			both, overlaps := commonRange(a, b)
+			if !overlaps {
+				continue
+			}
+			shared := sharedPoolOf(a, b, both)
+			if !shared.MayBeReplicated {
+				return shared, true
+			}
+			if !found {
+				first = shared
+				found = true
 			}
 		}
 	}
-	return SharedPool{}, false
+	return first, found
+}
+
+func sharedPoolOf(a, b ServerPools, both kea.Pool) SharedPool {
+	out := SharedPool{Servers: [2]string{a.Server, b.Server}, Range: both}
+	if a.Configuration != nil && b.Configuration != nil {
+		out.MayBeReplicated = a.Configuration.Globals.LeaseDatabase.MayReplicate(b.Configuration.Globals.LeaseDatabase)
+	}
+	return out
 }
 
 // SharedPoolWarnings returns the warning about a server's subnets that share a pool with an earlier
@@ -77,7 +100,7 @@ func SharedPoolWarnings(s *Server, servers []*Server) (out []string) {
 			}
 		}
 		if len(prefixes) > 0 {
-			shared := SharedPool{Servers: [2]string{other.Name, s.Name}}
+			shared := sharedPoolOf(all[i], all[own], kea.Pool{})
 			out = append(out, shared.Describe("the pools in "+FirstFew(SortedPrefixes(prefixes))))
 		}
 	}

@@ -107,11 +107,15 @@ func TestSharedPools(t *testing.T) {
 				}
 				return
 			}
-			if want := (SharedPool{Servers: [2]string{"a", "b"}, Range: pool(tc.want)}); shared != want {
+			want := SharedPool{Servers: [2]string{"a", "b"}, Range: pool(tc.want), MayBeReplicated: name == "OwnDatabases"}
+			if shared != want {
 				t.Errorf("got %v, want %v", shared, want)
 			}
 			if len(warnings) != 1 || !strings.Contains(warnings[0], "the pools in 10.0.0.0/24") {
-				t.Errorf("want one warning about the subnet, got %q", warnings)
+				t.Fatalf("want one warning about the subnet, got %q", warnings)
+			}
+			if strings.Contains(warnings[0], "nodes or proxies of one database") != want.MayBeReplicated {
+				t.Errorf("the leases may be replicated: %t, but the warning is %q", want.MayBeReplicated, warnings[0])
 			}
 		})
 	}

@@ -30,7 +30,7 @@ func (s *situation) sharedPoolWarnings() []Warning {
 // sharedPoolHarms has other remedies than the warning, which are harmless only before both servers have the pool.
 func (s *situation) sharedPoolHarms(poolsOn func(*View) findings.ServerPools) []Warning {
 	shared, found := s.sharedPool(poolsOn)
-	if !found {
+	if !found || shared.MayBeReplicated {
 		return nil
 	}
 	return []Warning{{
@@ -57,8 +57,8 @@ func (s *situation) poolsAfter(v *View) findings.ServerPools {
 	return s.currentPools(v)
 }
 
-// poolsBefore counts the pools of a managed subnet for every server. A server that was added must get the subnet
-// before it becomes a high-availability partner, and cannot be told from a server that has lost the subnet.
+// poolsBefore counts the pools of a managed subnet for every server of the plan. Such a server has lost the subnet,
+// or must get the subnet before the other server knows it as a high-availability partner.
 func (s *situation) poolsBefore(v *View) findings.ServerPools {
 	if v.Config != nil {
 		return s.currentPools(v)

@@ -21,6 +21,8 @@ type Capabilities struct {
 	// neither listed nor persisted. With both a database and the cache, updates fail after Kea
 	// restarts ("host ID 0 not found").
 	HostCache bool
+	// ClassCommands is true if HookClassCmds is loaded.
+	ClassCommands bool
 	// HostBackend is true if a host database backend (libdhcp_pgsql or libdhcp_mysql) is loaded. If
 	// it is false, the server has no hosts-database. Otherwise, check Configuration.HostDatabases.
 	HostBackend bool
@@ -41,10 +43,11 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 	}
 	loaded, missing := loadedHooks(c.family, commands)
 	return Capabilities{
-		Version:      short,
-		MissingHooks: missing,
-		HostCache:    slices.Contains(loaded, HookHostCache),
-		HostBackend:  hasHostBackend(extended),
+		Version:       short,
+		MissingHooks:  missing,
+		HostCache:     slices.Contains(loaded, HookHostCache),
+		ClassCommands: slices.Contains(loaded, HookClassCmds),
+		HostBackend:   hasHostBackend(extended),
 	}, nil
 }
 
@@ -76,6 +79,8 @@ const (
 	HookLeaseCmds = "libdhcp_lease_cmds.so"
 	// HookHostCache provides the cache-* commands. It is not required; see Capabilities.HostCache.
 	HookHostCache = "libdhcp_host_cache.so"
+	// HookClassCmds provides the class-* commands. It is not required.
+	HookClassCmds = "libdhcp_class_cmds.so"
 )
 
 // hooks lists the hook libraries, starting with the required ones.
@@ -92,6 +97,7 @@ var hooks = []struct {
 	{HookSubnetCmds, []string{"subnet4-", "network4-"}, "subnet4-list", true},
 	{HookLeaseCmds, []string{"lease4-"}, "lease4-get-page", true},
 	{HookHostCache, []string{"cache-"}, "cache-size", false},
+	{HookClassCmds, []string{"class-"}, "class-list", false},
 }
 
 // hookOf returns the hook library that provides a command, or "" for a built-in command.

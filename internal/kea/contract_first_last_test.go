@@ -21,7 +21,7 @@ func TestExcludesFirstLast(t *testing.T) {
 			{ID: 24, Prefix: "10.24.0.0/24", Pools: []string{"10.24.0.0 - 10.24.0.1"}},
 			{ID: 25, Prefix: "10.25.0.0/25", Pools: []string{"10.25.0.0 - 10.25.0.1"}},
 		},
-		Extra:   map[string]any{"compatibility": map[string]any{"exclude-first-last-24": true}},
+		Extra: map[string]any{"compatibility": map[string]any{"exclude-first-last-24": true}},
 	}
 	relay.Configure(0, &options)
 	s := serverOf(t, testenv.StartKea(t, options))

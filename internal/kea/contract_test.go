@@ -105,6 +105,7 @@ func TestContract(t *testing.T) {
 		"Server", "Instance", "LeasesChanged", "MissingHooks", "BasicAuth", "LoginInUTF8", "TLS", "Expired", "ClientCertificate",
 		"Subnets", "SubnetsChanged", "SubnetOptions", "OptionBytes", "Leases", "EndLease", "LeasePages",
 		"SubnetConfig", "AddSubnet", "OverlappingSubnets", "ClosedSubnet", "UpdateSubnet", "SharedNetwork", "AddSubnets", "SubnetsLost",
+		"ClassCommands",
 	}
 	parts := []struct {
 		name string
@@ -140,6 +141,7 @@ func TestContract(t *testing.T) {
 		{"HostCache", contractHostCache},
 		{"Probe", contractProbe},
 		{"Configuration", contractConfiguration},
+		{"ClassCommands", contractClassCommands},
 		{"Add", contractAdd},
 		{"AddConflict", contractAddConflict},
 		{"AddGlobal", contractAddGlobal},

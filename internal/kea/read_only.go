@@ -15,6 +15,8 @@ var readCommands = map[string]bool{
 	"status-get":                 true,
 	commandConfigGet:             true,
 	commandStatisticGet:          true,
+	"class-list":                 true,
+	"class-get":                  true,
 	"subnet4-list":               true,
 	"subnet4-get":                true,
 	"network4-get":               true,

@@ -23,6 +23,7 @@ const (
 	HookLeaseCmds  = "libdhcp_lease_cmds.so"
 	HookHA         = "libdhcp_ha.so"
 	HookHostCache  = "libdhcp_host_cache.so"
+	HookClassCmds  = "libdhcp_class_cmds.so"
 	HookPgSQL      = "libdhcp_pgsql.so"
 	HookMySQL      = "libdhcp_mysql.so"
 )

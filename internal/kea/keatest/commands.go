@@ -67,6 +67,8 @@ func commands() map[string]command {
 		"reservation-get-by-address": {kea.HookHostCmds, (*Server).reservationGetByAddress},
 		"reservation-get-by-id":      {kea.HookHostCmds, (*Server).reservationGetByID},
 		"reservation-get-page":       {kea.HookHostCmds, (*Server).reservationGetPage},
+		"class-get":                  {kea.HookClassCmds, (*Server).classGet},
+		"class-list":                 {kea.HookClassCmds, (*Server).classList},
 		"cache-size":                 {kea.HookHostCache, (*Server).cacheSize},
 	}
 	for name, c := range maps.Clone(all) {
@@ -102,8 +104,12 @@ func (r request) writesToDatabase() bool {
 
 // loads reports whether a hook library is loaded.
 func (o *Options) loads(hook string) bool {
-	if hook == kea.HookHostCache {
+	switch hook {
+	case kea.HookHostCache:
 		return o.HostCache
+	case kea.HookClassCmds:
+		return o.ClassCommands
+	default:
+		return !slices.Contains(o.MissingHooks, hook)
 	}
-	return !slices.Contains(o.MissingHooks, hook)
 }

@@ -64,7 +64,7 @@ func (s *Server) configGet(json.RawMessage) answer {
 
 func (o *Options) hookObjects() []object {
 	out := []object{}
-	for _, h := range []string{kea.HookHostCmds, kea.HookSubnetCmds, kea.HookLeaseCmds, kea.HookHostCache} {
+	for _, h := range []string{kea.HookHostCmds, kea.HookSubnetCmds, kea.HookLeaseCmds, kea.HookHostCache, kea.HookClassCmds} {
 		if o.loads(h) {
 			out = append(out, object{"library": h})
 		}

@@ -47,6 +47,8 @@ type Options struct {
 	HostBackend bool
 	// HostCache loads libdhcp_host_cache.
 	HostCache bool
+	// ClassCommands loads libdhcp_class_cmds.
+	ClassCommands bool
 	// DHCPv6 makes the server behave as kea-dhcp6, whose default subnet is 2001:db8:123::/64. It can
 	// share a Database with a kea-dhcp4.
 	DHCPv6 bool

@@ -19,6 +19,8 @@ type inspection struct {
 	due bool
 	// subnets is the state of the subnets when the configuration was read.
 	subnets subnetsState
+	// classes contains the result of classNames when the configuration was read.
+	classes []string
 	// configuration is nil if it could not be read, and err is the reason.
 	configuration *kea.Configuration
 	err           error
@@ -61,7 +63,20 @@ func (r *Reader) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnets
 	return subnetsState{list, changed}, err
 }
 
-// inspect reads Kea's configuration after each start or reload, and when the subnets have changed.
+// classNames returns the client classes if a command can change them, and nil otherwise. It returns an error only if Kea
+// does not answer.
+func (r *Reader) classNames(ctx context.Context) ([]string, error) {
+	if !r.Capabilities().ClassCommands {
+		return nil, nil
+	}
+	names, err := r.client().ClassNames(ctx)
+	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable {
+		return nil, err
+	}
+	return names, nil
+}
+
+// inspect reads Kea's configuration after each start or reload, and when the subnets or the classes have changed.
 // If the configuration cannot be read, package findings reports why.
 func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	if r.substitute != nil {
@@ -71,9 +86,14 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	if err != nil {
 		return err
 	}
+	classes, err := r.classNames(ctx)
+	if err != nil {
+		return err
+	}
+	isUnchanged := now.equal(r.inspection.subnets) && slices.Equal(classes, r.inspection.classes)
 	tooLarge := draft.BytesInKeaMemory() > kea.MaxConfiguration
 	fitsAgain := r.inspection.skipped && !tooLarge
-	if !r.inspection.due && !fitsAgain && now.equal(r.inspection.subnets) {
+	if !r.inspection.due && !fitsAgain && isUnchanged {
 		return nil
 	}
 	r.notify(r.mirror.OutdateLayouts(r.name))
@@ -98,6 +118,7 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	r.inspection.due = temporary
 	r.inspection.skipped = tooLarge
 	r.inspection.subnets = now
+	r.inspection.classes = classes
 	r.inspection.configuration = nil
 	r.inspection.err = KeepIfSameText(r.inspection.err, err)
 	if err == nil {

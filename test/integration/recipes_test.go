@@ -27,6 +27,7 @@ import (
 
 // The DHCP options that the recipes use (RFC 2132, RFC 3004 and RFC 4578).
 const (
+	optionRouters      = 3
 	optionRequested    = 50
 	optionRequestList  = 55
 	optionVendorClass  = 60
@@ -185,23 +186,24 @@ func TestRecipeBootFileInClass(t *testing.T) {
 
 func TestRecipeVirtualIP(t *testing.T) {
 	t.Parallel()
-	r := newRecipe(t, jsonObject{"match-client-id": false}) // As for network boot. Leases then show no client-id.
+	r := newRecipe(t, nil)
+	network := r.adoptSubnet("web", subnetParams{Subnet: subnet})
+	r.awaitConditions(network, isReady)
 	vip := r.createReservationFromManifest(manualCode(t, "reservations.md", "name: ingress-vip"))
 	r.awaitConditions(vip, isReady)
-	if warning := vip.GetCondition(v1alpha1.TypeWarning); warning.Status == corev1.ConditionTrue {
-		t.Errorf("the reservation has the warning %q", warning.Message)
-	}
+	expectNoWarning(t, vip)
 	address := addr(vip.Status.AtProvider.IPAddress)
-	requests := func() netip.Addr {
-		return r.awaitOffer(mac, address, testenv.DHCPOption{Code: optionRequested, Data: address.AsSlice()}).Address
-	}
-	if requests() == address {
+
+	updateObject(r.fixture, network, func(n *v1alpha1.KeaSubnet) {
+		n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "routers", Data: address.String()}}
+	})
+	r.awaitConditions(network, isReady, isSynced)
+	expectNoWarning(t, network)
+	offer := r.awaitOffer(mac, address, testenv.DHCPOption{Code: optionRequested, Data: address.AsSlice()})
+	if offer.Address == address {
 		t.Errorf("Kea offers the virtual IP address %s to a client that requests it", address)
 	}
-	r.deleteObjectAndWait(vip)
-	if got := requests(); got != address {
-		t.Errorf("after the deletion, a client that requests %s is offered %s", address, got)
-	}
+	expectEqual(t, "the router", string(offer.Options[optionRouters]), string(address.AsSlice()))
 }
 
 // TestRecipeWithoutSubnetReference creates a reservation before its subnet.

@@ -26,6 +26,12 @@ func (e *sameServerError) Error() string {
 		e.family.Daemon(), e.first, findings.ServersSetting(e.family))
 }
 
+// IsDuplicate reports whether a server is unavailable because an earlier server is the same process.
+func IsDuplicate(err error) bool {
+	_, same := errors.AsType[*sameServerError](err)
+	return same
+}
+
 // checkDistinct returns an error if an earlier server of the configuration is the same process.
 // Only the earlier server is used. A Kea that does not report its instance passes the check.
 func (s *Server) checkDistinct() error {

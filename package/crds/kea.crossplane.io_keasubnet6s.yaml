@@ -754,8 +754,9 @@ spec:
                       its server to renew the lease (T1).
                     type: string
                   servers:
-                    description: Servers lists the state of the subnet on each Kea
-                      server.
+                    description: |-
+                      Servers lists the state of the subnet on each Kea server. It omits a server that does not get the subnet
+                      because it shares no leases with the others.
                     items:
                       description: A SubnetServerObservation is the state of the subnet
                         on one Kea server.

@@ -53,6 +53,7 @@ func TestLifecycle(t *testing.T) {
 		"ConnectionSecret":         testConnectionSecret,
 		"AbandonOneServer":         testAbandonOneServer,
 		"AbandonAllServers":        testAbandonAllServers,
+		"AppliedAfterAbandon":      testAppliedAfterAbandon,
 		"Metrics":                  testMetrics,
 	}
 	// These cases create, adopt, update, restore, report and delete an object.
@@ -461,6 +462,19 @@ func testAbandonOneServer(s *lifecycleFixture) {
 	s.awaitConditions(s.newConfigRef(), healthy)
 	s.connectToKea(second, "", "")
 	s.expectKeaStateAfterSnapshots(keaState{})
+}
+
+// The object that an abandoned server had at the last read is the resource's own, so a new resource need not wait.
+func testAppliedAfterAbandon(s *lifecycleFixture) {
+	second := s.addSecondServer()
+	r := s.createResource("web")
+	s.awaitConditions(r, readyOnAllServers...)
+	second.Kill()
+	s.deleteResourceAndAbandonServer(r, "kea2")
+
+	r = s.createResource("web")
+	s.awaitConditions(r, isReady)
+	s.expectKeaState(ownedBy(r, firstFile))
 }
 
 func testAbandonAllServers(s *lifecycleFixture) {

@@ -8,88 +8,159 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestIndependentServersSharePool appends a server without the high-availability hook.
-func TestIndependentServersSharePool(t *testing.T) {
+// isLeftOut is the condition of a subnet that the independent server kea2 does not get.
+var isLeftOut = condition{
+	Type:    v1alpha1.TypeReplicated,
+	Status:  corev1.ConditionFalse,
+	Message: "kea2: the server does not get the subnet, because it shares no leases with server kea1",
+}
+
+// newIndependentSite starts two servers without the high-availability hook. Only the first has the default subnet.
+func newIndependentSite(t *testing.T) (relayedSite, *member) {
+	t.Helper()
+	o := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 9, Prefix: "10.9.0.0/24"}}}
+	second := newMember(t, "kea2", testenv.StartKea(t, o), o)
+	return newRelayedSite(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
+	}), second
+}
+
+// TestAppendedIndependentServer appends a server without the high-availability hook.
+func TestAppendedIndependentServer(t *testing.T) {
 	t.Parallel()
 	const problem = "do not share their leases"
-	relays := []*testenv.Relay{testenv.NewRelay(t, 1), testenv.NewRelay(t, 1)}
-	fx := newFixture(t, relayedOptions(relays[0], 0))
-	second := testenv.StartKea(t, relayedOptions(relays[1], 0))
+	fx := newRelayedSite(t, testenv.KeaOptions{})
+	o := testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}}
+	second := newMember(t, "kea2", testenv.StartKea(t, o), o)
 	n := fx.createSubnet("web", poolUpTo(119))
 	fx.awaitConditions(n, readyOnAllServers...)
-	expectNoWarning(t, n)
-	expectContains(t, "the warnings of the plan", fx.getPlanWarnings(t, poolUpTo(119), fx.kea, second), problem)
+	id := uint32(*n.Status.AtProvider.SubnetID)
+	expectContains(t, "the warnings of the plan", fx.getPlanWarnings(t, poolUpTo(129), fx.kea, second.Kea), isLeftOut.Message)
 
-	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
-		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
+	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
 	})
-	warning := condition{
-		Type:    v1alpha1.TypeWarning,
-		Status:  corev1.ConditionTrue,
-		Reason:  v1alpha1.ReasonPoolAddresses,
-		Message: "kea1 and kea2 " + problem,
-	}
-	fx.awaitConditions(n, append([]condition{warning}, readyOnAllServers...)...)
-	expectEqual(t, "the address that the second server gives to another device",
-		awaitLeaseIn(t, relays[1], macOf(2), "10.64.3.1"), awaitLeaseIn(t, relays[0], macOf(1), "10.64.3.1"))
+	fx.awaitConditions(n, isReady, isSynced, isLeftOut)
+	expectNoWarning(t, n)
+	awaitNoSubnetInKea(t, second.keaClient, id)
 
 	// No KeaSubnet manages the subnet in the servers' files.
 	fx.awaitServerWarning(problem, subnet)
 	expectContains(t, "the report of doctor", runProgram(t, 0, "", "doctor", "--kea-url", fx.kea.URL, "--kea-url", second.URL, "-o", "json").stdout, problem)
 
-	before := n.GetCondition(v1alpha1.TypeWarning)
+	// Neither an edit nor a restart of either server gives the pool to the second server.
+	updateObject(fx.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(129).Pools })
+	fx.awaitConditions(n, isReady, isSynced, isLeftOut)
+	second.Restart(t)
+	fx.kea.Kill()
+	fx.awaitServingCount("1/2")
+	fx.awaitConditions(n, condition{Type: isReady.Type, Status: corev1.ConditionTrue, Message: "server kea1 cannot be reached"})
+	fx.kea.Start(t)
+	awaitLeaseIn(t, fx.relay, macOf(1), "10.64.3.1")
+	fx.awaitConditions(n, isReady, isSynced, isLeftOut)
+	awaitNoSubnetInKea(t, second.keaClient, id)
+
+	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	fx.awaitConditions(n, readyOnAllServers...)
+}
+
+// TestPoolOnIndependentServers has two servers without the high-availability hook. Both have a subnet in their files.
+func TestPoolOnIndependentServers(t *testing.T) {
+	t.Parallel()
+	const problem = "do not share their leases"
+	second := testenv.StartKea(t, testenv.KeaOptions{})
+	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
+	})
+
+	web := fx.createSubnet("web", subnetParams{})
+	fx.awaitConditions(web, readyOnAllServers...)
+	updateObject(fx, web, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolIn("10.64.3") })
+	fx.awaitConditions(web, isNotReady(v1alpha1.ReasonRefused, problem))
+	expectEqual(t, "the number of pools", len(fx.getSubnetInKea(web).Pools), 0)
+
+	adopted := fx.adoptSubnet("adopted", subnetParams{Subnet: subnet})
+	fx.awaitConditions(adopted, append([]condition{hasWarning(v1alpha1.ReasonPoolAddresses, "kea1 and kea2 "+problem)}, readyOnAllServers...)...)
+	before := adopted.GetCondition(v1alpha1.TypeWarning)
 	second.Stop()
 	fx.awaitServingCount("1/2")
-	fx.awaitSubnetIdle(n)
-	expectEqual(t, "the warning while a server is down", n.GetCondition(v1alpha1.TypeWarning), before)
+	fx.awaitSubnetIdle(adopted)
+	expectEqual(t, "the warning while a server is down", adopted.GetCondition(v1alpha1.TypeWarning), before)
 
 	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
 	testenv.Eventually(t, "the warning to be removed", func(ctx context.Context) error {
-		err := fx.client.Get(ctx, client.ObjectKeyFromObject(n), n)
-		if c := n.GetCondition(v1alpha1.TypeWarning); c.Message != "" {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(adopted), adopted)
+		if c := adopted.GetCondition(v1alpha1.TypeWarning); c.Message != "" {
 			return errors.New(c.Message)
 		}
 		return err
 	})
 }
 
-// TestFirstSharedPool has two servers without the high-availability hook. Only the first has a hand-made subnet.
-func TestFirstSharedPool(t *testing.T) {
+// TestAdoptionWithIndependentServer adopts a subnet that only the first server has.
+func TestAdoptionWithIndependentServer(t *testing.T) {
 	t.Parallel()
-	refused := isNotReady(v1alpha1.ReasonRefused, "do not share their leases")
-	o := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 9, Prefix: "10.9.0.0/24"}}}
-	second := newMember(t, "kea2", testenv.StartKea(t, o), o)
-	fx := newRelayedSite(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
-		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
-	})
-
-	web := fx.createSubnet("web", subnetParams{})
-	fx.awaitConditions(web, readyOnAllServers...)
-	updateObject(fx.fixture, web, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolIn("10.64.3") })
-	fx.awaitConditions(web, refused)
-	expectEqual(t, "the number of pools", len(fx.getSubnetInKea(web).Pools), 0)
-	updateObject(fx.fixture, web, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = nil })
-	fx.awaitConditions(web, readyOnAllServers...)
+	fx, second := newIndependentSite(t)
 
 	adopted := fx.adoptSubnet("adopted", subnetParams{Subnet: subnet})
-	fx.awaitConditions(adopted, refused)
-	fx.awaitRequestedReconcile(adopted)
-	fx.awaitConditions(adopted, refused)
-	awaitNoSubnetInKea(t, second.keaClient, 1)
+	fx.awaitConditions(adopted, isReady, isSynced, isLeftOut)
 	leased := awaitLease(t, fx.relay, macOf(1))
-	pinned := fx.createReservation(1, reservationParams{})
-	fx.awaitConditions(pinned, isReady)
+	fx.awaitConditions(fx.createReservation(1, reservationParams{}), isReady)
 	expectEqual(t, "the pinned address", fx.getHost(macOf(1)).IPAddress.String(), leased)
+	awaitNoSubnetInKea(t, second.keaClient, 1)
+}
 
-	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
-	fx.awaitConditions(adopted, readyOnAllServers...)
+// TestNewNetworkWithIndependentServer creates a network and a machine, as kea-operator does with such a KEA_SECONDARY_URL.
+func TestNewNetworkWithIndependentServer(t *testing.T) {
+	t.Parallel()
+	const prefix = "10.64.3.0/24"
+	fx, second := newIndependentSite(t)
+	network := fx.createNetworkNamespace(prefix)
+	updateObject(fx.fixture, network, func(nn *crds.NetworkNamespace) { nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged })
+	machine := fx.newNetworkConfiguration("vm", macOf(1))
+	fx.createObject(machine)
+
+	generated := fx.awaitSubnetWithPrefix(prefix)
+	fx.awaitConditions(generated, isLeftOut)
+	leased := awaitLeaseIn(t, fx.relay, macOf(1), "10.64.3.1")
+	fx.awaitPhase(machine, "Ready")
+	id := uint32(*generated.Status.AtProvider.SubnetID)
+	pinned, err := fx.getHostAddress(t.Context(), id, macOf(1))
+	if err != nil || pinned != leased.String() {
+		t.Errorf("the pinned address is %q, %v, want %s", pinned, err, leased)
+	}
+	awaitNoSubnetInKea(t, second.keaClient, id)
+
+	fx.deleteObjectAndWait(machine)
+	fx.deleteObjectAndWait(network)
+	updateObject(fx.fixture, generated, func(n *v1alpha1.KeaSubnet) {
+		meta.AddAnnotations(n, map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"}) // The lease is still active.
+	})
+	fx.awaitDeletion(generated)
+	awaitNoSubnetInKea(t, fx.keaClient, id)
+}
+
+// TestNewPoolWithProxiedLeaseDatabase has two servers that reach one lease database at different ports.
+func TestNewPoolWithProxiedLeaseDatabase(t *testing.T) {
+	t.Parallel()
+	db := createDatabase(t)
+	second := testenv.StartKea(t, storingLeasesIn(testenv.KeaOptions{Extra: jsonObject{}}, db, startDatabaseProxy(t, db)))
+	fx := newFixture(t, storingLeasesIn(testenv.KeaOptions{Extra: jsonObject{}}, db, db.Port), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
+	})
+
+	web := fx.createSubnet("web", poolUpTo(119))
+	fx.awaitConditions(web, append([]condition{hasWarning(v1alpha1.ReasonPoolAddresses, "nodes or proxies of one database")}, readyOnAllServers...)...)
 }
 
 // TestServersShareLeaseDatabase covers two servers without the high-availability hook.

@@ -270,7 +270,7 @@ func (e *external) applySpec(ctx context.Context, mg lifecycle.Resource) error {
 
 func (e *external) setStatus(mg lifecycle.Resource, p decide.Plan) {
 	lifecycle.ReportLosses(e.recorder, mg, lifecycle.Subnet, e.desired.Past.LostOptions, p.LostOptions)
-	saved := p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID)
+	saved := p.Observed != nil && apply.IsSaved(e.scope.Servers, p)
 	if p.Foreign && !p.Marked && e.desired.Grant.Limited {
 		p.Observed = withoutUserContext(*p.Observed) // A tenant must not read the notes of another owner.
 	}

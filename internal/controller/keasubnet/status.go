@@ -3,6 +3,8 @@
 package keasubnet
 
 import (
+	"slices"
+
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -99,6 +101,8 @@ func ready(p decide.Plan) xpv2.Condition {
 	case p.State == decide.Pending && p.Observed != nil:
 		// Clients are served, although with other settings than the spec has.
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: " + p.Difference()))
+	case p.State == decide.AwaitingServer && p.Serves && p.Observed == nil:
+		return xpv2.Available().WithMessage(kea.Printable(p.Message)) // Only a server that is left out can be read.
 	case p.State == decide.AwaitingServer && p.Serves:
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: " + p.Message))
 	case p.State == decide.Pending:
@@ -117,7 +121,7 @@ func replicated(p decide.Plan) xpv2.Condition {
 		return lifecycle.NotReplicated()
 	}
 	var missing []string
-	for _, s := range p.Servers {
+	for _, s := range slices.Concat(p.Servers, p.LeftOut) {
 		if s.State != decide.ServerServed {
 			missing = append(missing, s.Name+": "+s.Message)
 		}

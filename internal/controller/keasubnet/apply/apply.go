@@ -209,7 +209,7 @@ func (e *executor) executeStep(ctx context.Context, s *servers.Server, step deci
 	wasOpen := step.Old != nil && !decide.IsClosed(*step.Old)
 	opens := !wasOpen && !decide.IsClosed(step.Want)
 	if opens && e.desired.Past.HadSubnet() {
-		err = restoreWithLeases(ctx, s, []managedSubnet{{step.Want, step.To}}, insideExclusively, func(subnets []managedSubnet) error {
+		err = restoreWithLeases(ctx, s, []managedSubnet{{Config: step.Want, SharedNetwork: step.To}}, insideExclusively, func(subnets []managedSubnet) error {
 			return e.writeStep(ctx, s, step, subnets[0].Config)
 		})
 	} else {

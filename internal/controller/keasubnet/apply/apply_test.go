@@ -437,9 +437,9 @@ func TestSaved(t *testing.T) {
 					p.desired.Want.OptionData = nil
 				}
 				p.reconcile()
-				early := apply.IsSaved(p.set, id)
+				early := apply.IsSaved(p.set, decide.Plan{ID: id})
 				p.advance(2 * interval)
-				if got := apply.IsSaved(p.set, id); early || got != saved {
+				if got := apply.IsSaved(p.set, decide.Plan{ID: id}); early || got != saved {
 					t.Errorf("IsSaved(...): %t at once and %t later, want false and %t", early, got, saved)
 				}
 				stop()

@@ -65,6 +65,9 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		w.Warnings = append(w.Warnings, fmt.Sprintf("%s may have to move to another address, because the leased address may now belong to another load-balancing server: "+
 			"reserve the addresses that must not change", findings.Count(len(reassigned), "client")))
 	}
+	for _, on := range p.LeftOut {
+		w.Warnings = append(w.Warnings, on.Name+": "+on.Message)
+	}
 	w.Changes = e.changes
 	return w.Adopts, blocked(p)
 }

@@ -17,9 +17,9 @@ func (e *executor) keep(views []decide.View, p decide.Plan) {
 		e.forget(p.ID)
 		return
 	}
-	for i, on := range p.Servers {
+	for _, on := range p.Servers {
 		s := e.server(on.Name)
-		v := views[i]
+		v := views[slices.IndexFunc(views, func(v decide.View) bool { return v.Server == on.Name })]
 		switch {
 		case s == nil:
 		case on.State == decide.ServerServed, on.State == decide.ServerUnknown && p.State == decide.Served:
@@ -30,6 +30,18 @@ func (e *executor) keep(views []decide.View, p decide.Plan) {
 			own, _ := decide.Find(v.Subnets, e.desired)
 			e.keepObserved(s, *v.Config, own.SharedNetwork)
 		}
+	}
+	for _, on := range p.LeftOut {
+		if s := e.server(on.Name); s != nil && p.State == decide.Served {
+			keepForPartner(s, managedSubnet{Config: p.Servers[0].Want, SharedNetwork: p.SharedNetwork, NeedsHA: true})
+		}
+	}
+}
+
+// keepForPartner records the subnet for a server that is left out, unless that server restores another subnet under the ID.
+func keepForPartner(s *servers.Server, m managedSubnet) {
+	if kept, found := keptSubnet(s, m.Config.ID); !found || kept.NeedsHA {
+		keepSubnet(s, m)
 	}
 }
 
@@ -80,7 +92,10 @@ func (e *executor) forget(id uint32) {
 	}
 }
 
-// IsSaved reports whether the configuration file of every server contains the subnet.
-func IsSaved(set *servers.Set, id uint32) bool {
-	return !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !isSubnetSaved(s, id) })
+// IsSaved reports whether the configuration file of every server that a plan covers contains the subnet.
+func IsSaved(set *servers.Set, p decide.Plan) bool {
+	return !slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		isLeftOut := slices.ContainsFunc(p.LeftOut, func(on decide.ServerPlan) bool { return on.Name == s.Name })
+		return !isLeftOut && !isSubnetSaved(s, p.ID)
+	})
 }

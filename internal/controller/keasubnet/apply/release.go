@@ -223,7 +223,7 @@ func (e *executor) owned(ctx context.Context) (own, lost []ownedSubnet, shareLoa
 		}
 		subnet, found := decide.Find(v.Subnets, e.desired)
 		if !found || v.Config == nil {
-			if kept, ok := keptSubnet(s, id); ok && e.isOwn(kept.Config) {
+			if kept, ok := keptSubnet(s, id); ok && !kept.NeedsHA && e.isOwn(kept.Config) {
 				lost = append(lost, ownedSubnet{s, kea.Subnet{
 					ID:            id,
 					Prefix:        kept.Config.Prefix.Masked(),

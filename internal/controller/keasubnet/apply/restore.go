@@ -22,6 +22,9 @@ import (
 type managedSubnet struct {
 	Config        kea.SubnetConfig
 	SharedNetwork string
+	// NeedsHA means that the server is left out until it loads the high-availability hook. It must then have the
+	// subnet before it fetches its partner's leases.
+	NeedsHA bool
 }
 
 func (m managedSubnet) topic() mirror.Topic { return mirror.ConfigTopic(m.Config.Prefix.Masked()) }
@@ -275,10 +278,12 @@ func (r *restartHandler) restoreLost(ctx context.Context, listed []kea.Subnet) (
 // lost returns the managed subnets that Kea does not list, sorted by ID. A subnet whose ID or
 // addresses another subnet uses is left to its resource, which reports the conflict.
 func (r *restartHandler) lost(listed []kea.Subnet) []managedSubnet {
+	hasHA := len(r.server.HA()) > 0
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	clear(r.deleted)
 	lost := maps.Clone(r.kept)
+	maps.DeleteFunc(lost, func(_ uint32, m managedSubnet) bool { return m.NeedsHA && !hasHA })
 	for _, sub := range listed {
 		delete(lost, sub.ID)
 	}

@@ -181,7 +181,7 @@ func TestSavedAtStart(t *testing.T) {
 				fx.config.Persist = true
 				fx.restartProvider()
 				fx.observe(1)
-				if !apply.IsSaved(fx.set, id) {
+				if !apply.IsSaved(fx.set, decide.Plan{ID: id}) {
 					t.Error("IsSaved is false in the first reconcile, so the condition would flap")
 				}
 				fx.enqueued()
@@ -244,7 +244,7 @@ func TestNotSavedUntilSaved(t *testing.T) {
 				fx.kea.Fail(keatest.Fault{Command: "config-write", Kind: keatest.Reject})
 				unsave(fx, id)
 				for range 2 {
-					if apply.IsSaved(fx.set, id) {
+					if apply.IsSaved(fx.set, decide.Plan{ID: id}) {
 						t.Error("IsSaved is true although Kea refuses to save")
 					}
 					fx.advance(2 * interval)
@@ -255,7 +255,7 @@ func TestNotSavedUntilSaved(t *testing.T) {
 				fx.enqueued()
 				fx.kea.ClearFaults()
 				fx.advance(2 * interval)
-				saved := apply.IsSaved(fx.set, id)
+				saved := apply.IsSaved(fx.set, decide.Plan{ID: id})
 				enqueued := fx.enqueued()
 				if !saved || !slices.Equal(enqueued, []byte{1}) {
 					t.Errorf("after the save, IsSaved is %t and the enqueued subnets are %v, want true and [1]", saved, enqueued)
@@ -278,8 +278,8 @@ func TestPersistTurnedOff(t *testing.T) {
 		fx.setPersist(false)
 		fx.kea.ResetCommands()
 		fx.advance(3 * interval)
-		if err := fx.set.Servers()[0].SaveErr; err != nil || fx.saves() > 0 || apply.IsSaved(fx.set, id) {
-			t.Errorf("got %d saves, IsSaved %t and the error %v, want 0, false and none", fx.saves(), apply.IsSaved(fx.set, id), err)
+		if err := fx.set.Servers()[0].SaveErr; err != nil || fx.saves() > 0 || apply.IsSaved(fx.set, decide.Plan{ID: id}) {
+			t.Errorf("got %d saves, IsSaved %t and the error %v, want 0, false and none", fx.saves(), apply.IsSaved(fx.set, decide.Plan{ID: id}), err)
 		}
 	})
 }
@@ -311,8 +311,8 @@ func TestConfigurationBackend(t *testing.T) {
 		}
 		id := fx.create(1)
 		fx.advance(time.Hour)
-		if err := fx.set.Servers()[0].SaveErr; !strings.Contains(fmt.Sprint(err), "config-control") || apply.IsSaved(fx.set, id) {
-			t.Errorf("got IsSaved %t and the error %v, want false and an error about config-control", apply.IsSaved(fx.set, id), err)
+		if err := fx.set.Servers()[0].SaveErr; !strings.Contains(fmt.Sprint(err), "config-control") || apply.IsSaved(fx.set, decide.Plan{ID: id}) {
+			t.Errorf("got IsSaved %t and the error %v, want false and an error about config-control", apply.IsSaved(fx.set, decide.Plan{ID: id}), err)
 		}
 		fx.stop()
 		if got := fx.saves(); got != 0 {

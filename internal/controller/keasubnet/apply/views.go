@@ -12,7 +12,6 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -58,9 +57,12 @@ func (e *executor) views(ctx context.Context, source listSource) ([]decide.View,
 		if servers.IsUnavailable(results[i].Err) {
 			v.Unavailable = results[i].Err
 		}
+		if servers.IsDuplicate(v.Unavailable) {
+			v.HA = nil // The relationships belong to the other server.
+		}
 		v.ReservedOutsideClassPools = e.set.Mirror.ReservedOutsideClassPools(v.Server, id)
 		if v.Config == nil {
-			v.Left = describe(e.set.Mirror.Content(v.Server, id, time.Now()), e.owner, e.desired)
+			e.addLeftovers(v, e.set.Mirror.Content(v.Server, id, time.Now()))
 		}
 	}
 	return views, nil
@@ -75,6 +77,7 @@ func (e *executor) readView(ctx context.Context, s *servers.Server, v *decide.Vi
 	v.Subnets = e.set.Mirror.Overlapping(s.Name, e.desired.Prefix)
 	v.AllSubnets = e.set.Mirror.Subnets(s.Name)
 	v.Configuration = e.set.Mirror.Settings(s.Name).Configuration
+	v.LastOwner, _ = e.set.Mirror.SubnetOwner(s.Name, e.desired.Prefix)
 	if err := s.CheckAnswers(); err != nil || v.HookMissing {
 		return err
 	}
@@ -135,6 +138,9 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 	if v.HookMissing {
 		return nil
 	}
+	if err := e.addNewClasses(ctx, s, v); err != nil {
+		return err
+	}
 	own, _ := decide.Find(v.Subnets, e.desired)
 	v.Networks = map[string]kea.SharedNetwork{}
 	networks := []string{own.SharedNetwork, network, e.desired.Past.Subnet.SharedNetwork}
@@ -183,24 +189,29 @@ func sharedNetwork(ctx context.Context, set *servers.Set, s *servers.Server, nam
 	return n, nil
 }
 
-// describe counts the reservations and leases that would harm a new subnet under their ID, or
-// returns "". Leases inside the prefix are harmless, and so are this cluster's reservations there.
-func describe(c mirror.Content, me ownership.Owner, desired decide.Desired) string {
-	hosts := 0
-	leases := 0
+// addLeftovers adds the reservations and leases under the ID of a missing subnet to a view. Leases inside the prefix do
+// not harm a new subnet, and neither do this cluster's reservations there.
+func (e *executor) addLeftovers(v *decide.View, c mirror.Content) {
+	var hosts, handMade, leases int
 	for _, h := range c.Hosts {
-		ofThisCluster := h.Marked && desired.Grant.SameCluster(h.Owner, me)
-		outsidePrefix := len(h.Addresses) > 0 && !desired.Prefix.Contains(h.Addresses[0])
+		ofThisCluster := h.Marked && e.desired.Grant.SameCluster(h.Owner, e.owner)
+		outsidePrefix := len(h.Addresses) > 0 && !e.desired.Prefix.Contains(h.Addresses[0])
 		if !ofThisCluster || outsidePrefix {
 			hosts++
 		}
+		if !h.Marked && !outsidePrefix {
+			handMade++
+		}
 	}
 	for _, l := range c.Leases {
-		if !desired.Prefix.Contains(l.IPAddress) {
+		if e.desired.Prefix.Contains(l.IPAddress) {
+			v.HasLeases = true
+		} else {
 			leases++
 		}
 	}
-	return count(hosts, leases)
+	v.Left = count(hosts, leases)
+	v.LeftIsHandMade = handMade > 0 && handMade == hosts && leases == 0
 }
 
 // count describes numbers of reservations and leases, or returns "" if both are zero.

@@ -105,10 +105,14 @@ func checkIDs(s *situation) *finding {
 // had before it lost this subnet, are the administrator's choice.
 func checkOverlaps(s *situation) *finding {
 	accepted := s.overlaps()
+	isRebuilt := s.isProvenRebuild()
 	for _, v := range s.views {
 		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
 			if other.ID == own.ID || !other.Prefix.Overlaps(s.desired.Prefix) || slices.Contains(accepted, other.Prefix) {
+				continue
+			}
+			if isRebuilt && other.ID != s.id {
 				continue
 			}
 			problem := fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, s.name(other), other.ID, s.desired.Prefix)
@@ -190,9 +194,14 @@ func checkIDInUse(s *situation) *finding {
 
 // checkLeft finds reservations and leases that a deleted subnet left under the ID. Their clients
 // would get their old addresses in the new network. Leftovers under the ID that the resource
-// already had are its own.
+// already had are its own. So are the hand-made rows of a rebuilt subnet, because a hosts database outlives Kea's memory.
 func checkLeft(s *situation) *finding {
+	takeover, _ := s.desired.Grant.Allows(s.desired.Prefix)
+	keepsHandMade := s.hasExisted() && takeover != ownership.TakeNothing
 	for _, v := range s.available {
+		if v.LeftIsHandMade && keepsHandMade {
+			continue
+		}
 		if v.Config == nil && v.Left != "" && s.desired.Past.Subnet.ID != s.id {
 			return &finding{IDInUse, fmt.Sprintf("server %s still has %s under subnet-id %d, left by a deleted subnet: remove them, or set another spec.forProvider.subnetId", v.Server, v.Left, s.id)}
 		}

@@ -46,8 +46,10 @@ type Plan struct {
 	// NeedsReservations means that the steps can harm a reservation. The plan is valid only if the views contain
 	// the reservations.
 	NeedsReservations bool
-	// Servers contains the state on each server, in the order of the views.
+	// Servers contains the state on each server that is to have the subnet, in the order of the views.
 	Servers []ServerPlan
+	// LeftOut contains the other servers, with only their Name and Message. See selectServers.
+	LeftOut []ServerPlan
 	// Steps must be executed in order. In any state other than Pending, they restore the last observed
 	// subnet instead of applying the spec.
 	Steps []Step
@@ -89,6 +91,23 @@ type Step struct {
 
 // Decide returns the plan for a desired subnet.
 func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
+	covered, leftOut := selectServers(views, desired, owner)
+	p := decideOn(covered, desired, owner)
+	if p.State == NotAllowed {
+		return p
+	}
+	p.LeftOut = leftOut
+	if len(leftOut) > 0 && !slices.ContainsFunc(covered, func(v View) bool { return v.Unavailable == nil }) {
+		p.State = AwaitingServer
+		p.Message = fmt.Sprintf("server %[1]s cannot be reached, and server %[2]s does not get the subnet, because they may share no leases: "+
+			"make server %[1]s reachable, or remove it from %[3]s if it will not return",
+			covered[0].Server, leftOut[0].Name, findings.ServersSetting(kea.FamilyOf(desired.Prefix.Addr())))
+	}
+	return p
+}
+
+// decideOn returns the plan for the servers that are to have the subnet.
+func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	if desired.ownsOne(views, owner) {
 		desired.CreateOnly = false // A missing marker on another server is drift.
 	}

@@ -79,6 +79,11 @@ func TestDecide(t *testing.T) {
 	theirs := ownership.Owner{Cluster: "c1", Resource: "db/web"}
 	network := "floor-1"
 	createOnly := func(d *decide.Desired) { d.CreateOnly = true }
+	lastReadWith := func(owner ownership.Owner) decide.View {
+		v := unavailable(on("kea2", nil, other(id, prefix.String())))
+		v.LastOwner = owner
+		return v
+	}
 	settingsInKea := func(d *decide.Desired) { d.Past.SettingsInKea = "pools, relay" }
 	cases := map[string]struct {
 		reason  string
@@ -107,6 +112,20 @@ func TestDecide(t *testing.T) {
 			reason:  "The subnet of an unreachable server may be hand-made, or the resource's own.",
 			desired: newDesired(createOnly),
 			views:   []decide.View{on("kea1", nil), unavailable(on("kea2", nil, other(id, prefix.String())))},
+			want:    decide.AwaitingServer,
+			message: "server kea2 already has 10.64.3.0/24",
+		},
+		"OwnOnUnreachableServer": {
+			reason:  "The last known marker shows that an abandoned subnet is not hand-made.",
+			desired: newDesired(createOnly),
+			views:   []decide.View{on("kea1", nil), lastReadWith(me)},
+			want:    decide.Pending,
+			steps:   []string{"kea1"},
+		},
+		"OthersOnUnreachableServer": {
+			reason:  "The marker of another resource does not make the subnet the resource's own.",
+			desired: newDesired(createOnly),
+			views:   []decide.View{on("kea1", nil), lastReadWith(theirs)},
 			want:    decide.AwaitingServer,
 			message: "server kea2 already has 10.64.3.0/24",
 		},

@@ -96,6 +96,8 @@ type PastForPlan struct {
 	Config kea.SubnetConfig
 	// Opaque contains only the opaque options of the last observation, in the subnet and its pools.
 	Opaque kea.SubnetConfig
+	// Servers names the servers that were to have a Managed subnet. It omits those that a plan has left out.
+	Servers []string
 	// SettingsInKea describes the settings that the subnet had and the spec lacks, or is "" if there are none.
 	SettingsInKea string
 

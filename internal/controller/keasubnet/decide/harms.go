@@ -57,9 +57,9 @@ func (s *situation) formWarnings(f form) []Warning {
 }
 
 // checkHarms refuses a plan that introduces a harm. A harm that the subnet already has is only a warning, so that it
-// blocks neither other changes nor a restore.
+// blocks neither other changes nor a restore or a rebuild.
 func checkHarms(s *situation) *finding {
-	if s.desired.ObserveOnly {
+	if s.desired.ObserveOnly || s.isRebuilt() {
 		return nil
 	}
 	for _, v := range s.available {

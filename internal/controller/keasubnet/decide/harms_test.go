@@ -13,7 +13,6 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 func routers(data string) []kea.OptionData {
@@ -127,12 +126,19 @@ var harmCases = map[string]harmCase{
 	"RoutesWithoutRouter": {spec: kea.SubnetConfig{OptionData: routes(withoutDefault)}},
 }
 
-// desired returns a resource that manages every setting of the case.
+// desired returns a resource with an external name that manages every setting of the case.
 func (c harmCase) desired() decide.Desired {
 	return newDesired(func(d *decide.Desired) {
 		d.Want = c.spec
 		d.Manages = []string{"pools", "client-classes", "reservations-out-of-pool"}
 	})
+}
+
+// unnamed is desired for a resource that asks for no existing subnet.
+func (c harmCase) unnamed() decide.Desired {
+	desired := c.desired()
+	desired.CreateOnly = true
+	return desired
 }
 
 // view returns a server with a configuration of the subnet, which may be nil.
@@ -169,7 +175,8 @@ func TestNewHarm(t *testing.T) {
 	t.Parallel()
 	for name, tc := range harmCases {
 		t.Run(name, func(t *testing.T) {
-			for _, before := range []*kea.SubnetConfig{nil, has(id, nil), has(id, &me)} {
+			expectRefusal(t, decide.Decide([]decide.View{tc.view(nil)}, tc.unnamed(), me), tc.refusal)
+			for _, before := range []*kea.SubnetConfig{has(id, nil), has(id, &me)} {
 				expectRefusal(t, decide.Decide([]decide.View{tc.view(before)}, tc.desired(), me), tc.refusal)
 			}
 		})
@@ -220,9 +227,9 @@ func TestSpecialAddressThatKeaSkips(t *testing.T) {
 	tc := harmCase{spec: kea.SubnetConfig{Pools: poolBetween(0, 255)}}
 	v := tc.view(nil)
 	v.Configuration.ExcludesFirstLast = true
-	expectRefusal(t, decide.Decide([]decide.View{v}, tc.desired(), me), "")
+	expectRefusal(t, decide.Decide([]decide.View{v}, tc.unnamed(), me), "")
 
-	narrower := harmCase{spec: kea.SubnetConfig{Pools: poolBetween(0, 9)}}.desired()
+	narrower := harmCase{spec: kea.SubnetConfig{Pools: poolBetween(0, 9)}}.unnamed()
 	narrower.Prefix = netip.MustParsePrefix("10.64.3.0/25")
 	expectRefusal(t, decide.Decide([]decide.View{v}, narrower, me), "address 10.64.3.0")
 }
@@ -230,7 +237,7 @@ func TestSpecialAddressThatKeaSkips(t *testing.T) {
 func TestUndefinedClassHarmsExistingSubnet(t *testing.T) {
 	t.Parallel()
 	tc := harmCase{spec: kea.SubnetConfig{ClientClasses: []string{"typo"}}}
-	expectRefusal(t, decide.Decide([]decide.View{tc.view(nil)}, tc.desired(), me), "")
+	expectRefusal(t, decide.Decide([]decide.View{tc.view(nil)}, tc.unnamed(), me), "")
 	expectRefusal(t, decide.Decide([]decide.View{tc.view(has(id, &me))}, tc.desired(), me), `"typo" is not defined`)
 }
 
@@ -239,7 +246,7 @@ func TestKnownInSharedNetwork(t *testing.T) {
 	tc := harmCases["Known"]
 	v := tc.view(nil)
 	v.Networks = map[string]kea.SharedNetwork{"floor-1": {Name: "floor-1"}}
-	desired := tc.desired()
+	desired := tc.unnamed()
 	desired.SharedNetwork = new("floor-1")
 	expectRefusal(t, decide.Decide([]decide.View{v}, desired, me), "")
 }
@@ -273,54 +280,6 @@ func TestOutOfPool(t *testing.T) {
 				views[0].Reservations = []kea.Reservation{{IPAddress: netip.MustParseAddr("10.64.3.50")}}
 			}
 			expectRefusal(t, decide.Decide(views, desired, me), tc.refusal)
-		})
-	}
-}
-
-func TestFirstSharedPool(t *testing.T) {
-	t.Parallel()
-	const refusal = "servers kea1 and kea2 can give one address"
-	tc := harmCase{spec: kea.SubnetConfig{Pools: poolBetween(100, 119)}}
-	server := func(name string, owner *ownership.Owner, pools []kea.PoolConfig) decide.View {
-		config := has(id, owner)
-		config.Pools = pools
-		v := tc.view(config)
-		v.Server = name
-		return v
-	}
-	empty := func(name string) decide.View {
-		v := tc.view(nil)
-		v.Server = name
-		return v
-	}
-	observed := func(onlyObserved bool) decide.Desired {
-		desired := tc.desired()
-		desired.Past = decide.PastForPlan{Subnet: other(id, prefix.String()), Config: *tc.inKea(), OnlyObserved: onlyObserved}
-		return desired
-	}
-	for name, c := range map[string]struct {
-		first, second decide.View
-		desired       decide.Desired
-		refusal       string
-	}{
-		"New":            {empty("kea1"), empty("kea2"), tc.desired(), refusal},
-		"NewWithoutPool": {empty("kea1"), empty("kea2"), newDesired(), ""},
-		"NewOnPair": {
-			paired(empty("kea1"), "a", "primary", "hot-standby", "b"),
-			paired(empty("kea2"), "b", "standby", "hot-standby", "a"),
-			tc.desired(), "",
-		},
-		"PoolAdded":      {server("kea1", &me, nil), server("kea2", &me, nil), tc.desired(), refusal},
-		"PoolsReplaced":  {server("kea1", &me, poolBetween(100, 109)), server("kea2", &me, poolBetween(110, 119)), tc.desired(), refusal},
-		"SharedAlready":  {server("kea1", &me, poolBetween(100, 109)), server("kea2", &me, poolBetween(100, 109)), tc.desired(), ""},
-		"Adopted":        {server("kea1", nil, tc.spec.Pools), empty("kea2"), newDesired(), refusal},
-		"AdoptedAgain":   {server("kea1", nil, tc.spec.Pools), empty("kea2"), observed(true), refusal},
-		"ServerAppended": {server("kea1", &me, tc.spec.Pools), empty("kea2"), observed(false), ""},
-		"StatusLost":     {server("kea1", &me, tc.spec.Pools), empty("kea2"), tc.desired(), ""},
-		"BothRestarted":  {empty("kea1"), empty("kea2"), observed(false), ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			expectRefusal(t, decide.Decide([]decide.View{c.first, c.second}, c.desired, me), c.refusal)
 		})
 	}
 }

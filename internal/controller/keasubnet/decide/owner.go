@@ -78,21 +78,29 @@ func checkOwner(s *situation) *finding {
 // checkExisting finds an unmarked subnet that the resource has not asked to adopt. Unreachable servers count too,
 // because a marker on another server would make their subnet the resource's own.
 func checkExisting(s *situation) *finding {
+	prefix := s.desired.Prefix
+	for _, v := range s.available {
+		if v.Config != nil && s.desired.Verdict(s.owner, *v.Config) == ownership.AlreadyExists {
+			problem := fmt.Sprintf("server %s already has %s, which belongs to no resource", v.Server, v.Config.Prefix)
+			return &finding{AlreadyExists, problem + ": " + ownership.AdoptionRemedy("subnet", prefix.String())}
+		}
+	}
 	if !s.desired.CreateOnly || s.desired.Past.Managed {
 		return nil
 	}
-	prefix := s.desired.Prefix
-	if v := s.firstWithSubnet(); v != nil {
-		problem := fmt.Sprintf("server %s already has %s, which belongs to no resource", v.Server, v.Config.Prefix)
-		return &finding{AlreadyExists, problem + ": " + ownership.AdoptionRemedy("subnet", prefix.String())}
-	}
 	for _, v := range s.views {
-		if !s.lacksSubnet(v) {
+		if !s.lacksSubnet(v) && !s.wasOwn(v) {
 			return &finding{AwaitingServer, fmt.Sprintf("server %s already has %s, and cannot be reached to read the subnet's owner: "+
 				"make the server reachable, or remove it from %s", v.Server, prefix, findings.ServersSetting(kea.FamilyOf(prefix.Addr())))}
 		}
 	}
 	return nil
+}
+
+// wasOwn reports whether the last known marker on a server names the resource or a predecessor.
+func (s *situation) wasOwn(v View) bool {
+	lastRead := kea.SubnetConfig{ID: s.id, UserContext: ownership.WithMark(nil, v.LastOwner, nil)}
+	return s.desired.Verdict(s.owner, lastRead) == ownership.Own
 }
 
 // ownedBy returns the finding for a subnet with the ownership marker of another resource.

@@ -29,6 +29,8 @@ func TestSharedPoolWarning(t *testing.T) {
 	primary := paired(first, "a", "primary", "partner-down", "b")
 	unread := unavailable(on("kea2", nil))
 	managed := withPools(t, "100-119")
+	onBoth := managed
+	onBoth.Past.Servers = []string{"kea1", "kea2"}
 	unmanaged := newDesired(func(d *decide.Desired) { d.Past.History.New = true })
 	observer := newDesired(func(d *decide.Desired) {
 		d.NoCreate = true
@@ -40,11 +42,13 @@ func TestSharedPoolWarning(t *testing.T) {
 		want    bool
 	}{
 		"BothServe":          {[]decide.View{first, serving("kea2", "100-119")}, managed, true},
-		"AboutToBeCopied":    {[]decide.View{first, on("kea2", nil)}, unmanaged, true},
+		"AboutToBeRestored":  {[]decide.View{first, on("kea2", nil)}, onBoth, true},
+		"LeftOut":            {[]decide.View{first, on("kea2", nil)}, unmanaged, false},
 		"NeverCopied":        {[]decide.View{first, on("kea2", nil)}, observer, false},
 		"Down":               {[]decide.View{first, down(serving("kea2", "100-119"))}, unmanaged, true},
 		"DownWithOwnPool":    {[]decide.View{first, down(serving("kea2", "120-139"))}, unmanaged, false},
-		"Unread":             {[]decide.View{first, unread}, managed, true},
+		"Unread":             {[]decide.View{first, unread}, onBoth, true},
+		"UnreadAndLeftOut":   {[]decide.View{first, unread}, managed, false},
 		"UnreadWithOwnPools": {[]decide.View{first, unread}, unmanaged, false},
 		"UnreadPartner":      {[]decide.View{primary, unread}, managed, false},
 	} {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // A View contains what is known about one server, as far as it affects one desired subnet.
@@ -28,6 +29,9 @@ type View struct {
 	Networks map[string]kea.SharedNetwork
 	// Config is the server's configuration of the subnet, or nil if the server lacks the subnet.
 	Config *kea.SubnetConfig
+	// LastOwner is the owner in the subnet's marker when it was last read. It is the zero value if the subnet had
+	// no marker, or was never read.
+	LastOwner ownership.Owner
 	// Unsaved means that the provider has not saved the subnet to the server's configuration file.
 	Unsaved bool
 	// Configuration is the server's configuration at the last snapshot, or nil if it is unknown.
@@ -39,6 +43,10 @@ type View struct {
 	ReservedOutsideClassPools bool
 	// Left describes the reservations and leases under the ID that the subnet will get, or is "".
 	Left string
+	// LeftIsHandMade means that Left describes only unmarked reservations that are valid in the subnet.
+	LeftIsHandMade bool
+	// HasLeases means that the server lacks the subnet, but has active leases in its prefix under its ID.
+	HasLeases bool
 	// Outside names the reservations and leases that a narrower prefix would exclude, or is "".
 	Outside string
 	// Reservations contains the subnet's reservations, including Desired.Reservations. It is filled only for a plan with

@@ -208,6 +208,8 @@ func moveMachines(s *site) {
 	old := []*v1alpha1.KeaReservation{s.awaitReservationOf(vm1), s.awaitReservationOf(vm2)}
 	s.updateNetworkStatus(s.getNetworkNamespace(), prefix)
 	s.bootMachines(prefix)
+	s.awaitHeldMachines(len(old))
+	s.runShell("kubectl annotate networknamespaces net kea.crossplane.io/confirm-removals=true")
 	s.awaitDeletion(old[0])
 	s.awaitDeletion(old[1])
 }
@@ -304,17 +306,12 @@ func enableAndDisableDHCPv6(s *site) {
 	s.awaitSnapshots(2)
 }
 
-// addServer adds a second Kea to the provider configuration and makes it the site's Kea. It returns the first.
-func (s *site) addServer() *testenv.Kea {
+// appendServer appends the site's current Kea to the provider configuration.
+func (s *site) appendServer() {
 	s.t.Helper()
-	first := s.kea
-	s.startKea(testenv.KeaOptions{})
 	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
 		spec.Servers = append(spec.Servers, v1alpha1.Server{Name: "kea2", URL: s.kea.URL})
 	})
-	s.awaitSiteHosts(inMemory)
-	s.awaitManagedSite()
-	return first
 }
 
 // awaitSiteHosts waits until a store of the site's Kea has the three reservations of the network.
@@ -335,9 +332,13 @@ func (s *site) awaitHostsOfSubnet(id int64, target string) {
 	})
 }
 
+// addAndRemoveServer adds an independent server, which gets the subnet once it is the only server.
 func addAndRemoveServer(s *site) {
-	s.addServer()
+	s.startKea(testenv.KeaOptions{})
+	s.appendServer()
+	s.awaitConditions(s.awaitKeaSubnet(), isLeftOut)
 	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.Servers = spec.Servers[1:] })
+	s.awaitSiteHosts(inMemory)
 	s.awaitSnapshots(2)
 }
 
@@ -347,7 +348,16 @@ func replaceServer(s *site) {
 }
 
 func abandonServer(s *site) {
-	first := s.addServer()
+	first := s.kea
+	onBothServers := s.getSubnetInKea(s.awaitKeaSubnet())
+	s.startKea(testenv.KeaOptions{})
+	if err := s.keaClient.AddSubnet(s.t.Context(), onBothServers); err != nil {
+		s.t.Fatal(err)
+	}
+	s.appendServer()
+	s.awaitSiteHosts(inMemory)
+	s.awaitManagedSite()
+
 	r := s.awaitReservationOf(printer)
 	first.Kill()
 	s.deleteObject(r)

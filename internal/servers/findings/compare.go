@@ -60,6 +60,13 @@ func (p pair) severity() Severity {
 	return Warning
 }
 
+// sharesNoLeases reports whether a common pool would be unsafe.
+func (p pair) sharesNoLeases() bool {
+	a := poolsOf(p.a)
+	b := poolsOf(p.b)
+	return areIndependent(a, b, nil) && !sharedPoolOf(a, b, kea.Pool{}).MayBeReplicated
+}
+
 // subnetsFor returns the IDs, by prefix, of the subnets that the other server should have too. A
 // hub shares only the subnets that name its relationship with that server.
 func (s *Server) subnetsFor(other *Server) map[netip.Prefix]uint32 {
@@ -113,14 +120,13 @@ func compareSubnets(p pair) []Finding {
 		if p.partners {
 			message += "; a partner rejects the leases of an unknown subnet, and repeated rejections terminate high availability"
 		}
-		out = append(out, Finding{
-			Severity:   p.severity(),
-			Message:    message,
-			Items:      items,
-			NamesItems: true,
-			Remedy: "copy each subnet with its ID and reservations from the configuration file of " + has.Name + " to the file of " + lacks.Name +
-				"; if the file lacks the subnet, use " + has.Family.Name("subnet4-get") + ", which omits the reservations and the data of vendor options",
-		})
+		remedy := "copy each subnet with its ID and reservations from the configuration file of " + has.Name + " to the file of " + lacks.Name +
+			"; if the file lacks the subnet, use " + has.Family.Name("subnet4-get") + ", which omits the reservations and the data of vendor options"
+		if p.sharesNoLeases() {
+			remedy = "leave each subnet on one server, because the servers share no leases, and could give one address to two clients; " +
+				"to serve the subnets on both, first configure the servers as high-availability partners, or give them one lease database"
+		}
+		out = append(out, Finding{Severity: p.severity(), Message: message, Items: items, NamesItems: true, Remedy: remedy})
 	}
 	return out
 }

@@ -74,7 +74,13 @@ func TestCheckDHCPv6(t *testing.T) {
 			a.reserve(memory, 10, 1, "2001:db8::5", withSecondAddress("2001:db8::4"))
 			b.reserve(memory, 10, 1, "2001:db8::4", withSecondAddress("2001:db8::5"))
 		}},
-		"SubnetMissing": {func(a, _ *Server) { a.addSubnet(11, "2001:db8:1::/64") }, "warning subnets-differ", "subnet6-get", 0},
+		"SubnetMissing": {func(a, b *Server) {
+			a.addSubnet(11, "2001:db8:1::/64")
+			a.Configuration.Globals.LeaseDatabase = kea.LeaseDatabase{Type: "postgresql", Name: "kea", Host: "db"}
+			b.Configuration.Globals.LeaseDatabase = a.Configuration.Globals.LeaseDatabase
+		}, "warning subnets-differ", "subnet6-get", 0},
+		"SubnetMissingOnIndependentServer": {func(a, _ *Server) { a.addSubnet(11, "2001:db8:1::/64") },
+			"warning subnets-differ", "leave each subnet on one server", 0},
 		"PartnerNotGiven": {func(a, _ *Server) { a.addHAPartner("kea3", "hot-standby") },
 			"error ha-partner, skipped subnets-differ, skipped subnet-ids-differ, skipped pools-differ, skipped reservations-differ", "spec.dhcp6.servers", 0},
 	} {

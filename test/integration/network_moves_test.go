@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"testing"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -71,7 +70,8 @@ func (m movedMachine) awaitReservationOf(config string) (found lifecycle.Resourc
 		}
 		items, _ := apimeta.ExtractList(list)
 		for _, item := range items {
-			if found = item.(lifecycle.Resource); connection.RefOf(found).Name == config {
+			found = item.(lifecycle.Resource)
+			if connection.RefOf(found).Name == config {
 				return nil
 			}
 		}
@@ -116,11 +116,10 @@ func TestRevertedMoveToOtherKea(t *testing.T) {
 		selectConfig(n.fixture, m.network, n.namespace)
 		m.awaitHeldRemoval(otherConfig + " to ")
 		m.awaitHeldRemoval("including hand-made reservations that the provider has adopted")
+		m.awaitHeldRemoval(" " + adopter.GetName())
 		expectEqual(t, "the other Kea's offer after the revert", other.getOffer(generatedMachine), handMade)
 
-		updateObject(n.fixture, adopter, func(r lifecycle.Resource) {
-			r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve})
-		})
+		updateObject(n.fixture, adopter, func(r lifecycle.Resource) { r.SetManagementPolicies(withoutDelete) })
 		m.confirmRemovals()
 		n.awaitDeletion(adopter)
 		n.awaitHeldMachines(0)

@@ -123,20 +123,27 @@ func checkOverlaps(s *situation) *finding {
 			if own.ID != 0 {
 				return &finding{Overlaps, problem + `: choose another prefix, or follow "Joining two subnets" in the manual`}
 			}
-			return overlap(problem)
+			return s.overlap(problem)
 		}
 	}
 	return nil
 }
 
 // overlap returns the finding for an overlap with another subnet.
-func overlap(problem string) *finding {
-	return &finding{Overlaps, problem + ": choose another prefix, or remove the other subnet if no client uses it"}
+func (s *situation) overlap(problem string) *finding {
+	message := problem + ": choose another prefix, or remove the other subnet if no client uses it"
+	if s.isOnlyInSpec() && s.isNamed() {
+		message += "; if Kea has served both subnets before, add this subnet to Kea by hand, so that the resource adopts it"
+	}
+	return &finding{Overlaps, message}
 }
 
 // checkPrefixPools refuses a new overlap with the prefixes that another subnet delegates. Kea would give the
 // subnet's addresses to a router as well.
 func checkPrefixPools(s *situation) *finding {
+	if s.isProvenRebuild() {
+		return nil
+	}
 	for _, v := range s.available {
 		if v.Configuration == nil || !v.Configuration.HasPrefixPools {
 			continue
@@ -145,7 +152,7 @@ func checkPrefixPools(s *situation) *finding {
 		isNewOverlap := func(pool netip.Prefix) bool { return pool.Overlaps(s.desired.Prefix) && !pool.Overlaps(before.Prefix) }
 		for _, other := range v.All() {
 			if other.ID != s.id && slices.ContainsFunc(v.Configuration.Subnets[other.ID].PrefixPools, isNewOverlap) {
-				return overlap(fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s",
+				return s.overlap(fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s",
 					v.Server, s.name(other), other.ID, s.desired.Prefix))
 			}
 		}

@@ -61,7 +61,7 @@ func (s *situation) checkClaim(claim Claim) *finding {
 		}
 		return s.ownedBy(s.available[0].Server, restored)
 	case other.Prefix.Overlaps(wanted) && !slices.Contains(s.overlaps(), other.Prefix) && !s.isProvenRebuild():
-		return overlap(fmt.Sprintf("%s manages %s, which overlaps with %s", name, s.name(other), wanted))
+		return s.overlap(fmt.Sprintf("%s manages %s, which overlaps with %s", name, s.name(other), wanted))
 	case other.ID == s.id:
 		return &finding{IDInUse, fmt.Sprintf("%s manages subnet-id %d: set another spec.forProvider.subnetId", name, s.id)}
 	default:

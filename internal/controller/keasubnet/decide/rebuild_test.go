@@ -3,9 +3,12 @@
 package decide_test
 
 import (
+	"net/netip"
+	"strings"
 	"testing"
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -48,8 +51,31 @@ func TestRebuiltNestedSubnet(t *testing.T) {
 		desired := newDesired()
 		desired.ID = id
 		desired.CreateOnly = !tc.isNamed
-		if p := decide.Decide([]decide.View{v}, desired, me); p.State != tc.want {
+		p := decide.Decide([]decide.View{v}, desired, me)
+		if p.State != tc.want {
 			t.Errorf("%s: got %s %q, want %s", name, p.State, p.Message, tc.want)
+		}
+		wantsRemedy := tc.isNamed && tc.want == decide.Overlaps
+		if strings.Contains(p.Message, "add this subnet to Kea by hand") != wantsRemedy {
+			t.Errorf("%s: got %q, want the remedy for a rebuild: %t", name, p.Message, wantsRemedy)
+		}
+	}
+}
+
+// TestRebuildInsideDelegatedPrefixes covers a subnet inside the pd-pools of another subnet.
+func TestRebuildInsideDelegatedPrefixes(t *testing.T) {
+	t.Parallel()
+	prefix := netip.MustParsePrefix("2001:db8:8000:1::/64")
+	for hasLeases, want := range map[bool]decide.State{true: decide.Pending, false: decide.Overlaps} {
+		v := on("kea1", nil, other(7, "2001:db8:1::/64"))
+		v.HasLeases = hasLeases
+		v.Configuration = &kea.Configuration{
+			HasPrefixPools: true,
+			Subnets:        map[uint32]kea.ConfiguredSubnet{7: {PrefixPools: []netip.Prefix{netip.MustParsePrefix("2001:db8:8000::/48")}}},
+		}
+		desired := decide.Desired{Resource: me.Resource, Prefix: prefix, ID: id, Want: kea.SubnetConfig{Prefix: prefix}}
+		if p := decide.Decide([]decide.View{v}, desired, me); p.State != want {
+			t.Errorf("with leases: %t: got %s %q, want %s", hasLeases, p.State, p.Message, want)
 		}
 	}
 }

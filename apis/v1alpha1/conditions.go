@@ -232,8 +232,8 @@ const (
 	// specified.
 	ReasonOnEveryServer xpv2.ConditionReason = "OnEveryServer"
 	// ReasonServersMissing means that the object is missing or out of date on the servers named
-	// in the message. Bring those servers back; the provider updates each server when it
-	// returns.
+	// in the message. Bring back a server that is down, and the provider updates it. For a server
+	// that shares no leases, follow the remedy in the message.
 	ReasonServersMissing xpv2.ConditionReason = "ServersMissing"
 	// ReasonNotReserved means that there is nothing to replicate yet. Resolve the problem in the
 	// Ready condition.

@@ -47,13 +47,19 @@ func (v *View) knows(name string) bool {
 	return name != "" && slices.ContainsFunc(v.HA, func(r kea.HAStatus) bool { return hasMember(r, name) })
 }
 
+// knows reports whether a name belongs to a relationship of any server.
+func (s *situation) knows(name string) bool {
+	return slices.ContainsFunc(s.views, func(v View) bool { return v.knows(name) })
+}
+
 // InOnePair reports whether the server has exactly one relationship, and a partner in it. Such a
 // server needs no ha-server-name, but must have it on all subnets or on none.
 func (v *View) InOnePair() bool { return len(v.HA) == 1 && v.HA[0].PeerName != "" }
 
 // otherHANames returns a name by which other subnets on the server refer to its relationship, if
-// any does, and whether any other subnet does not refer to it. Both matter only in a single pair.
-func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
+// any does, and whether any other subnet refers to no relationship. Both matter only in a single pair.
+// The subnets of another branch of a hub do not count, because the server has no leases in them.
+func (s *situation) otherHANames(v *View) (name string, unnamed bool) {
 	if !v.InOnePair() {
 		return "", false
 	}
@@ -66,12 +72,12 @@ func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
 			configured, known = v.Configuration.Subnets[other.ID]
 			otherName = configured.HAServerName
 		}
-		if !known || other.ID == ownID {
+		if !known || other.ID == s.id {
 			continue
 		}
 		if v.knows(otherName) {
 			name = cmp.Or(name, otherName)
-		} else {
+		} else if !s.knows(otherName) {
 			unnamed = true
 		}
 		if !isSample && v.Configuration.SameHAServerNames {
@@ -95,7 +101,7 @@ func (s *situation) alignHAName(v *View, want kea.SubnetConfig) kea.SubnetConfig
 			return want
 		}
 	}
-	otherName, unnamed := v.otherHANames(s.id)
+	otherName, unnamed := s.otherHANames(v)
 	want.UserContext = maps.Clone(want.UserContext)
 	switch {
 	case otherName != "" && name == "":
@@ -114,7 +120,7 @@ func (s *situation) canUseHAName(v *View, name string) bool {
 	if name == "" || !v.InOnePair() {
 		return true
 	}
-	return slices.ContainsFunc(s.views, func(other View) bool { return other.knows(name) })
+	return s.knows(name)
 }
 
 // haNameProblem explains why Kea cannot use the name on a server, or returns "".
@@ -149,7 +155,7 @@ func checkHAName(s *situation) *finding {
 		}
 		wasNamed := existed && v.knows(v.HAName(before, formerNetwork))
 		becomesNamed := v.knows(name) && !wasNamed
-		otherName, unnamed := v.otherHANames(s.id)
+		otherName, unnamed := s.otherHANames(v)
 		allOthersUnnamed := otherName == "" && unnamed
 		if becomesNamed && allOthersUnnamed {
 			return &finding{Refused, fmt.Sprintf("shared network %q has an ha-server-name, but the other subnets of server %s have none, %s",
@@ -164,7 +170,7 @@ const mixAdvice = "so a returning server would not fetch all leases from its par
 // haWarnings returns the problems with ha-server-name on a server that has the subnet.
 func (s *situation) haWarnings(v *View) []Warning {
 	name := v.HAName(*v.Config, v.network(s.desired))
-	otherName, unnamed := v.otherHANames(s.id)
+	otherName, unnamed := s.otherHANames(v)
 	warn := func(format string, args ...any) []Warning {
 		return []Warning{{Reason: reasonHAServerName, IsFinding: true, Message: fmt.Sprintf(format, args...)}}
 	}
@@ -177,7 +183,7 @@ func (s *situation) haWarnings(v *View) []Warning {
 		return warn("haServerName has no effect because no server uses high availability: remove the field")
 	case !v.InOnePair():
 		return nil
-	case v.knows(name) && unnamed, !v.knows(name) && otherName != "":
+	case v.knows(name) && unnamed, !s.knows(name) && otherName != "":
 		return warn("only some subnets of server %s have an ha-server-name, %s", v.Server, mixAdvice)
 	case slices.Contains(s.desired.Manages, FieldHAServer) && haNameIn(s.wants[v.Server]) != inSpec:
 		return warn("haServerName is not applied on server %s, because Kea needs ha-server-name on all subnets or on none, "+

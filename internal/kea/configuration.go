@@ -189,6 +189,8 @@ type ConfiguredSubnet struct {
 	HAServerName string
 	// Options has no unknown (nil) lists.
 	Options SubnetOptions
+	// Routes contains the entries of classless-static-route.
+	Routes Routing
 	// ReservationsGlobal is whether Kea looks up global reservations (subnet ID 0).
 	ReservationsGlobal bool
 	// ReservationsInSubnet is whether Kea looks up the reservations of the subnet.

@@ -339,6 +339,7 @@ func (w *wireLevel) override(p ConfiguredSubnet, lists addressLists) ConfiguredS
 		p.HAServerName = name
 	}
 	p.Options = w.Options.forAll(lists).Or(p.Options)
+	p.Routes = w.Options.routing.classlessRoutes().Over(p.Routes)
 	if w.Options.bootFile {
 		p.BootFileOption = true
 	}

@@ -68,19 +68,68 @@ func (r Routing) NextHops() []netip.Addr {
 // an entry ignores the option routers (RFC 3442, "DHCP Client Behavior").
 func (r Routing) WithoutDefaultRoute() (out Routing) {
 	for _, o := range r {
-		routes := o.routes()
-		hasDefault := slices.ContainsFunc(routes, func(r route) bool { return r.bits == 0 })
-		if len(routes) > 0 && !hasDefault {
+		if len(o.routes()) > 0 && len(o.gateways()) == 0 {
 			out = append(out, o)
 		}
 	}
 	return out
 }
 
-// A route is a classless static route. bits is the length of the destination prefix.
+// Gateways returns the addresses in the option routers, and the routers of the default routes.
+func (r Routing) Gateways() (out []netip.Addr) {
+	for _, o := range r {
+		out = append(out, o.gateways()...)
+	}
+	return out
+}
+
+// gateways is Routing.Gateways for one entry. Two routes that each cover half of all addresses count as a default route.
+func (o OptionData) gateways() []netip.Addr {
+	if o.Code == codeRouters {
+		return Routing{o}.Routers()
+	}
+	var lower, upper []netip.Addr
+	for _, r := range o.routes() {
+		switch {
+		case r.destination.Bits() == 0:
+			return []netip.Addr{r.router}
+		case r.destination.Bits() > 1:
+		case r.destination.Contains(netip.IPv4Unspecified()):
+			lower = append(lower, r.router)
+		default:
+			upper = append(upper, r.router)
+		}
+	}
+	if len(lower) == 0 || len(upper) == 0 {
+		return nil
+	}
+	return slices.Compact(slices.Concat(lower, upper))
+}
+
+// Reaches reports whether a client in a prefix can use a router if it gets the options. The unspecified address names no
+// router, and a client with a single address treats every router as being on its link.
+func (r Routing) Reaches(prefix netip.Prefix, router netip.Addr) bool {
+	if prefix.Contains(router) || prefix.IsSingleIP() || router.IsUnspecified() {
+		return true
+	}
+	putsOnLink := func(r route) bool { return r.router.IsUnspecified() && r.destination.Contains(router) }
+	return slices.ContainsFunc(r, func(o OptionData) bool { return slices.ContainsFunc(o.routes(), putsOnLink) })
+}
+
+// classlessRoutes returns the entries of classless-static-route, or nil.
+func (r Routing) classlessRoutes() (out Routing) {
+	for _, o := range r {
+		if o.Code == codeClasslessRoutes {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// A route is a classless static route.
 type route struct {
-	bits   int
-	router netip.Addr
+	destination netip.Prefix
+	router      netip.Addr
 }
 
 // routes returns the classless static routes that Kea sends for an option, up to the first invalid route.
@@ -103,10 +152,15 @@ func decodeRoutes(raw []byte) (out []route) {
 		bits := int(raw[0])
 		start := 1 + (bits+7)/8
 		end := start + 4
-		if len(raw) < end {
+		if bits > 32 || len(raw) < end {
 			break
 		}
-		out = append(out, route{bits: bits, router: netip.AddrFrom4([4]byte(raw[start:end]))})
+		var network [4]byte
+		copy(network[:], raw[1:start])
+		out = append(out, route{
+			destination: netip.PrefixFrom(netip.AddrFrom4(network), bits),
+			router:      netip.AddrFrom4([4]byte(raw[start:end])),
+		})
 		raw = raw[end:]
 	}
 	return out
@@ -121,7 +175,7 @@ func parseRoutes(data string) (out []route) {
 		if destinationErr != nil || routerErr != nil {
 			break
 		}
-		out = append(out, route{bits: destination.Bits(), router: router})
+		out = append(out, route{destination: destination, router: router})
 	}
 	return out
 }

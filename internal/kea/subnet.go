@@ -245,8 +245,9 @@ const (
 
 // BroadcastAddress returns the value of the option broadcast-address, or the zero Addr for any other option.
 func (o OptionData) BroadcastAddress() netip.Addr {
+	d, _ := o.Definition(nil) // A spec can omit the code and the space.
 	addresses := o.addresses()
-	if o.Space != DefaultSpace || o.Code != codeBroadcastAddress || len(addresses) == 0 {
+	if d.Space != DefaultSpace || d.Code != codeBroadcastAddress || len(addresses) == 0 {
 		return netip.Addr{}
 	}
 	return netip.AddrFrom4(addresses[0])

@@ -202,7 +202,10 @@ func (r *Relay) send(device net.HardwareAddr, subnet, ciaddr netip.Addr, kind by
 	copy(m[atRelay:], []byte{127, 0, 0, 1})
 	copy(m[atHardware:], device)
 	binary.BigEndian.PutUint32(m[atCookie:], 0x63825363)
-	m = slices.Concat(m, option(optionType, kind), slices.Concat(options...), option(optionSubnet, subnet.AsSlice()...), []byte{255})
+	if subnet.IsValid() { // Otherwise, Kea selects the subnet by the relay's address.
+		options = append(options, option(optionSubnet, subnet.AsSlice()...))
+	}
+	m = slices.Concat(m, option(optionType, kind), slices.Concat(options...), []byte{255})
 
 	answers := make(chan []byte, 1)
 	r.mu.Lock()

@@ -4,12 +4,17 @@ package integration
 
 import (
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"maps"
+	"net/netip"
 	"testing"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -32,11 +37,31 @@ type harmfulEdit struct {
 	refusal string
 }
 
+// otherRelay returns the relay of another subnet. The address is outside all subnets.
+func (n testNetwork) otherRelay() string {
+	return byFamily(n.family, "127.0.0.1", testNetwork{n.daemon, 77}.address(1))
+}
+
+// bootBehindOtherRelay boots a machine whose relay names no subnet.
+func (n testNetwork) bootBehindOtherRelay(machine int) string {
+	n.t.Helper()
+	return n.bootMachineOnLink(machine, byFamily(n.family, netip.Addr{}, addr(n.otherRelay())))
+}
+
+// newRelayedFileSubnet returns a hand-made subnet that Kea selects for otherRelay.
+func (n testNetwork) newRelayedFileSubnet() testenv.Subnet {
+	sub := n.newFileSubnet()
+	sub.Extra["relay"] = jsonObject{"ip-addresses": []string{n.otherRelay()}}
+	return sub
+}
+
 func harmfulEdits(n testNetwork) map[string]harmfulEdit {
 	coversReservation := harmfulEdit{poolField(n.address(10) + " - " + n.address(110)), "the reserved address " + n.address(10)}
+	closesPool := harmfulEdit{jsonObject{"pools": []jsonObject{{"pool": n.pool(), "clientClasses": []string{"typo"}}}}, "no pool admits a client"}
+	takesRelay := harmfulEdit{jsonObject{"relay": jsonObject{"ipAddresses": []string{n.otherRelay()}}}, "for the clients of relay " + n.otherRelay()}
 	if n.family == kea.DHCPv6 {
 		// A KeaSubnet6 has neither routers nor the fields clientClasses and reservationsOutOfPool.
-		return map[string]harmfulEdit{"InheritedOutOfPool": coversReservation}
+		return map[string]harmfulEdit{"InheritedOutOfPool": coversReservation, "UndefinedPoolClass": closesPool, "CopiedRelay": takesRelay}
 	}
 	return map[string]harmfulEdit{
 		"InheritedOutOfPool": coversReservation,
@@ -49,6 +74,13 @@ func harmfulEdits(n testNetwork) map[string]harmfulEdit {
 			jsonObject{"optionData": routerAndRoutes(n, "10.9.0.0/16 - "+n.address(253))},
 			"add the route 0.0.0.0/0 - " + n.address(254),
 		},
+		"RouterOutside": {jsonObject{"optionData": []jsonObject{newOption("routers", "192.0.2.1")}}, "router 192.0.2.1 is outside"},
+		"BroadcastAddress": {
+			jsonObject{"optionData": []jsonObject{newOption("broadcast-address", n.address(127))}},
+			"set the option to " + n.address(255),
+		},
+		"UndefinedPoolClass": closesPool,
+		"CopiedRelay":        takesRelay,
 	}
 }
 
@@ -58,7 +90,7 @@ func TestUndoneSubnetEdits(t *testing.T) {
 	t.Parallel()
 	runForEachFamily(t, func(t *testing.T, family kea.Family) {
 		n := shared.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
-			o.Subnets = []testenv.Subnet{testNetwork{n.daemon, 2}.newFileSubnet()}
+			o.Subnets = []testenv.Subnet{testNetwork{n.daemon, 2}.newRelayedFileSubnet()}
 			o.Extra["reservations-out-of-pool"] = true
 		})
 		n.connectToKea(n.kea, "", "")
@@ -70,7 +102,7 @@ func TestUndoneSubnetEdits(t *testing.T) {
 		n.bootMachine(dynamicMachine)
 		getOffers := func() [2]offer { return [2]offer{n.getOffer(reservedMachine), n.getOffer(dynamicMachine)} }
 		before := getOffers()
-		undo := jsonObject{"clientClasses": nil}
+		undo := jsonObject{"clientClasses": nil, "relay": nil}
 		maps.Copy(undo, harmless)
 
 		for name, edit := range harmfulEdits(n) {
@@ -138,16 +170,16 @@ func TestHarmInKeaStays(t *testing.T) {
 	n.awaitConditions(subnet, isReady, isSynced, warning)
 }
 
-// TestClasslessRoutes checks both notations of option 121 against Kea, and the warnings that replace a refusal.
+// TestClasslessRoutes checks both notations of option 121 against Kea, and the refusals beside an inherited router.
 func TestClasslessRoutes(t *testing.T) {
 	t.Parallel()
 	const optionRoutes = 121
-	const withoutDefault, defaultRoute = "100a090a0100fd", "000a0100fe"
+	const withoutDefault, defaultRoute, halfRoutes = "100a090a0100fd", "000a0100fe", "01000a0100fe01800a0100fe"
 	n := shared.newTestNetwork(t, kea.DHCPv4, func(n testNetwork, o *testenv.KeaOptions) {
 		o.Subnets[0].Extra = nil
 		o.Extra["option-data"] = []jsonObject{{"name": "routers", "data": n.address(254)}}
 	})
-	warning := hasWarning(v1alpha1.ReasonOptionProblem, "add the route 0.0.0.0/0 - "+n.address(254))
+	refused := isNotReady(v1alpha1.ReasonRefused, "add the route 0.0.0.0/0 - "+n.address(254))
 	optionData := func(data string, csvFormat bool) jsonObject {
 		return jsonObject{"optionData": []jsonObject{{"code": optionRoutes, "data": data, "csvFormat": csvFormat}}}
 	}
@@ -158,8 +190,8 @@ func TestClasslessRoutes(t *testing.T) {
 	}
 	inText := "10.9.0.0/16 - " + n.address(253)
 
-	subnet := n.createResource(named(n.newNetworkSubnet("subnet", optionData(inText, true))), isReady, isSynced, warning)
-	expectRoutes(withoutDefault)
+	subnet := n.createResource(named(n.newNetworkSubnet("subnet", optionData(inText, true))), refused)
+	expectRoutes("")
 	for _, complete := range []jsonObject{
 		optionData(inText+", 0.0.0.0/0 - "+n.address(254), true),
 		optionData(withoutDefault+defaultRoute, false),
@@ -168,11 +200,15 @@ func TestClasslessRoutes(t *testing.T) {
 		expectNoWarning(t, subnet)
 		expectRoutes(withoutDefault + defaultRoute)
 	}
-	n.awaitConditions(n.updateFields(subnet, optionData(withoutDefault, false)), isReady, isSynced, warning)
-	n.createResource(n.newMachineReservation("vm", reservedMachine, n.addressField(10), optionData(inText, true)), isReady, warning)
+	n.awaitConditions(n.updateFields(subnet, optionData(fmt.Sprintf("0.0.0.0/1 - %[1]s, 128.0.0.0/1 - %[1]s", n.address(254)), true)), isReady, isSynced)
+	expectRoutes(halfRoutes)
+	n.awaitConditions(n.updateFields(subnet, optionData(withoutDefault, false)), refused)
+	r := n.createResource(n.newMachineReservation("vm", dynamicMachine, n.addressField(10)), isReady)
+	n.awaitConditions(n.updateFields(r, optionData(inText, true)), refused)
+	expectRoutes(halfRoutes)
 }
 
-// TestRouterOnlyInPool shrinks a pool that has the only router, so that a reservation is left outside.
+// TestRouterOnlyInPool adds a pool beside the pool that has the only router, and shrinks that pool past a reservation.
 func TestRouterOnlyInPool(t *testing.T) {
 	t.Parallel()
 	n := shared.newTestNetwork(t, kea.DHCPv4, func(_ testNetwork, o *testenv.KeaOptions) { o.Subnets[0].Extra = nil })
@@ -184,7 +220,15 @@ func TestRouterOnlyInPool(t *testing.T) {
 		t.Errorf("a reservation outside the pool gets the pool's router %s", router)
 	}
 
+	n.createResource(n.newMachineReservation("in-pool", dynamicMachine, n.addressField(100)), isReady)
+	added := jsonObject{"pools": []jsonObject{{"pool": n.pool(), "optionData": routers}, {"pool": n.address(120) + " - " + n.address(129)}}}
+	n.awaitConditions(n.updateFields(subnet, added), isNotReady(v1alpha1.ReasonRefused, "get no router"))
+	shrunk := jsonObject{"pools": []jsonObject{{"pool": n.address(105) + " - " + n.address(110), "optionData": routers}}}
+	n.awaitConditions(n.updateFields(subnet, shrunk), isNotReady(v1alpha1.ReasonRefused, n.address(100)+" loses its router"))
+	expectEqual(t, "the router during the refusal", n.getOffer(dynamicMachine).Router, n.address(254))
+
 	n.awaitConditions(n.updateFields(subnet, jsonObject{"optionData": routers}), isReady, isSynced)
+	expectEqual(t, "the router outside the shrunken pool", n.getOffer(dynamicMachine).Router, n.address(254))
 	expectNoWarning(t, subnet)
 	expectEqual(t, "the router", n.getOffer(reservedMachine).Router, n.address(254))
 }
@@ -203,4 +247,125 @@ func TestWideningUpdatesBroadcastAddress(t *testing.T) {
 	awaitOffer(t, n.relay, n.mac(reservedMachine), n.address(10), optionBroadcast, wide)
 	n.kea.Restart(t)
 	awaitOffer(t, n.relay, n.mac(reservedMachine), n.address(10), optionBroadcast, wide)
+}
+
+// TestCopiedRelay creates subnets with the relay of another subnet, with a lower and with a higher ID.
+func TestCopiedRelay(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
+			o.Subnets = []testenv.Subnet{testNetwork{n.daemon, 2}.newRelayedFileSubnet()}
+		})
+		original := testNetwork{n.daemon, 2}
+		copyAs := func(id int, name string) lifecycle.Resource {
+			copied := testNetwork{n.daemon, id}
+			relay := jsonObject{"subnetId": id, "relay": jsonObject{"ipAddresses": []string{n.otherRelay()}}}
+			return copied.newNetworkSubnet(name, poolField(copied.pool()), relay)
+		}
+		refused := isNotReady(v1alpha1.ReasonRefused, "Kea selects "+n.prefix())
+		expectEqual(t, "the first lease", original.bootBehindOtherRelay(dynamicMachine), original.address(100))
+
+		n.deleteObjectAndWait(n.createResource(copyAs(1, "lower"), refused))
+		original.createResource(original.newMachineReservation("pinned", dynamicMachine), isReady) // The provider has read the lease.
+		n.createResource(named(copyAs(1, "named")), refused)
+		n.createResource(copyAs(3, "higher"), isReady, isSynced, hasWarning(v1alpha1.ReasonMayBeIgnored, "Kea selects "+original.prefix()))
+		expectEqual(t, "the next lease", original.bootBehindOtherRelay(reservedMachine), original.address(101))
+	})
+}
+
+// TestKnownInSharedNetwork checks that Kea ignores the reservations of a member that admits only KNOWN, and that a pool's
+// class needs no definition if a reservation assigns it.
+func TestKnownInSharedNetwork(t *testing.T) {
+	t.Parallel()
+	n := shared.newTestNetwork(t, kea.DHCPv4, func(n testNetwork, o *testenv.KeaOptions) {
+		guarded := testNetwork{n.daemon, 2}
+		o.Subnets = []testenv.Subnet{n.newFileSubnet(), guarded.newFileSubnet(guarded.newHandMadeHost(reservedMachine, 10))}
+		o.Subnets[0].SharedNetwork = siteNetwork
+		o.Subnets[1].SharedNetwork = siteNetwork
+		o.Subnets[1].Extra["client-classes"] = []string{"KNOWN"}
+	})
+	guardedMAC := testNetwork{n.daemon, 2}.mac(reservedMachine)
+	answer, err := n.relay.Offer(guardedMAC, addr(n.address(0)), testenv.Patience)
+	expectEqual(t, "the offer despite a reservation in the guarded subnet", fmt.Sprint(answer.Address, err), fmt.Sprint(addr(n.address(100)), nil))
+
+	subnet := n.createResource(named(n.newNetworkSubnet("subnet")), isReady, isSynced)
+	n.createResource(n.newMachineReservation("vm", reservedMachine, n.addressField(10), jsonObject{"clientClasses": []string{"gold"}}), isReady)
+	n.awaitConditions(n.updateFields(subnet, jsonObject{"clientClasses": []string{"KNOWN"}}), isNotReady(v1alpha1.ReasonRefused, "ignores the subnet's reservations"))
+	expectEqual(t, "the offer during the refusal", n.getOffer(reservedMachine).Address, n.address(10))
+
+	forGold := jsonObject{"clientClasses": nil, "pools": []jsonObject{{"pool": n.pool(), "clientClasses": []string{"gold"}}}}
+	n.awaitConditions(n.updateFields(subnet, forGold), isReady, isSynced)
+}
+
+// TestReservationOfRouterAddress moves a machine to the router's address, and then reserves that address for a placeholder.
+func TestReservationOfRouterAddress(t *testing.T) {
+	t.Parallel()
+	n := shared.newTestNetwork(t, kea.DHCPv4)
+	n.connectToKea(n.kea, "", "")
+	r := n.createResource(n.newMachineReservation("vm", reservedMachine, n.addressField(10)), isReady)
+	refused := isNotReady(v1alpha1.ReasonRefused, "the address of the subnet's router")
+	n.awaitConditions(n.updateFields(r, n.addressField(254)), refused)
+	n.kea.Restart(t)
+	(&narrowing{testNetwork: n}).awaitReservedAddress(reservedMachine, n.address(10))
+	n.awaitConditions(r, refused)
+	n.awaitConditions(n.updateFields(r, n.addressField(10)), isReady)
+
+	n.createResource(n.newMachineReservation("router", dynamicMachine, n.addressField(254)), isReady)
+	n.kea.Restart(t)
+	(&narrowing{testNetwork: n}).awaitReservedAddress(dynamicMachine, n.address(254))
+}
+
+// TestHarmOutlivesReload adopts a subnet and a reservation with problems that Kea's file lacks, as an older version
+// could write them. Both return after a restart.
+func TestHarmOutlivesReload(t *testing.T) {
+	t.Parallel()
+	const offLinkRouter = "192.0.2.1"
+	n := shared.newTestNetwork(t, kea.DHCPv4, func(n testNetwork, o *testenv.KeaOptions) {
+		o.Subnets = []testenv.Subnet{n.newFileSubnet(n.newHandMadeHost(reservedMachine, 10))}
+	})
+	options := []jsonObject{newOption("routers", offLinkRouter)}
+	n.sendCommand("subnet4-delta-add", jsonObject{"subnet4": []jsonObject{{"id": n.id, "subnet": n.prefix(), "option-data": options}}})
+	host := jsonObject{"subnet-id": n.id, "hw-address": n.mac(reservedMachine), "ip-address": n.address(10), "option-data": options}
+	n.sendCommand("reservation-update", jsonObject{"reservation": host, "operation-target": "memory"})
+	warning := hasWarning(v1alpha1.ReasonRouterAddress, "is outside")
+	subnet := n.createResource(named(n.newNetworkSubnet("subnet", jsonObject{"optionData": options})), isReady, isSynced, warning)
+	r := n.createResource(named(n.newMachineReservation("vm", reservedMachine, n.addressField(10), jsonObject{"optionData": options})), isReady, warning)
+
+	n.kea.Restart(t)
+	const optionRouters = 3
+	awaitOffer(t, n.relay, n.mac(dynamicMachine), n.address(100), optionRouters, string(addr(offLinkRouter).AsSlice()))
+	for _, resource := range []lifecycle.Resource{subnet, r} {
+		n.awaitRequestedReconcile(resource)
+		n.awaitConditions(resource, isReady, isSynced, warning)
+	}
+}
+
+// TestPlanShowsHarms plans each harmful edit of a hand-made subnet and of its reservation.
+func TestPlanShowsHarms(t *testing.T) {
+	t.Parallel()
+	n := shared.newTestNetwork(t, kea.DHCPv4, func(n testNetwork, o *testenv.KeaOptions) {
+		o.Subnets = []testenv.Subnet{n.newFileSubnet(n.newHandMadeHost(reservedMachine, 10)), testNetwork{n.daemon, 2}.newRelayedFileSubnet()}
+		o.Extra["reservations-out-of-pool"] = true
+	})
+	expectRefusal := func(kind string, r lifecycle.Resource, refusal string) {
+		t.Helper()
+		r.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(kind))
+		meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
+		manifest, err := json.Marshal(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		entry := runPlan(t, 1, string(manifest), "-f", "-", "--kea-url", n.kea.URL).Entries[0]
+		expectEqual(t, "the reason", entry.Reason, string(v1alpha1.ReasonRefused))
+		expectContains(t, "the message", entry.Message, refusal)
+	}
+	for _, edit := range harmfulEdits(n) {
+		expectRefusal(v1alpha1.KeaSubnetKind, n.newNetworkSubnet("subnet", edit.fields), edit.refusal)
+	}
+	for refusal, fields := range map[string]jsonObject{
+		"the address of the subnet's router": n.addressField(254),
+		"has no default route":               {"optionData": []jsonObject{newOption("classless-static-route", "10.9.0.0/16 - "+n.address(253))}},
+	} {
+		expectRefusal(v1alpha1.KeaReservationKind, n.newMachineReservation("vm", reservedMachine, fields), refusal)
+	}
 }

@@ -63,11 +63,13 @@ type siteSpec struct {
 	keepsFile bool
 	// keepsNames and keepsLeases are the evidence of a rebuild. At least one is set.
 	keepsNames, keepsLeases bool
+	// sharesRelay means that all subnets list one relay, which works because the requests name their link.
+	sharesRelay bool
 }
 
 // String describes the site for a failed test.
 func (s siteSpec) String() string {
-	text := fmt.Sprintf("file: %t, names: %t, leases: %t", s.keepsFile, s.keepsNames, s.keepsLeases)
+	text := fmt.Sprintf("file: %t, names: %t, leases: %t, one relay: %t", s.keepsFile, s.keepsNames, s.keepsLeases, s.sharesRelay)
 	for _, sub := range s.subnets {
 		text += fmt.Sprintf(", %s: %s", sub.prefix, sub.quirk)
 	}
@@ -78,13 +80,25 @@ func (s siteSpec) String() string {
 type subnetSpec struct {
 	testNetwork
 
-	quirk         string
-	prefix        string
-	pool          jsonObject
+	quirk  string
+	prefix string
+	pool   jsonObject
+	// sparePool is a second pool, which the machines do not need, or nil.
+	sparePool     jsonObject
 	settings      jsonObject
 	sharedNetwork string
 	// hosts contains the reservations by the number of their machine.
 	hosts map[int]jsonObject
+	// keepsNames is siteSpec.keepsNames.
+	keepsNames bool
+}
+
+// rebuiltHost returns a reservation whose rebuild leaves evidence. Without a name, only a lease is evidence.
+func (s *subnetSpec) rebuiltHost() jsonObject {
+	if s.keepsNames {
+		return s.hosts[reservedIdleMachine]
+	}
+	return s.hosts[reservedLeasedMachine]
 }
 
 // The machines of each subnet. Only leasedMachine and reservedLeasedMachine have a lease.
@@ -140,20 +154,24 @@ var commonQuirks = map[string]quirk{
 }
 
 var ipv4Quirks = map[string]quirk{
-	"RouterInPool":         func(s *subnetSpec) { s.pool["pool"] = s.address(200) + " - " + s.address(254) },
-	"RouterOutside":        func(s *subnetSpec) { addOption(s.settings, "routers", "192.0.2.1") },
-	"RouterIsReserved":     func(s *subnetSpec) { s.hosts[reservedIdleMachine]["ip-address"] = s.address(254) },
-	"NoDefaultRoute":       func(s *subnetSpec) { addOption(s.settings, "classless-static-route", s.routesWithoutDefault()) },
-	"NoDefaultRouteInPool": func(s *subnetSpec) { addOption(s.pool, "classless-static-route", s.routesWithoutDefault()) },
-	"NoDefaultRouteInHost": func(s *subnetSpec) {
-		addOption(s.hosts[reservedIdleMachine], "classless-static-route", s.routesWithoutDefault())
+	"RouterInPool":                func(s *subnetSpec) { s.pool["pool"] = s.address(200) + " - " + s.address(254) },
+	"RouterOutside":               func(s *subnetSpec) { addOption(s.settings, "routers", "192.0.2.1") },
+	"RouterIsReserved":            func(s *subnetSpec) { s.hosts[reservedIdleMachine]["ip-address"] = s.address(254) },
+	"NoDefaultRoute":              func(s *subnetSpec) { addOption(s.settings, "classless-static-route", s.routesWithoutDefault()) },
+	"NoDefaultRouteInPool":        func(s *subnetSpec) { addOption(s.pool, "classless-static-route", s.routesWithoutDefault()) },
+	"NoDefaultRouteInHost":        func(s *subnetSpec) { addOption(s.rebuiltHost(), "classless-static-route", s.routesWithoutDefault()) },
+	"RouterOutsideInHost":         func(s *subnetSpec) { addOption(s.rebuiltHost(), "routers", "192.0.2.1") },
+	"StaleBroadcastAddressInHost": func(s *subnetSpec) { addOption(s.rebuiltHost(), "broadcast-address", s.address(127)) },
+	"PoolWithoutRouter": func(s *subnetSpec) {
+		s.settings["option-data"] = withoutOption(s.settings, "routers")
+		s.sparePool = jsonObject{"pool": s.address(220) + " - " + s.address(229)}
+		addOption(s.sparePool, "routers", s.address(254))
 	},
 	"RouterOnlyInPool": func(s *subnetSpec) {
 		s.settings["option-data"] = withoutOption(s.settings, "routers")
 		addOption(s.pool, "routers", s.address(254))
 	},
 	"StaleBroadcastAddress": func(s *subnetSpec) { addOption(s.settings, "broadcast-address", s.address(127)) },
-	"CommonRelay":           func(s *subnetSpec) { s.settings["relay"] = jsonObject{"ip-addresses": []string{"192.0.2.2"}} },
 	"SharedNetwork":         func(s *subnetSpec) { s.sharedNetwork = siteNetwork },
 }
 
@@ -165,6 +183,7 @@ func generateSite(seed int) siteSpec {
 	site := siteSpec{family: layout.family, topology: layout.topology, keepsFile: random.IntN(3) == 0}
 	site.keepsNames = random.IntN(3) > 0
 	site.keepsLeases = !site.keepsNames || random.IntN(2) == 0
+	site.sharesRelay = random.IntN(2) == 0
 
 	quirks := maps.Clone(commonQuirks)
 	if site.family == kea.DHCPv4 {
@@ -174,7 +193,11 @@ func generateSite(seed int) siteSpec {
 	for i, pick := range random.Perm(len(names))[:subnetsPerSite] {
 		s := newSubnetSpec(site.network(i + 1))
 		s.quirk = names[pick]
+		s.keepsNames = site.keepsNames
 		quirks[s.quirk](s)
+		if site.sharesRelay {
+			s.settings["relay"] = jsonObject{"ip-addresses": []string{byFamily(site.family, "192.0.2.2", "2001:db8:ffff::2")}}
+		}
 		site.subnets = append(site.subnets, s)
 	}
 	// An overlap takes the clients of another subnet, so its rebuild needs both kinds of evidence.
@@ -207,10 +230,14 @@ func (s siteSpec) fileSubnets() []testenv.Subnet {
 	out := s.spareSubnets()
 	for _, sub := range s.subnets {
 		settings := maps.Clone(sub.settings)
-		settings["pools"] = []jsonObject{sub.pool}
-		if s.topology == loadBalancing {
-			settings["pools"] = sub.dividedPools()
+		pools := []jsonObject{sub.pool}
+		if sub.sparePool != nil {
+			pools = append(pools, sub.sparePool)
 		}
+		if s.topology == loadBalancing {
+			pools = sub.dividedPools()
+		}
+		settings["pools"] = pools
 		inFile := testenv.Subnet{ID: sub.id, Prefix: sub.prefix, SharedNetwork: sub.sharedNetwork, Extra: settings}
 		if s.topology != hostsDatabase {
 			inFile.Reservations = sub.sortedHosts()
@@ -237,5 +264,10 @@ func (s *subnetSpec) dividedPools() []jsonObject {
 	second := maps.Clone(s.pool)
 	second["client-classes"] = []string{"HA_kea2"}
 	second["pool"] = s.address(20) + " - " + s.address(29)
-	return []jsonObject{first, second}
+	if s.sparePool == nil {
+		return []jsonObject{first, second}
+	}
+	spare := maps.Clone(s.sparePool)
+	spare["client-classes"] = []string{"HA_kea1"}
+	return []jsonObject{first, second, spare}
 }

@@ -93,6 +93,11 @@ func UnusableClasses(globals kea.Globals, subnet kea.LeaseRules, network []strin
 	return out
 }
 
+// AdmitsClients reports whether the client-classes of a pool admit any client whose reservation names no class.
+func AdmitsClients(globals kea.Globals, classes []string) bool {
+	return len(classes) == 0 || len(unusable(globals, classes, admittedList, "")) < len(classes)
+}
+
 // A classList is a setting that lists client classes.
 type classList int
 

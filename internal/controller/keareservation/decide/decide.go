@@ -72,6 +72,7 @@ var checks = []func(*situation) *finding{
 	checkSharedRow,
 	checkSize,
 	checkOptions,
+	checkRouter,
 	checkDatabase,
 	checkRefusal,
 	checkPending,
@@ -184,7 +185,7 @@ func checkAwaitingLease(s *situation) *finding {
 		return nil // A blocked device never gets a lease.
 	}
 	if s.desired.setsMore() {
-		for _, check := range []func(*situation) *finding{checkSize, checkOptions, checkDatabase, checkRefusal} {
+		for _, check := range []func(*situation) *finding{checkSize, checkOptions, checkRouter, checkDatabase, checkRefusal} {
 			if f := check(s); f != nil {
 				return f
 			}

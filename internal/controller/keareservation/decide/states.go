@@ -47,8 +47,8 @@ const (
 	OpaqueOption State = "OpaqueOption"
 	// Refused means that Kea did not accept the change when it was last sent.
 	Refused State = "Refused"
-	// InvalidOption means that Kea would accept an option, but send it to the device empty or cut, or that
-	// the options make the reservation too large.
+	// InvalidOption means that Kea would accept an option, but send it to the device empty or cut, that
+	// the options make the reservation too large, or that a machine would lose its router.
 	InvalidOption State = "InvalidOption"
 	// ConfigurationTooLarge means that no address is allocated, because Kea's global options cannot be read.
 	ConfigurationTooLarge State = "ConfigurationTooLarge"

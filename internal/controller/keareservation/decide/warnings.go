@@ -4,7 +4,6 @@ package decide
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -64,7 +63,9 @@ func settingWarnings(s *situation) []Warning {
 			}
 			want := merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner)
 			warn("OptionProblem", s.competingBootFile(v.Settings.Configuration, want))
-			warn("OptionProblem", missingDefaultRoute(v.Settings.Configuration, want))
+			subnet := v.Settings.Configuration.Subnets[v.Subnet.ID]
+			warn("OptionProblem", missingDefaultRoute(&subnet, want), wrongBroadcastAddress(&subnet, want))
+			warn("RouterAddress", unreachableRouter(&subnet, want))
 			warn("UndefinedClass", option.UndefinedClasses(s.desired.OptionData, v.Settings.Configuration.Globals, want.ClientClasses)...)
 		}
 	}
@@ -91,16 +92,6 @@ func clientIDAsDUID(desired Desired) string {
 	}
 	return fmt.Sprintf("%s is a DHCPv4 client-id and not a DUID, so it matches no client: delete this resource, and create a new one with %s",
 		desired.Device, correct)
-}
-
-// missingDefaultRoute explains that a host's classless static routes keep its client from using a router, or returns "".
-func missingDefaultRoute(c *kea.Configuration, host kea.Reservation) string {
-	own := kea.RoutingOf(host.OptionData)
-	routers := own.Routers()
-	for _, router := range c.Subnets[host.SubnetID].Options.Routers {
-		routers = append(routers, netip.AddrFrom4(router))
-	}
-	return option.MissingDefaultRoute(own, routers)
 }
 
 // competingBootFile explains that the device also gets option 67 from Kea's configuration, or returns "".

@@ -35,7 +35,7 @@ type situation struct {
 var checks = []func(*situation) *finding{
 	checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkSettingsKnown, checkPrefixPools, checkIDInUse, checkClaims,
 	checkExisting, checkLeft, checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions, checkNarrowing,
-	checkHarms, checkReservationsKnown,
+	checkSelectors, checkHarms, checkReservationsKnown,
 }
 
 func (s *situation) check() *finding {

@@ -15,6 +15,8 @@ import (
 type harm struct {
 	kind    harmKind
 	address netip.Addr
+	// clients is kea.Selector.Clients for the clients that two subnets compete for.
+	clients string
 }
 
 type harmKind int
@@ -26,6 +28,9 @@ const (
 	leasesAddressTwice
 	dropsDefaultRoute
 	dropsDefaultRouteInPool
+	namesUnreachableRouter
+	namesWrongBroadcastAddress
+	competesForClients
 )
 
 // A form is the subnet on one server, before or after a plan.
@@ -53,7 +58,7 @@ func (s *situation) formAfter(v *View) form {
 
 // formWarnings returns the warnings that can be predicted for a form that Kea does not have yet.
 func (s *situation) formWarnings(f form) []Warning {
-	return slices.Concat(s.classWarnings(f), routerWarnings(f), specialAddressWarnings(f), ignoredReservations(f))
+	return slices.Concat(s.classWarnings(f), routerWarnings(f), specialAddressWarnings(f), broadcastWarnings(f), ignoredReservations(f))
 }
 
 // checkHarms refuses a plan that introduces a harm. A harm that the subnet already has is only a warning, so that it
@@ -63,8 +68,12 @@ func checkHarms(s *situation) *finding {
 		return nil
 	}
 	for _, v := range s.available {
-		if f := newHarm(s.formWarnings(s.formBefore(v)), s.formWarnings(s.formAfter(v))); f != nil {
+		e := s.editOn(v)
+		if f := newHarm(s.formWarnings(e.before), s.formWarnings(e.after)); f != nil {
 			return f
+		}
+		if loss := e.loss(); loss != "" {
+			return refusal(loss)
 		}
 	}
 	return newHarm(s.sharedPoolHarms(s.poolsBefore), s.sharedPoolHarms(s.poolsAfter))
@@ -75,7 +84,11 @@ func (s *situation) needsReservations() bool {
 	if s.desired.ObserveOnly {
 		return false
 	}
-	return s.desired.Narrows() || slices.ContainsFunc(s.available, s.changesIgnoredPools)
+	return s.desired.Narrows() || s.editConcernsReservations()
+}
+
+func (s *situation) editConcernsReservations() bool {
+	return slices.ContainsFunc(s.available, func(v *View) bool { return s.editOn(v).concernsReservations() })
 }
 
 // checkReservationsKnown delays a plan that can harm reservations until the resources are loaded.
@@ -94,9 +107,11 @@ func newHarm(before, after []Warning) *finding {
 		existed[w.harm] = true
 	}
 	for _, w := range after {
-		if w.harm != (harm{}) && !existed[w.harm] {
-			return &finding{Harmful, "with this spec, " + w.Message}
+		if w.harm != (harm{}) && !w.mayBeIntended && !existed[w.harm] {
+			return refusal(w.Message)
 		}
 	}
 	return nil
 }
+
+func refusal(problem string) *finding { return &finding{Harmful, "with this spec, " + problem} }

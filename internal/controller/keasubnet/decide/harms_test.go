@@ -23,6 +23,15 @@ func routes(data string) []kea.OptionData {
 	return []kea.OptionData{{Name: "classless-static-route", Code: 121, Space: kea.DefaultSpace, Data: data}}
 }
 
+func broadcast(data string) []kea.OptionData {
+	return []kea.OptionData{{Name: "broadcast-address", Code: 28, Space: kea.DefaultSpace, Data: data}}
+}
+
+func forClass(class string, pools []kea.PoolConfig) []kea.PoolConfig {
+	pools[0].ClientClasses = []string{class}
+	return pools
+}
+
 func inBytes(options []kea.OptionData) []kea.OptionData {
 	options[0].CSVFormat = new(false)
 	return options
@@ -115,7 +124,78 @@ var harmCases = map[string]harmCase{
 	"NoDefaultRouteForInheritedRouter": {
 		spec:    kea.SubnetConfig{OptionData: routes(withoutDefault)},
 		global:  kea.Parent{Routing: routers("10.64.3.1")},
+		refusal: "has no default route",
 		warning: "has no default route",
+	},
+	"NoDefaultRouteInPoolForInheritedRouter": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(100, 109, routes(withoutDefault)...)},
+		global:  kea.Parent{Routing: routers("10.64.3.1")},
+		refusal: "in pool 10.64.3.100-10.64.3.109, option 121",
+		warning: "in pool 10.64.3.100-10.64.3.109, option 121",
+	},
+	"NoDefaultRouteForRouterOfAnotherSubnet": {
+		spec:    kea.SubnetConfig{OptionData: routes(withoutDefault)},
+		global:  kea.Parent{Routing: routers("10.9.0.1")},
+		warning: "has no default route",
+	},
+	"TwoHalfRoutes": {
+		spec: kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), routes("0.0.0.0/1 - 10.64.3.1, 128.0.0.0/1 - 10.64.3.1"))},
+	},
+	"TwoHalfRoutesInBytes": {
+		spec: kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), inBytes(routes("01000A40030101800A400301")))},
+	},
+	"OneHalfRoute": {
+		spec:    kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), routes("0.0.0.0/1 - 10.64.3.1"))},
+		refusal: "has no default route",
+		warning: "has no default route",
+	},
+	"RouterOutside": {
+		spec:    kea.SubnetConfig{OptionData: routers("10.64.30.1")},
+		refusal: "router 10.64.30.1 is outside",
+		warning: "router 10.64.30.1 is outside",
+	},
+	"RouterOfPoolOutside": {
+		spec:    kea.SubnetConfig{Pools: poolBetween(100, 109, routers("10.64.30.1")...), OptionData: routers("10.64.3.1")},
+		refusal: "router 10.64.30.1 is outside",
+		warning: "router 10.64.30.1 is outside",
+	},
+	"RouterOfDefaultRouteOutside": {
+		spec:    kea.SubnetConfig{OptionData: routes("0.0.0.0/0 - 10.64.30.1")},
+		refusal: "router 10.64.30.1 is outside",
+		warning: "router 10.64.30.1 is outside",
+	},
+	"SecondRouterOutside": {
+		spec:    kea.SubnetConfig{OptionData: routers("10.64.3.1, 10.64.30.1")},
+		warning: "router 10.64.30.1 is outside",
+	},
+	"InheritedRouterOutside": {
+		global:  kea.Parent{Routing: routers("10.64.30.1")},
+		warning: "router 10.64.30.1 is outside",
+	},
+	"RouterOnLinkRoute": {
+		spec: kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.30.1"), routes("10.64.30.1/32 - 0.0.0.0, 0.0.0.0/0 - 10.64.30.1"))},
+	},
+	"RouterBesideLinkRoute": {
+		spec:    kea.SubnetConfig{OptionData: routes("10.64.31.0/24 - 0.0.0.0, 0.0.0.0/0 - 10.64.30.1")},
+		refusal: "router 10.64.30.1 is outside",
+		warning: "router 10.64.30.1 is outside",
+	},
+	"UnspecifiedRouter": {spec: kea.SubnetConfig{OptionData: routers("0.0.0.0")}},
+	"HostAsBroadcastAddress": {
+		spec:    kea.SubnetConfig{OptionData: broadcast("10.64.3.127")},
+		refusal: "set the option to 10.64.3.255",
+		warning: "set the option to 10.64.3.255",
+	},
+	"OwnBroadcastAddress":     {spec: kea.SubnetConfig{OptionData: broadcast("10.64.3.255")}},
+	"LimitedBroadcastAddress": {spec: kea.SubnetConfig{OptionData: broadcast("255.255.255.255")}},
+	"PoolWithoutRouter": {
+		spec:    kea.SubnetConfig{Pools: slices.Concat(poolBetween(100, 109, routers("10.64.3.1")...), poolBetween(110, 119))},
+		warning: "only pools have a router",
+		refusal: "pool 10.64.3.110-10.64.3.119 get no router",
+	},
+	"ClassPoolWithoutRouter": {
+		spec:    kea.SubnetConfig{Pools: slices.Concat(poolBetween(100, 109, routers("10.64.3.1")...), forClass("UNKNOWN", poolBetween(110, 119)))},
+		warning: "only pools have a router",
 	},
 	"DefaultRoute": {
 		spec: kea.SubnetConfig{OptionData: slices.Concat(routers("10.64.3.1"), routes(withoutDefault+",0.0.0.0/0-10.64.3.1"))},
@@ -251,6 +331,32 @@ func TestKnownInSharedNetwork(t *testing.T) {
 	expectRefusal(t, decide.Decide([]decide.View{v}, desired, me), "")
 }
 
+// TestRouterOutsideOnWorkingLinks covers the links on which clients can reach a router outside their prefix.
+func TestRouterOutsideOnWorkingLinks(t *testing.T) {
+	t.Parallel()
+	tc := harmCases["RouterOutside"]
+	single := tc.unnamed()
+	single.Prefix = netip.MustParsePrefix("10.64.3.7/32")
+	expectRefusal(t, decide.Decide([]decide.View{tc.view(nil)}, single, me), "")
+
+	v := tc.view(nil)
+	v.Networks = map[string]kea.SharedNetwork{"floor-1": {Name: "floor-1"}}
+	member := tc.unnamed()
+	member.SharedNetwork = new("floor-1")
+	expectRefusal(t, decide.Decide([]decide.View{v}, member, me), "")
+
+	replaced := harmCase{spec: kea.SubnetConfig{OptionData: routers("10.64.30.2")}}
+	expectRefusal(t, decide.Decide([]decide.View{tc.view(tc.inKea())}, replaced.desired(), me), "")
+}
+
+// TestOwnRoutesReplaceInheritedRoutes edits a subnet whose clients have no default route to lose.
+func TestOwnRoutesReplaceInheritedRoutes(t *testing.T) {
+	t.Parallel()
+	tc := harmCases["NoDefaultRouteForInheritedRouter"]
+	tc.global.Routing = slices.Concat(routers("10.64.3.1"), routes("10.8.0.0/16 - 10.64.3.2"))
+	expectRefusal(t, decide.Decide([]decide.View{tc.view(has(id, &me))}, tc.desired(), me), "")
+}
+
 // TestOutOfPool has a reservation of 10.64.3.50.
 func TestOutOfPool(t *testing.T) {
 	t.Parallel()
@@ -287,9 +393,6 @@ func TestOutOfPool(t *testing.T) {
 // TestBroadcastAddressFollowsPrefix widens 10.64.3.0/25 to 10.64.3.0/24.
 func TestBroadcastAddressFollowsPrefix(t *testing.T) {
 	t.Parallel()
-	broadcast := func(data string) []kea.OptionData {
-		return []kea.OptionData{{Name: "broadcast-address", Code: 28, Space: kea.DefaultSpace, Data: data}}
-	}
 	for name, tc := range map[string]struct {
 		observed, spec []kea.OptionData
 		want           string
@@ -297,7 +400,7 @@ func TestBroadcastAddressFollowsPrefix(t *testing.T) {
 		"Matches":        {observed: broadcast("10.64.3.127"), want: "10.64.3.255"},
 		"MatchesInBytes": {observed: inBytes(broadcast("0A40037F")), want: "10.64.3.255"},
 		"Limited":        {observed: broadcast("255.255.255.255"), want: "255.255.255.255"},
-		"InSpec":         {observed: broadcast("10.64.3.127"), spec: broadcast("10.64.3.127"), want: "10.64.3.127"},
+		"InSpec":         {observed: broadcast("10.64.3.127"), spec: broadcast("255.255.255.255"), want: "255.255.255.255"},
 		"OtherOption":    {observed: routers("10.64.3.127"), want: "10.64.3.127"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -24,12 +24,10 @@ func (f form) ignoredPools() (out []kea.Pool) {
 	return out
 }
 
-// changesIgnoredPools reports whether the plan may cause a server to ignore more reservations.
-func (s *situation) changesIgnoredPools(v *View) bool {
-	before := s.formBefore(v)
-	after := s.formAfter(v)
-	isNew := func(p kea.Pool) bool { return !slices.Contains(before.ignoredPools(), p) }
-	return before.existed && slices.ContainsFunc(after.ignoredPools(), isNew)
+// addsIgnoredPool reports whether reservations-out-of-pool may apply to more reservations after an edit.
+func (e edit) addsIgnoredPool() bool {
+	isNew := func(p kea.Pool) bool { return !slices.Contains(e.before.ignoredPools(), p) }
+	return slices.ContainsFunc(e.after.ignoredPools(), isNew)
 }
 
 // ignoredReservations reports the reserved addresses that Kea would lease to other clients. It has a result only while

@@ -66,21 +66,26 @@ func (f form) poolOf(a netip.Addr) (_ kea.Pool, found bool) {
 	return kea.Pool{}, false
 }
 
-// routersOutside omits the inherited routers of client classes, which may be meant for other subnets.
+// routersOutside omits the inherited routers of client classes, which may be meant for other subnets. Any inherited
+// router may be meant for other subnets too, and the link of a shared network has other prefixes.
 func routersOutside(f form) (out []Warning) {
-	routers := slices.Concat(kea.RoutingOf(f.OptionData), f.poolRouting()).Routers()
-	if len(routers) == 0 {
-		routers = f.subnetRouting().WithoutClasses().Routers()
+	entries := slices.Concat(kea.RoutingOf(f.OptionData), f.poolRouting())
+	isInherited := len(entries.Gateways()) == 0
+	if isInherited {
+		entries = f.subnetRouting().WithoutClasses()
 	}
-	for _, router := range routers {
-		if !f.Prefix.Contains(router) {
-			out = append(out, Warning{
-				Reason: reasonRouterAddress,
-				Message: fmt.Sprintf("router %s is outside %s, so clients cannot reach it: set the routers option to an address in the subnet",
-					router, f.Prefix.Masked()),
-				Router: router,
-			})
+	received := slices.Concat(f.subnetRouting(), f.poolRouting())
+	unreachable := option.UnreachableRouter(entries, received, f.Prefix)
+	for _, router := range entries.Gateways() {
+		if received.Reaches(f.Prefix, router) {
+			continue
 		}
+		w := Warning{Reason: reasonRouterAddress, Message: option.RouterOutside(router, f.Prefix), Router: router}
+		if router == unreachable && !isInherited {
+			w.harm = harm{kind: namesUnreachableRouter}
+			w.mayBeIntended = f.network != ""
+		}
+		out = append(out, w)
 	}
 	return out
 }
@@ -98,24 +103,29 @@ func routersOnlyInPools(f form) []Warning {
 	}}
 }
 
-// missingDefaultRoutes reports classless static routes that keep clients from using the router. That is a harm only if
-// the subnet sets both options, because an inherited option may be meant for other subnets.
+// missingDefaultRoutes reports classless static routes that keep clients from using the router. Inherited routes may be
+// intended, and so may an inherited router outside the prefix, which is meant for other subnets.
 func missingDefaultRoutes(f form) (out []Warning) {
 	own := kea.RoutingOf(f.OptionData)
 	inPools := f.poolRouting()
-	report := func(place string, routes, routers kea.Routing, h harm) {
-		if message := option.MissingDefaultRoute(routes, routers.Routers()); message != "" {
-			out = append(out, Warning{Reason: reasonOptionProblem, Message: place + message, harm: h})
+	forAll := f.subnetRouting().WithoutClasses()
+	report := func(place string, routes kea.Routing, routers []netip.Addr, w Warning) {
+		if message := option.MissingDefaultRoute(routes, routers); message != "" {
+			w.Reason = reasonOptionProblem
+			w.Message = place + message
+			out = append(out, w)
 		}
 	}
-	report("", own, slices.Concat(own, inPools), harm{kind: dropsDefaultRoute})
+	inPrefix := slices.DeleteFunc(forAll.Routers(), func(a netip.Addr) bool { return !f.Prefix.Contains(a) })
+	report("", own, slices.Concat(own.Routers(), inPools.Routers(), inPrefix), Warning{harm: harm{kind: dropsDefaultRoute}})
 	for _, p := range f.Pools {
 		routes := kea.RoutingOf(p.OptionData)
-		report(fmt.Sprintf("in pool %s, ", p.Range), routes, routes.Over(own), harm{kind: dropsDefaultRouteInPool})
+		routers := slices.Concat(routes.Over(own).Routers(), inPrefix)
+		report(fmt.Sprintf("in pool %s, ", p.Range), routes, routers, Warning{harm: harm{kind: dropsDefaultRouteInPool}})
 	}
 	if len(out) == 0 {
-		forAll := slices.Concat(inPools, f.subnetRouting().WithoutClasses())
-		report("", slices.Concat(own, forAll), forAll, harm{})
+		all := slices.Concat(inPools, forAll)
+		report("", slices.Concat(own, all), all.Routers(), Warning{harm: harm{kind: dropsDefaultRoute}, mayBeIntended: true})
 	}
 	return out
 }

@@ -47,6 +47,8 @@ type View struct {
 	LeftIsHandMade bool
 	// HasLeases means that the server lacks the subnet, but has active leases in its prefix under its ID.
 	HasLeases bool
+	// IsLeased reports whether the server has an active lease under a subnet ID. It may be nil.
+	IsLeased func(subnetID uint32) bool
 	// Outside names the reservations and leases that a narrower prefix would exclude, or is "".
 	Outside string
 	// Reservations contains the subnet's reservations, including Desired.Reservations. It is filled only for a plan with

@@ -27,6 +27,8 @@ type Warning struct {
 
 	// harm is set if a plan may not introduce the problem. See checkHarms.
 	harm harm
+	// mayBeIntended means that a plan may introduce the harm in this form, because some sites work with it.
+	mayBeIntended bool
 }
 
 const (
@@ -53,8 +55,8 @@ func (s *situation) warnings() []Warning {
 			continue
 		}
 		for _, w := range slices.Concat(
-			s.selectorWarnings(v), leaseWarnings(v), s.formWarnings(s.formBefore(v)), s.optionClassWarnings(v),
-			s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
+			interfaceWarnings(s.formBefore(v)), s.selectorWarnings(s.formBefore(v)), leaseWarnings(v),
+			s.formWarnings(s.formBefore(v)), s.optionClassWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
 			s.balancingWarnings(v), s.imbalanceWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), s.lifetimeWarnings(v),
 		) {
 			switch {
@@ -67,37 +69,6 @@ func (s *situation) warnings() []Warning {
 		}
 	}
 	return slices.Concat(severe, others, s.sharedPoolWarnings())
-}
-
-// selectorWarnings reports a relay or an interface whose clients Kea does not serve from the intended subnet.
-func (s *situation) selectorWarnings(v *View) (out []Warning) {
-	if v.Configuration == nil {
-		return nil
-	}
-	rules := v.Config.LeaseRules()
-	rules.SharedNetwork = v.network(s.desired)
-	selector := kea.Selector{
-		Relays:      v.Config.RelayAddresses,
-		Interface:   v.Config.Interface,
-		InterfaceID: v.Config.InterfaceID,
-	}.Or(v.Networks[rules.SharedNetwork].Selector)
-	if problem := findings.UnlistedInterface(v.Configuration.Globals, selector.Interface); problem != "" {
-		out = append(out, Warning{
-			Reason: reasonMayBeIgnored,
-			Message: fmt.Sprintf(
-				"on server %s, %s: add the interface in Kea's configuration file, or correct the subnet's interface", v.Server, problem),
-		})
-	}
-	own := kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix.Masked()}
-	if conflict, found := findings.SelectorConflictOf(v.Configuration, own, selector, rules); found {
-		out = append(out, Warning{
-			Reason:    reasonMayBeIgnored,
-			IsFinding: true,
-			Message: fmt.Sprintf(
-				"on server %s, %s: %s", v.Server, conflict.Describe(s.name), findings.SelectorConflictRemedy),
-		})
-	}
-	return out
 }
 
 // leaseWarnings reports a server that would delete the subnet's leases before the subnet is restored.
@@ -193,6 +164,24 @@ func specialAddressWarnings(f form) (out []Warning) {
 			}
 			out = append(out, w)
 		}
+	}
+	return out
+}
+
+// broadcastWarnings reports an option broadcast-address that names a host of the subnet.
+func broadcastWarnings(f form) []Warning {
+	message := option.WrongBroadcastAddress(f.allOptions(), f.Prefix)
+	if message == "" {
+		return nil
+	}
+	return []Warning{{Reason: reasonOptionProblem, Message: message, harm: harm{kind: namesWrongBroadcastAddress}}}
+}
+
+// allOptions returns the options of the subnet and of its pools.
+func (f form) allOptions() []kea.OptionData {
+	out := slices.Clone(f.OptionData)
+	for _, p := range f.Pools {
+		out = append(out, p.OptionData...)
 	}
 	return out
 }

@@ -91,6 +91,12 @@ type KeaReservation6Observation struct {
 	// +optional
 	Management Management `json:"management,omitempty"`
 
+	// HandMadeForms identifies an adopted reservation in each server's file. If Kea loads an unchanged form again,
+	// the provider removes the fields again that were removed from the spec.
+	// +optional
+	// +listType=atomic
+	HandMadeForms []HandMadeForm `json:"handMadeForms,omitempty"`
+
 	// Problems is set only while the reservation has one of the listed problems.
 	// +optional
 	Problems *ReservationProblems `json:"problems,omitempty"`

@@ -12,3 +12,17 @@ const (
 	// ManagementManaged means that the resource has created or adopted the object.
 	ManagementManaged Management = "Managed"
 )
+
+// A HandMadeForm records an adopted object as one server last had it without an ownership marker.
+type HandMadeForm struct {
+	// Server is the name of the server in the provider configuration.
+	Server string `json:"server"`
+
+	// Digest identifies the form.
+	Digest string `json:"digest"`
+
+	// RemovedFields names the fields that were removed from the spec since, as the ownership marker names them.
+	// +optional
+	// +listType=atomic
+	RemovedFields []string `json:"removedFields,omitempty"`
+}

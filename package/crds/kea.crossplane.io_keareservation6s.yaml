@@ -463,6 +463,34 @@ spec:
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
+                  handMadeForms:
+                    description: |-
+                      HandMadeForms identifies an adopted reservation in each server's file. If Kea loads an unchanged form again,
+                      the provider removes the fields again that were removed from the spec.
+                    items:
+                      description: A HandMadeForm records an adopted object as one
+                        server last had it without an ownership marker.
+                      properties:
+                        digest:
+                          description: Digest identifies the form.
+                          type: string
+                        removedFields:
+                          description: RemovedFields names the fields that were removed
+                            from the spec since, as the ownership marker names them.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        server:
+                          description: Server is the name of the server in the provider
+                            configuration.
+                          type: string
+                      required:
+                      - digest
+                      - server
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   hostname:
                     description: Hostname is the host name that the reservation assigns
                       to the device.

@@ -917,6 +917,34 @@ spec:
                     description: HAServerName names a server of the high-availability
                       relationship that serves the subnet.
                     type: string
+                  handMadeForms:
+                    description: |-
+                      HandMadeForms identifies an adopted subnet in each server's file. If Kea loads an unchanged form again,
+                      the provider removes the fields again that were removed from the spec.
+                    items:
+                      description: A HandMadeForm records an adopted object as one
+                        server last had it without an ownership marker.
+                      properties:
+                        digest:
+                          description: Digest identifies the form.
+                          type: string
+                        removedFields:
+                          description: RemovedFields names the fields that were removed
+                            from the spec since, as the ownership marker names them.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        server:
+                          description: Server is the name of the server in the provider
+                            configuration.
+                          type: string
+                      required:
+                      - digest
+                      - server
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   inheritedFields:
                     description: |-
                       InheritedFields lists the settings that the subnet inherits from its shared network or from

@@ -556,6 +556,34 @@ spec:
                       Gateway is the first router that Kea sends to devices in the subnet. A routers option on the
                       reservation or on a pool overrides it and is not reflected here.
                     type: string
+                  handMadeForms:
+                    description: |-
+                      HandMadeForms identifies an adopted reservation in each server's file. If Kea loads an unchanged form again,
+                      the provider removes the fields again that were removed from the spec.
+                    items:
+                      description: A HandMadeForm records an adopted object as one
+                        server last had it without an ownership marker.
+                      properties:
+                        digest:
+                          description: Digest identifies the form.
+                          type: string
+                        removedFields:
+                          description: RemovedFields names the fields that were removed
+                            from the spec since, as the ownership marker names them.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        server:
+                          description: Server is the name of the server in the provider
+                            configuration.
+                          type: string
+                      required:
+                      - digest
+                      - server
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   hostname:
                     description: Hostname is the host name that the reservation assigns
                       to the device.

@@ -27,6 +27,7 @@ type Status struct {
 	OptionData    []v1alpha1.OptionObservation
 	UserContext   string
 	Management    v1alpha1.Management
+	HandMadeForms []v1alpha1.HandMadeForm
 	Lease         *v1alpha1.Lease6
 	Servers       []v1alpha1.ServerObservation
 	v1alpha1.ReservationProblems
@@ -50,6 +51,7 @@ func statusOf4(p *v1alpha1.KeaReservationObservation) Status {
 		OptionData:          p.OptionData,
 		UserContext:         p.UserContext,
 		Management:          p.Management,
+		HandMadeForms:       p.HandMadeForms,
 		Servers:             p.Servers,
 		ReservationProblems: ptr.Deref(p.Problems, v1alpha1.ReservationProblems{}),
 		NextServer:          p.NextServer,
@@ -76,6 +78,7 @@ func (s *Status) observation4() v1alpha1.KeaReservationObservation {
 		OptionData:     s.OptionData,
 		UserContext:    s.UserContext,
 		Management:     s.Management,
+		HandMadeForms:  s.HandMadeForms,
 		Servers:        s.Servers,
 		Problems:       s.problems(),
 		NextServer:     s.NextServer,
@@ -102,6 +105,7 @@ func statusOf6(p *v1alpha1.KeaReservation6Observation) Status {
 		OptionData:          p.OptionData,
 		UserContext:         p.UserContext,
 		Management:          p.Management,
+		HandMadeForms:       p.HandMadeForms,
 		Servers:             p.Servers,
 		ReservationProblems: ptr.Deref(p.Problems, v1alpha1.ReservationProblems{}),
 		Lease:               p.Lease,
@@ -121,6 +125,7 @@ func (s *Status) observation6() v1alpha1.KeaReservation6Observation {
 		OptionData:        s.OptionData,
 		UserContext:       s.UserContext,
 		Management:        s.Management,
+		HandMadeForms:     s.HandMadeForms,
 		Servers:           s.Servers,
 		Problems:          s.problems(),
 		Lease:             s.Lease,

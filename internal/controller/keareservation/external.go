@@ -112,6 +112,7 @@ func (e *external) Observe(ctx context.Context, _ lifecycle.Resource) (managed.E
 		e.stopWaiting()
 	}
 	lifecycle.SetRetained(mg, o.Retained)
+	e.desired.Past.HandMadeForms = o.HandMadeForms // A write replaces the form in Kea.
 	found := exists(mg, o, e.past)
 	if !found && !lifecycle.ObserveOnly(mg) {
 		if err := e.scope.CheckNew(); err != nil {

@@ -57,6 +57,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 			out.HWAddress = last.HWAddress
 			out.Identifier = last.Identifier
 			out.Addresses = last.Addresses
+			out.HandMadeForms = last.HandMadeForms
 		}
 		return out
 	}
@@ -95,6 +96,10 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 		}
 	}
 	out.Management = management
+	out.HandMadeForms = last.HandMadeForms
+	if management == v1alpha1.ManagementManaged {
+		out.HandMadeForms = convert.ObservedHandMadeForms(o.HandMadeForms)
+	}
 	out.Lease = leaseOf(last.Lease, o.Lease, now)
 	out.LostOptions = nil
 	for _, name := range o.LostOptions {

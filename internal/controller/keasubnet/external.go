@@ -78,6 +78,7 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 	}
 	lifecycle.SetRetained(mg, p.Retained)
 	noteSettingsInKea(mg, p)
+	e.desired.Past.HandMadeForms = p.HandMadeForms // A write replaces the form in Kea.
 	missing := p.Observed == nil && p.State == decide.Pending
 	if missing && !e.desired.ObserveOnly {
 		if err := e.scope.CheckNew(); err != nil {

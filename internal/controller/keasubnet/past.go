@@ -24,7 +24,7 @@ type past struct {
 }
 
 // pastOf derives the past of a resource. No other code draws conclusions from a stored reason. It omits
-// Config, Opaque and Servers, which are expensive to convert, because every lookup in the cache's index calls pastOf.
+// the fields of pastWithConfig, which are expensive to convert, because every lookup in the cache's index calls pastOf.
 func pastOf(mg lifecycle.Resource) (out past) {
 	last := statusOf(mg)
 	out.obstacle, _ = decide.ObstacleOf(string(lifecycle.ObservedReady(mg).Reason))
@@ -60,12 +60,13 @@ func pastOf(mg lifecycle.Resource) (out past) {
 	return out
 }
 
-// pastWithConfig is pastOf with the fields Config, Opaque and Servers.
+// pastWithConfig is pastOf with the fields Config, Opaque, HandMadeForms and Servers.
 func pastWithConfig(mg lifecycle.Resource) past {
 	last := statusOf(mg)
 	out := pastOf(mg)
 	out.Config = SubnetFromStatus(last)
 	out.Opaque = lastOpaque(last)
+	out.HandMadeForms = convert.HandMadeForms(last.HandMadeForms)
 	if out.Managed {
 		out.Servers = convert.Each(last.Servers, func(s v1alpha1.SubnetServerObservation) string { return s.Name })
 	}

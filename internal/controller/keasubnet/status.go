@@ -13,6 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 )
 
 // maxOverlaps bounds status.atProvider.overlappingSubnets.
@@ -20,12 +21,17 @@ const maxOverlaps = 256
 
 // setStatus reports a plan in the status of a resource.
 func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
-	status := statusOf(mg)
+	last := statusOf(mg)
+	status := last
 	// A refused resource may see only its own subnet, which stays in Kea while a new relay is refused.
 	if p.State != decide.NotAllowed || p.Marked {
 		status = atProvider(status, p)
 	}
 	status.Management = lifecycle.NextManagement(mg, pastOf(mg).common, objectState(mg, p))
+	status.HandMadeForms = last.HandMadeForms
+	if status.Management == v1alpha1.ManagementManaged {
+		status.HandMadeForms = convert.ObservedHandMadeForms(p.HandMadeForms)
+	}
 	storeStatus(mg, status)
 	lifecycle.SetConditions(mg, ready(p), replicated(p))
 	if p.Observed != nil && p.State != decide.AlreadyExists {

@@ -52,7 +52,7 @@ func (s *situation) changeOf(server serverViews) change {
 	if lost == nil {
 		base = s.withHidden(base, server)
 	}
-	want := merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner)
+	want := merged(s.recalling(server, base), v.Subnet.ID, s.addresses, s.desired, s.owner)
 	c.want = withLost(want, lostIn(c.base, omits...))
 	s.addWrite(&c)
 	s.addRemoval(&c)
@@ -153,7 +153,7 @@ func (s *situation) lost(server serverViews) *kea.Reservation {
 			continue
 		}
 		if !ownedByOther(r, s.owner, s.desired.Grant) || s.takes(r) {
-			return r
+			return new(s.recalling(other, *r))
 		}
 	}
 	return s.fromStatus()

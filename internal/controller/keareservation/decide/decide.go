@@ -37,6 +37,8 @@ type situation struct {
 	// has the change that each needs when it returns.
 	unavailable []serverViews
 	pending     []change
+	// handMadeForms includes the forms that the servers have now.
+	handMadeForms ownership.HandMadeForms
 }
 
 // finding is the result of a check. It determines the state, regardless of later checks.
@@ -106,6 +108,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		}
 		s.servers = append(s.servers, server)
 	}
+	s.observeHandMadeForms()
 	for _, server := range s.servers {
 		s.changes = append(s.changes, s.changeOf(server))
 	}

@@ -68,6 +68,8 @@ type PastForPlan struct {
 	WriteStarted bool
 	// History selects the fields in the marker that are reset if the spec omits them.
 	History ownership.History
+	// HandMadeForms lets a plan remove those fields again after Kea has loaded its file.
+	HandMadeForms ownership.HandMadeForms
 
 	// Published are the addresses in the status. MayWithdraw means that any other address under the
 	// resource's own marker is tentative: the resource has only just written the address, and gives it up

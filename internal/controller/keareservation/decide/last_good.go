@@ -69,7 +69,7 @@ func (s *situation) undoReload(server serverViews) []Step {
 		return nil
 	}
 	restorable := withoutOpaque(*last, Desired{})
-	want := merged(*reloaded, v.Subnet.ID, last.Addresses(), s.managedIn(&restorable), s.owner)
+	want := merged(s.recalling(server, *reloaded), v.Subnet.ID, last.Addresses(), s.managedIn(&restorable), s.owner)
 	if onlyMark(differences(*reloaded, want)) || wasRefused(v.Refusal, want) || !s.fitsRestore(want) {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // Action is the kind of a step.
@@ -57,6 +58,8 @@ type Plan struct {
 	Servers []ServerPlan
 	// Warnings name the values that the steps remove with a copy in memory.
 	Warnings []string
+	// HandMadeForms is PastForPlan.HandMadeForms for the next plan.
+	HandMadeForms ownership.HandMadeForms
 }
 
 // Address returns the first address, or the zero Addr.
@@ -100,6 +103,7 @@ func (s *situation) plan(f *finding) Plan {
 		return Plan{State: f.state, Message: f.message} // Nothing else is the resource's to know.
 	}
 	p := Plan{State: f.state, Message: f.message, Addresses: s.addresses, Steps: onceForStore(f.steps)}
+	p.HandMadeForms = s.changedHandMadeForms(p.Steps)
 	p.Provisional = s.contested.IsValid() || s.addressIsOffer()
 	if f.state == Reserved {
 		p.Message = s.note()

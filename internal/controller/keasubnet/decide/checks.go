@@ -29,6 +29,8 @@ type situation struct {
 	network string
 	// wants contains the desired configuration for each server.
 	wants map[string]kea.SubnetConfig
+	// handMadeForms includes the forms that the servers have now.
+	handMadeForms ownership.HandMadeForms
 }
 
 // checks are listed in the order in which a user should learn about their findings.

@@ -30,6 +30,8 @@ type Plan struct {
 	Marked bool
 	// Retained is History.Retained for the next plan.
 	Retained []string
+	// HandMadeForms is PastForPlan.HandMadeForms for the next plan.
+	HandMadeForms ownership.HandMadeForms
 	// Unmanaged names the important settings of Observed that stay in Kea although the spec omits them.
 	Unmanaged []string
 	// Foreign means that the subnet exists and the resource may not manage it.
@@ -119,12 +121,13 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	p := Plan{State: Served, ID: s.id, Serves: !slices.ContainsFunc(views, s.lacksSubnet)}
 	if f := checkAllowed(s); f != nil {
-		return Plan{State: f.state, Message: f.message, Retained: desired.Past.History.Retained}
+		return Plan{State: f.state, Message: f.message, Retained: desired.Past.History.Retained, HandMadeForms: desired.Past.HandMadeForms}
 	}
+	s.observeHandMadeForms()
 	template := desired.Past.Config
 	if v := s.firstWithSubnet(); v != nil {
 		p.Observed = s.withLastPrefix(v.Config)
-		template = Reopened(*v.Config)
+		template = s.baseOn(v)
 		p.Inherited = s.inherited(v)
 		inMarker, _ := ownership.MarkOf(v.Config.UserContext)
 		p.Marked = desired.Grant.IsOwn(inMarker, owner)
@@ -146,7 +149,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	for _, v := range inOrder(pointers(views), haServer) {
 		base := template
 		if v.Config != nil {
-			base = Reopened(*v.Config)
+			base = s.baseOn(v)
 		}
 		want := merged(base, s.id, desired, owner, division)
 		parts := division.divided(want.Pools)
@@ -185,6 +188,10 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 		p.Unmanaged = s.unmanagedSettings(s.wants[v.Server])
 	}
 	f := s.check()
+	p.HandMadeForms = s.handMadeForms
+	if f == nil {
+		p.HandMadeForms = s.changedHandMadeForms()
+	}
 	partner := missingPartner(s.available, haServer)
 	mayBeMissingOnPartner := partner != "" && !p.Serves
 	switch {

@@ -88,6 +88,8 @@ type PastForPlan struct {
 	OnlyObserved bool
 	// History selects the fields in the marker that are reset if Desired.Manages does not name them.
 	History ownership.History
+	// HandMadeForms lets a plan remove those fields again after Kea has loaded its file.
+	HandMadeForms ownership.HandMadeForms
 
 	// Subnet identifies the subnet at the last observation. It is the zero value before the first one.
 	Subnet kea.Subnet

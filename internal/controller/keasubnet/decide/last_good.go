@@ -67,7 +67,7 @@ func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 		step := Step{
 			Server: v.Server,
 			Old:    v.Config,
-			Want:   merged(*v.Config, s.id, good, s.owner, nil),
+			Want:   merged(s.baseOn(v), s.id, good, s.owner, nil),
 			From:   v.network(d),
 			To:     v.network(d),
 		}

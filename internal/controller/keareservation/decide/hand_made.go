@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// isInMemory reports whether the server has the device's reservation in a store that a restart fills from Kea's file,
+// and that the provider writes to.
+func (s serverViews) isInMemory() bool {
+	return s.primary.Host != nil && s.primary.Store.Place == kea.TargetMemory
+}
+
+func (s *situation) observeHandMadeForms() {
+	s.handMadeForms = s.desired.Past.HandMadeForms
+	for _, server := range s.servers {
+		if !server.isInMemory() {
+			continue
+		}
+		host := server.primary.Host
+		encode := func() []byte {
+			raw, _ := host.MarshalJSON() // The reservation was decoded from JSON.
+			return raw
+		}
+		s.handMadeForms = s.handMadeForms.Observing(server.name(), host.UserContext, encode)
+	}
+}
+
+// recalling returns a server's reservation as the base to which the spec is applied.
+func (s *situation) recalling(server serverViews, host kea.Reservation) kea.Reservation {
+	if server.isInMemory() {
+		host.UserContext = s.handMadeForms.Recalling(server.name(), host.UserContext, s.owner)
+	}
+	return host
+}
+
+// changedHandMadeForms returns the forms once the steps are executed.
+func (s *situation) changedHandMadeForms(steps []Step) ownership.HandMadeForms {
+	forms := s.handMadeForms
+	appliesSpec := func(step Step) bool { return !step.Restore && !step.Withdraw }
+	if !slices.ContainsFunc(steps, appliesSpec) {
+		return forms
+	}
+	for _, c := range s.changes {
+		before := s.desired.Past.History.Managed(c.base.UserContext, s.owner)
+		forms = forms.Changing(before, ownership.ManagedIn(c.want.UserContext))
+	}
+	return forms
+}

@@ -319,9 +319,9 @@ const (
 	// writable, or set spec.hosts.storage to Memory; addresses reserved in the database are
 	// still treated as taken.
 	ReasonDatabaseReadOnly xpv2.ConditionReason = "DatabaseReadOnly"
-	// ReasonNoSubnets means that Kea responds but has no subnets, possibly because its
-	// configuration has not been loaded yet. Wait if a sidecar supplies the configuration;
-	// otherwise, configure the subnets.
+	// ReasonNoSubnets means that Kea responds but has lost all its subnets within the last minute.
+	// Wait if a sidecar supplies the configuration; otherwise, restore the subnets in Kea's
+	// configuration.
 	ReasonNoSubnets xpv2.ConditionReason = "NoSubnets"
 	// ReasonNotSaved means that spec.hosts.persist is ConfigWrite, but Kea cannot write its
 	// configuration file, or writing it would damage the configuration. Follow the remedy in the

@@ -48,7 +48,6 @@ var causes = []cause{
 	{v1alpha1.ReasonServersNotServing, wraps(kea.ErrNoLeaseManager)},
 	{v1alpha1.ReasonNoHostDatabase, wraps(snapshot.ErrNoDatabase)},
 	{v1alpha1.ReasonDatabaseReadOnly, wraps(snapshot.ErrDatabaseReadOnly)},
-	{v1alpha1.ReasonNoSubnets, wraps(snapshot.ErrNoSubnets)},
 	{v1alpha1.ReasonUnreachable, hasType[*kea.UnreachableError]},
 	{v1alpha1.ReasonUnauthorized, hasType[*kea.UnauthorizedError]},
 	{v1alpha1.ReasonHookMissing, hasType[*kea.UnsupportedError]},

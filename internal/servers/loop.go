@@ -246,7 +246,7 @@ func (l *loop) ask(ctx context.Context) error {
 		_, err = l.heartbeat(ctx)
 	}
 	if restarted {
-		l.snapshots.reader.Restarted()
+		l.snapshots.reader.Restarted(s.identity.process.reload)
 		s.retrySave()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}

@@ -13,10 +13,8 @@ import (
 type process struct {
 	pid  int
 	boot span
-	// reload is the latest possible time at which the process loaded its configuration, and uptime
-	// is the time since then.
+	// reload is the latest possible time at which the process loaded its configuration.
 	reload time.Time
-	uptime time.Duration
 	// asked is when the heartbeat was sent.
 	asked time.Time
 }
@@ -28,7 +26,6 @@ func processOf(st kea.Status, asked, answered time.Time) process {
 		pid:    st.PID,
 		boot:   span{asked.Add(-st.Uptime - time.Second), answered.Add(-st.Uptime)},
 		reload: answered.Add(-st.Reload),
-		uptime: min(st.Uptime, st.Reload),
 		asked:  asked,
 	}
 }

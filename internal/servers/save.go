@@ -35,6 +35,9 @@ type saver struct {
 	monitor         *monitor
 	log             logs.Logger
 	restartHandlers restartHandlers
+	// notBefore returns the earliest time for a save. While Kea may still get its configuration, a save would write
+	// a partial configuration, possibly over the file that Kea is about to load. Only the loop calls notBefore.
+	notBefore func() time.Time
 
 	// fileOverridden is set by MarkFileOverridden, and cleared by a restart of Kea and by a save.
 	fileOverridden atomic.Bool
@@ -76,8 +79,8 @@ func (s *saver) nextSave() time.Time {
 	if s.unsaved.since.IsZero() {
 		return time.Time{}
 	}
-	notBefore := []time.Time{s.unsaved.since.Add(saveDelay), s.unsaved.retryAt, s.pacer.Next()}
-	return slices.MaxFunc(notBefore, time.Time.Compare)
+	limits := []time.Time{s.unsaved.since.Add(saveDelay), s.unsaved.retryAt, s.pacer.Next(), s.notBefore()}
+	return slices.MaxFunc(limits, time.Time.Compare)
 }
 
 // hasUnsaved reports whether there is anything to save.
@@ -87,8 +90,14 @@ func (s *saver) hasUnsaved() bool {
 	return !s.unsaved.since.IsZero()
 }
 
+// isTooEarly reports whether a save must wait for Kea's configuration.
+func (s *saver) isTooEarly() bool { return time.Now().Before(s.notBefore()) }
+
 // saveLast saves the remaining changes when the loop ends, unless a save has just failed.
 func (s *saver) saveLast(ctx context.Context) {
+	if s.isTooEarly() {
+		return
+	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveDelay)
 	defer cancel()
 	s.mu.RLock()

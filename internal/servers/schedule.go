@@ -63,6 +63,8 @@ type state struct {
 	interval, snapshotEvery time.Duration
 	// lastSnapshot is when the last snapshot began.
 	lastSnapshot time.Time
+	// configurationDue is when the wait for the configuration of a Kea that started without subnets ends.
+	configurationDue time.Time
 	// refusedAt is the start of the latest full read that failed although Kea answered.
 	refusedAt time.Time
 	// waiting means that devices wait for the server. enqueued is when such devices were last
@@ -88,6 +90,8 @@ func (s state) next(now time.Time) (action, time.Time) {
 		case !s.usable:
 		case now.Sub(s.lastSnapshot) >= s.snapshotEvery:
 			return readSnapshot, now
+		case s.lastSnapshot.Before(s.configurationDue) && !now.Before(s.configurationDue):
+			return readSnapshot, now // Only a snapshot ends the wait.
 		case s.waiting && now.Sub(s.enqueued) >= s.interval:
 			// These devices were reconciled while the server was Suspect. Enqueue them only once
 			// per interval, because a server that answers nothing but heartbeats becomes Suspect
@@ -137,14 +141,15 @@ func (s state) nextTick(now time.Time) time.Time {
 func (l *loop) state() state {
 	s := l.server
 	out := state{
-		tick:          l.tick,
-		usable:        s.CheckUsable() == nil,
-		interval:      s.current.Load().interval,
-		snapshotEvery: l.snapshots.every(),
-		lastSnapshot:  s.mirror.LastSnapshot(s.Name),
-		enqueued:      l.lastEnqueue,
-		unsaved:       s.nextSave(),
-		poll:          l.watch.due,
+		tick:             l.tick,
+		usable:           s.CheckUsable() == nil,
+		interval:         s.current.Load().interval,
+		snapshotEvery:    l.snapshots.every(),
+		lastSnapshot:     s.mirror.LastSnapshot(s.Name),
+		configurationDue: l.snapshots.reader.AwaitsConfigurationUntil(),
+		enqueued:         l.lastEnqueue,
+		unsaved:          s.nextSave(),
+		poll:             l.watch.due,
 	}
 	if out.usable {
 		out.poll = l.watch.next(l.tick.ended)

@@ -42,7 +42,7 @@ func newSnapshots(s *Server) *snapshots {
 func (sn *snapshots) take(ctx context.Context) error {
 	s := sn.server
 	sn.pagesTook = 0
-	o, err := sn.reader.Read(ctx, s.identity.process.uptime)
+	o, err := sn.reader.Read(ctx)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (sn *snapshots) take(ctx context.Context) error {
 		st.Certificates = s.certificates()
 	})
 	s.updateProblems()
-	if s.scheduleUnrecorded() {
+	if first := s.scheduleUnrecorded(); first && !s.isTooEarly() {
 		sn.lastPage.Store(time.Now().UnixNano()) // The first snapshot is still making progress.
 		s.save(ctx)
 	}

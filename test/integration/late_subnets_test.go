@@ -101,12 +101,9 @@ func TestSubnetsThatComeLater(t *testing.T) {
 	fx := newFixture(t, testenv.KeaOptions{Extra: jsonObject{"subnet4": []any{}}})
 	r := fx.newStaticReservation("vm01", "10.123.0.50")
 	fx.createObject(r)
-	fx.kea.Restart(t) // Missing subnets count as a problem only for a minute after Kea starts.
-	pc := fx.newConfig()
-	fx.awaitConditions(pc, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
-	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "no subnets"})
+	fx.awaitConfigReady()
+	fx.awaitRequestedReconciles(r)
 	fx.updateKeaConfig(func(dhcp4 jsonObject) { dhcp4["subnet4"] = []any{jsonObject{"id": 1, "subnet": subnet}} })
-	fx.awaitConditions(pc, isReady)
 	fx.awaitConditions(r, isReady, isSynced)
 	fx.awaitHost(mac, "10.123.0.50")
 }

@@ -24,7 +24,8 @@ type SubnetState int
 const (
 	// NoDHCPv6 means that the provider configuration does not exist or has no spec.dhcp6.
 	NoDHCPv6 SubnetState = iota
-	// SubnetUnknown means that no kea-dhcp6 server has been read yet.
+	// SubnetUnknown means that no kea-dhcp6 server has been read yet, apart from servers that may still get
+	// their configuration.
 	SubnetUnknown
 	// SubnetMissing means that no kea-dhcp6 server that has been read has the subnet.
 	SubnetMissing

@@ -38,7 +38,8 @@ func SubnetStateOf(set *servers.Set, at *Target) SubnetState {
 		if _, found := set.Mirror.Resolve(name, at.subnetRef()); found {
 			return SubnetFound
 		}
-		if !set.Mirror.LastSnapshot(name).IsZero() {
+		wasRead := !set.Mirror.LastSnapshot(name).IsZero()
+		if wasRead && !set.Mirror.Settings(name).AwaitsConfiguration {
 			out = SubnetMissing
 		}
 	}

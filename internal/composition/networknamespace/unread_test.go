@@ -17,6 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 var newNetwork = reconcile.Request{NamespacedName: types.NamespacedName{Namespace: "ns", Name: "net"}}
@@ -60,6 +61,27 @@ func TestServerDownAtStart(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		if q.Len() != 1 || u.serversOf(connection.DefaultRef, newNetwork) == nil {
 			t.Errorf("%d requests after the server was read, want 1, and its servers", q.Len())
+		}
+	})
+}
+
+// TestEmptyServerAtStart checks that a NetworkNamespace gets no subnet from the template in the first minute of a Kea
+// without subnets, and is enqueued afterwards.
+func TestEmptyServerAtStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{}})
+		u, q := startUnread(t, k.ClientConfig())
+		time.Sleep(mirror.SubnetGrace - time.Second)
+		set := u.serversOf(connection.DefaultRef, newNetwork)
+		if set == nil {
+			t.Fatal("the server has not been read")
+		}
+		if u.knowsAllSubnets(set, connection.DefaultRef, newNetwork) {
+			t.Error("all subnets are known, although the configuration may still arrive")
+		}
+		time.Sleep(2 * time.Second)
+		if q.Len() != 1 || !u.knowsAllSubnets(set, connection.DefaultRef, newNetwork) {
+			t.Errorf("%d requests after the first minute, want 1, and known subnets", q.Len())
 		}
 	})
 }

@@ -77,12 +77,6 @@ func TestProblems(t *testing.T) {
 			want:    v1alpha1.ReasonDatabaseReadOnly,
 			message: snapshot.ErrDatabaseReadOnly.Error(),
 		},
-		"NoSubnets": {
-			reason:  "A server that has no subnets yet is reported as NoSubnets.",
-			change:  failing(fmt.Errorf("cannot use it: %w", snapshot.ErrNoSubnets)),
-			want:    v1alpha1.ReasonNoSubnets,
-			message: "cannot use it: " + snapshot.ErrNoSubnets.Error(),
-		},
 		"SubnetsLost": {
 			reason:  "A server that is up but has lost its subnets is reported as NoSubnets.",
 			change:  func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost },

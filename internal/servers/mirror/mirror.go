@@ -38,6 +38,9 @@ type server struct {
 	index subnetIndex
 	// missing records since when the server has not listed a subnet that it listed before.
 	missing map[kea.Subnet]time.Time
+	// neverConfigured means that all snapshots so far had Settings.AwaitsConfiguration. The subnets that the server
+	// had before its start are then unknown, so any subnet may be missing.
+	neverConfigured bool
 	// putSubnets contains the subnets that were written since the running snapshot began, by ID. A
 	// nil value is a deleted subnet.
 	putSubnets map[uint32]*kea.Subnet
@@ -71,6 +74,9 @@ type Settings struct {
 	DropsOptionClasses bool
 	// SubnetsKnown and LeasesKnown are false if the server lacks the hook library that lists them.
 	SubnetsKnown, LeasesKnown bool
+	// AwaitsConfiguration means that Kea started or reloaded without subnets less than SubnetGrace before the
+	// snapshot. A subnet that the server does not list may still arrive.
+	AwaitsConfiguration bool
 	// Subnets contains the configured subnets, and Identifiers the identifier types that Kea looks up
 	// reservations by. Both are nil if they are unknown.
 	Subnets     map[uint32]kea.ConfiguredSubnet

@@ -275,6 +275,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 		lastSnapshot: snapshot.began,
 		maxSize:      max(last.maxSize, snapshot.Memory()),
 	}
+	next.neverConfigured = last.neverConfigured && settings.AwaitsConfiguration
 	maps.DeleteFunc(next.cached, func(id uint32, cached cachedSubnet) bool {
 		_, known := settings.Subnets[id]
 		isRedundant := known && cached.layout == nil
@@ -286,7 +287,8 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 		next.index = indexOf(next.subnets)
 	}
 	compareSettings(&c, last, next)
-	c.Servers = last.settings.Primary != settings.Primary
+	waitEnded := last.settings.AwaitsConfiguration && !settings.AwaitsConfiguration
+	c.Servers = waitEnded || last.settings.Primary != settings.Primary
 	switch {
 	case !settings.LeasesKnown:
 	case last.leases.asked.After(next.leases.asked):
@@ -339,6 +341,7 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 		lastSnapshot: snapshot.began,
 		maxSize:      snapshot.Memory(),
 	}
+	s.neverConfigured = settings.AwaitsConfiguration
 	for _, place := range settings.places() {
 		s.stores[place] = m.commitStore(snapshot, place, nil, s)
 	}

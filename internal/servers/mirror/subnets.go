@@ -15,7 +15,7 @@ import (
 // Kea its configuration some time after Kea has started.
 const SubnetGrace = time.Minute
 
-// ErrSubnetMissing reports that a server stopped listing a subnet less than SubnetGrace ago.
+// ErrSubnetMissing reports that a server has lacked a subnet for less than SubnetGrace.
 var ErrSubnetMissing = errors.New("its configuration may not have arrived yet; the subnet is taken for removed if it does not come back within a minute")
 
 // resolve returns the subnet that a reference names. If the server cannot list its subnets, a
@@ -42,8 +42,11 @@ func refersTo(ref kea.SubnetRef, sub kea.Subnet) bool {
 }
 
 // checkMissing returns an error if the referenced subnet is one that the server has just stopped
-// listing.
+// listing, or may have had before its start.
 func (s *server) checkMissing(ref kea.SubnetRef) error {
+	if s.mayHaveHad(ref) {
+		return fmt.Errorf("Kea has started without subnets, and does not list %s: %w", ref, ErrSubnetMissing)
+	}
 	for sub := range s.missing {
 		if !refersTo(ref, sub) {
 			continue
@@ -54,6 +57,23 @@ func (s *server) checkMissing(ref kea.SubnetRef) error {
 		return fmt.Errorf("Kea does not list %s any more: %w", ref, ErrSubnetMissing)
 	}
 	return nil
+}
+
+// MayHaveHad reports whether a subnet that a server does not list may be part of a configuration that the mirror has
+// never contained, and that Kea has not received again since its start.
+func (m *Mirror) MayHaveHad(name string, ref kea.SubnetRef) bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	return ok && s.mayHaveHad(ref)
+}
+
+func (s *server) mayHaveHad(ref kea.SubnetRef) bool {
+	if !s.neverConfigured {
+		return false
+	}
+	_, listed := s.resolve(ref)
+	return !listed
 }
 
 // updateMissing records which subnets the next snapshot lacks, and adds the subnets that were added

@@ -23,9 +23,6 @@ const (
 	maxPause = 50 * time.Millisecond
 )
 
-// ErrNoSubnets reports a Kea that may still be waiting for its configuration.
-var ErrNoSubnets = errors.New("Kea has just started and has no subnets: its configuration may not have arrived yet; an empty configuration is accepted a minute after the start")
-
 // Hooks connect a snapshot to the code that schedules it. An error of a hook fails the snapshot.
 type Hooks interface {
 	// SubnetsListed is called before reservations and leases are read, and returns the subnets that
@@ -71,6 +68,7 @@ type Reader struct {
 	substitute *kea.Configuration
 	// memoryLost is set from a restart or reload of Kea until a snapshot has succeeded.
 	memoryLost bool
+	start      emptyStart
 	// probedDatabase caches the result of ProbeDatabase. It is nil if the command has not been sent
 	// since Kea started.
 	probedDatabase *bool
@@ -90,9 +88,10 @@ func NewReader(s *Source, hooks Hooks) *Reader {
 	return &Reader{Source: s, hooks: hooks, inspection: inspection{due: true}}
 }
 
-// Restarted records that Kea has started or reloaded, and so has lost its unsaved changes.
-func (r *Reader) Restarted() {
+// Restarted records that Kea has started or reloaded at the given time, and so has lost its unsaved changes.
+func (r *Reader) Restarted(at time.Time) {
 	r.Reconfigured()
+	r.start = emptyStart{loaded: at}
 	r.memoryLost = true
 	r.addressesUnique.Store(false) // The configuration may have changed.
 }
@@ -118,9 +117,8 @@ func (r *Reader) Probe(ctx context.Context) (kea.Capabilities, error) {
 	return c, nil
 }
 
-// Read reads the server's subnets, reservations and leases into the mirror. uptime is the time since
-// Kea loaded its configuration.
-func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error) {
+// Read reads the server's subnets, reservations and leases into the mirror.
+func (r *Reader) Read(ctx context.Context) (Outcome, error) {
 	if err := r.inspection.checkTimeouts(); err != nil {
 		return Outcome{}, err // The snapshot would fail after it has read all reservations.
 	}
@@ -141,11 +139,12 @@ func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error
 		r.draftMemory.Release()
 		r.measureMemory()
 	}()
-	draft := r.mirror.BeginSnapshot(r.name, time.Now())
+	began := time.Now()
+	draft := r.mirror.BeginSnapshot(r.name, began)
 	if r.memoryLost {
 		draft.SetMemoryLost()
 	}
-	out, err := r.fill(ctx, draft, uptime)
+	out, err := r.fill(ctx, draft)
 	if err == nil {
 		err = ctx.Err() // A new server with the same name may have replaced this server.
 	}
@@ -153,6 +152,7 @@ func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error
 		r.mirror.Abandon(draft)
 		return Outcome{}, r.causeOf(ctx, err)
 	}
+	out.Settings.AwaitsConfiguration = began.Before(r.AwaitsConfigurationUntil())
 	out.Changes = r.mirror.Commit(draft, out.Settings, time.Now())
 	out.Changes.Restarted = r.memoryLost
 	r.passedOver.Store(len(r.unreadableRows) > 0)
@@ -179,9 +179,9 @@ func (r *Reader) causeOf(ctx context.Context, err error) error {
 }
 
 // fill performs the steps of a snapshot, except for the commit.
-func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) (Outcome, error) {
+func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot) (Outcome, error) {
 	activity := LeaseActivity{Known: true}
-	if err := r.readSubnets(ctx, draft, uptime); err != nil {
+	if err := r.readSubnets(ctx, draft); err != nil {
 		return Outcome{}, err
 	}
 	shared, elsewhere := r.hooks.SharedDatabase()
@@ -220,7 +220,7 @@ func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.D
 	return out, nil
 }
 
-func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) error {
+func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot) error {
 	if r.Lacks(kea.HookSubnetCmds) {
 		if r.substitute != nil {
 			draft.SetSubnets(r.substitute.SubnetList())
@@ -231,9 +231,7 @@ func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime
 	if err != nil {
 		return fmt.Errorf("cannot list subnets: %w", err)
 	}
-	if len(subnets) == 0 && r.waitsForSubnets(uptime) {
-		return ErrNoSubnets
-	}
+	r.start.observe(subnets)
 	if subnets, err = r.hooks.SubnetsListed(ctx, subnets, r.memoryLost); err != nil {
 		return err
 	}
@@ -247,15 +245,6 @@ func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime
 		r.notify(r.readSubnetOptions(ctx, id))
 	}
 	return nil
-}
-
-// waitsForSubnets reports whether the first snapshot must wait for a Kea without subnets, which may
-// not have received its configuration yet.
-func (r *Reader) waitsForSubnets(uptime time.Duration) bool {
-	if r.options().Once {
-		return false // No later snapshot would read the server.
-	}
-	return uptime < mirror.SubnetGrace && r.mirror.LastSnapshot(r.name).IsZero()
 }
 
 // readHosts reads the server's reservations. If elsewhere is true, it skips the hosts-database,

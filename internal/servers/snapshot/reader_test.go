@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
@@ -75,7 +74,7 @@ func TestStorageWithoutConfiguration(t *testing.T) {
 				k.PutReservation(kea.TargetDatabase, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("02:00:00:00:00:01")})
 			}
 			r := newTestReader(t, k, tc.options)
-			o, err := r.Read(t.Context(), time.Hour)
+			o, err := r.Read(t.Context())
 			if err != nil {
 				t.Fatalf("Read: %v", err)
 			}

@@ -251,6 +251,9 @@ func (s server) contentUnknown() bool {
 	if s.mirror.LastSnapshot(s.Name).IsZero() {
 		return true
 	}
+	if s.mirror.MayHaveHad(s.Name, s.desired.SubnetOn(s.Name)) {
+		return true
+	}
 	// A database that Kea has lost appears to be empty.
 	return s.DatabaseLost() && !s.isServedElsewhere()
 }

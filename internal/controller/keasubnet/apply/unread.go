@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
@@ -10,8 +11,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// KnowsAllSubnets reports whether the provider has read every server that a new network waits for. Until
-// then, a subnet that the provider does not find may still exist. It does not contact Kea.
+// KnowsAllSubnets reports whether the provider has read every server that a new network waits for, and none of
+// those servers may still get its configuration. Until then, a subnet that the provider does not find may still exist.
+// It does not contact Kea.
 func KnowsAllSubnets(set *servers.Set) bool {
 	var views []decide.View
 	for _, s := range set.All() {
@@ -20,11 +22,23 @@ func KnowsAllSubnets(set *servers.Set) bool {
 	return decide.UnreadServer(views) == ""
 }
 
+// CheckConfigured returns an error while a usable server may still get its configuration. It does not contact Kea.
+func CheckConfigured(set *servers.Set) error {
+	for _, s := range set.All() {
+		if s.CheckUsable() == nil && set.Mirror.Settings(s.Name).AwaitsConfiguration {
+			return fmt.Errorf("server %s has started without subnets, and its configuration may not have arrived yet: "+
+				"the provider waits for up to a minute", s.Name)
+		}
+	}
+	return nil
+}
+
 // isUnread returns View.Unread. kea-operator creates subnets only on the first server, so a new network waits for that
 // server until a partner has taken over. Waiting for a dead later server would leave the network without DHCP.
 func isUnread(s *servers.Server) bool {
 	set := s.Set()
-	if set.Mirror.Settings(s.Name).SubnetsKnown {
+	settings := set.Mirror.Settings(s.Name)
+	if settings.SubnetsKnown && !settings.AwaitsConfiguration {
 		return false
 	}
 	isUnusable := func(s *servers.Server) bool { return s.CheckUsable() != nil }

@@ -84,6 +84,9 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 		if err := e.scope.CheckNew(); err != nil {
 			return managed.ExternalObservation{}, err
 		}
+		if err := e.checkObstacleIsGone(mg); err != nil {
+			return managed.ExternalObservation{}, err
+		}
 	}
 	mayUpdate := lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
 	mayWrite := mayUpdate
@@ -100,6 +103,16 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 	e.setStatus(mg, p)
 	e.announceUnmarkedAdoption(mg, p)
 	return managed.ExternalObservation{ResourceExists: !missing, ResourceUpToDate: true}, nil
+}
+
+// checkObstacleIsGone returns an error while the obstacle of a refused resource may return with Kea's configuration.
+// If the resource created its subnet meanwhile, it would take over the subnet that it was refused.
+func (e *external) checkObstacleIsGone(mg lifecycle.Resource) error {
+	past := pastOf(mg)
+	if past.Managed || !past.common.Blocked {
+		return nil
+	}
+	return apply.CheckConfigured(e.scope.Servers)
 }
 
 // announceUnmarkedAdoption logs the adoption of a subnet that stays without an ownership marker, and

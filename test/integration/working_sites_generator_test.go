@@ -110,7 +110,7 @@ const (
 	machinesPerSubnet = newMachine
 )
 
-// siteNetwork is the shared network that every site's file defines.
+// siteNetwork is the shared network that Kea's file defines if a subnet uses it.
 const siteNetwork = "campus"
 
 func newSubnetSpec(n testNetwork) *subnetSpec {
@@ -220,8 +220,12 @@ func (s siteSpec) newEnclosingSubnet() *subnetSpec {
 	return outer
 }
 
-// spareSubnets returns the subnets that stay in Kea's file. The provider would wait a minute for a Kea without subnets.
+// spareSubnets returns the subnets that stay in Kea's file. The file needs a subnet only to define siteNetwork.
 func (s siteSpec) spareSubnets() []testenv.Subnet {
+	usesNetwork := slices.ContainsFunc(s.subnets, func(sub *subnetSpec) bool { return sub.sharedNetwork != "" })
+	if !usesNetwork {
+		return []testenv.Subnet{}
+	}
 	return []testenv.Subnet{{ID: 99, Prefix: s.network(99).prefix(), SharedNetwork: siteNetwork}}
 }
 

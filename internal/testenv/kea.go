@@ -256,7 +256,10 @@ func (k *Kea) checkAPI(ctx context.Context) error {
 	return err
 }
 
-// post sends a command without arguments over plain HTTP, and returns the body of the response.
+// unverifiedClient accepts the certificate of any Kea that a test has started.
+var unverifiedClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+
+// post sends a command without arguments or a client certificate, and returns the body of the response.
 func (k *Kea) post(ctx context.Context, command string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, k.URL, strings.NewReader(`{"command": "`+command+`"}`))
 	if err != nil {
@@ -265,7 +268,7 @@ func (k *Kea) post(ctx context.Context, command string) ([]byte, error) {
 	req.Header.Set("Content-Type", "application/json")
 	k.Authenticate(req)
 	req.Close = true // an idle connection would keep Kea busy when it stops
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := unverifiedClient.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("its API does not answer: %w", err)
 	}

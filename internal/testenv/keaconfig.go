@@ -63,6 +63,9 @@ type KeaOptions struct {
 	// Username and Password turn basic authentication on.
 	Username, Password string
 
+	// SecondPassword is another password that Kea accepts for Username.
+	SecondPassword string
+
 	// TLS enables HTTPS for the API.
 	TLS *KeaTLS
 
@@ -153,6 +156,8 @@ const (
 	PasswordFile = "password"
 )
 
+const secondPasswordFile = "second-password"
+
 // writeKeaConfig writes the configuration of a Kea whose API is at port, and its credentials.
 func writeKeaConfig(file string, o KeaOptions, port int) error {
 	dir := filepath.Dir(file)
@@ -163,7 +168,8 @@ func writeKeaConfig(file string, o KeaOptions, port int) error {
 	err = errors.Join(
 		os.WriteFile(file, b, 0o600),
 		os.WriteFile(filepath.Join(dir, UserFile), []byte(o.Username), 0o600),
-		os.WriteFile(filepath.Join(dir, PasswordFile), []byte(o.Password), 0o600))
+		os.WriteFile(filepath.Join(dir, PasswordFile), []byte(o.Password), 0o600),
+		os.WriteFile(filepath.Join(dir, secondPasswordFile), []byte(o.SecondPassword), 0o600))
 	if err != nil {
 		return fmt.Errorf("cannot write Kea's configuration: %w", err)
 	}
@@ -220,11 +226,15 @@ func controlSocket(o KeaOptions, dir string, port int) map[string]any {
 	}
 	out := map[string]any{"socket-type": "http", "socket-address": o.address(), "socket-port": port}
 	if o.Username != "" {
+		clients := []any{map[string]any{"user-file": UserFile, "password-file": PasswordFile}}
+		if o.SecondPassword != "" {
+			clients = append(clients, map[string]any{"user-file": UserFile, "password-file": secondPasswordFile})
+		}
 		out["authentication"] = map[string]any{
 			"type":      "basic",
 			"realm":     "kea",
 			"directory": dir,
-			"clients":   []any{map[string]any{"user-file": UserFile, "password-file": PasswordFile}},
+			"clients":   clients,
 		}
 	}
 	if t := o.TLS; t != nil {

@@ -29,8 +29,8 @@ const (
 // pairSiteClients exceeds max-rejected-lease-updates, so a partner without the subnet terminates the pair.
 const pairSiteClients = 12
 
-// A pairSite is a hot-standby pair with running clients. Their subnet and the printer's reservation exist only in
-// Kea's memory, so each restart needs the provider.
+// A pairSite is a hot-standby pair with running clients. Kea's file has no subnets. The clients' subnet and the
+// printer's reservation exist only in Kea's memory, so each restart needs the provider.
 type pairSite struct {
 	*site
 
@@ -38,6 +38,8 @@ type pairSite struct {
 	servers [2]*pairServer
 	subnet  *v1alpha1.KeaSubnet
 	clients *runningClients
+	// caFile contains the CA of the servers that use TLS, or is "".
+	caFile string
 }
 
 // A pairServer is one server of a pairSite.
@@ -55,6 +57,15 @@ func newPairSite(t *testing.T) *pairSite {
 	return &pairSite{site: s, peers: testenv.NewPeers(t), clients: newRunningClients(t, s.relay)}
 }
 
+// useOwnCluster moves a site that has no resources yet to a cluster whose provider the test can restart.
+func (s *pairSite) useOwnCluster() {
+	s.t.Helper()
+	s.ownCluster = borrowCluster(s.t)
+	s.ownCluster.startProvider()
+	s.plane = s.ownCluster.plane
+	s.environment = s.ownCluster.environment
+}
+
 // newServer returns the n-th server without starting it.
 func (s *pairSite) newServer(n int) *pairServer {
 	s.t.Helper()
@@ -69,7 +80,7 @@ func (s *pairSite) newServer(n int) *pairServer {
 // startServer starts the n-th server for the first time, with the given changes of its options.
 func (s *pairSite) startServer(n int, changes ...func(int, *testenv.KeaOptions)) {
 	s.t.Helper()
-	o := testenv.KeaOptions{Port: s.servers[n].Port, Username: keaUser, Password: keaPassword}
+	o := testenv.KeaOptions{Port: s.servers[n].Port, Username: keaUser, Password: keaPassword, Subnets: []testenv.Subnet{}}
 	// Kea does not send a renewal to its partner if the lease cache answers it.
 	o.Extra = jsonObject{"cache-threshold": json.Number("0.0")}
 	s.relay.Configure(n, &o)
@@ -125,10 +136,15 @@ func (s *pairSite) startNetwork(listed ...*pairServer) {
 	s.clients.bootUnreserved(pairSiteClients, "10.70.0.1")
 }
 
-// reloadWithPeers makes the n-th server load the HA hook with the current peers.
-func (s *pairSite) reloadWithPeers(n int) {
+// writePeers adds the HA hook with the current peers to the file of the n-th server.
+func (s *pairSite) writePeers(n int) {
 	s.t.Helper()
 	s.servers[n].EditConfig(s.t, func(o *testenv.KeaOptions) { s.peers.Configure(n, o) })
+}
+
+// reload makes the n-th server load its file.
+func (s *pairSite) reload(n int) {
+	s.t.Helper()
 	(&fixture{t: s.t, kea: s.servers[n].Kea}).sendCommand("config-reload", jsonObject{})
 }
 

@@ -40,12 +40,13 @@ func addPartner(s *pairSite) {
 		spec.Servers = append(spec.Servers, v1alpha1.Server{Name: added.name, URL: added.URL})
 	})
 	s.awaitServerDown(standbyServer)
+	s.writePeers(primaryServer)
 	s.clients.expectRenewals("while the new server is stopped")
 
 	s.startServer(standbyServer, s.peers.Configure)
 	s.clients.expectRenewals("before the existing server loads the HA hook")
 
-	s.reloadWithPeers(primaryServer)
+	s.reload(primaryServer)
 	s.awaitServer(standbyServer)
 	s.awaitServer(primaryServer)
 }
@@ -65,7 +66,8 @@ func replacePartner(s *pairSite) {
 	s.startServer(primaryServer, s.peers.Configure)
 	s.clients.expectRenewals("before the partner has the new peer URL")
 
-	s.reloadWithPeers(standbyServer)
+	s.writePeers(standbyServer)
+	s.reload(standbyServer)
 	s.awaitServer(primaryServer)
 	s.awaitServer(standbyServer)
 }
@@ -76,8 +78,10 @@ func enableTLSOnPair(s *pairSite) {
 	files := ca.IssueFiles(s.t, s.t.TempDir())
 	files.RequireClientCertificate = false
 	secret := v1alpha1.SecretReference{Namespace: s.namespace, Name: s.createSecret("kea-ca", ca.IssueSecret(s.t)).Name}
+	s.caFile = files.CA
 
 	for n, server := range s.servers {
+		s.startMaintenance(n)
 		server.URL = strings.Replace(server.URL, "http:", "https:", 1)
 		s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
 			spec.Servers[n].URL = server.URL
@@ -87,28 +91,41 @@ func enableTLSOnPair(s *pairSite) {
 		s.clients.expectRenewals("after the change of the URL of " + server.name)
 
 		server.EditConfig(s.t, func(o *testenv.KeaOptions) { o.TLS = files })
-		server.Restart(s.t)
+		s.stopInMaintenance(n)
+		server.Start(s.t)
 		s.awaitServer(n)
 		s.clients.expectRenewals("after the restart of " + server.name)
 	}
 }
 
+// changePasswordOnPair restarts the provider with the new password, as a site with KEA_URL must.
 func changePasswordOnPair(s *pairSite) {
 	const password = "changed"
+	s.useOwnCluster()
 	s.startPair()
-	s.runShell("echo " + password + " >password.txt\n" +
-		s.getManualCode("tasks.md", "create secret", "crossplane-system", s.namespace, "generic kea", "generic login"))
-	for n := range s.servers {
-		s.awaitServerDown(n)
+	for n, server := range s.servers {
+		server.EditConfig(s.t, func(o *testenv.KeaOptions) { o.SecondPassword = password })
+		s.reload(n)
+		s.awaitServer(n)
+		s.clients.expectRenewals("after " + server.name + " has loaded both passwords")
 	}
-	s.clients.expectRenewals("after the change of the Secret")
+
+	s.ownCluster.provider.stop()
+	s.updatePassword(password)
+	s.ownCluster.startProvider()
+	s.awaitRequestedReconcile(s.subnet)
+	s.awaitConditions(s.subnet, readyOnAllServers...)
+	s.awaitConditions(s.newConfigRef(), isReady, isHealthy)
 
 	for n, server := range s.servers {
 		server.password = password
-		server.EditConfig(s.t, func(o *testenv.KeaOptions) { o.Password = password })
-		server.Restart(s.t)
+		server.EditConfig(s.t, func(o *testenv.KeaOptions) {
+			o.Password = password
+			o.SecondPassword = ""
+		})
+		s.reload(n)
 		s.awaitServer(n)
-		s.clients.expectRenewals("after the restart of " + server.name)
+		s.clients.expectRenewals("after " + server.name + " has dropped the old password")
 	}
 }
 
@@ -127,13 +144,30 @@ func upgradePair(s *pairSite) {
 // stopForMaintenance makes the partner of the n-th server take over, and stops the n-th server.
 func (s *pairSite) stopForMaintenance(n int) {
 	s.t.Helper()
+	s.startMaintenance(n)
+	s.stopInMaintenance(n)
+}
+
+// startMaintenance makes the partner of the n-th server answer all clients.
+func (s *pairSite) startMaintenance(n int) {
+	s.t.Helper()
 	server := s.servers[n]
 	partner := s.servers[1-n]
 	partner.AwaitHAState(s.t, testenv.HotStandby)
-	s.runCurl(partner.URL, s.getManualCode("tasks.md", `"ha-maintenance-start"`))
+	command := s.getManualCode("tasks.md", `"ha-maintenance-start"`)
+	if s.caFile != "" {
+		command = "CURL_CA_BUNDLE=" + s.caFile + " " + command
+	}
+	s.runCurl(partner.URL, command)
 	partner.AwaitHAState(s.t, "partner-in-maintenance")
 	s.clients.expectRenewals("while " + server.name + " is in maintenance")
+}
 
+// stopInMaintenance stops the n-th server, and waits until its partner has noticed.
+func (s *pairSite) stopInMaintenance(n int) {
+	s.t.Helper()
+	server := s.servers[n]
+	partner := s.servers[1-n]
 	server.Stop()
 	s.awaitServerDown(n)
 	s.runShell(s.getManualCode("several-servers.md", "haState", "/default", "/"+s.namespace, "kea1", partner.name, "=hot-standby", "=partner-down"))

@@ -240,33 +240,42 @@ func editKeasFile(s *site) {
 	s.awaitSnapshots(2)
 }
 
+// updatePassword runs the manual's command that updates the Secret.
+func (s *site) updatePassword(password string) {
+	s.t.Helper()
+	s.runShell("echo " + password + " >password.txt\n" +
+		s.getManualCode("tasks.md", "create secret", "crossplane-system", s.namespace, "generic kea", "generic login"))
+}
+
 func changePassword(s *site) {
-	const user = "crossplane"
-	updateSecret := func(password string) {
-		s.runShell("echo " + password + " >password.txt\n" +
-			s.getManualCode("tasks.md", "create secret", "crossplane-system", s.namespace, "generic kea", "generic login"))
-	}
-	restartKea := func(password string) {
+	const oldPassword, newPassword = "first", "second"
+	loadPasswords := func(password, second string) {
 		s.kea.EditConfig(s.t, func(o *testenv.KeaOptions) {
-			o.Username = user
+			o.Username = keaUser
 			o.Password = password
+			o.SecondPassword = second
 		})
-		s.kea.Restart(s.t)
-		s.connectToKea(s.kea, user, password)
-		s.httpClient = &http.Client{Transport: basicAuth{user: user, password: password}}
+		s.httpClient = &http.Client{Transport: basicAuth{user: keaUser, password: password}}
+		s.sendCommand("config-reload", jsonObject{})
+		s.connectToKea(s.kea, keaUser, password)
 		s.awaitConfigReady()
 		s.awaitSiteHosts(inMemory)
 	}
 	s.runShell("kubectl create secret generic login")
-	updateSecret("first")
+	s.updatePassword(oldPassword)
 	updateObject(s.fixture, s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { s.setCredentials(c) })
-	restartKea("first")
+	loadPasswords(oldPassword, "")
 
-	subnetID := *s.awaitKeaSubnet().Status.AtProvider.SubnetID
-	updateSecret("second")
-	s.awaitConditions(s.newConfigRef(), isNotReady(v1alpha1.ReasonUnauthorized, ""))
-	s.awaitHostsOfSubnet(subnetID, inMemory)
-	restartKea("second")
+	loadPasswords(oldPassword, newPassword)
+	s.updatePassword(newPassword)
+	loadPasswords(newPassword, "")
+
+	s.connectToKea(s.kea, keaUser, oldPassword)
+	_, err := s.keaClient.Status(s.t.Context())
+	if _, refused := errors.AsType[*kea.UnauthorizedError](err); !refused {
+		s.t.Errorf("Kea answers the old password with %v, want a refusal", err)
+	}
+	s.connectToKea(s.kea, keaUser, newPassword)
 }
 
 // upgradeKea starts the same version again, because the tests have only one.

@@ -72,7 +72,7 @@ func parseSubnetFlags(values []string) (out []kea.SubnetRef, _ error) {
 	return out, nil
 }
 
-// LoadSettings parses the KEA_* variables, and checks the certificate files and the access rules.
+// LoadSettings parses the KEA_* variables, and checks the certificate files and the rules of the CRD.
 func LoadSettings() (environment.Settings, error) {
 	settings, err := environment.Parse(os.Getenv)
 	if err != nil {
@@ -86,9 +86,19 @@ func checkSettings(settings environment.Settings) error {
 	if _, err := settings.Connection.ReadFiles(); err != nil {
 		return err
 	}
-	// If the API server rejected the rules, an existing ClusterProviderConfig would keep its old access.
-	if err := manifest.ValidateAccess(settings.Access); err != nil {
-		return fmt.Errorf("cannot use KEA_ACCESS: %w", err)
+	// If the API server rejected a field, an existing ClusterProviderConfig would keep all its old settings.
+	for _, variable := range []struct {
+		name   string
+		fields manifest.ConfigFields
+	}{
+		{"KEA_ACCESS", manifest.ConfigFields{Access: settings.Access}},
+		{"KEA_SUBNET_TEMPLATE", manifest.ConfigFields{SubnetTemplate: settings.SubnetTemplate}},
+		{"KEA_DHCP6_SUBNET_TEMPLATE", manifest.ConfigFields{DHCP6SubnetTemplate: settings.DHCP6SubnetTemplate}},
+		{"KEA_FORMER_CLUSTER_UIDS", manifest.ConfigFields{FormerClusterUIDs: settings.FormerClusterUIDs}},
+	} {
+		if err := variable.fields.Validate(); err != nil {
+			return fmt.Errorf("cannot use %s: %w", variable.name, err)
+		}
 	}
 	return nil
 }

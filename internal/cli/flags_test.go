@@ -26,3 +26,23 @@ func TestLoadSettingsAccess(t *testing.T) {
 		}
 	}
 }
+
+// TestLoadSettingsFields checks that the other variables with fields of the spec must pass the validation of the CRD.
+func TestLoadSettingsFields(t *testing.T) {
+	t.Setenv("KEA_URL", "https://kea1.example.com")
+	t.Setenv("KEA_DHCP6_URL", "https://kea1.example.com:8006")
+	for _, tc := range []struct{ name, valid, invalid string }{
+		{"KEA_SUBNET_TEMPLATE", `{validLifetime: 4294967295s}`, `{optionData: [{name: routers, data: 10.0.0.1}]}`},
+		{"KEA_DHCP6_SUBNET_TEMPLATE", `{validLifetime: 4294967295s}`, `{validLifetime: 1h, preferredLifetime: 2h}`},
+		{"KEA_FORMER_CLUSTER_UIDS", "a,b", strings.Repeat("a", 65)},
+	} {
+		t.Setenv(tc.name, tc.invalid)
+		if _, err := LoadSettings(); err == nil || !strings.Contains(err.Error(), "cannot use "+tc.name) {
+			t.Errorf("%s=%s: got the error %v", tc.name, tc.invalid, err)
+		}
+		t.Setenv(tc.name, tc.valid)
+		if _, err := LoadSettings(); err != nil {
+			t.Errorf("%s=%s: %v", tc.name, tc.valid, err)
+		}
+	}
+}

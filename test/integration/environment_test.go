@@ -63,7 +63,7 @@ func TestEnvironment(t *testing.T) {
 			SnapshotInterval: metav1.Duration{Duration: 30 * time.Second},
 		},
 		Access:         []v1alpha1.Access{{Subnets: []string{"10.124.0.0/16"}, Adopt: v1alpha1.TakeoverUnmarked, ManageSubnets: true}},
-		SubnetTemplate: v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: []string{"pxe"}},
+		SubnetTemplate: v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: []string{"pxe"}, MatchClientID: new(false)},
 	}
 	awaitSpec := func(what string) {
 		t.Helper()
@@ -81,7 +81,8 @@ func TestEnvironment(t *testing.T) {
 	}
 
 	restart(append(connection, `KEA_ACCESS=[{"subnets": ["10.124.0.0/16"], "manageSubnets": true}]`,
-		"KEA_TIMEOUT_SECONDS=90", "KEA_HOSTS_STORAGE=Memory", "KEA_REQUIRE_CLIENT_CLASSES=pxe", "KEA_PIN_RESERVATIONS=log")...)
+		"KEA_TIMEOUT_SECONDS=90", "KEA_HOSTS_STORAGE=Memory", "KEA_REQUIRE_CLIENT_CLASSES=pxe", "KEA_PIN_RESERVATIONS=log",
+		"KEA_SUBNET_TEMPLATE={matchClientId: false}")...)
 	awaitSpec("the creation of the provider configuration")
 	expectEqual(t, "the generation that has the access rules", config.Generation, 1)
 	fx.awaitConditions(config, isReady)
@@ -104,6 +105,9 @@ func TestEnvironment(t *testing.T) {
 	fx.awaitConditions(keaSubnet, isReady)
 	if got := keaSubnet.Spec.ForProvider.EvaluateAdditionalClasses; !cmp.Equal(got, []string{"pxe"}) {
 		t.Errorf("the pool evaluates the classes %q, want pxe", got)
+	}
+	if got := keaSubnet.Spec.ForProvider.MatchClientID; got == nil || *got {
+		t.Error("the subnet lacks matchClientId: false from KEA_SUBNET_TEMPLATE")
 	}
 	subnetID := *keaSubnet.Status.AtProvider.SubnetID
 	fx.sendCommand("lease4-add", jsonObject{"ip-address": "10.124.0.10", "hw-address": mac, "subnet-id": subnetID})

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -80,20 +81,41 @@ func (c *Cluster) readAccess(ctx context.Context, t *connection.CommandTarget) e
 			for _, daemon := range t.Daemons() {
 				daemon.Servers.Release.Delay = cmp.Or(daemon.Servers.Release.Delay, pc.Spec.Release.Delay.Duration)
 			}
-			classes := c.config.SubnetTemplate.EvaluateAdditionalClasses
-			c.config = pc.Spec
-			if t.Spec.Access != nil {
-				c.config.Access = t.Spec.Access
-			}
-			if classes != nil {
-				c.config.SubnetTemplate.EvaluateAdditionalClasses = classes
-			}
+			c.config = withVariables(pc.Spec, t.Spec)
 		}
 	}
 	if len(c.config.Access) == 0 {
 		return nil
 	}
 	return list(ctx, t.Kube, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) { c.labels[ns.Name] = ns.Labels })
+}
+
+// withVariables returns a stored spec after the provider has applied the fields that the KEA_* variables set.
+func withVariables(spec, variables v1alpha1.ClusterProviderConfigSpec) v1alpha1.ClusterProviderConfigSpec {
+	if variables.Access != nil {
+		spec.Access = variables.Access
+	}
+	spec.FormerClusterUIDs = slices.Concat(spec.FormerClusterUIDs, variables.FormerClusterUIDs)
+	spec.SubnetTemplate = mergeTemplates(spec.SubnetTemplate, variables.SubnetTemplate)
+	if variables.DHCP6 != nil && variables.DHCP6.SubnetTemplate != nil {
+		spec.DHCP6 = variables.DHCP6
+	}
+	return spec
+}
+
+// mergeTemplates returns a stored template with the fields that are set in applied.
+func mergeTemplates(template, applied v1alpha1.SubnetTemplate) v1alpha1.SubnetTemplate {
+	template.ValidLifetime = cmp.Or(applied.ValidLifetime, template.ValidLifetime)
+	template.Pool = cmp.Or(applied.Pool, template.Pool)
+	template.Router = cmp.Or(applied.Router, template.Router)
+	template.MatchClientID = cmp.Or(applied.MatchClientID, template.MatchClientID)
+	if applied.EvaluateAdditionalClasses != nil {
+		template.EvaluateAdditionalClasses = applied.EvaluateAdditionalClasses
+	}
+	if len(applied.OptionData) > 0 {
+		template.OptionData = applied.OptionData
+	}
+	return template
 }
 
 // grantOf returns the rights of a namespace for a kind.

@@ -40,3 +40,22 @@ func TestAccessFromVariable(t *testing.T) {
 		}
 	}
 }
+
+// TestTemplatesFromVariables checks that the variables are merged with the stored fields, as by server-side apply.
+func TestTemplatesFromVariables(t *testing.T) {
+	stored := v1alpha1.ClusterProviderConfigSpec{
+		SubnetTemplate:    v1alpha1.SubnetTemplate{Router: new(int32(2)), MatchClientID: new(false)},
+		FormerClusterUIDs: []string{"stored"},
+	}
+	variables := v1alpha1.ClusterProviderConfigSpec{
+		SubnetTemplate:    v1alpha1.SubnetTemplate{Router: new(int32(0)), EvaluateAdditionalClasses: []string{}},
+		FormerClusterUIDs: []string{"variable"},
+	}
+	variables.DHCP6 = &v1alpha1.DHCP6{SubnetTemplate: &v1alpha1.SubnetTemplate6{}}
+	want := *variables.DeepCopy()
+	want.SubnetTemplate.MatchClientID = new(false)
+	want.FormerClusterUIDs = []string{"stored", "variable"}
+	if diff := cmp.Diff(want, withVariables(stored, variables)); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}

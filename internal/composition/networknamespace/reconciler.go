@@ -50,6 +50,9 @@ const (
 // fieldOwner owns the fields that this controller sets in KeaSubnets.
 const fieldOwner = "provider-kea-networknamespace"
 
+// errConfigOutdated postpones a reconcile, because a later template does not change an existing KeaSubnet.
+var errConfigOutdated = errors.New("the KEA_* variables are not yet applied to the provider configuration")
+
 // A reconciler creates the KeaSubnet of each network. It reconciles one NetworkNamespace at a time,
 // because several NetworkNamespaces may share a network.
 type reconciler struct {
@@ -63,6 +66,8 @@ type reconciler struct {
 	apiServer client.Reader
 	// readsGateways means that only the API server has the gateway of a network.
 	readsGateways bool
+	// isConfigOutdated may be nil.
+	isConfigOutdated func(*v1alpha1.ClusterProviderConfig) bool
 
 	policy expand.SubnetPolicy
 	unread *unread
@@ -85,7 +90,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled), kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return reconcile.Result{}, nil
-	case kerrors.IsConflict(err), kerrors.IsAlreadyExists(err), errors.Is(err, lifecycle.ErrRightsUnknown):
+	case kerrors.IsConflict(err), kerrors.IsAlreadyExists(err), errors.Is(err, lifecycle.ErrRightsUnknown), errors.Is(err, errConfigOutdated):
 		return reconcile.Result{Requeue: true}, nil //nolint:staticcheck // The cache has it in a moment.
 	case err != nil:
 		warnings = append(warnings, event.Warning(reasonCannotAct, err))
@@ -226,6 +231,8 @@ func (r *reconciler) templatesOf(ctx context.Context, nn *vitistack.NetworkNames
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("cannot get the subnet templates of %s: %w", ref, err)
+	case r.isConfigOutdated != nil && r.isConfigOutdated(&pc):
+		return nil, errConfigOutdated
 	}
 	return new(expand.TemplatesOf(pc.Spec)), nil
 }

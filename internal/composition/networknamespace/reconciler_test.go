@@ -125,6 +125,27 @@ func TestCacheBehind(t *testing.T) {
 	}
 }
 
+// TestOutdatedConfig checks that no KeaSubnet is created from a template that the KEA_* variables will replace.
+func TestOutdatedConfig(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nn := networkNamed("b", "10.1.0.0/24", expand.SubnetManaged)
+		r, kube := newLagging(t)
+		r.apiServer = existingNetworks{all: []*vitistack.NetworkNamespace{nn}}
+		if err := r.networks.Add(nn); err != nil {
+			t.Fatal(err)
+		}
+		outdated := true
+		r.isConfigOutdated = func(*v1alpha1.ClusterProviderConfig) bool { return outdated }
+		if _, err := r.reconcile(t.Context(), nn); !errors.Is(err, errConfigOutdated) || len(kube.created) > 0 {
+			t.Errorf("with an outdated template, got the KeaSubnets %q and the error %v", kube.created, err)
+		}
+		outdated = false
+		if _, err := r.reconcile(t.Context(), nn); err != nil || len(kube.created) != 1 {
+			t.Errorf("with the current template, got the KeaSubnets %q and the error %v", kube.created, err)
+		}
+	})
+}
+
 // newLagging returns a reconciler whose Kea has been read, and its client. It needs a synctest bubble.
 func newLagging(t *testing.T) (*reconciler, *lagging) {
 	t.Helper()

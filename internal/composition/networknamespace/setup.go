@@ -50,6 +50,10 @@ type Options struct {
 	// ManageSubnets creates a KeaSubnet for every NetworkNamespace, with or without the annotation.
 	ManageSubnets bool
 
+	// IsConfigOutdated reports whether the KEA_* variables are yet to be applied to a provider configuration.
+	// It may be nil.
+	IsConfigOutdated func(*v1alpha1.ClusterProviderConfig) bool
+
 	// Sets has the Kea servers of each provider configuration that this process serves. Its family selects
 	// the kind of subnet.
 	Sets *connection.Sets
@@ -126,10 +130,11 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 			Family: family,
 			Access: s.Access,
 		},
-		readsGateways: family == kea.DHCPv4 && networks.HidesProvisioning,
-		unread:        s.unread,
-		events:        s.events,
-		log:           s.Logger.WithValues("controller", controllerNames[family]),
+		readsGateways:    family == kea.DHCPv4 && networks.HidesProvisioning,
+		isConfigOutdated: s.IsConfigOutdated,
+		unread:           s.unread,
+		events:           s.events,
+		log:              s.Logger.WithValues("controller", controllerNames[family]),
 	}
 	changed := handler.EnqueueRequestsFromMapFunc(r.overlappingNetworks)
 	configured := handler.EnqueueRequestsFromMapFunc(r.usersOf)

@@ -23,13 +23,17 @@ import (
 
 // Settings are the values of the variables. A zero field means that its variable is not set.
 type Settings struct {
-	Connection connection.Environment
-	Timeout    time.Duration
+	Connection       connection.Environment
+	Timeout          time.Duration
+	SnapshotInterval time.Duration
 	// Hosts applies to kea-dhcp4, and DHCP6Hosts to kea-dhcp6.
 	Hosts, DHCP6Hosts Hosts
 	Release           Release
-	// Access is decoded strictly, but not validated against the CRD.
-	Access []v1alpha1.Access
+	// Access, the templates and FormerClusterUIDs are not validated against the CRD.
+	Access              []v1alpha1.Access
+	SubnetTemplate      *v1alpha1.SubnetTemplate
+	DHCP6SubnetTemplate *v1alpha1.SubnetTemplate6
+	FormerClusterUIDs   []string
 	// ClientClasses are the additional client classes to evaluate for the pool of a new subnet.
 	ClientClasses  []string
 	StrictDefaults bool
@@ -110,6 +114,7 @@ func (v *variables) settings() (Settings, error) {
 		// KEA_PORT does not apply, because it is the port of kea-dhcp4.
 		c.DHCP6URLs = v.urls(scheme, 0, "KEA_DHCP6_SECONDARY_URLS", "KEA_DHCP6_URL")
 		s.DHCP6Hosts = v.hosts("KEA_DHCP6_HOSTS_")
+		s.DHCP6SubnetTemplate = readTemplate[v1alpha1.SubnetTemplate6](v, "KEA_DHCP6_SUBNET_TEMPLATE")
 	} else {
 		v.ignore("KEA_DHCP6_URL is not set", dhcp6Variables...)
 	}
@@ -123,17 +128,23 @@ func (v *variables) settings() (Settings, error) {
 	}
 	c.DisableKeepAlives = v.isTrue("KEA_DISABLE_KEEPALIVES")
 	s.Timeout = time.Duration(v.number("KEA_TIMEOUT_SECONDS", maxTimeoutSeconds)) * time.Second
+	s.SnapshotInterval = v.snapshotInterval()
 	s.Hosts = v.hosts("KEA_HOSTS_")
 	s.Hosts.DHCP4Only = v.boolean("KEA_HOSTS_DHCP4_ONLY")
 	s.Release = Release{Delay: v.releaseDelay(), ExpireLease: v.boolean("KEA_RELEASE_EXPIRE_LEASE")}
 	s.Access = v.access()
 	s.ClientClasses = v.clientClasses()
+	s.SubnetTemplate = v.subnetTemplate(s.ClientClasses)
+	if uids := v.list("KEA_FORMER_CLUSTER_UIDS"); len(uids) > 0 {
+		s.FormerClusterUIDs = uids
+	}
 	s.Ignored = v.ignored
 	return s, v.err()
 }
 
 var dhcp6Variables = []string{
 	"KEA_DHCP6_URL", "KEA_DHCP6_SECONDARY_URLS", "KEA_DHCP6_HOSTS_STORAGE", "KEA_DHCP6_HOSTS_SHARED", "KEA_DHCP6_HOSTS_PERSIST",
+	"KEA_DHCP6_SUBNET_TEMPLATE",
 }
 
 var tlsVariables = []string{
@@ -220,6 +231,19 @@ func (v *variables) releaseDelay() *metav1.Duration {
 	return &metav1.Duration{Duration: d.Truncate(time.Millisecond)} // The schema allows no smaller unit.
 }
 
+// snapshotInterval returns 0 if the variable is unset.
+func (v *variables) snapshotInterval() time.Duration {
+	const name = "KEA_SNAPSHOT_INTERVAL"
+	if v.text(name) == "" {
+		return 0
+	}
+	d, err := time.ParseDuration(v.text(name))
+	if err != nil || d < time.Second || d > time.Hour {
+		v.invalid(name, "a duration between 1s and 1h, for example 30s")
+	}
+	return d
+}
+
 // access returns nil if the variable is unset. An unknown field is an error, because an entry without
 // its misspelled field would grant more than intended.
 func (v *variables) access() []v1alpha1.Access {
@@ -275,5 +299,5 @@ func (v *variables) ignoreWithoutServer() {
 	v.ignore(reason, "KEA_TLS_ENABLED", "KEA_TLS_INSECURE", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS", "KEA_TIMEOUT_SECONDS",
 		"KEA_DISABLE_KEEPALIVES", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD", "KEA_REQUIRE_CLIENT_CLASSES",
 		"KEA_HOSTS_STORAGE", "KEA_HOSTS_SHARED", "KEA_HOSTS_DHCP4_ONLY", "KEA_HOSTS_PERSIST", "KEA_RELEASE_DELAY", "KEA_RELEASE_EXPIRE_LEASE",
-		"KEA_ACCESS")
+		"KEA_ACCESS", "KEA_SNAPSHOT_INTERVAL", "KEA_SUBNET_TEMPLATE", "KEA_FORMER_CLUSTER_UIDS")
 }

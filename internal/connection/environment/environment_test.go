@@ -144,6 +144,16 @@ func TestSettings(t *testing.T) {
 			Connection: connection.Environment{URLs: urls},
 			Access:     []v1alpha1.Access{{Subnets: []string{"10.64.0.0/16"}}, {Adopt: v1alpha1.TakeoverNever}},
 		},
+		server + "KEA_SNAPSHOT_INTERVAL=1m;KEA_FORMER_CLUSTER_UIDS=a, b;KEA_SUBNET_TEMPLATE={router: 0, evaluateAdditionalClasses: []}": {
+			Connection:        connection.Environment{URLs: urls},
+			SnapshotInterval:  time.Minute,
+			FormerClusterUIDs: []string{"a", "b"},
+			SubnetTemplate:    &v1alpha1.SubnetTemplate{Router: new(int32(0)), EvaluateAdditionalClasses: []string{}},
+		},
+		server + "KEA_DHCP6_URL=https://kea;KEA_DHCP6_SUBNET_TEMPLATE={}": {
+			Connection:          connection.Environment{URLs: urls, DHCP6URLs: urls},
+			DHCP6SubnetTemplate: &v1alpha1.SubnetTemplate6{},
+		},
 		server + "KEA_RELEASE_DELAY=0": {
 			Connection: connection.Environment{URLs: urls},
 			Release:    Release{Delay: &metav1.Duration{}},
@@ -174,6 +184,8 @@ func TestIgnored(t *testing.T) {
 		"KEA_PORT=8000;KEA_SECONDARY_URL=b;KEA_BASIC_AUTH_PASSWORD=s3cret": "KEA_PORT KEA_SECONDARY_URL KEA_BASIC_AUTH_PASSWORD",
 		"KEA_PIN_RESERVATIONS=off;LOG_COLORIZE=true;DEVELOPMENT=true":      "KEA_PIN_RESERVATIONS LOG_COLORIZE DEVELOPMENT",
 		"KEA_DHCP6_URL=a": "KEA_DHCP6_URL",
+		"KEA_SNAPSHOT_INTERVAL=1m;KEA_SUBNET_TEMPLATE={};KEA_FORMER_CLUSTER_UIDS=a":                      "KEA_SNAPSHOT_INTERVAL KEA_SUBNET_TEMPLATE KEA_FORMER_CLUSTER_UIDS",
+		server + "KEA_DHCP6_SUBNET_TEMPLATE={}":                                                          "KEA_DHCP6_SUBNET_TEMPLATE",
 		server + "KEA_DHCP6_SECONDARY_URLS=b;KEA_DHCP6_HOSTS_SHARED=true":                                "KEA_DHCP6_SECONDARY_URLS KEA_DHCP6_HOSTS_SHARED",
 		"KEA_URL=http://a;KEA_DHCP6_URL=https://a;KEA_TLS_ENABLED=true;KEA_TLS_CA_FILE=ca":               "",
 		server + "KEA_BASE_URL=b;KEA_HOST=c":                                                             "KEA_BASE_URL KEA_HOST",
@@ -214,6 +226,9 @@ func TestInvalid(t *testing.T) {
 		"KEA_REQUIRE_CLIENT_CLASSES=" + strings.Repeat("a", maxClassLength+1),
 		"KEA_RELEASE_DELAY=60", "KEA_RELEASE_DELAY=1d", "KEA_RELEASE_DELAY=-1h", "KEA_RELEASE_DELAY=8761h", "KEA_RELEASE_EXPIRE_LEASE=maybe",
 		"KEA_ACCESS=[]", "KEA_ACCESS={adopt: Never}", "KEA_ACCESS=[{namespace: {matchLabels: {team: web}}}]",
+		"KEA_SNAPSHOT_INTERVAL=30", "KEA_SNAPSHOT_INTERVAL=0s", "KEA_SNAPSHOT_INTERVAL=2h",
+		"KEA_SUBNET_TEMPLATE={pools: []}", "KEA_SUBNET_TEMPLATE={pool: {first: 100}}", "KEA_SUBNET_TEMPLATE={optionData: [{code: 224, data: 010}]}",
+		"KEA_REQUIRE_CLIENT_CLASSES=a;KEA_SUBNET_TEMPLATE={evaluateAdditionalClasses: []}", "KEA_DHCP6_URL=a;KEA_DHCP6_SUBNET_TEMPLATE={router: 1}",
 		"KEA_HOSTS_STORAGE=Redis", "KEA_HOSTS_PERSIST=Always", "KEA_HOSTS_STORAGE=Memory;KEA_HOSTS_SHARED=true",
 	} {
 		name, _, _ := strings.Cut(env[strings.LastIndex(env, ";")+1:], "=")

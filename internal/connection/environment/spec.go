@@ -44,7 +44,7 @@ func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 		spec.Credentials.Source = xpv2.CredentialsSourceEnvironment
 	}
 	spec.Timeout.Duration = cmp.Or(s.Timeout, kea.DefaultTimeout)
-	spec.SnapshotInterval.Duration = defaultSnapshotInterval
+	spec.SnapshotInterval.Duration = cmp.Or(s.SnapshotInterval, defaultSnapshotInterval)
 	spec.Hosts = s.Hosts.withDefaults()
 	spec.Release = v1alpha1.Release{
 		Delay:       ptr.Deref(s.Release.Delay, metav1.Duration{}),
@@ -53,10 +53,21 @@ func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 	if servers := s.DHCP6Servers(); servers != nil {
 		h := s.DHCP6Hosts.withDefaults()
 		spec.DHCP6 = &v1alpha1.DHCP6{Servers: servers, Hosts: v1alpha1.DHCP6Hosts{Storage: h.Storage, Shared: h.Shared, Persist: h.Persist}}
+		spec.DHCP6.SubnetTemplate = s.DHCP6SubnetTemplate
 	}
 	spec.Access = s.Access
-	spec.SubnetTemplate.EvaluateAdditionalClasses = s.ClientClasses
+	spec.SubnetTemplate = s.Template()
+	spec.FormerClusterUIDs = s.FormerClusterUIDs
 	return spec
+}
+
+// Template returns spec.subnetTemplate, which combines SubnetTemplate and ClientClasses.
+func (s Settings) Template() v1alpha1.SubnetTemplate {
+	template := ptr.Deref(s.SubnetTemplate, v1alpha1.SubnetTemplate{})
+	if s.ClientClasses != nil {
+		template.EvaluateAdditionalClasses = s.ClientClasses
+	}
+	return template
 }
 
 func (h Hosts) withDefaults() v1alpha1.Hosts {

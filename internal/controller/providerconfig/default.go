@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
@@ -37,7 +38,7 @@ const (
 	recreateDelay = 5 * time.Second
 )
 
-// defaultReconciler has one worker and one request, so its fields need no lock.
+// defaultReconciler has one worker and one request, so its fields need no lock. Other controllers read applied.
 type defaultReconciler struct {
 	client client.Client
 	// reader reads from the API server, because cached objects have no managed fields.
@@ -50,6 +51,24 @@ type defaultReconciler struct {
 	existed bool
 	// skipReason is the last logged reason for leaving the object alone.
 	skipReason string
+	// applied is the result of this process's last apply, or nil.
+	applied atomic.Pointer[unstructured.Unstructured]
+}
+
+// isOutdated reports whether a ClusterProviderConfig, which may come from a cache, still has the settings
+// of the previous process's variables.
+func (r *defaultReconciler) isOutdated(pc *v1alpha1.ClusterProviderConfig) bool {
+	if pc.Name != r.desired.GetName() || belongsToUser(pc) {
+		return false
+	}
+	if !r.shard.Has(pc.Labels) || meta.WasDeleted(pc) {
+		return false // This process does not apply its variables.
+	}
+	applied := r.applied.Load()
+	if applied == nil {
+		return true
+	}
+	return pc.UID == applied.GetUID() && pc.Generation < applied.GetGeneration()
 }
 
 // Reconcile applies the desired object unless it belongs to a user or to another process.
@@ -91,6 +110,9 @@ func (r *defaultReconciler) update(ctx context.Context, current *v1alpha1.Cluste
 		// object removes these fields and the label, which leaves exactly the manifest.
 		return r.apply(ctx, emptyDefault(), current.GetResourceVersion())
 	}
+	if err := r.releaseRemovedFields(ctx, current); err != nil {
+		return err
+	}
 	applied := r.desired.DeepCopy()
 	if err := r.apply(ctx, applied, current.GetResourceVersion()); err != nil {
 		return err
@@ -108,6 +130,7 @@ func (r *defaultReconciler) apply(ctx context.Context, object *unstructured.Unst
 	if err := r.client.Apply(ctx, configuration, client.FieldOwner(fieldManager), client.ForceOwnership); err != nil {
 		return fmt.Errorf("cannot apply %s from the KEA_* variables: %w", connection.DefaultRef, err)
 	}
+	r.applied.Store(object)
 	return nil
 }
 

@@ -23,13 +23,15 @@ import (
 )
 
 // SetupDefault adds the controller that applies the KEA_* variables to the default ClusterProviderConfig, once its CRD is served. It does nothing if the environment names no server.
-func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard connection.Shard, settings environment.Settings) error {
+//
+// isOutdated reports whether a ClusterProviderConfig still waits for this controller.
+func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard connection.Shard, settings environment.Settings) (isOutdated func(*v1alpha1.ClusterProviderConfig) bool, _ error) {
 	if !settings.HasServers() {
-		return nil
+		return func(*v1alpha1.ClusterProviderConfig) bool { return false }, nil
 	}
 	object, err := desiredDefault(settings)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	r := &defaultReconciler{
 		client:  mgr.GetClient(),
@@ -62,5 +64,5 @@ func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard conn
 				Complete(xperrors.WithSilentRequeueOnConflict(r))
 		},
 	})
-	return nil
+	return r.isOutdated, nil
 }

@@ -196,6 +196,49 @@ func TestDefaultConfig(t *testing.T) {
 		}
 	}
 
+	applySettings := func(settings environment.Settings) {
+		t.Helper()
+		r.desired, err = desiredDefault(settings)
+		reconcileAfter(err)
+	}
+	expectSpec := func(when string, want v1alpha1.ClusterProviderConfigSpec) {
+		t.Helper()
+		if diff := cmp.Diff(want, pc.Spec); diff != "" {
+			t.Errorf("the spec %s: -want +got:\n%s", when, diff)
+		}
+	}
+	withFields := dualStack
+	withFields.SnapshotInterval = time.Minute
+	withFields.SubnetTemplate = &v1alpha1.SubnetTemplate{Pool: &v1alpha1.PoolTemplate{First: 100, Last: -2}}
+	withFields.DHCP6SubnetTemplate = &v1alpha1.SubnetTemplate6{}
+	withFields.FormerClusterUIDs = []string{"former"}
+	applySettings(withFields)
+	expectSpec("with all variables", withFields.Spec())
+	applySettings(dualStack)
+	expectSpec("without the variables", dualStack.Spec())
+
+	// A user moves patched fields to variables, one of them with another value.
+	const patch = `{"spec": {"snapshotInterval": "1m0s", "formerClusterUIDs": ["former"], "dhcp6": {"subnetTemplate": {}},
+		"subnetTemplate": {"pool": {"first": 50, "last": -2}, "router": 2}}}`
+	reconcileAfter(kube.Patch(t.Context(), pc, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner("kubectl-patch")))
+	withRouter := func(spec v1alpha1.ClusterProviderConfigSpec) v1alpha1.ClusterProviderConfigSpec {
+		spec.SubnetTemplate.Router = new(int32(2))
+		return spec
+	}
+	previous := pc.DeepCopy()
+	r.applied.Store(nil) // Other variables require a new process.
+	if !r.isOutdated(previous) {
+		t.Error("the object counts as up to date before the variables are applied")
+	}
+	applySettings(withFields)
+	expectSpec("with patched fields and variables", withRouter(withFields.Spec()))
+	if !r.isOutdated(previous) || r.isOutdated(pc) {
+		t.Errorf("only the previous generation must be outdated: previous %t, current %t", r.isOutdated(previous), r.isOutdated(pc))
+	}
+	applySettings(dualStack)
+	expectSpec("without the variables of patched fields", withRouter(dualStack.Spec()))
+	r.desired = object
+
 	reconcileAfter(applyAsUser(`{"snapshotInterval": "5s"}`))
 	if belongsToUser(pc) || pc.Spec.SnapshotInterval.Seconds() != 5 {
 		t.Errorf("applying one other field must change only that field: %+v", pc)

@@ -15,7 +15,6 @@ kea:
   secondaryUrl: ""
   secondaryUrls: "" # more servers, separated by commas
   # port: 8000 # added to every URL without a port; "" adds none
-  # timeoutSeconds: 10
   # disableKeepalives: false
   # requireClientClasses: ipxeclients,biosclients,ueficlients
   auth:
@@ -64,6 +63,14 @@ kea:
   # Without an entry, anyone who may create a KeaSubnet can adopt and change any subnet.
   access: [] # for example [{namespaces: {matchLabels: {team: web}}, subnets: [10.64.0.0/16]}]
 
+  # These values apply to both kea.url and kea.servers.
+  # timeoutSeconds: 10
+  # snapshotInterval: 30s
+  formerClusterUIDs: [] # only while you rebuild a cluster
+
+  # The settings of the KeaSubnets for new NetworkNamespaces. Applies to both kea.url and kea.servers.
+  subnetTemplate: {} # for example {pool: {first: 100, last: -2}, matchClientId: false}
+
   # The kea-dhcp6 servers. They use the same credentials and TLS settings as the servers above.
   dhcp6:
     # With kea.url. kea.port does not apply.
@@ -75,6 +82,8 @@ kea:
       # storage: Auto
       # shared: false
       # persist: Never
+    # Set subnetTemplate, even to {}, to create a KeaSubnet6 for each NetworkNamespace with an IPv6 prefix.
+    # subnetTemplate: null
 
   # strictDefaults: false
 

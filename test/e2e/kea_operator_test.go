@@ -76,7 +76,10 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	}
 	programs.awaitRunning(t, operatorName)
 
-	notes := h.run(t, w.documentedHelm(t, "replace", "--set=kea.hosts.dhcp4Only=true")...)
+	// The kubelet must not expand this text in the pod's variables.
+	const optionData = "$(KEA_BASIC_AUTH_PASSWORD)$$"
+	notes := h.run(t, w.documentedHelm(t, "replace", "--set=kea.hosts.dhcp4Only=true",
+		`--set-json=kea.subnetTemplate={"optionData": [{"name": "domain-name", "data": "`+optionData+`"}]}`)...)
 	if !strings.Contains(notes, "service.type: ") {
 		t.Error("the install notes do not list service.type, which has no effect")
 	}
@@ -86,6 +89,9 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	w.awaitCondition(t, v1alpha1.KeaSubnetGroupVersionKind, client.ObjectKey{Namespace: machines, Name: "network"}, "Ready", corev1.ConditionTrue)
 	if got := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.hosts.dhcp4Only}"); got != "true" {
 		t.Errorf("kea.hosts.dhcp4Only has no effect: spec.hosts.dhcp4Only is %q", got)
+	}
+	if got := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.subnetTemplate.optionData[0].data}"); got != optionData {
+		t.Errorf("the option data of kea.subnetTemplate is %q, want %q", got, optionData)
 	}
 	if log := kubectl(t, "-n", operatorNamespace, "logs", "deployment/"+providerName); containsErrorOrSecret(log) {
 		t.Errorf("the log contains an error or a secret:\n%s", log)

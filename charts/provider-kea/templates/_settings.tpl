@@ -7,7 +7,13 @@
 
 {{- define "provider-kea.flatten" -}}
 {{- range $key, $value := .values }}
-{{- if kindIs "map" $value }}
+{{- if and (kindIs "map" $value) (has (print $.prefix $key) (list "kea.subnetTemplate" "kea.dhcp6.subnetTemplate")) }}
+{{- /* A template is one setting, because {} and an empty list of classes have a meaning. */}}
+{{- $template := include "provider-kea.override" (dict "defaults" dict "value" $value) }}
+{{- if or (ne $template "{}") (eq $.prefix "kea.dhcp6.") }}
+{{- $_ := set $.into (print $.prefix $key) $template }}
+{{- end }}
+{{- else if kindIs "map" $value }}
 {{- include "provider-kea.flatten" (dict "into" $.into "prefix" (print $.prefix $key ".") "values" $value) }}
 {{- else if not (has (toJson $value) (list "null" `""` "[]")) }}
 {{- $_ := set $.into (print $.prefix $key) (include "provider-kea.text" $value) }}
@@ -66,6 +72,9 @@ kea.timeoutSeconds: KEA_TIMEOUT_SECONDS
 kea.disableKeepalives: KEA_DISABLE_KEEPALIVES
 kea.requireClientClasses: KEA_REQUIRE_CLIENT_CLASSES
 kea.access: KEA_ACCESS
+kea.snapshotInterval: KEA_SNAPSHOT_INTERVAL
+kea.subnetTemplate: KEA_SUBNET_TEMPLATE
+kea.formerClusterUIDs: KEA_FORMER_CLUSTER_UIDS
 kea.release.delay: KEA_RELEASE_DELAY
 kea.release.expireLease: KEA_RELEASE_EXPIRE_LEASE
 kea.tls.enabled: KEA_TLS_ENABLED
@@ -88,6 +97,7 @@ kea.dhcp6.secondaryUrls: KEA_DHCP6_SECONDARY_URLS
 kea.dhcp6.hosts.storage: KEA_DHCP6_HOSTS_STORAGE
 kea.dhcp6.hosts.shared: KEA_DHCP6_HOSTS_SHARED
 kea.dhcp6.hosts.persist: KEA_DHCP6_HOSTS_PERSIST
+kea.dhcp6.subnetTemplate: KEA_DHCP6_SUBNET_TEMPLATE
 {{- end }}
 {{- end }}
 {{- end }}
@@ -142,6 +152,13 @@ kea.dhcp6.hosts.persist: KEA_DHCP6_HOSTS_PERSIST
 {{- $_ := set $chart $name (dict "valueFrom" (dict "secretKeyRef" $ref)) }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- with .Values.kea.formerClusterUIDs }}
+{{- $_ := set $settings "kea.formerClusterUIDs" (join "," .) }}
+{{- end }}
+{{- /* In option data, the kubelet would replace $$ with $, and $(NAME) with a variable such as the password. */}}
+{{- range $path := list "kea.subnetTemplate" "kea.dhcp6.subnetTemplate" }}
+{{- $_ := set $settings $path (get $settings $path | replace "$" "$$") }}
 {{- end }}
 {{- /* The paths are sorted, so kea.hosts replaces hosts. */}}
 {{- range $path, $name := include "provider-kea.variables" . | fromYaml }}

@@ -3,6 +3,7 @@
 {{- $kea := .Values.kea }}
 {{- if $kea.servers }}
 {{- $namespace := .Release.Namespace | toJson }}
+{{- $settings := include "provider-kea.settings" . | fromJson }}
 {{- $secret := include "provider-kea.secretName" . }}
 {{- $credentials := ($kea.credentials).existingSecret | default (and (or ($kea.credentials).username ($kea.credentials).password) $secret) }}
 {{- $ca := ($kea.tls).existingSecret | default (and ($kea.tls).ca $secret) }}
@@ -25,12 +26,27 @@ spec:
     {{- with include "provider-kea.dhcp6Hosts" $ | fromJson }}
     hosts: {{ toJson . }}
     {{- end }}
+    {{- with get $settings "kea.dhcp6.subnetTemplate" }}
+    subnetTemplate: {{ . }}
+    {{- end }}
   {{- end }}
   {{- with include "provider-kea.release" . | fromJson }}
   release: {{ toJson . }}
   {{- end }}
   {{- with $kea.access }}
   access: {{ toJson . }}
+  {{- end }}
+  {{- with get $settings "kea.subnetTemplate" }}
+  subnetTemplate: {{ . }}
+  {{- end }}
+  {{- with $kea.formerClusterUIDs }}
+  formerClusterUIDs: {{ toJson . }}
+  {{- end }}
+  {{- with get $settings "kea.timeoutSeconds" }}
+  timeout: {{ print . "s" | toJson }}
+  {{- end }}
+  {{- with $kea.snapshotInterval }}
+  snapshotInterval: {{ toJson . }}
   {{- end }}
   {{- with $credentials }}
   credentials:

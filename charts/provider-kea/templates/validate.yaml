@@ -35,6 +35,9 @@
 {{- if and (include "provider-kea.on" (.Values.kea.tls).enabled) (ne (hasKey $settings "kea.tls.certFile") (hasKey $settings "kea.tls.keyFile")) }}
 {{- fail "Only one of kea.tls.certFile and kea.tls.keyFile is set. Set both or neither." }}
 {{- end }}
+{{- if and .Values.kea.requireClientClasses (kindIs "slice" (.Values.kea.subnetTemplate).evaluateAdditionalClasses) }}
+{{- fail "kea.requireClientClasses and kea.subnetTemplate.evaluateAdditionalClasses set the same field. Remove one of them, for example with --set kea.requireClientClasses=\"\"." }}
+{{- end }}
 {{- range $path, $template := dict "kea.hosts" "provider-kea.hosts" "kea.dhcp6.hosts" "provider-kea.dhcp6Hosts" }}
 {{- $hosts := include $template $ | fromJson }}
 {{- if and $hosts.shared (eq (get $hosts "storage") "Memory") }}
@@ -43,12 +46,20 @@
 {{- end }}
 {{- end }}
 
-{{- /* The same rule as in the CRD. Templates can parse a duration only by adding it to a date. */}}
-{{- with (include "provider-kea.release" . | fromJson).delay }}
+{{- /* The same rules as in the CRD. Templates can parse a duration only by adding it to a date. */}}
+{{- $values := include "provider-kea.settings" . | fromJson }}
+{{- $durations := dict
+  "kea.release.delay" (dict "min" "0s" "max" "8760h" "example" "1h")
+  "kea.snapshotInterval" (dict "min" "1s" "max" "1h" "example" "30s")
+}}
+{{- range $path, $rule := $durations }}
+{{- with get $values $path }}
 {{- $start := now }}
+{{- $end := dateModify . $start }}
 {{- $valid := regexMatch `^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$` . }}
-{{- if or (not $valid) ((dateModify . $start).After (dateModify "8760h" $start)) }}
-{{- fail (printf "kea.release.delay is %s, but must be a duration between 0s and 8760h, for example 1h." .) }}
+{{- if or (not $valid) ($end.Before (dateModify $rule.min $start)) ($end.After (dateModify $rule.max $start)) }}
+{{- fail (printf "%s is %s, but must be a duration between %s and %s, for example %s." $path . $rule.min $rule.max $rule.example) }}
+{{- end }}
 {{- end }}
 {{- end }}
 

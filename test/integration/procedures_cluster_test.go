@@ -9,6 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -68,7 +72,8 @@ func (s *site) enterNewCluster() (old *site) {
 }
 
 // reclaimInNewCluster applies the manifests to a new cluster, and reclaims the objects of the old cluster.
-func (s *site) reclaimInNewCluster() (old *site) {
+// lost names the resources that have no manifest.
+func (s *site) reclaimInNewCluster(lost ...string) (old *site) {
 	s.t.Helper()
 	s.provider.stop()
 	old = s.enterNewCluster()
@@ -78,14 +83,55 @@ func (s *site) reclaimInNewCluster() (old *site) {
 	if err := old.client.Get(s.t.Context(), client.ObjectKey{Name: metav1.NamespaceSystem}, system); err != nil {
 		s.t.Fatal(err)
 	}
-	s.runShell(s.getManualCode("backup.md", "FORMER_UID", "FORMER_UID", string(system.UID), "default", s.namespace))
+	uid := string(system.UID)
+	unclaimed := s.listObjectsOfCluster(uid)
+	for _, want := range []string{`"` + s.namespace + `/printer"`, `"KeaSubnet"`} {
+		expectContains(s.t, "the objects with the former UID", unclaimed, want)
+	}
+	s.runShell(s.getManualCode("backup.md", `"formerClusterUIDs"`, "FORMER_UID", uid, "default", s.namespace))
 	s.awaitManagedSite()
+	unclaimed = s.listObjectsOfCluster(uid)
+	expectEqual(s.t, "the number of objects that keep the former UID", strings.Count(unclaimed, uid), len(lost))
+	for _, name := range lost {
+		expectContains(s.t, "the objects that keep the former UID", unclaimed, s.namespace+"/"+name)
+	}
 	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = nil })
 	s.awaitSnapshots(2)
 	return old
 }
 
-func rebuild(s *site) { s.reclaimInNewCluster() }
+// listObjectsOfCluster returns the output of the check in the last step of a rebuild.
+func (s *site) listObjectsOfCluster(uid string) string {
+	s.t.Helper()
+	list := "provider list --provider-config=ClusterProviderConfig/" + s.namespace
+	command := s.getManualCode("backup.md", "provider list", "provider list", list, "FORMER_UID", uid)
+	file := filepath.Join(s.t.TempDir(), "objects")
+	// The status 1 means that grep has found nothing.
+	s.runShell(fmt.Sprintf("(%s) >%s || [ $? = 1 ]", command, file))
+	out, err := os.ReadFile(file)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return string(out)
+}
+
+// rebuild leaves one reservation without a manifest. It has no address, so provider import would skip it.
+func rebuild(s *site) {
+	subnetID := *s.awaitKeaSubnet().Status.AtProvider.SubnetID
+	lost := s.newReservation("lost", reservationParams{Subnet: sitePrefix, HWAddress: mac, Hostname: new("lost")})
+	s.createObject(lost)
+	identifier := jsonObject{"subnet-id": subnetID, "identifier-type": "hw-address", "identifier": mac}
+	testenv.Eventually(s.t, "the reservation without an address", func(ctx context.Context) error {
+		got, err := s.trySendCommand(ctx, "reservation-get", identifier)
+		if err == nil && !bytes.Contains(got.Arguments, []byte(mac)) {
+			err = fmt.Errorf("Kea answers %q", got.Text)
+		}
+		return err
+	})
+	s.reclaimInNewCluster(lost.Name)
+	identifier["operation-target"] = "memory"
+	s.sendCommand("reservation-del", identifier)
+}
 
 // rebuildAfterReplacements rebuilds a cluster whose generated resources have a hash in their names.
 func rebuildAfterReplacements(s *site) {
@@ -383,6 +429,40 @@ func uninstall(s *site) {
 	s.runShell(s.getManualCode("upgrade.md", "kubectl delete -f package/crds"))
 	s.provider.stop()
 	s.ownCluster.installCRDs(allCRDs...)
+}
+
+// TestReinstallWithSavedConfig checks that a reservation that is deleted after a reinstallation does not return
+// from Kea's file.
+func TestReinstallWithSavedConfig(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	p := procedure{page: "upgrade.md", heading: "Uninstalling", steps: reinstallWithSavedConfig, changes: siteState{printer: removed}}
+	p.run(t, newCluster(t, allCRDs...))
+}
+
+func reinstallWithSavedConfig(s *site) {
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+		spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
+	})
+	s.awaitConditions(s.awaitKeaSubnet(), isPersisted)
+	inDirectory := "cd " + s.t.TempDir() + "\n"
+	s.runShell(inDirectory + s.getManualCode("upgrade.md", ">provider-configs.yaml"))
+	uninstall(s)
+
+	s.startProvider()
+	s.runShell(inDirectory + s.getManualCode("upgrade.md", "-f provider-configs.yaml"))
+	s.createObject(s.newPrinterReservation("printer"))
+	s.awaitManagedSite()
+	s.deleteObjectAndWait(s.awaitReservationOf(printer))
+	testenv.Eventually(s.t, "the deletion to be saved", func(context.Context) error {
+		file, err := os.ReadFile(s.kea.Config)
+		if err == nil && bytes.Contains(file, []byte(printer)) {
+			err = errors.New("Kea's file contains the printer")
+		}
+		return err
+	})
+	s.kea.Restart(s.t)
+	s.awaitSnapshots(2)
 }
 
 func uninstallAndEmptyKea(s *site) {

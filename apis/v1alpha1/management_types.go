@@ -16,10 +16,12 @@ const (
 // A HandMadeForm records an adopted object as one server last had it without an ownership marker.
 type HandMadeForm struct {
 	// Server is the name of the server in the provider configuration.
-	Server string `json:"server"`
+	// +optional
+	Server string `json:"server,omitempty"`
 
 	// Digest identifies the form.
-	Digest string `json:"digest"`
+	// +optional
+	Digest string `json:"digest,omitempty"`
 
 	// RemovedFields names the fields that were removed from the spec since, as the ownership marker names them.
 	// +optional

@@ -939,9 +939,6 @@ spec:
                           description: Server is the name of the server in the provider
                             configuration.
                           type: string
-                      required:
-                      - digest
-                      - server
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic

@@ -109,7 +109,8 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 // If the resource created its subnet meanwhile, it would take over the subnet that it was refused.
 func (e *external) checkObstacleIsGone(mg lifecycle.Resource) error {
 	past := pastOf(mg)
-	if past.Managed || !past.common.Blocked {
+	isStillRefused := past.common.Blocked && !lifecycle.SpecChanged(mg)
+	if past.Managed || !isStillRefused {
 		return nil
 	}
 	return apply.CheckConfigured(e.scope.Servers)

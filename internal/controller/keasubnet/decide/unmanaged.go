@@ -58,8 +58,8 @@ func checkSettingsKnown(s *situation) *finding {
 		return nil
 	}
 	if name := UnreadServer(s.views); name != "" {
-		return &finding{AwaitingServer, fmt.Sprintf("server %s may already have the subnet, but cannot be read: "+
-			"check that the server runs, and that the provider configuration has its URL; "+
+		return &finding{AwaitingServer, fmt.Sprintf("server %s may already have the subnet, but cannot be read or has just started without subnets: "+
+			"wait one minute; then check that the server runs, and that the provider configuration has its URL; "+
 			"if the server is dead, let its high-availability partner take over; if it has no partner and will not return, remove it from the provider configuration", name)}
 	}
 	return &finding{SettingsUnknown, fmt.Sprintf("no server has the subnet, and neither the spec nor the status contains these settings (%s)",

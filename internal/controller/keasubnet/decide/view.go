@@ -18,7 +18,8 @@ type View struct {
 	Unavailable error
 	// HookMissing means that the server cannot change its subnets.
 	HookMissing bool
-	// Unread means that the provider does not know the server's subnets, and that a new network waits for them.
+	// Unread means that the provider does not know the server's subnets, or that its configuration may still arrive,
+	// and that a new network waits for those subnets.
 	Unread bool
 	// HA lists the server's high-availability relationships.
 	HA []kea.HAStatus

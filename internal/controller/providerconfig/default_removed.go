@@ -16,12 +16,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// releaseRemovedFields lets the next apply remove the fields whose variables were removed, and updates current.
+// disownRemovedFields lets the next apply remove the fields whose variables were removed, and updates current.
 //
 // A user who patched a field before setting its variable still owns the field or its parent. Server-side apply
 // would keep such a field. The ownership ends only now, so that the patch survives a rollback to a version
 // without the variable.
-func (r *defaultReconciler) releaseRemovedFields(ctx context.Context, current *v1alpha1.ClusterProviderConfig) error {
+func (r *defaultReconciler) disownRemovedFields(ctx context.Context, current *v1alpha1.ClusterProviderConfig) error {
 	before := current.DeepCopy()
 	removed, err := removedFields(current.ManagedFields, r.desired.Object)
 	if err != nil {

@@ -42,3 +42,9 @@ func NextManagement(r Resource, past CommonPast, object ObjectState) v1alpha1.Ma
 func Manages(r Resource, m v1alpha1.Management) bool {
 	return m == v1alpha1.ManagementManaged && !ObserveOnly(r)
 }
+
+// RecordsForms reports whether the status stores the hand-made forms of the resource's object. A plan with steps
+// is about to adopt the object.
+func RecordsForms(r Resource, m v1alpha1.Management, hasSteps bool) bool {
+	return !ObserveOnly(r) && (m == v1alpha1.ManagementManaged || hasSteps)
+}

@@ -70,6 +70,7 @@ func specs() map[string]lifecycle.Resource {
 // statuses returns resources that together set every field of each kind's status.atProvider. Each problem
 // appears alone, because the status omits problems if it considers them empty.
 func statuses() map[string]lifecycle.Resource {
+	forms := []v1alpha1.HandMadeForm{{Server: "kea1", Digest: "0a1b2c3d", RemovedFields: []string{"hostname"}}}
 	v4 := func(o v1alpha1.KeaReservationObservation) lifecycle.Resource {
 		return &v1alpha1.KeaReservation{Status: v1alpha1.KeaReservationStatus{AtProvider: o}}
 	}
@@ -97,6 +98,7 @@ func statuses() map[string]lifecycle.Resource {
 			Problems:       &v1alpha1.ReservationProblems{LostAtGeneration: 3},
 			UserContext:    `{"comment":"rack 4"}`,
 			Management:     v1alpha1.ManagementManaged,
+			HandMadeForms:  forms,
 			Servers:        servers,
 		}),
 		"KeaReservationByID": v4(v1alpha1.KeaReservationObservation{
@@ -116,6 +118,7 @@ func statuses() map[string]lifecycle.Resource {
 			Problems:          &v1alpha1.ReservationProblems{LostOptions: []string{"option 43"}},
 			UserContext:       `{"comment":"rack 4"}`,
 			Management:        v1alpha1.ManagementManaged,
+			HandMadeForms:     forms,
 			Servers:           servers,
 		}),
 		"KeaReservation6ByID": v6(v1alpha1.KeaReservation6Observation{
@@ -206,7 +209,7 @@ func TestStatusRoundTrip(t *testing.T) {
 
 // TestRestoreFromStatus checks that a reservation that is restored from the status has all of its fields.
 func TestRestoreFromStatus(t *testing.T) {
-	notInReservation := []string{"subnetId", "subnet", "gateway", "dnsServers", "lease", "problems", "servers", "management"}
+	notInReservation := []string{"subnetId", "subnet", "gateway", "dnsServers", "lease", "problems", "servers", "management", "handMadeForms"}
 	for name, r := range statuses() {
 		t.Run(name, func(t *testing.T) {
 			mg := Parse(r)

@@ -97,7 +97,7 @@ func atProvider(mg *Reservation, o apply.Observation, now time.Time) Status {
 	}
 	out.Management = management
 	out.HandMadeForms = last.HandMadeForms
-	if management == v1alpha1.ManagementManaged {
+	if lifecycle.RecordsForms(mg.Resource, management, len(o.Steps) > 0) {
 		out.HandMadeForms = convert.ObservedHandMadeForms(o.HandMadeForms)
 	}
 	out.Lease = leaseOf(last.Lease, o.Lease, now)

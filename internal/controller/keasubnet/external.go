@@ -96,7 +96,8 @@ func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.
 	needsWrite := len(p.Steps) > 0 || p.IsRetried()
 	if needsWrite && mayWrite {
 		// Restoring a lost subnet is an update, so that the resource does not report Creating again.
-		// Create or Update sets the status.
+		// Create or Update sets the rest of the status.
+		setHandMadeForms(mg, p)
 		restores := e.desired.Past.HadSubnet() && mayUpdate
 		return managed.ExternalObservation{ResourceExists: p.Observed != nil || restores, Diff: p.Difference()}, nil
 	}

@@ -29,16 +29,23 @@ func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
 	}
 	status.Management = lifecycle.NextManagement(mg, pastOf(mg).common, objectState(mg, p))
 	status.HandMadeForms = last.HandMadeForms
-	if status.Management == v1alpha1.ManagementManaged {
-		status.HandMadeForms = convert.ObservedHandMadeForms(p.HandMadeForms)
-	}
 	storeStatus(mg, status)
+	setHandMadeForms(mg, p)
 	lifecycle.SetConditions(mg, ready(p), replicated(p))
 	if p.Observed != nil && p.State != decide.AlreadyExists {
 		lifecycle.SetConditions(mg, persisted(saved))
 	}
 	p.Warnings = withLossWarning(p)
 	setWarnings(mg, p)
+}
+
+// setHandMadeForms records the forms of a subnet that the resource manages, or is about to adopt.
+func setHandMadeForms(mg lifecycle.Resource, p decide.Plan) {
+	status := statusOf(mg)
+	if lifecycle.RecordsForms(mg, status.Management, len(p.Steps) > 0) {
+		status.HandMadeForms = convert.ObservedHandMadeForms(p.HandMadeForms)
+		storeStatus(mg, status)
+	}
 }
 
 // objectState returns what a plan shows about the ownership of the subnet.

@@ -28,7 +28,10 @@ func (f finalizer) AddFinalizer(ctx context.Context, o resource.Object) error {
 	if !f.kube.kind.Past(mg).Denied {
 		meta.AddFinalizer(mg, managed.FinalizerName)
 	}
-	return f.kube.save(ctx, mg)
+	if err := f.kube.save(ctx, mg); err != nil {
+		return err
+	}
+	return f.kube.saveHandMadeForms(ctx, mg)
 }
 
 // RemoveFinalizer implements resource.Finalizer.

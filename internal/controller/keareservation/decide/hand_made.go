@@ -22,6 +22,10 @@ func (s *situation) observeHandMadeForms() {
 			continue
 		}
 		host := server.primary.Host
+		_, isRecorded := s.handMadeForms[server.name()]
+		if hasFields := (Desired{}).Omits(*host); !hasFields && !isRecorded {
+			continue // An address cannot be removed, and recording a form costs a status write.
+		}
 		encode := func() []byte {
 			raw, _ := host.MarshalJSON() // The reservation was decoded from JSON.
 			return raw

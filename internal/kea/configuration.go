@@ -201,6 +201,8 @@ type ConfiguredSubnet struct {
 	// set the option for their own addresses.
 	BootFileOption bool
 	BootFilePools  []Pool
+	// RouterPools are the pools that name a router for their own addresses.
+	RouterPools []Pool
 	// PrefixPools contains the prefixes of the pd-pools.
 	PrefixPools []netip.Prefix
 }

@@ -300,6 +300,9 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited ConfiguredSub
 			if p.Options.bootFile {
 				sub.BootFilePools = append(sub.BootFilePools, p.Pool)
 			}
+			if len(p.Options.routing.Gateways()) > 0 {
+				sub.RouterPools = append(sub.RouterPools, p.Pool)
+			}
 			c.addOpaque(name+", pool "+p.Pool.String(), p.Options)
 		}
 		for _, p := range w.PrefixPools {

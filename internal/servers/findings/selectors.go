@@ -50,19 +50,26 @@ func SelectorConflictOf(c *kea.Configuration, sub kea.Subnet, selector kea.Selec
 		competing := kea.Subnet{ID: id, Prefix: other.Prefix}
 		conflict := SelectorConflict{competing, sub, clients}
 		first := other.LeaseRules
+		second := rules
 		if sub.ID < id {
 			conflict = SelectorConflict{sub, competing, clients}
-			first = rules
+			first, second = second, first
 		}
 		// A subnet with client classes passes the other clients on.
-		admitsAll := len(first.Admitted) == 0 && len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0
-		if admitsAll {
+		networkAdmitsAll := len(c.NetworkClasses[first.SharedNetwork].Admitted) == 0
+		if networkAdmitsAll && admitsAllOf(first.Admitted, second.Admitted) {
 			out = conflict
 			found = true
 			lowest = id
 		}
 	}
 	return out, found
+}
+
+// admitsAllOf reports whether one list of client-classes admits every client that another list admits.
+func admitsAllOf(classes, others []string) bool {
+	isMissing := func(class string) bool { return !slices.Contains(classes, class) }
+	return len(classes) == 0 || (len(others) > 0 && !slices.ContainsFunc(others, isMissing))
 }
 
 // LostClients describes the clients of a subnet for which Kea selects another subnet, or returns "".

@@ -19,7 +19,7 @@ func checkRouter(s *situation) *finding {
 		if len(c.steps) == 0 || c.server.primary.Configured == nil {
 			continue
 		}
-		if problem := cmp.Or(s.takenRouterAddress(c), s.newOptionHarm(c)); problem != "" {
+		if problem := cmp.Or(s.takenRouterAddress(c), s.leftRouterPool(c), s.newOptionHarm(c)); problem != "" {
 			return &finding{state: InvalidOption, message: problem, steps: s.restoreLastGood()}
 		}
 	}
@@ -35,6 +35,17 @@ func (s *situation) formerHosts(c change) []kea.Reservation {
 	return out
 }
 
+// formerAddresses returns the addresses that the device has reserved or leased.
+func (s *situation) formerAddresses(c change) (out []netip.Addr) {
+	for _, r := range s.formerHosts(c) {
+		out = append(out, r.Addresses()...)
+	}
+	for _, l := range c.server.primary.Leases {
+		out = append(out, l.IPAddress)
+	}
+	return out
+}
+
 // takenRouterAddress finds a device that would move to the address of a router. It accepts the router's own device, which
 // has that address, and a placeholder, which has no address.
 func (s *situation) takenRouterAddress(c change) string {
@@ -42,18 +53,36 @@ func (s *situation) takenRouterAddress(c change) string {
 	if !slices.Contains(append(routersOf(subnet), subnet.Routes.NextHops()...), s.address) {
 		return ""
 	}
-	var had []netip.Addr
-	for _, r := range s.formerHosts(c) {
-		had = append(had, r.Addresses()...)
-	}
-	for _, l := range c.server.primary.Leases {
-		had = append(had, l.IPAddress)
-	}
+	had := s.formerAddresses(c)
 	if len(had) == 0 || slices.Contains(had, s.address) {
 		return ""
 	}
 	return fmt.Sprintf("%s is the address of the subnet's router, and the device has %s: choose another spec.forProvider.ipAddress; "+
 		"if the device is the router, configure the address on the device itself", s.address, had[0])
+}
+
+// leftRouterPool finds a device that would move out of the pools that have the subnet's only router.
+func (s *situation) leftRouterPool(c change) string {
+	subnet := c.server.primary.Configured
+	if len(subnet.RouterPools) == 0 || !s.address.IsValid() || s.isRebuilt(c) {
+		return ""
+	}
+	hasRouter := func(a netip.Addr) bool {
+		return slices.ContainsFunc(subnet.RouterPools, func(p kea.Pool) bool { return p.Contains(a) })
+	}
+	had := s.formerAddresses(c)
+	if hasRouter(s.address) || slices.Contains(had, s.address) || !slices.ContainsFunc(had, hasRouter) {
+		return ""
+	}
+	routing := slices.Concat(kea.RoutingOf(c.want.OptionData), subnet.Routes)
+	if configuration := c.server.primary.Settings.Configuration; configuration != nil {
+		routing = append(routing, configuration.InheritedRouting(subnet.SharedNetwork)...)
+	}
+	if slices.ContainsFunc(append(routersOf(subnet), routing.Gateways()...), subnet.Prefix.Contains) {
+		return ""
+	}
+	return fmt.Sprintf("the device would lose its router at %s, because only the pool of its current address has one: "+
+		"set the option routers in the subnet or in spec.forProvider.optionData", s.address)
 }
 
 // newOptionHarm returns the first problem of the options that no former reservation had, or "".
@@ -106,7 +135,11 @@ func missingDefaultRoute(subnet *kea.ConfiguredSubnet, host kea.Reservation) str
 		routers = routersOf(subnet)
 	}
 	isOutside := func(router netip.Addr) bool { return !subnet.Prefix.Contains(router) }
-	return option.MissingDefaultRoute(own, slices.DeleteFunc(routers, isOutside))
+	problem := option.MissingDefaultRoute(own, slices.DeleteFunc(routers, isOutside))
+	if problem == "" {
+		return ""
+	}
+	return problem + ", or set the option routers to 0.0.0.0 if the interface needs no default route"
 }
 
 // unreachableRouter explains that a host's options name a router that its client cannot reach, or returns "".

@@ -66,6 +66,28 @@ func TestAddressOfRouter(t *testing.T) {
 	}
 }
 
+func TestRouterOnlyInPool(t *testing.T) {
+	t.Parallel()
+	withRouterPool := func(s *kea.ConfiguredSubnet) { s.RouterPools = []kea.Pool{{First: ip(100), Last: ip(110)}} }
+	onlyInPool := func(s *kea.ConfiguredSubnet) {
+		withRouterPool(s)
+		s.Options.Routers = nil
+	}
+	inPool := host(ip(100), ownedBy(me))
+	ownRouter := options(kea.OptionData{Name: "routers", Data: "10.123.0.1"})
+	for name, tc := range map[string]routerCase{
+		"LeavesPool":      {desired: desiredAt(ip(50)), inKea: inPool, editSubnet: onlyInPool, refusal: "lose its router"},
+		"LeaseInPool":     {desired: desiredAt(ip(50), unnamed), leases: []kea.Lease{lease(ip(100), noon)}, editSubnet: onlyInPool, refusal: "lose its router"},
+		"StaysInPool":     {desired: desiredAt(ip(101)), inKea: inPool, editSubnet: onlyInPool},
+		"OwnRouter":       {desired: desiredAt(ip(50), ownRouter), inKea: inPool, editSubnet: onlyInPool},
+		"RouterInSubnet":  {desired: desiredAt(ip(50)), inKea: inPool, editSubnet: withRouterPool},
+		"NewDevice":       {desired: desiredAt(ip(50), unnamed), editSubnet: onlyInPool},
+		"RestoredOutside": {desired: desiredAt(ip(50), lastObserved(host(ip(50)))), leases: []kea.Lease{lease(ip(100), noon)}, editSubnet: onlyInPool},
+	} {
+		t.Run(name, tc.run)
+	}
+}
+
 func TestRoutingOptions(t *testing.T) {
 	t.Parallel()
 	routes := func(data string) kea.OptionData {
@@ -79,13 +101,14 @@ func TestRoutingOptions(t *testing.T) {
 	running := []kea.Lease{lease(ip(50), noon)}
 	const noDefault, outside = "add the route 0.0.0.0/0 - 10.123.0.1", "router 10.9.0.1 is outside"
 	for name, tc := range map[string]routerCase{
-		"Edit":          {desired: with(incomplete), inKea: existing, leases: running, refusal: noDefault},
-		"NamedEdit":     {desired: desiredAt(ip(50), options(incomplete)), inKea: existing, refusal: noDefault},
-		"New":           {desired: with(incomplete), refusal: noDefault},
-		"Pinned":        {desired: desiredAt(none, unnamed, options(incomplete)), leases: running, refusal: noDefault},
-		"BeforeLease":   {desired: desiredAt(none, unnamed, options(incomplete)), refusal: noDefault},
-		"DefaultRoute":  {desired: with(routes("10.9.0.0/16 - 10.123.0.2, 0.0.0.0/0 - 10.123.0.1")), inKea: existing},
-		"TwoHalfRoutes": {desired: with(routes("0.0.0.0/1 - 10.123.0.1, 128.0.0.0/1 - 10.123.0.1")), inKea: existing},
+		"Edit":                {desired: with(incomplete), inKea: existing, leases: running, refusal: noDefault},
+		"NamedEdit":           {desired: desiredAt(ip(50), options(incomplete)), inKea: existing, refusal: noDefault},
+		"New":                 {desired: with(incomplete), refusal: noDefault},
+		"Pinned":              {desired: desiredAt(none, unnamed, options(incomplete)), leases: running, refusal: noDefault},
+		"BeforeLease":         {desired: desiredAt(none, unnamed, options(incomplete)), refusal: noDefault},
+		"DefaultRoute":        {desired: with(routes("10.9.0.0/16 - 10.123.0.2, 0.0.0.0/0 - 10.123.0.1")), inKea: existing},
+		"TwoHalfRoutes":       {desired: with(routes("0.0.0.0/1 - 10.123.0.1, 128.0.0.0/1 - 10.123.0.1")), inKea: existing},
+		"NeedsNoDefaultRoute": {desired: with(incomplete, routers("0.0.0.0")), inKea: existing},
 		"RouterOfAnotherSubnet": {
 			desired:    with(incomplete),
 			editSubnet: func(s *kea.ConfiguredSubnet) { s.Options.Routers = [][4]byte{{10, 9, 0, 1}} },

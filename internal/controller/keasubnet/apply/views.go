@@ -61,11 +61,18 @@ func (e *executor) views(ctx context.Context, source listSource) ([]decide.View,
 			v.HA = nil // The relationships belong to the other server.
 		}
 		v.ReservedOutsideClassPools = e.set.Mirror.ReservedOutsideClassPools(v.Server, id)
+		v.AssignsClass = func(class string) bool { return e.assignsClass(v.Server, id, class) }
 		if v.Config == nil {
 			e.addLeftovers(v, e.set.Mirror.Content(v.Server, id, time.Now()))
 		}
 	}
 	return views, nil
+}
+
+// assignsClass returns decide.View.AssignsClass for a server.
+func (e *executor) assignsClass(server string, id uint32, class string) bool {
+	hosts := slices.Concat(e.set.Mirror.ReservationsIn(server, id), e.set.Mirror.ReservationsIn(server, mirror.GlobalSubnetID))
+	return slices.ContainsFunc(hosts, func(r kea.Reservation) bool { return slices.Contains(r.ClientClasses, class) })
 }
 
 // readView fills the view of a server.

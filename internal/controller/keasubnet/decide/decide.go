@@ -45,8 +45,8 @@ type Plan struct {
 	SharedNetwork string
 	// LostOptions names the opaque options that the subnet was restored without.
 	LostOptions []string
-	// NeedsReservations means that the harm of the spec depends on the reservations. The plan is valid only if the
-	// views contain the reservations.
+	// NeedsReservations means that the steps can harm a reservation. The plan is valid only if the views contain
+	// the reservations.
 	NeedsReservations bool
 	// Servers contains the state on each server that is to have the subnet, in the order of the views.
 	Servers []ServerPlan
@@ -218,7 +218,6 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	if f.state == OwnedByAnother && p.Observed != nil {
 		p.Foreign = true // Without an ownership marker, only a claim shows the owner.
 	}
-	p.NeedsReservations = f.state == Harmful && s.editConcernsReservations() // A reservation can make a class usable.
 	p.State = f.state
 	p.Message = f.message
 	p.Steps = s.lastGoodSteps()

@@ -34,51 +34,54 @@ func (e edit) concernsReservations() bool {
 	if e.after.on.Configuration == nil {
 		return e.addsIgnoredPool()
 	}
-	return e.addsIgnoredPool() || e.closesPools() || e.addsGuard() || e.limitsRouter()
+	return e.addsIgnoredPool() || e.addsGuard() || e.limitsRouter()
 }
 
-// staleBroadcastAddress finds an option broadcast-address that matches only the former prefix.
-func (e edit) staleBroadcastAddress() string {
-	if !e.before.existed || !e.before.Prefix.Addr().Is4() {
-		return ""
-	}
-	former := kea.LastAddress(e.before.Prefix.Masked())
-	current := kea.LastAddress(e.after.Prefix.Masked())
-	isStale := func(o kea.OptionData) bool { return o.BroadcastAddress() == former }
-	if former == current || !slices.ContainsFunc(e.after.allOptions(), isStale) {
-		return ""
-	}
-	return fmt.Sprintf("broadcast-address is %s, which belongs to the former prefix %s: set the option to %s, or remove it",
-		former, e.before.Prefix.Masked(), current)
-}
-
-// closesPools reports whether a pool admitted clients, and all pools now admit only classes that Kea does not assign.
-func (e edit) closesPools() bool {
-	hadOpenPool := slices.ContainsFunc(e.before.Pools, e.before.isOpen)
-	return hadOpenPool && len(e.after.Pools) > 0 && !slices.ContainsFunc(e.after.Pools, e.after.isOpen)
-}
-
-// isOpen reports whether a pool admits any client whose reservation names no class.
-func (f form) isOpen(p kea.PoolConfig) bool {
-	return findings.AdmitsClients(f.on.Configuration.Globals, p.ClientClasses)
-}
-
-// closedPools accepts a class that a reservation assigns, because Kea needs no definition of such a class.
-func (e edit) closedPools() string {
-	if !e.closesPools() {
-		return ""
-	}
-	for _, p := range e.after.Pools {
-		for _, class := range p.ClientClasses {
-			assigns := func(r kea.Reservation) bool { return slices.Contains(r.ClientClasses, class) }
-			if slices.ContainsFunc(e.after.on.Reservations, assigns) {
-				return ""
-			}
+// foreignBroadcastAddress returns an option broadcast-address that belongs to another prefix, or the zero Addr.
+func (f form) foreignBroadcastAddress() netip.Addr {
+	limited := netip.AddrFrom4([4]byte{255, 255, 255, 255})
+	for _, o := range f.allOptions() {
+		a := o.BroadcastAddress()
+		if a.IsValid() && a != limited && !a.IsUnspecified() && !f.Prefix.Contains(a) {
+			return a
 		}
+	}
+	return netip.Addr{}
+}
+
+// staleBroadcastAddress finds the option of a narrowed subnet or of a copied manifest. The link of a shared network or
+// of a single address has other prefixes too.
+func (e edit) staleBroadcastAddress() string {
+	stale := e.after.foreignBroadcastAddress()
+	if !stale.IsValid() || e.before.foreignBroadcastAddress().IsValid() {
+		return ""
+	}
+	if e.after.network != "" || e.after.Prefix.IsSingleIP() {
+		return ""
+	}
+	prefix := e.after.Prefix.Masked()
+	return fmt.Sprintf("broadcast-address is %s, which is outside %s: set the option to %s, or remove it", stale, prefix, kea.LastAddress(prefix))
+}
+
+// closedPools finds pools that admitted clients, and now admit only classes that Kea does not assign.
+func (e edit) closedPools() string {
+	if len(e.after.Pools) == 0 || slices.EqualFunc(e.before.Pools, e.after.Pools, sameRangeAndClasses) {
+		return ""
+	}
+	if slices.ContainsFunc(e.after.Pools, e.after.isOpen) || !slices.ContainsFunc(e.before.Pools, e.before.isOpen) {
+		return ""
 	}
 	first := e.after.Pools[0]
 	return fmt.Sprintf("no pool admits a client, because server %s assigns the client class %q of pool %s to nobody: "+
 		"correct the name, or define the class in Kea without only-in-additional-list", e.after.on.Server, first.ClientClasses[0], first.Range)
+}
+
+// isOpen reports whether a pool admits any client. Kea needs no definition of a class that a reservation assigns.
+func (f form) isOpen(p kea.PoolConfig) bool {
+	if findings.AdmitsClients(f.on.Configuration.Globals, p.ClientClasses) {
+		return true
+	}
+	return f.on.AssignsClass != nil && slices.ContainsFunc(p.ClientClasses, f.on.AssignsClass)
 }
 
 // guard returns a class because of which Kea ignores the subnet's reservations, and whether there is one. Even in a

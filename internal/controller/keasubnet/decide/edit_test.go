@@ -26,6 +26,7 @@ func (c editCase) run(t *testing.T) {
 	rebuild := decide.Decide([]decide.View{first.view(nil)}, first.desired(), me)
 	views := []decide.View{first.view(&rebuild.Steps[0].Want)}
 	views[0].Configuration.Globals.Classes = map[string]kea.Class{"gold": {}}
+	views[0].AssignsClass = func(class string) bool { return class == "staff" }
 	if c.network != "" {
 		views[0].Subnets[0].SharedNetwork = c.network
 		views[0].Networks = map[string]kea.SharedNetwork{c.network: {Name: c.network}}
@@ -49,6 +50,7 @@ func TestClassEdits(t *testing.T) {
 	t.Parallel()
 	open := subnetWith(poolBetween(100, 109))
 	mistyped := subnetWith(forClass("glod", poolBetween(100, 109)))
+	forStaff := subnetWith(forClass("staff", poolBetween(100, 109)))
 	const closed = `client class "glod" of pool 10.64.3.100-10.64.3.109`
 	admitting := func(classes ...string) kea.SubnetConfig { return kea.SubnetConfig{ClientClasses: classes} }
 	const ignored = "ignores the subnet's reservations"
@@ -58,7 +60,8 @@ func TestClassEdits(t *testing.T) {
 		"OnlyPoolWithClass":     {before: subnetWith(forClass("gold", poolBetween(100, 109))), after: mistyped, refusal: closed},
 		"DefinedClass":          {before: open, after: subnetWith(forClass("gold", poolBetween(100, 109)))},
 		"KnownPool":             {before: open, after: subnetWith(forClass("KNOWN", poolBetween(100, 109)))},
-		"ClassOfReservation":    {before: open, after: mistyped, reservations: []kea.Reservation{{ClientClasses: []string{"glod"}}}},
+		"ClassOfReservation":    {before: open, after: forStaff},
+		"ReservedClassMistyped": {before: forStaff, after: mistyped, refusal: closed},
 		"OneOfTwoPools":         {before: open, after: subnetWith(open.Pools, forClass("glod", poolBetween(110, 119)))},
 		"FirstPool":             {after: mistyped},
 		"ClosedAlready":         {before: mistyped, after: subnetWith(forClass("glod", poolBetween(100, 119)))},

@@ -84,11 +84,8 @@ func (s *situation) needsReservations() bool {
 	if s.desired.ObserveOnly {
 		return false
 	}
-	return s.desired.Narrows() || s.editConcernsReservations()
-}
-
-func (s *situation) editConcernsReservations() bool {
-	return slices.ContainsFunc(s.available, func(v *View) bool { return s.editOn(v).concernsReservations() })
+	concernsReservations := func(v *View) bool { return s.editOn(v).concernsReservations() }
+	return s.desired.Narrows() || slices.ContainsFunc(s.available, concernsReservations)
 }
 
 // checkReservationsKnown delays a plan that can harm reservations until the resources are loaded.

@@ -186,6 +186,7 @@ var harmCases = map[string]harmCase{
 		refusal: "set the option to 10.64.3.255",
 		warning: "set the option to 10.64.3.255",
 	},
+	"CopiedBroadcastAddress":  {spec: kea.SubnetConfig{OptionData: broadcast("10.64.9.255")}, refusal: "set the option to 10.64.3.255"},
 	"OwnBroadcastAddress":     {spec: kea.SubnetConfig{OptionData: broadcast("10.64.3.255")}},
 	"LimitedBroadcastAddress": {spec: kea.SubnetConfig{OptionData: broadcast("255.255.255.255")}},
 	"PoolWithoutRouter": {

@@ -27,7 +27,7 @@ func TestCommonRelay(t *testing.T) {
 		inKea   *kea.SubnetConfig
 		// network is the shared network of both subnets.
 		network                                         string
-		classes                                         []string
+		classes, otherClasses                           []string
 		isNamed, hasLeases, otherIsLeased, otherDeleted bool
 		refusal                                         string
 	}{
@@ -35,6 +35,8 @@ func TestCommonRelay(t *testing.T) {
 		"NamedCopy":            {otherID: higherID, isNamed: true, otherIsLeased: true, refusal: takes},
 		"CopyIsNotSelected":    {otherID: lowerID},
 		"CopyWithClass":        {otherID: higherID, classes: []string{"VENDOR_CLASS_phone"}},
+		"CopyWithSameClass":    {otherID: higherID, classes: []string{"VENDOR_CLASS_phone"}, otherClasses: []string{"VENDOR_CLASS_phone"}, refusal: takes},
+		"CopyWithOtherClass":   {otherID: higherID, classes: []string{"VENDOR_CLASS_phone"}, otherClasses: []string{"VENDOR_CLASS_pc"}},
 		"SharedNetwork":        {otherID: higherID, network: "floor"},
 		"OtherDeleted":         {otherID: higherID, otherDeleted: true},
 		"RebuiltWithLeases":    {otherID: higherID, hasLeases: true, otherIsLeased: true},
@@ -52,8 +54,10 @@ func TestCommonRelay(t *testing.T) {
 			v.HasLeases = tc.hasLeases
 			v.IsLeased = func(subnetID uint32) bool { return tc.otherIsLeased && subnetID == tc.otherID }
 			v.Networks = map[string]kea.SharedNetwork{"floor": {Name: "floor"}}
+			rules := kea.LeaseRules{SharedNetwork: tc.network}
+			rules.Admitted = tc.otherClasses
 			v.Configuration = &kea.Configuration{
-				Subnets:   map[uint32]kea.ConfiguredSubnet{tc.otherID: {Prefix: competitor.Prefix, LeaseRules: kea.LeaseRules{SharedNetwork: tc.network}}},
+				Subnets:   map[uint32]kea.ConfiguredSubnet{tc.otherID: {Prefix: competitor.Prefix, LeaseRules: rules}},
 				Selectors: []kea.SubnetSelector{{ID: tc.otherID, Selector: kea.Selector{Relays: []netip.Addr{relay}}}},
 			}
 			desired := newDesired()

@@ -50,6 +50,8 @@ type View struct {
 	HasLeases bool
 	// IsLeased reports whether the server has an active lease under a subnet ID. It may be nil.
 	IsLeased func(subnetID uint32) bool
+	// AssignsClass reports whether a reservation in the subnet or a global reservation names a client class. It may be nil.
+	AssignsClass func(class string) bool
 	// Outside names the reservations and leases that a narrower prefix would exclude, or is "".
 	Outside string
 	// Reservations contains the subnet's reservations, including Desired.Reservations. It is filled only for a plan with

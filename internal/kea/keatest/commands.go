@@ -53,6 +53,7 @@ func commands() map[string]command {
 		"lease6-get-by-duid":         {kea.HookLeaseCmds, (*Server).leaseGetByDUID},
 		"lease6-get-page":            {kea.HookLeaseCmds, (*Server).leaseGetPage},
 		"lease4-add":                 {kea.HookLeaseCmds, (*Server).leaseAdd},
+		"lease4-del":                 {kea.HookLeaseCmds, (*Server).leaseDel},
 		"lease4-get":                 {kea.HookLeaseCmds, (*Server).leaseGet},
 		"lease4-get-by-client-id":    {kea.HookLeaseCmds, (*Server).leaseGetByClientID},
 		"lease4-get-all":             {kea.HookLeaseCmds, (*Server).leaseGetAll},

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // leaseUpdate implements lease4-update, which replaces the whole lease.
@@ -37,7 +39,7 @@ func (s *Server) leaseUpdate(raw json.RawMessage) answer {
 	return success("IPv4 lease updated.", nil)
 }
 
-// leaseDel implements lease6-del by address.
+// leaseDel implements lease4-del and lease6-del by address.
 func (s *Server) leaseDel(raw json.RawMessage) answer {
 	var args struct {
 		IPAddress netip.Addr `json:"ip-address"`
@@ -45,11 +47,12 @@ func (s *Server) leaseDel(raw json.RawMessage) answer {
 	if err := json.Unmarshal(raw, &args); err != nil {
 		return failure("bad arguments: %v", err)
 	}
+	family := kea.FamilyOf(args.IPAddress)
 	l, exists := s.leases[args.IPAddress]
 	if !exists || l.prefixBits > 0 {
-		return empty("IPv6 lease not found.", nil)
+		return empty(family.Name("IPv4 lease not found."), nil)
 	}
 	delete(s.leases, args.IPAddress)
 	s.leasesChanged(l.SubnetID)
-	return success("IPv6 lease deleted.", nil)
+	return success(family.Name("IPv4 lease deleted."), nil)
 }

@@ -15,4 +15,5 @@ func TestCluster(t *testing.T) {
 	t.Run("Doctor", func(t *testing.T) { testDoctorCluster(t, plane) })
 	t.Run("StandaloneRoles", func(t *testing.T) { testStandaloneRoles(t, plane) })
 	t.Run("CommandsSendNoWrites", func(t *testing.T) { testCommandsSendNoWrites(t, plane) })
+	t.Run("LeaseWithMutualTLS", func(t *testing.T) { testLeaseWithMutualTLS(t, plane) })
 }

@@ -34,6 +34,7 @@ type commandLine struct {
 	Import  cli.ImportCommand  `cmd:"" example:"import --kea-url http://kea1.example.com:8000 --namespace dhcp" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
 	Plan    cli.PlanCommand    `cmd:"" example:"plan --kea-url http://kea1.example.com:8000 -f kea.yaml --prune" help:"Show what the provider would create, adopt, change or delete in Kea. Changes nothing."`
 	Orphans cli.OrphansCommand `cmd:"" example:"orphans --provider-config ClusterProviderConfig/default" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
+	Lease   cli.LeaseCommand   `cmd:"" example:"lease delete 10.1.20.15 --kea-url http://kea1.example.com:8000" help:"Delete leases, or move them to another subnet. Apart from start, only this command writes to Kea."`
 	Version versionCommand     `cmd:"" example:"version" help:"Print the version and exit."`
 
 	Help       helpCommand       `cmd:"" example:"help plan" help:"Show the commands, or the flags of one command."`
@@ -64,13 +65,18 @@ func newParser() *kong.Kong {
 		kong.BindToProvider(commandContext),
 		kong.Bind(controller.Kinds),
 	)
-	for _, command := range parser.Model.Children {
-		command.Detail = "Example:\n\n\t" + parser.Model.Name + " " + command.Tag.Get("example")
-	}
+	addExamples(parser.Model.Name, parser.Model.Children)
 	if cli.ProgramName() == cli.PluginName {
 		parser.Model.DefaultCmd = nil // kubectl kea with only flags must not start a second provider.
 	}
 	return parser
+}
+
+func addExamples(program string, commands []*kong.Node) {
+	for _, command := range commands {
+		command.Detail = "Example:\n\n\t" + program + " " + command.Tag.Get("example")
+		addExamples(program, command.Children)
+	}
 }
 
 // commandContext returns the context of the selected command. Only the controllers shut down gracefully.
@@ -128,9 +134,11 @@ func withArgumentHint(ctx *kong.Context, err error) error {
 	if ctx == nil || ctx.Selected() == nil || !isUnexpectedArgument(err) {
 		return err
 	}
-	switch ctx.Selected().Name {
+	switch commandName(ctx) {
 	case "plan":
 		return fmt.Errorf("%w: name a file with -f, and a server with --kea-url", err)
+	case "lease":
+		return fmt.Errorf("%w: %s lease --help lists the arguments", err, cli.ProgramName())
 	case "doctor", "explain", "import", "list":
 		return fmt.Errorf("%w: name a server with --kea-url", err)
 	default:
@@ -143,7 +151,16 @@ func reportsByStatus(ctx *kong.Context) bool {
 	if ctx == nil || ctx.Selected() == nil {
 		return false
 	}
-	return slices.Contains([]string{"doctor", "explain", "import", "list", "plan"}, ctx.Selected().Name)
+	return slices.Contains([]string{"doctor", "explain", "import", "lease", "list", "plan"}, commandName(ctx))
+}
+
+// commandName returns the name of the selected command, without its subcommand.
+func commandName(ctx *kong.Context) string {
+	command := ctx.Selected()
+	for command.Parent.Type == kong.CommandNode {
+		command = command.Parent
+	}
+	return command.Name
 }
 
 // version is set by the linker in release builds. Use programVersion, which works in every build.

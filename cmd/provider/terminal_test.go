@@ -205,6 +205,20 @@ func TestListFitsTerminal(t *testing.T) {
 	}
 }
 
+func TestLeaseMoveInTerminal(t *testing.T) {
+	t.Parallel()
+	server := testenv.StartKea(t, testenv.KeaOptions{Subnets: oldSubnets()})
+	addLease4(t, server, "10.70.1.1", 1)
+	replaceSubnet(t, server)
+	output, status := newShell(t).run(t, "kubectl-kea "+moveCommand+" --kea-url "+server.URL)
+	const clearLine = "\r\x1b[K"
+	for _, want := range []string{clearLine + "kea1: moved 10.70.1.1", "1 of 1 clients" + clearLine} {
+		if status != 0 || !strings.Contains(output, want) {
+			t.Errorf("got %q with the status %d, want %q", output, status, want)
+		}
+	}
+}
+
 // expectWrapped checks that only text to paste exceeds the terminal's width, and that such text stays whole.
 func expectWrapped(t *testing.T, inTerminal, piped string) {
 	t.Helper()

@@ -24,19 +24,19 @@ import (
 // returns it after it has printed its results.
 type exitStatus int
 
-// Exit statuses of doctor, explain, import, list and plan, besides 0. Any other error of these commands is printed,
+// Exit statuses of doctor, explain, import, lease, list and plan, besides 0. Any other error of these commands is printed,
 // and ends the program with statusIncomplete.
 const (
 	// statusFindings means that errors were found or that changes are pending.
 	statusFindings exitStatus = 1
-	// statusIncomplete means that the command could not read everything, or that its input is invalid.
+	// statusIncomplete means that the command could not read or change everything, or that its input is invalid.
 	statusIncomplete exitStatus = 2
 )
 
 // Error implements error.
 func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
 
-// ExitStatusOf returns the status with which doctor, explain, import, list or plan ends after an error, and prints
+// ExitStatusOf returns the status with which doctor, explain, import, lease, list or plan ends after an error, and prints
 // the error unless it is an exitStatus.
 func ExitStatusOf(stderr io.Writer, err error) int {
 	if status, ok := errors.AsType[exitStatus](err); ok {

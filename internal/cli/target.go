@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 )
 
-// targetFlags select the Kea servers that doctor, explain, import, list and plan read.
+// targetFlags select the Kea servers of doctor, explain, import, lease, list and plan.
 type targetFlags struct {
 	KeaURL         []string `group:"servers" name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp4 server's control socket: http://, https:// or unix:///path. Repeat the flag for each server. The default is the servers in the KEA_* variables, or else in ClusterProviderConfig/default."`
 	KeaDHCP6URL    []string `group:"servers" name:"kea-dhcp6-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp6 server's control socket. Repeat the flag for each server. Replaces KEA_DHCP6_URL."`

@@ -204,9 +204,9 @@ const (
 	// the lease on the client, or wait for its next renewal.
 	ReasonOtherLease xpv2.ConditionReason = "OtherAddressLeased"
 	// ReasonTwoLeases means that the client holds two active leases because its firmware and its
-	// operating system send different client IDs. Delete the unused lease. Unless clients share a
-	// MAC address, then set matchClientId to false, as the message describes. In DHCPv6, wait until
-	// the firmware's lease expires.
+	// operating system send different client IDs. Delete the unused lease with provider lease delete.
+	// Unless clients share a MAC address, then set matchClientId to false, as the message describes.
+	// In DHCPv6, wait until the firmware's lease expires.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
 	// ReasonAddressInUse means that the reserved address is leased to another client or under a former
 	// subnet ID, so this client cannot get that address for now. If the message refers to the Ready condition, resolve

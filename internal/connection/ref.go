@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // Ref identifies a provider configuration. Namespace is empty for a ClusterProviderConfig. For a
@@ -77,3 +78,12 @@ func (r Ref) String() string { return fmt.Sprintf("%s %q", r.Kind, r.Name) }
 
 // Path returns Kind/name or Kind/namespace/name, for logs.
 func (r Ref) Path() string { return strings.Replace(r.Key(), "//", "/", 1) }
+
+// InCommands names the provider configuration in the lease commands of a message. Without the name, a pasted
+// command would delete the lease of that address on the servers of DefaultRef.
+func (r Ref) InCommands(message string) string {
+	if r == DefaultRef {
+		return message
+	}
+	return kea.WithProviderConfig(message, r.Path())
+}

@@ -22,11 +22,6 @@ type ManualCommand struct {
 	Arguments string
 }
 
-// DeleteLeaseCommand returns the command that deletes the lease of an address, and its DNS records.
-func DeleteLeaseCommand(f Family, address string) ManualCommand {
-	return ManualCommand{Family: f, Name: "lease4-del", Arguments: fmt.Sprintf(`{"ip-address": %q, "update-ddns": true}`, address)}
-}
-
 // DeleteReservationCommand returns the command that deletes a reservation from one store.
 func DeleteReservationCommand(f Family, place OperationTarget, r *Reservation) ManualCommand {
 	selector := fmt.Sprintf(`"identifier-type": %q, "identifier": %q`, r.Identifier.Type, r.Identifier.Value)
@@ -54,9 +49,10 @@ func (c ManualCommand) URLVariable() string {
 // shellEnd is the last text of every command from Shell.
 const shellEnd = `:?}"`
 
-// BreakAfterCommands starts a new line after each command from Shell in a list of messages that "; " separates.
-// The shell would otherwise run the next message as a command too.
+// BreakAfterCommands starts a new line after each command from Shell or DeleteLeaseCommand in a list of messages
+// that "; " separates. The shell would otherwise run the next message as a command too.
 func BreakAfterCommands(messages string) string {
+	messages = leaseDeletionInList.ReplaceAllString(messages, "$1\n")
 	return strings.ReplaceAll(messages, shellEnd+"; ", shellEnd+"\n")
 }
 

@@ -28,14 +28,14 @@ func TestManualCommand(t *testing.T) {
 		out, err := shell.CombinedOutput()
 		return strings.TrimSpace(string(out)), err
 	}
-	command := kea.DeleteLeaseCommand(kea.DHCPv6, "2001:db8::5").Shell()
+	command := kea.ManualCommand{Family: kea.DHCPv6, Name: "subnet4-del", Arguments: `{"id": 5}`}.Shell()
 	out, err := run(command, "KEA_URL=http://kea:8000", "KEA_DHCP6_URL=http://kea:8006", "KEA_BASIC_AUTH_USERNAME=the admin")
 	if err != nil {
 		t.Fatal(err, out)
 	}
 	want := []string{
 		"--user", "the admin", "-H", "Content-Type: application/json", "-d",
-		`{"command": "lease6-del", "service": ["dhcp6"], "arguments": {"ip-address": "2001:db8::5", "update-ddns": true}}`,
+		`{"command": "subnet6-del", "service": ["dhcp6"], "arguments": {"id": 5}}`,
 		"http://kea:8006",
 	}
 	if diff := cmp.Diff(want, strings.Split(out, "\n")); diff != "" {

@@ -48,7 +48,7 @@ func TestClonedClientID(t *testing.T) {
 	clone := fx.newReservation("clone", reservationParams{HWAddress: macOf(1)})
 	fx.createObject(clone)
 	fx.awaitConditions(clone, isReady, hasWarning(v1alpha1.ReasonMayBeIgnored, "shares its client-id with "+macOf(0)))
-	if text := formatReservation(t, clone); strings.Contains(text, "lease4-del") {
+	if text := formatReservation(t, clone); strings.Contains(text, leaseDeletion) {
 		t.Errorf("the clone is advised to delete a lease:\n%s", text)
 	}
 }

@@ -19,6 +19,7 @@ func TestWrap(t *testing.T) {
 		"LongWord":       {"see /etc/kea/kea-dhcp4-reservations.conf now", []string{"see", "/etc/kea/kea-dhcp4-reservations.conf", "now"}},
 		"WideCharacters": {"打印机打印机 打印机打印机", []string{"打印机打印机", "打印机打印机"}},
 		"Command":        {"delete the resources listed by " + command, []string{"delete the resources", "listed by", command}},
+		"LeaseCommand":   {"delete the lease: provider lease delete 10.0.0.5", []string{"delete the lease:", "provider lease delete 10.0.0.5"}},
 		"OnlyCommand":    {command, []string{command}},
 		"ProgramInProse": {"kubectl would skip the documents", []string{"kubectl would skip", "the documents"}},
 	} {

@@ -139,7 +139,7 @@ func twoLeases(first, second kea.Lease, ignoresClientID bool) string {
 // twoLeasesRemedy returns the cause of a second lease and its remedy.
 func twoLeasesRemedy(l kea.Lease, ignoresClientID bool) string {
 	// Only the user knows which lease the device still uses.
-	command := "; to delete a lease, replace ADDRESS, and run this for every server: " + kea.DeleteLeaseCommand(kea.FamilyOf(l.IPAddress), "ADDRESS").Shell()
+	command := "; to delete a lease, replace ADDRESS, and run: " + kea.DeleteLeaseCommand("ADDRESS")
 	switch {
 	case l.IPAddress.Is6():
 		return "it was reinstalled, or its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +

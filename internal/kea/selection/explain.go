@@ -144,5 +144,5 @@ func Stranded(l kea.Lease) string {
 
 // LeaseRemedy ends a message with the command that deletes the lease of an address.
 func LeaseRemedy(address netip.Addr) string {
-	return "delete the lease on every server: " + kea.DeleteLeaseCommand(kea.FamilyOf(address), address.String()).Shell()
+	return "delete the lease: " + kea.DeleteLeaseCommand(address.String())
 }

@@ -30,7 +30,7 @@ func checkMatchClientID(s *Server) []Finding {
 		Message: "match-client-id is true for %s, so a machine whose firmware and operating system send different client IDs " +
 			"may not get its reserved address after a network boot",
 		Remedy: "unless clients share a MAC address, or you pin leases by client-id or duid, " +
-			"delete the unused lease of each machine that has two leases with lease4-del, " +
+			"delete the unused lease of each machine that has two leases with provider lease delete, " +
 			"and then set match-client-id to false for these subnets in kea-dhcp4.conf, or set matchClientId: false in the KeaSubnets " +
 			"and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs",
 		Paste: pasteMatchClientID,

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -38,15 +39,18 @@ func (s *site) deleteSubnetByHand(url string, id int64) {
 	s.runCurl(url, s.getManualCode("tasks.md", `"subnet4-del"`, names...))
 }
 
-// moveLeases runs the manual's commands that move the leases on one server, and answers the script's prompt.
-func (s *site) moveLeases(url string, oldID int64, prefix string) {
+// moveLeases runs the manual's command that moves the leases on all servers.
+func (s *site) moveLeases(oldID int64, prefix string) {
 	s.t.Helper()
-	variables := fmt.Sprintf("%s=%s KEA_BASIC_AUTH_USERNAME=%s\n", byFamily(s.family, "KEA_URL", "KEA_DHCP6_URL"), url, keaUser)
-	commands := s.getManualCode("tasks.md", "move-leases.sh",
-		"examples/", testenv.Root()+"/examples/",
+	s.runShell(s.getManualCode("tasks.md", "provider lease move",
 		"OLD_ID", fmt.Sprint(oldID),
-		"NEW_PREFIX", prefix+" <<<"+kea.ShellQuote(keaPassword))
-	s.runShell(variables + commands)
+		"NEW_PREFIX", prefix,
+		"ClusterProviderConfig/default", s.configPath()))
+}
+
+// configPath returns the value of --provider-config for the site's provider configuration.
+func (s *site) configPath() string {
+	return connection.RefOf(s.newReservation("any", reservationParams{})).Path()
 }
 
 // neighbors are two subnets that a test joins.
@@ -105,7 +109,7 @@ func TestJoinProcedure(t *testing.T) {
 		n.updateFields(lower, jsonObject{"subnet": nets.joined, "pools": []jsonObject{lowerPool, upperPool}})
 		n.updateFields(reservation, jsonObject{"subnet": nets.joined})
 		n.awaitConditions(lower, isReady, isSynced)
-		s.moveLeases(n.kea.URL, oldID, nets.joined)
+		s.moveLeases(oldID, nets.joined)
 
 		n.awaitConditions(reservation, isReady, isSynced, leaseConfirmed(corev1.ConditionTrue, "", ""))
 		for machine, address := range addresses {

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"math"
 	"os/exec"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -18,7 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// This file tests examples/move-leases.sh with the leases that the procedure's clients do not create.
+// This file tests provider lease move with the leases that the procedure's clients do not create.
 
 // The subnet IDs of a leaseMove. The unrelated subnet takes no part in the join.
 const lowerID, upperID, unrelatedID = 70, 71, 1
@@ -29,7 +28,7 @@ type leaseMove struct {
 	neighbors neighbors
 }
 
-// A leaseOutcome is the expected effect of the script on a lease.
+// A leaseOutcome is the expected effect of the command on a lease.
 type leaseOutcome int
 
 const (
@@ -95,13 +94,17 @@ func (m leaseMove) getLeases() map[string]jsonObject {
 	return leases
 }
 
-// runScript runs the script, and returns its output.
-func (m leaseMove) runScript(password string, oldID any, prefix string) (string, error) {
-	cmd := exec.CommandContext(m.t.Context(), filepath.Join(testenv.Root(), "examples", "move-leases.sh"), fmt.Sprint(oldID), prefix)
+// runCommand runs provider lease move, and returns its output.
+func (m leaseMove) runCommand(password string, oldID any, prefix string) (string, error) {
+	cmd := exec.CommandContext(m.t.Context(), shared.program, "lease", "move", fmt.Sprint(oldID), prefix)
 	cmd.Env = append(testenv.ProviderEnviron(),
 		byFamily(m.family, "KEA_URL=", "KEA_DHCP6_URL=")+m.kea.URL,
 		"KEA_BASIC_AUTH_USERNAME="+keaUser,
 		"KEA_BASIC_AUTH_PASSWORD="+password)
+	if m.family == kea.DHCPv6 {
+		// The variables must name a kea-dhcp4 too, but an IPv6 move sends it no command.
+		cmd.Env = append(cmd.Env, "KEA_URL="+testenv.StartKea(m.t, testenv.KeaOptions{}).URL)
+	}
 	output, err := cmd.CombinedOutput()
 	return string(output), err
 }
@@ -172,7 +175,7 @@ func TestMoveLeases(t *testing.T) {
 		m.replaceUpperSubnet(m.neighbors.joined)
 
 		for _, run := range []string{"first", "second"} {
-			if output, err := m.runScript(keaPassword, upperID, m.neighbors.joined); err != nil {
+			if output, err := m.runCommand(keaPassword, upperID, m.neighbors.joined); err != nil {
 				t.Fatalf("the %s run fails: %v\n%s", run, err, output)
 			}
 			if diff := cmp.Diff(want, m.getLeases()); diff != "" {
@@ -195,15 +198,15 @@ func TestMoveLeasesFails(t *testing.T) {
 	before := m.getLeases()
 
 	for name, c := range map[string]struct{ password, oldID, prefix, want string }{
-		"no ID":                 {keaPassword, "OLD_ID", n.lower, "usage"},
+		"no ID":                 {keaPassword, "OLD_ID", n.lower, "is not a subnet ID"},
 		"a wrong password":      {"wrong", fmt.Sprint(upperID), n.lower, "401"},
 		"no widening":           {keaPassword, fmt.Sprint(upperID), n.joined, "widen the remaining subnet"},
 		"the remaining ID":      {keaPassword, fmt.Sprint(lowerID), n.lower, "still exists"},
-		"leases outside prefix": {keaPassword, fmt.Sprint(upperID), n.lower, "2 of the commands failed"},
+		"leases outside prefix": {keaPassword, fmt.Sprint(upperID), n.lower, "are outside " + n.lower},
 	} {
-		output, err := m.runScript(c.password, c.oldID, c.prefix)
+		output, err := m.runCommand(c.password, c.oldID, c.prefix)
 		if err == nil {
-			t.Errorf("the script succeeds with %s", name)
+			t.Errorf("the command succeeds with %s", name)
 		}
 		expectContains(t, "the output with "+name, output, c.want)
 	}

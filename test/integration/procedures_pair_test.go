@@ -194,9 +194,7 @@ func joinSubnetsOnPair(s *pairSite) {
 		n.Spec.ForProvider.Pools = append(n.Spec.ForProvider.Pools, other.Spec.ForProvider.Pools...)
 	})
 	s.awaitConditions(s.subnet, readyOnAllServers...)
-	for _, server := range s.servers {
-		s.moveLeases(server.URL, oldID, joined)
-	}
+	s.moveLeases(oldID, joined)
 
 	s.stopForMaintenance(primaryServer) // The standby answers from its own leases, before the primary has updated them.
 	s.servers[primaryServer].Start(s.t)

@@ -77,11 +77,19 @@ func (s *site) replaceCard() *v1alpha1.KeaReservation {
 
 func replaceCardAndDeleteLease(s *site) {
 	r := s.replaceCard()
-	s.awaitConditions(r, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "curl "))
-	getMessage := strings.TrimSpace(s.getManualCode("tasks.md", "jsonpath", "vm01", r.Name))
-	// With a password after the name, curl does not prompt.
-	s.runShell(fmt.Sprintf(`KEA_URL=%s KEA_BASIC_AUTH_USERNAME=crossplane:secret; message=$(%s); eval "curl ${message#*: curl }"`,
-		s.kea.URL, getMessage))
+	s.awaitConditions(r, leaseConfirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, leaseDeletion))
+	s.runShell(s.getManualCode("tasks.md", leaseDeletion+"ADDRESS",
+		"ADDRESS", r.Spec.ForProvider.IPAddress,
+		"ClusterProviderConfig/default", s.configPath()))
+}
+
+const leaseDeletion = "provider lease delete "
+
+// pasteLeaseDeletion runs the command at the end of a reservation's LeaseConfirmed message.
+func (s *site) pasteLeaseDeletion(r *v1alpha1.KeaReservation) {
+	s.t.Helper()
+	_, arguments, _ := strings.Cut(r.GetCondition(v1alpha1.TypeLeaseConfirmed).Message, leaseDeletion)
+	s.runShell(leaseDeletion + arguments)
 }
 
 func replaceCardWithExpireLease(s *site) {
@@ -163,8 +171,8 @@ func splitNetwork(s *site) {
 	s.changePrefixInKea(lower, "10.70.0.4-10.70.0.126", "10.70.0.1")
 	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(lower))
 
-	s.awaitConditions(moved, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "lease4-del"))
-	s.sendCommand("lease4-del", jsonObject{"ip-address": address})
+	s.awaitConditions(moved, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, leaseDeletion))
+	s.pasteLeaseDeletion(moved)
 	expectEqual(s.t, "the lease in the upper half", awaitLeaseIn(s.t, s.relay, vm2, "10.70.0.129").String(), address)
 }
 
@@ -207,7 +215,7 @@ func joinSubnets(s *site) {
 	updateObject(s.fixture, neighbor, inSubnet(joined))
 	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(joined))
 
-	s.moveLeases(s.kea.URL, oldID, joined)
+	s.moveLeases(oldID, joined)
 	s.awaitConditions(neighbor, isReady, isSynced, leaseConfirmed(corev1.ConditionTrue, "", ""))
 	clients.expectRenewals("after the join")
 }

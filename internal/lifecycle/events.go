@@ -3,7 +3,6 @@
 package lifecycle
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -32,19 +31,9 @@ const (
 // change replaced a value, the event is a warning, because nothing else records that value.
 func Adopted(r Resource, object ObjectType, name string, changes ...kea.Difference) event.Event {
 	e := event.Normal(ReasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, name))
-	var replaced []string
-	for _, d := range changes {
-		if strings.HasSuffix(d.Field, "user-context") {
-			continue // Merging pools combines their user-contexts, which may contain secrets.
-		}
-		text := fmt.Sprintf("%s %s (now %s)", d.Field, d.Observed, cmp.Or(d.Want, "removed"))
-		if d.Observed != "" && !slices.Contains(replaced, text) {
-			replaced = append(replaced, text)
-		}
-	}
-	if len(replaced) > 0 {
+	if replaced := kea.ReplacedValues(changes, "now"); replaced != "" {
 		e.Type = event.TypeWarning
-		e.Message += " The spec replaced these values in Kea: " + kea.Printable(strings.Join(replaced, "; ")) + "."
+		e.Message += " The spec replaced these values in Kea: " + kea.Printable(replaced) + "."
 	}
 	if Allows(r, xpv2.ManagementActionDelete) {
 		e.Message += fmt.Sprintf(` Deleting this resource deletes the %[1]s from Kea. To keep the %[1]s, first set spec.managementPolicies to ["Observe"].`, object)

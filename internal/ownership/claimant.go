@@ -5,6 +5,8 @@ package ownership
 import (
 	"fmt"
 	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // A Claimant is a resource that wants to manage an object in Kea.
@@ -54,9 +56,14 @@ const (
 	AlreadyExists
 )
 
-// AdoptionRemedy returns the remedy for AlreadyExists. object is "reservation" or "subnet".
-func AdoptionRemedy(object, externalName string) string {
-	return fmt.Sprintf("to adopt the %[1]s, set the annotation crossplane.io/external-name: %[2]q on this resource, "+
+// AdoptionMessage returns the message for AlreadyExists. object is "reservation" or "subnet", and changes are those
+// that the adoption would make.
+func AdoptionMessage(problem, object, externalName string, changes []kea.Difference) string {
+	if replaced := kea.ReplacedValues(changes, "new:"); replaced != "" {
+		// The limit leaves room for the remedy.
+		problem += ", and the spec would replace " + kea.PrintableUpTo(replaced, kea.MaxMessage/2)
+	}
+	return problem + fmt.Sprintf(": to adopt the %[1]s, set the annotation crossplane.io/external-name: %[2]q on this resource, "+
 		"which then applies its spec to the %[1]s, and whose deletion deletes the %[1]s; to leave the %[1]s unchanged, delete this resource",
 		object, externalName)
 }

@@ -118,13 +118,15 @@ func (s *situation) alreadyExists() *finding {
 		return nil
 	}
 	exists := func(r *kea.Reservation) bool { return s.verdict(r) == ownership.AlreadyExists }
-	for _, server := range slices.Concat(s.servers, s.unavailable) {
+	for _, c := range slices.Concat(s.changes, s.pending) {
+		server := c.server
 		if !slices.ContainsFunc(server.hosts(), exists) {
 			continue
 		}
 		problem := fmt.Sprintf("Kea already has a reservation of %s in %s that belongs to no resource", s.desired.Device, s.desired.Subnet)
-		remedy := ownership.AdoptionRemedy("reservation", s.desired.Device.ExternalName())
-		return &finding{state: AlreadyExists, server: server.name(), message: s.on(server) + problem + ": " + remedy}
+		changes := FieldDifferences(server.inForce(), c.want, s.desired)
+		message := ownership.AdoptionMessage(problem, "reservation", s.desired.Device.ExternalName(), changes)
+		return &finding{state: AlreadyExists, server: server.name(), message: s.on(server) + message}
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ package decide
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -82,7 +83,7 @@ func checkExisting(s *situation) *finding {
 	for _, v := range s.available {
 		if v.Config != nil && s.desired.Verdict(s.owner, *v.Config) == ownership.AlreadyExists {
 			problem := fmt.Sprintf("server %s already has %s, which belongs to no resource", v.Server, v.Config.Prefix)
-			return &finding{AlreadyExists, problem + ": " + ownership.AdoptionRemedy("subnet", prefix.String())}
+			return &finding{AlreadyExists, ownership.AdoptionMessage(problem, "subnet", prefix.String(), s.adoptionChanges(v))}
 		}
 	}
 	if !s.desired.CreateOnly || s.desired.Past.Managed {
@@ -95,6 +96,16 @@ func checkExisting(s *situation) *finding {
 		}
 	}
 	return nil
+}
+
+// adoptionChanges returns the changes that adopting a server's subnet would make. A tenant may not read the
+// user-context of a subnet that it does not manage, including its comment.
+func (s *situation) adoptionChanges(v *View) []kea.Difference {
+	step, _ := stepOf(v, s.wants[v.Server], s.desired, s.network)
+	return slices.DeleteFunc(FieldDifferences(step), func(d kea.Difference) bool {
+		isContext := strings.HasSuffix(d.Field, kea.MemberComment) || strings.HasSuffix(d.Field, kea.MemberHAServer)
+		return isContext && s.desired.Grant.Limited
+	})
 }
 
 // wasOwn reports whether the last known marker on a server names the resource or a predecessor.

@@ -98,6 +98,7 @@ type OptionData struct {
 // +kubebuilder:validation:XValidation:rule="has(self.hwAddress) != has(self.identifier)",message="set exactly one of hwAddress (such as 00:02:12:34:56:78) and identifier"
 // +kubebuilder:validation:XValidation:rule="has(self.identifier) == has(oldSelf.identifier)",message="hwAddress and identifier cannot replace each other: for a different identifier, create another KeaReservation"
 // +kubebuilder:validation:XValidation:rule="!has(self.identifier) || self.identifier.type in ['client-id', 'duid'] || has(self.ipAddress) || has(self.allocate)",message="Kea cannot find leases by circuit-id or flex-id: set ipAddress or allocate"
+// +kubebuilder:validation:XValidation:rule="!has(self.sharedAddress) || !self.sharedAddress || has(self.ipAddress)",message="sharedAddress needs ipAddress, because a pinned or allocated address is never shared: set ipAddress"
 // +kubebuilder:validation:XValidation:rule="!has(self.allocate) || !has(self.allocate.first) || !has(self.allocate.last) || !has(self.subnet) || !isCIDR(self.subnet) || !isIP(self.allocate.first) || !isIP(self.allocate.last) || (cidr(self.subnet).containsIP(self.allocate.first) && cidr(self.subnet).containsIP(self.allocate.last))",message="allocate.first and allocate.last must be inside the subnet: correct the range, or omit both to allocate from the pools"
 // +kubebuilder:validation:XValidation:rule="has(self.subnet) == has(oldSelf.subnet) && (!has(self.subnet) || self.subnet == oldSelf.subnet || (isCIDR(self.subnet) && isCIDR(oldSelf.subnet) && (cidr(self.subnet).containsIP(cidr(oldSelf.subnet).ip()) && cidr(self.subnet).prefixLength() <= cidr(oldSelf.subnet).prefixLength() || (has(oldSelf.ipAddress) && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))",message="subnet can be changed only to a prefix that contains the current prefix or ipAddress: for a different network, delete this KeaReservation and create a new one"
 // +kubebuilder:validation:XValidation:rule="has(self.subnetId) == has(oldSelf.subnetId) && (!has(self.subnetId) || self.subnetId == oldSelf.subnetId)",message="subnetId is immutable: for a different subnet, delete this KeaReservation and create a new one"
@@ -146,6 +147,12 @@ type KeaReservationParameters struct {
 	// +kubebuilder:validation:XValidation:rule="self.contains('/') || isIP(self) && ip(self).family() == 4",message="ipAddress must be an IPv4 address, such as 10.123.0.50: omit it to reserve the address of the client's lease"
 	// +kubebuilder:validation:XValidation:rule="!(self in ['0.0.0.0', '255.255.255.255'])",message="ipAddress must not be 0.0.0.0 or 255.255.255.255: choose a host address, or omit ipAddress to reserve the address of the client's lease"
 	IPAddress string `json:"ipAddress,omitempty"`
+
+	// SharedAddress lets several interfaces of one machine, such as the members of a bond, reserve the
+	// same ipAddress. Set it on all their KeaReservations, which must be in one namespace. Kea needs
+	// ip-reservations-unique: false, and leases the address to one interface at a time.
+	// +optional
+	SharedAddress bool `json:"sharedAddress,omitempty"`
 
 	// Allocate makes the provider reserve a free address instead of waiting for a lease. Use {} to
 	// allocate from the subnet's pools, or set first and last. It has no effect if ipAddress is set,

@@ -384,6 +384,12 @@ spec:
                     - message: 'serverHostname must not contain control characters
                         such as a line break: use a value such as boot.example.com'
                       rule: self.matches('^[^[:cntrl:]]*$')
+                  sharedAddress:
+                    description: |-
+                      SharedAddress lets several interfaces of one machine, such as the members of a bond, reserve the
+                      same ipAddress. Set it on all their KeaReservations, which must be in one namespace. Kea needs
+                      ip-reservations-unique: false, and leases the address to one interface at a time.
+                    type: boolean
                   subnet:
                     description: |-
                       Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24. Host
@@ -419,6 +425,9 @@ spec:
                     or allocate'
                   rule: '!has(self.identifier) || self.identifier.type in [''client-id'',
                     ''duid''] || has(self.ipAddress) || has(self.allocate)'
+                - message: 'sharedAddress needs ipAddress, because a pinned or allocated
+                    address is never shared: set ipAddress'
+                  rule: '!has(self.sharedAddress) || !self.sharedAddress || has(self.ipAddress)'
                 - message: 'allocate.first and allocate.last must be inside the subnet:
                     correct the range, or omit both to allocate from the pools'
                   rule: '!has(self.allocate) || !has(self.allocate.first) || !has(self.allocate.last)

@@ -40,7 +40,7 @@ func TestRemediesFitKeasSettings(t *testing.T) {
 	first := fx.createReadyReservation(fx.newNumberedReservation(1))
 	second := fx.newReservation("second", reservationParams{HWAddress: macOf(2), IPAddress: addressOf(1)})
 	fx.createObject(second)
-	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonAddressConflict, "only one device, even with ip-reservations-unique: false")...)
+	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonAddressConflict, "set spec.forProvider.sharedAddress on both")...)
 	for n := range 2 {
 		fx.sendCommand("lease4-add", jsonObject{"ip-address": addressOf(100 + n), "hw-address": macOf(1), "client-id": fmt.Sprint("01:0", n)})
 	}

@@ -5,6 +5,7 @@ package plan
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -126,7 +127,7 @@ func (p *planner) index(mg lifecycle.Resource) {
 	}
 }
 
-// endRequest removes a resource from the requesters of an address that its write has reserved or freed.
+// endRequest removes a resource from the requesters of an address that its write has freed.
 // The mirror now shows whether the address is in use, whereas the resource's status is outdated.
 func (p *planner) endRequest(mg lifecycle.Resource, address mirror.Topic) {
 	isSelf := func(other lifecycle.Resource) bool {
@@ -193,10 +194,14 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 		}
 	}
 	for topic := range run.Write.Changes.Topics {
-		if !topic.IsSubnet() { // Pruning removes subnets before any reconcile.
-			p.endRequest(mg, topic)
-			p.wake(topic)
+		if topic.IsSubnet() {
+			continue // Pruning removes subnets before any reconcile.
 		}
+		isReserved := func(a netip.Addr) bool { return mirror.AddressTopic(a) == topic }
+		if !slices.ContainsFunc(result.object.Addresses, isReserved) {
+			p.endRequest(mg, topic)
+		}
+		p.wake(topic)
 	}
 	switch {
 	case entry.Action == Blocked:

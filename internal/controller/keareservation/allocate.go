@@ -8,6 +8,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
@@ -54,6 +55,9 @@ func (s environment) publishedByAnother(mg *Reservation, scope lifecycle.Scope) 
 				continue
 			}
 			if !slices.Contains(publishedBy(other), topic) {
+				continue
+			}
+			if s.agreeToShare(mg, other) && apply.AllowsSharing(scope.Servers) {
 				continue
 			}
 			if s.sharesServers(connection.RefOf(mg.Resource), other) && scope.MayUse(other.Resource, subnet.Prefix) {

@@ -40,6 +40,8 @@ func (im *importer) check(h *host) {
 	}
 	mg := Parse(resource)
 	desired, err := specified(mg)
+	desired.SharedAddress = len(h.sharers) > 0
+	desired.Others.Sharers = h.sharers
 	if owner, marked := ownership.OwnerOf(&r); marked {
 		desired.Resource = owner.Resource
 		desired.Grant.FormerClusters = []string{owner.Cluster}

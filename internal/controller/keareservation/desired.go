@@ -52,11 +52,12 @@ func specified(mg *Reservation) (decide.Desired, error) {
 	desired := decide.Desired{
 		Resource: lifecycle.Name(mg),
 		Spec: decide.Spec{
-			Family:     mg.Family,
-			Subnet:     mg.Subnet,
-			Device:     mg.Device,
-			Addresses:  mg.Addresses,
-			Allocation: allocation,
+			Family:        mg.Family,
+			Subnet:        mg.Subnet,
+			Device:        mg.Device,
+			Addresses:     mg.Addresses,
+			SharedAddress: p.SharedAddress,
+			Allocation:    allocation,
 			Texts: map[string]*string{
 				"hostname":        p.Hostname,
 				"next-server":     p.NextServer,

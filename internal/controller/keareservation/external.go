@@ -74,6 +74,7 @@ func (s environment) desiredAmongOthers(mg *Reservation, scope lifecycle.Scope) 
 	desired.Others.HasSuccessor = s.hasSuccessor(connection.RefOf(mg.Resource), scope.Servers)
 	desired.Others.NamesDevice = s.isNamed
 	desired.Others.Exists = s.resourceExists
+	desired.Others.Sharers = s.sharersOf(mg)
 	desired.Others.PublishedBy = s.publishedByAnother(mg, scope)
 	desired.Others.NamesAddress = s.namedByAnother(mg, scope)
 	desired.Others.Claims = s.claimsOfOthers(mg, scope)

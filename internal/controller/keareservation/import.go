@@ -20,6 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // A host is one reservation on all servers.
@@ -28,6 +29,8 @@ type host struct {
 
 	// copies are in the order of the servers, and then in the order in which Kea looks them up.
 	copies []hostCopy
+	// sharers are the other reservations that Kea lets have the same address.
+	sharers []decide.Sharer
 }
 
 // hostKey identifies a reservation as a KeaReservation does: by the prefix of its subnet, or by the
@@ -128,10 +131,34 @@ func (im *importer) hosts() []*host {
 			}
 		}
 	}
-	return slices.SortedFunc(maps.Values(all), func(a, b *host) int {
+	sorted := slices.SortedFunc(maps.Values(all), func(a, b *host) int {
 		return cmp.Or(a.prefix.Compare(b.prefix), cmp.Compare(a.subnetID, b.subnetID),
 			a.copies[0].IPAddress.Compare(b.copies[0].IPAddress), a.device.Compare(b.device))
 	})
+	if im.Set.Family() == kea.DHCPv4 && apply.AllowsSharing(im.Set) {
+		linkSharers(sorted)
+	}
+	return sorted
+}
+
+// linkSharers fills in the sharers of hosts that are sorted by subnet and address.
+func linkSharers(sorted []*host) {
+	for i, a := range sorted {
+		for _, b := range sorted[i+1:] {
+			if !a.hasAddressOf(b) {
+				break
+			}
+			a.sharers = append(a.sharers, decide.Sharer{Device: b.device})
+			b.sharers = append(b.sharers, decide.Sharer{Device: a.device})
+		}
+	}
+}
+
+// hasAddressOf reports whether two hosts of one subnet have the same address.
+func (h *host) hasAddressOf(other *host) bool {
+	own := h.copies[0]
+	inOneSubnet := h.prefix == other.prefix && h.subnetID == other.subnetID && own.SubnetID != mirror.GlobalSubnetID
+	return inOneSubnet && own.IPAddress.IsValid() && own.IPAddress == other.copies[0].IPAddress
 }
 
 // keyOf uses the subnet's prefix if every server can resolve that prefix to one subnet.
@@ -174,9 +201,12 @@ func (im *importer) importReservation(h *host) error {
 	if err != nil {
 		return err
 	}
+	if parameters, isIPv4 := spec.(*v1alpha1.KeaReservationParameters); isIPv4 {
+		parameters.SharedAddress = len(h.sharers) > 0
+	}
 	moves := false
 	if owner.Resource == "" {
-		moves, err = im.checkReserved(mg)
+		moves, err = im.checkReserved(mg, h.sharers...)
 	}
 	switch {
 	case err != nil:
@@ -243,7 +273,7 @@ func matchesNoDevice(id kea.Identifier) bool {
 // checkReserved returns an error unless the provider would report a resource as Ready without changing
 // the reservation's content on any server. moves reports whether the provider would move the
 // reservation to another store.
-func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
+func (im *importer) checkReserved(r lifecycle.Resource, sharers ...decide.Sharer) (moves bool, _ error) {
 	desired, err := specified(Parse(r))
 	if err != nil {
 		return false, err
@@ -251,6 +281,7 @@ func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
 	if matchesNoDevice(desired.Device) {
 		return false, errors.New(noSuchDevice)
 	}
+	desired.Others.Sharers = sharers
 	o, err := apply.Observe(im.Set, desired)
 	switch {
 	case err != nil:

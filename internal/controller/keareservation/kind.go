@@ -124,6 +124,9 @@ func (*kind) Topics(r lifecycle.Resource) []mirror.Topic {
 		topic := mirror.AddressTopic(a)
 		add(topic, !slices.Contains(out, topic))
 	}
+	if mg.settings.SharedAddress {
+		add(sharingTopic(mg), len(mg.Addresses) > 0)
+	}
 	if subnet := mg.Subnet; mg.subnetErr == nil {
 		add(mirror.PrefixTopic(subnet.Prefix), subnet.Prefix.IsValid())
 		add(mirror.SubnetIDTopic(subnet.ID), !subnet.Prefix.IsValid())
@@ -172,7 +175,7 @@ func (*kind) NewRestartHandler(s *servers.Server) servers.RestartHandler {
 // Published implements lifecycle.Publisher.
 func (*kind) Published(r lifecycle.Resource) []mirror.Topic {
 	mg := Parse(r)
-	return append(publishedBy(mg), claimedBy(mg)...)
+	return slices.Concat(publishedBy(mg), claimedBy(mg), withheldAgreement(mg))
 }
 
 // Expect implements lifecycle.Expecter. It looks up the lease of a device whose spec has no address.

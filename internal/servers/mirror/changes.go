@@ -53,6 +53,9 @@ func (t Topic) IsDevice() bool { return strings.HasPrefix(string(t), deviceTopic
 // identifier embeds the device's MAC address. A change of the device's topic implies this topic.
 func (t Topic) Linked() Topic { return "linked/" + t }
 
+// Shared returns the topic under which a resource waits for other resources to agree to share an address.
+func (t Topic) Shared() Topic { return "shared/" + t }
+
 // IsSubnet reports whether the topic is a subnet, which many resources can depend on.
 func (t Topic) IsSubnet() bool { return strings.HasPrefix(string(t), subnetTopics) }
 

@@ -250,7 +250,7 @@ func TestAddWithoutReading(t *testing.T) {
 			config:   "not-unique",
 			put:      "02:00:00:01:00:09 10.64.0.50",
 			want:     mac + " 10.64.0.50",
-			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: the provider reserves an address for only one device, even with ip-reservations-unique: false; choose another spec.forProvider.ipAddress",
+			state:    "AddressConflict: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress; if both interfaces belong to one machine, set spec.forProvider.sharedAddress on both KeaReservations",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"NotUnique": {

@@ -117,7 +117,18 @@ func (e *executor) view(v mirror.View, unavailable bool) decide.View {
 		// After a subnet ID has got a new prefix, Kea would refuse the other resource's restore.
 		out.ForeignTombstone = !isOutside(v.Subnet, v.Tombstone)
 	}
+	if e.desired.SharedAddress && AllowsSharing(e.set) {
+		out = decide.WithoutSharers(out, e.desired, e.owner)
+	}
 	return decide.WithoutGivenUp(out, e.desired)
+}
+
+// AllowsSharing reports whether every server that has been read accepts several reservations of one address.
+func AllowsSharing(set *servers.Set) bool {
+	return !slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		wasRead := !set.Mirror.LastSnapshot(s.Name).IsZero()
+		return wasRead && !decide.AllowsSharing(set.Mirror.Settings(s.Name))
+	})
 }
 
 // isOutside reports whether a reservation has an address outside a subnet whose prefix is known.

@@ -316,10 +316,14 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 	if s.isOrphan(holder) {
 		return "choose " + n.AnotherAddress + "; " + s.orphanRemedy(server, holder)
 	}
-	configuration := server.primary.Settings.Configuration
-	keaAllowsDuplicates := configuration != nil && !configuration.AddressesUnique
-	if keaAllowsDuplicates && !IsHeld(holder) {
-		return "the provider reserves an address for only one device, even with ip-reservations-unique: false; choose " + n.AnotherAddress
+	if s.desired.SharedAddress {
+		return s.sharingRemedy(holder)
+	}
+	if AllowsSharing(server.primary.Settings) && !IsHeld(holder) {
+		if s.desired.Family == kea.DHCPv6 {
+			return "the provider reserves an IPv6 address for only one device, even with ip-reservations-unique: false; choose " + n.AnotherAddress
+		}
+		return "choose " + n.AnotherAddress + "; if both interfaces belong to one machine, set spec.forProvider.sharedAddress on both KeaReservations"
 	}
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
 		return moveRemedy(n) + "; to swap two addresses, follow docs/reservations.md#swapping-two-addresses"

@@ -37,6 +37,8 @@ type Spec struct {
 	// Addresses are the addresses to reserve. Only DHCPv6 allows more than one. If the list is empty, the
 	// function [Addresses] selects them.
 	Addresses []netip.Addr
+	// SharedAddress means that the resource agrees to share its address with Others.Sharers.
+	SharedAddress bool
 	// Allocation is nil if a device without an address waits for a lease.
 	Allocation *Allocation
 
@@ -103,6 +105,8 @@ type Others struct {
 	// PublishedBy returns the resource of another device that has published an address of a subnet, as
 	// "namespace/name", or "".
 	PublishedBy func(kea.Subnet, netip.Addr) string
+	// Sharers is empty unless Spec.SharedAddress is set.
+	Sharers []Sharer
 	// Claims returns the claims for an identifier, and for the identifiers that embed it.
 	Claims func(kea.Identifier) []Claim
 	// NamesAddress reports whether another resource names an address of a subnet, which must then not be

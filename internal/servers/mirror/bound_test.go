@@ -33,7 +33,7 @@ func bytesPerObject(c *content, n int) int {
 // TestMemoryPerHost checks that a marked host takes no more memory than snapshot/limits.go assumes,
 // and that Host.Memory estimates the size within a factor of two.
 func TestMemoryPerHost(t *testing.T) {
-	const n, limit = 20_000, 450
+	const n, limit = 20_000, 470
 	hosts := fleetOf(n)
 	hosts.leases = nil
 	got := bytesPerObject(&hosts, n)

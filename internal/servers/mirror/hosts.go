@@ -24,6 +24,7 @@ func (k Key) less(o Key) bool {
 type hosts struct {
 	byKey     map[Key]*entry
 	byAddress addresses
+	byDevice  deviceSubnets
 	// byEmbedded contains the keys of the hosts whose identifier embeds a MAC address or a DUID.
 	byEmbedded map[kea.Identifier]map[Key]struct{}
 	// held contains the keys of the hosts that have a hold.
@@ -42,6 +43,7 @@ func newHosts(room int) *hosts {
 	return &hosts{
 		byKey:      make(map[Key]*entry, room),
 		byAddress:  newAddresses(room),
+		byDevice:   make(deviceSubnets, room),
 		subnets:    map[uint32]int{},
 		byEmbedded: map[kea.Identifier]map[Key]struct{}{},
 		held:       map[Key]struct{}{},
@@ -54,6 +56,7 @@ func (h *hosts) put(e *entry) {
 	h.remove(k)
 	h.byKey[k] = e
 	h.byAddress.add(e)
+	h.byDevice.add(k)
 	for _, id := range [...]kea.Identifier{k.ID.EmbeddedMAC(), k.ID.DUID()} {
 		if id.IsZero() {
 			continue
@@ -90,6 +93,7 @@ func (h *hosts) remove(k Key) {
 		delete(h.subnets, k.SubnetID)
 	}
 	h.byAddress.remove(old)
+	h.byDevice.remove(k)
 	for _, id := range [...]kea.Identifier{k.ID.EmbeddedMAC(), k.ID.DUID()} {
 		delete(h.byEmbedded[id], k)
 		if len(h.byEmbedded[id]) == 0 {

@@ -256,10 +256,8 @@ func (m *Mirror) Copies(name string, id kea.Identifier) []Copy {
 	}
 	var out []Copy
 	for place, st := range s.stores {
-		for subnetID := range st.subnets {
-			if e := st.byKey[Key{subnetID, id}]; e != nil {
-				out = append(out, Copy{s.settings.storeAt(name, place), e.Reservation()})
-			}
+		for _, e := range st.ofDevice(id) {
+			out = append(out, Copy{s.settings.storeAt(name, place), e.Reservation()})
 		}
 	}
 	return out

@@ -9,8 +9,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// maxListing ends a listing that would never fit into memory, in bytes. A reservation takes about 450 bytes
-// with an ownership marker and 300 without, and a lease takes 400, so the limit holds 1.2 million
+// maxListing ends a listing that would never fit into memory, in bytes. A reservation takes about 470 bytes
+// with an ownership marker and 320 without, and a lease takes 400, so the limit holds 1.2 million
 // reservations with their leases.
 //
 // Administrators set the pod's memory limit, and are trusted not to configure a server that exceeds

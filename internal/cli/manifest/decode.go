@@ -20,7 +20,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 const listKind = "List"
@@ -147,10 +146,7 @@ func (d *decoder) decodeList(source Source, list map[string]any, version, itemKi
 func (d *decoder) decodeResource(source Source, object map[string]any, kind string) {
 	delete(object, "status")
 	meta, problems := d.decodeMetadata(object["metadata"])
-	var stored map[string]any
-	if r := d.Stored[Key{kind, meta.Namespace, meta.Name}]; r != nil {
-		stored = unstructured(r)
-	}
+	stored := d.Stored[Key{kind, meta.Namespace, meta.Name}]
 	delete(object, "metadata")
 	problems = append(problems, d.schemas[kind].validate(object, stored)...)
 
@@ -177,8 +173,9 @@ func (d *decoder) decodeResource(source Source, object map[string]any, kind stri
 	}
 }
 
-func unstructured(r lifecycle.Resource) map[string]any {
-	out, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(r) // An API type always converts.
+// unstructured converts a pointer to an API type.
+func unstructured(value any) map[string]any {
+	out, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(value) // An API type always converts.
 	return out
 }
 

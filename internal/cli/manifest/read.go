@@ -55,7 +55,7 @@ func (o Object) CheckUpdate(k lifecycle.Kind, stored lifecycle.Resource) (proble
 	object := unstructured(o.Resource)
 	delete(object, "metadata")
 	delete(object, "status")
-	for _, message := range s.validate(object, unstructured(stored)) {
+	for _, message := range s.validate(object, stored) {
 		problems = append(problems, Problem{
 			Source:  o.Source,
 			Message: k.Info().Name + " " + o.Resource.GetName() + ": " + message,

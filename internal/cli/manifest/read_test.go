@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
 
@@ -80,6 +81,11 @@ func TestRead(t *testing.T) {
 		Hostname:  new("not valid"),
 	}
 	inCluster := Options{Stored: map[Key]lifecycle.Resource{{v1alpha1.KeaReservationKind, "default", "a"}: stored}}
+	unchanged := stored.DeepCopy()
+	unchanged.Spec.ForProvider.HWAddress = "02:00:00:00:00:01"
+	unchanged.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
+	unchanged.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "default"}
+	withSameSpec := Options{Stored: map[Key]lifecycle.Resource{{v1alpha1.KeaReservationKind, "default", "a"}: unchanged}}
 	cases := map[string]struct {
 		input   string
 		options Options
@@ -222,6 +228,17 @@ func TestRead(t *testing.T) {
 			input:   host("a", "hostname: not valid"),
 			options: inCluster,
 			want:    []string{fieldIn(7) + "hwAddress is immutable: for a different client, create another KeaReservation"},
+		},
+		"SameSpec": {input: host("a", "hostname: not valid"), options: withSameSpec, want: []string{first + a}},
+		"SameSpecWithInvalidMetadata": {
+			input:   host("a, label: {}", "hostname: not valid"),
+			options: withSameSpec,
+			want:    []string{line(3) + `KeaReservation a: metadata: unknown field "label"`},
+		},
+		"SameSpecWithUnknownField": {
+			input:   host("a", "ip: 10.0.0.5", "hostname: not valid"),
+			options: withSameSpec,
+			want:    []string{field + "ip: unknown field: use ipAddress"},
 		},
 	}
 	for name, tc := range cases {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -84,7 +85,7 @@ func loadSchema(definition []byte, path []string) (s *schema, err error) {
 
 // validate applies the defaults to an object without metadata and status, and returns its problems. stored is the
 // object in the cluster, or nil. As in the API server, an unchanged value is accepted even if a newer rule rejects it.
-func (s *schema) validate(object, stored map[string]any) (problems []string) {
+func (s *schema) validate(object map[string]any, stored lifecycle.Resource) (problems []string) {
 	const isResourceRoot = false
 	trackPaths := structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}
 	unknownFields := pruning.PruneWithOptions(object, s.structural, isResourceRoot, trackPaths)
@@ -96,6 +97,9 @@ func (s *schema) validate(object, stored map[string]any) (problems []string) {
 	}
 	defaulting.PruneNonNullableNullsWithoutDefaults(object, s.structural)
 	defaulting.Default(object, s.structural)
+	if stored != nil && hasSpecOf(object, stored) {
+		return problems // The API server ratchets an unchanged spec, and the CRDs' rules for updates refuse only changes.
+	}
 
 	var (
 		errs    field.ErrorList
@@ -107,9 +111,10 @@ func (s *schema) validate(object, stored map[string]any) (problems []string) {
 		errs = validation.ValidateCustomResource(nil, object, s.openAPI)
 		rules = narrowed(rules, object)
 	} else {
-		correlated := common.NewCorrelatedObject(object, stored, &model.Structural{Structural: s.structural})
-		errs = validation.ValidateCustomResourceUpdate(nil, object, stored, s.openAPI, validation.WithRatcheting(correlated))
-		old = stored
+		before := unstructured(stored)
+		correlated := common.NewCorrelatedObject(object, before, &model.Structural{Structural: s.structural})
+		errs = validation.ValidateCustomResourceUpdate(nil, object, before, s.openAPI, validation.WithRatcheting(correlated))
+		old = before
 		options = []cel.Option{cel.WithRatcheting(correlated)}
 	}
 	if len(errs) == 0 && len(problems) == 0 { // The rules assume a valid structure.
@@ -120,6 +125,11 @@ func (s *schema) validate(object, stored map[string]any) (problems []string) {
 		problems = append(problems, describeError(err))
 	}
 	return problems
+}
+
+// hasSpecOf reports whether an object with its defaults has the spec of a stored resource.
+func hasSpecOf(object map[string]any, stored lifecycle.Resource) bool {
+	return reflect.DeepEqual(object["spec"], unstructured(lifecycle.SpecOf(stored)))
 }
 
 // narrowed returns a validator whose schemas have only the fields that an object has. The verdicts are the same, but

@@ -14,7 +14,8 @@
 //	restore   a server that has lost its configuration file (Fleet only)
 //	day       the machines renew, guests come and go, and the leader changes
 //
-// The other parts use one server. benchmarks.md lists the parts and the variables.
+// The part Plan also uses a pair, and the other parts use one server.
+// benchmarks.md lists the parts and the variables.
 //
 // Each step waits for a condition and measures how long that takes. No step fails because it is slow. The
 // packages' own tests check the figures that do not depend on the computer's speed.

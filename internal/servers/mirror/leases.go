@@ -21,8 +21,8 @@ type leases struct {
 	// byDevice contains the addresses of each device's active leases, under each of its identifiers.
 	// Some may belong to other devices by now.
 	byDevice map[deviceHash][]netip.Addr
-	// subnets contains the ID of each subnet that has had a lease in byAddress.
-	subnets map[uint32]bool
+	// ranges covers all addresses that have been in byAddress under each subnet ID.
+	ranges leaseRanges
 	// ended contains the leases that have expired or were released, and endedByDevice indexes them like
 	// byDevice. They link the identifiers of a stopped machine, and Kea offers their addresses again.
 	ended         leaseTable
@@ -57,7 +57,7 @@ func newLeases(asked time.Time, room int) *leases {
 		askedOf:       map[kea.Identifier]time.Time{},
 		byAddress:     make(leaseTable, room),
 		byDevice:      make(map[deviceHash][]netip.Addr, room),
-		subnets:       map[uint32]bool{},
+		ranges:        leaseRanges{},
 		ended:         leaseTable{},
 		endedByDevice: map[deviceHash][]netip.Addr{},
 		unreclaimed:   leaseTable{},
@@ -140,7 +140,7 @@ func (l *leases) add(lease *kea.Lease, now time.Time, known *leases) {
 	}
 	old := l.byAddress.get(lease.IPAddress)
 	l.byAddress[lease.IPAddress] = known.byAddress.reuse(lease)
-	l.subnets[lease.SubnetID] = true
+	l.ranges.include(lease)
 	if lease.State != kea.LeaseStateDefault {
 		return // A declined lease belongs to no device.
 	}

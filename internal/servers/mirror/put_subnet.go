@@ -117,10 +117,7 @@ func (m *Mirror) Content(name string, subnetID uint32, now time.Time) Content {
 			}
 		}
 	}
-	if !s.leases.subnets[subnetID] {
-		return out // Each new subnet is checked, which must not walk over all leases.
-	}
-	for l := range s.leases.byAddress.all() {
+	for l := range s.leases.candidatesOf(subnetID) {
 		if l.SubnetID == subnetID && l.Active(now) {
 			out.Leases = append(out.Leases, l)
 		}

@@ -5,6 +5,8 @@ package main
 import (
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -160,4 +162,26 @@ func TestLeaseWithSharedDatabase(t *testing.T) {
 	servers := " --kea-url " + first.URL + " --kea-url " + second.URL
 	expectOutput(t, 0, moveCommand+servers, "kea1: moved 10.70.1.1", "kea2: no active lease")
 	expectOutput(t, 0, "lease delete 10.70.1.1"+servers, "kea1: deleted 10.70.1.1", "kea2: 10.70.1.1 has no lease")
+}
+
+// TestLeaseCommandsInReports checks that a pasted remedy selects the server that the report is about.
+func TestLeaseCommandsInReports(t *testing.T) {
+	t.Parallel()
+	server := testenv.StartKea(t, testenv.KeaOptions{Subnets: oldSubnets()})
+	addLease4(t, server, "10.70.1.1", 1)
+	send(t, server, "subnet4-del", object{"id": 71})
+	send(t, server, "subnet4-add", object{"subnet4": []object{{"id": 70, "subnet": "10.70.0.0/23", "pools": []object{{"pool": "10.70.0.64/26"}}}}})
+	host := object{"subnet-id": 70, "hw-address": "02:00:00:00:00:01", "ip-address": "10.70.1.1"}
+	send(t, server, "reservation-add", object{"reservation": host, "operation-target": "memory"})
+	addLease4(t, server, "10.70.1.2", 2)
+	file := filepath.Join(t.TempDir(), "vm.yaml")
+	const manifest = `{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation, metadata: {name: vm, namespace: default},
+ spec: {forProvider: {subnet: 10.70.0.0/23, hwAddress: "02:00:00:00:00:03", ipAddress: 10.70.1.2}}}`
+	if err := os.WriteFile(file, []byte(manifest), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	servers := "--kea-url " + server.URL
+	for _, command := range []string{"doctor", "explain 02:00:00:00:00:01", "plan --fail-on blocked -f " + file} {
+		expectOutput(t, 0, command+" -o json "+servers, "provider lease delete "+servers+" 10.70.1.")
+	}
 }

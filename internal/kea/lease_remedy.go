@@ -14,19 +14,30 @@ const leaseDeletion = "provider lease delete "
 func DeleteLeaseCommand(address string) string { return leaseDeletion + address }
 
 // plainWord matches text that needs no quotes in a shell.
-var plainWord = regexp.MustCompile(`^[\w./-]+$`)
+var plainWord = regexp.MustCompile(`^[\w./:-]+$`)
+
+// selectedDeletion matches the start of a command from DeleteLeaseCommand, with the flag from WithProviderConfig.
+var selectedDeletion = regexp.MustCompile(leaseDeletion + `(--provider-config ('[^']*'|\S+) )?`)
 
 // WithProviderConfig makes each command from DeleteLeaseCommand in a message use another provider configuration.
 // path is the value of --provider-config.
 func WithProviderConfig(message, path string) string {
-	const withFlag = leaseDeletion + "--provider-config "
-	if !strings.Contains(message, leaseDeletion) || strings.Contains(message, withFlag) {
+	return WithServerFlags(message, []string{"--provider-config", path})
+}
+
+// WithServerFlags replaces the arguments that select the servers in each command from DeleteLeaseCommand.
+func WithServerFlags(message string, arguments []string) string {
+	if !strings.Contains(message, leaseDeletion) {
 		return message
 	}
-	if !plainWord.MatchString(path) {
-		path = ShellQuote(path)
+	start := leaseDeletion
+	for _, argument := range arguments {
+		if !plainWord.MatchString(argument) {
+			argument = ShellQuote(argument)
+		}
+		start += argument + " "
 	}
-	return strings.ReplaceAll(message, leaseDeletion, withFlag+path+" ")
+	return selectedDeletion.ReplaceAllLiteralString(message, start)
 }
 
 // leaseDeletionInList matches a command from DeleteLeaseCommand, and the separator before the next message.

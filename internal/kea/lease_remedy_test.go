@@ -24,6 +24,14 @@ func TestWithProviderConfig(t *testing.T) {
 	}
 }
 
+func TestWithServerFlags(t *testing.T) {
+	message := kea.WithProviderConfig(kea.DeleteLeaseCommand("10.0.0.5"), "ClusterProviderConfig/lab")
+	got := kea.WithServerFlags(message, []string{"--kea-url", "https://kea1:8000", "--ca-file", "my $1.crt"})
+	if want := "provider lease delete --kea-url https://kea1:8000 --ca-file 'my $1.crt' 10.0.0.5"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestBreakAfterLeaseCommand(t *testing.T) {
 	got := kea.BreakAfterCommands("eth0: " + kea.DeleteLeaseCommand("10.0.0.5") + "; eth1: a; b")
 	if want := "eth0: provider lease delete 10.0.0.5\neth1: a; b"; got != want {

@@ -11,7 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// movedLeases does not depend on SIZE, because the target of 20 seconds is for this number.
+// movedLeases does not depend on SIZE, because one move is limited to 65,536 leases and takes linear time.
 const movedLeases = 10_000
 
 // BenchmarkLeaseMove measures provider lease move on a hot-standby pair.

@@ -67,7 +67,7 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 	s.saver = newSaver(s.Name, current, s.monitor, set.log)
 	s.identity = &identity{settings: current}
 	s.loop = newLoop(s)
-	s.saver.notBefore = s.loop.snapshots.reader.AwaitsConfigurationUntil
+	s.notBefore = s.loop.snapshots.reader.AwaitsConfigurationUntil
 	s.admission = newAdmission(s.Name, s.monitor, set.checkOpen, s.loop.requestTick)
 	for _, newRestartHandler := range set.newRestartHandlers {
 		s.restartHandlers = append(s.restartHandlers, newRestartHandler(s))

@@ -197,7 +197,8 @@ func TestImportSharedAddress(t *testing.T) {
 		}
 		n.createObject(&objects[i])
 		card := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: objects[i].GetName()}}
-		if cards = append(cards, card); len(cards) == 1 {
+		cards = append(cards, card)
+		if len(cards) == 1 {
 			n.awaitConditions(card, isNotReady(v1alpha1.ReasonAddressConflict, "needs a KeaReservation for that device too"))
 		}
 	}

@@ -193,6 +193,7 @@ func TestSubnetWarnings(t *testing.T) {
 			{ID: 1, Prefix: "10.70.0.0/16"},
 			{ID: 2, Prefix: "10.70.3.0/24"},
 			{ID: 4, Prefix: "10.4.0.0/24", Extra: jsonObject{"client-classes": []string{"KNOWN", "UNKNOWN"}}},
+			{ID: 7, Prefix: "10.7.0.0/24", Extra: jsonObject{"option-data": []jsonObject{newOption("routers", "10.6.0.1")}}},
 		},
 		Extra: jsonObject{"client-classes": []jsonObject{{"name": "pxe", "only-in-additional-list": true, "boot-file-name": "pxelinux.0"}}},
 	}
@@ -205,7 +206,7 @@ func TestSubnetWarnings(t *testing.T) {
 	bootPool[0].EvaluateAdditionalClasses = []string{"pxe"}
 	nobody := fx.createSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})
 	known := fx.adoptSubnet("known", subnetParams{Subnet: "10.4.0.0/24", Pools: poolIn("10.4.0")})
-	outside := fx.createSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
+	outside := fx.adoptSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
 	boot := fx.createSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
 	nested := fx.adoptSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
 	cut := fx.createSubnet("cut", subnetParams{

@@ -81,7 +81,7 @@ func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
 	if !served || outsideSubnet {
 		return nil
 	}
-	if s.addressTaken(ctx, want) {
+	if s.addressTaken(ctx, want) && !s.isSharedInNamespace(want) {
 		s.mirror.ForgetHeld(h)
 		return nil
 	}
@@ -91,6 +91,23 @@ func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
 		return nil // A successor may have been faster.
 	}
 	return err
+}
+
+// isSharedInNamespace reports whether only other interfaces of the machine have the address of a held reservation. Any
+// other resource of the namespace would have released the held reservation before it took the address.
+func (s server) isSharedInNamespace(held kea.Reservation) bool {
+	if s.desired.Family != kea.DHCPv4 || !AllowsSharing(s.set) {
+		return false
+	}
+	query := s.query()
+	query.Addresses = held.Addresses()
+	views, _ := s.mirror.Views([]string{s.Name}, query, time.Now())
+	isForeign := func(holder kea.Reservation) bool {
+		marker, marked := ownership.OwnerOf(&holder)
+		return !marked || !s.desired.Grant.SameNamespace(marker, s.owner)
+	}
+	hasForeignHolder := func(v mirror.View) bool { return slices.ContainsFunc(v.Holders, isForeign) }
+	return len(views) > 0 && !slices.ContainsFunc(views, hasForeignHolder)
 }
 
 // holdAgain replaces an unmarked reservation from Kea's configuration file with its held version. The

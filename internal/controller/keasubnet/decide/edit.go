@@ -42,7 +42,8 @@ func (f form) foreignBroadcastAddress() netip.Addr {
 	limited := netip.AddrFrom4([4]byte{255, 255, 255, 255})
 	for _, o := range f.allOptions() {
 		a := o.BroadcastAddress()
-		if a.IsValid() && a != limited && !a.IsUnspecified() && !f.Prefix.Contains(a) {
+		fitsAnyPrefix := a == limited || a.IsUnspecified()
+		if a.IsValid() && !fitsAnyPrefix && !f.Prefix.Contains(a) {
 			return a
 		}
 	}

@@ -106,11 +106,11 @@ func TestStatusTakesWhatKeaReturns(t *testing.T) {
 
 // TestStatusHasEveryField checks that a spec can be copied from the status when importing.
 func TestStatusHasEveryField(t *testing.T) {
+	notStoredInKea := []string{"allocate", "sharedAddress"}
 	for _, resource := range []string{"keareservations", "keareservation6s"} {
 		at := properties(t, resource, "status")["atProvider"]
 		for name := range properties(t, resource, "spec")["forProvider"].Properties {
-			// allocate selects an address and is not stored in Kea.
-			if _, ok := at.Properties[name]; !ok && name != "allocate" {
+			if _, ok := at.Properties[name]; !ok && !slices.Contains(notStoredInKea, name) {
 				t.Errorf("%s: want atProvider to have %s, as forProvider has it", resource, name)
 			}
 		}

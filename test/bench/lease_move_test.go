@@ -14,8 +14,8 @@ import (
 // movedLeases does not depend on SIZE, because one move is limited to 65,536 leases and takes linear time.
 const movedLeases = 10_000
 
-// BenchmarkLeaseMove measures provider lease move on a hot-standby pair.
-func BenchmarkLeaseMove(b *testing.B) { measure(b, leaseMove) }
+// BenchmarkLeases measures provider lease move on a hot-standby pair.
+func BenchmarkLeases(b *testing.B) { measure(b, leaseMove) }
 
 func leaseMove(b *testing.B, _ int) *report {
 	b.Helper()

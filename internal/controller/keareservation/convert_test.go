@@ -38,6 +38,7 @@ func specs() map[string]lifecycle.Resource {
 			Subnet:         "10.123.0.0/24",
 			HWAddress:      apiMAC,
 			IPAddress:      "10.123.0.50",
+			SharedAddress:  true,
 			Hostname:       new("vm01"),
 			ClientClasses:  []string{"gold"},
 			OptionData:     []v1alpha1.OptionData{option},
@@ -242,7 +243,11 @@ func TestSpecToStatusAndImport(t *testing.T) {
 			if (desired.Allocation == nil) != (mg.settings.Allocate == nil) {
 				t.Errorf("the allocation is %v, but the spec has %v", desired.Allocation, mg.settings.Allocate)
 			}
-			spec := jsonFields(t, forProviderOf(r), "allocate") // Kea does not store how an address was chosen.
+			if desired.SharedAddress != mg.settings.SharedAddress {
+				t.Errorf("sharedAddress is %t, but the spec has %t", desired.SharedAddress, mg.settings.SharedAddress)
+			}
+			// Kea stores neither how an address was chosen nor whether it may be shared.
+			spec := jsonFields(t, forProviderOf(r), "allocate", "sharedAddress")
 			observation := observeAfterAdd(t, desired)
 
 			mg.SetStatus(atProvider(mg, observation, time.Now()))

@@ -140,7 +140,7 @@ func TestSharedAddressNeedsAgreement(t *testing.T) {
 	expectContains(t, "the API server's answer", fmt.Sprint(n.client.Create(t.Context(), withoutAddress)), "sharedAddress needs ipAddress")
 }
 
-// TestSharedAddressIsHeld deletes one card with a release delay.
+// TestSharedAddressIsHeld deletes one card, and then the whole machine, with a release delay.
 func TestSharedAddressIsHeld(t *testing.T) {
 	t.Parallel()
 	n := shared.newTestNetwork(t, kea.DHCPv4, allowDuplicates)
@@ -158,7 +158,15 @@ func TestSharedAddressIsHeld(t *testing.T) {
 
 	n.kea.Restart(t)
 	n.awaitCards(firstCard, secondCard)
+	first = n.createResource(n.newCard(firstCard, true), isReady, isSynced)
+	n.awaitCards(firstCard, secondCard)
+
+	n.deleteObjectAndWait(first)
+	n.deleteObjectAndWait(second)
+	n.kea.Restart(t)
+	n.awaitCards(firstCard, secondCard)
 	n.createResource(n.newCard(firstCard, true), isReady, isSynced)
+	n.createResource(n.newCard(secondCard, true), isReady, isSynced)
 	n.awaitCards(firstCard, secondCard)
 }
 

@@ -39,9 +39,11 @@ func (m *Mirror) Held() []Held {
 			for k := range st.held {
 				add(st.byKey[k], false)
 			}
-			for k, e := range st.lostHeld {
-				if st.tombstones[e.key()] == e && k.address == e.IPAddress {
-					add(e, true)
+			for k, entries := range st.lostHeld {
+				for _, e := range entries {
+					if !st.isOutdated(e) && k.address == e.IPAddress {
+						add(e, true)
+					}
 				}
 			}
 		}
@@ -81,11 +83,34 @@ func (m *Mirror) LeaseOf(name string, a netip.Addr) kea.Lease {
 	return m.knownLeases(name).byAddress.get(a)
 }
 
-// lostHolder returns the lost held reservation of another device that has an address, if there is one. Its
-// address is taken, because it is about to be restored.
-func (st *store) lostHolder(k addressKey, device kea.Identifier) []kea.Reservation {
-	if e := st.lostHeld[k]; e != nil && e.Identifier != device && st.tombstones[e.key()] == e {
-		return []kea.Reservation{e.Reservation()}
+// lostHolders returns the lost held reservations of other devices that have an address. The address is taken,
+// because they are about to be restored.
+func (st *store) lostHolders(k addressKey, device kea.Identifier) (out []kea.Reservation) {
+	for _, e := range st.lostHeld[k] {
+		if e.Identifier != device && !st.isOutdated(e) {
+			out = append(out, e.Reservation())
+		}
 	}
-	return nil
+	return out
+}
+
+// isOutdated reports whether an entry of lostHeld is no longer a tombstone.
+func (st *store) isOutdated(e *entry) bool { return st.tombstones[e.key()] != e }
+
+func (st *store) indexLostHeld(e *entry) {
+	for _, a := range e.Addresses() {
+		k := addressKey{e.SubnetID, a}
+		if !slices.Contains(st.lostHeld[k], e) {
+			st.lostHeld[k] = append(st.lostHeld[k], e)
+		}
+	}
+}
+
+func (st *store) pruneLostHeld() {
+	for k, entries := range st.lostHeld {
+		st.lostHeld[k] = slices.DeleteFunc(entries, st.isOutdated)
+		if len(st.lostHeld[k]) == 0 {
+			delete(st.lostHeld, k)
+		}
+	}
 }

@@ -171,9 +171,9 @@ type store struct {
 	// tombstones contains the last known form of this cluster's reservations that disappeared without
 	// the provider deleting them.
 	tombstones map[Key]*entry
-	// lostHeld indexes the tombstones that have a hold by address. It may contain outdated entries until
-	// the next snapshot.
-	lostHeld map[addressKey]*entry
+	// lostHeld indexes the tombstones that have a hold by address, which the cards of a machine can share. It may
+	// contain outdated entries until the next snapshot.
+	lostHeld map[addressKey][]*entry
 	// withMemory are the tombstones of hosts that existed when they were last read and were lost
 	// with the server's memory.
 	withMemory map[Key]*entry
@@ -194,7 +194,7 @@ func newStore() *store {
 	return &store{
 		hosts:           newHosts(0),
 		tombstones:      map[Key]*entry{},
-		lostHeld:        map[addressKey]*entry{},
+		lostHeld:        map[addressKey][]*entry{},
 		withMemory:      map[Key]*entry{},
 		normalizedForms: map[Key]*NormalizedForm{},
 		refusals:        map[Key]*Refusal{},

@@ -107,10 +107,8 @@ func (m *Mirror) addTombstone(at kea.Store, e *entry) {
 		}
 		if st, ok := s.stores[s.settings.Primary]; ok {
 			st.tombstones[e.key()] = e
-			for _, a := range e.Addresses() {
-				if e.hold != nil {
-					st.lostHeld[addressKey{e.SubnetID, a}] = e
-				}
+			if e.hold != nil {
+				st.indexLostHeld(e)
 			}
 		}
 	}

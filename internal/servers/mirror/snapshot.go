@@ -321,7 +321,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	}
 	for _, st := range next.stores {
 		maps.DeleteFunc(st.tombstones, func(k Key, _ *entry) bool { return next.contains(k) })
-		maps.DeleteFunc(st.lostHeld, func(_ addressKey, e *entry) bool { return st.tombstones[e.key()] != e })
+		st.pruneLostHeld()
 	}
 	next.stores[kea.TargetMemory].noteWithMemory(before[kea.TargetMemory], snapshot.memoryLost)
 	m.dropShared()

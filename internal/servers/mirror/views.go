@@ -205,7 +205,7 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 		}
 		for _, a := range addresses {
 			v.Holders = append(v.Holders, st.otherHolders(addressKey{v.Subnet.ID, a}, isDevice)...)
-			v.Holders = append(v.Holders, st.lostHolder(addressKey{v.Subnet.ID, a}, q.Device)...)
+			v.Holders = append(v.Holders, st.lostHolders(addressKey{v.Subnet.ID, a}, q.Device)...)
 			if v.Settings.Subnets[v.Subnet.ID].ReservationsGlobal {
 				v.Holders = append(v.Holders, st.otherHolders(addressKey{GlobalSubnetID, a}, isMachine)...)
 			}

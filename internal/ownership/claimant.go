@@ -59,13 +59,17 @@ const (
 // AdoptionMessage returns the message for AlreadyExists. object is "reservation" or "subnet", and changes are those
 // that the adoption would make.
 func AdoptionMessage(problem, object, externalName string, changes []kea.Difference) string {
-	if replaced := kea.ReplacedValues(changes, "new:"); replaced != "" {
-		// The limit leaves room for the remedy.
-		problem += ", and the spec would replace " + kea.PrintableUpTo(replaced, kea.MaxMessage/2)
+	if replaced := ReplacedByAdoption(changes); replaced != "" {
+		problem += ", and the spec would replace " + replaced
 	}
 	return problem + fmt.Sprintf(": to adopt the %[1]s, set the annotation crossplane.io/external-name: %[2]q on this resource, "+
 		"which then applies its spec to the %[1]s, and whose deletion deletes the %[1]s; to leave the %[1]s unchanged, delete this resource",
 		object, externalName)
+}
+
+// ReplacedByAdoption lists the values that some changes would replace, and leaves room in the message for a remedy.
+func ReplacedByAdoption(changes []kea.Difference) string {
+	return kea.PrintableUpTo(kea.ReplacedValues(changes, "new:"), kea.MaxMessage/2)
 }
 
 // Allowed reports whether the claimant may manage the object.

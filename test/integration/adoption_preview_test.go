@@ -25,6 +25,9 @@ func TestAlreadyExistsNamesReplacedValues(t *testing.T) {
 		n.createResource(n.newNetworkSubnet("subnet", otherDNS, poolField(n.address(100)+" - "+n.address(120))),
 			replaces(n.address(subnetDNS), n.address(editedDNS)),
 			replaces(n.address(100)+"-"+n.address(110), n.address(100)+"-"+n.address(120)))
-		n.createResource(n.newMachineReservation("vm", reservedMachine, otherDNS), replaces(n.address(hostDNS), n.address(editedDNS)))
+		vm := n.createResource(n.newMachineReservation("vm", reservedMachine, otherDNS), replaces(n.address(hostDNS), n.address(editedDNS)))
+
+		alsoReplaced := fmt.Sprintf("%s (new: %s)", n.address(hostDNS), n.address(editedDNS))
+		n.awaitConditions(n.updateFields(vm, n.addressField(11)), isNotReady(v1alpha1.ReasonAddressDiffers, alsoReplaced))
 	})
 }

@@ -104,11 +104,26 @@ func checkUnmarked(s *situation) *finding {
 				state:  AddressDiffers,
 				server: server.name(),
 				message: what + fmt.Sprintf(" that belongs to no resource, with the address %s, not %s",
-					kea.Join(r.Addresses()), kea.Join(s.addresses)),
+					kea.Join(r.Addresses()), kea.Join(s.addresses)) + s.alsoReplaced(server),
 			}
 		}
 	}
 	return s.alreadyExists()
+}
+
+// alsoReplaced names the values other than addresses that an adoption would replace on a server, or returns "".
+func (s *situation) alsoReplaced(server serverViews) string {
+	for _, c := range slices.Concat(s.changes, s.pending) {
+		if c.server.name() != server.name() {
+			continue
+		}
+		want := c.want.Clone()
+		want.SetAddresses(server.inForce().Addresses()...)
+		if replaced := ownership.ReplacedByAdoption(FieldDifferences(server.inForce(), want, s.desired)); replaced != "" {
+			return ", and the spec would also replace " + replaced
+		}
+	}
+	return ""
 }
 
 // alreadyExists finds an unmarked reservation that the resource has not asked to adopt. Unreachable servers count too,

@@ -646,3 +646,30 @@ func TestIDOf6(t *testing.T) {
 		}
 	}
 }
+
+// TestAdoptionPreviewHidesComment checks that a tenant learns no comment of a subnet that it does not manage.
+func TestAdoptionPreviewHidesComment(t *testing.T) {
+	t.Parallel()
+	const comment = "contract 4711"
+	handMade := has(id, nil)
+	handMade.UserContext = map[string]any{kea.MemberComment: comment}
+	tenant := ownership.Grant{Limited: true, Rules: []ownership.Rule{{Prefixes: []netip.Prefix{prefix}, Takeover: ownership.TakeUnmarked}}}
+	for name, grant := range map[string]ownership.Grant{"Administrator": {}, "Tenant": tenant} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			desired := newDesired(func(d *decide.Desired) {
+				d.CreateOnly = true
+				d.Grant = grant
+				d.Manages = []string{kea.MemberComment}
+				d.Want.UserContext = map[string]any{kea.MemberComment: "web servers"}
+			})
+			plan := decide.Decide([]decide.View{on("kea1", handMade)}, desired, me)
+			if plan.State != decide.AlreadyExists {
+				t.Fatalf("the state is %s, want AlreadyExists: %s", plan.State, plan.Message)
+			}
+			if strings.Contains(plan.Message, comment) == grant.Limited {
+				t.Errorf("want the comment only in an administrator's message, got: %s", plan.Message)
+			}
+		})
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -99,6 +100,18 @@ func TestLeaseWithFailingServers(t *testing.T) {
 	expectOutput(t, 2, command, "on server kea1: cannot reach Kea", "kea2: 10.123.0.5 has no lease", "run the same command again")
 }
 
+func TestLeaseWithUnselectedPartner(t *testing.T) {
+	t.Parallel()
+	pair := testenv.StartKeaPair(t, testenv.HotStandby, testenv.KeaOptions{}, testenv.KeaOptions{})
+	const note = "is not selected, so its leases are unchanged"
+	command := "lease delete 10.123.0.5 --kea-url " + pair[0].URL
+	expectOutput(t, 0, command, note)
+	out, _ := runCommand(t, 0, strings.Fields(command+" --kea-url "+pair[1].URL)...)
+	if strings.Contains(out, note) {
+		t.Errorf("the command misses a partner, although both servers are selected:\n%s", out)
+	}
+}
+
 func TestLeaseOverUnixSocket(t *testing.T) {
 	t.Parallel()
 	server := testenv.StartKea(t, testenv.KeaOptions{SocketOnly: true})
@@ -137,6 +150,8 @@ func TestLeaseMoveOnTwoServers(t *testing.T) {
 	send(t, second, "subnet4-del", object{"id": 71})
 	expectOutput(t, 2, command, "no lease was changed: on server kea2, there is no subnet 10.70.0.0/23")
 	addJoinedSubnet(t, second)
+	mistyped := strings.Replace(command, " 71 ", " 17 ", 1)
+	expectOutput(t, 0, mistyped, "kea1: no active lease has the subnet ID 17, but the lease of 10.70.1.1 has the subnet ID 71")
 	expectOutput(t, 2, command+" --dry-run", "kea1: would move 10.70.1.1", "kea2: would move 10.70.1.1")
 
 	first.Stop()
@@ -183,5 +198,10 @@ func TestLeaseCommandsInReports(t *testing.T) {
 	servers := "--kea-url " + server.URL
 	for _, command := range []string{"doctor", "explain 02:00:00:00:00:01", "plan --fail-on blocked -f " + file} {
 		expectOutput(t, 0, command+" -o json "+servers, "provider lease delete "+servers+" 10.70.1.")
+	}
+	plugin := filepath.Join(newShell(t).dir, "kubectl-kea")
+	out, err := exec.CommandContext(t.Context(), plugin, "doctor", "--kea-url", server.URL).CombinedOutput()
+	if want := "kubectl kea lease delete " + servers + " 10.70.1."; err != nil || !strings.Contains(string(out), want) {
+		t.Errorf("the plugin ended with %v, want %q in:\n%s", err, want, out)
 	}
 }

@@ -34,7 +34,7 @@ type commandLine struct {
 	Import  cli.ImportCommand  `cmd:"" example:"import --kea-url http://kea1.example.com:8000 --namespace dhcp" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
 	Plan    cli.PlanCommand    `cmd:"" example:"plan --kea-url http://kea1.example.com:8000 -f kea.yaml --prune" help:"Show what the provider would create, adopt, change or delete in Kea. Changes nothing."`
 	Orphans cli.OrphansCommand `cmd:"" example:"orphans --provider-config ClusterProviderConfig/default" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
-	Lease   cli.LeaseCommand   `cmd:"" example:"lease delete 10.1.20.15 --kea-url http://kea1.example.com:8000" help:"Delete leases, or move them to another subnet. Apart from start, only this command writes to Kea."`
+	Lease   cli.LeaseCommand   `cmd:"" example:"lease delete 10.1.20.15 --provider-config ClusterProviderConfig/default" help:"Delete leases, or move them to another subnet. Apart from start, only this command writes to Kea."`
 	Version versionCommand     `cmd:"" example:"version" help:"Print the version and exit."`
 
 	Help       helpCommand       `cmd:"" example:"help plan" help:"Show the commands, or the flags of one command."`

@@ -3,6 +3,8 @@
 package cli
 
 import (
+	"strings"
+
 	"github.com/vitistack/provider-kea/internal/cli/explain"
 	"github.com/vitistack/provider-kea/internal/cli/plan"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -38,16 +40,25 @@ func (f *targetFlags) arguments() (out []string) {
 	return out
 }
 
+// complete makes the lease commands in a message ready to paste, also for a user who has only the kubectl plugin.
+func complete(message string, arguments []string) string {
+	message = kea.WithServerFlags(message, arguments)
+	if ProgramName() == PluginName {
+		return strings.ReplaceAll(message, "provider lease ", PluginName+" lease ")
+	}
+	return message
+}
+
 func completeAll(messages, arguments []string) {
 	for i, message := range messages {
-		messages[i] = kea.WithServerFlags(message, arguments)
+		messages[i] = complete(message, arguments)
 	}
 }
 
 func (f *targetFlags) completeDoctorCommands(all []findings.Finding) {
 	arguments := f.arguments()
 	for i := range all {
-		all[i].Message = kea.WithServerFlags(all[i].Message, arguments)
+		all[i].Message = complete(all[i].Message, arguments)
 		completeAll(all[i].Items, arguments)
 	}
 }
@@ -55,7 +66,7 @@ func (f *targetFlags) completeDoctorCommands(all []findings.Finding) {
 func (f *targetFlags) completePlanCommands(report *plan.Report) {
 	arguments := f.arguments()
 	for i := range report.Entries {
-		report.Entries[i].Message = kea.WithServerFlags(report.Entries[i].Message, arguments)
+		report.Entries[i].Message = complete(report.Entries[i].Message, arguments)
 		completeAll(report.Entries[i].Warnings, arguments)
 	}
 }
@@ -65,7 +76,7 @@ func (f *targetFlags) completeExplainCommands(report *explain.Report) {
 	for _, device := range report.Devices {
 		for _, answer := range device.Answers {
 			for i, r := range answer.Reservations {
-				answer.Reservations[i].Reason = kea.WithServerFlags(r.Reason, arguments)
+				answer.Reservations[i].Reason = complete(r.Reason, arguments)
 			}
 		}
 	}

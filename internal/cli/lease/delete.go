@@ -17,7 +17,7 @@ func (r Run) Delete(ctx context.Context, subjects []Subject) error {
 			r.Printer.failure(s, err)
 		}
 	}
-	return r.Printer.result()
+	return r.finish(ctx)
 }
 
 func (r Run) deleteOn(ctx context.Context, s Server, subjects []Subject) error {

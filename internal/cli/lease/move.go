@@ -53,7 +53,7 @@ func (r Run) Move(ctx context.Context, oldID uint32, prefix netip.Prefix) error 
 			r.Printer.failure(m.server, err)
 		}
 	}
-	return r.Printer.result()
+	return r.finish(ctx)
 }
 
 // checkJoin compares the arguments with a server's subnets.
@@ -79,7 +79,7 @@ func checkJoin(ctx context.Context, s Server, oldID uint32, prefix netip.Prefix)
 		j.newID = subnet.ID
 	}
 	if j.newID == 0 {
-		return join{}, objection{fmt.Errorf("there is no subnet %s: widen the remaining subnet first", prefix)}
+		return join{}, objection{fmt.Errorf("there is no subnet %s: widen the remaining subnet first, or correct the prefix", prefix)}
 	}
 	return j, nil
 }

@@ -64,7 +64,7 @@ func TestLeaseChangesDuringMove(t *testing.T) {
 	}{
 		"Renewed":      {[]leaseOption{renamed}, `^kea1: moved 10.70.1.1, .*"renewed".*\n$`},
 		"OtherClient":  {[]leaseOption{otherMAC, inNewSubnet}, `^$`},
-		"OtherAddress": {[]leaseOption{otherAddress, inNewSubnet}, `^kea1: moved 10.70.1.1,.*\nkea1: deleted 10.70.1.1,.*\n$`},
+		"OtherAddress": {[]leaseOption{otherAddress, inNewSubnet}, `^kea1: moved 10.70.1.1,.*\nkea1: deleted 10.70.1.1,.*, because the client has a newer lease\n$`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fx := newMoveFixture(t)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,6 +24,8 @@ const (
 	// workers is the number of concurrent commands. Kea runs one command at a time, so workers only hide
 	// the network's delay.
 	workers = 4
+	// leasesPerPage keeps each pause of Kea's DHCP service short.
+	leasesPerPage = 1000
 )
 
 // A mover carries out a join on one server.
@@ -45,7 +48,7 @@ func (m *mover) moveAll(ctx context.Context) error {
 		return err
 	}
 	if len(p.clients) == 0 && len(p.outside) == 0 {
-		m.run.Printer.line(m.server, fmt.Sprintf("no active lease has the subnet ID %d", m.join.oldID))
+		return m.printNothingToMove(ctx)
 	}
 	for _, l := range p.outside {
 		m.run.Printer.failure(m.server, fmt.Errorf("cannot move %s, which is outside %s: move the lease into the subnet that contains it, or delete the lease", l.Subject(), m.join.prefix))
@@ -65,6 +68,25 @@ func (m *mover) moveAll(ctx context.Context) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// printNothingToMove names a lease of the prefix that has a third subnet ID, because the user may have mistyped that ID.
+func (m *mover) printNothingToMove(ctx context.Context) error {
+	text := fmt.Sprintf("no active lease has the subnet ID %d", m.join.oldID)
+	isStranded := func(l kea.Lease) bool {
+		return l.SubnetID != m.join.newID && m.join.prefix.Contains(l.IPAddress) && isActive(l, time.Now())
+	}
+	for page, err := range m.server.Client.LeasePages(ctx, leasesPerPage) {
+		if err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(page.Leases, isStranded); i >= 0 {
+			text += fmt.Sprintf(", but the lease of %s has the subnet ID %d", page.Leases[i].Subject(), page.Leases[i].SubnetID)
+			break
+		}
+	}
+	m.run.Printer.line(m.server, text)
 	return nil
 }
 

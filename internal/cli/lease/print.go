@@ -31,8 +31,12 @@ type Printer struct {
 	writeErr error
 }
 
-func (p *Printer) lease(s Server, verb string, l kea.Lease) {
-	p.line(s, verb+" "+describe(l, time.Now()))
+func (p *Printer) step(s Server, verb string, st step) {
+	text := verb + " " + describe(st.lease, time.Now())
+	if st.reason != "" {
+		text += ", because " + st.reason
+	}
+	p.line(s, text)
 }
 
 func (p *Printer) line(s Server, text string) {

@@ -70,7 +70,7 @@ func (j join) stepsOfClient(leases []kea.Lease, now time.Time) []step {
 	for _, l := range leases {
 		switch {
 		case j.isNew(l) != j.isNew(newest):
-			deletions = append(deletions, step{action: actionDelete, lease: l})
+			deletions = append(deletions, step{action: actionDelete, lease: l, reason: "the client has a newer lease"})
 		case l.SubnetID == j.oldID:
 			moves = append(moves, step{action: actionMove, lease: l, subnetID: j.newID})
 		}

@@ -46,3 +46,12 @@ type Run struct {
 	DryRun  bool
 	Printer *Printer
 }
+
+// finish returns the outcome of the command.
+func (r Run) finish(ctx context.Context) error {
+	if err := r.Printer.result(); err != nil {
+		return err
+	}
+	r.printUnselectedPartners(ctx)
+	return r.Printer.result()
+}

@@ -21,18 +21,20 @@ type step struct {
 	lease  kea.Lease
 	// subnetID is the destination of a move.
 	subnetID uint32
+	// reason explains a change that the user has not named.
+	reason string
 }
 
 // apply makes and prints a change.
 func (r Run) apply(ctx context.Context, s Server, st step) error {
 	if r.DryRun {
-		r.Printer.lease(s, "would "+string(st.action), st.lease)
+		r.Printer.step(s, "would "+string(st.action), st)
 		return nil
 	}
 	if err := st.send(ctx, s.Client); err != nil {
 		return err
 	}
-	r.Printer.lease(s, pastTense[st.action], st.lease)
+	r.Printer.step(s, pastTense[st.action], st)
 	return nil
 }
 

@@ -17,7 +17,7 @@ const minColumns = 20
 const hyphenMask = "\uFDD0"
 
 // commandStart matches the start of a shell command inside a message, but not a sentence about the program.
-var commandStart = regexp.MustCompile(`\b(curl -|provider lease delete |kubectl (-|annotate |apply |delete |get |patch ))`)
+var commandStart = regexp.MustCompile(`\b(curl -|(provider|kubectl kea) lease delete |kubectl (-|annotate |apply |delete |get |patch ))`)
 
 // wrap splits a text at spaces. A word that exceeds the columns stays whole. Nothing marks the end of
 // a shell command inside a message, so the command and the rest of the text stay on one line.

@@ -139,7 +139,7 @@ func identifiersOf(l kea.Lease) (out []string) {
 // so it treats the address as taken.
 func Stranded(l kea.Lease) string {
 	return fmt.Sprintf("the device's own lease of %s has the former subnet-id %d, so Kea withholds the address until that lease ends: "+
-		"keep the subnet IDs stable, and %s", l.IPAddress, l.SubnetID, LeaseRemedy(l.IPAddress))
+		"if that subnet has been deleted, move all its leases with provider lease move; otherwise, %s", l.IPAddress, l.SubnetID, LeaseRemedy(l.IPAddress))
 }
 
 // LeaseRemedy ends a message with the command that deletes the lease of an address.

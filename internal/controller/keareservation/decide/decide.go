@@ -317,7 +317,7 @@ func (s *situation) conflictRemedy(server serverViews, holder *kea.Reservation) 
 		return "choose " + n.AnotherAddress + "; " + s.orphanRemedy(server, holder)
 	}
 	if s.desired.SharedAddress {
-		return s.sharingRemedy(holder)
+		return s.sharingRemedy(server, holder)
 	}
 	if AllowsSharing(server.primary.Settings) && !IsHeld(holder) {
 		if s.desired.Family == kea.DHCPv6 {

@@ -84,9 +84,9 @@ func sharesWith(holder kea.Reservation, v View, desired Desired, owner ownership
 }
 
 // sharingRemedy names what is missing for sharing an address with another host.
-func (s *situation) sharingRemedy(holder *kea.Reservation) string {
+func (s *situation) sharingRemedy(server serverViews, holder *kea.Reservation) string {
 	const otherwise = ", or choose another spec.forProvider.ipAddress"
-	for _, v := range s.allViews {
+	for _, v := range slices.Concat([]View{*server.primary}, s.allViews) { // The server of the conflict comes first.
 		switch {
 		case v.Settings.Configuration == nil:
 			return fmt.Sprintf("sharedAddress needs ip-reservations-unique: false, and the provider cannot read the configuration of server %s: "+

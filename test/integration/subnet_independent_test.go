@@ -63,7 +63,9 @@ func TestAppendedIndependentServer(t *testing.T) {
 	fx.awaitConditions(n, isReady, isSynced, isLeftOut)
 	second.Restart(t)
 	fx.kea.Kill()
+	fx.awaitConditions(fx.newConfigRef(), isUnhealthy("server kea1 is Down"))
 	fx.awaitServingCount("1/2")
+	fx.awaitRequestedReconcile(n) // The outage of a server enqueues no resource.
 	fx.awaitConditions(n, condition{Type: isReady.Type, Status: corev1.ConditionTrue, Message: "server kea1 cannot be reached"})
 	fx.kea.Start(t)
 	awaitLeaseIn(t, fx.relay, macOf(1), "10.64.3.1")

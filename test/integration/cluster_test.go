@@ -128,6 +128,9 @@ func (c *cluster) startProvider(flags ...string) {
 	}
 	c.provider = p
 	c.t.Cleanup(func() {
+		if c.t.Failed() {
+			c.t.Logf("the provider's requests to the API server:\n%s", p.describeAPIRequests())
+		}
 		p.stop()
 		if c.t.Failed() {
 			c.t.Logf("the provider's log ends:\n%s", tail(p.getLog(), 40))

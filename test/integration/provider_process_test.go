@@ -179,6 +179,24 @@ func (p *provider) getCommandCounts(ctx context.Context, config string) (map[str
 	return out, nil
 }
 
+// describeAPIRequests returns the provider's request counts by status code. client-go repeats a refused or stale watch
+// without logging it, so only these counts tell such a loop from a request that has no answer.
+func (p *provider) describeAPIRequests() string {
+	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
+	defer cancel()
+	text, err := p.getMetrics(ctx)
+	if err != nil {
+		return "unknown: " + err.Error()
+	}
+	var counts strings.Builder
+	for line := range strings.Lines(text) {
+		if strings.HasPrefix(line, "rest_client_requests_total") {
+			counts.WriteString(line)
+		}
+	}
+	return counts.String()
+}
+
 // httpGet returns the body at a URL. Any status except 200 is an error.
 func httpGet(ctx context.Context, url string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)

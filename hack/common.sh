@@ -65,6 +65,15 @@ unlock() {
 
 need_go() { command -v go >/dev/null || die "Go is not on the PATH: install Go, which is needed to build the programs"; }
 
+# required_version FOLDER MODULE: prints the version of MODULE that FOLDER/go.mod requires. Unlike go list -m,
+# go mod edit needs no network.
+required_version() {
+  need_go
+  go mod edit -json "$1/go.mod" |
+    awk -F '"' -v module="$2" '$2 == "Path" {path = $4} $2 == "Version" && path == module {print $4}' |
+    grep . || die "cannot read the version of $2 from $1/go.mod"
+}
+
 # go_build FOLDER MODULE LDFLAGS PACKAGE...: builds the packages from the module directory MODULE
 # into FOLDER. It uses one go command and the flags of `make build`, so that shared dependencies are
 # compiled only once.

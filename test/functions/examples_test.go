@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package functions renders the compositions in examples/composition with Crossplane, and validates every
-// example against its schema. It renders with the functions in the subdirectories, which the end-to-end
+// example against its schema. It renders with the released functions in go.mod, which the end-to-end
 // tests also install. It also tests the Helm chart, and the health checks for Argo CD.
 //
 // `make examples` runs it. After an intended change to the rendered output, `go test -run TestRender
@@ -120,11 +120,12 @@ func TestValidate(t *testing.T) {
 		composition + "/network-xrd.yaml",
 		composition + "/dual-stack-xrd.yaml",
 		composition + "/rack-xrd.yaml",
-		"function-patch-and-transform/package/input",
-		strings.TrimSpace(run(t, "function-go-templating/source")) + "/package/input",
 		strings.TrimSpace(run(t, "../../hack/crossplane", "crds")),
 		"../../internal/composition/vitistack/testdata/networkconfigurations.yaml",
 		"../../internal/composition/vitistack/testdata/networknamespaces-v0.8.70.yaml",
+	}
+	for functionInput := range strings.Lines(run(t, "go", "list", "-f", "{{.Dir}}/package/input", "tool")) {
+		schemas = append(schemas, strings.TrimSpace(functionInput))
 	}
 	files, err := filepath.Glob(examples + "/*.yaml") // make test-integrations checks examples/integrations.
 	if err != nil {

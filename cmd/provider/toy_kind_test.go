@@ -105,7 +105,7 @@ func toyHosts(set *servers.Set) (out []kea.Reservation) {
 func (k toyKind) Marked(_ context.Context, set *servers.Set) (out []lifecycle.Marked, _ error) {
 	for _, h := range toyHosts(set) {
 		if owner, _ := ownership.OwnerOf(&h); owner.Kind == toyInfo.Name {
-			out = append(out, lifecycle.Marked{Object: lifecycle.Object{SubnetID: h.SubnetID, Device: h.Identifier}, Owner: owner})
+			out = append(out, lifecycle.Marked{SubnetID: h.SubnetID, Device: h.Identifier, Owner: owner})
 		}
 	}
 	return out, nil

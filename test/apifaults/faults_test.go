@@ -37,7 +37,7 @@ var faults = []fault{
 		name: "conflict",
 		what: "Another client changes the resource just before the write.",
 		answer: func(fx *fixture, w write) error {
-			edit(fx, w.name, func(mg resource.Managed) {
+			fx.edit(w.name, func(mg resource.Managed) {
 				meta.AddAnnotations(mg, map[string]string{"touched": time.Now().String()})
 			})
 			return w.do()

@@ -59,12 +59,12 @@ func TestWritesWhileUnavailable(t *testing.T) {
 			reason: "An error that the status already reports is not written again.",
 			act: func(fx *fixture) {
 				makeUnavailable(fx.keas...)
-				edit(fx, "a", hostname(new("b")))
+				fx.edit("a", hostname(new("b")))
 				fx.advance(time.Minute)
 				fx.writes = nil
 				fx.advance(5 * time.Minute)
 				fx.counting = false
-				edit(fx, "a", hostname(nil))
+				fx.edit("a", hostname(nil))
 				restartAndClearFaults(fx.keas...)
 			},
 		},
@@ -127,7 +127,7 @@ func TestAbandon(t *testing.T) {
 				if c.Reason != xpv2.ReasonReconcileError || !strings.Contains(c.Message, tc.message) {
 					t.Fatalf("Synced is %s %q, want an error that contains %q", c.Reason, c.Message, tc.message)
 				}
-				edit(fx, "a", func(mg resource.Managed) {
+				fx.edit("a", func(mg resource.Managed) {
 					meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAbandon: "kea2"})
 				})
 				fx.advance(time.Minute)

@@ -73,7 +73,7 @@ func TestSuccessorWithoutFinalizer(t *testing.T) {
 func TestAbandonDuringBlockedRenameDeletesNothing(t *testing.T) {
 	duringBlockedRename(t, func(t *testing.T, fx *fixture) {
 		before := fx.kind.owned(fx, 0)
-		edit(fx, "a", func(mg resource.Managed) {
+		fx.edit("a", func(mg resource.Managed) {
 			meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAbandon: "kea2"})
 		})
 		fx.advance(time.Minute)

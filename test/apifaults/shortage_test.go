@@ -57,7 +57,7 @@ func TestWritesDuringShortage(t *testing.T) {
 		fx.keas[0].DropReservation(kea.TargetMemory, other)
 		expect("another change of the counts", 0, "(3 reserved, 0 leased")
 
-		edit(fx, "a", allocate("10.123.0.90"))
+		fx.edit("a", allocate("10.123.0.90"))
 		expect("a change of the range", 1, "(3 reserved, 1 leased")
 	})
 }

@@ -30,7 +30,7 @@ func settle(fx *fixture) { fx.advance(10 * time.Second) }
 
 // update returns a step that changes resource "a".
 func update[T resource.Managed](change func(T)) func(*fixture) {
-	return func(fx *fixture) { edit(fx, "a", change) }
+	return func(fx *fixture) { fx.edit("a", change) }
 }
 
 func deleteA(fx *fixture) { fx.delete("a") }

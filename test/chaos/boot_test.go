@@ -76,7 +76,7 @@ func (p *planner) boots(of shape) {
 	for at := of.start; at < of.length; at += p.about(of.boot) {
 		device++
 		name := strconv.Itoa(device)
-		p.add(at, "boot", pick(p, configs), name)
+		p.add(at, "boot", p.pick(configs), name)
 		later := []string{"register", "reboot", "reboot"}
 		p.rand.Shuffle(len(later), func(i, j int) { later[i], later[j] = later[j], later[i] })
 		next := at

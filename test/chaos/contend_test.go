@@ -26,7 +26,7 @@ func (p *planner) contend(at time.Duration, owner string) {
 	if r := p.fleet.reservations[owner]; r != nil && !r.contended {
 		r.contended = true
 		device := p.next()
-		p.add(at, "contend", fmt.Sprintf("%s/vm%d", pick(p, namespaces), device), strconv.Itoa(device), owner)
+		p.add(at, "contend", fmt.Sprintf("%s/vm%d", p.pick(namespaces), device), strconv.Itoa(device), owner)
 	}
 }
 

@@ -155,7 +155,7 @@ func (fx *fixture) setDevices(args []string) error {
 	if m.devices, err = parseNumbers(args[1]); err != nil {
 		return err
 	}
-	return edit(fx, &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}, func(nc *vitistack.NetworkConfiguration) {
+	return fx.edit(&vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}, func(nc *vitistack.NetworkConfiguration) {
 		nc.Spec.NetworkInterfaces = interfaces(m.devices)
 	})
 }
@@ -164,7 +164,7 @@ func (fx *fixture) setDevices(args []string) error {
 func (fx *fixture) move(args []string) error {
 	fx.fleet.configs[args[0]] = args[1]
 	nn := &crds.NetworkNamespace{ObjectMeta: meta(args[0] + "/net")}
-	return edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = providerConfigAnnotations(args[1]) })
+	return fx.edit(nn, func(nn *crds.NetworkNamespace) { nn.Annotations = providerConfigAnnotations(args[1]) })
 }
 
 // createReservation implements "reserve NAME CONFIG IDENTITY ADDRESS". It creates a KeaReservation.
@@ -263,7 +263,7 @@ func (fx *fixture) createObject(o client.Object) error {
 }
 
 // edit changes an object, and retries after a conflict.
-func edit[T client.Object](fx *fixture, o T, change func(T)) error {
+func (fx *fixture) edit[T client.Object](o T, change func(T)) error {
 	return fx.try(func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return err

@@ -118,7 +118,7 @@ func (p *planner) within(d time.Duration) time.Duration {
 	return time.Duration(p.rand.Int64N(int64(d)))
 }
 
-func pick[T any](p *planner, from []T) T { return from[p.rand.IntN(len(from))] }
+func (p *planner) pick[T any](from []T) T { return from[p.rand.IntN(len(from))] }
 
 // change adds a random step of a user or an administrator.
 func (p *planner) change(at time.Duration, of shape) {
@@ -126,7 +126,7 @@ func (p *planner) change(at time.Duration, of shape) {
 		p.create(at)
 		return
 	}
-	name := pick(p, p.names)
+	name := p.pick(p.names)
 	switch n := p.rand.IntN(20); {
 	case n < 5:
 		p.create(at)
@@ -135,7 +135,7 @@ func (p *planner) change(at time.Duration, of shape) {
 	case n < 13:
 		p.disturb(at, name)
 	case n < 14 && of.moves:
-		p.move(at, pick(p, namespaces))
+		p.move(at, p.pick(namespaces))
 	case n < 17 && of.contends && p.fleet.reservations[name] != nil:
 		p.contend(at, name)
 	default:
@@ -145,10 +145,10 @@ func (p *planner) change(at time.Duration, of shape) {
 
 func (p *planner) create(at time.Duration) {
 	p.number++
-	name := fmt.Sprintf("%s/vm%d", pick(p, namespaces), p.number)
+	name := fmt.Sprintf("%s/vm%d", p.pick(namespaces), p.number)
 	switch roll := p.rand.IntN(9); {
 	case roll < 2:
-		r := &reserved{config: pick(p, configs), id: identity{pick(p, identifierTypes), p.number}}
+		r := &reserved{config: p.pick(configs), id: identity{p.pick(identifierTypes), p.number}}
 		p.add(at, "reserve", name, r.config, r.id.String(), p.addresses(r.family))
 		p.fleet.reservations[name] = r
 	case roll < 4:
@@ -164,7 +164,7 @@ func (p *planner) create(at time.Duration) {
 // reserve6 adds a KeaReservation6. If leases contain its type of identifier, the resource waits for
 // a lease with a probability of 50%.
 func (p *planner) reserve6(at time.Duration, name string) *reserved {
-	r := &reserved{family: kea.DHCPv6, config: pick(p, configs6), id: identity{pick(p, identifierTypes6), p.number}}
+	r := &reserved{family: kea.DHCPv6, config: p.pick(configs6), id: identity{p.pick(identifierTypes6), p.number}}
 	addresses := p.addresses(r.family)
 	if r.id.by.InLeases() && p.rand.IntN(2) == 0 {
 		addresses = fromLease
@@ -201,7 +201,7 @@ func (p *planner) devices(at time.Duration, n int) []int {
 		}
 		p.number++
 		out = append(out, p.number)
-		id := identity{pick(p, []kea.IdentifierType{kea.TypeHWAddress, kea.TypeHWAddress, kea.TypeDUID}), p.number}
+		id := identity{p.pick([]kea.IdentifierType{kea.TypeHWAddress, kea.TypeHWAddress, kea.TypeDUID}), p.number}
 		p.lease(at, "lease", id)
 		p.lease(at, "lease6", id)
 	}
@@ -234,13 +234,13 @@ func (p *planner) disturb(at time.Duration, name string) {
 		servers = serversOf[r.config]
 		id = r.id
 	}
-	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, servers), id.String())
+	p.add(at, p.pick([]string{"remove", "rename"}), p.pick(servers), id.String())
 }
 
 // move adds a step that moves the machines of a namespace to other servers.
 func (p *planner) move(at time.Duration, namespace string) {
 	from := p.fleet.configs[namespace]
-	to := pick(p, slices.DeleteFunc(slices.Clone(configs), func(c string) bool { return c == from }))
+	to := p.pick(slices.DeleteFunc(slices.Clone(configs), func(c string) bool { return c == from }))
 	p.fleet.configs[namespace] = to
 	p.add(at, "move", namespace, to)
 }
@@ -290,7 +290,7 @@ func allFaults() []fault {
 func (p *planner) faults(of shape) {
 	until := map[string]time.Duration{}
 	for at := of.start + time.Second; at < of.length; at += p.about(of.fault) {
-		f := pick(p, of.faults)
+		f := p.pick(of.faults)
 		if until[f.on] > at {
 			continue
 		}

@@ -69,15 +69,15 @@ func (p *rangePlanner) open(at time.Duration, of addressRange) {
 
 // change adds a random step. The steps keep the demand for addresses close to a range's size.
 func (p *rangePlanner) change(at time.Duration) {
-	r := pick(p.planner, p.ranges)
+	r := p.pick(p.ranges)
 	switch roll := p.rand.IntN(20); {
 	case roll < 2 && len(p.ranges) < maxRanges:
-		p.open(at, addressRange{pick(p.planner, configs), poolFirst + len(p.ranges)*rangeSize})
+		p.open(at, addressRange{p.pick(configs), poolFirst + len(p.ranges)*rangeSize})
 	case roll < 4 && len(r.leased) > 0:
 		p.add(at, "vacate", r.config, strconv.Itoa(r.leased[0]))
 		r.leased = r.leased[1:]
 	case roll < 6 && len(r.resources) > 0:
-		p.add(at, "remove", pick(p.planner, serversOf[r.config]), pick(p.planner, r.resources).id.String())
+		p.add(at, "remove", p.pick(serversOf[r.config]), p.pick(r.resources).id.String())
 	case roll < 12 && len(r.resources) > 0:
 		i := p.rand.IntN(len(r.resources))
 		p.add(at, "delete", r.resources[i].name)
@@ -103,5 +103,5 @@ func (p *rangePlanner) addResource(r *plannedRange, id identity) string {
 
 func (p *rangePlanner) nextIdentity() identity {
 	p.device++
-	return identity{pick(p.planner, identifierTypes), p.device}
+	return identity{p.pick(identifierTypes), p.device}
 }

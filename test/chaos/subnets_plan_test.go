@@ -50,22 +50,22 @@ func (p *subnetPlanner) change(at time.Duration) {
 	servers := byFamily(n, serversOf, servers6Of)[p.live[i].config]
 	switch roll := p.rand.IntN(20); {
 	case roll < 3:
-		p.create(at, p.nextInFamilyOf(n), pick(p.planner, byFamily(n, configs, configs6)))
+		p.create(at, p.nextInFamilyOf(n), p.pick(byFamily(n, configs, configs6)))
 	case roll < 7 && !n.isHandMade():
 		p.addFor(at, "subnet-delete", n)
 		p.live = slices.Delete(p.live, i, i+1)
 	case roll < 9 && !n.isHandMade():
-		p.addFor(at, "subnet-remove", n, pick(p.planner, servers))
+		p.addFor(at, "subnet-remove", n, p.pick(servers))
 	case roll < 11:
 		p.addFor(at, "subnet-edit", n, strconv.Itoa(p.rand.IntN(revisions)))
 	case roll < 13:
-		p.addFor(at, "subnet-drift", n, pick(p.planner, servers))
+		p.addFor(at, "subnet-drift", n, p.pick(servers))
 	case roll < 16:
 		p.addFor(at, "subnet-refuse", n)
 	case roll < 19:
 		p.addFor(at, "subnet-rename", n, fmt.Sprintf("net%d", p.next()))
 	default:
-		p.addFor(at, pick(p.planner, []string{"subnet-machine", "subnet-reserve"}), n, strconv.Itoa(p.next()))
+		p.addFor(at, p.pick([]string{"subnet-machine", "subnet-reserve"}), n, strconv.Itoa(p.next()))
 	}
 }
 

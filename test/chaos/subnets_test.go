@@ -250,13 +250,13 @@ func (fx *fixture) editSubnet(s *managedSubnet, args []string) (err error) {
 // correctSubnet writes a spec that Kea accepts.
 func (fx *fixture) correctSubnet(s *managedSubnet) error {
 	s.refused = false
-	return edit(fx, s.resource(), s.setParameters)
+	return fx.edit(s.resource(), s.setParameters)
 }
 
 // breakSubnet implements "subnet-refuse NETWORK". It adds an option that Kea refuses. It skips a
 // KeaSubnet that is not Ready yet, because such a KeaSubnet has no last good state.
 func (fx *fixture) breakSubnet(s *managedSubnet, _ []string) error {
-	return edit(fx, s.resource(), func(mg resource.ModernManaged) {
+	return fx.edit(s.resource(), func(mg resource.ModernManaged) {
 		if mg.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue {
 			s.refused = true
 		}

@@ -69,12 +69,12 @@ func (w *world) metrics(t *testing.T) map[string]float64 {
 	out := map[string]float64{}
 	for s := bufio.NewScanner(strings.NewReader(text)); s.Scan(); {
 		var value float64
-		at := strings.LastIndexByte(s.Text(), ' ')
-		if strings.HasPrefix(s.Text(), "#") || at < 0 {
+		series, sample, found := strings.CutLast(s.Text(), " ")
+		if strings.HasPrefix(series, "#") || !found {
 			continue
 		}
-		if _, err := fmt.Sscan(s.Text()[at+1:], &value); err == nil {
-			out[s.Text()[:at]] = value
+		if _, err := fmt.Sscan(sample, &value); err == nil {
+			out[series] = value
 		}
 	}
 	return out

@@ -95,9 +95,9 @@ func TestAcceptedProviders(t *testing.T) {
 	expectEqual(t, "the number of writes to Kea", s.countHostWritesInKeaLog(), writes)
 
 	// An edit to an unknown value needs confirmation too. Static addresses and the deletion of a machine do not.
-	updateObject(s.fixture, machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "dc-east" })
+	s.updateObject(machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "dc-east" })
 	s.awaitEvent("vm1", "RemovalsHeld", `spec.provider "dc-east" is not in --accepted-providers`)
-	updateObject(s.fixture, machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = vitistack.ProviderStatic })
+	s.updateObject(machines[1], func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = vitistack.ProviderStatic })
 	s.awaitNoHost(macOf(1))
 	restart("--accepted-providers=", 0)
 	s.awaitHeldMachines(machineCount)

@@ -125,13 +125,13 @@ func testKeaRestartsEmpty(t *testing.T, c *cluster) {
 	fx.awaitDistinctAddresses(old[:2]...)
 	fx.awaitConditions(statusOnly, isReady, isSynced)
 	expectEqual(t, "spec.forProvider.ipAddress without LateInitialize", statusOnly.Spec.ForProvider.IPAddress, "")
-	updateObject(fx, isPausedLater, pauseReservation)
+	fx.updateObject(isPausedLater, pauseReservation)
 	fx.awaitConditions(isPausedLater, isPaused)
 
 	c.provider.kill()
 	fx.kea.Restart(t)
 	// The subnet returns only after the reservations have reported that it is missing.
-	updateObject(fx, network, func(n *v1alpha1.KeaSubnet) {
+	fx.updateObject(network, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.Pools[0].Last = "10.64.3.13"
 		n.SetManagementPolicies(observeOnly)
 	})
@@ -139,7 +139,7 @@ func testKeaRestartsEmpty(t *testing.T, c *cluster) {
 	c.startProvider()
 	fx.awaitConditions(newcomer, syncedButNotReady(v1alpha1.ReasonSubnetNotFound, "")...)
 	fx.awaitRequestedReconciles(statusOnly)
-	updateObject(fx, network, func(n *v1alpha1.KeaSubnet) {
+	fx.updateObject(network, func(n *v1alpha1.KeaSubnet) {
 		n.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
 	})
 	fx.awaitAddress(newcomer, "10.64.3.13")
@@ -200,7 +200,7 @@ func testKilledAfterAdd(t *testing.T, c *cluster) {
 func watchAddresses(fx *fixture) (stop func()) {
 	fx.t.Helper()
 	published := map[string]string{}
-	end := watchViolations(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+	end := fx.watchViolations(&v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
 		before := published[r.Name]
 		now := r.Status.AtProvider.IPAddress
 		published[r.Name] = now

@@ -133,7 +133,7 @@ func TestAllocationWithoutUsablePool(t *testing.T) {
 	}
 	expectEqual(t, "the number of writes to Kea", fx.countHostWrites(), 0)
 
-	updateObject(fx, outOfPool, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(outOfPool, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{First: "10.124.0.100", Last: "10.124.0.201"}
 	})
 	fx.awaitAddress(outOfPool, "10.124.0.201")
@@ -182,7 +182,7 @@ func TestAllocationInKeaSubnet(t *testing.T) {
 
 	second := fx.createAllocatingReservation(2, allocateFromPools, inSubnet("10.64.3.0/24"))
 	fx.awaitConditions(second, syncedButNotReady(v1alpha1.ReasonNoFreeAddress, "the pools of 10.64.3.0/24")...)
-	updateObject(fx, network, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[0].Last = "10.64.3.3" })
+	fx.updateObject(network, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[0].Last = "10.64.3.3" })
 	fx.awaitAddress(second, "10.64.3.3")
 }
 

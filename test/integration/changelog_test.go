@@ -65,7 +65,7 @@ func TestChangeLog(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	r := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
-	updateObject(fx, r, withAddress("10.123.0.51"))
+	fx.updateObject(r, withAddress("10.123.0.51"))
 	fx.awaitConditions(r, isReady, isSynced)
 	fx.kea.Restart(t)
 	fx.awaitHost(mac, "10.123.0.51")

@@ -60,9 +60,9 @@ func TestSecrets(t *testing.T) {
 	fx.kea.Start(t)
 	fails(v1alpha1.ReasonUnreachable, "signed by an unknown CA")
 	certificate := second.IssueSecret(t)
-	updateObject(fx, clientSecret, func(o *corev1.Secret) { o.StringData = certificate })
+	fx.updateObject(clientSecret, func(o *corev1.Secret) { o.StringData = certificate })
 	fails(v1alpha1.ReasonUnauthorized, "check username and password")
-	updateObject(fx, loginSecret, func(o *corev1.Secret) { o.StringData = login(after) })
+	fx.updateObject(loginSecret, func(o *corev1.Secret) { o.StringData = login(after) })
 	fx.awaitConditions(config, isReady)
 	fx.createReadyReservation(fx.newNumberedReservation(12))
 

@@ -46,7 +46,7 @@ func TestDenyingClasses(t *testing.T) {
 			t.Errorf("want no offer in the class %s, got %v", class, err)
 		}
 
-		updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.ClientClasses = []string{} })
+		s.updateObject(r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.ClientClasses = []string{} })
 		s.awaitConditions(r, isReady)
 		expectEqual(t, "the leased address", awaitLease(t, s.relay, macOf(n)), address)
 	}
@@ -74,7 +74,7 @@ func TestDenyingClassWithoutAddress(t *testing.T) {
 	s.awaitConditions(r, isReadyButBlocked("DROP"), isSynced)
 	s.awaitReservationsIdle(r)
 
-	updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.ClientClasses = []string{} })
+	s.updateObject(r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.ClientClasses = []string{} })
 	s.awaitConditions(r, isNotReady(v1alpha1.ReasonAwaitingLease, ""))
 	s.awaitAddress(r, awaitLease(t, s.relay, macOf(1)))
 }

@@ -54,7 +54,7 @@ func testCertificateExpires(t *testing.T, env *environment, p *prometheusServer,
 		ca.IssueFiles(t, serverFiles)
 		fx.kea.Restart(t)
 	} else {
-		updateObject(fx, secret, func(o *corev1.Secret) { o.StringData = ca.IssueSecret(t) })
+		fx.updateObject(secret, func(o *corev1.Secret) { o.StringData = ca.IssueSecret(t) })
 	}
 	fx.awaitConditions(pc, isReady, isHealthy)
 	p.awaitData(t, `provider_kea_server_healthy{config=%q} unless on () ALERTS{config=%[1]q,alertname!="KeaCommandsFail"}`, fx.namespace)

@@ -497,11 +497,11 @@ func misconfigure(mistake func(*failingSite, *v1alpha1.ProviderConfigSpec)) func
 		pc := s.newConfigRef()
 		s.awaitConditions(pc, isReady)
 		correct := pc.Spec.DeepCopy()
-		updateObject(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { mistake(s, pc.GetSpec()) })
+		s.updateObject(pc, func(pc *v1alpha1.ClusterProviderConfig) { mistake(s, pc.GetSpec()) })
 		s.awaitServingCount("0/1")
 		s.subject = s.createReservation(2, reservationParams{IPAddress: addressOf(51)})
 		s.boot = s.newBootCheck(2, addressOf(51))
-		return func() { updateObject(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec = *correct }) }
+		return func() { s.updateObject(pc, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec = *correct }) }
 	}
 }
 
@@ -536,7 +536,7 @@ func referToWrongKind(s *failingSite) func() {
 	s.boot = s.newBootCheck(2, addressOf(2))
 	s.configLabel = ""
 	return func() {
-		updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) {
+		s.updateObject(r, func(r *v1alpha1.KeaReservation) {
 			r.Spec.ProviderConfigReference.Kind = v1alpha1.ClusterProviderConfigKind
 		})
 	}
@@ -555,6 +555,6 @@ func mistypeMAC(s *failingSite) func() {
 		return s.newBootCheck(2, first)()
 	}
 	return func() {
-		updateObject(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces[0].MacAddress = macOf(2) })
+		s.updateObject(nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces[0].MacAddress = macOf(2) })
 	}
 }

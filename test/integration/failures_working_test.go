@@ -183,7 +183,7 @@ func takePortOnOtherInterface(s *failingSite, _ *prometheusServer) {
 func generateSubnet(s *failingSite, _ *prometheusServer) {
 	t := s.t.(*testing.T)
 	nn := s.createNetworkNamespace("10.125.0.0/24")
-	updateObject(s.fixture, nn, func(nn *crds.NetworkNamespace) {
+	s.updateObject(nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged
 	})
 	var all v1alpha1.KeaSubnetList

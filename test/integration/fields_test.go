@@ -42,14 +42,14 @@ func TestFields(t *testing.T) {
 	expectEqual(t, "how Kea differs", r.GetCondition(xpv2.TypeReady).Message, "")
 	fx.awaitReservationsIdle(r)
 
-	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider = reservationParams{Subnet: subnet, HWAddress: mac, IPAddress: "10.123.0.60", Hostname: new(""), ClientClasses: []string{}}
 	})
 	fx.awaitConditions(r, isReady, isSynced)
 	expectEqual(t, "what Kea has", fieldsOf(fx.getHost(mac)), "|||||222=CAFE")
 
 	// A refused option is reported although the address stays reserved.
-	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "dns-servers", Data: "10.0.0.2"}}
 	})
 	fx.awaitConditions(r, condition{

@@ -166,12 +166,12 @@ func TestFileWarningOutlivesProvider(t *testing.T) {
 
 	c.provider.stop()
 	config := fx.newConfigRef()
-	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Timeout.Duration *= 2 })
+	fx.updateObject(config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Timeout.Duration *= 2 })
 	c.startProvider()
 	fx.awaitConditions(config, isReady) // The new generation shows that the new process has written the status.
 	awaitFileWarnings(fx, 1)
 
-	updateObject(fx, config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	fx.updateObject(config, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
 	awaitFileWarnings(fx, 0)
 }
 

@@ -73,7 +73,7 @@ func (fx *fixture) awaitSubnetIdle(n *v1alpha1.KeaSubnet) {
 func (fx *fixture) awaitRequestedReconcile(r lifecycle.Resource) {
 	fx.t.Helper()
 	var token string
-	updateObject(fx, r, func(r lifecycle.Resource) {
+	fx.updateObject(r, func(r lifecycle.Resource) {
 		token = r.GetResourceVersion()
 		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconcileRequestedAt: token})
 	})
@@ -92,7 +92,7 @@ func (fx *fixture) awaitRequestedReconciles(rs ...*v1alpha1.KeaReservation) {
 	fx.t.Helper()
 	const requested = meta.AnnotationKeyReconcileRequestedAt
 	for _, r := range rs {
-		updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+		fx.updateObject(r, func(r *v1alpha1.KeaReservation) {
 			metav1.SetMetaDataAnnotation(&r.ObjectMeta, requested, r.ResourceVersion)
 		})
 	}

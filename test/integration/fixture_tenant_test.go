@@ -30,7 +30,7 @@ func (fx *fixture) newAccessEntry(subnets ...string) v1alpha1.Access {
 // updateAccess replaces spec.access of the fixture's provider configuration.
 func (fx *fixture) updateAccess(entries ...v1alpha1.Access) {
 	fx.t.Helper()
-	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Access = entries })
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Access = entries })
 }
 
 // createTenant creates an account in the shared cluster that has the rights of crossplane-edit on the provider's

@@ -27,7 +27,7 @@ import (
 func updateGateway(fx *fixture, nn *crds.NetworkNamespace, gateway string) {
 	fx.t.Helper()
 	const data = `{"networkProvisioning":{"value":{"provider":"manual","manual":{"ipv4CIDR":%q,"ipv4Gateway":%q}}}}`
-	updateObject(fx, nn, func(nn *crds.NetworkNamespace) {
+	fx.updateObject(nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations["vitistack.io/conversion-data-v1alpha3"] = fmt.Sprintf(data, nn.Status.IPv4Prefix, gateway)
 		nn.Annotations["kea.crossplane.io/subnet"] = "managed"
 	})
@@ -108,7 +108,7 @@ func TestGatewayOnlyInV1alpha2(t *testing.T) {
 	if err := yaml.Unmarshal(manifest, &released); err != nil {
 		t.Fatal(err)
 	}
-	updateObject(fx, &extv1.CustomResourceDefinition{ObjectMeta: released.ObjectMeta}, func(crd *extv1.CustomResourceDefinition) {
+	fx.updateObject(&extv1.CustomResourceDefinition{ObjectMeta: released.ObjectMeta}, func(crd *extv1.CustomResourceDefinition) {
 		crd.Spec.Versions = released.Spec.Versions
 	})
 

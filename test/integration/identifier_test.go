@@ -85,7 +85,7 @@ func TestIdentifiersThatKeaDoesNotUse(t *testing.T) {
 
 	r := fx.createReservationByIdentifier("client", v1alpha1.IdentifierTypeClientID, "01:bb", reservationParams{})
 	fx.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonNoLeaseToPin, "match-client-id is false")...)
-	updateObject(fx, r, withAddress(addressOf(11)))
+	fx.updateObject(r, withAddress(addressOf(11)))
 	fx.awaitAddress(r, addressOf(11))
 	expectEqual(t, "the lease", awaitLease(t, relay, mac, testenv.DHCPOption{Code: optionClientID, Data: []byte{1, 0xbb}}), addressOf(11))
 	fx.awaitSnapshots(2)

@@ -16,7 +16,7 @@ func TestWiderSubnet(t *testing.T) {
 	r := fx.createReadyReservation(fx.newStaticReservation("vm01", "10.123.0.50"))
 	fx.updateKeaConfig(func(dhcp4 jsonObject) { dhcp4["subnet4"] = []any{jsonObject{"id": 1, "subnet": "10.123.0.0/23"}} })
 	fx.awaitHost(mac, "10.123.0.50")
-	updateObject(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = "10.123.0.0/23" })
+	fx.updateObject(r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = "10.123.0.0/23" })
 	fx.awaitConditions(r, isReady, isSynced)
 	fx.awaitHost(mac, "10.123.0.50")
 }

@@ -53,13 +53,13 @@ func TestLateSubnets(t *testing.T) {
 // that lacked its address.
 func removeSubnetsTemporarily(fx *fixture, r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) (absent time.Duration, lost []string) {
 	fx.t.Helper()
-	lostReservations := watchViolations(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+	lostReservations := fx.watchViolations(&v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
 		if at := r.Status.AtProvider; at.IPAddress == "" || at.Subnet == "" || at.SubnetID == nil {
 			return fmt.Errorf("status.atProvider has %q in %q: %s", at.IPAddress, at.Subnet, formatConditions(r))
 		}
 		return nil
 	})
-	lostMachines := watchViolations(fx, &vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
+	lostMachines := fx.watchViolations(&vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
 		interfaces := nc.Status.NetworkInterfaces
 		showsAddress := len(interfaces) == 1 && slices.Equal(interfaces[0].IPv4Addresses, []string{"10.123.0.110"})
 		if !showsAddress || nc.Status.Phase == vitistack.PhaseError {

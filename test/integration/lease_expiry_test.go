@@ -25,7 +25,7 @@ func TestRenewedExpiryNeedsNoSnapshot(t *testing.T) {
 	runForEachFamily(t, func(t *testing.T, family kea.Family) {
 		n := c.newTestNetwork(t, family)
 		config := n.newConfigRef()
-		updateObject(n.fixture, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.SnapshotInterval.Duration = time.Hour })
+		n.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.SnapshotInterval.Duration = time.Hour })
 		n.awaitConditions(config, byFamily(family, isReady, isDHCP6Ready))
 		leased := n.bootMachine(1)
 		r := n.createResource(n.newMachineReservation("vm01", 1), isReady)

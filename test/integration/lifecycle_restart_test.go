@@ -130,7 +130,7 @@ func (s *lifecycleFixture) expectLossWarning(r lifecycle.Resource) {
 func preparePersistLater(s *lifecycleFixture) (whileStopped, afterStart func()) {
 	s.createReadyResource("web")
 	persist := func(pc *v1alpha1.ClusterProviderConfig) { s.enableConfigWrite(&pc.Spec) }
-	return func() { updateObject(s.fixture, s.newConfigRef(), persist) }, func() { s.awaitKeaFile(firstFile, fileContains) }
+	return func() { s.updateObject(s.newConfigRef(), persist) }, func() { s.awaitKeaFile(firstFile, fileContains) }
 }
 
 // A deletion that was requested while no provider ran is completed.

@@ -144,7 +144,7 @@ func TestEditsAroundCrash(t *testing.T) {
 	config.Spec.Servers[0].URL = proxy.URL
 	fx.createObject(config)
 	r := fx.createReadyReservation(named(fx.newStaticReservation("vm", addressOf(40))))
-	updateObject(fx, r, withAddress(addressOf(50)))
+	fx.updateObject(r, withAddress(addressOf(50)))
 	fx.awaitAddress(r, addressOf(50))
 
 	proxy.runBefore("reservation-update", mac, func() bool {
@@ -152,7 +152,7 @@ func TestEditsAroundCrash(t *testing.T) {
 		return false
 	})
 	for _, hostname := range []string{"first", "second"} {
-		updateObject(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = &hostname })
+		fx.updateObject(r, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = &hostname })
 		fx.awaitConditions(r, isNotSynced(""))
 	}
 	fx.kea.Start(t)

@@ -27,7 +27,7 @@ func TestMovedReservationKeepsNoRights(t *testing.T) {
 
 			from.pauseResources(waiting) // The provider sees both edits at once.
 			from.updateFields(waiting, to.addressField(20+machine))
-			updateObject(from.fixture, waiting, func(r lifecycle.Resource) { r.GetProviderConfigReference().Name = to.namespace })
+			from.updateObject(waiting, func(r lifecycle.Resource) { r.GetProviderConfigReference().Name = to.namespace })
 			from.resumeResources(waiting)
 			from.awaitReason(waiting, want)
 			from.awaitRequestedReconcile(waiting)

@@ -222,7 +222,7 @@ func TestReservationDuringNarrowing(t *testing.T) {
 		n.connectToKea(n.kea, "", "")
 		n.id++ // Kea's file lacks this network.
 		proxy := newInterceptor(t, n.kea)
-		updateObject(n.fixture, n.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		n.updateObject(n.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			c.Spec.Timeout.Duration = time.Minute // The test holds a command back.
 			if family == kea.DHCPv6 {
 				c.Spec.DHCP6.Servers[0].URL = proxy.URL
@@ -255,7 +255,7 @@ func TestReservationDuringNarrowingOnPair(t *testing.T) {
 	const wider, narrower, outside = "10.64.2.0/23", "10.64.2.0/24", "10.64.3.10"
 	p, relay := newRelayedPair(t, testenv.HotStandby)
 	proxy := newInterceptor(t, p.kea1.Kea)
-	updateObject(p.fixture, p.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+	p.updateObject(p.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Timeout.Duration = time.Minute // The test holds a command back.
 		c.Spec.Servers[0].URL = proxy.URL
 	})
@@ -265,7 +265,7 @@ func TestReservationDuringNarrowingOnPair(t *testing.T) {
 	id := uint32(*s.Status.AtProvider.SubnetID)
 
 	release := proxy.holdCommand(t, "subnet4-update", narrower, func() {
-		updateObject(p.fixture, s, func(s *v1alpha1.KeaSubnet) { s.Spec.ForProvider.Subnet = narrower })
+		p.updateObject(s, func(s *v1alpha1.KeaSubnet) { s.Spec.ForProvider.Subnet = narrower })
 	})
 	p.kea2.expectPrefix(id, narrower)
 	host := jsonObject{"subnet-id": id, "hw-address": mac, "ip-address": outside}
@@ -317,7 +317,7 @@ func TestNarrowingOnPair(t *testing.T) {
 
 	p.kea2.Stop()
 	p.awaitServingCount("1/2")
-	updateObject(p.fixture, s, func(s *v1alpha1.KeaSubnet) { s.Spec.ForProvider.Subnet = narrower })
+	p.updateObject(s, func(s *v1alpha1.KeaSubnet) { s.Spec.ForProvider.Subnet = narrower })
 	p.awaitConditions(s, isNotSynced("server kea2 cannot be reached"))
 	expectEqual(t, "the prefix while a server is down", p.getSubnetInKea(s).Prefix.String(), "10.64.2.0/23")
 

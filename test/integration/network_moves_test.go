@@ -91,7 +91,7 @@ func (m movedMachine) awaitHeldRemoval(text string) {
 
 func (m movedMachine) confirmRemovals() {
 	m.t.Helper()
-	updateObject(m.fixture, m.network, func(nn *crds.NetworkNamespace) { nn.Annotations[v1alpha1.AnnotationKeyConfirmRemovals] = "true" })
+	m.updateObject(m.network, func(nn *crds.NetworkNamespace) { nn.Annotations[v1alpha1.AnnotationKeyConfirmRemovals] = "true" })
 }
 
 // TestRevertedMoveToOtherKea points a network at a Kea that has a hand-made reservation for the same card, and follows
@@ -119,7 +119,7 @@ func TestRevertedMoveToOtherKea(t *testing.T) {
 		m.awaitHeldRemoval(" " + adopter.GetName())
 		expectEqual(t, "the other Kea's offer after the revert", other.getOffer(generatedMachine), handMade)
 
-		updateObject(n.fixture, adopter, func(r lifecycle.Resource) { r.SetManagementPolicies(withoutDelete) })
+		n.updateObject(adopter, func(r lifecycle.Resource) { r.SetManagementPolicies(withoutDelete) })
 		m.confirmRemovals()
 		n.awaitDeletion(adopter)
 		n.awaitHeldMachines(0)

@@ -29,7 +29,7 @@ func TestManagedNetworks(t *testing.T) {
 		"option-data":    []jsonObject{{"name": "routers", "data": "10.65.0.1"}},
 	}}})
 	nn := fx.createNetworkNamespace(first)
-	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	fx.updateObject(nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
 	adopted := fx.awaitSubnetWithPrefix(first)
 	expectEqual(t, "the subnet-id", *adopted.Status.AtProvider.SubnetID, 7)
 	fx.kea.Restart(t)

@@ -59,7 +59,7 @@ func TestGlobalReservations(t *testing.T) {
 	moved := s.createReservation(3, reservationParams{IPAddress: addressOf(23)})
 	s.awaitConditions(moved, syncedButNotReady(v1alpha1.ReasonAddressDiffers, addressOf(13))...)
 	s.awaitOffer(macOf(3), addressOf(13), "global.efi")
-	updateObject(s.fixture, moved, func(r *v1alpha1.KeaReservation) {
+	s.updateObject(moved, func(r *v1alpha1.KeaReservation) {
 		metav1.SetMetaDataAnnotation(&r.ObjectMeta, v1alpha1.AnnotationKeyAdopt, "true")
 	})
 	s.awaitConditions(moved, isReady, hides)

@@ -32,7 +32,7 @@ func TestOutage(t *testing.T) {
 	const stopped = "connection refused: kea-dhcp4 is not running"
 	fx.awaitConditions(fx.newConfig(), condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: stopped})
 	fx.createObject(added)
-	updateObject(fx, changed, withAddress("10.123.0.20"))
+	fx.updateObject(changed, withAddress("10.123.0.20"))
 	fx.deleteObject(deleted)
 	fx.awaitConditions(added, isNotSynced(stopped))
 	fx.awaitConditions(changed, isNotSynced(stopped))

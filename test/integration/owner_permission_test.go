@@ -36,10 +36,10 @@ func TestOwnerReferencePermission(t *testing.T) {
 	fx.createObject(fx.newConfig())
 	const prefix = "10.65.0.0/24"
 	network := fx.createNetworkNamespace(prefix)
-	updateObject(fx, network, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	fx.updateObject(network, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
 	subnet := fx.awaitSubnetWithPrefix(prefix)
 
-	updateObject(fx, subnet, func(s *v1alpha1.KeaSubnet) { s.OwnerReferences = nil })
+	fx.updateObject(subnet, func(s *v1alpha1.KeaSubnet) { s.OwnerReferences = nil })
 	testenv.Eventually(t, "the restored owner reference", func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(subnet), subnet); err != nil {
 			return err

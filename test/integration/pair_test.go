@@ -42,7 +42,7 @@ func TestPairReplicates(t *testing.T) {
 	}
 	p.createLease(mac, "10.123.0.151")
 	p.awaitConditions(r, condition{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionFalse, Message: "10.123.0.151 on server kea1"})
-	updateObject(p.fixture, r, withAddress("10.123.0.51"))
+	p.updateObject(r, withAddress("10.123.0.51"))
 	p.awaitConditions(r, readyOnAllServers...)
 	for _, m := range p.getMembers() {
 		expectEqual(t, "the new address on "+m.name, m.getHostAddress(mac), addr("10.123.0.51"))
@@ -65,7 +65,7 @@ func TestPairHangs(t *testing.T) {
 	deleted := rs[2]
 	p.kea2.Hang(t)
 	p.createObject(added)
-	updateObject(p.fixture, changed, withAddress("10.123.0.20"))
+	p.updateObject(changed, withAddress("10.123.0.20"))
 	p.deleteObject(deleted)
 	p.awaitConditions(added, readyExceptOn(p.kea2)...)
 	p.awaitConditions(changed, readyExceptOn(p.kea2)...)
@@ -91,7 +91,7 @@ func TestPairServerReplaced(t *testing.T) {
 	o := subnetWithID(9)
 	old := p.kea2
 	spare := newMember(t, "kea2", testenv.StartKea(t, o), o)
-	updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = spare.URL })
+	p.updateObject(p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = spare.URL })
 	p.kea2 = spare
 	p.awaitHostsOnBoth(rs)
 	testenv.Eventually(t, "an event about the old server", func(ctx context.Context) error {

@@ -28,7 +28,7 @@ func TestPersistSetLater(t *testing.T) {
 	fx.awaitConditions(n, isReady, condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionFalse})
 
 	c.provider.stop()
-	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	fx.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
 	c.startProvider()
 	fx.awaitConditions(n, isPersisted)
 	file, err := os.ReadFile(fx.kea.Config)

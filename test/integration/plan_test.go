@@ -108,7 +108,7 @@ func TestPlanCluster(t *testing.T) {
 
 	nn := fx.createNetworkNamespace(subnet)
 	fresh := nn.DeepCopy()
-	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
+	fx.updateObject(nn, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
 	fresh.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: "other"}
 	fx.createObject(fresh)
 	fx.updateNetworkStatus(fresh, "10.124.0.0/24")
@@ -167,7 +167,7 @@ func TestPlanCluster(t *testing.T) {
 		"unknown NetworkConfiguration vm1", "create KeaReservation vm3-000212345703")
 
 	// The annotation affects new KeaReservations, and stored KeaReservations that wait for a lease.
-	updateObject(fx, nn, func(nn *crds.NetworkNamespace) {
+	fx.updateObject(nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "true"}
 	})
 	checkAllocation := func(what string) {

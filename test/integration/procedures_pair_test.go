@@ -189,7 +189,7 @@ func joinSubnetsOnPair(s *pairSite) {
 	}
 	s.deleteObjectAndWait(other)
 
-	updateObject(s.fixture, s.subnet, func(n *v1alpha1.KeaSubnet) {
+	s.updateObject(s.subnet, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.Subnet = joined
 		n.Spec.ForProvider.Pools = append(n.Spec.ForProvider.Pools, other.Spec.ForProvider.Pools...)
 	})

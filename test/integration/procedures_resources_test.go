@@ -82,7 +82,7 @@ func swapAddresses(s *site) {
 	s.rebootMachine(printer)
 	for _, step := range []struct{ machine, address string }{{printer, "10.70.0.3"}, {vm2, "10.70.0.2"}, {printer, "10.70.0.5"}} {
 		r := s.awaitReservationOf(step.machine)
-		updateObject(s.fixture, r, withAddress(step.address))
+		s.updateObject(r, withAddress(step.address))
 		s.awaitConditions(r, isReady)
 		expectEqual(s.t, "the address of "+step.machine, s.rebootMachine(step.machine), step.address)
 	}
@@ -151,7 +151,7 @@ func deleteSubnetWithLeases(s *site) {
 func deleteGeneratedSubnet(s *site) {
 	deleted := s.awaitKeaSubnet()
 	s.deleteObjectAndWait(deleted)
-	updateObject(s.fixture, s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Comment = new("edited") })
+	s.updateObject(s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Comment = new("edited") })
 }
 
 func recreateNetwork(s *site) {
@@ -178,7 +178,7 @@ func widenNetwork(s *site) {
 	const wider = "10.70.0.0/23"
 	s.updateNetworkStatus(s.getNetworkNamespace(), wider)
 	s.awaitSubnetWithPrefix(wider)
-	updateObject(s.fixture, s.awaitReservationOf(printer), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
+	s.updateObject(s.awaitReservationOf(printer), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
 }
 
 // undoWidening corrects a typo in the network's prefix. A new machine must be pinned afterwards.
@@ -190,9 +190,9 @@ func undoWidening(s *site) {
 	s.updateNetworkStatus(s.getNetworkNamespace(), sitePrefix)
 	s.awaitEvent("net", "SubnetOverlaps", "set subnet to "+sitePrefix)
 
-	updateObject(s.fixture, widened, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = original.Pools })
+	s.updateObject(widened, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = original.Pools })
 	s.awaitConditions(widened, isReady, isSynced)
-	updateObject(s.fixture, widened, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = sitePrefix })
+	s.updateObject(widened, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = sitePrefix })
 
 	awaitLeaseIn(s.t, s.relay, mac, "10.70.0.1")
 	nc := s.newNetworkConfiguration("vm3", mac)
@@ -215,13 +215,13 @@ func moveMachines(s *site) {
 }
 
 func enlargePool(s *site) {
-	updateObject(s.fixture, s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[0].First = "10.70.0.3" })
+	s.updateObject(s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[0].First = "10.70.0.3" })
 }
 
 func (s *site) orphanPrinter() {
 	s.t.Helper()
 	r := s.awaitReservationOf(printer)
-	updateObject(s.fixture, r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = withoutDelete })
+	s.updateObject(r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = withoutDelete })
 	s.deleteObjectAndWait(r)
 }
 
@@ -245,7 +245,7 @@ func deleteOrphan(s *site) {
 
 func keepOrphanedSubnet(s *site) {
 	n := s.awaitKeaSubnet()
-	updateObject(s.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ManagementPolicies = withoutDelete })
+	s.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ManagementPolicies = withoutDelete })
 	s.runShell("kubectl annotate networknamespaces net kea.crossplane.io/subnet-")
 	s.deleteObject(s.getNetworkNamespace())
 	s.awaitDeletion(n)

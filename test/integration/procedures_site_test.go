@@ -76,13 +76,13 @@ func newSite(t *testing.T, own *cluster) *site {
 	s.applyManifests()
 	s.bootMachines(sitePrefix)
 	s.awaitManagedSite()
-	updateObject(s.fixture, s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) {
+	s.updateObject(s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.OptionData = append(n.Spec.ForProvider.OptionData, v1alpha1.OptionData{
 			Name: "domain-name-servers",
 			Data: "10.0.0.53",
 		})
 	})
-	updateObject(s.fixture, s.awaitReservationOf(vm1), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("vm1") })
+	s.updateObject(s.awaitReservationOf(vm1), func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("vm1") })
 	s.awaitManagedSite()
 	return s
 }
@@ -138,7 +138,7 @@ func (s *site) applyNetwork() {
 
 func (s *site) annotateNetwork(nn *crds.NetworkNamespace, key, value string) {
 	s.t.Helper()
-	updateObject(s.fixture, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[key] = value })
+	s.updateObject(nn, func(nn *crds.NetworkNamespace) { nn.Annotations[key] = value })
 }
 
 func (s *site) newPrinterReservation(name string) *v1alpha1.KeaReservation {
@@ -186,7 +186,7 @@ func (s *site) awaitReservationOf(hw string) (found *v1alpha1.KeaReservation) {
 
 func (s *site) updateConfig(change func(*v1alpha1.ClusterProviderConfigSpec)) {
 	s.t.Helper()
-	updateObject(s.fixture, s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { change(&c.Spec) })
+	s.updateObject(s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { change(&c.Spec) })
 }
 
 // awaitManagedSite waits until every network and machine has its resource, and Kea matches every resource.

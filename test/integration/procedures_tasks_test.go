@@ -153,7 +153,7 @@ func (s *site) changePrefixInKea(prefix, pool, router string) {
 func splitNetwork(s *site) {
 	const lower, upper, address = "10.70.0.0/25", "10.70.0.128/25", "10.70.0.200"
 	moved := s.awaitReservationOf(vm2)
-	updateObject(s.fixture, moved, withAddress(address))
+	s.updateObject(moved, withAddress(address))
 	s.awaitAddress(moved, address)
 	s.bootMachines(sitePrefix)
 
@@ -169,7 +169,7 @@ func splitNetwork(s *site) {
 		return nil
 	})
 	s.changePrefixInKea(lower, "10.70.0.4-10.70.0.126", "10.70.0.1")
-	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(lower))
+	s.updateObject(s.awaitReservationOf(printer), inSubnet(lower))
 
 	s.awaitConditions(moved, isReady, leaseConfirmed(corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, leaseDeletion))
 	s.pasteLeaseDeletion(moved)
@@ -212,8 +212,8 @@ func joinSubnets(s *site) {
 	s.deleteObjectAndWait(other)
 
 	s.awaitSubnetWithPrefix(joined)
-	updateObject(s.fixture, neighbor, inSubnet(joined))
-	updateObject(s.fixture, s.awaitReservationOf(printer), inSubnet(joined))
+	s.updateObject(neighbor, inSubnet(joined))
+	s.updateObject(s.awaitReservationOf(printer), inSubnet(joined))
 
 	s.moveLeases(oldID, joined)
 	s.awaitConditions(neighbor, isReady, isSynced, leaseConfirmed(corev1.ConditionTrue, "", ""))
@@ -271,7 +271,7 @@ func changePassword(s *site) {
 	}
 	s.runShell("kubectl create secret generic login")
 	s.updatePassword(oldPassword)
-	updateObject(s.fixture, s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { s.setCredentials(c) })
+	s.updateObject(s.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { s.setCredentials(c) })
 	loadPasswords(oldPassword, "")
 
 	loadPasswords(oldPassword, newPassword)

@@ -71,7 +71,7 @@ func TestProviderRestart(t *testing.T) {
 
 	c.provider.stop()
 	for target, fx := range fixtures {
-		updateObject(fx, fleets[target][0], withAddress("10.123.0.99"))
+		fx.updateObject(fleets[target][0], withAddress("10.123.0.99"))
 		fx.sendCommand("reservation-del", jsonObject{
 			"subnet-id":        1,
 			"identifier-type":  "hw-address",

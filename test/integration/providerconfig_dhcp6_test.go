@@ -55,7 +55,7 @@ func TestDHCP6Servers(t *testing.T) {
 	fx.awaitConditions(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonUnexpectedAnswer, "the server is kea-dhcp4"), dhcp6NotReady("", "list the same URL"))
 	fx.awaitConditions(r6, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "the server is kea-dhcp4"})
 	fx.awaitNoHosts()
-	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers[0].URL = kea6.URL
 		c.Spec.DHCP6.Servers[0].URL = kea6.URL
 	})
@@ -65,7 +65,7 @@ func TestDHCP6Servers(t *testing.T) {
 		Reason:  v1alpha1.ReasonUnexpectedAnswer,
 		Message: "the server is kea-dhcp6",
 	})
-	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = fx.kea.URL })
+	fx.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = fx.kea.URL })
 	fx.awaitConditions(config, isReady, isHealthy, isDHCP6Ready)
 	fx.awaitConditions(r6, isReady, isSynced)
 	status := config.Status.DHCP6
@@ -92,7 +92,7 @@ func TestDHCP6Servers(t *testing.T) {
 	testenv.Eventually(t, "the reservation to be restored", inKea6)
 
 	t.Log("Removing spec.dhcp6 keeps the reservation, and its deletion waits.")
-	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
+	fx.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
 	fx.awaitConditions(config, isReady, isHealthy, dhcp6NotReady(v1alpha1.ReasonDHCP6Removed, "restore spec.dhcp6"))
 	fx.awaitConditions(r6, noDHCP6)
 	fx.deleteObject(r6)
@@ -223,10 +223,10 @@ func (c *cluster) testDHCP6EnabledLater(fx *fixture) {
 	if strings.Contains(strings.ToLower(c.provider.getLog()), "keasubnet6") || fx.countCommands("subnet6-get") > 0 {
 		c.t.Errorf("without dhcp6.subnetTemplate, want no subnet6-get and no KeaSubnet6 in the log:\n%s", c.provider.getLog())
 	}
-	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
+	fx.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
 	fx.awaitConditions(config, isReady, dhcp6NotReady(v1alpha1.ReasonKindNotServed, "cannot reconcile KeaSubnet6s"))
 
-	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
+	fx.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
 	testenv.Eventually(c.t, "the DHCPv6 status to be removed", func(ctx context.Context) error {
 		config := fx.newConfigRef()
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(config), config)

@@ -42,14 +42,14 @@ func TestPublishedAddressSurvivesRestart(t *testing.T) {
 			owner := build(1)
 			waiting := build(2)
 			pause := func(value string) {
-				updateObject(fx.fixture, owner, func(r resource.Managed) {
+				fx.updateObject(owner, func(r resource.Managed) {
 					meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: value})
 				})
 			}
 			restartWithoutOwner := func() {
 				// A restore does not enqueue the waiting resource, so request a reconcile that refreshes its
 				// message.
-				updateObject(fx.fixture, waiting, func(r resource.Managed) {
+				fx.updateObject(waiting, func(r resource.Managed) {
 					meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconcileRequestedAt: r.GetResourceVersion()})
 				})
 				fx.awaitConditions(waiting, syncedButNotReady(v1alpha1.ReasonAddressConflict, "is reserved for")...)
@@ -70,7 +70,7 @@ func TestPublishedAddressSurvivesRestart(t *testing.T) {
 
 			// Kea does not change when the owner is deleted now, so only the deletion can end the wait.
 			restartWithoutOwner()
-			updateObject(fx.fixture, owner, func(r resource.Managed) { r.SetFinalizers(nil) })
+			fx.updateObject(owner, func(r resource.Managed) { r.SetFinalizers(nil) })
 			fx.deleteObject(owner)
 			fx.awaitConditions(waiting, isReady, isSynced)
 			expectEqual(t, "the address after the owner's deletion", lease(2), address)
@@ -83,7 +83,7 @@ func TestAddressOfObserverIsFree(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	owner := fx.createReadyReservation(fx.newNumberedReservation(50))
-	updateObject(fx, owner, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(owner, func(r *v1alpha1.KeaReservation) {
 		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
 	})
 	fx.awaitConditions(owner, condition{Type: xpv2.TypeSynced, Status: "False", Reason: xpv2.ReasonReconcilePaused})
@@ -92,7 +92,7 @@ func TestAddressOfObserverIsFree(t *testing.T) {
 	fx.createObject(waiting)
 	fx.awaitConditions(waiting, syncedButNotReady(v1alpha1.ReasonAddressConflict, "is in the status of KeaReservation "+fx.namespace+"/vm50")...)
 
-	updateObject(fx, owner, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(owner, func(r *v1alpha1.KeaReservation) {
 		r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve})
 	})
 	fx.awaitConditions(waiting, isReady, isSynced)
@@ -122,12 +122,12 @@ func TestReloadWhileBlocked(t *testing.T) {
 			relay.Configure(0, &o)
 			fx := newFixture(t, o)
 			r := fx.createReadyReservation(named(fx.newStaticReservation("vm01", addressOf(40))))
-			updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+			fx.updateObject(r, func(r *v1alpha1.KeaReservation) {
 				r.Spec.ForProvider.IPAddress = addressOf(50)
 				r.Spec.ForProvider.Hostname = new("vm01")
 			})
 			fx.awaitConditions(r, isReady, isSynced)
-			updateObject(fx, r, mistake)
+			fx.updateObject(r, mistake)
 			fx.awaitConditions(r, syncedButNotReady(reason, "")...)
 
 			fx.sendCommand("config-reload", nil)
@@ -137,7 +137,7 @@ func TestReloadWhileBlocked(t *testing.T) {
 			expectEqual(t, "the other fields", has.Hostname+" "+has.BootFileName, "vm01 file.pxe")
 			fx.awaitConditions(r, syncedButNotReady(reason, "")...)
 
-			updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+			fx.updateObject(r, func(r *v1alpha1.KeaReservation) {
 				r.Spec.ForProvider.IPAddress = addressOf(51)
 				r.Spec.ForProvider.OptionData = nil
 			})

@@ -27,6 +27,6 @@ func TestReadOnlyAccount(t *testing.T) {
 	if n, names := f.getRefusedCommands(); n > 0 {
 		t.Errorf("commands that write were sent: %v", names)
 	}
-	updateObject(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = nil })
+	fx.updateObject(r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = nil })
 	fx.awaitConditions(r, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "reservation-update"})
 }

@@ -140,7 +140,7 @@ func TestTemplateMatchClientID(t *testing.T) {
 		c.Spec.SubnetTemplate = v1alpha1.SubnetTemplate{MatchClientID: new(false), EvaluateAdditionalClasses: []string{}}
 	})
 	nn := fx.createNetworkNamespace(prefix)
-	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged })
+	fx.updateObject(nn, func(nn *crds.NetworkNamespace) { nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged })
 	r := fx.newReservation("vm", reservationParams{Subnet: prefix, HWAddress: macOf(1), Allocate: &v1alpha1.Allocation{}})
 	fx.createObject(r)
 	fx.awaitConditions(r, isReady)

@@ -194,7 +194,7 @@ func TestRecipeVirtualIP(t *testing.T) {
 	expectNoWarning(t, vip)
 	address := addr(vip.Status.AtProvider.IPAddress)
 
-	updateObject(r.fixture, network, func(n *v1alpha1.KeaSubnet) {
+	r.updateObject(network, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "routers", Data: address.String()}}
 	})
 	r.awaitConditions(network, isReady, isSynced)

@@ -135,7 +135,7 @@ func TestHoldOfReservationFromFile(t *testing.T) {
 	s := newRelayedSite(t, o, withRelease(time.Hour, keepLeases))
 	r := s.adoptReservation(1, reservationParams{})
 	s.awaitAddress(r, addressOf(40))
-	updateObject(s.fixture, r, withAddress(addressOf(50)))
+	s.updateObject(r, withAddress(addressOf(50)))
 	s.awaitAddress(r, addressOf(50))
 	s.deleteObjectAndWait(r)
 
@@ -296,7 +296,7 @@ func TestHeldAddressIsWanted(t *testing.T) {
 	r.Spec.ProviderConfigReference.Name = s.namespace
 	other.createObject(r)
 	other.awaitConditions(r, syncedButNotReady(v1alpha1.ReasonOwnedByAnother, "wait until then; to take over")...)
-	updateObject(other.fixture, r, func(r *v1alpha1.KeaReservation) {
+	other.updateObject(r, func(r *v1alpha1.KeaReservation) {
 		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	})
 	other.awaitAddress(r, addressOf(24))
@@ -398,7 +398,7 @@ func TestLeasesThatStay(t *testing.T) {
 	nc := s.newNetworkConfiguration("machine", macOf(1033))
 	s.createObject(nc)
 	s.awaitHost(macOf(1033), leases[1033])
-	updateObject(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = vitistack.ProviderStatic })
+	s.updateObject(nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = vitistack.ProviderStatic })
 	awaitHostReleased(t, s.keaClient, 1, 1033)
 
 	for n, address := range leases {
@@ -433,7 +433,7 @@ func TestRefusedResourceKeepsNoLease(t *testing.T) {
 func TestReleaseOnReturningServer(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	updateObject(p.fixture, p.newConfigRef(), withRelease(15*time.Second, expireLeases))
+	p.updateObject(p.newConfigRef(), withRelease(15*time.Second, expireLeases))
 	for _, m := range []*member{p.kea1, p.kea2} {
 		(&fixture{t: t, kea: m.Kea}).sendCommand("lease4-add", jsonObject{
 			"ip-address": addressOf(100),
@@ -463,7 +463,7 @@ func TestExpireLeaseSkipsServerThatIsDown(t *testing.T) {
 	first := subnetWithID(1)
 	first.Postgres = createDatabase(t)
 	p := newPairInMode(t, &shared.environment, testenv.HotStandby, first, first)
-	updateObject(p.fixture, p.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+	p.updateObject(p.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		withRelease(0, expireLeases)(c)
 		c.Spec.Hosts.Shared = true
 	})
@@ -532,7 +532,7 @@ func TestReleaseOfLostReservation(t *testing.T) {
 func TestReplacedCardInDHCPv6(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
-	updateObject(fx.fixture, fx.newConfigRef(), withRelease(time.Hour, expireLeases))
+	fx.updateObject(fx.newConfigRef(), withRelease(time.Hour, expireLeases))
 	fx.awaitSnapshots(2)
 	old := &dualStackMachine{mac: macOf(1051), duid: "00:03:00:01:" + macOf(1051)}
 	replaced := &dualStackMachine{mac: macOf(1052), duid: "00:03:00:01:" + macOf(1052)}

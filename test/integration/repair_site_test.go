@@ -147,7 +147,7 @@ func (s *repairSite) editServers(edit func([]v1alpha1.Server) []v1alpha1.Server)
 	s.config.Spec.Servers = edit(s.config.Spec.Servers)
 	s.config.Spec.DHCP6.Servers = edit(s.config.Spec.DHCP6.Servers)
 	return func() {
-		updateObject(s.fixture, s.config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec = *correct })
+		s.updateObject(s.config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec = *correct })
 	}
 }
 

@@ -208,7 +208,7 @@ func TestNewNetworkAfterTakeover(t *testing.T) {
 func TestNewNetworkAfterRemoval(t *testing.T) {
 	t.Parallel()
 	s := newBlockedNetwork(t, twoWithoutHA)
-	updateObject(s.fixture, s.config, func(c *v1alpha1.ClusterProviderConfig) {
+	s.updateObject(s.config, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = c.Spec.Servers[1:]
 		c.Spec.DHCP6.Servers = c.Spec.DHCP6.Servers[1:]
 	})
@@ -285,7 +285,7 @@ func omitHook(hook string) func(*repairSite) func() {
 
 func mistypePassword(s *repairSite) func() {
 	setPassword := func(password string) {
-		updateObject(s.fixture, s.login, func(login *corev1.Secret) { login.Data["password"] = []byte(password) })
+		s.updateObject(s.login, func(login *corev1.Secret) { login.Data["password"] = []byte(password) })
 	}
 	setPassword("mistyped")
 	return func() { setPassword(repairPassword) }

@@ -273,7 +273,7 @@ func TestReservation6InDatabase(t *testing.T) {
 		r4 := fx4.createReadyReservation(named(fx4.newNumberedReservation(40)))
 		r6 := fx.createReadyReservation6(named(fx.newReservation6("vm40", macOf(40), ip6("40"))))
 		expectContains(t, "Ready", r6.GetCondition(xpv2.TypeReady).Message, "may also contain DHCPv4 data")
-		updateObject(fx, r4, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("four") })
+		fx.updateObject(r4, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("four") })
 		fx.updateReservation6(r6, func(p *reservation6Params) { p.Hostname = new("six") })
 		fx.awaitConditions(r4, syncedButNotReady(v1alpha1.ReasonMayServeDHCPv6, "")...)
 		fx.awaitConditions(r6, syncedButNotReady(v1alpha1.ReasonMayServeDHCPv4, "dhcp4_subnet_id")...)

@@ -47,7 +47,7 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 		})
 		fx.createObject(m.resource)
 		fx.awaitConditions(m.resource, isReady)
-		updateObject(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = m.options })
+		fx.updateObject(m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = m.options })
 	}
 	awaitLastGood := func() {
 		t.Helper()
@@ -68,7 +68,7 @@ func TestRefusedReservationIsRestored(t *testing.T) {
 
 	// The restored reservations are still managed: removing the option from the spec removes it from Kea.
 	for i, m := range machines {
-		updateObject(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = nil })
+		fx.updateObject(m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = nil })
 		fx.awaitConditions(m.resource, isReady, isSynced)
 		awaitOffer(t, relay, macOf(i), m.ip, domainName, "")
 	}
@@ -95,7 +95,7 @@ func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
 	relay.Configure(0, &options)
 	fx := newFixture(t, options)
 	nn := fx.createNetworkNamespace(prefix)
-	updateObject(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	fx.updateObject(nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
 	fx.awaitSubnetWithPrefix(prefix)
 
 	r := fx.newReservation("vm01", reservationParams{Subnet: prefix, HWAddress: mac, IPAddress: "10.67.0.1"})
@@ -107,7 +107,7 @@ func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
 		Message: "10.67.0.1",
 	})
 
-	updateObject(fx, r, withAddress("10.67.0.2"))
+	fx.updateObject(r, withAddress("10.67.0.2"))
 	fx.awaitConditions(r, isReady, isSynced)
 	expectEqual(t, "the reason of the Warning condition", r.GetCondition(v1alpha1.TypeWarning).Reason, "")
 	awaitOffer(t, relay, mac, "10.67.0.2", bootFileName, "boot.ipxe")
@@ -144,7 +144,7 @@ func TestOptionClassesInDatabase(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Postgres: createDatabase(t)})
 	r := fx.createReadyReservation(fx.newStaticReservation("vm", addressOf(50)))
-	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "boot-file-name", Data: "ipxe.efi", ClientClasses: []string{"uefi"}}}
 	})
 	if fx.keaIsAtLeast("3.1") {

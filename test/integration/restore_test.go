@@ -93,13 +93,13 @@ func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
 	observed := all[1]
 	displaced := all[2]
 	restored := all[3:]
-	updateObject(fx, paused, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(paused, func(r *v1alpha1.KeaReservation) {
 		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
 	})
-	updateObject(fx, observed, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(observed, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
 	})
-	updateObject(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateObject(config, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Access = []v1alpha1.Access{{Subnets: []string{subnet}}}
 	})
 	fx.awaitConditions(paused, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})

@@ -74,7 +74,7 @@ func TestShards(t *testing.T) {
 	})
 	expectEqual(t, "how many Leases of shards have a holder", len(leaders), 2)
 
-	updateObject(a, a.newConfig(), func(pc *v1alpha1.ClusterProviderConfig) { pc.Labels = map[string]string{"shard": "b"} })
+	a.updateObject(a.newConfig(), func(pc *v1alpha1.ClusterProviderConfig) { pc.Labels = map[string]string{"shard": "b"} })
 	moved := *a
 	moved.environment = rest.environment
 	moved.awaitSnapshots(2)

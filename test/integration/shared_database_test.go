@@ -47,7 +47,7 @@ func TestDoctorFindsSeparateDatabases(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{Postgres: createDatabase(t)})
 	second := testenv.StartKea(t, testenv.KeaOptions{Postgres: createDatabase(t)})
-	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Hosts.Storage = v1alpha1.HostStorageDatabase
 		c.Spec.Hosts.Shared = true
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})

@@ -58,7 +58,7 @@ func TestReadOnlyDatabase(t *testing.T) {
 		Reason:  v1alpha1.ReasonDatabaseReadOnly,
 		Message: "hosts.storage to Memory",
 	})
-	updateObject(fx, pc, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
+	fx.updateObject(pc, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
 	fx.awaitConditions(pc, isReady)
 	fx.awaitConditions(r, isReady, isSynced)
 	fx.awaitHost(mac, "10.123.0.50")

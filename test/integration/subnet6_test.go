@@ -70,7 +70,7 @@ func TestSubnet6WithMachine(t *testing.T) {
 
 	t.Log("The preferred lifetime can leave the bounds that Kea copied, and reverts to the global value.")
 	for _, want := range []time.Duration{time.Hour, 30 * time.Minute, 0} {
-		updateObject(fx, s, func(s *v1alpha1.KeaSubnet6) {
+		fx.updateObject(s, func(s *v1alpha1.KeaSubnet6) {
 			s.Spec.ForProvider.PreferredLifetime = nil
 			if want > 0 {
 				s.Spec.ForProvider.PreferredLifetime = &metav1.Duration{Duration: want}
@@ -93,13 +93,13 @@ func TestSubnet6WithMachine(t *testing.T) {
 	checkLease()
 
 	t.Log("Settings that harm clients are reported.")
-	updateObject(fx, s, func(s *v1alpha1.KeaSubnet6) {
+	fx.updateObject(s, func(s *v1alpha1.KeaSubnet6) {
 		s.Spec.ForProvider.Pools = []v1alpha1.SubnetPool6{{Pool: labPrefix6}}
 		s.Spec.ForProvider.ValidLifetime = &metav1.Duration{Duration: 10 * time.Minute}
 	})
 	fx.awaitConditions(s, isReady, isSynced, hasWarning(v1alpha1.ReasonPoolAddresses, "anycast"),
 		hasWarning("", "renewTimer (1000s) exceeds validLifetime (600s)"), hasWarning("", "preferredLifetime (3000s) exceeds"))
-	updateObject(fx, s, func(s *v1alpha1.KeaSubnet6) {
+	fx.updateObject(s, func(s *v1alpha1.KeaSubnet6) {
 		s.Spec.ForProvider.RebindTimer = &metav1.Duration{Duration: 5 * time.Minute}
 	})
 	fx.awaitConditions(s, isReady, isSynced, hasWarning("", "renewTimer (1000s) exceeds rebindTimer (300s)"))
@@ -218,7 +218,7 @@ func TestSubnet6Refused(t *testing.T) {
 	check(fx.newSubnet6("pools", "2001:db8:71::/64", "2001:db8:71:0:1::/80", "2001:db8:71:0:1::5 - 2001:db8:71:0:2::"), v1alpha1.ReasonRefused, "overlaps pool")
 
 	grant := func(change func(*v1alpha1.Access)) {
-		updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			c.Spec.Access = []v1alpha1.Access{{Subnets: []string{"0.0.0.0/0", "2001:db8:80::/44"}, ManageSubnets: true}}
 			change(&c.Spec.Access[0])
 		})
@@ -249,7 +249,7 @@ func TestSubnet6LoadBalancing(t *testing.T) {
 	relays := []*relay6.Relay{relay6.New(t, &o[0]), relay6.New(t, &o[1])}
 	keas := testenv.StartKeaPair(t, testenv.LoadBalancing, o[0], o[1])
 	fx := shared.newFixture6(t, keas[0], keas[0].URL, testenv.StartKea(t, testenv.KeaOptions{}).URL)
-	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6.Servers = append(c.Spec.DHCP6.Servers, v1alpha1.Server{Name: "kea2", URL: keas[1].URL})
 	})
 	s := fx.newSubnet6("lab", labPrefix6, "2001:db8:66:0:1::/80")
@@ -295,7 +295,7 @@ func TestSubnet6OfNetwork(t *testing.T) {
 	t.Parallel()
 	fx := newDualStack(t)
 	nn := fx.createNetworkNamespace(subnet)
-	updateObject(fx.fixture, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	fx.updateObject(nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
 	nn.Status.IPv6Prefix = labPrefix6
 	fx.updateNetworkStatus(nn, subnet)
 	m := &dualStackMachine{name: "vm", mac: macOf(1)}
@@ -303,7 +303,7 @@ func TestSubnet6OfNetwork(t *testing.T) {
 	fx.awaitSubnetWithPrefix(subnet)
 	expectContains(t, "IPv6Reserved without a template", fx.awaitIPv6Reason(m, vitistack.ReasonIPv6SubnetNotFound), "spec.dhcp6.subnetTemplate")
 
-	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{OptionData: []v1alpha1.OptionData6{{Name: "dns-servers", Data: "2001:db8::53"}}}
 	})
 	fx.awaitIPv6Reason(m, vitistack.ReasonIPv6AwaitingLease)
@@ -338,7 +338,7 @@ func TestPlanSubnet6OfNetwork(t *testing.T) {
 	nn.Status.IPv6Prefix = labPrefix6
 	fx.updateNetworkStatus(nn, subnet)
 	fx.createMachine(&dualStackMachine{name: "vm", mac: macOf(1)})
-	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{}
 	})
 	got := runProgram(t, 1, "", "plan", "-n", fx.namespace, "--manage-subnets", newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)

@@ -55,7 +55,7 @@ func TestHandWrittenSubnet(t *testing.T) {
 	fx.awaitSubnetIdle(n)
 
 	// An invalid spec must neither prevent the restore nor change the restored subnet.
-	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[1].Pool = "10.20.0.0/25" })
+	fx.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[1].Pool = "10.20.0.0/25" })
 	fx.awaitConditions(n, condition{
 		Type:    xpv2.TypeReady,
 		Status:  corev1.ConditionFalse,

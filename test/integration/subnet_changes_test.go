@@ -60,7 +60,7 @@ func TestSubnetChanges(t *testing.T) {
 
 	// Kea ignores the renewal of an address outside all pools. The device keeps the address until its lease
 	// ends.
-	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) {
+	fx.updateObject(n, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.Pools = pool("10.64.3.200", "10.64.3.210")
 		n.Spec.ForProvider.ValidLifetime = nil
 	})
@@ -77,9 +77,9 @@ func TestSubnetChanges(t *testing.T) {
 
 	machine := fx.createReadyReservation(fx.newReservation("vm", reservationParams{HWAddress: macOf(1), Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"}))
 	const wider = "10.64.2.0/23"
-	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = wider })
+	fx.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = wider })
 	fx.awaitConditions(n, isReady, isSynced)
-	updateObject(fx, machine, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
+	fx.updateObject(machine, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
 	fx.awaitConditions(machine, isReady, isSynced)
 	expectEqual(t, "the subnet-id of the wider subnet", *n.Status.AtProvider.SubnetID, derivedSubnetID)
 	offer, err := relay.Offer(otherMAC, addr("10.64.2.1"), testenv.Patience)
@@ -138,7 +138,7 @@ func TestSubnetObstacles(t *testing.T) {
 		{
 			"phones", v1alpha1.KeaSubnetParameters{Subnet: phones.Prefix}, v1alpha1.ReasonOpaqueOption, "vendor-encapsulated-options",
 			func(n *v1alpha1.KeaSubnet) {
-				updateObject(fx, n, func(n *v1alpha1.KeaSubnet) {
+				fx.updateObject(n, func(n *v1alpha1.KeaSubnet) {
 					n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{
 						Code:      new(int32(optionVendor)),
 						CSVFormat: new(false),

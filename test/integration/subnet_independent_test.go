@@ -47,7 +47,7 @@ func TestAppendedIndependentServer(t *testing.T) {
 	id := uint32(*n.Status.AtProvider.SubnetID)
 	expectContains(t, "the warnings of the plan", fx.getPlanWarnings(t, poolUpTo(129), fx.kea, second.Kea), isLeftOut.Message)
 
-	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
 	})
 	fx.awaitConditions(n, isReady, isSynced, isLeftOut)
@@ -59,7 +59,7 @@ func TestAppendedIndependentServer(t *testing.T) {
 	expectContains(t, "the report of doctor", runProgram(t, 0, "", "doctor", "--kea-url", fx.kea.URL, "--kea-url", second.URL, "-o", "json").stdout, problem)
 
 	// Neither an edit nor a restart of either server gives the pool to the second server.
-	updateObject(fx.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(129).Pools })
+	fx.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(129).Pools })
 	fx.awaitConditions(n, isReady, isSynced, isLeftOut)
 	second.Restart(t)
 	fx.kea.Kill()
@@ -72,7 +72,7 @@ func TestAppendedIndependentServer(t *testing.T) {
 	fx.awaitConditions(n, isReady, isSynced, isLeftOut)
 	awaitNoSubnetInKea(t, second.keaClient, id)
 
-	updateObject(fx.fixture, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
 	fx.awaitConditions(n, readyOnAllServers...)
 }
 
@@ -87,7 +87,7 @@ func TestPoolOnIndependentServers(t *testing.T) {
 
 	web := fx.createSubnet("web", subnetParams{})
 	fx.awaitConditions(web, readyOnAllServers...)
-	updateObject(fx, web, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolIn("10.64.3") })
+	fx.updateObject(web, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolIn("10.64.3") })
 	fx.awaitConditions(web, isNotReady(v1alpha1.ReasonRefused, problem))
 	expectEqual(t, "the number of pools", len(fx.getSubnetInKea(web).Pools), 0)
 
@@ -99,7 +99,7 @@ func TestPoolOnIndependentServers(t *testing.T) {
 	fx.awaitSubnetIdle(adopted)
 	expectEqual(t, "the warning while a server is down", adopted.GetCondition(v1alpha1.TypeWarning), before)
 
-	updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers = c.Spec.Servers[:1] })
 	testenv.Eventually(t, "the warning to be removed", func(ctx context.Context) error {
 		err := fx.client.Get(ctx, client.ObjectKeyFromObject(adopted), adopted)
 		if c := adopted.GetCondition(v1alpha1.TypeWarning); c.Message != "" {
@@ -128,7 +128,7 @@ func TestNewNetworkWithIndependentServer(t *testing.T) {
 	const prefix = "10.64.3.0/24"
 	fx, second := newIndependentSite(t)
 	network := fx.createNetworkNamespace(prefix)
-	updateObject(fx.fixture, network, func(nn *crds.NetworkNamespace) { nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged })
+	fx.updateObject(network, func(nn *crds.NetworkNamespace) { nn.Annotations[expand.AnnotationSubnet] = expand.SubnetManaged })
 	machine := fx.newNetworkConfiguration("vm", macOf(1))
 	fx.createObject(machine)
 
@@ -145,7 +145,7 @@ func TestNewNetworkWithIndependentServer(t *testing.T) {
 
 	fx.deleteObjectAndWait(machine)
 	fx.deleteObjectAndWait(network)
-	updateObject(fx.fixture, generated, func(n *v1alpha1.KeaSubnet) {
+	fx.updateObject(generated, func(n *v1alpha1.KeaSubnet) {
 		meta.AddAnnotations(n, map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"}) // The lease is still active.
 	})
 	fx.awaitDeletion(generated)

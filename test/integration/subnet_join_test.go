@@ -20,7 +20,7 @@ func TestJoinWithoutSnapshot(t *testing.T) {
 		const oldID = 71
 		n := shared.newTestNetwork(t, family)
 		n.connectToKea(n.kea, "", "")
-		updateObject(n.fixture, n.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		n.updateObject(n.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			c.Spec.SnapshotInterval = metav1.Duration{Duration: time.Hour}
 		})
 		nets := newNeighbors(family)

@@ -21,7 +21,7 @@ func TestRemovalAfterReload(t *testing.T) {
 		site := shared.newTestNetwork(t, family)
 		site.connectToKea(site.kea, "", "")
 		// With this interval, the server's loop does not restore the subnet first.
-		updateObject(site.fixture, site.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.SnapshotInterval.Duration = time.Hour })
+		site.updateObject(site.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.SnapshotInterval.Duration = time.Hour })
 		site.awaitConfigReady()
 
 		n := testNetwork{site.daemon, 2}
@@ -62,7 +62,7 @@ func TestRemovalWithoutMarker(t *testing.T) {
 	r := fx.createSubnet("web", subnetParams{OptionData: timeServer})
 	fx.awaitConditions(r, isReady, isSynced)
 	setOptions := func(options []v1alpha1.OptionData) {
-		updateObject(fx, r, func(r *v1alpha1.KeaSubnet) { r.Spec.ForProvider.OptionData = options })
+		fx.updateObject(r, func(r *v1alpha1.KeaSubnet) { r.Spec.ForProvider.OptionData = options })
 	}
 
 	const forget = true

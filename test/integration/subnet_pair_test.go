@@ -236,7 +236,7 @@ func TestSubnetPair(t *testing.T) {
 			for _, m := range machines {
 				p.deleteObject(m)
 			}
-			updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) {
+			p.updateObject(n, func(n *v1alpha1.KeaSubnet) {
 				metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationKeyConfirmRemovals, "true")
 			})
 			p.deleteObjectAndWait(n)
@@ -311,7 +311,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 		through.ServeHTTP(w, r)
 	}))
 	t.Cleanup(way.Close)
-	updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = way.URL })
+	p.updateObject(p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = way.URL })
 	p.awaitConditions(p.newConfig(), isHealthy)
 
 	cut.Store(true)
@@ -331,7 +331,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	// An update also waits, and the subnet keeps serving.
 	cut.Store(true)
 	p.awaitConditions(p.newConfig(), isReady, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
-	updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("new") })
+	p.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("new") })
 	p.awaitConditions(n, isReady, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "server kea2 cannot be reached"})
 	cut.Store(false)
 	p.awaitConditions(n, readyOnAllServers...)

@@ -79,7 +79,7 @@ func TestBalancedPoolGrows(t *testing.T) {
 
 	for _, last := range []int{139, 159} {
 		expectEqual(t, "the warnings of the plan", p.getPlanWarnings(t, poolUpTo(last), p.kea1.Kea, p.kea2.Kea), "")
-		updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(last).Pools })
+		p.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(last).Pools })
 		p.awaitConditions(n, readyOnAllServers...)
 		expectRenewals(t, relay, leases)
 	}
@@ -99,6 +99,6 @@ func TestBalancedPoolGrows(t *testing.T) {
 
 	// Only kea1 has addresses in the smaller pool, so kea2 gets half of them.
 	expectContains(t, "the warnings of the plan", p.getPlanWarnings(t, poolUpTo(103), p.kea1.Kea, p.kea2.Kea), "another load-balancing server")
-	updateObject(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(103).Pools })
+	p.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools = poolUpTo(103).Pools })
 	p.awaitPools("100-101 [HA_kea1], 102-103 [HA_kea2]")
 }

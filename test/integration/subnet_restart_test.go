@@ -49,9 +49,9 @@ func pauseSubnetIf(fx *fixture, n *v1alpha1.KeaSubnet, forget bool) (resume func
 		return func() {}
 	}
 	const paused = meta.AnnotationKeyReconciliationPaused
-	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, paused, "true") })
+	fx.updateObject(n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, paused, "true") })
 	fx.awaitConditions(n, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
-	return func() { updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { delete(n.Annotations, paused) }) }
+	return func() { fx.updateObject(n, func(n *v1alpha1.KeaSubnet) { delete(n.Annotations, paused) }) }
 }
 
 // TestRestoreFetchesLeases checks that a primary which synchronized before its subnet was restored
@@ -82,7 +82,7 @@ func TestRestoreFetchesLeases(t *testing.T) {
 			proxy.ServeHTTP(w, r)
 		}))
 		t.Cleanup(link.Close)
-		updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = link.URL })
+		p.updateObject(p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = link.URL })
 		p.awaitConditions(p.newConfig(), isHealthy)
 		n := p.createSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
 		p.awaitConditions(n, readyOnAllServers...)
@@ -126,7 +126,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	var stalled sync.RWMutex // is locked to block the provider's heartbeats
 	var heartbeats, syncing, added atomic.Int32
 	bothAdded := make(chan struct{})
-	updateObject(p.fixture, p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+	p.updateObject(p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Timeout.Duration = time.Minute
 		for i, m := range p.getMembers() {
 			target, _ := url.Parse(m.URL)
@@ -205,7 +205,7 @@ func TestLeasesLostAtRestart(t *testing.T) {
 	fx.kea.Restart(t)
 	expectEqual(t, "the second device's address", awaitLeaseIn(t, relay, macOf(2), "10.64.3.1"), leased)
 
-	updateObject(fx, fx.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	fx.updateObject(fx.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
 	fx.awaitConditions(n, isReady, isPersisted)
 	fx.awaitSubnetIdle(n)
 	expectNoWarning(t, n)

@@ -70,8 +70,8 @@ func TestInheritedValues(t *testing.T) {
 	fx.awaitSubnetIdle(adopted)
 	awaitLifetime("10.5.0", 4000)
 
-	updateObject(fx, joined, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("") })
-	updateObject(fx, plain, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("floor") })
+	fx.updateObject(joined, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("") })
+	fx.updateObject(plain, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("floor") })
 	fx.awaitConditions(joined, readyOnAllServers...)
 	fx.awaitConditions(plain, readyOnAllServers...)
 	awaitLifetime("10.8.0", 900)
@@ -150,7 +150,7 @@ func TestTenantReach(t *testing.T) {
 		return fx.createSubnet(name, subnetParams{Subnet: prefix, Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{relay}}})
 	}
 	setAccess := func(relays, networks []string) {
-		updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			c.Spec.Access[0].Relays = relays
 			c.Spec.Access[0].SharedNetworks = networks
 		})
@@ -166,7 +166,7 @@ func TestTenantReach(t *testing.T) {
 	expectEqual(t, "the number of subnet4-add", fx.countCommands("subnet4-add"), 1)
 
 	// A subnet that serves keeps serving, and can still be deleted, while its change is refused.
-	updateObject(fx, harmless, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Relay.IPAddresses = []string{"10.65.0.1"} })
+	fx.updateObject(harmless, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Relay.IPAddresses = []string{"10.65.0.1"} })
 	fx.awaitConditions(harmless, isNotReady(v1alpha1.ReasonNotAllowed, "relay 10.65.0.1"))
 	id := uint32(*harmless.Status.AtProvider.SubnetID)
 	fx.kea.Restart(t)
@@ -237,7 +237,7 @@ func TestSubnetWarnings(t *testing.T) {
 		}
 	}
 
-	updateObject(fx, nobody, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.ClientClasses = nil })
+	fx.updateObject(nobody, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.ClientClasses = nil })
 	fx.awaitConditions(nobody, isReady, isSynced)
 	expectNoWarning(t, nobody)
 	if _, err := relay.Offer(otherMAC, addr("10.5.0.1"), testenv.Patience); err != nil {
@@ -270,7 +270,7 @@ func TestRefusedAdoptedSubnet(t *testing.T) {
 		return nil
 	}
 	setOptions := func(options ...v1alpha1.OptionData) {
-		updateObject(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = options })
+		fx.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = options })
 	}
 	setOptions(router, v1alpha1.OptionData{Name: "ntp-servers", Data: "time.example"})
 	refused := isNotReady(v1alpha1.ReasonRefused, "")

@@ -72,7 +72,7 @@ func TestNetworkWithMachines(t *testing.T) {
 		fx.deleteObject(m)
 	}
 	fx.awaitConditions(n, left("which has 12 active leases ("), left(v1alpha1.AnnotationKeyConfirmRemovals))
-	updateObject(fx, n, func(n *v1alpha1.KeaSubnet) {
+	fx.updateObject(n, func(n *v1alpha1.KeaSubnet) {
 		metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationKeyConfirmRemovals, "true")
 	})
 	fx.awaitDeletion(n)

@@ -47,7 +47,7 @@ func TestSuboptionOfClassContainer(t *testing.T) {
 	}
 
 	setOption := func(o v1alpha1.OptionData) {
-		updateObject(s.fixture, adopted, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{o} })
+		s.updateObject(adopted, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{o} })
 	}
 	setOption(v1alpha1.OptionData{Name: "inform", Space: "aps", Data: "10.0.0.1"})
 	s.awaitConditions(adopted, isReady, hasWarning(v1alpha1.ReasonOptionProblem, problem))

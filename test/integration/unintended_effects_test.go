@@ -29,7 +29,7 @@ func TestCircuitIDInSharedSubnet(t *testing.T) {
 		return testenv.DHCPOption{Code: optionRelayAgent, Data: []byte("\x01\x02" + name)}
 	}
 	share := func(identifiers ...string) {
-		updateObject(fx, fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
+		fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) {
 			db := &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "db"}}
 			c.Spec.Access = []v1alpha1.Access{{Subnets: []string{subnet}, Identifiers: identifiers}, {Namespaces: db}}
 		})
@@ -107,7 +107,7 @@ func TestCompetingBootFile(t *testing.T) {
 	expect("", "")
 	configure([]jsonObject{{"name": "pxe", "test": "member('ALL')"}}, other)
 	expect("other.efi", "the subnet")
-	updateObject(fx, r, func(r *v1alpha1.KeaReservation) {
+	fx.updateObject(r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "boot-file-name", Data: "own.efi"}}
 	})
 	expect("own.efi", "")

@@ -74,7 +74,7 @@ func testUnservedMachines(t *testing.T, c *cluster, family kea.Family) {
 	}
 	setProvider := func(value string) {
 		for _, nc := range machines {
-			updateObject(n.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = value })
+			n.updateObject(nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = value })
 		}
 	}
 	mistypeServer := func() { updateIPAllocation(n.fixture, nn, `{"type": "dhcp", "provider": "kae"}`) }
@@ -126,7 +126,7 @@ func testUnservedMachines(t *testing.T, c *cluster, family kea.Family) {
 	n.awaitHeldMachines(len(machines))
 	n.deleteObject(oneCard)
 	n.awaitNoHost(n.mac(1))
-	updateObject(n.fixture, n.newConfigRef(), confirmRemovals)
+	n.updateObject(n.newConfigRef(), confirmRemovals)
 	n.awaitNoHost(n.mac(2))
 	expectEqual(t, "the offer in the other network", other.getOffer(2), original[2])
 }

@@ -21,7 +21,7 @@ func allocation(fx *fixture) {
 	fx.setUnready(earlyChild, v1alpha1.ReasonAwaitingLease, "no lease")
 
 	set("true")
-	until(fx, earlyChild, "allocation for the waiting machine", allocates)
+	fx.until(earlyChild, "allocation for the waiting machine", allocates)
 	fx.reserve(earlyChild, "10.41.0.5")
 	fx.awaitPhase(early, vitistack.PhaseReady)
 	fx.expectEqual("interfaces without a lease", []vitistack.NetworkConfigurationInterface{
@@ -42,8 +42,8 @@ func allocation(fx *fixture) {
 	fx.awaitEvent(early, string(reasonMisconfigured), `is "yes"`)
 
 	fx.change(nn, func() { nn.Annotations = nil })
-	until(fx, lateChild, "the end of allocation", func(r *v1alpha1.KeaReservation) bool { return !allocates(r) })
-	until(fx, early, "the end of the warning", func(nc *vitistack.NetworkConfiguration) bool {
+	fx.until(lateChild, "the end of allocation", func(r *v1alpha1.KeaReservation) bool { return !allocates(r) })
+	fx.until(early, "the end of the warning", func(nc *vitistack.NetworkConfiguration) bool {
 		return nc.Status.Message == "reserved in Kea: 1 of 1"
 	})
 	fx.expectEqual("address", "10.41.0.5", fx.awaitChild(early, earlyMAC).Spec.ForProvider.IPAddress)
@@ -67,5 +67,5 @@ func allocationAfterMove(fx *fixture) {
 	fx.expectSameChild(nc, old, fx.reserved("eth0", mac, "10.42.0.5", "10.42.0.0/24"))
 
 	fx.delete(old)
-	until(fx, next, "allocation", func(r *v1alpha1.KeaReservation) bool { return r.Spec.ForProvider.Allocate != nil })
+	fx.until(next, "allocation", func(r *v1alpha1.KeaReservation) bool { return r.Spec.ForProvider.Allocate != nil })
 }

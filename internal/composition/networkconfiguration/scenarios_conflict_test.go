@@ -76,6 +76,6 @@ func orphanAdopted(fx *fixture) {
 	child := fx.awaitChild(nc, "02:00:00:00:0c:01")
 	again := fx.machine("vm", []string{"02:00:00:00:0c:01"})
 	fx.awaitPhase(again, vitistack.PhaseReady)
-	until(fx, child, "the adoption", func(r *v1alpha1.KeaReservation) bool { return expand.Controls(again, r) })
+	fx.until(child, "the adoption", func(r *v1alpha1.KeaReservation) bool { return expand.Controls(again, r) })
 	fx.expectEqual("the pinned address", "10.12.0.5", child.Spec.ForProvider.IPAddress)
 }

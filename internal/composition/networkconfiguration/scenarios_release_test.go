@@ -32,7 +32,7 @@ func providerChange(fx *fixture) {
 		return // an old CRD has no ipAllocation
 	}
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
-	until(fx, nc, "the removal to wait", removalsHeld)
+	fx.until(nc, "the removal to wait", removalsHeld)
 	fx.change(nn, func() { nn.Annotations = map[string]string{v1alpha1.AnnotationKeyConfirmRemovals: "true"} })
 	fx.untilGone(fx.childKey(nc, "02:00:00:00:09:01"))
 }
@@ -86,7 +86,7 @@ func deletion(fx *fixture) {
 	fx.hold(child)
 	fx.delete(nc)
 	fx.untilGone(nc) // does not wait for Kea
-	until(fx, child, "its deletion", func(r *v1alpha1.KeaReservation) bool { return !r.DeletionTimestamp.IsZero() })
+	fx.until(child, "its deletion", func(r *v1alpha1.KeaReservation) bool { return !r.DeletionTimestamp.IsZero() })
 
 	// A new machine with the same name gets a new KeaReservation immediately.
 	again := fx.machine("vm", []string{"02:00:00:00:11:01"})

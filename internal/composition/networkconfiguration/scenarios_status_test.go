@@ -95,7 +95,7 @@ func quiet(fx *fixture) {
 	for range passes {
 		fx.change(nn, func() { nn.SetLabels(map[string]string{"pass": child.ResourceVersion}) })
 		fx.change(child, func() { delete(child.Labels, expand.LabelNetworkNamespace) })
-		until(fx, child, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[expand.LabelNetworkNamespace] == "net" })
+		fx.until(child, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[expand.LabelNetworkNamespace] == "net" })
 	}
 	if err := fx.get(nc); err != nil {
 		fx.Fatal(err)

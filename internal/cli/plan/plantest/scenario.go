@@ -69,7 +69,7 @@ func New(o Options) *Scenario {
 
 func (s *Scenario) chance(percent int) bool { return s.random.IntN(100) < percent }
 
-func oneOf[T any](s *Scenario, values ...T) T { return values[s.random.IntN(len(values))] }
+func (s *Scenario) oneOf[T any](values ...T) T { return values[s.random.IntN(len(values))] }
 
 func address(subnet, host int) netip.Addr {
 	return netip.MustParseAddr(fmt.Sprintf("10.77.%d.%d", subnet, host))
@@ -78,7 +78,7 @@ func address(subnet, host int) netip.Addr {
 // marker returns a user-context without an owner, or with the named resource or a stranger as owner.
 func (s *Scenario) marker(name string, manages ...string) map[string]any {
 	own := ownership.Owner{Cluster: s.options.Cluster, Resource: s.options.Namespace + "/" + name}
-	owner := oneOf(s, own, own, own, ownership.Owner{}, ownership.Owner{}, ownership.Owner{Cluster: "another", Resource: "far/away"},
+	owner := s.oneOf(own, own, own, ownership.Owner{}, ownership.Owner{}, ownership.Owner{Cluster: "another", Resource: "far/away"},
 		ownership.Owner{Cluster: own.Cluster, Resource: "elsewhere/" + name})
 	if owner.Cluster == "" {
 		return nil
@@ -98,7 +98,7 @@ func (s *Scenario) addResource(r lifecycle.Resource, name, externalName string) 
 	r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
 	switch {
 	case s.chance(20):
-		r.SetManagementPolicies(oneOf(s, xpv2.ManagementPolicies{observe}, xpv2.ManagementPolicies{observe, create}, xpv2.ManagementPolicies{observe, update}))
+		r.SetManagementPolicies(s.oneOf(xpv2.ManagementPolicies{observe}, xpv2.ManagementPolicies{observe, create}, xpv2.ManagementPolicies{observe, update}))
 	case s.chance(20):
 		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 	case s.chance(5):
@@ -130,18 +130,18 @@ func (s *Scenario) addSubnet(i int, exists bool) {
 	p := &r.Spec.ForProvider
 	p.Subnet = prefix.String()
 	if s.chance(50) {
-		p.Pools = []v1alpha1.SubnetPool{{First: address(i, 100).String(), Last: address(i, oneOf(s, 150, 199)).String()}}
+		p.Pools = []v1alpha1.SubnetPool{{First: address(i, 100).String(), Last: address(i, s.oneOf(150, 199)).String()}}
 	}
 	if s.chance(50) {
-		p.OptionData = []v1alpha1.OptionData{{Name: "routers", Data: address(i, oneOf(s, 1, 254)).String()}}
+		p.OptionData = []v1alpha1.OptionData{{Name: "routers", Data: address(i, s.oneOf(1, 254)).String()}}
 	}
 	if s.chance(50) {
-		p.RenewTimer = &metav1.Duration{Duration: oneOf(s, 10*time.Minute, 15*time.Minute)}
+		p.RenewTimer = &metav1.Duration{Duration: s.oneOf(10*time.Minute, 15*time.Minute)}
 	}
 	s.addResource(r, name, p.Subnet)
 	if s.options.Contested && s.chance(25) {
 		rival := &v1alpha1.KeaSubnet{TypeMeta: r.TypeMeta}
-		rival.Spec.ForProvider.Subnet = netip.PrefixFrom(prefix.Addr(), oneOf(s, 24, 25)).String()
+		rival.Spec.ForProvider.Subnet = netip.PrefixFrom(prefix.Addr(), s.oneOf(24, 25)).String()
 		s.addResource(rival, name+"-rival", p.Subnet)
 	}
 }
@@ -177,8 +177,8 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 			SubnetID:     subnetID,
 			Identifier:   device,
 			IPAddress:    address(i, 10+j),
-			Hostname:     oneOf(s, "", "old", "same"),
-			BootFileName: oneOf(s, "", "pxelinux.0"),
+			Hostname:     s.oneOf("", "old", "same"),
+			BootFileName: s.oneOf("", "pxelinux.0"),
 			UserContext:  s.marker(name, "hostname", "boot-file-name"),
 		})
 	}
@@ -210,10 +210,10 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 	}
 	if s.chance(40) || device.Type == kea.TypeCircuitID { // Kea cannot find a lease by its circuit-id.
 		only := address(i, 10+claim).String()
-		p.Allocate = oneOf(s, &v1alpha1.Allocation{}, &v1alpha1.Allocation{First: only, Last: only})
+		p.Allocate = s.oneOf(&v1alpha1.Allocation{}, &v1alpha1.Allocation{First: only, Last: only})
 	}
-	p.Hostname = oneOf(s, nil, new("same"), new("new"))
-	p.ClientClasses = oneOf(s, nil, nil, []string{"pxe", "lab"})
+	p.Hostname = s.oneOf(nil, new("same"), new("new"))
+	p.ClientClasses = s.oneOf(nil, nil, []string{"pxe", "lab"})
 	if s.chance(25) {
 		p.OptionData = []v1alpha1.OptionData{{Name: "domain-name", Data: "example.com"}}
 	}

@@ -5,6 +5,14 @@ package kea
 import (
 	"cmp"
 	"fmt"
+	"strings"
+)
+
+const (
+	// OpaqueContent stands for the value of an opaque option in a difference.
+	OpaqueContent = "content that Kea does not return"
+	// hidden replaces a value, or a part of a value, that may be a secret.
+	hidden = "(hidden)"
 )
 
 // A Difference is a field in which Kea differs from the desired state.
@@ -15,14 +23,49 @@ type Difference struct {
 	// Text describes a difference that does not concern the value of a field. It overrides the
 	// other members.
 	Text string
-	// MayBeSecret keeps the values out of the log, which has more readers than the resource.
+	// MayBeSecret makes WithoutSecrets hide the values.
 	MayBeSecret bool
 }
 
-// String returns for example "hostname a, wanted b".
+// String returns for example "hostname a, wanted b". It hides secrets.
 func (d Difference) String() string {
 	if d.Text != "" {
 		return d.Text
 	}
+	d = d.WithoutSecrets()
 	return fmt.Sprintf("%s %s, wanted %s", d.Field, cmp.Or(d.Observed, "none"), cmp.Or(d.Want, "none"))
+}
+
+// WithoutSecrets returns the difference as conditions, events and the log may show it.
+func (d Difference) WithoutSecrets() Difference {
+	show := func(value string) string {
+		isKnown := value != "" && value != OpaqueContent
+		if d.MayBeSecret && isKnown {
+			return hidden
+		}
+		return withoutCredentials(value)
+	}
+	d.Observed = show(d.Observed)
+	d.Want = show(d.Want)
+	return d
+}
+
+// withoutCredentials hides the login and the query of a URL, such as a boot file or an iSCSI root path. It
+// does not parse the URL, because a malformed URL can contain a password too.
+func withoutCredentials(value string) string {
+	value, query, hasQuery := strings.Cut(value, "?")
+	if strings.Contains(query, "@") {
+		return hidden // The question mark may be part of a password.
+	}
+	if login, location, hasLogin := strings.CutLast(value, "@"); hasLogin {
+		scheme := ""
+		if name, _, found := strings.Cut(login, "://"); found && !strings.Contains(name, ":") {
+			scheme = name + "://"
+		}
+		value = scheme + hidden + "@" + location
+	}
+	if hasQuery {
+		value += "?" + hidden
+	}
+	return value
 }

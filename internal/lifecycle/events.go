@@ -28,7 +28,7 @@ const (
 )
 
 // Adopted returns the event for a resource that took over an existing object, and made changes to it. If a
-// change replaced a value, the event is a warning, because nothing else records that value.
+// change replaced a value, the event is a warning, because Kea no longer has that value.
 func Adopted(r Resource, object ObjectType, name string, changes ...kea.Difference) event.Event {
 	e := event.Normal(ReasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, name))
 	if replaced := kea.ReplacedValues(changes, "now"); replaced != "" {

@@ -9,9 +9,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// OpaqueContent stands for the value of an opaque option in a difference.
-const OpaqueContent = "content that Kea does not return"
-
 // Differences lists the options in which want differs from observed, sorted by name.
 func Differences(observed, want []kea.OptionData) []kea.Difference {
 	gone := except(observed, want)
@@ -52,7 +49,7 @@ func except(a, b []kea.OptionData) []kea.OptionData {
 // content returns the data and flags of an option, in a form that can be compared and read.
 func content(o kea.OptionData) string {
 	if o.Opaque() {
-		return OpaqueContent
+		return kea.OpaqueContent
 	}
 	var text strings.Builder
 	text.WriteString(normalData(o))

@@ -13,7 +13,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/kea/option"
 	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/audit"
@@ -36,7 +35,7 @@ func vendorOption(from, to string) string {
 	return field("option 43 (vendor-encapsulated-options)", from, to)
 }
 
-const unknown = option.OpaqueContent
+const unknown = kea.OpaqueContent
 
 func TestLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -190,7 +190,7 @@ func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) bool {
 
 // Forget implements lifecycle.Kind.
 func (*kind) Forget(r lifecycle.Resource, set *servers.Set) {
-	if desired, err := desiredOf(Parse(r)); err == nil {
+	if desired, err := desiredOn(set, Parse(r)); err == nil {
 		apply.Forget(set, desired)
 	}
 }

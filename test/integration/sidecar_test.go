@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -26,10 +27,12 @@ func TestStartBeforeSidecar(t *testing.T) {
 	t.Parallel()
 	const rebuiltPrefix, rebuiltAddress = "10.71.0.0/24", "10.71.0.77"
 	const unownedPrefix, unownedAddress = "10.72.0.0/24", "10.72.0.77"
+	const adoptedPrefix, handMadeAddress = "10.73.0.0/24", "10.73.0.77"
 	fromSidecar := []testenv.Subnet{
 		testenv.DefaultSubnet(),
 		{ID: 2, Prefix: rebuiltPrefix, Pools: []string{rebuiltAddress + " - " + rebuiltAddress}},
 		{ID: 3, Prefix: unownedPrefix, Pools: []string{unownedAddress + " - " + unownedAddress}},
+		{ID: 4, Prefix: adoptedPrefix, Reservations: []jsonObject{{"hw-address": camera, "ip-address": handMadeAddress, "hostname": "camera"}}},
 	}
 	own := borrowCluster(t)
 	own.startProvider()
@@ -42,6 +45,16 @@ func TestStartBeforeSidecar(t *testing.T) {
 	s.awaitConditions(managed, isReady, isSynced)
 	refused := s.createSubnet("refused", subnetParams{Subnet: unownedPrefix, Pools: poolIn("10.72.0")})
 	s.awaitReason(refused, v1alpha1.ReasonAlreadyExists)
+	adopted := s.newSubnet("adopted", subnetParams{Subnet: adoptedPrefix})
+	meta.SetExternalName(adopted, adoptedPrefix)
+	s.createObject(adopted)
+	s.awaitConditions(adopted, isReady, isSynced)
+	unadopted := s.newStaticReservation("unadopted", handMadeAddress)
+	unadopted.Spec.ForProvider.Hostname = new("other")
+	unadopted.Spec.ForProvider.HWAddress = camera
+	unadopted.Spec.ForProvider.Subnet = adoptedPrefix
+	s.createObject(unadopted)
+	s.awaitReason(unadopted, v1alpha1.ReasonAlreadyExists)
 	deleted := s.createReadyReservation(s.newStaticReservation("deleted", "10.123.0.50"))
 
 	// The machine's network moves, and the removal of its old reservation waits for a confirmation.
@@ -64,8 +77,10 @@ func TestStartBeforeSidecar(t *testing.T) {
 	own.startProvider()
 	awaitSubnetInKea(t, s.keaClient, uint32(*managed.Status.AtProvider.SubnetID))
 	clients.expectRenewals("before the sidecar has sent the configuration")
+	awaitSubnetInKea(t, s.keaClient, uint32(*adopted.Status.AtProvider.SubnetID))
 	s.awaitSnapshots(2)
 	s.awaitRequestedReconcile(refused)
+	s.awaitRequestedReconcile(unadopted)
 
 	// As after a cluster rebuild, this network has no KeaSubnet yet.
 	rebuilt := s.newNetworkNamespace("rebuilt")
@@ -95,4 +110,6 @@ func TestStartBeforeSidecar(t *testing.T) {
 	s.awaitRequestedReconcile(refused)
 	s.awaitReason(refused, v1alpha1.ReasonAlreadyExists)
 	expectEqual(t, "the address in the unowned subnet", awaitLeaseIn(t, s.relay, vm2, "10.72.0.1").String(), unownedAddress)
+	s.awaitRequestedReconcile(unadopted)
+	s.awaitReason(unadopted, v1alpha1.ReasonAlreadyExists)
 }

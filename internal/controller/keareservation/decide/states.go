@@ -295,6 +295,7 @@ const (
 	NoServer
 	OtherOwner
 	Unadopted
+	OtherAddress
 	AddressTaken
 	OtherObstacle
 )
@@ -325,7 +326,7 @@ var reasons = map[string]Evidence{
 	"OwnedByAnother":     {OtherOwner, MayBeServed, anyTime, notInDoctor},
 	"AlreadyExists":      {Unadopted, MayBeServed, anyTime, notInDoctor},
 	"AddressConflict":    {AddressTaken, NotServed, anyTime, notInDoctor},
-	"AddressDiffers":     {OtherObstacle, MayBeServed, anyTime, notInDoctor},
+	"AddressDiffers":     {OtherAddress, MayBeServed, anyTime, notInDoctor},
 	"AddressNotInSubnet": {OtherObstacle, NotServed, anyTime, inDoctor},
 	"AwaitingServer":     {NoServer, MayBeServed, beforeWrite, notInDoctor},
 	"HookMissing":        {OtherObstacle, MayBeServed, anyTime, notInDoctor},

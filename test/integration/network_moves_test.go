@@ -4,11 +4,14 @@ package integration
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -140,11 +143,7 @@ func TestFormerPrefixReturns(t *testing.T) {
 		n.bootMachine(generatedMachine)
 		m := newMovedMachine(n)
 
-		n.setNetworkPrefix(m.network, to.prefix())
-		successor := n.awaitReservationIn(to.prefix(), generatedMachine)
-		n.bootMachineOnLink(generatedMachine, addr(to.address(0)))
-		n.awaitConditions(successor, isReady)
-		m.awaitHeldRemoval("has moved from " + n.prefix())
+		successor := m.startUnconfirmedMove(to)
 
 		n.setNetworkPrefix(m.network, n.prefix())
 		m.awaitHeldRemoval("has moved from " + to.prefix())
@@ -157,6 +156,78 @@ func TestFormerPrefixReturns(t *testing.T) {
 		n.awaitDeletion(m.first)
 		n.awaitHeldMachines(0)
 		n.awaitConditions(successor, isReady)
+	})
+}
+
+// startUnconfirmedMove boots the machine in the prefix of another network, and returns its resource there.
+func (m movedMachine) startUnconfirmedMove(to testNetwork) lifecycle.Resource {
+	m.t.Helper()
+	m.setNetworkPrefix(m.network, to.prefix())
+	successor := m.awaitReservationIn(to.prefix(), generatedMachine)
+	m.bootMachineOnLink(generatedMachine, addr(to.address(0)))
+	m.awaitConditions(successor, isReady)
+	m.awaitHeldRemoval("has moved from " + m.prefix())
+	return successor
+}
+
+// TestMachineRecreatedDuringMove recreates a NetworkConfiguration while both of its KeaReservations are terminating.
+func TestMachineRecreatedDuringMove(t *testing.T) {
+	t.Parallel()
+	var to testNetwork
+	n := shared.newTestNetwork(t, kea.DHCPv4, func(n testNetwork, o *testenv.KeaOptions) {
+		to = testNetwork{n.daemon, 2}
+		o.Subnets = append(o.Subnets, to.newFileSubnet())
+	})
+	n.bootMachine(generatedMachine)
+	m := newMovedMachine(n)
+	former := m.startUnconfirmedMove(to)
+	before := expand.AddressesOf(former).Reserved
+
+	n.pauseResources(m.first, former) // They stay, as while their Kea is off.
+	n.deleteObjectAndWait(m.machine)
+	recreated := n.newNetworkConfiguration(m.machine.Name, n.mac(generatedMachine))
+	n.createObject(recreated)
+	testenv.Eventually(t, "a KeaReservation of the new NetworkConfiguration", func(ctx context.Context) error {
+		all := &v1alpha1.KeaReservationList{}
+		err := n.client.List(ctx, all, client.InNamespace(n.namespace))
+		isControlled := func(r v1alpha1.KeaReservation) bool { return metav1.IsControlledBy(&r, recreated) }
+		return errors.Join(err, errorIf(!slices.ContainsFunc(all.Items, isControlled), "there is none"))
+	})
+	n.resumeResources(m.first, former)
+	n.awaitDeletion(former)
+	n.awaitPhase(recreated, vitistack.PhaseReady)
+	current := n.awaitReservationIn(to.prefix(), generatedMachine)
+	n.awaitConditions(current, isReady, isSynced)
+	expectEqual(t, "the reserved address", expand.AddressesOf(current).Reserved[0], before[0])
+}
+
+// TestPowerCutDuringMove restarts Kea and the provider during an unconfirmed move. The old KeaSubnet is paused, so that
+// the old reservation is observed before its subnet is restored.
+func TestPowerCutDuringMove(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		c := borrowCluster(t)
+		c.startProvider()
+		n := newNetworkInMemory(t, c.environment, family)
+		to := testNetwork{n.daemon, n.id - 1}
+		subnet := n.createResource(n.newNetworkSubnet("old", poolField(n.pool())), isReady, isSynced)
+		reserved := n.bootMachine(generatedMachine)
+		m := newMovedMachine(n)
+		successor := m.startUnconfirmedMove(to)
+
+		n.pauseResources(subnet)
+		c.provider.stop()
+		n.kea.Restart(t)
+		c.startProvider()
+		n.awaitReason(m.first, v1alpha1.ReasonSubnetNotFound)
+		n.awaitRequestedReconcile(successor)
+		n.awaitSnapshots(4)
+		n.awaitRequestedReconcile(m.first)
+
+		n.resumeResources(subnet)
+		n.awaitConditions(m.first, isReady, isSynced)
+		expectEqual(t, "the old reservation", fmt.Sprint(expand.AddressesOf(m.first).Reserved), "["+reserved+"]")
+		m.awaitHeldRemoval("has moved from " + n.prefix())
 	})
 }
 

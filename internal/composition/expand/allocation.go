@@ -67,7 +67,7 @@ func (s *Situation) mayAllocate(mac kea.Identifier, at *Target) bool {
 func (s *Situation) postponesAllocation(mac kea.Identifier, at *Target) Child {
 	for _, r := range copiesOf(s, mac, at).Old {
 		// Without the former subnet, the old reservation serves no device, and the new pool may refuse the device.
-		if isInUse(r) && !lostSubnet(r) && !chosenByUser(s.Machine, r) {
+		if isInUse(r) && !s.lostSubnet(r) && !chosenByUser(s.Machine, r) {
 			return r
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -119,6 +120,18 @@ func TestNewName(t *testing.T) {
 				r.UID = types.UID(got)
 			}))
 		}
+	}
+}
+
+// TestNewNameOfRecreatedMachine checks that a machine does not derive the name of its predecessor's second KeaReservation.
+func TestNewNameOfRecreatedMachine(t *testing.T) {
+	earlier := Machine("vm", []string{MAC1}, func(nc *vitistack.NetworkConfiguration) { nc.UID = "earlier" })
+	first := Reservation(earlier, At("10.0.0.0/24"), MAC1)
+	second := expand.NewName(&expand.Situation{Machine: earlier, Owned: []expand.Child{first}}, kea.HWAddress(MAC1))
+
+	got := expand.NewName(&expand.Situation{Machine: Machine("vm", []string{MAC1}), Named: Named(first)}, kea.HWAddress(MAC1))
+	if got == first.Name || got == second {
+		t.Errorf("the name %s is taken", got)
 	}
 }
 

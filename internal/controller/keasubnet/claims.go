@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -54,6 +55,21 @@ func claimsOfOthers(all lifecycle.Finder, rivals lifecycle.Rivals) func(kea.Subn
 		slices.SortFunc(claims, func(a, b decide.Claim) int { return strings.Compare(a.Resource, b.Resource) })
 		return claims
 	}
+}
+
+// Restores returns the subnet that a resource adds to servers that lack it, and whether there is one. A paused resource
+// counts, and so does a deleted resource, which restores its subnet for the remaining reservations. The ID is 0 if the
+// resource has no status yet.
+func Restores(r lifecycle.Resource) (kea.Subnet, bool) {
+	past := pastOf(r)
+	if past.common.Denied || !lifecycle.Allows(r, xpv2.ManagementActionCreate) {
+		return kea.Subnet{}, false
+	}
+	if past.HadSubnet() {
+		return past.Subnet, past.HasClaim
+	}
+	prefix, _ := prefixOf(r)
+	return kea.Subnet{Prefix: prefix}, !past.common.Blocked && !meta.WasDeleted(r)
 }
 
 // hasWideningNeighbor reports whether another resource waits to widen its subnet over a prefix.

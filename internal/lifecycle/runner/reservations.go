@@ -45,24 +45,36 @@ func LinkSubnets(g *gate.Gate, controllers map[lifecycle.Kind]*Controller) {
 		}
 		for other, subnets := range controllers {
 			if other.Info().Object == lifecycle.Subnet && other.Info().Family == k.Info().Family {
-				subnets.findReservations = reservations.reservationFinder(g.Lacks)
+				subnets.findReservations = reservations.recordedReservationsIn
 				reservations.subnets = subnets
+				reservations.lacks = g.Lacks
 			}
 		}
 	}
 }
 
-// reservationFinder returns the finder for the resources of a lifecycle.Reserver. lacks is gate.Gate.Lacks.
-func (c *Controller) reservationFinder(lacks func(gate.CRD) bool) lifecycle.ReservationFinder {
-	return func(ctx context.Context, ref connection.Ref, subnet kea.Subnet) ([]lifecycle.RecordedReservation, error) {
-		if running := c.running.Load(); running != nil {
-			return running.reservationsIn(ctx, ref, subnet)
-		}
-		if lacks(c.Kind.Info().CRD) {
-			return nil, nil // The kind may never be served, and restores nothing until then.
-		}
-		return nil, fmt.Errorf("the %ss are not loaded yet", c.Kind.Info().Name)
+// SubnetsWith returns the subnets of the reservations' family that depend on a topic. known is false while the subnets
+// are being loaded.
+func (c *Controller) SubnetsWith(topic mirror.Topic) (_ []lifecycle.Resource, known bool) {
+	switch {
+	case c.subnets == nil:
+		return nil, true
+	case c.subnets.running.Load() == nil:
+		return nil, c.lacks(c.subnets.Kind.Info().CRD) // The kind may never be served, and restores nothing until then.
+	default:
+		return c.subnets.Lister.With(topic), true
 	}
+}
+
+// recordedReservationsIn is the lifecycle.ReservationFinder for the resources of a lifecycle.Reserver.
+func (c *Controller) recordedReservationsIn(ctx context.Context, ref connection.Ref, subnet kea.Subnet) ([]lifecycle.RecordedReservation, error) {
+	if running := c.running.Load(); running != nil {
+		return running.reservationsIn(ctx, ref, subnet)
+	}
+	if c.lacks(c.Kind.Info().CRD) {
+		return nil, nil // The kind may never be served, and restores nothing until then.
+	}
+	return nil, fmt.Errorf("the %ss are not loaded yet", c.Kind.Info().Name)
 }
 
 // reservationsIn is the lifecycle.ReservationFinder of a running controller.

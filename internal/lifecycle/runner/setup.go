@@ -60,9 +60,10 @@ type Controller struct {
 	// Composer may be set until the manager starts.
 	Composer lifecycle.Composer
 
-	// LinkSubnets sets findReservations for a kind of subnets, and subnets for a kind of reservations.
+	// LinkSubnets sets findReservations for a kind of subnets, and subnets and lacks for a kind of reservations.
 	findReservations lifecycle.ReservationFinder
 	subnets          *Controller
+	lacks            func(gate.CRD) bool
 
 	running atomic.Pointer[kindController]
 }

@@ -19,6 +19,7 @@ type SelectorConflict struct {
 
 // SelectorConflictRemedy is the remedy for a SelectorConflict.
 const SelectorConflictRemedy = "if the relay names each client's link in option 82 (link selection), omit relay from the subnets; " +
+	"if all clients come through relays, omit interface; " +
 	"otherwise, give each subnet its own relay or interface, or put subnets of the same link into one shared network"
 
 // Describe names the subnets with a function.

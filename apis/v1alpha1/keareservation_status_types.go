@@ -206,8 +206,8 @@ type KeaReservationObservation struct {
 	// +optional
 	Management Management `json:"management,omitempty"`
 
-	// HandMadeForms identifies an adopted reservation in each server's file. If Kea loads an unchanged form again,
-	// the provider removes the fields again that were removed from the spec.
+	// HandMadeForms identifies an adopted reservation in each server's file. If Kea loads a value that was
+	// removed from the spec, the provider removes that value again.
 	// +optional
 	// +listType=atomic
 	HandMadeForms []HandMadeForm `json:"handMadeForms,omitempty"`

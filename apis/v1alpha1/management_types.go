@@ -23,7 +23,8 @@ type HandMadeForm struct {
 	// +optional
 	Digest string `json:"digest,omitempty"`
 
-	// RemovedFields names the fields that were removed from the spec since, as the ownership marker names them.
+	// RemovedFields lists up to 200 values that the spec has had, each as the ownership marker's name for the field,
+	// "=" and a digest. An entry with only a name applies while the form's digest is unchanged.
 	// +optional
 	// +listType=atomic
 	RemovedFields []string `json:"removedFields,omitempty"`

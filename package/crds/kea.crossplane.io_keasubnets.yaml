@@ -293,8 +293,9 @@ spec:
                       rule: self == '' || (isIP(self) && ip(self).family() == 4)
                   optionData:
                     description: |-
-                      OptionData lists DHCPv4 options for the subnet's clients. Other options that the subnet has
-                      in Kea are kept.
+                      OptionData lists DHCPv4 options for the subnet's clients. A patch replaces the whole list, which
+                      contains the router in a generated KeaSubnet. An option that you remove from the list is removed
+                      from Kea. Options that were never in the list are kept.
                     items:
                       description: |-
                         OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
@@ -919,8 +920,8 @@ spec:
                     type: string
                   handMadeForms:
                     description: |-
-                      HandMadeForms identifies an adopted subnet in each server's file. If Kea loads an unchanged form again,
-                      the provider removes the fields again that were removed from the spec.
+                      HandMadeForms identifies an adopted subnet in each server's file. If Kea loads a value that was
+                      removed from the spec, the provider removes that value again.
                     items:
                       description: A HandMadeForm records an adopted object as one
                         server last had it without an ownership marker.
@@ -929,8 +930,9 @@ spec:
                           description: Digest identifies the form.
                           type: string
                         removedFields:
-                          description: RemovedFields names the fields that were removed
-                            from the spec since, as the ownership marker names them.
+                          description: |-
+                            RemovedFields lists up to 200 values that the spec has had, each as the ownership marker's name for the field,
+                            "=" and a digest. An entry with only a name applies while the form's digest is unchanged.
                           items:
                             type: string
                           type: array

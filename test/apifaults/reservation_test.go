@@ -65,6 +65,17 @@ func reservationScripts() []script {
 		want:   "ns/a 10.123.0.60 by-hand",
 		ready:  v1alpha1.ReasonReserved,
 	}, {
+		name:   "AdoptAndRemove",
+		what:   "An adopted hostname is removed from the spec, and stays removed when Kea loads its file.",
+		before: reserveByHand,
+		act: steps(
+			reserve("a", withExternalName, hostname(new("by-hand"))), awaitRecovery,
+			update(hostname(nil)), awaitRecovery,
+			restartKeas,
+		),
+		want:  "ns/a 10.123.0.60",
+		ready: v1alpha1.ReasonReserved,
+	}, {
 		name:  "AlreadyExists",
 		what:  "The first write of a resource without an external name finds an unowned reservation.",
 		act:   steps(reserveByHand, reserve("a", address("10.123.0.60"))),

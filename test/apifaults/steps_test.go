@@ -28,6 +28,9 @@ func steps(all ...func(*fixture)) func(*fixture) {
 // settle lets the provider react to the preceding steps.
 func settle(fx *fixture) { fx.advance(10 * time.Second) }
 
+// awaitRecovery lets the provider react to the preceding steps, even after the longest fault.
+func awaitRecovery(fx *fixture) { fx.advance(2 * time.Minute) }
+
 // update returns a step that changes resource "a".
 func update[T resource.Managed](change func(T)) func(*fixture) {
 	return func(fx *fixture) { fx.edit("a", change) }

@@ -465,8 +465,8 @@ spec:
                     x-kubernetes-list-type: atomic
                   handMadeForms:
                     description: |-
-                      HandMadeForms identifies an adopted reservation in each server's file. If Kea loads an unchanged form again,
-                      the provider removes the fields again that were removed from the spec.
+                      HandMadeForms identifies an adopted reservation in each server's file. If Kea loads a value that was
+                      removed from the spec, the provider removes that value again.
                     items:
                       description: A HandMadeForm records an adopted object as one
                         server last had it without an ownership marker.
@@ -475,8 +475,9 @@ spec:
                           description: Digest identifies the form.
                           type: string
                         removedFields:
-                          description: RemovedFields names the fields that were removed
-                            from the spec since, as the ownership marker names them.
+                          description: |-
+                            RemovedFields lists up to 200 values that the spec has had, each as the ownership marker's name for the field,
+                            "=" and a digest. An entry with only a name applies while the form's digest is unchanged.
                           items:
                             type: string
                           type: array

@@ -189,7 +189,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	f := s.check()
 	p.HandMadeForms = s.handMadeForms
-	if f == nil {
+	if f == nil && len(p.Steps) > 0 {
 		p.HandMadeForms = s.changedHandMadeForms()
 	}
 	partner := missingPartner(s.available, haServer)

@@ -134,9 +134,8 @@ func predecessors(r kea.Pool, observed, want []kea.PoolConfig) []kea.PoolConfig 
 	}
 	added := disjoint(want, observed)
 	removed := disjoint(observed, want)
-	byAddress := func(a, b kea.PoolConfig) int { return a.Range.First.Compare(b.Range.First) }
-	slices.SortFunc(added, byAddress)
-	slices.SortFunc(removed, byAddress)
+	slices.SortFunc(added, compareAddresses)
+	slices.SortFunc(removed, compareAddresses)
 	// The halves of adjacent pools are adjacent too, so the narrower rule comes first.
 	for _, isNextPart := range []func(group []kea.PoolConfig, next kea.PoolConfig) bool{isSecondHalf, continuesPool} {
 		var moved [][]kea.PoolConfig
@@ -252,6 +251,8 @@ func overlapping(pools []kea.PoolConfig, r kea.Pool) (out []kea.PoolConfig) {
 func disjoint(pools, others []kea.PoolConfig) []kea.PoolConfig {
 	return slices.DeleteFunc(slices.Clone(pools), func(p kea.PoolConfig) bool { return len(overlapping(others, p.Range)) > 0 })
 }
+
+func compareAddresses(a, b kea.PoolConfig) int { return a.Range.First.Compare(b.Range.First) }
 
 func indexOfRange(pools []kea.PoolConfig, r kea.Pool) int {
 	return slices.IndexFunc(pools, func(p kea.PoolConfig) bool { return p.Range == r })

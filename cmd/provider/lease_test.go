@@ -97,7 +97,7 @@ func TestLeaseWithFailingServers(t *testing.T) {
 	command := "lease delete 10.123.0.5 --kea-url " + withoutHooks.URL + " --kea-url " + working.URL
 	expectOutput(t, 2, command, "on server kea1", "load libdhcp_lease_cmds.so", "kea2: deleted 10.123.0.5")
 	withoutHooks.Stop()
-	expectOutput(t, 2, command, "on server kea1: cannot reach Kea", "kea2: 10.123.0.5 has no lease", "run the same command again")
+	expectOutput(t, 2, command, "on server kea1: cannot reach Kea", "kea2: 10.123.0.5 has no lease", "run the same command again, first with --dry-run")
 }
 
 func TestLeaseWithUnselectedPartner(t *testing.T) {
@@ -162,6 +162,16 @@ func TestLeaseMoveOnTwoServers(t *testing.T) {
 	expectOutput(t, 2, command, "kea1: moved 10.70.1.1", outside)
 	expectOutput(t, 0, "lease delete 10.70.2.2 --kea-url "+second.URL, "deleted")
 	expectOutput(t, 0, command, "kea1: no active lease has the subnet ID 71", "kea2: no active lease")
+}
+
+func TestLeaseMoveSkipsUnrelatedServer(t *testing.T) {
+	t.Parallel()
+	joined := testenv.StartKea(t, testenv.KeaOptions{Subnets: oldSubnets()})
+	unrelated := testenv.StartKea(t, testenv.KeaOptions{})
+	addLease4(t, joined, "10.70.1.1", 1)
+	replaceSubnet(t, joined)
+	expectOutput(t, 2, moveCommand+" --kea-url "+unrelated.URL, "there is no subnet 10.70.0.0/23")
+	expectOutput(t, 0, moveCommand+" --kea-url "+joined.URL+" --kea-url "+unrelated.URL, "kea1: moved 10.70.1.1", "kea2: skipped")
 }
 
 func TestLeaseWithSharedDatabase(t *testing.T) {

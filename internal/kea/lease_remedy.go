@@ -9,8 +9,8 @@ import (
 
 const leaseDeletion = "provider lease delete "
 
-// DeleteLeaseCommand returns the shell command that deletes the lease of an address on every server of the default
-// provider configuration. It contains no URL and no credentials, so tenants may see it.
+// DeleteLeaseCommand returns the shell command that deletes the lease of an address on every selected server. It contains
+// no URL and no credentials, so tenants may see it.
 func DeleteLeaseCommand(address string) string { return leaseDeletion + address }
 
 // plainWord matches text that needs no quotes in a shell.

@@ -114,11 +114,13 @@ func newLeaseCases(n neighbors) []leaseCase {
 	details := jsonObject{"hostname": "café", "fqdn-fwd": true, "user-context": jsonObject{"comment": `a  "b" \c`}}
 	infinite := jsonObject{"valid-lft": int64(math.MaxUint32), "expire": time.Now().Unix() + math.MaxUint32}
 	declined := byFamily(n.family, jsonObject{"state": 1, "hw-address": ""}, jsonObject{"state": 1, "duid": "00:00:00"})
+	released := jsonObject{"state": 3}
+	ended := byFamily(n.family, leaseUnchanged, leaseMoved)
 	cases := []leaseCase{
 		{address: n.inUpper(1), subnetID: upperID, client: 1, age: time.Minute, fields: details, want: leaseMoved},
 		{address: n.inUpper(2), subnetID: upperID, client: 2, fields: infinite, want: leaseMoved},
-		{address: n.inUpper(3), subnetID: upperID, client: 3, age: expired},
-		{address: n.inUpper(4), subnetID: upperID, client: 4, fields: jsonObject{"state": 3}}, // The lease is released.
+		{address: n.inUpper(3), subnetID: upperID, client: 3, age: expired, want: ended},
+		{address: n.inUpper(4), subnetID: upperID, client: 4, fields: released, want: ended},
 
 		// Declined leases have the same empty identifier.
 		{address: n.inUpper(5), subnetID: upperID, age: time.Minute, fields: declined, want: leaseMoved},
@@ -137,11 +139,15 @@ func newLeaseCases(n neighbors) []leaseCase {
 		{address: byFamily(n.family, addressOf(8), ip6("8")), subnetID: unrelatedID, client: 8},
 
 		// The device has a second client ID or IAID.
-		{address: n.inUpper(9), subnetID: upperID, client: 9, age: time.Minute, want: leaseMoved},
+		{address: n.inUpper(9), subnetID: upperID, client: 9, age: time.Minute, fields: byFamily(n.family, jsonObject{"client-id": "ff:08"}, nil), want: leaseMoved},
 		{address: n.inLower(9), subnetID: lowerID, client: 9, fields: byFamily(n.family, jsonObject{"client-id": "ff:09"}, jsonObject{"iaid": 2})},
 	}
 	if n.family == kea.DHCPv4 {
-		return cases
+		return append(cases,
+			// Kea gives the newer lease, which has no client ID, to the client of the older lease too.
+			leaseCase{address: n.inUpper(10), subnetID: upperID, client: 10, age: time.Minute, fields: jsonObject{"client-id": "ff:10"}, want: leaseDeleted},
+			leaseCase{address: n.inLower(10), subnetID: lowerID, client: 10},
+		)
 	}
 	delegated := jsonObject{"type": "IA_PD", "prefix-len": 56}
 	return append(cases,
@@ -183,6 +189,30 @@ func TestMoveLeases(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestEndedLeaseAfterJoin checks that kea-dhcp6 withholds a reserved address until its ended lease is moved.
+func TestEndedLeaseAfterJoin(t *testing.T) {
+	t.Parallel()
+	const joinedID = 2
+	n := shared.newTestNetwork(t, kea.DHCPv6)
+	n.sendCommand("lease6-add", jsonObject{
+		"ip-address": n.address(10),
+		"duid":       n.device6(reservedMachine).DUID,
+		"iaid":       1,
+		"valid-lft":  60,
+		"expire":     time.Now().Add(-time.Minute).Unix(),
+	})
+	n.sendCommand("subnet6-del", jsonObject{"id": n.id})
+	n.sendCommand("subnet6-add", jsonObject{"subnet6": []jsonObject{{"id": joinedID, "subnet": n.widerPrefix(), "pools": []jsonObject{{"pool": n.pool()}}}}})
+	host := n.newHandMadeHost(reservedMachine, 10)
+	host["subnet-id"] = joinedID
+	n.sendCommand("reservation-add", jsonObject{"reservation": host, "operation-target": inMemory})
+	expectEqual(t, "the offer before the move", n.getOffer(reservedMachine).Address, n.address(100))
+
+	dhcp4 := testenv.StartKea(t, testenv.KeaOptions{})
+	runProgram(t, 0, "", "lease", "move", fmt.Sprint(n.id), n.widerPrefix(), "--kea-url", dhcp4.URL, "--kea-dhcp6-url", n.kea.URL)
+	expectEqual(t, "the lease after the move", n.bootMachine(reservedMachine), n.address(10))
 }
 
 // TestMoveLeasesFails checks that a mistake changes no lease, and gives an error status and the cause.

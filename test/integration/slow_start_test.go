@@ -31,6 +31,7 @@ func TestSlowStart(t *testing.T) {
 	c.startProvider()
 
 	c.awaitLogText("Serving KeaReservations failed, trying again")
+	c.awaitLogText("KUBE_FEATURE_WatchListClient=false")
 	s.awaitSiteHosts(inMemory)
 	s.createObject(s.newNetworkConfiguration("new", mac))
 	s.awaitReservationOf(mac)

@@ -70,7 +70,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err != nil {
 		return err
 	}
-	s.running.Store(&runningController{ctx, r, networks.Store, machinesKnown.HasSynced})
+	s.running.Store(&runningController{ctx, r, networks.Store, machinesKnown.HasSynced, networks.Informer.HasSynced})
 	defer s.running.Store(nil)
 
 	g.Go(func() error { return c.Start(ctx) })
@@ -79,6 +79,12 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
 	return nil
+}
+
+// hasSynced reports whether the controller runs, and has loaded VitiStack's objects.
+func (s *starter) hasSynced() bool {
+	c := s.running.Load()
+	return c != nil && c.knowsMachines() && c.knowsNetworks()
 }
 
 // startOfStorage is how long an API server may take to serve a CRD that has changed.

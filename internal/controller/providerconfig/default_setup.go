@@ -4,6 +4,7 @@ package providerconfig
 
 import (
 	"context"
+	"fmt"
 
 	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
@@ -19,6 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 )
 
@@ -53,8 +55,8 @@ func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard conn
 		Run: func(ctx context.Context, _ gate.CRDs) error {
 			// Sync the cache first. The gate retries this error, whereas a controller's sync
 			// timeout would make the process exit.
-			if _, err := mgr.GetCache().GetInformer(ctx, &v1alpha1.ClusterProviderConfig{}); err != nil {
-				return err
+			if _, err := cached.Fill(ctx, mgr.GetCache(), &v1alpha1.ClusterProviderConfig{}); err != nil {
+				return fmt.Errorf("cannot fill the cache of provider configurations: %w", err)
 			}
 			return ctrl.NewControllerManagedBy(filledCacheManager{mgr}).
 				Named("defaultconfig").

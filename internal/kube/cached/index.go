@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -100,6 +99,3 @@ func AddIndexers(ctx context.Context, c cache.Informers, o client.Object, indexe
 	}
 	return informer.GetIndexer(), nil
 }
-
-// SyncLimit is the timeout for filling a cache. The caller then tries again.
-const SyncLimit = 2 * time.Minute

@@ -79,15 +79,18 @@ func (c CRDs) terminating() bool {
 	return false
 }
 
+const watchFailure = "Cannot watch CustomResourceDefinition"
+
 // A crdWatch watches each required CRD by name, because a cluster can have thousands of CRDs. It is
 // safe for concurrent use.
 type crdWatch struct {
 	informers map[string]cache.SharedIndexInformer
 	changed   func()
+	log       logging.Logger
 }
 
 func newCRDWatch(c extclient.Interface, log logging.Logger, needs []Need, changed func()) *crdWatch {
-	w := &crdWatch{informers: map[string]cache.SharedIndexInformer{}, changed: changed}
+	w := &crdWatch{informers: map[string]cache.SharedIndexInformer{}, changed: changed, log: log}
 	// keepsSchema has an entry for each CRD to watch.
 	keepsSchema := map[string]bool{}
 	for _, n := range needs {
@@ -110,7 +113,7 @@ func newInformer(c extclient.Interface, log logging.Logger, name string, schema 
 	failures := repeatLogger{logger: log.WithValues("name", name)}
 	// These setters fail only on an informer that has already started.
 	_ = i.SetWatchErrorHandlerWithContext(func(_ context.Context, _ *cache.Reflector, err error) {
-		failures.log("Cannot watch CustomResourceDefinition", err)
+		failures.log(watchFailure, err)
 	})
 	if !schema {
 		_ = i.SetTransform(customresourcesgate.TransformStripCRDSchema)
@@ -125,11 +128,11 @@ func newInformer(c extclient.Interface, log logging.Logger, name string, schema 
 
 // run uses spawn to start the watches, which stop when ctx is canceled. It does not block.
 func (w *crdWatch) run(ctx context.Context, spawn func(func())) {
-	for _, i := range w.informers {
+	for name, i := range w.informers {
 		spawn(func() { i.RunWithContext(ctx) })
 		// A missing CRD causes no event, so also signal a change when the informer has synced.
 		spawn(func() {
-			if cache.WaitForCacheSync(ctx.Done(), i.HasSynced) {
+			if _, ok := awaitSync(ctx, w.log.WithValues("name", name), watchFailure, i.HasSynced); ok {
 				w.changed()
 			}
 		})

@@ -18,7 +18,7 @@
 //	                   └──▶ permissionReport ──▶ log, Announce
 //
 // Concurrency:
-//   - Start runs reviewLoop, one goroutine per part and two per CRD. It returns when all of them
+//   - Start runs reviewLoop, up to three goroutines per part, and two per CRD. It returns when all of them
 //     have exited.
 //   - Gate.mu guards granted, required and changed. No other code is called while it is held.
 //   - parts and needs are set before Start and are read-only afterwards.

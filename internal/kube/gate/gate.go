@@ -49,6 +49,10 @@ type Part struct {
 	// seconds after it returns an error.
 	Run func(ctx context.Context, crds CRDs) error
 
+	// HasSynced reports whether Run has filled its caches. The gate logs an error while it stays false. A part of
+	// AddOnce has no HasSynced, because its Run returns when the caches are filled.
+	HasSynced func() bool
+
 	// once is set by AddOnce.
 	once bool
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	authv1 "k8s.io/api/authorization/v1"
@@ -178,19 +179,27 @@ func list(ps []Permission) string {
 // is not safe for concurrent use.
 type repeatLogger struct {
 	logger logging.Logger
-	last   string
+	// interval, if set, is the time after which a repeated error is logged at info level again.
+	interval time.Duration
+
+	last     string
+	loggedAt time.Time
 }
 
-// log logs err. Call it with nil after a success, so that the next error is logged as new.
-func (c *repeatLogger) log(message string, err error) {
+// log logs err, and reports whether it used the info level. Call it with nil after a success, so that the next
+// error is logged as new.
+func (c *repeatLogger) log(message string, err error) bool {
 	if err == nil {
 		c.last = ""
-		return
+		return false
 	}
-	say := c.logger.Debug
-	if text := err.Error(); text != c.last {
-		c.last = text
-		say = c.logger.Info
+	isDue := c.interval > 0 && time.Since(c.loggedAt) >= c.interval
+	if err.Error() == c.last && !isDue {
+		c.logger.Debug(message, "error", err)
+		return false
 	}
-	say(message, "error", err)
+	c.last = err.Error()
+	c.loggedAt = time.Now()
+	c.logger.Info(message, "error", err)
+	return true
 }

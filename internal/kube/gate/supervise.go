@@ -9,32 +9,31 @@ import (
 	"sync"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/vitistack/provider-kea/internal/kube/cached"
 )
 
 // supervise runs a part whenever its needs are met, until ctx is canceled.
 func (g *Gate) supervise(ctx context.Context, p Part) {
-	// The same error can recur for hours, so it is logged only once.
-	failures := repeatLogger{logger: g.log}
-	// A start is news only after a failure, or after the part has waited for its CRDs.
-	followsNewFailure := false
+	failures := repeatLogger{logger: g.log, interval: cached.SyncLimit}
+	// A success is news only after a logged failure, or after the part has waited for its CRDs.
+	isNews := false
 	for {
 		crds, waited, ok := g.await(ctx, p)
 		if !ok {
 			return
 		}
-		if waited || followsNewFailure {
-			g.log.Info("Serving " + p.Name)
-		} else {
-			g.log.Debug("Serving " + p.Name)
-		}
-		err := g.run(ctx, p, crds)
+		isNews = isNews || waited
+		err := g.run(ctx, p, crds, isNews)
 		if err == nil && p.once {
+			g.logServing(p, isNews)
 			return
 		}
-		followsNewFailure = err != nil && err.Error() != failures.last
-		failures.log("Serving "+p.Name+" failed, trying again", err)
+		isLogged := failures.log("Serving "+p.Name+" failed, trying again", err)
+		isNews = isLogged || (p.once && isNews)
 		if err != nil {
 			// The cause may be a revoked permission. Request a review, which completes during the
 			// pause.
@@ -43,6 +42,27 @@ func (g *Gate) supervise(ctx context.Context, p Part) {
 				return
 			}
 		}
+	}
+}
+
+func (g *Gate) logServing(p Part, isNews bool) {
+	if isNews {
+		g.log.Info("Serving " + p.Name)
+	} else {
+		g.log.Debug("Serving " + p.Name)
+	}
+}
+
+// awaitSync waits until a cache is filled, and logs each timeout with a message. late means that there was a timeout.
+// ok is false if ctx is canceled first.
+func awaitSync(ctx context.Context, log logging.Logger, message string, hasSynced func() bool) (late, ok bool) {
+	for {
+		err := cached.AwaitSync(ctx, hasSynced)
+		if err == nil || ctx.Err() != nil {
+			return late, err == nil
+		}
+		log.Info(message, "error", err)
+		late = true
 	}
 }
 
@@ -86,14 +106,21 @@ func (g *Gate) logWaiting(p Part, missing []CRD, last string) string {
 	return text
 }
 
-// run runs a part until it returns or its CRDs change.
-func (g *Gate) run(ctx context.Context, p Part, crds CRDs) error {
+// run runs a part until it returns or its CRDs change. isNews is the argument of logServing.
+func (g *Gate) run(ctx context.Context, p Part, crds CRDs, isNews bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		defer cancel()
 		g.whileSame(ctx, p, crds)
 	})
+	if p.HasSynced != nil {
+		watching.Go(func() {
+			if late, ok := awaitSync(ctx, g.log, "Serving "+p.Name+" is waiting", p.HasSynced); ok {
+				g.logServing(p, isNews || late)
+			}
+		})
+	}
 	err := p.Run(ctx, crds)
 	// API discovery lags briefly behind a CRD's Established condition.
 	delay := repeatLogger{logger: g.log}

@@ -74,9 +74,7 @@ func (n *Namespaces) fill(ctx context.Context) error {
 	if n.filled.Load() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, cached.SyncLimit)
-	defer cancel()
-	informer, err := n.cache.GetInformer(ctx, namespaceMetadata())
+	informer, err := cached.Fill(ctx, n.cache, namespaceMetadata())
 	if err != nil {
 		return fmt.Errorf("cannot fill the cache of namespaces: %w", err)
 	}

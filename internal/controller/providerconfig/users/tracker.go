@@ -82,9 +82,7 @@ func (u *Tracker) watch(ctx context.Context, c cache.Informers, k lifecycle.Kind
 	if u.IsCounted(k.Info().Name) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, cached.SyncLimit)
-	defer cancel()
-	informer, err := c.GetInformer(ctx, k.Info().New())
+	informer, err := cached.Fill(ctx, c, k.Info().New())
 	if err != nil {
 		return fmt.Errorf("cannot fill the cache of %ss: %w", k.Info().Name, err)
 	}
@@ -93,9 +91,9 @@ func (u *Tracker) watch(ctx context.Context, c cache.Informers, k lifecycle.Kind
 	if err != nil {
 		return fmt.Errorf("cannot watch %ss to count the users of provider configurations: %w", k.Info().Name, err)
 	}
-	if !toolscache.WaitForCacheSync(ctx.Done(), handler.HasSynced) {
+	if err := cached.AwaitSync(ctx, handler.HasSynced); err != nil {
 		_ = informer.RemoveEventHandler(handler)
-		return fmt.Errorf("cannot count the users of provider configurations: %w", context.Cause(ctx))
+		return fmt.Errorf("cannot count the users of provider configurations: %w", err)
 	}
 	u.setCounted(k)
 	return nil

@@ -59,6 +59,8 @@ type siteSpec struct {
 	family   kea.Family
 	topology topology
 	subnets  []*subnetSpec
+	// newSubnets are created by resources after the adoption.
+	newSubnets []*subnetSpec
 	// keepsFile means that the subnets stay in Kea's file until the rebuild.
 	keepsFile bool
 	// keepsNames and keepsLeases are the evidence of a rebuild. At least one is set.
@@ -70,7 +72,7 @@ type siteSpec struct {
 // String describes the site for a failed test.
 func (s siteSpec) String() string {
 	text := fmt.Sprintf("file: %t, names: %t, leases: %t, one relay: %t", s.keepsFile, s.keepsNames, s.keepsLeases, s.sharesRelay)
-	for _, sub := range s.subnets {
+	for _, sub := range slices.Concat(s.subnets, s.newSubnets) {
 		text += fmt.Sprintf(", %s: %s", sub.prefix, sub.quirk)
 	}
 	return text
@@ -82,7 +84,8 @@ type subnetSpec struct {
 
 	quirk  string
 	prefix string
-	pool   jsonObject
+	// pool is nil if the subnet serves only its reservations.
+	pool jsonObject
 	// sparePool is a second pool, which the machines do not need, or nil.
 	sparePool     jsonObject
 	settings      jsonObject
@@ -91,6 +94,24 @@ type subnetSpec struct {
 	hosts map[int]jsonObject
 	// keepsNames is siteSpec.keepsNames.
 	keepsNames bool
+	// sendsClientIDs means that the DHCPv4 clients send a client ID.
+	sendsClientIDs bool
+	// hasAddedMachine is set once the addedMachine has its reservation.
+	hasAddedMachine bool
+}
+
+// serves reports whether a machine is a client of the subnet.
+func (s *subnetSpec) serves(machine int) bool {
+	if machine == addedMachine {
+		return s.hasAddedMachine
+	}
+	return s.pool != nil || s.hosts[machine] != nil
+}
+
+// mayLeavePool reports whether a machine can have a lease in the pool, and then move to a reserved address without
+// losing an option of the pool.
+func (s *subnetSpec) mayLeavePool() bool {
+	return s.pool != nil && s.pool["option-data"] == nil && s.sparePool == nil
 }
 
 // rebuiltHost returns a reservation whose rebuild leaves evidence. Without a name, only a lease is evidence.
@@ -107,8 +128,13 @@ const (
 	reservedLeasedMachine
 	leasedMachine
 	newMachine
-	machinesPerSubnet = newMachine
+	// addedMachine gets its reservation after the adoption.
+	addedMachine
+	machinesPerSubnet = addedMachine
 )
+
+// addedHost is the host part of the address of the addedMachine.
+const addedHost = 13
 
 // siteNetwork is the shared network that Kea's file defines if a subnet uses it.
 const siteNetwork = "campus"
@@ -144,13 +170,43 @@ func (s *subnetSpec) routesWithoutDefault() string { return "192.0.2.0/24 - " + 
 // A quirk is a setting with which Kea serves a subnet, although the provider may warn about it, or refuse it as a change.
 type quirk func(*subnetSpec)
 
-var commonQuirks = map[string]quirk{
+// harmlessQuirks and harmlessIPv4Quirks must also be accepted in a new subnet.
+var harmlessQuirks = map[string]quirk{
 	"None":                     func(*subnetSpec) {},
-	"WholePrefixPool":          func(s *subnetSpec) { s.pool["pool"] = s.prefix },
 	"HostBitsInPrefix":         func(s *subnetSpec) { s.prefix = s.address(7) + byFamily(s.family, "/24", "/64") },
 	"UndefinedAdditionalClass": func(s *subnetSpec) { s.settings["evaluate-additional-classes"] = []string{"typo"} },
 	"Hostname":                 func(s *subnetSpec) { s.hosts[reservedIdleMachine]["hostname"] = "vm" },
 	"OutOfPool":                func(s *subnetSpec) { s.settings["reservations-out-of-pool"] = true },
+	"NoPool":                   func(s *subnetSpec) { s.pool = nil },
+	"ClientIDs":                (*subnetSpec).useClientIDs,
+}
+
+var harmlessIPv4Quirks = map[string]quirk{
+	"NoRouter": func(s *subnetSpec) { s.settings["option-data"] = withoutOption(s.settings, "routers") },
+	"Narrow": func(s *subnetSpec) {
+		s.prefix = s.address(0) + "/26"
+		s.pool["pool"] = s.address(40) + " - " + s.address(50)
+		addOption(s.settings, "routers", s.address(62))
+	},
+	// Kea ignores the relay, because the requests name their link. The other subnets get this relay in an edit.
+	"LinkSelection": func(s *subnetSpec) { s.settings["relay"] = jsonObject{"ip-addresses": []string{addedRelay}} },
+	"ReservedNextHop": func(s *subnetSpec) {
+		routes := fmt.Sprintf("192.0.2.0/25 - %s, 192.0.2.128/25 - %s, 0.0.0.0/0 - %s", s.address(11), s.address(addedHost), s.address(254))
+		addOption(s.settings, "classless-static-route", routes)
+	},
+}
+
+// useClientIDs makes the reservations name client IDs or DUIDs instead of MAC addresses.
+func (s *subnetSpec) useClientIDs() {
+	s.sendsClientIDs = true
+	for machine, host := range s.hosts {
+		delete(host, "hw-address")
+		host[byFamily(s.family, "client-id", "duid")] = byFamily(s.family, "01:", "00:03:00:01:") + s.mac(machine)
+	}
+}
+
+var commonQuirks = map[string]quirk{
+	"WholePrefixPool": func(s *subnetSpec) { s.pool["pool"] = s.prefix },
 }
 
 var ipv4Quirks = map[string]quirk{
@@ -177,7 +233,8 @@ var ipv4Quirks = map[string]quirk{
 
 // generateSite returns the site of a seed.
 func generateSite(seed int) siteSpec {
-	const subnetsPerSite = 6
+	const subnetsPerSite, newSubnetsPerSite = 6, 2
+	const firstNewID = 20 // The prefixes are outside the enclosing subnet.
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
 	layout := layouts[seed%len(layouts)]
 	site := siteSpec{family: layout.family, topology: layout.topology, keepsFile: random.IntN(3) == 0}
@@ -185,26 +242,41 @@ func generateSite(seed int) siteSpec {
 	site.keepsLeases = !site.keepsNames || random.IntN(2) == 0
 	site.sharesRelay = random.IntN(2) == 0
 
-	quirks := maps.Clone(commonQuirks)
+	harmless := maps.Clone(harmlessQuirks)
+	all := maps.Clone(commonQuirks)
 	if site.family == kea.DHCPv4 {
-		maps.Copy(quirks, ipv4Quirks)
+		maps.Copy(harmless, harmlessIPv4Quirks)
+		maps.Copy(all, ipv4Quirks)
 	}
-	names := slices.Sorted(maps.Keys(quirks))
-	for i, pick := range random.Perm(len(names))[:subnetsPerSite] {
-		s := newSubnetSpec(site.network(i + 1))
-		s.quirk = names[pick]
-		s.keepsNames = site.keepsNames
-		quirks[s.quirk](s)
-		if site.sharesRelay {
+	maps.Copy(all, harmless)
+	site.subnets = site.dealQuirks(all, seed, 1, subnetsPerSite)
+	site.newSubnets = site.dealQuirks(harmless, seed, firstNewID, newSubnetsPerSite)
+	for _, s := range site.subnets {
+		if site.sharesRelay && s.settings["relay"] == nil {
 			s.settings["relay"] = jsonObject{"ip-addresses": []string{byFamily(site.family, "192.0.2.2", "2001:db8:ffff::2")}}
 		}
-		site.subnets = append(site.subnets, s)
 	}
 	// An overlap takes the clients of another subnet, so its rebuild needs both kinds of evidence.
 	if site.keepsNames && site.keepsLeases {
 		site.subnets = append(site.subnets, site.newEnclosingSubnet())
 	}
 	return site
+}
+
+// dealQuirks returns subnets with consecutive IDs and one quirk each. The seeds of one round through the layouts
+// take turns from one shuffled list, so that each round covers every IPv4 quirk.
+func (s siteSpec) dealQuirks(quirks map[string]quirk, seed, firstID, count int) (out []*subnetSpec) {
+	names := slices.Sorted(maps.Keys(quirks))
+	round := uint64(seed / len(layouts))
+	order := rand.New(rand.NewPCG(round, 1)).Perm(len(names))
+	for i := range count {
+		sub := newSubnetSpec(s.network(firstID + i))
+		sub.quirk = names[order[(seed*count+i)%len(names)]]
+		sub.keepsNames = s.keepsNames
+		quirks[sub.quirk](sub)
+		out = append(out, sub)
+	}
+	return out
 }
 
 // network returns the addresses of a numbered subnet. The result has no servers.
@@ -234,14 +306,7 @@ func (s siteSpec) fileSubnets() []testenv.Subnet {
 	out := s.spareSubnets()
 	for _, sub := range s.subnets {
 		settings := maps.Clone(sub.settings)
-		pools := []jsonObject{sub.pool}
-		if sub.sparePool != nil {
-			pools = append(pools, sub.sparePool)
-		}
-		if s.topology == loadBalancing {
-			pools = sub.dividedPools()
-		}
-		settings["pools"] = pools
+		settings["pools"] = sub.poolsIn(s.topology)
 		inFile := testenv.Subnet{ID: sub.id, Prefix: sub.prefix, SharedNetwork: sub.sharedNetwork, Extra: settings}
 		if s.topology != hostsDatabase {
 			inFile.Reservations = sub.sortedHosts()
@@ -249,6 +314,19 @@ func (s siteSpec) fileSubnets() []testenv.Subnet {
 		out = append(out, inFile)
 	}
 	return out
+}
+
+func (s *subnetSpec) poolsIn(t topology) []jsonObject {
+	switch {
+	case s.pool == nil:
+		return []jsonObject{}
+	case t == loadBalancing:
+		return s.dividedPools()
+	case s.sparePool != nil:
+		return []jsonObject{s.pool, s.sparePool}
+	default:
+		return []jsonObject{s.pool}
+	}
 }
 
 func (s *subnetSpec) sortedHosts() (out []jsonObject) {

@@ -30,8 +30,8 @@ import (
 var workingSites = flag.Int("sites", len(layouts), "number of random sites in TestWorkingSites")
 
 // TestWorkingSites checks that no safety rule costs a working site its service. It imports and applies random hand-made
-// sites. After a restart of Kea, and after a rebuild on an empty Kea without statuses, each client must get its former
-// answer from at least one server.
+// sites, edits their subnets, and creates subnets and reservations. After a restart of Kea, and after a rebuild on an empty
+// Kea without statuses, each client must get its former answer from at least one server.
 func TestWorkingSites(t *testing.T) {
 	t.Parallel()
 	for seed := range *workingSites {
@@ -42,10 +42,16 @@ func TestWorkingSites(t *testing.T) {
 			site := startWorkingSite(t, spec)
 			site.bootMachines()
 			before := site.getAnswers()
-			manifests := site.importManifests()
+			manifests := site.importManifests(site.namespace, site.config.Name)
 
 			site.applyManifests(manifests)
 			site.awaitAdoption(manifests)
+			site.editSubnets(manifests, before)
+			manifests = append(manifests, site.createSubnets()...)
+			manifests = append(manifests, site.createReservations()...)
+			site.awaitAdoption(manifests)
+			before = site.getAnswers()
+
 			if !spec.keepsFile {
 				site.emptyFiles()
 			}
@@ -181,8 +187,8 @@ func (s *workingSite) newSiteConfig() *v1alpha1.ClusterProviderConfig {
 }
 
 // importManifests imports the site as the manual describes. If only one server has the objects, it reads only that server.
-func (s *workingSite) importManifests() []unstructured.Unstructured {
-	args := []string{"import", "--manage", "--namespace", s.namespace, "--config-ref", "ClusterProviderConfig/" + s.config.Name}
+func (s *workingSite) importManifests(namespace, config string) []unstructured.Unstructured {
+	args := []string{"import", "--manage", "--namespace", namespace, "--config-ref", "ClusterProviderConfig/" + config}
 	daemons := s.daemons
 	if s.spec.topology == emptySecondary {
 		daemons = daemons[:1]
@@ -292,7 +298,9 @@ func (c siteClient) String() string {
 func (s *workingSite) clients() (out []siteClient) {
 	for _, sub := range s.spec.subnets {
 		for machine := 1; machine <= machinesPerSubnet; machine++ {
-			out = append(out, siteClient{sub, machine})
+			if sub.serves(machine) {
+				out = append(out, siteClient{sub, machine})
+			}
 		}
 	}
 	return out
@@ -302,7 +310,7 @@ func (s *workingSite) clients() (out []siteClient) {
 type machineSet uint
 
 const (
-	reservedMachines machineSet = 1<<reservedIdleMachine | 1<<reservedLeasedMachine
+	reservedMachines machineSet = 1<<reservedIdleMachine | 1<<reservedLeasedMachine | 1<<addedMachine
 	leasedMachines   machineSet = 1<<leasedMachine | 1<<reservedLeasedMachine
 )
 
@@ -323,19 +331,31 @@ func (s *workingSite) activeDaemons() []*daemon {
 func (s *workingSite) bootMachines() {
 	s.t.Helper()
 	for _, c := range s.clients() {
-		if !leasedMachines.has(c.machine) {
-			continue
+		if leasedMachines.has(c.machine) {
+			s.boot(c)
 		}
-		s.awaitOneServer("a lease for "+c.String(), s.activeDaemons(), c, func(n testNetwork) (err error) {
-			link := addr(n.address(0))
-			if n.family == kea.DHCPv6 {
-				_, err = n.relay6.Lease(n.device6(c.machine), link, answerTimeout)
-			} else {
-				_, err = n.relay.Lease(n.mac(c.machine), link, answerTimeout)
-			}
-			return err
-		})
 	}
+}
+
+func (s *workingSite) boot(c siteClient) {
+	s.t.Helper()
+	s.awaitOneServer("a lease for "+c.String(), s.activeDaemons(), c, func(n testNetwork) (err error) {
+		link := addr(n.address(0))
+		if n.family == kea.DHCPv6 {
+			_, err = n.relay6.Lease(n.device6(c.machine), link, answerTimeout)
+		} else {
+			_, err = n.relay.Lease(n.mac(c.machine), link, answerTimeout, c.identifiers()...)
+		}
+		return err
+	})
+}
+
+// identifiers returns the DHCPv4 options that identify the client.
+func (c siteClient) identifiers() []testenv.DHCPOption {
+	if !c.subnet.sendsClientIDs {
+		return nil
+	}
+	return []testenv.DHCPOption{c.subnet.clientID(c.machine)}
 }
 
 // awaitOneServer waits until an exchange of a client succeeds with one of some servers.
@@ -354,20 +374,20 @@ func (s *workingSite) awaitOneServer(what string, daemons []*daemon, c siteClien
 	})
 }
 
-// A siteAnswer is an offer. settings contains the boot file and the options.
+// A siteAnswer is an offer. settings contains the boot file and the options other than the domain.
 type siteAnswer struct {
-	address  netip.Addr
-	settings string
+	address          netip.Addr
+	domain, settings string
 }
 
-func (a siteAnswer) String() string { return a.address.String() + " " + a.settings }
+func (a siteAnswer) String() string { return fmt.Sprintf("%s %q %s", a.address, a.domain, a.settings) }
 
 func (s *workingSite) getAnswers() map[siteClient]siteAnswer {
 	s.t.Helper()
 	out := map[siteClient]siteAnswer{}
 	for _, c := range s.clients() {
 		s.awaitOneServer("an offer for "+c.String(), s.activeDaemons(), c, func(n testNetwork) (err error) {
-			out[c], err = tryGetAnswer(n, c.machine)
+			out[c], err = c.tryGetAnswer(n)
 			return err
 		})
 	}
@@ -378,9 +398,9 @@ func (s *workingSite) getAnswers() map[siteClient]siteAnswer {
 // its subnet.
 func (s *workingSite) awaitAnswers(after string, before map[siteClient]siteAnswer, keepsAddress machineSet) {
 	s.t.Helper()
-	for _, c := range s.clients() {
+	for c := range before {
 		s.awaitOneServer(fmt.Sprintf("the former offer for %s after %s", c, after), s.daemons, c, func(n testNetwork) error {
-			got, err := tryGetAnswer(n, c.machine)
+			got, err := c.tryGetAnswer(n)
 			if err != nil {
 				return err
 			}
@@ -393,19 +413,22 @@ func (s *workingSite) awaitAnswers(after string, before map[siteClient]siteAnswe
 	}
 }
 
-func tryGetAnswer(n testNetwork, machine int) (siteAnswer, error) {
+func (c siteClient) tryGetAnswer(n testNetwork) (siteAnswer, error) {
 	if n.family == kea.DHCPv6 {
-		return tryGetAnswer6(n, machine)
+		return tryGetAnswer6(n, c.machine)
 	}
-	const leaseTime = 51
+	const domainName, leaseTime, requestList = 15, 51, 55
 	const hostname, broadcastAddress, classlessRoutes = 12, 28, 121 // Kea sends the other options without a request.
-	answer, err := n.relay.Offer(n.mac(machine), addr(n.address(0)), answerTimeout, hostname, broadcastAddress, classlessRoutes)
+	requested := testenv.DHCPOption{Code: requestList, Data: []byte{hostname, broadcastAddress, classlessRoutes}}
+	answer, err := n.relay.Discover(n.mac(c.machine), addr(n.address(0)), answerTimeout, append(c.identifiers(), requested)...)
+	domain := string(answer.Options[domainName])
+	delete(answer.Options, domainName)
 	delete(answer.Options, leaseTime) // Kea's lease cache offers the remaining time.
-	return siteAnswer{answer.Address, fmt.Sprint(answer.BootFile, answer.Options)}, err
+	return siteAnswer{answer.Address, domain, fmt.Sprint(answer.BootFile, answer.Options)}, err
 }
 
 func tryGetAnswer6(n testNetwork, machine int) (siteAnswer, error) {
-	requested := dhcpv6.OptRequestedOption(dhcpv6.OptionDNSRecursiveNameServer, dhcpv6.OptionBootfileURL)
+	requested := dhcpv6.OptRequestedOption(dhcpv6.OptionDNSRecursiveNameServer, dhcpv6.OptionBootfileURL, dhcpv6.OptionDomainSearchList)
 	answer, err := n.relay6.Solicit(n.device6(machine), addr(n.address(0)), answerTimeout, requested)
 	if err != nil {
 		return siteAnswer{}, err
@@ -415,5 +438,9 @@ func tryGetAnswer6(n testNetwork, machine int) (siteAnswer, error) {
 		return siteAnswer{}, relay6.ErrNoAddress
 	}
 	address := addr(ia.Options.OneAddress().IPv6Addr.String())
-	return siteAnswer{address, fmt.Sprint(answer.Options.DNS(), answer.Options.BootFileURL())}, nil
+	domain := ""
+	if list := answer.Options.DomainSearchList(); list != nil {
+		domain = strings.Join(list.Labels, " ")
+	}
+	return siteAnswer{address, domain, fmt.Sprint(answer.Options.DNS(), answer.Options.BootFileURL())}, nil
 }

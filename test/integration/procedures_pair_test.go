@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -29,6 +30,27 @@ func TestPairProcedures(t *testing.T) {
 			s.expectWorkingPair()
 		})
 	}
+}
+
+// TestRemovePartner follows the manual's steps for removing the primary of a pair.
+func TestRemovePartner(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	s := newPairSite(t)
+	s.startPair()
+	s.stopForMaintenance(primaryServer)
+	s.updateConfig(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.Servers = spec.Servers[standbyServer:] })
+	s.clients.expectRenewals("after the removal of the server")
+
+	remaining := s.servers[standbyServer]
+	remaining.EditConfig(t, func(o *testenv.KeaOptions) {
+		o.Hooks = slices.DeleteFunc(slices.Clone(o.Hooks), func(hook string) bool { return hook == testenv.HookHA })
+	})
+	remaining.Restart(t)
+	s.awaitRestore(standbyServer)
+	s.clients.expectRenewals("without the HA hook")
+	s.awaitServingCount("1/1")
+	s.awaitConditions(s.newConfigRef(), isReady, isHealthy)
 }
 
 func addPartner(s *pairSite) {

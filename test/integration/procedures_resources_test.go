@@ -154,6 +154,10 @@ func deleteGeneratedSubnet(s *site) {
 	s.updateObject(s.awaitKeaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Comment = new("edited") })
 }
 
+func changeGeneratedOptions(s *site) {
+	s.runShell(s.getManualCode("vitistack.md", "kubectl replace", "10.0.0.53", "10.0.0.54"))
+}
+
 func recreateNetwork(s *site) {
 	deleted := s.awaitKeaSubnet()
 	s.deleteObject(s.getNetworkNamespace())

@@ -32,6 +32,9 @@ var noNetwork = siteState{siteSubnet: removed, vm1: removed, vm2: removed, print
 
 var newCard = siteState{printer: removed, mac: "is offered 10.70.0.2 "}
 
+// newDNSServer is a part of an offer with the former router.
+const newDNSServer = "[10 70 0 1] [10 0 0 54]"
+
 var procedures = []procedure{
 	{
 		name:    "TakeOverAndSaveFile",
@@ -111,6 +114,15 @@ var procedures = []procedure{
 		heading: "Subnets",
 		steps:   deleteGeneratedSubnet,
 		changes: siteState{siteSubnet: `"comment":"edited"`},
+	},
+	{
+		name:    "ChangeGeneratedOptions",
+		page:    "vitistack.md",
+		heading: "Subnet template",
+		steps:   changeGeneratedOptions,
+		changes: siteState{siteSubnet: "10.0.0.54", vm1: newDNSServer, vm2: newDNSServer, printer: newDNSServer, guest: newDNSServer},
+		// The command edits all namespaces.
+		disruptive: true,
 	},
 	{
 		name:    "DeleteNamespace",

@@ -127,6 +127,26 @@ func TestUndoPrune(t *testing.T) {
 	}
 }
 
+// A successor that is created while Kea is down inherits the held address, although Kea returns without the hold.
+func TestSuccessorDuringOutage(t *testing.T) {
+	testenv.SkipUnlessAllTests(t)
+	t.Parallel()
+	s := newRelayedSite(t, testenv.KeaOptions{}, withRelease(time.Hour, expireLeases))
+	const address = "10.123.0.50"
+	deleted := s.createReservation(1, reservationParams{IPAddress: address})
+	s.awaitAddress(deleted, address)
+	s.deleteObjectAndWait(deleted)
+
+	s.kea.Stop()
+	s.awaitConditions(s.newConfig(), condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse})
+	successor := s.newReservation("renamed", reservationParams{HWAddress: macOf(1)})
+	s.createObject(successor)
+	s.awaitConditions(successor, isNotSynced("kea1"))
+	s.kea.Start(t)
+	s.awaitAddress(successor, address)
+	awaitHold(s.fixture, 1, withoutHold)
+}
+
 // A restart loads the file's version of an adopted reservation, which has no hold and another address.
 func TestHoldOfReservationFromFile(t *testing.T) {
 	t.Parallel()

@@ -321,6 +321,7 @@ type SubnetTemplate struct {
 }
 
 // A PoolTemplate is an address range, given as offsets in the network.
+// +structType=atomic
 type PoolTemplate struct {
 	// First is the offset of the pool's first address from the start of the network, or from its
 	// end if negative. In 10.64.3.0/24, 4 is 10.64.3.4.

@@ -613,6 +613,7 @@ spec:
                         - first
                         - last
                         type: object
+                        x-kubernetes-map-type: atomic
                       preferredLifetime:
                         description: |-
                           PreferredLifetime is the time during which a client uses an address for new connections, for
@@ -1063,6 +1064,7 @@ spec:
                     - first
                     - last
                     type: object
+                    x-kubernetes-map-type: atomic
                   router:
                     description: |-
                       Router is the offset of the default gateway's address from the start of the network, or from

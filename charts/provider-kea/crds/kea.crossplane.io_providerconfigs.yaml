@@ -454,6 +454,7 @@ spec:
                         - first
                         - last
                         type: object
+                        x-kubernetes-map-type: atomic
                       preferredLifetime:
                         description: |-
                           PreferredLifetime is the time during which a client uses an address for new connections, for

@@ -25,6 +25,8 @@ type Resource interface {
 	SetObservedGeneration(g int64)
 	GetLastHandledReconcileAt() string
 	SetLastHandledReconcileAt(token string)
+	GetHandMadeForms() []v1alpha1.HandMadeForm
+	SetHandMadeForms(forms []v1alpha1.HandMadeForm)
 }
 
 // KindName returns the kind of a resource. As in the scheme, that is the name of its type.

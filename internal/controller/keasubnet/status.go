@@ -41,10 +41,8 @@ func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
 
 // setHandMadeForms records the forms of a subnet that the resource manages, or is about to adopt.
 func setHandMadeForms(mg lifecycle.Resource, p decide.Plan) {
-	status := statusOf(mg)
-	if lifecycle.RecordsForms(mg, status.Management, len(p.Steps) > 0) {
-		status.HandMadeForms = convert.ObservedHandMadeForms(p.HandMadeForms)
-		storeStatus(mg, status)
+	if lifecycle.RecordsForms(mg, statusOf(mg).Management, len(p.Steps) > 0) {
+		mg.SetHandMadeForms(convert.ObservedHandMadeForms(p.HandMadeForms))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -83,8 +84,24 @@ func (e ownerAwaitedError) Error() string {
 	}
 }
 
-// awaitOwner runs lifecycle.Keeper for a deleted resource that may restore its object, but may not delete it. The
-// managed reconciler calls no external client for such a resource. awaitOwner returns why the resource stays, or nil.
+// ownerAwaiter keeps the finalizer on a deleted resource that may restore its object, but may not delete it. The managed
+// reconciler calls no external client for such a resource, but only RemoveFinalizer.
+type ownerAwaiter struct {
+	resource.Finalizer
+
+	controller *kindController
+	env        lifecycle.Env
+}
+
+// RemoveFinalizer implements resource.Finalizer.
+func (a ownerAwaiter) RemoveFinalizer(ctx context.Context, o resource.Object) error {
+	if err := a.controller.awaitOwner(ctx, a.env, o.(lifecycle.Resource)); err != nil {
+		return stateFrom(ctx).track(err)
+	}
+	return a.Finalizer.RemoveFinalizer(ctx, o)
+}
+
+// awaitOwner runs lifecycle.Keeper for a resource that waits for its owner. It returns why the resource stays, or nil.
 func (c *kindController) awaitOwner(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) error {
 	if policyOf(r, c.policiesEnabled).ShouldDelete() || !lifecycle.AllowsRestore(r) || c.needsNoOwner(ctx, r) {
 		return nil

@@ -15,8 +15,7 @@
 //   - patchingClient writes only what changed, because most reconciles change nothing. A full
 //     update would also conflict with the user's server-side apply.
 //   - finalizer saves the finalizer, the annotations and the late-initialized address in one patch,
-//     because the API server must have all three before Kea changes. It also stays on a resource that
-//     waits for its owner and may not delete its object.
+//     because the API server must have all three before Kea changes.
 //   - trackedClient records the external client's errors, which the scheduler needs and the runtime
 //     does not return. After Create and Update, it saves the external name and the changes to the
 //     spec, which the runtime discards. It sets crossplane.io/external-create-pending before an Update
@@ -30,6 +29,7 @@
 // the expiries of leases; see expiry.go.
 // After a restart of Kea, the restoreLoop first restores the lost objects from the caches.
 // Under spec.access, a status that somebody else has written is ignored; see own_status.go.
+// The record of a hand-made object is saved before Kea changes; see hand_made_forms.go.
 // The deletion of a CRD deletes nothing from Kea; see deleted_crds.go.
 // A subnet waits for the reservations that resources restore in it; see reservations.go.
 // [Usage] keeps a ProviderConfig from being deleted while resources use it.

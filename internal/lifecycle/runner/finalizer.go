@@ -17,8 +17,6 @@ import (
 // runtime calls AddFinalizer after Observe and before any change in Kea.
 type finalizer struct {
 	kube *patchingClient
-	// awaitOwner calls kindController.awaitOwner.
-	awaitOwner func(context.Context, lifecycle.Resource) error
 }
 
 // AddFinalizer implements resource.Finalizer. A resource that may not use its subnet gets no
@@ -28,18 +26,12 @@ func (f finalizer) AddFinalizer(ctx context.Context, o resource.Object) error {
 	if !f.kube.kind.Past(mg).Denied {
 		meta.AddFinalizer(mg, managed.FinalizerName)
 	}
-	if err := f.kube.save(ctx, mg); err != nil {
-		return err
-	}
-	return f.kube.saveHandMadeForms(ctx, mg)
+	return f.kube.save(ctx, mg)
 }
 
 // RemoveFinalizer implements resource.Finalizer.
 func (f finalizer) RemoveFinalizer(ctx context.Context, o resource.Object) error {
 	mg := o.(lifecycle.Resource)
-	if err := f.awaitOwner(ctx, mg); err != nil {
-		return stateFrom(ctx).track(err)
-	}
 	meta.RemoveFinalizer(mg, managed.FinalizerName)
 	err := client.IgnoreNotFound(f.kube.save(ctx, mg))
 	stateFrom(ctx).finalized = err == nil

@@ -11,7 +11,6 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,7 +41,7 @@ func (c *patchingClient) Get(ctx context.Context, _ client.ObjectKey, into clien
 	state := stateFrom(ctx)
 	deepCopyInto(state.stored, into)
 	if state.foreignStatus {
-		atProviderOf(into.(lifecycle.Resource)).SetZero()
+		dropObservation(into.(lifecycle.Resource))
 	}
 	into.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name)) // Metrics and the change log need the kind.
 	return nil
@@ -102,35 +101,6 @@ func (c *patchingClient) save(ctx context.Context, mg lifecycle.Resource) error 
 	mg.SetGeneration(response.GetGeneration())
 	mg.SetResourceVersion(response.GetResourceVersion())
 	return nil
-}
-
-// saveHandMadeForms writes status.atProvider.handMadeForms if it changed. Unlike the rest of the status, the field
-// cannot be observed again after a write to Kea has replaced the form.
-func (c *patchingClient) saveHandMadeForms(ctx context.Context, mg lifecycle.Resource) error {
-	state := stateFrom(ctx)
-	forms := *handMadeFormsOf(mg)
-	if len(forms) == 0 || equality.Semantic.DeepEqual(forms, *handMadeFormsOf(state.stored)) {
-		return nil
-	}
-	ahead := deepCopy(state.stored)
-	if state.foreignStatus {
-		atProviderOf(ahead).SetZero() // The write would make the provider trust that status.
-	}
-	*handMadeFormsOf(ahead) = *handMadeFormsOf(deepCopy(mg)) // The response is decoded into the copy.
-	c.recordStatus(ahead, unconfirmed)                       // The watch event can arrive before the response.
-	err := c.Client.Status().Update(ctx, ahead)
-	c.written.Add(ahead, err)
-	if err != nil {
-		return fmt.Errorf("cannot update managed resource status: %w", kube.WriteError(err))
-	}
-	c.recordStatus(ahead, confirmed)
-	state.stored = ahead
-	mg.SetResourceVersion(ahead.GetResourceVersion())
-	return nil
-}
-
-func handMadeFormsOf(r lifecycle.Resource) *[]v1alpha1.HandMadeForm {
-	return atProviderOf(r).FieldByName("HandMadeForms").Addr().Interface().(*[]v1alpha1.HandMadeForm)
 }
 
 // mergePatch returns the differences outside the status as a patch with an optimistic lock, or nil

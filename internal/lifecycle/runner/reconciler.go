@@ -41,12 +41,14 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		policiesEnabled: o.ManagementPolicies,
 		refreshExpiry:   c.refreshExpiry,
 	}
-	awaitOwner := func(ctx context.Context, r lifecycle.Resource) error { return c.awaitOwner(ctx, connector.env, r) }
+	var finalizing resource.Finalizer = finalizer{kube: patching}
+	finalizing = handMadeFormsSaver{Finalizer: finalizing, kube: patching}
+	finalizing = ownerAwaiter{Finalizer: finalizing, controller: c, env: connector.env}
 
 	options := []managed.ReconcilerOption{
 		managed.WithTypedExternalConnector[lifecycle.Resource](connector),
 		managed.WithInitializers(externalNameInitializer(c.kind)),
-		managed.WithFinalizer(finalizer{kube: patching, awaitOwner: awaitOwner}),
+		managed.WithFinalizer(finalizing),
 		managed.WithRecorder(newQuietRecorder(recorder)),
 		managed.WithLogger(log),
 		managed.WithMetricRecorder(o.Metrics.recorder),

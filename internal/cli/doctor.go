@@ -68,7 +68,6 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 		}
 	}
 	report := doctor.NewReport(daemons, usage, cluster)
-	c.Target.completeDoctorCommands(report.Findings)
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
 	} else {

@@ -60,7 +60,6 @@ func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 			return err
 		}
 	}
-	c.Target.completeExplainCommands(report)
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
 	} else {

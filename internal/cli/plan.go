@@ -145,7 +145,6 @@ func (c *PlanCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (m
 }
 
 func (c *PlanCommand) print(report *plan.Report) (err error) {
-	c.Target.completePlanCommands(report)
 	for _, note := range report.Notes {
 		notef("%s", note)
 	}

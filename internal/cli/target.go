@@ -34,6 +34,17 @@ const (
 
 // resolve returns the servers that the flags and variables select. It sends no command to Kea.
 func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.CommandTarget, error) {
+	t, err := f.selectTarget(ctx, use)
+	if err != nil {
+		return nil, err
+	}
+	for _, daemon := range t.Daemons() {
+		daemon.Servers.LeaseCommand = f.leaseCommand()
+	}
+	return t, nil
+}
+
+func (f *targetFlags) selectTarget(ctx context.Context, use clusterUse) (*connection.CommandTarget, error) {
 	namesServers := len(f.KeaURL) > 0 || environment.NamesServers(os.Getenv)
 	if f.ProviderConfig != "" || !namesServers {
 		return f.resolveStored(ctx, use)

@@ -257,6 +257,7 @@ func checkSecrets(servers []servers.ServerConfig) error {
 func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
 	cfg.RestartHandlers = nil
 	cfg.Lock = sets.lock
+	cfg.LeaseCommand = ref.LeaseCommand()
 	for _, k := range sets.kinds {
 		cfg.RestartHandlers = append(cfg.RestartHandlers, k.NewRestartHandler)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"regexp"
 	"strings"
 )
 
@@ -49,7 +50,10 @@ func (c ManualCommand) URLVariable() string {
 // shellEnd is the last text of every command from Shell.
 const shellEnd = `:?}"`
 
-// BreakAfterCommands starts a new line after each command from Shell or DeleteLeaseCommand in a list of messages
+// leaseDeletionInList matches a command from LeaseCommand.Delete, and the separator before the next message.
+var leaseDeletionInList = regexp.MustCompile(`( lease delete [^;\n]+); `)
+
+// BreakAfterCommands starts a new line after each command from Shell or LeaseCommand.Delete in a list of messages
 // that "; " separates. The shell would otherwise run the next message as a command too.
 func BreakAfterCommands(messages string) string {
 	messages = leaseDeletionInList.ReplaceAllString(messages, "$1\n")

@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -35,7 +34,7 @@ func SetWarnings(r Resource, reason xpv2.ConditionReason, messages []string) {
 		LastTransitionTime: metav1.Now(),
 		ObservedGeneration: r.GetGeneration(),
 		Reason:             reason,
-		Message:            connection.RefOf(r).InCommands(kea.Printable(strings.Join(messages, "; "))),
+		Message:            kea.Printable(strings.Join(messages, "; ")),
 	})
 }
 
@@ -74,11 +73,9 @@ func NotReplicated() xpv2.Condition {
 	}
 }
 
-// SetConditions sets conditions for the current generation of a resource. It adds the resource's provider
-// configuration to the commands in their messages.
+// SetConditions sets conditions for the current generation of a resource.
 func SetConditions(r Resource, conditions ...xpv2.Condition) {
 	for _, c := range conditions {
-		c.Message = connection.RefOf(r).InCommands(c.Message)
 		r.SetConditions(c.WithObservedGeneration(r.GetGeneration()))
 	}
 }

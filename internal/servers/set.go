@@ -71,6 +71,8 @@ type Config struct {
 	WithoutHooks bool
 	// Cluster is the cluster UID in ownership markers.
 	Cluster string
+	// LeaseCommand selects these servers in messages about leases. It must not change.
+	LeaseCommand kea.LeaseCommand
 	// RestartHandlers create the restart handlers of each server, in the order in which they are called. A set
 	// without restart handlers only reads: its loops change nothing in Kea, and Persist is ignored.
 	RestartHandlers []NewRestartHandler
@@ -88,6 +90,8 @@ type Set struct {
 	// the servers. Neither field changes.
 	Cluster string
 	Mirror  *mirror.Mirror
+	// LeaseCommand is Config.LeaseCommand.
+	LeaseCommand kea.LeaseCommand
 	// DryRun is nil unless writes are only planned. It may be set on the result of ReadOnce.
 	DryRun *dryrun.Run
 
@@ -116,6 +120,7 @@ type Set struct {
 // New returns a set of servers. It sends no command before Run.
 func New(c Config) (*Set, error) {
 	set := &Set{Cluster: c.Cluster, shared: c.Shared, release: c.Release, begun: time.Now()}
+	set.LeaseCommand = c.LeaseCommand
 	set.newRestartHandlers = c.RestartHandlers
 	if len(c.Servers) > 0 {
 		set.family = c.Servers[0].Kea.Family

@@ -187,7 +187,7 @@ func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Ident
 	for _, site := range sites {
 		selectable := e.noteSelection(s, site.Subnets[0])
 		for _, client := range e.clientsOf(machine) {
-			prediction, verdicts := selection.Explain(site, client)
+			prediction, verdicts := selection.Explain(site, client, e.set.LeaseCommand)
 			if !selectable {
 				prediction = nil
 				verdicts = nil

@@ -33,6 +33,7 @@ const cluster = "c1"
 
 func configOf(uid string, keas ...*keatest.Server) servers.Config {
 	c := servers.Config{Storage: servers.StorageAuto, Interval: time.Minute, Cluster: uid, DHCP4Only: true}
+	c.LeaseCommand = connection.DefaultRef.LeaseCommand()
 	for i, k := range keas {
 		c.Servers = append(c.Servers, servers.ServerConfig{Name: fmt.Sprint("kea", i+1), Kea: k.ClientConfig()})
 	}

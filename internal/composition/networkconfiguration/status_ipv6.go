@@ -185,7 +185,7 @@ func (out *deviceReport) followIPv6Lease(s *expand.Situation, r expand.Child, ma
 			// Kea does not record an early renewal of an existing lease (Kea ARM, "Lease Caching").
 			remedy = "the reserved address moves to the new DUID at the first regular renewal after the old lease has ended: " +
 				"to move it sooner, delete any lease of these two addresses, and restart the machine's DHCPv6 client; " +
-				"to delete a lease, replace ADDRESS, and run: " + connection.RefOf(r).InCommands(kea.DeleteLeaseCommand("ADDRESS"))
+				"to delete a lease, replace ADDRESS, and run: " + connection.RefOf(r).LeaseCommand().Delete("ADDRESS")
 		}
 		*out = deviceReport{
 			lease: lease,

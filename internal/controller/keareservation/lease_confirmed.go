@@ -45,13 +45,15 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	case o.Lease == nil && o.Unattributed != nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, fmt.Sprintf("%s is leased %s, and Kea cannot tell whether that client is this device%s; "+
 			"if it is not, this device cannot get that address %s",
-			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), decide.NoLeaseShowsMAC, decide.UntilLeaseEnds(*o.Unattributed)))
+			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), decide.NoLeaseShowsMAC, decide.UntilLeaseEnds(*o.Unattributed, o.LeaseCommand)))
 	case o.Lease == nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"+o.NoLeaseHint)
 	case o.Observed != nil && o.Observed.HasAddress(o.Lease.IPAddress) && notReserved(o) == nil:
 		return condition(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, "")
 	case other != nil:
-		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, twoLeases(*o.Lease, *other, o.IgnoresClientID))
+		// Only the user knows which lease the device still uses.
+		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, twoLeases(*o.Lease, *other, o.IgnoresClientID)+
+			"; to delete a lease, replace ADDRESS, and run: "+o.LeaseCommand.Delete("ADDRESS"))
 	case o.Occupant != nil:
 		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s",
 			o.Lease.IPAddress, occupied(o)))
@@ -65,7 +67,7 @@ func occupied(o apply.Observation) string {
 	if mayConflict(o) {
 		return inUse(*o.Occupant)
 	}
-	return decide.Occupied(*o.Occupant)
+	return decide.Occupied(*o.Occupant, o.LeaseCommand)
 }
 
 // mayConflict reports whether the address may be reserved for another machine. The checks of the owner and of an
@@ -138,19 +140,17 @@ func twoLeases(first, second kea.Lease, ignoresClientID bool) string {
 
 // twoLeasesRemedy returns the cause of a second lease and its remedy.
 func twoLeasesRemedy(l kea.Lease, ignoresClientID bool) string {
-	// Only the user knows which lease the device still uses.
-	command := "; to delete a lease, replace ADDRESS, and run: " + kea.DeleteLeaseCommand("ADDRESS")
 	switch {
 	case l.IPAddress.Is6():
 		return "it was reinstalled, or its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
-			"configure both with the same DUID and IAID, and delete the unused lease or wait until it expires" + command
+			"configure both with the same DUID and IAID, and delete the unused lease or wait until it expires"
 	case ignoresClientID:
-		return "match-client-id is already false, so Kea can refuse the device's renewal: delete the unused lease" + command
+		return "match-client-id is already false, so Kea can refuse the device's renewal: delete the unused lease"
 	default:
 		// Without match-client-id, Kea finds either lease by its MAC address (TestRemedyForTwoLeases).
 		return "it was reinstalled, or its firmware and its operating system send different client-ids; " +
 			"unless clients share a MAC address, first delete the unused lease of each such device, and then set match-client-id: false for the subnet in Kea, " +
-			"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs" + command
+			"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"
 	}
 }
 

@@ -4,7 +4,6 @@ package selection
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -21,7 +20,7 @@ type Verdict struct {
 
 // Explain returns the result of Predict, and a verdict on each host that has one of the client's identifiers.
 // Unlike Predict, it takes into account that a reservation can make Kea deny the client an address.
-func Explain(site Site, client Client) (Prediction, []Verdict) {
+func Explain(site Site, client Client, command kea.LeaseCommand) (Prediction, []Verdict) {
 	r := newRequest(&site, client)
 	p := Predict(site, client)
 	denied := r.denyingClass() != ""
@@ -42,7 +41,7 @@ func Explain(site Site, client Client) (Prediction, []Verdict) {
 			verdict.Reason = "this reservation is in the hosts-database, and Kea finds the one in its memory first"
 		case p.Uses(h.SubnetID, h.Identifier) || contributes:
 			verdict.Used = true
-			verdict.Reason = r.whyNotAddress(h, p)
+			verdict.Reason = r.whyNotAddress(h, p, command)
 		default:
 			verdict.Reason = r.whyNotUsed(h, p)
 		}
@@ -106,7 +105,7 @@ func (r *request) whyNotUsed(h *kea.Reservation, p Prediction) string {
 	}
 }
 
-func (r *request) whyNotAddress(h *kea.Reservation, p Prediction) string {
+func (r *request) whyNotAddress(h *kea.Reservation, p Prediction, command kea.LeaseCommand) string {
 	a := h.IPAddress
 	if !a.IsValid() || slices.ContainsFunc(p, func(o Outcome) bool { return h.HasAddress(o.Address) }) {
 		return ""
@@ -122,7 +121,7 @@ func (r *request) whyNotAddress(h *kea.Reservation, p Prediction) string {
 	case lease != nil && !r.client.OwnsLease(*lease):
 		return fmt.Sprintf("%s is leased to another client (%s)", a, strings.Join(identifiersOf(*lease), ", "))
 	case lease != nil && lease.SubnetID != r.Subnets[i].ID:
-		return Stranded(*lease)
+		return Stranded(*lease, command)
 	default:
 		return fmt.Sprintf("Kea prefers another address of the client to %s", a)
 	}
@@ -137,12 +136,7 @@ func identifiersOf(l kea.Lease) (out []string) {
 
 // Stranded explains a client's lease that has the former ID of its subnet. Kea finds a client's leases by subnet ID,
 // so it treats the address as taken.
-func Stranded(l kea.Lease) string {
+func Stranded(l kea.Lease, command kea.LeaseCommand) string {
 	return fmt.Sprintf("the device's own lease of %s has the former subnet-id %d, so Kea withholds the address until that lease ends: "+
-		"if that subnet has been deleted, move all its leases with provider lease move; otherwise, %s", l.IPAddress, l.SubnetID, LeaseRemedy(l.IPAddress))
-}
-
-// LeaseRemedy ends a message with the command that deletes the lease of an address.
-func LeaseRemedy(address netip.Addr) string {
-	return "delete the lease: " + kea.DeleteLeaseCommand(address.String())
+		"if that subnet has been deleted, move all its leases with %s move; otherwise, %s", l.IPAddress, l.SubnetID, command, command.Remedy(l.IPAddress))
 }

@@ -32,7 +32,7 @@ func TestAgreesWithKea(t *testing.T) {
 						site.Hosts = s.Hosts
 						site.Leases = leases
 						site.Now = time.Now()
-						p, verdicts := selection.Explain(site, selection.Client{Identifiers: m.Identifiers, IAID: m.IAID})
+						p, verdicts := selection.Explain(site, selection.Client{Identifiers: m.Identifiers, IAID: m.IAID}, kea.LeaseCommand{})
 						got := s.Ask(m)
 						for _, v := range verdicts {
 							if v.Used {

@@ -23,6 +23,8 @@ type Observation struct {
 	Options kea.SubnetOptions
 	// Releases means that Apply has to release a held reservation, even if the plan has no steps.
 	Releases bool
+	// LeaseCommand is used in messages about leases.
+	LeaseCommand kea.LeaseCommand
 }
 
 // Observe returns the state of a desired reservation according to the mirror, without sending a
@@ -36,7 +38,11 @@ func Observe(set *servers.Set, desired decide.Desired) (Observation, error) {
 	}
 	e.setOffer(v)
 	early := e.earlyReleases(v)
-	o := Observation{Observation: decide.Observe(decide.WithoutHosts(v.stores, early), e.desired, e.owner), Releases: len(early) > 0}
+	o := Observation{
+		Observation:  decide.Observe(decide.WithoutHosts(v.stores, early), e.desired, e.owner),
+		Releases:     len(early) > 0,
+		LeaseCommand: set.LeaseCommand,
+	}
 	e.enqueueForPlan(o.Plan, v)
 	if o.State == decide.NotAllowed {
 		return o, nil

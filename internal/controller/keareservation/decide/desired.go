@@ -27,6 +27,8 @@ type Desired struct {
 	LateInitialized bool
 	// Offer is the result of an allocation. The caller supplies it if [NeedsAllocation] returns true.
 	Offer Offer
+	// LeaseCommand is used in messages about leases.
+	LeaseCommand kea.LeaseCommand
 }
 
 // Spec is the reservation that a resource asks for. A nil field is not managed and keeps its value in Kea.

@@ -101,7 +101,7 @@ func (s *situation) harmTo(p predictor, c change) *finding {
 		return &finding{
 			steps: s.restoreLastGood(),
 			message: fmt.Sprintf(
-				"%s is in use by another client, and no pool would serve the device%s", s.address, p.untilFree(s.addresses...)),
+				"%s is in use by another client, and no pool would serve the device%s", s.address, p.untilFree(s.desired.LeaseCommand, s.addresses...)),
 		}
 	}
 	return nil

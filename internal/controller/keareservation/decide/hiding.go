@@ -181,7 +181,7 @@ func (s *situation) losesReserved(c change) *finding {
 		default:
 			return &finding{
 				state:   OtherReservation,
-				message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, p.untilFree(a)),
+				message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, p.untilFree(s.desired.LeaseCommand, a)),
 			}
 		}
 	}

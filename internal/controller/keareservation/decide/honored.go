@@ -137,7 +137,7 @@ func (s *situation) note() string {
 		}
 	}
 	if l := s.occupant(); l != nil {
-		notes = append(notes, Occupied(*l))
+		notes = append(notes, Occupied(*l, s.desired.LeaseCommand))
 	}
 	if text := s.stranded(); text != "" {
 		notes = append(notes, text)
@@ -148,7 +148,7 @@ func (s *situation) note() string {
 // stranded explains that the device's own lease under another subnet ID blocks an address to reserve, or returns "".
 func (s *situation) stranded() string {
 	if l := s.leaseAmong(func(v *View) []kea.Lease { return v.Stranded }); l != nil {
-		return selection.Stranded(*l)
+		return selection.Stranded(*l, s.desired.LeaseCommand)
 	}
 	return ""
 }
@@ -177,21 +177,21 @@ func (s *situation) leaseAmong(leasesOf func(*View) []kea.Lease) *kea.Lease {
 }
 
 // Occupied explains what happens to a device whose reserved address is leased or declined.
-func Occupied(l kea.Lease) string {
+func Occupied(l kea.Lease, command kea.LeaseCommand) string {
 	if l.State == kea.LeaseStateDeclined {
 		return fmt.Sprintf("%s was declined by a client that found the address in use, and Kea withholds it %s",
-			l.IPAddress, UntilLeaseEnds(l))
+			l.IPAddress, UntilLeaseEnds(l, command))
 	}
-	return fmt.Sprintf("%s is leased to %s, so this device cannot get that address %s", l.IPAddress, leaseHolder(l), UntilLeaseEnds(l))
+	return fmt.Sprintf("%s is leased to %s, so this device cannot get that address %s", l.IPAddress, leaseHolder(l), UntilLeaseEnds(l, command))
 }
 
 // UntilLeaseEnds ends a message about a lease that is in the way with its expiry and the remedy.
-func UntilLeaseEnds(l kea.Lease) string {
+func UntilLeaseEnds(l kea.Lease, command kea.LeaseCommand) string {
 	until := "until that infinite lease is deleted"
 	if end, ends := l.Expires(); ends {
 		until = "until that lease ends at " + end.UTC().Format(time.RFC3339)
 	}
-	return until + ": to free the address sooner, stop the other host, and " + selection.LeaseRemedy(l.IPAddress)
+	return until + ": to free the address sooner, stop the other host, and " + command.Remedy(l.IPAddress)
 }
 
 func leaseHolder(l kea.Lease) string {

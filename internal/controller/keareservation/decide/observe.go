@@ -128,8 +128,9 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	}
 	s := situation{
 		desired: Desired{
-			Spec:   Spec{Family: desired.Family, Device: desired.Device, ClientClasses: desired.ClientClasses},
-			Rights: Rights{Grant: desired.Grant},
+			Spec:         Spec{Family: desired.Family, Device: desired.Device, ClientClasses: desired.ClientClasses},
+			Rights:       Rights{Grant: desired.Grant},
+			LeaseCommand: desired.LeaseCommand,
 		},
 		owner:   owner,
 		views:   available,

@@ -200,10 +200,10 @@ func (p predictor) runsAt() netip.Addr {
 }
 
 // untilFree returns UntilLeaseEnds for the lease of an address, or "" if it has none.
-func (p predictor) untilFree(addresses ...netip.Addr) string {
+func (p predictor) untilFree(command kea.LeaseCommand, addresses ...netip.Addr) string {
 	for _, l := range p.site.Leases {
 		if slices.Contains(addresses, l.IPAddress) {
-			return " " + UntilLeaseEnds(l)
+			return " " + UntilLeaseEnds(l, command)
 		}
 	}
 	return ""

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/kea/selection"
 )
 
 // uncertaintyWarnings reports that the device's address depends on a choice that Kea does not reveal.
@@ -66,7 +65,7 @@ func (s *situation) secondLease(server serverViews, p predictor) string {
 				"if one machine is a clone, give it its own client-id, for example by regenerating /etc/machine-id", l.HWAddress.Value, s.address)
 		}
 		return fmt.Sprintf("Kea also stores a lease of %s for the device, and may therefore withhold %s until its current lease ends: %s",
-			l.IPAddress, s.address, selection.LeaseRemedy(l.IPAddress))
+			l.IPAddress, s.address, s.desired.LeaseCommand.Remedy(l.IPAddress))
 	}
 	return ""
 }

@@ -36,7 +36,7 @@ func (d Difference) String() string {
 	return fmt.Sprintf("%s %s, wanted %s", d.Field, cmp.Or(d.Observed, "none"), cmp.Or(d.Want, "none"))
 }
 
-// WithoutSecrets returns the difference as conditions, events and the log may show it.
+// WithoutSecrets returns the difference as conditions, events, plans and the log may show it.
 func (d Difference) WithoutSecrets() Difference {
 	show := func(value string) string {
 		isKnown := value != "" && value != OpaqueContent

@@ -478,3 +478,15 @@ func subnetWithFreePool(prefix, address string) keatest.SubnetConfig {
 	s.Pools = append(s.Pools, kea.Pool{First: free, Last: free})
 	return s
 }
+
+func TestSecretsAreHidden(t *testing.T) {
+	handMade := existing(1, "", "")
+	handMade.BootFileName = "http://user:0ld@boot.example.com/a"
+	const bootFile = "bootFileName: 'http://boot.example.com/b?token=n3w'"
+	manifests := host(named("vm", device(1)), 1, bootFile) + resource("KeaSubnet", "net", "subnet: 10.0.1.0/24, "+bootFile)
+	text := textOf(t, planOf(t, manifests, nil, newKea(t, "10.0.0.0/24", handMade)))
+	const change = "http://(hidden)@boot.example.com/a -> http://boot.example.com/b?(hidden)"
+	if !strings.Contains(text, change) || strings.Contains(text, "n3w") {
+		t.Errorf("want %q, and no token in:\n%s", change, text)
+	}
+}

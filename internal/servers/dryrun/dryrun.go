@@ -64,6 +64,12 @@ type Field struct {
 	Servers []string `json:"servers"`
 }
 
+// FieldOf returns the field of a difference. It hides secrets, because plans end up in the logs of pull request checks.
+func FieldOf(d kea.Difference) Field {
+	d = d.WithoutSecrets()
+	return Field{Name: d.Field, Old: d.Observed, New: d.Want}
+}
+
 // Allocated is the new value of a field with an allocated address. The address that a dry run chooses
 // is not shown, because it may be in use by the time the resource is applied.
 const Allocated = "(allocated)"

@@ -91,7 +91,7 @@ func (e *executor) changedFields(steps []decide.Step) (fields []dryrun.Field) {
 		if allocates && d.Field == "ip-address" {
 			d.Want = dryrun.Allocated
 		}
-		fields = append(fields, dryrun.Field{Name: d.Field, Old: d.Observed, New: d.Want})
+		fields = append(fields, dryrun.FieldOf(d))
 	}
 	if before == nil {
 		return fields

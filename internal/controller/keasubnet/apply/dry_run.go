@@ -35,7 +35,7 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		}
 		var fields []dryrun.Field
 		for _, d := range decide.FieldDifferences(step) {
-			fields = append(fields, dryrun.Field{Name: d.Field, Old: d.Observed, New: d.Want})
+			fields = append(fields, dryrun.FieldOf(d))
 		}
 		if step.Old != nil {
 			w.Replaces = true

@@ -189,10 +189,10 @@ func TestLeaseWithSharedDatabase(t *testing.T) {
 	expectOutput(t, 0, "lease delete 10.70.1.1"+servers, "kea1: deleted 10.70.1.1", "kea2: 10.70.1.1 has no lease")
 }
 
-// TestLeaseCommandsInReports checks that a pasted remedy selects the server that the report is about.
-func TestLeaseCommandsInReports(t *testing.T) {
-	t.Parallel()
-	server := testenv.StartKea(t, testenv.KeaOptions{Subnets: oldSubnets()})
+// startKeaWithBlockingLeases starts a Kea in which leases block addresses. It returns the commands that report such a lease.
+func startKeaWithBlockingLeases(t *testing.T) (server *testenv.Kea, commands []string) {
+	t.Helper()
+	server = testenv.StartKea(t, testenv.KeaOptions{Subnets: oldSubnets()})
 	addLease4(t, server, "10.70.1.1", 1)
 	send(t, server, "subnet4-del", object{"id": 71})
 	send(t, server, "subnet4-add", object{"subnet4": []object{{"id": 70, "subnet": "10.70.0.0/23", "pools": []object{{"pool": "10.70.0.64/26"}}}}})
@@ -205,8 +205,15 @@ func TestLeaseCommandsInReports(t *testing.T) {
 	if err := os.WriteFile(file, []byte(manifest), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	return server, []string{"doctor", "explain 02:00:00:00:00:01", "plan --fail-on blocked -f " + file}
+}
+
+// TestLeaseCommandsInReports checks that a pasted remedy selects the server that the report is about.
+func TestLeaseCommandsInReports(t *testing.T) {
+	t.Parallel()
+	server, commands := startKeaWithBlockingLeases(t)
 	servers := "--kea-url " + server.URL
-	for _, command := range []string{"doctor", "explain 02:00:00:00:00:01", "plan --fail-on blocked -f " + file} {
+	for _, command := range commands {
 		expectOutput(t, 0, command+" -o json "+servers, "provider lease delete "+servers+" 10.70.1.")
 	}
 	plugin := filepath.Join(newShell(t).dir, "kubectl-kea")

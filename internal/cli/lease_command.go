@@ -25,7 +25,7 @@ func (f *targetFlags) arguments() (out []string) {
 	}
 	add("--kubeconfig", kubeconfigPath())
 	add("--context", string(kubeContext))
-	add("--provider-config", f.ProviderConfig)
+	add("--provider-config", f.selectedConfig())
 	add("--kea-url", f.KeaURL...)
 	add("--kea-dhcp6-url", f.KeaDHCP6URL...)
 	add("--username", f.Login.Username)

@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -45,8 +46,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 }
 
 func (f *targetFlags) selectTarget(ctx context.Context, use clusterUse) (*connection.CommandTarget, error) {
-	namesServers := len(f.KeaURL) > 0 || environment.NamesServers(os.Getenv)
-	if f.ProviderConfig != "" || !namesServers {
+	if f.selectedConfig() != "" {
 		return f.resolveStored(ctx, use)
 	}
 	settings, network, err := f.parseSettings(f.connectionFlags())
@@ -59,6 +59,15 @@ func (f *targetFlags) selectTarget(ctx context.Context, use clusterUse) (*connec
 	}
 	nameFlagsInHints(t)
 	return t, nil
+}
+
+// selectedConfig returns the path of the provider configuration that contains the servers, or "" if flags or variables
+// name the servers.
+func (f *targetFlags) selectedConfig() string {
+	if len(f.KeaURL) > 0 || environment.NamesServers(os.Getenv) {
+		return f.ProviderConfig
+	}
+	return cmp.Or(f.ProviderConfig, connection.DefaultRef.Path())
 }
 
 // parseSettings combines the variables with the flags.

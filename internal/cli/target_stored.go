@@ -66,7 +66,7 @@ func (f *targetFlags) readConfig(ctx context.Context, use clusterUse) (*connecti
 		}
 		return nil, fmt.Errorf("cannot combine --provider-config with %s: the provider configuration contains the servers", strings.Join(names, ", "))
 	}
-	ref, err := parseConfigFlag(cmp.Or(f.ProviderConfig, connection.DefaultRef.Path()))
+	ref, err := parseConfigFlag(f.selectedConfig())
 	if err != nil {
 		return nil, err
 	}

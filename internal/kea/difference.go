@@ -5,15 +5,10 @@ package kea
 import (
 	"cmp"
 	"fmt"
-	"strings"
 )
 
-const (
-	// OpaqueContent stands for the value of an opaque option in a difference.
-	OpaqueContent = "content that Kea does not return"
-	// hidden replaces a value, or a part of a value, that may be a secret.
-	hidden = "(hidden)"
-)
+// OpaqueContent stands for the value of an opaque option in a difference.
+const OpaqueContent = "content that Kea does not return"
 
 // A Difference is a field in which Kea differs from the desired state.
 type Difference struct {
@@ -48,24 +43,4 @@ func (d Difference) WithoutSecrets() Difference {
 	d.Observed = show(d.Observed)
 	d.Want = show(d.Want)
 	return d
-}
-
-// withoutCredentials hides the login and the query of a URL, such as a boot file or an iSCSI root path. It
-// does not parse the URL, because a malformed URL can contain a password too.
-func withoutCredentials(value string) string {
-	value, query, hasQuery := strings.Cut(value, "?")
-	if strings.Contains(query, "@") {
-		return hidden // The question mark may be part of a password.
-	}
-	if login, location, hasLogin := strings.CutLast(value, "@"); hasLogin {
-		scheme := ""
-		if name, _, found := strings.Cut(login, "://"); found && !strings.Contains(name, ":") {
-			scheme = name + "://"
-		}
-		value = scheme + hidden + "@" + location
-	}
-	if hasQuery {
-		value += "?" + hidden
-	}
-	return value
 }

@@ -58,13 +58,14 @@ type RejectedError struct {
 }
 
 // Error includes only the first line of Kea's message, because the lines that PostgreSQL adds
-// change between retries.
+// change between retries. It hides option data that may be a secret.
 func (e *RejectedError) Error() string {
 	if e.Is(ErrNoLeaseManager) {
 		return ErrNoLeaseManager.Error()
 	}
 	first, _, _ := strings.Cut(strings.TrimSpace(e.Text), "\n")
-	return fmt.Sprintf("Kea refused %s: %s", e.Command, PrintableUpTo(whereInCommand.ReplaceAllString(first, ""), maxReason))
+	reason := withoutOptionData(whereInCommand.ReplaceAllString(first, ""))
+	return fmt.Sprintf("Kea refused %s: %s", e.Command, PrintableUpTo(reason, maxReason))
 }
 
 // ErrNoLeaseManager matches Kea's refusal of lease commands after it has closed its lease database. A reload closes

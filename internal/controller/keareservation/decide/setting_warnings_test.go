@@ -100,6 +100,9 @@ func TestSettingWarnings(t *testing.T) {
 			if len(got) != min(1, len(tc.want)) || !strings.Contains(fmt.Sprint(got), tc.want) {
 				t.Errorf("Observe(...): warnings %+v, want %q", got, tc.want)
 			}
+			if strings.Contains(fmt.Sprint(got), "a.efi") {
+				t.Errorf("Observe(...): warnings %+v show the boot file, whose URL can contain a login", got)
+			}
 		})
 	}
 }

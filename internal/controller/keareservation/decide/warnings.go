@@ -117,8 +117,8 @@ func (s *situation) competingBootFile(c *kea.Configuration, want kea.Reservation
 	if source == "" {
 		return ""
 	}
-	return fmt.Sprintf("Kea also sends option 67 (boot-file-name) from %[1]s, and some clients boot that file instead of bootFileName %[2]q: "+
-		"add {name: boot-file-name, data: %[2]q} to spec.forProvider.optionData", source, want.BootFileName)
+	return fmt.Sprintf("Kea also sends option 67 (boot-file-name) from %s, and some clients boot that file instead of bootFileName: "+
+		"add the option boot-file-name, with the value of bootFileName, to spec.forProvider.optionData", source)
 }
 
 // bootFileName is Kea's name of both a reservation's field and option 67.

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -60,9 +61,20 @@ func contractBytes(t *testing.T, st stand) {
 	wantClass(t, "the host after it", err, "not found")
 }
 
+// cutsClassesInMySQL reports whether a version of Kea stores only the first 254 bytes of the client classes in MySQL.
+func cutsClassesInMySQL(text string) bool {
+	v := version.MustParseGeneric(text)
+	series := fmt.Sprintf("%d.%d", v.Major(), v.Minor())
+	firstRelease := map[string]string{"3.0": "3.0.5", "3.2": "3.2.1"}[series]
+	if firstRelease == "" {
+		firstRelease = "3.3.1"
+	}
+	return v.AtLeast(version.MustParseGeneric(firstRelease))
+}
+
 // A database accepts up to 255 bytes of client classes, including commas, and an update beyond that
-// loses the host. With exactly 255 bytes in MySQL, Kea reads the last byte back as zero. Memory has
-// no limit.
+// loses the host. With exactly 255 bytes in MySQL, Kea reads the last byte back as zero. Newer versions
+// accept any length for MySQL, and cut the text. Memory has no limit.
 func contractColumns(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	r := host(hw1, "10.123.0.51")
@@ -72,9 +84,13 @@ func contractColumns(t *testing.T, st stand) {
 	r.ClientClasses[0] = strings.TrimPrefix(r.ClientClasses[0], "00")
 	s.mustAdd(t, s.target, r)
 	want := r
+	cuts := st.mySQL && cutsClassesInMySQL(s.version(t))
 	if st.mySQL {
 		want.ClientClasses = slices.Clone(r.ClientClasses)
-		want.ClientClasses[5] = strings.TrimSuffix(want.ClientClasses[5], "5") + "\x00"
+		want.ClientClasses[5] = strings.TrimSuffix(want.ClientClasses[5], "5")
+		if !cuts {
+			want.ClientClasses[5] += "\x00"
+		}
 	}
 	got, err := s.Reservation(t.Context(), s.target, subnetA, hw1)
 	if diff := cmp.Diff(want, got, compare); err != nil || diff != "" {
@@ -83,7 +99,7 @@ func contractColumns(t *testing.T, st stand) {
 	r.ClientClasses[0] += "0"
 	wantUpdate := "ok"
 	wantAfter := "ok"
-	if st.target == kea.TargetDatabase {
+	if st.target == kea.TargetDatabase && !cuts {
 		wantUpdate = "rejected"
 		wantAfter = "not found"
 	}

@@ -191,14 +191,19 @@ func TestContract(t *testing.T) {
 	}
 }
 
-// isAtLeast reports whether the server belongs to a release series of Kea, or to a later series.
-func (s *server) isAtLeast(t *testing.T, major, minor int) bool {
+func (s *server) version(t *testing.T) string {
 	t.Helper()
 	capabilities, err := s.Probe(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return kea.IsAtLeast(capabilities.Version, major, minor)
+	return capabilities.Version
+}
+
+// isAtLeast reports whether the server belongs to a release series of Kea, or to a later series.
+func (s *server) isAtLeast(t *testing.T, major, minor int) bool {
+	t.Helper()
+	return kea.IsAtLeast(s.version(t), major, minor)
 }
 
 // raw sends a command with literal JSON arguments and returns the result code.

@@ -431,19 +431,21 @@ func listOtherInterface(s *failingSite) func() {
 	return withGlobal("interfaces-config", jsonObject{"interfaces": []string{testenv.OtherInterface(s.t)}, "dhcp-socket-type": "udp"})(s)
 }
 
+// addSecondPrefix sets the interface in an edit, because the provider refuses a new subnet that would take the clients.
 func addSecondPrefix(s *failingSite) func() {
-	add := func(id int64) *v1alpha1.KeaSubnet6 {
+	create := func(id int64, networkInterface *string) *v1alpha1.KeaSubnet6 {
 		n := s.newSubnet6(fmt.Sprint("net", id), fmt.Sprintf("2001:db8:%d::/64", id))
 		n.Spec.ForProvider.SubnetID = &id
-		n.Spec.ForProvider.Interface = new("lo")
+		n.Spec.ForProvider.Interface = networkInterface
 		s.createObject(n)
 		s.awaitConditions(n, isReady)
 		return n
 	}
-	s.subject = add(3)
+	s.subject = create(3, new("lo"))
 	// Without a link address, Kea selects the subnet by the interface, as for a client on its own link (RFC 6221).
 	s.useDHCPv6("2001:db8:3::/64", "2001:db8:3::50", netip.IPv6Unspecified())
-	other := add(2)
+	other := create(2, nil)
+	s.updateObject(other, func(n *v1alpha1.KeaSubnet6) { n.Spec.ForProvider.Interface = new("lo") })
 	return func() { s.deleteObject(other) }
 }
 

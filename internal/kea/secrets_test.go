@@ -11,31 +11,57 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestRefusedOptionDataIsHidden sends options that Kea cannot parse, in a reservation and in a subnet.
+const secretOptionData = "s3cr3t"
+
+// A refusedOption is an option that Kea cannot parse, with a text that the error must contain.
+type refusedOption struct {
+	option kea.OptionData
+	want   string
+}
+
 func TestRefusedOptionDataIsHidden(t *testing.T) {
 	t.Parallel()
-	const secret = "s3cr3t"
-	definitions := []map[string]any{
-		{"name": "token", "code": 225, "type": "record", "record-types": "uint8, string"},
-		{"name": "server", "code": 226, "type": "ipv4-address"},
-	}
-	s := serverOf(t, testenv.StartKea(t, testenv.KeaOptions{Extra: map[string]any{"option-def": definitions}}))
-	for name, tc := range map[string]struct {
-		option kea.OptionData
-		want   string
-	}{
+	const secret = secretOptionData
+	s := serverOf(t, testenv.StartKea(t, testenv.KeaOptions{Extra: privateOptionDefinitions("ipv4-address")}))
+	expectHiddenOptionData(t, s.Client, "10.99.0.0/24", map[string]refusedOption{
 		"Undefined":      {kea.OptionData{Code: 224, Data: secret}, "hexadecimal digits: (hidden)"},
 		"Long":           {kea.OptionData{Code: 224, Data: strings.Repeat(secret+"\n", 300)}, "hexadecimal digits: (hidden)"},
 		"SwappedFields":  {kea.OptionData{Name: "token", Data: secret + ", 1"}, "(space: dhcp4, code: 225): (hidden)"},
 		"PrivateAddress": {kea.OptionData{Name: "server", Data: secret}, "(space: dhcp4, code: 226): (hidden)"},
 		"TypeEmpty":      {kea.OptionData{Code: 43, Data: secret}, "invalid option data field type"},
 		"Standard":       {kea.OptionData{Name: "routers", Data: "10.123.0.300"}, "10.123.0.300"},
-	} {
-		reservation := host(hw1, "10.123.0.51")
-		reservation.OptionData = []kea.OptionData{tc.option}
-		subnet := kea.SubnetConfig{ID: 99, Prefix: netip.MustParsePrefix("10.99.0.0/24"), OptionData: reservation.OptionData}
-		for _, err := range []error{s.AddReservation(t.Context(), kea.TargetMemory, reservation), s.AddSubnet(t.Context(), subnet)} {
-			if err == nil || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), secret) {
+	})
+}
+
+func TestRefusedOptionDataIsHiddenInDHCPv6(t *testing.T) {
+	t.Parallel()
+	const secret = secretOptionData
+	k := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Extra: privateOptionDefinitions("ipv6-address")})
+	client := newClient(t, kea.Config{URL: k.URL, Family: kea.DHCPv6})
+	expectHiddenOptionData(t, client, "2001:db8:99::/64", map[string]refusedOption{
+		"Undefined":      {kea.OptionData{Code: 224, Data: secret}, "hexadecimal digits: (hidden)"},
+		"SwappedFields":  {kea.OptionData{Name: "token", Data: secret + ", 1"}, "(space: dhcp6, code: 225): (hidden)"},
+		"PrivateAddress": {kea.OptionData{Name: "server", Data: secret}, "(space: dhcp6, code: 226): (hidden)"},
+		"Standard":       {kea.OptionData{Name: "dns-servers", Data: "2001:db8::g"}, "2001:db8::g"},
+	})
+}
+
+func privateOptionDefinitions(addressType string) map[string]any {
+	return map[string]any{"option-def": []map[string]any{
+		{"name": "token", "code": 225, "type": "record", "record-types": "uint8, string"},
+		{"name": "server", "code": 226, "type": addressType},
+	}}
+}
+
+// expectHiddenOptionData sends each option in a reservation and in a new subnet.
+func expectHiddenOptionData(t *testing.T, c *kea.Client, newPrefix string, cases map[string]refusedOption) {
+	t.Helper()
+	for name, tc := range cases {
+		options := []kea.OptionData{tc.option}
+		reservation := kea.Reservation{SubnetID: subnetA, Identifier: hw1, OptionData: options}
+		subnet := kea.SubnetConfig{ID: 99, Prefix: netip.MustParsePrefix(newPrefix), OptionData: options}
+		for _, err := range []error{c.AddReservation(t.Context(), kea.TargetMemory, reservation), c.AddSubnet(t.Context(), subnet)} {
+			if err == nil || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), secretOptionData) {
 				t.Errorf("%s: got the error %v, want %q and no secret", name, err, tc.want)
 			}
 		}

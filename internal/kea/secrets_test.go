@@ -26,6 +26,8 @@ func TestRefusedOptionDataIsHidden(t *testing.T) {
 	expectHiddenOptionData(t, s.Client, "10.99.0.0/24", map[string]refusedOption{
 		"Undefined":      {kea.OptionData{Code: 224, Data: secret}, "hexadecimal digits: (hidden)"},
 		"Long":           {kea.OptionData{Code: 224, Data: strings.Repeat(secret+"\n", 300)}, "hexadecimal digits: (hidden)"},
+		"URL":            {kea.OptionData{Name: "ntp-servers", Data: "http://admin:" + secret + "@10.0.0.2/x"}, "code: 42): (hidden)"},
+		"CommaInLogin":   {kea.OptionData{Name: "ntp-servers", Data: "http://admin:" + secret + ",x@10.0.0.2/x"}, "code: 42): (hidden)"},
 		"SwappedFields":  {kea.OptionData{Name: "token", Data: secret + ", 1"}, "(space: dhcp4, code: 225): (hidden)"},
 		"PrivateAddress": {kea.OptionData{Name: "server", Data: secret}, "(space: dhcp4, code: 226): (hidden)"},
 		"TypeEmpty":      {kea.OptionData{Code: 43, Data: secret}, "invalid option data field type"},
@@ -44,6 +46,31 @@ func TestRefusedOptionDataIsHiddenInDHCPv6(t *testing.T) {
 		"PrivateAddress": {kea.OptionData{Name: "server", Data: secret}, "(space: dhcp6, code: 226): (hidden)"},
 		"Standard":       {kea.OptionData{Name: "dns-servers", Data: "2001:db8::g"}, "2001:db8::g"},
 	})
+}
+
+// TestRefusedOptionIsNamed sends several options, of which Kea refuses only option 150.
+func TestRefusedOptionIsNamed(t *testing.T) {
+	t.Parallel()
+	s := serverOf(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	prefix := netip.MustParsePrefix("10.99.0.0/24")
+	pool := kea.Pool{First: netip.MustParseAddr("10.99.0.10"), Last: netip.MustParseAddr("10.99.0.20")}
+	for name, data := range map[string]string{"SameAsRouter": "10.99.0.1", "Long": strings.Repeat("text\n", 300), "NotASCII": "blå"} {
+		options := []kea.OptionData{
+			{Code: 3, Data: "10.99.0.1"},
+			{Code: 224, Data: "aabb"},
+			{Code: 150, Data: data},
+			{Code: 225, Data: "ccdd"},
+		}
+		for place, err := range map[string]error{
+			"reservation": s.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: subnetA, Identifier: hw1, OptionData: options}),
+			"subnet":      s.AddSubnet(t.Context(), kea.SubnetConfig{ID: 99, Prefix: prefix, OptionData: options}),
+			"pool":        s.AddSubnet(t.Context(), kea.SubnetConfig{ID: 99, Prefix: prefix, Pools: []kea.PoolConfig{{Range: pool, OptionData: options}}}),
+		} {
+			if err == nil || !strings.HasPrefix(err.Error(), "option 150: Kea refused") {
+				t.Errorf("%s in a %s: got the error %v, want a refusal of option 150", name, place, err)
+			}
+		}
+	}
 }
 
 func privateOptionDefinitions(addressType string) map[string]any {

@@ -64,11 +64,16 @@ func (c *Client) UpdateSubnet(ctx context.Context, s SubnetConfig) error {
 const noSuchSubnet = "Can't find subnet"
 
 func (c *Client) writeSubnet(ctx context.Context, command string, s SubnetConfig) error {
-	return c.run(ctx, request{
+	err := c.run(ctx, request{
 		Command:   command,
 		Arguments: map[string]any{c.family.Name("subnet4"): []SubnetConfig{s.AsKept()}},
 		effect:    once,
 	}, nil)
+	options := s.OptionData
+	for _, pool := range s.Pools {
+		options = slices.Concat(options, pool.OptionData)
+	}
+	return withOptionName(err, options)
 }
 
 // DeleteSubnet deletes a subnet and its host reservations in memory, even if the subnet is in use

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -129,6 +130,14 @@ func (e entry) problem(severity Severity, format string, args ...any) *Problem {
 	return &Problem{Severity: severity, Message: kea.OptionName(e.OptionData) + " " + fmt.Sprintf(format, args...)}
 }
 
+// quote returns a part of the data for a message, unless the data may contain credentials.
+func (e entry) quote(part string) string {
+	if kea.MayContainCredentials(e.Data) {
+		return "the data"
+	}
+	return strconv.Quote(part)
+}
+
 // is reports whether the entry is one of the given standard options.
 func (e entry) is(codes ...uint16) bool {
 	return e.definition.Space == kea.DefaultSpace && slices.Contains(codes, e.definition.Code)
@@ -198,7 +207,8 @@ func checkExtraValues(e entry) *Problem {
 	case !hasExtraValues, inBytes(e.OptionData), e.suppressed():
 		return nil
 	case e.is(codeDomainName):
-		return e.problem(Refused, "takes one domain, and Kea would cut %q at the comma: keep one domain, and list the search domains in the option domain-search", e.Data)
+		return e.problem(Refused, "takes one domain, and Kea would cut %s at the comma: keep one domain, and list the search domains in the option domain-search",
+			e.quote(e.Data))
 	default:
 		return e.problem(Refused, "has %d comma-separated values but takes only %d, and Kea would drop the rest: remove the extra values; "+
 			"if the comma is part of a text, set csvFormat: false and put the text in single quotes", count, limit)
@@ -292,8 +302,8 @@ func checkAddresses(e entry) *Problem {
 	for _, value := range e.values() {
 		value = strings.TrimSpace(value)
 		if a, err := netip.ParseAddr(value); err != nil || a.Is6() != isDHCPv6(e.OptionData) {
-			return e.problem(Warning, "takes only IP addresses of the subnet's family, so Kea refuses %q: list addresses, separated by commas",
-				value)
+			return e.problem(Warning, "takes only IP addresses of the subnet's family, so Kea refuses %s: list addresses, separated by commas",
+				e.quote(value))
 		}
 	}
 	return nil

@@ -186,6 +186,21 @@ func TestCheckRedefinedContainer(t *testing.T) {
 	}
 }
 
+func TestCheckQuotesNoCredentials(t *testing.T) {
+	t.Parallel()
+	const secret = "s3cr3t"
+	for _, o := range []kea.OptionData{
+		{Name: "ntp-servers", Data: "http://admin:" + secret + "@10.0.0.2/x"},
+		{Name: "ntp-servers", Data: "admin:" + secret + ",x@10.0.0.2"},
+		{Name: "domain-name", Data: "a.example, b.example/?token=" + secret},
+	} {
+		problems := option.Check([]kea.OptionData{o}, nil, nil)
+		if len(problems) != 1 || strings.Contains(problems[0].Message, secret) {
+			t.Errorf("Check(%s) = %v, want one problem without the secret", o.Data, problems)
+		}
+	}
+}
+
 // The codes of padding and of the end marker are sub-options of option 43 if its space defines them.
 func TestCheckDefinedPadding(t *testing.T) {
 	t.Parallel()

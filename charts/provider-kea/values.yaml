@@ -13,7 +13,7 @@ kea:
   # ClusterProviderConfig/default from them.
   url: "" # for example https://kea1.example.com
   secondaryUrl: ""
-  secondaryUrls: "" # more servers, separated by commas
+  secondaryUrls: [] # more servers, as a list or separated by commas
   # port: 8000 # added to every URL without a port; "" adds none
   # disableKeepalives: false
   # requireClientClasses: ipxeclients,biosclients,ueficlients
@@ -75,7 +75,7 @@ kea:
   dhcp6:
     # With kea.url. kea.port does not apply.
     url: "" # for example https://kea1.example.com:8006
-    secondaryUrls: "" # more servers, separated by commas
+    secondaryUrls: [] # more servers, as a list or separated by commas
     # With kea.servers:
     servers: [] # for example [{name: kea1, url: "https://kea1.example.com:8006"}]
     hosts: {}

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -52,7 +51,6 @@ func (h helm) run(t *testing.T, args ...string) string {
 func (w *world) documentedHelm(t *testing.T, task string, more ...string) []string {
 	t.Helper()
 	command := strings.NewReplacer("\\\n", "", "registry.example.com/vitistack", w.registry).Replace(block(t, "sh "+task))
-	command = regexp.MustCompile(`image\.tag=\S+`).ReplaceAllLiteralString(command, "image.tag="+thisBuild)
 	return slices.Concat(strings.Fields(command)[1:], w.pushedChart()[1:], more)
 }
 

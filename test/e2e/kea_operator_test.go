@@ -43,12 +43,25 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	secondary := testenv.StartKea(t, testenv.KeaOptions{
+		Address:  server.Hostname(),
+		Username: username,
+		Password: password,
+		Subnets:  []testenv.Subnet{{ID: 1, Prefix: subnet}},
+	})
+	secondaryClient, err := kea.NewClient(kea.Config{URL: secondary.URL, Username: username, Password: password})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(secondaryClient.Close)
 	kubectl(t, "create", "namespace", operatorNamespace)
 	kubectl(t, "-n", operatorNamespace, "create", "secret", "generic", "kea-credentials", "--from-literal=user="+username, "--from-literal=password="+password)
 	programs := w.watchPrograms(t)
 	runOnRelease("install", filepath.Join("testdata", operatorName),
 		"--set=standInImage="+w.registry+"/function-auto-ready:"+thisBuild,
 		"--set=kea.url=http://"+server.Hostname()+",kea.port="+server.Port(),
+		"--set=kea.secondaryUrls={"+secondary.URL+"}",
+		"--set=image.tag=v0.1.1,leaderElection.enabled=true,kea.pinReservations=log,kea.primaryRetries=0",
 		"--set=kea.auth.existingSecret=kea-credentials,kea.auth.usernameKey=user",
 		"--set-string=kea.tls.insecure=false",
 		"--set=readinessProbe.httpGet.port=9995,readinessProbe.periodSeconds=1,service.type=NodePort")
@@ -80,12 +93,17 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	const optionData = "$(KEA_BASIC_AUTH_PASSWORD)$$"
 	notes := h.run(t, w.documentedHelm(t, "replace", "--set=kea.hosts.dhcp4Only=true",
 		`--set-json=kea.subnetTemplate={"optionData": [{"name": "domain-name", "data": "`+optionData+`"}]}`)...)
-	if !strings.Contains(notes, "service.type: ") {
-		t.Error("the install notes do not list service.type, which has no effect")
+	for _, value := range []string{"service.type", "leaderElection.enabled", "kea.pinReservations", "kea.primaryRetries"} {
+		if !strings.Contains(notes, value+": ") {
+			t.Errorf("the install notes do not list %s, which has no effect", value)
+		}
 	}
 	programs.awaitRunning(t, providerName)
 	w.awaitMachine(t, machines, name)
 	checkAddresses("after the upgrade")
+	for mac, address := range addresses {
+		(&world{keaClient: secondaryClient}).awaitReservedInKea(t, mac, address)
+	}
 	w.awaitCondition(t, v1alpha1.KeaSubnetGroupVersionKind, client.ObjectKey{Namespace: machines, Name: "network"}, "Ready", corev1.ConditionTrue)
 	if got := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.hosts.dhcp4Only}"); got != "true" {
 		t.Errorf("kea.hosts.dhcp4Only has no effect: spec.hosts.dhcp4Only is %q", got)

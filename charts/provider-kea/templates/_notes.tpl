@@ -4,7 +4,7 @@
 {{- $kea := .Values.kea }}
 {{- $scheme := include "provider-kea.defaultScheme" . }}
 {{- $plainHTTP := true }}
-{{- range list $kea.url $kea.secondaryUrl $kea.secondaryUrls ($kea.dhcp6).url ($kea.dhcp6).secondaryUrls | compact | join "," | splitList "," | compact }}
+{{- range pick $settings "kea.url" "kea.secondaryUrl" "kea.secondaryUrls" "kea.dhcp6.url" "kea.dhcp6.secondaryUrls" | values | join "," | splitList "," | compact }}
 {{- $url := ternary (trim .) (print $scheme (trim .)) (contains "://" .) }}
 {{- $plainHTTP = and $plainHTTP (hasPrefix "http://" $url) }}
 {{- end }}
@@ -15,6 +15,11 @@
   (list true `autoscaling\..*` "only one replica is active; set replicaCount for standby replicas")
   (list true `nameOverride|fullnameOverride` "the names of the chart's objects are fixed")
   (list true `development|logging\.(jsonLogging|colorize|addCaller|disableStacktrace|unescapeMultiline)` "the log format is always JSON")
+  (list true `leaderElection\.enabled` "leader election is always on")
+  (list true `kea\.connectTimeoutSeconds` "kea.timeoutSeconds also limits the time to connect")
+  (list true `kea\.(primaryRetries|retryBackoff|retryMaxBackoff|primaryCooldown)` "the provider writes to all servers instead of failing over")
+  (list true `kea\.pinReservations` "the provider always reserves the leased address")
+  (list true `kea\.cleanupTimeout` "a deletion waits until Kea has confirmed it")
   (list true `podLabels\.app\.kubernetes\.io/name` "the Deployment selects its pods by this label")
   (list (and (hasKey $settings "replicaCount") (ne (get $settings "replicas") "1")) `replicas` "replicaCount takes precedence")
   (list (include "provider-kea.off" (.Values.serviceAccount).create) `serviceAccount\.(automount|annotations\..*)` "serviceAccount.create is false")

@@ -15,6 +15,8 @@
 {{- end }}
 {{- else if kindIs "map" $value }}
 {{- include "provider-kea.flatten" (dict "into" $.into "prefix" (print $.prefix $key ".") "values" $value) }}
+{{- else if and $value (kindIs "slice" $value) (has (print $.prefix $key) (list "kea.secondaryUrls" "kea.dhcp6.secondaryUrls" "kea.formerClusterUIDs")) }}
+{{- $_ := set $.into (print $.prefix $key) (join "," $value) }}
 {{- else if not (has (toJson $value) (list "null" `""` "[]")) }}
 {{- $_ := set $.into (print $.prefix $key) (include "provider-kea.text" $value) }}
 {{- end }}
@@ -152,9 +154,6 @@ kea.dhcp6.subnetTemplate: KEA_DHCP6_SUBNET_TEMPLATE
 {{- $_ := set $chart $name (dict "valueFrom" (dict "secretKeyRef" $ref)) }}
 {{- end }}
 {{- end }}
-{{- end }}
-{{- with .Values.kea.formerClusterUIDs }}
-{{- $_ := set $settings "kea.formerClusterUIDs" (join "," .) }}
 {{- end }}
 {{- /* In option data, the kubelet would replace $$ with $, and $(NAME) with a variable such as the password. */}}
 {{- range $path := list "kea.subnetTemplate" "kea.dhcp6.subnetTemplate" }}

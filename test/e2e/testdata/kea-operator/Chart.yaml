@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 apiVersion: v2
 name: kea-operator
-description: A stand-in for kea-operator's chart, with the same Deployment name, selector and value types
+description: A stand-in for the chart of kea-operator v0.1.1, with the same Deployment name, selector, keys and value types
 version: 0.0.1

@@ -273,14 +273,16 @@ func TestImportFromDatabase(t *testing.T) {
 	command := []string{"import", "--kea-url", fx.kea.URL, "--subnet", subnet}
 	expectImportOutput(t, "database.txt", runProgram(t, 0, "", command...))
 	expectContains(t, "the notes", runProgram(t, 0, "", append(command, "--manage")...).stderr,
-		"skipped: reservation "+macOf(1)+" (10.123.0.1) in subnet-id 1: the provider would move it", "KeaReservations: 1,")
-	// The reservation works at once. As the import's caution says, the subnet needs the hook library.
+		"caution: reservation "+macOf(1)+" (10.123.0.1) in subnet-id 1: the provider moves it", "KeaReservations: 2,")
+	// The reservations work at once. As the import's caution says, the subnet needs the hook library.
 	imported := runProgram(t, 0, "", "import", "--kea-url", fx.kea.URL, "--manage", "-n", fx.namespace,
 		"--config-ref", "ClusterProviderConfig/"+fx.namespace)
 	managed := parseObjects(t, imported.stdout)
-	expectEqual(t, "the number of resources", len(managed), 2)
-	fx.createObject(&managed[1])
-	fx.awaitConditions(fx.newReservation(managed[1].GetName(), v1alpha1.KeaReservationParameters{}), isReady, isSynced)
+	expectEqual(t, "the number of resources", len(managed), 3)
+	for _, reservation := range managed[1:] {
+		fx.createObject(&reservation)
+		fx.awaitConditions(fx.newReservation(reservation.GetName(), v1alpha1.KeaReservationParameters{}), isReady, isSynced)
+	}
 }
 
 // TestImportDualStack follows DHCPv6 reservations through import, plan, adoption and orphans.

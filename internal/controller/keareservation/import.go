@@ -204,17 +204,15 @@ func (im *importer) importReservation(h *host) error {
 	if parameters, isIPv4 := spec.(*v1alpha1.KeaReservationParameters); isIPv4 {
 		parameters.SharedAddress = len(h.sharers) > 0
 	}
-	moves := false
 	if owner.Resource == "" {
-		moves, err = im.checkReserved(mg, h.sharers...)
-	}
-	switch {
-	case err != nil:
-		return err
-	case moves && im.Manage:
-		return fmt.Errorf("%s: import it without --manage, or set %s to Memory", wouldMove, storageSetting[im.Set.Family()])
-	case moves:
-		im.Note(imports.Caution, h.String(), wouldMove+" once managementPolicies allows changes")
+		moves, err := im.checkReserved(mg, h.sharers...)
+		if err != nil {
+			return err
+		}
+		if moves {
+			im.Note(imports.Caution, h.String(), "the provider moves it from Kea's memory to the hosts-database once managementPolicies allows changes: "+
+				"to prevent that, set "+storageSetting[im.Set.Family()]+" to Memory")
+		}
 	}
 	if len(omitted) > 0 {
 		im.NoteOmissions(h.String(), omitted)
@@ -231,8 +229,6 @@ func (im *importer) importReservation(h *host) error {
 	})
 	return nil
 }
-
-const wouldMove = "the provider would move it from Kea's memory to the hosts-database"
 
 var storageSetting = [...]string{
 	kea.DHCPv4: "hosts.storage (KEA_HOSTS_STORAGE)",

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/controller"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestTakeoverBesideDatabase follows takeover.md on a Kea that has a hosts database, and reservations in its file.
+func TestTakeoverBesideDatabase(t *testing.T) {
+	t.Parallel()
+	const plain, withOpaqueOption = 1, 2
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
+			opaque := n.newHandMadeHost(withOpaqueOption, 11)
+			opaque["option-data"] = []jsonObject{n.dnsOption(hostDNS), {"code": 224, "data": vendorData, "csv-format": false}}
+			o.Extra["option-def"] = []jsonObject{{"name": "site", "code": 224, "type": "empty"}}
+			o.Subnets = []testenv.Subnet{n.newFileSubnet(n.newHandMadeHost(plain, 10), opaque)}
+			o.Postgres = createDatabase(t)
+		})
+		before := map[int]offer{plain: n.getOffer(plain), withOpaqueOption: n.getOffer(withOpaqueOption)}
+		target := []string{newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/" + n.namespace, "--subnet=" + n.prefix()}
+		getOwnedMachines := func() (owned []int) {
+			for line := range strings.Lines(runProgram(t, 0, "", append([]string{"list"}, target...)...).stdout) {
+				for machine := range before {
+					if strings.Contains(line, n.mac(machine)) && strings.Contains(line, n.namespace+"/") {
+						owned = append(owned, machine)
+					}
+				}
+			}
+			return owned
+		}
+
+		n.applyImportAgain(t, target...)
+		expectEqual(t, "the number of owners after step 2", len(getOwnedMachines()), 0)
+		n.applyImportAgain(t, append(target, "--manage")...)
+		if owned := getOwnedMachines(); !slices.Equal(owned, []int{plain}) {
+			t.Fatalf("after step 3, the machines %v have an owner, want only %d", owned, plain)
+		}
+
+		n.kea.EditConfig(t, func(o *testenv.KeaOptions) { o.Subnets[0].Reservations = o.Subnets[0].Reservations[1:] })
+		n.kea.Restart(t)
+		for machine, want := range before {
+			expectEqual(t, fmt.Sprint("the offer to machine ", machine), n.getOffer(machine), want)
+		}
+	})
+}
+
+// applyImportAgain is like applyImport, but updates the resources that exist.
+func (n testNetwork) applyImportAgain(t *testing.T, args ...string) {
+	t.Helper()
+	imported := runProgram(t, 0, "", append([]string{"import", "--namespace", n.namespace}, args...)...)
+	for _, u := range parseObjects(t, imported.stdout) {
+		if err := n.client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(&u), client.FieldOwner("kubectl")); err != nil {
+			t.Fatal(err)
+		}
+		r := controller.Kinds.Named(u.GetKind()).Info().New()
+		r.SetNamespace(u.GetNamespace())
+		r.SetName(u.GetName())
+		n.awaitConditions(r, isReady, isSynced)
+	}
+}

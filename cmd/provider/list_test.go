@@ -137,7 +137,9 @@ func TestHostnames(t *testing.T) {
 	target := " --kea-url " + server.URL
 	expectOutput(t, 0, "explain Printer"+target, "Next request: 10.123.0.6")
 	expectOutput(t, 0, "explain laptop-7"+target, "Next request: 10.123.0.100", "for 02:00:00:00:00:03, hostname laptop-7")
+	expectOutput(t, 0, "explain LAPTOP-7.corp.example.com"+target, "Next request: 10.123.0.100", "the machines named LAPTOP-7 are shown")
 	expectOutput(t, 0, "explain scanner"+target, "No reservation or active lease has the hostname scanner.")
+	expectOutput(t, 0, "explain scanner.example.com"+target, "No reservation or active lease has the hostname scanner.example.com.")
 
 	// By default, Kea removes control characters from the hostname in a DHCP request, but not from this command.
 	send(t, server, "lease4-add", object{"ip-address": "10.123.0.150", "hw-address": "02:00:00:00:00:04", "hostname": "red\x1b[31m"})

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -63,6 +64,14 @@ func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, e
 	}
 	if len(r.Devices) > 0 || len(all) == 0 {
 		return r, nil
+	}
+	if label, domain, _ := strings.Cut(q.Hostname, "."); domain != "" {
+		// Many clients send only the first label of the name under which users know them.
+		byLabel, err := Explain(kinds, sets, Question{Hostname: label, Subnets: q.Subnets})
+		if err == nil && len(byLabel.Devices) > 0 {
+			byLabel.note("No reservation or active lease has the hostname %s, so the machines named %s are shown.", q.Hostname, label)
+			return byLabel, nil
+		}
 	}
 	switch {
 	case q.Address.IsValid():

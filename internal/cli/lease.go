@@ -21,7 +21,7 @@ import (
 // LeaseCommand contains the only commands that write to Kea.
 type LeaseCommand struct {
 	Delete leaseDeleteCommand `cmd:"" example:"lease delete 10.1.20.15 --dry-run" help:"Delete leases and their DNS records on every selected server. Writes to Kea."`
-	Move   leaseMoveCommand   `cmd:"" example:"lease move 71 10.70.0.0/23 --dry-run" help:"Move the active leases of a deleted subnet into the subnet that has replaced it, on every selected server. A client with a lease in both subnets keeps the newer lease. Writes to Kea."`
+	Move   leaseMoveCommand   `cmd:"" example:"lease move 71 10.70.0.0/23 --dry-run" help:"Move the leases of a deleted subnet into the subnet that has replaced it, on every selected server. A client with a lease in both subnets keeps the newer lease. Writes to Kea."`
 }
 
 type leaseFlags struct {

@@ -8,12 +8,16 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // TestExpandSeveralNetworks plans a machine with two networks that Kea serves and a static network.
@@ -67,5 +71,35 @@ func TestExpandSharedMAC(t *testing.T) {
 	}
 	if got := strings.Join(e.remarks[0].Warnings, "; "); !strings.HasPrefix(got, "interface vlan30 gets no reservation") {
 		t.Errorf("got the warnings %q", got)
+	}
+}
+
+// TestExpandRemovedInterface plans a machine that has lost one of its two network cards.
+func TestExpandRemovedInterface(t *testing.T) {
+	machine := expandtest.Machine("vm", []string{expandtest.MAC1})
+	network := new(expandtest.Network("net", "10.20.0.0/24", 0))
+	removed := kea.HWAddress(expandtest.MAC2)
+	target := &expand.Target{Network: network.Name, Subnet: "10.20.0.0/24", Config: connection.DefaultRef}
+	child := expand.Application{MAC: removed, Identifier: removed, Name: "vm-020000000002", IsNew: true}
+	stored, err := child.Applied(machine, target, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored.(*v1alpha1.KeaReservation).Spec.ForProvider.IPAddress = "10.20.0.12"
+	cluster := &Cluster{Stored: map[manifest.Key]lifecycle.Resource{manifest.KeyOf(stored): stored}}
+	stack := &VitiStack{machines: []*vitistack.NetworkConfiguration{machine}, networks: []*vitistack.NetworkNamespace{network}}
+	e := newExpansion(Options{Kinds: controller.Kinds, Config: connection.DefaultRef, Cluster: cluster}, stack)
+	if err := e.expand(composition.Policy{DefaultConfig: connection.DefaultRef}); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, it := range e.sortedItems() {
+		if it.entry.Action == Delete {
+			got = append(got, (&Report{}).details(it.entry)...)
+		}
+	}
+	want := []string{expandtest.MAC2 + " in 10.20.0.0/24", "ip-address: 10.20.0.12", "the NetworkConfiguration no longer needs this KeaReservation"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

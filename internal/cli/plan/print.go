@@ -163,6 +163,9 @@ func changeText(f dryrun.Field, action Action) string {
 	if action == Create {
 		return f.Name + ": " + valueText(f.New)
 	}
+	if action == Delete {
+		return f.Name + ": " + valueText(f.Old)
+	}
 	return f.Name + ": " + valueText(f.Old) + " -> " + valueText(f.New)
 }
 

@@ -123,6 +123,7 @@ func (p *planner) delete(ctx context.Context, r lifecycle.Resource, successors m
 		e.Message = "nothing is deleted from Kea"
 	default:
 		e.Servers = write.Servers
+		e.Changes = write.Fields
 		e.Message = "the object is deleted from Kea"
 		if write.Holds {
 			e.Message += " after spec.release.delay, " + p.set.Release().Delay.String()

@@ -9,12 +9,14 @@ package dryrun
 
 import (
 	"context"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -64,10 +66,19 @@ type Field struct {
 	Servers []string `json:"servers"`
 }
 
-// FieldOf returns the field of a difference. It hides secrets, because plans end up in the logs of pull request checks.
-func FieldOf(d kea.Difference) Field {
-	d = d.WithoutSecrets()
-	return Field{Name: d.Field, Old: d.Observed, New: d.Want}
+// FieldOf returns the field of a difference.
+func FieldOf(d kea.Difference) Field { return Field{Name: d.Field, Old: d.Observed, New: d.Want} }
+
+// ReleasedAddresses returns the field that shows the addresses of a deleted reservation, if there are any.
+func ReleasedAddresses(addresses []netip.Addr) []Field {
+	if len(addresses) == 0 {
+		return nil
+	}
+	name := audit.FieldAddress
+	if addresses[0].Is6() {
+		name = audit.FieldAddresses
+	}
+	return []Field{{Name: name, Old: kea.Join(addresses), Servers: []string{}}}
 }
 
 // Allocated is the new value of a field with an allocated address. The address that a dry run chooses

@@ -51,7 +51,7 @@ func (e *executor) simulateRelease(ctx context.Context, w *dryrun.Write) error {
 		left, err := s.leftovers(ctx)
 		results = append(results, servers.Result{Server: one, Err: err})
 		if len(left) > 0 {
-			w.Add(s.Name, nil)
+			w.Add(s.Name, dryrun.ReleasedAddresses(left[0].Host.Addresses()))
 		}
 		for _, c := range left {
 			step := s.releaseStep(c, hold)

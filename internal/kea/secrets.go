@@ -6,38 +6,36 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-// hidden replaces a value, or a part of a value, that may be a secret.
-const hidden = "(hidden)"
+// Hidden replaces a value, or a part of a value, that may be a secret.
+const Hidden = "(hidden)"
 
-// withoutCredentials hides the login and the query of a URL, such as a boot file or an iSCSI root path. It
+// WithoutCredentials hides the login and the query of a URL, such as a boot file or an iSCSI root path. It
 // does not parse the URL, because a malformed URL can contain a password too.
-func withoutCredentials(value string) string {
+func WithoutCredentials(value string) string {
 	value, query, hasQuery := strings.Cut(value, "?")
 	if strings.Contains(query, "@") {
-		return hidden // The question mark may be part of a password.
+		return Hidden // The question mark may be part of a password.
 	}
 	if login, location, hasLogin := strings.CutLast(value, "@"); hasLogin {
 		scheme := ""
 		if name, _, found := strings.Cut(login, "://"); found && !strings.Contains(name, ":") {
 			scheme = name + "://"
 		}
-		value = scheme + hidden + "@" + location
+		value = scheme + Hidden + "@" + location
 	}
 	if hasQuery {
-		value += "?" + hidden
+		value += "?" + Hidden
 	}
 	return value
 }
 
-// MayContainCredentials reports whether a text may contain the login or the query of a URL. A URL's start is enough,
-// because Kea splits the data of an option at commas, which a password can contain.
-func MayContainCredentials(text string) bool {
-	return strings.Contains(text, "://") || strings.ContainsAny(text, "@?")
-}
+// MayContainCredentials reports whether a text may contain the login or the query of a URL.
+func MayContainCredentials(text string) bool { return strings.ContainsAny(text, "@?") }
 
 // These patterns match the refusals in which Kea quotes the data of an option (TestRefusedOptionDataIsHidden). The first
 // group is the text before the data.
@@ -46,22 +44,51 @@ var (
 	invalidValue = regexp.MustCompile(`^(.*? option definition \(space: (\S+), code: (\d+)\): )`)
 )
 
-// withoutOptionData hides the data in a line of Kea's refusal, if the data may be a secret or contain credentials.
-func withoutOptionData(refusal string) string {
-	if match := invalidBytes.FindStringSubmatch(refusal); match != nil {
-		return match[1] + hidden
-	}
+// positionStart begins the position in the command, which follows the data in Kea's refusal unless the text was cut.
+const positionStart = " (<string>:"
+
+// optionWithInvalidValue returns the option whose data Kea's refusal may quote, and the text before the data. The text
+// is empty for any other refusal.
+func optionWithInvalidValue(refusal string) (option OptionData, start string) {
 	match := invalidValue.FindStringSubmatch(refusal)
-	hasTypeEmpty := strings.Contains(refusal, "invalid option data field type") // This text names the cause, and no data.
-	if match == nil || hasTypeEmpty {
-		return refusal
+	if match == nil || strings.Contains(refusal, refusalOfTypeEmpty) {
+		return OptionData{}, ""
 	}
 	code, _ := strconv.ParseUint(match[3], 10, 16) // A larger code is no standard option either.
-	option := OptionData{Space: match[2], Code: uint16(code)}
-	if option.MayBeSecret() || MayContainCredentials(refusal) {
-		return match[1] + hidden
+	return OptionData{Space: match[2], Code: uint16(code)}, match[1]
+}
+
+// withoutOptionData hides the data in a line of Kea's refusal, if the option's data may be a secret.
+func withoutOptionData(refusal string) string {
+	if start := invalidBytes.FindString(refusal); start != "" {
+		return start + Hidden
+	}
+	if option, start := optionWithInvalidValue(refusal); start != "" && option.MayBeSecret() {
+		return start + Hidden
 	}
 	return refusal
+}
+
+// hideCredentials hides the data in Kea's refusal of a standard option whose data may contain credentials. It judges
+// the options that were sent, because Kea quotes only one comma-separated part, which may be half of a password.
+func hideCredentials(err error, sent []OptionData) {
+	rejected, ok := errors.AsType[*RejectedError](err)
+	if !ok {
+		return
+	}
+	refused, start := optionWithInvalidValue(rejected.Text)
+	hasCredentials := func(o OptionData) bool {
+		definition, _ := o.Definition(nil)
+		return definition.Code == refused.Code && MayContainCredentials(o.Data)
+	}
+	if start == "" || !slices.ContainsFunc(sent, hasCredentials) {
+		return
+	}
+	_, position, isWhole := strings.CutLast(rejected.Text, positionStart)
+	rejected.Text = start + Hidden
+	if isWhole {
+		rejected.Text += positionStart + position
+	}
 }
 
 // withOptionName adds the name of an undefined option to Kea's refusal. Kea identifies such an option only by its data,
@@ -75,8 +102,7 @@ func withOptionName(err error, sent []OptionData) error {
 	if start == "" {
 		return err
 	}
-	// The position in the command follows the data, unless the text was cut.
-	quoted, _, isWhole := strings.Cut(rejected.Text[len(start):], " (<string>:")
+	quoted, _, isWhole := strings.Cut(rejected.Text[len(start):], positionStart)
 	for _, o := range sent {
 		_, isStandard := o.Definition(nil)
 		isQuoted := o.Data == quoted || (!isWhole && strings.HasPrefix(o.Data, quoted))

@@ -28,6 +28,7 @@ func TestRefusedOptionDataIsHidden(t *testing.T) {
 		"Long":           {kea.OptionData{Code: 224, Data: strings.Repeat(secret+"\n", 300)}, "hexadecimal digits: (hidden)"},
 		"URL":            {kea.OptionData{Name: "ntp-servers", Data: "http://admin:" + secret + "@10.0.0.2/x"}, "code: 42): (hidden)"},
 		"CommaInLogin":   {kea.OptionData{Name: "ntp-servers", Data: "http://admin:" + secret + ",x@10.0.0.2/x"}, "code: 42): (hidden)"},
+		"NoScheme":       {kea.OptionData{Name: "ntp-servers", Data: "admin:" + secret + ",x@10.0.0.2"}, "code: 42): (hidden)"},
 		"SwappedFields":  {kea.OptionData{Name: "token", Data: secret + ", 1"}, "(space: dhcp4, code: 225): (hidden)"},
 		"PrivateAddress": {kea.OptionData{Name: "server", Data: secret}, "(space: dhcp4, code: 226): (hidden)"},
 		"TypeEmpty":      {kea.OptionData{Code: 43, Data: secret}, "invalid option data field type"},
@@ -42,6 +43,7 @@ func TestRefusedOptionDataIsHiddenInDHCPv6(t *testing.T) {
 	client := newClient(t, kea.Config{URL: k.URL, Family: kea.DHCPv6})
 	expectHiddenOptionData(t, client, "2001:db8:99::/64", map[string]refusedOption{
 		"Undefined":      {kea.OptionData{Code: 224, Data: secret}, "hexadecimal digits: (hidden)"},
+		"NoScheme":       {kea.OptionData{Name: "dns-servers", Space: "dhcp6", Data: "admin:" + secret + ",x@2001:db8::1"}, "code: 23): (hidden)"},
 		"SwappedFields":  {kea.OptionData{Name: "token", Data: secret + ", 1"}, "(space: dhcp6, code: 225): (hidden)"},
 		"PrivateAddress": {kea.OptionData{Name: "server", Data: secret}, "(space: dhcp6, code: 226): (hidden)"},
 		"Standard":       {kea.OptionData{Name: "dns-servers", Data: "2001:db8::g"}, "2001:db8::g"},
@@ -90,6 +92,9 @@ func expectHiddenOptionData(t *testing.T, c *kea.Client, newPrefix string, cases
 		for _, err := range []error{c.AddReservation(t.Context(), kea.TargetMemory, reservation), c.AddSubnet(t.Context(), subnet)} {
 			if err == nil || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), secretOptionData) {
 				t.Errorf("%s: got the error %v, want %q and no secret", name, err, tc.want)
+			}
+			if name == "NoScheme" && !kea.IsInvalid(err) {
+				t.Errorf("%s: hiding the data makes %v look like a temporary error", name, err)
 			}
 		}
 	}

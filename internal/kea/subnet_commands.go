@@ -73,6 +73,7 @@ func (c *Client) writeSubnet(ctx context.Context, command string, s SubnetConfig
 	for _, pool := range s.Pools {
 		options = slices.Concat(options, pool.OptionData)
 	}
+	hideCredentials(err, options)
 	return withOptionName(err, options)
 }
 

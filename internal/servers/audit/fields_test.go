@@ -31,8 +31,11 @@ func TestValues(t *testing.T) {
 		"iscsi:user:pass://word@10.0.0.1::iqn": "(hidden)@10.0.0.1::iqn",
 		strings.Repeat("a", 60<<10):            strings.Repeat("a", 253) + "…",
 	} {
-		got, _ := fieldsOf(kea.Difference{Field: "f", Observed: value, Want: value})
-		if diff := cmp.Diff([]audit.Field{{Name: "f", Old: want, New: want}}, got); diff != "" {
+		host := kea.Reservation{BootFileName: value}
+		added := audit.ReservationDifferences(kea.Reservation{}, host)
+		removed := audit.ReservationDifferences(host, kea.Reservation{})
+		got, _ := fieldsOf(append(added, removed...)...)
+		if diff := cmp.Diff([]audit.Field{{Name: "boot-file-name", New: want}, {Name: "boot-file-name", Old: want}}, got); diff != "" {
 			t.Errorf("%.50q: -want, +got:\n%s", value, diff)
 		}
 	}
@@ -46,7 +49,9 @@ func TestOptionValues(t *testing.T) {
 		"Addresses":    {kea.OptionData{Name: "routers", Data: "10.0.0.1"}, "10.0.0.1"},
 		"DHCPv6":       {kea.OptionData{Code: 23, Space: "dhcp6", Data: "2001:db8::53"}, "2001:db8::53"},
 		"Text":         {kea.OptionData{Code: 67, Data: "ipxe.efi"}, "ipxe.efi"},
-		"TextAsBytes":  {kea.OptionData{Code: 67, Data: "'a,b'", CSVFormat: new(false)}, "(hidden)"},
+		"TextAsBytes":  {kea.OptionData{Code: 67, Data: "'a,b'", CSVFormat: new(false)}, "(hidden) (csv-format false)"},
+		"Flag":         {kea.OptionData{Code: 150, Data: "secret", NeverSend: new(true)}, "(hidden) (never-send)"},
+		"Class":        {kea.OptionData{Code: 67, Data: "http://boot/a?secret", ClientClasses: []string{"uefi"}}, "http://boot/a?(hidden) for uefi"},
 		"Vendor":       {kea.OptionData{Code: 43, Data: "secret"}, "(hidden)"},
 		"Suboption":    {kea.OptionData{Code: 3, Space: "vendor-3561", Data: "secret"}, "(hidden)"},
 		"SiteSpecific": {kea.OptionData{Code: 224, Data: "secret"}, "(hidden)"},

@@ -22,7 +22,7 @@ func ReservationDifferences(observed, want kea.Reservation) []kea.Difference {
 	var out []kea.Difference
 	add := func(field, observedText, wantText string) {
 		if observedText != wantText {
-			out = append(out, kea.Difference{Field: field, Observed: observedText, Want: wantText})
+			out = append(out, kea.Difference{Field: field, Observed: kea.WithoutCredentials(observedText), Want: kea.WithoutCredentials(wantText)})
 		}
 	}
 	if observed.IPAddress != want.IPAddress || !slices.Equal(observed.MoreAddresses, want.MoreAddresses) {

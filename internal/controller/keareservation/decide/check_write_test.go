@@ -83,7 +83,7 @@ func TestDecideOpaque(t *testing.T) {
 				Address: "10.123.0.50",
 				Servers: []string{"kea1 Pending"},
 				Steps:   []string{"update memory@kea1 10.123.0.50"},
-				Message: "option 43 (vendor-encapsulated-options) content that Kea does not return, wanted (hidden); " +
+				Message: "option 43 (vendor-encapsulated-options) content that Kea does not return, wanted (hidden) (csv-format false); " +
 					"the ownership marker is missing or differs",
 			},
 		},

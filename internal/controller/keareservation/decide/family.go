@@ -15,7 +15,6 @@ type Names struct {
 	AnotherAddress string
 	// PrefixField belongs to a NetworkNamespace, and HostsField to a provider configuration.
 	PrefixField, HostsField string
-	DNSOption               string
 }
 
 var names = [...]Names{
@@ -26,7 +25,6 @@ var names = [...]Names{
 		AnotherAddress: "another spec.forProvider.ipAddress",
 		PrefixField:    "status.ipv4Prefix",
 		HostsField:     "spec.hosts",
-		DNSOption:      "domain-name-servers",
 	},
 	kea.DHCPv6: {
 		Kind:           "KeaReservation6",
@@ -35,7 +33,6 @@ var names = [...]Names{
 		AnotherAddress: "another address in spec.forProvider.ipAddresses",
 		PrefixField:    "status.ipv6Prefix",
 		HostsField:     "spec.dhcp6.hosts",
-		DNSOption:      "dns-servers",
 	},
 }
 

@@ -79,7 +79,7 @@ func TestDecideSpelling(t *testing.T) {
 			reason:  "An option whose data Kea does not return is written if no earlier write is recorded.",
 			views:   []decide.View{view("memory@kea1", has(with43))},
 			desired: desiredAt(ip(50), options(raw43)),
-			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted (hidden)"),
+			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted (hidden) (csv-format false)"),
 		},
 		"HiddenDataNormalized": {
 			reason: "An option whose data Kea does not return is not rewritten after the same data was written.",
@@ -93,7 +93,7 @@ func TestDecideSpelling(t *testing.T) {
 			views: []decide.View{view("memory@kea1", has(with43),
 				normalizedForm(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},
 			desired: desiredAt(ip(50), options(kea.OptionData{Code: 43, Data: "0105", CSVFormat: new(false)})),
-			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted (hidden)"),
+			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted (hidden) (csv-format false)"),
 		},
 		"HiddenDataAccepted": {
 			reason:  "An option whose data Kea does not return is not rewritten if the status records the write.",

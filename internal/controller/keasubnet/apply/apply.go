@@ -175,7 +175,8 @@ func (e *executor) execute(ctx context.Context, steps []decide.Step) (changed, r
 		}
 		attempted := steps[:i+1]
 		if isInvalid(cause) {
-			e.set.Mirror.AddSubnetRefusal(s.Name, e.desired.Prefix, mirror.SubnetRefusal{Want: step.Want, Message: cause.Error()})
+			message := cause.Error() + kea.OptionAdvice(e.set.Family(), cause)
+			e.set.Mirror.AddSubnetRefusal(s.Name, e.desired.Prefix, mirror.SubnetRefusal{Want: step.Want, Message: message})
 			attempted = steps[:i]
 		}
 		for j, done := range slices.Backward(attempted) {

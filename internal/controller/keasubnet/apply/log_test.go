@@ -13,6 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/kea/option"
 	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/audit"
@@ -35,7 +36,10 @@ func vendorOption(from, to string) string {
 	return field("option 43 (vendor-encapsulated-options)", from, to)
 }
 
-const unknown = kea.OpaqueContent
+const (
+	unknown     = option.OpaqueContent
+	hiddenBytes = "(hidden) (csv-format false)"
+)
 
 func TestLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -48,8 +52,8 @@ func TestLog(t *testing.T) {
 			p.reconcile()
 		}
 		log.Expect(t,
-			changed("create", "kea1 kea2", "spec", bootFile("", "a"), field("id", "", id), field("option 43", "", "(hidden)")),
-			changed("update", "kea1 kea2", "spec", bootFile("a", "b"), vendorOption(unknown, "(hidden)")),
+			changed("create", "kea1 kea2", "spec", bootFile("", "a"), field("id", "", id), field("option 43", "", hiddenBytes)),
+			changed("update", "kea1 kea2", "spec", bootFile("a", "b"), vendorOption(unknown, hiddenBytes)),
 		)
 
 		p.advance(interval)
@@ -57,15 +61,15 @@ func TestLog(t *testing.T) {
 		p.advance(interval)
 		log.Expect(t,
 			"Kea server restarted or reloaded its configuration server=kea1",
-			changed("restore", "kea1", "restore", bootFile("", "b"), field("id", "", id), vendorOption("", "(hidden)")),
+			changed("restore", "kea1", "restore", bootFile("", "b"), field("id", "", id), vendorOption("", hiddenBytes)),
 		)
 
 		p.keas[0].Fail(keatest.Fault{Kind: keatest.Reject, Command: update})
 		p.setBootFile("c")
 		p.reconcile()
 		log.Expect(t,
-			changed("update", "kea2", "spec", bootFile("b", "c"), vendorOption(unknown, "(hidden)")),
-			changed("rollback", "kea2", "spec", bootFile("c", "b"), vendorOption("(hidden)", unknown)),
+			changed("update", "kea2", "spec", bootFile("b", "c"), vendorOption(unknown, hiddenBytes)),
+			changed("rollback", "kea2", "spec", bootFile("c", "b"), vendorOption(hiddenBytes, unknown)),
 		)
 
 		if err := apply.Delete(t.Context(), p.set, p.desired, false); err != nil {
@@ -92,7 +96,7 @@ func TestLogUnconfirmed(t *testing.T) {
 		p.desired.Generation.Progress = audit.New
 		p.setBootFile("b")
 		p.reconcile()
-		changes := []string{bootFile("a", "b"), vendorOption(unknown, "(hidden)")}
+		changes := []string{bootFile("a", "b"), vendorOption(unknown, hiddenBytes)}
 		log.Expect(t,
 			changed("update", "kea2", "spec", changes...),
 			strings.Replace(changed("update", "kea1", "spec", changes...), "Changed Kea", "Kea did not confirm a change", 1),

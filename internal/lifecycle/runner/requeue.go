@@ -23,6 +23,9 @@ const (
 	minPoll = 10 * time.Second
 	// pollJitter is the fraction of the poll interval over which the polls of resources are spread.
 	pollJitter = 0.1
+	// runtimeConflictDelay is how long crossplane-runtime waits after a conflict. The cache catches up much sooner, and
+	// the retry would get the low priority of a poll.
+	runtimeConflictDelay = time.Second
 	// configPoll is how often the cache is checked for a provider configuration that is still
 	// missing.
 	configPoll = 250 * time.Millisecond

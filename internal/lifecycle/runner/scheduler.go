@@ -143,6 +143,9 @@ func (s *scheduler) runOnce(ctx context.Context, req reconcile.Request, state *r
 		s.log.Info("Ignoring a status that the provider has not written", "kind", s.kind.Info().Name, "resource", lifecycle.Name(before))
 	}
 	result, err := s.reconciler.Reconcile(withState(ctx, state), req)
+	if result.RequeueAfter == runtimeConflictDelay {
+		result = withBackoff()
+	}
 	switch {
 	case state.finalized:
 		s.finalized.Store(req.NamespacedName, before.GetUID())

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -364,7 +365,7 @@ func (s *situation) opaqueIn(c change) []kea.OptionData {
 	}
 	lost := lostOpaque(c.want, s.desired)
 	if hiding := c.server.hidingCopy(); len(lost) == 0 && hiding != nil {
-		lost = lostOpaque(*hiding, s.desired)
+		lost = option.Lost(option.PutBack(hiding.OptionData, s.desired.OptionData), s.desired.OptionData)
 	}
 	return lost
 }

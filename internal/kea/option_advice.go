@@ -12,7 +12,7 @@ var dnsOption = [...]string{DHCPv4: "domain-name-servers", DHCPv6: "dns-servers"
 
 // OptionAdvice returns a remedy to append to Kea's refusal of an option that it cannot parse, and "" for other errors.
 func OptionAdvice(family Family, err error) string {
-	const inBytes = "set csvFormat: false and write the data in hexadecimal (0a000005 for 10.0.0.5) or as text in single quotes"
+	const inBytes = `set csvFormat: false and write the data in hexadecimal (0a000005 for 10.0.0.5) or as text in single quotes (data: "'text'")`
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "having code"), strings.Contains(text, "string of hexadecimal digits"):

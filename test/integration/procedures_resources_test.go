@@ -8,9 +8,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -155,7 +157,20 @@ func deleteGeneratedSubnet(s *site) {
 }
 
 func changeGeneratedOptions(s *site) {
+	forClass := v1alpha1.OptionData{Name: "domain-name-servers", Data: "10.0.0.55", ClientClasses: []string{"VENDOR_CLASS_lab"}}
+	var router v1alpha1.OptionData
+	subnet := s.awaitKeaSubnet()
+	s.updateObject(subnet, func(n *v1alpha1.KeaSubnet) {
+		options := n.Spec.ForProvider.OptionData
+		router = options[slices.IndexFunc(options, func(o v1alpha1.OptionData) bool { return o.Name == "routers" })]
+		n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{router, {Code: new(int32(6)), Data: "10.0.0.53"}, forClass}
+	})
+	s.awaitConditions(subnet, isReady, isSynced)
 	s.runShell(s.getManualCode("vitistack.md", "kubectl replace", "10.0.0.53", "10.0.0.54"))
+	want := []v1alpha1.OptionData{{Name: "domain-name-servers", Data: "10.0.0.54"}, router, forClass}
+	if diff := cmp.Diff(want, s.awaitKeaSubnet().Spec.ForProvider.OptionData); diff != "" {
+		s.t.Errorf("the options after the command: -want, +got:\n%s", diff)
+	}
 }
 
 func recreateNetwork(s *site) {

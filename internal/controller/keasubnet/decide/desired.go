@@ -57,6 +57,8 @@ type Desired struct {
 	IsJoined bool
 	// Generated means that the resource was generated for a NetworkNamespace.
 	Generated bool
+	// ConfirmsRemovals is lifecycle.ConfirmsRemovals.
+	ConfirmsRemovals bool
 	// NoSuccessorPossible is lifecycle.Scope.NoSuccessorPossible.
 	NoSuccessorPossible bool
 	// Abandon lists the servers that a deletion does not wait for.

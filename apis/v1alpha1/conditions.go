@@ -354,6 +354,7 @@ const AnnotationKeyAbandon = Group + "/abandon"
 
 // AnnotationKeyConfirmRemovals set to "true" allows a KeaSubnet to be deleted while it has
 // active leases or unowned reservations. Those reservations are deleted with the subnet.
+// It also lets an edit remove the only router of a generated KeaSubnet.
 // On a resource or its provider configuration, it also lets the deletion of a CRD delete the
 // resource's object from Kea.
 const AnnotationKeyConfirmRemovals = Group + "/confirm-removals"

@@ -28,4 +28,14 @@ type HandMadeForm struct {
 	// +optional
 	// +listType=atomic
 	RemovedFields []string `json:"removedFields,omitempty"`
+
+	// KeptFields lists the hand-made values that return when their fields leave the spec, in the same format.
+	// +optional
+	// +listType=atomic
+	KeptFields []string `json:"keptFields,omitempty"`
+
+	// ManagedFields lists the fields of the last applied spec while a subnet's current spec is blocked.
+	// +optional
+	// +listType=atomic
+	ManagedFields []string `json:"managedFields,omitempty"`
 }

@@ -97,6 +97,9 @@ func SubnetStatus(s kea.SubnetConfig) Status {
 // status are omitted, so that clients do not receive them empty or garbled.
 func SubnetFromStatus(status Status) kea.SubnetConfig {
 	out := withOtherSettings(subnetMembers(status), status.OtherSettings, kea.Members.Subnet)
+	if _, marked := ownership.MarkOf(out.UserContext); marked {
+		out.UserContext = ownership.WithMarkOf(out.UserContext, nil) // The provider writes no marker there, but a tenant might.
+	}
 	out.OptionData = completeOptions(out.OptionData)
 	for _, p := range status.Pools {
 		if pool := withOtherSettings(poolMembers(p), p.OtherSettings, kea.Members.Pool); pool.Range.First.IsValid() {

@@ -132,6 +132,11 @@ func normalData(o kea.OptionData) string {
 	return strings.Join(parts, ",")
 }
 
+// Named returns the observed entries for which want has an entry.
+func Named(observed, want []kea.OptionData) []kea.OptionData {
+	return Unnamed(observed, Unnamed(observed, want))
+}
+
 // Unnamed returns the observed entries for which want has no entry.
 func Unnamed(observed, want []kea.OptionData) []kea.OptionData {
 	return slices.DeleteFunc(slices.Clone(observed), func(o kea.OptionData) bool {

@@ -34,6 +34,11 @@ func Merge(observed, want []kea.OptionData, before []string) []kea.OptionData {
 	return out
 }
 
+// Marked returns the entries that a marker lists.
+func Marked(all []kea.OptionData, marks []string) []kea.OptionData {
+	return slices.DeleteFunc(slices.Clone(all), func(o kea.OptionData) bool { return !wasManaged(o, all, marks) })
+}
+
 // pairOptions returns, for each desired option, the index of the observed entry that it replaces,
 // or -1.
 func pairOptions(observed, want []kea.OptionData, before []string) []int {

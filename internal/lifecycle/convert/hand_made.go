@@ -17,7 +17,7 @@ func HandMadeForms(stored []v1alpha1.HandMadeForm) ownership.HandMadeForms {
 	}
 	out := ownership.HandMadeForms{}
 	for _, f := range stored {
-		out[f.Server] = ownership.HandMadeForm{Digest: f.Digest, Removed: f.RemovedFields}
+		out[f.Server] = ownership.HandMadeForm{Digest: f.Digest, Removed: f.RemovedFields, Kept: f.KeptFields, Managed: f.ManagedFields}
 	}
 	return out
 }
@@ -25,7 +25,8 @@ func HandMadeForms(stored []v1alpha1.HandMadeForm) ownership.HandMadeForms {
 // ObservedHandMadeForms is the inverse of HandMadeForms.
 func ObservedHandMadeForms(forms ownership.HandMadeForms) (out []v1alpha1.HandMadeForm) {
 	for _, server := range slices.Sorted(maps.Keys(forms)) {
-		out = append(out, v1alpha1.HandMadeForm{Server: server, Digest: forms[server].Digest, RemovedFields: forms[server].Removed})
+		f := forms[server]
+		out = append(out, v1alpha1.HandMadeForm{Server: server, Digest: f.Digest, RemovedFields: f.Removed, KeptFields: f.Kept, ManagedFields: f.Managed})
 	}
 	return out
 }

@@ -52,7 +52,7 @@ func (s *situation) changeOf(server serverViews) change {
 	if lost == nil {
 		base = s.withHidden(base, server)
 	}
-	want := merged(s.recalling(server, base), v.Subnet.ID, s.addresses, s.desired, s.owner)
+	want := s.applied(server, base, s.addresses, s.desired)
 	c.want = withLost(want, lostIn(c.base, omits...))
 	s.addWrite(&c)
 	s.addRemoval(&c)
@@ -167,7 +167,8 @@ func (s *situation) fromStatus() *kea.Reservation {
 	}
 	r := *last
 	userContext := kea.ParseUserContext(s.desired.Past.UserContext)
-	r.UserContext = ownership.WithMark(userContext, s.owner, ownership.ManagedIn(userContext))
+	// A tenant may be able to write the status, so its marker provides only the managed fields.
+	r.UserContext = ownership.WithMark(ownership.WithMarkOf(userContext, nil), s.owner, ownership.ManagedIn(userContext))
 	return &r
 }
 

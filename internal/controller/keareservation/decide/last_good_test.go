@@ -82,3 +82,15 @@ func TestRestoreLastGood(t *testing.T) {
 		})
 	}
 }
+
+// TestStatusCannotPlantReplacedValues restores a reservation from a status that a tenant has written.
+func TestStatusCannotPlantReplacedValues(t *testing.T) {
+	desired := desiredAt(ip(50))
+	desired.Past.Managed = true
+	desired.Past.LastObserved = host(ip(50))
+	desired.Past.UserContext = `{"crossplane":{"manages":["hostname"],"replaced":{"hostname":"planted","next-server":"10.0.0.9"}}}`
+	got := onlyStep(t, decide.Decide([]decide.View{view("memory@kea1")}, desired, me)).Want
+	if diff := cmp.Diff(host(ip(50), ownedBy(me)), &got, equate()); diff != "" {
+		t.Errorf("restored reservation: -want, +got:\n%s", diff)
+	}
+}

@@ -124,7 +124,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 		return Plan{State: f.state, Message: f.message, Retained: desired.Past.History.Retained, HandMadeForms: desired.Past.HandMadeForms}
 	}
 	s.observeHandMadeForms()
-	template := desired.Past.Config
+	template := s.lastKnown()
 	if v := s.firstWithSubnet(); v != nil {
 		p.Observed = s.withLastPrefix(v.Config)
 		template = s.baseOn(v)
@@ -151,7 +151,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 		if v.Config != nil {
 			base = s.baseOn(v)
 		}
-		want := merged(base, s.id, desired, owner, division)
+		want := s.withHandMadeValues(v, base, merged(base, s.id, desired, owner, division))
 		parts := division.divided(want.Pools)
 		if v.Config == nil || s.peerGets(parts, peers, haServer) {
 			want.Pools = parts
@@ -220,6 +220,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	p.State = f.state
 	p.Message = f.message
+	p.HandMadeForms = s.blockedHandMadeForms()
 	p.Steps = s.lastGoodSteps()
 	return p
 }

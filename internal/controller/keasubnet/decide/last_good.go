@@ -5,6 +5,7 @@ package decide
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
@@ -45,36 +46,15 @@ func (s *situation) lastGoodSteps() []Step {
 }
 
 // reapplySteps returns the steps that repair an adopted subnet after Kea has reloaded it from a
-// hand-written file. Only the settings that the spec names get their last observed values, because
-// the administrator may have changed the others in the file.
+// hand-written file. Only the managed settings get their last observed values, because the
+// administrator may have changed the others in the file.
 func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 	d := s.desired
-	good := Desired{
-		Prefix:  d.Prefix,
-		Want:    d.Past.Config.Clone(),
-		Manages: slices.DeleteFunc(slices.Clone(d.Manages), func(name string) bool { return name == fieldPools }),
-	}
-	good.Want.OptionData = slices.DeleteFunc(good.Want.OptionData, func(o kea.OptionData) bool {
-		return !slices.ContainsFunc(d.Want.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) })
-	})
-	for _, v := range inOrder(s.available, haServerOf(s.views, d.Past.Config, good)) {
-		if v.Config == nil || !d.Past.Marked || len(opaque(*v.Config, Desired{})) > 0 {
+	for _, v := range inOrder(s.available, haServerOf(s.views, d.Past.Config, Desired{Prefix: d.Prefix})) {
+		if v.Config == nil || !d.Past.Marked || isMarked(*v.Config) || len(opaque(*v.Config, Desired{})) > 0 {
 			continue
 		}
-		if _, marked := ownership.MarkOf(v.Config.UserContext); marked {
-			continue
-		}
-		step := Step{
-			Server: v.Server,
-			Old:    v.Config,
-			Want:   merged(s.baseOn(v), s.id, good, s.owner, nil),
-			From:   v.network(d),
-			To:     v.network(d),
-		}
-		if slices.Contains(d.Manages, fieldPools) {
-			// The pools stay out of the marker, or their hand-made settings would count as managed.
-			step.Want.Pools = good.Want.Pools
-		}
+		step := Step{Server: v.Server, Old: v.Config, Want: s.reapplied(v), From: v.network(d), To: v.network(d)}
 		lastNetwork := d.Past.Subnet.SharedNetwork
 		_, found := v.Networks[lastNetwork]
 		lastNetworkIsGone := lastNetwork != "" && !found
@@ -82,7 +62,7 @@ func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 			step.To = lastNetwork
 		}
 		if step.To != step.From {
-			step.Want.RelayAddresses = good.Want.RelayAddresses
+			step.Want.RelayAddresses = slices.Clone(d.Past.Config.RelayAddresses)
 		}
 		if v.conflict(step.Want, step.To) == "" {
 			steps = append(steps, step)
@@ -91,13 +71,44 @@ func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 	return steps
 }
 
+// reapplied returns the subnet that a server has loaded from its file, with the last applied spec.
+func (s *situation) reapplied(v *View) kea.SubnetConfig {
+	last := s.desired.Past.Config.Clone()
+	fields := union(s.lastManagedFields(), s.overriddenFields(*v.Config))
+	isMember := func(field string) bool { return !option.IsMark(field) && !strings.HasPrefix(field, fieldPools) }
+	good := Desired{Prefix: s.desired.Prefix, Want: last}
+	good.Want.OptionData = option.Marked(last.OptionData, fields)
+	for _, field := range fields {
+		if isMember(field) {
+			good.Manages = append(good.Manages, field)
+		}
+	}
+	base := s.baseOn(v)
+	want := merged(base, s.id, good, s.owner, nil)
+	if slices.Contains(fields, fieldPools) {
+		want.Pools = last.Pools
+	}
+	want.UserContext = ownership.WithMark(want.UserContext, s.owner, fields)
+	return s.withHandMadeValues(v, base, want)
+}
+
+// overriddenFields returns the fields of the blocked spec in which the status differs from Kea's file. They complete
+// lastManagedFields, which are unknown if the spec was edited while Kea restarted.
+func (s *situation) overriddenFields(inFile kea.SubnetConfig) []string {
+	last := s.desired.Past.Config
+	named := slices.Concat(s.desired.Manages, option.Marks(last.OptionData, s.desired.Want.OptionData))
+	lastValues := valuesOf(last)
+	fileValues := valuesOf(inFile)
+	return slices.DeleteFunc(named, func(field string) bool { return lastValues(field) == fileValues(field) })
+}
+
 // lastGoodConfigs returns the configurations to restore, best first. The first one takes the content
 // of opaque options from the spec. The second one omits them, in case Kea rejects that content.
 func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 	d := s.desired
 	var config kea.SubnetConfig
 	if v := s.firstWithSubnet(); v == nil {
-		config = d.Past.Config.Clone()
+		config = s.lastKnown().Clone()
 		config.ID = d.Past.Subnet.ID
 		config.Prefix = cmp.Or(config.Prefix, d.Past.Subnet.Prefix)
 		config.OptionData = append(config.OptionData, d.Past.Opaque.OptionData...)
@@ -106,9 +117,12 @@ func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 				config.Pools[i].OptionData = append(config.Pools[i].OptionData, p.OptionData...)
 			}
 		}
-		if _, marked := ownership.MarkOf(config.UserContext); !marked {
-			// The previous marker is lost. The fields that the spec names now are the closest match.
-			managed := slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData))
+		if !isMarked(config) {
+			// The managed fields are unknown. Unless the subnet has hand-made values, the spec's fields are the closest match.
+			var managed []string
+			if len(s.handMadeForms) == 0 {
+				managed = slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData))
+			}
 			config.UserContext = ownership.WithMark(config.UserContext, s.owner, managed)
 		}
 		config = withLost(config, d.Past.LostOptions...)

@@ -87,21 +87,7 @@ func withMembers(base, want kea.SubnetConfig, manages, before []string) kea.Subn
 	want.OptionData = nil
 	members := base.Members()
 	wanted := want.Members()
-	stale := slices.Concat(manages, before)
-	for lifetime, bounds := range kea.LifetimeBounds {
-		if slices.Contains(stale, lifetime) {
-			// Kea filled in the bounds from the previous lifetime, and would reject one outside them.
-			stale = append(stale, bounds...)
-		}
-	}
-	// Kea accepts either a fixed DNS TTL or the settings that compute one.
-	computed := []string{"ddns-ttl-percent", "ddns-ttl-min", "ddns-ttl-max"}
-	if slices.Contains(manages, "ddns-ttl") {
-		stale = append(stale, computed...)
-	} else if slices.ContainsFunc(manages, func(name string) bool { return slices.Contains(computed, name) }) {
-		stale = append(stale, "ddns-ttl")
-	}
-	for _, name := range stale {
+	for _, name := range slices.Concat(withDisplaced(manages), withBounds(before)) {
 		delete(members, name)
 	}
 	for _, name := range manages {
@@ -112,6 +98,32 @@ func withMembers(base, want kea.SubnetConfig, manages, before []string) kea.Subn
 	out, err := members.Subnet()
 	if err != nil {
 		panic(fmt.Sprintf("cannot combine the members of two valid subnets: %v", err))
+	}
+	return out
+}
+
+// withDisplaced returns managed members together with the members that Kea does not accept beside them.
+func withDisplaced(managed []string) []string {
+	// Kea accepts either a fixed DNS TTL or the settings that compute one.
+	computed := []string{"ddns-ttl-percent", "ddns-ttl-min", "ddns-ttl-max"}
+	switch {
+	case slices.Contains(managed, "ddns-ttl"):
+		return slices.Concat(withBounds(managed), computed)
+	case slices.ContainsFunc(managed, func(name string) bool { return slices.Contains(computed, name) }):
+		return append(withBounds(managed), "ddns-ttl")
+	default:
+		return withBounds(managed)
+	}
+}
+
+// withBounds returns managed members together with the bounds of the lifetimes among them. Kea has filled in the bounds
+// from the previous lifetime, and would reject a lifetime outside them.
+func withBounds(managed []string) []string {
+	out := slices.Clone(managed)
+	for lifetime, bounds := range kea.LifetimeBounds {
+		if slices.Contains(managed, lifetime) {
+			out = append(out, bounds...)
+		}
 	}
 	return out
 }

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/audit"
+)
+
+// applied returns a server's reservation after the spec is applied. The marker keeps the hand-made values that an edit
+// replaces, and they return when their fields leave the spec.
+func (s *situation) applied(server serverViews, host kea.Reservation, addresses []netip.Addr, desired Desired) kea.Reservation {
+	base := s.recalling(server, host)
+	want := merged(base, server.primary.Subnet.ID, addresses, desired, s.owner)
+	e := ownership.Edit{
+		Managed: s.desired.Past.History.Managed(base.UserContext, s.owner),
+		Manages: ownership.ManagedIn(want.UserContext),
+		Kept:    s.handMadeForms.KeptFields(server.name(), valuesOf(base)),
+	}
+	isAdoption := !s.desired.Past.Managed
+	if isAdoption || (slices.Equal(e.Managed, e.Manages) && len(e.Kept) == 0) {
+		return want
+	}
+	e.Before = settingsOf(base)
+	e.After = settingsOf(want)
+	e.Replaced = ownership.ReplacedIn(base.UserContext)
+	e.Undo()
+	want = withSettings(want, e.After)
+	// Without a marker, the differences come from a restart of Kea instead of from an edit.
+	e.Keep(!unmarked(&host) && len(audit.ReservationDifferences(base, want)) > 0)
+	want.UserContext = ownership.WithReplaced(want.UserContext, e.Replaced)
+	return want
+}
+
+// replacedIn returns the hand-made values in the marker of a reservation.
+func replacedIn(r kea.Reservation) kea.Reservation {
+	return withSettings(kea.Reservation{}, ownership.ReplacedIn(r.UserContext))
+}
+
+// settingsOf returns the fields of a reservation that can leave a spec.
+func settingsOf(r kea.Reservation) kea.Members {
+	settings := kea.Members{}
+	for _, f := range r.TextFields() {
+		if *f.Text != "" {
+			settings.Set(f.Name, *f.Text)
+		}
+	}
+	if len(r.ClientClasses) > 0 {
+		settings.Set(fieldClientClasses, r.ClientClasses)
+	}
+	if len(r.OptionData) > 0 {
+		settings.Set(ownership.MemberOptions, r.OptionData)
+	}
+	return settings
+}
+
+// withSettings is the inverse of settingsOf.
+func withSettings(r kea.Reservation, settings kea.Members) kea.Reservation {
+	for _, f := range r.TextFields() {
+		*f.Text = ""
+		settings.Get(f.Name, f.Text)
+	}
+	r.ClientClasses = nil
+	settings.Get(fieldClientClasses, &r.ClientClasses)
+	r.OptionData = nil
+	settings.Get(ownership.MemberOptions, &r.OptionData)
+	return r
+}

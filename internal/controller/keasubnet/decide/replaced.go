@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// memberPoolSettings is the member of the marker's hand-made values that contains the settings of single pools, as a list
+// of pools. The member pools contains the pools that a spec has replaced as a whole.
+const memberPoolSettings = "pool-settings"
+
+// withHandMadeValues returns want, which is base with the spec applied, as a server gets it. The marker keeps the hand-made
+// values that an edit replaces, and they return when their fields leave the spec.
+func (s *situation) withHandMadeValues(v *View, base, want kea.SubnetConfig) kea.SubnetConfig {
+	v = s.source(v)
+	managed := s.desired.Past.History.Managed(base.UserContext, s.owner)
+	manages := ownership.ManagedIn(want.UserContext)
+	if v.Config == nil && !isMarked(base) {
+		managed = slices.Concat(managed, manages) // The status does not show which of its values are hand-made.
+	}
+	kept := s.handMadeForms.KeptFields(v.Server, valuesOf(base))
+	isAdoption := !s.desired.Past.Managed
+	if isAdoption || (slices.Equal(managed, manages) && len(kept) == 0) {
+		return want
+	}
+	subnet := ownership.Edit{
+		Before:   ownSettings(base, v.parentOf(v.network(s.desired))),
+		After:    want.Members(),
+		Managed:  withDisplaced(managed),
+		Manages:  withDisplaced(manages),
+		Replaced: ownership.ReplacedIn(base.UserContext),
+		Kept:     kept,
+	}
+	pools := poolEdits(base.Pools, want.Pools, subnet)
+	out, err := undo(subnet, pools)
+	if err != nil {
+		return want // Somebody has edited the marker.
+	}
+	// Without a marker, the differences come from a restart of Kea instead of from an edit.
+	changesKea := v.Config != nil && isMarked(*v.Config) && len(FieldDifferences(Step{Old: &base, Want: out})) > 0
+	if poolAddresses(base.Pools) == poolAddresses(out.Pools) {
+		subnet.After[fieldPools] = subnet.Before[fieldPools] // The pools' settings are fields of their own.
+	}
+	subnet.Keep(changesKea)
+	keepPoolSettings(subnet.Replaced, pools, changesKea)
+	out.UserContext = ownership.WithReplaced(out.UserContext, subnet.Replaced)
+	return out
+}
+
+// ownSettings returns the members of a subnet without the values that Kea has filled in.
+func ownSettings(config kea.SubnetConfig, parent kea.Defaults) kea.Members {
+	settings := config.Members()
+	for lifetime, bounds := range kea.LifetimeBounds {
+		for _, bound := range bounds {
+			if bytes.Equal(settings[bound], settings[lifetime]) {
+				delete(settings, bound)
+			}
+		}
+	}
+	for name, value := range config.Defaults() {
+		if value == parent[name] {
+			delete(settings, name)
+		}
+	}
+	return settings
+}
+
+// poolEdits returns an edit for each wanted pool. A pool continues the first of its predecessors.
+func poolEdits(observed, want []kea.PoolConfig, subnet ownership.Edit) (edits []ownership.Edit) {
+	if !slices.Contains(subnet.Manages, fieldPools) {
+		return nil
+	}
+	var replaced []kea.PoolConfig
+	subnet.Replaced.Get(memberPoolSettings, &replaced)
+	for _, p := range want {
+		e := ownership.Edit{After: p.Members(), Manages: managedInPools(subnet.Manages, p), Replaced: kea.Members{}}
+		if sources := predecessors(p.Range, observed, want); len(sources) > 0 {
+			e.Before = sources[0].Members()
+			e.Managed = managedInPools(subnet.Managed, sources...)
+			e.Kept = managedInPools(subnet.Kept, sources...)
+			if serverClass(sources[0]) != "" {
+				delete(e.Before, fieldClientClasses) // The provider divides pools by these classes.
+			}
+			if kept := overlapping(replaced, sources[0].Range); len(kept) > 0 {
+				e.Replaced = kept[0].Members()
+				delete(e.Replaced, memberRange)
+			}
+		}
+		edits = append(edits, e)
+	}
+	return edits
+}
+
+// memberRange is the member of a pool that contains its range.
+const memberRange = "pool"
+
+// undo returns the subnet after the hand-made values have returned to the fields that leave the spec.
+func undo(subnet ownership.Edit, pools []ownership.Edit) (kea.SubnetConfig, error) {
+	var settings []kea.Members
+	for _, e := range pools {
+		e.Undo()
+		settings = append(settings, e.After)
+	}
+	if len(settings) > 0 {
+		subnet.After.Set(fieldPools, settings)
+	}
+	poolsReturn := slices.Contains(subnet.Managed, fieldPools) && !slices.Contains(subnet.Manages, fieldPools)
+	subnet.Undo()
+	out, err := subnet.After.Subnet()
+	if poolsReturn {
+		// The subnet may have been narrowed since its pools were replaced.
+		isOutside := func(p kea.PoolConfig) bool {
+			return !out.Prefix.Contains(p.Range.First) || !out.Prefix.Contains(p.Range.Last)
+		}
+		out.Pools = slices.DeleteFunc(out.Pools, isOutside)
+	}
+	return out, err
+}
+
+// keepPoolSettings stores the hand-made settings of single pools in replaced.
+func keepPoolSettings(replaced kea.Members, pools []ownership.Edit, changesKea bool) {
+	var kept []kea.Members
+	for _, e := range pools {
+		e.Keep(changesKea)
+		if len(e.Replaced) > 0 {
+			pool := maps.Clone(e.Replaced)
+			pool[memberRange] = e.After[memberRange]
+			kept = append(kept, pool)
+		}
+	}
+	delete(replaced, memberPoolSettings)
+	if len(kept) > 0 {
+		replaced.Set(memberPoolSettings, kept)
+	}
+}
+
+// replacedValues returns the hand-made values in the marker of a subnet.
+func replacedValues(config kea.SubnetConfig) ownership.Values {
+	replaced := ownership.ReplacedIn(config.UserContext)
+	if len(replaced) == 0 {
+		return func(string) string { return "" }
+	}
+	var pools []kea.PoolConfig
+	replaced.Get(memberPoolSettings, &pools)
+	subnet, _ := replaced.Subnet() // A marker that somebody has edited keeps nothing.
+	ofSubnet := valuesOf(subnet)
+	return func(field string) string {
+		if strings.HasPrefix(field, fieldPools+"/") {
+			return poolSetting(pools, field)
+		}
+		return ofSubnet(field)
+	}
+}

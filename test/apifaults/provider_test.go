@@ -83,7 +83,7 @@ func (fx *fixture) startProvider() {
 		fx.t.Fatal(err)
 	}
 	p.sets.Listen(func(connection.Ref, mirror.Changes) { p.keaChanged.Store(true) })
-	cfg := servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster}
+	cfg := servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster, Persist: fx.persists}
 	for i, k := range fx.keas {
 		config := k.ClientConfig()
 		config.Transport = interruptible{k, fx}

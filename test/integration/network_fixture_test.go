@@ -215,6 +215,16 @@ func (n testNetwork) encodeSpec(forProvider jsonObject) []byte {
 	return text
 }
 
+// encodeManifest returns a resource as a manifest for provider plan.
+func (n testNetwork) encodeManifest(r lifecycle.Resource) string {
+	r.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(lifecycle.KindName(r)))
+	manifest, err := json.Marshal(r)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return string(manifest)
+}
+
 // createResource creates a resource, and waits for the conditions.
 func (n testNetwork) createResource(r lifecycle.Resource, want ...condition) lifecycle.Resource {
 	n.t.Helper()

@@ -4,7 +4,6 @@ package integration
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"strings"
@@ -123,17 +122,9 @@ func TestSecretsAreHidden(t *testing.T) {
 // expectPlansWithoutSecrets plans the adoption of the subnet and the reservation. The spec splits the pool, which copies its user-context.
 func (n testNetwork) expectPlansWithoutSecrets(t *testing.T, subnetFields, reservationFields jsonObject) {
 	t.Helper()
-	var manifests []string
-	for _, r := range []lifecycle.Resource{
-		named(n.newNetworkSubnet("subnet", subnetFields)),
-		named(n.newMachineReservation("vm", reservedMachine, reservationFields)),
-	} {
-		r.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(lifecycle.KindName(r)))
-		manifest, err := json.Marshal(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		manifests = append(manifests, string(manifest))
+	manifests := []string{
+		n.encodeManifest(named(n.newNetworkSubnet("subnet", subnetFields))),
+		n.encodeManifest(named(n.newMachineReservation("vm", reservedMachine, reservationFields))),
 	}
 	target := []string{newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/" + n.namespace}
 	for _, format := range []string{"text", "json"} {

@@ -61,6 +61,11 @@ type Edit struct {
 	Kept []string
 }
 
+// ConcernsHandMadeValues reports whether Undo or Keep can change anything. It does not need Before and After.
+func (e Edit) ConcernsHandMadeValues() bool {
+	return len(e.Replaced) > 0 || len(e.Kept) > 0 || !slices.Equal(e.Managed, e.Manages)
+}
+
 // Undo returns the hand-made values to the fields that leave the spec.
 func (e Edit) Undo() {
 	for name, value := range e.Replaced {

@@ -50,7 +50,7 @@ func TestRevertModel(t *testing.T) {
 			for servers := 1; servers <= 2; servers++ {
 				t.Run(fmt.Sprintf("%s/%s/%d", k.name, storage, servers), func(t *testing.T) {
 					t.Parallel()
-					histories := model.Histories(storage, object.Settings(), 12)
+					histories := model.Histories(storage, object.Settings(storage), 12)
 					rapid.Check(t, func(rt *rapid.T) {
 						// Draw outside the synctest bubble, because rapid must stay on its own goroutine.
 						history := histories.Draw(rt, "history")
@@ -269,9 +269,10 @@ func (s revertSite) valuesOn(server int) (got model.Values) {
 		texts[model.BootFile] = all[i].BootFileName
 		texts[model.Hostname] = all[i].Hostname
 	}
-	for _, setting := range s.object.Settings() {
+	for _, setting := range s.object.Settings(model.File) {
 		for _, o := range options {
-			if o.Name == s.object.OptionName(setting) {
+			isForClass := len(o.ClientClasses) > 0
+			if o.Name == s.object.OptionName(setting) && isForClass == (setting == model.ClassDNSServer) {
 				texts[setting] += o.Data
 			}
 		}

@@ -58,8 +58,10 @@ func TestRevertModelSample(t *testing.T) {
 
 // sampleHistory returns the first history from a seed in which a hand-made value returns after a restart of Kea.
 func sampleHistory(object model.Object, storage model.Storage, seed int) model.History {
-	isInvisible := func(s model.Setting) bool { return s == model.Hostname || s == model.Lifetime || s == model.PoolOption }
-	histories := model.Histories(storage, slices.DeleteFunc(object.Settings(), isInvisible), 7)
+	isInvisible := func(s model.Setting) bool {
+		return slices.Contains([]model.Setting{model.ClassDNSServer, model.Hostname, model.Lifetime, model.PoolOption}, s)
+	}
+	histories := model.Histories(storage, slices.DeleteFunc(object.Settings(storage), isInvisible), 7)
 	for example := 1000 * seed; ; example++ {
 		history := histories.Example(example)
 		hasRestarted := false
@@ -234,6 +236,40 @@ func TestReplacedValuesInDatabases(t *testing.T) {
 			expectEqual(t, "the host after the revert", getHost(), hostBefore)
 		})
 	}
+}
+
+// TestOverrideLimitedToClass limits an override to a client class, which leaves the marker's name for the option as it is.
+func TestOverrideLimitedToClass(t *testing.T) {
+	t.Parallel()
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
+			o.Subnets = []testenv.Subnet{n.newFileSubnet(n.newHandMadeHost(reservedMachine, 10))}
+		})
+		s := removalSite{
+			testNetwork: n,
+			subnet:      n.createResource(named(n.newNetworkSubnet("subnet")), isReady, isSynced),
+			reservation: n.createResource(named(n.newMachineReservation("vm", reservedMachine, n.addressField(10))), isReady, isSynced),
+		}
+		setOptions := func(options ...jsonObject) {
+			for _, r := range []lifecycle.Resource{s.subnet, s.reservation} {
+				n.awaitConditions(n.updateFields(r, jsonObject{"optionData": options}), isReady, isSynced)
+			}
+		}
+		setOptions(n.dnsOption(editedDNS))
+		s.awaitDNSServers("the override", editedDNS, editedDNS)
+
+		forClass := n.dnsOption(editedDNS)
+		forClass["clientClasses"] = []string{"VENDOR_CLASS_lab"}
+		setOptions(forClass)
+		s.awaitDNSServers("the limit to a class", subnetDNS, hostDNS)
+
+		setOptions()
+		s.awaitDNSServers("the revert", subnetDNS, hostDNS)
+		for _, r := range []lifecycle.Resource{s.subnet, s.reservation} {
+			options := n.getFieldJSON(lifecycle.KindName(r), r.GetName(), "status", "atProvider", "optionData")
+			expectEqual(t, "whether the option for the class remains", strings.Contains(options, "VENDOR_CLASS_lab"), false)
+		}
+	})
 }
 
 // TestRevertOfOtherSubnetSettings reverts an edit of the settings that Kea couples, and that the model test omits.

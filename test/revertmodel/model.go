@@ -12,6 +12,8 @@ type Setting int
 const (
 	Router Setting = iota
 	DNSServer
+	// ClassDNSServer is the same option for a client class.
+	ClassDNSServer
 	BootFile
 	Hostname
 	Lifetime
@@ -20,7 +22,7 @@ const (
 	settingCount
 )
 
-var settingNames = [settingCount]string{"router", "dns", "bootFile", "hostname", "lifetime", "pool", "poolOption"}
+var settingNames = [settingCount]string{"router", "dns", "classDNS", "bootFile", "hostname", "lifetime", "pool", "poolOption"}
 
 // Values contains a number for the value of each setting, or Unset.
 type Values [settingCount]int

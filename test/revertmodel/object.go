@@ -19,9 +19,12 @@ type Object struct {
 // reservedHost is the offset of a reservation's address in the prefix.
 const reservedHost = 10
 
-// Settings returns the settings that the object's kind has.
-func (o Object) Settings() []Setting {
+// Settings returns the settings that the object can have in a storage.
+func (o Object) Settings(storage Storage) []Setting {
 	settings := []Setting{DNSServer, BootFile}
+	if !storage.HasDatabase() { // A hosts database does not store the classes of an option.
+		settings = append(settings, ClassDNSServer)
+	}
 	if o.Prefix.Addr().Is4() {
 		settings = append(settings, Router)
 	}
@@ -53,6 +56,8 @@ func (o Object) Text(s Setting, value int) string {
 		return o.Address(value)
 	case DNSServer:
 		return o.Address(50 + value)
+	case ClassDNSServer:
+		return o.Address(55 + value)
 	case PoolOption:
 		return o.Address(60 + value)
 	default:
@@ -67,6 +72,9 @@ func poolStart(value int) int { return []int{0, 100, 110, 200}[value] }
 
 // OptionName returns the name of a setting's option, or "" if the setting is no option.
 func (o Object) OptionName(s Setting) string {
+	if s == ClassDNSServer {
+		s = DNSServer
+	}
 	if o.Prefix.Addr().Is4() {
 		return map[Setting]string{Router: "routers", DNSServer: "domain-name-servers", PoolOption: "ntp-servers"}[s]
 	}
@@ -74,7 +82,7 @@ func (o Object) OptionName(s Setting) string {
 }
 
 // names are the names of the members in Kea or in a spec.
-type names struct{ options, bootFile string }
+type names struct{ options, classes, bootFile string }
 
 func (o Object) encode(v Values, n names) jsonObject {
 	out := jsonObject{}
@@ -84,6 +92,11 @@ func (o Object) encode(v Values, n names) jsonObject {
 		if v[s] != Unset && o.OptionName(s) != "" {
 			options = append(options, option(s))
 		}
+	}
+	if v[ClassDNSServer] != Unset {
+		forClass := option(ClassDNSServer)
+		forClass[n.classes] = []string{"VENDOR_CLASS_lab"}
+		options = append(options, forClass)
 	}
 	if options != nil {
 		out[n.options] = options
@@ -106,7 +119,7 @@ func (o Object) encode(v Values, n names) jsonObject {
 
 // InKea returns the object in the format of Kea's configuration file, without a subnet's ID.
 func (o Object) InKea(v Values) map[string]any {
-	out := o.encode(v, names{options: "option-data", bootFile: "boot-file-name"})
+	out := o.encode(v, names{options: "option-data", classes: "client-classes", bootFile: "boot-file-name"})
 	if v[Lifetime] != Unset {
 		out["valid-lifetime"] = 5000 + 1000*v[Lifetime]
 	}
@@ -125,7 +138,7 @@ func (o Object) InKea(v Values) map[string]any {
 
 // ForProvider returns spec.forProvider after a step that is no restart.
 func (o Object) ForProvider(step Step) map[string]any {
-	out := o.encode(step.Spec, names{options: "optionData", bootFile: "bootFileName"})
+	out := o.encode(step.Spec, names{options: "optionData", classes: "clientClasses", bootFile: "bootFileName"})
 	out["subnet"] = o.Prefix.String()
 	if step.Spec[Lifetime] != Unset {
 		out["validLifetime"] = o.Text(Lifetime, step.Spec[Lifetime]) + "s"

@@ -4,7 +4,6 @@ package decide
 
 import (
 	"net/netip"
-	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -15,21 +14,25 @@ import (
 // replaces, and they return when their fields leave the spec.
 func (s *situation) applied(server serverViews, host kea.Reservation, addresses []netip.Addr, desired Desired) kea.Reservation {
 	base := s.recalling(server, host)
-	want := merged(base, server.primary.Subnet.ID, addresses, desired, s.owner)
-	e := ownership.Edit{
-		Managed: s.desired.Past.History.Managed(base.UserContext, s.owner),
-		Manages: ownership.ManagedIn(want.UserContext),
-		Kept:    s.handMadeForms.KeptFields(server.name(), valuesOf(base)),
+	subnetID := server.primary.Subnet.ID
+	want := merged(base, subnetID, addresses, desired, s.owner)
+	if !s.desired.Past.Managed {
+		return want // An adoption replaces values for good.
 	}
-	isAdoption := !s.desired.Past.Managed
-	if isAdoption || (slices.Equal(e.Managed, e.Manages) && len(e.Kept) == 0) {
+	e := ownership.Edit{
+		Managed:  s.desired.Past.History.Managed(base.UserContext, s.owner),
+		Manages:  ownership.ManagedIn(want.UserContext),
+		Replaced: ownership.ReplacedIn(base.UserContext),
+		Kept:     s.handMadeForms.KeptFields(server.name(), valuesOf(base)),
+	}
+	if !e.ConcernsHandMadeValues() {
 		return want
 	}
 	e.Before = settingsOf(base)
 	e.After = settingsOf(want)
-	e.Replaced = ownership.ReplacedIn(base.UserContext)
 	e.Undo()
-	want = withSettings(want, e.After)
+	// The marker must tell a returned option from a managed option with the same code.
+	want = merged(withSettings(want, e.After), subnetID, addresses, desired, s.owner)
 	// Without a marker, the differences come from a restart of Kea instead of from an edit.
 	e.Keep(!unmarked(&host) && len(audit.ReservationDifferences(base, want)) > 0)
 	want.UserContext = ownership.WithReplaced(want.UserContext, e.Replaced)

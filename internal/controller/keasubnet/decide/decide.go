@@ -143,6 +143,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	p.HalfServed = isHalfServed(s.available, haServer) || slices.ContainsFunc(s.available, hasClosed)
 	peers := loadBalancingPeers(s.available, haServer)
 	division := s.division(template, peers)
+	applySpec := func(base kea.SubnetConfig) kea.SubnetConfig { return merged(base, s.id, desired, owner, division) }
 	s.wants = map[string]kea.SubnetConfig{}
 	restored := map[string]kea.SubnetConfig{}
 	var erasedOptions []string
@@ -151,7 +152,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 		if v.Config != nil {
 			base = s.baseOn(v)
 		}
-		want := s.withHandMadeValues(v, base, merged(base, s.id, desired, owner, division))
+		want := s.withHandMadeValues(v, base, applySpec)
 		parts := division.divided(want.Pools)
 		if v.Config == nil || s.peerGets(parts, peers, haServer) {
 			want.Pools = parts

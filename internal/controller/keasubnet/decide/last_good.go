@@ -83,13 +83,14 @@ func (s *situation) reapplied(v *View) kea.SubnetConfig {
 			good.Manages = append(good.Manages, field)
 		}
 	}
-	base := s.baseOn(v)
-	want := merged(base, s.id, good, s.owner, nil)
-	if slices.Contains(fields, fieldPools) {
-		want.Pools = last.Pools
-	}
-	want.UserContext = ownership.WithMark(want.UserContext, s.owner, fields)
-	return s.withHandMadeValues(v, base, want)
+	return s.withHandMadeValues(v, s.baseOn(v), func(base kea.SubnetConfig) kea.SubnetConfig {
+		want := merged(base, s.id, good, s.owner, nil)
+		if slices.Contains(fields, fieldPools) {
+			want.Pools = last.Pools
+		}
+		want.UserContext = ownership.WithMark(want.UserContext, s.owner, fields)
+		return want
+	})
 }
 
 // overriddenFields returns the fields of the blocked spec in which the status differs from Kea's file. They complete

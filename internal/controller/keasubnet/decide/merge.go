@@ -120,10 +120,8 @@ func withDisplaced(managed []string) []string {
 // from the previous lifetime, and would reject a lifetime outside them.
 func withBounds(managed []string) []string {
 	out := slices.Clone(managed)
-	for lifetime, bounds := range kea.LifetimeBounds {
-		if slices.Contains(managed, lifetime) {
-			out = append(out, bounds...)
-		}
+	for _, name := range managed {
+		out = append(out, kea.LifetimeBounds[name]...)
 	}
 	return out
 }

@@ -16,35 +16,37 @@ import (
 // of pools. The member pools contains the pools that a spec has replaced as a whole.
 const memberPoolSettings = "pool-settings"
 
-// withHandMadeValues returns want, which is base with the spec applied, as a server gets it. The marker keeps the hand-made
-// values that an edit replaces, and they return when their fields leave the spec.
-func (s *situation) withHandMadeValues(v *View, base, want kea.SubnetConfig) kea.SubnetConfig {
+// withHandMadeValues returns the subnet that a server gets when applySpec is applied to base. The marker keeps the
+// hand-made values that an edit replaces, and they return when their fields leave the spec.
+func (s *situation) withHandMadeValues(v *View, base kea.SubnetConfig, applySpec func(kea.SubnetConfig) kea.SubnetConfig) kea.SubnetConfig {
 	v = s.source(v)
-	managed := s.desired.Past.History.Managed(base.UserContext, s.owner)
-	manages := ownership.ManagedIn(want.UserContext)
-	if v.Config == nil && !isMarked(base) {
-		managed = slices.Concat(managed, manages) // The status does not show which of its values are hand-made.
-	}
-	kept := s.handMadeForms.KeptFields(v.Server, valuesOf(base))
-	isAdoption := !s.desired.Past.Managed
-	if isAdoption || (slices.Equal(managed, manages) && len(kept) == 0) {
-		return want
+	want := applySpec(base)
+	if !s.desired.Past.Managed {
+		return want // An adoption replaces values for good.
 	}
 	subnet := ownership.Edit{
-		Before:   ownSettings(base, v.parentOf(v.network(s.desired))),
-		After:    want.Members(),
-		Managed:  withDisplaced(managed),
-		Manages:  withDisplaced(manages),
+		Managed:  withDisplaced(s.desired.Past.History.Managed(base.UserContext, s.owner)),
+		Manages:  withDisplaced(ownership.ManagedIn(want.UserContext)),
 		Replaced: ownership.ReplacedIn(base.UserContext),
-		Kept:     kept,
+		Kept:     s.handMadeForms.KeptFields(v.Server, valuesOf(base)),
 	}
+	if v.Config == nil && !isMarked(base) {
+		subnet.Managed = subnet.Manages // The status does not show which of its values are hand-made.
+	}
+	isFromFile := v.Config != nil && !isMarked(*v.Config)
+	if !isFromFile && !subnet.ConcernsHandMadeValues() {
+		return want
+	}
+	subnet.Before = ownSettings(base, v.parentOf(v.network(s.desired)))
+	subnet.After = want.Members()
 	pools := poolEdits(base.Pools, want.Pools, subnet)
 	out, err := undo(subnet, pools)
 	if err != nil {
 		return want // Somebody has edited the marker.
 	}
-	// Without a marker, the differences come from a restart of Kea instead of from an edit.
-	changesKea := v.Config != nil && isMarked(*v.Config) && len(FieldDifferences(Step{Old: &base, Want: out})) > 0
+	out = applySpec(out) // The marker must tell a returned option from a managed option with the same code.
+	// The differences from the file come from a restart of Kea instead of from an edit.
+	changesKea := v.Config != nil && !isFromFile && len(FieldDifferences(Step{Old: &base, Want: out})) > 0
 	if poolAddresses(base.Pools) == poolAddresses(out.Pools) {
 		subnet.After[fieldPools] = subnet.Before[fieldPools] // The pools' settings are fields of their own.
 	}

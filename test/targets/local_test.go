@@ -48,7 +48,8 @@ func TestKeaSources(t *testing.T) {
 func TestContainerImage(t *testing.T) {
 	version := shell{}.succeeds(t, `awk -F '[ .]' '$1 == "go" {printf "%s.%s", $2, $3}' go.mod`)
 	image := "golang:" + version + "-trixie"
-	shell{}.succeeds(t, "cat README.md", image, "Go "+version+" or newer")
+	minimum := shell{}.succeeds(t, `awk '$1 == "go" {printf "%s", $2}' go.mod`)
+	shell{}.succeeds(t, "cat README.md", image, "Go "+strings.TrimSuffix(minimum, ".0")+" or newer")
 	shell{}.succeeds(t, "cat .devcontainer/devcontainer.json", image)
 }
 

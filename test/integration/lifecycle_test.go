@@ -251,6 +251,12 @@ func testRecreated(s *lifecycleFixture) {
 	s.updateResource(r, withBootFile(secondFile))
 	s.awaitKeaState(ownedBy(r, secondFile))
 	s.patchSpec(r, omitBootFile)
+	s.awaitKeaState(ownedBy(r, firstFile))
+
+	// The resource takes the predecessor's value over, and then removes it.
+	s.updateResource(r, withBootFile(firstFile))
+	s.awaitConditions(r, isReady, isSynced)
+	s.patchSpec(r, omitBootFile)
 	s.awaitKeaState(ownedBy(r, ""))
 }
 

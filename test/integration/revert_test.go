@@ -89,8 +89,9 @@ func newRevertSite(t *testing.T, family kea.Family, object model.Object, storage
 	c := borrowCluster(t)
 	c.startProvider()
 	n := c.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
-		taken := n.newHandMadeHost(takenMachine, model.TakenHost)
-		delete(taken, "option-data")
+		address := object.Address(model.TakenHost)
+		taken := byFamily(family, jsonObject{"ip-address": address}, jsonObject{"ip-addresses": []string{address}})
+		taken["hw-address"] = n.mac(takenMachine)
 		o.Subnets = []testenv.Subnet{{ID: n.id, Prefix: n.prefix(), Reservations: []jsonObject{taken}}}
 		if object.MAC == "" {
 			o.Subnets[0].Extra = object.InKea(handMade)

@@ -462,7 +462,7 @@ func TestReleaseOnReturningServer(t *testing.T) {
 			"valid-lft":  3600,
 		})
 	}
-	p.awaitSnapshots(4)
+	p.awaitSnapshots(2)
 	r := p.createReadyReservation(p.newReservation("vm1", reservationParams{HWAddress: macOf(1041)}))
 	p.deleteObjectAndWait(r)
 	awaitHold(p.fixture, 1041, withHold)
@@ -488,7 +488,7 @@ func TestExpireLeaseSkipsServerThatIsDown(t *testing.T) {
 		c.Spec.Hosts.Shared = true
 	})
 	(&fixture{t: t, kea: p.kea2.Kea}).createLease(macOf(1042), addressOf(100))
-	p.awaitSnapshots(4)
+	p.awaitSnapshots(2)
 	r := p.createReadyReservation(p.newReservation("vm1", reservationParams{HWAddress: macOf(1042)}))
 	p.kea1.Kill()
 	p.deleteObjectAndWait(r)

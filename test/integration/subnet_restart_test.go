@@ -167,7 +167,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	for _, n := range all {
 		p.awaitConditions(n, readyOnAllServers...)
 	}
-	p.awaitSnapshots(4)
+	p.awaitSnapshots(2)
 
 	func() {
 		stalled.Lock()
@@ -183,7 +183,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	for i := range all {
 		awaitLeaseIn(t, relay, macOf(i), fmt.Sprintf("10.64.%d.1", i))
 	}
-	p.awaitSnapshots(4)
+	p.awaitSnapshots(2)
 	for _, m := range p.getMembers() {
 		expectEqual(t, "the number of ha-sync commands for "+m.name, strings.Count(m.Log(), "Received command 'ha-sync'"), 1)
 		expectEqual(t, "the number of failed synchronizations of "+m.name, strings.Count(m.Log(), "HA_SYNC_FAILED"), 0)

@@ -4,6 +4,7 @@ package keareservation
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -140,6 +141,25 @@ func TestContentLost(t *testing.T) {
 		}
 		if got := k.Reservations(kea.TargetMemory); len(got) != 1 || len(got[0].OptionData) != 0 {
 			t.Errorf("Kea has %+v", got)
+		}
+	})
+}
+
+// TestLeaseConfirmedSelectsServers checks the command in the condition. Without its flag, the pasted command would delete
+// a lease on the default servers.
+func TestLeaseConfirmedSelectsServers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := keatest.NewOffline(t, keatest.Options{})
+		k.AddLease(kea.Lease{IPAddress: ip50, HWAddress: kea.HWAddress("00:02:12:00:00:02"), SubnetID: 1, CLTT: time.Now(), ValidLifetime: time.Hour})
+		sets, set := setOf(t, k)
+		mg := wanted(address(ip50.String()))
+		if _, err := connect(t, environmentOf(sets, cacheOf(t, mg)), lifecycle.Scope{Servers: set}, &eventLog{}, mg).Create(t.Context(), mg); err != nil {
+			t.Fatal(err)
+		}
+		observeAndUpdate(t, connect(t, environmentOf(sets, cacheOf(t, mg)), lifecycle.Scope{Servers: set}, &eventLog{}, mg), mg)
+		const want = "provider lease delete --provider-config ClusterProviderConfig/default 10.123.0.50"
+		if got := mg.GetCondition(v1alpha1.TypeLeaseConfirmed).Message; !strings.HasSuffix(got, want) {
+			t.Errorf("got the message %q, want the command %q", got, want)
 		}
 	})
 }

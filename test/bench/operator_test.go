@@ -46,7 +46,8 @@ func comparison(b *testing.B, n int) *report {
 			defer w.profile("comparison-" + name)()
 			ours = w.pin(w.provider.pid(), 0, n)
 			if delay == 0 {
-				ours.idle = w.idleProvider(n)
+				ours.leaseToReservation = w.bootLater(w.kea, n)
+				ours.idle = w.idleProvider(n + waitingMachines)
 			}
 		})
 		if !ok {
@@ -56,6 +57,7 @@ func comparison(b *testing.B, n int) *report {
 	}
 	ours, theirs := compare("near", 0)
 	oursDistant, theirsDistant := compare("distant", distance())
+	all := n + waitingMachines
 	r.step("operator", []row{
 		{what: "provider-kea: machines pinned per second", got: fmt.Sprintf("%.1f", ours.rate)},
 		{what: "kea-operator: machines pinned per second", got: fmt.Sprintf("%.1f", theirs.rate)},
@@ -64,16 +66,18 @@ func comparison(b *testing.B, n int) *report {
 		{what: "Distant Kea: kea-operator's rate", got: fmt.Sprintf("%.1f", theirsDistant.rate)},
 		{what: "Distant Kea: multiple", got: fmt.Sprintf("%.2f", oursDistant.rate/theirsDistant.rate)},
 		{what: "Distant Kea: provider-kea's share of its rate with a near Kea", got: fmt.Sprintf("%.0f%%", 100*oursDistant.rate/ours.rate)},
+		{what: "provider-kea: time from a later lease to its reservation, p50 / p99", got: ours.leaseToReservation},
+		{what: "kea-operator: time from a later lease to its reservation, p50 / p99", got: theirs.leaseToReservation},
 		{what: "provider-kea: API writes per machine", got: ours.writes},
 		{what: "kea-operator: API writes per machine", got: theirs.writes},
 		{what: "provider-kea: CPU per machine, ms", got: ours.cpu},
 		{what: "kea-operator: CPU per machine, ms", got: theirs.cpu},
 		{what: "provider-kea: resident memory, MB", got: ours.memory},
 		{what: "kea-operator: resident memory, MB", got: theirs.memory},
-		{what: "provider-kea, idle: API writes per machine and day", got: perMachineAndDay(ours.idle.writes, n)},
-		{what: "kea-operator, idle: API writes per machine and day", got: perMachineAndDay(theirs.idle.writes, n)},
-		{what: "provider-kea, idle: commands per machine and hour", got: formatPerItem(ours.idle.commandsPerHour, n)},
-		{what: "kea-operator, idle: commands per machine and hour", got: formatPerItem(theirs.idle.commandsPerHour, n)},
+		{what: "provider-kea, idle: API writes per machine and day", got: perMachineAndDay(ours.idle.writes, all)},
+		{what: "kea-operator, idle: API writes per machine and day", got: perMachineAndDay(theirs.idle.writes, all)},
+		{what: "provider-kea, idle: commands per machine and hour", got: formatPerItem(ours.idle.commandsPerHour, all)},
+		{what: "kea-operator, idle: commands per machine and hour", got: formatPerItem(theirs.idle.commandsPerHour, all)},
 	})
 	r.took = time.Since(began)
 	return r
@@ -83,6 +87,7 @@ func comparison(b *testing.B, n int) *report {
 type pinning struct {
 	rate                float64 // machines per second
 	writes, cpu, memory string
+	leaseToReservation  string
 	idle                idleCost
 }
 
@@ -134,6 +139,8 @@ func (w *world) operator(program string, n int) pinning {
 	}()
 	out := w.pin(cmd.Process.Pid, operatorFirst, n)
 	if w.delay == 0 {
+		out.leaseToReservation = w.bootLater(k, operatorFirst+n)
+		n += waitingMachines
 		stopRenewals := w.startRenewals(relay, operatorFirst, n, parsedAddressOf)
 		out.idle = w.idle(k)
 		stopRenewals()
@@ -151,7 +158,7 @@ func (w *world) operator(program string, n int) pinning {
 	return out
 }
 
-// startOperator starts kea-operator with its default settings.
+// startOperator starts kea-operator with its default settings, except that it pins later leases, as the provider does.
 func (w *world) startOperator(program, dir, kea string) *exec.Cmd {
 	w.b.Helper()
 	config := filepath.Join(dir, "kubeconfig")
@@ -165,7 +172,7 @@ func (w *world) startOperator(program, dir, kea string) *exec.Cmd {
 	defer func() { _ = log.Close() }()
 	w.b.Cleanup(func() { w.showLog("kea-operator", log.Name()) })
 	cmd := exec.Command(program, "--health-probe-bind-address="+freeAddress(w.b))
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+config, "KEA_URL="+kea)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+config, "KEA_URL="+kea, "KEA_PIN_RESERVATIONS=enforce")
 	cmd.Stdout = log
 	cmd.Stderr = log
 	testenv.DieWithParent(cmd)

@@ -167,7 +167,7 @@ func changeGeneratedOptions(s *site) {
 	})
 	s.awaitConditions(subnet, isReady, isSynced)
 	s.awaitSnapshots(2)
-	s.awaitSubnetIdle(subnet) // A later write of the status would make kubectl replace report a conflict.
+	s.awaitRequestedReconcile(subnet) // A later write of the status would make kubectl replace report a conflict.
 	s.runShell(s.getManualCode("vitistack.md", "kubectl replace", "10.0.0.53", "10.0.0.54"))
 	want := []v1alpha1.OptionData{{Name: "domain-name-servers", Data: "10.0.0.54"}, router, forClass}
 	if diff := cmp.Diff(want, s.awaitKeaSubnet().Spec.ForProvider.OptionData); diff != "" {

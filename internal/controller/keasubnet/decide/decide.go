@@ -189,7 +189,7 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 		p.Unmanaged = s.unmanagedSettings(s.wants[v.Server])
 	}
 	f := s.check()
-	p.HandMadeForms = s.handMadeForms
+	p.HandMadeForms = s.handMadeForms.Unblocking()
 	if f == nil && len(p.Steps) > 0 {
 		p.HandMadeForms = s.changedHandMadeForms()
 	}

@@ -180,3 +180,38 @@ func TestLastGood(t *testing.T) {
 		}
 	}
 }
+
+// TestManagedFieldsOfAbsentServer blocks a spec on two servers, and applies a spec without the boot file while one server is
+// absent. A later restore must not take the hand-made boot file for a managed field, and remove it.
+func TestManagedFieldsOfAbsentServer(t *testing.T) {
+	t.Parallel()
+	handMade := has(id, &me)
+	handMade.BootFileName = "hand-made"
+	managed := has(id, &me)
+	managed.BootFileName = "managed"
+	managed.UserContext = ownership.WithMark(nil, me, []string{"boot-file-name"})
+	for name, absent := range map[string][]decide.View{
+		"Removed":     nil,
+		"Unavailable": {unavailable(on("kea2", nil))},
+	} {
+		desired := newDesired()
+		desired.Past.Managed = true
+		desired.Past.Subnet = kea.Subnet{ID: id, Prefix: prefix}
+		desired.SharedNetwork = new("missing")
+		blocked := decide.Decide([]decide.View{on("kea1", managed), on("kea2", managed)}, desired, me)
+		if len(blocked.HandMadeForms["kea2"].Managed) == 0 {
+			t.Fatalf("%s: the subnet is %s with the forms %+v, want the managed fields of kea2", name, blocked.State, blocked.HandMadeForms)
+		}
+
+		desired.SharedNetwork = nil
+		desired.Past.HandMadeForms = blocked.HandMadeForms
+		served := decide.Decide(append(absent, on("kea1", handMade)), desired, me)
+
+		desired.Past.HandMadeForms = served.HandMadeForms
+		desired.Past.Config = kea.SubnetConfig{ID: id, Prefix: prefix, BootFileName: handMade.BootFileName}
+		restore := decide.Decide(append(absent, on("kea1", nil)), desired, me)
+		if len(restore.Steps) != 1 || restore.Steps[0].Want.BootFileName != handMade.BootFileName {
+			t.Errorf("%s: the restore has the steps %+v, want one with the hand-made boot file", name, restore.Steps)
+		}
+	}
+}

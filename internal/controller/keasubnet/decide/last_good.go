@@ -51,7 +51,8 @@ func (s *situation) lastGoodSteps() []Step {
 func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
 	d := s.desired
 	for _, v := range inOrder(s.available, haServerOf(s.views, d.Past.Config, Desired{Prefix: d.Prefix})) {
-		if v.Config == nil || !d.Past.Marked || isMarked(*v.Config) || len(opaque(*v.Config, Desired{})) > 0 {
+		isReloaded := d.Past.Marked && v.Config != nil && !isMarked(*v.Config)
+		if !isReloaded || len(opaque(*v.Config, Desired{})) > 0 {
 			continue
 		}
 		step := Step{Server: v.Server, Old: v.Config, Want: s.reapplied(v), From: v.network(d), To: v.network(d)}

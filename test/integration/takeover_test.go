@@ -8,10 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -55,8 +59,35 @@ func TestTakeoverBesideDatabase(t *testing.T) {
 	})
 }
 
+// TestObserverRecreatesLostReservation deletes an observed reservation from Kea's file. Without its management policies,
+// the imported resource creates the reservation again.
+func TestObserverRecreatesLostReservation(t *testing.T) {
+	t.Parallel()
+	const machine = 1
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
+			o.Subnets = []testenv.Subnet{n.newFileSubnet(n.newHandMadeHost(machine, 10))}
+			o.Postgres = createDatabase(t)
+		})
+		before := n.getOffer(machine)
+		imported := n.applyImportAgain(t, newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/"+n.namespace, "--subnet="+n.prefix())
+		observer := imported[len(imported)-1]
+
+		n.kea.EditConfig(t, func(o *testenv.KeaOptions) { o.Subnets[0].Reservations = nil })
+		n.kea.Restart(t)
+		n.awaitConditions(observer, condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse})
+
+		patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"managementPolicies":null}}`))
+		if err := n.client.Patch(t.Context(), observer, patch); err != nil {
+			t.Fatal(err)
+		}
+		n.awaitConditions(observer, isReady, isSynced)
+		expectEqual(t, "the offer", n.getOffer(machine), before)
+	})
+}
+
 // applyImportAgain is like applyImport, but updates the resources that exist.
-func (n testNetwork) applyImportAgain(t *testing.T, args ...string) {
+func (n testNetwork) applyImportAgain(t *testing.T, args ...string) (resources []lifecycle.Resource) {
 	t.Helper()
 	imported := runProgram(t, 0, "", append([]string{"import", "--namespace", n.namespace}, args...)...)
 	for _, u := range parseObjects(t, imported.stdout) {
@@ -67,5 +98,7 @@ func (n testNetwork) applyImportAgain(t *testing.T, args ...string) {
 		r.SetNamespace(u.GetNamespace())
 		r.SetName(u.GetName())
 		n.awaitConditions(r, isReady, isSynced)
+		resources = append(resources, r)
 	}
+	return resources
 }

@@ -106,6 +106,26 @@ func TestDivision(t *testing.T) {
 	}
 }
 
+// TestDivisionAfterRevert checks that hand-made pools return with their division when pools leaves the spec.
+func TestDivisionAfterRevert(t *testing.T) {
+	t.Parallel()
+	const handMade = "100-104 b; 105-119 a"
+	for _, spec := range []string{"100-139", "10-19", "110-119"} {
+		adopted := dividedSubnet(t, handMade)
+		adopted.UserContext = ownership.WithMark(nil, me, nil)
+		edit := withPools(t, spec)
+		edit.Past.Managed = true
+		edited := converged(t, balancedPair(adopted, adopted), edit)
+		if divisionOf(edited) == handMade {
+			t.Fatalf("the pools %s have changed nothing", spec)
+		}
+		revert := newDesired(func(d *decide.Desired) { d.Past.Managed = true })
+		if got := divisionOf(converged(t, balancedPair(&edited, &edited), revert)); got != handMade {
+			t.Errorf("after a revert of the pools %s: got %s, want %s", spec, got, handMade)
+		}
+	}
+}
+
 // TestDivisionAfterRestart checks which copy of the subnet determines the division.
 func TestDivisionAfterRestart(t *testing.T) {
 	t.Parallel()

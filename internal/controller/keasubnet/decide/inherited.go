@@ -75,6 +75,11 @@ func (s *situation) inheritsRelays(v *View) bool {
 		return true
 	}
 	config, network, _ := s.before(v)
+	return v.hasRelaysOf(network, config)
+}
+
+// hasRelaysOf reports whether a subnet lists the same relays as a shared network.
+func (v *View) hasRelaysOf(network string, config kea.SubnetConfig) bool {
 	return len(config.RelayAddresses) > 0 && slices.Equal(config.RelayAddresses, v.Networks[network].Selector.Relays)
 }
 

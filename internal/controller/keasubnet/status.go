@@ -14,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // maxOverlaps bounds status.atProvider.overlappingSubnets.
@@ -67,7 +68,11 @@ func atProvider(last Status, p decide.Plan) Status {
 	out := last
 	belongsToAnother := p.State == decide.OwnedByAnother || p.State == decide.AlreadyExists
 	if p.Observed != nil && !belongsToAnother && p.State != decide.IDsDiffer {
-		out = SubnetStatus(decide.Reopened(*p.Observed))
+		observed := decide.Reopened(*p.Observed)
+		if !p.Marked {
+			observed.UserContext = ownership.WithMarkOf(observed.UserContext, nil) // Only the owner may read the replaced values.
+		}
+		out = SubnetStatus(observed)
 		out.InheritedFields = p.Inherited
 		out.Marked = p.Marked
 		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {

@@ -70,7 +70,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 		options = append(options, managed.WithManagementPolicies())
 	}
 	if o.ChangeLogger != nil {
-		options = append(options, managed.WithChangeLogger(namingChangeLogger{o.ChangeLogger, c.kind}))
+		options = append(options, managed.WithChangeLogger(changeLogger{o.ChangeLogger, c.kind}))
 	}
 	kind := resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name))
 	return &scheduler{

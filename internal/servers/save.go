@@ -193,6 +193,9 @@ func checkSaveable(c *kea.Configuration) error {
 		", which Kea does not return: " + option.DefineAsBinary}
 }
 
+// IsSaveable reports whether config-write is known to keep a configuration intact. c is nil if the configuration is unknown.
+func IsSaveable(c *kea.Configuration) bool { return c != nil && checkSaveable(c) == nil }
+
 // checkLoadable returns an error if Kea could not start from the saved file. The error is no *unsaveableError,
 // because a snapshot does not read the configuration again after a change of reservations. Only the next attempt to
 // save detects the correction.

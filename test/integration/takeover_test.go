@@ -3,7 +3,11 @@
 package integration
 
 import (
+	"cmp"
+	"context"
+	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -57,6 +61,46 @@ func TestTakeoverBesideDatabase(t *testing.T) {
 			expectEqual(t, fmt.Sprint("the offer to machine ", machine), n.getOffer(machine), want)
 		}
 	})
+}
+
+// TestSaveAfterTakeoverBesideDatabase enables saving after the file's reservation has moved to the database, on a site
+// without a KeaSubnet. If the file kept the reservation, it would return after its deletion, and take its successor's address.
+func TestSaveAfterTakeoverBesideDatabase(t *testing.T) {
+	t.Parallel()
+	const replaced, successor = 1, 2
+	runForEachFamily(t, func(t *testing.T, family kea.Family) {
+		n := shared.newTestNetwork(t, family, func(n testNetwork, o *testenv.KeaOptions) {
+			o.Subnets = []testenv.Subnet{n.newFileSubnet(n.newHandMadeHost(replaced, 10))}
+			o.Postgres = createDatabase(t)
+		})
+		adopted := n.createResource(named(n.newMachineReservation("old", replaced, n.addressField(10))), isReady, isSynced)
+		n.enableConfigWrite()
+		testenv.Eventually(t, "a file without the reservation", func(context.Context) error {
+			file, err := os.ReadFile(n.kea.Config)
+			isComplete := json.Valid(file)
+			return cmp.Or(err, errorIf(!isComplete || strings.Contains(string(file), n.mac(replaced)), "the file has not been saved"))
+		})
+
+		n.deleteObjectAndWait(adopted)
+		n.createResource(n.newMachineReservation("new", successor, n.addressField(10)), isReady, isSynced)
+		n.kea.Restart(t)
+		expectEqual(t, "the successor's address", n.getOffer(successor).Address, n.address(10))
+		expectEqual(t, "whether the replaced machine gets that address", n.getOffer(replaced).Address == n.address(10), false)
+	})
+}
+
+// TestUnsaveableFileBesideDatabase covers a working site with ConfigWrite, whose file cannot be saved because of option 43.
+func TestUnsaveableFileBesideDatabase(t *testing.T) {
+	t.Parallel()
+	n := shared.newTestNetwork(t, kea.DHCPv4, func(_ testNetwork, o *testenv.KeaOptions) {
+		o.Extra["option-data"] = []jsonObject{{"code": 43, "data": vendorData, "csv-format": false}}
+		o.Postgres = createDatabase(t)
+	})
+	n.enableConfigWrite()
+	n.createResource(n.newMachineReservation("vm", reservedMachine, n.addressField(10)), isReady, isSynced)
+	n.awaitSnapshots(3)
+	n.awaitConditions(n.newConfigRef(), isReady)
+	expectEqual(t, "the number of saves", n.countCommands("config-write"), 0)
 }
 
 // TestObserverRecreatesLostReservation deletes an observed reservation from Kea's file. Without its management policies,

@@ -21,7 +21,7 @@ type Edit struct {
 	Managed, Manages []string
 	// Replaced contains the hand-made values of the managed fields.
 	Replaced kea.Members
-	// Kept lists the managed fields whose value in Before is known to be hand-made. See HandMadeForm.Kept.
+	// Kept lists the managed fields whose value in Before is known to be hand-made. See KeptValues.
 	Kept []string
 	// Pools contains the edits of a subnet's pools.
 	Pools []*Edit

@@ -2,23 +2,58 @@
 
 package ownership
 
+import "slices"
+
 // This file maintains HandMadeForm.Kept and HandMadeForm.Managed, which copy the parts of a marker that Kea's file lacks.
 
-// ObservingMarker returns the forms after a server has shown its object with a marker. replaced returns the marker's
-// hand-made values.
-func (f HandMadeForms) ObservingMarker(server string, userContext map[string]any, replaced Values) HandMadeForms {
+// KeptValues lists hand-made values that markers keep, as FIELD=DIGEST. A value that one server keeps is hand-made on
+// every server, because a server can miss the edit that has replaced or repeated the value.
+type KeptValues []string
+
+// KeptIn returns the values that a marker keeps. replaced returns the marker's hand-made values.
+func KeptIn(userContext map[string]any, replaced Values) (kept KeptValues) {
+	for _, field := range ManagedIn(userContext) {
+		if replaced(field) != "" {
+			kept = append(kept, replaced.entry(replaced.exact(field)))
+		}
+	}
+	return kept
+}
+
+// Fields returns the fields in which an object has a kept value.
+func (k KeptValues) Fields(values Values) (fields []string) {
+	for _, entry := range k {
+		if field := fieldOf(entry); entry == values.entry(field) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+// Kept returns the values that the last known marker of any server keeps.
+func (f HandMadeForms) Kept() (kept KeptValues) {
+	for _, form := range f {
+		kept = append(kept, form.Kept...)
+	}
+	return kept
+}
+
+// ObservingMarker returns the forms after a server has shown its object with a marker that keeps some values. A value that
+// has left the marker has returned to its field, which also applies to the servers that cannot be reached.
+func (f HandMadeForms) ObservingMarker(server string, kept KeptValues) HandMadeForms {
 	form, isRecorded := f[server]
 	if !isRecorded {
 		return f
 	}
-	form.Managed = nil
-	form.Kept = nil
-	for _, field := range ManagedIn(userContext) {
-		if replaced(field) != "" {
-			form.Kept = append(form.Kept, replaced.entry(replaced.exact(field)))
-		}
+	hasReturned := func(entry string) bool { return slices.Contains(form.Kept, entry) && !slices.Contains(kept, entry) }
+	out := HandMadeForms{}
+	for name, other := range f {
+		other.Kept = without(other.Kept, hasReturned)
+		out[name] = other
 	}
-	return f.with(server, form)
+	form.Kept = kept
+	form.Managed = nil
+	return out.with(server, form)
 }
 
 // Blocking returns the forms with the fields that a marker lists, for as long as the spec is blocked.
@@ -37,14 +72,4 @@ func (f HandMadeForms) Unblocking() HandMadeForms {
 		}
 	}
 	return f
-}
-
-// KeptFields returns the fields in which a server's object has the hand-made value that its marker has kept.
-func (f HandMadeForms) KeptFields(server string, values Values) (fields []string) {
-	for _, entry := range f[server].Kept {
-		if field := fieldOf(entry); entry == values.entry(field) {
-			fields = append(fields, field)
-		}
-	}
-	return fields
 }

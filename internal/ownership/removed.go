@@ -23,10 +23,9 @@ func (f HandMadeForms) Forgetting(server string) HandMadeForms {
 	return f.with(server, HandMadeForm{})
 }
 
-// AdoptedFields returns the fields that an adoption takes over for good, given the object's new user-context and its options
+// AdoptedFields returns the fields that an adoption takes over for good, given the new marker's fields and the options
 // before and after. The marker's name for an option can depend on its value, so the result names the former options.
-func AdoptedFields(userContext map[string]any, before, after []kea.OptionData) []string {
-	manages := ManagedIn(userContext)
+func AdoptedFields(manages []string, before, after []kea.OptionData) []string {
 	replaced := option.Named(before, option.Marked(after, manages))
 	return append(without(manages, option.IsMark), option.Marks(before, replaced)...)
 }
@@ -38,16 +37,16 @@ func (f HandMadeForms) Changing(managed []string, before, after Values) HandMade
 		return f
 	}
 	out := maps.Clone(f)
+	kept := f.Kept()
 	for _, field := range managed {
 		value := before(field)
 		field = before.exact(field)
-		if value == "" || value == after(field) {
+		entry := before.entry(field)
+		if value == "" || value == after(field) || slices.Contains(kept, entry) {
 			continue
 		}
 		for server, form := range out {
-			if entry := before.entry(field); !slices.Contains(form.Kept, entry) {
-				out[server] = form.recording(entry)
-			}
+			out[server] = form.recording(entry)
 		}
 	}
 	return out

@@ -24,10 +24,14 @@ func fieldOf(entry string) string {
 // exact returns a name for an option that also identifies the option in Kea's file, which can have more options with its
 // code. It returns any other field as it is.
 func (v Values) exact(field string) string {
-	if !option.IsMark(field) {
+	if !option.EndsWithMark(field) {
 		return field
 	}
-	return withoutFingerprint(field) + "#" + v(field)
+	fingerprints := strings.Fields(v(field))
+	if len(fingerprints) != 1 {
+		return field // The parts of a pool can have different values.
+	}
+	return withoutFingerprint(field) + "#" + fingerprints[0]
 }
 
 func withoutFingerprint(field string) string {

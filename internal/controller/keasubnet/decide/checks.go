@@ -31,6 +31,8 @@ type situation struct {
 	wants map[string]kea.SubnetConfig
 	// handMadeForms includes the forms that the servers have now.
 	handMadeForms ownership.HandMadeForms
+	// kept contains the hand-made values in the current and the last known markers of all servers.
+	kept ownership.KeptValues
 }
 
 // checks are listed in the order in which a user should learn about their findings.

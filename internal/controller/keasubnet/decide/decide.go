@@ -221,7 +221,8 @@ func decideOn(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	p.State = f.state
 	p.Message = f.message
-	p.HandMadeForms = s.blockedHandMadeForms()
+	s.handMadeForms = s.blockedHandMadeForms()
+	p.HandMadeForms = s.handMadeForms
 	p.Steps = s.lastGoodSteps()
 	return p
 }

@@ -67,7 +67,7 @@ func mergedPools(observed, want []kea.PoolConfig, before []string, d *division) 
 			pools = append(pools, pool)
 		}
 		for _, name := range managed {
-			marks = append(marks, fmt.Sprintf("%s/%s-%s/%s", fieldPools, w.Range.First, w.Range.Last, name))
+			marks = append(marks, poolField(w.Range, name))
 		}
 	}
 	return pools, marks
@@ -81,8 +81,12 @@ func (desired Desired) poolOptions(r kea.Pool) []kea.OptionData {
 	return nil
 }
 
-// managedInPools returns the settings of the pools that the marker lists. Its entries have the form
-// pools/FIRST-LAST/SETTING, with the range from the spec.
+// poolField returns the marker's entry for a setting of a pool.
+func poolField(r kea.Pool, setting string) string {
+	return fmt.Sprintf("%s/%s-%s/%s", fieldPools, r.First, r.Last, setting)
+}
+
+// managedInPools returns the settings of the pools that the marker lists. Its entries have the range from the spec.
 func managedInPools(marks []string, pools ...kea.PoolConfig) (out []string) {
 	for _, mark := range marks {
 		rest, ok := strings.CutPrefix(mark, fieldPools+"/")

@@ -9,6 +9,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -174,4 +176,30 @@ func (i *interceptor) takeHook(body []byte) func() bool {
 		}
 	}
 	return nil
+}
+
+// A cuttableProxy makes a running Kea unreachable for the provider while cut is true.
+type cuttableProxy struct {
+	*httptest.Server
+
+	cut atomic.Bool
+}
+
+func newCuttableProxy(t *testing.T, k *testenv.Kea) *cuttableProxy {
+	t.Helper()
+	target, err := url.Parse(k.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	forwarder := httputil.NewSingleHostReverseProxy(target)
+	forwarder.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) }
+	p := &cuttableProxy{}
+	p.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if p.cut.Load() {
+			panic(http.ErrAbortHandler) // This closes the connection.
+		}
+		forwarder.ServeHTTP(w, r)
+	}))
+	t.Cleanup(p.Close)
+	return p
 }

@@ -88,13 +88,20 @@ func (env *environment) newTestNetwork(t *testing.T, family kea.Family, configur
 		change(n, &options)
 	}
 	d.kea = testenv.StartKea(t, options)
+	d.createConfig(v1alpha1.Server{Name: "kea1", URL: d.kea.URL})
+	return n
+}
+
+// createConfig creates the provider configuration for servers of the daemon's family.
+func (d *daemon) createConfig(servers ...v1alpha1.Server) {
+	d.t.Helper()
 	config := d.newConfig()
-	if family == kea.DHCPv6 {
-		config.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: config.Spec.Servers}
-		config.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: testenv.StartKea(t, testenv.KeaOptions{}).URL}}
+	config.Spec.Servers = servers
+	if d.family == kea.DHCPv6 {
+		config.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: servers}
+		config.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: testenv.StartKea(d.t, testenv.KeaOptions{}).URL}}
 	}
 	d.createObject(config)
-	return n
 }
 
 // inSubtest returns a copy of the network that reports failures to a subtest.
@@ -286,12 +293,19 @@ func (n testNetwork) getOffer(machine int) (got offer) {
 	return got
 }
 
-func (n testNetwork) tryGetOffer(machine int) (offer, error) {
+func (n testNetwork) tryGetOffer(machine int) (offer, error) { return n.tryGetVendorOffer(machine, "") }
+
+// tryGetVendorOffer is tryGetOffer for a machine that sends a vendor class, unless the class is empty.
+func (n testNetwork) tryGetVendorOffer(machine int, vendorClass string) (offer, error) {
 	if n.family == kea.DHCPv6 {
-		return n.tryGetOffer6(machine)
+		return n.tryGetOffer6(machine, vendorClass)
+	}
+	sends := []testenv.DHCPOption{n.clientID(machine)}
+	if vendorClass != "" {
+		sends = append(sends, testenv.DHCPOption{Code: 60, Data: []byte(vendorClass)})
 	}
 	const routers, dnsServers = 3, 6 // Kea sends both options without a request.
-	answer, err := n.relay.Discover(n.mac(machine), addr(n.address(0)), time.Second, n.clientID(machine))
+	answer, err := n.relay.Discover(n.mac(machine), addr(n.address(0)), time.Second, sends...)
 	return offer{
 		Address:   answer.Address.String(),
 		Router:    net.IP(answer.Options[routers]).String(),
@@ -300,9 +314,13 @@ func (n testNetwork) tryGetOffer(machine int) (offer, error) {
 	}, err
 }
 
-func (n testNetwork) tryGetOffer6(machine int) (offer, error) {
-	requested := dhcpv6.OptRequestedOption(dhcpv6.OptionDNSRecursiveNameServer, dhcpv6.OptionBootfileURL)
-	answer, err := n.relay6.Solicit(n.device6(machine), addr(n.address(0)), time.Second, requested)
+func (n testNetwork) tryGetOffer6(machine int, vendorClass string) (offer, error) {
+	sends := []dhcpv6.Option{dhcpv6.OptRequestedOption(dhcpv6.OptionDNSRecursiveNameServer, dhcpv6.OptionBootfileURL)}
+	if vendorClass != "" {
+		const exampleEnterprise = 32473 // RFC 5612
+		sends = append(sends, &dhcpv6.OptVendorClass{EnterpriseNumber: exampleEnterprise, Data: [][]byte{[]byte(vendorClass)}})
+	}
+	answer, err := n.relay6.Solicit(n.device6(machine), addr(n.address(0)), time.Second, sends...)
 	if err != nil {
 		return offer{}, err
 	}

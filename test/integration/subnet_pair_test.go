@@ -6,16 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
 	"net/netip"
-	"net/url"
 	"os"
 	"regexp"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -297,24 +292,11 @@ func TestSubnetAdoptedByPair(t *testing.T) {
 func TestSubnetWithoutPartner(t *testing.T) {
 	t.Parallel()
 	p, relay := newRelayedPair(t, testenv.HotStandby)
-	to, err := url.Parse(p.kea2.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var cut atomic.Bool
-	through := httputil.NewSingleHostReverseProxy(to)
-	through.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) }
-	way := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if cut.Load() {
-			panic(http.ErrAbortHandler) // This closes the connection.
-		}
-		through.ServeHTTP(w, r)
-	}))
-	t.Cleanup(way.Close)
-	p.updateObject(p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = way.URL })
+	proxy := newCuttableProxy(t, p.kea2.Kea)
+	p.updateObject(p.newConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = proxy.URL })
 	p.awaitConditions(p.newConfig(), isHealthy)
 
-	cut.Store(true)
+	proxy.cut.Store(true)
 	p.awaitConditions(p.newConfig(), isReady, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
 	n := p.newSubnet("web", v1alpha1.KeaSubnetParameters{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}})
 	p.createObject(n)
@@ -325,15 +307,15 @@ func TestSubnetWithoutPartner(t *testing.T) {
 		Message: "server kea2 cannot be reached",
 	})
 	awaitNoSubnetInKea(t, p.kea1.keaClient, derivedSubnetID)
-	cut.Store(false)
+	proxy.cut.Store(false)
 	p.awaitConditions(n, readyOnAllServers...)
 
 	// An update also waits, and the subnet keeps serving.
-	cut.Store(true)
+	proxy.cut.Store(true)
 	p.awaitConditions(p.newConfig(), isReady, condition{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
 	p.updateObject(n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("new") })
 	p.awaitConditions(n, isReady, condition{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "server kea2 cannot be reached"})
-	cut.Store(false)
+	proxy.cut.Store(false)
 	p.awaitConditions(n, readyOnAllServers...)
 
 	p.kea2.Stop()

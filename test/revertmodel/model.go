@@ -5,10 +5,12 @@
 // against the fake Kea, and test/integration plays a sample against the real Kea.
 package revertmodel
 
+import "slices"
+
 // A Setting is a part of an object that a spec can omit.
 type Setting int
 
-// The settings. A spec can have PoolOption only together with Pool.
+// The settings. A spec can have the options of a pool only together with Pool.
 const (
 	Router Setting = iota
 	DNSServer
@@ -16,13 +18,35 @@ const (
 	ClassDNSServer
 	BootFile
 	Hostname
+	ClientClass
 	Lifetime
+	// SharedNetwork is never Unset in Kea. Its value HandMade means that the subnet is in no shared network.
+	SharedNetwork
 	Pool
 	PoolOption
+	// ClassPoolOption is the same option for a client class.
+	ClassPoolOption
 	settingCount
 )
 
-var settingNames = [settingCount]string{"router", "dns", "classDNS", "bootFile", "hostname", "lifetime", "pool", "poolOption"}
+var settingNames = [settingCount]string{
+	"router", "dns", "classDNS", "bootFile", "hostname", "class", "lifetime", "network", "pool", "poolOption", "classPoolOption",
+}
+
+// general returns the option for all clients that has the same code. It returns any other setting as it is.
+func (s Setting) general() Setting {
+	switch s {
+	case ClassDNSServer:
+		return DNSServer
+	case ClassPoolOption:
+		return PoolOption
+	default:
+		return s
+	}
+}
+
+// IsForClass reports whether a setting is an option for a client class.
+func (s Setting) IsForClass() bool { return s != s.general() }
 
 // Values contains a number for the value of each setting, or Unset.
 type Values [settingCount]int
@@ -34,39 +58,29 @@ const (
 	MaxValue = 3
 )
 
-// Storage is where Kea has the hand-made object, and what the provider saves.
-type Storage string
-
-// The kinds of storage.
-const (
-	File        Storage = "File"
-	ConfigWrite Storage = "ConfigWrite"
-	Memory      Storage = "Memory"
-	Database    Storage = "Database"
-	// FileAndDatabase means that the provider moves the object from the file to a hosts database.
-	FileAndDatabase Storage = "FileAndDatabase"
-)
-
-// HasDatabase reports whether the provider writes the object to a hosts database.
-func (s Storage) HasDatabase() bool { return s == Database || s == FileAndDatabase }
+// poolOptions returns only the options of the pool.
+func (v Values) poolOptions() Values {
+	return Values{PoolOption: v[PoolOption], ClassPoolOption: v[ClassPoolOption]}
+}
 
 // A model is the state of an adopted object.
 type model struct {
-	storage Storage
-	// spec is the last spec that was not refused.
+	setup    Setup
+	handMade Values
+	// spec is the last spec that was applied.
 	spec Values
 	kea  Values
 	// returning contains the value that each setting of the spec gets when it leaves the spec.
 	returning Values
-	// returningPoolOption is the option that returns together with the pool.
-	returningPoolOption int
+	// returningPoolOptions contains the options that return together with the pool.
+	returningPoolOptions Values
 	// forgotten marks the returning values that nothing stores any more.
 	forgotten [settingCount]bool
 }
 
 // adopt applies the first spec. Rule 4: its settings are removed when they leave the spec.
-func adopt(storage Storage, handMade, spec Values) model {
-	m := model{storage: storage, spec: spec, kea: handMade}
+func adopt(setup Setup, handMade, spec Values) model {
+	m := model{setup: setup, handMade: handMade, spec: spec, kea: handMade}
 	for s, value := range spec {
 		if value != Unset {
 			m.kea[s] = value
@@ -75,24 +89,29 @@ func adopt(storage Storage, handMade, spec Values) model {
 	return m
 }
 
-// edit applies another spec. It returns false, and changes nothing, if the edit is an exception to the rules.
-func (m *model) edit(spec Values) bool {
+// edited returns the model after another spec is applied. It returns false if the edit is an exception to the rules.
+func (m model) edited(spec Values) (_ model, followsRules bool) {
+	enters := func(s Setting) bool { return m.spec[s] == Unset && spec[s] != Unset }
+	leaves := func(s Setting) bool { return m.spec[s] != Unset && spec[s] == Unset }
 	after := m.kea
-	for s, value := range spec {
+	for s := range settingCount {
 		switch {
-		case value != Unset:
-			after[s] = value
-		case m.spec[s] != Unset && m.forgotten[s]:
-			return false // Exception: see restartBoth.
-		case m.spec[s] != Unset:
+		case spec[s] != Unset:
+			after[s] = spec[s]
+		case !leaves(s):
+		case m.forgotten[s]:
+			return m, false // Exception: see restartBoth.
+		case s == SharedNetwork && m.kea[s] != m.handMade[s]:
+			return m, false // Exception: the subnet stays in its shared network.
+		case s != SharedNetwork:
 			after[s] = m.returning[s]
 		}
 	}
-	if poolLeaves := m.spec[Pool] != Unset && spec[Pool] == Unset; poolLeaves && after[PoolOption] != m.returningPoolOption {
-		return false // Exception: a pool is removed or returns as a whole, with its hand-made settings.
+	if leaves(Pool) && after.poolOptions() != m.returningPoolOptions {
+		return m, false // Exception: a pool is removed or returns as a whole, with its hand-made settings.
 	}
-	for s, value := range spec {
-		if enters := value != Unset && m.spec[s] == Unset; !enters {
+	for s := range settingCount {
+		if !enters(s) {
 			continue
 		}
 		m.returning[s] = m.kea[s] // Rule 1: reverting an edit restores what Kea had.
@@ -100,21 +119,45 @@ func (m *model) edit(spec Values) bool {
 			m.returning[s] = Unset // Rule 4: the setting is added unchanged, in an edit of its own.
 		}
 	}
-	if m.spec[Pool] == Unset && spec[Pool] != Unset {
-		m.returningPoolOption = Unset
+	if enters(Pool) {
+		m.returningPoolOptions = Values{}
 		if m.returning[Pool] != Unset {
-			m.returningPoolOption = m.kea[PoolOption]
+			m.returningPoolOptions = m.kea.poolOptions()
 		}
 	}
 	m.spec = spec
 	m.kea = after
-	return true
+	return m, !m.dependsOnPoolRange()
 }
 
-// restartBoth restarts Kea and the provider together. Rule 2: no restart changes a setting. Exception: an object that is
-// only in Kea's memory is restored from the status, which must not show the replaced values.
+// dependsOnPoolRange reports an exception: the status identifies the settings of a pool by its range, so it cannot tell
+// whether the file's settings of a moved pool were repeated or taken over.
+func (m model) dependsOnPoolRange() bool {
+	if m.setup.Storage != File || m.spec[Pool] != movedPool {
+		return false
+	}
+	return slices.ContainsFunc([]Setting{PoolOption, ClassPoolOption}, func(s Setting) bool {
+		if m.handMade[s] == Unset || m.spec[s] == Unset {
+			return false
+		}
+		return m.spec[s] == HandMade || m.returning[s] == Unset
+	})
+}
+
+// takesOver reports whether an edit adds a hand-made setting to the spec unchanged, and changes nothing else.
+func (m model) takesOver(edited model) bool {
+	for s := range settingCount {
+		if m.spec[s] == Unset && edited.spec[s] != Unset {
+			return edited.kea == m.kea
+		}
+	}
+	return false
+}
+
+// restartBoth restarts Kea and the provider together. Rule 2: no restart changes a setting. Exception: a reservation that
+// is only in Kea's memory is restored from the status, which does not contain the replaced values.
 func (m *model) restartBoth() {
-	if m.storage != Memory {
+	if m.setup.Storage != Memory || m.setup.Object.IsSubnet() {
 		return
 	}
 	for s, value := range m.spec {

@@ -19,20 +19,8 @@ type Object struct {
 // reservedHost is the offset of a reservation's address in the prefix.
 const reservedHost = 10
 
-// Settings returns the settings that the object can have in a storage.
-func (o Object) Settings(storage Storage) []Setting {
-	settings := []Setting{DNSServer, BootFile}
-	if !storage.HasDatabase() { // A hosts database does not store the classes of an option.
-		settings = append(settings, ClassDNSServer)
-	}
-	if o.Prefix.Addr().Is4() {
-		settings = append(settings, Router)
-	}
-	if o.MAC != "" {
-		return append(settings, Hostname)
-	}
-	return append(settings, Lifetime, Pool, PoolOption)
-}
+// IsSubnet reports whether the object is a subnet instead of a reservation.
+func (o Object) IsSubnet() bool { return o.MAC == "" }
 
 // Address returns the address at an offset in the prefix.
 func (o Object) Address(offset int) string {
@@ -50,8 +38,12 @@ func (o Object) Text(s Setting, value int) string {
 		return fmt.Sprintf("tftp://boot.example.com/%d.efi", value)
 	case Hostname:
 		return fmt.Sprint("host", value)
+	case ClientClass:
+		return fmt.Sprint("class", value)
 	case Lifetime:
-		return fmt.Sprint(5000 + 1000*value)
+		return fmt.Sprint(lifetime(value))
+	case SharedNetwork:
+		return []string{HandMade: "", "floor2", "floor3"}[value]
 	case Router:
 		return o.Address(value)
 	case DNSServer:
@@ -60,45 +52,59 @@ func (o Object) Text(s Setting, value int) string {
 		return o.Address(55 + value)
 	case PoolOption:
 		return o.Address(60 + value)
+	case ClassPoolOption:
+		return o.Address(65 + value)
 	default:
 		return o.Address(poolStart(value))
 	}
 }
 
+// inheritedLifetime is Kea's default, which a subnet has without a lifetime of its own.
+const inheritedLifetime = "7200"
+
+func lifetime(value int) int { return 5000 + 1000*value }
+
 const poolSize = 20
 
-// poolStart returns the offset of a pool. The second pool overlaps the first, and the third does not.
+// movedPool is the only pool that does not overlap the hand-made pool.
+const movedPool = MaxValue
+
+// poolStart returns the offset of a pool.
 func poolStart(value int) int { return []int{0, 100, 110, 200}[value] }
 
 // OptionName returns the name of a setting's option, or "" if the setting is no option.
 func (o Object) OptionName(s Setting) string {
-	if s == ClassDNSServer {
-		s = DNSServer
-	}
+	s = s.general()
 	if o.Prefix.Addr().Is4() {
 		return map[Setting]string{Router: "routers", DNSServer: "domain-name-servers", PoolOption: "ntp-servers"}[s]
 	}
 	return map[Setting]string{DNSServer: "dns-servers", BootFile: "bootfile-url", PoolOption: "sntp-servers"}[s]
 }
 
+// VendorClass is the vendor class of the clients that get the options for a client class.
+const VendorClass = "lab"
+
 // names are the names of the members in Kea or in a spec.
 type names struct{ options, classes, bootFile string }
 
+// options returns the options among some settings.
+func (o Object) options(v Values, n names, settings ...Setting) (out []jsonObject) {
+	for _, s := range settings {
+		if v[s] == Unset || o.OptionName(s) == "" {
+			continue
+		}
+		option := jsonObject{"name": o.OptionName(s), "data": o.Text(s, v[s])}
+		if s.IsForClass() {
+			option[n.classes] = []string{"VENDOR_CLASS_" + VendorClass}
+		}
+		out = append(out, option)
+	}
+	return out
+}
+
 func (o Object) encode(v Values, n names) jsonObject {
 	out := jsonObject{}
-	option := func(s Setting) jsonObject { return jsonObject{"name": o.OptionName(s), "data": o.Text(s, v[s])} }
-	var options []jsonObject
-	for _, s := range []Setting{Router, DNSServer, BootFile} {
-		if v[s] != Unset && o.OptionName(s) != "" {
-			options = append(options, option(s))
-		}
-	}
-	if v[ClassDNSServer] != Unset {
-		forClass := option(ClassDNSServer)
-		forClass[n.classes] = []string{"VENDOR_CLASS_lab"}
-		options = append(options, forClass)
-	}
-	if options != nil {
+	if options := o.options(v, n, Router, DNSServer, BootFile, ClassDNSServer); options != nil {
 		out[n.options] = options
 	}
 	if v[BootFile] != Unset && o.OptionName(BootFile) == "" {
@@ -107,24 +113,27 @@ func (o Object) encode(v Values, n names) jsonObject {
 	if v[Hostname] != Unset {
 		out["hostname"] = o.Text(Hostname, v[Hostname])
 	}
+	if v[ClientClass] != Unset {
+		out[n.classes] = []string{o.Text(ClientClass, v[ClientClass])}
+	}
 	if v[Pool] != Unset {
 		pool := jsonObject{"pool": o.Text(Pool, v[Pool]) + " - " + o.Address(poolStart(v[Pool])+poolSize-1)}
-		if v[PoolOption] != Unset {
-			pool[n.options] = []jsonObject{option(PoolOption)}
+		if options := o.options(v, n, PoolOption, ClassPoolOption); options != nil {
+			pool[n.options] = options
 		}
 		out["pools"] = []jsonObject{pool}
 	}
 	return out
 }
 
-// InKea returns the object in the format of Kea's configuration file, without a subnet's ID.
+// InKea returns the object in the format of Kea's configuration file, without a subnet's ID and shared network.
 func (o Object) InKea(v Values) map[string]any {
 	out := o.encode(v, names{options: "option-data", classes: "client-classes", bootFile: "boot-file-name"})
 	if v[Lifetime] != Unset {
-		out["valid-lifetime"] = 5000 + 1000*v[Lifetime]
+		out["valid-lifetime"] = lifetime(v[Lifetime])
 	}
 	switch {
-	case o.MAC == "":
+	case o.IsSubnet():
 		out["subnet"] = o.Prefix.String()
 		return out
 	case o.Prefix.Addr().Is4():
@@ -136,18 +145,21 @@ func (o Object) InKea(v Values) map[string]any {
 	return out
 }
 
-// ForProvider returns spec.forProvider after a step that is no restart.
+// ForProvider returns spec.forProvider after a step that changes the spec.
 func (o Object) ForProvider(step Step) map[string]any {
 	out := o.encode(step.Spec, names{options: "optionData", classes: "clientClasses", bootFile: "bootFileName"})
 	out["subnet"] = o.Prefix.String()
 	if step.Spec[Lifetime] != Unset {
 		out["validLifetime"] = o.Text(Lifetime, step.Spec[Lifetime]) + "s"
 	}
+	if step.Spec[SharedNetwork] != Unset {
+		out["sharedNetworkName"] = o.Text(SharedNetwork, step.Spec[SharedNetwork])
+	}
 	if step.Action == MisspellOption {
 		options, _ := out["optionData"].([]jsonObject)
 		out["optionData"] = append(options, jsonObject{"name": "dns-server", "data": o.Address(53)})
 	}
-	if o.MAC == "" {
+	if o.IsSubnet() {
 		if step.Action == BreakAddress {
 			pools, _ := out["pools"].([]jsonObject)
 			out["pools"] = append(pools, jsonObject{"pool": o.Address(30) + " - " + o.Address(20)})
@@ -170,14 +182,24 @@ func (o Object) ForProvider(step Step) map[string]any {
 // TakenHost is the offset of an address that Kea must reserve for another machine.
 const TakenHost = 90
 
-// Parse returns the number of a setting's value, or Unset for any other text.
+// Unknown is the number of a value that no history has. It differs from every prediction.
+const Unknown = -1
+
+// Parse returns the number of a setting's value.
 func (o Object) Parse(s Setting, text string) int {
 	for value := HandMade; value <= MaxValue; value++ {
 		if text == o.Text(s, value) {
 			return value
 		}
 	}
-	return Unset
+	unset := ""
+	if s == Lifetime {
+		unset = inheritedLifetime
+	}
+	if text == unset {
+		return Unset
+	}
+	return Unknown
 }
 
 // IsInPool reports whether an address is in the pool with a number.

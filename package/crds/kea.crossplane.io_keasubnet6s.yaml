@@ -677,7 +677,7 @@ spec:
                       OtherSettings is a JSON object, in Kea's format, with the subnet's settings that the other
                       fields cannot represent, such as pd-pools and interface-id. The limit is 64 KiB for the
                       subnet and its pools together. A setting that does not fit is omitted and cannot be restored
-                      from the status.
+                      from the status. The user-context includes the hand-made values that edits have replaced.
                     type: string
                   overlappingSubnets:
                     description: |-

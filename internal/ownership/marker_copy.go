@@ -56,6 +56,16 @@ func (f HandMadeForms) ObservingMarker(server string, kept KeptValues) HandMadeF
 	return out.with(server, form)
 }
 
+// Managed returns the fields that the last applied spec has managed on any server. They are known only while the spec is
+// blocked.
+func (f HandMadeForms) Managed() (fields []string) {
+	for _, form := range f {
+		fields = append(fields, form.Managed...)
+	}
+	slices.Sort(fields)
+	return slices.Compact(fields)
+}
+
 // Blocking returns the forms with the fields that a marker lists, for as long as the spec is blocked.
 func (f HandMadeForms) Blocking(server string, managed []string) HandMadeForms {
 	form := f[server]

@@ -230,17 +230,8 @@ func (s revertSite) run(before, step model.Step) {
 	case model.RestartBoth:
 		s.provider.end()
 		s.restartAvailableServers(step)
-	case model.BeginOutage:
-		s.keas[step.Server].Fail(keatest.Fault{Kind: keatest.Refuse})
-		if step.Servers[step.Server].Outage == model.TakenOver {
-			s.setHAState(1-step.Server, partnerDown)
-		}
-	case model.EndOutage:
-		if before.Servers[step.Server].Outage.IsStopped() {
-			s.keas[step.Server].Restart()
-		}
-		s.keas[step.Server].ClearFaults()
-		s.setHAState(1-step.Server, hotStandby)
+	case model.BeginOutage, model.EndOutage, model.SwapOutage:
+		s.setOutages(before, step)
 	default:
 		s.edit("a", func(mg resource.Managed) {
 			forProvider := func(r lifecycle.Resource) reflect.Value {
@@ -248,6 +239,24 @@ func (s revertSite) run(before, step model.Step) {
 			}
 			forProvider(mg.(lifecycle.Resource)).Set(forProvider(s.newResource(step)))
 		})
+	}
+}
+
+func (s revertSite) setOutages(before, step model.Step) {
+	for i, server := range step.Servers {
+		if server.Outage != model.NoOutage {
+			s.keas[i].Fail(keatest.Fault{Kind: keatest.Refuse})
+			continue
+		}
+		if before.Servers[i].Outage.IsStopped() {
+			s.keas[i].Restart()
+		}
+		s.keas[i].ClearFaults()
+		if step.Servers[1-i].Outage == model.TakenOver {
+			s.setHAState(i, partnerDown)
+		} else {
+			s.setHAState(i, hotStandby)
+		}
 	}
 }
 

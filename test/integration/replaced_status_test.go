@@ -87,16 +87,18 @@ func TestReplacedValuesStayPrivate(t *testing.T) {
 	}
 
 	tenant := testNetwork{&daemon{fixture: shared.newFixture(t, n.kea)}, n.id}
-	n.updateAccess(n.newAccessEntry(n.prefix()), tenant.newAccessEntry(n.prefix()))
-	observer := named(tenant.newNetworkSubnet("observer"))
-	observer.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve})
-	rival := named(tenant.newNetworkSubnet("rival"))
-	for r, want := range map[lifecycle.Resource]condition{observer: isReady, rival: isNotReady(v1alpha1.ReasonOwnedByAnother, "")} {
+	readStatus := func(name string, action xpv2.ManagementAction, want condition) {
+		r := named(tenant.newNetworkSubnet(name))
+		r.SetManagementPolicies(xpv2.ManagementPolicies{action})
 		r.SetProviderConfigReference(subnet.GetProviderConfigReference())
 		tenant.createResource(r, want)
-		outputs["the status of "+r.GetName()] = tenant.getFieldJSON(v1alpha1.KeaSubnetKind, r.GetName(), "status")
+		outputs["the status of "+name] = tenant.getFieldJSON(v1alpha1.KeaSubnetKind, r.GetName(), "status")
 		tenant.deleteObjectAndWait(r)
 	}
+	readStatus("observer", xpv2.ManagementActionObserve, isReady)
+	n.updateAccess(n.newAccessEntry(n.prefix()), tenant.newAccessEntry(n.prefix()))
+	readStatus("limited-observer", xpv2.ManagementActionObserve, isReady)
+	readStatus("limited-rival", xpv2.ManagementActionAll, isNotReady(v1alpha1.ReasonOwnedByAnother, ""))
 
 	for where, text := range outputs {
 		if strings.Contains(text, secret) {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -119,12 +120,11 @@ func (s revertSite) setSpec(r lifecycle.Resource, step model.Step) {
 }
 
 func (s revertSite) run(r lifecycle.Resource, before, step model.Step) {
-	server := s.servers[step.Server]
 	switch step.Action {
 	case model.RestartKea:
 		s.restartAvailableServers(step)
 	case model.RestartServer:
-		server.kea.Restart(s.t)
+		s.servers[step.Server].kea.Restart(s.t)
 	case model.RestartProvider:
 		s.cluster.provider.stop()
 		s.cluster.startProvider()
@@ -132,16 +132,8 @@ func (s revertSite) run(r lifecycle.Resource, before, step model.Step) {
 		s.cluster.provider.stop()
 		s.restartAvailableServers(step)
 		s.cluster.startProvider()
-	case model.BeginOutage:
-		server.proxy.cut.Store(true)
-		if step.Servers[step.Server].Outage.IsStopped() {
-			server.kea.Stop()
-		}
-	case model.EndOutage:
-		if before.Servers[step.Server].Outage.IsStopped() {
-			server.kea.Start(s.t)
-		}
-		server.proxy.cut.Store(false)
+	case model.BeginOutage, model.EndOutage, model.SwapOutage:
+		s.setOutages(before, step)
 	default:
 		s.updateObject(r, func(r lifecycle.Resource) { s.setSpec(r, step) })
 		return
@@ -149,6 +141,21 @@ func (s revertSite) run(r lifecycle.Resource, before, step model.Step) {
 	s.awaitHAStates(step)
 	s.awaitAvailableServers(step)
 	s.awaitSnapshots(2)
+}
+
+func (s revertSite) setOutages(before, step model.Step) {
+	if away, outage := step.Outage(); outage != model.NoOutage {
+		s.servers[away].proxy.cut.Store(true)
+		if outage.IsStopped() {
+			s.servers[away].kea.Stop()
+		}
+	}
+	if returning, outage := before.Outage(); outage != model.NoOutage {
+		if outage.IsStopped() {
+			s.servers[returning].kea.Start(s.t)
+		}
+		s.servers[returning].proxy.cut.Store(false)
+	}
 }
 
 func (s revertSite) restartAvailableServers(step model.Step) {
@@ -178,16 +185,18 @@ func (s revertSite) awaitHAStates(step model.Step) {
 
 // awaitAvailableServers waits until the provider has noticed the beginning or the end of an outage.
 func (s revertSite) awaitAvailableServers(step model.Step) {
-	want := len(s.servers)
-	if _, outage := step.Outage(); outage != model.NoOutage {
-		want--
+	var want []string
+	for i, server := range step.Servers {
+		if server.Outage == model.NoOutage {
+			want = append(want, fmt.Sprint("kea", i+1))
+		}
 	}
-	testenv.Eventually(s.t, fmt.Sprint(want, " available servers"), func(ctx context.Context) error {
+	testenv.Eventually(s.t, fmt.Sprint("the available servers ", want), func(ctx context.Context) error {
 		_, up, err := s.tryCountSnapshots(ctx)
 		if err != nil {
 			return err
 		}
-		return errorIf(len(up) != want, fmt.Sprint("the available servers are ", up))
+		return errorIf(!slices.Equal(up, want), fmt.Sprint("they are ", up))
 	})
 }
 

@@ -92,18 +92,31 @@ func (b *Builder) BeginOutage(server int, outage Outage) {
 
 // EndOutage ends the outage, if there is one.
 func (b *Builder) EndOutage() {
-	away, outage := b.last().Outage()
-	if outage == NoOutage {
-		return
+	if _, outage := b.last().Outage(); outage != NoOutage {
+		b.add(b.stepAfterOutage(EndOutage))
 	}
+}
+
+// SwapOutage ends the outage, if there is one. The other server fails at the same time, and is taken over.
+func (b *Builder) SwapOutage() {
+	if _, outage := b.last().Outage(); outage != NoOutage {
+		step := b.stepAfterOutage(SwapOutage)
+		step.Servers[1-step.Server].Outage = TakenOver
+		b.add(step)
+	}
+}
+
+// stepAfterOutage returns a step in which the server with the outage has returned.
+func (b *Builder) stepAfterOutage(action Action) Step {
+	away, outage := b.last().Outage()
 	if b.last().IsRefused && b.hasMissedEdit && b.setup.returnsOutdated(outage) {
 		b.Revert() // Exception: the server gets the edits that it has missed only with an accepted spec.
 	}
 	b.hasMissedEdit = false
-	step := b.nextStep(EndOutage)
+	step := b.nextStep(action)
 	step.Server = away
 	step.Servers[away].Outage = NoOutage
-	b.add(step)
+	return step
 }
 
 func (b *Builder) last() Step {

@@ -79,7 +79,7 @@ func drawChange(t *rapid.T, edits *rapid.Generator[edit]) move {
 func incidents(layout Layout) *rapid.Generator[[]move] {
 	actions := []Action{RestartKea, RestartBoth, RestartProvider}
 	if layout != OneServer {
-		actions = append([]Action{BeginOutage, EndOutage, RestartServer}, actions...)
+		actions = append([]Action{BeginOutage, EndOutage, RestartServer, SwapOutage}, actions...)
 	}
 	incident := rapid.Custom(func(t *rapid.T) move {
 		action := rapid.SampledFrom(actions).Draw(t, "incident")
@@ -90,6 +90,8 @@ func incidents(layout Layout) *rapid.Generator[[]move] {
 			return func(b *Builder) { b.BeginOutage(server, outage) }
 		case EndOutage:
 			return (*Builder).EndOutage
+		case SwapOutage:
+			return (*Builder).SwapOutage
 		case RestartServer:
 			return func(b *Builder) { b.RestartServer(server) }
 		default:

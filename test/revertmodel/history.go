@@ -29,12 +29,14 @@ const (
 	RestartBoth     Action = "restart Kea and the provider"
 	BeginOutage     Action = "begin an outage"
 	EndOutage       Action = "end the outage"
+	// SwapOutage is an EndOutage during which the other server fails, so that the provider never sees both servers.
+	SwapOutage Action = "swap the outage"
 )
 
 // A Step is an action with its result.
 type Step struct {
 	Action Action
-	// Server is the index of the server that RestartServer, BeginOutage or EndOutage concerns.
+	// Server is the index of the server that restarts, fails or returns.
 	Server int
 	// Spec is the spec after the step, apart from the mistake of a refused edit.
 	Spec Values
@@ -81,7 +83,7 @@ func (h History) String() string {
 // String describes the action.
 func (s Step) String() string {
 	switch s.Action {
-	case RestartKea, RestartProvider, RestartBoth, EndOutage:
+	case RestartKea, RestartProvider, RestartBoth, EndOutage, SwapOutage:
 		return string(s.Action)
 	case RestartServer:
 		return fmt.Sprint("restart kea", s.Server+1)

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apifaults
+
+import (
+	"testing"
+
+	model "github.com/vitistack/provider-kea/test/revertmodel"
+)
+
+// TestRevertSequences plays histories that only a long run of TestRevertModel finds. All settings are hand-made.
+func TestRevertSequences(t *testing.T) {
+	type spec = model.Values
+	const handMade, edited = model.HandMade, model.HandMade + 1
+	const standby = 1
+	repeating := spec{model.DNSServer: handMade, model.BootFile: edited}
+	for name, tc := range map[string]struct {
+		kind    *kind
+		storage model.Storage
+		layout  model.Layout
+		steps   func(*model.Builder)
+	}{
+		"PoolOptionReplacedAtAdoption": {&subnets, model.File, model.OneServer, func(b *model.Builder) {
+			b.Adopt(spec{model.Pool: handMade, model.PoolOption: edited})
+			b.Restart(model.RestartKea)
+			b.Edit(spec{model.Pool: handMade})
+		}},
+		"PoolOptionBesideRemovedClassOption": {&subnets, model.File, model.OneServer, func(b *model.Builder) {
+			b.Adopt(spec{model.Pool: handMade, model.ClassPoolOption: handMade})
+			b.Edit(spec{model.Pool: handMade, model.PoolOption: handMade})
+			b.Restart(model.RestartKea)
+			b.Revert()
+		}},
+		"PoolOverrideLimitedToClass": {&subnets, model.File, model.OneServer, func(b *model.Builder) {
+			b.Adopt(spec{model.Pool: handMade})
+			b.Edit(spec{model.Pool: handMade, model.PoolOption: edited})
+			b.Edit(spec{model.Pool: handMade, model.ClassPoolOption: edited})
+			b.Revert()
+		}},
+		"StandbyReturnsToRefusedSpec": {&subnets, model.File, model.HotStandby, func(b *model.Builder) {
+			b.Adopt(spec{model.Router: edited})
+			b.BeginOutage(standby, model.Down)
+			b.Refuse(model.MisspellOption, spec{})
+			b.EndOutage()
+		}},
+		"WaitingRemovalReachesOnlyTheStandby": {&subnets, model.File, model.HotStandby, func(b *model.Builder) {
+			b.Adopt(spec{model.Router: handMade})
+			b.BeginOutage(standby, model.Down)
+			b.Edit(spec{})
+			b.SwapOutage()
+			b.RestartServer(standby)
+			b.EndOutage()
+		}},
+		"RemovalWhileStandbyHasOlderRecords": {&subnets, model.File, model.HotStandby, func(b *model.Builder) {
+			b.Adopt(spec{})
+			b.Edit(repeating)
+			b.BeginOutage(standby, model.TakenOver)
+			b.Revert()
+			b.Edit(spec{model.DNSServer: handMade})
+			b.Edit(spec{})
+			b.EndOutage()
+		}},
+		"StandbyMissesChangeOfRepeatedValue": {&subnets, model.File, model.HotStandby, func(b *model.Builder) {
+			b.Adopt(spec{})
+			b.BeginOutage(standby, model.TakenOver)
+			b.Edit(repeating)
+			b.Edit(spec{model.DNSServer: edited})
+			b.EndOutage()
+			b.Edit(spec{})
+		}},
+		"DatabaseMissesRepeatedValue": {&reservations, model.Database, model.HotStandby, func(b *model.Builder) {
+			b.Adopt(spec{})
+			b.BeginOutage(standby, model.Unreachable)
+			b.Edit(repeating)
+			b.Edit(spec{model.DNSServer: handMade})
+			b.EndOutage()
+			b.Edit(spec{})
+		}},
+		"RepeatedValueAfterRefusalAndRestart": {&reservations, model.File, model.OneServer, func(b *model.Builder) {
+			b.Adopt(spec{})
+			b.Refuse(model.BreakAddress, spec{})
+			b.Restart(model.RestartKea)
+			b.Edit(repeating)
+			b.Revert()
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			setup := model.Setup{Object: objectOf(tc.kind), Storage: tc.storage, Layout: tc.layout}
+			b := model.NewBuilder(setup, setup.AllHandMade())
+			tc.steps(b)
+			if err := playHistory(t, tc.kind, setup, b.History); err != nil {
+				t.Errorf("%v\n%v", err, b.History)
+			}
+		})
+	}
+}

@@ -44,7 +44,9 @@ var Scripts = []Script{{
 	steps: func(b *Builder) {
 		b.Adopt(Values{})
 		b.Edit(Values{DNSServer: HandMade, BootFile: 2})
+		b.BeginOutage(standby, Unreachable)
 		b.RestartServer(primary)
+		b.EndOutage()
 		b.RestartServer(standby)
 		b.Revert()
 	},

@@ -5,7 +5,7 @@
 // simulated. testdata/faults.md lists the cases. A simple loop replaces the work queue, so
 // watches, stale caches and a frozen leader are left to the integration tests.
 //
-// TestRevertModel uses the same fixture without faults.
+// The tests of reverts use the same fixture without faults.
 //
 // To add a kind, describe it with a kind value and add that value to kinds.
 package apifaults

@@ -112,7 +112,9 @@ func restoresAfterRestart(history model.History) bool {
 		if hasRestarted && step.Spec[model.DNSServer] == model.Unset && value == model.HandMade {
 			return true
 		}
-		hasRestarted = hasRestarted || value > model.HandMade && slices.Contains(restarts, step.Action)
+		if value > model.HandMade && slices.Contains(restarts, step.Action) {
+			hasRestarted = true
+		}
 	}
 	return false
 }

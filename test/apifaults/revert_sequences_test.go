@@ -76,6 +76,16 @@ func TestRevertSequences(t *testing.T) {
 			b.EndOutage()
 			b.Edit(spec{})
 		}},
+		"EmptyStandbyReturnsToRefusedSpec": {&reservations, model.Memory, model.HotStandby, func(b *model.Builder) {
+			b.Adopt(spec{})
+			b.Edit(spec{model.DNSServer: edited})
+			b.Refuse(model.BreakAddress, spec{})
+			b.BeginOutage(standby, model.TakenOver)
+			b.Restart(model.RestartProvider)
+			b.SwapOutage()
+			b.Edit(spec{})
+			b.EndOutage()
+		}},
 		"RepeatedValueAfterRefusalAndRestart": {&reservations, model.File, model.OneServer, func(b *model.Builder) {
 			b.Adopt(spec{})
 			b.Refuse(model.BreakAddress, spec{})

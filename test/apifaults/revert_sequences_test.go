@@ -51,6 +51,14 @@ func TestRevertSequences(t *testing.T) {
 			b.RestartServer(standby)
 			b.EndOutage()
 		}},
+		"WaitingEditReachesOnlyTheStandby": {&subnets, model.File, model.HotStandby, func(b *model.Builder) {
+			b.Adopt(spec{model.BootFile: handMade})
+			b.BeginOutage(standby, model.Down)
+			b.Edit(repeating)
+			b.SwapOutage()
+			b.EndOutage()
+			b.Revert()
+		}},
 		"RemovalWhileStandbyHasOlderRecords": {&subnets, model.File, model.HotStandby, func(b *model.Builder) {
 			b.Adopt(spec{})
 			b.Edit(repeating)

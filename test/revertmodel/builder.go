@@ -99,11 +99,18 @@ func (b *Builder) EndOutage() {
 
 // SwapOutage ends the outage, if there is one. The other server fails at the same time, and is taken over.
 func (b *Builder) SwapOutage() {
-	if _, outage := b.last().Outage(); outage != NoOutage {
-		step := b.stepAfterOutage(SwapOutage)
-		step.Servers[1-step.Server].Outage = TakenOver
-		b.add(step)
+	last := b.last()
+	_, outage := last.Outage()
+	if outage == NoOutage {
+		return
 	}
+	managesNothing := b.model.spec == Values{SharedNetwork: b.model.spec[SharedNetwork]}
+	if last.Waits && managesNothing && !b.setup.returnsOutdated(outage) {
+		return // Exception: without a record of managed fields, the provider first sees the edit beside the file's subnet.
+	}
+	step := b.stepAfterOutage(SwapOutage)
+	step.Servers[1-step.Server].Outage = TakenOver
+	b.add(step)
 }
 
 // stepAfterOutage returns a step in which the server with the outage has returned.

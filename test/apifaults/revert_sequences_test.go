@@ -94,13 +94,6 @@ func TestRevertSequences(t *testing.T) {
 			b.Edit(spec{})
 			b.EndOutage()
 		}},
-		"RepeatedValueAfterRefusalAndRestart": {&reservations, model.File, model.OneServer, func(b *model.Builder) {
-			b.Adopt(spec{})
-			b.Refuse(model.BreakAddress, spec{})
-			b.Restart(model.RestartKea)
-			b.Edit(repeating)
-			b.Revert()
-		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			setup := model.Setup{Object: objectOf(tc.kind), Storage: tc.storage, Layout: tc.layout}

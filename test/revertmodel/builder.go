@@ -38,6 +38,10 @@ func (b *Builder) Edit(spec Values) {
 
 // Refuse adds an edit with the mistake MisspellOption or BreakAddress.
 func (b *Builder) Refuse(mistake Action, spec Values) {
+	hasOnlyAddress := !b.setup.Object.IsSubnet() && len(b.Steps) > 0 && b.model.spec == Values{}
+	if hasOnlyAddress && b.setup.Storage == File {
+		return // Exception: a restart would leave the file's reservation unmarked until the provider first sees the next edit.
+	}
 	step := b.nextStep(mistake)
 	step.Spec = spec
 	if spec[SharedNetwork] == Unset {

@@ -13,10 +13,12 @@ import (
 // MissingDefaultRoute explains that classless static routes keep clients from using their routers, or returns "".
 func MissingDefaultRoute(routes kea.Routing, routers []netip.Addr) string {
 	incomplete := routes.WithoutDefaultRoute()
+	routers = slices.DeleteFunc(slices.Clone(routers), netip.Addr.IsUnspecified)
 	if len(incomplete) == 0 || len(routers) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s has no default route, and clients that get this option ignore the option routers: add the route 0.0.0.0/0 - %s",
+	return fmt.Sprintf("%s has no default route, and clients that get this option ignore the option routers: "+
+		"add the route 0.0.0.0/0 - %s, or set the option routers to 0.0.0.0 if the interface needs no default route",
 		kea.OptionName(incomplete[0]), routers[0])
 }
 

@@ -181,6 +181,16 @@ var harmCases = map[string]harmCase{
 		warning: "router 10.64.30.1 is outside",
 	},
 	"UnspecifiedRouter": {spec: kea.SubnetConfig{OptionData: routers("0.0.0.0")}},
+	"NoGateway": {
+		spec:   kea.SubnetConfig{OptionData: slices.Concat(routers("0.0.0.0"), routes("10.64.3.0/24 - 0.0.0.0"))},
+		global: kea.Parent{Routing: routers("10.64.3.1")},
+	},
+	"NoGatewayInPool": {
+		spec: kea.SubnetConfig{
+			Pools:      poolBetween(100, 109, slices.Concat(routers("0.0.0.0"), routes("10.64.3.0/24 - 0.0.0.0"))...),
+			OptionData: routers("10.64.3.1"),
+		},
+	},
 	"HostAsBroadcastAddress": {
 		spec:    kea.SubnetConfig{OptionData: broadcast("10.64.3.127")},
 		refusal: "set the option to 10.64.3.255",

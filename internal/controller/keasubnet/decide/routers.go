@@ -106,6 +106,7 @@ func routersOnlyInPools(f form) []Warning {
 // missingDefaultRoutes reports classless static routes that keep clients from using the router. Inherited routes may be
 // intended, and so may an inherited router outside the prefix, which is meant for other subnets.
 func missingDefaultRoutes(f form) (out []Warning) {
+	f.Pools = slices.DeleteFunc(slices.Clone(f.Pools), needsNoDefaultRoute)
 	own := kea.RoutingOf(f.OptionData)
 	inPools := f.poolRouting()
 	forAll := f.subnetRouting().WithoutClasses()
@@ -128,4 +129,9 @@ func missingDefaultRoutes(f form) (out []Warning) {
 		report("", slices.Concat(own, all), all.Routers(), Warning{harm: harm{kind: dropsDefaultRoute}, mayBeIntended: true})
 	}
 	return out
+}
+
+// needsNoDefaultRoute reports whether a pool overrides the subnet's router with 0.0.0.0.
+func needsNoDefaultRoute(p kea.PoolConfig) bool {
+	return slices.Equal(kea.RoutingOf(p.OptionData).Routers(), []netip.Addr{netip.IPv4Unspecified()})
 }

@@ -36,9 +36,11 @@ type Object struct {
 	// Subnet is the object itself or its subnet, as the spec names it. SubnetID is the ID in Kea.
 	Subnet   kea.SubnetRef
 	SubnetID uint32
-	// Device and Addresses are set only for a reservation.
+	// Device, Addresses and Reserved are set only for a reservation. Addresses can be requested or leased addresses,
+	// whereas Reserved contains only the addresses that the status reports from Kea.
 	Device    kea.Identifier
 	Addresses []netip.Addr
+	Reserved  []netip.Addr
 	// Options are the options in the spec, including those of pools. They must not be modified.
 	Options []v1alpha1.OptionData
 }

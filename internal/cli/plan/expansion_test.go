@@ -3,9 +3,11 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -76,6 +78,38 @@ func TestExpandSharedMAC(t *testing.T) {
 
 // TestExpandRemovedInterface plans a machine that has lost one of its two network cards.
 func TestExpandRemovedInterface(t *testing.T) {
+	const address = "10.20.0.12"
+	for name, tc := range map[string]struct {
+		change   func(*v1alpha1.KeaReservation)
+		released []string
+	}{
+		"Reserved": {
+			change:   func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.IPAddress = address },
+			released: []string{"ip-address: " + address},
+		},
+		"Requested": {change: func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = address }},
+		"Leased":    {change: func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.Lease = &v1alpha1.Lease{IPAddress: address} }},
+		"KeptInKea": {change: func(r *v1alpha1.KeaReservation) {
+			r.Status.AtProvider.IPAddress = address
+			r.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			want := slices.Concat(
+				[]string{expandtest.MAC2 + " in 10.20.0.0/24"},
+				tc.released,
+				[]string{"the NetworkConfiguration no longer needs this KeaReservation"},
+			)
+			if diff := cmp.Diff(want, planRemovedInterface(t, tc.change)); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// planRemovedInterface returns the details of the deletions in the plan. change modifies the removed card's KeaReservation.
+func planRemovedInterface(t *testing.T, change func(*v1alpha1.KeaReservation)) (details []string) {
+	t.Helper()
 	machine := expandtest.Machine("vm", []string{expandtest.MAC1})
 	network := new(expandtest.Network("net", "10.20.0.0/24", 0))
 	removed := kea.HWAddress(expandtest.MAC2)
@@ -85,21 +119,17 @@ func TestExpandRemovedInterface(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stored.(*v1alpha1.KeaReservation).Spec.ForProvider.IPAddress = "10.20.0.12"
+	change(stored.(*v1alpha1.KeaReservation))
 	cluster := &Cluster{Stored: map[manifest.Key]lifecycle.Resource{manifest.KeyOf(stored): stored}}
 	stack := &VitiStack{machines: []*vitistack.NetworkConfiguration{machine}, networks: []*vitistack.NetworkNamespace{network}}
 	e := newExpansion(Options{Kinds: controller.Kinds, Config: connection.DefaultRef, Cluster: cluster}, stack)
 	if err := e.expand(composition.Policy{DefaultConfig: connection.DefaultRef}); err != nil {
 		t.Fatal(err)
 	}
-	var got []string
 	for _, it := range e.sortedItems() {
 		if it.entry.Action == Delete {
-			got = append(got, (&Report{}).details(it.entry)...)
+			details = append(details, (&Report{}).details(it.entry)...)
 		}
 	}
-	want := []string{expandtest.MAC2 + " in 10.20.0.0/24", "ip-address: 10.20.0.12", "the NetworkConfiguration no longer needs this KeaReservation"}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("-want, +got:\n%s", diff)
-	}
+	return details
 }

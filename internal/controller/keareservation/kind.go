@@ -154,6 +154,7 @@ func (*kind) Describe(r lifecycle.Resource) lifecycle.Object {
 		Subnet:   mg.Subnet,
 		SubnetID: convert.SubnetID(mg.Status.SubnetID),
 		Device:   mg.Device,
+		Reserved: mg.Status.Addresses,
 		Options:  mg.settings.OptionData,
 	}
 	switch {

@@ -63,6 +63,35 @@ func TestReplacedValuesInDatabases(t *testing.T) {
 	}
 }
 
+// TestReplacedValuesBeyondMariaDB replaces more hand-made values than Kea can store in MariaDB.
+func TestReplacedValuesBeyondMariaDB(t *testing.T) {
+	t.Parallel()
+	var handMade, overrides []jsonObject
+	for code := 224; code < 239; code++ {
+		handMade = append(handMade, jsonObject{"code": code, "data": strings.Repeat("AB", 250), "csv-format": false})
+		overrides = append(overrides, jsonObject{"code": code, "data": "00", "csvFormat": false})
+	}
+	n := shared.newTestNetwork(t, kea.DHCPv4, func(n testNetwork, o *testenv.KeaOptions) {
+		host := n.newHandMadeHost(reservedMachine, 10)
+		host["option-data"] = handMade
+		o.Subnets = []testenv.Subnet{n.newFileSubnet(host)}
+		o.MariaDB = testenv.StartMariaDB(t)
+	})
+	n.connectToKea(n.kea, "", "")
+	vm := n.createResource(named(n.newMachineReservation("vm", reservedMachine, n.addressField(10))), isReady, isSynced)
+	getHost := func() string {
+		host, err := n.getHostJSON(t.Context(), inDatabase, n.mac(reservedMachine))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return host
+	}
+	before := getHost()
+
+	n.awaitConditions(n.updateFields(vm, jsonObject{"optionData": overrides}), isNotReady(v1alpha1.ReasonRefused, "the previous reservation was restored"))
+	expectEqual(t, "the host after the refusal", getHost(), before)
+}
+
 // TestOverrideLimitedToClass limits an override to a client class, which leaves the marker's name for the option as it is.
 func TestOverrideLimitedToClass(t *testing.T) {
 	t.Parallel()

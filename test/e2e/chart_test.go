@@ -78,13 +78,31 @@ func reservationInChart(t *testing.T, w *world) {
 	w.awaitNotReservedInKea(t, mac)
 }
 
+// upgradeAsDocumented runs the command of docs/upgrade.md for a release. Only the pod's image may change.
+func (h helm) upgradeAsDocumented(t *testing.T, w *world, release, namespace string) {
+	t.Helper()
+	getSettings := func() string {
+		const settings = `--output=jsonpath={range .items[*]}{.metadata.name} {.data} {.spec.template.spec}{"\n"}{end}`
+		return kubectl(t, "get", "deployments,secrets", "--namespace="+namespace, "--selector=owner!=helm", settings)
+	}
+	want := strings.ReplaceAll(getSettings(), ":"+previousBuild, ":"+thisBuild)
+	args := w.documentedHelm(t, "upgrade", "--wait")
+	args[1] = release
+	args[slices.Index(args, "--namespace")+1] = namespace
+	h.run(t, args...)
+	if diff := cmp.Diff(want, getSettings()); diff != "" {
+		t.Errorf("the pod and the Secrets after the documented upgrade: -want, +got:\n%s", diff)
+	}
+}
+
 // chart runs the image without Crossplane. The previous steps have removed the provider's CRDs, so the
 // provider cannot tell that the cluster has Crossplane.
 func (h helm) chart(t *testing.T, w *world) {
 	const namespace = "--namespace=" + providerName
 	// Helm 3's command also works with Helm 4 in an empty cluster. The release then uses server-side apply.
-	h.run(t, w.installCommand(t, helm3)...)
+	h.run(t, w.installCommand(t, helm3, "--set=image.tag="+previousBuild)...)
 	w.reservePlain(t)
+	h.upgradeAsDocumented(t, w, providerName, providerName)
 	const keptMAC, crd = "00:02:12:34:56:02", "crds/keareservations.kea.crossplane.io"
 	apply(t, fmt.Sprintf(`
 apiVersion: kea.crossplane.io/v1alpha1

@@ -50,9 +50,7 @@ func kustomizationDeleted(t *testing.T, w *world) {
 // chartCRDsDeleted deletes the CRDs of a release, whose pod keeps its permissions. It ends with the documented
 // uninstallation.
 func (h helm) chartCRDsDeleted(t *testing.T, w *world) {
-	install := w.installCommand(t, h)
-	upgrade := append([]string{"upgrade"}, install[1:]...)
-	h.run(t, install...)
+	h.run(t, w.installCommand(t, h)...)
 	applyFleet(t)
 	from := len(w.kea.Log())
 
@@ -60,7 +58,8 @@ func (h helm) chartCRDsDeleted(t *testing.T, w *world) {
 	w.expectNoWrites(t, from)
 
 	runCommands(t, "kubectl apply -f package/crds --server-side --force-conflicts")
-	h.run(t, upgrade...)
+	upgrade := []string{"upgrade", providerName, "--namespace=" + providerName, "--reset-then-reuse-values"}
+	h.run(t, append(upgrade, w.pushedChart()...)...)
 	applyFleet(t)
 
 	runDocumented(t, "empty")

@@ -25,6 +25,8 @@ const (
 	providerName        = "provider-kea"
 
 	thisBuild = "v0.0.1-e2e"
+	// previousBuild is the tag under which hack/released pushes the previous release.
+	previousBuild = "v0.0.0"
 )
 
 // push builds and pushes the package as for a release, and returns the manifest that installs it.

@@ -100,6 +100,7 @@ func (h helm) fromKeaOperator(t *testing.T, w *world) {
 	}
 	programs.awaitRunning(t, providerName)
 	w.awaitMachine(t, machines, name)
+	h.upgradeAsDocumented(t, w, operatorRelease, operatorNamespace)
 	checkAddresses("after the upgrade")
 	for mac, address := range addresses {
 		(&world{keaClient: secondaryClient}).awaitReservedInKea(t, mac, address)

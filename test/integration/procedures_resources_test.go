@@ -3,13 +3,16 @@
 package integration
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
@@ -173,6 +176,38 @@ func changeGeneratedOptions(s *site) {
 	if diff := cmp.Diff(want, s.awaitKeaSubnet().Spec.ForProvider.OptionData); diff != "" {
 		s.t.Errorf("the options after the command: -want, +got:\n%s", diff)
 	}
+}
+
+func removeGatewayOfCard(s *site) {
+	s.overrideRouter("keareservations/printer", s.awaitReservationOf(printer))
+}
+
+func removeGatewayOfNetwork(s *site) {
+	subnet := s.awaitKeaSubnet()
+	s.overrideRouter("keasubnets/"+subnet.Name, subnet)
+}
+
+// overrideRouter patches a resource with the manual's options, and expects the printer to get only a route to its link.
+func (s *site) overrideRouter(name string, r conditionedObject) {
+	s.t.Helper()
+	patch := s.getManualCode("subnets.md", "classless-static-route", "10.64.3.0/24", sitePrefix)
+	s.runShell("kubectl patch " + name + " --type=merge --patch='" + patch + "'")
+	testenv.Eventually(s.t, "an offer with the route", func(context.Context) error {
+		offer, err := s.relay.Offer(printer, netip.MustParsePrefix(sitePrefix).Addr(), time.Second, 121)
+		if want := []byte{24, 10, 70, 0, 0, 0, 0, 0}; err == nil && !bytes.Equal(offer.Options[121], want) {
+			err = fmt.Errorf("option 121 is %d, want %d", offer.Options[121], want)
+		}
+		return err
+	})
+	s.awaitConditions(r, isReady, isSynced)
+	expectEqual(s.t, "the warning", r.GetCondition(v1alpha1.TypeWarning).Message, "")
+}
+
+func keepReservationOfMachine(s *site) {
+	r := s.awaitReservationOf(vm1)
+	s.updateObject(r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = withoutDelete })
+	s.deleteObject(s.newNetworkConfiguration("vm1", vm1))
+	s.awaitDeletion(r)
 }
 
 func recreateNetwork(s *site) {

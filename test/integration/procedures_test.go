@@ -35,6 +35,9 @@ var newCard = siteState{printer: removed, mac: "is offered 10.70.0.2 "}
 // newDNSServer is a part of an offer with the former router.
 const newDNSServer = "[10 70 0 1] [10 0 0 54]"
 
+// noGateway is a part of an offer with the unspecified router.
+const noGateway = "[0 0 0 0]"
+
 var procedures = []procedure{
 	{
 		name:    "TakeOverAndSaveFile",
@@ -152,6 +155,20 @@ var procedures = []procedure{
 		steps:   widenNetwork,
 		changes: siteState{siteSubnet: "10.70.0.4-10.70.1.254"},
 	},
+	{
+		name:    "CardWithoutGateway",
+		page:    "subnets.md",
+		heading: "Clients without a gateway",
+		steps:   removeGatewayOfCard,
+		changes: siteState{printer: noGateway},
+	},
+	{
+		name:    "NetworkWithoutGateway",
+		page:    "subnets.md",
+		heading: "Clients without a gateway",
+		steps:   removeGatewayOfNetwork,
+		changes: siteState{siteSubnet: "classless-static-route", vm1: noGateway, vm2: noGateway, printer: noGateway, guest: noGateway},
+	},
 	{name: "UndoWidening", page: "subnets.md", heading: "Resizing the subnet", steps: undoWidening},
 	{
 		name:    "MoveMachines",
@@ -252,6 +269,7 @@ var procedures = []procedure{
 		steps:      migrateFromKeaOperator,
 		disruptive: true,
 	},
+	{name: "KeepReservationOfMachine", page: "kea-operator.md", heading: "Differences from kea-operator", steps: keepReservationOfMachine},
 	{name: "RemoveSubnetFinalizer", page: "subnets.md", heading: "Deletion", steps: removeSubnetFinalizer, disruptive: true},
 	{
 		name:       "UndoSubnetDeletionAfterRestart",

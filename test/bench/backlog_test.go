@@ -48,11 +48,7 @@ func backlog(b *testing.B, n int) *report {
 	}
 	if *operatorFlag != "" {
 		run("operator", func(w *world) []row {
-			cmd := w.startOperator(*operatorFlag, w.b.TempDir(), w.delayed(w.kea.URL))
-			defer func() {
-				_ = cmd.Process.Kill()
-				_ = cmd.Wait()
-			}()
+			w.startOperator()
 			w.createMachines(r.machines)
 			return []row{{what: "kea-operator: neighbor's wait during a mass creation", got: seconds(w.newNeighbor()())}}
 		})

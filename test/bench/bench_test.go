@@ -19,7 +19,7 @@ var (
 	sizeFlag     = flag.String("size", "1k", "how many machines, as 1k or 250")
 	runsFlag     = flag.Int("runs", 1, "how often it is measured; the table has the medians then")
 	profilesFlag = flag.String("profiles", "", "directory for the profiles of the provider and the API server in each step")
-	operatorFlag = flag.String("operator", "", "kea-operator binary for BenchmarkOperator and BenchmarkBacklog")
+	operatorFlag = flag.String("operator", "", "kea-operator binary for the parts Rates, Operator and Backlog")
 	previousFlag = flag.String("previous", "", "another provider binary that the parts Fleet, Database, Restart, Restore, Backlog and Plan measure too")
 	delayFlag    = flag.Duration("delay", 0, "network delay per Kea command; the page is not updated")
 	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md, and redraw the chart")

@@ -18,6 +18,9 @@ const (
 	offerTimeout = 30 * time.Second
 )
 
+// firstBystander is the number of the bystander's first device, which is above the numbers of any fleet.
+const firstBystander = 120_000
+
 // offers describes how long a bystander waited for its DHCPOFFERs.
 type offers struct {
 	answered, lost int
@@ -64,7 +67,7 @@ func (w *world) startBystander() (stop func() *offers) {
 		defer tick.Stop()
 		for i := 0; ctx.Err() == nil; i++ {
 			// Kea drops concurrent messages of one device.
-			clients.Go(func() { discover(operatorFirst + i%1000) })
+			clients.Go(func() { discover(firstBystander + i%1000) })
 			<-tick.C
 		}
 	})

@@ -6,15 +6,13 @@ import (
 	"context"
 	"slices"
 	"time"
-
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // bootLater measures the usual order: machines are registered first, and get their leases later. It returns the time from
 // a lease to the reservation of its address. The boots last for 30 seconds, which is kea-operator's interval of retries.
-func (w *world) bootLater(k *testenv.Kea, first int) string {
+func (w *world) bootLater(first int) string {
 	w.b.Helper()
-	client := newKeaClient(k.URL)
+	client := newKeaClient(w.kea.URL)
 	defer client.http.CloseIdleConnections()
 	w.createMachinesFrom(first, waitingMachines)
 	w.awaitAnyPhase(first, waitingMachines)

@@ -6,8 +6,6 @@ import (
 	"net/netip"
 	"regexp"
 	"time"
-
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // idleLeases is the number of lease times in which an idle program is measured. They last for ten minutes, which
@@ -30,7 +28,7 @@ func (w *world) idleProvider(n int) idleCost {
 	defer w.startRenewals(w.relay, 0, n, parsedAddressOf)()
 	w.flags = []string{w.speed.pollFlag()}
 	w.startProvider()
-	out := w.idle(w.kea)
+	out := w.idle()
 	out.commandsPerHour = w.speed.atNormalSpeed(out.commandsPerHour)
 	return out
 }
@@ -38,19 +36,19 @@ func (w *world) idleProvider(n int) idleCost {
 var receivedCommand = regexp.MustCompile(`COMMAND_RECEIVED Received command '([^']+)'`)
 
 // idle measures the running program. It counts the commands in Kea's log, which both programs have in common.
-func (w *world) idle(k *testenv.Kea) idleCost {
+func (w *world) idle() idleCost {
 	w.b.Helper()
 	w.sleep(w.speed.lease() / 2) // The program learns of the short leases.
 	period := idleLeases * w.speed.lease()
 	before := w.cost()
-	logged := len(k.Log())
+	logged := len(w.kea.Log())
 	w.sleep(period)
 	now := w.cost()
 	out := idleCost{writes: now.since(before).writes, commandsPerHour: map[string]float64{}}
 	for request := range out.writes {
 		out.writes[request] /= idleLeases
 	}
-	for _, match := range receivedCommand.FindAllStringSubmatch(k.Log()[logged:], -1) {
+	for _, match := range receivedCommand.FindAllStringSubmatch(w.kea.Log()[logged:], -1) {
 		out.commandsPerHour[match[1]] += float64(time.Hour) / float64(period)
 	}
 	return out

@@ -285,6 +285,18 @@ func TestImportFromDatabase(t *testing.T) {
 	}
 }
 
+// TestImportIntoMemory imports from a Kea with a hosts-database, while hosts.storage is Memory.
+func TestImportIntoMemory(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Postgres: createDatabase(t)})
+	fx.updateObject(fx.newConfigRef(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
+	fx.createHostFromJSON(inDatabase, macOf(1), "10.123.0.1", nil)
+	fx.createHostFromJSON(inMemory, macOf(2), "10.123.0.2", nil)
+	notes := runProgram(t, 0, "", "import", "--manage", newKubeconfigFlag(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace).stderr
+	expectContains(t, "the notes", notes, macOf(1)+" (10.123.0.1) in 10.123.0.0/24: the provider copies it from the hosts-database", "KeaReservations: 2,")
+	expectEqual(t, "whether a note names the reservation in memory", strings.Contains(notes, macOf(2)), false)
+}
+
 // TestImportDualStack follows DHCPv6 reservations through import, plan, adoption and orphans.
 func TestImportDualStack(t *testing.T) {
 	t.Parallel()

@@ -205,14 +205,11 @@ func (im *importer) importReservation(h *host) error {
 		parameters.SharedAddress = len(h.sharers) > 0
 	}
 	if owner.Resource == "" {
-		moves, err := im.checkReserved(mg, h.sharers...)
+		destination, err := im.checkReserved(mg, h.sharers...)
 		if err != nil {
 			return err
 		}
-		if moves {
-			im.Note(imports.Caution, h.String(), "the provider moves it from Kea's memory to the hosts-database once managementPolicies allows changes: "+
-				"to prevent that, set "+storageSetting[im.Set.Family()]+" to Memory")
-		}
+		im.noteMove(h, destination)
 	}
 	if len(omitted) > 0 {
 		im.NoteOmissions(h.String(), omitted)
@@ -228,6 +225,19 @@ func (im *importer) importReservation(h *host) error {
 		InMemory:     inMemory,
 	})
 	return nil
+}
+
+// noteMove warns that the provider would write a reservation to another store than the one that contains it.
+func (im *importer) noteMove(h *host, destination kea.OperationTarget) {
+	setting := storageSetting[im.Set.Family()]
+	if destination == kea.TargetDatabase {
+		im.Note(imports.Caution, h.String(), "the provider moves it from Kea's memory to the hosts-database once managementPolicies allows changes: "+
+			"to prevent that, set "+setting+" to Memory")
+	}
+	if destination == kea.TargetMemory {
+		im.Note(imports.Caution, h.String(), "the provider copies it from the hosts-database to Kea's memory once managementPolicies allows changes, "+
+			"and never deletes the row: to manage the row instead, set "+setting+" to Auto")
+	}
 }
 
 var storageSetting = [...]string{
@@ -267,44 +277,44 @@ func matchesNoDevice(id kea.Identifier) bool {
 }
 
 // checkReserved returns an error unless the provider would report a resource as Ready without changing
-// the reservation's content on any server. moves reports whether the provider would move the
-// reservation to another store.
-func (im *importer) checkReserved(r lifecycle.Resource, sharers ...decide.Sharer) (moves bool, _ error) {
+// the reservation's content on any server. destination is the other store to which the provider
+// would write the reservation, or "".
+func (im *importer) checkReserved(r lifecycle.Resource, sharers ...decide.Sharer) (destination kea.OperationTarget, _ error) {
 	desired, err := specified(Parse(r))
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	if matchesNoDevice(desired.Device) {
-		return false, errors.New(noSuchDevice)
+		return "", errors.New(noSuchDevice)
 	}
 	desired.Others.Sharers = sharers
 	o, err := apply.Observe(im.Set, desired)
 	switch {
 	case err != nil:
-		return false, err
+		return "", err
 	case o.Outranked:
-		return false, errors.New(outranked(desired.Device))
+		return "", errors.New(outranked(desired.Device))
 	case o.State != decide.Reserved && o.State != decide.Pending:
-		return false, errors.New(o.Message)
+		return "", errors.New(o.Message)
 	case o.Ignored != "":
-		return false, errors.New(o.Ignored)
+		return "", errors.New(o.Ignored)
 	}
 	for _, s := range o.Servers {
 		// The plan reports this problem only once the ownership marker is written.
 		hasOtherID := s.SubnetID != 0 && s.SubnetID != o.Subnet.ID
 		if im.Set.Mirror.Settings(s.Name).Shared && hasOtherID {
-			return false, fmt.Errorf("server %s shares the hosts-database, but has another ID for the subnet and ignores the reservation", s.Name)
+			return "", fmt.Errorf("server %s shares the hosts-database, but has another ID for the subnet and ignores the reservation", s.Name)
 		}
 		if s.State == decide.Pending && !s.Exists {
-			return false, imports.MissingOn(s.Name)
+			return "", imports.MissingOn(s.Name)
 		}
 	}
 	for _, step := range o.Steps {
 		if step.Action != decide.Update {
-			moves = true
+			destination = im.Set.Mirror.Settings(step.Server).Primary
 		} else if differences := decide.FieldDifferences(step.Old, step.Want, desired); len(differences) > 0 {
-			return false, errors.New("the provider would change " + fieldNames(differences))
+			return "", errors.New("the provider would change " + fieldNames(differences))
 		}
 	}
-	return moves, nil
+	return destination, nil
 }

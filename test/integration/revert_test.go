@@ -34,14 +34,7 @@ func TestReplacedValuesInDatabases(t *testing.T) {
 			})
 			n.connectToKea(n.kea, "", "")
 			vm := n.createResource(named(n.newMachineReservation("vm", reservedMachine, n.addressField(10))), isReady, isSynced)
-			getHost := func() string {
-				host, err := n.getHostJSON(t.Context(), inDatabase, n.mac(reservedMachine))
-				if err != nil {
-					t.Fatal(err)
-				}
-				return host
-			}
-			hostBefore := getHost()
+			hostBefore := n.getReservedRow(t)
 			offerBefore := n.getOffer(reservedMachine)
 
 			rescue := jsonObject{"bootFileName": "rescue.efi", "optionData": []jsonObject{{"code": 224, "data": "00", "csvFormat": false}}}
@@ -58,7 +51,7 @@ func TestReplacedValuesInDatabases(t *testing.T) {
 
 			n.awaitConditions(n.updateFields(vm, jsonObject{"bootFileName": nil, "optionData": nil}), isReady, isSynced)
 			expectEqual(t, "the offer after the revert", n.getOffer(reservedMachine), offerBefore)
-			expectEqual(t, "the host after the revert", getHost(), hostBefore)
+			expectEqual(t, "the host after the revert", n.getReservedRow(t), hostBefore)
 		})
 	}
 }
@@ -79,17 +72,20 @@ func TestReplacedValuesBeyondMariaDB(t *testing.T) {
 	})
 	n.connectToKea(n.kea, "", "")
 	vm := n.createResource(named(n.newMachineReservation("vm", reservedMachine, n.addressField(10))), isReady, isSynced)
-	getHost := func() string {
-		host, err := n.getHostJSON(t.Context(), inDatabase, n.mac(reservedMachine))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return host
-	}
-	before := getHost()
+	before := n.getReservedRow(t)
 
 	n.awaitConditions(n.updateFields(vm, jsonObject{"optionData": overrides}), isNotReady(v1alpha1.ReasonRefused, "the previous reservation was restored"))
-	expectEqual(t, "the host after the refusal", getHost(), before)
+	expectEqual(t, "the host after the refusal", n.getReservedRow(t), before)
+}
+
+// getReservedRow returns the reserved machine's host in the hosts database.
+func (n testNetwork) getReservedRow(t *testing.T) string {
+	t.Helper()
+	host, err := n.getHostJSON(t.Context(), inDatabase, n.mac(reservedMachine))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return host
 }
 
 // TestOverrideLimitedToClass limits an override to a client class, which leaves the marker's name for the option as it is.

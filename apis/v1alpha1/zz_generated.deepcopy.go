@@ -1949,6 +1949,11 @@ func (in *SubnetObservation) DeepCopyInto(out *SubnetObservation) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.AppliedFields != nil {
+		in, out := &in.AppliedFields, &out.AppliedFields
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.HandMadeForms != nil {
 		in, out := &in.HandMadeForms, &out.HandMadeForms
 		*out = make([]HandMadeForm, len(*in))

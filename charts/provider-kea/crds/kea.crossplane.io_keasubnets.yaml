@@ -842,6 +842,15 @@ spec:
                 description: AtProvider is the subnet as Kea last reported it. It
                   is kept while Kea is unavailable.
                 properties:
+                  appliedFields:
+                    description: |-
+                      AppliedFields lists the fields of the last applied spec, by their names in the ownership marker. If Kea
+                      loads its file while the current spec is blocked, the provider restores these fields. The list always
+                      contains subnet, and is absent unless Marked is true.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   authoritative:
                     description: |-
                       Authoritative reports whether Kea rejects requests for addresses that it has not leased to

@@ -106,3 +106,43 @@ func TestSettingWarnings(t *testing.T) {
 		})
 	}
 }
+
+// TestRouterWarnings gives a reservation its own routing options.
+func TestRouterWarnings(t *testing.T) {
+	t.Parallel()
+	routers := func(data string) kea.OptionData { return kea.OptionData{Name: "routers", Data: data} }
+	routes := func(data string, classes ...string) kea.OptionData {
+		return kea.OptionData{Name: "classless-static-route", Data: data, ClientClasses: classes}
+	}
+	subnetWith := func(all ...kea.OptionData) map[uint32]kea.ConfiguredSubnet {
+		return map[uint32]kea.ConfiguredSubnet{subnet.ID: {Prefix: subnet.Prefix, Routes: kea.RoutingOf(all)}}
+	}
+	const onLink, defaultRoute = "10.123.0.0/24 - 0.0.0.0", "0.0.0.0/0 - 10.123.0.1"
+	router := routers("10.123.0.1")
+	withoutGateway := subnetWith(routes(onLink))
+	for name, tc := range map[string]struct {
+		subnets map[uint32]kea.ConfiguredSubnet
+		options []kea.OptionData
+		// want is a part of the only warning, or "" for no warning.
+		want string
+	}{
+		"SubnetWithoutGateway":   {withoutGateway, []kea.OptionData{router}, "copy the subnet's routes to spec.forProvider.optionData, and add the route " + defaultRoute},
+		"OwnDefaultRoute":        {withoutGateway, []kea.OptionData{router, routes(onLink + ", " + defaultRoute)}, ""},
+		"OwnIncompleteRoutes":    {withoutGateway, []kea.OptionData{router, routes(onLink)}, "or set the option routers to 0.0.0.0"},
+		"UnspecifiedRouter":      {withoutGateway, []kea.OptionData{routers("0.0.0.0")}, ""},
+		"NoRouter":               {withoutGateway, nil, ""},
+		"SubnetWithDefaultRoute": {subnetWith(routes(defaultRoute)), []kea.OptionData{router}, ""},
+		"RoutesOfOneClass":       {subnetWith(routes(onLink, "lab")), []kea.OptionData{router}, ""},
+		"RouterOutside":          {subnetWith(), []kea.OptionData{routers("10.9.0.1")}, "router 10.9.0.1 is outside 10.123.0.0/24"},
+		"SubnetNotReadYet":       {nil, []kea.OptionData{router}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := view("memory@kea1")
+			v.Settings.Configuration = &kea.Configuration{Subnets: tc.subnets}
+			got := decide.Observe([]decide.View{v}, desiredAt(ip(50), options(tc.options...)), me).Cautions
+			if len(got) != min(1, len(tc.want)) || !strings.Contains(fmt.Sprint(got), tc.want) {
+				t.Errorf("Observe(...): warnings %+v, want %q", got, tc.want)
+			}
+		})
+	}
+}

@@ -229,14 +229,13 @@ func (im *importer) importReservation(h *host) error {
 
 // noteMove warns that the provider would write a reservation to another store than the one that contains it.
 func (im *importer) noteMove(h *host, destination kea.OperationTarget) {
-	setting := storageSetting[im.Set.Family()]
 	if destination == kea.TargetDatabase {
 		im.Note(imports.Caution, h.String(), "the provider moves it from Kea's memory to the hosts-database once managementPolicies allows changes: "+
-			"to prevent that, set "+setting+" to Memory")
+			"to prevent that, do not apply its manifest")
 	}
 	if destination == kea.TargetMemory {
 		im.Note(imports.Caution, h.String(), "the provider copies it from the hosts-database to Kea's memory once managementPolicies allows changes, "+
-			"and never deletes the row: to manage the row instead, set "+setting+" to Auto")
+			"and never deletes the row: to manage the row instead, set "+storageSetting[im.Set.Family()]+" to Auto")
 	}
 }
 

@@ -87,7 +87,7 @@ func (fx *fixture) startProvider() {
 	for i, k := range fx.keas {
 		config := k.ClientConfig()
 		config.Transport = interruptible{k, fx}
-		cfg.Servers = append(cfg.Servers, servers.ServerConfig{Name: fmt.Sprintf("kea%d", i+1), Kea: config})
+		cfg.Servers = append(cfg.Servers, servers.ServerConfig{Name: fmt.Sprintf("kea%d%s", i+1, fx.serverSuffix), Kea: config})
 	}
 	if _, _, err := p.sets.Open(p.ctx, connection.DefaultRef, cfg, "1"); err != nil {
 		fx.t.Fatal(err)

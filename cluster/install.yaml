@@ -145,7 +145,7 @@ kind: Provider
 metadata:
   name: provider-kea
 spec:
-  package: registry.example.com/vitistack/provider-kea:v0.13.1
+  package: registry.example.com/vitistack/provider-kea:v0.13.2
   packagePullPolicy: IfNotPresent # version tags are never overwritten
   revisionActivationPolicy: Automatic
   revisionHistoryLimit: 1 # keep the previous revision for rollback

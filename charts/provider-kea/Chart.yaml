@@ -6,5 +6,5 @@ home: https://github.com/vitistack/provider-kea
 sources: [https://github.com/vitistack/provider-kea]
 keywords: [dhcp, dhcpv6, ipam, kea, vitistack]
 kubeVersion: ">=1.31.0-0"
-version: 0.13.1 # make generate sets version and appVersion
-appVersion: v0.13.1
+version: 0.13.2 # make generate sets version and appVersion
+appVersion: v0.13.2

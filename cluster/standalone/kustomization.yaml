@@ -11,7 +11,7 @@ kind: Kustomization
 images:
 - name: provider-kea
   newName: registry.example.com/vitistack/provider-kea
-  newTag: v0.13.1 # set by make generate
+  newTag: v0.13.2 # set by make generate
 resources:
 - namespace.yaml
 - crds.yaml

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -46,12 +47,13 @@ func (h helm) run(t *testing.T, args ...string) string {
 	return out
 }
 
-// documentedHelm returns the arguments of the Helm command in a block of the manual, adapted
-// to the chart that make push has pushed.
+// documentedHelm returns the arguments of the Helm command in a block of the manual, with the registry and the version that
+// make push has pushed. That registry has no TLS.
 func (w *world) documentedHelm(t *testing.T, task string, more ...string) []string {
 	t.Helper()
 	command := strings.NewReplacer("\\\n", "", "registry.example.com/vitistack", w.registry).Replace(block(t, "sh "+task))
-	return slices.Concat(strings.Fields(command)[1:], w.pushedChart()[1:], more)
+	command = regexp.MustCompile(`--version \S+`).ReplaceAllString(command, "--version "+thisBuild[1:])
+	return slices.Concat(strings.Fields(command)[1:], []string{"--plain-http"}, more)
 }
 
 // pushedChart returns the arguments that select the chart in the registry.

@@ -38,7 +38,13 @@ spec: {forProvider: {subnet: 10.71.0.0/24, hwAddress: "00:02:12:34:71:04", ipAdd
 // is only in Kea's memory.
 func TestReplacedValuesAcrossVersions(t *testing.T) {
 	t.Parallel()
-	c := newUpgradeCluster(t, previousRelease)
+	for _, commit := range []string{withReplacedOnlyInMarker, previousRelease} {
+		t.Run(commit, func(t *testing.T) { upgradeReplacedValues(t, commit) })
+	}
+}
+
+func upgradeReplacedValues(t *testing.T, commit string) {
+	c := newUpgradeCluster(t, commit)
 	relay := testenv.NewRelay(t, 1)
 	options := testenv.KeaOptions{Subnets: []testenv.Subnet{{
 		ID:           71,
@@ -84,7 +90,8 @@ func TestReplacedValuesAcrossVersions(t *testing.T) {
 	for name, status := range c.statuses() {
 		changed[name] = status != before[name]
 	}
-	want := map[string]bool{"KeaSubnet/edited": true, "KeaSubnet/unchanged": false, "KeaReservation/edited": false}
+	// Each subnet gets status.atProvider.appliedFields.
+	want := map[string]bool{"KeaSubnet/edited": true, "KeaSubnet/unchanged": true, "KeaReservation/edited": false}
 	if diff := cmp.Diff(want, changed); diff != "" {
 		t.Errorf("whether the upgrade changes a status: -want, +got:\n%s", diff)
 	}

@@ -61,6 +61,17 @@ func (s revertSite) replaceSharedNetworkInFile(former, current int) {
 	s.keas[0].Restart()
 }
 
+// deleteObjectFromFile deletes the hand-made object from a server and its file.
+func (s revertSite) deleteObjectFromFile(server int) {
+	if s.Object.IsSubnet() {
+		s.sendCommand(server, s.kind.family.Name("subnet4-del"), map[string]any{"id": handMadeSubnetID})
+	} else {
+		host := map[string]any{"subnet-id": 1, "identifier-type": "hw-address", "identifier": s.Object.MAC, "operation-target": "memory"}
+		s.sendCommand(server, "reservation-del", host)
+	}
+	s.sendCommand(server, "config-write", map[string]any{})
+}
+
 func (s revertSite) stopServers(servers ...int) {
 	for _, server := range servers {
 		s.keas[server].Fail(keatest.Fault{Kind: keatest.Refuse})

@@ -101,9 +101,14 @@ func (s revertSite) expectSettings(want model.Values) {
 		s.t.Errorf("the resource is not Ready: %s: %s", ready.Reason, ready.Message)
 	}
 	for server := range s.keas {
-		if got := s.valuesOn(server); got != want {
-			s.t.Errorf("kea%d has %v, want %v", server+1, got, want)
-		}
+		s.expectSettingsOn(server, want)
+	}
+}
+
+func (s revertSite) expectSettingsOn(server int, want model.Values) {
+	s.t.Helper()
+	if got := s.valuesOn(server); got != want {
+		s.t.Errorf("kea%d has %v, want %v", server+1, got, want)
 	}
 }
 

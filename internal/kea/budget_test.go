@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httptrace"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -91,23 +90,23 @@ func TestBudgetIncludesIdleConnections(t *testing.T) {
 	urls := []string{s.URL, s.URL + "/path", strings.Replace(s.URL, "127.0.0.1", "localhost", 1)}
 	var notified atomic.Int32
 	var commands sync.WaitGroup
-	for i := range clients {
-		c := s.client(Config{URL: urls[i%len(urls)], Username: fmt.Sprint(i), Disconnected: sync.OnceFunc(func() { notified.Add(1) })})
+	all := make([]*Client, clients)
+	for i := range all {
+		all[i] = s.client(Config{URL: urls[i%len(urls)], Username: fmt.Sprint(i), Disconnected: sync.OnceFunc(func() { notified.Add(1) })})
 		for range 3 {
 			commands.Go(func() {
-				// On a busy machine, net/http closes a connection if its writing goroutine is more than 50 ms late.
-				var kept atomic.Bool
-				ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{PutIdleConn: func(error) { kept.Store(true) }})
-				for !kept.Load() {
-					if _, err := c.Status(ctx); err != nil {
-						t.Error(err)
-						return
-					}
+				if _, err := all[i].Status(t.Context()); err != nil {
+					t.Error(err)
 				}
 			})
 		}
 	}
 	commands.Wait()
+	// Only new connections fill the gaps that net/http has left in the budget. The clients take turns, so that
+	// the later clients have lost their idle connections and cannot reuse them.
+	for _, c := range all {
+		LeaveIdleConnection(t, c)
+	}
 	s.await(connectionBudget, 0)
 	if n := notified.Load(); n > 0 {
 		t.Errorf("%d clients took the loss of an idle connection for Kea's exit", n)

@@ -67,7 +67,7 @@ func TestDisconnected(t *testing.T) {
 	announce.Store(true)
 	sendCommand()
 	announce.Store(false)
-	sendCommand()
+	kea.LeaveIdleConnection(t, client)
 	if len(disconnects) > 0 {
 		t.Fatal("a connection that the client closed was reported")
 	}

@@ -296,20 +296,31 @@ func TestKeepAlive(t *testing.T) {
 	t.Cleanup(srv.Close)
 	c := newClient(t, kea.Config{URL: srv.URL})
 	for range 5 {
+		kea.LeaveIdleConnection(t, c)
+		before := connections.Load()
 		if _, err := c.Version(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if got := connections.Load(); got != 1 {
-		t.Errorf("five commands took %d connections, want 1", got)
+		if connections.Load() != before {
+			t.Error("a command opened a new connection instead of using the idle connection")
+		}
 	}
 }
 
-// staleServer closes its first connection on the second request, as Kea does when an idle timeout
-// coincides with a command. It answers all other requests.
+// staleServer answers all requests, except the first request after expireConnection.
 type staleServer struct {
-	mu       sync.Mutex
+	expired  atomic.Bool
+	mu       sync.Mutex // guards requests
 	requests []string
+}
+
+// expireConnection forgets the earlier requests, and closes the connection of the next request, as Kea does
+// when an idle timeout coincides with a command.
+func (s *staleServer) expireConnection() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.requests = nil
+	s.expired.Store(true)
 }
 
 func (s *staleServer) serve(t *testing.T) string {
@@ -320,21 +331,21 @@ func (s *staleServer) serve(t *testing.T) string {
 	}
 	t.Cleanup(func() { _ = l.Close() })
 	go func() {
-		for first := true; ; first = false {
+		for {
 			conn, err := l.Accept()
 			if err != nil {
 				return
 			}
-			go s.connection(conn, first)
+			go s.connection(conn)
 		}
 	}()
 	return "http://" + l.Addr().String()
 }
 
-func (s *staleServer) connection(conn net.Conn, first bool) {
+func (s *staleServer) connection(conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	r := bufio.NewReader(conn)
-	for n := 0; ; n++ {
+	for {
 		req, err := http.ReadRequest(r)
 		if err != nil {
 			return
@@ -346,7 +357,7 @@ func (s *staleServer) connection(conn net.Conn, first bool) {
 		s.mu.Lock()
 		s.requests = append(s.requests, string(body))
 		s.mu.Unlock()
-		if first && n == 1 {
+		if s.expired.Swap(false) {
 			return
 		}
 		resp := &http.Response{
@@ -372,21 +383,20 @@ func TestStaleConnection(t *testing.T) {
 		"Read": {"A read is repeated once, on a new connection.", func(c *kea.Client) error {
 			_, err := c.Version(t.Context())
 			return err
-		}, "ok", 3},
+		}, "ok", 2},
 		"Write": {"A write is never repeated: it may have worked.", func(c *kea.Client) error {
 			return c.AddReservation(t.Context(), kea.TargetMemory, host(hw1, ""))
-		}, "unreachable", 2},
+		}, "unreachable", 1},
 		"Delete": {"A delete is not repeated, because the second attempt would return not found.", func(c *kea.Client) error {
 			return c.DeleteReservation(t.Context(), kea.TargetMemory, subnetA, hw1)
-		}, "unreachable", 2},
+		}, "unreachable", 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			s := &staleServer{}
 			c := newClient(t, kea.Config{URL: s.serve(t)})
-			if _, err := c.Version(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			kea.LeaveIdleConnection(t, c)
+			s.expireConnection()
 			wantClass(t, tc.reason, tc.run(c), tc.want)
 			s.mu.Lock()
 			defer s.mu.Unlock()
